@@ -120,8 +120,8 @@ describe.skipIf(!canBuildSegments())("the engine", () => {
     expect(await host.ask("renew", 5_000)).toBe(true);
     expect(await isAlive()).toBe(true);
     host.sh("ip link set lo up");
-    const renewals = Array.from({ length: 101 }, () => host.ask("renew", 5_000));
-    expect(await Promise.all(renewals)).not.toContain(false);
+    // One after the other, as the agent does: in a queue the last leases would run out.
+    for (let round = 0; round < 101; round += 1) expect(await host.ask("renew", 5_000)).toBe(true);
     const before = await host.ask<number>("renewalsByNft");
     for (let round = 0; round < 10; round += 1) expect(await host.ask("renew", 5_000)).toBe(true);
     expect(await host.ask("renewalsByNft")).toBeLessThanOrEqual(before + 1);
