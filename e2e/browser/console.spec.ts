@@ -139,8 +139,10 @@ test("three presses tell who did what to something today, and the answer can be 
   await page.goto("/audit");
   const questions = page.getByRole("search", { name: "Questions to the audit log" });
   await questions.getByRole("button", { name: "Today" }).click();
+  await expect(questions.getByRole("button", { name: "Today", pressed: true })).toBeVisible();
   const answers = [];
   for (const name of ["Object", "Action"]) {
+    await expect(questions).toHaveAttribute("aria-busy", "false");
     const group = questions.getByRole("group", { name });
     await group.getByRole("button").first().click();
     await expect(group.locator("input")).not.toHaveValue("");
@@ -160,6 +162,22 @@ test("three presses tell who did what to something today, and the answer can be 
     true,
   );
   expect(events.at(-1)).toContain("audit.export");
+});
+
+test("a press counts while the answer to the last one is on its way", async () => {
+  await page.goto("/audit");
+  const questions = page.getByRole("search", { name: "Questions to the audit log" });
+  const actions = questions.getByRole("group", { name: "Action" });
+  await expect(actions.getByRole("button").first()).toBeVisible();
+  const answer = Promise.withResolvers<void>();
+  await page.route(/audit\.summary/, (route) => answer.promise.then(() => route.continue()));
+  await questions.getByRole("button", { name: "Today" }).click();
+  await expect(questions).toHaveAttribute("aria-busy", "true");
+  await actions.getByRole("button").first().click();
+  await expect(actions.locator("input")).not.toHaveValue("");
+  answer.resolve();
+  await expect(questions).toHaveAttribute("aria-busy", "false");
+  await page.unrouteAll({ behavior: "wait" });
 });
 
 test("every place can be read on a telephone", async () => {

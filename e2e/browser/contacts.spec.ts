@@ -26,7 +26,9 @@ test("a contact point is added, tried and removed", async ({ browser }) => {
   await save.click();
   const row = page.getByRole("row").filter({ hasText: "duty" });
   await row.getByRole("button", { name: "Send test" }).click();
-  await expect(page.getByText("it answered 401 Unauthorized: who are you?")).toBeVisible();
+  // While an incident is open, the row has the same answer to its message.
+  const notice = page.getByRole("alert").filter({ hasText: "The test message to duty did not arrive" });
+  await expect(notice).toContainText("it answered 401 Unauthorized: who are you?");
   await row.getByRole("button", { name: "Edit" }).click();
   await dialog.getByLabel("Bearer token").fill("sesame");
   await save.click();

@@ -26,7 +26,12 @@ export function QuestionBar({ questions }: { questions: Questions }) {
   const { answers, filter, ask } = questions;
   const summary = useQuery(trpc.audit.summary.queryOptions(filter, { placeholderData: keepPreviousData }));
   return (
-    <div role="search" aria-label="Questions to the audit log" className="grid gap-2">
+    <div
+      role="search"
+      aria-label="Questions to the audit log"
+      aria-busy={summary.isFetching}
+      className="grid gap-2"
+    >
       <When questions={questions} />
       {asked.map(({ question, label, placeholder }) => {
         const values = summary.data?.[question] ?? [];
@@ -39,12 +44,7 @@ export function QuestionBar({ questions }: { questions: Questions }) {
             {answers[question]
               ? null
               : values.slice(0, shownMax).map((each) => (
-                  <Chip
-                    key={each.value}
-                    // Until the answer is there it is that to the question before.
-                    disabled={summary.isPlaceholderData}
-                    onClick={() => ask({ [question]: each.value })}
-                  >
+                  <Chip key={each.value} onClick={() => ask({ [question]: each.value })}>
                     <span className="max-w-56 truncate">{each.value}</span>
                     <span className="text-muted">{count(each.count)}</span>
                   </Chip>
@@ -128,13 +128,12 @@ function Row({ label, children }: { label: string; children: ReactNode }) {
 
 interface ChipProps {
   isOn?: boolean;
-  disabled?: boolean;
   onClick: () => void;
   children: ReactNode;
 }
 
 function Chip({ isOn, ...rest }: ChipProps) {
-  const look = cn("font-normal disabled:opacity-100", isOn && "border-text bg-sunken font-medium");
+  const look = cn("font-normal", isOn && "border-text bg-sunken font-medium");
   return <Button size="sm" aria-pressed={isOn} className={look} {...rest} />;
 }
 
