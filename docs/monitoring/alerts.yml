@@ -9,6 +9,13 @@ groups:
         annotations:
           summary: The Bulkhead controller does not answer.
           description: Hosts and pairs keep serving without it. Look at systemctl status bulkhead on its machine.
+      - alert: BulkheadStandbyNotReady
+        expr: bulkhead_controller_ready == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Controller {{ $labels.controller }} could not take over.
+          description: "The reason: bulkhead controllers"
       - alert: BulkheadWallBreached
         expr: bulkhead_wall_breached == 1
         for: 1m

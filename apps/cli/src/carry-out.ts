@@ -8,6 +8,9 @@ import { endingNames, endingsText, planText } from "./plan-text.ts";
 import { isSomebodyThere, saysYes } from "./question.ts";
 import type { Session } from "./session.ts";
 
+/** A deployment goes on when its controller restarts, or another one takes over. */
+const takeoverMs = 30_000;
+
 export interface CarryOutOptions {
   wait: boolean;
   yes: boolean;
@@ -53,9 +56,15 @@ function harmOf({ report, takesBack, createdBy }: PlanView): string | null {
 /** Every state of a deployment has a deadline in the controller, so this ends. */
 async function follow(api: Api, deployment: DeploymentView): Promise<DeploymentView> {
   let view = deployment;
-  while (view.state === "running") {
+  for (let heardAt = Date.now(); view.state === "running"; ) {
     await pause(300);
-    view = (await api.deployments.get.query({ id: deployment.id })) ?? view;
+    try {
+      view = (await api.deployments.get.query({ id: deployment.id })) ?? view;
+      heardAt = Date.now();
+    } catch (error) {
+      const { httpStatus = 503 } = (error as { data?: { httpStatus?: number } }).data ?? {};
+      if (httpStatus < 500 || Date.now() - heardAt > takeoverMs) throw error;
+    }
   }
   return view;
 }

@@ -3,6 +3,7 @@ import { defaultDataDir, installedVersion } from "@bulkhead/controller/places";
 import { Command, Help, Option } from "commander";
 import { addAlerts } from "./commands/alerts.ts";
 import { addAudit } from "./commands/audit.ts";
+import { addControllers } from "./commands/controllers.ts";
 import { addIncidents } from "./commands/incidents.ts";
 import { addLab } from "./commands/lab.ts";
 import { addLogin } from "./commands/login.ts";
@@ -41,6 +42,7 @@ export function build(session: Session): Command {
     addWork,
     addAudit,
     addUsers,
+    addControllers,
     addServer,
     addLab,
   ])

@@ -64,3 +64,33 @@ it("gives a pair without a witness, or one that was adopted, no certificate", as
   const adopted: NodePolicy = { service: "mscs", mscs: samplePair({ engine: "adopted" }), wall };
   expect(await secrets.forPolicy(adopted)).toBeNull();
 });
+
+it("takes the newer of file and shared copy, and hands out no key that the copy lacks", async () => {
+  await using one = await bench();
+  await using other = await bench();
+  const shared = { text: null as string | null, isAway: false };
+  const openShared = async ({ open }: typeof one) => {
+    const secrets = await open();
+    const write = async (text: string) => {
+      if (shared.isAway) throw new Error("away");
+      shared.text = text;
+    };
+    await secrets.share({ read: async () => shared.text, write });
+    return secrets;
+  };
+  const policy: NodePolicy = { service: "mscs", mscs: samplePair({ cluster: "data", witness: null }), wall };
+  const first = await openShared(one);
+  shared.isAway = true;
+  await expect(first.forPolicy(policy)).rejects.toThrow("away");
+  shared.isAway = false;
+  const made = await first.forPolicy(policy);
+  const backup = shared.text;
+  const second = await openShared(other);
+  expect(await second.forPolicy(policy)).toEqual(made);
+
+  await second.renewAuthkey("data");
+  const renewed = await second.forPolicy(policy);
+  shared.text = backup;
+  expect(await (await openShared(other)).forPolicy(policy)).toEqual(renewed);
+  expect(await (await openShared(one)).forPolicy(policy)).toEqual(renewed);
+});

@@ -20,7 +20,15 @@ export interface StoredRotation
   generations: Record<string, number> | null;
 }
 
+/** Where the other controllers find the same. */
+export interface SharedCopy {
+  read(): Promise<string | null>;
+  write(text: string): Promise<void>;
+}
+
 interface Stored {
+  /** Rises with each write; absent in files of earlier versions. */
+  revision?: number;
   heartbeatKeys: Record<string, { id: number; key: string }[]>;
   corosyncAuthkeys: Record<string, string>;
   /** Absent in files of earlier versions, and until there is a pair with a witness. */
@@ -42,6 +50,7 @@ export class ClusterSecrets {
   readonly #nowMs: () => number;
   readonly #certificates = new Turns();
   #saved: Promise<void> = Promise.resolve();
+  #copy: SharedCopy | null = null;
 
   private constructor(file: string, nowMs: () => number) {
     this.#file = file;
@@ -63,8 +72,20 @@ export class ClusterSecrets {
     return secrets;
   }
 
+  /** The newer one counts: the copy after a takeover, the file after the database alone was restored. Then both are kept the same. */
+  async share(copy: SharedCopy): Promise<void> {
+    this.#copy = copy;
+    const shared = JSON.parse((await copy.read()) ?? "null") as Stored | null;
+    if (shared !== null && (shared.revision ?? 0) >= (this.#stored.revision ?? 0)) {
+      this.#stored = shared;
+      await writeSecret(this.#file, JSON.stringify(shared));
+    } else if ((await readIfPresent(this.#file)) !== null) await this.#save();
+  }
+
   /** What the node of this policy may know; makes and stores keys that are missing. Null: nothing. */
   async forPolicy(policy: NodePolicy): Promise<BundleSecrets | null> {
+    // No node gets a key that is only in memory.
+    await this.#saved.catch(() => this.#save());
     if (policy.service === "wlbs") return { heartbeatKeys: await this.#heartbeatKeys(policy.wlbs.cluster) };
     if (policy.service === "witness")
       return { witnessTls: await this.#witnessTls(`witness ${policy.witness.address}`, qnetdName) };
@@ -163,7 +184,13 @@ export class ClusterSecrets {
   #save(): Promise<void> {
     this.#saved = this.#saved
       .catch(() => undefined)
-      .then(() => writeSecret(this.#file, JSON.stringify(this.#stored)));
+      .then(async () => {
+        this.#stored.revision = (this.#stored.revision ?? 0) + 1;
+        const text = JSON.stringify(this.#stored);
+        // The copy first: a controller that has lost the database must not get ahead of it.
+        await this.#copy?.write(text);
+        await writeSecret(this.#file, text);
+      });
     return this.#saved;
   }
 }

@@ -15,6 +15,7 @@ import {
   prepareRuntimeRole,
   readTies,
   runningPostgres,
+  runtimeUrl,
   startEmbeddedPostgres,
 } from "@bulkhead/db";
 import type { Logger } from "@bulkhead/runtime";
@@ -28,6 +29,8 @@ export interface DatabaseOptions {
   databaseUrl: string | null;
   /** False = an embedded one that is faster, and worthless after a loss of power: for tests. */
   isDurable?: boolean;
+  /** How long to wait for a controller that is ending. */
+  patienceMs?: number;
   log: Logger;
   onDatabaseLost(loss: DatabaseLoss): void;
 }
@@ -43,6 +46,7 @@ export interface TakenDatabase {
   /** As its owner, with password. */
   url: string;
   ties: FleetTies;
+  isRecent: Claim["isRecent"];
   open(secretsDir: string): Promise<Db>;
   close(): Promise<void>;
 }
@@ -70,33 +74,55 @@ export async function takeDatabase(options: DatabaseOptions): Promise<TakenDatab
       return db;
     };
     const ties = await readTies(server.url);
-    return { url: server.url, ties, open: (secretsDir) => guarded(() => open(secretsDir)), close };
+    return {
+      url: server.url,
+      ties,
+      isRecent: () => claim.isRecent(),
+      open: (secretsDir) => guarded(() => open(secretsDir)),
+      close,
+    };
   });
 }
 
-async function claimFor(url: string, { log, onDatabaseLost }: DatabaseOptions): Promise<Claim> {
+async function claimFor(url: string, { log, onDatabaseLost, patienceMs }: DatabaseOptions): Promise<Claim> {
   const claim = await claimDatabase(url, {
-    onLost: (holder) => onDatabaseLost({ isTaken: true, message: takenText(holder) }),
+    ...(patienceMs === undefined ? {} : { patienceMs }),
+    onLost: ({ who }) =>
+      onDatabaseLost({
+        isTaken: true,
+        message: `Another controller has taken over (${who}): start this one again, and it becomes a standby.`,
+      }),
     onRetaken: () => log.warn({}, "the connection that holds the database broke; it is held anew"),
   });
   if ("release" in claim) return claim;
-  throw new CannotStart(takenText(claim));
+  throw new DatabaseTaken(claim);
 }
 
-function takenText({ who, since }: Holder): string {
-  const at = since ? `, since ${since.toISOString().slice(0, 16).replace("T", " ")} UTC` : "";
-  return `Another controller works with this database (${who}${at}): stop it first, or give this one a database of its own.`;
+export class DatabaseTaken extends CannotStart {
+  /** The first half of a sentence. */
+  readonly whoHasIt: string;
+
+  constructor({ who, since }: Holder) {
+    const at = since ? `, since ${since.toISOString().slice(0, 16).replace("T", " ")} UTC` : "";
+    const whoHasIt = `Another controller works with this database (${who}${at})`;
+    super(`${whoHasIt}: stop it first, or give this one a database of its own.`);
+    this.whoHasIt = whoHasIt;
+  }
 }
 
 async function prepare(
   url: string,
   { secretsDir, databaseUrl, claim, log }: DatabaseOptions & { secretsDir: string; claim: Claim },
 ): Promise<Db> {
+  const fence = () => claim.fence((role) => runtimeUrl(url, role, secretsDir));
+  // The locks of one that hangs would hold a migration up. But tables and role are only sure to be there afterwards.
+  await fence().catch(() => {});
   const applied = await migrate(url);
   if (applied.length > 0) log.info({ applied }, "database migrated");
   const role = await prepareRuntimeRole(url, { secretsDir, isOurServer: databaseUrl === null });
   if (role.warning) log.warn({ role: role.name }, role.warning);
-  return openDatabase(role.url, () => claim.confirm());
+  await fence();
+  return openDatabase(role.url, () => claim.confirm(), claim.term);
 }
 
 /** What PostgreSQL itself answers (its SQLSTATE), and what then helps. */

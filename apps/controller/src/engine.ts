@@ -29,6 +29,7 @@ import { LiveFleet } from "./live/live-fleet.ts";
 import { FleetPicture } from "./live/snapshot.ts";
 import { TwinBook } from "./live/twins.ts";
 import type { Figures as FleetFigures } from "./metrics/readings.ts";
+import type { Roster } from "./peers/roster.ts";
 import type { Secrets } from "./secrets.ts";
 import { auditService } from "./services/audit.ts";
 import { contactsService } from "./services/contacts.ts";
@@ -56,6 +57,7 @@ export interface EngineOptions {
   auth: Auth;
   secrets: Secrets;
   clusterSecrets: ClusterSecrets;
+  roster: Roster;
   clock: Clock;
   log: Logger;
   /** Null = nobody has said where people reach the console. */
@@ -76,13 +78,19 @@ export interface Engine {
 }
 
 export async function createEngine(options: EngineOptions): Promise<Engine> {
-  const { db, secrets, clock, log, keyPin, publicUrl } = options;
+  const { db, secrets, roster, clock, log, keyPin, publicUrl } = options;
   const feed = new ChangeFeed(clock);
   const live = new LiveFleet(clock, feed);
   const world = new World(db, feed);
   const twins = new TwinBook();
   const addresses = new ControllerAddresses(clock, feed);
   await addresses.open(db);
+  roster.onChange = () => addresses.setPeers(roster.list());
+  roster.onChange();
+  const controllers: Services["controllers"] = {
+    list: () => roster.list().map((one) => ({ ...one, unreachedBy: addresses.unreachedBy(one) })),
+    forget: (actor, url) => roster.forget(actor, url),
+  };
   const audit = new AuditBacklog({ db, clock, log });
   const drift = new DriftWatch({ audit, find: () => picture.now().violations, clock, log });
   const incidents = new IncidentWatch({
@@ -132,7 +140,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     },
     onOutdatedBundle: (node) => reissuer.reissue(node),
   });
-  const rollouts = new Rollouts({ db, bundles, hub, live, feed, clock, log });
+  const rollouts = new Rollouts({ db, bundles, hub, roster, live, feed, clock, log });
   const reportedGeneration = (node: string) => hub.appliedGeneration(node);
   const { clusterSecrets } = options;
   const bundleTurns = new Turns();
@@ -223,6 +231,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   };
   const servicesAt = (baseUrl: string) => ({
     ...services,
+    controllers,
     nodes: nodesService({
       db,
       world,
@@ -248,6 +257,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   };
   const tellFigures: Engine["figures"] = async () => ({
     fleet: picture.now(),
+    controllers: controllers.list(),
     incidents: incidents.lasting,
     changing: rollouts.changing.size,
     auditEvents: (await db.audit.head()).seq,
@@ -279,7 +289,7 @@ function pairNames(world: World): string[] {
   return mscsPairs(world.applied?.plan).map(({ cluster }) => cluster);
 }
 
-function servicesOf(parts: Parts): Omit<Services, "nodes" | "people"> {
+function servicesOf(parts: Parts): Omit<Services, "nodes" | "people" | "controllers"> {
   const {
     db,
     auth,

@@ -3,6 +3,7 @@ import { chmod, cp, mkdir, mkdtemp, readdir, rm, writeFile } from "node:fs/promi
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { startTestServer, type TestDatabase, type TestServer } from "@bulkhead/db/testing/database";
+import { generateKey, privateKeyText } from "@bulkhead/protocol";
 import { silentLogger, systemClock } from "@bulkhead/runtime";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { type Controller, startController } from "./controller.ts";
@@ -49,11 +50,22 @@ async function stateOfDatabase(): Promise<unknown> {
 it("leaves a database alone that another controller works with", async () => {
   const first = await start("first");
   const before = await stateOfDatabase();
-  await expect(start("second")).rejects.toThrow(
-    /^Another controller works with this database \(process \d+ on .+, since .+ UTC\): stop it first/,
+  await mkdir(join(root, "other/secrets"), { recursive: true });
+  await writeFile(join(root, "other/secrets/signing.key"), privateKeyText(generateKey("ed25519")));
+  await Promise.all([
+    expect(start("second")).rejects.toThrow(
+      /^Another controller works with this database \(process \d+ on .+, since .+ UTC\), and this one lacks its keys: /,
+    ),
+    expect(start("other")).rejects.toThrow(
+      /and this one has other keys: to run both, make .+other\/secrets a copy/,
+    ),
+    expect(start("first")).rejects.toThrow(/^Another controller listens on .+a data directory of its own/),
+  ]);
+  expect(await readdir(join(root, "first"))).toEqual(
+    expect.arrayContaining(["controller.json", "controller.sock"]),
   );
   expect(await stateOfDatabase()).toEqual(before);
-  expect(await readdir(root)).toEqual(["first"]);
+  expect(await readdir(root)).toEqual(["first", "other"]);
   expect((await fetch(`${first.url}/readyz`)).status).toBe(200);
   await first.stop();
 });

@@ -37,7 +37,7 @@ export function runController({ hasLifeline, logLevel, onReady, ...options }: Ru
     process.stderr.write(`${message}\n`);
     // An end in order has last words for the database, and those belong to the other one already.
     if (isTaken) process.exit(1);
-    end("the database ended by itself", 1);
+    end("it cannot go on", 1);
   };
 
   async function start(): Promise<void> {

@@ -2,7 +2,7 @@
  * The files of DIR/secrets: made at the first start, readable only by the controller's own user. Their content
  * never reaches a log, an argument or an answer.
  */
-import { type KeyObject, randomBytes } from "node:crypto";
+import { createHmac, hkdfSync, type KeyObject, randomBytes } from "node:crypto";
 import { chmod, mkdir, open, readFile, rename } from "node:fs/promises";
 import { join } from "node:path";
 import type { FleetTies } from "@bulkhead/db";
@@ -65,6 +65,43 @@ async function refuseForeignKeys(
     throw new CannotStart(
       `${shared} is missing: it holds the keys by which the members of clusters and pairs know each other. Copy it back from a backup. To give every cluster and pair new keys on purpose, which interrupts them, write {} into it.`,
     );
+}
+
+/** Null = there is none that can be read. */
+export async function readSigningKey(directory: string): Promise<KeyObject | null> {
+  const key = readPrivateKey((await readIfPresent(join(directory, "signing.key"))) ?? "", "ed25519");
+  return key.ok ? key.value : null;
+}
+
+/** The same on every controller of a fleet, and another one for each purpose. */
+export function derivedKey(signingKey: KeyObject, purpose: string): Buffer {
+  const secret = signingKey.export({ type: "pkcs8", format: "der" });
+  return Buffer.from(hkdfSync("sha256", secret, "", `bulkhead ${purpose}`, 32));
+}
+
+/** With others of these, a takeover would end sessions, lock the role out, or show nodes a certificate that they do not trust. */
+const sharedFiles = [
+  "auth.secret",
+  "pg-app.password",
+  "tls/authority.crt",
+  "tls/authority.key",
+  "tls/server.key",
+];
+
+/** Of those that are there, for controllers to compare. */
+export async function sharedDigests(
+  directory: string,
+  signingKey: KeyObject,
+): Promise<Record<string, string>> {
+  const digests: Record<string, string> = {};
+  for (const file of sharedFiles) {
+    const text = await readIfPresent(join(directory, file));
+    if (text !== null)
+      digests[file] = createHmac("sha256", derivedKey(signingKey, "digests"))
+        .update(text.trim())
+        .digest("hex");
+  }
+  return digests;
 }
 
 /** 256 random bits as base64url. */

@@ -8,6 +8,7 @@ import type { RoleId } from "@bulkhead/core/people";
 import type { PlanReport } from "@bulkhead/core/plan";
 import type { FilterVerdict, StatusCode, WlbsOrderVerb, WlbsQuestionVerb } from "@bulkhead/core/wlbs";
 import type { ContactsContext } from "./context-contacts.ts";
+import type { ControllersContext } from "./context-controllers.ts";
 import type { IncidentsContext } from "./context-incidents.ts";
 import type { MscsContext } from "./context-mscs.ts";
 import type { NodesContext } from "./context-nodes.ts";
@@ -213,6 +214,7 @@ export interface ApiContext {
     look(cluster: string): void;
   };
   nodes: NodesContext;
+  controllers: ControllersContext;
   wlbs: {
     /** One outcome per host. Refusals: B-confirm, B-rule-target. Each attempt is audited. */
     command(actor: Actor, order: WlbsOrder): Promise<CommandOutcome[] | { refusals: Refusal[] } | Missing>;

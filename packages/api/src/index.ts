@@ -1,6 +1,7 @@
 /** The API: procedures, the context they need, and the shapes they answer with. */
 export * from "./context.ts";
 export * from "./context-contacts.ts";
+export * from "./context-controllers.ts";
 export * from "./context-incidents.ts";
 export * from "./context-mscs.ts";
 export * from "./context-nodes.ts";

@@ -1,6 +1,7 @@
 /** The tree of all procedures. The console and the CLI take only its type, `AppRouter`. */
 import { alerts, incidents } from "./procedures/alerts.ts";
 import { audit } from "./procedures/audit.ts";
+import { controllers } from "./procedures/controllers.ts";
 import { deployments } from "./procedures/deployments.ts";
 import { fleet } from "./procedures/fleet.ts";
 import { mscs } from "./procedures/mscs.ts";
@@ -16,6 +17,7 @@ export const appRouter = router({
   session,
   fleet,
   nodes,
+  controllers,
   wlbs,
   clusters,
   mscs,

@@ -72,6 +72,44 @@ it("lets nothing be changed once another has the database", async () => {
   await database.close();
 });
 
+it("fences a former holder that still believes to have it, in the middle of a change too", async () => {
+  const database = await server.fresh();
+  const asRole = Object.assign(new URL(server.appUrl), { pathname: new URL(database.url).pathname }).href;
+  const former = await claimed(database.url, { silenceMs: 60_000 });
+  await former.fence(() => asRole);
+  const db = openDatabase(asRole, async () => {}, former.term);
+  const [begun, woken] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const change = db.change(async (tx) => {
+    await tx.settings.set("by", "the former");
+    const who = { kind: "system", id: "test", name: "test" } as const;
+    tx.audit.append({ at: 1, actor: who, action: "test", object: who, outcome: "done", detail: {} });
+    begun.resolve();
+    await woken.promise;
+  });
+  await begun.promise;
+  await former.release();
+  const next = await claimed(database.url, { silenceMs: 60_000, patienceMs: 10_000 });
+  await next.fence(() => asRole);
+  // This would wait for the row's lock.
+  await database.db.notes.set("by", "the next");
+  woken.resolve();
+  await expect(change).rejects.toThrow();
+  await expect(db.notes.set("by", "the former")).rejects.toThrow("Another controller has taken the database");
+  expect(await database.db.settings.get("by")).toBe("the next");
+  await Promise.all([db.close(), next.release(), database.close()]);
+});
+
+it("is not taken anew when another has had it meanwhile", async () => {
+  const database = await server.fresh();
+  const onLost = vi.fn();
+  const claim = await claimed(database.url, { onLost, silenceMs: 60_000 });
+  await claim.fence(() => database.url);
+  await database.db.notes.set("controller.term", "another");
+  await breakSessions(database);
+  await vi.waitFor(() => expect(onLost).toHaveBeenCalledOnce(), 10_000);
+  await Promise.all([claim.release(), database.close()]);
+});
+
 const script = `
   import { claimDatabase } from ${JSON.stringify(new URL("claim.ts", import.meta.url).href)};
   const onLost = ({ who }) => { console.log("lost to " + who); process.exit(3); };

@@ -1,9 +1,11 @@
 /**
- * One controller per database. The claim is a session-level advisory lock on a connection of its own, so the server itself
+ * One active controller per database. The claim is a session-level advisory lock on a connection of its own, so the server itself
  * frees it: at once when the process ends, however it ends; after `silenceMs` when it hangs or its machine is gone.
  */
+import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
 import pg from "pg";
+import { endFormerWorkers, isTerm, lockHolders, storeTerm, takenMessage } from "./fence.ts";
 
 export interface Claim {
   /**
@@ -11,6 +13,12 @@ export interface Claim {
    * waits, and it rejects when the answer is no or does not come.
    */
   confirm(): Promise<void>;
+  /** False from the moment at which the server may have given the database to another one for our silence. */
+  isRecent(): boolean;
+  /** For `openDatabase`, after `fence`. */
+  readonly term: string;
+  /** From now on no former holder can read or write. `urlOf`: the database as another role. */
+  fence(urlOf: (role: string) => string): Promise<void>;
   release(): Promise<void>;
 }
 
@@ -35,7 +43,7 @@ export interface Holder {
 /** Any number serves; this one is no other program's. Advisory locks belong to one database each. */
 const lockNumber = 72_707_371;
 const patienceMs = 3_000;
-const silenceMs = 20_000;
+const silenceMs = 10_000;
 const retryMs = 250;
 const confirmWithinMs = 10_000;
 
@@ -43,7 +51,7 @@ const confirmWithinMs = 10_000;
 export async function claimDatabase(url: string, options: ClaimOptions): Promise<Claim | Holder> {
   const keeper = new Keeper(url, options);
   const holder = await keeper.take(options.patienceMs ?? patienceMs);
-  return holder ?? { confirm: () => keeper.confirm(), release: () => keeper.release() };
+  return holder ?? keeper;
 }
 
 interface Session {
@@ -51,17 +59,19 @@ interface Session {
   /** Backend and its start: backend numbers are used again. */
   backend: string;
   beat: NodeJS.Timeout;
-  /** When we last sent what the server answered. By the wall clock, which goes on while a machine sleeps. */
-  heardAt: number;
 }
 
-class Keeper {
+class Keeper implements Claim {
+  readonly term = randomUUID();
   readonly #url: string;
   readonly #options: ClaimOptions;
   readonly #silenceMs: number;
   #session: Session | null = null;
   /** Our own sessions of before: a half-open connection may still hold the lock on the server. */
   readonly #former = new Set<string>();
+  /** When we last sent what the server answered. By the wall clock, which goes on while a machine sleeps. */
+  #heardAt = 0;
+  #hasTerm = false;
   #isReleased = false;
   #isLost = false;
 
@@ -84,6 +94,9 @@ class Keeper {
       const backend = await introduce(client, this.#silenceMs);
       for (const until = Date.now() + patience; ; await pause(retryMs)) {
         if (await hasLocked(client)) {
+          // What we remember of the fleet is of before its time.
+          if (this.#hasTerm && !(await isTerm(client, this.term)))
+            return { who: "one that has ended since", since: null };
           this.#keep(client, backend);
           return null;
         }
@@ -100,7 +113,7 @@ class Keeper {
 
   async confirm(): Promise<void> {
     for (const until = Date.now() + confirmWithinMs; !this.#isSure; await pause(retryMs / 5)) {
-      if (this.#isLost) throw new Error("Another controller has taken the database; nothing was changed.");
+      if (this.#isLost) throw new Error(takenMessage);
       if (Date.now() >= until)
         throw new Error(
           "The database does not confirm that this controller still has it; nothing was changed.",
@@ -109,8 +122,21 @@ class Keeper {
   }
 
   /** The server keeps the lock for `silenceMs` after the last word that it heard. */
+  isRecent(): boolean {
+    return Date.now() - this.#heardAt < this.#silenceMs;
+  }
+
   get #isSure(): boolean {
-    return this.#session !== null && Date.now() - this.#session.heardAt < this.#silenceMs;
+    return this.#session !== null && this.isRecent();
+  }
+
+  /** On the connection that has the lock, so that nobody else can. */
+  async fence(urlOf: (role: string) => string): Promise<void> {
+    await this.confirm();
+    const client = this.#session?.client;
+    if (!client) throw new Error(takenMessage);
+    this.#hasTerm = await storeTerm(client, this.term);
+    await endFormerWorkers(client, urlOf);
   }
 
   async release(): Promise<void> {
@@ -122,20 +148,20 @@ class Keeper {
     await session.client.end();
   }
 
-  /** Says a word four times in the span after which the server would end the session. */
+  /** Says a word ten times in the span after which the server would end the session. */
   #keep(client: pg.Client, backend: string): void {
     const beat = setInterval(() => {
       const sentAt = Date.now();
       client.query("select 1").then(
         () => {
-          session.heardAt = sentAt;
+          this.#heardAt = sentAt;
         },
         () => this.#broken(client),
       );
-    }, this.#silenceMs / 4);
+    }, this.#silenceMs / 10);
     beat.unref();
-    const session = { client, backend, beat, heardAt: Date.now() };
-    this.#session = session;
+    this.#session = { client, backend, beat };
+    this.#heardAt = Date.now();
     client.on("end", () => this.#broken(client));
   }
 
@@ -149,7 +175,7 @@ class Keeper {
     void this.#retake();
   }
 
-  /** Until the server answers: while it is away nobody else can have the database either. */
+  /** Until the server answers. */
   async #retake(): Promise<void> {
     while (!this.#isReleased) {
       try {
@@ -184,15 +210,13 @@ async function hasLocked(client: pg.Client): Promise<boolean> {
 }
 
 /** The server hides name and time of a session from other roles than its own. */
-async function findHolder(
-  client: pg.Client,
+export async function findHolder(
+  client: pg.Client | pg.Pool,
 ): Promise<(Holder & { pid: number; backend: string }) | undefined> {
   const { rows } = await client.query<{ pid: number; name: string; since: Date | null; backend: string }>(
     `select pid, coalesce(application_name, 'a process of the role ' || usename) as name, backend_start as since,
        coalesce(pid || ' ' || backend_start, '') as backend
-     from pg_locks join pg_stat_activity using (pid)
-     where locktype = 'advisory' and granted and classid = 0 and objid = $1 and objsubid = 1
-       and database = (select oid from pg_database where datname = current_database())`,
+     from ${lockHolders}`,
     [lockNumber],
   );
   return rows.map(({ name, ...row }) => ({ ...row, who: name.replace(/^bulkhead: /, "") }))[0];

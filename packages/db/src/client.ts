@@ -2,6 +2,7 @@
 import { cleanText } from "@bulkhead/core/audit";
 import { PrismaPg } from "@prisma/adapter-pg";
 import pg from "pg";
+import { enterTerm } from "./fence.ts";
 import { Prisma, PrismaClient } from "./generated/client.ts";
 
 /** What a store may use: the client itself or a transaction of it. */
@@ -15,8 +16,14 @@ export interface Connections {
 }
 
 /** The session speaks UTC: otherwise the adapter would relabel local times as UTC, silently. */
-export function connect(url: string): Connections {
-  const pool = new pg.Pool({ connectionString: url, options: "-c TimeZone=UTC", max: 12 });
+export function connect(url: string, term?: string): Connections {
+  const onConnect = async (client: pg.ClientBase) => {
+    // One that breaks while it is lent fails its next query.
+    client.on("error", () => {});
+    if (term !== undefined) await enterTerm(client, term);
+  };
+  // oxlint-disable-next-line typescript/no-misused-promises -- the pool awaits it, although its types do not say so
+  const pool = new pg.Pool({ connectionString: url, options: "-c TimeZone=UTC", max: 12, onConnect });
   // A connection that breaks while idle is replaced by the pool; without a listener it would end the process.
   pool.on("error", () => {});
   const prisma = new PrismaClient({ adapter: new PrismaPg(pool) });

@@ -2,11 +2,12 @@
 export { type Claim, type ClaimOptions, claimDatabase, type Holder } from "./claim.ts";
 export { type CopiedRows, readCopy, writeCopy } from "./copy.ts";
 export { Groups } from "./groups.ts";
-export { migrate } from "./migrate.ts";
+export { Lookout, rosterSetting } from "./lookout.ts";
+export { migrate, refuseNewer } from "./migrate.ts";
 export { type Db, openDatabase, type Tx } from "./open.ts";
 export { runningPostgres, startEmbeddedPostgres } from "./postgres/start.ts";
 export * from "./refused.ts";
-export { prepareRuntimeRole } from "./role/index.ts";
+export { prepareRuntimeRole, runtimeUrl } from "./role/index.ts";
 export { sha256 } from "./stores/audit/append.ts";
 export type { AuditTargetRow } from "./stores/audit/targets.ts";
 export type { NoticeRow } from "./stores/contacts.ts";
@@ -21,4 +22,4 @@ export type {
   PlanRow,
   RevisionRow,
 } from "./stores/plans.ts";
-export { type FleetTies, keySetting, readTies } from "./ties.ts";
+export { clusterKeysSetting, type FleetTies, keySetting, readTies } from "./ties.ts";

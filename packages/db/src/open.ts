@@ -37,10 +37,10 @@ export type Db = ReturnType<typeof openDatabase>;
 
 /**
  * The database must have been migrated (`migrate`). Connects lazily; call `ping` to know that it answers. `mayChange` rejects when this
- * process must not write any more.
+ * process must not write any more; with the `term` of a claim the server sees to that as well.
  */
-export function openDatabase(url: string, mayChange: () => Promise<void> = async () => {}) {
-  const connections = connect(url);
+export function openDatabase(url: string, mayChange: () => Promise<void> = async () => {}, term?: string) {
+  const connections = connect(url, term);
   const { prisma, pool } = connections;
   const change = async <T>(work: (tx: Tx) => Promise<T>) => {
     await mayChange();
@@ -54,6 +54,13 @@ export function openDatabase(url: string, mayChange: () => Promise<void> = async
     deployments: deploymentReads(prisma),
     apiTokens: apiTokenReads(prisma),
     settings: settingReads(prisma),
+    /** Settings that controllers leave for each other: nobody's deed, so without an event. */
+    notes: {
+      async set(key: string, value: string) {
+        await mayChange();
+        await settingWrites(prisma).set(key, value);
+      },
+    },
     mscs: { ...mscsHistoryReads(prisma), ...mscsHistory(prisma) },
     incidents: incidentReads(prisma),
     contacts: contactReads(prisma),

@@ -12,6 +12,8 @@ export interface FleetTies {
 
 /** The setting that holds `keyId`. Databases of earlier versions do not have it; there the last bundle tells. */
 export const keySetting = "controller.key";
+/** The setting that holds an encrypted copy of the keys of clusters and pairs. */
+export const clusterKeysSetting = "cluster-secrets";
 
 export async function readTies(url: string): Promise<FleetTies> {
   const client = new pg.Client({ connectionString: url });
@@ -27,9 +29,9 @@ export async function readTies(url: string): Promise<FleetTies> {
            (select "envelope"->>'keyId' from "DeploymentNode" where jsonb_typeof("envelope") = 'object'
             order by "updatedAt" desc limit 1)) as "keyId",
          (select count(*)::int from "Node" where "revokedAt" is null) as "nodes",
-         exists (select 1 from "FleetHead" join "Plan" on "Plan"."id" = "planId"
+         not exists (select 1 from "Setting" where "key" = $2) and exists (select 1 from "FleetHead" join "Plan" on "Plan"."id" = "planId"
            where "intent" @? '$.wlbs.*' or "intent" @? '$.mscs.* ? (!(@.engine == "adopted"))') as "hasClusterKeys"`,
-      [keySetting],
+      [keySetting, clusterKeysSetting],
     );
     return found.rows[0] as FleetTies;
   } finally {

@@ -13,6 +13,7 @@ import { useFleet } from "../live/live-provider.tsx";
 import { newDeploymentPath } from "../places.ts";
 import { type FleetNode, nodeCondition } from "../states/other-states.ts";
 import { ControllerDialog } from "./controller-dialog.tsx";
+import { Controllers } from "./controllers.tsx";
 import { EnrolDialog } from "./enrol-dialog.tsx";
 import { NodesTable } from "./nodes-table.tsx";
 import { ReplaceDialog } from "./replace-dialog.tsx";
@@ -84,6 +85,7 @@ export function NodesPage() {
           onRevoke={setRevoking}
         />
       )}
+      <Controllers />
       <EnrolDialog open={enrolling} onClose={() => router.push("/nodes")} nodes={fleet.nodes} />
       <ReplaceDialog name={replacing} nodes={fleet.nodes} onClose={() => setReplacing(null)} />
       <ControllerDialog

@@ -18,6 +18,7 @@ import { systemDeed } from "../audit.ts";
 import type { AgentHub, BundleResult } from "../hub/hub.ts";
 import type { ChangeFeed } from "../live/feed.ts";
 import type { LiveFleet } from "../live/live-fleet.ts";
+import type { Roster } from "../peers/roster.ts";
 import { hasEngine, healthProblem } from "./health.ts";
 import type { NewestBundles } from "./newest-bundles.ts";
 import { type Lane, orderOf, type Wave } from "./waves.ts";
@@ -31,6 +32,7 @@ export interface RolloutOptions {
   db: Pick<Db, "change" | "deployments" | "plans">;
   bundles: NewestBundles;
   hub: Pick<AgentHub, "pushBundle" | "isOnline">;
+  roster: Pick<Roster, "isRegrouping">;
   live: LiveFleet;
   feed: ChangeFeed;
   clock: Clock;
@@ -152,6 +154,9 @@ export class Rollouts {
 
   async #wave(deployment: DeploymentRow, wave: Wave): Promise<Halt | null> {
     const offline = () => wave.nodes.filter((node) => !this.#options.hub.isOnline(node));
+    // Taken for away, they would get their policy later, and nobody would wait for their health.
+    await this.#until(() => !this.#options.roster.isRegrouping || offline().length === 0, reconnectWithinMs);
+    if (this.#stop.signal.aborted) return null;
     if (wave.needsAllOnline && !(await this.#until(() => offline().length === 0, connectWithinMs))) {
       const why = `${listed(offline())} did not connect; a new pair starts only when both nodes are there. Connect them and apply again.`;
       return this.#stop.signal.aborted ? null : { state: "failed", why };

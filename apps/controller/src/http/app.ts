@@ -1,11 +1,10 @@
 /** Builds the HTTP application of the controller: one origin for console, API, sign-in and agents. */
 import { X509Certificate } from "node:crypto";
-import { createServer } from "node:https";
 import type { Services } from "@bulkhead/api";
 import type { Db } from "@bulkhead/db";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import helmet from "@fastify/helmet";
-import Fastify, { type FastifyInstance, type FastifyRequest, type FastifyServerFactory } from "fastify";
+import Fastify, { type FastifyInstance, type FastifyRequest } from "fastify";
 import { AttemptLimit } from "../attempt-limit.ts";
 import type { Auth } from "../auth/auth.ts";
 import type { Figures } from "../metrics/readings.ts";
@@ -40,7 +39,7 @@ export interface AppOptions {
   listeningUrl(): string;
   agent: AgentRouteOptions;
   /** Null = without TLS. */
-  tls: Pick<ServedCertificate, "certificate" | "key"> | null;
+  tls: Pick<ServedCertificate, "certificate"> | null;
   trustedProxies: readonly string[];
   consoleDir: string;
   publicUrl: string | null;
@@ -54,11 +53,9 @@ export async function buildApp(options: AppOptions): Promise<FastifyInstance> {
   const app = Fastify({
     bodyLimit: bodyMax,
     logger: false,
-    forceCloseConnections: true,
     // The path of a batch has the names of all its procedures.
     routerOptions: { maxParamLength: 4_000 },
     trustProxy: trustedProxies.length > 0 && [...trustedProxies],
-    ...(tls ? { serverFactory: withTls(tls) } : {}),
   });
   const actorOf = (request: FastifyRequest) => actorOfRequest(request, { db, auth, clock });
   // With TLS, whoever comes without it is this machine's own command line.
@@ -98,7 +95,6 @@ export async function buildApp(options: AppOptions): Promise<FastifyInstance> {
       status >= 500 ? "The controller failed to answer; its log names the cause." : error.message;
     return refuseRequest(reply, status, message);
   });
-  registerHealth(app, db);
   const certificateEnd = () =>
     tls === null ? null : new X509Certificate(tls.certificate).validToDate.getTime();
   registerMetrics(app, {
@@ -113,10 +109,6 @@ export async function buildApp(options: AppOptions): Promise<FastifyInstance> {
   await registerConsole(app, options.consoleDir);
   await app.ready();
   return app;
-}
-
-function withTls({ certificate, key }: NonNullable<AppOptions["tls"]>): FastifyServerFactory {
-  return (handler) => createServer({ cert: certificate, key }, handler);
 }
 
 /** What can be called without any proof and is written to the audit log. */
@@ -144,15 +136,4 @@ async function actorOfRequest(
   const [scheme, token] = (request.headers.authorization ?? "").split(" ");
   if (scheme?.toLowerCase() === "bearer") return token ? await actorOfToken({ db, clock }, token) : null;
   return request.headers.cookie ? await auth.actorOf(webHeaders(request)) : null;
-}
-
-function registerHealth(app: FastifyInstance, db: Pick<Db, "ping">): void {
-  app.get("/healthz", async () => ({ ok: true }));
-  app.get("/readyz", async (_request, reply) => {
-    const problem = await db.ping().then(
-      () => null,
-      () => "The database does not answer.",
-    );
-    return problem ? refuseRequest(reply, 503, problem) : { ok: true };
-  });
 }

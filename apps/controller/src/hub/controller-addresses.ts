@@ -1,8 +1,8 @@
 /**
  * Where agents are to look for this controller, told to them before it moves: kept in the database, sent over each link and again until
- * the agent has been there, and what each has answered. Agents of the first release cannot be told.
+ * the agent has been there, and what each has answered. The addresses of several controllers go the same way. Agents of the first release cannot be told.
  */
-import type { NewController } from "@bulkhead/api";
+import type { ControllerView, NewController } from "@bulkhead/api";
 import type { Db } from "@bulkhead/db";
 import type { ToController } from "@bulkhead/protocol";
 import type { Clock } from "@bulkhead/runtime";
@@ -13,8 +13,11 @@ import type { LinkSession } from "./link-session.ts";
 export const addressesKey = "controller-addresses";
 /** Who has not been there is asked to look again this often: the new address may begin to work at any time. */
 const askEveryMs = 30_000;
+/** As many as an agent takes, with room for those that it has. */
+const toldMax = 24;
 
 type Answer = Extract<ToController, { type: "addresses" }>;
+type Peer = Pick<ControllerView, "publicUrl" | "state">;
 
 interface Told {
   session: LinkSession | null;
@@ -27,6 +30,7 @@ export class ControllerAddresses {
   readonly #feed: ChangeFeed;
   readonly #nodes = new Map<string, Told>();
   #urls: readonly string[] = [];
+  #peers: readonly Peer[] = [];
 
   constructor(clock: Clock, feed: ChangeFeed) {
     this.#clock = clock;
@@ -46,6 +50,23 @@ export class ControllerAddresses {
   /** After it was stored. */
   replace(urls: readonly string[]): void {
     this.#urls = urls;
+    this.#askAll();
+  }
+
+  /** All controllers. One that was alone from its start tells nothing; the last of several does, so that agents forget the others. */
+  setPeers(peers: readonly Peer[]): void {
+    if (peers.length === 1 && this.#peers.length === 0) return;
+    this.#peers = peers;
+    this.#askAll();
+  }
+
+  /** Connected nodes that have tried this address in vain, or could not keep it. */
+  unreachedBy(peer: Peer): string[] {
+    if (this.#peers.length < 2) return [];
+    return [...this.#nodes].filter(([, told]) => misses(told, peer)).map(([node]) => node);
+  }
+
+  #askAll(): void {
     for (const told of this.#nodes.values()) {
       told.answer = null;
       this.#ask(told);
@@ -73,8 +94,11 @@ export class ControllerAddresses {
   /** Asks those again who have not been at a new address yet. Call it once a second. */
   remind(): void {
     const now = this.#clock.monotonicMs();
-    for (const [node, told] of this.#nodes)
-      if (now - told.askedMs >= askEveryMs && this.view(node)?.state !== "reached") this.#ask(told);
+    for (const [node, told] of this.#nodes) {
+      if (now - told.askedMs < askEveryMs) continue;
+      const isMoving = (this.view(node) ?? reached) !== reached;
+      if (isMoving || this.#peers.some((peer) => misses(told, peer))) this.#ask(told);
+    }
   }
 
   view(node: string): NewController | undefined {
@@ -90,9 +114,15 @@ export class ControllerAddresses {
 
   #ask(told: Told): void {
     told.askedMs = this.#clock.monotonicMs();
-    if (this.#urls.length > 0 && told.session?.speaker)
-      told.session.send({ type: "addresses", controllers: [...this.#urls] });
+    const all = new Set([...this.#urls, ...this.#peers.map(({ publicUrl }) => publicUrl)]);
+    if (all.size > 0 && told.session?.speaker)
+      told.session.send({ type: "addresses", controllers: [...all].slice(0, toldMax) });
   }
+}
+
+function misses({ session, answer }: Told, { publicUrl, state }: Peer): boolean {
+  if (session === null || answer === null || state === "offline") return false;
+  return answer.problem !== null || !answer.reached.includes(publicUrl);
 }
 
 const reached: NewController = {

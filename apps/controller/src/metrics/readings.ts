@@ -1,10 +1,18 @@
 /** What the controller tells Prometheus of the fleet and of itself: help, labels, and how to read it. Pure. */
-import type { AuditTargetView, ContactView, FleetSnapshot, MscsSnapshot, WlbsSnapshot } from "@bulkhead/api";
+import type {
+  AuditTargetView,
+  ContactView,
+  ControllerView,
+  FleetSnapshot,
+  MscsSnapshot,
+  WlbsSnapshot,
+} from "@bulkhead/api";
 import type { Incident } from "@bulkhead/core/incidents";
 import type { Metric, MetricRow } from "@bulkhead/net";
 
 export interface Figures {
   fleet: FleetSnapshot;
+  controllers: readonly ControllerView[];
   /** Those that last. */
   incidents: readonly Incident[];
   /** Nodes that a deployment is changing. */
@@ -128,6 +136,26 @@ function problems({ incidents }: Figures): MetricRow[] {
 }
 
 const controller = {
+  controller_active: {
+    kind: "gauge",
+    help: "1 for the active controller, 0 for the others.",
+    labels: ["controller", "version"],
+    read: ({ controllers }) =>
+      controllers.map(({ url, version, state }) => ({
+        labels: { controller: url, version },
+        value: flag(state === "active"),
+      })),
+  },
+  controller_ready: {
+    kind: "gauge",
+    help: "1 while the controller is active or could take over.",
+    labels: ["controller"],
+    read: ({ controllers }) =>
+      controllers.map(({ url, state, problem }) => ({
+        labels: { controller: url },
+        value: flag(state !== "offline" && problem === null),
+      })),
+  },
   audit_events_total: {
     kind: "counter",
     help: "Events in the audit log.",

@@ -100,6 +100,7 @@ function run(command: Command): void {
     databaseUrl: database,
     // A certificate is for a name: then there has to be one.
     publicUrl: settings.publicUrl ?? (tls && new URL(`https://${hostname()}:${port}`).origin),
+    peerUrl: settings.peerUrl,
     tls,
     trustedProxies,
     logLevel,

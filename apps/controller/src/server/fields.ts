@@ -19,6 +19,8 @@ export interface Settings {
   port: number;
   /** Null = the address that the caller used. */
   publicUrl: string | null;
+  /** Null = `publicUrl`. */
+  peerUrl: string | null;
   data: string;
   /** Null = a PostgreSQL of the controller's own. */
   database: string | null;
@@ -46,6 +48,11 @@ export const fields: { [K in keyof Settings]: Field<Settings[K]> } = {
   publicUrl: {
     option: "--public-url <url>",
     help: "where browsers and machines reach this controller",
+    read: readPublicUrl,
+  },
+  peerUrl: {
+    option: "--peer-url <url>",
+    help: "where other controllers of the same database reach this one (default: the public URL)",
     read: readPublicUrl,
   },
   data: {

@@ -28,6 +28,7 @@ export function settingsFrom({ file, options, env }: Sources): Settings {
     address: "127.0.0.1",
     port: 7700,
     publicUrl: null,
+    peerUrl: null,
     data: defaultDataDir(),
     database: null,
     certificate: null,

@@ -43,6 +43,8 @@ export type Command = Extract<ToAgent, { type: "command" }>;
 
 const quick = { timing: { backoffMs: 20, backoffMsMax: 100 }, statusEveryMs: 200 };
 
+const linkUrl = (baseUrl: string): string => `${baseUrl.replace(/^http/, "ws")}/agent/link`;
+
 export class FakeAgent {
   readonly signingKey: KeyObject;
   readonly sealingKey: KeyObject;
@@ -71,6 +73,9 @@ export class FakeAgent {
   readonly farewells: Refusal[] = [];
   /** Of the addresses that it is told: those that it "has reached". */
   reached: string[] = [];
+  /** What it was told last, and whether it dials there. */
+  controllers: string[] = [];
+  followsAddresses = false;
   baseUrl: string;
   readonly #options: FakeAgentOptions;
   #controllerKey: KeyObject | null = null;
@@ -132,7 +137,7 @@ export class FakeAgent {
   connect(): void {
     if (this.#link) return;
     this.#link = createLinkClient({
-      urls: [`${this.baseUrl.replace(/^http/, "ws")}/agent/link`],
+      urls: [linkUrl(this.baseUrl)],
       onOpen: () => {},
       onFrame: (text) => this.#receive(text),
       onClose: (reason) => {
@@ -190,6 +195,8 @@ export class FakeAgent {
         return void this.farewells.push(frame.value.refusal);
       case "addresses": {
         const { controllers } = frame.value;
+        this.controllers = controllers;
+        if (this.followsAddresses) this.#link?.aim(controllers.map(linkUrl));
         const reached = controllers.filter((url) => this.reached.includes(url));
         return this.send({ type: "addresses", controllers, reached, problem: null });
       }

@@ -45,11 +45,20 @@ export async function startRig(log: Logger = silentLogger, databaseUrl: string |
   // Open to the account that Postgres runs as when we are root: then the data lies here and goes with the rest.
   await chmod(dataDir, 0o755);
   const start = () => startOn(dataDir, { log, databaseUrl });
-  const agents: FakeAgent[] = [];
   const controller = await start().catch(async (error: unknown) => {
     await rm(dataDir, { recursive: true, force: true });
     throw error;
   });
+  return await rigOn(controller, dataDir, start);
+}
+
+/** Around a controller that runs. `start`: for `restart`. */
+export async function rigOn(
+  controller: Controller,
+  dataDir: string,
+  start: () => Promise<Controller> = () => Promise.reject(new Error("no way to start it")),
+): Promise<Rig> {
+  const agents: FakeAgent[] = [];
   const rig: Rig = {
     controller,
     dataDir,

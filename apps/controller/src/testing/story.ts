@@ -43,7 +43,7 @@ export function startStory(): Story {
   });
 }
 
-function storyOn(rigNow: () => Rig): Story {
+export function storyOn(rigNow: () => Rig): Story {
   const agents = new Map<string, FakeAgent>();
   const story: Story = {
     get rig() {

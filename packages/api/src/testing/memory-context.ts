@@ -151,7 +151,10 @@ function deployParts(
 function accountParts(
   context: MemoryContext,
   note: Note,
-): Pick<ApiContext, "incidents" | "contacts" | "work" | "audit" | "tokens" | "people" | "setup"> {
+): Pick<
+  ApiContext,
+  "incidents" | "contacts" | "controllers" | "work" | "audit" | "tokens" | "people" | "setup"
+> {
   return {
     incidents: {
       async list(query) {
@@ -175,6 +178,7 @@ function accountParts(
         return { hasArrived: true, answer: "250 OK" };
       },
     },
+    controllers: { list: () => [], forget: async (_by, url) => ({ forgotten: url }) },
     work: {
       async begin(_by, order) {
         note("work.begin", order);

@@ -61,6 +61,11 @@ async function prepare(
   return { url, name: facts.role, warning: excess && excessWarning(facts.role, excess) };
 }
 
+/** For a role that another controller with the same `secrets/` has prepared. */
+export function runtimeUrl(ownerUrl: string, role: string, secretsDir: string): string {
+  return urlAs(ownerUrl, role, readPassword(secretsDir, passwordFile) || "unknown");
+}
+
 /** The same server and database as another role, for every form of URL, those with a Unix socket included. */
 function urlAs(ownerUrl: string, role: string, password: string): string {
   const url = new URL(ownerUrl.replace("@/", "@localhost/"));

@@ -1,0 +1,61 @@
+"use client";
+/** The controllers of the fleet, where there are several. */
+import type { ControllerView } from "@bulkhead/api";
+import { controllerCondition } from "@bulkhead/api/conditions";
+import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
+import { Section } from "@bulkhead/ui/page.tsx";
+import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
+import { useMutation, useQuery } from "@tanstack/react-query";
+import { ActButton } from "../acts/act-button.tsx";
+import { TroubleNotice } from "../api/trouble-notice.tsx";
+import { useTRPC } from "../api/trpc.ts";
+import { ConditionView } from "../states/condition-view.tsx";
+
+const columns: Column<ControllerView>[] = [
+  {
+    header: "Controller",
+    value: ({ url }) => url,
+    cell: ({ url }) => <span className="font-medium">{url}</span>,
+  },
+  {
+    header: "State",
+    value: ({ state }) => state,
+    cell: (one) => <ConditionView condition={controllerCondition(one)} wide />,
+  },
+  { header: "Changed", value: ({ since }) => since, cell: ({ since }) => <TimeAgo at={since} /> },
+  { header: "Version", value: ({ version }) => version, cell: ({ version }) => version },
+];
+
+export function Controllers() {
+  const trpc = useTRPC();
+  const list = useQuery(trpc.controllers.list.queryOptions(undefined, { refetchInterval: 5_000 }));
+  const forget = useMutation(trpc.controllers.forget.mutationOptions({ onSuccess: () => list.refetch() }));
+  if (!list.data || list.data.length < 2) return null;
+  const acts: Column<ControllerView> = {
+    header: "",
+    align: "right",
+    cell: ({ url, state }) =>
+      state === "offline" ? (
+        <ActButton
+          needs="enrol"
+          size="sm"
+          aria-label={`Forget ${url}`}
+          onClick={() => forget.mutate({ url })}
+        >
+          Forget
+        </ActButton>
+      ) : null,
+  };
+  return (
+    <Section title="Controllers" note="All of them answer. If the active one ends, a standby takes over.">
+      <TroubleNotice error={forget.error ?? list.error} />
+      <DataTable
+        label="Controllers"
+        columns={[...columns, acts]}
+        rows={list.data}
+        rowKey={({ url }) => url}
+        initialSort="Controller"
+      />
+    </Section>
+  );
+}

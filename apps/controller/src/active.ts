@@ -1,0 +1,182 @@
+/** What only the active controller has: the database, the engine, the HTTP application, the agents' links, and the standbys' channels. */
+import { join } from "node:path";
+import { type Db, type FleetTies, keySetting } from "@bulkhead/db";
+import { createLinkServer } from "@bulkhead/net";
+import type { Clock } from "@bulkhead/runtime";
+import proxyAddr from "@fastify/proxy-addr";
+import { systemDeed } from "./audit.ts";
+import { createAuth } from "./auth/auth.ts";
+import { ClusterSecrets } from "./cluster-secrets.ts";
+import type { ControllerOptions } from "./controller.ts";
+import type { TakenDatabase } from "./database.ts";
+import { createEngine } from "./engine.ts";
+import { buildApp } from "./http/app.ts";
+import type { Backend, Doors } from "./http/doors.ts";
+import { channelPath } from "./peers/channel.ts";
+import type { LocalAccess, Member } from "./peers/messages.ts";
+import { openReception } from "./peers/reception.ts";
+import { Roster } from "./peers/roster.ts";
+import { sealedCopy } from "./peers/sealed-copy.ts";
+import { productDir, runtimesDir } from "./places.ts";
+import { RuntimePacker } from "./runtime-packer.ts";
+import { type Secrets, sharedDigests } from "./secrets.ts";
+import { openSetup } from "./services/setup.ts";
+import { actorOfToken, createLocalToken } from "./services/tokens.ts";
+import { keyPin, type ServedCertificate } from "./tls/certificate.ts";
+
+/** What a controller has in either role. */
+export interface Site {
+  /** Where people reach it. */
+  url: string;
+  self: Member;
+  doors: Doors;
+  certificate: ServedCertificate | null;
+  /** What `cli-token` holds, or "". */
+  localToken(): Promise<string>;
+  /** Writes the files by which programs of this machine find it. */
+  announce(access: LocalAccess): Promise<void>;
+}
+
+/** Steps run in reverse order. */
+export type OnStop = (step: () => unknown) => void;
+
+interface ActiveOptions extends ControllerOptions {
+  site: Site;
+  database: TakenDatabase;
+  secrets: Secrets;
+}
+
+/** A fleet of some thousand nodes, all of which may dial anew before their old links are known to be dead. */
+const linksMax = 8_192;
+
+/** A machine that lost its power says no goodbye: agents report every second, so eight of silence are enough. */
+const linkTiming = { pingPeriodMs: 2_500, silenceMsMax: 8_000 };
+
+export async function becomeActive(options: ActiveOptions, onStop: OnStop): Promise<void> {
+  const { site, database, secrets, clock, log, trustedProxies = [] } = options;
+  const { signingKey } = secrets;
+  const db = await database.open(secrets.directory);
+  await noteKey({ db, clock }, database.ties, secrets.keyId);
+  const digests = await sharedDigests(secrets.directory, signingKey);
+  const roster = new Roster({ db, self: site.self, digests, clock, log });
+  await roster.open();
+  onStop(() => roster.settled());
+  onStop(endWhenCutOff(options, roster));
+  const { engine, app } = await startApplication({ ...options, db, roster }, onStop);
+  const links = createLinkServer({
+    path: "/agent/link",
+    onConnection: (link) => engine.hub.accept(link),
+    timing: linkTiming,
+    connectionsMax: linksMax,
+    ...(trustedProxies.length === 0
+      ? {}
+      : { clientOf: (request) => proxyAddr(request, [...trustedProxies]) }),
+  });
+  let isOpen = true;
+  const backend: Backend = {
+    isOpen: () => isOpen,
+    request: (request, response) => app.routing(request, response),
+    upgrade(request, socket, head) {
+      if (isOpen && request.url === channelPath) reception.accept(socket);
+      else if (!isOpen || !links.handleUpgrade(request, socket, head)) socket.destroy();
+    },
+  };
+  const setupToken = await openSetup({ db, clock });
+  // The command line's token is made anew when its file is lost or it was revoked.
+  const accessFor = async (present: string): Promise<LocalAccess> => ({
+    localToken: (await actorOfToken({ db, clock }, present))
+      ? present
+      : await createLocalToken({ db, clock }),
+    setupToken: (await db.people.count()) === 0 ? setupToken : null,
+  });
+  const reception = openReception({ signingKey, backend, roster, accessFor, log });
+  onStop(async () => {
+    isOpen = false;
+    engine.hub.beginStop();
+    await links.close();
+    reception.close();
+    await site.doors.close();
+  });
+  const access = await accessFor(await site.localToken());
+  site.doors.serve(backend);
+  site.doors.readiness = async () => ({
+    role: "active",
+    problem: await db.ping().then(
+      () => null,
+      () => "The database does not answer.",
+    ),
+  });
+  await site.announce(access);
+}
+
+async function startApplication(options: ActiveOptions & { db: Db; roster: Roster }, onStop: OnStop) {
+  const { db, roster, site, secrets, dataDir, clock, log, publicUrl, trustedProxies = [] } = options;
+  const auth = createAuth({ client: db.authClient, secret: secrets.authSecret, publicUrl, log });
+  const clusterSecrets = await ClusterSecrets.open(secrets.directory);
+  await clusterSecrets.share(sealedCopy(db, secrets.signingKey));
+  // Whoever comes through a proxy sees the proxy's certificate.
+  const own = trustedProxies.length === 0 ? site.certificate : null;
+  const keyPinOfOwn = own?.authority ? keyPin(own) : null;
+  const engine = await createEngine({
+    db,
+    auth,
+    secrets,
+    clusterSecrets,
+    roster,
+    publicUrl,
+    clock,
+    log,
+    keyPin: keyPinOfOwn,
+  });
+  onStop(() => engine.close());
+  const app = await buildApp({
+    db,
+    auth,
+    servicesAt: (baseUrl) => engine.servicesAt(baseUrl),
+    figures: () => engine.figures(),
+    listeningUrl: () => site.url,
+    agent: {
+      agentDir: join(productDir, "agents/node"),
+      enroller: { db, signingKey: secrets.signingKey, clock, ...engine.enrolment },
+      packer: new RuntimePacker(dataDir, runtimesDir()),
+      publicUrl,
+      authority: own?.authority ?? null,
+    },
+    tls: site.certificate,
+    trustedProxies,
+    consoleDir: join(productDir, "apps/console/out"),
+    publicUrl,
+    clock,
+    log,
+  });
+  onStop(() => app.close());
+  return { engine, app };
+}
+
+/** Another controller may be active by now, and agents would stay with this one. One that is alone waits for its database. */
+function endWhenCutOff({ database, onDatabaseLost }: ActiveOptions, roster: Roster): () => void {
+  const timer = setInterval(() => {
+    if (database.isRecent() || !roster.hasOthers) return;
+    clearInterval(timer);
+    const message =
+      "This controller has been out of touch with the database for so long that another one may have taken over: start it again.";
+    onDatabaseLost({ isTaken: true, message });
+  }, 250);
+  return () => clearInterval(timer);
+}
+
+/** So that a later start with other keys is noticed. */
+async function noteKey(
+  { db, clock }: { db: Db; clock: Clock },
+  { keyId: known }: FleetTies,
+  keyId: string,
+): Promise<void> {
+  if (known === keyId && (await db.settings.get(keySetting)) === keyId) return;
+  const object = { kind: "controller", name: "controller" };
+  await db.change(async (tx) => {
+    await tx.settings.set(keySetting, keyId);
+    tx.audit.append(
+      systemDeed({ at: clock.nowMs(), action: "controller.key", object, outcome: "done", detail: { keyId } }),
+    );
+  });
+}

@@ -1,0 +1,47 @@
+/** `bulkhead server` as a process of its own, which a test may kill or freeze. */
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+import type { Controller } from "../controller.ts";
+import { readIfPresent } from "../secrets.ts";
+
+const main = join(import.meta.dirname, "../../../cli/src/main.ts");
+
+export interface ControllerProcess extends Controller {
+  child: ChildProcess;
+  /** Its exit code. */
+  ended: Promise<number | null>;
+  log(): string;
+}
+
+/** Rejects with its exit code and what it said, if it does not start. */
+export async function startProcess(
+  dataDir: string,
+  databaseUrl: string,
+  words: readonly string[] = [],
+): Promise<ControllerProcess> {
+  const file = join(dataDir, "controller.json");
+  rmSync(file, { force: true });
+  const own = ["--config", "/dev/null", "--data", dataDir, "--port", "0", "--lifeline"];
+  const child = spawn(process.execPath, [main, "server", ...own, ...words], {
+    env: { ...process.env, BULKHEAD_DATABASE_URL: databaseUrl },
+    stdio: ["pipe", "ignore", "pipe"],
+  });
+  let log = "";
+  child.stderr.on("data", (chunk) => (log += String(chunk)));
+  const ended = once(child, "close").then(() => child.exitCode);
+  for (; (await readIfPresent(file)) === null; await pause(50))
+    if (child.exitCode !== null || child.signalCode !== null) throw new Error(`${await ended}: ${log}`);
+  const { url, setupUrl = null } = JSON.parse(readFileSync(file, "utf8")) as {
+    url: string;
+    setupUrl?: string;
+  };
+  const stop = async () => {
+    child.kill("SIGTERM");
+    child.kill("SIGCONT");
+    await ended;
+  };
+  return { url, setupUrl, child, ended, stop, log: () => log };
+}
