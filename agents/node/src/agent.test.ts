@@ -93,6 +93,23 @@ describe("a linked agent", () => {
     });
   });
 
+  it("cuts the link at an order that comes again, is of an earlier link, or is not signed", async () => {
+    const agent = await bench.linkedAgent();
+    await bench.push(wlbsPolicy, 1);
+    const { controller } = bench;
+    const count = (kind: string) => controller.frames.filter(({ type }) => type === kind).length;
+    const plain = { type: "command", id: "c-1", verb: "wlbs.stop", args: {} } as const;
+    const signed = JSON.stringify(controller.sign(plain));
+    controller.sendText(signed);
+    await controller.frame("commandResult");
+    for (const text of [signed, signed, JSON.stringify(plain)]) {
+      const hellos = count("hello");
+      controller.sendText(text);
+      await until("a new link", () => count("hello") > hellos && agent.facts().linked);
+    }
+    expect(count("commandResult")).toBe(1);
+  });
+
   it("reports changed inventory, such as a daemon that somebody started", async () => {
     await bench.linkedAgent();
     bench.seen = ["mscs"];

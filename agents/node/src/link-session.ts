@@ -8,7 +8,12 @@ import {
   type BundleEnvelope,
   type CommandVerb,
   type Handshake,
+  isOrder,
   newNonce,
+  type OpenOrder,
+  type Order,
+  orderOpener,
+  type Parsed,
   parseToAgent,
   parseToController,
   type Speaker,
@@ -85,7 +90,7 @@ type Stage =
   | { name: "closed" }
   | { name: "open" }
   | { name: "proving"; handshake: Handshake }
-  | { name: "ready" };
+  | { name: "ready"; openOrder: OpenOrder };
 
 class Session implements LinkSession {
   readonly #options: LinkSessionOptions;
@@ -158,7 +163,7 @@ class Session implements LinkSession {
     if (this.#stage.name === "open" && frame.value.type === "challenge") this.#hello(frame.value.nonce);
     else if (this.#stage.name === "proving" && frame.value.type === "welcome")
       this.#welcome(this.#stage.handshake, frame.value.signature);
-    else if (this.#stage.name === "ready") this.#dispatch(frame.value);
+    else if (this.#stage.name === "ready") this.#dispatch(frame.value, this.#stage.openOrder);
     else this.#drop(`"${frame.value.type}" is out of turn`);
   }
 
@@ -170,6 +175,7 @@ class Session implements LinkSession {
     const said: ToController = {
       ...hello,
       ...applied(),
+      wantsSignedOrders: true,
       speaker: { ...speaker, address, controller: this.controller },
     };
     this.#client.send(JSON.stringify(said));
@@ -179,16 +185,22 @@ class Session implements LinkSession {
     if (!verifyWelcome(handshake, signature, this.#options.identity.controllerKey))
       return this.#drop("the controller could not prove that it is ours");
     this.#cancelTimeout();
-    this.#stage = { name: "ready" };
+    this.#stage = { name: "ready", openOrder: orderOpener(handshake, this.#options.identity.controllerKey) };
     this.#options.onReady();
   }
 
-  #dispatch(frame: ToAgent): void {
+  #dispatch(frame: ToAgent, openOrder: OpenOrder): void {
     if (frame.type === "bundle") this.#options.onBundle(frame.envelope);
-    else if (frame.type === "command") this.#options.onCommand(frame);
-    else if (frame.type === "addresses") this.#options.onAddresses(frame.controllers);
-    else if (frame.type === "farewell") this.#farewell(frame.refusal);
-    else this.#drop(`"${frame.type}" is out of turn`);
+    else if (frame.type === "order") this.#obey(openOrder(frame.envelope));
+    else this.#drop(`"${frame.type}" is ${isOrder(frame) ? "not signed" : "out of turn"}`);
+  }
+
+  #obey(opened: Parsed<Order>): void {
+    if (!opened.ok) return this.#drop(`An order is refused. ${opened.problem}`);
+    const order = opened.value;
+    if (order.type === "command") this.#options.onCommand(order);
+    else if (order.type === "addresses") this.#options.onAddresses(order.controllers);
+    else this.#farewell(order.refusal);
   }
 
   #farewell(refusal: Refusal): void {

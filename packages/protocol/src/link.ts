@@ -90,9 +90,8 @@ const controllerUrl = z.url({ protocol: /^https?$/ }).max(2048);
 
 const controllerUrls = z.array(controllerUrl).max(32);
 
-export const toAgent = z.discriminatedUnion("type", [
-  z.object({ type: z.literal("challenge"), nonce: idText }),
-  z.object({ type: z.literal("welcome"), signature, now: count }),
+/** All that makes an agent do something, beside a bundle. */
+export const order = z.discriminatedUnion("type", [
   /**
    * Where this controller is reached, best address first. The agent keeps what it has until it has
    * come by one of these. This frame and the next are only for agents whose hello names a speaker; others cut the link for them.
@@ -100,7 +99,6 @@ export const toAgent = z.discriminatedUnion("type", [
   z.object({ type: z.literal("addresses"), controllers: controllerUrls.min(1) }),
   /** The last word before the controller closes the link for good: the agent shows it, and dials again only after minutes. */
   z.object({ type: z.literal("farewell"), refusal }),
-  z.object({ type: z.literal("bundle"), envelope: bundleEnvelope }),
   z.object({
     type: z.literal("command"),
     id: idText,
@@ -108,6 +106,17 @@ export const toAgent = z.discriminatedUnion("type", [
     // A policy as JSON is the longest.
     args: z.record(name, z.string().max(256_000)),
   }),
+]);
+export type Order = z.infer<typeof order>;
+
+export const toAgent = z.discriminatedUnion("type", [
+  z.object({ type: z.literal("challenge"), nonce: idText }),
+  z.object({ type: z.literal("welcome"), signature, now: count }),
+  z.object({ type: z.literal("bundle"), envelope: bundleEnvelope }),
+  /** An `Order`, see `signed-orders.ts`. */
+  z.object({ type: z.literal("order"), envelope: bundleEnvelope }),
+  // As they are, only for agents whose hello does not have `wantsSignedOrders`.
+  ...order.options,
 ]);
 export type ToAgent = z.infer<typeof toAgent>;
 
@@ -137,6 +146,8 @@ export const toController = z.discriminatedUnion("type", [
     appliedDigest: idText.exactOptional(),
     /** Absent: an agent of the first release. */
     speaker: speaker.exactOptional(),
+    /** It takes no others, so nothing is won by removing this on the way. Absent: it cannot read signed ones. */
+    wantsSignedOrders: z.boolean().exactOptional(),
     /**
      * It only wants to know whether this is its controller and knows it; it is welcomed and hangs up, and the node's link stays as it
      * is.

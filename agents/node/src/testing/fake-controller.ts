@@ -15,11 +15,13 @@ import {
   keyFingerprint,
   newNonce,
   newTokenSecret,
+  orderSigner,
   parseEnrolRequest,
   parseToController,
   parseToken,
   publicKeyText,
   readPublicKey,
+  type SignOrder,
   sealSecrets,
   signBundle,
   signWelcome,
@@ -51,6 +53,8 @@ export class FakeController {
   aheadMs = 0;
   /** Answers enrolments with far too much. */
   isEndless = false;
+  /** Of the present link. */
+  sign: SignOrder = (frame) => frame;
   #connection: LinkConnection | null = null;
   #server: Server = createServer();
   #links = createLinkServer({ path: "/agent/link", onConnection: (connection) => this.#accept(connection) });
@@ -115,7 +119,7 @@ export class FakeController {
   }
 
   send(frame: ToAgent): void {
-    if (!this.#connection?.send(JSON.stringify(frame))) throw new Error("there is no link");
+    if (!this.#connection?.send(JSON.stringify(this.sign(frame)))) throw new Error("there is no link");
   }
 
   sendText(text: string): void {
@@ -176,7 +180,9 @@ export class FakeController {
     if (!key.ok || !verifyHello(handshake, hello.signature, key.value)) return connection.close(1008, "who?");
     const welcome: ToAgent = { type: "welcome", signature: signWelcome(handshake, this.welcomeKey), now: 1 };
     connection.send(JSON.stringify(welcome));
-    if (hello.isQuestion !== true) this.#connection = connection;
+    if (hello.isQuestion) return;
+    this.#connection = connection;
+    if (hello.wantsSignedOrders) this.sign = orderSigner(handshake, this.signingKey);
   }
 
   #seal(secrets: BundleSecrets, binding: { node: string; generation: number }): string {

@@ -8,8 +8,10 @@ import { closeCodes, type LinkConnection } from "@bulkhead/net";
 import {
   type Handshake,
   newNonce,
+  orderSigner,
   parseToController,
   readPublicKey,
+  type SignOrder,
   type Speaker,
   type StatusReport,
   signWelcome,
@@ -79,6 +81,7 @@ export class LinkSession {
   #framesInWindow = 0;
   #closeReason = "";
   #hello: Hello | null = null;
+  #sign: SignOrder = (frame) => frame;
   #lastFrameMs = 0;
   readonly #gate = new ReportGate();
 
@@ -122,7 +125,7 @@ export class LinkSession {
   }
 
   send(frame: ToAgent): boolean {
-    return this.#options.connection.send(JSON.stringify(frame));
+    return this.#options.connection.send(JSON.stringify(this.#sign(frame)));
   }
 
   close(reason: string, code: number = closeCodes.policy): void {
@@ -175,6 +178,7 @@ export class LinkSession {
     }
     if (!this.#options.connection.isOpen) return;
     this.#hello = hello;
+    if (hello.wantsSignedOrders) this.#sign = orderSigner(handshake, signingKey);
     this.send({ type: "welcome", signature: signWelcome(handshake, signingKey), now: clock.nowMs() });
     if (hello.isQuestion) return;
     this.#node = hello.node;

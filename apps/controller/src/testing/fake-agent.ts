@@ -14,8 +14,12 @@ import {
   type EnrolResponse,
   generateKey,
   type InventoryReport,
+  isOrder,
   newNonce,
+  type OpenOrder,
   openSecrets,
+  orderOpener,
+  type Parsed,
   parseEnrolResponse,
   parseToAgent,
   publicKeyText,
@@ -80,6 +84,7 @@ export class FakeAgent {
   readonly #options: FakeAgentOptions;
   #controllerKey: KeyObject | null = null;
   #link: LinkClient | null = null;
+  #openOrder: OpenOrder | null = null;
   #nonce = "";
   #challenge = "";
   #timer: NodeJS.Timeout | null = null;
@@ -181,6 +186,11 @@ export class FakeAgent {
 
   #receive(text: string): void {
     const frame = parseToAgent(text);
+    if (frame.ok && this.speaker && isOrder(frame.value)) throw new Error("an order is not signed");
+    this.#take(frame);
+  }
+
+  #take(frame: Parsed<ToAgent>): void {
     if (!frame.ok) throw new Error(frame.problem);
     switch (frame.value.type) {
       case "challenge":
@@ -189,6 +199,9 @@ export class FakeAgent {
         return this.#welcome(frame.value.signature);
       case "bundle":
         return this.#bundle(frame.value);
+      case "order":
+        if (!this.#openOrder) throw new Error("an agent of the first release cannot read a signed order");
+        return this.#take(this.#openOrder(frame.value.envelope));
       case "command":
         return this.#command(frame.value);
       case "farewell":
@@ -223,7 +236,7 @@ export class FakeAgent {
       signature,
       appliedGeneration: this.generation,
       ...(this.tellsBundle && this.envelope ? { appliedDigest: bundleDigest(this.envelope) } : {}),
-      ...(this.speaker ? { speaker: this.speaker } : {}),
+      ...(this.speaker ? { speaker: this.speaker, wantsSignedOrders: true } : {}),
     });
   }
 
@@ -232,6 +245,7 @@ export class FakeAgent {
     if (!this.#controllerKey || !verifyWelcome(handshake, signature, this.#controllerKey)) {
       throw new Error("the controller did not prove itself");
     }
+    this.#openOrder = this.speaker ? orderOpener(handshake, this.#controllerKey) : null;
     this.isWelcome = true;
     this.reportInventory();
     this.report();

@@ -1,0 +1,48 @@
+import { expect, it } from "vitest";
+import { newNonce } from "./challenge.ts";
+import { generateKey } from "./keys.ts";
+import type { BundleEnvelope, Order, ToAgent } from "./link.ts";
+import { parseToAgent } from "./parse.ts";
+import { orderOpener, orderSigner } from "./signed-orders.ts";
+import { signText } from "./signed-text.ts";
+
+const key = generateKey("ed25519");
+const link = { node: "web-1", challenge: newNonce(), nonce: newNonce() };
+const stop: Order = { type: "command", id: "c-1", verb: "wlbs.stop", args: {} };
+
+function received(frame: ToAgent): BundleEnvelope {
+  const read = parseToAgent(JSON.stringify(frame));
+  if (!read.ok || read.value.type !== "order") throw new Error("it is no signed order");
+  return read.value.envelope;
+}
+
+it("an order counts once, and not after a later one", () => {
+  const sign = orderSigner(link, key);
+  const open = orderOpener(link, key);
+  const [first, second] = [received(sign(stop)), received(sign(stop))];
+  expect(open(second)).toEqual({ ok: true, value: stop });
+  expect([open(second).ok, open(first).ok]).toEqual([false, false]);
+});
+
+it.each(["node", "challenge", "nonce"])("an order does not count on a link with another %s", (part) => {
+  const open = orderOpener({ ...link, [part]: "other" }, key);
+  expect(open(received(orderSigner(link, key)(stop)))).toMatchObject({
+    problem: expect.stringContaining("for another node"),
+  });
+});
+
+it("refuses another key, a changed order, and what was signed for another purpose", () => {
+  const good = received(orderSigner(link, key)(stop));
+  const open = orderOpener(link, key);
+  const bad = [
+    received(orderSigner(link, generateKey("ed25519"))(stop)),
+    { ...good, payload: btoa(atob(good.payload).replace("wlbs.stop", "wlbs.start")) },
+    signText(atob(good.payload).replace("link-order", "agent-update"), key),
+  ];
+  expect([...bad, good].map((envelope) => open(envelope).ok)).toEqual([false, false, false, true]);
+});
+
+it("the longest argument fits into a frame", () => {
+  const long: Order = { ...stop, args: { policy: '"'.repeat(256_000) } };
+  expect(orderOpener(link, key)(received(orderSigner(link, key)(long))).ok).toBe(true);
+});
