@@ -52,6 +52,25 @@ it("has no development packages and no path of this machine", () => {
   expect(licences).toMatch(/^react .* \(MIT\)/m);
 });
 
+it("has the lab with its start, and what fetches a PostgreSQL", () => {
+  expect(bulkhead("lab", "--port", "many")).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining("--port many is not a port."),
+  });
+  expect(bulkhead("lab", "kil", "web-1")).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining("unknown command 'kil'"),
+  });
+  expect(bulkhead("lab", "kill", "web-1").stderr).toBe(
+    `No lab runs from ${work}/.local/share/bulkhead-lab. Start it with bulkhead lab.\n`,
+  );
+  const check = spawnSync(process.execPath, [path.join(work, "package/dist/lab.mjs"), "check"], bare());
+  expect(JSON.parse(check.stdout)).toHaveProperty("possible");
+  expect(fs.readdirSync(path.join(work, "package/packages/db/postgres-package"))).toContain(
+    "package-lock.json",
+  );
+});
+
 it("runs a controller, its console, what agents fetch, and the command line", async () => {
   const data = path.join(work, "data");
   server = spawn(process.execPath, [program, "server", "--data", data, "--port", "0", "--lifeline"], {

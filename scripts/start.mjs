@@ -1,6 +1,7 @@
 /**
  * `npm start`: from a fresh clone to a console that shows a real fleet. Plain Node without dependencies: it installs what
- * is missing, builds what is stale, starts the parts in order and stops them in the opposite one.
+ * is missing, builds what is stale, starts the parts in order and stops them in the opposite one. The package has it too,
+ * for `bulkhead lab`.
  */
 import fs from "node:fs";
 import { ask, canAsk } from "./lib/ask.mjs";
@@ -9,6 +10,7 @@ import { Instance } from "./lib/instance.mjs";
 import { interrupted, stopOnSignals } from "./lib/interrupt.mjs";
 import { prepareLab, startLab } from "./lib/lab.mjs";
 import { readOptions, usage } from "./lib/options.mjs";
+import { isInstalled } from "./lib/product.mjs";
 import { removeData } from "./lib/remove-data.mjs";
 import {
   checkSpace,
@@ -44,10 +46,12 @@ async function run({ options, instance, parts }) {
   await checkPort(options);
   if (options.reset) await reset(options);
   checkSpace(options.data, dataBytesMin);
-  await setUpPackages();
-  await setUpControllerBuilds();
-  if (!options.databaseUrl) await setUpPostgres();
-  await setUpConsole();
+  if (!isInstalled) {
+    await setUpPackages();
+    await setUpControllerBuilds();
+    if (!options.databaseUrl) await setUpPostgres();
+    await setUpConsole();
+  }
   const check = options.withLab
     ? await prepareLab({ assumeYes: options.yes })
     : { possible: false, why: "It is left out by --no-lab." };

@@ -27,7 +27,7 @@ const usage = `Usage: npm test -- [options]
 
   --only LIST   parts to run, comma separated: static, unit, machines, lab, browser (default all)
   --long        real packets in full: 32 hosts, 100,000 flows, 5,000 connections; and on bare Debian 12 and 13 the story of the
-                machines and that of an installed controller (half an hour more)
+                machines and that of an installed controller; the package from git, with its lab and updates (40 minutes more)
   --keep        keep the data directory of the lab and browser tests
   --help        this text
 `;
@@ -144,6 +144,9 @@ async function machines(check, long) {
   await setUpConsole();
   await onMachines("");
   if (!long) return;
+  const chromium = await findChromium();
+  if (chromium === null) tally.skip(stories.packaged, "no Chromium is here and none could be installed");
+  else await onMachines("", "packaged", { CHROMIUM_PATH: chromium });
   const hasTool = await installSystemPackages({
     packages: (await attempt("mmdebstrap", ["--version"])).code === 0 ? [] : ["mmdebstrap"],
     purpose: "bare machines",
@@ -159,16 +162,18 @@ async function machines(check, long) {
 const stories = {
   machines: "A story on machines of their own",
   installed: "The story of an installed controller",
+  packaged: "The story of the package from the repository",
 };
 
 /** `suite`: the machines run that Debian; empty = the system of this machine. */
-async function onMachines(suite, story = "machines") {
+async function onMachines(suite, story = "machines", more = {}) {
   const directory = path.join(work, `${story}-${suite}`);
   const env = {
     BULKHEAD_DATA: path.join(directory, "data"),
-    BULKHEAD_LAB_DATA: path.join(directory, "lab"),
+    BULKHEAD_LAB_DATA: path.join(directory, story === "packaged" ? "data" : "lab"),
     BULKHEAD_URL: `http://127.0.0.1:${await freePort()}`,
     BULKHEAD_SUITE: suite,
+    ...more,
   };
   await vitest(`${stories[story]} ${suite}`.trim(), `e2e/src/${story}/vitest.config.ts`, env);
   tally.one(

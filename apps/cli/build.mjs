@@ -12,7 +12,7 @@ const here = path.dirname(fileURLToPath(import.meta.url));
 const root = path.resolve(here, "../..");
 
 /** CommonJS packages inside the bundle still ask for Node's own modules with `require`. */
-const requireBanner =
+export const requireBanner =
   'import { createRequire as bulkheadRequire } from "node:module"; const require = bulkheadRequire(import.meta.url);';
 
 /**
@@ -20,11 +20,12 @@ const requireBanner =
  * @param {string} options.outdir
  * @param {string} options.place  folder of the checkout in whose place it will be
  * @param {string} [options.version]  of an installed program; in a checkout it has none
+ * @param {Record<string, string>} [options.others]  more programs that share its parts: name and source
  * @returns {Promise<string[]>} the files of the checkout that are in it
  */
-export async function bundleProgram({ outdir, place, version }) {
+export async function bundleProgram({ outdir, place, version, others }) {
   const { metafile } = await build({
-    entryPoints: { bulkhead: path.join(here, "src/main.ts") },
+    entryPoints: { bulkhead: path.join(here, "src/main.ts"), ...others },
     outdir,
     absWorkingDir: root,
     bundle: true,

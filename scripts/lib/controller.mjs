@@ -4,6 +4,7 @@ import net from "node:net";
 import path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { Child } from "./child.mjs";
+import { programFile, startCommand } from "./product.mjs";
 import { root, runtimeNode, youngSpace } from "./setup.mjs";
 import { Halt, step } from "./steps.mjs";
 
@@ -21,7 +22,7 @@ export async function checkPort({ host, port }) {
     if (error.code === "EADDRINUSE")
       throw new Halt(
         `Port ${port} is already in use.`,
-        `Stop what listens there, or choose another: npm start -- --port ${port < 65_535 ? port + 1 : 7700}`,
+        `Stop what listens there, or choose another: ${startCommand} --port ${port < 65_535 ? port + 1 : 7700}`,
       );
     if (error.code === "EADDRNOTAVAIL" || error.syscall === "getaddrinfo")
       throw new Halt(
@@ -47,7 +48,7 @@ export async function startController({ options, instance, parts }) {
     const child = new Child({
       name: "controller",
       file: await runtimeNode(),
-      args: [youngSpace, "apps/controller/src/main.ts", ...args, "--lifeline"],
+      args: [youngSpace, programFile("controller"), ...args, "--lifeline"],
       cwd: root,
       env: options.databaseUrl ? { BULKHEAD_DATABASE_URL: options.databaseUrl } : {},
       logFile: path.join(logs, "controller.log"),

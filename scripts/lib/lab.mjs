@@ -3,6 +3,7 @@ import path from "node:path";
 import { installSystemPackages } from "./apt.mjs";
 import { Child } from "./child.mjs";
 import { refuseWhenInterrupted } from "./interrupt.mjs";
+import { programFile } from "./product.mjs";
 import { attempt } from "./run.mjs";
 import { root, runtimeNode } from "./setup.mjs";
 import { say } from "./steps.mjs";
@@ -20,7 +21,7 @@ export async function prepareLab({ assumeYes }) {
 }
 
 async function labCheck() {
-  const { stdout, output } = await attempt(await runtimeNode(), ["apps/lab/src/main.ts", "check"], {
+  const { stdout, output } = await attempt(await runtimeNode(), [programFile("lab"), "check"], {
     cwd: root,
   });
   try {
@@ -47,7 +48,7 @@ export async function startLab({ options, instance, parts }) {
   const child = new Child({
     name: "lab",
     file: await runtimeNode(),
-    args: ["apps/lab/src/main.ts", "up", ...labOptions(options)],
+    args: [programFile("lab"), "up", ...labOptions(options)],
     cwd: root,
     logFile: path.join(options.data, "logs", "lab.log"),
     onLine(line) {

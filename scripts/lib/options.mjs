@@ -1,17 +1,18 @@
 /** The options of `npm start`: everything that can be refused before anything is touched is refused here. */
 import { isIP } from "node:net";
 import path from "node:path";
+import { isInstalled, startCommand } from "./product.mjs";
 import { root } from "./setup.mjs";
 import { Halt, say } from "./steps.mjs";
 import { readWords } from "./words.mjs";
 
-export const usage = `Usage: npm start -- [options]
+export const usage = `Usage: ${startCommand} [options]
 
   --port N               port of console and API (default 7700)
   --host ADDRESS         address of this machine to listen on (default 127.0.0.1: only this machine and a reverse
                          proxy on it get in; 0.0.0.0 and :: mean every address)
   --public-url URL       where browsers and nodes reach the controller, for example https://bulkhead.example.org
-  --data DIR             where data, secrets and logs are kept (default .bulkhead in this checkout)
+  --data DIR             where data, secrets and logs are kept (default ${isInstalled ? "~/.local/share/bulkhead-lab" : ".bulkhead in this checkout"})
   --database-url URL     your own PostgreSQL instead of the embedded one; with a password in it better
                          as the environment variable BULKHEAD_DATABASE_URL, which nobody else can see
   --log-level LEVEL      of the controller: debug, info (default), warn or error
@@ -45,6 +46,8 @@ export function readOptions() {
     // For programs that start us: the facts as one line of JSON, and an end when standard input ends.
     announce: { type: "boolean", default: false },
     lifeline: { type: "boolean", default: false },
+    // From `bulkhead lab`: other commands find this data directory by themselves.
+    "usual-data": { type: "boolean", default: false },
     help: { type: "boolean", default: false },
   };
   const values = readWords(options, usage);
@@ -57,6 +60,7 @@ export function readOptions() {
     logLevel: readLogLevel(values["log-level"]),
     data: readData(values.data),
     databaseUrl: readDatabaseUrl(values["database-url"]),
+    isUsualData: values["usual-data"],
     withLab: !values["no-lab"],
     pairs: readPairs(values.pairs),
     tokenMs: readToken(values["token-ms"]),

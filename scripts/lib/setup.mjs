@@ -96,10 +96,8 @@ export async function setUpPostgres() {
   const isFresh = () => fs.existsSync(path.join(readStamp("postgres") ?? "-", "postgres"));
   await unlessFresh(isFresh, async (onStart) => {
     const program = ["packages/db/src/postgres/install-programs.ts"];
-    const cure =
-      "Check the network, install PostgreSQL 18 yourself, or give a database of your own with --database-url.";
     const node = await runtimeNode();
-    const place = await step("PostgreSQL", () => run(node, program, { cwd: root, cure, onStart }));
+    const place = await step("PostgreSQL", () => run(node, program, { cwd: root, onStart }));
     writeStamp("postgres", place.trim());
   });
 }

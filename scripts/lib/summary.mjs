@@ -1,12 +1,13 @@
 /** What is said when all is up: where to go, what there is, what to try, how to end it. For somebody who sees it first. */
 import os from "node:os";
 import { defaultData } from "./options.mjs";
+import { isInstalled } from "./product.mjs";
 import { say } from "./steps.mjs";
 
 /** @param {{ url: string, setupUrl?: string, lab: object, seconds: number, options: object }} facts */
 export function summarise({ url, setupUrl, lab, seconds, options }) {
   const { data, publicUrl, withLab } = options;
-  const command = `npx bulkhead${data === defaultData ? "" : ` --data ${quoted(data)}`}`;
+  const command = `${isInstalled ? "" : "npx "}bulkhead${data === defaultData || options.isUsualData ? "" : ` --data ${quoted(data)}`}`;
   const rows = [["Console", url]];
   if (setupUrl)
     rows.push(
@@ -23,7 +24,10 @@ export function summarise({ url, setupUrl, lab, seconds, options }) {
   rows.push(...reachRows(url, options));
   if (!withLab) rows.push(["Next", `${command} nodes token NAME   (README, "Enrol a real machine")`]);
   else rows.push(...(lab.isUp ? labRows(lab, command) : [["Lab", `does not run. ${lab.why}`]]));
-  rows.push(["Command line", `${command} nodes   (in this directory, in another terminal)`]);
+  rows.push([
+    "Command line",
+    `${command} nodes   (${isInstalled ? "" : "in this directory, "}in another terminal)`,
+  ]);
   rows.push(["Data, logs", data]);
   say(
     `\n  Ready after ${seconds.toFixed(0)} s.\n\n${rows.map(row).join("\n")}\n\n` +

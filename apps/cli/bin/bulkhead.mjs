@@ -53,10 +53,16 @@ function startAnother() {
   }
   // The certificate authorities in the machine's store are trusted, as by the agents; a Node that cannot do it goes without.
   const knowsStore = pinned !== null || process.allowedNodeEnvironmentFlags.has("--use-system-ca");
-  const argv = [...(knowsStore ? ["--use-system-ca"] : []), program(), ...process.argv.slice(2)];
+  // The second as `youngSpace` of scripts/lib/setup.mjs.
+  const argv = [
+    ...(knowsStore ? ["--use-system-ca"] : []),
+    "--max-semi-space-size=16",
+    program(),
+    ...process.argv.slice(2),
+  ];
   const child = spawn(pinned ?? process.execPath, argv, { stdio: "inherit" });
   // A terminal tells both; a service manager or a script tells this process alone.
-  process.on("SIGINT", () => {});
+  process.on("SIGINT", () => process.stdin.isTTY || child.kill("SIGINT"));
   for (const signal of ["SIGTERM", "SIGHUP"]) process.on(signal, () => child.kill(signal));
   child.on("error", (error) => {
     console.error(`Node does not start (${error.message}). Run npm start once; it installs what is missing.`);

@@ -1,5 +1,5 @@
 /** Every command of `bulkhead`, with the options that all of them take. */
-import { defaultDataDir, installedVersion } from "@bulkhead/controller/places";
+import { installedVersion } from "@bulkhead/controller/places";
 import { Command, Help, Option } from "commander";
 import { addAlerts } from "./commands/alerts.ts";
 import { addAudit } from "./commands/audit.ts";
@@ -16,9 +16,10 @@ import { addUsers } from "./commands/users.ts";
 import { addWlbs } from "./commands/wlbs.ts";
 import { addWork } from "./commands/work.ts";
 import type { GlobalOptions } from "./connect.ts";
+import { labDataDir, usualDataDir } from "./data-dirs.ts";
 import type { Session } from "./session.ts";
 
-const defaultData = process.env.BULKHEAD_DATA ?? defaultDataDir();
+const defaultData = process.env.BULKHEAD_DATA ?? usualDataDir();
 
 export function build(session: Session): Command {
   const program = new Command("bulkhead")
@@ -89,7 +90,9 @@ function globalOptions(action: Command): GlobalOptions {
   for (let at: Command | null = action; at !== null; at = at.parent)
     given.unshift(at.opts<Partial<GlobalOptions>>());
   const isUsualData = !process.env.BULKHEAD_DATA && given.every(({ data }) => data === undefined);
-  return Object.assign({ data: defaultData, isUsualData, json: false }, ...given) as GlobalOptions;
+  const isOfLab = [action, action.parent].some((command) => command?.name() === "lab");
+  const data = isUsualData && isOfLab ? labDataDir() : defaultData;
+  return Object.assign({ data, isUsualData, json: false }, ...given) as GlobalOptions;
 }
 
 /** What stands behind the name of such a command belongs to another program. */

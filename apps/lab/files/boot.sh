@@ -72,7 +72,7 @@ mkdir -p run/lab/src/apps/lab run/lab/src/node_modules
 : >> run/lab/node
 mount --bind "$NODE_BINARY" run/lab/node || fail "no runtime"
 mount --bind "$CHECKOUT/apps/lab" run/lab/src/apps/lab || fail "no programs"
-mount --bind "$CHECKOUT/node_modules" run/lab/src/node_modules || fail "no libraries"
+[ ! -d "$CHECKOUT/node_modules" ] || mount --bind "$CHECKOUT/node_modules" run/lab/src/node_modules || fail "no libraries"
 [ ! -e /proc/net/if_inet6 ] || echo 'listen [::]:80 default_server ipv6only=on backlog=4096;' > run/lab/listen6.conf
 # The controller's secrets are not the node's to read.
 [ ! -d ".$DATA" ] || quiet mount -t tmpfs -o ro,mode=700 hidden ".$DATA"

@@ -9,6 +9,9 @@ import { preflight } from "./preflight.ts";
 import { type LinkName, linkNames, pairChoices, type Tier } from "./topology.ts";
 import { type UpOptions, up } from "./up.ts";
 
+// After a plain `su`, root has the PATH of a user.
+process.env["PATH"] = `${process.env["PATH"] ?? "/usr/bin:/bin"}:/usr/sbin:/sbin`;
+
 const program = new Command("lab")
   .description("A real fleet of network namespaces on this machine.")
   .enablePositionalOptions();

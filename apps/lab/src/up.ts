@@ -70,7 +70,8 @@ function whyNotSystem({ system, fleet }: UpOptions, { systemd }: Preflight): str
 }
 
 function start(options: UpOptions, possible: Preflight, controlGroup: string | null): ChildProcess {
-  const main = fileURLToPath(new URL("./main.ts", import.meta.url));
+  // This same program, be it source or bundle.
+  const main = process.argv[1] ?? "";
   const reaper = fileURLToPath(new URL("../files/first.sh", import.meta.url));
   const fabric = ["sh", reaper, process.execPath, "--disable-warning=ExperimentalWarning", main, "fabric"];
   const facts = [

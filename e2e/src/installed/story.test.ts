@@ -4,8 +4,9 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { Background } from "../machines/background.ts";
 import { bareSystem } from "../machines/bare-system.ts";
-import { checkout, command } from "../machines/readme.ts";
-import { typed, webServer, well } from "../machines/steps.ts";
+import { nextRelease } from "../machines/next-release.ts";
+import { checkout, command, nginxSite } from "../machines/readme.ts";
+import { typed, visits, webServer, well } from "../machines/steps.ts";
 import { type Ended, inNode, lab, labData, program, until, vip } from "../system.ts";
 
 const suite = process.env["BULKHEAD_SUITE"] ?? "trixie";
@@ -105,6 +106,18 @@ describe(`an installed controller on ${suite}`, () => {
     expect((await inNode("client", ["curl", "-fsS", `http://${vip}/whoami`])).stdout).toMatch(/^web-[12]$/m);
   });
 
+  it("updates their agents over its TLS, and no connection fails", async () => {
+    const visited = await visits();
+    await at(first, nextRelease("/usr/lib/bulkhead", "99.0.0"));
+    await until(
+      "the controller to have it",
+      async () => (await at(first, "bulkhead nodes")).includes("outdated") || null,
+    );
+    expect(await at(first, "bulkhead nodes update")).toContain("All 2 agents are up to date.");
+    expect(await visited()).toMatch(/^0 of /);
+    for (const node of hosts) expect(await at(node, "readlink /opt/bulkhead/agent")).toContain("99.0.0");
+  });
+
   it("goes on with the same fleet on another machine, from a backup", async () => {
     const secret = `echo "correct horse battery" > ${passphrase}`;
     await at(first, `${secret}; bulkhead server backup fleet.backup --passphrase-file ${passphrase}`);
@@ -126,5 +139,27 @@ describe(`an installed controller on ${suite}`, () => {
     await online(second);
     await deploy(second, 80);
     expect((await inNode("client", ["curl", "-fsS", `http://${vip}/whoami`])).stdout).toMatch(/^web-[12]$/m);
+  });
+
+  it("moves behind nginx as the manual sets it up, and still sees who calls", async () => {
+    const address = `https://${first}`;
+    await at(second, `bulkhead nodes controller ${address}`);
+    for (const node of hosts)
+      await until(`${node} to know it`, () => at(node, `grep '"${address}"' /etc/bulkhead/agent.json`));
+    writeFileSync(handOver(second, "bulkhead.conf"), nginxSite("/var/lib/bulkhead-server"));
+    const edits = `s,^publicUrl:.*,publicUrl: ${address},; s,^address:.*,address: 127.0.0.1,; s,^certificate:.*,trustedProxies: 127.0.0.1,`;
+    await at(second, `cp bulkhead.conf /etc/nginx/conf.d && sed -i '${edits}' /etc/bulkhead/server.yaml`);
+    await at(second, "systemctl restart nginx bulkhead");
+    await online(second);
+    await deploy(second, 20);
+    await at(second, "bulkhead wlbs stop web:web-1 && bulkhead wlbs start web:web-1");
+    const mistyped = JSON.stringify({ email: "ada@example.org", password: "not her password" });
+    await at(
+      "client",
+      `curl -sk --interface 10.77.0.207 --json '${mistyped}' https://${second}/api/auth/sign-in/email`,
+    );
+    await until("the client's address in the audit log", () =>
+      at(second, "bulkhead audit list --json | grep -F 10.77.0.207"),
+    );
   });
 });

@@ -51,3 +51,10 @@ export function command(pattern: RegExp, own: Partial<Own> = {}): string {
     .replaceAll("my-fleet.yaml", own.fleetFile ?? "$&")
     .replaceAll(/\bNAME\b/g, own.node ?? "$&");
 }
+
+/** The configuration of nginx as docs/site.md has it, with the certificate of a controller's own authority in `data`. */
+export function nginxSite(data: string): string {
+  const page = readFileSync(join(checkout, "docs/site.md"), "utf8");
+  const [, site = ""] = /^```nginx\n(.*?)^```$/ms.exec(page) ?? [];
+  return site.replaceAll(/\/etc\/ssl\/\w+\/bulkhead/g, `${data}/secrets/tls/server`);
+}

@@ -4,7 +4,9 @@
  */
 import fs from "node:fs";
 import path from "node:path";
-import { bundleProgram } from "../../../apps/cli/build.mjs";
+import { build } from "esbuild";
+import { bundleProgram, requireBanner } from "../../../apps/cli/build.mjs";
+import { sources } from "../product.mjs";
 import { run } from "../run.mjs";
 import { root } from "../setup.mjs";
 import { Halt } from "../steps.mjs";
@@ -18,6 +20,10 @@ const copied = [
   "README.md",
   "docs",
   "prisma/migrations",
+  "packages/db/postgres-package",
+  "apps/lab/files",
+  "apps/lab/fleet.yaml",
+  "apps/lab/fleet-pair-2.yaml",
   "agents/node/install.sh.template",
   "agents/node/dist/agent.tgz",
   "agents/node/dist/manifest.json",
@@ -38,10 +44,44 @@ export async function layOut(directory, consoleDir = path.join(root, "apps/conso
     outdir: path.join(directory, "dist"),
     place: path.join(root, "dist"),
     version: manifest.version,
+    others: sources,
   });
+  await addLab(directory);
   fs.writeFileSync(path.join(directory, "third-party-licences.txt"), licences(inputs));
-  fs.writeFileSync(path.join(directory, "package.json"), `${JSON.stringify(packageManifest(), null, 2)}\n`);
+  writeManifest(directory);
   refuseOwnPlace(directory);
+}
+
+/** Its start, with the modules that this imports, and the programs of its nodes, each in one file under the name that its unit has. */
+async function addLab(directory) {
+  const common = { absWorkingDir: root, bundle: true, format: "esm", platform: "node" };
+  const start = await build({ ...common, entryPoints: ["scripts/start.mjs"], write: false, metafile: true });
+  for (const name of Object.keys(start.metafile.inputs))
+    fs.cpSync(path.join(root, name), path.join(directory, name));
+  await build({
+    ...common,
+    entryPoints: ["apps/lab/src/webapp.ts", "apps/lab/src/traffic.ts"],
+    outdir: path.join(directory, "apps/lab/src"),
+    outExtension: { ".js": ".ts" },
+    banner: { js: requireBanner },
+  });
+}
+
+export const runtime = `node_modules/node-linux-${process.arch}`;
+
+/** For a package whose Node npm does not fetch. Only Linux has one. @param {string} directory */
+export function addRuntime(directory) {
+  if (process.platform !== "linux") return;
+  for (const file of ["package.json", "LICENSE", "bin/node"])
+    fs.cpSync(path.join(root, runtime, file), path.join(directory, runtime, file));
+  writeManifest(directory, { bundleDependencies: manifest.bundleDependencies });
+}
+
+function writeManifest(directory, more = {}) {
+  fs.writeFileSync(
+    path.join(directory, "package.json"),
+    `${JSON.stringify({ ...packageManifest(), ...more }, null, 2)}\n`,
+  );
 }
 
 /** What names this checkout works on this machine alone, and tells others about it. */

@@ -4,9 +4,9 @@ import fs from "node:fs";
 import path from "node:path";
 import { run } from "../run.mjs";
 import { root, youngSpace } from "../setup.mjs";
+import { addRuntime, runtime } from "./content.mjs";
 
 const scripts = path.join(root, "scripts/lib/package/debian");
-const runtime = `node_modules/node-linux-${process.arch}`;
 
 /** Debian's words for the processors that there is a Node for. */
 const architectures = { x64: "amd64", arm64: "arm64" };
@@ -41,8 +41,7 @@ export async function packForDebian(content, target) {
     return full;
   };
   fs.cpSync(content, place("usr/lib/bulkhead"), { recursive: true });
-  for (const file of ["package.json", "LICENSE", "bin/node"])
-    fs.copyFileSync(path.join(root, runtime, file), place(`usr/lib/bulkhead/${runtime}/${file}`));
+  addRuntime(place("usr/lib/bulkhead"));
   fs.renameSync(path.join(tree, "usr/lib/bulkhead/docs"), place("usr/share/doc/bulkhead"));
   fs.writeFileSync(place("usr/share/doc/bulkhead/copyright"), copyright(content));
   fs.writeFileSync(place("usr/bin/bulkhead"), command, { mode: 0o755 });

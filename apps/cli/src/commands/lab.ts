@@ -1,14 +1,18 @@
-/** `bulkhead lab ...`: the lab that npm start brought up, over its control socket (docs/lab.md). */
+/** `bulkhead lab` runs the lab; `bulkhead lab VERB` asks the one that runs, over its control socket (docs/lab.md). */
 import fs from "node:fs";
 import net from "node:net";
 import path from "node:path";
+import { installedVersion } from "@bulkhead/controller/places";
 import { type Command, Option } from "commander";
 import { Failure } from "../failure.ts";
 import { print } from "../output.ts";
 import type { Session } from "../session.ts";
+import { addStart } from "./lab-start.ts";
 
 /** Longest path that a unix socket address holds, with its final zero byte. */
 const socketPathMax = 107;
+
+const howToStart = installedVersion === null ? "npm start" : "bulkhead lab";
 
 const faults = [
   ["kill", "power a node off"],
@@ -17,7 +21,9 @@ const faults = [
 ] as const;
 
 export function addLab(program: Command, session: Session): void {
-  const lab = program.command("lab").description("cause faults in the lab, and show its state");
+  const lab = program
+    .command("lab")
+    .description("run a console and a real fleet on this machine; with a command, cause faults in it");
   for (const [verb, description] of faults) {
     lab
       .command(verb)
@@ -57,6 +63,7 @@ export function addLab(program: Command, session: Session): void {
       process.stderr.write(stderr ?? "");
       if (code !== 0) process.exitCode = 1;
     });
+  addStart(lab, session);
 }
 
 /** Faults that take more than a node's name. */
@@ -124,7 +131,9 @@ function ask({
     socket.on("data", (chunk) => {
       text += chunk.toString("utf8");
     });
-    socket.on("error", () => reject(new Failure(`No lab runs from ${dataDir}. Start it with npm start.`)));
+    socket.on("error", () =>
+      reject(new Failure(`No lab runs from ${dataDir}. Start it with ${howToStart}.`)),
+    );
     socket.on("close", () => {
       const answer = parse(text);
       if (answer === null) reject(new Failure("The lab closed the connection without an answer."));

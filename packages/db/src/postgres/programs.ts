@@ -1,4 +1,4 @@
-/** Where the programs of the embedded server are: those of the system, or those that `install-programs.ts` has fetched. */
+/** Where the programs of the embedded server are: those of the system, or those that `fetch-programs.ts` has fetched. */
 import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";

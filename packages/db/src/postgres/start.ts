@@ -9,10 +9,11 @@ import { createInterface } from "node:readline";
 import pg from "pg";
 import { type Account, serverAccount } from "./account.ts";
 import { explainFailure } from "./explain.ts";
+import { ensurePrograms } from "./fetch-programs.ts";
 import { makePrivateDir, removeUnfinished } from "./fresh.ts";
 import { chooseDataDir, choosePort, makePassword, putAside, readPassword } from "./layout.ts";
 import { clearLeftover, endServer, noteOwner, portOfRunning } from "./leftover.ts";
-import { findPrograms, type Programs, postgresMajor } from "./programs.ts";
+import { type Programs, postgresMajor } from "./programs.ts";
 
 export interface EmbeddedPostgresOptions {
   dataDir: string;
@@ -50,11 +51,7 @@ const environment = { LC_ALL: "C", TZ: "UTC", PATH: process.env["PATH"] ?? "/usr
 /** Makes the database if there is none, ends an orphan of a killed start, starts the server. Errors say what to do. */
 export async function startEmbeddedPostgres(options: EmbeddedPostgresOptions): Promise<EmbeddedPostgres> {
   const account = serverAccount();
-  const programs = findPrograms();
-  if (programs === null)
-    throw new Error(
-      `PostgreSQL ${postgresMajor} is not on this machine. Install it (in a checkout npm start does that), or give a database of your own, PostgreSQL 15 or newer: database: in server.yaml, or BULKHEAD_DATABASE_URL.`,
-    );
+  const programs = ensurePrograms();
   const dataDir = chooseDataDir(options.dataDir, account);
   const { log, isDurable = true } = options;
   const server: Server = { dataDir, account, programs, isDurable, log };

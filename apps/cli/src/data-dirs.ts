@@ -1,0 +1,17 @@
+/** Which data directory a command means when nobody names one. An installed lab has its own: it must never enrol into a real fleet. */
+import { existsSync } from "node:fs";
+import { homedir } from "node:os";
+import { join } from "node:path";
+import { defaultDataDir, installedVersion } from "@bulkhead/controller/places";
+
+export function labDataDir(): string {
+  if (installedVersion === null) return defaultDataDir();
+  return join(process.env["XDG_DATA_HOME"] || join(homedir(), ".local/share"), "bulkhead-lab");
+}
+
+/** Whether this machine has a controller beside that of the lab, running or not. */
+export const hasServer = (): boolean => existsSync(defaultDataDir());
+
+export function usualDataDir(): string {
+  return !hasServer() && existsSync(join(labDataDir(), "controller.json")) ? labDataDir() : defaultDataDir();
+}
