@@ -25,6 +25,7 @@ Before=bulkhead-agent.service
 Type=oneshot
 ExecStart=/bin/sh -c "${goBack}"
 `,
+    { flush: true },
   );
   symlinkSync(file, wanted);
   return remove;

@@ -112,6 +112,8 @@ async function place({ release, paths }: ChangeOptions, name: string): Promise<v
           throw new Error("it does not run with the Node.js of this machine; run the install command there");
         },
       );
+      // After a power cut the link could else lead to empty files.
+      await execute("sync", readdirSync(stage, { recursive: true, encoding: "utf8" }), { cwd: stage });
       chmodSync(stage, 0o755);
       renameSync(stage, folder);
     } finally {
