@@ -1,4 +1,5 @@
 /** Deletes what a data directory holds, and the database that is kept elsewhere when its account cannot get in there. */
+import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import fs from "node:fs";
 import path from "node:path";
@@ -29,6 +30,8 @@ export function removeData(dataDir) {
     .digest("hex")
     .slice(0, 12);
   const elsewhere = `/var/lib/bulkhead-pg-${mark}`;
+  // The kernel leaves work directories of overlays without any rights, which stops everybody but root.
+  if (process.getuid() !== 0) spawnSync("chmod", ["-R", "u+rwX", path.join(dataDir, "lab")]);
   for (const target of [...ours.map((name) => path.join(dataDir, name)), elsewhere, `${elsewhere}.old`]) {
     fs.rmSync(target, { recursive: true, force: true });
   }
