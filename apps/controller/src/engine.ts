@@ -260,6 +260,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     controllers: controllers.list(),
     incidents: incidents.lasting,
     changing: rollouts.changing.size,
+    database: await db.figures(),
     auditEvents: (await db.audit.head()).seq,
     auditTargets: forwarder.targets,
     contacts: notifier.contacts,

@@ -117,6 +117,9 @@ describe("the live picture", () => {
     expect(lines).toContain('bulkhead_node_online{node="db-1",service="mscs",cluster="data"} 1');
     expect(lines).toContain('bulkhead_cluster_hosts{cluster="web"} 3');
     expect(lines).toContain("bulkhead_nodes_changing 0");
+    expect(lines).toContain('bulkhead_deployments{state="running"} 0');
+    expect(lines).toContainEqual(expect.stringMatching(/^bulkhead_deployments\{state="done"\} [1-9]/));
+    expect(lines).toContainEqual(expect.stringMatching(/^bulkhead_database_size_bytes \d{7,}$/));
     expect(lines.some((line) => line.startsWith("process_resident_memory_bytes "))).toBe(true);
   });
 

@@ -5,6 +5,7 @@
  */
 import type { AuditEvent, AuditFilter } from "@bulkhead/core/audit";
 import { type Client, type Connections, connect } from "./client.ts";
+import { readFigures } from "./figures.ts";
 import { Groups } from "./groups.ts";
 import { isRetryable, refusalFromError } from "./refusals.ts";
 import { ChangeWithoutAudit, RefusedByDatabase } from "./refused.ts";
@@ -80,6 +81,7 @@ export function openDatabase(url: string, mayChange: () => Promise<void> = async
     async ping() {
       await pool.query("select 1");
     },
+    figures: () => readFigures(connections),
     close: connections.close,
   };
 }

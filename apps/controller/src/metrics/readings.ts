@@ -9,8 +9,9 @@ import type {
 } from "@bulkhead/api";
 import type { Incident } from "@bulkhead/core/incidents";
 import type { Metric, MetricRow } from "@bulkhead/net";
+import { type DatabaseFigures, ofDatabase } from "./database-readings.ts";
 
-export interface Figures {
+export interface Figures extends DatabaseFigures {
   fleet: FleetSnapshot;
   controllers: readonly ControllerView[];
   /** Those that last. */
@@ -192,4 +193,10 @@ const controller = {
 } satisfies Record<string, Metric<Figures>>;
 
 /** By name, without `bulkhead_`. */
-export const metrics: Record<string, Metric<Figures>> = { ...nodes, ...services, ...faults, ...controller };
+export const metrics: Record<string, Metric<Figures>> = {
+  ...nodes,
+  ...services,
+  ...faults,
+  ...controller,
+  ...ofDatabase,
+};
