@@ -44,7 +44,7 @@ function stepKey(step: Step): string {
   if (step.what === "done") return `done ${step.deed.seq}`;
   return step.what === "told"
     ? `told ${step.notice.contact} ${step.notice.what}`
-    : `${step.what} ${step.trouble.key}`;
+    : `${step.what} ${step.trouble.key} ${step.at}`;
 }
 
 function StepItem({ step }: { step: Step }) {

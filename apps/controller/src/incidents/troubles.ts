@@ -61,6 +61,7 @@ const findingExtents: Readonly<Record<string, Extent>> = {
   "probe-fails-everywhere": "all",
   "probe-not-made": "all",
   "media-disconnected": "all",
+  "no-interface": "all",
   "beats-blocked": "all",
   "clock-skew": "all",
   deaf: "all",
@@ -113,8 +114,11 @@ function hostTroubles(host: WlbsHostSnapshot, { cluster, place, fleet }: Around)
   if (status?.state !== "converged") return [];
   if (!status.leaseAlive)
     return say("lease", `${node} takes no new clients: its kernel lease has run out.`, { by });
+  // It keeps its buckets if the probe fails everywhere, which is a finding of the cluster.
   return status.rules
-    .filter(({ health, state }) => health === "failing" && state === "enabled")
+    .filter(
+      ({ health, state, ownedCount }) => health === "failing" && state === "enabled" && ownedCount === 0,
+    )
     .flatMap(({ name, healthText }) =>
       say(`probe ${name}`, `${node} takes no new clients of ${name}: its probe fails.`, {
         severity: "warn",

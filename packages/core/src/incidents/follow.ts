@@ -71,15 +71,24 @@ function goOn(
   { present, now }: { present: readonly Trouble[]; now: number },
 ): void {
   const byKey = new Map(present.map((trouble) => [trouble.key, trouble]));
-  const known = new Set(before.troubles.map(({ key }) => key));
+  // What comes back after a calm may have another cause, so it gets an entry of its own while there is room.
+  const room = troublesMax - before.troubles.length;
+  const latest = new Map(before.troubles.map((trouble) => [trouble.key, trouble]));
+  const lasting = [...latest.values()].filter(({ endedAt }) => room === 0 || now - (endedAt ?? now) < calmMs);
+  const known = new Set(lasting.map(({ key }) => key));
   const more = present
     .filter(({ key }) => !known.has(key))
-    .slice(0, troublesMax - known.size)
-    .map(recorded);
+    .slice(0, room)
+    .map((trouble) =>
+      recorded({ ...trouble, since: Math.max(trouble.since, latest.get(trouble.key)?.endedAt ?? 0) }),
+    );
+  const kept = before.troubles.map((old) =>
+    lasting.includes(old) ? renewed(old, byKey.get(old.key), now) : old,
+  );
   const incident: Incident = {
     ...before,
     place: present[0]?.place ?? before.place,
-    troubles: inOrder([...before.troubles.map((old) => renewed(old, byKey.get(old.key), now)), ...more]),
+    troubles: inOrder([...kept, ...more]),
   };
   const endedAt = Math.max(...incident.troubles.map((trouble) => trouble.endedAt ?? now));
   if (present.length === 0 && now - endedAt >= calmMs) {
@@ -88,9 +97,7 @@ function goOn(
     return;
   }
   step.open.push(incident);
-  const graver = incident.troubles.filter(({ key, severity }) =>
-    before.troubles.some((old) => old.key === key && old.severity !== severity),
-  );
+  const graver = kept.filter(({ severity }, index) => severity !== before.troubles[index]?.severity);
   const news = [...graver, ...more];
   if (news.length > 0) step.news.push({ what: "more", incident, troubles: news });
 }

@@ -80,6 +80,24 @@ it("tells that a warning has become an error, once", () => {
   expect(told).toEqual(["0 begin data: protection", "1 more data: protection"]);
 });
 
+it("keeps both times and both causes of what comes back after a calm", () => {
+  const standing = trouble("probe", 0);
+  const later = 5_000 + calmMs;
+  const again = trouble("blocked", later, { text: "A switch." });
+  const { open, told } = play([
+    [1_000, [standing, trouble("blocked", 1_000, { text: "A firewall.", severity: "error" })]],
+    [5_000, [standing]],
+    [later, [standing, again]],
+    [later + 1, [standing, again]],
+    [later + 2, [standing]],
+  ]);
+  expect(told).toEqual(["1000 begin data: probe blocked", `${later} more data: blocked`]);
+  expect(open[0]?.troubles.slice(1)).toMatchObject([
+    { text: "A firewall.", beganAt: 1_000, endedAt: 5_000 },
+    { text: "A switch.", beganAt: later, endedAt: later + 2 },
+  ]);
+});
+
 it("names its place", () => {
   expect(placeText({ place })).toBe("Pair data");
   expect(placeText({ place: { kind: "wall", name: "wall", nodes: [] } })).toBe("The wall");
