@@ -5,6 +5,7 @@
 import type { FleetSnapshot, PairCause } from "@bulkhead/api";
 import type { MscsCluster } from "@bulkhead/api/conditions";
 import {
+  stuckCure,
   stuckNodes,
   type WlbsCluster,
   wlbsClusterCondition,
@@ -14,7 +15,6 @@ import { roleOrder, type StateRole } from "@bulkhead/ui/state.tsx";
 import { weaknessView } from "../mscs/troubles.ts";
 import { mscsViewPath, nodePath, wlbsPath } from "../places.ts";
 import { isBreach } from "../states/breaches.ts";
-import { confirmOffLine } from "../states/cli.ts";
 import { nodeTopics } from "../states/other-states.ts";
 
 export interface Alert {
@@ -158,7 +158,7 @@ function pairAlerts(pair: MscsCluster): Alert[] {
 function stuckWords(pair: MscsCluster, node: string): Pick<Alert, "text" | "cure"> {
   return {
     text: `${node} is lost and could not be fenced, so its groups do not start on the other node.`,
-    cure: `Repair its fence device. Or make sure on site that ${node} is powered off, and only then confirm it: ${confirmOffLine(pair.name, node)}`,
+    cure: stuckCure(pair.name, node),
   };
 }
 

@@ -1,7 +1,7 @@
 "use client";
 /** What is wrong with a pair, above every view of it: first what waits for a person, then what the next failure would cost. */
 import type { MscsCluster } from "@bulkhead/api/conditions";
-import { type StuckNode, stuckNodes } from "@bulkhead/api/conditions";
+import { confirmOffLine, type StuckNode, stuckNodes } from "@bulkhead/api/conditions";
 import { plural } from "@bulkhead/core/format";
 import { buttonLook } from "@bulkhead/ui/button.tsx";
 import { CopyBlock } from "@bulkhead/ui/copy.tsx";
@@ -11,7 +11,6 @@ import Link from "next/link";
 import { ActButton } from "../acts/act-button.tsx";
 import { listed } from "../acts/consequence.ts";
 import { mscsViewPath } from "../places.ts";
-import { confirmOffLine } from "../states/cli.ts";
 import { nodeAct, nodeBlockedBy, nodeVerbLabels } from "./acts/node-acts.ts";
 import type { PairAct } from "./acts/pair-act.ts";
 import { fencedAt } from "./quorum/quorum-model.ts";

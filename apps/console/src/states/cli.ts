@@ -91,9 +91,3 @@ export const restoreLine = (planHash: string) => `bulkhead restore ${planHash.sl
 /** With the head it also finds a cut-off end. */
 export const auditVerifyLine = (file: string, head: { seq: number; hash: string } | undefined) =>
   `bulkhead audit verify ${file}${head ? ` --head ${head.seq}:${head.hash}` : ""}`;
-
-/** What a person types after he has seen that the node is off. */
-export function confirmOffLine(pair: string, node: string): string {
-  const order = { verb: "confirmOff", object: { kind: "node", name: node } } as const;
-  return mscsCommandLine(pair, { ...order, to: null, mode: null, deadlineS: null }, true);
-}

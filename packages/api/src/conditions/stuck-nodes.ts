@@ -26,3 +26,12 @@ export function stuckNodes({ view }: MscsCluster): StuckNode[] {
     return last ? [{ node: name, attempts: failed.length, lastAt: last.completed, groups }] : [];
   });
 }
+
+/** What a person types after seeing that the node is off. */
+export function confirmOffLine(pair: string, node: string): string {
+  return `bulkhead mscs confirm-off ${pair}:${node} --yes`;
+}
+
+export function stuckCure(pair: string, node: string): string {
+  return `Repair its fence device. Or make sure on site that ${node} is powered off, and only then confirm it: ${confirmOffLine(pair, node)}`;
+}

@@ -47,3 +47,15 @@ test("a pair that has been seen is protected, or said not to be", () => {
   expect(showText({ ...seen, protection: faulty }, 0)).toContain("NOT PROTECTED\n  There is no witness");
   expect(showText({ ...pair, protection: faulty }, 0)).toContain("NOT PROTECTED");
 });
+
+test("a node that could not be fenced comes with the command that confirms it as off", () => {
+  const stuck = {
+    ...view,
+    engineBlind: null,
+    nodes: [{ name: "db-2", state: "unclean" }],
+    fenceHistory: [{ target: "db-2", status: "failed", completed: "2026-11-23 06:25:28Z" }],
+  } as typeof view;
+  expect(showText({ ...pair, view: stuck }, 0)).toMatch(
+    /How to fix: .* bulkhead mscs confirm-off data:db-2 --yes/,
+  );
+});

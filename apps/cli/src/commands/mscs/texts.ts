@@ -1,17 +1,12 @@
 /** Pairs as text for a terminal. Pure: times come from the snapshot. */
 import type { DriftAnswer, MscsSnapshot } from "@bulkhead/api";
-import { groupCondition, mscsClusterCondition } from "@bulkhead/api/conditions";
+import { groupCondition, mscsClusterCondition, stuckCure, stuckNodes } from "@bulkhead/api/conditions";
 import type { FailoverRecord, ResourceView } from "@bulkhead/core/mscs";
 import { ago, conditionLine, table } from "../../output.ts";
 
 /** The short form: nodes, groups and resources. `at`: the time of the snapshot, epoch milliseconds. */
 export function groupsText(pair: MscsSnapshot, at: number): string {
-  return [
-    headText(pair),
-    ...ageLine(pair, at),
-    ...conditionLine(mscsClusterCondition(pair)),
-    groupTable(pair),
-  ].join("\n");
+  return [headText(pair), ...ageLine(pair, at), ...conditionLines(pair), groupTable(pair)].join("\n");
 }
 
 /** Everything that is known of a pair. */
@@ -22,7 +17,7 @@ export function showText(pair: MscsSnapshot, at: number): string {
     ...ageLine(pair, at),
     protectionText(pair),
     ...protection.why.map((line) => `  ${line}`),
-    ...conditionLine(mscsClusterCondition(pair)),
+    ...conditionLines(pair),
     "",
     groupTable(pair),
     "",
@@ -55,6 +50,11 @@ function nodeState(view: MscsSnapshot["view"], node: string): string {
   const seen = view?.nodes.find(({ name }) => name === node);
   if (!seen) return "unknown";
   return seen.pause === null ? seen.state : `${seen.state} (${seen.pause})`;
+}
+
+function conditionLines(pair: MscsSnapshot): string[] {
+  const cures = stuckNodes(pair).map(({ node }) => `  How to fix: ${stuckCure(pair.name, node)}`);
+  return [...conditionLine(mscsClusterCondition(pair)), ...cures];
 }
 
 /** Reports come each second; what is older than some of them is said. */
