@@ -160,3 +160,12 @@ test("a drain with a deadline is cut there", async () => {
   expect(second.status().state).toBe("stopped");
   expect(second.kernel.current).toBeNull();
 });
+
+test("drainstop counts a connection that was opened a moment before", async () => {
+  using cluster = new TestCluster();
+  const [, second] = await pair(cluster);
+  second.kernel.open = [connectionTo(80)];
+  const { message } = await second.half.command("wlbs.drainstop", {});
+  expect(message).toContain("; 1 is open.");
+  expect(second.status().drain).toMatchObject({ openConnections: 1, estimateS: null });
+});

@@ -9,6 +9,7 @@ import type { CommandResult, HeartbeatKey } from "@bulkhead/protocol";
 import { type HalfContext, startTaskLoop, type TaskLoop } from "@bulkhead/runtime";
 import { type Args, runCommand } from "./commands.ts";
 import type { DriverStatus, Finding, Sorting } from "./driver/driver-types.ts";
+import { sortingOf } from "./driver/sorting.ts";
 import { memberOf } from "./member.ts";
 import { Memory } from "./memory.ts";
 import type { Link, SupervisedDriver, WlbsPorts } from "./ports.ts";
@@ -114,6 +115,8 @@ export class WlbsHost {
     };
     const ground = { driver: this.#driver, status, policy: () => this.#policy };
     try {
+      // At rest the count may be seconds old, and who reads "0 are open" reboots.
+      if (verb === "wlbs.drainstop" || verb === "wlbs.drain") await this.#countNow();
       return await runCommand(ground, verb, args);
     } catch (error) {
       return { code: "failed", message: errorText(error) };
@@ -185,6 +188,12 @@ export class WlbsHost {
   get #isDraining(): boolean {
     const machine = this.#reported?.machine;
     return !machine || machine.drain !== null || machine.state !== "converged" || machine.drainingCount > 0;
+  }
+
+  /** If it fails, the next sample says why. */
+  async #countNow(): Promise<void> {
+    const plane = await this.#driver.plane();
+    if (plane) await this.#countConnections(sortingOf(plane)).catch(() => undefined);
   }
 
   async #countConnections(sorting: Sorting): Promise<void> {

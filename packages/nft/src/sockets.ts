@@ -41,9 +41,15 @@ export function connectionsTo(vips: readonly string[], tables: string): Connecti
 /** The same from this machine's tables, in whatever thread it is asked. A kernel without IPv6 has no second table. */
 export async function readConnections(vips: readonly string[]): Promise<Connection[]> {
   const tables = await Promise.all(
-    ["tcp", "tcp6"].map((name) => readFile(`/proc/thread-self/net/${name}`, "utf8").catch(() => "")),
+    ["tcp", "tcp6"].map((name) => readFile(`/proc/thread-self/net/${name}`, "utf8").catch(emptyIfMissing)),
   );
   return connectionsTo(vips, tables.join("\n"));
+}
+
+/** A table that cannot be read is not empty: a drain would end, and cut what is open. */
+function emptyIfMissing(error: NodeJS.ErrnoException): string {
+  if (error.code === "ENOENT") return "";
+  throw error;
 }
 
 /** The kernel prints words as its own processor reads them; both x86-64 and arm64 are little endian. */

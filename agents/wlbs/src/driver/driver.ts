@@ -30,11 +30,11 @@ import type {
   Finding,
   Orders,
   Sample,
-  Sorting,
 } from "./driver-types.ts";
 import { KernelLane } from "./kernel-lane.ts";
 import { LapseLog } from "./lapse-log.ts";
 import { MachineShell } from "./machine-shell.ts";
+import { sortingOf } from "./sorting.ts";
 import { StatusGate } from "./status-gate.ts";
 
 const repairPeriodMs = 5_000;
@@ -321,14 +321,4 @@ export class WlbsDriver implements Driver {
     if (Object.keys(counts).length > 0)
       this.#shell.tell({ kind: "rejected", counts, last: rejections.last() });
   }
-}
-
-/** Without the clients of extended affinity, of which there may be thousands. */
-function sortingOf({ generation, vips, rules, hashSeed }: DataPlane): Sorting {
-  return {
-    generation,
-    vips: vips.map(({ address }) => address),
-    rules: rules.map((rule) => ({ ...rule, sticky: null })),
-    hashSeed,
-  };
 }
