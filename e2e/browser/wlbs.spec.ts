@@ -74,9 +74,10 @@ async function chooseByKeyboard(name: string): Promise<void> {
   const item: Locator = page.getByRole("menuitem", { name });
   await expect(item).toBeVisible();
   await expect(async () => {
-    await page.keyboard.press("ArrowDown");
+    // On a busy machine the last key may have led there only now.
+    if ((await item.and(page.locator(":focus")).count()) === 0) await page.keyboard.press("ArrowDown");
     await expect(item).toBeFocused({ timeout: 200 });
-  }).toPass();
+  }).toPass({ intervals: [0] });
   await page.keyboard.press("Enter");
 }
 
