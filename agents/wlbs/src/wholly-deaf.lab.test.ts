@@ -109,7 +109,7 @@ describe.skipIf(!isProofPossible).each(scenes)(
       expect(held).toMatchObject({ same: 60, of: 60 });
       for (const finding of findings) {
         expect(finding.text).toMatch(
-          /^host-\d+ hears no other host of web, because its own firewall drops all heartbeats/,
+          /^host-\d+ hears no other host of web, although their heartbeats reach its network card/,
         );
         expect(finding.cure).toMatch(cure);
       }

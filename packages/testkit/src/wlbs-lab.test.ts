@@ -128,7 +128,7 @@ test("a host that only cannot be heard stops owning in the kernel before anybody
   expect(nodes(2, 3).map((node) => status(lab, node).ownedCount)).toEqual([2048, 2048]);
   expect(status(lab, "web-1")).toMatchObject({
     state: "converging",
-    cause: "web-2 does not hear this host; check the network between the two",
+    cause: "web-2 does not hear this host yet; if that lasts, check the network between the two",
   });
 });
 

@@ -50,7 +50,7 @@ export class DirectBeats {
   #detectMs = 0;
   #place = "";
   #transport: DirectTransport | null = null;
-  #last: Uint8Array | null = null;
+  #last: { datagram: Uint8Array; at: number } | null = null;
   #cancelLook = (): void => undefined;
 
   constructor(options: DirectBeatsOptions) {
@@ -95,9 +95,9 @@ export class DirectBeats {
 
   /** A datagram that has just been sent to the group. */
   sent(datagram: Uint8Array): void {
-    this.#last = datagram;
     const { clock } = this.#options;
     const now = clock.monotonicMs();
+    this.#last = { datagram, at: now };
     for (const [address, peer] of this.#peers)
       if (now - peer.askedAt < copiesMs) this.#copyTo(address, peer, now);
     this.#askMissed();
@@ -129,7 +129,10 @@ export class DirectBeats {
   blocked(): string[] {
     const now = this.#options.clock.monotonicMs();
     return [...this.#peers]
-      .filter(([, peer]) => now - peer.heardByGroupAt > blockedMs && now - peer.heardDirectlyAt < copiesMs)
+      .filter(
+        ([, peer]) =>
+          peer.heardDirectlyAt - peer.heardByGroupAt > blockedMs && now - peer.heardDirectlyAt < copiesMs,
+      )
       .map(([address]) => address);
   }
 
@@ -167,9 +170,10 @@ export class DirectBeats {
   }
 
   #copyTo(address: string, peer: Peer, now: number): void {
-    if (this.#last === null) return;
+    // A stopped host sends nothing to the group. Copies of its farewell would look like heartbeats that a switch drops.
+    if (this.#last === null || now - this.#last.at > 2 * this.#periodMs) return;
     peer.copiedAt = now;
-    this.#transport?.send(this.#last, address);
+    this.#transport?.send(this.#last.datagram, address);
   }
 }
 

@@ -77,7 +77,16 @@ function joinedText(policy: WlbsPolicy, told: readonly Told[], texts: readonly s
     return `Frames to the cluster MAC ${policy.clusterMac} do not reach ${listed(nodes)} from every host.`;
   }
   const more = texts.length - textsMax;
-  return [...texts.slice(0, textsMax), ...(more > 0 ? [`And ${more} more of the kind.`] : [])].join(" ");
+  return joinedSentences([
+    ...texts.slice(0, textsMax),
+    ...(more > 0 ? [`And ${more} more of the kind.`] : []),
+  ]);
+}
+
+/** A sentence that several of them have is said once, where it comes last. */
+function joinedSentences(texts: readonly string[]): string {
+  const sentences = texts.flatMap((text) => text.split(/(?<=\.) /));
+  return sentences.filter((sentence, index) => sentences.lastIndexOf(sentence) === index).join(" ");
 }
 
 /** Who reports it, and hosts of the cluster that it names. */

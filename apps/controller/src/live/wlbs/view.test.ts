@@ -164,6 +164,17 @@ describe("findings", () => {
     );
   });
 
+  it("say once what all hosts say alike", () => {
+    const { say, view } = setUp();
+    for (const node of ["web-1", "web-2"])
+      say(node, {
+        findings: [
+          { ...blocked(node, "web-3"), kind: "beats-blocked", text: `${node} drops them. Nothing is lost.` },
+        ],
+      });
+    expect(view().findings[0]?.text).toBe("web-1 drops them. web-2 drops them. Nothing is lost.");
+  });
+
   it("keep two addresses that others claim apart, and put errors first", () => {
     const { say, view } = setUp();
     const claim = (vip: string): Finding => ({

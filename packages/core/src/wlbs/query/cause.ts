@@ -30,7 +30,8 @@ function whyOutside(s: WlbsState, now: number): string | null {
   const different = members.find(({ beat }) => beat.view?.policyDigest !== s.policies.newest?.digest);
   if (different) return `not admitted: ${policyDifference(s, different.beat)}; apply one plan to all hosts`;
   const deaf = members.find(({ beat }) => !hearsUs(s, beat));
-  if (deaf) return `${deaf.beat.node} does not hear this host; check the network between the two`;
+  if (deaf)
+    return `${deaf.beat.node} does not hear this host yet; if that lasts, check the network between the two`;
   const unheard = (first.beat.view?.members ?? []).filter(
     (m) => m.hostId !== s.identity.me?.hostId && !members.some(({ beat }) => includes([beat], m)),
   );
@@ -54,7 +55,7 @@ function whyJoining(s: WlbsState, now: number): string {
   const served = waitsFor(s, now);
   if (served.length > 0) {
     const others = served.map((hostId) => nodeOf(s, hostId)).join(", ");
-    return `a firewall on this host drops all heartbeats; it takes no new clients, for ${others} can`;
+    return `heartbeats reach this host but not its agent; it leaves new clients to ${others}`;
   }
   const outside = whyOutside(s, now);
   if (outside) return outside;

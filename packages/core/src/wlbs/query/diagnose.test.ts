@@ -105,7 +105,7 @@ const cases: [kind: string, change: Partial<Evidence>, ...words: string[]][] = [
   [
     "deaf",
     { heard: [], deafTo: [2, 3] },
-    "its own firewall drops all heartbeats",
+    "their heartbeats reach its network card",
     "UDP port 2504",
     "web-2, web-3",
   ],

@@ -119,14 +119,14 @@ const alone: Examine = (e) => {
 const openFirewall = (node: string, { heartbeatPort }: WlbsPolicy): string =>
   `On ${node}, open UDP port ${heartbeatPort} for incoming packets: "bulkhead-agent firewall" prints the commands.`;
 
-/** Only a filter on the host itself drops what has reached its card. */
+/** What has reached the card is dropped on the host itself: by a firewall, or because the card has lost its address. */
 const deaf: Examine = (e) => {
   if (e.deafTo.length === 0) return [];
   const names = e.deafTo.map((hostId) => nodeOf(e, hostId)).join(", ");
   return [
     error("deaf", {
-      text: `${e.node} hears no other host of ${e.policy.cluster}, because its own firewall drops all heartbeats. It takes no new clients as long as another host can.`,
-      cure: openFirewall(e.node, e.policy),
+      text: `${e.node} hears no other host of ${e.policy.cluster}, although their heartbeats reach its network card. It takes no new clients as long as another host can.`,
+      cure: `${openFirewall(e.node, e.policy)} If it is open, check that ${interfaceOf(e)} still has its dedicated IP.`,
       evidence: [`heartbeats of ${names} reach ${interfaceOf(e)}, but not the agent`],
     }),
   ];
@@ -209,9 +209,9 @@ const unnamed: Examine = (e) =>
 const macBlocked: Examine = (e) => {
   const { probesHeardFrom, policy } = e;
   if (probesHeardFrom === null || (e.listenedMs ?? 0) < 15_000) return [];
-  const blocked = e.heard.filter(({ hostId, isMember }) => {
+  const blocked = e.heard.filter(({ hostId, isMember, hasJustJoined }) => {
     const dip = policy.hosts.find((host) => host.hostId === hostId)?.dedicatedIp;
-    return isMember && dip !== undefined && !probesHeardFrom.includes(dip);
+    return isMember && !hasJustJoined && dip !== undefined && !probesHeardFrom.includes(dip);
   });
   return blocked.map(({ node }) =>
     error("cluster-mac-blocked", {

@@ -11,6 +11,7 @@ export interface HeardHost {
   policyDigest: string;
   ruleCount: number;
   isMember: boolean;
+  hasJustJoined?: boolean;
   /** Which hosts it hears. */
   hears: number[];
   /** A second life under this host ID is heard as well, or it is our own ID. */

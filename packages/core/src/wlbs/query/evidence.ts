@@ -28,7 +28,11 @@ function freshRejections(s: WlbsState, now: number): Evidence["rejected"] {
     });
 }
 
+/** A host sends its first probe frame within a second of joining, and they are read once a second. */
+const NEW_MEMBER_MS = 5_000;
+
 function heardHosts(s: WlbsState, now: number): HeardHost[] {
+  const earlier = s.told.history.find(({ startedAt }) => now - startedAt >= NEW_MEMBER_MS);
   const live = livePeers(s, now).filter(({ beat }) => beat.stage !== "leaving");
   return live.map(({ beat }) => {
     const isOurId = beat.hostId === s.identity.me?.hostId;
@@ -43,6 +47,7 @@ function heardHosts(s: WlbsState, now: number): HeardHost[] {
         s.standing.view?.members.some(
           (m) => m.hostId === beat.hostId && m.incarnation === beat.incarnation,
         ) ?? false,
+      hasJustJoined: earlier !== undefined && !earlier.members.includes(beat.hostId),
       hears: beat.acks.map(({ hostId }) => hostId),
       sharesIdWith: double === beat.node ? null : double,
     };
