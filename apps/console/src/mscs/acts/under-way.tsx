@@ -12,8 +12,14 @@ const badShownMs = 10 * 60_000;
 
 export function UnderWay({ cluster }: { cluster: MscsCluster }) {
   const now = useNow();
+  const wasDoneLater = ({ order, startedAt }: MscsCluster["acts"][number]): boolean =>
+    cluster.acts.some(
+      (act) => act.state === "done" && act.startedAt > startedAt && orderText(act.order) === orderText(order),
+    );
   const shown = cluster.acts.filter(
-    ({ state, endedAt }) => state === "running" || (state !== "done" && now - (endedAt ?? 0) < badShownMs),
+    (act) =>
+      act.state === "running" ||
+      (act.state !== "done" && now - (act.endedAt ?? 0) < badShownMs && !wasDoneLater(act)),
   );
   if (shown.length === 0) return null;
   return (

@@ -1,6 +1,6 @@
 /** One MSCS pair of the snapshot: its policy joined with the best view that one of its nodes has of the engine. */
 import type { MscsSnapshot } from "@bulkhead/api";
-import { type FailoverRecord, type MscsPolicy, mergeViews } from "@bulkhead/core/mscs";
+import { type FailoverRecord, type MscsPolicy, mergeViews, withWholeReasons } from "@bulkhead/core/mscs";
 import type { LiveFleet } from "../live-fleet.ts";
 import { protectionOfPair } from "./protection.ts";
 import { bestView, type SeenNode, seenNodes, type Witnessed } from "./seen.ts";
@@ -21,7 +21,7 @@ export function mscsView({ policy, live, failovers, now }: MscsViewInput): MscsS
   const isWitnessOnline = witness !== null && (live.get(witness.node)?.online ?? false);
   const protection = protectionOfPair(policy, { live, best, now });
   const drift = best?.status.drift ?? [];
-  const acts = actsOf(nodes);
+  const acts = actsOf(nodes, best);
   const isActing = acts.some(({ endedAt }) => endedAt === null);
   const causes = pairCauses({ policy, live, best, protection, drift, isActing, now });
   return {
@@ -73,10 +73,14 @@ function joined(best: Witnessed | null, nodes: readonly SeenNode[]): Witnessed |
  * Newest first. One that goes on is told only while its node reports: what became of it later is not known. Where both
  * nodes take part (evict, rebuild), the act of the one that is not the object tells the outcome.
  */
-function actsOf(nodes: readonly SeenNode[]): MscsSnapshot["acts"] {
+function actsOf(nodes: readonly SeenNode[], best: Witnessed | null): MscsSnapshot["acts"] {
   const all = nodes
     .flatMap(({ node, status, isFresh }) =>
-      (status?.acts ?? []).filter((act) => act.endedAt !== null || isFresh).map((act) => ({ ...act, node })),
+      status === null || best === null
+        ? []
+        : status.acts
+            .filter((act) => act.endedAt !== null || isFresh)
+            .map((act) => ({ ...act, node, message: withWholeReasons(act.message, status.view, best.view) })),
     )
     .sort((a, b) => b.startedAt - a.startedAt);
   const isSecondary = ({ id, node, order }: (typeof all)[number]) =>

@@ -1,7 +1,7 @@
 /** Reports of two nodes that differ, one after the other: the page of the pair must not flip between them. */
 import { expect, it } from "vitest";
 import { sampleGroupView, samplePair, sampleResourceView, sampleView } from "../testing/sample.ts";
-import { mergeViews } from "./merge-views.ts";
+import { mergeViews, withWholeReasons } from "./merge-views.ts";
 import { protectionOf } from "./protection.ts";
 import type { ClusterView } from "./view.ts";
 
@@ -37,4 +37,9 @@ it("has the whole reason from the node that knows it", () => {
     expect(view.groups[0]?.resources[0]?.lastFailure).toBe(whole);
   const [other] = both(group("It failed"), group(whole));
   expect(other.groups[0]?.resources[0]?.lastFailure).toBe("It failed");
+  const beginning = "Bringing it online failed on db-1: error (no room)";
+  const [own, merged] = [sampleView(group(beginning)), sampleView(group(whole))];
+  expect(withWholeReasons(`sql did not come online: ${beginning}.`, own, merged)).toBe(
+    `sql did not come online: ${whole}.`,
+  );
 });

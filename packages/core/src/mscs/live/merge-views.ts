@@ -45,6 +45,14 @@ function withReason(resource: ResourceView, { lastFailure, warning }: ResourceVi
   };
 }
 
+/** What a node has said with its `own` view, with the reasons in it as whole as the merged view has them. */
+export function withWholeReasons(text: string, own: ClusterView, merged: ClusterView): string {
+  const failuresOf = ({ groups }: ClusterView): string[] =>
+    groups.flatMap(({ resources }) => resources.flatMap(({ lastFailure }) => lastFailure ?? []));
+  const whole = (cut: string): string => failuresOf(merged).reduce(longer<string>, cut);
+  return failuresOf(own).reduce((said, cut) => said.replace(cut, whole), text);
+}
+
 /** The other text if it only goes on where this one ends. */
 function longer<Text extends string | null>(text: Text, other: string | null | undefined): Text | string {
   const beginning = text?.replace(/\)$/, "") ?? "";
