@@ -9,7 +9,8 @@ const alone = [
   "packages/net/src/proxy.test.ts",
   "scripts/**/*.test.mjs",
 ];
-const never = ["**/node_modules/**", "**/out/**", "**/dist/**"];
+const long = process.env["BULKHEAD_LONG"] === "1" ? [] : ["**/*.long.test.ts"];
+const never = ["**/node_modules/**", "**/out/**", "**/dist/**", ...long];
 
 export default defineConfig({
   test: {

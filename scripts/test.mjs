@@ -10,6 +10,7 @@ import { findChromium } from "./lib/chromium.mjs";
 import { interrupted, stopOnSignals } from "./lib/interrupt.mjs";
 import { prepareLab } from "./lib/lab.mjs";
 import { freePort, startProduct } from "./lib/own-system.mjs";
+import { installReceivers } from "./lib/receivers.mjs";
 import { attempt } from "./lib/run.mjs";
 import {
   root,
@@ -61,6 +62,8 @@ async function main() {
   const onlyStatic = parts.size === 1 && parts.has("static");
   if (!onlyStatic) await setUpPostgres();
   const check = onlyStatic ? { possible: false } : await prepareLab({ assumeYes: true });
+  if (long) Object.assign(process.env, longer);
+  if (long && parts.has("unit")) await installReceivers();
   if (parts.has("static")) await staticChecks();
   // Unit tests wait for much; the build has the processors meanwhile. What is wrong with it is told to who needs the console.
   const needsConsole = parts.has("machines") || parts.has("lab") || parts.has("browser");

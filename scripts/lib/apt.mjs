@@ -21,6 +21,9 @@ const services = [
   "keepalived",
   "haproxy",
   "mosquitto",
+  "rsyslog",
+  "webhook",
+  "prometheus-alertmanager",
 ];
 
 export async function canInstall() {

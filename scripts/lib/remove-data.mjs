@@ -8,6 +8,7 @@ import path from "node:path";
 const ours = [
   "postgres",
   "secrets",
+  "audit-seen.json",
   "cli-token",
   "controller.sock",
   "controller.json",

@@ -80,3 +80,5 @@ export const signInPath = (next: string) => `/sign-in?next=${encodeURIComponent(
 export function safeNext(next: string | null): string {
   return next && /^\/(?![/\\])/.test(next) ? next : "/";
 }
+
+export const auditProofPath = "/audit?show=targets";

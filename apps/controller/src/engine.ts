@@ -1,10 +1,12 @@
 /** Joins the parts between database and API: live picture, agent links, planning, rollout, services. */
+import { join } from "node:path";
 import type { Services } from "@bulkhead/api";
 import type { Db } from "@bulkhead/db";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import { AuditBacklog } from "./audit-backlog.ts";
 import { AuditBlocks } from "./audit-blocks.ts";
 import type { Auth } from "./auth/auth.ts";
+import { LogGuard } from "./checkpoints/log-guard.ts";
 import type { ClusterSecrets } from "./cluster-secrets.ts";
 import { mscsPairs } from "./clusters.ts";
 import { Notifier } from "./contacts/notifier.ts";
@@ -95,7 +97,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   const drift = new DriftWatch({ audit, find: () => picture.now().violations, clock, log });
   const incidents = new IncidentWatch({
     db,
-    find: () => troublesOf(picture.now()),
+    find: () => [...troublesOf(picture.now()), ...logGuard.troubles],
     changes: () =>
       new Map(
         [...updates.changing, ...rollouts.changing].map(([node, before]) => [
@@ -110,6 +112,14 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   const workBook = new WorkBook({ db, clock, log });
   const blocks = new AuditBlocks({ db, clock, log });
   const forwarder = new Forwarder({ db, clock, log });
+  const logGuard = new LogGuard({
+    db,
+    file: join(secrets.directory, "../audit-seen.json"),
+    signingKey: secrets.signingKey,
+    onFault: (seq) => forwarder.rewind(seq),
+    clock,
+    log,
+  });
   const notifier = new Notifier({ db, consoleUrl: publicUrl, clock, log });
   const states = new StateWatch({ audit, clock });
   const book = new FailoverBook({ db, clock, log });
@@ -199,6 +209,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     acts,
     incidents,
     forwarder,
+    logGuard,
     notifier,
     workBook,
   };
@@ -213,6 +224,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     hub.noteSeen();
     figures.readSome();
     blocks.check();
+    logGuard.check();
     forwarder.check();
     notifier.check();
   });
@@ -226,6 +238,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     await acts.settled();
     await incidents.settled();
     await blocks.settled();
+    await logGuard.settled();
     await forwarder.settled();
     await notifier.settled();
   };
@@ -282,6 +295,7 @@ interface Parts extends EngineOptions {
   acts: ActWatch;
   incidents: IncidentWatch;
   forwarder: Forwarder;
+  logGuard: LogGuard;
   notifier: Notifier;
   workBook: WorkBook;
 }
@@ -322,7 +336,7 @@ function servicesOf(parts: Parts): Omit<Services, "nodes" | "people" | "controll
     incidents: incidentsService({ db, watch: incidents, notifier, clock }),
     contacts: contactsService({ db, notifier, clock }),
     work: workService({ book: workBook, world, feed, clock }),
-    audit: auditService({ db, clock, forwarder }),
+    audit: auditService({ db, clock, forwarder, logGuard: parts.logGuard }),
     tokens: tokensService({ db, clock }),
     setup: setupService({ db, clock, auth }),
   };

@@ -1,7 +1,7 @@
 /**
  * What the procedures need, as interfaces only: the controller supplies the real things, tests supply memory.
  */
-import type { AuditFilter, AuditRecord } from "@bulkhead/core/audit";
+import type { AuditFilter, AuditRecord, TargetFormat } from "@bulkhead/core/audit";
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { ValidationReport } from "@bulkhead/core/mscs";
 import type { RoleId } from "@bulkhead/core/people";
@@ -158,13 +158,32 @@ export interface DeploymentView {
   }[];
 }
 
+/** Whether the audit log is what the controller has seen of it. */
+export interface AuditIntegrity {
+  /** The public key of its checkpoints. */
+  key: string;
+  fault: { since: number; why: string; cure: string } | null;
+  /** Up to this record an admin has accepted the log after a fault; null = there was none. */
+  acceptedSeq: number | null;
+}
+
 /** Where the audit log is sent as it grows. */
 export interface AuditTargetView {
   url: string;
+  format: TargetFormat;
   /** The last event that has arrived there. */
   sentSeq: number;
   /** Epoch milliseconds of the first attempt that failed, and why the last one did; null = nothing is wrong. */
   failing: { since: number; why: string } | null;
+}
+
+/** What is left out stays as it is, if the target is there already. */
+interface AuditTargetWish {
+  url: string;
+  format?: TargetFormat | undefined;
+  authority?: string | null | undefined;
+  token?: string | null | undefined;
+  after?: number | undefined;
 }
 
 interface AuditQuery extends AuditFilter {
@@ -256,12 +275,13 @@ export interface ApiContext {
     /** Why a filter finds nothing: the answers that no event has, even when nothing else is asked. */
     whyNone(filter: AuditFilter): Promise<string>;
     head(): Promise<{ seq: number; hash: string }>;
+    integrity(): AuditIntegrity;
+    /** Recomputes the whole chain. Without a fault there is a new checkpoint. */
+    check(): Promise<AuditIntegrity & { checkpoint: string | null }>;
+    accept(actor: Actor, reason: string): Promise<AuditIntegrity | Missing>;
     targets(): AuditTargetView[];
     /** Sends all events after `after`, and new ones as they come. An address that is there already gets the new settings. */
-    sendTo(
-      actor: Actor,
-      target: { url: string; authority: string | null; token: string | null; after: number },
-    ): Promise<AuditTargetView>;
+    sendTo(actor: Actor, target: AuditTargetWish): Promise<AuditTargetView | Missing>;
     stopSending(actor: Actor, url: string): Promise<{ stopped: string } | Missing>;
     /** Somebody tried an act that the role does not allow. */
     refused(actor: Actor, procedure: string, refusal: Refusal): Promise<void>;

@@ -13,9 +13,16 @@ import { commitEvents, insertEvents } from "./stores/audit/append.ts";
 import { completeBlocks } from "./stores/audit/blocks.ts";
 import { exportChunks } from "./stores/audit/export.ts";
 import { exportPart, type PartRequest } from "./stores/audit/export-part.ts";
-import { type AuditQuery, listRecords, readHead, recordsAfter, summarize } from "./stores/audit/find.ts";
+import {
+  type AuditQuery,
+  listRecords,
+  readHash,
+  readHead,
+  recordsAfter,
+  summarize,
+} from "./stores/audit/find.ts";
 import { auditTargetReads, auditTargetWrites } from "./stores/audit/targets.ts";
-import { verifyChain } from "./stores/audit/verify.ts";
+import { type ChainCheck, verifyChain } from "./stores/audit/verify.ts";
 import { contactReads, contactWrites, noticeStore } from "./stores/contacts.ts";
 import { incidentReads, incidentWrites } from "./stores/incidents.ts";
 import { intentReads, intentWrites } from "./stores/intent.ts";
@@ -104,6 +111,7 @@ function auditStore({ pool, prisma }: Connections, mayChange: () => Promise<void
     summary: (filter: AuditFilter) => summarize(pool, filter),
     /** `{ seq: 0, hash: 64 zeros }` while empty. */
     head: () => readHead(pool),
+    hashOf: (seq: number) => readHash(pool, seq),
     /** Chunks of a complete export file (docs/audit.md), oldest first, constant memory, one snapshot of the chain. */
     exportStream: (format: "csv" | "ndjson", { exportedAt }: { exportedAt: number }) =>
       exportChunks(pool, format, exportedAt),
@@ -118,7 +126,7 @@ function auditStore({ pool, prisma }: Connections, mayChange: () => Promise<void
       return (await completeBlocks(pool, blocksAtOnce)).missing > 0;
     },
     /** Recomputes the whole chain inside the database's own rows and compares with the head. */
-    verifyAll: () => verifyChain(pool),
+    verifyAll: (check?: ChainCheck) => verifyChain(pool, check),
   };
 }
 

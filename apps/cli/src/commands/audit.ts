@@ -1,5 +1,4 @@
-/** `bulkhead audit ...`: questions to the audit log, the log as a file, the check of such a file without any controller, and where the log is sent. */
-import { hash } from "node:crypto";
+/** `bulkhead audit ...`: questions to the audit log, the log as a file, and where the log is sent. */
 import fs from "node:fs";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
@@ -10,18 +9,18 @@ import {
   auditFilterQuery,
   auditFilterText,
   auditQuestions,
-  type ChainVerdict,
-  checkContinuation,
   detailLine,
-  type ExpectedHead,
+  fileFormats,
   readAuditFilter,
   shortened,
-  verifyExport,
+  type TargetFormat,
+  targetFormats,
 } from "@bulkhead/core/audit";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { Failure } from "../failure.ts";
 import { listLimit, print, table, timeText } from "../output.ts";
 import type { Session } from "../session.ts";
+import { addChecks } from "./audit-checks.ts";
 
 export function addAudit(program: Command, session: Session): void {
   const audit = program.command("audit").description("ask, export, verify and send on the audit log");
@@ -35,7 +34,7 @@ export function addAudit(program: Command, session: Session): void {
   const file = audit
     .command("export")
     .description("write the audit log, or the part that answers a question, to standard output or a file")
-    .addOption(new Option("--format <format>").choices(["csv", "ndjson"]).default("ndjson"))
+    .addOption(new Option("--format <format>").choices(fileFormats).default("ndjson"))
     .option("-o, --output <file>", "file to write (it must not exist yet)")
     .option(
       "--after <n>",
@@ -44,15 +43,7 @@ export function addAudit(program: Command, session: Session): void {
     )
     .action((options: ExportOptions) => exportLog(session, options));
   addQuestions(file);
-  audit
-    .command("verify")
-    .description("check exported files offline; names the first bad record")
-    .argument("<file...>", "several: each must continue the one before it")
-    .option(
-      "--head <seq:hash>",
-      "also expect this record at the end: finds a cut-off tail that was sealed again",
-    )
-    .action((files: string[], options: { head?: string }) => verify(session, files, options.head));
+  addChecks(audit, session);
 }
 
 function addTargets(audit: Command, session: Session): void {
@@ -64,12 +55,16 @@ function addTargets(audit: Command, session: Session): void {
     .command("send-to")
     .description("send the log, and each new event, to a syslog server or an HTTP collector")
     .argument("<url>", "syslog+tls://HOST:6514 or https://HOST/PATH")
+    .addOption(
+      new Option("--format <format>", "ndjson, unless the target has another").choices(targetFormats),
+    )
     .option("--ca <file>", "certificate (PEM) of the authority that the server's certificate is from")
     .option("--bearer-file <file>", "file with the token that the collector wants")
-    .option("--after <n>", "begin behind this event", eventNumber, 0)
-    .action(async (url: string, { ca, bearerFile, after }: SendOptions) => {
-      const text = (file: string | undefined) => (file === undefined ? null : fs.readFileSync(file, "utf8"));
-      const target = { url, authority: text(ca), token: text(bearerFile), after };
+    .option("--after <n>", "begin behind this event", eventNumber)
+    .action(async (url: string, { format, ca, bearerFile, after }: SendOptions) => {
+      const text = (file: string | undefined) =>
+        file === undefined ? undefined : fs.readFileSync(file, "utf8");
+      const target = { url, format, authority: text(ca), token: text(bearerFile), after };
       print(
         session.json(),
         await session.api().audit.sendTo.mutate(target),
@@ -87,9 +82,10 @@ function addTargets(audit: Command, session: Session): void {
 }
 
 interface SendOptions {
+  format?: TargetFormat;
   ca?: string;
   bearerFile?: string;
-  after: number;
+  after?: number;
 }
 
 function eventNumber(text: string): number {
@@ -99,12 +95,13 @@ function eventNumber(text: string): number {
 
 function targetsText(targets: readonly AuditTargetView[]): string {
   if (targets.length === 0) return "The audit log is sent nowhere. Begin with: bulkhead audit send-to URL";
-  const rows = targets.map(({ url, sentSeq, failing }) => [
+  const rows = targets.map(({ url, format, sentSeq, failing }) => [
     url,
+    format,
     String(sentSeq),
     failing ? `fails since ${timeText(failing.since)}: ${failing.why}` : "arrives",
   ]);
-  return table(["to", "last event there", "state"], rows);
+  return table(["to", "format", "last event there", "state"], rows);
 }
 
 function addQuestions(command: Command): void {
@@ -177,48 +174,4 @@ async function refusedExport(answer: Response): Promise<Failure> {
     return new Failure(`The controller refused the export (${answer.status}): ${text.slice(0, 500)}`);
   const { message } = JSON.parse(text) as { message: string };
   return new Failure(message, { exitCode: answer.status === 400 ? 2 : 1 });
-}
-
-async function verify(session: Session, files: readonly string[], head: string | undefined): Promise<void> {
-  const missing = files.find((file) => !fs.existsSync(file));
-  if (missing !== undefined) throw new Failure(`There is no file ${missing}.`, { exitCode: 2 });
-  const expected = head === undefined ? undefined : parseHead(head);
-  const verdicts: ChainVerdict[] = [];
-  for (const file of files) {
-    const expectHead = file === files.at(-1) ? expected : undefined;
-    const verdict = await verifyFile(file, verdicts.at(-1), expectHead);
-    verdicts.push(verdict);
-    const isOne = files.length === 1;
-    if (!session.json()) print(false, verdict, (each) => `${isOne ? "" : `${file}: `}${verdictText(each)}`);
-    if (verdict.ok) continue;
-    process.exitCode = 1;
-    break;
-  }
-  if (session.json()) print(true, files.length === 1 ? verdicts[0] : verdicts, String);
-}
-
-async function verifyFile(
-  file: string,
-  before: ChainVerdict | undefined,
-  expectHead: ExpectedHead | undefined,
-): Promise<ChainVerdict> {
-  const chunks: AsyncIterable<string> = fs.createReadStream(file, { encoding: "utf8" });
-  const sha256 = (text: string) => hash("sha256", text, "hex");
-  const verdict = await verifyExport(chunks, { sha256, ...(expectHead && { expectHead }) });
-  const reason = before?.ok && verdict.ok ? checkContinuation(before, verdict) : null;
-  return reason === null ? verdict : { ok: false, seq: 1, line: 1, reason };
-}
-
-function parseHead(text: string): { seq: number; hash: string } {
-  const [, seq, hash] = /^(\d+):([0-9a-f]{64})$/.exec(text) ?? [];
-  if (seq === undefined || hash === undefined)
-    throw new Failure("Give --head as seq:hash, as the audit page shows it.", { exitCode: 2 });
-  return { seq: Number(seq), hash };
-}
-
-function verdictText(verdict: ChainVerdict): string {
-  if (verdict.ok && verdict.part)
-    return `Intact: ${verdict.count} records. All belong to the log whose record ${verdict.part.to} has the hash ${verdict.head}.`;
-  if (verdict.ok) return `Intact: ${verdict.count} records, head ${verdict.head}.`;
-  return `NOT intact at record ${verdict.seq} (line ${verdict.line}): ${verdict.reason}.`;
 }

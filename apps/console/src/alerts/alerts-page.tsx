@@ -13,6 +13,7 @@ import Link from "next/link";
 import { useRouter, useSearchParams } from "next/navigation";
 import { useState } from "react";
 import { ActButton } from "../acts/act-button.tsx";
+import { LogFault, UnreachedTargets, useIntegrity } from "../audit/log-troubles.tsx";
 import { IncidentList } from "../incidents/incident-list.tsx";
 import { IncidentPage } from "../incidents/incident-page.tsx";
 import { useLive } from "../live/live-provider.tsx";
@@ -52,7 +53,9 @@ function AllAlerts() {
         </ActButton>
       }
     >
+      <LogFault />
       <Unreached />
+      <UnreachedTargets />
       {alerts.length === 0 ? <Calm /> : <Alerts alerts={alerts} />}
       <PlannedWorks works={fleet.plannedWork ?? []} />
       <WorkDialog fleet={fleet} on={work} onClose={() => router.replace("/alerts")} />
@@ -64,6 +67,7 @@ function AllAlerts() {
 }
 
 function Calm() {
+  if (useIntegrity().data?.fault) return null;
   return (
     <Empty title="No alerts">
       <p>Rule violations, problems of hosts and pairs, and nodes that stop reporting appear here.</p>
@@ -100,10 +104,11 @@ function Alerts({ alerts }: { alerts: readonly Alert[] }) {
 }
 
 function Summary({ alerts }: { alerts: readonly Alert[] }) {
-  return alerts.length === 0 ? (
+  const roles = alerts.map(({ role }): StateRole => role).concat(useIntegrity().data?.fault ? ["bad"] : []);
+  return roles.length === 0 ? (
     <State role="ok" word="All quiet" />
   ) : (
-    <State role={worstRole(alerts.map(({ role }) => role))} word={plural(alerts.length, "alert")} />
+    <State role={worstRole(roles)} word={plural(roles.length, "alert")} />
   );
 }
 

@@ -1,67 +1,69 @@
 "use client";
-/** The audit log: questions, pages, export, and how to check an export without this controller. */
-import { type AuditFilter, auditFilterQuery, auditFilterText } from "@bulkhead/core/audit";
-import { count, shortHash } from "@bulkhead/core/format";
+/** The audit log: questions, pages and export. */
+import {
+  type AuditFilter,
+  auditFilterQuery,
+  auditFilterText,
+  type FileFormat,
+  fileFormats,
+} from "@bulkhead/core/audit";
 import { Button, buttonLook } from "@bulkhead/ui/button.tsx";
-import { CopyBlock, CopyValue } from "@bulkhead/ui/copy.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
-import { Page, Section, Waiting } from "@bulkhead/ui/page.tsx";
+import { Page, Waiting } from "@bulkhead/ui/page.tsx";
 import { useInfiniteQuery, useQuery } from "@tanstack/react-query";
 import { Download } from "lucide-react";
+import Link from "next/link";
+import { useSearchParams } from "next/navigation";
 import { TroubleNotice } from "../api/trouble-notice.tsx";
 import { useTRPC, useTRPCClient } from "../api/trpc.ts";
 import { useMay, useRoleBlock } from "../auth/role.ts";
-import { auditVerifyLine } from "../states/cli.ts";
+import { auditProofPath } from "../places.ts";
 import { AuditTable } from "./audit-table.tsx";
+import { LogFault, UnreachedTargets } from "./log-troubles.tsx";
+import { ProofPage } from "./proof-page.tsx";
 import { QuestionBar } from "./question-bar.tsx";
 import { useQuestions } from "./use-questions.ts";
 
 const pageSize = 50;
-const refreshMs = 5_000;
 
 export function AuditPage() {
   const forbidden = useRoleBlock("readLog");
-  if (useMay("readLog")) return <AuditLog />;
+  const isProof = useSearchParams().get("show") === "targets";
+  if (useMay("readLog")) return isProof ? <ProofPage /> : <AuditLog />;
   return <Page title="Audit log">{forbidden ? <Notice role="off" title={forbidden} /> : <Waiting />}</Page>;
 }
 
 function AuditLog() {
   const questions = useQuestions();
-  const trpc = useTRPC();
-  const head = useQuery(trpc.audit.head.queryOptions(undefined, { refetchInterval: refreshMs }));
   return (
     <Page
       title="Audit log"
       lead="Every attempt, refusal and change. The records are chained by hashes, which reveal any edit or removal."
       actions={
         <>
-          <Export format="csv" filter={questions.filter} />
-          <Export format="ndjson" filter={questions.filter} />
+          <Link href={auditProofPath} className={buttonLook()}>
+            Targets and checks
+          </Link>
+          {fileFormats.map((format) => (
+            <Export key={format} format={format} filter={questions.filter} />
+          ))}
         </>
       }
     >
+      <LogFault />
+      <UnreachedTargets />
       <QuestionBar questions={questions} />
       {questions.problem ? (
         <Notice role="warn" title={`${questions.problem}.`} live />
       ) : (
         <AuditRecords filter={questions.filter} />
       )}
-      <Section title="Check an export offline">
-        <div className="grid max-w-2xl gap-2">
-          <p className="text-muted">
-            The newest record is {head.data ? count(head.data.seq) : "–"} with hash{" "}
-            {head.data ? <CopyValue value={head.data.hash} shown={shortHash(head.data.hash)} /> : "–"}. Keep
-            it elsewhere: with it the check also finds a cut-off end.
-          </p>
-          <CopyBlock label="Verify command" text={auditVerifyLine("audit.ndjson", head.data)} />
-        </div>
-      </Section>
     </Page>
   );
 }
 
 /** What the page shows, with its proof; a spreadsheet opens the CSV with its accents right. */
-function Export({ format, filter }: { format: "csv" | "ndjson"; filter: AuditFilter }) {
+function Export({ format, filter }: { format: FileFormat; filter: AuditFilter }) {
   const trpc = useTRPC();
   const forbidden = useRoleBlock("exportLog");
   const summary = useQuery(trpc.audit.summary.queryOptions(filter));

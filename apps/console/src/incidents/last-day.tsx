@@ -8,6 +8,7 @@ import { useNow } from "@bulkhead/ui/time-ago.tsx";
 import { useQuery } from "@tanstack/react-query";
 import Link from "next/link";
 import { useTRPC } from "../api/trpc.ts";
+import { LogFault } from "../audit/log-troubles.tsx";
 import { incidentsPath } from "../places.ts";
 import { ofLastDay, spanText } from "./incident-words.ts";
 
@@ -15,6 +16,15 @@ const limit = 100;
 const refreshMs = 5_000;
 
 export function LastDay() {
+  return (
+    <>
+      <LogFault />
+      <PastIncidents />
+    </>
+  );
+}
+
+function PastIncidents() {
   const trpc = useTRPC();
   const now = useNow();
   const list = useQuery(trpc.incidents.list.queryOptions({ limit }, { refetchInterval: refreshMs }));

@@ -3,17 +3,18 @@
  * where this machine has it) and at an HTTP collector.
  */
 import "reflect-metadata";
-import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer as createHttpServer } from "node:http";
-import { type AddressInfo, createServer as createTcpServer } from "node:net";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createServer as createTlsServer, type Server } from "node:tls";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { commandLine } from "../testing/command-line.ts";
+import { freePort, installed } from "../testing/daemon.ts";
 import type { Outputs } from "../testing/rig.ts";
+import { rsyslog } from "../testing/rsyslog.ts";
 import { selfSigned } from "../testing/self-signed.ts";
 import { eventually, startStory } from "../testing/story.ts";
 
@@ -21,11 +22,7 @@ const story = startStory();
 const bulkhead = commandLine(story);
 const directory = mkdtempSync(join(tmpdir(), "bulkhead-forward-"));
 const file = (name: string) => join(directory, name);
-const rsyslogd = (process.env.PATH ?? "")
-  .split(":")
-  .concat("/usr/sbin")
-  .map((folder) => join(folder, "rsyslogd"))
-  .find(existsSync);
+const rsyslogd = installed("rsyslogd");
 
 beforeAll(async () => {
   const { cert, key } = await selfSigned();
@@ -34,26 +31,20 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(directory, { recursive: true }));
 
-async function freePort(): Promise<number> {
-  const server = createTcpServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  server.close();
-  return port;
-}
-
 interface Receiver {
-  start(port: number): Promise<void>;
+  address: string;
+  start(): Promise<void>;
   stop(): Promise<void>;
   /** Lines of text, each with an event. */
   received(): string;
 }
 
-function nodeReceiver(): Receiver {
+function nodeReceiver(port: number): Receiver {
   let text = "";
   let server: Server;
   return {
-    async start(port) {
+    address: `127.0.0.1:${port}`,
+    async start() {
       const options = { cert: readFileSync(file("cert.pem")), key: readFileSync(file("key.pem")) };
       server = createTlsServer(options, (socket) => {
         socket.on("data", (chunk) => (text += String(chunk))).on("error", () => {});
@@ -64,32 +55,6 @@ function nodeReceiver(): Receiver {
       await new Promise((resolve) => server.close(resolve));
     },
     received: () => text,
-  };
-}
-
-function rsyslog(program: string): Receiver {
-  let child: ChildProcess;
-  return {
-    async start(port) {
-      const settings = `global(workDirectory="${directory}" maxMessageSize="256k" defaultNetstreamDriver="gtls"
-          defaultNetstreamDriverCAFile="${file("cert.pem")}" defaultNetstreamDriverCertFile="${file("cert.pem")}"
-          defaultNetstreamDriverKeyFile="${file("key.pem")}")
-        module(load="imtcp" streamDriver.name="gtls" streamDriver.mode="1" streamDriver.authMode="anon")
-        input(type="imtcp" address="127.0.0.1" port="${port}")
-        template(name="event" type="string" string="%msgid% %msg%\\n")
-        action(type="omfile" file="${file("rsyslog.log")}" template="event")`;
-      writeFileSync(file("rsyslog.conf"), settings);
-      child = spawn(program, ["-n", "-f", file("rsyslog.conf"), "-i", file("rsyslog.pid")], {
-        stdio: "ignore",
-      });
-      await eventually(() => expect(existsSync(file("rsyslog.pid"))).toBe(true));
-    },
-    async stop() {
-      child.kill("SIGTERM");
-      await once(child, "exit");
-      rmSync(file("rsyslog.pid"), { force: true });
-    },
-    received: () => (existsSync(file("rsyslog.log")) ? readFileSync(file("rsyslog.log"), "utf8") : ""),
   };
 }
 
@@ -107,10 +72,9 @@ async function untilAllIsThere(received: () => string): Promise<void> {
 }
 
 it(`a syslog server (${rsyslogd ? "rsyslog" : "of this test"}) gets every event, also those of the time when it was away`, async () => {
-  const port = await freePort();
-  const url = `syslog+tls://127.0.0.1:${port}`;
-  const receiver = rsyslogd ? rsyslog(rsyslogd) : nodeReceiver();
-  await receiver.start(port);
+  const receiver = rsyslogd ? await rsyslog(directory) : nodeReceiver(await freePort());
+  const url = `syslog+tls://${receiver.address}`;
+  await receiver.start();
   expect(await bulkhead(["audit", "send-to", url, "--ca", file("cert.pem")])).toMatchObject({ code: 0 });
   await untilAllIsThere(receiver.received);
   await receiver.stop();
@@ -121,7 +85,7 @@ it(`a syslog server (${rsyslogd ? "rsyslog" : "of this test"}) gets every event,
   };
   await eventually(isFailing);
   expect((await bulkhead(["audit", "targets"])).out).toMatch(/fails since .*ECONNREFUSED/);
-  await receiver.start(port);
+  await receiver.start();
   await untilAllIsThere(receiver.received);
   expect(receiver.received()).toContain("token.create");
   await story.rig.mutate("audit.stopSending", { url });
@@ -145,6 +109,11 @@ it("an HTTP collector that fails gets everything in the end, and the token", asy
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/in`;
   await bulkhead(["audit", "send-to", url, "--bearer-file", file("token")]);
   await untilAllIsThere(() => text);
+  expect((await story.rig.mutate("audit.sendTo", { url, after: 99_999 })).message).toContain(
+    "the audit log ends there",
+  );
+  // Token and place stay.
+  await story.rig.mutate("audit.sendTo", { url });
   await story.rig.restart();
   await untilAllIsThere(() => text);
   expect(numbers(text).length * 2, "a restart does not begin anew").toBeGreaterThan(text.split("\n").length);

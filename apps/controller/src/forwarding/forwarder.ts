@@ -55,6 +55,14 @@ export class Forwarder {
     return viewOf(target);
   }
 
+  /** The log was cut off behind this event. Its next events have numbers that were sent before, and must not be left out. */
+  async rewind(seq: number): Promise<void> {
+    for (const { row } of [...this.#targets.values()].filter((target) => target.row.sentSeq > seq)) {
+      this.put({ ...row, sentSeq: seq });
+      await this.#options.db.audit.sent(row.url, seq);
+    }
+  }
+
   drop(url: string): void {
     void this.#targets.get(url)?.outlet.close();
     this.#targets.delete(url);
@@ -76,8 +84,8 @@ export class Forwarder {
     const address = readTargetAddress(row.url);
     if (!last || signal.aborted) return false;
     if (typeof address === "string") throw new Error(address);
-    const { url, authority, token } = row;
-    await send({ url, address, records, authority, token, hostname: hostname(), signal });
+    const { url, format, authority, token } = row;
+    await send({ url, address, format, records, authority, token, hostname: hostname(), signal });
     // Replaced meanwhile: its successor begins where it was told to.
     if (signal.aborted) return false;
     await db.audit.sent(url, last.seq);
@@ -86,6 +94,6 @@ export class Forwarder {
   }
 }
 
-function viewOf({ row: { url, sentSeq }, outlet: { failing } }: Target): AuditTargetView {
-  return { url, sentSeq, failing };
+function viewOf({ row: { url, format, sentSeq }, outlet: { failing } }: Target): AuditTargetView {
+  return { url, format, sentSeq, failing };
 }

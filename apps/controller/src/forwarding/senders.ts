@@ -5,13 +5,20 @@
 import { once } from "node:events";
 import { isIP } from "node:net";
 import { connect } from "node:tls";
-import { type AuditRecord, recordRow, syslogMessage, type TargetAddress } from "@bulkhead/core/audit";
+import {
+  type AuditRecord,
+  syslogMessage,
+  type TargetAddress,
+  type TargetFormat,
+  targetRow,
+} from "@bulkhead/core/audit";
 import { answerWithinMs, post } from "./post.ts";
 
 export interface Delivery {
   url: string;
   /** The same, taken apart. */
   address: TargetAddress;
+  format: TargetFormat;
   records: readonly AuditRecord[];
   /** PEM; null = the well-known authorities. */
   authority: string | null;
@@ -29,10 +36,17 @@ export function send(delivery: Delivery): Promise<void> {
  * RFC 5425. The protocol has no answer, but a server that has read everything up to our end closes the connection in order; one that fails
  * before breaks it.
  */
-async function sendSyslog({ address, records, authority, hostname, signal }: Delivery): Promise<void> {
+async function sendSyslog({
+  address,
+  format,
+  records,
+  authority,
+  hostname,
+  signal,
+}: Delivery): Promise<void> {
   const { host, port } = address;
   const frames = records.map((record) => {
-    const message = Buffer.from(syslogMessage(record, hostname));
+    const message = Buffer.from(syslogMessage(record, hostname, format));
     return Buffer.concat([Buffer.from(`${message.length} `), message]);
   });
   const trust = authority === null ? {} : { ca: authority };
@@ -58,15 +72,15 @@ async function sendSyslog({ address, records, authority, hostname, signal }: Del
   }
 }
 
-/** Rows as in an NDJSON export. Every answer but 2xx means that nothing has arrived. */
-async function sendHttp({ url, records, authority, token, signal }: Delivery): Promise<void> {
+/** One event a line. Every answer but 2xx means that nothing has arrived. */
+async function sendHttp({ url, format, records, authority, token, signal }: Delivery): Promise<void> {
   await post({
     url,
     headers: {
       "content-type": "application/x-ndjson",
       ...(token === null ? {} : { authorization: `Bearer ${token}` }),
     },
-    body: records.map((record) => `${recordRow("ndjson", record)}\n`).join(""),
+    body: records.map((record) => `${targetRow(format, record)}\n`).join(""),
     authority,
     signal,
   });

@@ -1,5 +1,5 @@
 /**
- * `/api/audit/export?format=csv|ndjson`: the whole audit log as a file, in format 1. With questions (`auditQuestions` of core) or `after=NUMBER`
+ * `/api/audit/export?format=csv|ndjson|ocsf`: the whole audit log as a file, in format 1. With questions (`auditQuestions` of core) or `after=NUMBER`
  * it is a part of the log that proves itself, in format 2. Streamed in constant memory.
  */
 import { Readable } from "node:stream";
@@ -9,7 +9,9 @@ import {
   auditFilterQuery,
   auditFilterText,
   auditQuestions,
-  type ExportFormat,
+  type FileFormat,
+  fileFormats,
+  ocsfFile,
   readAuditFilter,
 } from "@bulkhead/core/audit";
 import { refusalLine } from "@bulkhead/core/fleet";
@@ -22,6 +24,7 @@ import { whyNone } from "../services/audit.ts";
 import { type ActorOf, refuseRequest } from "./requests.ts";
 
 const types = { csv: "text/csv; charset=utf-8", ndjson: "application/x-ndjson; charset=utf-8" } as const;
+const endings: Record<FileFormat, string> = { csv: "csv", ndjson: "ndjson", ocsf: "ocsf.ndjson" };
 
 export interface AuditRouteOptions {
   db: Pick<Db, "audit">;
@@ -48,11 +51,12 @@ export function registerAuditExport(app: FastifyInstance, { db, actorOf, clock }
     const done = { ...deed, outcome: "done" as const };
     if (after === null) await db.audit.append(deedOf(actor, { ...done, detail: { format } }));
     const asked = { format, ...auditFilterQuery(filter), ...(after ? { after } : {}) };
+    const rows = format === "csv" ? format : "ndjson";
     const file =
       after === null
-        ? db.audit.exportStream(format, { exportedAt })
+        ? db.audit.exportStream(rows, { exportedAt })
         : await db.audit.exportPart({
-            format,
+            format: rows,
             exportedAt,
             filter,
             after,
@@ -60,32 +64,33 @@ export function registerAuditExport(app: FastifyInstance, { db, actorOf, clock }
           });
     const day = new Date(exportedAt).toISOString().slice(0, 19).replaceAll(":", "");
     return reply
-      .type(types[format])
-      .header("content-disposition", `attachment; filename="bulkhead-audit-${day}.${format}"`)
+      .type(types[rows])
+      .header("content-disposition", `attachment; filename="bulkhead-audit-${day}.${endings[format]}"`)
       .header("cache-control", "no-store")
-      .send(Readable.from(file, { objectMode: false }));
+      .send(Readable.from(format === "ocsf" ? ocsfFile(file) : file, { objectMode: false }));
   });
 }
 
 interface Wish {
-  format: ExportFormat;
+  format: FileFormat;
   filter: AuditFilter;
   /** Null = the whole log, as released programs ask for it. */
   after: number | null;
 }
 
 function readWish(query: Record<string, unknown>, now: number): Wish | { problem: string } {
-  const { format, after } = query;
+  const { after } = query;
+  const format = fileFormats.find((one) => one === query["format"]);
   const known = ["format", "after", ...Object.keys(auditQuestions)];
   // Misspelled, a question would be left out in silence.
   const stranger = Object.keys(query).find((name) => !known.includes(name));
   if (stranger !== undefined) return { problem: `There is no "${stranger}". There are ${known.join(", ")}` };
-  if (format !== "csv" && format !== "ndjson") return { problem: "Choose format=csv or format=ndjson" };
+  if (!format) return { problem: "Choose format=csv, format=ndjson or format=ocsf" };
   if (after !== undefined && (typeof after !== "string" || !/^\d{1,15}$/.test(after)))
     return { problem: "Give after the number of an event, such as after=1234" };
   const read = readAuditFilter(query, now);
   if ("problem" in read) return read;
-  const isWhole = after === undefined && auditFilterText(read.filter) === "";
+  const isWhole = format !== "ocsf" && after === undefined && auditFilterText(read.filter) === "";
   return { format, filter: read.filter, after: isWhole ? null : Number(after ?? 0) };
 }
 

@@ -1,18 +1,20 @@
 /** The `audit` part of the API context. */
 import type { ApiContext } from "@bulkhead/api";
 import { type AuditFilter, auditFilterText } from "@bulkhead/core/audit";
-import type { Db } from "@bulkhead/db";
+import type { AuditTargetRow, Db } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
 import { deedOf, refusalDetail } from "../audit.ts";
+import type { LogGuard } from "../checkpoints/log-guard.ts";
 import type { Forwarder } from "../forwarding/forwarder.ts";
 
 export interface AuditServiceOptions {
   db: Pick<Db, "audit" | "change">;
   clock: Clock;
   forwarder: Pick<Forwarder, "targets" | "put" | "drop">;
+  logGuard: LogGuard;
 }
 
-export function auditService({ db, clock, forwarder }: AuditServiceOptions): ApiContext["audit"] {
+export function auditService({ db, clock, forwarder, logGuard }: AuditServiceOptions): ApiContext["audit"] {
   const targetDeed = (action: string, url: string) => {
     return { at: clock.nowMs(), action, object: { kind: "audit-target", name: url } };
   };
@@ -21,14 +23,32 @@ export function auditService({ db, clock, forwarder }: AuditServiceOptions): Api
     summary: (filter) => db.audit.summary(filter),
     whyNone: (filter) => whyNone(db, filter),
     head: () => db.audit.head(),
+    integrity: () => logGuard.integrity,
+    check: async () => ({ checkpoint: await logGuard.checkAll(), ...logGuard.integrity }),
+    async accept(actor, reason) {
+      if (await logGuard.accept(actor, reason)) return logGuard.integrity;
+      return { missing: "A fault of the audit log", cure: "Look for one: bulkhead audit check." };
+    },
     targets: () => forwarder.targets,
-    async sendTo(actor, { after, ...target }) {
-      const row = { ...target, sentSeq: after };
+    async sendTo(actor, wish) {
+      const before = (await db.audit.targets()).find(({ url }) => url === wish.url);
+      const {
+        url,
+        format = before?.format ?? "ndjson",
+        authority = before?.authority ?? null,
+        token = before?.token ?? null,
+        after = before?.sentSeq ?? 0,
+      } = wish;
+      const { seq } = await db.audit.head();
+      if (after > seq)
+        return { missing: `Event ${after}`, cure: `Give at most ${seq}: the audit log ends there.` };
+      const row = { url, format, authority, token, sentSeq: after };
       await db.change(async (tx) => {
         await tx.auditTargets.put(row);
-        const detail = { after };
+        const detail = { after, from: before ? told(before, before) : {}, to: told(row, before) };
         tx.audit.append(deedOf(actor, { ...targetDeed("audit.send-to", row.url), outcome: "done", detail }));
       });
+      void logGuard.look(true);
       return forwarder.put(row);
     },
     async stopSending(actor, url) {
@@ -54,6 +74,17 @@ export function auditService({ db, clock, forwarder }: AuditServiceOptions): Api
       };
       await db.audit.append(deedOf(actor, deed));
     },
+  };
+}
+
+/** What the log keeps of a target. Of token and authority it says only whether they are the old ones. */
+function told({ format, sentSeq, token, authority }: AuditTargetRow, before?: AuditTargetRow): object {
+  const word = (now: string | null, old?: string | null) => now && (now === old ? "set" : "a new one");
+  return {
+    format,
+    after: sentSeq,
+    token: word(token, before?.token),
+    authority: word(authority, before?.authority),
   };
 }
 

@@ -33,6 +33,7 @@ import {
   verifyBundle,
   verifyWelcome,
 } from "@bulkhead/protocol";
+import { systemClock } from "@bulkhead/runtime";
 
 export interface FakeAgentOptions {
   baseUrl: string;
@@ -162,7 +163,7 @@ export class FakeAgent {
   }
 
   report(): void {
-    if (this.isWelcome) this.send({ type: "status", at: Date.now(), status: this.status });
+    if (this.isWelcome) this.send({ type: "status", at: systemClock.nowMs(), status: this.status });
   }
 
   reportInventory(): void {

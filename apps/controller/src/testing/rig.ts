@@ -7,10 +7,10 @@ import type { Refusal } from "@bulkhead/core/fleet";
 import { type Logger, silentLogger, systemClock } from "@bulkhead/runtime";
 import type { inferRouterOutputs } from "@trpc/server";
 import superjson, { type SuperJSONResult } from "superjson";
-import { vi } from "vitest";
 import { type Controller, startController } from "../controller.ts";
 import { FakeAgent } from "./fake-agent.ts";
 import { addressOf } from "./fleet-file.ts";
+import { waitFor } from "./wait-for.ts";
 
 interface Answer<T> {
   status: number;
@@ -110,7 +110,7 @@ async function joinNode(rig: Rig, name: string): Promise<FakeAgent> {
   const enrolled = await agent.enrol(token.data.token);
   if (enrolled.status !== 200) throw new Error(enrolled.body);
   agent.connect();
-  await vi.waitFor(() => must(agent.isWelcome, `${name} is welcome`), 30_000);
+  await waitFor(() => must(agent.isWelcome, `${name} is welcome`));
   return agent;
 }
 
@@ -129,7 +129,7 @@ function ended(rig: Rig, id: string): Promise<DeploymentView> {
     must(data.state !== "running", `deployment ended: ${data.why}`);
     return data;
   };
-  return vi.waitFor(look, { timeout: 45_000, interval: 50 });
+  return waitFor(look);
 }
 
 export function must(isMet: boolean, what: string): void {

@@ -1,5 +1,5 @@
 /** `audit.*`: the audit log as answers. Exports go over plain HTTP. */
-import { readTargetAddress } from "@bulkhead/core/audit";
+import { readTargetAddress, targetFormats } from "@bulkhead/core/audit";
 import { z } from "zod";
 import { auditFilterInput, limitInput } from "../inputs.ts";
 import { needs, router } from "../trpc.ts";
@@ -18,21 +18,20 @@ const url = z
 
 const target = z.object({
   url,
+  format: z.enum(targetFormats).optional(),
   authority: z
     .string()
     .max(100_000)
     .regex(/-----BEGIN CERTIFICATE-----/, "Give a certificate in PEM.")
-    .nullable()
-    .default(null),
+    .nullish(),
   token: z
     .string()
     .trim()
     .min(1)
     .max(4096)
     .regex(/^[!-~]+$/, "A token has no spaces.")
-    .nullable()
-    .default(null),
-  after: z.number().int().min(0).default(0),
+    .nullish(),
+  after: z.number().int().min(0).optional(),
 });
 
 export const audit = router({
@@ -54,13 +53,24 @@ export const audit = router({
   /** Number and hash of the newest record, to be written down elsewhere. */
   head: needs("readLog").query(({ ctx }) => ctx.audit.head()),
 
+  /** Whether the controller has found the log cut off, rewritten or edited. */
+  integrity: needs("readLog").query(({ ctx }) => ctx.audit.integrity()),
+
+  /** Recomputes the whole chain in the database, and signs a checkpoint if it is intact. */
+  check: needs("exportLog").mutation(({ ctx }) => ctx.audit.check()),
+
+  /** After a fault: the log counts as it is now. */
+  accept: needs("sendLog")
+    .input(z.object({ reason: z.string().trim().min(1, "Say why the log has changed.").max(500) }))
+    .mutation(async ({ ctx, input }) => answered(await ctx.audit.accept(ctx.actor, input.reason))),
+
   /** Where the log is sent as it grows, and whether it arrives. */
   targets: needs("readLog").query(({ ctx }) => ctx.audit.targets()),
 
   /** From now on it goes to a syslog server or an HTTP collector as well. */
   sendTo: needs("sendLog")
     .input(target)
-    .mutation(({ ctx, input }) => ctx.audit.sendTo(ctx.actor, input)),
+    .mutation(async ({ ctx, input }) => answered(await ctx.audit.sendTo(ctx.actor, input))),
 
   stopSending: needs("sendLog")
     .input(z.object({ url: z.string().trim().min(1).max(2048) }))

@@ -196,10 +196,13 @@ function accountParts(
       },
       summary: async () => ({ person: [], object: [], action: [] }),
       whyNone: async () => "",
+      integrity: () => ({ key: "", fault: null, acceptedSeq: null }),
+      check: async () => ({ key: "", fault: null, acceptedSeq: null, checkpoint: "" }),
+      accept: async () => ({ key: "", fault: null, acceptedSeq: 1 }),
       targets: () => [],
       async sendTo(_by, target) {
         note("audit.sendTo", target);
-        return { url: target.url, sentSeq: 0, failing: null };
+        return { url: target.url, format: "ndjson", sentSeq: 0, failing: null };
       },
       async stopSending(_by, url) {
         note("audit.stopSending", url);

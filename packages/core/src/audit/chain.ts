@@ -120,9 +120,3 @@ export interface ExpectedHead {
   seq: number;
   hash: string;
 }
-
-export interface VerifyOptions {
-  sha256: Sha256;
-  /** A head that was noted elsewhere: without it a chain rewritten from some record on, or cut off, looks good. */
-  expectHead?: ExpectedHead;
-}

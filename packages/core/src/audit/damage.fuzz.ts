@@ -9,6 +9,7 @@ import {
   HashTree,
   headerRow,
   linkEvents,
+  ocsfFile,
   partHeaderRow,
   partRow,
   recordRow,
@@ -47,6 +48,9 @@ function rowsOf(format: ExportFormat, isPart: boolean): string[] {
 }
 
 const files = (["csv", "ndjson"] as const).flatMap((format) => [rowsOf(format, false), rowsOf(format, true)]);
+const ocsf: string[] = [];
+for await (const row of ocsfFile(rowsOf("ndjson", true))) if (row !== "") ocsf.push(row);
+files.push(ocsf);
 const span = fc.record({ at: fc.nat(), length: fc.integer({ min: 1, max: 400 }) });
 const damage = fc.oneof(
   fc.record({ kind: fc.constant("edit"), at: fc.nat(), text: fc.string({ minLength: 1, maxLength: 1 }) }),
@@ -85,6 +89,10 @@ function placeOf(rows: readonly string[], changed: string): number {
   }
   return line;
 }
+
+it("finds nothing in the files as they are", async () => {
+  for (const rows of files) expect(await verifyExport(rows, { sha256 })).toMatchObject({ ok: true, head });
+});
 
 it("finds 1,000 edits, insertions, deletions and cuts", async () => {
   const property = fc.asyncProperty(fc.constantFrom(...files), damage, async (rows, what) => {

@@ -9,6 +9,10 @@ import type { AuditEvent, AuditRecord } from "./types.ts";
 
 export type ExportFormat = "csv" | "ndjson";
 
+/** What one may ask for. A file in OCSF is made of one in NDJSON (`ocsf.ts`). */
+export const fileFormats = ["csv", "ndjson", "ocsf"] as const;
+export type FileFormat = (typeof fileFormats)[number];
+
 /** What the last row says about the file. */
 export interface ExportSeal {
   /** Epoch milliseconds. */

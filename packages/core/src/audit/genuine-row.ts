@@ -67,53 +67,44 @@ function eventOfJson({ text, from, to, previous }: Row): Claimed | null {
   return { event, hash: text.slice(hashAt, objectAt - 1) };
 }
 
-/** A cell that stands as it is: nothing quoted, nothing that a spreadsheet would run. */
-const cell = /((?:[^"',=+\-@\t\r\n\uFF1D\uFF0B\uFF0D\uFF20][^",\r\n]*)?),/.source;
-const cellsBeforeDetail = new RegExp(`event,${cell.repeat(9)}`, "y");
+/** A cell that stands as it is, in CSV and in JSON: nothing quoted, nothing escaped, nothing that a spreadsheet would run. */
+const cell = /(?!['=+\-@\uFF1D\uFF0B\uFF0D\uFF20])([ !#-+\--[\]-\uFFFF]*),/.source;
+const time = /(.{14})([0-5]\d):([0-5]\d)\.(\d{3})Z,/.source;
+const cellsBeforeDetail = new RegExp(`event,([1-9]\\d*),${time}${cell.repeat(7)}`, "y");
 
 function eventOfCsv({ text, from, to, previous }: Row): Claimed | null {
-  const end = `,${previous.hash},`;
   const hashAt = to - hashLength;
-  const endAt = hashAt - end.length;
+  const endAt = hashAt - hashLength - 2;
   cellsBeforeDetail.lastIndex = from;
   const cells = cellsBeforeDetail.exec(text);
   const detailAt = cellsBeforeDetail.lastIndex;
-  if (!cells || detailAt >= endAt || !text.startsWith(end, endAt)) return null;
+  if (!cells || detailAt >= endAt || text.slice(endAt, hashAt) !== `,${previous.hash},`) return null;
   const detail = plainDetail(text.slice(detailAt, endAt));
-  const [, seq, time = "", kind, id, name, action, objectKind, objectName, outcome] = cells;
-  const at = timeOf(time);
-  if (detail === null || at === null || seq !== String(previous.seq + 1)) return null;
-  const actor = `{"id":${quoted(id)},"kind":${quoted(kind)},"name":${quoted(name)}}`;
-  const object = `{"kind":${quoted(objectKind)},"name":${quoted(objectName)}}`;
-  const event = `{"action":${quoted(action)},"actor":${actor},"at":${at},"detail":${detail},"object":${object},"outcome":${quoted(outcome)}}`;
+  const [, seq, hour = "", minutes, seconds, ms, kind, id, name, action, objectKind, objectName, outcome] =
+    cells;
+  const at = hourAt(hour) + Number(minutes) * 60_000 + Number(seconds) * 1_000 + Number(ms);
+  if (detail === null || Number.isNaN(at) || Number(seq) !== previous.seq + 1) return null;
+  const event = `{"action":"${action}","actor":{"id":"${id}","kind":"${kind}","name":"${name}"},"at":${at},"detail":${detail},"object":{"kind":"${objectKind}","name":"${objectName}"},"outcome":"${outcome}"}`;
   return { event, hash: text.slice(hashAt, to) };
 }
 
-/** The last minute that was read: many events share one, and the calendar is slow. */
-let minute = { text: "", at: 0 };
+/** Many events share an hour, and the calendar is slow. */
+let lastHour = { text: "", at: Number.NaN };
 
-/** Null = not spelled as a time is written. */
-function timeOf(text: string): number | null {
-  const [, start = "", seconds, ms] = /^(.{17})([0-5]\d)\.(\d{3})Z$/.exec(text) ?? [];
-  if (start !== minute.text) {
-    const at = Date.parse(`${start}00.000Z`);
-    if (Number.isNaN(at) || new Date(at).toISOString() !== `${start}00.000Z`) return null;
-    minute = { text: start, at };
+/** NaN = not spelled as a time is written. */
+function hourAt(text: string): number {
+  if (text !== lastHour.text) {
+    const whole = `${text}00:00.000Z`;
+    const date = new Date(whole);
+    lastHour = { text, at: date.toJSON() === whole ? date.getTime() : Number.NaN };
   }
-  return minute.at + Number(seconds) * 1_000 + Number(ms);
+  return lastHour.at;
 }
 
-/** Most values need no escapes. */
-const plainText = /^[ !#-[\]-~]*$/;
-const quoted = (text = ""): string => (plainText.test(text) ? `"${text}"` : JSON.stringify(text));
+/** A detail with anything in it has quotes, and so is quoted, with its own quotes doubled. */
+const quotedDetail = /^"\{[^"]*(?:""[^"]*)+\}"$/;
 
-/** Not doubled: an odd number of them. */
-const loneQuote = /[^"]"(?:"")*(?!")/;
-
-/** A detail with anything in it has quotes, and so is quoted. */
 function plainDetail(text: string): string | null {
   if (text === "{}") return text;
-  const inside = text.slice(1, -1);
-  const isSpelled = text.startsWith('"{') && text.endsWith('}"') && !loneQuote.test(inside);
-  return isSpelled ? inside.replace(/""/g, '"') : null;
+  return quotedDetail.test(text) ? text.slice(1, -1).replace(/""/g, '"') : null;
 }

@@ -43,6 +43,9 @@ export class RowCutter {
   /** The next row with its end, or why there can be none; null = more text is needed. */
   next(): Cut | null {
     const isCsv = this.#text[this.#from] !== "{";
+    // In JSON nothing but a line feed ends a row.
+    const end = isCsv ? -1 : this.#text.indexOf("\n", this.#at);
+    if (end >= 0) this.#at = Math.min(end, this.#from + maxRowLength + 1);
     for (; this.#at < this.#text.length; this.#at++) {
       const code = this.#text.charCodeAt(this.#at);
       if (code === lineFeed && this.#cell !== "quoted") return this.#row();

@@ -1,6 +1,7 @@
 /** Where the audit log is sent as it grows, and how an event looks to a syslog server. */
 import { isOwnMachine, readServerAddress, type ServerAddress } from "../fleet/index.ts";
 import { recordRow } from "./export.ts";
+import { ocsfRow } from "./ocsf.ts";
 import type { AuditOutcome, AuditRecord } from "./types.ts";
 
 const ports = { "syslog+tls": 6514, https: 443, http: 80 };
@@ -17,6 +18,15 @@ export function readTargetAddress(text: string): TargetAddress | string {
   return found;
 }
 
+export const targetFormats = ["ndjson", "ocsf"] as const;
+export type TargetFormat = (typeof targetFormats)[number];
+
+/** The event as an export has it, with number and hash. */
+export function targetRow(format: TargetFormat, record: AuditRecord): string {
+  const row = recordRow("ndjson", record);
+  return format === "ocsf" ? ocsfRow({ row, seal: "" }) : row;
+}
+
 /** Of the facility "log audit". */
 const priorities: Record<AuditOutcome, number> = {
   done: 13 * 8 + 6,
@@ -24,8 +34,12 @@ const priorities: Record<AuditOutcome, number> = {
   failed: 13 * 8 + 3,
 };
 
-/** A message as RFC 5424 has it; its text is the event's row of an NDJSON export, with number and hash. */
-export function syslogMessage(record: AuditRecord, hostname: string): string {
+/** A message as RFC 5424 has it. */
+export function syslogMessage(
+  record: AuditRecord,
+  hostname: string,
+  format: TargetFormat = "ndjson",
+): string {
   const printable = (text: string, length: number) => text.replace(/[^!-~]/g, "").slice(0, length) || "-";
   const { at, action, outcome } = record;
   const head = [
@@ -37,5 +51,5 @@ export function syslogMessage(record: AuditRecord, hostname: string): string {
     printable(action, 32),
     "-",
   ];
-  return `${head.join(" ")} ${recordRow("ndjson", record)}`;
+  return `${head.join(" ")} ${targetRow(format, record)}`;
 }

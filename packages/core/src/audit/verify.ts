@@ -11,8 +11,8 @@ import {
   type ExpectedHead,
   genesisHash,
   type Sha256,
-  type VerifyOptions,
 } from "./chain.ts";
+import type { CheckpointWalk } from "./checkpoint.ts";
 import {
   type ExportFormat,
   type ExportSeal,
@@ -25,10 +25,19 @@ import {
 } from "./export.ts";
 import { genuineRow } from "./genuine-row.ts";
 import { HashTree } from "./hash-tree.ts";
+import { ocsfRow, ocsfStart, splitOcsfRow } from "./ocsf.ts";
 import { checkPartRecord, checkProof, partHeaderRow, partRow, splitPartRow, takeSkipped } from "./part.ts";
 import { RowCutter } from "./row-cutter.ts";
 import { savedAgain } from "./saved-again.ts";
 import type { AuditRecord } from "./types.ts";
+
+export interface VerifyOptions {
+  sha256: Sha256;
+  /** A head that was noted elsewhere: without it a chain rewritten from some record on, or cut off, looks good. */
+  expectHead?: ExpectedHead;
+  /** The same from checkpoints, whose signatures the caller has checked. */
+  checkpoints?: CheckpointWalk;
+}
 
 /** Where the check stands. Line is the last line read, counted as an editor counts. */
 interface Progress {
@@ -37,7 +46,10 @@ interface Progress {
   /** Line on which the present row ends; a CSV cell may hold line breaks. */
   nextLine: number;
   previous: ExpectedHead;
-  sealed: boolean;
+  /** Null = the seal has not come yet. */
+  exportedAt: number | null;
+  /** The rows, which are those of a part in NDJSON, stand inside OCSF events. */
+  isOcsf: boolean;
   /** Null = the whole log. */
   part: Part | null;
 }
@@ -61,7 +73,8 @@ export async function verifyExport(
     line: 0,
     nextLine: 1,
     previous: { seq: 0, hash: genesisHash },
-    sealed: false,
+    exportedAt: null,
+    isOcsf: false,
     part: null,
   };
   const cutter = new RowCutter();
@@ -80,24 +93,36 @@ export async function verifyExport(
 }
 
 /** Takes what is good at first sight; the rest is looked at closely. */
-function takeGenuineRows(progress: Progress, cutter: RowCutter, { sha256 }: VerifyOptions): void {
-  const { format, part } = progress;
-  // The first record of a part says where it begins.
-  if (format === null || progress.sealed || part?.first === null) return;
-  const csvEnd = part ? ",\r" : "\r";
+function takeGenuineRows(progress: Progress, cutter: RowCutter, options: VerifyOptions): void {
+  if (progress.isOcsf || progress.exportedAt !== null) return;
   for (let start = cutter.start; start; start = cutter.start) {
-    const { text, from } = start;
-    const found = genuineRow(format, { text, from, csvEnd, previous: progress.previous }, sha256);
-    if (!found) return;
+    const end = takeGenuineRow(progress, start, options);
+    if (end === null) return;
     progress.line = progress.nextLine++;
-    if (part) {
-      part.tree.add(progress.previous.hash);
-      part.lastRow = text.slice(from, found.end - rowEnd(format).length);
-      part.count++;
-    }
-    progress.previous = { seq: progress.previous.seq + 1, hash: found.hash };
-    cutter.skipTo(found.end);
+    cutter.skipTo(end);
   }
+}
+
+/** Where the next row begins; null = this one was not taken. */
+function takeGenuineRow(
+  progress: Progress,
+  { text, from }: { text: string; from: number },
+  { sha256, checkpoints }: VerifyOptions,
+): number | null {
+  const { format, part, previous } = progress;
+  // The first record of a part says where it begins.
+  if (format === null || part?.first === null) return null;
+  const found = genuineRow(format, { text, from, csvEnd: part ? ",\r" : "\r", previous }, sha256);
+  if (!found) return null;
+  const head = { seq: previous.seq + 1, hash: found.hash };
+  if (checkpoints?.pass(head)) return null;
+  if (part) {
+    part.tree.add(previous.hash);
+    part.lastRow = text.slice(from, found.end - rowEnd(format).length);
+    part.count++;
+  }
+  progress.previous = head;
+  return found.end;
 }
 
 function takeNoRow(progress: Progress, problem: string, text: string): string {
@@ -110,15 +135,29 @@ function takeNoRow(progress: Progress, problem: string, text: string): string {
 function takeRow(progress: Progress, rowWithEnd: string, options: VerifyOptions): string | null {
   progress.line = progress.nextLine;
   progress.nextLine += rowWithEnd.split("\n").length - 1;
-  if (progress.sealed) return "there is something after the seal";
+  if (progress.exportedAt !== null) return "there is something after the seal";
+  if (progress.format === null && rowWithEnd.startsWith(ocsfStart)) {
+    progress.isOcsf = true;
+    takeHeader(progress, `${partHeaderRow("ndjson")}\n`, options);
+  }
   if (progress.format === null) return takeHeader(progress, rowWithEnd, options);
   const end = rowEnd(progress.format);
   const row = rowWithEnd.slice(0, -end.length);
   if (!rowWithEnd.endsWith(end) || row.endsWith("\r")) return "the line end of the row was converted";
+  if (progress.isOcsf) return takeOcsf(progress, row, options);
   const { row: plain } = progress.part ? splitPartRow(progress.format, row) : { row };
   return parseSealRow(progress.format, plain)
     ? takeSeal(progress, row, options)
     : takeRecord(progress, row, options);
+}
+
+function takeOcsf(progress: Progress, text: string, options: VerifyOptions): string | null {
+  const { row, seal } = splitOcsfRow(text);
+  if (spelling(() => ocsfRow({ row, seal }), text))
+    return `record ${progress.previous.seq + 1} was changed: ${misspelled}`;
+  const isTaken = takeGenuineRow(progress, { text: `${row}\n`, from: 0 }, options) !== null;
+  const reason = isTaken ? null : takeRecord(progress, row, options);
+  return reason ?? (seal === "" ? null : takeSeal(progress, seal, options));
 }
 
 function takeHeader(progress: Progress, rowWithEnd: string, { sha256 }: VerifyOptions): string | null {
@@ -133,7 +172,7 @@ function takeHeader(progress: Progress, rowWithEnd: string, { sha256 }: VerifyOp
 
 const noHeader = "the first row is not the header of an audit export, or it was changed";
 
-function takeRecord(progress: Progress, text: string, { sha256 }: VerifyOptions): string | null {
+function takeRecord(progress: Progress, text: string, { sha256, checkpoints }: VerifyOptions): string | null {
   const { format: known, part, previous } = progress;
   const format = known ?? "ndjson";
   const wanted = previous.seq + 1;
@@ -149,8 +188,9 @@ function takeRecord(progress: Progress, text: string, { sha256 }: VerifyOptions)
     const said = reason === misspelled ? `record ${wanted} was changed: ${reason}` : reason;
     return `${said}${traceOf(record, row)}`;
   }
-  progress.previous = record;
-  return null;
+  const unsigned = checkpoints?.pass(record) ?? null;
+  if (unsigned === null) progress.previous = record;
+  return unsigned;
 }
 
 /** What a program that saves the file again leaves inside a row. */
@@ -190,7 +230,7 @@ function takeSeal(progress: Progress, text: string, { sha256 }: VerifyOptions): 
   const spelled = (of: ExportSeal) =>
     part ? partRow(format, sealRow(format, { ...of, version: 2 }, sha256), "") : sealRow(format, of, sha256);
   if (!seal || spelling(() => spelled(seal), text)) return "the seal was changed";
-  progress.sealed = true;
+  progress.exportedAt = seal.exportedAt;
   if (!part) return checkEnd(previous, { seq: seal.count, hash: seal.head });
   if (seal.count !== part.count || seal.head !== previous.hash)
     return `the file had ${seal.count} records, and has ${part.count}`;
@@ -213,9 +253,9 @@ function finish(progress: Progress, rest: string, options: VerifyOptions): Chain
   progress.line = progress.nextLine;
   if (rest !== "" && progress.format === null) return fault(progress, savedAgain(rest) ?? noHeader);
   if (rest !== "") return fault(progress, "the last row is not complete: the file was cut off");
-  if (!progress.sealed) return fault(progress, "the seal is missing: the file was cut off");
+  if (progress.exportedAt === null) return fault(progress, "the seal is missing: the file was cut off");
   const { previous, part } = progress;
-  const reason = checkEnd(previous, options.expectHead);
+  const reason = checkEnd(previous, options.expectHead) ?? options.checkpoints?.end(progress.exportedAt);
   if (reason) return fault(progress, reason);
   if (!part?.first) return { ok: true, count: previous.seq, head: previous.hash };
   const { seq: from, prevHash } = part.first;

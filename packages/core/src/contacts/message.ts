@@ -1,7 +1,7 @@
 /** An incident in words for people who are somewhere else: what is wrong, what to do, since when, where to read on. */
 import { howToFix } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
-import { type Incident, mainTrouble, placeText } from "../incidents/index.ts";
+import { type Incident, isNameless, mainTrouble, placeText } from "../incidents/index.ts";
 import { type NewsKind, severityOf } from "./news.ts";
 
 export interface News {
@@ -27,7 +27,7 @@ export function messageOf({ what, incident, url }: News): Message {
   const state = endedAt === null ? severityOf(incident) : "over";
   const main = mainTrouble(incident);
   const text = main?.text ?? "";
-  const place = incident.place.kind === "wall" ? "the wall" : incident.place.name;
+  const place = isNameless(incident.place.kind) ? placeText(incident).toLowerCase() : incident.place.name;
   const facts = [
     placeText(incident),
     endedAt === null

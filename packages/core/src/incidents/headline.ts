@@ -7,11 +7,15 @@ export function mainTrouble({ troubles }: Pick<Incident, "troubles">): PastTroub
 
 const kindWords: Record<Incident["place"]["kind"], string> = {
   wall: "The wall",
+  audit: "The audit log",
   wlbs: "WLBS cluster",
   mscs: "Pair",
   node: "Node",
 };
 
+/** A fleet has only one of these. */
+export const isNameless = (kind: Incident["place"]["kind"]): boolean => kind === "wall" || kind === "audit";
+
 export function placeText({ place: { kind, name } }: Pick<Incident, "place">): string {
-  return kind === "wall" ? kindWords.wall : `${kindWords[kind]} ${name}`;
+  return isNameless(kind) ? kindWords[kind] : `${kindWords[kind]} ${name}`;
 }

@@ -14,9 +14,9 @@ export interface Trouble {
   since: number;
 }
 
-/** A cluster of the front tier, a pair, a node that belongs to neither, or the wall between the tiers. */
+/** A cluster of the front tier, a pair, a node that belongs to neither, the wall between the tiers, or the audit log. */
 export interface Place {
-  kind: "wlbs" | "mscs" | "node" | "wall";
+  kind: "wlbs" | "mscs" | "node" | "wall" | "audit";
   name: string;
   /** Its nodes: what happened to them belongs to it. */
   nodes: string[];

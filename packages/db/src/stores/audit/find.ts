@@ -28,6 +28,13 @@ export async function readHead(pool: pg.Pool): Promise<Head> {
   return row ? { seq: Number(row.seq), hash: row.hash } : { seq: 0, hash: genesisHash };
 }
 
+/** Null = there is no such record. */
+export async function readHash(pool: pg.Pool, seq: number): Promise<string | null> {
+  if (seq === 0) return genesisHash;
+  const found = await pool.query<{ hash: string }>('select "hash" from "AuditEvent" where "seq" = $1', [seq]);
+  return found.rows[0]?.hash ?? null;
+}
+
 /** Newest first. */
 export async function listRecords(pool: pg.Pool, query: AuditQuery): Promise<AuditRecord[]> {
   const rows = await newestRows<Row>(pool, { ...query, columns: '"seq", "prevHash", "hash", "body"' });

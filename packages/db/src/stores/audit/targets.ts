@@ -1,9 +1,11 @@
 /** Where the audit log is sent as it grows, and how far it has come there. */
+import type { TargetFormat } from "@bulkhead/core/audit";
 import type { Client } from "../../client.ts";
 
 /** Where the log is sent as it grows. */
 export interface AuditTargetRow {
   url: string;
+  format: TargetFormat;
   /** PEM; null = the well-known authorities. */
   authority: string | null;
   token: string | null;
@@ -15,7 +17,11 @@ export function auditTargetReads(client: Client) {
   return {
     async targets(): Promise<AuditTargetRow[]> {
       const rows = await client.auditTarget.findMany({ orderBy: { url: "asc" } });
-      return rows.map(({ sentSeq, ...row }) => ({ ...row, sentSeq: Number(sentSeq) }));
+      return rows.map((row) => ({
+        ...row,
+        format: row.format as TargetFormat,
+        sentSeq: Number(row.sentSeq),
+      }));
     },
     /** No change of the fleet, therefore not audited: otherwise sending an event would make another one. */
     async sent(url: string, seq: number) {

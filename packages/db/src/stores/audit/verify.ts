@@ -6,13 +6,20 @@ import { type Head, sha256 } from "./append.ts";
 import { type Row, readHead, toRecord } from "./find.ts";
 
 /** Records never change, so all pages together are one picture, and no long transaction is held open. */
-const rowsPerPage = 2_000;
+const rowsPerPage = 500;
+
+export interface ChainCheck {
+  /** Only what follows this record. */
+  after?: Head | null;
+  signal?: AbortSignal;
+}
 
 /** Recomputes every hash; also compares the searchable columns with the body that they were taken from. */
-export async function verifyChain(pool: pg.Pool): Promise<ChainVerdict> {
+export async function verifyChain(pool: pg.Pool, { after, signal }: ChainCheck = {}): Promise<ChainVerdict> {
   const head = await readHead(pool);
-  let previous = { seq: 0, hash: genesisHash };
-  for await (const page of pages(pool, head.seq)) {
+  let previous = after ?? { seq: 0, hash: genesisHash };
+  for await (const page of pages(pool, previous.seq, head.seq)) {
+    signal?.throwIfAborted();
     for (const row of page) {
       const reason = problemOf(row, previous);
       if (reason) return { ok: false, seq: previous.seq + 1, line: previous.seq + 1, reason };
@@ -55,9 +62,9 @@ function mirrors(row: FullRow, { at, actor, action, object, outcome }: AuditReco
   return columns.every((value, index) => value === wanted[index]);
 }
 
-/** Records 1 to `lastSeq` in order. */
-async function* pages(pool: pg.Pool, lastSeq: number): AsyncGenerator<FullRow[]> {
-  for (let after = "0"; ; ) {
+/** In order. */
+async function* pages(pool: pg.Pool, afterSeq: number, lastSeq: number): AsyncGenerator<FullRow[]> {
+  for (let after = String(afterSeq); ; ) {
     const found = await pool.query<FullRow>(
       'select * from "AuditEvent" where "seq" > $1 and "seq" <= $2 order by "seq" limit $3',
       [after, lastSeq, rowsPerPage],

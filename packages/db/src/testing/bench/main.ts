@@ -52,12 +52,17 @@ async function measure(directory: string, url: string): Promise<void> {
   full.pathname = "/filled";
   await migrate(full.href);
   await fillLog(full.href, events);
+  // A controller does it by itself as the log grows.
+  const db = openDatabase(full.href);
+  while (await db.audit.prepareBlocks());
+  await db.close();
   const controller = new BenchController(join(directory, "controller"), full.href);
   try {
     await controller.ready();
     for (const [format, options] of [
       ["ndjson", ""],
       ["csv", " csv"],
+      ["ocsf", ""],
     ] as const) {
       const file = join(directory, `audit.${format}`);
       const copy = `\\copy "AuditEvent" to '${join(directory, "copy")}'${options}`;
@@ -78,10 +83,6 @@ async function measure(directory: string, url: string): Promise<void> {
       const size = (statSync(file).size / 1e6).toFixed(0);
       say(`verify ${format}, ${size} MB`, `${median(rates).toFixed(0)} records a second of processor time`);
     }
-    // The controller does it by itself, in the background; here nobody waits for that.
-    const db = openDatabase(full.href);
-    while (await db.audit.prepareBlocks());
-    await db.close();
     const searches = [];
     for (const round of repeat) searches.push(await controller.search(`nowhere-${round}`));
     say("search for a text that is nowhere", `${median(searches).toFixed(3)} s`);

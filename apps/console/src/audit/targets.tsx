@@ -1,0 +1,101 @@
+"use client";
+/** Where the audit log is sent as it grows, and whether it arrives. */
+import { count } from "@bulkhead/core/format";
+import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
+import { Section, Waiting } from "@bulkhead/ui/page.tsx";
+import { State } from "@bulkhead/ui/state.tsx";
+import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
+import { useMutation, useQuery } from "@tanstack/react-query";
+import { useState } from "react";
+import { ActButton } from "../acts/act-button.tsx";
+import { TroubleNotice } from "../api/trouble-notice.tsx";
+import { type Outputs, useTRPC } from "../api/trpc.ts";
+import { useMay } from "../auth/role.ts";
+import { EndButton } from "../settings/end-button.tsx";
+import { TargetDialog } from "./target-dialog.tsx";
+
+type Target = Outputs["audit"]["targets"][number];
+
+const refreshMs = 1_000;
+
+export function Targets({ headSeq }: { headSeq: number }) {
+  const trpc = useTRPC();
+  const maySend = useMay("sendLog");
+  const list = useQuery(trpc.audit.targets.queryOptions(undefined, { refetchInterval: refreshMs }));
+  const again = () => void list.refetch();
+  const stop = useMutation(trpc.audit.stopSending.mutationOptions({ onSuccess: again }));
+  const [open, setOpen] = useState<Target | "new" | null>(null);
+  const columns: Column<Target>[] = [
+    {
+      id: "url",
+      header: "To",
+      cell: ({ url }) => <span className="block min-w-44 font-medium break-all">{url}</span>,
+    },
+    { id: "format", header: "Format", cell: ({ format }) => format.toUpperCase() },
+    {
+      id: "sent",
+      header: "Last record there",
+      cell: ({ sentSeq }) => (sentSeq === 0 ? "none" : count(sentSeq)),
+    },
+    { id: "state", header: "State", cell: (target) => <TargetState target={target} headSeq={headSeq} /> },
+    {
+      id: "acts",
+      header: "",
+      align: "right",
+      cell: (target) =>
+        maySend ? (
+          <span className="inline-flex gap-1">
+            <ActButton needs="sendLog" look="quiet" size="sm" onClick={() => setOpen(target)}>
+              Edit
+            </ActButton>
+            <EndButton label="Remove" name={target.url} onEnd={() => stop.mutate({ url: target.url })} />
+          </span>
+        ) : null,
+    },
+  ];
+  return (
+    <Section
+      title="Targets"
+      note="each gets every event within seconds, and the signed checkpoints"
+      actions={
+        <ActButton needs="sendLog" onClick={() => setOpen("new")}>
+          Add target
+        </ActButton>
+      }
+    >
+      <TroubleNotice error={stop.error ?? list.error} />
+      {list.isPending ? (
+        <Waiting />
+      ) : (
+        <DataTable
+          label="Targets"
+          columns={columns}
+          rows={list.data ?? []}
+          rowKey={({ url }) => url}
+          empty="The log is sent nowhere. Add a syslog server or an HTTP collector that the admins of this controller cannot change."
+        />
+      )}
+      <TargetDialog
+        target={open}
+        headSeq={headSeq}
+        onClose={() => {
+          setOpen(null);
+          again();
+        }}
+      />
+    </Section>
+  );
+}
+
+function TargetState({ target: { failing, sentSeq }, headSeq }: { target: Target; headSeq: number }) {
+  if (failing === null)
+    return sentSeq < headSeq ? <State role="active" word="Sending" /> : <State role="ok" word="Up to date" />;
+  return (
+    <div>
+      <State role="bad" word="Not arriving" />
+      <p className="max-w-[60ch] break-words text-muted">
+        Since <TimeAgo at={failing.since} />: {failing.why}
+      </p>
+    </div>
+  );
+}

@@ -1,0 +1,48 @@
+/** A server from a system package, on a port of this machine, until the test ends. */
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync } from "node:fs";
+import { type AddressInfo, connect, createServer } from "node:net";
+import { onTestFinished } from "vitest";
+import { eventually } from "./story.ts";
+
+export async function freePort(): Promise<number> {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  server.close();
+  return port;
+}
+
+/** Empty = it is not installed. */
+export const installed = (name: string): string =>
+  [`/usr/bin/${name}`, `/usr/sbin/${name}`].find(existsSync) ?? "";
+
+export interface Daemon {
+  address: string;
+  start(): Promise<void>;
+  stop(): Promise<void>;
+  signal(name: NodeJS.Signals): void;
+}
+
+export async function daemon(program: string, words: (port: number) => string[]): Promise<Daemon> {
+  const port = await freePort();
+  let child: ChildProcess | undefined;
+  const end = async (signal: NodeJS.Signals) => {
+    if (child?.kill(signal)) await once(child, "exit");
+  };
+  onTestFinished(() => end("SIGKILL"));
+  return {
+    address: `127.0.0.1:${port}`,
+    async start() {
+      child = spawn(installed(program), words(port), { stdio: "ignore" });
+      await eventually(async () => {
+        const socket = connect(port, "127.0.0.1");
+        await once(socket, "connect");
+        socket.destroy();
+      });
+    },
+    stop: () => end("SIGTERM"),
+    signal: (name) => void child?.kill(name),
+  };
+}

@@ -1,0 +1,145 @@
+/** It is eight in the morning, on a controller of its own that has a week behind it: what happened at night, and who did what on Tuesday? */
+import { type ChildProcessByStdio, execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { join } from "node:path";
+import type { Readable, Writable } from "node:stream";
+import { expect, type Page, test } from "@playwright/test";
+import pg from "pg";
+import { account } from "./session.ts";
+
+test.describe.configure({ mode: "serial" });
+
+const root = join(import.meta.dirname, "../..");
+const hourMs = 3_600_000;
+const eight = Math.floor(Date.now() / hourMs) * hourMs;
+/** Somewhere it is always morning. */
+const hoursEast = ((8 - new Date(eight).getUTCHours() + 36) % 24) - 12;
+const timezoneId = `Etc/GMT${hoursEast > 0 ? "-" : "+"}${Math.abs(hoursEast)}`;
+const daysSinceTuesday = ((new Date(eight + hoursEast * hourMs).getUTCDay() + 4) % 7) + 1;
+
+let controller: ChildProcessByStdio<Writable, Readable, null>;
+let baseURL: string;
+let databaseUrl: string;
+let page: Page;
+const problems: string[] = [];
+
+test.beforeAll(async ({ browser }) => {
+  test.setTimeout(180_000);
+  const times = [eight + (6 - 24 * daysSinceTuesday) * hourMs, eight - 6 * hourMs].map(String);
+  const program = join(root, "apps/controller/src/testing/past-week-program.ts");
+  controller = spawn(process.execPath, [program, JSON.stringify(account), ...times], {
+    stdio: ["pipe", "pipe", "inherit"],
+  });
+  await once(controller.stdout, "readable");
+  [baseURL = "", databaseUrl = ""] = String(controller.stdout.read()).trim().split(" ");
+  page = await (await browser.newContext({ baseURL, timezoneId })).newPage();
+  page.on("pageerror", (error) => problems.push(error.message));
+  await page.goto("/sign-in");
+  await page.getByLabel("E-mail address").fill(account.email);
+  await page.getByLabel("Password").fill(account.password);
+  await page.getByLabel("Password").press("Enter");
+});
+
+test.afterEach(() => expect(problems).toEqual([]));
+
+test.afterAll(async () => {
+  await page?.context().close();
+  controller.stdin.end();
+  if (controller.exitCode === null) await once(controller, "exit");
+});
+
+async function exported(format: string): Promise<string> {
+  const download = page.waitForEvent("download");
+  await page.getByRole("link", { name: `Export ${format}` }).click();
+  return await (await download).path();
+}
+
+const verify = (...words: string[]): string =>
+  execFileSync(process.execPath, [join(root, "apps/cli/bin/bulkhead.mjs"), "audit", "verify", ...words], {
+    encoding: "utf8",
+  });
+
+test("an incident at night is read the next morning", async () => {
+  await expect(page.getByText(/\d incidents? in the last 24 hours/)).toBeVisible();
+  await page.getByRole("link", { name: "Show incidents" }).click();
+  await page.getByRole("list", { name: "Incidents" }).locator("summary", { hasText: "web-3" }).click();
+  await expect(page.getByRole("list", { name: "What happened" }).getByRole("listitem")).toContainText([
+    /^0[12]:\d\d:\d\d.*web-3/,
+    /^02:.*on-call/,
+    /^02:2.*Ada Admin: wlbs.start web-3/,
+    /^02:.*on-call/,
+  ]);
+  await expect(page.getByText(/^Ended after 2\d min/).first()).toBeVisible();
+});
+
+test("three clicks tell who drained web-2 last Tuesday, and the export of that is verified", async () => {
+  await page.goto("/audit");
+  const questions = page.getByRole("search", { name: "Questions to the audit log" });
+  for (const name of [/^Tue /, /^web-2/, /^wlbs.drainstop/])
+    await questions.getByRole("button", { name }).click();
+  await expect(page.getByRole("table", { name: "Audit records" }).locator("tbody tr")).toHaveText([
+    /Ada Admin.*wlbs.drainstop.*web-2/,
+  ]);
+  const file = await exported("CSV");
+  expect(readFileSync(file, "utf8")).toContain(",Ada Admin,wlbs.drainstop,wlbs-host,web-2,done,");
+  expect(verify(file)).toContain("Intact: 2 records. All belong to the log");
+});
+
+test("a target is added and mended, and its checkpoints vouch for an export", async () => {
+  let received = "";
+  const collector = createServer((request, response) => {
+    const isKnown = request.headers.authorization === "Bearer sesame";
+    request.on("data", (chunk) => (received += isKnown ? String(chunk) : ""));
+    request.on("end", () => response.writeHead(isKnown ? 200 : 401).end());
+  }).unref();
+  await once(collector.listen(0, "127.0.0.1"), "listening");
+  await page.getByRole("link", { name: "Targets and checks" }).click();
+  await page.getByRole("button", { name: "Add target" }).click();
+  const dialog = page.getByRole("dialog");
+  const save = dialog.getByRole("button", { name: "Save" });
+  await dialog.getByLabel("Address").fill("127.0.0.1");
+  await save.click();
+  await expect(dialog.getByLabel("Address")).toHaveAccessibleDescription(/Write it as/);
+  await dialog.getByLabel("Address").fill(`http://127.0.0.1:${(collector.address() as AddressInfo).port}/`);
+  await dialog.getByLabel("Format").selectOption("OCSF");
+  await save.click();
+  const targets = page.getByRole("table", { name: "Targets" });
+  await expect(targets).toContainText("it answered 401");
+  await page.getByRole("button", { name: "Check now" }).click();
+  await expect(page.getByText("The log is intact")).toBeVisible();
+  await targets.getByRole("button", { name: "Edit" }).click();
+  await dialog.getByLabel("Bearer token").fill("sesame");
+  await save.click();
+  await expect(targets).toContainText("Up to date");
+  expect(received).toContain('"class_name":"Authentication"');
+  const [key = ""] = /--key=\S+/.exec(await page.getByText("--key=").innerText()) ?? [];
+  await targets.getByRole("button", { name: "Remove" }).click();
+  await targets.getByRole("button", { name: "Remove: " }).click();
+  await expect(page.getByText("The log is sent nowhere")).toBeVisible();
+  await page.getByRole("link", { name: "Back to the log" }).click();
+  const kept = test.info().outputPath("collector.log");
+  writeFileSync(kept, received);
+  expect(verify(await exported("OCSF"), "--checkpoints", kept, key)).toMatch(/Signed up to record \d+/);
+});
+
+test("an event that was removed from the database is an alert, also on a telephone, until an admin accepts the log", async () => {
+  const owner = new pg.Client(databaseUrl);
+  await owner.connect();
+  await owner.query('set session_replication_role = replica; delete from "AuditEvent" where "seq" = 7');
+  await owner.end();
+  await page.getByRole("link", { name: "Targets and checks" }).click();
+  await page.getByRole("button", { name: "Check now" }).click();
+  await expect(page.getByText(/^Record 7 is missing/)).toBeVisible();
+  await page.goto("/alerts");
+  await expect(page.getByRole("list", { name: "Incidents" })).toContainText("The audit log is not intact");
+  await page.setViewportSize({ width: 390, height: 844 });
+  await page.goto("/audit");
+  await page.getByRole("button", { name: "Accept the log" }).click();
+  await page.getByLabel("Reason").fill("a damaged disk");
+  await page.getByRole("button", { name: "Accept", exact: true }).click();
+  await expect(page.getByText("The audit log is not intact", { exact: true })).toHaveCount(0);
+  expect(await page.evaluate("document.documentElement.scrollWidth - innerWidth")).toBeLessThanOrEqual(0);
+});

@@ -1,0 +1,29 @@
+import { expect, it } from "vitest";
+import { CheckpointWalk, checkpointText, findCheckpoints } from "./index.ts";
+
+const one = { seq: 12, hash: "a".repeat(64), at: 5_000, key: "k".repeat(43), signature: "s".repeat(86) };
+
+it("finds a checkpoint once, however the text around it is escaped and cut", async () => {
+  const text = JSON.stringify(JSON.stringify({ checkpoint: checkpointText(one) })).repeat(3);
+  expect(await findCheckpoints(text.split(""))).toEqual([one]);
+});
+
+it("takes an export that is older than a checkpoint for no fault", () => {
+  const walk = new CheckpointWalk([one]);
+  expect(walk.end(5_000)).toBeNull();
+  expect(walk.end(5_001)).toContain("cut off");
+});
+
+it("is not calmed by a second checkpoint that fits the rewritten record", () => {
+  const second = { ...one, hash: "b".repeat(64) };
+  for (const both of [
+    [one, second],
+    [second, one],
+  ])
+    expect(new CheckpointWalk(both).pass(second)).toContain("records 1 to 12");
+});
+
+it("counts no checkpoint whose record a part leaves out", () => {
+  const walk = new CheckpointWalk([one]);
+  expect([walk.pass({ seq: 13, hash: "" }), walk.met, walk.end(9_000)]).toEqual([null, [], null]);
+});

@@ -1,0 +1,142 @@
+/**
+ * Events as the Open Cybersecurity Schema Framework has them, for a SIEM. Each row holds the event's NDJSON row, and everything else in it is
+ * made from that: so a file is checked like any other. For the same reason a changed mapping needs a new `log_version`.
+ */
+import type { AuditOutcome, AuditRecord } from "./types.ts";
+
+const identity = { category_uid: 3, category_name: "Identity & Access Management" };
+const accountChange = { ...identity, class_uid: 3001, class_name: "Account Change" };
+const authentication = { ...identity, class_uid: 3002, class_name: "Authentication" };
+const apiActivity = {
+  category_uid: 6,
+  category_name: "Application Activity",
+  class_uid: 6003,
+  class_name: "API Activity",
+};
+
+type EventClass = typeof apiActivity;
+type Activity = [of: EventClass, id: number, name: string];
+
+const table: [...Activity, actions: string[]][] = [
+  [authentication, 1, "Logon", ["session.sign-in"]],
+  [authentication, 2, "Logoff", ["session.sign-out"]],
+  [accountChange, 1, "Create", ["setup.complete", "people.join"]],
+  [accountChange, 3, "Password Change", ["session.change-password", "people.new-password"]],
+  [accountChange, 4, "Password Reset", ["people.reset-password"]],
+  [accountChange, 6, "Delete", ["people.end"]],
+  [accountChange, 7, "Attach Policy", ["people.set-role"]],
+  [apiActivity, 1, "Create", ["plan.create", "token.create", "node.create-token", "node.enrol"]],
+  [apiActivity, 2, "Read", ["audit.export"]],
+  [apiActivity, 3, "Update", ["deployment.apply", "nodes.update", "alerts.set-contact", "audit.send-to"]],
+  [apiActivity, 4, "Delete", ["token.revoke", "node.revoke", "alerts.remove-contact", "audit.stop-sending"]],
+];
+const activities = new Map<string, Activity>(
+  table.flatMap(([of, id, name, actions]) => actions.map((action) => [action, [of, id, name]])),
+);
+/** With this number the name is the source's own. */
+const other = 99;
+
+const results: Record<AuditOutcome, object> = {
+  done: { severity_id: 1, severity: "Informational", status_id: 1, status: "Success" },
+  refused: { severity_id: 2, severity: "Low", status_id: 2, status: "Failure" },
+  failed: { severity_id: 3, severity: "Medium", status_id: 2, status: "Failure" },
+};
+
+const userTypes: Record<AuditRecord["actor"]["kind"], object> = {
+  user: { type_id: 1, type: "User" },
+  system: { type_id: 3, type: "System" },
+  token: { type_id: 4, type: "Service" },
+  node: { type_id: other, type: "Node" },
+};
+
+function ocsfEvent(record: AuditRecord): object {
+  const { seq, hash, at, actor, action, object, outcome } = record;
+  const [of, id, name] = activities.get(action) ?? [apiActivity, other, action];
+  return {
+    activity_id: id,
+    activity_name: name,
+    ...of,
+    type_uid: of.class_uid * 100 + id,
+    time: at,
+    ...results[outcome],
+    status_code: outcome,
+    message: `${actor.name}: ${action} ${object.name}`,
+    metadata: {
+      version: "1.7.0",
+      product: { name: "Bulkhead", vendor_name: "Bulkhead" },
+      log_name: "audit",
+      log_version: "1",
+      event_code: action,
+      sequence: seq,
+      uid: hash,
+    },
+    actor: { user: { uid: actor.id, name: actor.name, ...userTypes[actor.kind] } },
+    ...ownAttributes(of, record),
+  };
+}
+
+const ipAddress = /^(\d{1,3}(\.\d{1,3}){3}|[\da-f]*:[\da-f:.]+)$/;
+
+function ownAttributes(of: EventClass, { actor, action, object, detail: { from } }: AuditRecord): object {
+  if (of === apiActivity)
+    return {
+      api: { operation: action },
+      resources: [{ type: object.kind, name: object.name }],
+      // The class demands a source, and the log has a person's address only at the sign-in.
+      src_endpoint: { name: actor.kind === "node" ? actor.name : "controller" },
+    };
+  return {
+    user: { name: object.name },
+    ...(of === authentication && { service: { name: "Bulkhead" } }),
+    ...(typeof from === "string" && ipAddress.test(from) && { src_endpoint: { ip: from } }),
+  };
+}
+
+/** Rows of an NDJSON export. A SIEM takes nothing but events, so the seal of a file is in its last one; elsewhere it is empty. */
+export interface OcsfContent {
+  row: string;
+  seal: string;
+}
+
+/** How every row begins. */
+export const ocsfStart = '{"activity_id":';
+const beforeRow = ',"unmapped":{"event":';
+const beforeSeal = ',"export":';
+const sealAtEnd = /,"export":(\{"count":[^{}]*\})\}\}$/;
+
+/** Without row end. Throws if the row is no event. */
+export function ocsfRow({ row, seal }: OcsfContent): string {
+  const mapped = JSON.stringify(ocsfEvent(JSON.parse(row) as AuditRecord));
+  return `${mapped.slice(0, -1)}${beforeRow}${row}${seal === "" ? "" : beforeSeal + seal}}}`;
+}
+
+/** Undoes `ocsfRow`. The caller compares `ocsfRow` of it with the text: only then it is genuine. */
+export function splitOcsfRow(text: string): OcsfContent {
+  const [end = "}}", seal = ""] = sealAtEnd.exec(text) ?? [];
+  return { row: text.slice(text.indexOf(beforeRow) + beforeRow.length, -end.length), seal };
+}
+
+/** The OCSF file for an NDJSON export of format 2, whose chunks end with rows. */
+export async function* ocsfFile(
+  chunks: AsyncIterable<{ toString(): string }> | Iterable<string>,
+): AsyncGenerator<string> {
+  let held: string[] = [];
+  let headers = 1;
+  for await (const chunk of chunks) {
+    const rows = [...held, ...chunk.toString().split("\n").slice(headers, -1)];
+    headers = 0;
+    held = rows.splice(-2);
+    yield rows.map((row) => fileRow({ row, seal: "" })).join("");
+  }
+  const [row = "", seal = ""] = held;
+  yield fileRow({ row, seal });
+}
+
+/** What somebody has put into the database by hand may be no event: it stands in the file as it is, for the check to find. */
+function fileRow(content: OcsfContent): string {
+  try {
+    return `${ocsfRow(content)}\n`;
+  } catch {
+    return `${content.row}\n`;
+  }
+}

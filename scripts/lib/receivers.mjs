@@ -1,0 +1,14 @@
+/** The servers to which `npm test -- --long` sends alerts and the audit log. */
+import { installSystemPackages } from "./apt.mjs";
+import { attempt } from "./run.mjs";
+
+const wanted = ["rsyslog", "rsyslog-gnutls", "python3-aiosmtpd", "webhook", "prometheus-alertmanager"];
+
+export async function installReceivers() {
+  const packages = [];
+  for (const name of wanted) {
+    const { stdout } = await attempt("dpkg-query", ["--status", name]);
+    if (!stdout.includes("ok installed")) packages.push(name);
+  }
+  await installSystemPackages({ packages, purpose: "the test of alerts", assumeYes: true });
+}
