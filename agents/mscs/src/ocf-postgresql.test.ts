@@ -78,6 +78,22 @@ describe.skipIf(!canRun)("ocf:bulkhead:postgresql", () => {
     expect((await act("stop")).code).toBe(0);
   });
 
+  it("writes what has changed before it turns clients away", async () => {
+    const log = join(data, "log/stop.log");
+    const conf = join(data, "postgresql.auto.conf");
+    writeFileSync(conf, "log_checkpoints = on\nlogging_collector = on\nlog_filename = 'stop.log'\n");
+    // On an overloaded machine the server may not answer within the second that it is given.
+    const stopped = async () => {
+      await act("start");
+      await act("stop");
+      return readFileSync(log, "utf8");
+    };
+    await expect
+      .poll(stopped, { timeout: 50_000 })
+      .toMatch(/checkpoint complete.*\n.*received fast shutdown request/);
+    writeFileSync(conf, "");
+  });
+
   it("sees that it was killed, and starts in spite of what is left", async () => {
     await act("start");
     // Its children live on for a moment and could write: the next start must not meet them.

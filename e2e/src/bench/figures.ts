@@ -55,11 +55,18 @@ interface Told {
 interface Judged {
   statistic: Statistic;
   goal: Limit | null;
+  judged: "ours" | "ratio";
 }
 
-const median = (goal: Limit): Judged => ({ statistic: "median", goal });
+const median = (goal: Limit): Judged => ({ statistic: "median", goal, judged: "ours" });
+/** Against the other pair in the same rounds: that holds on slow and fast machines alike. */
+const ratio = (atMost: number, statistic: Statistic = "median"): Judged => ({
+  statistic,
+  goal: { atMost },
+  judged: "ratio",
+});
 
-function rowOf(told: Told, samples: number[][], { statistic, goal }: Judged): Row {
+function rowOf(told: Told, samples: number[][], { statistic, goal, judged }: Judged): Row {
   const [ours = [], against] = samples;
   return {
     ...told,
@@ -67,7 +74,7 @@ function rowOf(told: Told, samples: number[][], { statistic, goal }: Judged): Ro
     statistic,
     ours,
     against: against === undefined ? null : { name: handPair.name, values: against },
-    judged: "ours",
+    judged,
     goal,
     bound: null,
   };
@@ -83,10 +90,7 @@ const power: MscsFigure = {
       note: "token 1000 ms, witness and fencing",
     };
     const samples = await inTurns([ourSql, handPair], context, powerLoss);
-    return [
-      rowOf(told, samples, median({ atMost: 3 })),
-      rowOf(told, samples, { statistic: "max", goal: { atMost: 5 } }),
-    ];
+    return [rowOf(told, samples, ratio(0.35)), rowOf(told, samples, ratio(0.5, "max"))];
   },
 };
 
@@ -100,7 +104,7 @@ const application: MscsFigure = {
       what: "PostgreSQL killed",
       note: "by hand: the agent's advised check, every 30 s",
     };
-    const rows = [rowOf(told, samples, median({ atMost: 1.5 }))];
+    const rows = [rowOf(told, samples, ratio(0.1))];
     if (!context.hasQueue) return rows;
     const broker = await inTurns([ourQueue], context, killed("mosquitto", 1883));
     return [...rows, rowOf({ ...told, what: "message broker killed" }, broker, median({ atMost: 1.5 }))];
@@ -113,7 +117,7 @@ const move: MscsFigure = {
   async run(context) {
     const told = { figure: "move", what: "planned move, disk + address + PostgreSQL", note: "" };
     const samples = await inTurns([ourSql, handPair], context, plannedMove);
-    const rows = [rowOf(told, samples, median({ atMost: 3 }))];
+    const rows = [rowOf(told, samples, ratio(0.4))];
     if (!context.hasQueue) return rows;
     const light = await inTurns([ourQueue], context, plannedMove);
     return [

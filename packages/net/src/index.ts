@@ -1,4 +1,5 @@
 /** Sockets live here and nowhere else: the control link, the heartbeats, and the probes of services. */
+export * from "./ask-socket.ts";
 export * from "./backoff.ts";
 export * from "./beats.ts";
 export * from "./checks.ts";

@@ -127,6 +127,21 @@ it("looks at once when it is told of a change, and again until things have settl
   expect(it.tracker.status().view.isMaintenance).toBe(true);
 });
 
+it("pauses when triggers come faster than it looks, and misses none", async () => {
+  await using it = await bench();
+  await it.pass(4000);
+  const before = it.looks.engine;
+  const { read } = it.runner;
+  it.runner.read = () => read().finally(it.onEngine);
+  it.onEngine();
+  await it.settle();
+  it.runner.view = online("db-2");
+  it.onEngine();
+  await it.pass(200);
+  expect(it.looks.engine - before).toBe(2);
+  expect(it.tracker.status().view.groups[0]?.owner).toBe("db-2");
+});
+
 it("costs little while nothing changes: a look every ten seconds, and tells nobody", async () => {
   await using it = await bench();
   await it.pass(4000);

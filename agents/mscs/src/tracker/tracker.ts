@@ -24,6 +24,8 @@ import { beatPeriodMs, createTriggers, daemonNames, type Triggers } from "./trig
 
 /** While things move. The engine tells the first of many changes at once and the others up to 2 s later. */
 const movingMs = 450;
+/** When triggers come faster than looks, as in a move. Without it the looks would take the processors from the move itself. */
+const pauseMs = 200;
 const attentionMs = 3_000;
 /** After these the tracker looks or listens again. */
 export const trackerDelaysMs: readonly number[] = [movingMs, beatPeriodMs];
@@ -143,8 +145,9 @@ class PairTracker implements Tracker {
   /** Something has changed: look now, and go on looking for a while. */
   #attend(what: "engine" | "all"): void {
     this.#attentionUntil = this.#now() + attentionMs;
+    const isPlanned = this.#wanted !== "nothing";
     this.#wanted = this.#wanted === "all" ? "all" : what;
-    if (!this.#isRunning || this.#isTicking) return;
+    if (!this.#isRunning || this.#isTicking || isPlanned) return;
     this.#cancel();
     void this.#tick();
   }
@@ -158,7 +161,7 @@ class PairTracker implements Tracker {
     }
     this.#isTicking = false;
     if (!this.#isRunning) return;
-    const delayMs = this.#wanted !== "nothing" ? 0 : this.#isMoving() ? movingMs : beatPeriodMs;
+    const delayMs = this.#wanted !== "nothing" ? pauseMs : this.#isMoving() ? movingMs : beatPeriodMs;
     this.#cancel = this.#options.context.clock.after(delayMs, () => void this.#tick());
   }
 

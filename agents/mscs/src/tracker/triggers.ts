@@ -9,16 +9,15 @@ import {
   cibChanges,
   createDaemonWatch,
   type DaemonState,
-  execute,
   type LookAtDaemons,
   ownAddresses,
-  readQdeviceTool,
   type Subscription,
   subscribe,
 } from "@bulkhead/pacemaker";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import { type AlertPaths, alertPaths, installAlerts } from "./alert-agent.ts";
 import { createAlertSpool } from "./alert-spool.ts";
+import { witnessState } from "./witness-state.ts";
 
 /** Daemons of a pair's node, in start order. */
 export const daemonNames: readonly string[] = [
@@ -137,10 +136,4 @@ function createOutside(daemons: LookAtDaemons, policy: () => MscsPolicy | null):
 
 function isExpected(name: string, policy: MscsPolicy | null): boolean {
   return name !== "corosync-qdevice" || policy?.witness !== null;
-}
-
-/** One millisecond of processor time. Its daemon tells nobody by itself. */
-async function witnessState(): Promise<string> {
-  const done = await execute("corosync-qdevice-tool", ["-s"], { timeoutMs: 2_000 }).catch(() => null);
-  return readQdeviceTool(done?.stdout ?? "")?.state ?? "";
 }

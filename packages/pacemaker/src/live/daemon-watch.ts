@@ -2,7 +2,7 @@
  * Whether the daemons of the engine run, looked at every second: a known process costs one small file. Only when one is
  * missing are all processes gone through.
  */
-import { readFile } from "node:fs/promises";
+import { readFileSync } from "node:fs";
 import { processesNamed } from "./daemons.ts";
 
 export interface DaemonState {
@@ -23,7 +23,7 @@ export function createDaemonWatch(nowMs: () => number): LookAtDaemons {
   return async (names) => {
     for (const name of names) {
       const pid = pids.get(name);
-      if (pid !== undefined && !(await isStill(pid, name))) pids.delete(name);
+      if (pid !== undefined && !isStill(pid, name)) pids.delete(name);
     }
     const missing = names.filter((name) => !pids.has(name));
     if (missing.length > 0 && nowMs() - searchedAt >= searchMs) {
@@ -35,7 +35,12 @@ export function createDaemonWatch(nowMs: () => number): LookAtDaemons {
 }
 
 /** A dead process whose parent has not asked for it yet is a zombie, state Z. */
-async function isStill(pid: string, name: string): Promise<boolean> {
-  const stat = await readFile(`/proc/${pid}/stat`, "utf8").catch(() => "");
-  return stat.includes(`(${name.slice(0, 15)})`) && !/\) Z /.test(stat);
+function isStill(pid: string, name: string): boolean {
+  try {
+    // No disk is behind it, and the way through other threads costs several times as much.
+    const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
+    return stat.includes(`(${name.slice(0, 15)})`) && !/\) Z /.test(stat);
+  } catch {
+    return false;
+  }
 }
