@@ -1,13 +1,12 @@
 /** What the procedures about people need. E-mail addresses name people, and those who are invited. */
 import type { Refusal } from "@bulkhead/core/fleet";
-import type { RoleId } from "@bulkhead/core/people";
+import type { Grant, RoleId } from "@bulkhead/core/people";
 import type { Actor, Missing } from "./context.ts";
 
-export interface PersonView {
+export interface PersonView extends Grant {
   email: string;
   /** Null = invited, and has not come yet. */
   name: string | null;
-  role: RoleId;
   lastSignInAt: number | null;
   /** Until when the invitation is good; null = the person has come. */
   invitedUntil: number | null;
@@ -24,14 +23,14 @@ export interface PeopleContext {
   /** Refusals: B-known-person, B-no-admin. */
   invite(
     actor: Actor,
-    invitation: { email: string; role: RoleId; days: number },
+    invitation: Grant & { email: string; days: number },
   ): Promise<PersonLink | { refusals: Refusal[] }>;
   /** The link gives the person a new password and ends all sessions. Until then everything stays as it is. */
   resetPassword(actor: Actor, email: string): Promise<PersonLink | Missing>;
-  /** Tokens of the person that may do more than the new role get it, too. Refusal: B-last-admin. */
+  /** Without `clusters` the limit stays. Tokens of the person lose what the person may no longer do. Refusal: B-last-admin. */
   setRole(
     actor: Actor,
-    change: { email: string; role: RoleId },
+    change: { email: string; role: RoleId; clusters?: Grant["clusters"] | undefined },
   ): Promise<PersonView | { refusals: Refusal[] } | Missing>;
   /** Ends an invitation, or the person's access with all sessions and tokens. Refusal: B-last-admin. */
   end(actor: Actor, email: string): Promise<{ ended: string } | { refusals: Refusal[] } | Missing>;

@@ -4,7 +4,7 @@
 import type { AuditFilter, AuditRecord, TargetFormat } from "@bulkhead/core/audit";
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { ValidationReport } from "@bulkhead/core/mscs";
-import type { RoleId } from "@bulkhead/core/people";
+import type { Grant, RoleId, Within } from "@bulkhead/core/people";
 import type { PlanReport } from "@bulkhead/core/plan";
 import type { FilterVerdict, StatusCode, WlbsOrderVerb, WlbsQuestionVerb } from "@bulkhead/core/wlbs";
 import type { ContactsContext } from "./context-contacts.ts";
@@ -23,9 +23,7 @@ export interface Actor {
 }
 
 /** Who makes a request. */
-export interface Caller extends Actor {
-  role: RoleId;
-}
+export interface Caller extends Actor, Grant {}
 
 /** What one node answered to a command, or what became of it on the way. */
 export interface CommandOutcome {
@@ -186,7 +184,7 @@ interface AuditTargetWish {
   after?: number | undefined;
 }
 
-interface AuditQuery extends AuditFilter {
+interface AuditQuery extends AuditFilter, Within {
   beforeSeq?: number | undefined;
   limit: number;
 }
@@ -198,10 +196,9 @@ interface AuditSummary {
   action: { value: string; count: number }[];
 }
 
-interface ApiTokenView {
+interface ApiTokenView extends Grant {
   id: string;
   name: string;
-  role: RoleId;
   createdBy: string;
   createdAt: number;
   lastUsedAt: number | null;
@@ -216,6 +213,8 @@ export interface LinkPurpose {
   name: string | null;
   /** Of somebody new; null = the link gives a new password. */
   role: RoleId | null;
+  /** Absent = the role counts in the whole fleet. */
+  clusters?: readonly string[];
 }
 
 export interface ApiContext {
@@ -271,7 +270,7 @@ export interface ApiContext {
   work: WorkContext;
   audit: {
     list(query: AuditQuery): Promise<AuditRecord[]>;
-    summary(filter: AuditFilter): Promise<AuditSummary>;
+    summary(filter: AuditFilter & Within): Promise<AuditSummary>;
     /** Why a filter finds nothing: the answers that no event has, even when nothing else is asked. */
     whyNone(filter: AuditFilter): Promise<string>;
     head(): Promise<{ seq: number; hash: string }>;
@@ -290,7 +289,7 @@ export interface ApiContext {
     /** `days` null = no end. */
     create(
       actor: Actor,
-      input: { name: string; role: RoleId; days: number | null },
+      input: Grant & { name: string; days: number | null },
     ): Promise<{ token: string; id: string }>;
     list(): Promise<ApiTokenView[]>;
     revoke(actor: Actor, id: string): Promise<void>;

@@ -37,6 +37,13 @@ export const emailInput = z.email().max(200).toLowerCase();
 
 export const roleInput = z.enum(roleIds);
 
+/** Where a role counts; null = in the whole fleet. */
+export const clustersInput = z
+  .array(nameInput)
+  .min(1, "Name at least one cluster or pair.")
+  .max(500)
+  .nullable();
+
 export const idInput = z.string().min(1).max(100).regex(lineForm, lineWords);
 
 /** Rows of a list, newest first. */

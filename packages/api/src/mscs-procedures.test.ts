@@ -1,10 +1,11 @@
 /** The procedures of the pairs against a context in memory: what they take, refuse and answer. */
 import { TRPCError } from "@trpc/server";
 import { describe, expect, it } from "vitest";
+import type { RefusalError } from "./refusal-error.ts";
 import { appRouter } from "./router.ts";
 import { admin, memoryContext, sampleRefusal } from "./testing/memory-context.ts";
 import { sampleAct } from "./testing/memory-mscs.ts";
-import { createCallerFactory, type RefusalError } from "./trpc.ts";
+import { createCallerFactory } from "./trpc.ts";
 
 function setUp() {
   const context = memoryContext(admin);

@@ -4,9 +4,10 @@ import { callTRPCProcedure, getTRPCErrorShape, TRPCError } from "@trpc/server";
 
 import { describe, expect, it } from "vitest";
 import type { DeploymentView } from "./context.ts";
+import type { RefusalError } from "./refusal-error.ts";
 import { appRouter } from "./router.ts";
 import { admin, memoryContext, sampleRefusal } from "./testing/memory-context.ts";
-import { createCallerFactory, type RefusalError } from "./trpc.ts";
+import { createCallerFactory } from "./trpc.ts";
 
 function setUp() {
   const context = memoryContext(admin);

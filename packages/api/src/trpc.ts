@@ -6,25 +6,16 @@
  * refused is an answer per node (`CommandOutcome.refusal`). Every other refusal is an error with HTTP status
  * 409 (clash with the present state) or 422 (the input itself), whose `data.refusals` lists them.
  */
-import { type Refusal, refusalLine } from "@bulkhead/core/fleet";
-import { may, type Permission, refuseRole } from "@bulkhead/core/people";
+import type { Refusal } from "@bulkhead/core/fleet";
+import { grantText, type Permission, refuseRole } from "@bulkhead/core/people";
 import { initTRPC, TRPCError } from "@trpc/server";
 import superjson from "superjson";
-import type { ApiContext } from "./context.ts";
+import type { ApiContext, Caller } from "./context.ts";
+import { limitedServices, reachOf } from "./limits/reach.ts";
+import { forbid, RefusalError } from "./refusal-error.ts";
 
 /** Who may call a procedure: everybody, or who has the permission. Every procedure carries one in its meta. */
 type AccessRule = "public" | Permission;
-
-/** Carries refusals as the cause of a TRPCError; `errorFormatter` takes them out again. */
-export class RefusalError extends Error {
-  readonly refusals: readonly Refusal[];
-
-  constructor(refusals: readonly Refusal[]) {
-    super(refusals.map(refusalLine).join("\n"));
-    this.name = "RefusalError";
-    this.refusals = refusals;
-  }
-}
 
 const t = initTRPC
   .context<ApiContext>()
@@ -52,30 +43,57 @@ export const publicProcedure = t.procedure.meta({ access: "public" });
 
 /** Everything else: 401 without an actor, 403 for a role that may not. A refused act is written to the audit log, a refused look is not. */
 export function needs(permission: Permission) {
-  return t.procedure.meta({ access: permission }).use(async ({ ctx, next, path, type }) => {
-    const { actor } = ctx;
-    if (!actor) throw new TRPCError({ code: "UNAUTHORIZED", message: signInFirst });
-    const refusal = refuseRole(actor.role, permission);
-    if (refusal) {
-      if (type === "mutation") await ctx.audit.refused(actor, path, refusal);
-      throw new TRPCError({ code: "FORBIDDEN", ...refusedOptions([refusal]) });
-    }
-    const result = await next({ ctx: { ...ctx, actor } });
-    if (type !== "subscription" || !result.ok) return result;
-    const mayStill = async () => {
-      const now = await ctx.actorNow();
-      return now !== null && may(now.role, permission);
-    };
-    return { ...result, data: whileAllowed(result.data as AsyncIterable<unknown>, mayStill) };
-  });
+  return t.procedure
+    .meta({ access: permission })
+    .use(async ({ ctx, next, path, type }) => {
+      const actor = signedIn(ctx.actor);
+      const result = await next({ ctx: { actor } });
+      if (type === "mutation" && !result.ok && result.error.code === "FORBIDDEN") {
+        const [refusal] = result.error.cause instanceof RefusalError ? result.error.cause.refusals : [];
+        if (refusal) await ctx.audit.refused(actor, path, refusal);
+      }
+      return result;
+    })
+    .use(async ({ ctx, next, path, type, getRawInput }) => {
+      const { actor } = ctx;
+      const admit = (caller: Caller) => {
+        const refusal = refuseRole(caller, permission, reachOf(path));
+        if (refusal) forbid(refusal);
+        if (grantText(caller) !== grantText(actor)) forbid(changedRole(caller));
+      };
+      admit(actor);
+      const { clusters } = actor;
+      const services =
+        clusters === null ? ctx : limitedServices(ctx, clusters, { path, input: await getRawInput() });
+      const result = await next({ ctx: { ...ctx, ...services, actor } });
+      if (type !== "subscription" || !result.ok) return result;
+      const admitAgain = async () => admit(signedIn(await ctx.actorNow()));
+      return { ...result, data: whileAllowed(result.data as AsyncIterable<unknown>, admitAgain) };
+    });
 }
 
-/** A stream could otherwise go on for days after the access of its reader has ended. */
-async function* whileAllowed(source: AsyncIterable<unknown>, mayStill: () => Promise<boolean>) {
+function signedIn(actor: Caller | null): Caller {
+  if (!actor) throw new TRPCError({ code: "UNAUTHORIZED", message: signInFirst });
+  return actor;
+}
+
+function changedRole(caller: Caller): Refusal {
+  return {
+    rule: "B-role",
+    severity: "error",
+    objects: [],
+    message: `Your role is now ${grantText(caller)}`,
+    reason: "This stream was opened with another one.",
+    cure: "Open it again.",
+  };
+}
+
+/** A stream could otherwise go on for days after the access of its reader has ended or changed. */
+async function* whileAllowed(source: AsyncIterable<unknown>, admitAgain: () => Promise<void>) {
   let checkedAt = performance.now();
   for await (const item of source) {
     if (performance.now() - checkedAt > recheckMs) {
-      if (!(await mayStill())) throw new TRPCError({ code: "UNAUTHORIZED", message: signInFirst });
+      await admitAgain();
       checkedAt = performance.now();
     }
     yield item;

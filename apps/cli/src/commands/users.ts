@@ -1,7 +1,7 @@
 /** `bulkhead users`: who may sign in, and a new password for who cannot. On the controller's machine it works without an account. */
 import type { PersonLink, PersonView } from "@bulkhead/api";
-import { type RoleId, roleIds } from "@bulkhead/core/people";
-import { type Command, Option } from "commander";
+import { grantText, type RoleId, roleIds } from "@bulkhead/core/people";
+import { Argument, type Command, Option } from "commander";
 import { ago, print, table } from "../output.ts";
 import type { Session } from "../session.ts";
 
@@ -13,8 +13,21 @@ export function addUsers(program: Command, session: Session): void {
     .description("print a link with which a colleague can create an account, once")
     .argument("<email>")
     .addOption(new Option("--role <role>", "what the colleague may do").choices(roleIds).default("viewer"))
-    .action(async (email: string, { role }: { role: RoleId }) => {
-      print(session.json(), await session.api().people.invite.mutate({ email, role }), linkText);
+    .addOption(clustersOption())
+    .action(async (email: string, grant: { role: RoleId; clusters?: string[] }) => {
+      print(session.json(), await session.api().people.invite.mutate({ email, ...grant }), linkText);
+    });
+  users
+    .command("set-role")
+    .description("change somebody's role; a limit to clusters stays unless you change it")
+    .argument("<email>")
+    .addArgument(new Argument("<role>").choices(roleIds))
+    .addOption(clustersOption())
+    .addOption(new Option("--whole-fleet", "take the limit away").conflicts("clusters"))
+    .action(async (email: string, role: RoleId, options: { clusters?: string[]; wholeFleet?: true }) => {
+      const clusters = options.wholeFleet ? null : options.clusters;
+      const person = await session.api().people.setRole.mutate({ email, role, clusters });
+      print(session.json(), person, () => `${person.email} is now ${grantText(person)}.`);
     });
   users
     .command("reset-password")
@@ -33,12 +46,19 @@ export function addUsers(program: Command, session: Session): void {
     });
 }
 
+function clustersOption(): Option {
+  return new Option(
+    "--clusters <names>",
+    "limit the role to these clusters and pairs, with commas between them",
+  ).argParser((text) => text.split(",").map((name) => name.trim()));
+}
+
 function listText(people: readonly PersonView[]): string {
   if (people.length === 0) return "Nobody yet. Open the setup link: bulkhead server setup-link shows it.";
-  const rows = people.map(({ email, name, role, lastSignInAt, invitedUntil }) => [
+  const rows = people.map(({ email, name, role, clusters, lastSignInAt, invitedUntil }) => [
     email,
     name ?? "",
-    role,
+    grantText({ role, clusters }),
     invitedUntil === null ? ago(lastSignInAt) : `invited until ${new Date(invitedUntil).toISOString()}`,
   ]);
   return table(["e-mail", "name", "role", "last sign-in"], rows);

@@ -1,6 +1,6 @@
 "use client";
 /** Who is signed in, and what the role does not allow. The controller decides; the console says it before somebody tries. */
-import { may, type Permission, roleBlockedBy } from "@bulkhead/core/people";
+import { allows, type Permission, roleBlockedBy } from "@bulkhead/core/people";
 import { useHydrated } from "@bulkhead/ui/hydrated.ts";
 import { useQuery } from "@tanstack/react-query";
 import { type Outputs, useTRPC } from "../api/trpc.ts";
@@ -18,11 +18,11 @@ export function useMe(): Outputs["session"]["me"] | undefined {
 /** Why an act that needs the permission is blocked; null = it is not, as far as is known. */
 export function useRoleBlock(permission: Permission): string | null {
   const me = useMe();
-  return me ? roleBlockedBy(me.role, permission) : null;
+  return me ? roleBlockedBy(me, permission) : null;
 }
 
 /** False also until it is known: what is asked too early would be refused. */
 export function useMay(permission: Permission): boolean {
   const me = useMe();
-  return me !== undefined && may(me.role, permission);
+  return me !== undefined && allows(me, permission);
 }

@@ -1,7 +1,7 @@
 "use client";
 /** What a one-time link leads to: the first administrator, an invited colleague, or a new password. */
 import type { LinkPurpose } from "@bulkhead/api";
-import { roles } from "@bulkhead/core/people";
+import { grantText, roles } from "@bulkhead/core/people";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { TextField } from "@bulkhead/ui/field.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
@@ -57,11 +57,11 @@ function UsedPage() {
 }
 
 function LinkPage({ token, purpose }: { token: string; purpose: LinkPurpose }) {
-  const { role, email } = purpose;
+  const { role, email, clusters = null } = purpose;
   return role ? (
     <AuthFrame
       title="Create your account"
-      lead={`Your role is ${roles[role].title.toLowerCase()}. ${roles[role].text}`}
+      lead={`Your role is ${grantText({ role, clusters })}. ${clusters ? "You see nothing else of the fleet." : roles[role].text}`}
     >
       <SetupForm token={token} purpose={purpose} button="Create account" />
     </AuthFrame>

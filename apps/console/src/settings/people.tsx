@@ -1,6 +1,6 @@
 "use client";
 /** Who may sign in: invite, change a role, give a new password, end access. */
-import { type RoleId, roles } from "@bulkhead/core/people";
+import { clustersText, type RoleId, roles } from "@bulkhead/core/people";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { CopyBlock } from "@bulkhead/ui/copy.tsx";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
@@ -11,7 +11,8 @@ import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 import { type FormEvent, useState } from "react";
 import { TroubleNotice } from "../api/trouble-notice.tsx";
-import { type Outputs, useTRPC } from "../api/trpc.ts";
+import { type Inputs, type Outputs, useTRPC } from "../api/trpc.ts";
+import { ClustersField } from "./clusters-field.tsx";
 import { EndButton } from "./end-button.tsx";
 import { RoleField } from "./role-field.tsx";
 
@@ -57,6 +58,21 @@ export function People() {
         ),
     },
     {
+      id: "clusters",
+      header: "Clusters",
+      value: clustersText,
+      cell: ({ email, role, clusters, invitedUntil }) =>
+        invitedUntil === null ? (
+          <ClustersField
+            of={email}
+            value={clusters}
+            onChange={(next) => setRole.mutate({ email, role, clusters: next })}
+          />
+        ) : (
+          clustersText({ clusters })
+        ),
+    },
+    {
       id: "seen",
       header: "Last sign-in",
       value: ({ lastSignInAt }) => lastSignInAt,
@@ -91,7 +107,7 @@ export function People() {
   ];
   return (
     <div className="grid gap-4">
-      <Invite busy={invite.isPending} onInvite={(email, role) => invite.mutate({ email, role })} />
+      <Invite busy={invite.isPending} onInvite={invite.mutate} />
       <LinkNotice title={`Send this link to ${invite.variables?.email}`} link={invite.data} />
       <LinkNotice
         title={`Send this link to ${reset.variables?.email} to choose a new password`}
@@ -125,12 +141,19 @@ function LinkNotice({ title, link }: { title: string; link: Outputs["people"]["i
   );
 }
 
-function Invite({ busy, onInvite }: { busy: boolean; onInvite: (email: string, role: RoleId) => void }) {
+function Invite({
+  busy,
+  onInvite,
+}: {
+  busy: boolean;
+  onInvite: (order: Inputs["people"]["invite"]) => void;
+}) {
   const [email, setEmail] = useState("");
   const [role, setRole] = useState<RoleId>("viewer");
+  const [clusters, setClusters] = useState<string[] | null>(null);
   const submit = (event: FormEvent) => {
     event.preventDefault();
-    onInvite(email.trim(), role);
+    onInvite({ email: email.trim(), role, clusters });
     setEmail("");
   };
   return (
@@ -145,6 +168,7 @@ function Invite({ busy, onInvite }: { busy: boolean; onInvite: (email: string, r
         autoComplete="off"
       />
       <RoleField value={role} onChange={setRole} />
+      <ClustersField of="the colleague" value={clusters} onChange={setClusters} />
       <Button type="submit" className="h-9" disabled={busy}>
         Invite
       </Button>

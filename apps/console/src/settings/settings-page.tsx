@@ -1,6 +1,6 @@
 "use client";
 /** Settings: people, API tokens, contact points, who I am, how it looks. */
-import { type Permission, roles } from "@bulkhead/core/people";
+import { clustersText, type Permission, roles } from "@bulkhead/core/people";
 import { Facts, Page, Section, Waiting } from "@bulkhead/ui/page.tsx";
 import type { ReactNode } from "react";
 import { useMay, useMe, useRoleBlock } from "../auth/role.ts";
@@ -43,6 +43,7 @@ export function SettingsPage() {
           items={[
             { term: "Name", value: me?.name ?? "–" },
             { term: "Role", value: me ? roles[me.role].title : "–" },
+            { term: "Clusters", value: me ? clustersText(me) : "–" },
             { term: "Signed in by", value: me?.kind === "token" ? "API token" : "e-mail and password" },
           ]}
         />

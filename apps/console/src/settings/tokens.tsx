@@ -1,6 +1,6 @@
 "use client";
 /** API tokens: make one, see it once, end it. */
-import { type RoleId, roles } from "@bulkhead/core/people";
+import { clustersText, type RoleId, roles } from "@bulkhead/core/people";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { CopyBlock } from "@bulkhead/ui/copy.tsx";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
@@ -12,6 +12,7 @@ import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 import { type FormEvent, useState } from "react";
 import { TroubleNotice } from "../api/trouble-notice.tsx";
 import { type Inputs, type Outputs, useTRPC } from "../api/trpc.ts";
+import { ClustersField } from "./clusters-field.tsx";
 import { EndButton } from "./end-button.tsx";
 import { RoleField } from "./role-field.tsx";
 
@@ -42,6 +43,7 @@ export function Tokens() {
       value: (token) => roles[token.role].title,
       cell: (token) => roles[token.role].title,
     },
+    { id: "clusters", header: "Clusters", value: clustersText, cell: clustersText },
     {
       id: "created",
       header: "Created",
@@ -119,11 +121,12 @@ function NewToken({
 }) {
   const [name, setName] = useState("");
   const [role, setRole] = useState<RoleId>("viewer");
+  const [clusters, setClusters] = useState<string[] | null>(null);
   const [end, setEnd] = useState(1);
   const submit = (event: FormEvent) => {
     event.preventDefault();
     if (name.trim() === "") return;
-    onCreate({ name: name.trim(), role, days: ends[end]?.days ?? null });
+    onCreate({ name: name.trim(), role, clusters, days: ends[end]?.days ?? null });
     setName("");
   };
   return (
@@ -138,6 +141,7 @@ function NewToken({
         autoComplete="off"
       />
       <RoleField value={role} onChange={setRole} />
+      <ClustersField of="the new token" value={clusters} onChange={setClusters} />
       <SelectField
         label="Expires"
         className="h-9"

@@ -3,7 +3,8 @@
  * link makes the first user). Requests come from `http/auth-route.ts`.
  */
 import type { Caller } from "@bulkhead/api";
-import { type RoleId, storedRole } from "@bulkhead/core/people";
+import type { Grant } from "@bulkhead/core/people";
+import { grantColumns, grantFromRow } from "@bulkhead/db";
 import type { Logger } from "@bulkhead/runtime";
 import { betterAuth } from "better-auth";
 import { prismaAdapter } from "better-auth/adapters/prisma";
@@ -20,11 +21,10 @@ export interface AuthOptions {
   log: Logger;
 }
 
-interface NewUser {
+interface NewUser extends Grant {
   name: string;
   email: string;
   password: string;
-  role: RoleId;
 }
 
 /** The sessions and users of the console. */
@@ -43,14 +43,14 @@ export function createAuth(options: AuthOptions): Auth {
     async actorOf(headers) {
       const session = await auth.api.getSession({ headers });
       if (!session) return null;
-      const { id, name, role } = session.user;
-      return { kind: "user", id, name, role: storedRole(role) };
+      const { id, name, role, clusters = null } = session.user;
+      return { kind: "user", id, name, ...grantFromRow({ role, clusters }) };
     },
-    async createUser({ name, email, password, role }) {
+    async createUser({ name, email, password, ...grant }) {
       const context = await auth.$context;
       const hash = await context.password.hash(password);
       const user = await context.internalAdapter.createUser(
-        { name, email, role, emailVerified: false },
+        { name, email, ...grantColumns(grant), emailVerified: false },
         { method: "email-password" },
       );
       await context.internalAdapter.linkAccount({
@@ -82,7 +82,12 @@ function makeBetterAuth({ client, secret, publicUrl, log }: AuthOptions) {
     database: prismaAdapter(client, { provider: "postgresql" }),
     emailAndPassword: { enabled: true, disableSignUp: true, minPasswordLength: 12, maxPasswordLength: 128 },
     // Nobody sets it by a request of better-auth's own.
-    user: { additionalFields: { role: { type: "string", required: true, input: false } } },
+    user: {
+      additionalFields: {
+        role: { type: "string", required: true, input: false },
+        clusters: { type: "string", required: false, input: false },
+      },
+    },
     session: { expiresIn: 12 * 60 * 60, updateAge: 10 * 60 },
     rateLimit: {
       enabled: true,

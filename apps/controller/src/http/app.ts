@@ -1,6 +1,6 @@
 /** Builds the HTTP application of the controller: one origin for console, API, sign-in and agents. */
 import { X509Certificate } from "node:crypto";
-import type { Services } from "@bulkhead/api";
+import { type Services, territoryOf } from "@bulkhead/api";
 import type { Db } from "@bulkhead/db";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import helmet from "@fastify/helmet";
@@ -102,7 +102,12 @@ export async function buildApp(options: AppOptions): Promise<FastifyInstance> {
     actorOf,
   });
   registerAuth(app, { auth, db, clock });
-  registerAuditExport(app, { db, actorOf, clock });
+  registerAuditExport(app, {
+    db,
+    actorOf,
+    clock,
+    territoryOf: (clusters) => territoryOf(servicesAt("").fleet.snapshot(), clusters),
+  });
   registerValidation(app, { db, actorOf });
   registerAgent(app, options.agent);
   await registerTrpc(app, { servicesAt, baseUrlOf, actorOf, log });

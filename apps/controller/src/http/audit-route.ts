@@ -15,7 +15,7 @@ import {
   readAuditFilter,
 } from "@bulkhead/core/audit";
 import { refusalLine } from "@bulkhead/core/fleet";
-import { refuseRole } from "@bulkhead/core/people";
+import { clustersText, refuseRole, type Territory, type Within } from "@bulkhead/core/people";
 import type { Db } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
 import type { FastifyInstance } from "fastify";
@@ -29,29 +29,41 @@ const endings: Record<FileFormat, string> = { csv: "csv", ndjson: "ndjson", ocsf
 export interface AuditRouteOptions {
   db: Pick<Db, "audit">;
   actorOf: ActorOf;
+  territoryOf(clusters: readonly string[]): Territory;
   clock: Clock;
 }
 
-export function registerAuditExport(app: FastifyInstance, { db, actorOf, clock }: AuditRouteOptions): void {
+export function registerAuditExport(
+  app: FastifyInstance,
+  { db, actorOf, territoryOf, clock }: AuditRouteOptions,
+): void {
   app.get("/api/audit/export", async (request, reply) => {
     const actor = await actorOf(request);
     if (!actor) return refuseRequest(reply, 401, signInFirst);
     const exportedAt = clock.nowMs();
     const deed = { at: exportedAt, action: "audit.export", object: { kind: "audit", name: "log" } };
-    const refusal = refuseRole(actor.role, "exportLog");
+    const refusal = refuseRole(actor, "exportLog", "own");
     if (refusal) {
       await db.audit.append(deedOf(actor, { ...deed, outcome: "refused", detail: refusalDetail([refusal]) }));
       return refuseRequest(reply, 403, refusalLine(refusal));
     }
     const wish = readWish(request.query as Record<string, unknown>, exportedAt);
     if ("problem" in wish) return refuseRequest(reply, 400, `${wish.problem}.`);
-    const { format, filter, after } = wish;
+    const { format } = wish;
+    // A limited role always gets a part: the events about its clusters.
+    const within = actor.clusters ? territoryOf(actor.clusters) : undefined;
+    const [filter, after] = [{ ...wish.filter, within }, wish.after ?? (within ? 0 : null)];
     const none = after === null ? null : await nothingFor(db, filter, after);
     if (none) return refuseRequest(reply, 404, none);
     const done = { ...deed, outcome: "done" as const };
     if (after === null) await db.audit.append(deedOf(actor, { ...done, detail: { format } }));
-    const asked = { format, ...auditFilterQuery(filter), ...(after ? { after } : {}) };
     const rows = format === "csv" ? format : "ndjson";
+    const asked = {
+      format,
+      ...auditFilterQuery(wish.filter),
+      ...(within ? { clusters: clustersText(within) } : {}),
+      ...(after ? { after } : {}),
+    };
     const file =
       after === null
         ? db.audit.exportStream(rows, { exportedAt })
@@ -95,13 +107,19 @@ function readWish(query: Record<string, unknown>, now: number): Wish | { problem
 }
 
 /** An empty file would look like an answer. */
-async function nothingFor(db: Pick<Db, "audit">, filter: AuditFilter, after: number): Promise<string | null> {
+async function nothingFor(
+  db: Pick<Db, "audit">,
+  { within, ...filter }: AuditFilter & Within,
+  after: number,
+): Promise<string | null> {
   const { seq } = await db.audit.head();
   if (after > seq)
     return `The audit log ends with event ${seq}, so nothing can come after ${after}. Either the number is from another log, or this one has lost its end.`;
   // The export itself will be new.
   if (auditFilterText(filter) === "") return null;
-  const [newest] = await db.audit.list({ ...filter, limit: 1 });
+  const query = { ...filter, within, limit: 1 };
+  const [newest] = await db.audit.list(query);
+  if (!newest && within) return `No event about ${clustersText(within)} fits: ${auditFilterText(filter)}.`;
   if (!newest) return await whyNone(db, filter);
   return newest.seq > after ? null : `No event after ${after} fits: ${auditFilterText(filter)}.`;
 }

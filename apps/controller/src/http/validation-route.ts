@@ -1,7 +1,7 @@
 /** `/api/validation/ID.html` and `.json`: a kept validation report as a page, or as data. */
 import { signInFirst } from "@bulkhead/api";
 import { refusalLine } from "@bulkhead/core/fleet";
-import { refuseRole } from "@bulkhead/core/people";
+import { reaches, refuseRole } from "@bulkhead/core/people";
 import type { Db } from "@bulkhead/db";
 import type { FastifyInstance } from "fastify";
 import { type ActorOf, refuseRequest } from "./requests.ts";
@@ -16,11 +16,11 @@ export function registerValidation(app: FastifyInstance, { db, actorOf }: Valida
   app.get<{ Params: { file: string } }>("/api/validation/:file", async (request, reply) => {
     const actor = await actorOf(request);
     if (!actor) return refuseRequest(reply, 401, signInFirst);
-    const refusal = refuseRole(actor.role, "see");
+    const refusal = refuseRole(actor, "see", "own");
     if (refusal) return refuseRequest(reply, 403, refusalLine(refusal));
     const [, id, form] = /^([0-9a-f-]{36})\.(html|json)$/.exec(request.params.file) ?? [];
     const row = id === undefined ? null : await db.mscs.validation(id);
-    if (!row)
+    if (!row || !reaches(actor, row.report.pair))
       return refuseRequest(reply, 404, "There is no such report. List them: bulkhead mscs validations.");
     const { report, deploymentId } = row;
     const day = new Date(report.at).toISOString().slice(0, 10);

@@ -1,7 +1,7 @@
 /** The `people` part of the API context: who may sign in, and as what. */
 import type { Actor, Missing, PeopleContext, PersonLink } from "@bulkhead/api";
 import type { Refusal } from "@bulkhead/core/fleet";
-import { may, type Permission, permissions, type RoleId } from "@bulkhead/core/people";
+import { allows, commonGrant, type Grant, grantText } from "@bulkhead/core/people";
 import { type Db, type PersonRow, sha256, type Tx } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
 import { deedOf, refusalDetail } from "../audit.ts";
@@ -21,32 +21,35 @@ export function peopleService(options: PeopleServiceOptions): PeopleContext {
   return {
     async list() {
       const [people, links] = await Promise.all([db.people.list(), db.people.links(clock.nowMs())]);
-      const invited = links.flatMap(({ email, role, expiresAt }) =>
-        role === null ? [] : [{ email, name: null, role, lastSignInAt: null, invitedUntil: expiresAt }],
+      const invited = links.flatMap(({ email, role, clusters, expiresAt }) =>
+        role === null
+          ? []
+          : [{ email, name: null, role, clusters, lastSignInAt: null, invitedUntil: expiresAt }],
       );
       return [...people.map(viewOf), ...invited];
     },
-    async invite(actor, { email, role, days }) {
+    async invite(actor, { email, days, ...grant }) {
       const refusal = await refuseInvitation(options, email);
       if (refusal) return { refusals: [refusal] };
-      return await makeLink(options, actor, { action: "people.invite", email, role, days });
+      return await makeLink(options, actor, { action: "people.invite", email, grant, days });
     },
     async resetPassword(actor, email) {
       if (!(await db.people.find(email))) return nobody(email);
-      return await makeLink(options, actor, { action: "people.reset-password", email, role: null, days: 1 });
+      return await makeLink(options, actor, { action: "people.reset-password", email, grant: null, days: 1 });
     },
-    setRole: (actor, { email, role }) =>
-      changePerson(
-        options,
-        { actor, email, action: "people.set-role", role, detail: { role } },
-        async (tx, person) => {
-          await tx.people.setRole(person.id, role);
-          await lowerTokens(tx, person.id, role);
-          return viewOf({ ...person, role });
-        },
-      ),
+    setRole(actor, { email, role, clusters }) {
+      const after = (person: PersonRow) => ({
+        role,
+        clusters: clusters === undefined ? person.clusters : clusters,
+      });
+      const deed = { actor, email, action: "people.set-role", after, detail: { role } };
+      return changePerson(options, deed, async (tx, person) => {
+        await giveRole(tx, person.id, after(person));
+        return viewOf({ ...person, ...after(person) });
+      });
+    },
     async end(actor, email) {
-      const deed = { actor, email, action: "people.end", role: null, detail: {} };
+      const deed = { actor, email, action: "people.end", after: null, detail: {} };
       return await changePerson(options, deed, async (tx, person) => {
         await tx.people.dropLink(email);
         await tx.people.remove(person.id);
@@ -56,10 +59,11 @@ export function peopleService(options: PeopleServiceOptions): PeopleContext {
   };
 }
 
-const viewOf = ({ email, name, role, lastSignInAt }: PersonRow) => ({
+const viewOf = ({ email, name, role, clusters, lastSignInAt }: PersonRow) => ({
   email,
   name,
   role,
+  clusters,
   lastSignInAt,
   invitedUntil: null,
 });
@@ -87,14 +91,21 @@ async function refuseInvitation({ db }: PeopleServiceOptions, email: string): Pr
 async function makeLink(
   { db, clock, baseUrl }: PeopleServiceOptions,
   actor: Actor,
-  { action, email, role, days }: { action: string; email: string; role: RoleId | null; days: number },
+  { action, email, grant, days }: { action: string; email: string; grant: Grant | null; days: number },
 ): Promise<PersonLink> {
   const token = randomText();
   const at = clock.nowMs();
   const expiresAt = at + days * dayMs;
   await db.change(async (tx) => {
-    await tx.people.addLink({ email, role, expiresAt, tokenHash: sha256(token) });
-    const detail = { expiresAt, ...(role === null ? {} : { role }) };
+    await tx.people.addLink({
+      email,
+      role: null,
+      clusters: null,
+      ...grant,
+      expiresAt,
+      tokenHash: sha256(token),
+    });
+    const detail = { expiresAt, ...(grant === null ? {} : { role: grantText(grant) }) };
     const object = { kind: "user", name: email };
     tx.audit.append(deedOf(actor, { at, action, object, outcome: "done", detail }));
   });
@@ -106,14 +117,14 @@ interface PersonDeed {
   email: string;
   action: string;
   /** What the person has afterwards; null = no access. */
-  role: RoleId | null;
+  after: ((person: PersonRow) => Grant) | null;
   detail: Record<string, unknown>;
 }
 
 /** All people are locked meanwhile: of two admins who take each other's role away at once, one stays. */
 async function changePerson<T>(
   { db, clock }: PeopleServiceOptions,
-  { actor, email, action, role, detail }: PersonDeed,
+  { actor, email, action, after, detail }: PersonDeed,
   change: (tx: Tx, person: PersonRow) => Promise<T>,
 ): Promise<T | { refusals: Refusal[] } | Missing> {
   const object = { kind: "user", name: email };
@@ -122,29 +133,28 @@ async function changePerson<T>(
     const people = await tx.people.locked();
     const person = people.find((each) => each.email === email);
     if (!person) {
-      const isWithdrawn = role === null && (await tx.people.dropLink(email));
+      const isWithdrawn = after === null && (await tx.people.dropLink(email));
       tx.audit.append(deedOf(actor, { ...deed, outcome: isWithdrawn ? "done" : "failed", detail }));
       return isWithdrawn ? ({ ended: email } as T) : nobody(email);
     }
     const others = people.filter((each) => each !== person);
-    if (![...others.map((each) => each.role), ...(role ? [role] : [])].some((each) => may(each, "people"))) {
+    const grant = after?.(person);
+    if (![...others, ...(grant ? [grant] : [])].some((each) => allows(each, "people"))) {
       const refusals = [lastAdmin(person.name)];
       tx.audit.append(deedOf(actor, { ...deed, outcome: "refused", detail: refusalDetail(refusals) }));
       return { refusals };
     }
-    const changed = { ...detail, from: person.role, to: role ?? "no access" };
+    const changed = { ...detail, from: grantText(person), to: grant ? grantText(grant) : "no access" };
     tx.audit.append(deedOf(actor, { ...deed, outcome: "done", detail: changed }));
     return await change(tx, person);
   });
 }
 
 /** A person must not keep by a token what the role no longer allows. */
-async function lowerTokens(tx: Tx, userId: string, role: RoleId): Promise<void> {
-  const all = Object.keys(permissions) as Permission[];
-  for (const token of await tx.apiTokens.list()) {
-    const isMore = all.some((permission) => may(token.role, permission) && !may(role, permission));
-    if (token.userId === userId && isMore) await tx.apiTokens.setRole(token.id, role);
-  }
+async function giveRole(tx: Tx, userId: string, grant: Grant): Promise<void> {
+  await tx.people.setRole(userId, grant);
+  for (const token of await tx.apiTokens.list())
+    if (token.userId === userId) await tx.apiTokens.setRole(token.id, commonGrant(token, grant));
 }
 
 function lastAdmin(name: string): Refusal {

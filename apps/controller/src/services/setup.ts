@@ -40,8 +40,13 @@ export function setupService(options: SetupServiceOptions): ApiContext["setup"] 
     async link(token) {
       const link = await db.people.link(sha256(token), clock.nowMs());
       if (!link) return null;
-      const { email, role } = link;
-      return { email, role, name: (await db.people.find(email))?.name ?? null };
+      const { email, role, clusters } = link;
+      return {
+        email,
+        role,
+        ...(clusters ? { clusters } : {}),
+        name: (await db.people.find(email))?.name ?? null,
+      };
     },
     complete: (input) => complete(options, input),
   };
@@ -92,7 +97,7 @@ function firstUse({ auth }: SetupServiceOptions, { name, email, password }: Inpu
     email,
     take: (tx) => tx.settings.take(settingKey, hash),
     giveBack: (tx) => tx.settings.set(settingKey, hash),
-    carryOut: () => auth.createUser({ name, email, password, role: "admin" }),
+    carryOut: () => auth.createUser({ name, email, password, role: "admin", clusters: null }),
   };
 }
 
@@ -104,7 +109,7 @@ async function linkUse(
 ): Promise<Use | null> {
   const link = await db.people.link(hash, clock.nowMs());
   if (!link) return null;
-  const { email, role } = link;
+  const { email, role, clusters } = link;
   const person = await db.people.find(email);
   const common = {
     email,
@@ -115,7 +120,7 @@ async function linkUse(
     return {
       ...common,
       action: "people.join",
-      carryOut: () => auth.createUser({ name, email, password, role }),
+      carryOut: () => auth.createUser({ name, email, password, role, clusters }),
     };
   return (
     person && {

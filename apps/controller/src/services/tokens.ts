@@ -1,6 +1,7 @@
 /** The `tokens` part of the API context, and the check of a bearer token. Only hashes are stored. */
 import { randomUUID } from "node:crypto";
 import type { ApiContext, Caller } from "@bulkhead/api";
+import { commonGrant } from "@bulkhead/core/people";
 import { type Db, sha256 } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
 import { deedOf, systemDeed } from "../audit.ts";
@@ -17,7 +18,7 @@ export interface TokenServiceOptions {
 
 export function tokensService({ db, clock }: TokenServiceOptions): ApiContext["tokens"] {
   return {
-    async create(actor, { name, role, days }) {
+    async create(actor, { name, days, ...wanted }) {
       const made = newToken();
       const createdAt = clock.nowMs();
       const expiresAt = days === null ? null : createdAt + days * dayMs;
@@ -25,11 +26,15 @@ export function tokensService({ db, clock }: TokenServiceOptions): ApiContext["t
         // What a token makes belongs to the same person as the token.
         const userId =
           actor.kind === "user" ? actor.id : ((await tx.apiTokens.get(actor.id))?.userId ?? null);
+        // The role of the person may be taken away at this very moment.
+        const person = (await tx.people.locked()).find((each) => each.id === userId);
+        const { role, clusters } = person ? commonGrant(wanted, person) : wanted;
         const { id, hash: tokenHash } = made;
         await tx.apiTokens.create({
           id,
           name,
           role,
+          clusters,
           tokenHash,
           createdBy: actor.name,
           createdAt,
@@ -37,7 +42,7 @@ export function tokensService({ db, clock }: TokenServiceOptions): ApiContext["t
           userId,
         });
         const object = { kind: "api-token", name };
-        const detail = { id, role, expiresAt };
+        const detail = { id, role, ...(clusters ? { clusters } : {}), expiresAt };
         tx.audit.append(
           deedOf(actor, { at: createdAt, action: "token.create", object, outcome: "done", detail }),
         );
@@ -65,7 +70,7 @@ export async function actorOfToken(
 ): Promise<Caller | null> {
   if (!token.startsWith(prefix)) return null;
   const row = await db.apiTokens.findByHash(sha256(token), clock.nowMs());
-  return row ? { kind: "token", id: row.id, name: row.name, role: row.role } : null;
+  return row ? { kind: "token", id: row.id, name: row.name, role: row.role, clusters: row.clusters } : null;
 }
 
 /** A token that the controller makes for the CLI of its own machine. */
@@ -78,6 +83,7 @@ export async function createLocalToken({ db, clock }: TokenServiceOptions): Prom
       id: made.id,
       name,
       role: "admin",
+      clusters: null,
       tokenHash: made.hash,
       createdBy: "controller",
       createdAt: at,

@@ -1,12 +1,14 @@
 /** `people.*`, `tokens.*`, `session.*`: who may do what, by password or by API token. */
 import { z } from "zod";
-import { emailInput, idInput, labelInput, roleInput } from "../inputs.ts";
+import { clustersInput, emailInput, idInput, labelInput, roleInput } from "../inputs.ts";
+import { withKnownClusters } from "../limits/known-clusters.ts";
 import { needs, router } from "../trpc.ts";
 import { answered } from "./answered.ts";
 
 const invitation = z.object({
   email: emailInput,
   role: roleInput,
+  clusters: clustersInput.default(null),
   days: z.number().int().min(1).max(30).default(3),
 });
 
@@ -17,12 +19,16 @@ export const people = router({
   /** A link that works once and lets a colleague make an account with the role. 409 for who is there already. */
   invite: needs("people")
     .input(invitation)
-    .mutation(async ({ ctx, input }) => answered(await ctx.people.invite(ctx.actor, input))),
+    .mutation(async ({ ctx, input }) =>
+      answered(await ctx.people.invite(ctx.actor, withKnownClusters(ctx, input))),
+    ),
 
   /** Counts from the next request on. 409 for the last admin. */
   setRole: needs("people")
-    .input(z.object({ email: emailInput, role: roleInput }))
-    .mutation(async ({ ctx, input }) => answered(await ctx.people.setRole(ctx.actor, input))),
+    .input(z.object({ email: emailInput, role: roleInput, clusters: clustersInput.optional() }))
+    .mutation(async ({ ctx, input }) =>
+      answered(await ctx.people.setRole(ctx.actor, withKnownClusters(ctx, input))),
+    ),
 
   /** A link that works once and gives the person a new password. */
   resetPassword: needs("people")
@@ -39,6 +45,7 @@ export const people = router({
 const token = z.object({
   name: labelInput,
   role: roleInput.default("admin"),
+  clusters: clustersInput.default(null),
   days: z.number().int().min(1).max(3650).nullable().default(null),
 });
 
@@ -46,7 +53,7 @@ export const tokens = router({
   /** An API token for scripts. Its text is in this answer and nowhere else. */
   create: needs("people")
     .input(token)
-    .mutation(({ ctx, input }) => ctx.tokens.create(ctx.actor, input)),
+    .mutation(({ ctx, input }) => ctx.tokens.create(ctx.actor, withKnownClusters(ctx, input))),
 
   /** Names and last use, never their text. */
   list: needs("people").query(({ ctx }) => ctx.tokens.list()),

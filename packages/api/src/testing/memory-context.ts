@@ -4,7 +4,7 @@ import type { ApiContext, Caller, DeploymentView, Missing, PlanView } from "../c
 import type { FleetSnapshot } from "../snapshot.ts";
 import { memoryMscs } from "./memory-mscs.ts";
 
-export const admin: Caller = { kind: "user", id: "u1", name: "Ada", role: "admin" };
+export const admin: Caller = { kind: "user", id: "u1", name: "Ada", role: "admin", clusters: null };
 
 export const sampleRefusal: Refusal = {
   rule: "R1",

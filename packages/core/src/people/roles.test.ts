@@ -1,7 +1,7 @@
 /** The table of roles, as docs/people.md tells it. */
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { permissions, refuseRole, roleBlockedBy, roleIds, roles, storedRole } from "./index.ts";
+import { commonGrant, permissions, refuseRole, roleBlockedBy, roleIds, roles, storedRole } from "./index.ts";
 
 it("gives each role what it is for", () => {
   expect(Object.fromEntries(roleIds.map((id) => [id, roles[id].may.join(" ")]))).toEqual({
@@ -19,12 +19,12 @@ it("stands in the manual", () => {
 });
 
 it("names the missing permission and who has it", () => {
-  expect(refuseRole("operator", "operate")).toBeNull();
-  expect(roleBlockedBy("operator", "operate")).toBeNull();
-  expect(roleBlockedBy("viewer", "operate")).toBe(
+  expect(refuseRole({ role: "operator", clusters: null }, "operate")).toBeNull();
+  expect(roleBlockedBy({ role: "operator", clusters: null }, "operate")).toBeNull();
+  expect(roleBlockedBy({ role: "viewer", clusters: null }, "operate")).toBe(
     "Your role is viewer. This needs the role operator or admin.",
   );
-  expect(refuseRole("viewer", "operate")).toMatchObject({
+  expect(refuseRole({ role: "viewer", clusters: null }, "operate")).toMatchObject({
     message:
       'The role "viewer" may not give commands to hosts, pairs and groups, validate pairs, and plan work',
     reason: 'That needs the permission "operate", which these roles have: operator, admin.',
@@ -34,4 +34,14 @@ it("names the missing permission and who has it", () => {
 it("lets a role that this version does not know do the least", () => {
   expect(storedRole("owner")).toBe("viewer");
   expect(storedRole("admin")).toBe("admin");
+});
+
+it("leaves of two grants only what both allow", () => {
+  const web = { role: "operator", clusters: ["web"] } as const;
+  expect(commonGrant({ role: "admin", clusters: null }, web)).toEqual(web);
+  expect(commonGrant({ role: "auditor", clusters: ["WEB", "data"] }, web)).toEqual({
+    role: "viewer",
+    clusters: ["WEB"],
+  });
+  expect(commonGrant({ role: "viewer", clusters: ["data"] }, web).clusters).toEqual([]);
 });

@@ -1,13 +1,13 @@
 /** Who may sign in, and the links that let somebody in once. E-mail addresses are in lower case. */
-import { type RoleId, storedRole } from "@bulkhead/core/people";
+import type { Grant, RoleId } from "@bulkhead/core/people";
 import { type Client, toDate, toMs, toMsOrNull } from "../client.ts";
 import type { PersonLink, User } from "../generated/client.ts";
+import { clustersColumn, grantColumns, grantFromRow } from "./grant-columns.ts";
 
-export interface PersonRow {
+export interface PersonRow extends Grant {
   id: string;
   name: string;
   email: string;
-  role: RoleId;
   lastSignInAt: number | null;
 }
 
@@ -15,6 +15,7 @@ export interface PersonLinkRow {
   email: string;
   /** Null = a new password for the person who has the address. */
   role: RoleId | null;
+  clusters: Grant["clusters"];
   expiresAt: number;
 }
 
@@ -52,8 +53,8 @@ export function peopleWrites(client: Client) {
       await client.$queryRaw`select "id" from "User" order by "id" for update`;
       return await reads.list();
     },
-    async setRole(id: string, role: RoleId) {
-      await client.user.update({ where: { id }, data: { role } });
+    async setRole(id: string, grant: Grant) {
+      await client.user.update({ where: { id }, data: grantColumns(grant) });
     },
     /** With all sessions and tokens. */
     async remove(id: string) {
@@ -64,7 +65,7 @@ export function peopleWrites(client: Client) {
     },
     /** A former link for the address ends. */
     async addLink({ email, expiresAt, ...link }: PersonLinkRow & { tokenHash: string }) {
-      const data = { ...link, expiresAt: toDate(expiresAt) };
+      const data = { ...link, clusters: clustersColumn(link.clusters), expiresAt: toDate(expiresAt) };
       await client.personLink.upsert({ where: { email }, create: { email, ...data }, update: data });
     },
     /** As `link`, and it works no more. */
@@ -80,10 +81,11 @@ export function peopleWrites(client: Client) {
   };
 }
 
-function personFromRow({ id, name, email, role, lastSignInAt }: User): PersonRow {
-  return { id, name, email, role: storedRole(role), lastSignInAt: toMsOrNull(lastSignInAt) };
+function personFromRow({ id, name, email, lastSignInAt, ...row }: User): PersonRow {
+  return { id, name, email, ...grantFromRow(row), lastSignInAt: toMsOrNull(lastSignInAt) };
 }
 
-function linkFromRow({ email, role, expiresAt }: PersonLink): PersonLinkRow {
-  return { email, role: role === null ? null : storedRole(role), expiresAt: toMs(expiresAt) };
+function linkFromRow({ email, role, clusters, expiresAt }: PersonLink): PersonLinkRow {
+  const grant = role === null ? { role, clusters: null } : grantFromRow({ role, clusters });
+  return { email, ...grant, expiresAt: toMs(expiresAt) };
 }

@@ -1,15 +1,15 @@
 /** API tokens and settings. */
-import { type RoleId, storedRole } from "@bulkhead/core/people";
+import type { Grant } from "@bulkhead/core/people";
 import { type Client, toDate, toMs, toMsOrNull } from "../client.ts";
 import type { ApiToken } from "../generated/client.ts";
+import { grantColumns, grantFromRow } from "./grant-columns.ts";
 
 /** A use is noted at most once in this time: every request would otherwise be a write. */
 const noteEveryMs = 60_000;
 
-export interface ApiTokenRow {
+export interface ApiTokenRow extends Grant {
   id: string;
   name: string;
-  role: RoleId;
   createdBy: string;
   createdAt: number;
   lastUsedAt: number | null;
@@ -50,10 +50,10 @@ export function apiTokenWrites(client: Client) {
         createdAt: toDate(createdAt),
         expiresAt: expiresAt === null ? null : toDate(expiresAt),
       };
-      await client.apiToken.create({ data: { ...token, ...times } });
+      await client.apiToken.create({ data: { ...token, ...grantColumns(token), ...times } });
     },
-    async setRole(id: string, role: RoleId) {
-      await client.apiToken.update({ where: { id }, data: { role } });
+    async setRole(id: string, grant: Grant) {
+      await client.apiToken.update({ where: { id }, data: grantColumns(grant) });
     },
     /** False when there was none. */
     async revoke(id: string) {
@@ -65,7 +65,7 @@ export function apiTokenWrites(client: Client) {
 function tokenFromRow({ tokenHash: _hash, ...row }: ApiToken): ApiTokenRow {
   return {
     ...row,
-    role: storedRole(row.role),
+    ...grantFromRow(row),
     createdAt: toMs(row.createdAt),
     lastUsedAt: toMsOrNull(row.lastUsedAt),
     expiresAt: toMsOrNull(row.expiresAt),

@@ -1,8 +1,10 @@
 /** A filter of the audit log as a condition in SQL. People and objects are found by all the names and addresses that they have. */
 import { type AuditFilter, auditJson } from "@bulkhead/core/audit";
 import { canonicalAddress } from "@bulkhead/core/fleet";
+import type { Within } from "@bulkhead/core/people";
 import type pg from "pg";
 import { toDate } from "../../client.ts";
+import { withinSql } from "../audit-within.ts";
 
 export interface Condition {
   /** Over the columns of "AuditEvent". */
@@ -15,7 +17,7 @@ export interface Condition {
 /** `values`: what the statement has as parameters already. */
 export async function conditionOf(
   pool: pg.Pool,
-  filter: AuditFilter,
+  filter: AuditFilter & Within,
   values: readonly unknown[] = [],
 ): Promise<Condition> {
   const all = [...values];
@@ -49,6 +51,10 @@ export async function conditionOf(
     const spellings = [...new Set([filter.text, inJson(filter.text)])];
     parts.push(`"body" ilike any(${given(spellings.map(partOf), "text[]")})`);
     needs.push(spellings);
+  }
+  if (filter.within) {
+    parts.push(withinSql(filter.within, given));
+    needs.push([...filter.within.clusters, ...filter.within.nodes]);
   }
   return { sql: parts.join(" and "), values: all, needs };
 }

@@ -1,0 +1,84 @@
+"use client";
+/** Where a role counts: in the whole fleet, or in chosen clusters and pairs. */
+import { clustersText, type Grant } from "@bulkhead/core/people";
+import { Button } from "@bulkhead/ui/button.tsx";
+import { Dialog } from "@bulkhead/ui/dialog.tsx";
+import { ChevronDown } from "lucide-react";
+import { useState } from "react";
+import { useFleet } from "../live/live-provider.tsx";
+import { Choice } from "./choice.tsx";
+
+interface ClustersFieldProps {
+  value: Grant["clusters"];
+  onChange: (clusters: string[] | null) => void;
+  /** Whose role it is. */
+  of: string;
+}
+
+const reaches = [
+  { value: "fleet", label: "Whole fleet" },
+  { value: "some", label: "Chosen clusters" },
+] as const;
+
+export function ClustersField({ value, onChange, of }: ClustersFieldProps) {
+  const fleet = useFleet();
+  const names = [...(fleet?.wlbs ?? []), ...(fleet?.mscs ?? [])].map(({ name }) => name);
+  const [isOpen, setOpen] = useState(false);
+  const [chosen, setChosen] = useState<string[] | null>(null);
+  const text = clustersText({ clusters: value });
+  const open = () => {
+    setChosen(value?.filter((name) => names.includes(name)) ?? null);
+    setOpen(true);
+  };
+  const take = () => {
+    onChange(chosen);
+    setOpen(false);
+  };
+  return (
+    <span className="inline-flex h-9 items-center">
+      <Button aria-label={`Clusters of ${of}: ${text}`} className="font-normal" onClick={open}>
+        <span className="max-w-48 truncate">{text}</span>
+        <ChevronDown aria-hidden />
+      </Button>
+      <Dialog
+        open={isOpen}
+        onOpenChange={setOpen}
+        title={`Clusters of ${of}`}
+        lead="A limited role sees nothing of other clusters and pairs. It cannot enrol nodes or manage people."
+        actions={
+          <Button
+            look="primary"
+            onClick={take}
+            blockedBy={chosen?.length === 0 ? "Choose at least one." : null}
+          >
+            Done
+          </Button>
+        }
+      >
+        <Choice
+          label="The role counts in"
+          options={reaches}
+          value={chosen ? "some" : "fleet"}
+          onChange={(reach) => setChosen(reach === "some" ? [] : null)}
+        />
+        {chosen ? (
+          <div className="mt-4 grid grid-cols-2 gap-2">
+            {names.length === 0 ? <p className="text-muted">Nothing is deployed yet.</p> : null}
+            {names.map((name) => (
+              <label key={name} className="flex items-center gap-2">
+                <input
+                  type="checkbox"
+                  checked={chosen.includes(name)}
+                  onChange={({ target }) =>
+                    setChosen(target.checked ? [...chosen, name] : chosen.filter((each) => each !== name))
+                  }
+                />
+                {name}
+              </label>
+            ))}
+          </div>
+        ) : null}
+      </Dialog>
+    </span>
+  );
+}

@@ -1,0 +1,206 @@
+/** Fleet file, plans and deployments for a limited role: it reads and changes its own clusters, on the nodes that they have. */
+import { isSameJson, isSameName, type Refusal } from "@bulkhead/core/fleet";
+import { outOfReach, reaches, type Territory } from "@bulkhead/core/people";
+import type { Intent } from "@bulkhead/core/plan";
+import { formatFleet, parseFleet } from "@bulkhead/spec";
+import type { DeploymentView, PlanView, Services } from "../context.ts";
+import { forbid } from "../refusal-error.ts";
+import { isOwnObject, type Members, territoryAmong } from "./fleet.ts";
+
+const nothing: Intent = { wlbs: {}, mscs: {} };
+
+/** So many of the newest are searched for those that concern the role. */
+const searchedMin = 100;
+
+export function ownDeploying(
+  all: Services,
+  territory: () => Territory,
+): Pick<Services, "intent" | "plans" | "deployments"> {
+  const inForce = async () => intentOf((await all.intent.current()).yaml) ?? nothing;
+  const shown = (view: DeploymentView) => ownDeployment(view, territory());
+  return {
+    intent: {
+      async current() {
+        const { yaml, planHash } = await all.intent.current();
+        return { yaml: ownText(yaml, territory()), planHash };
+      },
+    },
+    plans: {
+      async create(actor, order) {
+        const own = territory();
+        const wanted = intentOf(order.yaml);
+        // The answer to an unreadable text tells only of that text.
+        if (wanted === null) return await all.plans.create(actor, order);
+        const only = order.only?.length ? order.only : membersOf(wanted).map(({ name }) => name);
+        if (only.length === 0) forbid(outOfReach(own, "This file would remove every cluster"));
+        const other = only.find((name) => !reaches(own, name));
+        if (other !== undefined) forbid(outOfReach(own, `${other} is outside your role`));
+        keepToOwnNodes(partOf(wanted, only), await inForce(), own);
+        const view = await all.plans.create(actor, { ...order, only });
+        const { takesBack } = view;
+        const merged = takesBack?.merged ? ownText(takesBack.merged, own) : null;
+        const plan = ownPlan(view, own);
+        return {
+          ...plan,
+          yaml: order.yaml,
+          only,
+          report: {
+            ...plan.report,
+            endings: view.report.endings ?? [],
+            refusals: withoutOthers(view.report.refusals, own),
+          },
+          ...(takesBack ? { takesBack: { ...takesBack, merged } } : {}),
+        };
+      },
+      async get(id) {
+        const view = await all.plans.get(id);
+        return view?.report.plan ? ownPlan(view, territory()) : null;
+      },
+      async list(limit) {
+        const own = territory();
+        const plans = (await all.plans.list(Math.max(limit, searchedMin))).map((view) => ownPlan(view, own));
+        return plans.filter(({ report }) => report.plan?.changes.length).slice(0, limit);
+      },
+    },
+    deployments: {
+      async apply(actor, order) {
+        const own = territory();
+        const view = await all.plans.get(order.planId);
+        if (view?.report.plan) {
+          const [wanted, present] = [view.report.plan.intent, await inForce()];
+          if (!isSameJson(restOf(wanted, own), restOf(present, own)))
+            forbid(
+              outOfReach(
+                own,
+                view.stale
+                  ? "Other clusters have changed since this plan was made, so plan again"
+                  : "This plan also changes other clusters",
+              ),
+            );
+          keepToOwnNodes(partOf(wanted, own.clusters), present, own);
+        }
+        const result = await all.deployments.apply(actor, order);
+        return "refusals" in result
+          ? { refusals: withoutOthers(result.refusals, own) }
+          : ownDeployment(result, own);
+      },
+      async get(id) {
+        const view = await all.deployments.get(id);
+        return view && shown(view);
+      },
+      async list(limit) {
+        const own = territory();
+        const views = await all.deployments.list(Math.max(limit, searchedMin));
+        return views
+          .map((view) => ownDeployment(view, own))
+          .filter(({ nodes }) => nodes.length > 0)
+          .slice(0, limit);
+      },
+      async *live(id, signal) {
+        for await (const view of all.deployments.live(id, signal)) yield shown(view);
+      },
+    },
+  };
+}
+
+function intentOf(yaml: string): Intent | null {
+  const read = parseFleet(yaml);
+  return read.ok ? read.intent : null;
+}
+
+function filtered({ wlbs, mscs }: Intent, isKept: (name: string) => boolean): Intent {
+  const kept = <T>(tier: Record<string, T>) =>
+    Object.fromEntries(Object.entries(tier).filter(([name]) => isKept(name)));
+  return { wlbs: kept(wlbs), mscs: kept(mscs) };
+}
+
+const partOf = (intent: Intent, clusters: readonly string[]): Intent =>
+  filtered(intent, (name) => reaches({ clusters }, name));
+const restOf = (intent: Intent, own: Territory): Intent => filtered(intent, (name) => !reaches(own, name));
+
+/** Written anew, because comments may speak of anything. */
+const ownText = (yaml: string, own: Territory): string =>
+  formatFleet(partOf(intentOf(yaml) ?? nothing, own.clusters));
+
+function membersOf({ wlbs, mscs }: Intent): Members[] {
+  return [
+    ...Object.entries(wlbs).map(([name, { hosts }]) => ({ name, nodes: Object.keys(hosts) })),
+    ...Object.entries(mscs).map(([name, { nodes, witness }]) => ({
+      name,
+      nodes: witness === null ? nodes : [...nodes, witness],
+    })),
+  ];
+}
+
+/** Whoever puts a machine into a cluster decides what runs on it as root. */
+function keepToOwnNodes(wanted: Intent, inForce: Intent, own: Territory): void {
+  const nodesOf = (intent: Intent) => membersOf(intent).flatMap(({ nodes }) => nodes);
+  const given = nodesOf(partOf(inForce, own.clusters));
+  const taken = nodesOf(wanted).find((node) => !given.some((name) => isSameName(name, node)));
+  if (taken !== undefined) forbid(outOfReach(own, `Node ${taken} is in none of your clusters`));
+}
+
+/** A clash with another cluster still blocks, but does not tell whose it is. */
+function withoutOthers(refusals: readonly Refusal[], own: Territory): Refusal[] {
+  return refusals.flatMap((refusal) => {
+    const owners = refusal.objects.map((object) => isOwnObject(own, object));
+    if (!owners.includes(false)) return [refusal];
+    if (refusal.severity === "warn") return [];
+    const names = refusal.objects.filter(
+      ({ kind }, at) => owners[at] || (kind === "address" && owners.includes(true)),
+    );
+    const what = names.map(({ name }) => name).join(", ") || "this plan";
+    return [
+      {
+        ...outOfReach(own, `Something outside your role is in the way of ${what}`),
+        rule: refusal.rule,
+        objects: names,
+      },
+    ];
+  });
+}
+
+/** An ending names its cluster only in its sentence. */
+const endedIn = /(?:cluster|pair|^port rule \S+ of|^resource \S+ of group \S+ in) ([^\s:]+)/;
+
+function ownPlan(view: PlanView, now: Territory): PlanView {
+  const { id, hash, createdAt, createdBy, stale, report, validations } = view;
+  const whole = report.plan?.intent ?? nothing;
+  const intent = partOf(whole, now.clusters);
+  const own = territoryAmong(membersOf(whole), now.clusters);
+  const changes = (report.plan?.changes ?? []).filter(({ node, after }) =>
+    (after === "none" ? now : own).nodes.includes(node),
+  );
+  const count =
+    changes.length === 1 ? "1 of your nodes changes" : `${changes.length || "None"} of your nodes change`;
+  return {
+    id,
+    hash,
+    createdAt,
+    createdBy,
+    stale,
+    yaml: formatFleet(intent),
+    problems: [],
+    report: {
+      refusals: withoutOthers(report.refusals, own).filter(({ objects }) =>
+        objects.some((object) => isOwnObject(own, object)),
+      ),
+      // Every policy lists the addresses of the other tier.
+      plan: report.plan && { parent: report.plan.parent, intent, policies: {}, changes },
+      endings: (report.endings ?? []).filter(({ text }) => reaches(now, endedIn.exec(text)?.[1] ?? "")),
+      summary: report.plan ? count : report.summary,
+    },
+    ...(validations ? { validations: validations.filter(({ pair }) => reaches(now, pair)) } : {}),
+  };
+}
+
+function ownDeployment(view: DeploymentView, own: Territory): DeploymentView {
+  const nodes = view.nodes.filter(({ node }) => own.nodes.includes(node));
+  if (nodes.length === view.nodes.length) return view;
+  return {
+    ...view,
+    nodes,
+    why:
+      view.why && "It also concerns nodes outside your role. An admin of the whole fleet sees the details.",
+  };
+}

@@ -1,0 +1,20 @@
+/** Refusals on their way through tRPC. */
+import { type Refusal, refusalLine } from "@bulkhead/core/fleet";
+import { TRPCError } from "@trpc/server";
+
+/** Carries refusals as the cause of a TRPCError; `errorFormatter` takes them out again. */
+export class RefusalError extends Error {
+  readonly refusals: readonly Refusal[];
+
+  constructor(refusals: readonly Refusal[]) {
+    super(refusals.map(refusalLine).join("\n"));
+    this.name = "RefusalError";
+    this.refusals = refusals;
+  }
+}
+
+/** Throws 403 with the refusal as data. */
+export function forbid(refusal: Refusal): never {
+  const cause = new RefusalError([refusal]);
+  throw new TRPCError({ code: "FORBIDDEN", message: cause.message, cause });
+}

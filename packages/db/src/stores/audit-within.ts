@@ -1,0 +1,20 @@
+/** Which events of the audit log a limited role reads, as a condition in SQL. An event is shown whole or not at all, for it has a hash. */
+import type { Territory } from "@bulkhead/core/people";
+
+/** `given` makes a parameter of a value. */
+export function withinSql(territory: Territory, given: (value: unknown, cast: string) => string): string {
+  const lower = (names: readonly string[]) =>
+    given(
+      names.map((name) => name.toLowerCase()),
+      "text[]",
+    );
+  const [clusters, nodes] = [lower(territory.clusters), lower(territory.nodes)];
+  const detail = `"body"::json -> 'detail'`;
+  return `coalesce(lower(${detail} ->> 'cluster') = any(${clusters}), case
+    when "objectKind" in ('wlbs-cluster', 'mscs-cluster', 'wlbs', 'mscs') then lower("objectName") = any(${clusters})
+    when "objectKind" = 'node' then lower("objectName") = any(${nodes})
+    when "objectKind" = 'planned-work' then lower("objectName") = any(${clusters} || ${nodes})
+    when "action" = 'deployment.apply' then
+      (select bool_and(lower(node) = any(${nodes})) from json_object_keys(${detail} -> 'generations') as node)
+  end, false)`;
+}
