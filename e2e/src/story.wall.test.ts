@@ -4,10 +4,11 @@
  * correctly signed bundle.
  */
 import { createHash, createPrivateKey, createPublicKey, type KeyObject, sign } from "node:crypto";
-import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import pg from "pg";
 import { beforeAll, describe, expect, it } from "vitest";
+import { connectAsOwner } from "./database.ts";
 import { snapshot, whole } from "./fleet.ts";
 import { ApiError, data, inNode, mutate, query, type Refusal, tiers, until, vip } from "./system.ts";
 
@@ -129,25 +130,9 @@ async function offer(node: string, policy: unknown): Promise<string> {
   return answer.stdout + answer.stderr;
 }
 
-/** Below the data directory, or in the system's state directory where the server's account cannot get there. */
-function databaseDir(): string {
-  const own = join(realpathSync(data), "postgres");
-  const mark = createHash("sha256").update(own).digest("hex").slice(0, 12);
-  return existsSync(own) ? own : `/var/lib/bulkhead-pg-${mark}`;
-}
-
 /** What the database itself answers to its owner, who goes round every program of ours. */
 async function direct(statement: string): Promise<string> {
-  const port = readFileSync(join(databaseDir(), "postmaster.pid"), "utf8").split("\n")[3] ?? "";
-  const password = readFileSync(join(data, "secrets/pg.password"), "utf8").trim();
-  const client = new pg.Client({
-    host: "127.0.0.1",
-    port: Number(port),
-    user: "bulkhead",
-    database: "bulkhead",
-    password,
-  });
-  await client.connect();
+  const client = await connectAsOwner();
   try {
     const outcome: unknown = await client.query(statement).catch((error: unknown) => error);
     if (!(outcome instanceof pg.DatabaseError)) throw new Error("the database took it");

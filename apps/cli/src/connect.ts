@@ -6,6 +6,7 @@ import fs from "node:fs";
 import path from "node:path";
 import type { AppRouter } from "@bulkhead/api";
 import { installedVersion } from "@bulkhead/controller/places";
+import { owedRefusals } from "@bulkhead/core/people";
 import { createTRPCClient, httpLink } from "@trpc/client";
 import superjson from "superjson";
 import { Failure } from "./failure.ts";
@@ -52,9 +53,27 @@ export function remoteUrl(text: string): string {
   });
 }
 
-export function client({ url, headers }: Connection) {
+/** If the controller asks a person to confirm who it is, that is done and the request is sent once more. */
+function confirming(connection: Connection): typeof request {
+  return async (address, asked) => {
+    const answer = await request(address, asked);
+    const login = answer.status === 403 && connection.headers["cookie"] ? storedLogin() : null;
+    if (login?.url !== connection.url) return answer;
+    const { isSomebodyThere } = await import("./question.ts");
+    const body = await answer.json();
+    if (!isSomebodyThere() || !JSON.stringify(body).includes(`"rule":"${owedRefusals.proof.rule}"`))
+      return { ok: false, status: answer.status, json: async () => body };
+    const { confirmAgain } = await import("./sign-in.ts");
+    const cookie = await confirmAgain(login, (await client(connection).session.factors.query()).hasApp);
+    connection.headers["cookie"] = cookie;
+    return await request(address, { ...asked, headers: { ...(asked?.headers as object), cookie } });
+  };
+}
+
+export function client(connection: Connection) {
+  const { url, headers } = connection;
   return createTRPCClient<AppRouter>({
-    links: [httpLink({ url: `${url}/trpc`, transformer: superjson, headers, fetch: request })],
+    links: [httpLink({ url: `${url}/trpc`, transformer: superjson, headers, fetch: confirming(connection) })],
   });
 }
 

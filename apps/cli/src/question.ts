@@ -19,6 +19,9 @@ interface Question {
   isSecret?: boolean;
 }
 
+/** What was pasted before its question was asked. */
+const ahead: string[] = [];
+
 /** One answer to each, empty after the end of the input. Whoever pastes all lines at once loses none. */
 export async function answersTo(...questions: Question[]): Promise<string[]> {
   let isShown = true;
@@ -34,10 +37,12 @@ export async function answersTo(...questions: Question[]): Promise<string[]> {
   for (const { question, isSecret = false } of questions) {
     process.stderr.write(`${question} `);
     isShown = !isSecret;
-    const { value = "" } = (await typed.next()) as { value?: string };
+    const { value = "" } =
+      ahead.length > 0 ? { value: ahead.shift() } : ((await typed.next()) as { value?: string });
     if (isSecret) process.stderr.write("\n");
     answers.push(isSecret ? value : value.trim());
   }
   lines.close();
+  for await (const line of typed) ahead.push(line);
   return answers;
 }

@@ -111,7 +111,7 @@ export async function becomeActive(options: ActiveOptions, onStop: OnStop): Prom
 
 async function startApplication(options: ActiveOptions & { db: Db; roster: Roster }, onStop: OnStop) {
   const { db, roster, site, secrets, dataDir, clock, log, publicUrl, trustedProxies = [] } = options;
-  const auth = createAuth({ client: db.authClient, secret: secrets.authSecret, publicUrl, log });
+  const auth = createAuth({ db, clock, secret: secrets.authSecret, publicUrl, log });
   const clusterSecrets = await ClusterSecrets.open(secrets.directory);
   await clusterSecrets.share(sealedCopy(db, secrets.signingKey));
   // Whoever comes through a proxy sees the proxy's certificate.

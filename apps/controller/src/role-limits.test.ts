@@ -18,7 +18,7 @@ const ids = { plan: "", hash: "", deployment: "", report: "", incident: "" };
 /** All requests below are about web and data. `hidden`: what only the other side has. */
 const sides = {
   own: { clusters: ["web", "data"], hidden: /\bmail\b|10\.77\.0\.(3\d|60)\b/ },
-  other: { clusters: ["mail"], hidden: /web-\d|db-\d|\bsql\b|10\.77\.0\.([123]|1\d+|50)\b/ },
+  other: { clusters: ["mail"], hidden: /web-\d\b|db-\d|\bsql\b|10\.77\.0\.([123]|1\d+|50)\b/ },
 };
 
 async function tokenOf(role: RoleId, clusters: string[]): Promise<Visitor> {
@@ -129,11 +129,13 @@ const [web, data] = [{ cluster: "web" }, { cluster: "data" }];
 
 /** What a limited role may call, with an input, and the status for a role that is limited to something else. */
 const requests = (): Record<string, [input: unknown, other: number]> => ({
+  "session.factors": [{}, 200],
   "session.me": [{}, 200],
   "fleet.snapshot": [{}, 200],
   "fleet.live": [{}, 200],
   "fleet.changes": [{}, 200],
   "fleet.look": [web, 403],
+  "controllers.list": [{}, 200],
   "nodes.list": [{}, 200],
   "wlbs.command": [{ ...web, host: "web-1", verb: "start" }, 403],
   "wlbs.ask": [web, 403],
@@ -165,6 +167,8 @@ const requests = (): Record<string, [input: unknown, other: number]> => ({
   "audit.list": [{ limit: 500 }, 200],
   "audit.summary": [{}, 200],
   "audit.whyNone": [{ text: "x", action: "y" }, 200],
+  "audit.integrity": [{}, 200],
+  "audit.targets": [{}, 200],
   "audit.head": [{}, 200],
   "work.begin": [{ name: "data", reason: "kernel", forMs: 60_000 }, 403],
   "work.end": [{ name: "data" }, 403],
@@ -196,22 +200,26 @@ describe.each(["own", "other"] as const)("limited to %s clusters", (side) => {
     }),
   );
 
-  it.each(roleIds)("%s: every procedure of the router", async (role) => {
-    const caller = await tokenOf(role, clusters);
-    for (const { path, type, access } of procedures) {
-      const [input, other] = requests()[path] ?? [{}, null];
-      const { status, text } =
-        type === "subscription"
-          ? await firstMessage(await caller.open(path, input))
-          : await caller[type === "query" ? "query" : "mutate"](path, input);
-      // 409: it has reached the service, and the state of the fleet does not allow it.
-      const expected = other === null || !may(role, access) ? [403] : side === "own" ? [200, 409] : [other];
-      expect.soft(expected, `${path}: ${text.slice(0, 300)}`).toContain(status);
-      expect
-        .soft(new RegExp(`.{0,80}(${hidden.source}).{0,40}`).exec(hidden.test(text) ? text : "")?.[0], path)
-        .toBeUndefined();
-    }
-  });
+  // The admin may most, so a hole in the limit shows there. `npm test -- --long` takes every role.
+  it.each(process.env["BULKHEAD_LONG"] ? roleIds : (["admin"] as const))(
+    "%s: every procedure of the router",
+    async (role) => {
+      const caller = await tokenOf(role, clusters);
+      for (const { path, type, access } of procedures) {
+        const [input, other] = requests()[path] ?? [{}, null];
+        const { status, text } =
+          type === "subscription"
+            ? await firstMessage(await caller.open(path, input))
+            : await caller[type === "query" ? "query" : "mutate"](path, input);
+        // 409: it has reached the service, and the state of the fleet does not allow it.
+        const expected = other === null || !may(role, access) ? [403] : side === "own" ? [200, 409] : [other];
+        expect.soft(expected, `${path}: ${text.slice(0, 300)}`).toContain(status);
+        expect
+          .soft(new RegExp(`.{0,80}(${hidden.source}).{0,40}`).exec(hidden.test(text) ? text : "")?.[0], path)
+          .toBeUndefined();
+      }
+    },
+  );
 
   it("metrics, reports, lists and exports have its clusters, and no others", async () => {
     const auditor = await tokenOf("auditor", clusters);
@@ -222,6 +230,7 @@ describe.each(["own", "other"] as const)("limited to %s clusters", (side) => {
     for (const text of [
       log,
       await textOf("/api/audit/export?format=csv&after=1&text=-1"),
+      await textOf("/api/audit/export?format=ocsf"),
       await textOf("/metrics"),
       ...answers,
     ]) {

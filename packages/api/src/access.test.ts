@@ -13,7 +13,7 @@ const procedures = Object.entries(appRouter._def.procedures).map(([name, procedu
     ._def;
   return { name, access: meta?.access ?? "none", type };
 });
-const publicNames = ["setup.needed", "setup.link", "setup.complete"];
+const publicNames = ["setup.needed", "setup.provider", "setup.link", "setup.complete"];
 const closed = procedures.filter(({ access }) => access !== "public");
 
 /** Calls by dotted name, as a request from outside does, without an input. The status of the refusal; null = none, or of the input. */

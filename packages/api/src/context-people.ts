@@ -1,6 +1,6 @@
 /** What the procedures about people need. E-mail addresses name people, and those who are invited. */
 import type { Refusal } from "@bulkhead/core/fleet";
-import type { Grant, RoleId } from "@bulkhead/core/people";
+import type { FactorRule, Grant, Provider, RoleId } from "@bulkhead/core/people";
 import type { Actor, Missing } from "./context.ts";
 
 export interface PersonView extends Grant {
@@ -10,6 +10,39 @@ export interface PersonView extends Grant {
   lastSignInAt: number | null;
   /** Until when the invitation is good; null = the person has come. */
   invitedUntil: number | null;
+  /** Empty = invited, or blocked. */
+  signsInBy: ("password" | "authenticator app" | "passkey" | "single sign-on")[];
+  /** The provider would let the person in, but an admin has ended the access. */
+  isBlocked: boolean;
+}
+
+/** With what somebody confirms that it is them. */
+export interface OwnFactors {
+  hasApp: boolean;
+  passkeys: { id: string; name: string; createdAt: number }[];
+  isRequired: boolean;
+  /** Name of the provider; null = the person has a password here. */
+  provider: string | null;
+}
+
+export interface SignInSettings {
+  secondFactor: FactorRule;
+  provider: Omit<Provider, "clientSecret"> | null;
+  /** To be registered at the provider. */
+  redirectUri: string;
+}
+
+export interface SignInContext {
+  settings(): Promise<SignInSettings>;
+  factorsOf(actor: Actor): Promise<OwnFactors>;
+  requireFactor(actor: Actor, rule: FactorRule): Promise<void>;
+  /** Asks the provider first. Without a secret the stored one stays. Refusal: B-provider. */
+  setProvider(
+    actor: Actor,
+    provider: Omit<Provider, "clientSecret"> & { clientSecret?: string | undefined },
+  ): Promise<{ warning: string | null } | { refusals: Refusal[] }>;
+  /** All who came by it lose their access. */
+  removeProvider(actor: Actor): Promise<void>;
 }
 
 /** A link that works once, to be given to the person. */
@@ -19,6 +52,11 @@ export interface PersonLink {
 }
 
 export interface PeopleContext {
+  signIn: SignInContext;
+  /** Takes away all second factors and sessions of the person. */
+  resetFactors(actor: Actor, email: string): Promise<{ reset: string } | { refusals: Refusal[] } | Missing>;
+  /** The provider decides again. */
+  unblock(actor: Actor, email: string): Promise<{ unblocked: string } | Missing>;
   list(): Promise<PersonView[]>;
   /** Refusals: B-known-person, B-no-admin. */
   invite(
@@ -26,7 +64,7 @@ export interface PeopleContext {
     invitation: Grant & { email: string; days: number },
   ): Promise<PersonLink | { refusals: Refusal[] }>;
   /** The link gives the person a new password and ends all sessions. Until then everything stays as it is. */
-  resetPassword(actor: Actor, email: string): Promise<PersonLink | Missing>;
+  resetPassword(actor: Actor, email: string): Promise<PersonLink | { refusals: Refusal[] } | Missing>;
   /** Without `clusters` the limit stays. Tokens of the person lose what the person may no longer do. Refusal: B-last-admin. */
   setRole(
     actor: Actor,

@@ -4,7 +4,7 @@
 import type { AuditFilter, AuditRecord, TargetFormat } from "@bulkhead/core/audit";
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { ValidationReport } from "@bulkhead/core/mscs";
-import type { Grant, RoleId, Within } from "@bulkhead/core/people";
+import type { Grant, Owed, RoleId, Within } from "@bulkhead/core/people";
 import type { PlanReport } from "@bulkhead/core/plan";
 import type { FilterVerdict, StatusCode, WlbsOrderVerb, WlbsQuestionVerb } from "@bulkhead/core/wlbs";
 import type { ContactsContext } from "./context-contacts.ts";
@@ -23,7 +23,10 @@ export interface Actor {
 }
 
 /** Who makes a request. */
-export interface Caller extends Actor, Grant {}
+export interface Caller extends Actor, Grant {
+  /** Absent = nothing, as with every API token. */
+  owes?: Owed;
+}
 
 /** What one node answered to a command, or what became of it on the way. */
 export interface CommandOutcome {

@@ -9,6 +9,7 @@ import { nodes } from "./procedures/nodes.ts";
 import { people, session, tokens } from "./procedures/people.ts";
 import { intent, plans } from "./procedures/plans.ts";
 import { setup } from "./procedures/setup.ts";
+import { signIn } from "./procedures/sign-in.ts";
 import { clusters, wlbs } from "./procedures/wlbs.ts";
 import { work } from "./procedures/work.ts";
 import { router } from "./trpc.ts";
@@ -30,6 +31,7 @@ export const appRouter = router({
   tokens,
   people,
   setup,
+  signIn,
   work,
 });
 

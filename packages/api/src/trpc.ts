@@ -7,10 +7,11 @@
  * 409 (clash with the present state) or 422 (the input itself), whose `data.refusals` lists them.
  */
 import type { Refusal } from "@bulkhead/core/fleet";
-import { grantText, type Permission, refuseRole } from "@bulkhead/core/people";
+import { grantText, owedRefusals, type Permission, refuseRole } from "@bulkhead/core/people";
 import { initTRPC, TRPCError } from "@trpc/server";
 import superjson from "superjson";
 import type { ApiContext, Caller } from "./context.ts";
+import { endsService } from "./grave-acts.ts";
 import { limitedServices, reachOf } from "./limits/reach.ts";
 import { forbid, RefusalError } from "./refusal-error.ts";
 
@@ -57,7 +58,9 @@ export function needs(permission: Permission) {
     .use(async ({ ctx, next, path, type, getRawInput }) => {
       const { actor } = ctx;
       const admit = (caller: Caller) => {
-        const refusal = refuseRole(caller, permission, reachOf(path));
+        // Who lacks a second factor must still learn that, and set one up.
+        const owes = path.startsWith("session.") ? undefined : caller.owes;
+        const refusal = refuseRole({ ...caller, owes }, permission, reachOf(path));
         if (refusal) forbid(refusal);
         if (grantText(caller) !== grantText(actor)) forbid(changedRole(caller));
       };
@@ -65,6 +68,10 @@ export function needs(permission: Permission) {
       const { clusters } = actor;
       const services =
         clusters === null ? ctx : limitedServices(ctx, clusters, { path, input: await getRawInput() });
+      // A new token or account would be a way round the question.
+      const isAsked = type === "mutation" && actor.owes === "proof";
+      if (isAsked && (permission === "people" || (await endsService(ctx, path, await getRawInput()))))
+        forbid(owedRefusals.proof);
       const result = await next({ ctx: { ...ctx, ...services, actor } });
       if (type !== "subscription" || !result.ok) return result;
       const admitAgain = async () => admit(signedIn(await ctx.actorNow()));

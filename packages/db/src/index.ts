@@ -11,7 +11,7 @@ export { prepareRuntimeRole, runtimeUrl } from "./role/index.ts";
 export { sha256 } from "./stores/audit/append.ts";
 export type { AuditTargetRow } from "./stores/audit/targets.ts";
 export type { NoticeRow } from "./stores/contacts.ts";
-export { grantColumns, grantFromRow } from "./stores/grant-columns.ts";
+export { grantColumns } from "./stores/grant-columns.ts";
 export type { MscsHistoryReads, MscsHistoryWrites } from "./stores/mscs.ts";
 export type { NodeRow, NodeTold } from "./stores/nodes.ts";
 export type { PersonRow } from "./stores/people.ts";
@@ -23,4 +23,5 @@ export type {
   PlanRow,
   RevisionRow,
 } from "./stores/plans.ts";
+export type { SessionRow } from "./stores/sessions.ts";
 export { clusterKeysSetting, type FleetTies, keySetting, readTies } from "./ties.ts";

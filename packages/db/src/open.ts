@@ -31,6 +31,7 @@ import { nodeReads, nodeTelemetry, nodeWrites } from "./stores/nodes.ts";
 import { peopleReads, peopleWrites } from "./stores/people.ts";
 import { plannedWorkReads, plannedWorkWrites } from "./stores/planned-work.ts";
 import { deploymentReads, deploymentWrites, planReads, planWrites } from "./stores/plans.ts";
+import { sessionStore } from "./stores/sessions.ts";
 import { apiTokenReads, apiTokenWrites, settingReads, settingWrites } from "./stores/small.ts";
 
 const triesMax = 5;
@@ -76,6 +77,7 @@ export function openDatabase(url: string, mayChange: () => Promise<void> = async
     plannedWork: plannedWorkReads(prisma),
     audit: auditStore(connections, mayChange),
     people: peopleReads(prisma),
+    sessions: sessionStore(prisma),
     /** For `prismaAdapter(db.authClient, { provider: "postgresql" })` of better-auth and for nothing else. */
     authClient: prisma as object,
     /**

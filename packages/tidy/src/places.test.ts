@@ -38,6 +38,7 @@ const places: readonly Place[] = [
       "apps/cli/src/commands/lab.ts",
       "apps/cli/src/trust.ts",
       "apps/cli/src/request.ts",
+      "packages/testkit/src/identity/",
       "packages/db/src/postgres/",
       "agents/node/src/",
       "e2e/",

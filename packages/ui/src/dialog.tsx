@@ -27,6 +27,7 @@ export function Dialog({ open, onOpenChange, title, lead, children, actions, wid
           className={cn(
             "fixed inset-x-0 bottom-0 z-50 flex max-h-[92dvh] flex-col rounded-t-xl bg-surface shadow-(--shadow) outline-none transition-[opacity,translate] duration-150 data-[ending-style]:translate-y-2 data-[ending-style]:opacity-0 data-[starting-style]:translate-y-2 data-[starting-style]:opacity-0",
             "sm:inset-x-auto sm:top-[12vh] sm:bottom-auto sm:left-1/2 sm:max-h-[76vh] sm:w-full sm:-translate-x-1/2 sm:rounded-xl",
+            "data-[nested-dialog-open]:brightness-70",
             width === "md" ? "sm:max-w-lg" : "sm:max-w-2xl",
           )}
         >

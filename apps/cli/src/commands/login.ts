@@ -7,6 +7,7 @@ import { isUntrusted, whyNoAnswer } from "../no-answer.ts";
 import { print } from "../output.ts";
 import { answersTo, isSomebodyThere, saysYes } from "../question.ts";
 import type { Session } from "../session.ts";
+import { byBrowser, byCode, cookieOf, post } from "../sign-in.ts";
 import { authorityShownBy, trust } from "../trust.ts";
 
 export function addLogin(program: Command, session: Session): void {
@@ -15,6 +16,7 @@ export function addLogin(program: Command, session: Session): void {
     .description("sign in to a controller; the commands of this user then go there")
     .argument("<url>", "as in a browser, for example https://bulkhead.example.org")
     .option("--email <address>", "who signs in")
+    .option("--browser", "sign in through a browser on any machine: for single sign-on and passkeys")
     .option(
       "--fingerprint <sha256>",
       "of the controller's own authority, as bulkhead server fingerprint shows it there",
@@ -43,31 +45,36 @@ export function addLogin(program: Command, session: Session): void {
 
 interface SignInOptions {
   email?: string;
+  browser?: true;
   fingerprint?: string;
 }
 
-async function signIn(url: string, { email: known, fingerprint }: SignInOptions): Promise<Login> {
-  if (!isSomebodyThere())
+async function signIn(url: string, { email: known, browser, fingerprint }: SignInOptions): Promise<Login> {
+  if (!browser && !isSomebodyThere())
     throw new Failure(
       "There is no terminal to ask for the password. A program signs in with an API token: --url URL and --token-file FILE.",
       { exitCode: 2 },
     );
   const authority = await authorityOf(url, fingerprint);
   if (authority !== null) trust(authority);
+  if (browser) return { url, authority, ...(await byBrowser(url)) };
   const who = known === undefined ? [{ question: "E-mail:" }] : [];
   const answers = await answersTo(...who, { question: "Password:", isSecret: true });
   const password = answers.at(-1);
   const email = known ?? answers[0] ?? "";
   const answer = await post(url, "sign-in/email", { body: { email, password } });
-  if (answer.status === 401) throw new Failure("This e-mail address and password do not belong together.");
+  if (answer.status === 401)
+    throw new Failure(
+      "This e-mail address and password do not belong together. For single sign-on, add --browser.",
+    );
   if (answer.status === 429) throw new Failure("Too many attempts. Try again in a minute.");
-  const cookie = answer.headers
-    .getSetCookie()
-    .map((line) => line.split(";", 1)[0])
-    .join("; ");
+  const cookie = cookieOf(answer);
   if (!answer.ok || cookie === "")
     throw new Failure(`What answers at ${url} is no controller that you can sign in to (${answer.status}).`);
-  return { url, email, cookie, authority };
+  const { twoFactorMethods } = (await answer.json()) as { twoFactorMethods?: string[] };
+  if (!twoFactorMethods) return { url, email, cookie, authority };
+  const proved = twoFactorMethods.includes("totp") ? await byCode(url, cookie) : null;
+  return { url, email, authority, ...(proved ?? (await byBrowser(url))) };
 }
 
 /** Null when the machine trusts the controller by itself. Else the person decides, by the fingerprint. */
@@ -95,21 +102,3 @@ async function authorityOf(url: string, fingerprint: string | undefined): Promis
 }
 
 const plain = (fingerprint: string): string => fingerprint.replace(/[^0-9a-f]/gi, "").toUpperCase();
-
-async function post(
-  url: string,
-  path: string,
-  { body, ...headers }: { body: object; cookie?: string },
-): Promise<Response> {
-  try {
-    return await fetch(`${url}/api/auth/${path}`, {
-      method: "POST",
-      // As a browser does: the controller refuses what comes from another site.
-      headers: { "content-type": "application/json", origin: new URL(url).origin, ...headers },
-      body: JSON.stringify(body),
-      redirect: "manual",
-    });
-  } catch (error) {
-    throw new Failure((error instanceof Error ? whyNoAnswer(error, url) : null) ?? String(error));
-  }
-}

@@ -1,9 +1,10 @@
 /** `bulkhead users`: who may sign in, and a new password for who cannot. On the controller's machine it works without an account. */
 import type { PersonLink, PersonView } from "@bulkhead/api";
-import { grantText, type RoleId, roleIds } from "@bulkhead/core/people";
+import { type FactorRule, factorRules, grantText, type RoleId, roleIds } from "@bulkhead/core/people";
 import { Argument, type Command, Option } from "commander";
 import { ago, print, table } from "../output.ts";
 import type { Session } from "../session.ts";
+import { addSso } from "./users-sso.ts";
 
 export function addUsers(program: Command, session: Session): void {
   const users = program.command("users").description("list the people who may sign in");
@@ -37,6 +38,38 @@ export function addUsers(program: Command, session: Session): void {
       print(session.json(), await session.api().people.resetPassword.mutate({ email }), linkText);
     });
   users
+    .command("reset-second-factor")
+    .description("remove the passkeys, authenticator app and sessions of somebody who has lost a device")
+    .argument("<email>")
+    .action(async (email: string) => {
+      const done = await session.api().people.resetFactors.mutate({ email });
+      print(
+        session.json(),
+        done,
+        ({ reset }) => `${reset} can sign in with the password and set up a new second factor.`,
+      );
+    });
+  users
+    .command("require-second-factor")
+    .description("show or choose who must have a passkey or an authenticator app")
+    .addArgument(new Argument("[who]").choices(factorRules))
+    .action(async (of: FactorRule | undefined) => {
+      const { signIn } = session.api();
+      const rule = of
+        ? await signIn.requireFactor.mutate({ of })
+        : { of: (await signIn.settings.query()).secondFactor };
+      print(session.json(), rule, () => `A second factor is required of ${rule.of}.`);
+    });
+  addSso(users, session);
+  users
+    .command("unblock")
+    .description("let somebody whose access was ended use single sign-on again")
+    .argument("<email>")
+    .action(async (email: string) => {
+      const done = await session.api().people.unblock.mutate({ email });
+      print(session.json(), done, ({ unblocked }) => `${unblocked} may use single sign-on again.`);
+    });
+  users
     .command("end")
     .description("end somebody's access at once, with all sessions and API tokens")
     .argument("<email>")
@@ -55,13 +88,16 @@ function clustersOption(): Option {
 
 function listText(people: readonly PersonView[]): string {
   if (people.length === 0) return "Nobody yet. Open the setup link: bulkhead server setup-link shows it.";
-  const rows = people.map(({ email, name, role, clusters, lastSignInAt, invitedUntil }) => [
-    email,
-    name ?? "",
-    grantText({ role, clusters }),
-    invitedUntil === null ? ago(lastSignInAt) : `invited until ${new Date(invitedUntil).toISOString()}`,
-  ]);
-  return table(["e-mail", "name", "role", "last sign-in"], rows);
+  const rows = people.map(
+    ({ email, name, role, clusters, lastSignInAt, invitedUntil, signsInBy, isBlocked }) => [
+      email,
+      name ?? "",
+      grantText({ role, clusters }),
+      invitedUntil === null ? ago(lastSignInAt) : `invited until ${new Date(invitedUntil).toISOString()}`,
+      isBlocked ? "blocked" : signsInBy.join(", "),
+    ],
+  );
+  return table(["e-mail", "name", "role", "last sign-in", "signs in by"], rows);
 }
 
 function linkText({ url, expiresAt }: PersonLink): string {

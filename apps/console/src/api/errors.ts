@@ -40,6 +40,9 @@ export function troubleOf(error: unknown): Trouble {
   };
 }
 
+export const isRefusedBy = (error: unknown, rule: string): boolean =>
+  troubleOf(error).refusals.some((refusal) => refusal.rule === rule);
+
 /** A refused input arrives as a JSON list of problems; only their sentences are for people. */
 function plainMessage(message: string): string {
   if (!message.startsWith("[")) return message;

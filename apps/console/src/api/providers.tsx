@@ -4,20 +4,25 @@ import { ToastArea } from "@bulkhead/ui/toast.tsx";
 import { MutationCache, QueryCache, QueryClient, QueryClientProvider } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import { signInPath } from "../places.ts";
-import { troubleOf } from "./errors.ts";
+import { isSignedOut } from "../proof/session-change.ts";
+import { isRefusedBy, troubleOf } from "./errors.ts";
 import { makeClient, TRPCProvider } from "./trpc.ts";
 
 const staleMs = 5_000;
 
-/** Leaves for the sign-in page when the session has ended; elsewhere the error is shown where it happened. */
+/** Leaves for the sign-in page when the session has ended, or to set up a second factor; elsewhere the error is shown where it happened. */
 export function leaveWhenSignedOut(error: unknown): void {
+  if (isRefusedBy(error, "B-second-factor"))
+    return location.assign(`/second-factor?next=${encodeURIComponent(location.pathname + location.search)}`);
   if (
     !troubleOf(error).signedOut ||
     location.pathname.startsWith("/sign-in") ||
     location.pathname.startsWith("/setup")
   )
     return;
-  location.assign(signInPath(`${location.pathname}${location.search}`));
+  void isSignedOut().then(
+    (isOut) => isOut && location.assign(signInPath(`${location.pathname}${location.search}`)),
+  );
 }
 
 function makeQueryClient(): QueryClient {

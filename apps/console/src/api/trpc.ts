@@ -1,10 +1,17 @@
 "use client";
 /** The typed way to the controller: same origin, cookies, batched calls, and one event stream for what is live. */
 import type { AppRouter } from "@bulkhead/api";
-import { createTRPCClient, httpBatchLink, httpSubscriptionLink, splitLink } from "@trpc/client";
+import {
+  createTRPCClient,
+  httpBatchLink,
+  httpSubscriptionLink,
+  splitLink,
+  type TRPCClient,
+} from "@trpc/client";
 import type { inferRouterInputs, inferRouterOutputs } from "@trpc/server";
 import { createTRPCContext } from "@trpc/tanstack-react-query";
 import superjson from "superjson";
+import { askAgainLink } from "./ask-again-link.ts";
 
 export const { TRPCProvider, useTRPC, useTRPCClient } = createTRPCContext<AppRouter>();
 
@@ -15,8 +22,9 @@ const url = "/trpc";
 
 /** One client for the life of the page. */
 export function makeClient() {
-  return createTRPCClient<AppRouter>({
+  const client: TRPCClient<AppRouter> = createTRPCClient<AppRouter>({
     links: [
+      askAgainLink(() => client),
       splitLink({
         condition: (operation) => operation.type === "subscription",
         true: httpSubscriptionLink({ url, transformer: superjson }),
@@ -24,4 +32,5 @@ export function makeClient() {
       }),
     ],
   });
+  return client;
 }

@@ -2,7 +2,7 @@
 import type { ReactNode } from "react";
 import { Logo } from "../logo.tsx";
 
-export function AuthFrame({ title, lead, children }: { title: string; lead: string; children: ReactNode }) {
+export function AuthFrame({ title, lead, children }: { title: string; lead: string; children?: ReactNode }) {
   return (
     <main className="mx-auto flex min-h-dvh w-full max-w-[392px] flex-col justify-center gap-6 px-6 py-12">
       <Logo className="size-9" />

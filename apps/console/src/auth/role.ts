@@ -10,7 +10,9 @@ const staleMs = 30_000;
 /** Undefined until it is known. */
 export function useMe(): Outputs["session"]["me"] | undefined {
   const trpc = useTRPC();
-  const { data } = useQuery(trpc.session.me.queryOptions(undefined, { staleTime: staleMs }));
+  const { data } = useQuery(
+    trpc.session.me.queryOptions(undefined, { staleTime: staleMs, refetchInterval: staleMs }),
+  );
   // Another part of the page may have had the answer before this one is taken over.
   return useHydrated() ? data : undefined;
 }

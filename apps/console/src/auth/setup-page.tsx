@@ -11,8 +11,10 @@ import { useSearchParams } from "next/navigation";
 import { type FormEvent, useState } from "react";
 import { TroubleNotice } from "../api/trouble-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
+import { authCall } from "../proof/auth-call.ts";
+import { textOf } from "../proof/use-attempt.tsx";
 import { AuthFrame } from "./frame.tsx";
-import { passwordLengthMin, passwordProblem, signIn, textOf } from "./session.ts";
+import { passwordLengthMin, passwordProblem } from "./session.ts";
 
 export function SetupPage() {
   const trpc = useTRPC();
@@ -96,7 +98,8 @@ function SetupForm({ token, purpose, button }: SetupFormProps) {
     setBusy(true);
     try {
       await complete.mutateAsync({ token, name: purpose?.name ?? read("name"), email, password });
-      await signIn(email, password);
+      // If this makes no session, as with a second factor, the overview leads to the sign-in.
+      await authCall("sign-in/email", { email, password }).catch(() => {});
       location.assign("/");
     } catch {
       setBusy(false);

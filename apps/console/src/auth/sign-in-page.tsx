@@ -5,30 +5,48 @@ import { TextField } from "@bulkhead/ui/field.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { useQuery } from "@tanstack/react-query";
 import { useSearchParams } from "next/navigation";
-import { type FormEvent, useState } from "react";
+import { useState } from "react";
 import { useTRPC } from "../api/trpc.ts";
 import { safeNext } from "../places.ts";
+import { authCall } from "../proof/auth-call.ts";
+import { FactorForm } from "../proof/factor-form.tsx";
+import { showPasskey } from "../proof/passkeys.ts";
+import { useAttempt } from "../proof/use-attempt.tsx";
 import { AuthFrame } from "./frame.tsx";
-import { signIn, textOf } from "./session.ts";
 
 export function SignInPage() {
   const trpc = useTRPC();
   const setup = useQuery(trpc.setup.needed.queryOptions());
   const next = safeNext(useSearchParams().get("next"));
-  const [busy, setBusy] = useState(false);
-  const [problem, setProblem] = useState<string | null>(null);
-  const submit = async (event: FormEvent<HTMLFormElement>) => {
-    event.preventDefault();
-    const form = new FormData(event.currentTarget);
-    setBusy(true);
-    setProblem(null);
-    const refused = await signIn(textOf(form.get("email")), textOf(form.get("password"))).catch(
-      () => "The controller did not answer. Check that it is running, then try again.",
+  const offer = useQuery(trpc.setup.provider.queryOptions()).data;
+  const fromProvider = useQuery({
+    queryKey: ["sign-in problem"],
+    queryFn: takeProblem,
+    staleTime: Infinity,
+  }).data;
+  const { busy, notice, run, submit } = useAttempt();
+  const [methods, setMethods] = useState<string[] | null>(null);
+  const enter = () => location.assign(next);
+  const send = submit(async (field) => {
+    const { twoFactorMethods } = await authCall<{ twoFactorMethods?: string[] }>("sign-in/email", {
+      email: field("email"),
+      password: field("password"),
+    });
+    if (twoFactorMethods) setMethods(twoFactorMethods);
+    else enter();
+  });
+  if (methods)
+    return (
+      <AuthFrame
+        title="Confirm that it is you"
+        lead="Your account has a second factor. If you have lost it, an admin can reset it."
+      >
+        <FactorForm hasApp={methods.includes("totp")} hasPasskey onShown={enter} />
+        <Button look="quiet" onClick={() => setMethods(null)}>
+          Start over
+        </Button>
+      </AuthFrame>
     );
-    if (refused === null) return location.assign(next);
-    setProblem(refused);
-    setBusy(false);
-  };
   return (
     <AuthFrame title="Sign in to Bulkhead" lead="Load balancing and failover for your fleet.">
       {setup.data === true ? (
@@ -36,7 +54,12 @@ export function SignInPage() {
           Open the setup link that the controller printed when it started. It works once.
         </Notice>
       ) : null}
-      <form onSubmit={(event) => void submit(event)} className="grid gap-4">
+      {fromProvider ? (
+        <Notice role="bad" title="Single sign-on did not work" live>
+          {fromProvider}
+        </Notice>
+      ) : null}
+      <form onSubmit={send} className="grid gap-4">
         <TextField
           label="E-mail address"
           name="email"
@@ -52,11 +75,28 @@ export function SignInPage() {
           autoComplete="current-password"
           required
         />
-        {problem ? <Notice role="bad" title={problem} live /> : null}
+        {notice}
         <Button type="submit" look="primary" size="lg" disabled={busy}>
           {busy ? "Signing in" : "Sign in"}
         </Button>
       </form>
+      <div className="grid gap-2 border-t pt-6">
+        {offer ? (
+          <Button size="lg" onClick={() => location.assign(`${offer.url}?next=${encodeURIComponent(next)}`)}>
+            Continue with {offer.name}
+          </Button>
+        ) : null}
+        <Button size="lg" disabled={busy} onClick={() => run(() => showPasskey().then(enter))}>
+          Use a passkey
+        </Button>
+      </div>
     </AuthFrame>
   );
+}
+
+/** Why single sign-on has failed, as the controller has left it. It is told once. */
+function takeProblem(): string {
+  const [, text = ""] = /bulkhead\.problem=([^;]*)/.exec(document.cookie) ?? [];
+  document.cookie = "bulkhead.problem=; Path=/; Max-Age=0";
+  return decodeURIComponent(text);
 }

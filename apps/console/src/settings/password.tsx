@@ -3,33 +3,27 @@
 import { Button } from "@bulkhead/ui/button.tsx";
 import { TextField } from "@bulkhead/ui/field.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
-import { type FormEvent, useState } from "react";
-import { changePassword, passwordProblem, textOf } from "../auth/session.ts";
+import { useState } from "react";
+import { passwordProblem } from "../auth/session.ts";
+import { authCall } from "../proof/auth-call.ts";
+import { useAttempt } from "../proof/use-attempt.tsx";
 
 export function Password() {
-  const [busy, setBusy] = useState(false);
-  const [problem, setProblem] = useState<string | null>(null);
-  const [isDone, setDone] = useState(false);
-  const submit = async (event: FormEvent<HTMLFormElement>) => {
-    event.preventDefault();
-    const form = event.currentTarget;
-    const read = (name: string) => textOf(new FormData(form).get(name));
-    setDone(false);
-    const weak = passwordProblem(read("next"));
-    setProblem(weak);
-    if (weak) return;
-    setBusy(true);
-    const refused = await changePassword(read("present"), read("next")).catch(
-      () => "The controller did not answer. Check that it is running, then try again.",
-    );
-    setBusy(false);
-    setProblem(refused);
-    if (refused) return;
-    setDone(true);
-    form.reset();
-  };
+  const { busy, notice, submit } = useAttempt();
+  const [changes, setChanges] = useState(0);
+  const change = submit(async (field) => {
+    const weak = passwordProblem(field("next"));
+    if (weak) throw new Error(weak);
+    await authCall("change-password", {
+      currentPassword: field("present"),
+      newPassword: field("next"),
+      revokeOtherSessions: true,
+    });
+    setChanges(changes + 1);
+  });
+  const isDone = changes > 0 && !busy && !notice;
   return (
-    <form onSubmit={(event) => void submit(event)} className="grid gap-3">
+    <form key={changes} onSubmit={change} className="grid gap-3">
       <div className="flex flex-wrap items-end gap-x-4 gap-y-2">
         <TextField
           className="w-60"
@@ -51,7 +45,7 @@ export function Password() {
           Change password
         </Button>
       </div>
-      {problem ? <Notice role="bad" title={problem} live /> : null}
+      {notice}
       {isDone ? (
         <Notice role="ok" title="Password changed. Your other sessions were signed out." live />
       ) : null}

@@ -18,6 +18,9 @@ import { RoleField } from "./role-field.tsx";
 
 type Person = Outputs["people"]["list"][number];
 
+const waysText = ({ isBlocked, signsInBy }: Person): string =>
+  isBlocked ? "blocked" : signsInBy.join(", ").replace("authenticator ", "");
+
 function usePeople() {
   const trpc = useTRPC();
   const queries = useQueryClient();
@@ -28,11 +31,13 @@ function usePeople() {
   const reset = useMutation(trpc.people.resetPassword.mutationOptions());
   const setRole = useMutation(trpc.people.setRole.mutationOptions({ onSuccess }));
   const end = useMutation(trpc.people.end.mutationOptions({ onSuccess }));
-  return { list, invite, reset, setRole, end };
+  const resetFactors = useMutation(trpc.people.resetFactors.mutationOptions({ onSuccess }));
+  const unblock = useMutation(trpc.people.unblock.mutationOptions({ onSuccess }));
+  return { list, invite, reset, resetFactors, unblock, setRole, end };
 }
 
 export function People() {
-  const { list, invite, reset, setRole, end } = usePeople();
+  const { list, invite, reset, resetFactors, unblock, setRole, end } = usePeople();
   const columns: Column<Person>[] = [
     {
       id: "name",
@@ -45,8 +50,8 @@ export function People() {
       id: "role",
       header: "Role",
       value: ({ role }) => role,
-      cell: ({ email, role, invitedUntil }) =>
-        invitedUntil === null ? (
+      cell: ({ email, role, signsInBy }) =>
+        signsInBy.includes("password") ? (
           <RoleField
             of={email}
             value={role}
@@ -61,8 +66,8 @@ export function People() {
       id: "clusters",
       header: "Clusters",
       value: clustersText,
-      cell: ({ email, role, clusters, invitedUntil }) =>
-        invitedUntil === null ? (
+      cell: ({ email, role, clusters, signsInBy }) =>
+        signsInBy.includes("password") ? (
           <ClustersField
             of={email}
             value={clusters}
@@ -72,6 +77,7 @@ export function People() {
           clustersText({ clusters })
         ),
     },
+    { id: "by", header: "Signs in by", value: waysText, cell: waysText },
     {
       id: "seen",
       header: "Last sign-in",
@@ -89,20 +95,32 @@ export function People() {
       id: "acts",
       header: "",
       align: "right",
-      cell: ({ email, name, invitedUntil }) => (
-        <span className="inline-flex gap-1">
-          {invitedUntil === null ? (
-            <Button look="quiet" size="sm" onClick={() => reset.mutate({ email })}>
-              Reset password{" "}
-            </Button>
-          ) : null}
-          <EndButton
-            label={invitedUntil === null ? "End access" : "Withdraw invitation"}
-            name={name ?? email}
-            onEnd={() => end.mutate({ email })}
-          />
-        </span>
-      ),
+      cell: ({ email, name, invitedUntil, signsInBy, isBlocked }) =>
+        isBlocked ? (
+          <Button look="quiet" size="sm" onClick={() => unblock.mutate({ email })}>
+            Unblock
+          </Button>
+        ) : (
+          <span className="inline-flex flex-wrap justify-end gap-x-1">
+            {signsInBy.length > 1 ? (
+              <EndButton
+                label="Reset second factor"
+                name={name ?? email}
+                onEnd={() => resetFactors.mutate({ email })}
+              />
+            ) : null}
+            {signsInBy.includes("password") ? (
+              <Button look="quiet" size="sm" onClick={() => reset.mutate({ email })}>
+                Reset password{" "}
+              </Button>
+            ) : null}
+            <EndButton
+              label={invitedUntil === null ? "End access" : "Withdraw invitation"}
+              name={name ?? email}
+              onEnd={() => end.mutate({ email })}
+            />
+          </span>
+        ),
     },
   ];
   return (
@@ -113,7 +131,17 @@ export function People() {
         title={`Send this link to ${reset.variables?.email} to choose a new password`}
         link={reset.data}
       />
-      <TroubleNotice error={invite.error ?? reset.error ?? setRole.error ?? end.error ?? list.error} />
+      <TroubleNotice
+        error={
+          invite.error ??
+          reset.error ??
+          resetFactors.error ??
+          unblock.error ??
+          setRole.error ??
+          end.error ??
+          list.error
+        }
+      />
       {list.isPending ? (
         <Waiting />
       ) : (

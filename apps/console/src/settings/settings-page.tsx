@@ -2,17 +2,22 @@
 /** Settings: people, API tokens, contact points, who I am, how it looks. */
 import { clustersText, type Permission, roles } from "@bulkhead/core/people";
 import { Facts, Page, Section, Waiting } from "@bulkhead/ui/page.tsx";
+import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
+import { useTRPC } from "../api/trpc.ts";
 import { useMay, useMe, useRoleBlock } from "../auth/role.ts";
 import { contrastOptions, themeOptions, useContrast, useTheme } from "../shell/theme.ts";
 import { Choice } from "./choice.tsx";
 import { Contacts } from "./contacts.tsx";
+import { Factors } from "./factors.tsx";
 import { Password } from "./password.tsx";
 import { People } from "./people.tsx";
+import { SignIn } from "./sign-in.tsx";
 import { Tokens } from "./tokens.tsx";
 
 export function SettingsPage() {
   const me = useMe();
+  const factors = useQuery(useTRPC().session.factors.queryOptions()).data;
   const [theme, setTheme] = useTheme();
   const [contrast, setContrast] = useContrast();
   return (
@@ -23,6 +28,14 @@ export function SettingsPage() {
       >
         <ForRole needs="people">
           <People />
+        </ForRole>
+      </Section>
+      <Section
+        title="Sign-in"
+        note="With single sign-on, the provider asks for the second factor. API tokens need none."
+      >
+        <ForRole needs="people">
+          <SignIn />
         </ForRole>
       </Section>
       <Section
@@ -44,13 +57,23 @@ export function SettingsPage() {
             { term: "Name", value: me?.name ?? "–" },
             { term: "Role", value: me ? roles[me.role].title : "–" },
             { term: "Clusters", value: me ? clustersText(me) : "–" },
-            { term: "Signed in by", value: me?.kind === "token" ? "API token" : "e-mail and password" },
+            { term: "Account kept by", value: me && factors ? (factors.provider ?? "Bulkhead") : "–" },
           ]}
         />
       </Section>
-      <Section title="Password">
-        <Password />
-      </Section>
+      {me && factors?.provider === null ? (
+        <>
+          <Section title="Password">
+            <Password />
+          </Section>
+          <Section
+            title="Second factor"
+            note="Asked for when you sign in, and again before you end a service or change who has access."
+          >
+            <Factors {...factors} />
+          </Section>
+        </>
+      ) : null}
       <Section title="Appearance" note="Stored in this browser.">
         <div className="flex flex-wrap gap-x-10 gap-y-4">
           <Choice label="Theme" value={theme} onChange={setTheme} options={themeOptions} />

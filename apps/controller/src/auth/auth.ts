@@ -1,25 +1,12 @@
-/**
- * Sign-in of people: better-auth with email and password, sessions in the database, sign-up closed (the set-up
- * link makes the first user). Requests come from `http/auth-route.ts`.
- */
+/** Sign-in of people. Sign-up is closed: accounts come from one-time links and single sign-on. Requests come from `http/auth-route.ts`. */
 import type { Caller } from "@bulkhead/api";
 import type { Grant } from "@bulkhead/core/people";
-import { grantColumns, grantFromRow } from "@bulkhead/db";
-import type { Logger } from "@bulkhead/runtime";
-import { betterAuth } from "better-auth";
-import { prismaAdapter } from "better-auth/adapters/prisma";
-
-/** Set by our own HTTP shell from the socket, so that no client can choose the address it is limited by. */
-export const peerHeader = "x-bulkhead-peer";
-
-export interface AuthOptions {
-  /** `Db.authClient`. */
-  client: object;
-  secret: string;
-  /** Behind TLS: cookies are then `Secure` and carry the `__Secure-` prefix. */
-  publicUrl: string | null;
-  log: Logger;
-}
+import { grantColumns } from "@bulkhead/db";
+import { AttemptLimit } from "../attempt-limit.ts";
+import { type AuthRequest, answer } from "./answer.ts";
+import { type AuthOptions, makeLibrary, peerHeader } from "./library.ts";
+import { sessionOf } from "./sessions.ts";
+import { backToSignIn, leavePath, returnPath, singleSignOn } from "./single-sign-on.ts";
 
 interface NewUser extends Grant {
   name: string;
@@ -29,7 +16,7 @@ interface NewUser extends Grant {
 
 /** The sessions and users of the console. */
 export interface Auth {
-  handler(request: Request): Promise<Response>;
+  handler(request: AuthRequest): Promise<Response>;
   actorOf(headers: Headers): Promise<Caller | null>;
   createUser(user: NewUser): Promise<{ id: string }>;
   /** Ends all sessions of the person. */
@@ -37,14 +24,21 @@ export interface Auth {
 }
 
 export function createAuth(options: AuthOptions): Auth {
-  const auth = makeBetterAuth(options);
+  const auth = makeLibrary(options);
+  const parts = { ...options, library: auth };
+  // Each of them makes the controller ask the provider.
+  const visits = new AttemptLimit(options.clock, { attempts: 120, windowMs: 60_000 });
   return {
-    handler: (request) => auth.handler(request),
+    async handler(request) {
+      if (![leavePath, returnPath].includes(request.url.pathname)) return await answer(parts, request);
+      if (visits.allows(request.headers.get(peerHeader) ?? "")) return await singleSignOn(parts, request);
+      return backToSignIn("Too many attempts. Wait a minute, then try again.");
+    },
     async actorOf(headers) {
-      const session = await auth.api.getSession({ headers });
+      const session = await sessionOf(parts, headers);
       if (!session) return null;
-      const { id, name, role, clusters = null } = session.user;
-      return { kind: "user", id, name, ...grantFromRow({ role, clusters }) };
+      const { id, name, role, clusters } = session.person;
+      return { kind: "user", id, name, role, clusters, ...(session.owes ? { owes: session.owes } : {}) };
     },
     async createUser({ name, email, password, ...grant }) {
       const context = await auth.$context;
@@ -67,45 +61,4 @@ export function createAuth(options: AuthOptions): Auth {
       await context.internalAdapter.deleteUserSessions(userId);
     },
   };
-}
-
-function makeBetterAuth({ client, secret, publicUrl, log }: AuthOptions) {
-  const isSecure = publicUrl?.startsWith("https://") ?? false;
-  return betterAuth({
-    appName: "Bulkhead",
-    secret,
-    basePath: "/api/auth",
-    // Without a fixed public address the origin of the request counts: console and API share one.
-    ...(publicUrl ? { baseURL: publicUrl } : {}),
-    // Somebody may come by another address, as through a tunnel. Requests of other sites never get here.
-    trustedOrigins: async (request) => (request ? [new URL(request.url).origin] : []),
-    database: prismaAdapter(client, { provider: "postgresql" }),
-    emailAndPassword: { enabled: true, disableSignUp: true, minPasswordLength: 12, maxPasswordLength: 128 },
-    // Nobody sets it by a request of better-auth's own.
-    user: {
-      additionalFields: {
-        role: { type: "string", required: true, input: false },
-        clusters: { type: "string", required: false, input: false },
-      },
-    },
-    session: { expiresIn: 12 * 60 * 60, updateAge: 10 * 60 },
-    rateLimit: {
-      enabled: true,
-      storage: "database",
-      window: 10,
-      max: 100,
-      customRules: { "/sign-in/email": { window: 60, max: 10 } },
-    },
-    advanced: {
-      cookiePrefix: "bulkhead",
-      useSecureCookies: isSecure,
-      defaultCookieAttributes: { sameSite: "strict", httpOnly: true, secure: isSecure },
-      ipAddress: { ipAddressHeaders: [peerHeader] },
-    },
-    telemetry: { enabled: false },
-    logger: {
-      level: "error",
-      log: (_level, message) => log.error({ part: "auth" }, message),
-    },
-  });
 }

@@ -101,7 +101,7 @@ export async function buildApp(options: AppOptions): Promise<FastifyInstance> {
     figures: async () => ({ ...(await options.figures()), certificateEnd: certificateEnd() }),
     actorOf,
   });
-  registerAuth(app, { auth, db, clock });
+  registerAuth(app, auth);
   registerAuditExport(app, {
     db,
     actorOf,

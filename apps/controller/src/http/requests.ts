@@ -1,7 +1,7 @@
 /** Small readings of a request that several routes share. */
 import type { Caller } from "@bulkhead/api";
 import type { FastifyReply, FastifyRequest } from "fastify";
-import { peerHeader } from "../auth/auth.ts";
+import { peerHeader } from "../auth/library.ts";
 
 export type ActorOf = (request: FastifyRequest) => Promise<Caller | null>;
 

@@ -1,11 +1,13 @@
 /** The `people` part of the API context: who may sign in, and as what. */
-import type { Actor, Missing, PeopleContext, PersonLink } from "@bulkhead/api";
+import type { Actor, Missing, PeopleContext, PersonLink, PersonView } from "@bulkhead/api";
 import type { Refusal } from "@bulkhead/core/fleet";
-import { allows, commonGrant, type Grant, grantText } from "@bulkhead/core/people";
+import { allows, type Grant, grantText } from "@bulkhead/core/people";
 import { type Db, type PersonRow, sha256, type Tx } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
 import { deedOf, refusalDetail } from "../audit.ts";
 import { randomText } from "../secrets.ts";
+import { giveRole } from "./person-roles.ts";
+import { signInService } from "./sign-in.ts";
 
 export interface PeopleServiceOptions {
   db: Pick<Db, "change" | "people">;
@@ -19,12 +21,24 @@ const dayMs = 24 * 60 * 60 * 1000;
 export function peopleService(options: PeopleServiceOptions): PeopleContext {
   const { db, clock } = options;
   return {
+    signIn: signInService(options),
     async list() {
       const [people, links] = await Promise.all([db.people.list(), db.people.links(clock.nowMs())]);
       const invited = links.flatMap(({ email, role, clusters, expiresAt }) =>
         role === null
           ? []
-          : [{ email, name: null, role, clusters, lastSignInAt: null, invitedUntil: expiresAt }],
+          : [
+              {
+                email,
+                name: null,
+                role,
+                clusters,
+                lastSignInAt: null,
+                invitedUntil: expiresAt,
+                signsInBy: [],
+                isBlocked: false,
+              },
+            ],
       );
       return [...people.map(viewOf), ...invited];
     },
@@ -34,7 +48,9 @@ export function peopleService(options: PeopleServiceOptions): PeopleContext {
       return await makeLink(options, actor, { action: "people.invite", email, grant, days });
     },
     async resetPassword(actor, email) {
-      if (!(await db.people.find(email))) return nobody(email);
+      const person = await db.people.find(email);
+      if (!person) return nobody(email);
+      if (person.groups !== null) return { refusals: [ofProvider(email)] };
       return await makeLink(options, actor, { action: "people.reset-password", email, grant: null, days: 1 });
     },
     setRole(actor, { email, role, clusters }) {
@@ -48,25 +64,50 @@ export function peopleService(options: PeopleServiceOptions): PeopleContext {
         return viewOf({ ...person, ...after(person) });
       });
     },
+    resetFactors(actor, email) {
+      const deed = {
+        actor,
+        email,
+        action: "people.reset-factors",
+        after: (person: PersonRow) => person,
+        detail: {},
+      };
+      return changePerson(options, deed, async (tx, person) => {
+        await tx.people.dropFactors(person.id);
+        return { reset: email };
+      });
+    },
+    async unblock(actor, email) {
+      const person = await db.people.find(email);
+      if (!person?.isBlocked)
+        return { ...nobody(email), missing: `A blocked person with the address ${email}` };
+      await db.change(async (tx) => {
+        await tx.people.remove(person.id);
+        const object = { kind: "user", name: email };
+        tx.audit.append(
+          deedOf(actor, { at: clock.nowMs(), action: "people.unblock", object, outcome: "done" }),
+        );
+      });
+      return { unblocked: email };
+    },
     async end(actor, email) {
       const deed = { actor, email, action: "people.end", after: null, detail: {} };
       return await changePerson(options, deed, async (tx, person) => {
         await tx.people.dropLink(email);
-        await tx.people.remove(person.id);
+        await (person.groups === null ? tx.people.remove(person.id) : tx.people.block(person.id));
         return { ended: email };
       });
     },
   };
 }
 
-const viewOf = ({ email, name, role, clusters, lastSignInAt }: PersonRow) => ({
-  email,
-  name,
-  role,
-  clusters,
-  lastSignInAt,
-  invitedUntil: null,
-});
+function viewOf(person: PersonRow): PersonView {
+  const { email, name, role, clusters, lastSignInAt, isBlocked } = person;
+  const signsInBy: PersonView["signsInBy"] = isBlocked ? [] : [person.groups ? "single sign-on" : "password"];
+  if (person.hasApp) signsInBy.push("authenticator app");
+  if (person.passkeys.length > 0) signsInBy.push("passkey");
+  return { email, name, role, clusters, lastSignInAt, invitedUntil: null, signsInBy, isBlocked };
+}
 
 async function refuseInvitation({ db }: PeopleServiceOptions, email: string): Promise<Refusal | null> {
   const common = { severity: "error" as const, objects: [] };
@@ -137,24 +178,31 @@ async function changePerson<T>(
       tx.audit.append(deedOf(actor, { ...deed, outcome: isWithdrawn ? "done" : "failed", detail }));
       return isWithdrawn ? ({ ended: email } as T) : nobody(email);
     }
-    const others = people.filter((each) => each !== person);
+    // Admins of the provider do not count: it may be away.
+    const others = people.filter((each) => each !== person && each.groups === null);
     const grant = after?.(person);
-    if (![...others, ...(grant ? [grant] : [])].some((each) => allows(each, "people"))) {
-      const refusals = [lastAdmin(person.name)];
+    const isLast = ![...others, ...(grant ? [grant] : [])].some((each) => allows(each, "people"));
+    if (isLast || (grant && person.groups !== null)) {
+      const refusals = [isLast ? lastAdmin(person.name) : ofProvider(email)];
       tx.audit.append(deedOf(actor, { ...deed, outcome: "refused", detail: refusalDetail(refusals) }));
       return { refusals };
     }
-    const changed = { ...detail, from: grantText(person), to: grant ? grantText(grant) : "no access" };
+    const [from, to] = [grantText(person), grant ? grantText(grant) : "no access"];
+    const changed = from === to ? detail : { ...detail, from, to };
     tx.audit.append(deedOf(actor, { ...deed, outcome: "done", detail: changed }));
     return await change(tx, person);
   });
 }
 
-/** A person must not keep by a token what the role no longer allows. */
-async function giveRole(tx: Tx, userId: string, grant: Grant): Promise<void> {
-  await tx.people.setRole(userId, grant);
-  for (const token of await tx.apiTokens.list())
-    if (token.userId === userId) await tx.apiTokens.setRole(token.id, commonGrant(token, grant));
+function ofProvider(email: string): Refusal {
+  return {
+    rule: "B-provider-person",
+    severity: "error",
+    objects: [],
+    message: `${email} uses single sign-on`,
+    reason: "The provider keeps the password and the second factor, and its groups give the role.",
+    cure: "Change it at the provider, or change the roles of the groups under Settings.",
+  };
 }
 
 function lastAdmin(name: string): Refusal {
@@ -162,8 +210,8 @@ function lastAdmin(name: string): Refusal {
     rule: "B-last-admin",
     severity: "error",
     objects: [],
-    message: `${name} is the last admin`,
-    reason: "Without an admin nobody could deploy, or manage people.",
+    message: `${name} is the last admin of the whole fleet who has a password here`,
+    reason: "Without one, nobody could be sure to get in and manage people.",
     cure: "Make somebody else an admin first.",
   };
 }

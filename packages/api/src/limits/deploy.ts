@@ -67,7 +67,7 @@ export function ownDeploying(
         const own = territory();
         const view = await all.plans.get(order.planId);
         if (view?.report.plan) {
-          const [wanted, present] = [view.report.plan.intent, await inForce()];
+          const [wanted, present] = [intentOf(view.yaml) ?? nothing, await inForce()];
           if (!isSameJson(restOf(wanted, own), restOf(present, own)))
             forbid(
               outOfReach(
@@ -144,7 +144,13 @@ function keepToOwnNodes(wanted: Intent, inForce: Intent, own: Territory): void {
 function withoutOthers(refusals: readonly Refusal[], own: Territory): Refusal[] {
   return refusals.flatMap((refusal) => {
     const owners = refusal.objects.map((object) => isOwnObject(own, object));
-    if (!owners.includes(false)) return [refusal];
+    // Not every rule lists all that its sentences name.
+    const named = [
+      ...`${refusal.message} ${refusal.cure}`.matchAll(
+        /(?<=\b(?:in|of|on|cluster|pair|node|host) )[\w.-]*\w/g,
+      ),
+    ];
+    if (!owners.includes(false) && !named.some(([name]) => own.others.includes(name))) return [refusal];
     if (refusal.severity === "warn") return [];
     const names = refusal.objects.filter(
       ({ kind }, at) => owners[at] || (kind === "address" && owners.includes(true)),

@@ -1,7 +1,7 @@
 /** The live picture as a limited role sees it. Pure. Its parts are listed, so that a new one stays hidden until somebody decides. */
 import type { ObjectRef } from "@bulkhead/core/fleet";
 import type { Incident } from "@bulkhead/core/incidents";
-import { reaches, type Territory } from "@bulkhead/core/people";
+import { clustersText, reaches, type Territory } from "@bulkhead/core/people";
 import { type Change, changeBetween, withChange } from "../changes/change.ts";
 import type { FleetNews, FleetSnapshot } from "../snapshot.ts";
 
@@ -22,8 +22,13 @@ function membersOf({ wlbs, mscs }: FleetSnapshot): Members[] {
 
 /** A witness that also serves another pair is not part of it. */
 export function territoryAmong(all: readonly Members[], clusters: readonly string[]): Territory {
-  const others = new Set(all.flatMap(({ name, nodes }) => (reaches({ clusters }, name) ? [] : nodes)));
-  return { clusters, nodes: all.flatMap(({ nodes }) => nodes).filter((node) => !others.has(node)) };
+  const rest = all.filter(({ name }) => !reaches({ clusters }, name));
+  const theirs = new Set(rest.flatMap(({ nodes }) => nodes));
+  return {
+    clusters,
+    nodes: all.flatMap(({ nodes }) => nodes).filter((node) => !theirs.has(node)),
+    others: [...rest.map(({ name }) => name), ...theirs],
+  };
 }
 
 export function territoryOf(fleet: FleetSnapshot, clusters: readonly string[]): Territory {
@@ -50,7 +55,8 @@ export function ownFleet(fleet: FleetSnapshot, clusters: readonly string[]): Fle
   const plannedWork = fleet.plannedWork?.filter((work) => isOwn(work) || homes.has(work.name)) ?? [];
   return {
     at: fleet.at,
-    fleetName: fleet.fleetName,
+    // Wherever the picture is shown, nobody should take it for the whole.
+    fleetName: `${fleet.fleetName} (only ${clustersText({ clusters })})`,
     // Updates of agents go through the whole fleet, and tell whom a node waits for.
     nodes: fleet.nodes.flatMap(({ agent: _agent, newController: _news, ...node }) => {
       const cluster = homes.get(node.name);

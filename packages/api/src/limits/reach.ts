@@ -27,6 +27,7 @@ const narrowed = [
   "fleet.live",
   "fleet.changes",
   "nodes.list",
+  "controllers.list",
   "mscs.foreign",
   "mscs.validation",
   "mscs.validations",
@@ -43,12 +44,13 @@ const narrowed = [
   "audit.list",
   "audit.summary",
   "audit.whyNone",
+  "audit.targets",
   "work.begin",
   "work.end",
 ];
 
 /** They tell nothing of any cluster. */
-const neutral = ["session.me", "wlbs.ip2mac", "audit.head"];
+const neutral = ["session.me", "session.factors", "wlbs.ip2mac", "audit.head", "audit.integrity"];
 
 const open = new Set([...named.wlbs, ...named.mscs, ...narrowed, ...neutral]);
 

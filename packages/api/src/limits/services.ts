@@ -14,6 +14,7 @@ export function ownServices(all: Services, clusters: readonly string[]): Service
   const territory = () => territoryOf(all.fleet.snapshot(), clusters);
   const audit: Services["audit"] = {
     ...all.audit,
+    targets: () => [],
     list: (query) => all.audit.list({ ...query, within: territory() }),
     summary: (filter) => all.audit.summary({ ...filter, within: territory() }),
     whyNone: async (filter) =>
@@ -31,6 +32,7 @@ export function ownServices(all: Services, clusters: readonly string[]): Service
       },
     },
     audit,
+    controllers: { ...all.controllers, list: () => [] },
     incidents: ownIncidents({ ...all, audit }, clusters),
     mscs: ownPairs(all, clusters),
     work: ownWork(all, clusters),

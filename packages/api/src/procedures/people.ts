@@ -35,6 +35,16 @@ export const people = router({
     .input(z.object({ email: emailInput }))
     .mutation(async ({ ctx, input }) => answered(await ctx.people.resetPassword(ctx.actor, input.email))),
 
+  /** For who has lost the second factor: the password is enough again, until a new one is set up. */
+  resetFactors: needs("people")
+    .input(z.object({ email: emailInput }))
+    .mutation(async ({ ctx, input }) => answered(await ctx.people.resetFactors(ctx.actor, input.email))),
+
+  /** Somebody whose access was ended may come by single sign-on again. */
+  unblock: needs("people")
+    .input(z.object({ email: emailInput }))
+    .mutation(async ({ ctx, input }) => answered(await ctx.people.unblock(ctx.actor, input.email))),
+
   /** Ends somebody's access at once, with all sessions and tokens, or an invitation. 409 for the last admin. */
   end: needs("people")
     .input(z.object({ email: emailInput }))
@@ -70,4 +80,7 @@ export const tokens = router({
 export const session = router({
   /** Who is signed in, for the corner of the console and `bulkhead whoami`. */
   me: needs("see").query(({ ctx }) => ctx.actor),
+
+  /** The caller's own second factors. */
+  factors: needs("see").query(({ ctx }) => ctx.people.signIn.factorsOf(ctx.actor)),
 });

@@ -17,6 +17,12 @@ export const setup = router({
   /** True until the first administrator exists; decides between set-up and sign-in page. */
   needed: publicProcedure.query(({ ctx }) => ctx.setup.needed()),
 
+  /** For the button of the sign-in page; null = there is no single sign-on. */
+  provider: publicProcedure.query(async ({ ctx }) => {
+    const { provider, redirectUri } = await ctx.people.signIn.settings();
+    return provider && { name: provider.name, url: new URL("../sso", redirectUri).href };
+  }),
+
   /** What a one-time link is for, before it is used. */
   link: publicProcedure.input(z.object({ token })).query(({ ctx, input }) => ctx.setup.link(input.token)),
 

@@ -224,6 +224,15 @@ function accountParts(
       },
     },
     people: {
+      signIn: {
+        settings: async () => ({ secondFactor: "nobody", provider: null, redirectUri: "u" }),
+        factorsOf: async () => ({ hasApp: false, passkeys: [], isRequired: false, provider: null }),
+        requireFactor: async (_by, rule) => note("signIn.requireFactor", rule),
+        setProvider: async () => ({ warning: null }),
+        removeProvider: async () => note("signIn.removeProvider"),
+      },
+      resetFactors: async (_by, email) => ({ reset: email }),
+      unblock: async (_by, email) => ({ unblocked: email }),
       list: async () => [],
       async invite(_by, input) {
         note("people.invite", input);

@@ -79,6 +79,11 @@ const ofActs = {
 /** What is asked of machines and people that want in, and of bundles that a node is given. */
 const ofAccess = {
   "B-role": "A person or token does what its role allows.",
+  "B-role-limit": "A role that is limited to clusters and pairs counts only there.",
+  "B-second-factor": "If a second factor is required, a person without one can only set it up.",
+  "B-ask-again": "Before ending a service or changing access, a person confirms who it is.",
+  "B-provider": "A provider for single sign-on is saved only if it answers as one.",
+  "B-provider-person": "With single sign-on, the provider decides password, second factor and role.",
   "B-setup-token": "A one-time link is unused and has not expired.",
   "B-no-admin": "There is an admin who can invite others.",
   "B-known-person": "A person who is invited has no account yet.",

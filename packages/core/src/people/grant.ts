@@ -41,6 +41,8 @@ export function grantText(grant: Grant): string {
 export interface Territory {
   clusters: readonly string[];
   nodes: readonly string[];
+  /** All other clusters and pairs, and their nodes. */
+  others: readonly string[];
 }
 
 /** Beside a filter of the audit log: only events about this. The controller sets it, never who asks. */

@@ -1,4 +1,7 @@
 /** Who may do what. */
+
 export * from "./grant.ts";
+export * from "./provider.ts";
 export * from "./refusal.ts";
 export * from "./roles.ts";
+export * from "./sign-in.ts";

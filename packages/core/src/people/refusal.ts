@@ -2,6 +2,7 @@
 import type { Refusal } from "../fleet/refusal.ts";
 import { allows, clustersText, type Grant, grantText } from "./grant.ts";
 import { may, type Permission, permissions, type RoleId, roleIds } from "./roles.ts";
+import { type Owed, owedRefusals } from "./sign-in.ts";
 
 /** The same in one short sentence, for an act that is shown blocked. Null = the role may do it. */
 export function roleBlockedBy(grant: Grant, permission: Permission): string | null {
@@ -16,11 +17,12 @@ export function roleBlockedBy(grant: Grant, permission: Permission): string | nu
 
 /** Null = the role may do it. A limited role is refused, unless the caller says that it keeps to the `own` clusters of the role. */
 export function refuseRole(
-  grant: Grant,
+  grant: Grant & { owes?: Owed | undefined },
   permission: Permission,
   reach: "fleet" | "own" = "fleet",
 ): Refusal | null {
-  const { role, clusters } = grant;
+  const { role, clusters, owes } = grant;
+  if (owes === "factor") return owedRefusals.factor;
   if (allows(grant, permission) && (clusters === null || reach === "own")) return null;
   if (may(role, permission)) return outOfReach(grant, "This concerns the whole fleet");
   return {

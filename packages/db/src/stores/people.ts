@@ -1,15 +1,24 @@
 /** Who may sign in, and the links that let somebody in once. E-mail addresses are in lower case. */
-import type { Grant, RoleId } from "@bulkhead/core/people";
+import type { FactorRule, Grant, Provider, RoleId } from "@bulkhead/core/people";
 import { type Client, toDate, toMs, toMsOrNull } from "../client.ts";
-import type { PersonLink, User } from "../generated/client.ts";
+import type { Passkey, PersonLink, User } from "../generated/client.ts";
 import { clustersColumn, grantColumns, grantFromRow } from "./grant-columns.ts";
+import { settingReads, settingWrites } from "./small.ts";
 
 export interface PersonRow extends Grant {
   id: string;
   name: string;
   email: string;
   lastSignInAt: number | null;
+  hasApp: boolean;
+  passkeys: { id: string; name: string; createdAt: number }[];
+  /** As the provider named them; null = the person has a password here. */
+  groups: string[] | null;
+  isBlocked: boolean;
 }
+
+const keys = { rule: "sign-in.second-factor", provider: "sign-in.provider" };
+export const withPasskeys = { include: { passkeys: { orderBy: { createdAt: "asc" } } } } as const;
 
 export interface PersonLinkRow {
   email: string;
@@ -23,11 +32,16 @@ export function peopleReads(client: Client) {
   return {
     /** 0 = the one-time set-up is open. */
     count: () => client.user.count(),
-    list: async () => (await client.user.findMany({ orderBy: { createdAt: "asc" } })).map(personFromRow),
+    list: async () =>
+      (await client.user.findMany({ ...withPasskeys, orderBy: { createdAt: "asc" } })).map(personFromRow),
     async find(email: string) {
-      const row = await client.user.findUnique({ where: { email } });
+      const row = await client.user.findUnique({ ...withPasskeys, where: { email } });
       return row && personFromRow(row);
     },
+    factorRule: async () => ((await settingReads(client).get(keys.rule)) ?? "nobody") as FactorRule,
+    /** Null = there is no single sign-on. */
+    provider: async () =>
+      JSON.parse((await settingReads(client).get(keys.provider)) ?? "null") as Provider | null,
     /** Those that have not ended. */
     async links(now: number) {
       const rows = await client.personLink.findMany({
@@ -46,6 +60,10 @@ export function peopleReads(client: Client) {
 
 export function peopleWrites(client: Client) {
   const reads = peopleReads(client);
+  const signOut = async (userId: string) => {
+    await client.deviceCode.deleteMany({ where: { userId } });
+    await client.session.deleteMany({ where: { userId } });
+  };
   return {
     ...reads,
     /** All of them, and nobody else can change these people before this change has ended. */
@@ -60,6 +78,26 @@ export function peopleWrites(client: Client) {
     async remove(id: string) {
       await client.user.delete({ where: { id } });
     },
+    /** Ends all sessions and tokens, and remembers who it was. */
+    async block(id: string) {
+      await client.user.update({ where: { id }, data: { isBlocked: true, tokens: { deleteMany: {} } } });
+      await signOut(id);
+    },
+    /** With all sessions: the device that was lost may have one. */
+    async dropFactors(id: string) {
+      const all = { deleteMany: {} };
+      await client.user.update({
+        where: { id },
+        data: { twoFactorEnabled: false, twoFactors: all, passkeys: all },
+      });
+      await signOut(id);
+    },
+    async setGroups(id: string, groups: readonly string[]) {
+      await client.user.update({ where: { id }, data: { groups: JSON.stringify(groups) } });
+    },
+    setFactorRule: (rule: FactorRule) => settingWrites(client).set(keys.rule, rule),
+    setProvider: (provider: Provider | null) =>
+      settingWrites(client).set(keys.provider, JSON.stringify(provider)),
     async signedIn(id: string, at: number) {
       await client.user.updateMany({ where: { id }, data: { lastSignInAt: toDate(at) } });
     },
@@ -81,8 +119,28 @@ export function peopleWrites(client: Client) {
   };
 }
 
-function personFromRow({ id, name, email, lastSignInAt, ...row }: User): PersonRow {
-  return { id, name, email, ...grantFromRow(row), lastSignInAt: toMsOrNull(lastSignInAt) };
+export function personFromRow({
+  id,
+  name,
+  email,
+  isBlocked,
+  ...row
+}: User & { passkeys: Passkey[] }): PersonRow {
+  return {
+    id,
+    name,
+    email,
+    isBlocked,
+    ...grantFromRow(row),
+    lastSignInAt: toMsOrNull(row.lastSignInAt),
+    hasApp: row.twoFactorEnabled,
+    passkeys: row.passkeys.map((key) => ({
+      id: key.id,
+      name: key.name ?? "Passkey",
+      createdAt: toMs(key.createdAt),
+    })),
+    groups: row.groups === null ? null : (JSON.parse(row.groups) as string[]),
+  };
 }
 
 function linkFromRow({ email, role, clusters, expiresAt }: PersonLink): PersonLinkRow {

@@ -30,7 +30,9 @@ export function apiTokenReads(client: Client) {
     },
     /** Valid token with this hash, or null. Notes `lastUsedAt`, at most once a minute. */
     async findByHash(tokenHash: string, now: number) {
-      const row = await client.apiToken.findUnique({ where: { tokenHash } });
+      const row = await client.apiToken.findFirst({
+        where: { tokenHash, NOT: { user: { isBlocked: true } } },
+      });
       if (!row || (row.expiresAt !== null && row.expiresAt.getTime() <= now)) return null;
       const stale = row.lastUsedAt === null || row.lastUsedAt.getTime() < now - noteEveryMs;
       if (stale)

@@ -1,0 +1,97 @@
+/** How a person at the terminal shows more than a password: by a code, or through a browser. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { codeStep, commandLineClient, signInProblem } from "@bulkhead/core/people";
+import { Failure } from "./failure.ts";
+import { type Login, storeLogin } from "./login.ts";
+import { whyNoAnswer } from "./no-answer.ts";
+import { answersTo } from "./question.ts";
+
+const triesMax = 3;
+
+/** Null = the person would rather use a browser. */
+export async function byCode(url: string, cookie: string): Promise<{ cookie: string } | null> {
+  for (let tries = 1; ; tries++) {
+    const [typed = ""] = await answersTo({
+      question: "Code from your app, or a recovery code (Enter for a browser):",
+    });
+    if (typed === "") return null;
+    const { path, body } = codeStep(typed);
+    const answer = await post(url, path, { body, cookie });
+    if (answer.ok) return { cookie: cookieOf(answer) || cookie };
+    const problem = await problemOf(answer);
+    if (tries === triesMax || answer.status !== 401) throw new Failure(problem);
+    process.stderr.write(`${problem}\n`);
+  }
+}
+
+interface DeviceCode {
+  device_code: string;
+  user_code: string;
+  verification_uri: string;
+  expires_in: number;
+  interval: number;
+}
+
+/** The device flow of RFC 8628. */
+export async function byBrowser(url: string): Promise<Pick<Login, "cookie" | "email">> {
+  const begun = await post(url, "device/code", { body: { client_id: commandLineClient } });
+  if (!begun.ok) throw new Failure(await problemOf(begun));
+  const { device_code, user_code, verification_uri, expires_in, interval } =
+    (await begun.json()) as DeviceCode;
+  process.stderr.write(`Open ${verification_uri} and enter ${user_code.slice(0, 4)}-${user_code.slice(4)}\n`);
+  const body = {
+    grant_type: "urn:ietf:params:oauth:grant-type:device_code",
+    device_code,
+    client_id: commandLineClient,
+  };
+  for (let waited = 0; waited < expires_in; waited += interval) {
+    await sleep(interval * 1000);
+    const answer = await post(url, "device/token", { body });
+    const { error = "" } = (await answer.json()) as { error?: string };
+    if (["authorization_pending", "slow_down"].includes(error)) continue;
+    if (!answer.ok) break;
+    const cookie = cookieOf(answer);
+    const session = await fetch(`${url}/api/auth/get-session`, { headers: { cookie } });
+    return { cookie, email: ((await session.json()) as { user: { email: string } }).user.email };
+  }
+  throw new Failure("The code was not entered in time. Run the command again.");
+}
+
+/** Before a grave act. Gives the cookie with which it is tried again. */
+export async function confirmAgain(login: Login, hasApp: boolean): Promise<string> {
+  process.stderr.write("This ends a service or changes who has access. Confirm that it is you.\n");
+  const proved = (hasApp ? await byCode(login.url, login.cookie) : null) ?? (await byBrowser(login.url));
+  storeLogin({ ...login, ...proved });
+  if (proved.cookie !== login.cookie) await post(login.url, "sign-out", { body: {}, cookie: login.cookie });
+  return proved.cookie;
+}
+
+/** Without those that the answer deletes. */
+export function cookieOf(answer: Response): string {
+  return answer.headers
+    .getSetCookie()
+    .flatMap((line) => /^[^=]+=[^;]+/.exec(line)?.[0] ?? [])
+    .join("; ");
+}
+
+async function problemOf(answer: Response): Promise<string> {
+  return signInProblem(answer.status, (await answer.json().catch(() => ({}))) as object);
+}
+
+export async function post(
+  url: string,
+  path: string,
+  { body, ...headers }: { body: object; cookie?: string },
+): Promise<Response> {
+  try {
+    return await fetch(`${url}/api/auth/${path}`, {
+      method: "POST",
+      // As a browser does: the controller refuses what comes from another site.
+      headers: { "content-type": "application/json", origin: new URL(url).origin, ...headers },
+      body: JSON.stringify(body),
+      redirect: "manual",
+    });
+  } catch (error) {
+    throw new Failure((error instanceof Error ? whyNoAnswer(error, url) : null) ?? String(error));
+  }
+}

@@ -1,0 +1,26 @@
+/** If the controller wants a person to confirm who it is, that is done and the act is sent once more. No form has to know of it. */
+import type { AppRouter } from "@bulkhead/api";
+import type { TRPCClient, TRPCLink } from "@trpc/client";
+import { observable } from "@trpc/server/observable";
+import { isRefusedBy } from "./errors.ts";
+
+export function askAgainLink(client: () => TRPCClient<AppRouter>): TRPCLink<AppRouter> {
+  return () =>
+    ({ op, next: send }) =>
+      observable((observer) => {
+        let sent = send(op).subscribe({
+          ...observer,
+          error(error) {
+            if (!isRefusedBy(error, "B-ask-again")) return observer.error(error);
+            void import("../proof/ask-again.tsx")
+              .then(({ askAgain }) => askAgain(client()))
+              .catch(() => false)
+              .then((isShown) => {
+                if (isShown) sent = send(op).subscribe(observer);
+                else observer.error(error);
+              });
+          },
+        });
+        return () => sent.unsubscribe();
+      });
+}

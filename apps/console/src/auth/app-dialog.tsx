@@ -1,0 +1,108 @@
+"use client";
+/** Sets up an authenticator app, removes it, or makes new recovery codes. Each begins with the password. */
+import { codeStep } from "@bulkhead/core/people";
+import { Button } from "@bulkhead/ui/button.tsx";
+import { CopyBlock } from "@bulkhead/ui/copy.tsx";
+import { Dialog } from "@bulkhead/ui/dialog.tsx";
+import { TextField } from "@bulkhead/ui/field.tsx";
+import { useState } from "react";
+import { encode } from "uqr";
+import { authCall } from "../proof/auth-call.ts";
+import { useAttempt } from "../proof/use-attempt.tsx";
+import { useProved } from "./use-proved.ts";
+
+/** By their paths. */
+const titles = {
+  enable: "Set up an authenticator app",
+  disable: "Remove the authenticator app",
+  "generate-backup-codes": "Replace your recovery codes",
+};
+export type AppChange = keyof typeof titles;
+
+interface Secrets {
+  totpURI?: string;
+  backupCodes?: string[];
+}
+
+export function AppDialog({ change, onClose }: { change: AppChange; onClose: () => void }) {
+  const proved = useProved();
+  const { busy, notice, submit } = useAttempt();
+  const [{ totpURI, backupCodes }, setSecrets] = useState<Secrets>({});
+  const goOn = submit(async (field) => {
+    if (!backupCodes) {
+      const made = await proved(() =>
+        authCall<Secrets>(`two-factor/${change}`, { password: field("password") }),
+      );
+      return made.backupCodes ? setSecrets(made) : onClose();
+    }
+    if (!totpURI) return onClose();
+    await proved(() => authCall("two-factor/verify-totp", codeStep(field("code")).body));
+    setSecrets({ backupCodes });
+  });
+  const isLast = backupCodes && !totpURI;
+  return (
+    <Dialog open onOpenChange={onClose} title={isLast ? "Save your recovery codes" : titles[change]}>
+      <form onSubmit={goOn} className="grid gap-4">
+        {backupCodes ? null : (
+          <TextField
+            label="Your password"
+            name="password"
+            type="password"
+            autoComplete="current-password"
+            required
+            autoFocus
+          />
+        )}
+        {totpURI ? (
+          <>
+            <p>Scan this with your app, or give it the key.</p>
+            <QrCode text={totpURI} />
+            <CopyBlock label="Key" text={new URL(totpURI).searchParams.get("secret") ?? ""} />
+            <TextField
+              label="Code from the app"
+              name="code"
+              inputMode="numeric"
+              autoComplete="one-time-code"
+              mono
+              required
+              autoFocus
+            />
+          </>
+        ) : null}
+        {isLast ? (
+          <>
+            <p>If you lose the app, each of these works once in place of a code. They are not shown again.</p>
+            <CopyBlock label="Recovery codes" text={backupCodes.join("\n")} />
+          </>
+        ) : null}
+        {notice}
+        <Button
+          type="submit"
+          look={change === "disable" ? "danger" : "primary"}
+          className="justify-self-end"
+          disabled={busy}
+        >
+          {isLast ? "I have saved them" : change === "disable" ? "Remove" : "Next"}
+        </Button>
+      </form>
+    </Dialog>
+  );
+}
+
+/** Black on white in every theme: not all cameras read the reverse. */
+function QrCode({ text }: { text: string }) {
+  const { size, data } = encode(text, { border: 4 });
+  const squares = data.flatMap((row, y) => row.map((isDark, x) => (isDark ? `M${x} ${y}h1v1h-1z` : "")));
+  return (
+    <svg
+      role="img"
+      aria-label="QR code"
+      viewBox={`0 0 ${size} ${size}`}
+      shapeRendering="crispEdges"
+      className="mx-auto size-56 rounded-md"
+    >
+      <rect width={size} height={size} fill="#fff" />
+      <path d={squares.join("")} fill="#000" />
+    </svg>
+  );
+}

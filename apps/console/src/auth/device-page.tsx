@@ -1,0 +1,55 @@
+"use client";
+/** Lets `bulkhead login --browser` in. The code is typed, never taken from a link that somebody else might have sent. */
+import { Button } from "@bulkhead/ui/button.tsx";
+import { TextField } from "@bulkhead/ui/field.tsx";
+import { Notice } from "@bulkhead/ui/notice.tsx";
+import { Waiting } from "@bulkhead/ui/page.tsx";
+import { useState } from "react";
+import { AuthProblem, authCall } from "../proof/auth-call.ts";
+import { useAttempt } from "../proof/use-attempt.tsx";
+import { AuthFrame } from "./frame.tsx";
+import { useMe } from "./role.ts";
+import { useProved } from "./use-proved.ts";
+
+export function DevicePage() {
+  const me = useMe();
+  const proved = useProved();
+  const { busy, notice, submit } = useAttempt();
+  const [isDone, setDone] = useState(false);
+  if (!me) return <Waiting />;
+  return (
+    <AuthFrame
+      title="Sign in the command line"
+      lead={`It will act as ${me.name}. Enter only a code that your own terminal shows, never one that somebody sent you.`}
+    >
+      {isDone ? (
+        <Notice role="ok" title="Done. Go back to your terminal." live />
+      ) : (
+        <form
+          onSubmit={submit((field) => proved(() => approve(field("code"))).then(() => setDone(true)))}
+          className="grid gap-4"
+        >
+          <TextField label="Code from the terminal" name="code" autoComplete="off" mono required autoFocus />
+          {notice}
+          <Button type="submit" look="primary" size="lg" disabled={busy}>
+            Allow
+          </Button>
+        </form>
+      )}
+    </AuthFrame>
+  );
+}
+
+async function approve(userCode: string): Promise<void> {
+  try {
+    await authCall(`device?user_code=${encodeURIComponent(userCode)}`);
+    await authCall("device/approve", { userCode });
+  } catch (error) {
+    const isUnknown =
+      error instanceof AuthProblem &&
+      ["invalid_request", "expired_token", "access_denied"].includes(error.code);
+    throw isUnknown
+      ? new Error("This code is wrong, used or older than five minutes. Check it, or run the command again.")
+      : error;
+  }
+}

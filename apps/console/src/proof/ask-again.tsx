@@ -1,0 +1,97 @@
+"use client";
+/** Asks who is there, on top of whatever is open. It is loaded and mounted only when the controller asks. */
+import type { AppRouter, OwnFactors } from "@bulkhead/api";
+import { Button } from "@bulkhead/ui/button.tsx";
+import type { TRPCClient } from "@trpc/client";
+import { useEffect, useState } from "react";
+import { createRoot } from "react-dom/client";
+import { FactorForm } from "./factor-form.tsx";
+
+type Client = TRPCClient<AppRouter>;
+
+/** False = the person has cancelled. */
+export async function askAgain(client: Client): Promise<boolean> {
+  const factors = await client.session.factors.query();
+  // The browser's own dialog lies above the act's, and keeps the keys from it.
+  const dialog = document.body.appendChild(document.createElement("dialog"));
+  dialog.className =
+    "mx-auto mt-[16vh] w-[392px] rounded-xl bg-surface p-5 text-text shadow-(--shadow) backdrop:bg-black/45";
+  dialog.ariaLabel = title;
+  dialog.addEventListener("keydown", (event) => event.stopPropagation());
+  const root = createRoot(dialog);
+  dialog.showModal();
+  root.render(
+    <Question
+      client={client}
+      factors={factors}
+      onShown={() => dialog.close("shown")}
+      onCancel={() => dialog.close()}
+    />,
+  );
+  await new Promise((resolve) => dialog.addEventListener("close", resolve));
+  root.unmount();
+  dialog.remove();
+  return dialog.returnValue === "shown";
+}
+
+const title = "Confirm that it is you";
+
+interface QuestionProps {
+  client: Client;
+  factors: OwnFactors;
+  onShown: () => void;
+  onCancel: () => void;
+}
+
+function Question(props: QuestionProps) {
+  const { factors, onShown, onCancel } = props;
+  return (
+    <div className="grid gap-4">
+      <div>
+        <h2 className="text-[16px] leading-6 font-semibold">{title}</h2>
+        <p className="mt-0.5 text-muted">
+          This ends a service or changes who has access. You will not be asked again for five minutes.
+        </p>
+      </div>
+      {factors.provider === null ? (
+        <FactorForm hasApp={factors.hasApp} hasPasskey={factors.passkeys.length > 0} onShown={onShown} />
+      ) : (
+        <AtProvider {...props} />
+      )}
+      <Button look="quiet" onClick={onCancel}>
+        Cancel
+      </Button>
+    </div>
+  );
+}
+
+/** In another window, so that this page keeps what was typed. That window cannot call back across sites, so we ask the controller. */
+function AtProvider({ client, factors, onShown }: QuestionProps) {
+  const [isAway, setAway] = useState(false);
+  useEffect(() => {
+    if (!isAway) return;
+    const look = () =>
+      client.session.me.query().then(
+        ({ owes }) => owes ?? onShown(),
+        () => {},
+      );
+    const timer = setInterval(() => void look(), 1_000);
+    return () => clearInterval(timer);
+  }, [isAway, client, onShown]);
+  const leave = () => {
+    window.open("/api/auth/sso?again&next=/confirmed", "_blank", "popup,width=520,height=680");
+    setAway(true);
+  };
+  return (
+    <>
+      <Button look="primary" size="lg" onClick={leave} autoFocus>
+        Sign in again with {factors.provider}
+      </Button>
+      {isAway ? (
+        <p role="status" className="text-muted">
+          Waiting for the other window.
+        </p>
+      ) : null}
+    </>
+  );
+}

@@ -1,0 +1,141 @@
+"use client";
+/** The OpenID Connect provider, and the roles of its groups. */
+import type { SignInSettings } from "@bulkhead/api";
+import { type GroupRole, providerDefaults } from "@bulkhead/core/people";
+import { Button } from "@bulkhead/ui/button.tsx";
+import { cn } from "@bulkhead/ui/cn.ts";
+import { CopyBlock } from "@bulkhead/ui/copy.tsx";
+import { Dialog } from "@bulkhead/ui/dialog.tsx";
+import { inputLook, TextField } from "@bulkhead/ui/field.tsx";
+import { useMutation } from "@tanstack/react-query";
+import { ArrowUp, X } from "lucide-react";
+import { type ChangeEvent, type FormEvent, useState } from "react";
+import { TroubleNotice } from "../api/trouble-notice.tsx";
+import { useTRPC } from "../api/trpc.ts";
+import { ClustersField } from "./clusters-field.tsx";
+import { RoleField } from "./role-field.tsx";
+
+const newLine: GroupRole = { group: "", role: "viewer", clusters: null };
+const blank = { ...providerDefaults, issuer: "", clientId: "", clientSecret: "", groups: [newLine] };
+
+export function ProviderDialog({
+  provider,
+  redirectUri,
+  onClose,
+}: SignInSettings & { onClose: (warning: string | null) => void }) {
+  const save = useMutation(
+    useTRPC().signIn.setProvider.mutationOptions({ onSuccess: ({ warning }) => onClose(warning) }),
+  );
+  const [draft, setDraft] = useState({ ...blank, ...provider });
+  const text = (name: Exclude<keyof typeof draft, "groups" | "asksAgain">) => ({
+    value: draft[name],
+    onChange: ({ target }: ChangeEvent<HTMLInputElement>) => setDraft({ ...draft, [name]: target.value }),
+    required: true,
+    autoComplete: "off",
+  });
+  const submit = (event: FormEvent) => {
+    event.preventDefault();
+    const groups = draft.groups.map((line) => ({ ...line, clusters: line.clusters && [...line.clusters] }));
+    save.mutate({ ...draft, groups, clientSecret: draft.clientSecret || undefined });
+  };
+  const isSame = provider?.issuer === draft.issuer;
+  return (
+    <Dialog
+      open
+      onOpenChange={() => onClose(null)}
+      width="lg"
+      title="Single sign-on"
+      lead="At your OpenID Connect provider, register a web client with this redirect URI."
+    >
+      <form onSubmit={submit} className="grid gap-4">
+        <CopyBlock label="Redirect URI" text={redirectUri} />
+        <div className="grid items-start gap-x-4 gap-y-3 sm:grid-cols-2">
+          <TextField
+            label="Issuer"
+            type="url"
+            placeholder="https://id.example.org/realms/staff"
+            help={
+              provider && !isSame ? "All who came by the former one lose their sessions and tokens." : null
+            }
+            {...text("issuer")}
+          />
+          <TextField label="Name on the sign-in page" {...text("name")} />
+          <TextField label="Client ID" {...text("clientId")} />
+          <TextField
+            label="Client secret"
+            type="password"
+            {...text("clientSecret")}
+            autoComplete="new-password"
+            required={!isSame}
+            placeholder={isSame ? "unchanged" : ""}
+          />
+          <TextField label="Scopes" {...text("scopes")} />
+          <TextField label="Claim with the groups" {...text("groupsClaim")} />
+        </div>
+        <GroupLines lines={draft.groups} onChange={(groups) => setDraft({ ...draft, groups })} />
+        <label className="flex items-center gap-2">
+          <input
+            type="checkbox"
+            checked={draft.asksAgain}
+            onChange={({ target }) => setDraft({ ...draft, asksAgain: target.checked })}
+          />
+          People sign in there again before they end a service or change access
+        </label>
+        <TroubleNotice error={save.error} />
+        <Button type="submit" look="primary" className="justify-self-end" disabled={save.isPending}>
+          {save.isPending ? "Asking the provider" : "Save"}
+        </Button>
+      </form>
+    </Dialog>
+  );
+}
+
+function GroupLines({ lines, onChange }: { lines: GroupRole[]; onChange: (lines: GroupRole[]) => void }) {
+  return (
+    <fieldset className="grid gap-2">
+      <legend className="text-dense font-medium">Groups and their roles</legend>
+      <p className="text-dense text-muted">
+        The first group that fits gives the role. People in none of them cannot sign in.
+      </p>
+      {lines.map((line, at) => {
+        const of = `group ${at + 1}`;
+        const set = (part: Partial<GroupRole>) => onChange(lines.with(at, { ...line, ...part }));
+        const others = lines.toSpliced(at, 1);
+        return (
+          <div key={of} className="flex flex-wrap items-center gap-2">
+            <input
+              aria-label={`Name of ${of}`}
+              required
+              className={cn(inputLook, "h-8 w-40 flex-1")}
+              value={line.group}
+              onChange={({ target }) => set({ group: target.value })}
+            />
+            <RoleField of={of} value={line.role} onChange={(role) => set({ role })} />
+            <ClustersField of={of} value={line.clusters} onChange={(clusters) => set({ clusters })} />
+            <Button
+              look="quiet"
+              size="sm"
+              aria-label={`Move ${of} up`}
+              disabled={at === 0}
+              onClick={() => onChange(others.toSpliced(at - 1, 0, line))}
+            >
+              <ArrowUp aria-hidden />
+            </Button>
+            <Button
+              look="quiet"
+              size="sm"
+              aria-label={`Remove ${of}`}
+              disabled={others.length === 0}
+              onClick={() => onChange(others)}
+            >
+              <X aria-hidden />
+            </Button>
+          </div>
+        );
+      })}
+      <Button size="sm" className="justify-self-start" onClick={() => onChange([...lines, newLine])}>
+        Add a group
+      </Button>
+    </fieldset>
+  );
+}

@@ -1,0 +1,39 @@
+"use client";
+/** The only page for somebody who must have a second factor and has none. */
+import { Button } from "@bulkhead/ui/button.tsx";
+import { useQuery } from "@tanstack/react-query";
+import { useSearchParams } from "next/navigation";
+import { TroubleNotice } from "../api/trouble-notice.tsx";
+import { useTRPC } from "../api/trpc.ts";
+import { AuthFrame } from "../auth/frame.tsx";
+import { useMe } from "../auth/role.ts";
+import { signOut } from "../auth/session.ts";
+import { safeNext } from "../places.ts";
+import { Factors } from "./factors.tsx";
+
+export function SecondFactorPage() {
+  const { data, error } = useQuery(useTRPC().session.factors.queryOptions());
+  const next = safeNext(useSearchParams().get("next"));
+  const me = useMe();
+  return (
+    <AuthFrame
+      title="Add a second factor"
+      lead="Your role requires a passkey or an authenticator app. With both, you can lose one."
+    >
+      {data ? <Factors {...data} /> : <TroubleNotice error={error} />}
+      <div className="grid gap-2">
+        <Button
+          look="primary"
+          size="lg"
+          blockedBy={!me || me.owes === "factor" ? "Add one first." : null}
+          onClick={() => location.assign(next)}
+        >
+          Continue
+        </Button>
+        <Button look="quiet" onClick={() => void signOut()}>
+          Sign out
+        </Button>
+      </div>
+    </AuthFrame>
+  );
+}

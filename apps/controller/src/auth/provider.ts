@@ -1,0 +1,110 @@
+/** Questions to an OpenID Connect provider. What goes wrong is thrown as a sentence for the person who waits. */
+import { errorText } from "@bulkhead/core/fleet";
+import type { Provider } from "@bulkhead/core/people";
+import { createLocalJWKSet, decodeJwt, errors, type JSONWebKeySet, type JWTPayload, jwtVerify } from "jose";
+import { whyFailed } from "../forwarding/why-failed.ts";
+
+export class ProviderProblem extends Error {}
+
+export interface Discovery {
+  issuer: string;
+  authorization_endpoint: string;
+  token_endpoint: string;
+  jwks_uri: string;
+  userinfo_endpoint?: string;
+  token_endpoint_auth_methods_supported?: string[];
+}
+
+export const providerWaitMs = 10_000;
+/** As Kerberos has it. */
+const clockToleranceS = 5 * 60;
+
+/** `aheadMs`: by how much its clock is ahead, if it tells the time. */
+export async function discover(issuer: string, now: number): Promise<{ found: Discovery; aheadMs: number }> {
+  const plain = (url: string) => url.replace(/\/(\.well-known\/openid-configuration)?$/, "");
+  mustBePrivate(issuer);
+  const { body, headers } = await ask<Discovery>(`${plain(issuer)}/.well-known/openid-configuration`);
+  const addresses = [body.issuer, body.authorization_endpoint, body.token_endpoint, body.jwks_uri];
+  if (addresses.some((each) => typeof each !== "string"))
+    throw new ProviderProblem(`What answers at ${issuer} is no OpenID Connect provider.`);
+  addresses.forEach(mustBePrivate);
+  if (plain(body.issuer) !== plain(issuer))
+    throw new ProviderProblem(
+      `The provider at ${issuer} calls itself ${body.issuer}. Use that as the issuer.`,
+    );
+  const sentAt = Date.parse(headers.get("date") ?? "") + Number(headers.get("age")) * 1000;
+  return { found: body, aheadMs: sentAt - now || 0 };
+}
+
+function mustBePrivate(address: string): void {
+  const url = URL.parse(address);
+  const isLocal = url?.protocol === "http:" && ["localhost", "127.0.0.1", "[::1]"].includes(url.hostname);
+  if (url?.protocol !== "https:" && !isLocal)
+    throw new ProviderProblem(
+      `${address} does not begin with https://. Only a provider on the controller's own machine may do without TLS.`,
+    );
+}
+
+async function ask<T>(
+  url: string,
+  headers: Record<string, string> = {},
+): Promise<{ body: T; headers: Headers }> {
+  mustBePrivate(url);
+  const signal = AbortSignal.timeout(providerWaitMs);
+  const response = await fetch(url, { headers, signal, redirect: "manual" }).catch((error: Error) => {
+    const why = signal.aborted ? "it does not answer" : whyFailed(error.cause ?? error);
+    throw new ProviderProblem(
+      `The controller cannot reach the provider at ${new URL(url).origin}: ${why}. Try again when it is back.`,
+    );
+  });
+  const body: unknown = await response.json().catch(() => null);
+  if (response.ok && body !== null) return { body: body as T, headers: response.headers };
+  throw new ProviderProblem(
+    `The provider answers ${url} with ${response.ok ? "something else than JSON" : `HTTP ${response.status}`}.`,
+  );
+}
+
+export function clockText(aheadMs: number): string {
+  const minutes = Math.round(Math.abs(aheadMs) / 60_000);
+  return `The provider's clock is ${minutes} minutes ${aheadMs > 0 ? "ahead of" : "behind"} the controller's, and sign-in needs them within ${clockToleranceS / 60}. Set both by NTP.`;
+}
+
+/** better-auth's own check allows no difference between the clocks, and does not tell why it refuses. */
+export async function readIdToken(
+  token: string,
+  { found, provider, now }: { found: Discovery; provider: Provider; now: number },
+): Promise<JWTPayload> {
+  const { body: keys } = await ask<JSONWebKeySet>(found.jwks_uri);
+  try {
+    const { payload } = await jwtVerify(token, createLocalJWKSet(keys), {
+      issuer: found.issuer,
+      audience: provider.clientId,
+      requiredClaims: ["sub", "exp"],
+      // It was made for this very request.
+      maxTokenAge: providerWaitMs / 1000,
+      clockTolerance: clockToleranceS,
+      currentDate: new Date(now),
+    });
+    return payload;
+  } catch (error) {
+    const isOfClaim = error instanceof errors.JWTExpired || error instanceof errors.JWTClaimValidationFailed;
+    if (isOfClaim && error.reason === "check_failed" && ["iat", "nbf", "exp"].includes(error.claim))
+      throw new ProviderProblem(clockText((decodeJwt(token).iat ?? 0) * 1000 - now));
+    throw new ProviderProblem(
+      `The provider's ID token is not valid (${errorText(error)}). An admin should check the client there.`,
+    );
+  }
+}
+
+/** Many providers keep address and groups out of the ID token. */
+export async function withUserInfo(
+  claims: JWTPayload,
+  found: Discovery,
+  accessToken: string,
+): Promise<JWTPayload> {
+  if (!found.userinfo_endpoint) return claims;
+  const { body } = await ask<JWTPayload>(found.userinfo_endpoint, { authorization: `Bearer ${accessToken}` });
+  if (body.sub !== claims.sub)
+    throw new ProviderProblem("The provider's user info is about somebody else than its ID token.");
+  return { ...body, ...claims };
+}

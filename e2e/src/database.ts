@@ -1,0 +1,27 @@
+/** The database of the running system, past every program of ours. */
+import { createHash } from "node:crypto";
+import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { join } from "node:path";
+import pg from "pg";
+import { data } from "./system.ts";
+
+/** Below the data directory, or in the system's state directory where the server's account cannot get there. */
+function databaseDir(): string {
+  const own = join(realpathSync(data), "postgres");
+  const mark = createHash("sha256").update(own).digest("hex").slice(0, 12);
+  return existsSync(own) ? own : `/var/lib/bulkhead-pg-${mark}`;
+}
+
+export async function connectAsOwner(): Promise<pg.Client> {
+  const port = readFileSync(join(databaseDir(), "postmaster.pid"), "utf8").split("\n")[3] ?? "";
+  const password = readFileSync(join(data, "secrets/pg.password"), "utf8").trim();
+  const client = new pg.Client({
+    host: "127.0.0.1",
+    port: Number(port),
+    user: "bulkhead",
+    database: "bulkhead",
+    password,
+  });
+  await client.connect();
+  return client;
+}

@@ -1,0 +1,32 @@
+/** The acts that end a service: before them a person shows the second factor again. */
+import { isSameName } from "@bulkhead/core/fleet";
+import type { Services, WlbsOrder } from "./context.ts";
+import { idInput } from "./inputs.ts";
+
+const takingOut: readonly unknown[] = [
+  "stop",
+  "drainstop",
+  "suspend",
+  "drain",
+  "disable",
+] satisfies WlbsOrder["verb"][];
+
+/** `input` is as it was sent: the procedure checks it afterwards. */
+export async function endsService(
+  { fleet, plans }: Services,
+  path: string,
+  input: unknown,
+): Promise<boolean> {
+  const { confirm, planId, verb, cluster, host } = (input ?? {}) as Record<string, unknown>;
+  if (confirm === true) return true;
+  if (path === "deployments.start") {
+    const id = idInput.safeParse(planId).data;
+    return id !== undefined && Boolean((await plans.get(id))?.report.endings?.length);
+  }
+  if (path !== "wlbs.command" || !takingOut.includes(verb)) return false;
+  if (typeof host !== "string" || typeof cluster !== "string") return true;
+  const hosts = fleet.snapshot().wlbs.find(({ name }) => isSameName(name, cluster))?.hosts ?? [];
+  return !hosts.some(
+    ({ node, isFresh, status }) => !isSameName(node, host) && isFresh && status?.state === "converged",
+  );
+}

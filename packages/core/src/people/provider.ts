@@ -1,0 +1,47 @@
+/** Single sign-on: the OpenID Connect provider, and which of its groups give which role. */
+import type { Grant } from "./grant.ts";
+
+export interface GroupRole extends Grant {
+  group: string;
+}
+
+export interface Provider {
+  /** On the button of the sign-in page. */
+  name: string;
+  issuer: string;
+  clientId: string;
+  clientSecret: string;
+  /** With spaces between them. */
+  scopes: string;
+  groupsClaim: string;
+  groups: GroupRole[];
+  /** Before grave acts, people sign in there again. */
+  asksAgain: boolean;
+}
+
+export const providerDefaults = {
+  name: "single sign-on",
+  scopes: "openid email profile",
+  groupsClaim: "groups",
+  asksAgain: true,
+};
+
+/** The first line that fits gives the role; all that fit with that role add their clusters. Null = no access. */
+export function grantOfGroups(lines: readonly GroupRole[], groups: readonly string[]): Grant | null {
+  const fitting = lines.filter(({ group }) => groups.includes(group));
+  const role = fitting[0]?.role;
+  if (role === undefined) return null;
+  const limits = fitting.filter((line) => line.role === role).map(({ clusters }) => clusters);
+  return {
+    role,
+    clusters: limits.includes(null) ? null : [...new Set(limits.flatMap((names) => names ?? []))],
+  };
+}
+
+/** `name` is that of a claim, or a path into one: `realm_access.roles`. Some providers send one group as plain text. */
+export function groupsIn(claims: Record<string, unknown>, name: string): string[] {
+  const step = (value: unknown, key: string) => (value as Record<string, unknown> | null | undefined)?.[key];
+  return [claims[name] ?? name.split(".").reduce<unknown>(step, claims)]
+    .flat()
+    .filter((group) => typeof group === "string");
+}
