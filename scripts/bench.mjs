@@ -2,10 +2,11 @@
  * `npm run bench:wlbs`: makes sure of packages, the pinned Node and the programs that the figures are measured against,
  * then hands over to agents/wlbs/src/testing/bench. `npm run bench:mscs`: starts a lab with a second pair, and hands over
  * to e2e/src/bench. `npm run bench:audit`: packages/db/src/testing/bench. `npm run bench:controller`:
- * apps/controller/src/testing/bench. See docs/benchmarks.md.
+ * apps/controller/src/testing/bench. `npm run bench:console`: e2e/src/first-load. See docs/benchmarks.md.
  */
 import path from "node:path";
 import { installSystemPackages } from "./lib/apt.mjs";
+import { findChromium } from "./lib/chromium.mjs";
 import { interrupted, stopOnSignals } from "./lib/interrupt.mjs";
 import { onOwnSystem } from "./lib/own-system.mjs";
 import { attempt, run } from "./lib/run.mjs";
@@ -60,6 +61,7 @@ async function main() {
   if (tier === "mscs") return benchMscs(rest);
   if (tier === "audit") return benchAudit(rest);
   if (tier === "controller") return benchController(rest);
+  if (tier === "console") return benchConsole(rest);
   const { words, assumeYes, isList } = readWlbsOptions(tier, rest);
   stopOnSignals(async () => {});
   await setUpPackages();
@@ -99,6 +101,16 @@ async function benchController(rest) {
   // npm runs us in the checkout, whatever directory its user is in.
   const directory = profile && path.resolve(process.env.INIT_CWD ?? process.cwd(), profile);
   return benchDatabase([...words, ...(directory ? ["--profile", directory] : [])]);
+}
+
+async function benchConsole(rest) {
+  readWordsOrHelp({ help: { type: "boolean" } }, "Usage: npm run bench:console\n", rest);
+  await setUpPackages();
+  const chromium = await findChromium();
+  if (chromium === null)
+    throw new Halt("No Chromium is here.", "Install one, or name it in CHROMIUM_PATH.", 3);
+  process.env.CHROMIUM_PATH = chromium;
+  return onOwnSystem({ program: "e2e/src/first-load/main.ts", words: [], startArguments: ["--no-lab"] });
 }
 
 function refuseNoNumbers(values) {
@@ -153,7 +165,11 @@ function readWlbsOptions(tier, rest) {
   };
   const values = readWordsOrHelp(options, usageWlbs, rest);
   if (tier !== "wlbs")
-    throw new Halt(`There is no bench "${tier ?? ""}".`, "There are wlbs, mscs, audit and controller.", 2);
+    throw new Halt(
+      `There is no bench "${tier ?? ""}".`,
+      "There are wlbs, mscs, audit, controller and console.",
+      2,
+    );
   const words = rest.filter((word) => word !== "--yes");
   return { words, assumeYes: values.yes ?? false, isList: values.list ?? false };
 }

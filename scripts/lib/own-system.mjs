@@ -10,7 +10,7 @@ import { root, runtimeNode, setUpPackages } from "./setup.mjs";
 import { Halt, say } from "./steps.mjs";
 
 /**
- * Starts the product with a lab, runs a program of this checkout on it, and ends everything.
+ * Starts the product with a lab, unless `--no-lab` is asked for, runs a program of this checkout on it, and ends everything.
  * @param {{ program: string, words: string[], startArguments: string[] }} wish `program`: path in the checkout;
  *   it finds the system by BULKHEAD_DATA and BULKHEAD_URL
  * @returns {Promise<number>} the program's exit code
@@ -30,8 +30,13 @@ export async function onOwnSystem({ program, words, startArguments }) {
     await setUpPackages();
     const started = await startProduct(work, startArguments);
     system = started.child;
-    const facts = await labOf(started, work);
-    const env = { BULKHEAD_DATA: path.join(work, "data"), BULKHEAD_URL: facts.url };
+    const facts = await (startArguments.includes("--no-lab") ? started.ready : labOf(started, work));
+    if (facts === null) throw new Halt(`Bulkhead did not start.\n${started.child.tail(30)}`, "");
+    const env = {
+      BULKHEAD_DATA: path.join(work, "data"),
+      BULKHEAD_URL: facts.url,
+      BULKHEAD_SETUP_URL: facts.setupUrl,
+    };
     const argv = ["--disable-warning=ExperimentalWarning", program, ...words];
     const { code } = await attempt(await runtimeNode(), argv, { cwd: root, inherit: true, env });
     return typeof code === "number" ? code : 1;

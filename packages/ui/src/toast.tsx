@@ -2,9 +2,10 @@
 /** Short news of what just happened, with a way on. Base UI announces them politely. */
 import { Toast } from "@base-ui/react/toast";
 import { X } from "lucide-react";
-import type { ReactNode } from "react";
+import { use, useEffect } from "react";
 import { cn } from "./cn.ts";
 import { StateIcon, type StateRole } from "./state.tsx";
+import { FillToastArea } from "./toast-area.tsx";
 
 const shownMs = 7000;
 
@@ -12,9 +13,12 @@ interface ToastData {
   role: StateRole;
 }
 
+const manager = Toast.createToastManager<ToastData>();
+
 /** @returns a function that shows one toast. */
 export function useToast(): (role: StateRole, title: string, description?: string) => void {
-  const manager = Toast.useToastManager<ToastData>();
+  const fill = use(FillToastArea);
+  useEffect(() => fill(<Toasts />), [fill]);
   return (role, title, description) => {
     manager.add({
       title,
@@ -54,11 +58,9 @@ function ToastList() {
   ));
 }
 
-/** Holds the toasts of everything inside. */
-export function ToastArea({ children }: { children: ReactNode }) {
+function Toasts() {
   return (
-    <Toast.Provider>
-      {children}
+    <Toast.Provider toastManager={manager}>
       <Toast.Portal>
         <Toast.Viewport className="fixed right-4 bottom-4 z-50 flex w-[min(380px,calc(100vw-2rem))] flex-col gap-2">
           <ToastList />

@@ -2,8 +2,8 @@
 /** A link that looks like a button and leads to an act. Who may not act finds it blocked, with the reason. */
 import type { Permission } from "@bulkhead/core/people";
 import { Button, type ButtonProps, buttonLook } from "@bulkhead/ui/button.tsx";
-import Link from "next/link";
 import { useRoleBlock } from "../auth/role.ts";
+import { Link } from "../link.tsx";
 
 type ActLinkProps = Pick<ButtonProps, "look" | "size" | "className" | "children"> & {
   needs: Permission;

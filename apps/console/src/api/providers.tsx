@@ -1,6 +1,6 @@
 "use client";
 /** Data access and toasts for every page. A session that has ended leads to the sign-in page, and back afterwards. */
-import { ToastArea } from "@bulkhead/ui/toast.tsx";
+import { ToastArea } from "@bulkhead/ui/toast-area.tsx";
 import { MutationCache, QueryCache, QueryClient, QueryClientProvider } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import { signInPath } from "../places.ts";

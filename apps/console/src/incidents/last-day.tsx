@@ -6,9 +6,9 @@ import { buttonLook } from "@bulkhead/ui/button.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { useNow } from "@bulkhead/ui/time-ago.tsx";
 import { useQuery } from "@tanstack/react-query";
-import Link from "next/link";
 import { useTRPC } from "../api/trpc.ts";
 import { LogFault } from "../audit/log-troubles.tsx";
+import { Link } from "../link.tsx";
 import { incidentsPath } from "../places.ts";
 import { ofLastDay, spanText } from "./incident-words.ts";
 

@@ -3,8 +3,8 @@
 import type { FleetSnapshot } from "@bulkhead/api";
 import { count, plural, rate } from "@bulkhead/core/format";
 import { cn } from "@bulkhead/ui/cn.ts";
-import Link from "next/link";
 import { type ReactNode, useRef } from "react";
+import { Link } from "../link.tsx";
 import { nodePath } from "../places.ts";
 import { breachesOf } from "../states/breaches.ts";
 import { openConnections, packetsPerS } from "../wlbs/hosts/totals.ts";

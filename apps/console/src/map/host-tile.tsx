@@ -4,7 +4,7 @@ import { type WlbsCluster, type WlbsHost, wlbsHostCondition } from "@bulkhead/ap
 import { count, percent, rate } from "@bulkhead/core/format";
 import { cn } from "@bulkhead/ui/cn.ts";
 import { State, StateIcon } from "@bulkhead/ui/state.tsx";
-import Link from "next/link";
+import { Link } from "../link.tsx";
 import { wlbsPath } from "../places.ts";
 import { bucketCount, type Share } from "../wlbs/buckets/bucket-model.ts";
 import { hostColour } from "../wlbs/buckets/host-colour.ts";

@@ -12,8 +12,8 @@ import {
 import { cn } from "@bulkhead/ui/cn.ts";
 import { State } from "@bulkhead/ui/state.tsx";
 import { Eye } from "lucide-react";
-import Link from "next/link";
 import { useRef } from "react";
+import { Link } from "../link.tsx";
 import { runningActs } from "../mscs/acts/pair-act.ts";
 import { LastReport } from "../mscs/last-report.tsx";
 import { votesShort, votesText } from "../mscs/quorum/quorum-model.ts";

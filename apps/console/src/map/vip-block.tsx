@@ -4,7 +4,7 @@ import { type WlbsCluster, wlbsClusterCondition } from "@bulkhead/api/conditions
 import { plural, rate } from "@bulkhead/core/format";
 import { cn } from "@bulkhead/ui/cn.ts";
 import { State } from "@bulkhead/ui/state.tsx";
-import Link from "next/link";
+import { Link } from "../link.tsx";
 import { wlbsPath } from "../places.ts";
 import { bucketCount, type Share } from "../wlbs/buckets/bucket-model.ts";
 import { hostColour } from "../wlbs/buckets/host-colour.ts";

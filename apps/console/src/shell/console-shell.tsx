@@ -1,13 +1,12 @@
 "use client";
 /** Rail, top bar and page. Holds the one live subscription. */
-import { Dialog } from "@base-ui/react/dialog";
 import { cn } from "@bulkhead/ui/cn.ts";
 import { Menu as MenuIcon } from "lucide-react";
-import { type ReactNode, useState } from "react";
+import { type ReactNode, useRef, useState } from "react";
 import { LiveProvider, useFleet, useLive } from "../live/live-provider.tsx";
 import { CommandPalette } from "./command-palette.tsx";
 import { Freshness, StaleNotice } from "./freshness.tsx";
-import { PersonMenu } from "./person-menu.tsx";
+import { PersonButton } from "./person-button.tsx";
 import { Rail } from "./rail.tsx";
 
 /** Around every page that needs a session. */
@@ -55,31 +54,40 @@ function TopBar() {
       <Freshness />
       <span className="flex-1" />
       <CommandPalette />
-      <PersonMenu />
+      <PersonButton />
     </div>
   );
 }
 
-/** The rail on narrow screens. */
+/** The rail on narrow screens, in the browser's own dialog: that of the other pages would be loaded with the overview. */
 function Drawer() {
-  const [open, setOpen] = useState(false);
+  const dialog = useRef<HTMLDialogElement>(null);
+  const [isUsed, setUsed] = useState(false);
+  const close = () => dialog.current?.close();
+  const open = () => {
+    setUsed(true);
+    dialog.current?.showModal();
+  };
   return (
-    <Dialog.Root open={open} onOpenChange={setOpen}>
-      <Dialog.Trigger
+    <>
+      <button
+        type="button"
         aria-label="Places"
+        aria-haspopup="dialog"
+        onClick={open}
         className="-ml-1.5 grid size-8 place-items-center rounded-md text-muted hover:bg-sunken lg:hidden"
       >
         <MenuIcon aria-hidden className="size-4.5" />
-      </Dialog.Trigger>
-      <Dialog.Portal>
-        <Dialog.Backdrop className="fixed inset-0 z-40 bg-black/35" />
-        <Dialog.Popup
-          aria-label="Places"
-          className="fixed inset-y-0 left-0 z-50 w-64 bg-sunken shadow-(--shadow) transition-transform duration-150 outline-none data-[ending-style]:-translate-x-full data-[starting-style]:-translate-x-full"
-        >
-          <Rail onGo={() => setOpen(false)} />
-        </Dialog.Popup>
-      </Dialog.Portal>
-    </Dialog.Root>
+      </button>
+      <dialog
+        ref={dialog}
+        aria-label="Places"
+        // A click beside it has the dialog itself as its target.
+        onClick={({ target }) => target === dialog.current && close()}
+        className="h-dvh max-h-none w-64 bg-sunken text-text shadow-(--shadow) transition-transform duration-150 outline-none backdrop:bg-black/35 starting:-translate-x-full"
+      >
+        {isUsed ? <Rail onGo={close} /> : null}
+      </dialog>
+    </>
   );
 }

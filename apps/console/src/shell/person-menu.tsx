@@ -4,28 +4,19 @@ import { roles } from "@bulkhead/core/people";
 import { Menu, MenuChoice, MenuItem, MenuLine } from "@bulkhead/ui/menu.tsx";
 import { LogOut, Settings } from "lucide-react";
 import { useRouter } from "next/navigation";
+import type { ReactElement } from "react";
 import { useMe } from "../auth/role.ts";
 import { signOut } from "../auth/session.ts";
 import { themeOptions, useTheme } from "./theme.ts";
 
-/** Initials in a round button; a menu under it. */
-export function PersonMenu() {
+/** Open from the start: it appears when its button is pressed. */
+export function PersonMenu({ trigger }: { trigger: ReactElement }) {
   const me = useMe();
   const [theme, setTheme] = useTheme();
   const router = useRouter();
   const name = me?.name ?? "";
   return (
-    <Menu
-      trigger={
-        <button
-          type="button"
-          aria-label={`Account: ${name}`}
-          className="grid size-8 place-items-center rounded-full bg-line/70 text-[12px] font-semibold hover:bg-line"
-        >
-          {initials(name)}
-        </button>
-      }
-    >
+    <Menu trigger={trigger} defaultOpen>
       <p className="px-2 pt-1.5 pb-1 text-dense font-medium">
         {name}
         {me ? <span className="block text-[12px] font-normal text-muted">{roles[me.role].title}</span> : null}
@@ -41,9 +32,4 @@ export function PersonMenu() {
       </MenuItem>
     </Menu>
   );
-}
-
-function initials(name: string): string {
-  const words = name.split(/\s+/).filter(Boolean);
-  return ((words[0]?.[0] ?? "") + (words.length > 1 ? (words.at(-1)?.[0] ?? "") : "")).toUpperCase();
 }

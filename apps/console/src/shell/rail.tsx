@@ -14,8 +14,8 @@ import {
   Settings,
   Split,
 } from "lucide-react";
-import Link from "next/link";
 import { usePathname } from "next/navigation";
+import { Link } from "../link.tsx";
 import { useFleet } from "../live/live-provider.tsx";
 import { Logo } from "../logo.tsx";
 import { type PlaceId, places } from "../places.ts";

@@ -1,0 +1,35 @@
+/** What is around every page, and is loaded only when somebody uses it. */
+import { expect, test } from "@playwright/test";
+import { signIn } from "./session.ts";
+
+test("the account menu and the drawer open at the first press, and give the focus back", async ({
+  browser,
+}) => {
+  const problems: string[] = [];
+  const page = await signIn(browser, problems);
+  const account = page.getByRole("button", { name: /^Account: ./ });
+  await account.press("Enter");
+  await expect(page.getByRole("menu")).toBeFocused();
+  await page.keyboard.press("Escape");
+  await expect(account).toBeFocused();
+  await expect(page.getByRole("menu")).toBeHidden();
+  await account.click();
+  await page.getByRole("menuitem", { name: "Settings" }).click();
+  await expect(page).toHaveTitle("Settings · Bulkhead");
+
+  await page.setViewportSize({ width: 390, height: 844 });
+  const places = page.getByRole("button", { name: "Places" });
+  const drawer = page.getByRole("dialog", { name: "Places" });
+  await places.click();
+  await expect(drawer).toBeVisible();
+  await page.mouse.click(350, 400);
+  await expect(places).toBeFocused();
+  await places.click();
+  await drawer.getByRole("link", { name: "Nodes" }).click();
+  await expect(page).toHaveTitle("Nodes · Bulkhead");
+  await expect(drawer).toBeHidden();
+  await page.goBack();
+  await expect(page).toHaveTitle("Settings · Bulkhead");
+  expect(problems).toEqual([]);
+  await page.context().close();
+});

@@ -1,0 +1,56 @@
+/** What a browser with an empty cache fetches to show the overview, against a page that has nothing but the frame of all pages. */
+import { gzipSync } from "node:zlib";
+import { chromium, type Response } from "@playwright/test";
+import { url } from "../system.ts";
+
+const goalKb = 170;
+/** What a page fetches by itself after it is drawn counts too. */
+const lingerMs = 3_000;
+
+const browser = await chromium.launch({
+  executablePath: process.env["CHROMIUM_PATH"] ?? "",
+  args: ["--disable-background-networking"],
+});
+
+async function signIn() {
+  const page = await browser.newPage();
+  await page.goto(process.env["BULKHEAD_SETUP_URL"] ?? "");
+  await page.getByLabel("Name").fill("Ada Admin");
+  await page.getByLabel("E-mail address").fill("ada@example.org");
+  await page.getByLabel("Password").fill("two rooms and a wall");
+  await page.getByRole("button", { name: "Create administrator" }).click();
+  await page.locator("[data-link=live]").waitFor();
+  return await page.context().storageState();
+}
+
+const storageState = await signIn();
+
+/** Kilobytes of all scripts: with gzip, and as the controller has sent them. */
+async function load(path: string, shown: string): Promise<{ gzip: number; sent: number }> {
+  const page = await browser.newPage({ storageState, viewport: { width: 1440, height: 900 } });
+  const scripts = new Map<string, Response>();
+  page.on("response", (response) => {
+    const { pathname } = new URL(response.url());
+    if (pathname.endsWith(".js") && !scripts.has(pathname)) scripts.set(pathname, response);
+  });
+  await page.goto(url + path);
+  await page.getByText(shown).waitFor();
+  await page.waitForTimeout(lingerMs);
+  const sum = { gzip: 0, sent: 0 };
+  for (const response of scripts.values()) {
+    sum.gzip += gzipSync(await response.body(), { level: 9 }).length / 1000;
+    sum.sent += Number(response.headers()["content-length"]) / 1000;
+  }
+  return sum;
+}
+
+const overview = await load("/", "Set up your fleet");
+const empty = await load("/no-such-page", "Page not found");
+await browser.close();
+
+const kb = ({ gzip, sent }: typeof overview) => `${gzip.toFixed(0)} kB | ${sent.toFixed(0)} kB`;
+console.log(`
+| script of the first load | gzip | as sent (Brotli) | goal, gzip |
+|---|---|---|---|
+| the overview | ${kb(overview)} | ${goalKb} kB${overview.gzip > goalKb ? ", missed" : ""} |
+| an empty page: React, Next.js and the API's client | ${kb(empty)} | |`);
