@@ -56,7 +56,9 @@ async function measure(directory: string, url: string): Promise<void> {
   const db = openDatabase(full.href);
   while (await db.audit.prepareBlocks());
   await db.close();
-  const controller = new BenchController(join(directory, "controller"), full.href);
+  // As `bulkhead server` and `npm start` run it.
+  const nodeWords = ["--max-semi-space-size=16"];
+  const controller = new BenchController(join(directory, "controller"), full.href, { nodeWords });
   try {
     await controller.ready();
     for (const [format, options] of [
