@@ -60,7 +60,7 @@ export async function startController(options: ControllerOptions): Promise<Contr
     return { url, setupUrl, stop };
   } catch (error) {
     await stop();
-    throw explainFault(error);
+    throw explainFault(error, options.dataDir);
   }
 }
 
@@ -120,7 +120,7 @@ async function standBy(
   });
   await Promise.race([joined.promise, tookOver]);
   tookOver.catch((error: unknown) =>
-    options.onDatabaseLost({ isTaken: false, message: errorText(explainFault(error)) }),
+    options.onDatabaseLost({ isTaken: false, message: errorText(explainFault(error, dataDir)) }),
   );
   return site;
 }

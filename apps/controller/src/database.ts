@@ -201,7 +201,7 @@ async function refuseLostPassword(dataDir: string, secretsDir: string): Promise<
     ["cli-token", "postgres/PG_VERSION"].map((name) => readIfPresent(join(dataDir, name))),
   );
   if (traces.every((text) => text === null)) return;
-  if ((await readIfPresent(join(secretsDir, "pg.password"))) !== null) return;
+  if ((await readIfPresent(join(secretsDir, "pg.password")))?.trim()) return;
   throw new CannotStart(
     `${secretsDir} is missing or not complete: without its pg.password the database cannot be opened. Copy the whole directory back from a backup, or begin anew with another --data directory.`,
   );

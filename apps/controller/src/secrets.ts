@@ -3,7 +3,7 @@
  * never reaches a log, an argument or an answer.
  */
 import { createHmac, hkdfSync, type KeyObject, randomBytes } from "node:crypto";
-import { chmod, mkdir, open, readFile, rename } from "node:fs/promises";
+import { chmod, mkdir, open, readFile, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { FleetTies } from "@bulkhead/db";
 import { generateKey, keyFingerprint, privateKeyText, readPrivateKey } from "@bulkhead/protocol";
@@ -134,6 +134,9 @@ export async function writeSecret(file: string, text: string): Promise<void> {
   try {
     await handle.writeFile(text);
     await handle.sync();
+  } catch (error) {
+    await rm(temporary, { force: true });
+    throw error;
   } finally {
     await handle.close();
   }

@@ -1,12 +1,14 @@
 /** A controller that the machine does not let start says why in one sentence, and leaves nothing behind. */
+
 import { existsSync } from "node:fs";
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { silentLogger, systemClock } from "@bulkhead/runtime";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { startController } from "./controller.ts";
+import { explainFault } from "./system-faults.ts";
 
 let root = "";
 beforeAll(async () => {
@@ -45,4 +47,12 @@ it("refuses a directory that cannot be, and a certificate that is not there", as
   const tls = { certificate: join(root, "none.crt"), key: join(root, "none.key") };
   await expect(start({ tls })).rejects.toThrow(/cannot be read: ENOENT. Correct its name/);
   expect(existsSync(dataDir())).toBe(false);
+});
+
+it("names the data directory when a write finds the disk full", async () => {
+  const error: unknown = await writeFile("/dev/full", "key").catch((thrown: unknown) => thrown);
+  expect(explainFault(error, "/srv/data")).toHaveProperty(
+    "message",
+    expect.stringMatching(/cannot be written: the disk is full\. Free/),
+  );
 });

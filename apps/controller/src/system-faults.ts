@@ -15,8 +15,10 @@ const files: Record<string, string> = {
 };
 
 /** The error itself when it is none of these. */
-export function explainFault(error: unknown): unknown {
-  const { code = "", path } = (error instanceof Error ? error : {}) as NodeJS.ErrnoException;
+export function explainFault(error: unknown, dataDir?: string): unknown {
+  const { code = "", path: named } = (error instanceof Error ? error : {}) as NodeJS.ErrnoException;
+  // A disk is found full when an open file is written, and that error names no path.
+  const path = named ?? (code === "ENOSPC" || code === "EDQUOT" ? dataDir : undefined);
   const why = files[code];
   return why === undefined || path === undefined
     ? error

@@ -150,10 +150,14 @@ class Keeper implements Claim {
 
   /** Says a word ten times in the span after which the server would end the session. */
   #keep(client: pg.Client, backend: string): void {
+    let isAnswered = true;
     const beat = setInterval(() => {
+      if (!isAnswered) return;
+      isAnswered = false;
       const sentAt = Date.now();
       client.query("select 1").then(
         () => {
+          isAnswered = true;
           this.#heardAt = sentAt;
         },
         () => this.#broken(client),

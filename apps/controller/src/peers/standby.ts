@@ -11,6 +11,7 @@ import { Lookout, NewerDatabase, refuseNewer } from "@bulkhead/db";
 import { CannotStart } from "../cannot-start.ts";
 import { type DatabaseOptions, DatabaseTaken, type TakenDatabase, takeDatabase } from "../database.ts";
 import type { Doors, Readiness } from "../http/doors.ts";
+import { explainFault } from "../system-faults.ts";
 import { dialChannel, silenceMsMax } from "./channel.ts";
 import {
   type Greeting,
@@ -90,8 +91,10 @@ export class Standby {
         this.#active = roster === null ? null : (JSON.parse(roster) as StoredRoster).active;
         refuseNewer(migrations);
         this.#whyUnfit = null;
-        if (isFree && performance.now() >= yieldUntil)
+        if (isFree && performance.now() >= yieldUntil) {
+          this.#active = null;
           return await takeDatabase({ ...this.#options, patienceMs: 0 });
+        }
       } catch (error) {
         // Another standby was quicker.
         if (error instanceof DatabaseTaken) continue;
@@ -138,7 +141,10 @@ export class Standby {
       this.#hasJoined = true;
       this.#whyApart = null;
       doors.serve(relayTo(session, trustedProxies));
-      await onJoined(access).catch((error: unknown) => this.stop(new CannotStart(errorText(error))));
+      await onJoined(access).catch((error: unknown) => {
+        this.stop(new CannotStart(errorText(explainFault(error, this.#options.dataDir))));
+        throw error;
+      });
       log.info({ active }, "this controller is a standby");
       const closed = new AbortController();
       session.once("close", () => closed.abort());

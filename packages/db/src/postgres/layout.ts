@@ -29,7 +29,8 @@ const ownerFile = "pg.password";
 /** The password of the database owner (or the one in `name`), or null before the first start. */
 export function readPassword(secretsDir: string, name = ownerFile): string | null {
   const file = join(secretsDir, name);
-  return existsSync(file) ? readFileSync(file, "utf8").trim() : null;
+  // A full disk leaves an empty file.
+  return (existsSync(file) && readFileSync(file, "utf8").trim()) || null;
 }
 
 /** Makes the password: 0600 in a 0700 directory. */
