@@ -52,10 +52,9 @@ export function networkOf({ address, prefixLength }: Cidr): Cidr {
 
 /** Four bytes, or null. Leading zeros are refused: some parsers read them as octal. */
 export function parseIpv4(text: string): [number, number, number, number] | null {
-  const parts = text.split(".");
-  if (parts.length !== 4 || !parts.every((part) => /^(0|[1-9]\d{0,2})$/.test(part))) return null;
-  const [a, b, c, d] = parts.map(Number);
-  if (a === undefined || b === undefined || c === undefined || d === undefined) return null;
+  const parts = /^(0|[1-9]\d{0,2})\.(0|[1-9]\d{0,2})\.(0|[1-9]\d{0,2})\.(0|[1-9]\d{0,2})$/.exec(text);
+  if (parts === null) return null;
+  const [a, b, c, d] = [Number(parts[1]), Number(parts[2]), Number(parts[3]), Number(parts[4])];
   return Math.max(a, b, c, d) > 255 ? null : [a, b, c, d];
 }
 
@@ -65,7 +64,7 @@ function formatIpv4(bytes: readonly number[]): string {
 
 function addressBits(canonical: string): { value: bigint; width: number } | null {
   const v4 = parseIpv4(canonical);
-  if (v4 !== null) return { value: v4.reduce((sum, byte) => (sum << 8n) | BigInt(byte), 0n), width: 32 };
+  if (v4 !== null) return { value: BigInt(v4.reduce((sum, byte) => sum * 256 + byte)), width: 32 };
   const v6 = parseIpv6(canonical);
   return v6 === null
     ? null

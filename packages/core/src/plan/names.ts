@@ -6,7 +6,8 @@ import type { Intent, Inventory, MscsIntent, RuleIntent, WlbsIntent } from "./ty
 /** The intent with the names under which the nodes are enrolled: WEB-2 in the file is the node web-2. */
 export function withEnrolledNames(intent: Intent, inventory: Inventory): Intent {
   const enrolled = inventory.nodes.map(({ name }) => name);
-  const named = (name: string) => findName(enrolled, name) ?? name;
+  const exact = new Set(enrolled);
+  const named = (name: string) => (exact.has(name) ? name : (findName(enrolled, name) ?? name));
   return {
     wlbs: mapValues(intent.wlbs, (cluster) => withHosts(cluster, named)),
     mscs: mapValues(intent.mscs, (pair) => withMembers(pair, named)),

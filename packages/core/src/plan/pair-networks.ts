@@ -84,6 +84,7 @@ function onlySubnet(intent: Intent, inventory: Inventory, cluster: string): stri
   if (pair === undefined) return null;
   const wanted = groupSubnets(pair);
   const candidates = wanted.length > 0 ? wanted : fixedSubnets(intent, inventory, pair.nodes[0] ?? "");
+  if (candidates.length < 2) return candidates[0] ?? null;
   const isShared = (subnet: string) =>
     pair.nodes.every((node) => addressIn(intent, inventory, { node, subnet }) !== null);
   return candidates.find(isShared) ?? candidates[0] ?? null;
