@@ -154,8 +154,9 @@ export class LinkSession {
   }
 
   #passPulse(sentAt: number, text: string): boolean {
+    this.#gate.keep(text);
     const read = () => {
-      const frame = parseToController(text);
+      const frame = parseToController(this.#gate.kept);
       if (frame.ok && frame.value.type === "status") return frame.value.status;
       this.close(frame.ok ? "another frame than it seemed" : frame.problem);
       return null;

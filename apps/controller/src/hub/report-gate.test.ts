@@ -18,3 +18,11 @@ it("lets a report through when it says something new, and not when only figures 
   expect(gate.sameSince(frame(6, { state: "draining" }), 2_200)).toBeNull();
   expect(gate.sameSince(JSON.stringify({ type: "event" }), 2_300)).toBeNull();
 });
+
+it("keeps the last report whole, whether it is longer or shorter than the one before", () => {
+  const gate = new ReportGate();
+  for (const text of ["short", "Zürich ".repeat(500), "é"]) {
+    gate.keep(text);
+    expect(gate.kept).toBe(text);
+  }
+});

@@ -45,7 +45,8 @@ function dialPlain(agent: SimulatedAgent, url: string): Promise<void> {
         link.send(JSON.stringify({ type: "bundleResult", generation: payload.generation, accepted: true }));
         answeredAt.push(Date.now());
       },
-      onClose() {},
+      // It would dial for ever, beside what is measured next.
+      onClose: (_reason, code) => void (code !== undefined && link.close()),
     });
   });
 }

@@ -3,7 +3,7 @@
  * protocol, each side in processes of its own.
  */
 import { once } from "node:events";
-import { chmodSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { chmodSync, cpSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
@@ -66,6 +66,7 @@ class Bench {
     await this.#rest();
     await this.#console();
     await this.#deployment();
+    await this.#takeover();
   }
 
   async end(): Promise<void> {
@@ -73,11 +74,11 @@ class Bench {
     await this.#controller.stop();
   }
 
-  #startController(port = 0): BenchController {
+  #startController(port = 0, name = "controller"): BenchController {
     // As `npm start` and the package start it.
     const nodeWords = ["--max-semi-space-size=16"];
     if (values.profile) nodeWords.push("--cpu-prof", `--cpu-prof-dir=${values.profile}`);
-    return new BenchController(join(this.#directory, "controller"), this.#databaseUrl, { port, nodeWords });
+    return new BenchController(join(this.#directory, name), this.#databaseUrl, { port, nodeWords });
   }
 
   #plans(): void {
@@ -222,8 +223,33 @@ class Bench {
     this.#tell("restart", "arrivals missing in the audit log", { unit: "events", value: lost, atMost: 0 });
   }
 
+  async #takeover(): Promise<void> {
+    say("The controller is killed in a deployment, and a standby takes over");
+    cpSync(join(this.#directory, "controller/secrets"), join(this.#directory, "standby/secrets"), {
+      recursive: true,
+    });
+    const standby = this.#startController(0, "standby");
+    await standby.ready();
+    const { isDone } = await this.#deploy("none", async () => {
+      const killedAt = Date.now();
+      await this.#controller.stop("SIGKILL");
+      this.#controller = standby;
+      const { welcomeAt } = await this.#until((view) => view.welcomeAt.every((at) => at > killedAt), 180);
+      const seconds = welcomeAt.map((at) => ((at > killedAt ? at : Date.now()) - killedAt) / 1_000);
+      this.#tell("takeover", "from the kill until the first agent is back", {
+        unit: "s",
+        value: Math.min(...seconds),
+      });
+      this.#tell("takeover", "until all are", { unit: "s", value: Math.max(...seconds), atMost: 5 });
+    });
+    this.#tell("takeover", "failed", { unit: "deployments", value: isDone ? 0 : 1, atMost: 0 });
+  }
+
   /** Plans and carries out; `planMs` is what the plan alone takes. */
-  async #deploy(affinity: "none" | "single"): Promise<{ planMs: number; seconds: number }> {
+  async #deploy(
+    affinity: "none" | "single",
+    meanwhile?: () => Promise<void>,
+  ): Promise<{ planMs: number; seconds: number; isDone: boolean }> {
     const begin = performance.now();
     const plan = await this.#call<PlanView>("plans.create", {
       yaml: fleetText(count, affinity),
@@ -233,13 +259,14 @@ class Bench {
     const planned = performance.now();
     const order = { planId: plan.id, hash: plan.hash };
     let deployment = await this.#call<DeploymentView>("deployments.start", order);
+    await meanwhile?.();
     while (deployment.state === "running") {
       await pause(250);
       deployment = await this.#call<DeploymentView>("deployments.get", { id: deployment.id }, "GET");
     }
     const seconds = (performance.now() - planned) / 1_000;
     if (deployment.state !== "done") say(`after ${seconds.toFixed(1)} s: ${deployment.why?.slice(0, 500)}`);
-    return { planMs: planned - begin, seconds };
+    return { planMs: planned - begin, seconds, isDone: deployment.state === "done" };
   }
 
   /** Of the controller, in per cent of a core. */

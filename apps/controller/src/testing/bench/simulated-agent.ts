@@ -32,6 +32,14 @@ export class SimulatedAgent extends FakeAgent {
     super({ baseUrl, address, machineId: `machine-${address}`, timing: defaultLinkTiming, statusEveryMs });
     this.#reports = reports;
     this.#from = from;
+    this.speaker = {
+      instance: address,
+      machineId: `machine-${address}`,
+      hostname: address,
+      address,
+      controller: baseUrl,
+    };
+    this.followsAddresses = true;
   }
 
   override report(): void {

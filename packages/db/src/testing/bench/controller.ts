@@ -77,8 +77,8 @@ export class BenchController {
     return (performance.now() - begin) / 1_000;
   }
 
-  async stop(): Promise<void> {
-    this.#process.kill("SIGTERM");
+  async stop(signal: NodeJS.Signals = "SIGTERM"): Promise<void> {
+    this.#process.kill(signal);
     await once(this.#process, "exit");
   }
 
