@@ -47,7 +47,7 @@ export function Controllers() {
       ) : null,
   };
   return (
-    <Section title="Controllers" note="All of them answer. If the active one ends, a standby takes over.">
+    <Section title="Controllers" note="If the active one ends, a standby takes over.">
       <TroubleNotice error={forget.error ?? list.error} />
       <DataTable
         label="Controllers"
