@@ -122,7 +122,11 @@ it("goes on with a deployment when the active one is killed in the middle of it"
   const applied = bulkhead(["apply", "-f", join(root, "fleet.yaml"), "--json"]);
   // Nobody reports to be well yet, so the others wait for the first host.
   await eventually(() => expect(served()).toBeGreaterThan(0));
-  await rig.query("deployments.list", {});
+  // Until its answer is stored, the next controller would rightly send the policy again.
+  await eventually(async () => {
+    const [deployment] = (await rig.query<DeploymentView[]>("deployments.list", {})).data;
+    expect(deployment?.nodes.find(({ node }) => node === "web-1")?.state).toBe("accepted");
+  });
   first.child.kill("SIGKILL");
   await first.ended;
   expect(served()).toBe(1);
