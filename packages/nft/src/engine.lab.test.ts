@@ -53,6 +53,18 @@ describe.skipIf(!canBuildSegments())("the engine", () => {
     });
   });
 
+  test("a new plane that meets somebody else's change puts the tables back, and says so", async () => {
+    const every = (nth: number) =>
+      next({ tables: [planeTable((bucket) => (bucket % nth === 0 ? MARK.owned : MARK.foreign))] });
+    await set(every(2));
+    expect(await host.ask("timesPutBack")).toBe(0);
+    host.sh("nft delete table netdev bulkhead");
+    const last = every(3);
+    await set(last);
+    expect(await host.ask("timesPutBack")).toBe(1);
+    expect(await set(last)).toBe(false);
+  });
+
   test("puts the VIP and the cluster MAC on the interface", () => {
     expect(carried()).toContain(`${vip}/32`);
     expect(carried()).toContain(mac);

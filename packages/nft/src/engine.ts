@@ -47,6 +47,8 @@ export interface EngineOptions {
   shell?: NftShell;
   /** For renewals by packets; null = all through nft. */
   openLoopback?: OpenLoopback | null;
+  /** A new plane has met tables that somebody else had changed. After it, no repair would find that. */
+  onPutBack?: () => void;
 }
 
 export class NftEngine implements DataPlaneEngine {
@@ -55,6 +57,7 @@ export class NftEngine implements DataPlaneEngine {
   readonly #packets: PacketRenewals;
   readonly #lease: Lease;
   readonly #observer: Observer;
+  readonly #onPutBack: (() => void) | undefined;
   readonly #asker = new Asker();
   #applied: DataPlane | null = null;
   /** What this host has added to interfaces; undefined = not looked yet what an earlier process has left. */
@@ -66,7 +69,12 @@ export class NftEngine implements DataPlaneEngine {
   /** Installs and removals go one after the other; lease renewals overtake them. */
   #queue: Promise<unknown> = Promise.resolve();
 
-  constructor({ shell = new InteractiveNft(installLimitMs), openLoopback = null }: EngineOptions = {}) {
+  constructor({
+    shell = new InteractiveNft(installLimitMs),
+    openLoopback = null,
+    onPutBack,
+  }: EngineOptions = {}) {
+    this.#onPutBack = onPutBack;
     this.#shell = shell;
     this.#tables = new Tables(this.#shell);
     this.#packets = new PacketRenewals(openLoopback);
@@ -163,7 +171,9 @@ export class NftEngine implements DataPlaneEngine {
   async #carryOut(plane: DataPlane, change: PresenceChange): Promise<boolean> {
     for (const item of change.gone) await removeItem(item);
     const notes = change.noted.map(noteOf);
-    const isChanged = await this.#tables.change(renderRuleset(plane, this.#factsOf(plane), notes));
+    const isNextPlane = this.#applied !== null && this.#applied.generation < plane.generation;
+    const wanted = renderRuleset(plane, this.#factsOf(plane), notes);
+    const isChanged = await this.#tables.change(wanted, isNextPlane ? this.#onPutBack : undefined);
     for (const item of change.added) await addItem(item);
     return isChanged;
   }

@@ -24,21 +24,28 @@ export class Tables {
     this.#current = existing;
   }
 
-  /** True when something had to be changed. Rejects when the kernel refuses it; all is as before then. */
-  async change(wanted: Ruleset): Promise<boolean> {
+  /**
+   * True when something had to be changed. Rejects when the kernel refuses it; all is as before then. `onPutBack` is called if somebody else
+   * had changed the tables.
+   */
+  async change(wanted: Ruleset, onPutBack?: () => void): Promise<boolean> {
     const before = this.#current;
+    let wasChanged = false;
     if (before) {
       const lines = scriptFor(before, wanted);
       if (lines.length === 0) return false;
-      if (await this.#tryShell(lines)) {
+      const answer = await this.#tryShell(lines);
+      if (answer === "") {
         this.#current = wanted;
         return true;
       }
+      wasChanged = onPutBack !== undefined && answer !== null && !(await this.isIntact());
     }
     // Something is not as we thought: all anew.
     const result = await withScript(scriptFor(null, wanted), (path) => runTool("nft", ["-f", path]));
     if (result.status !== 0) throw new Error(`nft rejects the ruleset: ${complaint(result)}`);
     this.#current = wanted;
+    if (wasChanged) onPutBack?.();
     return true;
   }
 
@@ -67,13 +74,13 @@ export class Tables {
     if (result.status !== 0) throw new Error(`nft cannot remove the tables: ${complaint(result)}`);
   }
 
-  /** It prints nothing when it succeeds. */
-  async #tryShell(lines: readonly string[]): Promise<boolean> {
+  /** It prints nothing when it succeeds. Null: it did not answer. */
+  async #tryShell(lines: readonly string[]): Promise<string | null> {
     try {
       const include = (path: string): Promise<string> => this.#shell.request([`include "${path}"`]);
-      return (await withScript(lines, include)).trim() === "";
+      return (await withScript(lines, include)).trim();
     } catch {
-      return false;
+      return null;
     }
   }
 }

@@ -28,7 +28,7 @@ export interface KernelLaneOptions {
   beforeRemoval(): Promise<void>;
 }
 
-const putBack =
+export const putBack =
   "the data plane had been changed by somebody else and was put back; look who flushes nftables or addresses";
 
 export class KernelLane {

@@ -10,6 +10,7 @@ import { NftEngine } from "@bulkhead/nft";
 import { type Logger, systemClock } from "@bulkhead/runtime";
 import type { FromThread, ThreadData, ToThread } from "./calls.ts";
 import { WlbsDriver } from "./driver.ts";
+import { putBack } from "./kernel-lane.ts";
 
 const port = parentPort;
 if (port === null) throw new Error("This program runs in a thread of the WLBS agent and not by itself.");
@@ -42,7 +43,7 @@ const driver = new WlbsDriver(
     log: logger(),
     openBeats,
     openDirect,
-    engine: new NftEngine({ openLoopback }),
+    engine: new NftEngine({ openLoopback, onPutBack: () => logger().warn({}, putBack) }),
     rest: (forMs) => void Atomics.wait(sleepCell, 0, 0, forMs),
   },
   {

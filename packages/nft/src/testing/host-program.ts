@@ -24,8 +24,15 @@ const countingShell = {
 };
 /** How the engine renews: by packets, or all through nft. */
 let way: "packets" | "nft" = "packets";
+let timesPutBack = 0;
 const newEngine = (): NftEngine =>
-  new NftEngine({ shell: countingShell, openLoopback: way === "packets" ? openLoopback : null });
+  new NftEngine({
+    shell: countingShell,
+    openLoopback: way === "packets" ? openLoopback : null,
+    onPutBack: () => {
+      timesPutBack += 1;
+    },
+  });
 let engine = newEngine();
 
 /** Marks travel as plain lists. */
@@ -129,6 +136,7 @@ serveCommands({
         socket.close(() => resolve(true)),
       );
     }),
+  timesPutBack: () => timesPutBack,
   renewalsByNft: () => renewalsByNft,
   counters: () => engine.counters(),
   connections: () => engine.connections(),
