@@ -1,4 +1,4 @@
-/** An admin sets up who is told of incidents, and sees what the receiver answers. */
+/** An admin sets up who is notified of incidents, and sees what the receiver answers. */
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";

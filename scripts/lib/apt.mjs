@@ -45,7 +45,7 @@ export async function installSystemPackages({ packages, purpose, assumeYes }) {
   const command = `apt-get install --no-install-recommends ${list}`;
   if (!(await canInstall())) {
     say(
-      `\n  Missing for ${purpose}: ${list}\n  Cure: sudo ${command}   (Debian, Ubuntu; elsewhere the same programs)\n`,
+      `\n  Missing for ${purpose}: ${list}\n  How to fix: sudo ${command}   (Debian, Ubuntu; elsewhere the same programs)\n`,
     );
     return false;
   }
@@ -61,7 +61,7 @@ export async function installSystemPackages({ packages, purpose, assumeYes }) {
   );
   if (problem === null) return true;
   say(
-    `${problem.message}\n  Cure: see what ${command} says, then start again. Without them ${purpose} does not run.\n`,
+    `${problem.message}\n  How to fix: see what ${command} says, then start again. Without them ${purpose} does not run.\n`,
   );
   return false;
 }

@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { errorText, refusalLine } from "@bulkhead/core/fleet";
 import type { MscsAct } from "@bulkhead/core/mscs";
 import { type CommandResult, type CommandVerb, parseMscsOrder } from "@bulkhead/protocol";
-import type { Given, Taken } from "./acts/desk.ts";
+import type { Given, Taken } from "./acts/order-runner.ts";
 import { driftAdoption } from "./foreign/drift-adoption.ts";
 import { answerAgents, answerInspect, type InspectContext } from "./inspect/answers.ts";
 import type { Member } from "./member.ts";

@@ -4,7 +4,7 @@ import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { execute, executeOk } from "@bulkhead/pacemaker";
 import { readOrNull } from "./engine/files.ts";
-import { outside } from "./outside.ts";
+import { outside } from "./outside-sandbox.ts";
 
 /** In the agent's bundle they lie beside it; on a checkout beside its sources. */
 const shipped = fileURLToPath(

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { generateKey } from "@bulkhead/protocol";
 import { askLocalServer } from "@bulkhead/runtime";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { isEnrolled } from "./standing.ts";
+import { isEnrolled } from "./enrolment-state.ts";
 import { Bench, machineId, mscsForUs, none, wlbsPolicy } from "./testing/agent-bench.ts";
 import { until } from "./testing/fake-controller.ts";
 

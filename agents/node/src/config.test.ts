@@ -24,7 +24,7 @@ it("offers metrics on loopback unless told otherwise", () => {
   expect(loadConfig(path)).toMatchObject({ value: { metrics: null } });
 });
 
-it("keeps what the admin has written when the node is enrolled anew", () => {
+it("keeps what the admin has written when the node is enrolled again", () => {
   const metrics = { address: "::1", port: 9600 };
   storeConfig(path, { controllers });
   writeFileSync(path, JSON.stringify({ controllers, metrics }));

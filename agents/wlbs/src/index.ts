@@ -1,6 +1,6 @@
 /** The WLBS half of the agent: heartbeats, convergence and the kernel's data plane of one host. */
 import type { CreateHalf } from "@bulkhead/runtime";
-import { precedeServices } from "./precedence.ts";
+import { precedeServices } from "./process-priority.ts";
 import { realPorts } from "./real-ports.ts";
 import { wlbsHalf } from "./wlbs-half.ts";
 

@@ -5,8 +5,8 @@ import { DriverThread } from "./driver/driver-thread.ts";
 import { readLink } from "./link.ts";
 import { offerMetrics } from "./metrics/metrics-server.ts";
 import type { WlbsPorts } from "./ports.ts";
-import { preferThread } from "./precedence.ts";
 import { runCheck } from "./probes/run-check.ts";
+import { preferThread } from "./process-priority.ts";
 
 /** `program`: what runs in the driver's thread. */
 export function realPorts(program: URL): WlbsPorts {

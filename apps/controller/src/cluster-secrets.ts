@@ -9,8 +9,8 @@ import type { KeyRotation } from "@bulkhead/api";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import type { BundleSecrets } from "@bulkhead/protocol";
 import { CannotStart } from "./cannot-start.ts";
+import { Mutex } from "./mutex.ts";
 import { readIfPresent, writeSecret } from "./secrets.ts";
-import { Turns } from "./turns.ts";
 import { isNearEnd, type KeyedCertificate, makeAuthority, makeCertificate } from "./witness-certificates.ts";
 
 /** Progress of a key change as it outlives a restart. */
@@ -48,7 +48,7 @@ export class ClusterSecrets {
   readonly #file: string;
   #stored: Stored = { heartbeatKeys: {}, corosyncAuthkeys: {} };
   readonly #nowMs: () => number;
-  readonly #certificates = new Turns();
+  readonly #certificates = new Mutex();
   #saved: Promise<void> = Promise.resolve();
   #copy: SharedCopy | null = null;
 

@@ -50,7 +50,7 @@ it("one is made, tried and removed, and its secret is seen nowhere", async () =>
   ]);
   expect(JSON.stringify([data, records.data])).not.toContain("sesame");
   expect((await bulkhead(["alerts", "remove", "duty"])).code).toBe(0);
-  expect((await bulkhead(["alerts"])).out).toContain("Nobody is told of incidents yet");
+  expect((await bulkhead(["alerts"])).out).toContain("Nobody is notified of incidents yet");
 });
 
 it.each([

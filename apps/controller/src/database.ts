@@ -92,7 +92,7 @@ async function claimFor(url: string, { log, onDatabaseLost, patienceMs }: Databa
         isTaken: true,
         message: `Another controller has taken over (${who}): start this one again, and it becomes a standby.`,
       }),
-    onRetaken: () => log.warn({}, "the connection that holds the database broke; it is held anew"),
+    onRetaken: () => log.warn({}, "the connection that holds the database broke; it is held again"),
   });
   if ("release" in claim) return claim;
   throw new DatabaseTaken(claim);
@@ -203,6 +203,6 @@ async function refuseLostPassword(dataDir: string, secretsDir: string): Promise<
   if (traces.every((text) => text === null)) return;
   if ((await readIfPresent(join(secretsDir, "pg.password")))?.trim()) return;
   throw new CannotStart(
-    `${secretsDir} is missing or not complete: without its pg.password the database cannot be opened. Copy the whole directory back from a backup, or begin anew with another --data directory.`,
+    `${secretsDir} is missing or not complete: without its pg.password the database cannot be opened. Copy the whole directory back from a backup, or start over with another --data directory.`,
   );
 }

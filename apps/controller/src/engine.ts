@@ -25,12 +25,13 @@ import { AgentHub } from "./hub/hub.ts";
 import { IncidentWatch } from "./incidents/incident-watch.ts";
 import { troublesOf } from "./incidents/troubles.ts";
 import { WorkBook } from "./incidents/work-book.ts";
+import { TwinBook } from "./live/cloned-machines.ts";
 import { ChangeFeed } from "./live/feed.ts";
 import { Figures } from "./live/figures.ts";
 import { LiveFleet } from "./live/live-fleet.ts";
 import { FleetPicture } from "./live/snapshot.ts";
-import { TwinBook } from "./live/twins.ts";
 import type { Figures as FleetFigures } from "./metrics/readings.ts";
+import { Mutex } from "./mutex.ts";
 import type { Roster } from "./peers/roster.ts";
 import type { Secrets } from "./secrets.ts";
 import { auditService } from "./services/audit.ts";
@@ -46,7 +47,6 @@ import { tokensService } from "./services/tokens.ts";
 import { wlbsService } from "./services/wlbs.ts";
 import { workService } from "./services/work.ts";
 import { StateWatch } from "./state-watch.ts";
-import { Turns } from "./turns.ts";
 import { AgentUpdates } from "./updates/agent-updates.ts";
 import { servedRelease } from "./updates/served-release.ts";
 import { World } from "./world.ts";
@@ -153,8 +153,8 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   const rollouts = new Rollouts({ db, bundles, hub, roster, live, feed, clock, log });
   const reportedGeneration = (node: string) => hub.appliedGeneration(node);
   const { clusterSecrets } = options;
-  const bundleTurns = new Turns();
-  const applier = { db, world, live, clock, clusterSecrets, signingKey, bundleTurns, reportedGeneration };
+  const bundleMutex = new Mutex();
+  const applier = { db, world, live, clock, clusterSecrets, signingKey, bundleMutex, reportedGeneration };
   const rotations = new KeyRotations({ applier, rollouts, isOnline: (node) => hub.isOnline(node), log });
   const reissuer = new Reissuer({ applier, db, rollouts, live, clock, log });
   await Promise.all([world.refresh(), bundles.open(db)]);
@@ -264,7 +264,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     isReporting: (node) => hub.isOnline(node),
     async onEnrolled(node) {
       await world.refresh();
-      hub.drop(node, `${node} has enrolled anew`);
+      hub.drop(node, `${node} has enrolled again`);
       live.forget(node);
     },
   };

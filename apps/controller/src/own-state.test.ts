@@ -102,7 +102,7 @@ it("asks for the keys of clusters, and makes new ones only on purpose", async ()
   await (await start("first")).stop();
 });
 
-it("does not begin anew beside the traces of a database whose secrets are gone", async () => {
+it("does not start over beside the traces of a database whose secrets are gone", async () => {
   for (const trace of ["cli-token", "postgres/PG_VERSION"]) {
     const name = `lost-${basename(trace)}`;
     await mkdir(join(root, name, dirname(trace)), { recursive: true });

@@ -2,8 +2,8 @@
 import type { WlbsSnapshot } from "@bulkhead/api";
 import { mscsClusterCondition, wlbsClusterCondition, wlbsHostCondition } from "@bulkhead/api/conditions";
 import { beforeAll, expect, it } from "vitest";
-import { calmed } from "./incidents/calmed.ts";
 import { troublesOf } from "./incidents/troubles.ts";
+import { calmed } from "./incidents/under-planned-work.ts";
 import { commandLine } from "./testing/command-line.ts";
 import type { Outputs } from "./testing/rig.ts";
 import { eventually, startStory } from "./testing/story.ts";

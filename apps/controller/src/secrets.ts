@@ -53,7 +53,7 @@ async function refuseForeignKeys(
   const key = keyText === null ? null : readPrivateKey(keyText, "ed25519");
   const own = key?.ok ? keyFingerprint(key.value) : null;
   const fleet = `the ${nodes === 1 ? "node" : `${nodes} nodes`} of this database`;
-  const cure = `Copy the whole directory secrets/ of the controller that had this database to ${directory}. To begin anew on purpose, with every node enrolled again, give an empty database and another --data directory.`;
+  const cure = `Copy the whole directory secrets/ of the controller that had this database to ${directory}. To start over on purpose, with every node enrolled again, give an empty database and another --data directory.`;
   if (keyText === null)
     throw new CannotStart(`${directory} lacks signing.key, the only key that ${fleet} will obey. ${cure}`);
   if (own !== null && keyId !== null && own !== keyId)

@@ -5,9 +5,9 @@
 import type { NodePolicy, Plan } from "@bulkhead/core/plan";
 import { type Db, Groups, type NodeRow, type NodeTold, type PlanRow } from "@bulkhead/db";
 import { mscsPairs, wlbsClusters } from "./clusters.ts";
-import type { Stray } from "./hub/strays.ts";
+import type { Stray } from "./hub/unknown-policies.ts";
 import type { ChangeFeed } from "./live/feed.ts";
-import { Turns } from "./turns.ts";
+import { Mutex } from "./mutex.ts";
 
 export interface AppliedPlan {
   row: PlanRow;
@@ -20,7 +20,7 @@ export class World {
   readonly #db: Pick<Db, "nodes" | "intent" | "telemetry">;
   readonly #feed: ChangeFeed;
   readonly #telemetry: Groups<NodeTold>;
-  readonly #turns = new Turns();
+  readonly #mutex = new Mutex();
   #next: Promise<void> | null = null;
   #nodes = new Map<string, NodeRow>();
   /** What nodes have told while the database was being read: the answer may lack it. */
@@ -97,7 +97,7 @@ export class World {
   /** Call it after every change that was committed. */
   refresh(): Promise<void> {
     // One that has not begun yet will see this change too.
-    this.#next ??= this.#turns.take(() => {
+    this.#next ??= this.#mutex.take(() => {
       this.#next = null;
       return this.#read();
     });

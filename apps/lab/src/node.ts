@@ -7,7 +7,7 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { baseEnvironment, enter } from "./enter.ts";
-import { emptyDisks, fillDisk } from "./filling.ts";
+import { emptyDisks, fillDisk } from "./full-disk.ts";
 import { nodePlaces, type Places } from "./places.ts";
 import { loseUnwritten } from "./power-cut.ts";
 import { childOf, continueAll, namedProcesses, signal, stopAll } from "./processes.ts";

@@ -1,4 +1,4 @@
-/** What the procedures about contact points need: where people are told of incidents. */
+/** What the procedures about contact points need: where people are notified of incidents. */
 import type { Contact, ContactSettings } from "@bulkhead/core/contacts";
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { Actor, Missing } from "./context.ts";

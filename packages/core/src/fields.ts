@@ -1,5 +1,5 @@
 /** Every table of fields and orders, and nothing else of the two tiers: what reads policies without carrying them out needs no more. */
-export * from "./later.ts";
+export * from "./agent-features.ts";
 export * from "./mscs/fields.ts";
 export * from "./mscs/orders/table.ts";
 export * from "./mscs/resources/types.ts";

@@ -1,5 +1,5 @@
 /** All schemas of what agents are given and what they report. `protocol` reads with them. */
-export * from "./fleet/offered.ts";
+export * from "./fleet/offered-policy.ts";
 export * from "./fleet/refusal.ts";
 export * from "./fleet/schema-parts.ts";
 export * from "./fleet/service.ts";

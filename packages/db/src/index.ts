@@ -1,7 +1,8 @@
 /** The database package: stores, embedded Postgres and migrations. The only package that knows Prisma. */
 export { type Claim, type ClaimOptions, claimDatabase, type Holder } from "./claim.ts";
+export { clusterKeysSetting, type FleetTies, keySetting, readTies } from "./controller-ties.ts";
 export { type CopiedRows, readCopy, writeCopy } from "./copy.ts";
-export { Groups } from "./groups.ts";
+export { Groups } from "./group-commit.ts";
 export { Lookout, rosterSetting } from "./lookout.ts";
 export { migrate, refuseNewer } from "./migrate.ts";
 export { type Db, openDatabase, type Tx } from "./open.ts";
@@ -24,4 +25,3 @@ export type {
   RevisionRow,
 } from "./stores/plans.ts";
 export type { SessionRow } from "./stores/sessions.ts";
-export { clusterKeysSetting, type FleetTies, keySetting, readTies } from "./ties.ts";

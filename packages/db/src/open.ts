@@ -6,7 +6,7 @@
 import type { AuditEvent, AuditFilter } from "@bulkhead/core/audit";
 import { type Client, type Connections, connect } from "./client.ts";
 import { readFigures } from "./figures.ts";
-import { Groups } from "./groups.ts";
+import { Groups } from "./group-commit.ts";
 import { isRetryable, refusalFromError } from "./refusals.ts";
 import { ChangeWithoutAudit, RefusedByDatabase } from "./refused.ts";
 import { commitEvents, insertEvents } from "./stores/audit/append.ts";
@@ -32,7 +32,7 @@ import { peopleReads, peopleWrites } from "./stores/people.ts";
 import { plannedWorkReads, plannedWorkWrites } from "./stores/planned-work.ts";
 import { deploymentReads, deploymentWrites, planReads, planWrites } from "./stores/plans.ts";
 import { sessionStore } from "./stores/sessions.ts";
-import { apiTokenReads, apiTokenWrites, settingReads, settingWrites } from "./stores/small.ts";
+import { apiTokenReads, apiTokenWrites, settingReads, settingWrites } from "./stores/tokens-and-settings.ts";
 
 const triesMax = 5;
 /** About a second of work. */

@@ -4,6 +4,7 @@
  */
 import { WebSocket } from "ws";
 import { backoffMs } from "./backoff.ts";
+import { wayProblem } from "./connection-problem.ts";
 import { closeReason, frameText, watchSilence } from "./link-socket.ts";
 import {
   defaultLinkTiming,
@@ -13,7 +14,6 @@ import {
   maxFrameBytes,
 } from "./link-types.ts";
 import { tunnelTo } from "./proxy.ts";
-import { wayProblem } from "./way-problem.ts";
 
 /** Opens the link and keeps it open until `close`. Throws when `urls` is empty or holds no ws/wss address. */
 export function createLinkClient(options: LinkClientOptions): LinkClient {

@@ -6,7 +6,7 @@ import { Agent, request as requestPlain } from "node:http";
 import { request as requestSecure, Agent as SecureAgent } from "node:https";
 import { BlockList, isIP, type Socket } from "node:net";
 import { type ConnectionOptions, connect as connectSecure } from "node:tls";
-import { wayProblem } from "./way-problem.ts";
+import { wayProblem } from "./connection-problem.ts";
 
 /** `process.env`, or a part of it. */
 export type Environment = Readonly<Record<string, string | undefined>>;

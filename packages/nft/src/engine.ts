@@ -10,8 +10,7 @@ import type {
   LeaseLeft,
   Observation,
 } from "@bulkhead/core/wlbs";
-import { Asker } from "./asker.ts";
-import { lookUpExisting } from "./existing.ts";
+import { lookUpExisting } from "./existing-rules.ts";
 import { readInterface } from "./interface-reader.ts";
 import { addItem, cutConnections, removeItem } from "./interface-tools.ts";
 import { Lease } from "./lease.ts";
@@ -27,6 +26,7 @@ import { type Ruleset, tableName } from "./ruleset/table.ts";
 import { readConnections } from "./sockets.ts";
 import { Tables } from "./tables.ts";
 import { runTool } from "./tool.ts";
+import { Asker } from "./vip-asker.ts";
 
 /** An announcement may be lost, and a new front host is without traffic until one has arrived. */
 const announceAgainMs = [200, 1_000];
@@ -137,7 +137,7 @@ export class NftEngine implements DataPlaneEngine {
     const change = await this.#presenceChange(plane, how.isRepair);
     const old = this.#tables.current;
     if (how.isRepair) this.#tables.adopt((await lookUpExisting()).ruleset);
-    // A base chain keeps its device: tables for another interface begin anew.
+    // A base chain keeps its device: tables for another interface start over.
     if (before && before.interface !== plane.interface) this.#tables.adopt(null);
     const isChanged = await this.#carryOut(plane, change).catch(async (error: unknown) => {
       await this.#rollBack(change, old).catch(() => undefined);

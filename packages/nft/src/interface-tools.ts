@@ -46,5 +46,5 @@ async function carryOut({ tool, line }: ToolCall, harmless: RegExp, deed: string
   if (result.status === 0 || (result.stderr !== "" && harmless.test(result.stderr))) return;
   const cure =
     cures.find(([refusal]) => refusal.test(result.stderr))?.[1] ?? "check the interface in the fleet file";
-  throw new Error(`Cannot ${deed}: ${complaint(result).replace(/\.+$/, "")}. Cure: ${cure}.`);
+  throw new Error(`Cannot ${deed}: ${complaint(result).replace(/\.+$/, "")}. How to fix: ${cure}.`);
 }

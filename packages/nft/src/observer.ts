@@ -8,7 +8,6 @@ import {
   type Observation,
   type PlaneRule,
 } from "@bulkhead/core/wlbs";
-import type { Asker } from "./asker.ts";
 import { listLease } from "./lease.ts";
 import type { NftShell } from "./nft-shell.ts";
 import { readBeats, readCounters, readKeys, readLeaseLeftMs, trafficOf } from "./readings.ts";
@@ -17,6 +16,7 @@ import type { HostFacts } from "./ruleset/facts.ts";
 import { addressesOf, stickyName, targetsOf } from "./ruleset/ground.ts";
 import { canProbe } from "./ruleset/probes.ts";
 import { tableName } from "./ruleset/table.ts";
+import type { Asker } from "./vip-asker.ts";
 
 /** How often the default host asks the segment who else has its VIPs: for each four of them, as every question is a broadcast. */
 const askEveryMs = 1_500;

@@ -6,7 +6,7 @@ import type { CibModel } from "@bulkhead/core/mscs";
 import { epochOf, inspectCib, isSameConfigurationEpoch } from "./cib/inspect.ts";
 import { mergeCib } from "./cib/merge.ts";
 import { EngineError } from "./errors.ts";
-import { createSight, readQuorum, type SightOptions } from "./live/sight.ts";
+import { createSight, readQuorum, type SightOptions } from "./live/read-live-state.ts";
 import { type Execute, execute, executeOk } from "./machine/execute.ts";
 import { createUnits } from "./machine/units.ts";
 import { createOrders } from "./orders.ts";

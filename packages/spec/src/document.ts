@@ -3,9 +3,9 @@ import { textFault } from "@bulkhead/core/fleet";
 import { type Document, isMap, isNode, isPair, isScalar, LineCounter, parseDocument, visit } from "yaml";
 import { writeAliasesOut } from "./aliases.ts";
 import { longCollection, overLimit, tooLong } from "./limits.ts";
+import { slipAround, type Words, withoutSlips } from "./lookalike-characters.ts";
 import { placeOf } from "./places.ts";
 import type { Problem } from "./problem.ts";
-import { slipAround, type Words, withoutSlips } from "./slips.ts";
 import { syntaxProblem } from "./syntax-words.ts";
 import { isParameter, keepTexts } from "./typed-text.ts";
 

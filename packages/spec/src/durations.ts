@@ -1,5 +1,5 @@
 /** `5m` where a field takes a plain number: its unit is the end of its name. */
-import type { Words } from "./slips.ts";
+import type { Words } from "./lookalike-characters.ts";
 
 const units: readonly { end: string; ms: number; name: string }[] = [
   { end: "Ms", ms: 1, name: "milliseconds" },

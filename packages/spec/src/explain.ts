@@ -3,11 +3,11 @@ import { sentence } from "@bulkhead/core/fleet";
 import { type Document, isMap, isScalar, isSeq, type LineCounter, type YAMLMap } from "yaml";
 import type { ZodError } from "zod";
 import { durationWords } from "./durations.ts";
-import type { LeftOut } from "./obvious.ts";
+import { slipIn, type Words } from "./lookalike-characters.ts";
+import type { LeftOut } from "./obvious-values.ts";
 import { keyOffset, offsetOf, type Path, placeOf } from "./places.ts";
 import type { Problem } from "./problem.ts";
 import { likelyField } from "./schema-fields.ts";
-import { slipIn, type Words } from "./slips.ts";
 import { joinedWords } from "./syntax-words.ts";
 
 /** More are not read by anybody; the rest comes with the next try. */

@@ -6,7 +6,7 @@ import type { Intent } from "@bulkhead/core/plan";
 import { Document, visit } from "yaml";
 import { fromMscs, pairIntent } from "./format-mscs.ts";
 import { fromWlbs } from "./format-wlbs.ts";
-import { slipAround } from "./slips.ts";
+import { slipAround } from "./lookalike-characters.ts";
 
 export function formatFleet(intent: Intent): string {
   return written({

@@ -2,7 +2,7 @@
 export { formatFleet, formatPair } from "./format.ts";
 export { heartbeatPresets } from "./intent-wlbs.ts";
 export { mergedText } from "./merge.ts";
-export { withOnly } from "./only.ts";
+export { withOnly } from "./only-clusters.ts";
 export { parseFleet } from "./parse.ts";
 
 export { fleetJsonSchema } from "./schema.ts";

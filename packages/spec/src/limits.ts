@@ -1,6 +1,6 @@
 /** Nesting and number in a fleet file, as `docs/fleet-file.md` states them. Its size is that of any text: `fleetFileMax` in core. */
 import { CST, type Document, Lexer, visit } from "yaml";
-import type { Words } from "./slips.ts";
+import type { Words } from "./lookalike-characters.ts";
 
 /** Brackets in brackets. A fleet file needs five levels. */
 const depthMax = 32;

@@ -1,5 +1,5 @@
 /** Tells a file that is something else, so that nobody corrects it line by line. */
-import type { Words } from "./slips.ts";
+import type { Words } from "./lookalike-characters.ts";
 
 const others: readonly [sign: RegExp, title: string][] = [
   [/^\s*(vrrp_instance|virtual_server|global_defs)\b/m, "a configuration of Keepalived"],

@@ -7,7 +7,7 @@ import { isMap } from "yaml";
 import { readDocument } from "./document.ts";
 import { explain, problemsMax } from "./explain.ts";
 import { toIntent } from "./intent.ts";
-import { acceptObvious, type LeftOut } from "./obvious.ts";
+import { acceptObvious, type LeftOut } from "./obvious-values.ts";
 import { strangerWords } from "./other-files.ts";
 import type { Problem } from "./problem.ts";
 import { fleetSchema } from "./schema.ts";

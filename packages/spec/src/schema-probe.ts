@@ -90,7 +90,7 @@ const script = z
     const line = args === undefined ? commandLine(command) : null;
     if (line === null) return;
     const cure = `Write command: ${line.program}, args: [${line.args.join(", ")}]. If all of it is the program's name, add args: [].`;
-    const message = "the program and its arguments stand here as one text";
+    const message = "the program and its arguments are written as one text";
     context.addIssue({ code: "custom", path: ["command"], message, params: { cure } });
   });
 

@@ -1,8 +1,8 @@
 /** What is wrong where a file is no YAML, in the words of the person who typed it. */
 import type { ErrorCode, YAMLError } from "yaml";
+import { slipIn, type Words } from "./lookalike-characters.ts";
 import type { Place } from "./places.ts";
 import type { Problem } from "./problem.ts";
-import { slipIn, type Words } from "./slips.ts";
 
 export function syntaxProblem(text: string, error: YAMLError, place: Place): Problem {
   const rows = text.split("\n");
@@ -47,7 +47,7 @@ export function joinedWords(key: string, value: string): Words {
 
 function tooMuch(character: string): Words {
   return {
-    message: `what begins with ${character} here does not belong to what stands before it`,
+    message: `what begins with ${character} here does not belong to what comes before it`,
     cure: "Remove it; or, if it is part of a text, put the whole text in quotes.",
   };
 }

@@ -3,7 +3,7 @@ import { errorText } from "@bulkhead/core/fleet";
 import type { MscsAct } from "@bulkhead/core/mscs";
 import type { PacemakerRunner } from "@bulkhead/pacemaker";
 import { sleep, type Waiting } from "../wait.ts";
-import type { ActBoard } from "./board.ts";
+import type { ActBoard } from "./act-store.ts";
 import type { ActPlan, ActStep } from "./plan.ts";
 
 const pollMs = 200;

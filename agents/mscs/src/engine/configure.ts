@@ -7,7 +7,7 @@ import { modelDigest } from "@bulkhead/pacemaker";
 import { sleep } from "../wait.ts";
 import type { EngineTools } from "./bring-up.ts";
 import { readOrNull, writeIfChanged } from "./files.ts";
-import { refuseToUndo } from "./hand-made.ts";
+import { refuseToUndo } from "./manual-changes.ts";
 import { retire } from "./retire.ts";
 
 /** So long the coordinator's agent has the first go; it may not have the new policy yet, or be away. */

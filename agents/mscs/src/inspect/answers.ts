@@ -2,7 +2,7 @@
 import { errorText } from "@bulkhead/core/fleet";
 import { describeAgent, type Execute, execute, installedAgents } from "@bulkhead/pacemaker";
 import { type CommandResult, parseMscsPolicy } from "@bulkhead/protocol";
-import { outside } from "../outside.ts";
+import { outside } from "../outside-sandbox.ts";
 import { type InspectOptions, inspectNode } from "./index.ts";
 
 type Args = Record<string, string>;

@@ -8,7 +8,7 @@ import {
 } from "@bulkhead/core/mscs";
 import { holdTcpPort } from "@bulkhead/net/port-test";
 import { runningDaemons, thisDistribution } from "@bulkhead/pacemaker";
-import { outside } from "../outside.ts";
+import { outside } from "../outside-sandbox.ts";
 import { withPostgresPrograms } from "../preflight/preflight.ts";
 import {
   agentFacts,

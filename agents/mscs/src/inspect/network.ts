@@ -16,7 +16,7 @@ import {
 import { testUdpPort } from "@bulkhead/net/port-test";
 import { nudge, tryConnect } from "@bulkhead/net/reach";
 import { type Execute, missingPrograms } from "@bulkhead/pacemaker";
-import { outside } from "../outside.ts";
+import { outside } from "../outside-sandbox.ts";
 import { said, textOf } from "./machine.ts";
 
 const answerMs = 1_000;

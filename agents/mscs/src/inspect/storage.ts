@@ -1,7 +1,7 @@
 /** Facts of the disks of `filesystem` resources, and of fencing, as seen from this node. */
 import type { DiskFact, FencingFact, MscsPolicy } from "@bulkhead/core/mscs";
 import type { Execute } from "@bulkhead/pacemaker";
-import { outside } from "../outside.ts";
+import { outside } from "../outside-sandbox.ts";
 import { textOf } from "./machine.ts";
 
 const fenceMs = 20_000;

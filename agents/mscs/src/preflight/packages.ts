@@ -1,7 +1,7 @@
 /** Installing what a pair's node needs, where the admin has allowed it (`"installPackages": true` in agent.json). */
 import type { Need } from "@bulkhead/core/fleet";
 import { type Execute, executeOk, thisDistribution } from "@bulkhead/pacemaker";
-import { outside } from "../outside.ts";
+import { outside } from "../outside-sandbox.ts";
 
 /** 53 packages took 24 s on a fast line; a slow mirror may need many times that. */
 const limitMs = 900_000;

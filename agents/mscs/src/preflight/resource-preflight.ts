@@ -12,7 +12,7 @@ import {
   withDependencies,
 } from "@bulkhead/core/mscs";
 import { execute, missingPrograms, thisDistribution } from "@bulkhead/pacemaker";
-import { outside } from "../outside.ts";
+import { outside } from "../outside-sandbox.ts";
 
 /** What tests replace. */
 export interface Machine {

@@ -68,7 +68,7 @@ export class BeatFrames {
       this.#tell(seen.filter(isUnheard).map(({ from, word }) => ({ address: from, word })));
     } catch (error) {
       if (!this.#hasFailed)
-        log.warn({ problem: errorText(error) }, "it cannot be told whether a firewall drops all heartbeats");
+        log.warn({ problem: errorText(error) }, "cannot check whether a firewall drops all heartbeats");
       this.#hasFailed = true;
     }
   }

@@ -20,7 +20,7 @@ import type { Clock, Logger } from "@bulkhead/runtime";
 import { DirectBeats } from "./direct-beats.ts";
 import { type Arrival, KeptBeats } from "./kept-beats.ts";
 import { Rejections } from "./rejections.ts";
-import { SteadyWall } from "./steady-wall.ts";
+import { SteadyWall } from "./steady-wall-clock.ts";
 
 const reopenMs = 1_000;
 /** Long enough for a policy to reach every host that can be reached. */

@@ -7,8 +7,8 @@ import { Worker } from "node:worker_threads";
 import { errorText } from "@bulkhead/core/fleet";
 import type { DataPlane, HostVerb, RuleTarget, RuleVerb, Wanted } from "@bulkhead/core/wlbs";
 import { type Clock, type Logger, startTaskLoop, type TaskLoop } from "@bulkhead/runtime";
-import type { CallName, FromThread, ToThread } from "./calls.ts";
 import type { Answer, Counted, Driver, DriverOwner, Finding, Orders, Sample } from "./driver-types.ts";
+import type { CallName, FromThread, ToThread } from "./thread-messages.ts";
 
 /** Asked once a second; this many unanswered questions in a row, and the thread stands still. */
 const silenceMax = 5;

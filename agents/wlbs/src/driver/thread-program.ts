@@ -8,9 +8,9 @@ import { errorText } from "@bulkhead/core/fleet";
 import { openBeats, openDirect, openLoopback } from "@bulkhead/net";
 import { NftEngine } from "@bulkhead/nft";
 import { type Logger, systemClock } from "@bulkhead/runtime";
-import type { FromThread, ThreadData, ToThread } from "./calls.ts";
 import { WlbsDriver } from "./driver.ts";
 import { putBack } from "./kernel-lane.ts";
+import type { FromThread, ThreadData, ToThread } from "./thread-messages.ts";
 
 const port = parentPort;
 if (port === null) throw new Error("This program runs in a thread of the WLBS agent and not by itself.");

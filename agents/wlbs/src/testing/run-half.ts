@@ -4,7 +4,7 @@ import { errorText } from "@bulkhead/core/fleet";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import type { BundleSecrets, CommandVerb } from "@bulkhead/protocol";
 import { type Half, type Logger, systemClock } from "@bulkhead/runtime";
-import { precedeServices } from "../precedence.ts";
+import { precedeServices } from "../process-priority.ts";
 import { realPorts } from "../real-ports.ts";
 import { wlbsHalf } from "../wlbs-half.ts";
 import { sharedMs } from "./tree.ts";

@@ -3,7 +3,7 @@
  * `suspend`, throws on `stop`, and ends on `resume`.
  */
 import { parentPort, workerData } from "node:worker_threads";
-import type { FromThread, ThreadData, ToThread } from "../driver/calls.ts";
+import type { FromThread, ThreadData, ToThread } from "../driver/thread-messages.ts";
 
 const { incarnation } = workerData as ThreadData;
 const tell = (message: FromThread): void => parentPort?.postMessage(message);

@@ -1,4 +1,4 @@
-/** `bulkhead alerts`: where people are told of incidents, and a test message. The options are the settings of each kind, as core has them. */
+/** `bulkhead alerts`: where people are notified of incidents, and a test message. The options are the settings of each kind, as core has them. */
 import fs from "node:fs";
 import type { ContactTest, ContactView } from "@bulkhead/api";
 import { type ContactField, type ContactKind, contactKinds, fieldsOf } from "@bulkhead/core/contacts";
@@ -10,7 +10,7 @@ import type { Session } from "../session.ts";
 export function addAlerts(program: Command, session: Session): void {
   const alerts = program
     .command("alerts")
-    .description("list the contact points, which are told of incidents");
+    .description("list the contact points, which are notified of incidents");
   alerts.action(async () => print(session.json(), await session.api().alerts.contacts.query(), listText));
   addKinds(alerts, session);
   alerts
@@ -28,7 +28,7 @@ export function addAlerts(program: Command, session: Session): void {
     .argument("<name>")
     .action(async (name: string) => {
       const done = await session.api().alerts.removeContact.mutate({ name });
-      print(session.json(), done, ({ removed }) => `${removed} is told nothing more.`);
+      print(session.json(), done, ({ removed }) => `${removed} gets no more messages.`);
     });
 }
 
@@ -47,7 +47,7 @@ function addKinds(alerts: Command, session: Session): void {
         print(
           session.json(),
           made,
-          () => `${name} is told of incidents. Try it: bulkhead alerts test ${name}`,
+          () => `${name} is notified of incidents. Try it: bulkhead alerts test ${name}`,
         );
       });
   }
@@ -80,7 +80,7 @@ function valueOf({ name, isSecret, isLong }: ContactField, given: Given): [strin
 
 function listText(contacts: readonly ContactView[]): string {
   if (contacts.length === 0)
-    return "Nobody is told of incidents yet. Begin with: bulkhead alerts add mail --help";
+    return "Nobody is notified of incidents yet. Begin with: bulkhead alerts add mail --help";
   const rows = contacts.map(({ name, kind, settings, least, failing }) => [
     name,
     kind,

@@ -2,8 +2,8 @@
 import type { Command } from "commander";
 import type { Session } from "../session.ts";
 import { addAdopt } from "./mscs/adopt.ts";
-import { addLooks } from "./mscs/looks.ts";
 import { addOrders } from "./mscs/orders.ts";
+import { addLooks } from "./mscs/status.ts";
 import { addValidate } from "./mscs/validate.ts";
 import { addWhatIf } from "./mscs/what-if.ts";
 

@@ -1,10 +1,10 @@
 /** `bulkhead wlbs ...`: the wlbs.exe of this product, for whole clusters and for single hosts. */
 import type { Command } from "commander";
 import type { Session } from "../session.ts";
-import { addLooks } from "./wlbs/looks.ts";
 import { addOrders } from "./wlbs/orders.ts";
 import { addQuestions } from "./wlbs/questions.ts";
 import { addRotateKey } from "./wlbs/rotate-key.ts";
+import { addLooks } from "./wlbs/status.ts";
 
 export function addWlbs(program: Command, session: Session): void {
   const wlbs = program

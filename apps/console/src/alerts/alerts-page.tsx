@@ -19,9 +19,9 @@ import { IncidentPage } from "../incidents/incident-page.tsx";
 import { useLive } from "../live/live-provider.tsx";
 import { workPath } from "../places.ts";
 import { type Alert, alertsOf } from "./alerts.ts";
-import { found } from "./found.ts";
+import { found } from "./filter-alerts.ts";
 import { PlannedWorks } from "./planned-work.tsx";
-import { Unreached } from "./unreached.tsx";
+import { Unreached } from "./unreached-contacts.tsx";
 import { WorkDialog } from "./work-dialog.tsx";
 
 const lead = "Current problems in the fleet, followed by its incidents.";

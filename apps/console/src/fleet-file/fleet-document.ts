@@ -12,7 +12,7 @@ import {
   visit,
   type YAMLMap,
 } from "yaml";
-import { cleaned, type Plain, snippet, withPlain } from "./plain.ts";
+import { cleaned, type Plain, snippet, withPlain } from "./plain-data.ts";
 
 type Path = readonly string[];
 

@@ -3,8 +3,8 @@ import type { FleetSnapshot } from "@bulkhead/api";
 import { expect, test } from "vitest";
 import { samplePairSnapshot } from "../mscs/testing/sample-pair.ts";
 import { sampleCluster, sampleHost } from "../wlbs/testing/sample-cluster.ts";
-import { honest, pairSilentAfterMs } from "./honest.ts";
 import { broken, emptyLive, historyMs, received } from "./live-store.ts";
+import { pairSilentAfterMs, withoutStaleReports } from "./stale-reports.ts";
 
 const at = 1_000_000;
 
@@ -22,13 +22,13 @@ function picture(patch: Partial<FleetSnapshot> = {}): FleetSnapshot {
 }
 
 test("a host whose last report is old is offline, whatever its link says", () => {
-  expect(honest(picture({ at: at + 4_000 })).wlbs[0]?.hosts[0]?.online).toBe(true);
-  expect(honest(picture({ at: at + 4_001 })).wlbs[0]?.hosts[0]?.online).toBe(false);
+  expect(withoutStaleReports(picture({ at: at + 4_000 })).wlbs[0]?.hosts[0]?.online).toBe(true);
+  expect(withoutStaleReports(picture({ at: at + 4_001 })).wlbs[0]?.hosts[0]?.online).toBe(false);
 });
 
 test("a pair whose last report is old has no owners and no states, whatever it said", () => {
   const pair = samplePairSnapshot({ viewAt: at });
-  const seen = (now: number) => honest(picture({ at: now, mscs: [pair] })).mscs[0]?.view;
+  const seen = (now: number) => withoutStaleReports(picture({ at: now, mscs: [pair] })).mscs[0]?.view;
   expect(seen(at + pairSilentAfterMs)?.groups[0]?.owner).toBe("db-1");
   expect(seen(at + pairSilentAfterMs + 1)).toMatchObject({ groups: [{ owner: null, state: "unknown" }] });
   expect(seen(at + pairSilentAfterMs + 1)?.engineBlind).toContain("nothing is known");

@@ -3,7 +3,7 @@
  * the bucket tables moved. Pure but for the calls of its listeners: time is a parameter.
  */
 import type { FleetSnapshot } from "@bulkhead/api";
-import { honest } from "./honest.ts";
+import { withoutStaleReports } from "./stale-reports.ts";
 
 export const historyMs = 15 * 60_000;
 const sampleEveryMs = 900;
@@ -36,7 +36,7 @@ export const emptyLive: LiveState = {
 
 /** The state after a new picture. */
 export function received(state: LiveState, picture: FleetSnapshot, now: number): LiveState {
-  const snapshot = honest(picture);
+  const snapshot = withoutStaleReports(picture);
   return {
     ...state,
     link: "live",

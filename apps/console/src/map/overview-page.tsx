@@ -11,8 +11,8 @@ import { LastDay } from "../incidents/last-day.tsx";
 import { Link } from "../link.tsx";
 import { useLive } from "../live/live-provider.tsx";
 import { newDeploymentPath } from "../places.ts";
+import { type Concern, concerns, verdict } from "./concerns.ts";
 import { FleetMap } from "./fleet-map.tsx";
-import { type Matter, matters, verdict } from "./matters.ts";
 
 const memory = { role: "unknown", word: "Last known state" } as const;
 
@@ -24,7 +24,7 @@ export function OverviewPage() {
         <Waiting label="Waiting for the first report" />
       </Page>
     );
-  const open = matters(fleet);
+  const open = concerns(fleet);
   const summary = link === "broken" ? memory : verdict(fleet, open);
   return (
     <Page title="Overview" state={summary ? <State role={summary.role} word={summary.word} /> : null}>
@@ -33,7 +33,7 @@ export function OverviewPage() {
         .map((violation) => (
           <RefusalCard key={`${violation.rule} ${violation.message}`} refusal={violation} />
         ))}
-      {open.length > 0 ? <Matters list={open} /> : null}
+      {open.length > 0 ? <Concerns list={open} /> : null}
       {fleet.nodes.length === 0 ? <FirstSteps /> : null}
       <LastDay />
       <FleetMap fleet={fleet} />
@@ -42,21 +42,21 @@ export function OverviewPage() {
   );
 }
 
-function Matters({ list }: { list: readonly Matter[] }) {
+function Concerns({ list }: { list: readonly Concern[] }) {
   return (
     <div className="grid gap-2">
-      {list.map((matter) => (
+      {list.map((concern) => (
         <Notice
-          key={`${matter.kind} ${matter.name}`}
-          role={matter.condition.role}
-          title={`${matter.name}: ${matter.condition.word.toLowerCase()}`}
+          key={`${concern.kind} ${concern.name}`}
+          role={concern.condition.role}
+          title={`${concern.name}: ${concern.condition.word.toLowerCase()}`}
           action={
-            <Link href={matter.path} className={buttonLook({ size: "sm" })}>
-              Open {matter.name}
+            <Link href={concern.path} className={buttonLook({ size: "sm" })}>
+              Open {concern.name}
             </Link>
           }
         >
-          {matter.condition.why}
+          {concern.condition.why}
         </Notice>
       ))}
     </div>

@@ -12,7 +12,7 @@ import { ViewTabs } from "../shell/view-tabs.tsx";
 import { OrderDialog } from "./acts/order-dialog.tsx";
 import type { PairAct } from "./acts/pair-act.ts";
 import { PairMenu } from "./acts/pair-menu.tsx";
-import { UnderWay } from "./acts/under-way.tsx";
+import { UnderWay } from "./acts/running-orders.tsx";
 import { GroupsView } from "./groups/groups-view.tsx";
 import { HistoryView } from "./history/history-view.tsx";
 import { LastReport } from "./last-report.tsx";

@@ -31,7 +31,7 @@ export function ContactDialog({ contact, onClose }: ContactDialogProps) {
       open={contact !== null}
       onOpenChange={(open) => !open && onClose()}
       title={before ? `Edit ${before.name}` : "Add contact point"}
-      lead="It is told when an incident begins, when a warning becomes an error, and when the incident ends."
+      lead="It is notified when an incident begins, when a warning becomes an error, and when the incident ends."
     >
       {contact === null ? null : <ContactForm before={before} onClose={onClose} />}
     </Dialog>
@@ -78,7 +78,7 @@ function ContactForm({ before, onClose }: { before: Contact | null; onClose: () 
           ))}
         </SelectField>
         <SelectField
-          label="Told of"
+          label="Notified of"
           value={least}
           onChange={(event) => setLeast(event.target.value === "error" ? "error" : "warn")}
         >

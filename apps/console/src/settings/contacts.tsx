@@ -1,5 +1,5 @@
 "use client";
-/** Contact points: who is told of incidents, whether messages arrive there, and a test. */
+/** Contact points: who is notified of incidents, whether messages arrive there, and a test. */
 import { contactKinds } from "@bulkhead/core/contacts";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
@@ -54,7 +54,7 @@ export function Contacts() {
     },
     {
       id: "least",
-      header: "Told of",
+      header: "Notified of",
       cell: ({ least }) => (least === "error" ? "errors" : "errors and warnings"),
     },
     { id: "state", header: "State", cell: (contact) => <ContactState contact={contact} /> },
@@ -103,7 +103,7 @@ export function Contacts() {
           columns={columns}
           rows={list.data ?? []}
           rowKey={({ name }) => name}
-          empty="Nobody is told of incidents yet. Add a contact point, then send a test message."
+          empty="Nobody is notified of incidents yet. Add a contact point, then send a test message."
         />
       )}
       <ContactDialog

@@ -46,7 +46,7 @@ export function SettingsPage() {
           <Tokens />
         </ForRole>
       </Section>
-      <Section title="Contact points" note="Who is told when an incident begins and ends.">
+      <Section title="Contact points" note="Who is notified when an incident begins and ends.">
         <ForRole needs="sendAlerts">
           <Contacts />
         </ForRole>

@@ -9,8 +9,8 @@ import type { Trouble } from "@bulkhead/core/incidents";
 import type { Db } from "@bulkhead/db";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import { type Deed, deedOf, systemDeed } from "../audit.ts";
+import { Mutex } from "../mutex.ts";
 import { writeSecret } from "../secrets.ts";
-import { Turns } from "../turns.ts";
 import { type LogMemory, readLogMemory } from "./log-memory.ts";
 
 /** A look costs two rows, a checkpoint adds an event that people have to read past, and the whole chain may take minutes. */
@@ -33,7 +33,7 @@ export interface LogGuardOptions {
 export class LogGuard {
   readonly #options: LogGuardOptions;
   readonly #key: string;
-  readonly #turns = new Turns();
+  readonly #mutex = new Mutex();
   readonly #stop = new AbortController();
   #memory: LogMemory | null = null;
   /** Meanwhile the memory stays as it is, so a restart finds the fault again even if its event was removed. */
@@ -67,7 +67,7 @@ export class LogGuard {
     const { clock, log } = this.#options;
     this.#nextMs = Number.POSITIVE_INFINITY;
     try {
-      await this.#turns.take(() => this.#look({ mustSign, mustReadAll: false }));
+      await this.#mutex.take(() => this.#look({ mustSign, mustReadAll: false }));
     } catch (error) {
       if (!this.#stop.signal.aborted) log.warn({ err: error }, "the audit log was not checked");
     }
@@ -76,12 +76,12 @@ export class LogGuard {
 
   /** Checks the whole chain now. Resolves with a new checkpoint; null = the log is not intact. */
   checkAll(): Promise<string | null> {
-    return this.#turns.take(() => this.#look({ mustSign: true, mustReadAll: true }));
+    return this.#mutex.take(() => this.#look({ mustSign: true, mustReadAll: true }));
   }
 
   /** From now on the log counts as it is. False = nothing was wrong. */
   accept(actor: Actor, reason: string): Promise<boolean> {
-    return this.#turns.take(async () => {
+    return this.#mutex.take(async () => {
       if (!this.#fault) return false;
       const deed = this.#deed("audit.accept", { reason, fault: this.#fault.why });
       await this.#options.db.audit.append(deedOf(actor, deed));
@@ -95,7 +95,7 @@ export class LogGuard {
 
   async settled(): Promise<void> {
     this.#stop.abort();
-    await this.#turns.take(async () => {});
+    await this.#mutex.take(async () => {});
   }
 
   async #look({

@@ -10,7 +10,7 @@ import { type Db, type DeploymentRow, type PlanRow, RefusedByDatabase, type Tx }
 import type { BundleSecrets } from "@bulkhead/protocol";
 import { deedOf, refusalDetail } from "../audit.ts";
 import type { ClusterSecrets } from "../cluster-secrets.ts";
-import type { Turns } from "../turns.ts";
+import type { Mutex } from "../mutex.ts";
 import { makeBundle } from "./bundles.ts";
 import { clockRefusals } from "./new-pairs.ts";
 import { pairsToValidate, reportFor } from "./plan-validations.ts";
@@ -23,7 +23,7 @@ export interface Applier extends Planner {
   clusterSecrets: ClusterSecrets;
   signingKey: KeyObject;
   /** Bundles are made one after the other; see `bundlesFor`. */
-  bundleTurns: Turns;
+  bundleMutex: Mutex;
   /** The generation that a node itself says it runs; null when it is not connected. */
   reportedGeneration(node: string): number | null;
 }
@@ -54,7 +54,7 @@ export async function applyPlan(
   if (refusals.length > 0 || !row || !plan) return await refused(applier, actor, { order, refusals });
   const { override = [], newKey = null } = order;
   try {
-    return await applier.bundleTurns.take(() =>
+    return await applier.bundleMutex.take(() =>
       withNewKey(applier, newKey, () => commit(applier, actor, { row, plan, override, newKey })),
     );
   } catch (error) {
@@ -185,7 +185,7 @@ interface BundlePart {
 
 /**
  * Policies and secrets of the chosen nodes, and what signs them with their next generations. From the reading of the
- * secrets to the commit it must be one turn of `bundleTurns`: else an older key could follow a newer one.
+ * secrets to the commit it must be one turn of `bundleMutex`: else an older key could follow a newer one.
  */
 export async function bundlesFor(applier: Applier, plan: Plan, isChosen: (node: string) => boolean) {
   const parts: BundlePart[] = [];

@@ -11,7 +11,7 @@ import type { Logger } from "@bulkhead/runtime";
 import { deedOf, refusalDetail, systemDeed } from "../audit.ts";
 import type { StoredRotation } from "../cluster-secrets.ts";
 import { wlbsPolicyOf } from "../clusters.ts";
-import { Turns } from "../turns.ts";
+import { Mutex } from "../mutex.ts";
 import { type Applier, bundlesFor } from "./apply.ts";
 import { mayRetry, rotationHolder, rotationRefusal, rotationWhy, waitingHosts } from "./key-rotation-view.ts";
 import type { Rollouts } from "./rollout.ts";
@@ -31,7 +31,7 @@ export interface KeyRotationOptions {
 
 export class KeyRotations {
   readonly #options: KeyRotationOptions;
-  readonly #turns = new Turns();
+  readonly #mutex = new Mutex();
   /** When bundles were last made, how often anew, and what was last said to hold the step up, by cluster. */
   readonly #issuedAt = new Map<string, number>();
   readonly #retries = new Map<string, number>();
@@ -44,7 +44,7 @@ export class KeyRotations {
 
   /** Begins, or goes on with what waits. Every attempt is audited. */
   rotate(actor: Actor, policy: WlbsPolicy): Promise<KeyRotation | { refusals: Refusal[] }> {
-    return this.#turns.take(async () => {
+    return this.#mutex.take(async () => {
       const { applier } = this.#options;
       const running = this.#stored(policy.cluster);
       const refusal = running ? null : rotationRefusal(policy, (node) => this.#holder(node));
@@ -63,7 +63,7 @@ export class KeyRotations {
       this.#retries.delete(policy.cluster);
       if (!running) {
         const order = { by: actor.name, now: applier.clock.nowMs() };
-        await applier.bundleTurns.take(() => applier.clusterSecrets.beginRotation(policy.cluster, order));
+        await applier.bundleMutex.take(() => applier.clusterSecrets.beginRotation(policy.cluster, order));
       }
       await this.#advance(policy.cluster);
       return this.view(policy.cluster) as KeyRotation;
@@ -76,7 +76,7 @@ export class KeyRotations {
       this.#stored(cluster),
     );
     if (open.length === 0) return;
-    await this.#turns.take(async () => {
+    await this.#mutex.take(async () => {
       for (const cluster of open) await this.#advance(cluster);
     });
   }
@@ -93,7 +93,7 @@ export class KeyRotations {
   /** Nothing moves after this. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    await this.#turns.take(async () => {});
+    await this.#mutex.take(async () => {});
   }
 
   /** The change of the cluster that is under way, or null. */
@@ -124,7 +124,7 @@ export class KeyRotations {
     const { applier } = this.#options;
     const now = applier.clock.nowMs();
     this.#retries.delete(cluster);
-    await applier.bundleTurns.take(() => applier.clusterSecrets.advanceRotation(cluster, step, now));
+    await applier.bundleMutex.take(() => applier.clusterSecrets.advanceRotation(cluster, step, now));
     const stored = this.#stored(cluster);
     if (stored) return await this.#issue(cluster, stored);
     await this.#audit(cluster, { outcome: "done", detail: { step } });
@@ -136,7 +136,7 @@ export class KeyRotations {
     const hosts = wlbsPolicyOf(applier.world, cluster)?.hosts.map(({ node }) => node) ?? [];
     const nodes = hosts.filter((node) => only?.includes(node) ?? true);
     this.#issuedAt.set(cluster, applier.clock.monotonicMs());
-    const deployment = await applier.bundleTurns.take(() => this.#reissue(cluster, stored, nodes));
+    const deployment = await applier.bundleMutex.take(() => this.#reissue(cluster, stored, nodes));
     if (!deployment) return;
     const made = Object.fromEntries(deployment.nodes.map(({ node, generation }) => [node, generation]));
     await applier.clusterSecrets.noteGenerations(cluster, { ...stored.generations, ...made });

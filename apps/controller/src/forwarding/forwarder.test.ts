@@ -116,7 +116,7 @@ it("an HTTP collector that fails gets everything in the end, and the token", asy
   await story.rig.mutate("audit.sendTo", { url });
   await story.rig.restart();
   await untilAllIsThere(() => text);
-  expect(numbers(text).length * 2, "a restart does not begin anew").toBeGreaterThan(text.split("\n").length);
+  expect(numbers(text).length * 2, "a restart does not start over").toBeGreaterThan(text.split("\n").length);
   await story.rig.mutate("audit.stopSending", { url });
   server.closeAllConnections();
   server.close();

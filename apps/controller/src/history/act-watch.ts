@@ -7,8 +7,8 @@ import type { MscsAct, MscsStatus } from "@bulkhead/core/mscs";
 import type { Db } from "@bulkhead/db";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import { AttemptLimit } from "../attempt-limit.ts";
-import { Turns } from "../turns.ts";
-import { tellOnce } from "./told-once.ts";
+import { Mutex } from "../mutex.ts";
+import { recordOnce } from "./record-once.ts";
 
 export interface ActWatchOptions {
   db: Pick<Db, "mscs" | "change">;
@@ -29,7 +29,7 @@ const outcomes: Record<Exclude<MscsAct["state"], "running">, AuditOutcome> = {
 export class ActWatch {
   readonly #options: ActWatchOptions;
   readonly #limit: AttemptLimit;
-  readonly #turns = new Turns();
+  readonly #mutex = new Mutex();
   readonly #told = new Set<string>();
 
   constructor(options: ActWatchOptions) {
@@ -49,7 +49,7 @@ export class ActWatch {
     if (act.state === "running" || this.#told.has(key) || !this.#limit.allows(node)) return;
     this.#told.add(key);
     if (this.#told.size > toldMax) this.#told.delete([...this.#told][0] ?? "");
-    this.#turns
+    this.#mutex
       .take(() => this.#tell(row, outcomes[act.state as keyof typeof outcomes]))
       .catch((error: unknown) => {
         this.#told.delete(key);
@@ -59,7 +59,7 @@ export class ActWatch {
 
   /** Resolves when everything that was seen is written. */
   async settled(): Promise<void> {
-    await this.#turns.take(async () => {});
+    await this.#mutex.take(async () => {});
   }
 
   async #tell(row: { pair: string; node: string; act: MscsAct }, outcome: AuditOutcome): Promise<void> {
@@ -70,7 +70,7 @@ export class ActWatch {
     if (begun && begun.node !== node) return;
     const actor = begun?.actor ?? { kind: "node" as const, id: node, name: node };
     const event = { at: clock.nowMs(), actor, outcome, ...deedOfEnd(row) };
-    await tellOnce(db, event, (mscs) => mscs.endAct({ pair, node, act }));
+    await recordOnce(db, event, (mscs) => mscs.endAct({ pair, node, act }));
   }
 }
 

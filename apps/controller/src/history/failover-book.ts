@@ -6,9 +6,9 @@ import type { FailoverRecord, MscsStatus } from "@bulkhead/core/mscs";
 import type { Db } from "@bulkhead/db";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import { AttemptLimit } from "../attempt-limit.ts";
-import { Turns } from "../turns.ts";
+import { Mutex } from "../mutex.ts";
 import { joinFailovers } from "./join-failovers.ts";
-import { tellOnce } from "./told-once.ts";
+import { recordOnce } from "./record-once.ts";
 
 /** Rows of the live picture; `mscs.history` has all. */
 const recentMax = 32;
@@ -25,7 +25,7 @@ export interface FailoverBookOptions {
 export class FailoverBook {
   readonly #options: FailoverBookOptions;
   readonly #limit: AttemptLimit;
-  readonly #turns = new Turns();
+  readonly #mutex = new Mutex();
   readonly #pairs = new Map<string, FailoverRecord[]>();
   /** By `pair id`: the form that was written last, so that a report that says nothing new costs nothing. */
   readonly #written = new Map<string, string>();
@@ -59,7 +59,7 @@ export class FailoverBook {
 
   /** Resolves when everything that was seen is written. */
   async settled(): Promise<void> {
-    await this.#turns.take(async () => {});
+    await this.#mutex.take(async () => {});
   }
 
   #keep(node: string, pair: string, record: FailoverRecord): void {
@@ -69,7 +69,7 @@ export class FailoverBook {
     const text = JSON.stringify(record);
     if (this.#written.get(key) === text) return;
     this.#written.set(key, text);
-    this.#turns
+    this.#mutex
       .take(() => this.#write(node, pair, record))
       .catch((error: unknown) => {
         this.#written.delete(key);
@@ -83,7 +83,7 @@ export class FailoverBook {
     const isTold = record.endedAt === null || !this.#limit.allows(pair);
     if (isTold) return await db.mscs.noteFailover(pair, record);
     const event = { at: clock.nowMs(), ...deedOfFailover(node, pair, record) };
-    if (await tellOnce(db, event, (mscs) => mscs.endFailover(pair, record))) return;
+    if (await recordOnce(db, event, (mscs) => mscs.endFailover(pair, record))) return;
     await db.mscs.noteFailover(pair, record);
   }
 

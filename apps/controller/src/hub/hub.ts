@@ -12,16 +12,16 @@ import type { Clock, Logger } from "@bulkhead/runtime";
 import { AttemptLimit } from "../attempt-limit.ts";
 import type { AuditBacklog } from "../audit-backlog.ts";
 import type { NewestBundles } from "../deploy/newest-bundles.ts";
+import type { TwinBook } from "../live/cloned-machines.ts";
 import type { LiveFleet } from "../live/live-fleet.ts";
-import type { TwinBook } from "../live/twins.ts";
 import type { World } from "../world.ts";
 import { offlineResult, PendingCommands } from "./commands.ts";
 import type { ControllerAddresses } from "./controller-addresses.ts";
 import { FormerMachines } from "./former-machines.ts";
+import { Pace } from "./handshake-pace.ts";
 import { type Hello, type KnownMachine, LinkSession, type NodeFrame, type Pulse } from "./link-session.ts";
-import { Pace } from "./pace.ts";
-import { Seats } from "./seats.ts";
-import { findStray, type StrayOptions, unknownPolicy } from "./strays.ts";
+import { Seats } from "./node-links.ts";
+import { findStray, type StrayOptions, unknownPolicy } from "./unknown-policies.ts";
 
 /** How often `lastSeenAt` is written while a node stays connected. */
 const seenEveryMs = 15_000;

@@ -5,7 +5,7 @@ import type { Db } from "@bulkhead/db";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import { systemDeed } from "../audit.ts";
 import { keepMs } from "../history/failover-book.ts";
-import { Turns } from "../turns.ts";
+import { Mutex } from "../mutex.ts";
 import type { FoundTrouble } from "./troubles.ts";
 
 /** After a start the nodes dial again; until then nobody can say that one is lost, or well. */
@@ -33,7 +33,7 @@ type News = Step["news"][number] & { at: number };
 
 export class IncidentWatch {
   readonly #options: IncidentWatchOptions;
-  readonly #turns = new Turns();
+  readonly #mutex = new Mutex();
   readonly #startedMs: number;
   /** By node, with the time when it was last seen under way. */
   readonly #changes = new Map<string, PolicyChange & { at: number }>();
@@ -81,7 +81,7 @@ export class IncidentWatch {
 
   /** Resolves when all that was seen is written, or could not be. */
   settled(): Promise<void> {
-    return this.#turns
+    return this.#mutex
       .take(() => this.#write())
       .catch((error: unknown) => {
         this.#options.log.error({ err: error }, "incident not kept yet");

@@ -11,7 +11,7 @@ import { refusalLine } from "@bulkhead/core/fleet";
 import type { Place, Trouble } from "@bulkhead/core/incidents";
 import type { Extent, SideEffect } from "@bulkhead/core/plan";
 import { isMissedByPeers } from "@bulkhead/core/wlbs";
-import { causeKey } from "../live/since-book.ts";
+import { causeKey } from "../live/problem-starts.ts";
 import { violationKey } from "../live/violations.ts";
 
 /** With the deployments that bring it about by themselves. Left out: only the first one of a node. */

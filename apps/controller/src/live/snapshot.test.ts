@@ -8,11 +8,11 @@ import { HandClock } from "../testing/hand-clock.ts";
 import { traffic, wlbsStatus } from "../testing/statuses.ts";
 import type { World } from "../world.ts";
 import { ChangeLog } from "./change-log.ts";
+import { TwinBook } from "./cloned-machines.ts";
 import { ChangeFeed } from "./feed.ts";
 import { Figures } from "./figures.ts";
 import { LiveFleet } from "./live-fleet.ts";
 import { FleetPicture } from "./snapshot.ts";
-import { TwinBook } from "./twins.ts";
 
 const clusters = ["shop", "web"].map((cluster) => ({
   ...samplePolicy(8),

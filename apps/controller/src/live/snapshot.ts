@@ -16,15 +16,15 @@ import type { NodeRow } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
 import { mscsPairs, wlbsClusters } from "../clusters.ts";
 import type { ControllerAddresses } from "../hub/controller-addresses.ts";
-import { calmed } from "../incidents/calmed.ts";
+import { calmed } from "../incidents/under-planned-work.ts";
 import type { AppliedPlan, World } from "../world.ts";
+import type { TwinBook } from "./cloned-machines.ts";
 import { findDrift, type ObservedNode } from "./drift.ts";
 import type { ChangeFeed } from "./feed.ts";
 import { lastInventory } from "./last-inventory.ts";
 import type { LiveFleet } from "./live-fleet.ts";
 import { mscsView } from "./mscs/view.ts";
-import { SinceBook } from "./since-book.ts";
-import type { TwinBook } from "./twins.ts";
+import { SinceBook } from "./problem-starts.ts";
 import { wlbsViolations } from "./violations.ts";
 import { wlbsView } from "./wlbs/view.ts";
 

@@ -4,7 +4,7 @@ import { listed } from "@bulkhead/core/fleet";
 import { type Db, rosterSetting } from "@bulkhead/db";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import { type Deed, deedOf, systemDeed } from "../audit.ts";
-import { Turns } from "../turns.ts";
+import { Mutex } from "../mutex.ts";
 import type { Greeting, Member, StoredRoster } from "./messages.ts";
 
 export interface RosterOptions {
@@ -23,7 +23,7 @@ export class Roster {
   readonly #members = new Map<string, StoredRoster["members"][number]>();
   /** By `url`, while they have a channel. */
   readonly #standbys = new Map<string, { channel: object; greeting: Greeting }>();
-  readonly #writes = new Turns();
+  readonly #writes = new Mutex();
   #leftMs = Number.NEGATIVE_INFINITY;
   onChange: () => void = () => {};
 

@@ -1,4 +1,4 @@
-/** The `contacts` part of the API context: where people are told of incidents. */
+/** The `contacts` part of the API context: where people are notified of incidents. */
 import type { Actor, ContactsContext, Missing } from "@bulkhead/api";
 import { completed, contactChange, refuseContact } from "@bulkhead/core/contacts";
 import type { Db } from "@bulkhead/db";

@@ -4,7 +4,7 @@ import { findName, type Refusal } from "@bulkhead/core/fleet";
 import { duration } from "@bulkhead/core/format";
 import type { NodeRow } from "@bulkhead/db";
 import type { AgentHub } from "../hub/hub.ts";
-import { machineOf } from "../hub/speakers.ts";
+import { machineOf } from "../hub/link-machines.ts";
 import { lastInventory } from "../live/last-inventory.ts";
 import type { LiveFleet } from "../live/live-fleet.ts";
 import type { World } from "../world.ts";

@@ -3,7 +3,7 @@ import { contactKindIds } from "@bulkhead/core/contacts";
 import { z } from "zod";
 import { labelInput, limitInput } from "../inputs.ts";
 import { needs, router } from "../trpc.ts";
-import { answered } from "./answered.ts";
+import { answered } from "./http-errors.ts";
 
 const named = z.strictObject({ name: labelInput });
 
@@ -15,7 +15,7 @@ const contactInput = named.extend({
 });
 
 export const alerts = router({
-  /** Where people are told of incidents, and whether messages arrive there. */
+  /** Where people are notified of incidents, and whether messages arrive there. */
   contacts: needs("sendAlerts").query(({ ctx }) => ctx.contacts.list()),
 
   /** Makes or changes a contact point. What is left out of its secrets stays as it is. */

@@ -3,7 +3,7 @@ import { readTargetAddress, targetFormats } from "@bulkhead/core/audit";
 import { z } from "zod";
 import { auditFilterInput, limitInput } from "../inputs.ts";
 import { needs, router } from "../trpc.ts";
-import { answered } from "./answered.ts";
+import { answered } from "./http-errors.ts";
 
 const page = auditFilterInput.extend({ beforeSeq: z.number().int().min(1).optional(), limit: limitInput });
 

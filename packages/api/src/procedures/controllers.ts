@@ -1,7 +1,7 @@
 /** `controllers.*`: the controllers that share this database. */
 import { z } from "zod";
 import { needs, router } from "../trpc.ts";
-import { answered } from "./answered.ts";
+import { answered } from "./http-errors.ts";
 
 export const controllers = router({
   list: needs("see").query(({ ctx }) => ctx.controllers.list()),

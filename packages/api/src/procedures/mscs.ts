@@ -3,7 +3,7 @@ import { mscsVerbs } from "@bulkhead/core/mscs";
 import { z } from "zod";
 import { agentInput, idInput, limitInput, nameInput, objectInput } from "../inputs.ts";
 import { needs, notFound, router } from "../trpc.ts";
-import { answered } from "./answered.ts";
+import { answered } from "./http-errors.ts";
 
 const ofPair = z.strictObject({ cluster: nameInput });
 

@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { nameInput, nodeNameInput } from "../inputs.ts";
 import { needs, refuse, refuseInput, router } from "../trpc.ts";
-import { answered } from "./answered.ts";
+import { answered } from "./http-errors.ts";
 
 /** One hour is enough to log on to a machine; a week is the longest that a lost token may live. */
 const token = z.object({

@@ -3,7 +3,7 @@ import { z } from "zod";
 import { clustersInput, emailInput, idInput, labelInput, roleInput } from "../inputs.ts";
 import { withKnownClusters } from "../limits/known-clusters.ts";
 import { needs, router } from "../trpc.ts";
-import { answered } from "./answered.ts";
+import { answered } from "./http-errors.ts";
 
 const invitation = z.object({
   email: emailInput,

@@ -4,7 +4,7 @@ import { z } from "zod";
 import { clustersInput, labelInput, roleInput } from "../inputs.ts";
 import { withKnownClusters } from "../limits/known-clusters.ts";
 import { needs, router } from "../trpc.ts";
-import { answered } from "./answered.ts";
+import { answered } from "./http-errors.ts";
 
 const line = z
   .string()

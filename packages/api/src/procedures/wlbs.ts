@@ -4,7 +4,7 @@ import { TRPCError } from "@trpc/server";
 import { z } from "zod";
 import { endpointInput, nameInput, ruleTargetInput } from "../inputs.ts";
 import { needs, router } from "../trpc.ts";
-import { answered } from "./answered.ts";
+import { answered } from "./http-errors.ts";
 
 /** `host`: null = every host of the cluster. */
 const place = {

@@ -3,7 +3,7 @@ import { workMsMax } from "@bulkhead/core/incidents";
 import { z } from "zod";
 import { labelInput, nameInput } from "../inputs.ts";
 import { needs, router } from "../trpc.ts";
-import { answered } from "./answered.ts";
+import { answered } from "./http-errors.ts";
 
 const announcement = z.strictObject({
   name: nameInput,

@@ -33,5 +33,5 @@ export function savedAgain(text: string): string | null {
       `${mark.test(first) ? "a byte-order mark was added" : "the byte-order mark was taken away"}`,
     );
   if (end !== rowEnd(found.format)) done.push("the line ends were converted");
-  return `a program has saved the file again, and ${done.join(", ")}. Check the file as it was exported, or export it anew`;
+  return `a program has saved the file again, and ${done.join(", ")}. Check the file as it was exported, or export it again`;
 }

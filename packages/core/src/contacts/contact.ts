@@ -1,4 +1,4 @@
-/** One place where people are told of incidents, and whether it can work as it was set. */
+/** One place where people are notified of incidents, and whether it can work as it was set. */
 import {
   isOwnMachine,
   type Refusal,
@@ -60,7 +60,7 @@ export function refuseContact(contact: Contact): Refusal[] {
     rule: "B-contact",
     severity: "error",
     objects: [],
-    reason: `Otherwise ${contact.name} could not be told of incidents.`,
+    reason: `Otherwise ${contact.name} could not be notified of incidents.`,
     ...problem,
   }));
 }

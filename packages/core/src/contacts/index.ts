@@ -1,4 +1,4 @@
-/** Contact points: where people are told of incidents, and in which words. */
+/** Contact points: where people are notified of incidents, and in which words. */
 export * from "./contact.ts";
 export * from "./kinds.ts";
 export * from "./message.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type BundleGuardInput, refuseBundle } from "./bundle-guard.ts";
-import type { OfferedPolicy, Wall } from "./offered.ts";
+import type { OfferedPolicy, Wall } from "./offered-policy.ts";
 
 const wall: Wall = {
   vips: [{ address: "192.0.2.100", cluster: "web" }],

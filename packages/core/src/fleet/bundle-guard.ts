@@ -4,7 +4,7 @@
  * because the fleet folder knows neither plan nor protocol; `BundlePayload` fits `OfferedBundle` as it is.
  */
 import { canonicalAddress } from "./addresses.ts";
-import type { OfferedPolicy, Wall } from "./offered.ts";
+import type { OfferedPolicy, Wall } from "./offered-policy.ts";
 import type { Refusal } from "./refusal.ts";
 import { r1BothServices, r3BothDaemons, r4AddressIsVip, r5AddressTaken } from "./rules.ts";
 import type { Service } from "./service.ts";

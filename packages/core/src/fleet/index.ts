@@ -13,7 +13,7 @@ export * from "./fnv1a.ts";
 export * from "./line-diff.ts";
 export * from "./line-merge.ts";
 export * from "./names.ts";
-export type * from "./offered.ts";
+export type * from "./offered-policy.ts";
 export * from "./phrases.ts";
 export * from "./records.ts";
 export type * from "./refusal.ts";

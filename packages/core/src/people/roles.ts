@@ -10,7 +10,7 @@ export const permissions = {
   readLog: "read the audit log",
   exportLog: "export the audit log",
   sendLog: "choose where the audit log is sent",
-  sendAlerts: "choose who is told of incidents",
+  sendAlerts: "choose who is notified of incidents",
 } as const;
 export type Permission = keyof typeof permissions;
 

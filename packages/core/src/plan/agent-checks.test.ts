@@ -1,6 +1,6 @@
 /** Agents refuse a policy with fields that they do not know: better said in the plan than by every node. */
 import { expect, test } from "vitest";
-import { understood } from "../later.ts";
+import { understood } from "../agent-features.ts";
 import { planFleet } from "./index.ts";
 import { type Change, changedFleet, pairOf } from "./testing/mscs-change.ts";
 

@@ -1,6 +1,7 @@
 /** A policy may only say what the agent of the node understands (B-agent). */
+
+import { httpsProbes, neededFor, neededForType } from "../agent-features.ts";
 import type { Refusal } from "../fleet/index.ts";
-import { httpsProbes, neededFor, neededForType } from "../later.ts";
 import {
   groupFields,
   type MscsResource,

@@ -103,7 +103,7 @@ function unfound(place: CardPlace): Refusal[] {
       })
     : say({
         message: `${cards.join(" and ")} of ${node.name} are both in ${subnetText}, the subnet of ${resource.address} of group ${at.name}`,
-        reason: "Which of them is to carry the address cannot be told by the subnet.",
+        reason: "The subnet does not show which of them should carry the address.",
         cure: `Write interface: ${cards[0]} at ${resource.name}, or take one of the two out of that subnet.`,
       });
 }

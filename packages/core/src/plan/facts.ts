@@ -1,6 +1,6 @@
 /** Small questions about an intent that several checks ask. */
 import { parseCidr } from "../fleet/index.ts";
-import { oncePer } from "./once-per.ts";
+import { oncePer } from "./memoize.ts";
 import type { Intent, Inventory, InventoryNode } from "./types.ts";
 
 /** Address without prefix of a CIDR text; the text itself if it has none. */

@@ -95,7 +95,7 @@ export function checkFencing(intent: Intent): Refusal[] {
           ],
           {
             message: `Fencing of ${cluster} has parameters for ${node}, which is not a node of the pair`,
-            reason: "Each node of the pair is fenced with the parameters that stand under its own name.",
+            reason: "Each node of the pair is fenced with the parameters listed under its own name.",
             cure: `Write them under ${nodes.join(" or ")}.`,
           },
         ),

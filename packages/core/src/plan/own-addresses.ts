@@ -3,7 +3,7 @@
  * the plan in force, what the engine has in its configuration, and whether there is an engine at all.
  */
 import { floatingAddresses, virtualIps } from "./facts.ts";
-import { oncePer } from "./once-per.ts";
+import { oncePer } from "./memoize.ts";
 import type { Intent, Inventory, InventoryNode, NodePolicy } from "./types.ts";
 
 /** What the plan in force made of addresses: heartbeat and witness addresses by node, and those that move with groups. */

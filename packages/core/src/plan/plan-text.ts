@@ -1,6 +1,6 @@
 /** The canonical JSON of a plan, whose SHA-256 is the plan's hash. */
 import { canonicalJson, type Wall } from "../fleet/index.ts";
-import { oncePer } from "./once-per.ts";
+import { oncePer } from "./memoize.ts";
 import type { NodePolicy, Plan } from "./types.ts";
 
 /** Stands for the wall while the rest of a policy is written. No text of a fleet file has this character. */

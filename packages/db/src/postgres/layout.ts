@@ -48,7 +48,7 @@ export function makePassword(secretsDir: string, name = ownerFile): string {
 export function putAside(dataDir: string, wanted: string, log: (line: string) => void): void {
   if (dataDir === resolve(wanted)) {
     throw new Error(
-      `The database in ${dataDir} has lost its password (secrets/pg.password). Put the file back from a backup, or move the database away to begin anew.`,
+      `The database in ${dataDir} has lost its password (secrets/pg.password). Put the file back from a backup, or move the database away to start over.`,
     );
   }
   rmSync(`${dataDir}.old`, { recursive: true, force: true });

@@ -10,10 +10,10 @@ import pg from "pg";
 import { type Account, serverAccount } from "./account.ts";
 import { explainFailure } from "./explain.ts";
 import { ensurePrograms } from "./fetch-programs.ts";
-import { makePrivateDir, removeUnfinished } from "./fresh.ts";
 import { chooseDataDir, choosePort, makePassword, putAside, readPassword } from "./layout.ts";
 import { clearLeftover, endServer, noteOwner, portOfRunning } from "./leftover.ts";
 import { type Programs, postgresMajor } from "./programs.ts";
+import { makePrivateDir, removeUnfinished } from "./staging-directories.ts";
 
 export interface EmbeddedPostgresOptions {
   dataDir: string;

@@ -3,7 +3,7 @@ import type { FactorRule, Grant, Provider, RoleId } from "@bulkhead/core/people"
 import { type Client, toDate, toMs, toMsOrNull } from "../client.ts";
 import type { Passkey, PersonLink, User } from "../generated/client.ts";
 import { clustersColumn, grantColumns, grantFromRow } from "./grant-columns.ts";
-import { settingReads, settingWrites } from "./small.ts";
+import { settingReads, settingWrites } from "./tokens-and-settings.ts";
 
 export interface PersonRow extends Grant {
   id: string;

@@ -10,8 +10,8 @@ import type { MemberId, WlbsMessage } from "@bulkhead/core/wlbs";
 import { readDrains, readExceptions, writeDrains, writeExceptions } from "./announce-body.ts";
 import { writeBeat } from "./beat-body.ts";
 import { Reader, Writer } from "./bytes.ts";
+import { Sayings } from "./repeated-beats.ts";
 import { ReplayGuard } from "./replay.ts";
-import { Sayings } from "./sayings.ts";
 import { readLayout, readTable, writeLayout, writeTable } from "./table-body.ts";
 import type { Sender } from "./words.ts";
 

@@ -8,7 +8,7 @@ import { type Place, readPlace } from "./place.ts";
 
 const protocols = ["tcp", "udp", "icmp", "gre", "esp", "ah"] as const;
 
-/** `query` is in `looks.ts`: the controller answers it as well. */
+/** `query` is in `status.ts`: the controller answers it as well. */
 export function addQuestions(wlbs: Command, session: Session): void {
   for (const verb of wlbsQuestionVerbs.filter((one) => one !== "query")) {
     const { about, help } = wlbsCommand(verb);

@@ -107,7 +107,7 @@ export function heartbeatsText({ hosts, heartbeats }: WlbsSnapshot): string {
     }),
   ]);
   const legend =
-    "Rows listen, columns speak: lost beats, jitter; MAC! = frames to the cluster MAC do not arrive; ? = cannot be told.";
+    "Rows listen, columns speak: lost beats, jitter; MAC! = frames to the cluster MAC do not arrive; ? = unknown.";
   return [table(["hears", ...hosts.map(({ hostId }) => String(hostId))], rows), legend].join("\n");
 }
 

@@ -3,7 +3,7 @@
 import type { MscsAct } from "@bulkhead/core/mscs";
 import { State } from "@bulkhead/ui/state.tsx";
 import { useNow } from "@bulkhead/ui/time-ago.tsx";
-import { seconds } from "../what-if/foretold.ts";
+import { seconds } from "../what-if/prediction-text.ts";
 import { actStates, usedPart } from "./act-words.ts";
 
 export function ActProgress({ act }: { act: MscsAct }) {

@@ -5,7 +5,7 @@ import { State } from "@bulkhead/ui/state.tsx";
 import { useQuery } from "@tanstack/react-query";
 import { troubleOf } from "../../api/errors.ts";
 import { type Outputs, useTRPC } from "../../api/trpc.ts";
-import { isFelt, verdictWords, worstFirst } from "../what-if/foretold.ts";
+import { isFelt, verdictWords, worstFirst } from "../what-if/prediction-text.ts";
 
 /** A short answer for dialogs; the whole one is the what-if page. */
 export function Forecast({ cluster, question }: { cluster: string; question: WhatIfQuestion }) {

@@ -11,11 +11,11 @@ import { ActForm } from "../../acts/act-form.tsx";
 import { DeadlineField } from "../../acts/deadline-field.tsx";
 import { useTRPC } from "../../api/trpc.ts";
 import { mscsCommandLine } from "../../states/cli.ts";
-import { tookText } from "../what-if/foretold.ts";
+import { tookText } from "../what-if/prediction-text.ts";
 import { ActProgress } from "./act-progress.tsx";
+import { failoverDurations } from "./failover-durations.ts";
 import { Forecast } from "./forecast.tsx";
 import type { PairAct } from "./pair-act.ts";
-import { tookOf } from "./took.ts";
 
 interface OrderDialogProps {
   cluster: MscsCluster;
@@ -73,7 +73,7 @@ function OrderBody({ cluster, act, onClose }: OrderDialogProps & { act: PairAct 
 
 function Took({ cluster, groups }: { cluster: MscsCluster; groups: readonly string[] }) {
   const known = groups.flatMap((group) => {
-    const text = tookText(tookOf(cluster, group));
+    const text = tookText(failoverDurations(cluster, group));
     return text ? [`${group}: ${text}.`] : [];
   });
   if (known.length === 0) return null;

@@ -2,8 +2,8 @@
 /** Fencing of a pair: the agent that switches a lost node off, and its parameters. */
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { useFormContext } from "react-hook-form";
+import { judgeParameters } from "./field-checks.ts";
 import { FormLines, FormPart, FormText } from "./fields.tsx";
-import { judgeParameters } from "./judges.ts";
 import type { PairValues } from "./pair-values.ts";
 
 const usual = [

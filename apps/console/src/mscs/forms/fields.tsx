@@ -4,7 +4,7 @@ import { cn } from "@bulkhead/ui/cn.ts";
 import { Field, FieldNote, inputLook, TextField, type TextFieldProps } from "@bulkhead/ui/field.tsx";
 import { type ReactNode, useId } from "react";
 import { type FieldPath, type FieldValues, get, useController, useFormContext } from "react-hook-form";
-import { judgeNumber } from "./judges.ts";
+import { judgeNumber } from "./field-checks.ts";
 
 /** A sentence on what is wrong; true = nothing is. */
 type Judge = (value: string) => true | string;

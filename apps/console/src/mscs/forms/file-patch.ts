@@ -1,7 +1,7 @@
 /** Writes the keys of one object into the fleet file: only those that say something else than before. Pure. */
 import { valueAt, without, withValue } from "../../fleet-file/fleet-document.ts";
-import type { Plain } from "../../fleet-file/plain.ts";
-import { cleaned } from "../../fleet-file/plain.ts";
+import type { Plain } from "../../fleet-file/plain-data.ts";
+import { cleaned } from "../../fleet-file/plain-data.ts";
 
 /** What a form says, key by key; undefined = the key is not to be said. */
 export type Keys = Readonly<Record<string, Plain | undefined>>;

@@ -1,6 +1,6 @@
 /** A group between the fleet file and its form. What is at its default is not written. Pure. */
 import { groupFields } from "@bulkhead/core/mscs";
-import type { Plain } from "../../fleet-file/plain.ts";
+import type { Plain } from "../../fleet-file/plain-data.ts";
 import { type Settings, settingsFile, settingsOf } from "./settings.ts";
 
 export interface GroupValues {

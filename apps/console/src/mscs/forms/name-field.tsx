@@ -1,7 +1,7 @@
 "use client";
+import { judgeName } from "./field-checks.ts";
 /** The name of a pair, group or resource: its key in the fleet file, so it can be chosen once. */
 import { FormText } from "./fields.tsx";
-import { judgeName } from "./judges.ts";
 
 interface NameFieldProps {
   isNew: boolean;

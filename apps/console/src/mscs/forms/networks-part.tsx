@@ -4,8 +4,8 @@ import type { NodeSnapshot } from "@bulkhead/api";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Plus, Trash2 } from "lucide-react";
 import { useFieldArray, type useForm } from "react-hook-form";
+import { judgeName, judgeSubnet } from "./field-checks.ts";
 import { FormPart, FormSelect, FormText } from "./fields.tsx";
-import { judgeName, judgeSubnet } from "./judges.ts";
 import { commonSubnets, offeredNetworks, type PairValues } from "./pair-values.ts";
 
 interface NetworksPartProps {

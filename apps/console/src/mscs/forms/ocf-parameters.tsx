@@ -9,7 +9,7 @@ import { skipToken, useQuery } from "@tanstack/react-query";
 import { useFormContext } from "react-hook-form";
 import { troubleOf } from "../../api/errors.ts";
 import { useTRPC } from "../../api/trpc.ts";
-import { judgeField, parametersOf, parametersText } from "./judges.ts";
+import { judgeField, parametersOf, parametersText } from "./field-checks.ts";
 import type { ResourceValues } from "./resource-values.ts";
 
 const agentShape = /^[A-Za-z0-9_-]+(:[A-Za-z0-9_.@-]+){1,2}$/;

@@ -2,8 +2,8 @@
 import type { NodeSnapshot } from "@bulkhead/api";
 import { inSubnet, networkOf, parseCidr } from "@bulkhead/core/fleet";
 import type { NetworkRole } from "@bulkhead/core/mscs";
-import type { Plain } from "../../fleet-file/plain.ts";
-import { parametersOf, parametersText, textOf } from "./judges.ts";
+import type { Plain } from "../../fleet-file/plain-data.ts";
+import { parametersOf, parametersText, textOf } from "./field-checks.ts";
 
 export interface PairValues {
   name: string;

@@ -2,8 +2,8 @@
 /** What happens when a resource fails, and how often it is looked at. */
 import { type ResourceTypeName, resourceType, restartFields } from "@bulkhead/core/mscs";
 import { useFormContext } from "react-hook-form";
+import { judgeNumber } from "./field-checks.ts";
 import { FieldRow, FormPart, FormText } from "./fields.tsx";
-import { judgeNumber } from "./judges.ts";
 import { type ResourceValues, timesOf } from "./resource-values.ts";
 import { SettingField } from "./setting-field.tsx";
 

@@ -7,8 +7,8 @@ import {
   resourceType,
   restartFields,
 } from "@bulkhead/core/mscs";
-import type { Plain } from "../../fleet-file/plain.ts";
-import { textOf } from "./judges.ts";
+import type { Plain } from "../../fleet-file/plain-data.ts";
+import { textOf } from "./field-checks.ts";
 import { type Settings, settingsFile, settingsOf } from "./settings.ts";
 
 export interface ResourceValues {

@@ -1,8 +1,8 @@
 "use client";
 /** One field of a form, as core's table describes it. */
 import type { Field } from "@bulkhead/core/fleet";
+import { judgeField } from "./field-checks.ts";
 import { FormCheck, FormLines, FormSelect, FormText } from "./fields.tsx";
-import { judgeField } from "./judges.ts";
 
 interface SettingFieldProps {
   field: Field;

@@ -1,7 +1,7 @@
 /** The fields of core's tables as values of a form, and back to the fleet file. What is at its default is not written. Pure. */
 import { defaultOf, type Field } from "@bulkhead/core/fleet";
-import type { Plain } from "../../fleet-file/plain.ts";
-import { parametersOf, parametersText, textOf } from "./judges.ts";
+import type { Plain } from "../../fleet-file/plain-data.ts";
+import { parametersOf, parametersText, textOf } from "./field-checks.ts";
 
 /** By field: flags, and texts as they are typed. */
 export type Settings = Record<string, string | boolean>;

@@ -2,9 +2,9 @@
 import { type ResourceTypeName, resourceType, resourceTypes } from "@bulkhead/core/mscs";
 import { expect, test } from "vitest";
 import { valueAt } from "../../fleet-file/fleet-document.ts";
+import { judgeField, judgeName, judgeNumber, judgeParameters } from "./field-checks.ts";
 import { patched } from "./file-patch.ts";
 import { groupFile, groupValues } from "./group-values.ts";
-import { judgeField, judgeName, judgeNumber, judgeParameters } from "./judges.ts";
 import { commonSubnets, freeNodes, pairFile, pairValues } from "./pair-values.ts";
 import { missingDependencies, newResource, resourceFile, resourceValues } from "./resource-values.ts";
 

@@ -13,11 +13,11 @@ import { ActItem } from "../../acts/act-item.tsx";
 import { ActLink } from "../../acts/act-link.tsx";
 import { useRoleBlock } from "../../auth/role.ts";
 import { groupFormPath, resourceFormPath } from "../../places.ts";
+import { failoverDurations } from "../acts/failover-durations.ts";
 import { type GroupVerb, groupAct, groupBlockedBy, groupVerbLabel, hasFailures } from "../acts/group-acts.ts";
 import type { PairAct } from "../acts/pair-act.ts";
-import { tookOf } from "../acts/took.ts";
 import { LastReport } from "../last-report.tsx";
-import { seconds } from "../what-if/foretold.ts";
+import { seconds } from "../what-if/prediction-text.ts";
 import { OwnerTrack } from "./owner-track.tsx";
 import { ResourceTree } from "./resource-tree.tsx";
 import { policyOf } from "./start-order.ts";
@@ -93,7 +93,7 @@ function policyText(cluster: MscsCluster, group: GroupView): string {
     : "No automatic failback.";
   const counted = group.failovers ? `${group.failovers.count} of ` : "At most ";
   const limit = `${counted}${plural(failover.threshold, "allowed failover")} in ${failover.periodHours} h.`;
-  const last = tookOf(cluster, group.name)[0];
+  const last = failoverDurations(cluster, group.name)[0];
   return `${owners}${back} ${limit}${last === undefined ? "" : ` The last move took ${seconds(last)}.`}`;
 }
 

@@ -6,7 +6,7 @@ import { Button } from "@bulkhead/ui/button.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { X } from "lucide-react";
 import { StepReplay } from "../../timeline/step-replay.tsx";
-import { seconds } from "../what-if/foretold.ts";
+import { seconds } from "../what-if/prediction-text.ts";
 import { causeWords, outcomeWords, tookMs, wayOf } from "./history-model.ts";
 
 /** Steps that no single node took. */

@@ -8,7 +8,7 @@ import { State } from "@bulkhead/ui/state.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import { TwoLines } from "@bulkhead/ui/two-lines.tsx";
 import { durationWidth } from "../../wlbs/history/history-model.ts";
-import { seconds } from "../what-if/foretold.ts";
+import { seconds } from "../what-if/prediction-text.ts";
 import { causeWords, isUnasked, outcomeWords, tookMs, wayOf } from "./history-model.ts";
 
 const clock = new Intl.DateTimeFormat("en", {

@@ -10,7 +10,7 @@ import { useState } from "react";
 import { TroubleNotice } from "../../api/trouble-notice.tsx";
 import { useTRPCClient } from "../../api/trpc.ts";
 import type { PairViewProps } from "../pair-view-props.ts";
-import { seconds } from "../what-if/foretold.ts";
+import { seconds } from "../what-if/prediction-text.ts";
 import { FailoverDetail } from "./failover-detail.tsx";
 import { FailoverTable } from "./failover-table.tsx";
 import { mergedHistory, ownershipSpans, summaryOf, windowFor, windows } from "./history-model.ts";

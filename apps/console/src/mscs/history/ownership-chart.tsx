@@ -3,7 +3,7 @@
 import type { MscsCluster } from "@bulkhead/api/conditions";
 import { instant } from "@bulkhead/core/format";
 import { cn } from "@bulkhead/ui/cn.ts";
-import { seconds } from "../what-if/foretold.ts";
+import { seconds } from "../what-if/prediction-text.ts";
 import { causeWords, isUnasked, type Span, tookMs } from "./history-model.ts";
 
 interface OwnershipChartProps {

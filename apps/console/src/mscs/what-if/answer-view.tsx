@@ -6,7 +6,7 @@ import { Notice } from "@bulkhead/ui/notice.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import type { Outputs } from "../../api/trpc.ts";
 import { BeforeAfter } from "./before-after.tsx";
-import { stagesOf, summaryOf, tookText, verdictWords, worstFirst } from "./foretold.ts";
+import { stagesOf, summaryOf, tookText, verdictWords, worstFirst } from "./prediction-text.ts";
 import { StageList } from "./stage-list.tsx";
 
 type Answer = Outputs["mscs"]["whatIf"];

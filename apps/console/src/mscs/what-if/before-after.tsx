@@ -3,7 +3,7 @@ import type { GroupOutcome, Prediction } from "@bulkhead/core/mscs";
 import { cn } from "@bulkhead/ui/cn.ts";
 import { StateIcon } from "@bulkhead/ui/state.tsx";
 import { ArrowRight } from "lucide-react";
-import { isFelt, verdictWords } from "./foretold.ts";
+import { isFelt, verdictWords } from "./prediction-text.ts";
 
 interface BeforeAfterProps {
   nodes: readonly string[];

@@ -2,7 +2,7 @@
 import type { PredictedStep } from "@bulkhead/core/mscs";
 import { cn } from "@bulkhead/ui/cn.ts";
 import { Play, Power, Square } from "lucide-react";
-import type { Stage } from "./foretold.ts";
+import type { Stage } from "./prediction-text.ts";
 
 const words: Record<PredictedStep["action"], string> = {
   fence: "is fenced",

@@ -1,7 +1,7 @@
 /** Whether a pair survives the loss of a node, by its freshest view and by the agent of its witness. */
 import { type ClusterView, type MscsPolicy, type Protection, protectionOf } from "@bulkhead/core/mscs";
 import type { LiveFleet } from "../live-fleet.ts";
-import type { Witnessed } from "./seen.ts";
+import type { Witnessed } from "./node-reports.ts";
 
 export function protectionOfPair(
   policy: MscsPolicy,

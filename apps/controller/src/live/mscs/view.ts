@@ -2,9 +2,9 @@
 import type { MscsSnapshot } from "@bulkhead/api";
 import { type FailoverRecord, type MscsPolicy, mergeViews, withWholeReasons } from "@bulkhead/core/mscs";
 import type { LiveFleet } from "../live-fleet.ts";
+import { pairCauses, pairWhy } from "./causes.ts";
+import { bestView, type SeenNode, seenNodes, type Witnessed } from "./node-reports.ts";
 import { protectionOfPair } from "./protection.ts";
-import { bestView, type SeenNode, seenNodes, type Witnessed } from "./seen.ts";
-import { pairCauses, pairWhy } from "./why.ts";
 
 export interface MscsViewInput {
   policy: MscsPolicy;

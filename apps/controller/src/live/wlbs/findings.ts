@@ -5,7 +5,7 @@
 import type { ClusterFinding } from "@bulkhead/api";
 import { listed, type Refusal } from "@bulkhead/core/fleet";
 import type { Finding, WlbsPolicy } from "@bulkhead/core/wlbs";
-import type { SeenHost } from "./seen.ts";
+import type { SeenHost } from "./host-reports.ts";
 
 /** A broken segment makes every host of a large cluster complain of every other; the first ones say it all. */
 const textsMax = 3;

@@ -1,7 +1,7 @@
 /** The heartbeat matrix: who hears whom, and whether frames to the cluster MAC arrive. */
 import type { HeartbeatCell } from "@bulkhead/api";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
-import { isRunning, type SeenHost } from "./seen.ts";
+import { isRunning, type SeenHost } from "./host-reports.ts";
 
 /** One cell for every ordered pair of two different hosts, by listener, then by speaker. */
 export function heartbeatCells(policy: WlbsPolicy, hosts: readonly SeenHost[]): HeartbeatCell[] {

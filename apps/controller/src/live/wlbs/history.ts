@@ -1,7 +1,7 @@
 /** The convergences of a cluster, each told once although every host has its own record of it. */
 import type { ClusterConvergence } from "@bulkhead/api";
 import type { ConvergenceRecord } from "@bulkhead/core/wlbs";
-import type { SeenHost } from "./seen.ts";
+import type { SeenHost } from "./host-reports.ts";
 
 const rowsMax = 32;
 

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import type { WlbsRuleSnapshot, WlbsTables } from "@bulkhead/api";
 import type { WlbsPolicy, WlbsStatus } from "@bulkhead/core/wlbs";
-import { epochCounter, type SeenHost } from "./seen.ts";
+import { epochCounter, type SeenHost } from "./host-reports.ts";
 
 /** The report with the newest epoch that carries tables; of several the first. Null when there is none. */
 export function newestTables(hosts: readonly SeenHost[]): WlbsStatus | null {

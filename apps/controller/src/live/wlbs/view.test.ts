@@ -5,7 +5,7 @@ import { HandClock } from "../../testing/hand-clock.ts";
 import { memberView, ruleView, wlbsStatus } from "../../testing/statuses.ts";
 import { ChangeFeed } from "../feed.ts";
 import { LiveFleet } from "../live-fleet.ts";
-import { seenHosts } from "./seen.ts";
+import { seenHosts } from "./host-reports.ts";
 import { distributionOf, newestTables, tablesOf } from "./tables.ts";
 import { wlbsView } from "./view.ts";
 

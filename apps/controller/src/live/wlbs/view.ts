@@ -4,12 +4,12 @@ import { valuesOf } from "@bulkhead/core/fleet";
 import { clusterFields, hostFields, modeNeeds, type WlbsPolicy } from "@bulkhead/core/wlbs";
 import type { LiveFleet } from "../live-fleet.ts";
 import { whyText } from "../words.ts";
+import { hostCause, splitFinding, splitSentence } from "./causes.ts";
 import { clusterFindings } from "./findings.ts";
 import { heartbeatCells } from "./heartbeats.ts";
 import { mergedHistory } from "./history.ts";
-import { type SeenHost, seenHosts } from "./seen.ts";
+import { type SeenHost, seenHosts } from "./host-reports.ts";
 import { newestTables, ruleViews, tablesOf } from "./tables.ts";
-import { hostCause, splitFinding, splitSentence } from "./why.ts";
 
 export interface WlbsViewInput {
   /** The policy of any host of the cluster; they are equal but for the reader. */

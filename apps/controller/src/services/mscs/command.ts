@@ -14,7 +14,7 @@ import {
 } from "@bulkhead/core/mscs";
 import { type CommandResult, readMscsAct } from "@bulkhead/protocol";
 import { deedOf } from "../../audit.ts";
-import { bestView, seenNodes } from "../../live/mscs/seen.ts";
+import { bestView, seenNodes } from "../../live/mscs/node-reports.ts";
 import { auditCommand, auditRefusals } from "../outcomes.ts";
 import { contradicted, missingObject, unconfirmed } from "./orders.ts";
 import { type MscsServiceOptions, nodesToAsk, pairOf, pairUnreachable } from "./pairs.ts";

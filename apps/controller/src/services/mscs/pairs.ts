@@ -9,7 +9,7 @@ import type { ActWatch } from "../../history/act-watch.ts";
 import type { FailoverBook } from "../../history/failover-book.ts";
 import type { AgentHub } from "../../hub/hub.ts";
 import type { LiveFleet } from "../../live/live-fleet.ts";
-import { bestView, seenNodes } from "../../live/mscs/seen.ts";
+import { bestView, seenNodes } from "../../live/mscs/node-reports.ts";
 import type { World } from "../../world.ts";
 import type { OutcomeLog } from "../outcomes.ts";
 

@@ -11,7 +11,7 @@ import {
   type WhatIfEvent,
 } from "@bulkhead/core/mscs";
 import { readPrediction } from "@bulkhead/protocol";
-import { bestView, seenNodes } from "../../live/mscs/seen.ts";
+import { bestView, seenNodes } from "../../live/mscs/node-reports.ts";
 import { askPair, type MscsServiceOptions, pairOf } from "./pairs.ts";
 import { plannedPair } from "./plan-policy.ts";
 

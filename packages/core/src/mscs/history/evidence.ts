@@ -6,7 +6,7 @@ import type { AlertEvent } from "../engine/alerts.ts";
 import type { ClusterView, GroupView } from "../live/view.ts";
 import type { MscsAct } from "../orders/order.ts";
 import type { MscsPolicy } from "../types.ts";
-import type { Settled } from "./settled.ts";
+import type { Settled } from "./settled-group.ts";
 import { nodeState } from "./steps.ts";
 
 export interface Evidence {

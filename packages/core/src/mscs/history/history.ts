@@ -11,7 +11,7 @@ import type { MscsPolicy } from "../types.ts";
 import { type Evidence, gatherEvidence, noEvidence } from "./evidence.ts";
 import type { FailoverRecord } from "./failovers.ts";
 import { recordOf } from "./record.ts";
-import { type Settled, settledOf, withAway } from "./settled.ts";
+import { type Settled, settledOf, withAway } from "./settled-group.ts";
 import { addAlertSteps, addViewSteps, resourcesOf, type Step, withoutArrival } from "./steps.ts";
 
 /** Records of a node's report (protocol: at most 32). */

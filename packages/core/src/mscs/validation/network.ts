@@ -135,7 +135,7 @@ function reachable({ node, peers }: NodeFacts): ValidationTest[] {
   });
 }
 
-/** A port that is closed in one direction is the fault of the machine that does not answer, or of what stands before it. */
+/** A port that is closed in one direction is the fault of the machine that does not answer, or of what comes before it. */
 function heartbeatPorts(
   { policy, known }: Inspection,
   { node, peers, runningPair }: NodeFacts,

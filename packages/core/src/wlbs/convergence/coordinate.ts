@@ -12,7 +12,7 @@ import { missing, reached } from "../membership/phases.ts";
 import { rulesDiffer } from "../policy.ts";
 import type { Held } from "../state/identity.ts";
 import type { Beat, EpochView } from "../state/messages.ts";
-import type { Peer } from "../state/others.ts";
+import type { Peer } from "../state/other-hosts.ts";
 import {
   type Draft,
   includes,
@@ -125,7 +125,7 @@ function whyShrink(s: WlbsState, view: EpochView, want: Wanted): Reason | null {
 function whyChange(s: WlbsState, view: EpochView, want: Wanted): Reason | null {
   const joined = want.members.find((member) => !member.isMember);
   if (joined) {
-    const back = s.told.clashes.some(({ node }) => node === joined.node);
+    const back = s.journal.clashes.some(({ node }) => node === joined.node);
     return { cause: back ? "partition-healed" : "new-member", initiator: joined.hostId };
   }
   if (want.held.digest !== view.policyDigest) {
@@ -137,7 +137,7 @@ function whyChange(s: WlbsState, view: EpochView, want: Wanted): Reason | null {
     defaultHostOf(want.members) === view.defaultHost &&
     isDue(s.tables.distribution, want.members, want.held.policy);
   if (isSame) return null;
-  const { cause, hostId } = s.told.lastChange ?? { cause: "drain" as const, hostId: 0 };
+  const { cause, hostId } = s.journal.lastChange ?? { cause: "drain" as const, hostId: 0 };
   return { cause, initiator: hostId };
 }
 

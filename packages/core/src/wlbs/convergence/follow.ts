@@ -103,7 +103,7 @@ export function adopt(draft: Draft, view: EpochView, distribution: Distribution)
 function enter(draft: Draft, view: EpochView, distribution: Distribution): void {
   const { s, now } = draft;
   const { standing, tables } = s;
-  if (standing.view === null || standing.view.order === "stable") s.told.convergenceCount += 1;
+  if (standing.view === null || standing.view.order === "stable") s.journal.convergenceCount += 1;
   if (standing.view === null) tables.committed = distribution;
   else if (standing.view.order !== "release") tables.committed = tables.distribution;
   if (standing.stage !== "member") standing.stageSince = now;
@@ -210,7 +210,7 @@ export function progress(draft: Draft): void {
   deduceOrder(draft);
   if (standing.phase === "released" && standing.view.order !== "release") takeOver(draft, standing.view);
   deduceOrder(draft);
-  if (hasConverged(standing) && s.told.history[0]?.endedAt === null) {
+  if (hasConverged(standing) && s.journal.history[0]?.endedAt === null) {
     noteStable(s, standing.view);
     closeRecord(draft);
   }
@@ -274,15 +274,15 @@ export function mindMajority(draft: Draft): void {
 
 function noteClash(draft: Draft, mine: EpochView, beat: Beat): void {
   const { now } = draft;
-  const { told } = draft.s;
+  const { journal } = draft.s;
   if (!beat.view) return;
   const sideOf = (view: EpochView) => ({
     epoch: epochText(view.epoch),
     members: view.members.map(({ hostId }) => hostId),
   });
   const clash = { node: beat.node, theirs: sideOf(beat.view), mine: sideOf(mine), at: now };
-  const isNews = !told.clashes.some(({ node }) => node === beat.node);
-  told.clashes = [...told.clashes.filter(({ node }) => node !== beat.node), clash];
+  const isNews = !journal.clashes.some(({ node }) => node === beat.node);
+  journal.clashes = [...journal.clashes.filter(({ node }) => node !== beat.node), clash];
   // Whoever gives way says first what it gives up, or the other side would never learn that there were two.
   if (isNews) emitBeat(draft);
 }

@@ -17,7 +17,7 @@ test("all members record the same causes and initiators, newest first", () => {
   const records = (node: string) =>
     lab
       .host(node)
-      .state.told.history.map(({ epoch, cause, initiator, text, members }) => [
+      .state.journal.history.map(({ epoch, cause, initiator, text, members }) => [
         epoch,
         cause,
         initiator,
@@ -31,7 +31,7 @@ test("all members record the same causes and initiators, newest first", () => {
     ["2.1", "drain", 3, "web-3 started or stopped draining", [1, 2, 3]],
     ["1.1", "cluster-formed", 1, "web-1 formed the cluster", [1, 2, 3]],
   ]);
-  const [latest] = lab.host("web-1").state.told.history;
+  const [latest] = lab.host("web-1").state.journal.history;
   expect((latest?.endedAt ?? 0) - (latest?.startedAt ?? 0)).toBeLessThan(10);
 });
 
@@ -43,8 +43,8 @@ test("the last 32 convergences are kept", () => {
     lab.rule("web-2", "enable", 80);
     lab.run(100);
   }
-  expect(lab.host("web-1").state.told.history.length).toBe(32);
-  expect(lab.host("web-1").state.told.history.at(-1)?.cause).toBe("rule-state");
+  expect(lab.host("web-1").state.journal.history.length).toBe(32);
+  expect(lab.host("web-1").state.journal.history.at(-1)?.cause).toBe("rule-state");
 });
 
 test("after a split both sides tell of the other's epoch for a minute, and who came back", () => {
@@ -53,16 +53,19 @@ test("after a split both sides tell of the other's epoch for a minute, and who c
   lab.run(3000);
   lab.host("web-3").isCut = false;
   lab.run(1500);
-  expect(lab.host("web-3").state.told.clashes[0]).toMatchObject({
+  expect(lab.host("web-3").state.journal.clashes[0]).toMatchObject({
     mine: { epoch: "2.3", members: [3] },
     theirs: { epoch: "2.1", members: [1, 2] },
   });
-  expect(lab.host("web-1").state.told.clashes[0]).toMatchObject({
+  expect(lab.host("web-1").state.journal.clashes[0]).toMatchObject({
     node: "web-3",
     mine: { epoch: "2.1", members: [1, 2] },
   });
-  expect(lab.host("web-1").state.told.history[0]).toMatchObject({ cause: "partition-healed", initiator: 3 });
-  expect(lab.run(61_000).host("web-1").state.told.clashes).toEqual([]);
+  expect(lab.host("web-1").state.journal.history[0]).toMatchObject({
+    cause: "partition-healed",
+    initiator: 3,
+  });
+  expect(lab.run(61_000).host("web-1").state.journal.clashes).toEqual([]);
 });
 
 test("losses and jitter are those of the latest messages", () => {

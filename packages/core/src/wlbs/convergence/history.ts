@@ -42,15 +42,15 @@ export function recordEpoch(draft: Draft, view: EpochView): void {
     endedAt: null,
     members: view.members.map(({ hostId }) => hostId),
   };
-  s.told.history = [record, ...s.told.history.slice(0, HISTORY_MAX - 1)];
+  s.journal.history = [record, ...s.journal.history.slice(0, HISTORY_MAX - 1)];
 }
 
 /** It ends when the epoch is stable and applied here. */
 export function closeRecord(draft: Draft): void {
   const { s, now } = draft;
   const { standing } = s;
-  const [latest, ...earlier] = s.told.history;
+  const [latest, ...earlier] = s.journal.history;
   if (!latest || latest.endedAt !== null || !standing.view || latest.epoch !== epochText(standing.view.epoch))
     return;
-  if (hasConverged(standing)) s.told.history = [{ ...latest, endedAt: now }, ...earlier];
+  if (hasConverged(standing)) s.journal.history = [{ ...latest, endedAt: now }, ...earlier];
 }

@@ -96,7 +96,7 @@ test("a disabled rule is blocked here at once, its buckets go to the other host 
   expect(lab.host("web-2").plane?.rules.map(({ table }) => table)).toEqual([null, 0]);
   expect(lab.run(500).shares("http")).toEqual({ "web-1": 4096 });
   expect(lab.shares("https")).toEqual(HALVES);
-  expect(lab.host("web-1").state.told.history[0]).toMatchObject({ cause: "rule-state", initiator: 2 });
+  expect(lab.host("web-1").state.journal.history[0]).toMatchObject({ cause: "rule-state", initiator: 2 });
   lab.rule("web-2", "enable", 80);
   expect(lab.run(500).shares("http")).toEqual(HALVES);
 });
@@ -144,7 +144,7 @@ test("a host whose link is gone gives up by itself after the detection time, and
   lab.run(5000);
   expect(lab.host("web-2").state.standing.stage).toBe("joining");
   expect(lab.shares("http")).toEqual({ "web-1": 4096 });
-  expect(lab.host("web-1").state.told.convergenceCount).toBe(2);
+  expect(lab.host("web-1").state.journal.convergenceCount).toBe(2);
   lab.tell(lab.host("web-2"), { kind: "link", up: true, mac: "02:00:00:00:00:02" });
   expect(lab.run(1000).shares("http")).toEqual(HALVES);
 });

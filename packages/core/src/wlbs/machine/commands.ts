@@ -81,7 +81,7 @@ function start(draft: Draft): Answer {
   if (intent.run === "draining") {
     intent.run = "started";
     intent.drain = null;
-    s.told.lastChange = { hostId: s.identity.me.hostId, cause: "drain" };
+    s.journal.lastChange = { hostId: s.identity.me.hostId, cause: "drain" };
     return ["drain-stop", "The drain was ended; the host takes new connections again after convergence."];
   }
   begin(draft);
@@ -111,7 +111,7 @@ function drainstop(draft: Draft, deadlineMs: number | null): Answer {
   const open =
     clients.open === null ? "" : `; ${clients.open.count} ${clients.open.count === 1 ? "is" : "are"} open`;
   clients.open = null;
-  s.told.lastChange = { hostId: s.identity.me.hostId, cause: "drain" };
+  s.journal.lastChange = { hostId: s.identity.me.hostId, cause: "drain" };
   const end = deadlineMs === null ? "" : `, in ${Math.round(deadlineMs / 1000)} s at the latest`;
   const text = `The host takes no new connections and stops when the last one has ended${end}${open}.`;
   return ["ok", [text, ...movingClients(s)].join(" ")];

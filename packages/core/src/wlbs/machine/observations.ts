@@ -12,7 +12,7 @@ export function noteHealth(draft: Draft, event: WlbsEvent & { kind: "health" }):
   const wasFailing = seen.health.get(rule)?.health === "failing";
   seen.health = new Map(seen.health).set(rule, { health, text, unasked });
   if (wasFailing === (health === "failing")) return;
-  if (s.identity.me) s.told.lastChange = { hostId: s.identity.me.hostId, cause: "rule-state" };
+  if (s.identity.me) s.journal.lastChange = { hostId: s.identity.me.hostId, cause: "rule-state" };
   draft.urgent = true;
 }
 

@@ -19,7 +19,7 @@ test("other weights move only the difference, and nothing is released on hosts t
   expect(lab.shares("http")).toEqual({ "web-1": 1639, "web-2": 1638, "web-3": 819 });
   expect(lab.host("web-1").installs - before).toBe(1);
   expect(lab.host("web-3").state.kernel.slots[0]?.draining).toBe(1365 - 819);
-  expect(lab.host("web-2").state.told.history[0]).toMatchObject({ cause: "modified-rules", initiator: 0 });
+  expect(lab.host("web-2").state.journal.history[0]).toMatchObject({ cause: "modified-rules", initiator: 0 });
 });
 
 test("another affinity releases everything first, since clients fall into other buckets", () => {
@@ -41,7 +41,7 @@ test("other parameters are told apart from other rules, and a policy waits for t
   deliver(lab, policy, lab.hosts.slice(2));
   lab.run(500);
   expect(lab.hosts.map(({ plane }) => plane?.answersEcho)).toEqual([true, false, false]);
-  expect(lab.host("web-3").state.told.history[0]).toMatchObject({ cause: "modified-parameters" });
+  expect(lab.host("web-3").state.journal.history[0]).toMatchObject({ cause: "modified-parameters" });
 });
 
 test("single mode gives everything to the best handling priority, and to the next when it leaves", () => {

@@ -6,7 +6,7 @@
 import { sameView } from "../membership/epoch.ts";
 import { isAtRest } from "../membership/phases.ts";
 import type { EpochView, MemberId } from "../state/messages.ts";
-import type { Peer } from "../state/others.ts";
+import type { Peer } from "../state/other-hosts.ts";
 import { memberKey, timing, type WlbsState } from "../state/state.ts";
 import { deadlineAfter } from "./alarm.ts";
 

@@ -52,7 +52,7 @@ function obey(draft: Draft, event: WlbsEvent & { kind: "ruleCommand" }): [WlbsCo
   for (const name of changing) setState(s, name, state);
   applyRuleStates(draft);
   if (s.standing.stage === "member" || s.standing.stage === "joining") install(draft);
-  if (s.identity.me) s.told.lastChange = { hostId: s.identity.me.hostId, cause: "rule-state" };
+  if (s.identity.me) s.journal.lastChange = { hostId: s.identity.me.hostId, cause: "rule-state" };
   draft.urgent = true;
   remember(draft);
   return ["ok", `${changing.join(", ")}: ${EFFECTS[event.verb]}.`];

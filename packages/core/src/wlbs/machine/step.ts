@@ -251,12 +251,12 @@ function sendBeat(draft: Draft): void {
 /** Remembers since when the state that people see, and what is wrong with it, have been so, and logs changes of state. */
 function noteShown(draft: Draft): void {
   const { s, now } = draft;
-  const { told } = s;
-  told.findings = lookForFindings(s, now);
+  const { journal } = s;
+  journal.findings = lookForFindings(s, now);
   const state = hostState(s);
-  if (state === told.shown.state) return;
-  log(draft, "info", `${told.shown.state} -> ${state}`);
-  told.shown = { state, since: now };
+  if (state === journal.shown.state) return;
+  log(draft, "info", `${journal.shown.state} -> ${state}`);
+  journal.shown = { state, since: now };
 }
 
 /** Sets when to be called again: at the next deadline, and for the next beat. */

@@ -1,5 +1,5 @@
 /** How the messages of a host arrive: losses by their numbers, jitter by the periods of its beats. */
-import type { ArrivalBlock, Arrivals } from "../state/others.ts";
+import type { ArrivalBlock, Arrivals } from "../state/other-hosts.ts";
 
 /** Two blocks of this many are looked at: the last 100 to 200 messages. */
 const BLOCK = 100;

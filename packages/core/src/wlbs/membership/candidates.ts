@@ -3,7 +3,7 @@
  * every one names the host and the difference.
  */
 import type { Beat, MemberId } from "../state/messages.ts";
-import type { Peer } from "../state/others.ts";
+import type { Peer } from "../state/other-hosts.ts";
 import { type Draft, includes, memberKey, self, timing, type WlbsState } from "../state/state.ts";
 import type { Taker } from "../table/shares.ts";
 import { isNewer } from "./epoch.ts";

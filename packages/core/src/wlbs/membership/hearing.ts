@@ -1,6 +1,6 @@
 /** Who is heard, and who hears us. */
 import type { Ack, Beat, MemberId, WlbsMessage } from "../state/messages.ts";
-import type { Peer } from "../state/others.ts";
+import type { Peer } from "../state/other-hosts.ts";
 import { type Draft, includes, isSelf, memberKey, self, timing, type WlbsState } from "../state/state.ts";
 import { firstArrival, nextArrival } from "./arrivals.ts";
 import { isNewer, sameView } from "./epoch.ts";
@@ -80,10 +80,10 @@ function claimedAt(known: Peer | undefined, beat: Beat, leaseFrom: number): numb
 /** Remembers whose drain or rule states changed last: the next epoch will be on its account. */
 function noteChange(s: WlbsState, before: Beat | undefined, beat: Beat): void {
   if (!before) return;
-  if (before.draining !== beat.draining) s.told.lastChange = { hostId: beat.hostId, cause: "drain" };
+  if (before.draining !== beat.draining) s.journal.lastChange = { hostId: beat.hostId, cause: "drain" };
   const sameSlots = before.view?.policyDigest === beat.view?.policyDigest;
   if (sameSlots && (before.closed !== beat.closed || before.failing !== beat.failing)) {
-    s.told.lastChange = { hostId: beat.hostId, cause: "rule-state" };
+    s.journal.lastChange = { hostId: beat.hostId, cause: "rule-state" };
   }
 }
 
@@ -168,11 +168,11 @@ const SHUN_MEMORY_MS = 300_000;
 /** Forgets hosts that have been silent so long that nothing can depend on them any more. */
 export function forgetSilent(draft: Draft): void {
   const { s, now } = draft;
-  const { others, told } = s;
+  const { others, journal } = s;
   const keepMs = 4 * timing(s).detectMs;
   for (const [key, peer] of others.peers) if (now - peer.heardAt > keepMs) others.peers.delete(key);
-  if (told.clashes.some(({ at }) => at <= now - CLASH_MS)) {
-    told.clashes = told.clashes.filter(({ at }) => at > now - CLASH_MS);
+  if (journal.clashes.some(({ at }) => at <= now - CLASH_MS)) {
+    journal.clashes = journal.clashes.filter(({ at }) => at > now - CLASH_MS);
   }
   for (const [key, departed] of others.departed) if (departed.until <= now) others.departed.delete(key);
   for (const [key, shun] of others.shunned)

@@ -245,7 +245,7 @@ test("hosts that drain and stop one after another leave a cluster of one", () =>
     lab.run(1000);
   }
   expect(lab.shares("http")).toEqual({ "web-5": 4096 });
-  expect(lab.host("web-5").state.told.history[0]).toMatchObject({
+  expect(lab.host("web-5").state.journal.history[0]).toMatchObject({
     cause: "member-left",
     initiator: 4,
     members: [5],

@@ -32,7 +32,7 @@ function isUnanimous(s: WlbsState, view: EpochView, heard: readonly MemberId[]):
   });
 }
 
-/** May a lease that has run out begin anew? Somebody who is ahead of us or has left, or whom we do not hear, may have our buckets. */
+/** May a lease that has run out start over? Somebody who is ahead of us or has left, or whom we do not hear, may have our buckets. */
 function mayBegin(s: WlbsState, view: EpochView, now: number): boolean {
   for (const { wasMember } of s.others.departed.values()) if (wasMember) return false;
   return isUnanimous(s, view, audible(s, now));

@@ -1,6 +1,6 @@
 /** What diagnoses are made from, and what they look like. */
 import type { BlockedHost } from "../state/events.ts";
-import type { EpochClash } from "../state/told.ts";
+import type { EpochClash } from "../state/journal.ts";
 import type { Finding, WlbsPolicy } from "../types.ts";
 
 /** Another host as this one hears it. */

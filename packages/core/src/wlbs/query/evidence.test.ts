@@ -15,7 +15,7 @@ const probe: Probe = {
 const policy = { ...samplePolicy(2), rules: [sampleRule(2, { name: "http", probe })] };
 const vip = policy.vips[0]?.address ?? "";
 const kinds = (machines: Machines, node: string) =>
-  machines.host(node).state.told.findings.list.map(({ kind }) => kind);
+  machines.host(node).state.journal.findings.list.map(({ kind }) => kind);
 
 test("a probe that fails on one host is no finding, and on all hosts it is one on each", () => {
   const machines = new Machines(policy).boot();
@@ -51,7 +51,7 @@ test("a host of the cluster with another key is no forger, and nothing is said o
     machines.run(10_000);
     reject(ours, count);
   }
-  const found = first.state.told.findings.list.find(({ kind }) => kind === "wrong-key");
+  const found = first.state.journal.findings.list.find(({ kind }) => kind === "wrong-key");
   expect(found?.text).toContain("web-2 has another key or another name");
   reject("198.51.100.66", 50);
   expect(kinds(machines, "web-1")).toContain("forged-beats");
@@ -68,6 +68,6 @@ test("a host of the cluster that answers for the virtual IP is named, and only w
   expect(kinds(machines, "web-1")).toEqual([]);
   second.isCut = true;
   machines.run(5_000);
-  const found = first.state.told.findings.list.find(({ kind }) => kind === "duplicate-vip");
+  const found = first.state.journal.findings.list.find(({ kind }) => kind === "duplicate-vip");
   expect(found?.text).toBe(`web-2 also answers for the virtual IP ${vip}, although web-1 does not hear it.`);
 });

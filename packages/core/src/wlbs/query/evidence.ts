@@ -32,7 +32,7 @@ function freshRejections(s: WlbsState, now: number): Evidence["rejected"] {
 const NEW_MEMBER_MS = 5_000;
 
 function heardHosts(s: WlbsState, now: number): HeardHost[] {
-  const earlier = s.told.history.find(({ startedAt }) => now - startedAt >= NEW_MEMBER_MS);
+  const earlier = s.journal.history.find(({ startedAt }) => now - startedAt >= NEW_MEMBER_MS);
   const live = livePeers(s, now).filter(({ beat }) => beat.stage !== "leaving");
   return live.map(({ beat }) => {
     const isOurId = beat.hostId === s.identity.me?.hostId;
@@ -105,7 +105,7 @@ export function evidenceOf(s: WlbsState, now: number): Evidence | null {
     probesHeardFrom: policies.active?.policy.mode === "direct" ? null : seen.probesHeardFrom,
     blockedFrom: seen.blockedFrom,
     deafTo: deafTo(s, now),
-    clashes: s.told.clashes,
+    clashes: s.journal.clashes,
     majorityMissing: s.votes.majorityMissing,
   };
 }

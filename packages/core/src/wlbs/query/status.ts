@@ -8,7 +8,7 @@ import { hearsUs, livePeers } from "../membership/hearing.ts";
 import { drainEstimate } from "../plane/drain-estimate.ts";
 import { lingering, stickyHeld } from "../plane/sticky.ts";
 import type { Beat } from "../state/messages.ts";
-import type { Peer } from "../state/others.ts";
+import type { Peer } from "../state/other-hosts.ts";
 import { hasConverged } from "../state/standing.ts";
 import { includes, policyFor, type WlbsState } from "../state/state.ts";
 import { distinctTables, type OwnerTable } from "../table/distribution.ts";
@@ -131,7 +131,7 @@ function drainView(s: WlbsState): DrainView | null {
 
 /** What the machine knows of its host at `now`. Shell: add `traffic`, `openConnections`, `leaseAlive`, `rejectedBeats`. */
 export function statusOf(s: WlbsState, now: number): MachineStatus {
-  const { standing, told } = s;
+  const { standing, journal } = s;
   const rules = ruleViews(s);
   return {
     cluster: s.policies.newest?.policy.cluster ?? "",
@@ -140,13 +140,13 @@ export function statusOf(s: WlbsState, now: number): MachineStatus {
     isDefaultHost: s.kernel.isDefaultHost,
     cause: cause(s, now),
     epoch: standing.view ? epochText(standing.view.epoch) : null,
-    convergenceCount: told.convergenceCount,
-    since: told.shown.since,
+    convergenceCount: journal.convergenceCount,
+    since: journal.shown.since,
     members: members(s, now),
     tables: standing.view ? distinctTables(s.tables.distribution.slots).map(textOf) : [],
     rules,
-    history: told.history,
-    findings: told.findings.list,
+    history: journal.history,
+    findings: journal.findings.list,
     drain: drainView(s),
     ownedCount: rules.reduce((sum, { ownedCount }) => sum + ownedCount, 0),
     drainingCount: rules.reduce((sum, { drainingCount }) => sum + drainingCount, 0),

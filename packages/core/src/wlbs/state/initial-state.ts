@@ -2,12 +2,12 @@
 import { noBeats, noClock } from "./beats.ts";
 import { noClients, noNotices } from "./clients.ts";
 import { noIntent, noPolicies } from "./identity.ts";
+import { emptyJournal } from "./journal.ts";
 import { initialKernel } from "./kernel.ts";
-import { nobodyElse } from "./others.ts";
-import { nothingSeen } from "./seen.ts";
+import { nothingSeen } from "./observations.ts";
+import { nobodyElse } from "./other-hosts.ts";
 import { noTables, stopped } from "./standing.ts";
 import type { WlbsState } from "./state.ts";
-import { nothingTold } from "./told.ts";
 import { noVotes } from "./votes.ts";
 
 /**
@@ -30,6 +30,6 @@ export function initialState({ incarnation }: { incarnation: number }): WlbsStat
     clients: noClients(),
     notices: noNotices(),
     seen: nothingSeen(),
-    told: nothingTold(),
+    journal: emptyJournal(),
   };
 }

@@ -6,13 +6,13 @@ import type { Beats, Clock } from "./beats.ts";
 import type { Clients, Notices } from "./clients.ts";
 import type { WlbsEffect } from "./events.ts";
 import type { Held, Identity, Intent, Policies } from "./identity.ts";
+import type { Journal } from "./journal.ts";
 import type { Kernel } from "./kernel.ts";
 import type { MemberId } from "./messages.ts";
-import type { Others } from "./others.ts";
-import type { Seen } from "./seen.ts";
+import type { Seen } from "./observations.ts";
+import type { Others } from "./other-hosts.ts";
 import type { Standing, Tables } from "./standing.ts";
 import { type Timing, timingOf } from "./timing.ts";
-import type { Told } from "./told.ts";
 import type { Votes } from "./votes.ts";
 
 /**
@@ -46,8 +46,8 @@ export interface WlbsState {
   notices: Notices;
   /** What the agent has seen around this host. Changed by `machine/observations.ts`; who is unheard by `convergence/deafness.ts`. */
   seen: Seen;
-  /** What people are told that has a past. Changed wherever something happens that they are told of. */
-  told: Told;
+  /** What a host keeps of its past for reports: convergences, clashes and findings. Changed wherever something happens that they are told of. */
+  journal: Journal;
 }
 
 /** A step in progress: a private copy of the state, and what it has decided so far. */
@@ -84,7 +84,7 @@ export function copyState(s: WlbsState): WlbsState {
     clients: { ...s.clients },
     notices: { ...s.notices },
     seen: { ...s.seen },
-    told: { ...s.told },
+    journal: { ...s.journal },
   };
 }
 

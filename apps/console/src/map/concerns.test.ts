@@ -3,7 +3,7 @@ import { sampleView } from "@bulkhead/core/mscs/testing/sample";
 import { expect, test } from "vitest";
 import { samplePairSnapshot } from "../mscs/testing/sample-pair.ts";
 import { sampleFleet, sampleNode } from "../states/testing/sample-fleet.ts";
-import { matters, verdict } from "./matters.ts";
+import { concerns, verdict } from "./concerns.ts";
 
 const refusal: Refusal = {
   rule: "R3",
@@ -27,14 +27,14 @@ test("a node is left out of which its pair speaks, and no other, nor one that re
     nodes: ["db-1", "db-10"].map((name) => sampleNode(name, { role: "mscs", online: false })),
     mscs: [samplePairSnapshot({ view: isBlind, causes: [silence], why: silence.text })],
   });
-  const names = (nodes = fleet.nodes) => matters({ ...fleet, nodes }).map(({ name }) => name);
+  const names = (nodes = fleet.nodes) => concerns({ ...fleet, nodes }).map(({ name }) => name);
   expect(names()).toEqual(["data", "db-10"]);
   expect(names([sampleNode("db-1", { role: "mscs", lastRefusal: refusal })])).toEqual(["db-1", "data"]);
-  expect(verdict(fleet, matters(fleet))?.word).toBe("2 things to look at");
+  expect(verdict(fleet, concerns(fleet))?.word).toBe("2 things to look at");
 });
 
 test("a fleet that is well is quiet", () => {
   const fleet = sampleFleet({ nodes: [sampleNode("db-1", { role: "mscs" })], mscs: [samplePairSnapshot()] });
-  expect(matters(fleet)).toEqual([]);
+  expect(concerns(fleet)).toEqual([]);
   expect(verdict(fleet, [])).toEqual({ role: "ok", word: "All quiet" });
 });

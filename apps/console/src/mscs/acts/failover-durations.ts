@@ -2,7 +2,7 @@
 import type { MscsCluster } from "@bulkhead/api/conditions";
 
 /** Milliseconds of its last changes of owner that ended well, newest first, at most 5. */
-export function tookOf(cluster: MscsCluster, group: string): number[] {
+export function failoverDurations(cluster: MscsCluster, group: string): number[] {
   return cluster.failovers
     .filter(
       (each) => each.group === group && each.outcome === "online" && each.to !== null && each.from !== null,

@@ -1,4 +1,4 @@
-/** What people are told that has a past. */
+/** What a host keeps of its past for reports: convergences, clashes and findings. */
 import type { ConvergenceRecord, Finding, HostState } from "../types.ts";
 
 /** Two clusters where there should be one: what each side said. */
@@ -9,7 +9,7 @@ export interface EpochClash {
   at: number;
 }
 
-export interface Told {
+export interface Journal {
   /** Newest first. */
   history: ConvergenceRecord[];
   convergenceCount: number;
@@ -22,7 +22,7 @@ export interface Told {
   findings: { at: number; list: Finding[] };
 }
 
-export function nothingTold(): Told {
+export function emptyJournal(): Journal {
   return {
     history: [],
     convergenceCount: 0,

@@ -1,6 +1,6 @@
 /** Changes by hand that another policy would undo, and those that it takes over or has nothing to do with. */
 import { expect, it } from "vitest";
-import { undoneChanges } from "./undone.ts";
+import { undoneChanges } from "./undone-changes.ts";
 
 const threshold = { object: "primitive ip: migration-threshold (ip-meta-t)", wanted: "4", found: "7" };
 const added = { object: "primitive db: pgport (db-instance_attributes-pgport)", wanted: null, found: "5433" };

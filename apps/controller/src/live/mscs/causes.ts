@@ -11,7 +11,7 @@ import {
 import type { LiveFleet } from "../live-fleet.ts";
 import { whyText } from "../words.ts";
 import { wrongClocks } from "./clocks.ts";
-import type { Witnessed } from "./seen.ts";
+import type { Witnessed } from "./node-reports.ts";
 
 export interface Causes {
   policy: MscsPolicy;

@@ -1,5 +1,5 @@
 /** One after the other: work that must not overlap waits for its turn, in the order in which it came. */
-export class Turns {
+export class Mutex {
   #last: Promise<unknown> = Promise.resolve();
 
   /** Resolves or rejects as `work` does; a failure does not stop those who wait. */

@@ -34,7 +34,8 @@ export function addLooks(wlbs: Command, session: Session): void {
   });
   addList(wlbs, session, {
     verb: "findings",
-    description: "what is wrong with a cluster, with evidence and cure; exit code 1 when there is an error",
+    description:
+      "what is wrong with a cluster, with evidence and how to fix it; exit code 1 when there is an error",
     of: ({ findings }) => findings,
     text: (cluster, at) => findingsText(cluster, at),
     isBad: ({ findings }) => findings.some(({ severity }) => severity === "error"),

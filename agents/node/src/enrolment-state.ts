@@ -53,7 +53,7 @@ export async function settleStanding(options: StandingOptions): Promise<Standing
   if (answer.kind === "stranger")
     return {
       isEnrolled: false,
-      said: `The controller at ${controllerUrl} does not know this machine as node ${node}; it is enrolled anew, which needs a new token.`,
+      said: `The controller at ${controllerUrl} does not know this machine as node ${node}; it is enrolled again, which needs a new token.`,
     };
   const known = `This machine is enrolled already, as node ${node}`;
   if (answer.kind === "silent")

@@ -5,7 +5,7 @@ import { listed } from "@bulkhead/core/fleet";
 import { duration } from "@bulkhead/core/format";
 import type { WlbsPolicy, WlbsStatus } from "@bulkhead/core/wlbs";
 import { type LiveNode, staleAfterMs } from "../live-fleet.ts";
-import type { SeenHost } from "./seen.ts";
+import type { SeenHost } from "./host-reports.ts";
 
 /** Shorter double claims happen while a new epoch travels; longer ones are a split. */
 const splitAfterMs = 2_000;

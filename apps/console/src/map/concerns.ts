@@ -9,7 +9,7 @@ import { mscsPath, nodePath, wlbsPath } from "../places.ts";
 import { isBreach } from "../states/breaches.ts";
 import { nodeTopics } from "../states/other-states.ts";
 
-export interface Matter {
+export interface Concern {
   kind: "wlbs" | "mscs" | "node";
   name: string;
   condition: Condition;
@@ -19,11 +19,11 @@ export interface Matter {
 const worthALook: readonly StateRole[] = ["bad", "warn", "unknown", "active"];
 
 /** Clusters and nodes that are not simply fine. Nodes that their cluster already speaks of are left out. */
-export function matters(fleet: FleetSnapshot): Matter[] {
-  const clusters = clusterMatters(fleet);
-  const isOpen = ({ name }: { name: string }) => clusters.some((matter) => matter.name === name);
+export function concerns(fleet: FleetSnapshot): Concern[] {
+  const clusters = clusterConcerns(fleet);
+  const isOpen = ({ name }: { name: string }) => clusters.some((concern) => concern.name === name);
   const told = nodesTold({ ...fleet, wlbs: fleet.wlbs.filter(isOpen), mscs: fleet.mscs.filter(isOpen) });
-  const nodes = nodeMatters(fleet).filter(
+  const nodes = nodeConcerns(fleet).filter(
     ({ name, condition }) => condition.role === "bad" || !told.has(name),
   );
   return [...clusters, ...nodes]
@@ -31,9 +31,9 @@ export function matters(fleet: FleetSnapshot): Matter[] {
     .sort((a, b) => roleOrder.indexOf(a.condition.role) - roleOrder.indexOf(b.condition.role));
 }
 
-function clusterMatters({ wlbs, mscs }: FleetSnapshot): Matter[] {
+function clusterConcerns({ wlbs, mscs }: FleetSnapshot): Concern[] {
   const fronts = wlbs.map(
-    (cluster): Matter => ({
+    (cluster): Concern => ({
       kind: "wlbs",
       name: cluster.name,
       condition: wlbsClusterCondition(cluster),
@@ -41,7 +41,7 @@ function clusterMatters({ wlbs, mscs }: FleetSnapshot): Matter[] {
     }),
   );
   const pairs = mscs.map(
-    (cluster): Matter => ({
+    (cluster): Concern => ({
       kind: "mscs",
       name: cluster.name,
       condition: mscsClusterCondition(cluster),
@@ -51,7 +51,7 @@ function clusterMatters({ wlbs, mscs }: FleetSnapshot): Matter[] {
   return [...fronts, ...pairs].filter(({ condition }) => worthALook.includes(condition.role));
 }
 
-function nodeMatters({ nodes }: FleetSnapshot): Matter[] {
+function nodeConcerns({ nodes }: FleetSnapshot): Concern[] {
   return nodeTopics(nodes).map(({ node, condition, cure }) => ({
     kind: "node",
     name: node.name,
@@ -63,7 +63,7 @@ function nodeMatters({ nodes }: FleetSnapshot): Matter[] {
 /** The answer to "is it fine". Null while there is nothing to judge. */
 export function verdict(
   fleet: FleetSnapshot,
-  open: readonly Matter[],
+  open: readonly Concern[],
 ): { role: StateRole; word: string } | null {
   const breaches = fleet.violations.filter(isBreach).length;
   if (breaches > 0)

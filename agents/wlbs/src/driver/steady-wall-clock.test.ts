@@ -1,6 +1,6 @@
 import { HandClock } from "@bulkhead/runtime/testing/hand-clock";
 import { expect, test } from "vitest";
-import { SteadyWall } from "./steady-wall.ts";
+import { SteadyWall } from "./steady-wall-clock.ts";
 
 const hourMs = 3_600_000;
 

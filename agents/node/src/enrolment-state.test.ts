@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { loadConfig } from "./config.ts";
-import { settleStanding } from "./standing.ts";
+import { settleStanding } from "./enrolment-state.ts";
 import { Bench } from "./testing/agent-bench.ts";
 import { FakeController, until } from "./testing/fake-controller.ts";
 
@@ -51,13 +51,13 @@ it("does not disturb the link of the agent that runs", async () => {
   expect(bench.controller.isLinked).toBe(true);
 });
 
-it("is to be enrolled anew when the controller does not know it any more", async () => {
+it("is to be enrolled again when the controller does not know it any more", async () => {
   await bench.enrolAs("web-1");
   bench.controller.node = null;
   expect(await settle()).toMatchObject({ isEnrolled: false, said: expect.stringContaining("as node web-1") });
 });
 
-it("is to be enrolled anew with another controller's token, or when another one answers", async () => {
+it("is to be enrolled again with another controller's token, or when another one answers", async () => {
   await bench.enrolAs("web-1");
   const other = new FakeController();
   await other.start();

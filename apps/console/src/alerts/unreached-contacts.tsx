@@ -20,7 +20,7 @@ export function Unreached() {
       <Notice
         key={name}
         role="bad"
-        title={`${name} cannot be told of incidents`}
+        title={`${name} cannot be notified of incidents`}
         action={
           <Link href="/settings" className={buttonLook({ size: "sm" })}>
             Open settings

@@ -13,7 +13,7 @@ export const pairSilentAfterMs = 10_000;
 const silentPair = "No node of the pair has reported lately, so nothing is known.";
 
 /** The picture with silent hosts offline and silent pairs blind. Ages are measured by the controller's own clock. */
-export function honest(snapshot: FleetSnapshot): FleetSnapshot {
+export function withoutStaleReports(snapshot: FleetSnapshot): FleetSnapshot {
   const { at } = snapshot;
   const old = (reportedAt: number | null, limitMs: number) =>
     reportedAt !== null && at - reportedAt > limitMs;

@@ -2,7 +2,7 @@
 import type { GroupOutcome, PredictedStep, Prediction } from "@bulkhead/core/mscs";
 import { expect, test } from "vitest";
 import { samplePairSnapshot } from "../testing/sample-pair.ts";
-import { seconds, stagesOf, summaryOf, tookText, worstFirst } from "./foretold.ts";
+import { seconds, stagesOf, summaryOf, tookText, worstFirst } from "./prediction-text.ts";
 import { eventFields, eventKinds, firstAsked, questionOf, questionText } from "./questions.ts";
 
 const outcome = (group: string, verdict: GroupOutcome["verdict"]): GroupOutcome => ({

@@ -1,6 +1,6 @@
 /** Which machine is at the other end of a link, from what its agent says: new ones in their hello, old ones in their inventory. */
 import type { InventoryReport, Speaker } from "@bulkhead/protocol";
-import type { MachineFacts } from "../live/twins.ts";
+import type { MachineFacts } from "../live/cloned-machines.ts";
 import type { NodeFrame } from "./link-session.ts";
 
 /** `shared`: virtual IPs and addresses of groups, which lead to whoever serves. */

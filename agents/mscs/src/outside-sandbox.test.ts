@@ -1,7 +1,7 @@
 /** Work beside the agent's own service: in a unit where systemd has started this process, directly elsewhere. */
 import type { Execute } from "@bulkhead/pacemaker";
 import { expect, it } from "vitest";
-import { outside } from "./outside.ts";
+import { outside } from "./outside-sandbox.ts";
 
 function recording() {
   const lines: string[][] = [];

@@ -15,7 +15,7 @@ import {
 import type { PacemakerRunner } from "@bulkhead/pacemaker";
 import type { Logger } from "@bulkhead/runtime";
 import type { Waiting } from "../wait.ts";
-import { type ActBoard } from "./board.ts";
+import { type ActBoard } from "./act-store.ts";
 import { carryOut } from "./carry-out.ts";
 import type { ActPlan, ActTools } from "./plan.ts";
 import { planOf } from "./plans.ts";

@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
-import { Turns } from "./turns.ts";
+import { Mutex } from "./mutex.ts";
 
 it("lets nobody begin before the one ahead has ended, also when that one fails", async () => {
-  const turns = new Turns();
+  const mutex = new Mutex();
   const told: string[] = [];
   let finish = () => {};
-  const first = turns.take(async () => {
+  const first = mutex.take(async () => {
     told.push("first begins");
     await new Promise<void>((done) => {
       finish = done;
@@ -13,7 +13,7 @@ it("lets nobody begin before the one ahead has ended, also when that one fails",
     told.push("first ends");
     throw new Error("broken");
   });
-  const second = turns.take(async () => {
+  const second = mutex.take(async () => {
     told.push("second begins");
     return 2;
   });

@@ -1,11 +1,11 @@
 /** The one link that each node has, and who gets it when two machines say that they are one node. */
 import type { Clock, Logger } from "@bulkhead/runtime";
+import { type TwinBook, twinRefusal } from "../live/cloned-machines.ts";
 import type { LiveFleet } from "../live/live-fleet.ts";
-import { type TwinBook, twinRefusal } from "../live/twins.ts";
 import type { World } from "../world.ts";
+import { inventoryIn, machineOf } from "./link-machines.ts";
 import type { Hello, LinkSession, NodeFrame } from "./link-session.ts";
-import { Rivals } from "./rivals.ts";
-import { inventoryIn, machineOf } from "./speakers.ts";
+import { Rivals } from "./rival-links.ts";
 
 export interface SeatsOptions {
   world: World;
@@ -73,7 +73,7 @@ export class Seats {
     if (!hello) return;
     const older = this.of(hello.node);
     this.#sessions.set(hello.node, session);
-    older?.close("the node has connected anew");
+    older?.close("the node has connected again");
     if (session.speaker) this.#options.twins.settled(hello.node, session.speaker);
     this.#options.onSeated(session, hello, isReturn);
   }

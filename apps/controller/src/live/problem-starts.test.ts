@@ -5,7 +5,7 @@ import { HandClock } from "../testing/hand-clock.ts";
 import { ChangeFeed } from "./feed.ts";
 import { LiveFleet } from "./live-fleet.ts";
 import { mscsView } from "./mscs/view.ts";
-import { SinceBook } from "./since-book.ts";
+import { SinceBook } from "./problem-starts.ts";
 
 function pictureOf(at: number, causes: PairCause[]): FleetSnapshot {
   const clock = new HandClock();

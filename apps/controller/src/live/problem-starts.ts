@@ -34,7 +34,7 @@ export class SinceBook {
 
 /**
  * A text may count on (an age, failures, the time of the last one) while it tells of the same thing. What protects a pair is told by
- * nothing else than what stands before its colon.
+ * nothing else than what comes before its colon.
  */
 export function causeKey({ name }: Pick<MscsSnapshot, "name">, { code, about, text }: PairCause): string {
   const weakness = code === "protection" ? text.split(":", 1).join() : "";
