@@ -9,7 +9,17 @@ import { sampleRule } from "@bulkhead/core/wlbs/testing/sample";
 import { hostNames, proofPolicy, vip } from "./proof-policy.ts";
 import { hearReport, isConverged, type Reporting, statusOf } from "./reports.ts";
 import { count } from "./tally.ts";
-import { addPlace, buildBridge, type Place, type Program, sh, sharedMs, start, until } from "./tree.ts";
+import {
+  addPlace,
+  asOthers,
+  buildBridge,
+  type Place,
+  type Program,
+  sh,
+  sharedMs,
+  start,
+  until,
+} from "./tree.ts";
 
 const sources = Array.from({ length: 16 }, (_, index) => `10.9.0.${200 + index}`);
 /** How many hosts this scene has, 1-32. */
@@ -55,12 +65,6 @@ export const result: Record<string, unknown> = {};
 // The mount is the namespace's own, so nothing of it is ever seen or left on the machine.
 const directory = "/mnt";
 sh(`mount -t tmpfs none ${directory}`);
-
-/**
- * Dozens of agents on one machine get no priority: at each redistribution all of them have work at once, and in real time none would
- * leave any to one that is only starting. A cluster has a machine for each.
- */
-const asOthers = ["setpriv", "--bounding-set", "-sys_nice", "--inh-caps", "-sys_nice"];
 
 buildBridge();
 export const clientPlace = await addPlace("client", sources);

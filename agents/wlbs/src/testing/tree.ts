@@ -13,6 +13,12 @@ export interface Place {
   by?: readonly string[];
 }
 
+/**
+ * Dozens of agents on one machine get no priority: at each redistribution all of them have work at once, and in real time none would
+ * leave any to one that is only starting. A cluster has a machine for each.
+ */
+export const asOthers = ["setpriv", "--bounding-set", "-sys_nice", "--inh-caps", "-sys_nice"];
+
 const printedMax = 64_000_000;
 
 export function sh(command: string): string {

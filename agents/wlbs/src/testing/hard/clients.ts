@@ -102,15 +102,24 @@ interface Probe {
   host: string | null;
 }
 
-/** Ends it; how many were not answered in time, and how long after `since` the last of them was asked. */
-export async function endProbing(
-  since: number,
-): Promise<{ probes: number; lost: number; lastLostMs: number }> {
+export interface Probed {
+  probes: number;
+  /** Not answered in time. */
+  lost: number;
+  /** How long after `since` the last of those was asked. */
+  lastLostMs: number;
+  /** The longest time in which neither client ran. They do not wait for answers, so this is the machine's doing. */
+  stalledMs: number;
+}
+
+export async function endProbing(since: number): Promise<Probed> {
   const stopped = await Promise.all(both.map((client) => client.ask({ verb: "stop-probing" })));
   const probes = stopped.flatMap((answer) => answer["probes"] as Probe[]);
   const lost = probes.filter(({ host }) => host === null);
   const last = Math.max(since, ...lost.map(({ at }) => at));
-  return { probes: probes.length, lost: lost.length, lastLostMs: Math.round(last - since) };
+  const times = probes.map(({ at }) => at).sort((a, b) => a - b);
+  const stalledMs = Math.round(Math.max(...times.map((at, index) => at - (times[index - 1] ?? at))));
+  return { probes: probes.length, lost: lost.length, lastLostMs: Math.round(last - since), stalledMs };
 }
 
 /** Waits until the survivors own everything between them; how long that took since `since`. */

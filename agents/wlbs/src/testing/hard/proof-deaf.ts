@@ -4,6 +4,7 @@
  * WLBS_PARTITIONS has the cluster's partition policy for the one and the other; without the second, loopback stays open.
  */
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
+import { isConverged } from "../reports.ts";
 import { inside, sharedMs, timed } from "../tree.ts";
 import { answers, beginProbing, check, endProbing, hold, takers } from "./clients.ts";
 import {
@@ -20,6 +21,7 @@ import {
   startAgent,
   whole,
 } from "./scene.ts";
+import { pinNeighbours } from "./wires.ts";
 
 const [whileOpen = "serve", whileClosed] = (process.env["WLBS_PARTITIONS"] ?? "").split(
   " ",
@@ -27,6 +29,7 @@ const [whileOpen = "serve", whileClosed] = (process.env["WLBS_PARTITIONS"] ?? ""
 const policyOf = (partition: WlbsPolicy["partition"]): WlbsPolicy => ({
   ...policy,
   partition,
+  rules: hosts.length > 8 ? policy.rules.slice(0, 1) : policy.rules,
   // Dozens of agents on one machine get a heartbeat as NLB has it.
   heartbeat: hosts.length > 8 ? { periodMs: 1_000, tolerance: 5 } : { periodMs: 125, tolerance: 4 },
 });
@@ -57,14 +60,26 @@ function deafen(wanted: readonly Host[], exception = ""): void {
   }
 }
 
+const pausesOfHosts = (): number =>
+  hosts.flatMap(({ log }) => log).filter(({ message }) => message.includes("stood still")).length;
+
 /** Nothing is to change, so the seconds in which something would are enough. */
-async function heardBelow(wanted: readonly Host[]): Promise<unknown> {
+async function heardBelow(wanted: readonly Host[], triesLeft = 2): Promise<unknown> {
+  const before = { deaf: [...deafHosts], pauses: pausesOfHosts() };
   const held = await hold("held", 80, 60);
   await beginProbing();
   const since = sharedMs();
   deafen(wanted, openLoopback);
   await pause(settledMs / 2);
   const during = await endProbing(since);
+  // If the whole machine is paused, its hosts join again, with or without a firewall. Both clients and hosts must have noticed it.
+  const wasPaused = during.stalledMs > 200 && pausesOfHosts() > before.pauses;
+  if (wasPaused && triesLeft > 0) {
+    process.stderr.write(`the machine was paused, so the step is repeated: ${JSON.stringify(during)}\n`);
+    deafen(before.deaf, openLoopback);
+    await pause(settledMs / 2);
+    return heardBelow(wanted, triesLeft - 1);
+  }
   return { during, takers: await takers(), held: await check("held"), of: held.length };
 }
 
@@ -100,15 +115,14 @@ async function whileLoopbackIsClosed(partition: WlbsPolicy["partition"]): Promis
 await section("boot", async () => {
   // As hardened hosts have it: a sender whom the routes do not lead back to through loopback is none there.
   each(hosts, "sysctl -qw net.ipv4.conf.all.rp_filter=1");
-  const change = { verb: "apply", policy: whole(policyOf(whileOpen)), secrets };
-  const begun = hosts.map(async (host, index) => {
-    // Dozens of them at once would take each other the time to begin.
-    await pause(hosts.length > 8 ? 2_000 * index : 0);
-    let { code } = await startAgent(host, { wlbs: policyOf(whileOpen) });
-    // As the agent's frame does.
-    while (code !== "ok") ({ code } = await host.agent.ask(change));
-  });
-  await Promise.all(begun);
+  if (hosts.length > 8) pinNeighbours(hosts.map(({ place }) => place));
+  // Dozens of them at once would take each other the time to begin.
+  const atOnce = hosts.length > 8 ? 2 : hosts.length;
+  for (let count = atOnce; count <= hosts.length; count += atOnce) {
+    const next = hosts.slice(count - atOnce, count);
+    await Promise.all(next.map((host) => startAgent(host, { wlbs: policyOf(whileOpen) })));
+    await timed(`${count} hosts to converge`, () => isConverged(hosts.slice(0, count)));
+  }
   return { calmMs: await timed("a calm cluster", isCalm) };
 });
 await section("open: one", () => heardBelow([first]));

@@ -11,7 +11,7 @@ import { sampleRule } from "@bulkhead/core/wlbs/testing/sample";
 import type { BundleSecrets } from "@bulkhead/protocol";
 import { hostNames, proofPolicy, vip } from "../proof-policy.ts";
 import { hearReport, isConverged, ownedBy, type Reporting, statusOf } from "../reports.ts";
-import { inside, type Program, sh, sharedMs, start, until } from "../tree.ts";
+import { asOthers, inside, type Program, sh, sharedMs, start, until } from "../tree.ts";
 import { addPlace, buildSwitch, type Place } from "./wires.ts";
 
 export const vip6 = "fd09::100";
@@ -97,7 +97,8 @@ export function startAgent(
   host.history = [];
   host.log = [];
   const argv = [file("host-program.ts"), host.name, host.stateDir, `${skewMs}`];
-  host.agent = start(host.place, argv, (event) => hear(host, event));
+  const by = hostCount > 8 ? asOthers : [];
+  host.agent = start({ ...host.place, by }, argv, (event) => hear(host, event));
   return host.agent.ask({ verb: "apply", policy: whole(wlbs), secrets: given });
 }
 

@@ -48,3 +48,9 @@ export function plugIn(place: Place, more: readonly string[] = []): void {
   const up = `sysctl -qw net.ipv6.conf.eth0.accept_dad=0; ip link set eth0 address ${macOf(place)} up`;
   inside(place, `${up}; ip -batch - <<'END'\n${add.join("\n")}\nEND`);
 }
+
+/** All namespaces share the kernel's 1,024 learned neighbours. 32 hosts that all talk to each other would use them up. */
+export function pinNeighbours(places: readonly Place[]): void {
+  const lines = places.map((place) => `neigh replace ${ipv4Of(place)} lladdr ${macOf(place)} dev eth0\n`);
+  for (const place of places) inside(place, "ip -batch -", lines.join(""));
+}
