@@ -63,7 +63,7 @@ const verify = (...words: string[]): string =>
   });
 
 test("an incident at night is read the next morning", async () => {
-  await expect(page.getByText(/\d incidents? in the last 24 hours/)).toBeVisible();
+  await expect(page.getByText(/\d incidents? ended in the last 24 hours/)).toBeVisible();
   await page.getByRole("link", { name: "Show incidents" }).click();
   await page.getByRole("list", { name: "Incidents" }).locator("summary", { hasText: "web-3" }).click();
   await expect(page.getByRole("list", { name: "What happened" }).getByRole("listitem")).toContainText([

@@ -125,12 +125,12 @@ it("inside core, wlbs and mscs never meet, and only plan sees both", () => {
     fleet: [],
     wlbs: ["fleet"],
     mscs: ["fleet"],
-    plan: ["fleet", "wlbs", "mscs", "later.ts"],
+    plan: ["fleet", "wlbs", "mscs", "agent-features.ts"],
     audit: ["fleet"],
     people: ["fleet"],
     contacts: ["fleet", "format", "incidents"],
-    "fields.ts": ["wlbs", "mscs", "later.ts"],
-    "later.ts": ["fleet", "wlbs", "mscs"],
+    "fields.ts": ["wlbs", "mscs", "agent-features.ts"],
+    "agent-features.ts": ["fleet", "wlbs", "mscs"],
     "schema.ts": ["fleet", "wlbs", "mscs"],
   };
   const wrong = files

@@ -1,4 +1,7 @@
-/** Joins class names; where two Tailwind classes clash, the later one wins. */
+/**
+ * Joins class names; where two Tailwind classes clash, the later one wins. That costs 9 kB of script, so what the overview loads uses
+ * plain `clsx`. To override a class of those components, mark yours as important: `size-4!`.
+ */
 import { type ClassValue, clsx } from "clsx";
 import { extendTailwindMerge } from "tailwind-merge";
 

@@ -1,4 +1,3 @@
-"use client";
 /** Things worth copying: addresses, ids, hashes and commands, in mono, with one press. */
 import { Check, Copy } from "lucide-react";
 import { useEffect, useState } from "react";

@@ -1,4 +1,3 @@
-"use client";
 /**
  * A dense table that sorts, narrows and exports. The order holds still while the pointer or the focus is inside, so that
  * nothing jumps away under a press; the values themselves go on living.

@@ -1,4 +1,3 @@
-"use client";
 /** A modal question: what will happen, then one act. Base UI keeps focus, escape and labels right. */
 import { Dialog as Base } from "@base-ui/react/dialog";
 import { X } from "lucide-react";

@@ -1,4 +1,3 @@
-"use client";
 /** Form fields: label above, help under the field, the error at the field. */
 import { type ComponentProps, type ReactNode, useId } from "react";
 import { cn } from "./cn.ts";

@@ -1,4 +1,3 @@
-"use client";
 /** Whether the browser has taken the prerendered page over. */
 import { useSyncExternalStore } from "react";
 

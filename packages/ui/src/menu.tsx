@@ -1,4 +1,3 @@
-"use client";
 /** A menu on a button. */
 import { Menu as Base } from "@base-ui/react/menu";
 import type { ReactElement, ReactNode } from "react";

@@ -1,6 +1,7 @@
 /** A block that says what is wrong and what to do: the why line of a page, a refusal, an error of a form. */
+
+import { clsx } from "clsx";
 import type { ReactNode } from "react";
-import { cn } from "./cn.ts";
 import { StateIcon, type StateRole } from "./state.tsx";
 
 const looks: Record<StateRole, string> = {
@@ -28,14 +29,14 @@ export function Notice({ role, title, children, action, className, live }: Notic
   return (
     <div
       role={live ? "alert" : undefined}
-      className={cn(
+      className={clsx(
         "flex flex-wrap items-start gap-x-3 gap-y-2 rounded-md border px-3 py-2.5",
         looks[role],
         className,
       )}
     >
       <span className="flex h-5 items-center">
-        <StateIcon role={role} className="size-4" />
+        <StateIcon role={role} className="size-4!" />
       </span>
       <div className="min-w-0 flex-1 basis-52">
         {title ? <p className="font-medium text-text">{title}</p> : null}

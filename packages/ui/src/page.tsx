@@ -1,6 +1,7 @@
 /** The frame of a page: title with its state in words, at most one why line, at most one primary action. */
+
+import { clsx } from "clsx";
 import type { ReactNode } from "react";
-import { cn } from "./cn.ts";
 
 export interface PageProps {
   title: ReactNode;
@@ -43,7 +44,7 @@ export function Section(props: {
   className?: string;
 }) {
   return (
-    <section className={cn("min-w-0", props.className)}>
+    <section className={clsx("min-w-0", props.className)}>
       <header className="mb-2 flex flex-wrap items-center justify-between gap-x-4 gap-y-1.5">
         <div className="flex flex-wrap items-baseline gap-x-3">
           <h2 className="text-[15px] leading-6 font-semibold">{props.title}</h2>
@@ -84,7 +85,7 @@ export function Facts({
   className?: string;
 }) {
   return (
-    <dl className={cn("flex flex-wrap gap-x-8 gap-y-3", className)}>
+    <dl className={clsx("flex flex-wrap gap-x-8 gap-y-3", className)}>
       {items.map((item) => (
         <div key={item.term} className="min-w-0">
           <dt className="text-[12px] text-muted">{item.term}</dt>
@@ -106,7 +107,7 @@ export function Terms({
   className: string;
 }) {
   return (
-    <dl aria-label={label} className={cn("grid gap-x-5 gap-y-1.5", className)}>
+    <dl aria-label={label} className={clsx("grid gap-x-5 gap-y-1.5", className)}>
       {items.map(({ term, value }, i) => (
         // biome-ignore lint/suspicious/noArrayIndexKey: the same term may stand there twice.
         <div key={`${i} ${term}`} className="contents">

@@ -1,4 +1,3 @@
-"use client";
 /** The command palette: one field, one list, arrow keys, enter. */
 import { Autocomplete } from "@base-ui/react/autocomplete";
 import { Dialog } from "@base-ui/react/dialog";

@@ -1,4 +1,3 @@
-"use client";
 /** The field above a list that narrows it while one types. */
 import { inputLook } from "./field.tsx";
 

@@ -1,6 +1,7 @@
 /** The language of states: six roles, each with its own mark, so that colour is never alone. */
+
+import { clsx } from "clsx";
 import { CircleAlert, CirclePause, LoaderCircle, TriangleAlert } from "lucide-react";
-import { cn } from "./cn.ts";
 
 export type StateRole = "ok" | "active" | "warn" | "bad" | "off" | "unknown";
 
@@ -23,17 +24,18 @@ export function worstRole(roles: readonly StateRole[]): StateRole {
 
 /** The mark alone; decorative, so always beside its word. */
 export function StateIcon({ role, className }: { role: StateRole; className?: string }) {
-  const look = cn("size-3.5 shrink-0", inks[role], className);
-  if (role === "ok") return <span aria-hidden className={cn("mx-0.75 size-2 shrink-0 rounded-full bg-ok")} />;
+  const look = clsx("size-3.5 shrink-0", inks[role], className);
+  if (role === "ok")
+    return <span aria-hidden className={clsx("mx-0.75 size-2 shrink-0 rounded-full bg-ok")} />;
   if (role === "active")
-    return <LoaderCircle aria-hidden className={cn(look, "animate-spin [animation-duration:2s]")} />;
+    return <LoaderCircle aria-hidden className={clsx(look, "animate-spin [animation-duration:2s]")} />;
   if (role === "warn") return <TriangleAlert aria-hidden className={look} />;
   if (role === "bad") return <CircleAlert aria-hidden className={look} />;
   if (role === "off") return <CirclePause aria-hidden className={look} />;
   return (
     <span
       aria-hidden
-      className={cn("hatched-dense size-3 shrink-0 rounded-[3px] border border-off", className)}
+      className={clsx("hatched-dense size-3 shrink-0 rounded-[3px] border border-off", className)}
     />
   );
 }
@@ -42,7 +44,7 @@ export function StateIcon({ role, className }: { role: StateRole; className?: st
 export function State({ role, word, className }: { role: StateRole; word: string; className?: string }) {
   return (
     <span
-      className={cn("inline-flex items-center gap-1.5 whitespace-nowrap", inks[role], className)}
+      className={clsx("inline-flex items-center gap-1.5 whitespace-nowrap", inks[role], className)}
       data-role={role}
     >
       <StateIcon role={role} />

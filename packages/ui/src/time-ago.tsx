@@ -1,8 +1,7 @@
-"use client";
 /** Relative time with local and UTC on hover. One timer for all of them. */
 import { ago, instant, until } from "@bulkhead/core/format";
+import { clsx } from "clsx";
 import { useSyncExternalStore } from "react";
-import { cn } from "./cn.ts";
 
 const tickMs = 1000;
 const listeners = new Set<() => void>();
@@ -50,7 +49,7 @@ export function TimeAgo({
     <time
       dateTime={new Date(at).toISOString()}
       title={instant(at)}
-      className={cn("whitespace-nowrap", className)}
+      className={clsx("whitespace-nowrap", className)}
     >
       {now === 0 ? "" : ahead ? until(at, now) : ago(at, now)}
     </time>

@@ -1,4 +1,3 @@
-"use client";
 /** The place of toasts, above all pages. The first page that may show one brings their code, so the others load without it. */
 import { createContext, type ReactNode, useState } from "react";
 

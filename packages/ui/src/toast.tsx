@@ -1,4 +1,3 @@
-"use client";
 /** Short news of what just happened, with a way on. Base UI announces them politely. */
 import { Toast } from "@base-ui/react/toast";
 import { X } from "lucide-react";

@@ -1,4 +1,3 @@
-"use client";
 /** A button whose act needs a permission. Who does not have it finds the button blocked, with the reason. */
 import type { Permission } from "@bulkhead/core/people";
 import { Button, type ButtonProps } from "@bulkhead/ui/button.tsx";

@@ -1,8 +1,8 @@
-"use client";
 /** The end of a dialog whose act has been sent: the audit entry, and the way out. */
-import { Button, buttonLook } from "@bulkhead/ui/button.tsx";
-import Link from "next/link";
+import { Button } from "@bulkhead/ui/button.tsx";
+import { buttonLook } from "@bulkhead/ui/button-look.ts";
 import { useEffect, useRef } from "react";
+import { Link } from "../link.tsx";
 import { auditPath } from "../places.ts";
 
 interface ActFooterProps {

@@ -1,4 +1,3 @@
-"use client";
 /** The question that every act of the console asks first: what will happen, the same from a shell, and the act itself. */
 import { Button } from "@bulkhead/ui/button.tsx";
 import { type ReactNode, useState } from "react";

@@ -1,4 +1,3 @@
-"use client";
 /** One entry of a menu of acts. What is refused now stays in the menu and says why. */
 import type { Permission } from "@bulkhead/core/people";
 import { MenuItem } from "@bulkhead/ui/menu.tsx";

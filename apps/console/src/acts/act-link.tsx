@@ -1,7 +1,7 @@
-"use client";
 /** A link that looks like a button and leads to an act. Who may not act finds it blocked, with the reason. */
 import type { Permission } from "@bulkhead/core/people";
-import { Button, type ButtonProps, buttonLook } from "@bulkhead/ui/button.tsx";
+import type { ButtonProps } from "@bulkhead/ui/button.tsx";
+import { buttonLook } from "@bulkhead/ui/button-look.ts";
 import { useRoleBlock } from "../auth/role.ts";
 import { Link } from "../link.tsx";
 
@@ -19,8 +19,8 @@ export function ActLink({ needs, href, look, size, className, children }: ActLin
       </Link>
     );
   return (
-    <Button look={look} size={size} className={className} blockedBy={blockedBy}>
+    <button type="button" aria-disabled title={blockedBy} className={buttonLook({ look, size, className })}>
       {children}
-    </Button>
+    </button>
   );
 }

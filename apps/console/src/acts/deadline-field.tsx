@@ -1,4 +1,3 @@
-"use client";
 /** When an act that takes its time is to end by force, or to be given up. */
 import { SelectField } from "@bulkhead/ui/field.tsx";
 

@@ -1,4 +1,3 @@
-"use client";
 /** Parts of every dialog that asks before it acts: what will happen, and the name that must be typed for what breaks much. */
 import { TextField } from "@bulkhead/ui/field.tsx";
 import { StateIcon } from "@bulkhead/ui/state.tsx";

@@ -1,4 +1,3 @@
-"use client";
 /** What a press does, as a line for the shell, to copy. */
 import { CopyBlock } from "@bulkhead/ui/copy.tsx";
 

@@ -1,19 +1,17 @@
-"use client";
 /** The entry of menus that announces planned work on the node, cluster or pair. */
 import { CalendarClock } from "lucide-react";
-import { useRouter } from "next/navigation";
+import { goTo } from "../navigation.ts";
 import { workPath } from "../places.ts";
 import { ActItem } from "./act-item.tsx";
 
 export function WorkItem({ on }: { on: string }) {
-  const router = useRouter();
   return (
     <ActItem
       needs="operate"
       icon={<CalendarClock aria-hidden />}
       label="Plan work"
       reason={null}
-      onSelect={() => router.push(workPath(on))}
+      onSelect={() => goTo(workPath(on))}
     />
   );
 }

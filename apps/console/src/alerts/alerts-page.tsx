@@ -1,22 +1,21 @@
-"use client";
 /** All that is red, amber or without news in the fleet, newest first, each with what to do and the way to it. */
 import { howToFix } from "@bulkhead/core/fleet";
 import { plural } from "@bulkhead/core/format";
-import { buttonLook } from "@bulkhead/ui/button.tsx";
+import { buttonLook } from "@bulkhead/ui/button-look.ts";
 import { SelectField } from "@bulkhead/ui/field.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { Empty, Page, Waiting } from "@bulkhead/ui/page.tsx";
 import { SearchField } from "@bulkhead/ui/search-field.tsx";
 import { State, type StateRole, worstRole } from "@bulkhead/ui/state.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
-import Link from "next/link";
-import { useRouter, useSearchParams } from "next/navigation";
 import { useState } from "react";
 import { ActButton } from "../acts/act-button.tsx";
 import { LogFault, UnreachedTargets, useIntegrity } from "../audit/log-troubles.tsx";
 import { IncidentList } from "../incidents/incident-list.tsx";
 import { IncidentPage } from "../incidents/incident-page.tsx";
+import { Link } from "../link.tsx";
 import { useLive } from "../live/live-provider.tsx";
+import { goTo, replaceAddress, useSearchParams } from "../navigation.ts";
 import { workPath } from "../places.ts";
 import { type Alert, alertsOf } from "./alerts.ts";
 import { found } from "./filter-alerts.ts";
@@ -33,7 +32,6 @@ export function AlertsPage() {
 
 function AllAlerts() {
   const { snapshot: fleet, link } = useLive();
-  const router = useRouter();
   const work = useSearchParams().get("work");
   if (!fleet)
     return (
@@ -48,7 +46,7 @@ function AllAlerts() {
       state={link === "broken" ? null : <Summary alerts={alerts} />}
       lead={lead}
       actions={
-        <ActButton needs="operate" onClick={() => router.push(workPath(""))}>
+        <ActButton needs="operate" onClick={() => goTo(workPath(""))}>
           Plan work
         </ActButton>
       }
@@ -58,7 +56,7 @@ function AllAlerts() {
       <UnreachedTargets />
       {alerts.length === 0 ? <Calm /> : <Alerts alerts={alerts} />}
       <PlannedWorks works={fleet.plannedWork ?? []} />
-      <WorkDialog fleet={fleet} on={work} onClose={() => router.replace("/alerts")} />
+      <WorkDialog fleet={fleet} on={work} onClose={() => replaceAddress("/alerts")} />
       <div id="incidents">
         <IncidentList />
       </div>

@@ -1,4 +1,3 @@
-"use client";
 /** Work that somebody has announced: what it is, until when, and its end before that. */
 import { until as untilText } from "@bulkhead/core/format";
 import type { PlannedWork } from "@bulkhead/core/incidents";

@@ -1,11 +1,10 @@
-"use client";
 /** Contact points that messages do not reach: nobody is told there of what this page shows. */
-import { buttonLook } from "@bulkhead/ui/button.tsx";
+import { buttonLook } from "@bulkhead/ui/button-look.ts";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { useQuery } from "@tanstack/react-query";
-import Link from "next/link";
 import { useTRPC } from "../api/trpc.ts";
 import { useMay } from "../auth/role.ts";
+import { Link } from "../link.tsx";
 
 const refreshMs = 5_000;
 

@@ -1,4 +1,3 @@
-"use client";
 /** Announces work on a node, cluster or pair. */
 import type { FleetSnapshot } from "@bulkhead/api";
 import { Button } from "@bulkhead/ui/button.tsx";

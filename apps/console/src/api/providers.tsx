@@ -1,4 +1,3 @@
-"use client";
 /** Data access and toasts for every page. A session that has ended leads to the sign-in page, and back afterwards. */
 import { ToastArea } from "@bulkhead/ui/toast-area.tsx";
 import { MutationCache, QueryCache, QueryClient, QueryClientProvider } from "@tanstack/react-query";

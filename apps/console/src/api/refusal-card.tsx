@@ -1,7 +1,7 @@
 /** A refusal as a card: rule, what clashes, why, and how to fix it, in the words of the rule itself. */
 import { howToFix, type Refusal } from "@bulkhead/core/fleet";
-import { cn } from "@bulkhead/ui/cn.ts";
 import { StateIcon } from "@bulkhead/ui/state.tsx";
+import { clsx } from "clsx";
 
 const kindWords: Record<Refusal["objects"][number]["kind"], string> = {
   fleet: "fleet",
@@ -22,14 +22,14 @@ export function RefusalCard({ refusal }: { refusal: Refusal }) {
   const bad = refusal.severity === "error";
   return (
     <article
-      className={cn(
+      className={clsx(
         "grid gap-2 rounded-md border px-4 py-3",
         bad ? "border-bad-line bg-bad-soft" : "border-warn-line bg-warn-soft",
       )}
     >
       <header className="flex items-start gap-2.5">
         <span className="flex h-5 items-center">
-          <StateIcon role={bad ? "bad" : "warn"} className="size-4" />
+          <StateIcon role={bad ? "bad" : "warn"} className="size-4!" />
         </span>
         <p className="flex-1 font-medium">{refusal.message}</p>
         <span className="font-mono text-[12px] text-muted">{refusal.rule}</span>

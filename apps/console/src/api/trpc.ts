@@ -1,4 +1,3 @@
-"use client";
 /** The typed way to the controller: same origin, cookies, batched calls, and one event stream for what is live. */
 import type { AppRouter } from "@bulkhead/api";
 import {

@@ -1,4 +1,3 @@
-"use client";
 /** The audit log: questions, pages and export. */
 import {
   type AuditFilter,
@@ -7,16 +6,17 @@ import {
   type FileFormat,
   fileFormats,
 } from "@bulkhead/core/audit";
-import { Button, buttonLook } from "@bulkhead/ui/button.tsx";
+import { Button } from "@bulkhead/ui/button.tsx";
+import { buttonLook } from "@bulkhead/ui/button-look.ts";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { Page, Waiting } from "@bulkhead/ui/page.tsx";
 import { useInfiniteQuery, useQuery } from "@tanstack/react-query";
 import { Download } from "lucide-react";
-import Link from "next/link";
-import { useSearchParams } from "next/navigation";
 import { TroubleNotice } from "../api/trouble-notice.tsx";
 import { useTRPC, useTRPCClient } from "../api/trpc.ts";
 import { useMay, useRoleBlock } from "../auth/role.ts";
+import { Link } from "../link.tsx";
+import { useSearchParams } from "../navigation.ts";
 import { auditProofPath } from "../places.ts";
 import { AuditTable } from "./audit-table.tsx";
 import { LogFault, UnreachedTargets } from "./log-troubles.tsx";

@@ -1,4 +1,3 @@
-"use client";
 /** Audit records, newest first; a row opens to its detail and hashes. */
 import { detailLine, differences, shortened } from "@bulkhead/core/audit";
 import { count, instant } from "@bulkhead/core/format";

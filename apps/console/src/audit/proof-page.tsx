@@ -1,15 +1,14 @@
-"use client";
 /** What shows that nothing is missing from the audit log: its targets, the controller's own check, and how to check without it. */
 import { count } from "@bulkhead/core/format";
-import { buttonLook } from "@bulkhead/ui/button.tsx";
+import { buttonLook } from "@bulkhead/ui/button-look.ts";
 import { CopyBlock } from "@bulkhead/ui/copy.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { Page, Section, Waiting } from "@bulkhead/ui/page.tsx";
 import { useMutation, useQuery } from "@tanstack/react-query";
-import Link from "next/link";
 import { ActButton } from "../acts/act-button.tsx";
 import { TroubleNotice } from "../api/trouble-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
+import { Link } from "../link.tsx";
 import { auditVerifyLine } from "../states/cli.ts";
 import { LogFault } from "./log-troubles.tsx";
 import { Targets } from "./targets.tsx";

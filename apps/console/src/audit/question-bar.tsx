@@ -1,4 +1,3 @@
-"use client";
 /** When, who, on what, which action: one press for what is frequent, a field for everything else. */
 import { auditOutcomes } from "@bulkhead/core/audit";
 import { count } from "@bulkhead/core/format";

@@ -1,4 +1,3 @@
-"use client";
 /** The newest audit records in a few lines: what just happened here, and the way to all of it. */
 import { detailLine, shortened } from "@bulkhead/core/audit";
 import { Section } from "@bulkhead/ui/page.tsx";

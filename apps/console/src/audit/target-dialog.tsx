@@ -1,4 +1,3 @@
-"use client";
 /** Adds a target of the audit log, or gives one new settings. */
 import { readTargetAddress, targetFormats } from "@bulkhead/core/audit";
 import { Button } from "@bulkhead/ui/button.tsx";

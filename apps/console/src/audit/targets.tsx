@@ -1,4 +1,3 @@
-"use client";
 /** Where the audit log is sent as it grows, and whether it arrives. */
 import { count } from "@bulkhead/core/format";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";

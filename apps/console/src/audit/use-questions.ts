@@ -1,9 +1,8 @@
-"use client";
 /** The questions to the audit log, as they stand in the page's address: a link asks the same again. */
 import { type AuditFilter, auditQuestions, readAuditFilter } from "@bulkhead/core/audit";
 import { useNow } from "@bulkhead/ui/time-ago.tsx";
-import { useSearchParams } from "next/navigation";
 import { useMemo } from "react";
+import { replaceAddress, useSearchParams } from "../navigation.ts";
 import { auditPath } from "../places.ts";
 
 export type Question = keyof typeof auditQuestions;
@@ -31,7 +30,7 @@ export function useQuestions(): Questions {
     // The address itself, because somebody may press twice before the page is drawn again.
     const ask = (more: Answers) => {
       const before = Object.fromEntries(new URLSearchParams(window.location.search));
-      window.history.replaceState(null, "", auditPath({ ...before, ...more }));
+      replaceAddress(auditPath({ ...before, ...more }));
     };
     return "problem" in read
       ? { answers, filter: {}, problem: read.problem, ask }

@@ -1,4 +1,3 @@
-"use client";
 /** Sets up an authenticator app, removes it, or makes new recovery codes. Each begins with the password. */
 import { codeStep } from "@bulkhead/core/people";
 import { Button } from "@bulkhead/ui/button.tsx";

@@ -1,4 +1,3 @@
-"use client";
 /** The end of the window in which somebody has signed in at the provider again. */
 import { Waiting } from "@bulkhead/ui/page.tsx";
 import { AuthFrame } from "./frame.tsx";

@@ -1,4 +1,3 @@
-"use client";
 /** Lets `bulkhead login --browser` in. The code is typed, never taken from a link that somebody else might have sent. */
 import { Button } from "@bulkhead/ui/button.tsx";
 import { TextField } from "@bulkhead/ui/field.tsx";

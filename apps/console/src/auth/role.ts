@@ -1,4 +1,3 @@
-"use client";
 /** Who is signed in, and what the role does not allow. The controller decides; the console says it before somebody tries. */
 import { allows, type Permission, roleBlockedBy } from "@bulkhead/core/people";
 import { useHydrated } from "@bulkhead/ui/hydrated.ts";

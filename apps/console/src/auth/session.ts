@@ -1,4 +1,3 @@
-"use client";
 /** Passwords, and signing out. The session is a cookie that scripts cannot read; better-auth keeps it. */
 
 /** What a new password must be like; null = it is good. */

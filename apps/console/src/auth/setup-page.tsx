@@ -1,4 +1,3 @@
-"use client";
 /** What a one-time link leads to: the first administrator, an invited colleague, or a new password. */
 import type { LinkPurpose } from "@bulkhead/api";
 import { grantText, roles } from "@bulkhead/core/people";
@@ -7,10 +6,10 @@ import { TextField } from "@bulkhead/ui/field.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { Waiting } from "@bulkhead/ui/page.tsx";
 import { skipToken, useMutation, useQuery } from "@tanstack/react-query";
-import { useSearchParams } from "next/navigation";
 import { type FormEvent, useState } from "react";
 import { TroubleNotice } from "../api/trouble-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
+import { useSearchParams } from "../navigation.ts";
 import { authCall } from "../proof/auth-call.ts";
 import { textOf } from "../proof/use-attempt.tsx";
 import { AuthFrame } from "./frame.tsx";

@@ -1,12 +1,11 @@
-"use client";
 /** Sign in. On a controller that has no administrator yet it tells where to begin. */
 import { Button } from "@bulkhead/ui/button.tsx";
 import { TextField } from "@bulkhead/ui/field.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { useQuery } from "@tanstack/react-query";
-import { useSearchParams } from "next/navigation";
 import { useState } from "react";
 import { useTRPC } from "../api/trpc.ts";
+import { useSearchParams } from "../navigation.ts";
 import { safeNext } from "../places.ts";
 import { authCall } from "../proof/auth-call.ts";
 import { FactorForm } from "../proof/factor-form.tsx";

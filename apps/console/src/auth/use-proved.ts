@@ -1,4 +1,3 @@
-"use client";
 /** For requests to the sign-in that may need the second factor first. */
 import { owedRefusals } from "@bulkhead/core/people";
 import { useQueryClient } from "@tanstack/react-query";

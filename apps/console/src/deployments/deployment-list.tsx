@@ -1,4 +1,3 @@
-"use client";
 /** All deployments, newest first, and the plans that were not applied. */
 import { shortHash } from "@bulkhead/core/format";
 import { CopyValue } from "@bulkhead/ui/copy.tsx";

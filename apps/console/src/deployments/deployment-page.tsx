@@ -1,4 +1,3 @@
-"use client";
 /** One deployment, live while it rolls out: every node with its wave's state, and the refusal where there is one. */
 import { duration, shortHash } from "@bulkhead/core/format";
 import { CopyValue } from "@bulkhead/ui/copy.tsx";
@@ -9,11 +8,11 @@ import { State } from "@bulkhead/ui/state.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import { skipToken, useQuery } from "@tanstack/react-query";
 import { useSubscription } from "@trpc/tanstack-react-query";
-import Link from "next/link";
 import { useState } from "react";
 import { RefusalCard } from "../api/refusal-card.tsx";
 import { TroubleNotice } from "../api/trouble-notice.tsx";
 import { type Outputs, useTRPC } from "../api/trpc.ts";
+import { Link } from "../link.tsx";
 import { auditPath } from "../places.ts";
 import { deploymentCondition, rolloutCondition } from "../states/other-states.ts";
 import { TextLink } from "../text-link.tsx";

@@ -1,6 +1,5 @@
-"use client";
 /** Deployments: what was rolled out, one of them in detail, or the editor of the fleet file. */
-import { useSearchParams } from "next/navigation";
+import { useSearchParams } from "../navigation.ts";
 import { DeploymentList } from "./deployment-list.tsx";
 import { DeploymentPage } from "./deployment-page.tsx";
 import { NewDeployment } from "./new-deployment.tsx";

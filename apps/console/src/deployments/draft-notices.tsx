@@ -1,4 +1,3 @@
-"use client";
 /** Where the text in the editor comes from, and what has happened since it was begun. */
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";

@@ -1,11 +1,9 @@
-"use client";
 /** Write the fleet file, plan it, read the verdict, apply exactly that plan. */
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { Page, Section, Waiting } from "@bulkhead/ui/page.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import { useMutation } from "@tanstack/react-query";
-import Link from "next/link";
 import { useState } from "react";
 import { ActButton } from "../acts/act-button.tsx";
 import { ShellLine } from "../acts/shell-line.tsx";
@@ -17,6 +15,7 @@ import type { Revision } from "../fleet-file/draft.ts";
 import { OpenFile } from "../fleet-file/open-file.tsx";
 import { useDraft } from "../fleet-file/use-draft.ts";
 import { useFleetFile } from "../fleet-file/use-fleet-file.ts";
+import { Link } from "../link.tsx";
 import { applyLine, planLine } from "../states/cli.ts";
 import { DraftNotices } from "./draft-notices.tsx";
 import { PlanVerdict } from "./plan-verdict.tsx";

@@ -1,4 +1,3 @@
-"use client";
 /** What a plan ends, said before everything else, and the question that names it before the plan is applied. */
 import { sentence } from "@bulkhead/core/fleet";
 import type { Ending } from "@bulkhead/core/plan";

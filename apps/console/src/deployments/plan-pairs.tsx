@@ -1,4 +1,3 @@
-"use client";
 /** What a plan means for the pairs that it changes: where to ask what would happen, and the validation that should come first. */
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";

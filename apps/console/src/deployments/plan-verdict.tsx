@@ -1,4 +1,3 @@
-"use client";
 /** What a plan would do, or why it cannot be. Apply carries out exactly this plan, by its hash. */
 import { sentence } from "@bulkhead/core/fleet";
 import { plural, shortHash } from "@bulkhead/core/format";
@@ -6,13 +5,13 @@ import { Button } from "@bulkhead/ui/button.tsx";
 import { CopyValue } from "@bulkhead/ui/copy.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
-import { useRouter } from "next/navigation";
 import { useState } from "react";
 import { RefusalCard } from "../api/refusal-card.tsx";
 import { TroubleNotice } from "../api/trouble-notice.tsx";
 import { type Inputs, type Outputs, useTRPC } from "../api/trpc.ts";
 import { useRoleBlock } from "../auth/role.ts";
 import { dropDraft, readDraft } from "../fleet-file/draft.ts";
+import { goTo } from "../navigation.ts";
 import { deploymentPath } from "../places.ts";
 import { PlanChanges } from "./plan-changes.tsx";
 import { EndingsDialog, PlanEndings } from "./plan-endings.tsx";
@@ -118,7 +117,6 @@ function Possible({
   changes: NonNullable<Plan["report"]["plan"]>["changes"];
 }) {
   const trpc = useTRPC();
-  const router = useRouter();
   const queries = useQueryClient();
   const apply = useMutation(
     trpc.deployments.start.mutationOptions({
@@ -126,7 +124,7 @@ function Possible({
         // Another text may be waiting in the editor while a former revision is brought back.
         if (readDraft()?.yaml === plan.yaml) dropDraft();
         void queries.invalidateQueries({ queryKey: trpc.intent.current.queryKey() });
-        router.push(deploymentPath(deployment.id));
+        goTo(deploymentPath(deployment.id));
       },
     }),
   );

@@ -1,9 +1,7 @@
-"use client";
 /** Brings a former revision of the fleet file back: one press, then the plan of any other deployment. */
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Section } from "@bulkhead/ui/page.tsx";
 import { useMutation } from "@tanstack/react-query";
-import { useRouter } from "next/navigation";
 import { ActButton } from "../acts/act-button.tsx";
 import { ShellLine } from "../acts/shell-line.tsx";
 import { TroubleNotice } from "../api/trouble-notice.tsx";
@@ -11,6 +9,7 @@ import { useTRPC } from "../api/trpc.ts";
 import { DiffView } from "../fleet-file/diff-view.tsx";
 import { beginDraft, type Revision } from "../fleet-file/draft.ts";
 import { useFleetFile } from "../fleet-file/use-fleet-file.ts";
+import { goTo } from "../navigation.ts";
 import { newDeploymentPath } from "../places.ts";
 import { restoreLine } from "../states/cli.ts";
 import { PlanVerdict } from "./plan-verdict.tsx";
@@ -18,14 +17,13 @@ import { PlanVerdict } from "./plan-verdict.tsx";
 /** @param revision of an earlier deployment, with its text */
 export function Restore({ revision }: { revision: Revision & { planHash: string } }) {
   const trpc = useTRPC();
-  const router = useRouter();
   const { data: current } = useFleetFile();
   const plan = useMutation(trpc.plans.create.mutationOptions());
   if (!current || current.planHash === revision.planHash) return null;
   const { yaml, planHash } = revision;
   const edit = () => {
     beginDraft({ yaml, what: `Revision ${planHash.slice(0, 12)} restored`, base: current, at: Date.now() });
-    router.push(newDeploymentPath);
+    goTo(newDeploymentPath);
   };
   return (
     <Section title="Restore" note="A later revision is deployed now.">

@@ -1,4 +1,3 @@
-"use client";
 /** Somebody deployed after the text was begun, and the text has not got it: both changes side by side, and the ways on. */
 import { plural } from "@bulkhead/core/format";
 import { Button } from "@bulkhead/ui/button.tsx";

@@ -1,4 +1,3 @@
-"use client";
 /** A plain text area with line numbers: marks the lines that have problems, keeps the tab key for leaving it. */
 import { cn } from "@bulkhead/ui/cn.ts";
 import { useEffect, useRef } from "react";

@@ -1,4 +1,3 @@
-"use client";
 /** The text that somebody is writing. It stays in this browser, also when the page is left or closed, until it is applied or thrown away. */
 
 /** A fleet file as it is, or was, in force. */

@@ -1,4 +1,3 @@
-"use client";
 /** Puts a file from the disk into the editor, read as the command line reads it. */
 import { fleetFileBytesMax, readFleetFile } from "@bulkhead/core/fleet";
 import { Button } from "@bulkhead/ui/button.tsx";

@@ -1,4 +1,3 @@
-"use client";
 /** The text in the editor: as it is deployed until somebody writes, then a draft that is kept with every change. */
 import { useState } from "react";
 import { type Draft, dropDraft, keepDraft, type Revision, readDraft } from "./draft.ts";

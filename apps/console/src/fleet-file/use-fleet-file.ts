@@ -1,9 +1,8 @@
-"use client";
 /** The fleet file as it is deployed, and the way of a changed one to the editor, where it is read, planned and applied. */
 import { useQuery } from "@tanstack/react-query";
-import { useRouter } from "next/navigation";
 import { createContext, useContext } from "react";
 import { useTRPC } from "../api/trpc.ts";
+import { goTo } from "../navigation.ts";
 import { newDeploymentPath } from "../places.ts";
 import { beginDraft, type Revision } from "./draft.ts";
 
@@ -22,12 +21,11 @@ export const OpenedOn = createContext<Revision | null>(null);
 
 /** Leads into the editor with a changed text; nothing is deployed by it. */
 export function useEditor(): (yaml: string, what: string) => void {
-  const router = useRouter();
   const { data: current } = useFleetFile();
   const base = useContext(OpenedOn) ?? current;
   return (yaml, what) => {
     if (base === undefined) throw new Error("The fleet file is not loaded yet. Try again in a moment.");
     beginDraft({ yaml, what, base, at: Date.now() });
-    router.push(newDeploymentPath);
+    goTo(newDeploymentPath);
   };
 }

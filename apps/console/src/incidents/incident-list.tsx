@@ -1,4 +1,3 @@
-"use client";
 /** What went wrong, newest first, each with its story behind one press. */
 import { plural } from "@bulkhead/core/format";
 import { type Incident, mainTrouble, placeText } from "@bulkhead/core/incidents";
@@ -8,10 +7,10 @@ import { StateIcon } from "@bulkhead/ui/state.tsx";
 import { useNow } from "@bulkhead/ui/time-ago.tsx";
 import { useInfiniteQuery } from "@tanstack/react-query";
 import { ChevronRight } from "lucide-react";
-import Link from "next/link";
 import { useState } from "react";
 import { TroubleNotice } from "../api/trouble-notice.tsx";
 import { useTRPCClient } from "../api/trpc.ts";
+import { Link } from "../link.tsx";
 import { incidentPath } from "../places.ts";
 import { IncidentStory } from "./incident-story.tsx";
 import { spanText, troubleRole } from "./incident-words.ts";

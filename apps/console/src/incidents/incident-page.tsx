@@ -1,14 +1,13 @@
-"use client";
 /** One incident as a page of its own: where the messages about it lead. */
 import { mainTrouble, placeText } from "@bulkhead/core/incidents";
-import { buttonLook } from "@bulkhead/ui/button.tsx";
+import { buttonLook } from "@bulkhead/ui/button-look.ts";
 import { Page, Waiting } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { useNow } from "@bulkhead/ui/time-ago.tsx";
 import { useQuery } from "@tanstack/react-query";
-import Link from "next/link";
 import { TroubleNotice } from "../api/trouble-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
+import { Link } from "../link.tsx";
 import { incidentsPath } from "../places.ts";
 import { IncidentStory } from "./incident-story.tsx";
 import { spanText, troubleRole } from "./incident-words.ts";

@@ -1,4 +1,3 @@
-"use client";
 /** One incident, step by step: what was wrong, what people and machines did about it, and who was told. */
 import { detailLine, shortened } from "@bulkhead/core/audit";
 import { toldText, untoldText } from "@bulkhead/core/contacts";

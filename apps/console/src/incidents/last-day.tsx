@@ -1,8 +1,7 @@
-"use client";
 /** For whoever comes in the morning: that something happened, though all is quiet now. */
 import { plural } from "@bulkhead/core/format";
 import { mainTrouble, placeText } from "@bulkhead/core/incidents";
-import { buttonLook } from "@bulkhead/ui/button.tsx";
+import { buttonLook } from "@bulkhead/ui/button-look.ts";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { useNow } from "@bulkhead/ui/time-ago.tsx";
 import { useQuery } from "@tanstack/react-query";
@@ -34,7 +33,7 @@ function PastIncidents() {
   return (
     <Notice
       role="ok"
-      title={`${plural(past.length, "incident")} in the last 24 hours`}
+      title={`${plural(past.length, "incident")} ended in the last 24 hours`}
       action={
         <Link href={incidentsPath} className={buttonLook({ size: "sm" })}>
           Show incidents

@@ -1,4 +1,3 @@
-"use client";
 /** The one live subscription of the page. When it breaks, the picture stays and its age is shown; it is never shown as live. */
 import type { FleetNews, FleetSnapshot } from "@bulkhead/api";
 import { type Change, withChange, withPresent } from "@bulkhead/api/changes";

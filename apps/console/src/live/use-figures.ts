@@ -1,4 +1,3 @@
-"use client";
 /** Of clusters that no page shows the controller tells figures now and then only. */
 import { useQuery } from "@tanstack/react-query";
 import { useTRPC } from "../api/trpc.ts";

@@ -1,4 +1,3 @@
-"use client";
 /** Draws each breach: a torn gap in the wall and a red line between exactly the things that clash. */
 import { type RefObject, useEffect, useState } from "react";
 import type { Breach } from "../states/breaches.ts";

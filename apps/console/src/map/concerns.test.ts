@@ -36,5 +36,9 @@ test("a node is left out of which its pair speaks, and no other, nor one that re
 test("a fleet that is well is quiet", () => {
   const fleet = sampleFleet({ nodes: [sampleNode("db-1", { role: "mscs" })], mscs: [samplePairSnapshot()] });
   expect(concerns(fleet)).toEqual([]);
+  expect(verdict(fleet, [], true), "a changed audit log").toEqual({
+    role: "bad",
+    word: "1 thing to look at",
+  });
   expect(verdict(fleet, [])).toEqual({ role: "ok", word: "All quiet" });
 });

@@ -64,6 +64,7 @@ function nodeConcerns({ nodes }: FleetSnapshot): Concern[] {
 export function verdict(
   fleet: FleetSnapshot,
   open: readonly Concern[],
+  hasLogFault = false,
 ): { role: StateRole; word: string } | null {
   const breaches = fleet.violations.filter(isBreach).length;
   if (breaches > 0)
@@ -71,6 +72,7 @@ export function verdict(
       role: "bad",
       word: breaches === 1 ? "The wall is breached" : `The wall is breached in ${breaches} places`,
     };
+  if (hasLogFault) return { role: "bad", word: `${plural(open.length + 1, "thing")} to look at` };
   const first = open[0];
   if (first) return { role: first.condition.role, word: `${plural(open.length, "thing")} to look at` };
   if (fleet.wlbs.length + fleet.mscs.length === 0) return null;

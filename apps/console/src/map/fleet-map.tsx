@@ -1,9 +1,9 @@
-"use client";
 /** Two rooms and a wall: clients, front tier, bulkhead, back tier, from top to bottom. */
 import type { FleetSnapshot } from "@bulkhead/api";
 import { count, plural, rate } from "@bulkhead/core/format";
-import { cn } from "@bulkhead/ui/cn.ts";
+import { clsx } from "clsx";
 import { type ReactNode, useRef } from "react";
+import { useMe } from "../auth/role.ts";
 import { Link } from "../link.tsx";
 import { nodePath } from "../places.ts";
 import { breachesOf } from "../states/breaches.ts";
@@ -26,7 +26,7 @@ export function FleetMap({ fleet }: { fleet: FleetSnapshot }) {
           title="Front room"
           note="WLBS: every host sees every packet and accepts only its own clients"
         >
-          {fleet.wlbs.length === 0 ? <Vacant>No WLBS cluster is deployed.</Vacant> : null}
+          {fleet.wlbs.length === 0 ? <Vacant of="WLBS cluster" /> : null}
           {fleet.wlbs.map((cluster) => (
             <VipBlock key={cluster.name} cluster={cluster} now={fleet.at} />
           ))}
@@ -37,7 +37,7 @@ export function FleetMap({ fleet }: { fleet: FleetSnapshot }) {
           title="Back room"
           note="MSCS: each group runs on one node of a pair and moves to the other if that node fails"
         >
-          {fleet.mscs.length === 0 ? <Vacant>No MSCS pair is deployed.</Vacant> : null}
+          {fleet.mscs.length === 0 ? <Vacant of="MSCS pair" /> : null}
           {fleet.mscs.map((cluster) => (
             <PairCapsule key={cluster.name} cluster={cluster} />
           ))}
@@ -77,7 +77,7 @@ function Room({
   return (
     <section
       aria-label={title}
-      className={cn(
+      className={clsx(
         "border px-4 pt-3 pb-5 sm:px-6",
         tier === "front"
           ? "rounded-t-xl border-b-0 border-front-line bg-front-soft"
@@ -85,7 +85,7 @@ function Room({
       )}
     >
       <header className="mb-3 flex flex-wrap items-baseline gap-x-3">
-        <h2 className={cn("font-semibold", tier === "front" ? "text-front" : "text-back")}>{title}</h2>
+        <h2 className={clsx("font-semibold", tier === "front" ? "text-front" : "text-back")}>{title}</h2>
         <p className="text-[12px] text-muted">{note}</p>
       </header>
       <div className="grid gap-6">{children}</div>
@@ -93,10 +93,11 @@ function Room({
   );
 }
 
-function Vacant({ children }: { children: ReactNode }) {
+function Vacant({ of }: { of: string }) {
+  const isLimited = Boolean(useMe()?.clusters);
   return (
     <p className="rounded-md border border-dashed border-line-strong px-4 py-6 text-center text-muted">
-      {children}
+      {isLimited ? `Your role covers no ${of}.` : `No ${of} is deployed.`}
     </p>
   );
 }

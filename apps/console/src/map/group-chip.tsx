@@ -1,9 +1,15 @@
-"use client";
 /** A group in the cell of its owner: state, addresses, and where it is on its way to. */
 import { type GroupView, groupCondition, type MscsCluster } from "@bulkhead/api/conditions";
-import { cn } from "@bulkhead/ui/cn.ts";
-import { StateIcon } from "@bulkhead/ui/state.tsx";
+import { StateIcon, type StateRole } from "@bulkhead/ui/state.tsx";
+import { clsx } from "clsx";
 import { targetOf } from "../mscs/groups/owner-track.tsx";
+
+const looks: Partial<Record<StateRole, string>> = {
+  bad: "border-bad-line bg-bad-soft",
+  off: "border-line-strong bg-sunken text-muted",
+  unknown: "hatched border-line-strong bg-surface",
+  active: "border-active bg-active-soft",
+};
 
 export function GroupChip({ cluster, group }: { cluster: MscsCluster; group: GroupView }) {
   const condition = groupCondition(cluster, group);
@@ -17,12 +23,9 @@ export function GroupChip({ cluster, group }: { cluster: MscsCluster; group: Gro
       data-map-object={[`group:${group.name}`, ...addresses.map((address) => `address:${address}`)].join(" ")}
       data-crossing={group.name}
       title={condition.why ?? undefined}
-      className={cn(
-        "inline-flex items-center gap-2 rounded-md border border-back-line bg-back-soft px-2.5 py-1.5",
-        condition.role === "bad" && "border-bad-line bg-bad-soft",
-        condition.role === "off" && "border-line-strong bg-sunken text-muted",
-        condition.role === "unknown" && "hatched border-line-strong bg-surface",
-        (condition.role === "active" || target) && "border-active bg-active-soft",
+      className={clsx(
+        "inline-flex items-center gap-2 rounded-md border px-2.5 py-1.5",
+        looks[target ? "active" : condition.role] ?? "border-back-line bg-back-soft",
       )}
     >
       <StateIcon role={target ? "active" : condition.role} />

@@ -1,9 +1,8 @@
-"use client";
 /** A host of the front room: as a tile with its share, or as a small cell when there are many. Wrong ones stay large. */
 import { type WlbsCluster, type WlbsHost, wlbsHostCondition } from "@bulkhead/api/conditions";
 import { count, percent, rate } from "@bulkhead/core/format";
-import { cn } from "@bulkhead/ui/cn.ts";
 import { State, StateIcon } from "@bulkhead/ui/state.tsx";
+import { clsx } from "clsx";
 import { Link } from "../link.tsx";
 import { wlbsPath } from "../places.ts";
 import { bucketCount, type Share } from "../wlbs/buckets/bucket-model.ts";
@@ -27,7 +26,7 @@ export function HostTile({ cluster, host, share, scale, now }: HostProps & { sca
       <Link
         href={wlbsPath(cluster.name)}
         data-map-object={`node:${host.node}`}
-        className={cn(
+        className={clsx(
           "block h-full rounded-md border bg-surface px-3 py-2.5 transition-colors hover:border-line-strong",
           condition.role === "bad" && "border-bad-line",
           condition.role === "unknown" && "hatched",
@@ -67,12 +66,12 @@ export function HostCell({ cluster, host, share, now }: HostProps) {
   const condition = wlbsHostCondition(cluster, host, now);
   const large = condition.role !== "ok" && condition.role !== "off";
   return (
-    <li className={cn("min-w-0", large && "col-span-2")}>
+    <li className={clsx("min-w-0", large && "col-span-2")}>
       <Link
         href={wlbsPath(cluster.name)}
         data-map-object={`node:${host.node}`}
         title={condition.why ?? `${host.node}: ${condition.word}, ${percent(share.owned, bucketCount)}`}
-        className={cn(
+        className={clsx(
           "block h-full rounded-[5px] border bg-surface px-2 py-1 hover:border-line-strong",
           condition.role === "bad" && "border-bad-line",
           condition.role === "unknown" && "hatched",

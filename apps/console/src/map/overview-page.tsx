@@ -1,11 +1,11 @@
-"use client";
 /** Overview: the two-tier map, and above it in words whether anything needs a look. */
-import { buttonLook } from "@bulkhead/ui/button.tsx";
+import { buttonLook } from "@bulkhead/ui/button-look.ts";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { Empty, Page, Waiting } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { ActLink } from "../acts/act-link.tsx";
 import { RefusalCard } from "../api/refusal-card.tsx";
+import { useIntegrity } from "../audit/log-troubles.tsx";
 import { RecentActivity } from "../audit/recent-activity.tsx";
 import { LastDay } from "../incidents/last-day.tsx";
 import { Link } from "../link.tsx";
@@ -18,6 +18,7 @@ const memory = { role: "unknown", word: "Last known state" } as const;
 
 export function OverviewPage() {
   const { snapshot: fleet, link } = useLive();
+  const hasLogFault = Boolean(useIntegrity().data?.fault);
   if (!fleet)
     return (
       <Page title="Overview">
@@ -25,7 +26,7 @@ export function OverviewPage() {
       </Page>
     );
   const open = concerns(fleet);
-  const summary = link === "broken" ? memory : verdict(fleet, open);
+  const summary = link === "broken" ? memory : verdict(fleet, open, hasLogFault);
   return (
     <Page title="Overview" state={summary ? <State role={summary.role} word={summary.word} /> : null}>
       {fleet.violations

@@ -1,4 +1,3 @@
-"use client";
 /** A pair as a capsule of two cells with the group chips in the owner's cell, the links between them, and the witness beside it. */
 import {
   type GroupView,
@@ -9,12 +8,12 @@ import {
   notProtected,
   votes,
 } from "@bulkhead/api/conditions";
-import { cn } from "@bulkhead/ui/cn.ts";
 import { State } from "@bulkhead/ui/state.tsx";
+import { clsx } from "clsx";
 import { Eye } from "lucide-react";
 import { useRef } from "react";
 import { Link } from "../link.tsx";
-import { runningActs } from "../mscs/acts/pair-act.ts";
+import { runningActs } from "../mscs/acts/running-acts.ts";
 import { LastReport } from "../mscs/last-report.tsx";
 import { votesShort, votesText } from "../mscs/quorum/quorum-model.ts";
 import { mscsPath, mscsViewPath } from "../places.ts";
@@ -112,7 +111,7 @@ function PairCell({ cluster, node }: { cluster: MscsCluster; node: string }) {
   return (
     <div
       data-map-object={`node:${node}`}
-      className={cn(
+      className={clsx(
         "min-h-28 px-5 py-3.5 transition-colors duration-200",
         condition.role === "bad" && "bg-bad-soft",
         condition.role === "unknown" && "hatched",
@@ -144,7 +143,7 @@ function WitnessLine({ cluster }: { cluster: MscsCluster }) {
   return (
     <span aria-hidden className="grid place-items-center max-md:h-4">
       <span
-        className={cn(
+        className={clsx(
           "max-md:h-full max-md:w-px md:h-px md:w-full",
           vote?.cast === true
             ? "bg-back-line"
@@ -171,7 +170,7 @@ function Witness({ cluster }: { cluster: MscsCluster }) {
   return (
     <div
       data-map-object={`node:${node}`}
-      className={cn(
+      className={clsx(
         "self-center rounded-[20px] border border-back-line bg-surface px-4 py-3",
         role === "unknown" && "hatched",
       )}

@@ -1,8 +1,7 @@
-"use client";
 /** The heartbeat links between the two nodes, one line each: whole, visibly broken, or dotted while nobody tells. */
 import { type MscsCluster, mscsNodeCondition } from "@bulkhead/api/conditions";
-import { cn } from "@bulkhead/ui/cn.ts";
 import type { StateRole } from "@bulkhead/ui/state.tsx";
+import { clsx } from "clsx";
 import { HeartOff, HeartPulse } from "lucide-react";
 import { networkRows } from "../mscs/networks/network-model.ts";
 
@@ -53,14 +52,14 @@ export function PairLinks({ cluster }: { cluster: MscsCluster }) {
 function Line({ line }: { line: LinkLine }) {
   const Icon = line.role === "bad" ? HeartOff : HeartPulse;
   const stroke = (
-    <span aria-hidden className={cn("flex-1 max-sm:h-px sm:w-px", lineLooks[line.role] ?? unknownLook)} />
+    <span aria-hidden className={clsx("flex-1 max-sm:h-px sm:w-px", lineLooks[line.role] ?? unknownLook)} />
   );
   return (
     <li title={line.text} className="flex items-center justify-center gap-2 sm:w-4 sm:flex-col">
       {stroke}
       <Icon
         aria-label={line.text}
-        className={cn(
+        className={clsx(
           "size-4",
           line.role === "ok" ? "text-back" : line.role === "bad" ? "text-bad" : "text-off",
         )}

@@ -1,4 +1,3 @@
-"use client";
 /** Lets a group's chip cross over to its new owner, so that the eye sees what moved. None when the system asks for none. */
 import { type RefObject, useLayoutEffect, useRef } from "react";
 

@@ -1,9 +1,8 @@
-"use client";
 /** A virtual IP as a bar of shares in host colours, each share flowing down into its host. */
 import { type WlbsCluster, wlbsClusterCondition } from "@bulkhead/api/conditions";
 import { plural, rate } from "@bulkhead/core/format";
-import { cn } from "@bulkhead/ui/cn.ts";
 import { State } from "@bulkhead/ui/state.tsx";
+import { clsx } from "clsx";
 import { Link } from "../link.tsx";
 import { wlbsPath } from "../places.ts";
 import { bucketCount, type Share } from "../wlbs/buckets/bucket-model.ts";
@@ -11,7 +10,7 @@ import { hostColour } from "../wlbs/buckets/host-colour.ts";
 import { shareScale } from "../wlbs/buckets/share-bar.tsx";
 import { sharesOf } from "../wlbs/cluster-model.ts";
 import { packetsPerS } from "../wlbs/hosts/totals.ts";
-import { ruleText } from "../wlbs/rules/rule-text.ts";
+import { ruleText } from "../wlbs/rules/rule-ports.ts";
 import { flowPath } from "./flow.ts";
 import { HostCell, HostTile } from "./host-tile.tsx";
 
@@ -64,7 +63,7 @@ export function VipBlock({ cluster, now }: { cluster: WlbsCluster; now: number }
 
 function ShareStrip({ shares, hasTable }: { shares: readonly Share[]; hasTable: boolean }) {
   return (
-    <div aria-hidden className={cn("flex h-2.5 overflow-hidden rounded-b-[5px]", !hasTable && "hatched")}>
+    <div aria-hidden className={clsx("flex h-2.5 overflow-hidden rounded-b-[5px]", !hasTable && "hatched")}>
       {shares.map((share) => (
         <span
           key={share.hostId}

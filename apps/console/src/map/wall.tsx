@@ -1,5 +1,5 @@
 /** The bulkhead between the rooms: riveted and quiet while it holds, torn open where a rule is violated. */
-import { cn } from "@bulkhead/ui/cn.ts";
+import { clsx } from "clsx";
 import { ShieldAlert, ShieldCheck } from "lucide-react";
 import type { Breach } from "../states/breaches.ts";
 
@@ -13,10 +13,12 @@ export function Wall({ breaches }: { breaches: readonly Breach[] }) {
       className="wall relative z-10 -mx-1.5 rounded-sm sm:-mx-2.5"
       data-holds={holds}
     >
-      <div className={cn("flex min-h-11 items-center px-4 py-2", holds ? "justify-center" : "justify-start")}>
+      <div
+        className={clsx("flex min-h-11 items-center px-4 py-2", holds ? "justify-center" : "justify-start")}
+      >
         <p
           data-map-plate
-          className={cn(
+          className={clsx(
             "wall-plate inline-flex items-center gap-2 rounded-sm px-3 py-1 text-center text-dense",
             holds ? "text-muted" : "font-medium text-bad",
           )}

@@ -1,16 +1,15 @@
-"use client";
 /** Failover: all MSCS pairs, or the one that the query names. */
 import { groupCondition, type MscsCluster, mscsClusterCondition } from "@bulkhead/api/conditions";
 import { plural } from "@bulkhead/core/format";
-import { buttonLook } from "@bulkhead/ui/button.tsx";
+import { buttonLook } from "@bulkhead/ui/button-look.ts";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { Empty, Page, Waiting } from "@bulkhead/ui/page.tsx";
 import { StateIcon } from "@bulkhead/ui/state.tsx";
 import { Plus } from "lucide-react";
-import Link from "next/link";
-import { useSearchParams } from "next/navigation";
 import { ActLink } from "../acts/act-link.tsx";
+import { Link } from "../link.tsx";
 import { useFleet } from "../live/live-provider.tsx";
+import { useSearchParams } from "../navigation.ts";
 import { adoptPath, mscsPath, pairFormPath } from "../places.ts";
 import { ConditionView } from "../states/condition-view.tsx";
 import { TextLink } from "../text-link.tsx";

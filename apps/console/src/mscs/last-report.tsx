@@ -1,4 +1,3 @@
-"use client";
 /** Which node reported last, and when. */
 import type { MscsCluster } from "@bulkhead/api/conditions";
 import { State } from "@bulkhead/ui/state.tsx";

@@ -1,12 +1,11 @@
-"use client";
 /** One MSCS pair: what is wrong first, orders under way, then one view of it at a time. */
 import { type GroupView, type MscsCluster, mscsClusterCondition, votes } from "@bulkhead/api/conditions";
 import { CopyValue } from "@bulkhead/ui/copy.tsx";
 import { Facts, Page } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
-import Link from "next/link";
-import { useSearchParams } from "next/navigation";
 import { useState } from "react";
+import { Link } from "../link.tsx";
+import { useSearchParams } from "../navigation.ts";
 import { type MscsView, mscsViewPath } from "../places.ts";
 import { ViewTabs } from "../shell/view-tabs.tsx";
 import { OrderDialog } from "./acts/order-dialog.tsx";

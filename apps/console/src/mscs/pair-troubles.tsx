@@ -1,15 +1,14 @@
-"use client";
 /** What is wrong with a pair, above every view of it: first what waits for a person, then what the next failure would cost. */
 import type { MscsCluster } from "@bulkhead/api/conditions";
 import { confirmOffLine, type StuckNode, stuckNodes } from "@bulkhead/api/conditions";
 import { plural } from "@bulkhead/core/format";
-import { buttonLook } from "@bulkhead/ui/button.tsx";
+import { buttonLook } from "@bulkhead/ui/button-look.ts";
 import { CopyBlock } from "@bulkhead/ui/copy.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
-import Link from "next/link";
 import { ActButton } from "../acts/act-button.tsx";
 import { listed } from "../acts/consequence.ts";
+import { Link } from "../link.tsx";
 import { mscsViewPath } from "../places.ts";
 import { nodeAct, nodeBlockedBy, nodeVerbLabels } from "./acts/node-acts.ts";
 import type { PairAct } from "./acts/pair-act.ts";

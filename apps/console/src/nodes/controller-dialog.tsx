@@ -1,4 +1,3 @@
-"use client";
 /** Before the controller moves: tell its agents the new address, and see which have taken it. */
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";

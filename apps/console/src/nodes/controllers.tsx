@@ -1,4 +1,3 @@
-"use client";
 /** The controllers of the fleet, where there are several. */
 import type { ControllerView } from "@bulkhead/api";
 import { controllerCondition } from "@bulkhead/api/conditions";

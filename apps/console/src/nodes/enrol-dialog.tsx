@@ -1,4 +1,3 @@
-"use client";
 /** Enrolment: name the node, get the install command, watch it appear. The token is shown once and never kept here. */
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";

@@ -1,4 +1,3 @@
-"use client";
 /** What to do on the machine, and whether it has appeared: the end of every dialog that makes a token. */
 import { Button } from "@bulkhead/ui/button.tsx";
 import { CopyBlock } from "@bulkhead/ui/copy.tsx";

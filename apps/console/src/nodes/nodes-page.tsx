@@ -1,15 +1,14 @@
-"use client";
 /** All enrolled nodes, and the way to enrol one more. */
 import { count, plural } from "@bulkhead/core/format";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { Empty, Page, Waiting } from "@bulkhead/ui/page.tsx";
 import { Plus } from "lucide-react";
-import { useRouter, useSearchParams } from "next/navigation";
 import { useState } from "react";
 import { ActButton } from "../acts/act-button.tsx";
 import { ActLink } from "../acts/act-link.tsx";
 import { RefusalCard } from "../api/refusal-card.tsx";
 import { useFleet } from "../live/live-provider.tsx";
+import { goTo, useSearchParams } from "../navigation.ts";
 import { newDeploymentPath } from "../places.ts";
 import { type FleetNode, nodeCondition } from "../states/other-states.ts";
 import { ControllerDialog } from "./controller-dialog.tsx";
@@ -22,7 +21,6 @@ import { UpdateDialog } from "./update-dialog.tsx";
 
 export function NodesPage() {
   const query = useSearchParams();
-  const router = useRouter();
   const fleet = useFleet();
   const [revoking, setRevoking] = useState<FleetNode | null>(null);
   const [replacing, setReplacing] = useState<string | null>(null);
@@ -36,7 +34,7 @@ export function NodesPage() {
       </Page>
     );
   const silent = fleet.nodes.filter((node) => !node.online);
-  const open = () => router.push("/nodes?enrol");
+  const open = () => goTo("/nodes?enrol");
   const enrol = (
     <ActButton needs="enrol" look="primary" onClick={open}>
       <Plus aria-hidden /> Enrol a node
@@ -86,7 +84,7 @@ export function NodesPage() {
         />
       )}
       <Controllers />
-      <EnrolDialog open={enrolling} onClose={() => router.push("/nodes")} nodes={fleet.nodes} />
+      <EnrolDialog open={enrolling} onClose={() => goTo("/nodes")} nodes={fleet.nodes} />
       <ReplaceDialog name={replacing} nodes={fleet.nodes} onClose={() => setReplacing(null)} />
       <ControllerDialog
         open={moving}

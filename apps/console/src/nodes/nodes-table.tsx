@@ -1,4 +1,3 @@
-"use client";
 /** The table of nodes. */
 import { Button } from "@bulkhead/ui/button.tsx";
 import { CopyValue } from "@bulkhead/ui/copy.tsx";

@@ -1,4 +1,3 @@
-"use client";
 /** Another machine takes the place of a node: its name, its place in cluster or pair, its policy. */
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";

@@ -1,4 +1,3 @@
-"use client";
 /** Revoke a node: ends its right to connect. Asked for by name, because what it takes away is named. */
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";

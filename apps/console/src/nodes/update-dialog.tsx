@@ -1,4 +1,3 @@
-"use client";
 /** Brings agents to the controller's release, and shows how it goes. */
 import { Button } from "@bulkhead/ui/button.tsx";
 import { CopyBlock } from "@bulkhead/ui/copy.tsx";

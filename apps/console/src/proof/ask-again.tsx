@@ -1,4 +1,3 @@
-"use client";
 /** Asks who is there, on top of whatever is open. It is loaded and mounted only when the controller asks. */
 import type { AppRouter, OwnFactors } from "@bulkhead/api";
 import { Button } from "@bulkhead/ui/button.tsx";

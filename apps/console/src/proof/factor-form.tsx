@@ -1,4 +1,3 @@
-"use client";
 /** Asks for the second factor: after the password, and again before a grave act. */
 import { codeStep } from "@bulkhead/core/people";
 import { Button } from "@bulkhead/ui/button.tsx";

@@ -1,4 +1,3 @@
-"use client";
 /** One step of a sign-in form: whether it is under way, and why it failed. */
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { type FormEvent, type ReactNode, useState } from "react";

@@ -1,4 +1,3 @@
-"use client";
 /** One of a few, as a row of segments. */
 import { cn } from "@bulkhead/ui/cn.ts";
 import { useId } from "react";

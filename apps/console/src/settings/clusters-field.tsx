@@ -1,4 +1,3 @@
-"use client";
 /** Where a role counts: in the whole fleet, or in chosen clusters and pairs. */
 import { clustersText, type Grant } from "@bulkhead/core/people";
 import { Button } from "@bulkhead/ui/button.tsx";

@@ -1,4 +1,3 @@
-"use client";
 /** Makes or changes a contact point. The fields are those of its kind, as core describes them. */
 import {
   type ContactField,

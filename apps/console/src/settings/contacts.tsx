@@ -1,4 +1,3 @@
-"use client";
 /** Contact points: who is notified of incidents, whether messages arrive there, and a test. */
 import { contactKinds } from "@bulkhead/core/contacts";
 import { Button } from "@bulkhead/ui/button.tsx";

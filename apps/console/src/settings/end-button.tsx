@@ -1,4 +1,3 @@
-"use client";
 /** Ends something of a list in two presses: the second one names what ends. */
 import { Button } from "@bulkhead/ui/button.tsx";
 import { useState } from "react";

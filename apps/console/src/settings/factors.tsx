@@ -1,4 +1,3 @@
-"use client";
 /** Everybody keeps their own passkeys and authenticator app. */
 import type { OwnFactors } from "@bulkhead/api";
 import { Button } from "@bulkhead/ui/button.tsx";

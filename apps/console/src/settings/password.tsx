@@ -1,4 +1,3 @@
-"use client";
 /** Everybody changes their own password. */
 import { Button } from "@bulkhead/ui/button.tsx";
 import { TextField } from "@bulkhead/ui/field.tsx";

@@ -1,4 +1,3 @@
-"use client";
 /** Who may sign in: invite, change a role, give a new password, end access. */
 import { clustersText, type RoleId, roles } from "@bulkhead/core/people";
 import { Button } from "@bulkhead/ui/button.tsx";

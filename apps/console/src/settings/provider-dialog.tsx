@@ -1,4 +1,3 @@
-"use client";
 /** The OpenID Connect provider, and the roles of its groups. */
 import type { SignInSettings } from "@bulkhead/api";
 import { type GroupRole, providerDefaults } from "@bulkhead/core/people";

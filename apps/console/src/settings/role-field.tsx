@@ -1,4 +1,3 @@
-"use client";
 /** One of the roles, with what each is for. */
 import { type RoleId, roleIds, roles } from "@bulkhead/core/people";
 import { SelectField } from "@bulkhead/ui/field.tsx";

@@ -1,13 +1,12 @@
-"use client";
 /** The only page for somebody who must have a second factor and has none. */
 import { Button } from "@bulkhead/ui/button.tsx";
 import { useQuery } from "@tanstack/react-query";
-import { useSearchParams } from "next/navigation";
 import { TroubleNotice } from "../api/trouble-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
 import { AuthFrame } from "../auth/frame.tsx";
 import { useMe } from "../auth/role.ts";
 import { signOut } from "../auth/session.ts";
+import { useSearchParams } from "../navigation.ts";
 import { safeNext } from "../places.ts";
 import { Factors } from "./factors.tsx";
 

@@ -1,4 +1,3 @@
-"use client";
 /** Settings: people, API tokens, contact points, who I am, how it looks. */
 import { clustersText, type Permission, roles } from "@bulkhead/core/people";
 import { Facts, Page, Section, Waiting } from "@bulkhead/ui/page.tsx";

@@ -1,4 +1,3 @@
-"use client";
 /** How people sign in: of whom a second factor is required, and single sign-on. */
 import { factorRules, grantText } from "@bulkhead/core/people";
 import { Button } from "@bulkhead/ui/button.tsx";

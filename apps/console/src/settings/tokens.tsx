@@ -1,4 +1,3 @@
-"use client";
 /** API tokens: make one, see it once, end it. */
 import { clustersText, type RoleId, roles } from "@bulkhead/core/people";
 import { Button } from "@bulkhead/ui/button.tsx";

@@ -1,6 +1,5 @@
-"use client";
 /** Rail, top bar and page. Holds the one live subscription. */
-import { cn } from "@bulkhead/ui/cn.ts";
+import { clsx } from "clsx";
 import { Menu as MenuIcon } from "lucide-react";
 import { type ReactNode, useRef, useState } from "react";
 import { LiveProvider, useFleet, useLive } from "../live/live-provider.tsx";
@@ -39,7 +38,7 @@ export function ConsoleShell({ children }: { children: ReactNode }) {
 function Content({ children }: { children: ReactNode }) {
   const { link } = useLive();
   return (
-    <main id="content" tabIndex={-1} className={cn("outline-none", link === "broken" && "grayscale")}>
+    <main id="content" tabIndex={-1} className={clsx("outline-none", link === "broken" && "grayscale")}>
       {children}
     </main>
   );

@@ -1,4 +1,3 @@
-"use client";
 /** "live", or how old the picture is. Never silent about a broken link. */
 import { duration } from "@bulkhead/core/format";
 import { Notice } from "@bulkhead/ui/notice.tsx";

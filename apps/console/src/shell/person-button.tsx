@@ -1,4 +1,3 @@
-"use client";
 /** Initials in a round button. Its menu weighs as much as the whole overview, so it is loaded with the first use. */
 import { useState } from "react";
 import { useMe } from "../auth/role.ts";

@@ -1,19 +1,17 @@
-"use client";
 /** Who is signed in, theme, and the way out. */
 import { roles } from "@bulkhead/core/people";
 import { Menu, MenuChoice, MenuItem, MenuLine } from "@bulkhead/ui/menu.tsx";
 import { LogOut, Settings } from "lucide-react";
-import { useRouter } from "next/navigation";
 import type { ReactElement } from "react";
 import { useMe } from "../auth/role.ts";
 import { signOut } from "../auth/session.ts";
+import { goTo } from "../navigation.ts";
 import { themeOptions, useTheme } from "./theme.ts";
 
 /** Open from the start: it appears when its button is pressed. */
 export function PersonMenu({ trigger }: { trigger: ReactElement }) {
   const me = useMe();
   const [theme, setTheme] = useTheme();
-  const router = useRouter();
   const name = me?.name ?? "";
   return (
     <Menu trigger={trigger} defaultOpen>
@@ -24,7 +22,7 @@ export function PersonMenu({ trigger }: { trigger: ReactElement }) {
       <MenuLine />
       <MenuChoice label="Theme" value={theme} onChange={setTheme} options={themeOptions} />
       <MenuLine />
-      <MenuItem onSelect={() => router.push("/settings")}>
+      <MenuItem onSelect={() => goTo("/settings")}>
         <Settings aria-hidden /> Settings
       </MenuItem>
       <MenuItem onSelect={() => void signOut()}>

@@ -1,7 +1,7 @@
-"use client";
 /** The left rail: the places of the console, each with a mark when something there needs a look. */
-import { cn } from "@bulkhead/ui/cn.ts";
+
 import type { StateRole } from "@bulkhead/ui/state.tsx";
+import { clsx } from "clsx";
 import {
   ArrowLeftRight,
   BellRing,
@@ -14,7 +14,8 @@ import {
   Settings,
   Split,
 } from "lucide-react";
-import { usePathname } from "next/navigation";
+import { useRouter } from "next/router";
+import { useIntegrity } from "../audit/log-troubles.tsx";
 import { Link } from "../link.tsx";
 import { useFleet } from "../live/live-provider.tsx";
 import { Logo } from "../logo.tsx";
@@ -45,9 +46,10 @@ const stay = () => {};
 
 /** @param onGo called after a press, to close the drawer that may hold the rail. */
 export function Rail({ onGo = stay }: { onGo?: () => void }) {
-  const pathname = usePathname();
+  const { pathname } = useRouter();
   const fleet = useFleet();
   const roles = fleet ? railRoles(fleet) : {};
+  if (useIntegrity().data?.fault) roles.audit = roles.alerts = "bad";
   return (
     <nav aria-label="Places" className="flex h-full flex-col gap-4 px-3 py-3.5">
       <Link
@@ -90,15 +92,15 @@ function RailItem({ place, here, role, onGo }: RailItemProps) {
         href={place.path}
         onClick={onGo}
         aria-current={here ? "page" : undefined}
-        className={cn(
-          "flex h-8 items-center gap-2.5 rounded-md px-2 text-dense text-muted transition-colors hover:bg-line/45 hover:text-text",
-          here && "bg-line/60 font-medium text-text",
+        className={clsx(
+          "flex h-8 items-center gap-2.5 rounded-md px-2 text-dense transition-colors hover:bg-line/45 hover:text-text",
+          here ? "bg-line/60 font-medium text-text" : "text-muted",
         )}
       >
         <Icon aria-hidden className="size-4" strokeWidth={1.75} />
         <span className="flex-1">{place.label}</span>
         {mark ? (
-          <span className={cn("size-2 rounded-full", mark.dot)}>
+          <span className={clsx("size-2 rounded-full", mark.dot)}>
             <span className="sr-only">{mark.word}</span>
           </span>
         ) : null}

@@ -1,4 +1,3 @@
-"use client";
 /** Theme and contrast: kept in this browser, applied by `/theme.js`. */
 import { useEffect, useState } from "react";
 

@@ -1,9 +1,8 @@
-"use client";
 /** The views of one object as links: each has its own address, and a mark when something in it needs a look. */
 import { cn } from "@bulkhead/ui/cn.ts";
 import { StateIcon, type StateRole } from "@bulkhead/ui/state.tsx";
-import Link from "next/link";
 import { useEffect, useRef } from "react";
+import { Link } from "../link.tsx";
 
 const markWords: Partial<Record<StateRole, string>> = {
   bad: "needs attention",
@@ -60,7 +59,7 @@ function Mark({ role }: { role: StateRole | undefined }) {
   if (!role || !word) return null;
   return (
     <span className="absolute top-1 right-0.5 inline-flex">
-      <StateIcon role={role} className="size-3" />
+      <StateIcon role={role} className="size-3!" />
       <span className="sr-only">{word}</span>
     </span>
   );

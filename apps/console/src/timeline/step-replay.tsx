@@ -1,4 +1,3 @@
-"use client";
 /** What happened step by step: a lane per place, a mark per step, and a slider that replays it. */
 import { cn } from "@bulkhead/ui/cn.ts";
 import { useId, useState } from "react";

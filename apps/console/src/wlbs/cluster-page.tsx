@@ -1,12 +1,11 @@
-"use client";
 /** One WLBS cluster: what is wrong first, then one view of it at a time. */
 import { type WlbsCluster, wlbsClusterCondition } from "@bulkhead/api/conditions";
 import { Page } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
-import Link from "next/link";
-import { useSearchParams } from "next/navigation";
 import { useState } from "react";
+import { Link } from "../link.tsx";
 import { useFigures } from "../live/use-figures.ts";
+import { useSearchParams } from "../navigation.ts";
 import type { WlbsView } from "../places.ts";
 import { ActDialog } from "./acts/act-dialog.tsx";
 import type { Act } from "./acts/acts.ts";

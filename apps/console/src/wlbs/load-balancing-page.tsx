@@ -1,21 +1,20 @@
-"use client";
 /** Load balancing: all WLBS clusters, or the one that the query names. */
 import { type WlbsCluster, wlbsClusterCondition } from "@bulkhead/api/conditions";
 import { plural, rate } from "@bulkhead/core/format";
-import { buttonLook } from "@bulkhead/ui/button.tsx";
+import { buttonLook } from "@bulkhead/ui/button-look.ts";
 import { CopyValue } from "@bulkhead/ui/copy.tsx";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { Empty, Page, Waiting } from "@bulkhead/ui/page.tsx";
-import Link from "next/link";
-import { useSearchParams } from "next/navigation";
 import { ActLink } from "../acts/act-link.tsx";
+import { Link } from "../link.tsx";
 import { useFleet } from "../live/live-provider.tsx";
+import { useSearchParams } from "../navigation.ts";
 import { newDeploymentPath, wlbsPath } from "../places.ts";
 import { ConditionView } from "../states/condition-view.tsx";
 import { TextLink } from "../text-link.tsx";
 import { ClusterPage } from "./cluster-page.tsx";
 import { openConnections, packetsPerS } from "./hosts/totals.ts";
-import { ruleText } from "./rules/rule-text.ts";
+import { ruleText } from "./rules/rule-ports.ts";
 
 const columns: Column<WlbsCluster>[] = [
   {

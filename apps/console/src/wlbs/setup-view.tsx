@@ -1,4 +1,3 @@
-"use client";
 /** How the cluster is set up: what all hosts share, what each has of its own, and the heartbeat key. */
 import type { WlbsCluster, WlbsHost } from "@bulkhead/api/conditions";
 import { fieldText } from "@bulkhead/core/fleet";

@@ -1,4 +1,3 @@
-"use client";
 /** The views of a cluster as tabs. */
 import type { WlbsCluster } from "@bulkhead/api/conditions";
 import { type WlbsView, wlbsViewPath } from "../places.ts";

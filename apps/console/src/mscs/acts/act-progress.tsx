@@ -1,4 +1,3 @@
-"use client";
 /** One order while it is carried out, and after: state, what is awaited, every step with its time. */
 import type { MscsAct } from "@bulkhead/core/mscs";
 import { State } from "@bulkhead/ui/state.tsx";

@@ -1,4 +1,3 @@
-"use client";
 /** What the pair says beforehand of an order: who goes where, what stops, how long it took last time. */
 import type { WhatIfQuestion } from "@bulkhead/api";
 import { State } from "@bulkhead/ui/state.tsx";

@@ -1,4 +1,3 @@
-"use client";
 /** One order to a pair: what will happen and how long it took last time, the order, its steps, and how it ended. */
 import type { MscsCluster } from "@bulkhead/api/conditions";
 import type { MscsAct } from "@bulkhead/core/mscs";

@@ -12,6 +12,7 @@ import {
 } from "@bulkhead/core/mscs";
 import type { Consequence } from "../../acts/consequence.ts";
 import type { Inputs } from "../../api/trpc.ts";
+import { runningActs } from "./running-acts.ts";
 
 type Mode = Inputs["mscs"]["command"]["order"]["mode"];
 
@@ -73,11 +74,6 @@ export function objectBlockedBy(cluster: MscsCluster, kind: MscsObjectKind, name
   if (blocked) return blocked;
   const other = runningActs(cluster).find(({ order }) => touches(order, kind, name));
   return other ? `Another order is in progress: ${other.message || other.order.verb}` : null;
-}
-
-/** Commands that have not ended, newest first. */
-export function runningActs(cluster: MscsCluster): MscsCluster["acts"] {
-  return cluster.acts.filter(({ state }) => state === "running");
 }
 
 /** A group is touched by orders about it and about its resources; a resource by those about its group too. */

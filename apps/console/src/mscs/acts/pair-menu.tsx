@@ -1,18 +1,16 @@
-"use client";
 /** What can be done with the pair as a whole. */
 import type { MscsCluster } from "@bulkhead/api/conditions";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Menu, MenuLine } from "@bulkhead/ui/menu.tsx";
 import { ChevronDown, Eraser, FileCode2, Plus, Undo2, Wrench } from "lucide-react";
-import { useRouter } from "next/navigation";
 import { ActItem } from "../../acts/act-item.tsx";
 import { WorkItem } from "../../acts/work-item.tsx";
+import { goTo } from "../../navigation.ts";
 import { groupFormPath, pairFormPath } from "../../places.ts";
 import { type PairVerb, pairOrderAct, pairVerbBlockedBy } from "./node-acts.ts";
 import type { PairAct } from "./pair-act.ts";
 
 export function PairMenu({ cluster, onAct }: { cluster: MscsCluster; onAct: (act: PairAct) => void }) {
-  const router = useRouter();
   const item = (verb: PairVerb, label: string, icon: React.ReactNode) => (
     <ActItem
       needs="operate"
@@ -35,14 +33,14 @@ export function PairMenu({ cluster, onAct }: { cluster: MscsCluster; onAct: (act
         icon={<Plus aria-hidden />}
         label="New group"
         reason={null}
-        onSelect={() => router.push(groupFormPath(cluster.name, null))}
+        onSelect={() => goTo(groupFormPath(cluster.name, null))}
       />
       <ActItem
         needs="deploy"
         icon={<FileCode2 aria-hidden />}
         label="Edit the pair"
         reason={null}
-        onSelect={() => router.push(pairFormPath(cluster.name))}
+        onSelect={() => goTo(pairFormPath(cluster.name))}
       />
       <WorkItem on={cluster.name} />
       <MenuLine />

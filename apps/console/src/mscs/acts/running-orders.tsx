@@ -1,4 +1,3 @@
-"use client";
 /** Orders in progress, and the last that ended badly, on top of every view of the pair. */
 import type { MscsCluster } from "@bulkhead/api/conditions";
 import { Disclosure } from "@bulkhead/ui/disclosure.tsx";

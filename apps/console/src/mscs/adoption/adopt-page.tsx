@@ -1,4 +1,3 @@
-"use client";
 /** Adopting a pair that somebody else set up: what stays, what would change, what is not understood; then the fleet file. */
 import { plural } from "@bulkhead/core/format";
 import type { AdoptionItem, AdoptionReport } from "@bulkhead/core/mscs";
@@ -9,13 +8,13 @@ import { Empty, Facts, Page, Section, Waiting } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import { useMutation, useQuery } from "@tanstack/react-query";
-import Link from "next/link";
-import { useSearchParams } from "next/navigation";
 import { ActLink } from "../../acts/act-link.tsx";
 import { TroubleNotice } from "../../api/trouble-notice.tsx";
 import { useTRPC, useTRPCClient } from "../../api/trpc.ts";
 import { merged } from "../../fleet-file/fleet-document.ts";
 import { useEditor } from "../../fleet-file/use-fleet-file.ts";
+import { Link } from "../../link.tsx";
+import { useSearchParams } from "../../navigation.ts";
 import { ForeignPairs, Groups, Nodes, useForeign } from "./foreign-pairs.tsx";
 
 const trail = <Link href="/failover">Failover</Link>;

@@ -1,4 +1,3 @@
-"use client";
 /** Pairs that agents have found and Bulkhead did not set up: tracked, read-only, until somebody adopts them. */
 import { groupCondition, mscsClusterCondition, mscsNodeCondition } from "@bulkhead/api/conditions";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";

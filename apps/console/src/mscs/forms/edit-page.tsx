@@ -1,15 +1,14 @@
-"use client";
 /** The forms of the back tier: a pair, a group, a resource. Each writes into the fleet file and leads to its editor. */
 import { Empty, Page, Waiting } from "@bulkhead/ui/page.tsx";
-import Link from "next/link";
-import { useSearchParams } from "next/navigation";
 import { type ComponentProps, useState } from "react";
 import { ActLink } from "../../acts/act-link.tsx";
 import { TroubleNotice } from "../../api/trouble-notice.tsx";
 import type { Revision } from "../../fleet-file/draft.ts";
 import { valueAt } from "../../fleet-file/fleet-document.ts";
 import { OpenedOn, useFleetFile } from "../../fleet-file/use-fleet-file.ts";
+import { Link } from "../../link.tsx";
 import { useFleet } from "../../live/live-provider.tsx";
+import { useSearchParams } from "../../navigation.ts";
 import { newDeploymentPath } from "../../places.ts";
 import { GroupForm } from "./group-form.tsx";
 import { PairForm } from "./pair-form.tsx";

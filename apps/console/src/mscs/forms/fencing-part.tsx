@@ -1,4 +1,3 @@
-"use client";
 /** Fencing of a pair: the agent that switches a lost node off, and its parameters. */
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { useFormContext } from "react-hook-form";

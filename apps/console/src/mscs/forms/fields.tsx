@@ -1,4 +1,3 @@
-"use client";
 /** Form fields on react-hook-form: label above, help under the field, the error at the field. */
 import { cn } from "@bulkhead/ui/cn.ts";
 import { Field, FieldNote, inputLook, TextField, type TextFieldProps } from "@bulkhead/ui/field.tsx";

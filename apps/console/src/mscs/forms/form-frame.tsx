@@ -1,14 +1,14 @@
-"use client";
 /** The frame of every form of the back tier: one column, what comes next, and the way out. */
 import { errorText } from "@bulkhead/core/fleet";
-import { Button, buttonLook } from "@bulkhead/ui/button.tsx";
+import { Button } from "@bulkhead/ui/button.tsx";
+import { buttonLook } from "@bulkhead/ui/button-look.ts";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { Page } from "@bulkhead/ui/page.tsx";
-import Link from "next/link";
 import { type ReactNode, useState } from "react";
 import { type FieldValues, FormProvider, type UseFormReturn } from "react-hook-form";
 import { without } from "../../fleet-file/fleet-document.ts";
 import { useEditor } from "../../fleet-file/use-fleet-file.ts";
+import { Link } from "../../link.tsx";
 import { mscsPath } from "../../places.ts";
 import { type Keys, patched } from "./file-patch.ts";
 

@@ -1,4 +1,3 @@
-"use client";
 /** A group's properties as a form. */
 import { groupFields } from "@bulkhead/core/mscs";
 import { useForm } from "react-hook-form";

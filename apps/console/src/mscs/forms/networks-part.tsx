@@ -1,4 +1,3 @@
-"use client";
 /** The networks of a pair: rows that can be added and taken away, and what the chosen nodes have in common. */
 import type { NodeSnapshot } from "@bulkhead/api";
 import { Button } from "@bulkhead/ui/button.tsx";

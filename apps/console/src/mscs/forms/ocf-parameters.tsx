@@ -1,4 +1,3 @@
-"use client";
 /** The parameters of an installed resource agent as fields: asked of the nodes, from the agent's own metadata. */
 
 import type { Field } from "@bulkhead/core/fleet";

@@ -1,4 +1,3 @@
-"use client";
 /** A pair as a form: two nodes, a witness, networks, fencing. */
 import type { NodeSnapshot } from "@bulkhead/api";
 import { Notice } from "@bulkhead/ui/notice.tsx";

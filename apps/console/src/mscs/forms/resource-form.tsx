@@ -1,4 +1,3 @@
-"use client";
 /** A resource's properties as a form; the fields of each type come from core's registry. */
 import { type ResourceTypeName, resourceType, resourceTypes, typesWithoutPlace } from "@bulkhead/core/mscs";
 import { Disclosure } from "@bulkhead/ui/disclosure.tsx";

@@ -1,4 +1,3 @@
-"use client";
 /** What happens when a resource fails, and how often it is looked at. */
 import { type ResourceTypeName, resourceType, restartFields } from "@bulkhead/core/mscs";
 import { useFormContext } from "react-hook-form";

@@ -1,4 +1,3 @@
-"use client";
 /** One field of a form, as core's table describes it. */
 import type { Field } from "@bulkhead/core/fleet";
 import { judgeField } from "./field-checks.ts";

@@ -1,4 +1,3 @@
-"use client";
 /** One group: owner, state, what can be done with it, and its resources bottom-up as they come online. */
 import { type GroupView, groupCondition, type MscsCluster } from "@bulkhead/api/conditions";
 import { plural } from "@bulkhead/core/format";
@@ -7,11 +6,11 @@ import { Menu, MenuLine } from "@bulkhead/ui/menu.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import { ArrowLeftRight, Ellipsis, Eraser, Pencil, Play, Plus, RotateCw, Square, Undo2 } from "lucide-react";
-import { useRouter } from "next/navigation";
 import type { ReactNode } from "react";
 import { ActItem } from "../../acts/act-item.tsx";
 import { ActLink } from "../../acts/act-link.tsx";
 import { useRoleBlock } from "../../auth/role.ts";
+import { goTo } from "../../navigation.ts";
 import { groupFormPath, resourceFormPath } from "../../places.ts";
 import { failoverDurations } from "../acts/failover-durations.ts";
 import { type GroupVerb, groupAct, groupBlockedBy, groupVerbLabel, hasFailures } from "../acts/group-acts.ts";
@@ -114,7 +113,6 @@ function firstVerb(group: GroupView): GroupVerb {
 
 /** The act that is most likely wanted as a button, all others in a menu. */
 function GroupActs({ cluster, group, onAct }: GroupProps) {
-  const router = useRouter();
   const first = firstVerb(group);
   const rest = (["move", "moveBack", "online", "offline", "restart", "clear"] as const).filter(
     (verb) => verb !== first,
@@ -149,7 +147,7 @@ function GroupActs({ cluster, group, onAct }: GroupProps) {
             icon={<Pencil aria-hidden />}
             label="Edit properties"
             reason={null}
-            onSelect={() => router.push(groupFormPath(cluster.name, group.name))}
+            onSelect={() => goTo(groupFormPath(cluster.name, group.name))}
           />
         </Menu>
       </div>

@@ -1,4 +1,3 @@
-"use client";
 /** The groups of a pair, what is wrong first. */
 import { groupCondition } from "@bulkhead/api/conditions";
 import { Empty, Section } from "@bulkhead/ui/page.tsx";

@@ -1,7 +1,6 @@
-"use client";
 /** Both nodes side by side, and the group as a bar under its owner: it crosses over when the group moves. */
 import { type GroupView, groupCondition, type MscsCluster } from "@bulkhead/api/conditions";
-import { cn } from "@bulkhead/ui/cn.ts";
+import { clsx } from "clsx";
 import { ArrowLeft, ArrowRight } from "lucide-react";
 
 export function OwnerTrack({ cluster, group }: { cluster: MscsCluster; group: GroupView }) {
@@ -18,7 +17,7 @@ export function OwnerTrack({ cluster, group }: { cluster: MscsCluster; group: Gr
         {cluster.nodes.map(({ name }, i) => (
           <span
             key={name}
-            className={cn("truncate text-center", i === at ? "font-medium text-text" : "text-muted")}
+            className={clsx("truncate text-center", i === at ? "font-medium text-text" : "text-muted")}
           >
             {name === target && i === 1 ? (
               <ArrowRight className="mr-1 inline size-3 animate-pulse text-active" />
@@ -31,14 +30,14 @@ export function OwnerTrack({ cluster, group }: { cluster: MscsCluster; group: Gr
         ))}
       </div>
       <div
-        className={cn(
+        className={clsx(
           "h-1.5 overflow-hidden rounded-full bg-line/70",
           at < 0 && role === "unknown" && "hatched-dense",
         )}
       >
         {at < 0 ? null : (
           <span
-            className={cn(
+            className={clsx(
               "block h-full w-1/2 rounded-full transition-transform duration-200",
               role === "bad" ? "bg-bad-fill" : role === "active" ? "bg-active" : "bg-back",
             )}

@@ -1,4 +1,3 @@
-"use client";
 /** Groups of the policy that the engine does not tell of (yet): just deployed, or nobody reports. */
 import type { MscsCluster } from "@bulkhead/api/conditions";
 import { resourceLabel } from "@bulkhead/core/mscs";

@@ -1,4 +1,3 @@
-"use client";
 /** The dependency tree of a group: what clients use stands on top and starts last. */
 import {
   type GroupView,
@@ -13,9 +12,9 @@ import { cn } from "@bulkhead/ui/cn.ts";
 import { Menu, MenuLine } from "@bulkhead/ui/menu.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { ArrowDown, Ellipsis, Eraser, Pencil, Play, RotateCw, Square, Zap } from "lucide-react";
-import { useRouter } from "next/navigation";
 import type { ReactNode } from "react";
 import { ActItem } from "../../acts/act-item.tsx";
+import { goTo } from "../../navigation.ts";
 import { resourceFormPath } from "../../places.ts";
 import {
   type ResourceVerb,
@@ -136,7 +135,6 @@ const icons: Record<ResourceVerb, ReactNode> = {
 };
 
 function ResourceMenu({ cluster, group, resource, onAct }: ResourceProps) {
-  const router = useRouter();
   const about = { cluster, group, resource };
   const isUnknown = groupCondition(cluster, group).role === "unknown";
   return (
@@ -168,7 +166,7 @@ function ResourceMenu({ cluster, group, resource, onAct }: ResourceProps) {
         icon={<Pencil aria-hidden />}
         label="Edit properties"
         reason={null}
-        onSelect={() => router.push(resourceFormPath(cluster.name, group.name, resource.name))}
+        onSelect={() => goTo(resourceFormPath(cluster.name, group.name, resource.name))}
       />
     </Menu>
   );

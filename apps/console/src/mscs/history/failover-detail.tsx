@@ -1,4 +1,3 @@
-"use client";
 /** One failover, step by step, with a slider to replay it. */
 import type { MscsCluster } from "@bulkhead/api/conditions";
 import type { FailoverRecord } from "@bulkhead/core/mscs";

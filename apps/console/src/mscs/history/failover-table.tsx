@@ -1,4 +1,3 @@
-"use client";
 /** Failovers as a table, newest first: when, what, why, from where to where, how long. */
 import type { MscsCluster } from "@bulkhead/api/conditions";
 import { instant } from "@bulkhead/core/format";

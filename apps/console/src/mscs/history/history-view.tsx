@@ -1,4 +1,3 @@
-"use client";
 /** Failovers of a pair: who owned what when, every change of owner with cause, steps and durations, and one of them replayed. */
 import type { MscsCluster } from "@bulkhead/api/conditions";
 import { plural } from "@bulkhead/core/format";

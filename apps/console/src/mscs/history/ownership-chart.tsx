@@ -1,4 +1,3 @@
-"use client";
 /** Lanes per node over time: each group as a bar in the lane of its owner, each failover as a mark that can be opened. */
 import type { MscsCluster } from "@bulkhead/api/conditions";
 import { instant } from "@bulkhead/core/format";

@@ -1,4 +1,3 @@
-"use client";
 /** The networks between the two nodes, each as a line that breaks visibly. */
 import { plural } from "@bulkhead/core/format";
 import { cn } from "@bulkhead/ui/cn.ts";

@@ -1,4 +1,3 @@
-"use client";
 /** One node of a pair: state, what it runs, its daemons, and what can be done with it. */
 import { type MscsCluster, mscsNodeCondition } from "@bulkhead/api/conditions";
 import { Button } from "@bulkhead/ui/button.tsx";

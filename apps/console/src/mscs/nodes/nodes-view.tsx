@@ -1,9 +1,8 @@
-"use client";
 /** The two nodes of a pair side by side, and the witness. */
 import { CopyValue } from "@bulkhead/ui/copy.tsx";
 import { Section } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
-import Link from "next/link";
+import { Link } from "../../link.tsx";
 import { nodePath } from "../../places.ts";
 import type { PairViewProps } from "../pair-view-props.ts";
 import { NodeCard } from "./node-card.tsx";

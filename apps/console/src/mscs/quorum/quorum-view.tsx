@@ -1,4 +1,3 @@
-"use client";
 /** What keeps the groups safe: three votes, the witness's connection, the fence devices, and who was fenced. */
 import { type MscsCluster, notProtected } from "@bulkhead/api/conditions";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
@@ -66,7 +65,7 @@ function Protection({ cluster }: { cluster: MscsCluster }) {
   return (
     <div className="grid gap-1">
       <p>
-        <State role={role} word={text} className="font-medium whitespace-normal" />
+        <State role={role} word={text} className="font-medium whitespace-normal!" />
       </p>
       {weak.length > 0 ? (
         <ul aria-label="Why it is not protected" className="grid list-disc gap-1 pl-9">

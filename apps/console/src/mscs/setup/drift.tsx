@@ -1,4 +1,3 @@
-"use client";
 /** What the engine's configuration says otherwise than the policy: line by line, to revert or to take over. */
 import { plural } from "@bulkhead/core/format";
 import { Button } from "@bulkhead/ui/button.tsx";

@@ -1,4 +1,3 @@
-"use client";
 /** The properties of every group and resource, one fold per object. */
 import type { MscsCluster } from "@bulkhead/api/conditions";
 import { resourceLabel } from "@bulkhead/core/mscs";
@@ -55,7 +54,7 @@ function Properties({ list }: { list: readonly Property[] }) {
         term,
         value: isDefault ? <span className="text-muted">{text}</span> : text,
       }))}
-      className="mt-1 gap-y-1 text-dense sm:grid-cols-[160px_minmax(0,1fr)]"
+      className="mt-1 gap-y-1! text-dense sm:grid-cols-[160px_minmax(0,1fr)]"
     />
   );
 }

@@ -1,4 +1,3 @@
-"use client";
 /** How the pair is set up: its policy, what differs from it, maintenance, and the part of the fleet file. */
 import { type MscsCluster, maintenanceText } from "@bulkhead/api/conditions";
 import { CopyBlock, CopyValue } from "@bulkhead/ui/copy.tsx";

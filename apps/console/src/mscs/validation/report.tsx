@@ -1,8 +1,7 @@
-"use client";
 /** One validation report, category by category. */
 import { howToFix } from "@bulkhead/core/fleet";
 import type { ValidationReport, ValidationTest } from "@bulkhead/core/mscs";
-import { buttonLook } from "@bulkhead/ui/button.tsx";
+import { buttonLook } from "@bulkhead/ui/button-look.ts";
 import { cn } from "@bulkhead/ui/cn.ts";
 import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";

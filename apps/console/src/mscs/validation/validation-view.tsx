@@ -1,4 +1,3 @@
-"use client";
 /** Validation of a pair, as Test-Cluster does it: run all tests, read the report, keep it, take it along. */
 import type { MscsCluster } from "@bulkhead/api/conditions";
 import { CopyBlock } from "@bulkhead/ui/copy.tsx";

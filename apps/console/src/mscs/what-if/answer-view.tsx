@@ -1,4 +1,3 @@
-"use client";
 /** The answer to a what-if: where every group goes, in which order, and what stops. */
 import type { GroupOutcome } from "@bulkhead/core/mscs";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";

@@ -1,4 +1,3 @@
-"use client";
 /** Choose an event: its kind, and what it needs to know. The answer follows each choice. */
 import type { MscsCluster } from "@bulkhead/api/conditions";
 import { SelectField } from "@bulkhead/ui/field.tsx";

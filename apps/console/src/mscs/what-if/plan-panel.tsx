@@ -1,4 +1,3 @@
-"use client";
 /** What a plan would do to the pairs that it names, before it is applied. */
 import { shortHash } from "@bulkhead/core/format";
 import { SelectField } from "@bulkhead/ui/field.tsx";

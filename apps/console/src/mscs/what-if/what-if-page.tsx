@@ -1,11 +1,10 @@
-"use client";
 /** The place in the rail: what-if for any pair of the fleet, or for a plan. */
 import type { MscsCluster } from "@bulkhead/api/conditions";
 import { SelectField } from "@bulkhead/ui/field.tsx";
 import { Empty, Page, Section, Waiting } from "@bulkhead/ui/page.tsx";
-import { useRouter, useSearchParams } from "next/navigation";
 import { ActLink } from "../../acts/act-link.tsx";
 import { useFleet } from "../../live/live-provider.tsx";
+import { replaceAddress, useSearchParams } from "../../navigation.ts";
 import { pairFormPath, whatIfPath } from "../../places.ts";
 import { Choice } from "../../settings/choice.tsx";
 import { PlanPanel } from "./plan-panel.tsx";
@@ -25,14 +24,13 @@ export function WhatIfPage() {
 
 function Body({ pairs }: { pairs: readonly MscsCluster[] }) {
   const query = useSearchParams();
-  const router = useRouter();
   const plan = query.get("plan");
   return (
     <>
       <Choice
         label="About"
         value={plan === null ? "event" : "plan"}
-        onChange={(next) => router.replace(next === "plan" ? whatIfPath({ plan: "" }) : whatIfPath())}
+        onChange={(next) => replaceAddress(next === "plan" ? whatIfPath({ plan: "" }) : whatIfPath())}
         options={[
           { value: "event", label: "An event on a pair" },
           { value: "plan", label: "A plan" },
@@ -44,7 +42,7 @@ function Body({ pairs }: { pairs: readonly MscsCluster[] }) {
         <PlanPanel
           live={pairs.map(({ name }) => name)}
           plan={plan}
-          onPlan={(id) => router.replace(whatIfPath({ plan: id }))}
+          onPlan={(id) => replaceAddress(whatIfPath({ plan: id }))}
         />
       )}
     </>
@@ -65,12 +63,11 @@ function EventOnPair({ pairs, name }: { pairs: readonly MscsCluster[]; name: str
 }
 
 function PairField({ pairs, here }: { pairs: readonly MscsCluster[]; here: string }) {
-  const router = useRouter();
   return (
     <SelectField
       label="Pair"
       value={here}
-      onChange={(event) => router.replace(whatIfPath({ cluster: event.target.value }))}
+      onChange={(event) => replaceAddress(whatIfPath({ cluster: event.target.value }))}
     >
       {pairs.map(({ name }) => (
         <option key={name}>{name}</option>

@@ -1,4 +1,3 @@
-"use client";
 /** Ask a pair what an event would do: form and answer, for the pair's page and for the place in the rail. */
 import type { MscsCluster } from "@bulkhead/api/conditions";
 import { Waiting } from "@bulkhead/ui/page.tsx";

@@ -1,4 +1,3 @@
-"use client";
 /** What-if as a view of the pair's page. */
 import { Section } from "@bulkhead/ui/page.tsx";
 import type { PairViewProps } from "../pair-view-props.ts";

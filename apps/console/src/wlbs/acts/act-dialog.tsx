@@ -1,4 +1,3 @@
-"use client";
 /** One act on hosts or rules: what will happen, the act, and what every host answered, with its code. */
 import type { WlbsCluster } from "@bulkhead/api/conditions";
 import { duration } from "@bulkhead/core/format";

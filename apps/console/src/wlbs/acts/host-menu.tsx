@@ -1,4 +1,3 @@
-"use client";
 /** Menus of acts: on one host, and on all hosts of a cluster. What is refused now stays in the menu and says why. */
 import type { WlbsCluster, WlbsHost } from "@bulkhead/api/conditions";
 import { Button } from "@bulkhead/ui/button.tsx";
@@ -15,10 +14,10 @@ import {
   RefreshCw,
   Square,
 } from "lucide-react";
-import { useRouter } from "next/navigation";
 import type { ReactNode } from "react";
 import { ActItem } from "../../acts/act-item.tsx";
 import { WorkItem } from "../../acts/work-item.tsx";
+import { goTo } from "../../navigation.ts";
 import { wlbsAskPath } from "../../places.ts";
 import { QuestionItems } from "../questions/question-items.tsx";
 import { macsQuestion, type Question, questionLabel } from "../questions/questions.ts";
@@ -41,7 +40,6 @@ interface MenuProps {
 }
 
 export function HostMenu({ cluster, host, onAct, onAsk }: MenuProps & { host: WlbsHost }) {
-  const router = useRouter();
   return (
     <Menu
       trigger={
@@ -68,7 +66,7 @@ export function HostMenu({ cluster, host, onAct, onAsk }: MenuProps & { host: Wl
           icon={<CircleHelp aria-hidden />}
           label={questionLabel("filter")}
           reason={null}
-          onSelect={() => router.push(wlbsAskPath(cluster.name, host.node))}
+          onSelect={() => goTo(wlbsAskPath(cluster.name, host.node))}
         />
       </QuestionItems>
     </Menu>

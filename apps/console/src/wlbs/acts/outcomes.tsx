@@ -1,4 +1,3 @@
-"use client";
 /** What every host answered to an act: code with its WMI number and message, refusals with their cure. */
 import type { WlbsCluster } from "@bulkhead/api/conditions";
 import { plural } from "@bulkhead/core/format";

@@ -4,8 +4,9 @@ import type { WlbsCluster, WlbsHost, WlbsRule } from "@bulkhead/api/conditions";
 import { plural } from "@bulkhead/core/format";
 import { type RuleVerb, wlbsCommand } from "@bulkhead/core/wlbs";
 import { breaking, breakingFirst, type Consequence, calm, listed } from "../../acts/consequence.ts";
+import { ruleText } from "../rules/rule-ports.ts";
 import { ruleShares, ruleView } from "../rules/rule-shares.ts";
-import { alsoMeant, ruleTarget, ruleText } from "../rules/rule-text.ts";
+import { alsoMeant, ruleTarget } from "../rules/rule-text.ts";
 import type { Act } from "./acts.ts";
 
 const doneStates: Record<RuleVerb, string> = { enable: "enabled", drain: "draining", disable: "disabled" };

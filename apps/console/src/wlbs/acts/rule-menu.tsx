@@ -1,4 +1,3 @@
-"use client";
 /** The acts on a port rule: on one host, or on all of them. */
 import { type RuleVerb, ruleVerbs } from "@bulkhead/core/wlbs";
 import { Button } from "@bulkhead/ui/button.tsx";

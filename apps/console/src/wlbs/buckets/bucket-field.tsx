@@ -1,4 +1,3 @@
-"use client";
 /** The buckets as a field in host colours: hover, or arrow keys, tell bucket and owner. */
 import type { WlbsCluster, WlbsRule } from "@bulkhead/api/conditions";
 import { count, percent } from "@bulkhead/core/format";

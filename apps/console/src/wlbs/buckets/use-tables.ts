@@ -1,4 +1,3 @@
-"use client";
 /** The bucket tables of a cluster: asked for again whenever the live picture says that they have changed. */
 import type { WlbsCluster } from "@bulkhead/api/conditions";
 import { useQuery } from "@tanstack/react-query";

@@ -1,4 +1,3 @@
-"use client";
 /** What the kernels have counted, per host, per rule and per virtual IP, and the heartbeats that were dropped. */
 import { bytes } from "@bulkhead/core/format";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
@@ -75,7 +74,7 @@ function Meanings() {
     <Disclosure summary="What the columns mean" className="mb-2">
       <Terms
         items={meanings}
-        className="gap-y-0.5 border-l-2 border-line-strong pl-3 text-dense sm:grid-cols-[100px_minmax(0,1fr)]"
+        className="gap-y-0.5! border-l-2 border-line-strong pl-3 text-dense sm:grid-cols-[100px_minmax(0,1fr)]"
       />
     </Disclosure>
   );

@@ -1,4 +1,3 @@
-"use client";
 /** The heartbeat matrix as a table: rows listen, columns speak. Hover, or arrow keys, tell one pair in full. */
 import { duration } from "@bulkhead/core/format";
 import { cn } from "@bulkhead/ui/cn.ts";

@@ -1,4 +1,3 @@
-"use client";
 /** The heartbeat key: when it was last changed, how far a change is, and the act that begins one. */
 import type { WlbsCluster } from "@bulkhead/api/conditions";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";

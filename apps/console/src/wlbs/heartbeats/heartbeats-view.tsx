@@ -1,4 +1,3 @@
-"use client";
 /** Who hears whom: first what is wrong in words, then the matrix. */
 import { duration } from "@bulkhead/core/format";
 import { Section } from "@bulkhead/ui/page.tsx";

@@ -1,4 +1,3 @@
-"use client";
 /** Convergences, newest first: when, why, who began them, how long they took, who was there. */
 import { duration, instant } from "@bulkhead/core/format";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";

@@ -1,4 +1,3 @@
-"use client";
 /** The hosts of a cluster: state with its cause, share, traffic, how well they are heard, and the acts on each. */
 import { type WlbsCluster, type WlbsHost, wlbsHostCondition } from "@bulkhead/api/conditions";
 import { bytesPerSecond, duration, percent, rate } from "@bulkhead/core/format";

@@ -1,4 +1,3 @@
-"use client";
 /** The hosts of a cluster and their traffic. */
 import { wlbsHostCondition } from "@bulkhead/api/conditions";
 import { Section } from "@bulkhead/ui/page.tsx";

@@ -1,4 +1,3 @@
-"use client";
 /** Accepted packets per host over the last 15 minutes, as this page has seen them. Drag to zoom, double-press to return. */
 import type { WlbsCluster } from "@bulkhead/api/conditions";
 import { useEffect, useRef } from "react";

@@ -1,15 +1,14 @@
-"use client";
 /** "Who would answer this client": a packet is typed, every host is asked, and its bucket lights up. */
 import type { WlbsCluster, WlbsRule } from "@bulkhead/api/conditions";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { TextField } from "@bulkhead/ui/field.tsx";
 import { Section, Waiting } from "@bulkhead/ui/page.tsx";
 import { useQuery } from "@tanstack/react-query";
-import { useSearchParams } from "next/navigation";
 import { type FormEvent, useState } from "react";
 import { ShellLine } from "../../acts/shell-line.tsx";
 import { TroubleNotice } from "../../api/trouble-notice.tsx";
 import { useTRPC } from "../../api/trpc.ts";
+import { useSearchParams } from "../../navigation.ts";
 import { Choice } from "../../settings/choice.tsx";
 import { wlbsFilterLine } from "../../states/cli.ts";
 import { BucketField } from "../buckets/bucket-field.tsx";

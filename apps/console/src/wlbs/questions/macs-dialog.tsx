@@ -1,4 +1,3 @@
-"use client";
 /** `wlbs ip2mac`: which cluster MACs an address would have, for whoever writes them into a switch or a router. */
 import { type Ip2Mac, ip2mac } from "@bulkhead/core/wlbs";
 import { Button } from "@bulkhead/ui/button.tsx";

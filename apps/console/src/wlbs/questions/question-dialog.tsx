@@ -1,4 +1,3 @@
-"use client";
 /** A question to the hosts and their answers, word for word: what `wlbs display` and its like print on the machine itself. */
 import { Button } from "@bulkhead/ui/button.tsx";
 import { CopyBlock } from "@bulkhead/ui/copy.tsx";

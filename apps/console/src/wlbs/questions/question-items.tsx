@@ -1,4 +1,3 @@
-"use client";
 /** The part of a menu that only asks: what cannot be asked now stays and says why. */
 import type { WlbsCluster, WlbsHost } from "@bulkhead/api/conditions";
 import { wlbsQuestionVerbs } from "@bulkhead/core/wlbs";

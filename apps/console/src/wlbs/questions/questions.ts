@@ -3,7 +3,8 @@
 import type { WlbsCluster, WlbsHost, WlbsRule } from "@bulkhead/api/conditions";
 import { sentence } from "@bulkhead/core/fleet";
 import { type WlbsQuestionVerb, type WlbsVerb, wlbsCommand } from "@bulkhead/core/wlbs";
-import { ruleTarget, ruleText } from "../rules/rule-text.ts";
+import { ruleText } from "../rules/rule-ports.ts";
+import { ruleTarget } from "../rules/rule-text.ts";
 
 /** A question that hosts answer in their own words. */
 export interface HostsQuestion {

@@ -1,4 +1,3 @@
-"use client";
 /** What every host says it would do with a packet, and whether that is what a cluster should do: one takes it, the others not. */
 import type { WlbsCluster } from "@bulkhead/api/conditions";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";

@@ -1,4 +1,3 @@
-"use client";
 /** One port rule on every host: state and last word of the probe, load, share, connections, acts. */
 import type { WlbsRule } from "@bulkhead/api/conditions";
 import { percent } from "@bulkhead/core/format";

@@ -1,7 +1,8 @@
 /** A port rule in words. */
 import { expect, test } from "vitest";
 import { sampleRule } from "../testing/sample-cluster.ts";
-import { affinityShort, probeText, ruleTarget, ruleText, sharingText } from "./rule-text.ts";
+import { ruleText } from "./rule-ports.ts";
+import { affinityShort, probeText, ruleTarget, sharingText } from "./rule-text.ts";
 
 const name = (id: number) => `web-${id}`;
 

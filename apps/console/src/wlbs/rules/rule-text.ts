@@ -1,17 +1,8 @@
 /** A port rule in words. Pure. */
 
 import { duration, plural } from "@bulkhead/core/format";
-import { formatRuleTarget, type PortRule, type ProbeCheck, portText, rulesOf } from "@bulkhead/core/wlbs";
+import { formatRuleTarget, type PortRule, type ProbeCheck, rulesOf } from "@bulkhead/core/wlbs";
 import { groupBy } from "../group-by.ts";
-
-export function protocolText({ protocol }: Pick<PortRule, "protocol">): string {
-  return protocol === "both" ? "tcp+udp" : protocol;
-}
-
-/** "tcp 80", "tcp+udp 0-65535". */
-export function ruleText(rule: Pick<PortRule, "startPort" | "endPort" | "protocol">): string {
-  return `${protocolText(rule)} ${portText(rule)}`;
-}
 
 const affinityMeanings: Record<PortRule["affinity"], string> = {
   none: "each connection is balanced separately",

@@ -1,4 +1,3 @@
-"use client";
 /** The port rules of a cluster, one row each: what they cover, how they are shared, and how they stand on the hosts. */
 import type { WlbsCluster, WlbsRule } from "@bulkhead/api/conditions";
 import { portText } from "@bulkhead/core/wlbs";
@@ -12,8 +11,9 @@ import { nameIn } from "../cluster-model.ts";
 import { conditionLines } from "../hosts/condition-lines.ts";
 import { ConditionList } from "../hosts/condition-list.tsx";
 import type { ViewProps } from "../view-props.ts";
+import { protocolText } from "./rule-ports.ts";
 import { type RuleOnHost, ruleOnHosts } from "./rule-shares.ts";
-import { affinityShort, modeText, probeText, protocolText, sharingText } from "./rule-text.ts";
+import { affinityShort, modeText, probeText, sharingText } from "./rule-text.ts";
 
 interface Row {
   cluster: WlbsCluster;

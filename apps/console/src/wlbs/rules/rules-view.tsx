@@ -1,16 +1,16 @@
-"use client";
 /** The port rules, and one of them in detail: its state on every host, and its buckets. */
 import type { WlbsRule } from "@bulkhead/api/conditions";
 import { Section } from "@bulkhead/ui/page.tsx";
-import { useSearchParams } from "next/navigation";
 import { TroubleNotice } from "../../api/trouble-notice.tsx";
+import { useSearchParams } from "../../navigation.ts";
 import { newDeploymentPath } from "../../places.ts";
 import { TextLink } from "../../text-link.tsx";
 import { BucketField } from "../buckets/bucket-field.tsx";
 import { useTables } from "../buckets/use-tables.ts";
 import type { ViewProps } from "../view-props.ts";
 import { RuleHosts } from "./rule-hosts.tsx";
-import { affinityText, probeDetail, probeText, ruleText } from "./rule-text.ts";
+import { ruleText } from "./rule-ports.ts";
+import { affinityText, probeDetail, probeText } from "./rule-text.ts";
 import { RulesTable } from "./rules-table.tsx";
 
 export function RulesView(props: ViewProps) {

@@ -1,0 +1,50 @@
+/** An admin accepts an audit log that is not intact, with a reason. */
+import { Button } from "@bulkhead/ui/button.tsx";
+import { Dialog } from "@bulkhead/ui/dialog.tsx";
+import { TextField } from "@bulkhead/ui/field.tsx";
+import { useMutation } from "@tanstack/react-query";
+import { type FormEvent, useState } from "react";
+import { ActButton } from "../acts/act-button.tsx";
+import { TroubleNotice } from "../api/trouble-notice.tsx";
+import { useTRPC } from "../api/trpc.ts";
+
+export default function AcceptLog({ onDone }: { onDone: () => void }) {
+  const trpc = useTRPC();
+  const [isOpen, setOpen] = useState(false);
+  const [reason, setReason] = useState("");
+  const accept = useMutation(trpc.audit.accept.mutationOptions({ onSuccess: onDone }));
+  const submit = (event: FormEvent) => {
+    event.preventDefault();
+    accept.mutate({ reason });
+  };
+  return (
+    <>
+      <ActButton needs="sendLog" size="sm" onClick={() => setOpen(true)}>
+        Accept the log
+      </ActButton>
+      <Dialog
+        open={isOpen}
+        onOpenChange={setOpen}
+        title="Accept the log as it is"
+        lead="The incident ends and checkpoints are signed again. The fault, your name and your reason stay in the log."
+      >
+        <form onSubmit={submit} className="grid gap-4">
+          <TextField
+            label="Reason"
+            value={reason}
+            onChange={(event) => setReason(event.target.value)}
+            required
+            maxLength={500}
+          />
+          <TroubleNotice error={accept.error} />
+          <div className="flex justify-end gap-2">
+            <Button onClick={() => setOpen(false)}>Cancel</Button>
+            <Button type="submit" look="danger" disabled={accept.isPending}>
+              Accept
+            </Button>
+          </div>
+        </form>
+      </Dialog>
+    </>
+  );
+}

@@ -1,0 +1,116 @@
+/** What the command palette finds: places, actions, clusters, groups and nodes. */
+import { Palette, type PaletteItem } from "@bulkhead/ui/palette.tsx";
+import { ArrowLeftRight, Plus, Server, Split } from "lucide-react";
+import { useFleet } from "../live/live-provider.tsx";
+import { goTo } from "../navigation.ts";
+import {
+  adoptPath,
+  mscsPath,
+  newDeploymentPath,
+  nodePath,
+  pairFormPath,
+  places,
+  wlbsPath,
+} from "../places.ts";
+import { placeIcon } from "./rail.tsx";
+
+function useItems(): PaletteItem[] {
+  const fleet = useFleet();
+  const go = (path: string) => () => goTo(path);
+  const toPlaces = places.map((place): PaletteItem => {
+    const Icon = placeIcon(place.id);
+    return {
+      value: `place:${place.id}`,
+      label: place.label,
+      hint: "Go to",
+      icon: <Icon aria-hidden />,
+      onSelect: go(place.path),
+    };
+  });
+  const acts: PaletteItem[] = [
+    {
+      value: "act:deploy",
+      label: "New deployment",
+      hint: "Action",
+      icon: <Plus aria-hidden />,
+      onSelect: go(newDeploymentPath),
+    },
+    {
+      value: "act:pair",
+      label: "New pair",
+      hint: "Action",
+      icon: <Plus aria-hidden />,
+      onSelect: go(pairFormPath(null)),
+    },
+    {
+      value: "act:adopt",
+      label: "Adopt a pair",
+      hint: "Action",
+      icon: <Plus aria-hidden />,
+      onSelect: go(adoptPath()),
+    },
+    {
+      value: "act:enrol",
+      label: "Enrol a node",
+      hint: "Action",
+      icon: <Plus aria-hidden />,
+      onSelect: go("/nodes?enrol"),
+    },
+  ];
+  const wlbs = (fleet?.wlbs ?? []).map(
+    (cluster): PaletteItem => ({
+      value: `wlbs:${cluster.name}`,
+      label: cluster.name,
+      hint: `WLBS cluster · ${cluster.vips[0]?.address ?? ""}`,
+      icon: <Split aria-hidden />,
+      onSelect: go(wlbsPath(cluster.name)),
+    }),
+  );
+  const mscs = (fleet?.mscs ?? []).map(
+    (cluster): PaletteItem => ({
+      value: `mscs:${cluster.name}`,
+      label: cluster.name,
+      hint: "MSCS pair",
+      icon: <ArrowLeftRight aria-hidden />,
+      onSelect: go(mscsPath(cluster.name)),
+    }),
+  );
+  const groups = (fleet?.mscs ?? []).flatMap((cluster) =>
+    cluster.groups.map(
+      (group): PaletteItem => ({
+        value: `group:${cluster.name}/${group.name}`,
+        label: group.name,
+        hint: `Group of ${cluster.name}`,
+        icon: <ArrowLeftRight aria-hidden />,
+        onSelect: go(mscsPath(cluster.name)),
+      }),
+    ),
+  );
+  const nodes = (fleet?.nodes ?? []).map((node): PaletteItem => {
+    const path =
+      node.role === "wlbs" && node.cluster
+        ? wlbsPath(node.cluster)
+        : node.role && node.cluster
+          ? mscsPath(node.cluster)
+          : nodePath(node.name);
+    return {
+      value: `node:${node.name}`,
+      label: node.name,
+      hint: node.cluster ? `Node of ${node.cluster}` : "Node",
+      icon: <Server aria-hidden />,
+      onSelect: go(path),
+    };
+  });
+  return [...toPlaces, ...acts, ...wlbs, ...mscs, ...groups, ...nodes];
+}
+
+export default function PaletteDialog({ onOpenChange }: { onOpenChange: (open: boolean) => void }) {
+  return (
+    <Palette
+      open
+      onOpenChange={onOpenChange}
+      items={useItems()}
+      placeholder="Find a page, cluster, node or action"
+    />
+  );
+}
