@@ -85,3 +85,9 @@ groups:
         annotations:
           summary: Messages about incidents do not reach {{ $labels.contact }}.
           description: "The reason: bulkhead alerts"
+      - alert: BulkheadDeploymentStopped
+        expr: delta(bulkhead_deployments{state=~"refused|failed"}[15m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: A deployment stopped before it reached all nodes.
+          description: Its page in the console names the node and the cause.
