@@ -13,6 +13,12 @@ const itself = /^(incident|violation)\./;
 /** The record speaks of the place or of one of its nodes. */
 export function belongsTo(record: Deed, { place }: Pick<Incident, "place">): boolean {
   if (itself.test(record.action)) return false;
+  // A plan changes nothing, and the answer of a node says more than that it was asked.
+  if (
+    record.action === "plan.create" ||
+    (record.action === "deployment.node" && record.detail["state"] === "sent")
+  )
+    return false;
   if (place.kind === "audit") return record.action.startsWith("audit.");
   const text = JSON.stringify([record.object.name, record.detail]);
   // A full stop may be part of a name, but not its end.
