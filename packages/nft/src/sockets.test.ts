@@ -1,6 +1,6 @@
 /** Lines as /proc/net/tcp and tcp6 print them on a little endian machine. */
 import { expect, test } from "vitest";
-import { connectionsTo } from "./sockets.ts";
+import { connectionsTo, readConnections } from "./sockets.ts";
 
 const rest = "00000000:00000000 00:00000000 00000000     0        0 12345 1 0000000000000000 20 4 30 10 -1";
 const line = (local: string, remote: string, state: string): string =>
@@ -30,4 +30,9 @@ test("open and half-open connections to the VIPs; no listeners, TIME_WAIT, other
     { vip: "fd09::100", localPort: 443, address: "fd09::c8", port: 40_005 },
   ]);
   expect(connectionsTo(["10.9.0.99"], tables)).toEqual([]);
+});
+
+test("a missing table is empty, but one that cannot be read is an error", async () => {
+  expect(await readConnections(["10.9.0.100"], import.meta.dirname)).toEqual([]);
+  await expect(readConnections(["10.9.0.100"], import.meta.filename)).rejects.toThrow("ENOTDIR");
 });

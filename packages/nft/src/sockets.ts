@@ -39,9 +39,12 @@ export function connectionsTo(vips: readonly string[], tables: string): Connecti
 }
 
 /** The same from this machine's tables, in whatever thread it is asked. A kernel without IPv6 has no second table. */
-export async function readConnections(vips: readonly string[]): Promise<Connection[]> {
+export async function readConnections(
+  vips: readonly string[],
+  directory = "/proc/thread-self/net",
+): Promise<Connection[]> {
   const tables = await Promise.all(
-    ["tcp", "tcp6"].map((name) => readFile(`/proc/thread-self/net/${name}`, "utf8").catch(emptyIfMissing)),
+    ["tcp", "tcp6"].map((name) => readFile(`${directory}/${name}`, "utf8").catch(emptyIfMissing)),
   );
   return connectionsTo(vips, tables.join("\n"));
 }
