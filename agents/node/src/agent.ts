@@ -219,7 +219,7 @@ export class Agent {
       this.#options.log.warn({ generation, from, rule: refusal.rule }, line);
       this.#reporter.event("bundle.refused", `from ${from}: ${line}`.slice(0, 4096), refusal.objects);
     } else this.#options.log.info({ generation, from, service: this.#keeper.service }, "bundle applied");
-    this.#reporter.statusChanged();
+    this.#reporter.policyChanged();
     if (this.#keeper.mustRestart) this.#options.onReleased();
     return outcome;
   }

@@ -16,6 +16,7 @@ import {
   type Parsed,
   parseToAgent,
   parseToController,
+  ReportShortener,
   type Speaker,
   signHello,
   type ToAgent,
@@ -90,7 +91,7 @@ type Stage =
   | { name: "closed" }
   | { name: "open" }
   | { name: "proving"; handshake: Handshake }
-  | { name: "ready"; openOrder: OpenOrder };
+  | { name: "ready"; openOrder: OpenOrder; reports: ReportShortener | null };
 
 class Session implements LinkSession {
   readonly #options: LinkSessionOptions;
@@ -130,10 +131,10 @@ class Session implements LinkSession {
    * with a slip in one report would be lost from sight. Such a frame is logged and counts as sent.
    */
   send(frame: ToController): boolean {
-    if (!this.isReady) return false;
+    if (this.#stage.name !== "ready") return false;
     const text = JSON.stringify(frame);
     const check = parseToController(text);
-    if (check.ok) return this.#client.send(text);
+    if (check.ok) return this.#client.send(this.#stage.reports?.shorten(text) ?? text);
     this.#options.log.error({ type: frame.type, problem: check.problem }, "a frame of our own is not sent");
     return true;
   }
@@ -162,7 +163,7 @@ class Session implements LinkSession {
     if (!frame.ok) return this.#drop(frame.problem);
     if (this.#stage.name === "open" && frame.value.type === "challenge") this.#hello(frame.value.nonce);
     else if (this.#stage.name === "proving" && frame.value.type === "welcome")
-      this.#welcome(this.#stage.handshake, frame.value.signature);
+      this.#welcome(this.#stage.handshake, frame.value);
     else if (this.#stage.name === "ready") this.#dispatch(frame.value, this.#stage.openOrder);
     else this.#drop(`"${frame.value.type}" is out of turn`);
   }
@@ -176,16 +177,24 @@ class Session implements LinkSession {
       ...hello,
       ...applied(),
       wantsSignedOrders: true,
+      sendsShortReports: true,
       speaker: { ...speaker, address, controller: this.controller },
     };
     this.#client.send(JSON.stringify(said));
   }
 
-  #welcome(handshake: Handshake, signature: string): void {
+  #welcome(
+    handshake: Handshake,
+    { signature, takesShortReports }: Extract<ToAgent, { type: "welcome" }>,
+  ): void {
     if (!verifyWelcome(handshake, signature, this.#options.identity.controllerKey))
       return this.#drop("the controller could not prove that it is ours");
     this.#cancelTimeout();
-    this.#stage = { name: "ready", openOrder: orderOpener(handshake, this.#options.identity.controllerKey) };
+    this.#stage = {
+      name: "ready",
+      openOrder: orderOpener(handshake, this.#options.identity.controllerKey),
+      reports: takesShortReports ? new ReportShortener() : null,
+    };
     this.#options.onReady();
   }
 

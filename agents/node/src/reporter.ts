@@ -65,6 +65,12 @@ export class Reporter {
     for (const event of events) this.#sendOrKeep(event);
   }
 
+  /** A deployment waits for the next report, even if that says nothing new. */
+  policyChanged(): void {
+    this.#sentWords = "";
+    this.statusChanged();
+  }
+
   statusChanged(): void {
     this.#cancelNudge ??= this.#options.clock.after(statusGapMs, () => {
       this.#cancelNudge = null;

@@ -111,7 +111,13 @@ export type Order = z.infer<typeof order>;
 
 export const toAgent = z.discriminatedUnion("type", [
   z.object({ type: z.literal("challenge"), nonce: idText }),
-  z.object({ type: z.literal("welcome"), signature, now: count }),
+  z.object({
+    type: z.literal("welcome"),
+    signature,
+    now: count,
+    /** See `short-reports.ts`. */
+    takesShortReports: z.boolean().exactOptional(),
+  }),
   z.object({ type: z.literal("bundle"), envelope: bundleEnvelope }),
   /** An `Order`, see `signed-orders.ts`. */
   z.object({ type: z.literal("order"), envelope: bundleEnvelope }),
@@ -148,6 +154,8 @@ export const toController = z.discriminatedUnion("type", [
     speaker: speaker.exactOptional(),
     /** It takes no others, so nothing is won by removing this on the way. Absent: it cannot read signed ones. */
     wantsSignedOrders: z.boolean().exactOptional(),
+    /** If the welcome allows them. */
+    sendsShortReports: z.boolean().exactOptional(),
     /**
      * It only wants to know whether this is its controller and knows it; it is welcomed and hangs up, and the node's link stays as it
      * is.

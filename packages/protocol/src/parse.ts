@@ -2,6 +2,7 @@
  * From text to messages. Every function gives a value; nothing here throws, whatever the text.
  */
 import type { OfferedPolicy } from "@bulkhead/core/fleet";
+import * as z from "zod";
 import { type BundlePayload, offeredBundle } from "./bundle-payload.ts";
 import { type BundleSecrets, bundleSecrets } from "./bundle-secrets.ts";
 import { enrolBytesMax } from "./limits.ts";
@@ -27,6 +28,12 @@ export function parseToAgent(text: string): Parsed<ToAgent> {
 
 export function parseToController(text: string): Parsed<ToController> {
   return readText(text, toController, { what: "frame" });
+}
+
+/** The same, for who reads the frames of a whole fleet: compiled, which costs memory and saves time. */
+export function compiledParseToController(): typeof parseToController {
+  const schema = z.compile(toController);
+  return (text) => readText(text, schema, { what: "frame" });
 }
 
 /** Before verification: only the shape of the envelope. */

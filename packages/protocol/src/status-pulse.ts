@@ -5,7 +5,7 @@
 
 /** Reports of pairs are read in any case: there also a time that stands still tells something. */
 const begin = /^\{"type":"status","at":(\d+),"status":\{"service":"wlbs",/;
-const figures = /[\d.]+/g;
+export const figures = /[\d.]+/g;
 
 export interface StatusPulse {
   /** By the clock of the node. */
@@ -23,5 +23,5 @@ export function statusPulse(text: string): StatusPulse | null {
 
 /** The same for two reports that differ in figures alone. */
 export function statusWords(text: string): string {
-  return text.replace(figures, "");
+  return text.replace(figures, "0");
 }

@@ -145,14 +145,19 @@ export class Rollouts {
 
   async #lane(deployment: DeploymentRow, lane: Lane): Promise<Halt | null> {
     for (const wave of lane.waves) {
-      const halt = await this.#wave(deployment, wave);
+      const halt = await this.#wave(deployment, wave, wave !== lane.waves.at(-1));
       if (halt) return { ...halt, why: `${lane.title}: ${halt.why}` };
       if (this.#stop.signal.aborted) return null;
     }
-    return null;
+    // The host that went ahead has no reason left to be converging.
+    const [ahead] = lane.waves;
+    if (ahead?.service !== "wlbs") return null;
+    const online = ahead.nodes.filter((node) => this.#options.hub.isOnline(node));
+    const halt = await this.#healthHalt(online, ahead, false);
+    return halt && { ...halt, why: `${lane.title}: ${halt.why}` };
   }
 
-  async #wave(deployment: DeploymentRow, wave: Wave): Promise<Halt | null> {
+  async #wave(deployment: DeploymentRow, wave: Wave, isAhead = false): Promise<Halt | null> {
     const offline = () => wave.nodes.filter((node) => !this.#options.hub.isOnline(node));
     // Taken for away, they would get their policy later, and nobody would wait for their health.
     await this.#until(() => !this.#options.roster.isRegrouping || offline().length === 0, reconnectWithinMs);
@@ -161,6 +166,8 @@ export class Rollouts {
       const why = `${listed(offline())} did not connect; a new pair starts only when both nodes are there. Connect them and apply again.`;
       return this.#stop.signal.aborted ? null : { state: "failed", why };
     }
+    // After a change of host IDs or of the cluster's name, a host that was serving can only converge when the others have followed.
+    const mayConverge = isAhead && wave.service === "wlbs" && this.#problems(wave.nodes, wave).length === 0;
     const wasSent = await Promise.all(wave.nodes.map((node) => this.#send(deployment, node)));
     const sent = wave.nodes.filter((_, index) => wasSent[index]);
     const open = () => sent.filter((node) => !this.#answer(deployment, node));
@@ -169,7 +176,7 @@ export class Rollouts {
     return (
       this.#refusalOf(deployment, sent) ??
       this.#lateHalt(open(), wave) ??
-      (await this.#healthHalt(sent, wave))
+      (await this.#healthHalt(sent, wave, mayConverge))
     );
   }
 
@@ -190,10 +197,15 @@ export class Rollouts {
     return { state: "failed", why };
   }
 
-  async #healthHalt(nodes: readonly string[], wave: Wave): Promise<Halt | null> {
+  #problems(nodes: readonly string[], { service }: Wave, mayConverge = false): string[] {
     const { live, clock } = this.#options;
-    const problems = () =>
-      nodes.flatMap((node) => healthProblem(node, wave.service, { live, now: clock.nowMs() }) ?? []);
+    return nodes.flatMap(
+      (node) => healthProblem(node, service, { live, now: clock.nowMs(), mayConverge }) ?? [],
+    );
+  }
+
+  async #healthHalt(nodes: readonly string[], wave: Wave, mayConverge: boolean): Promise<Halt | null> {
+    const problems = () => this.#problems(nodes, wave, mayConverge);
     if (await this.#until(() => problems().length === 0, wave.healthyWithinMs)) return null;
     if (this.#stop.signal.aborted || problems().length === 0) return null;
     const seconds = wave.healthyWithinMs / 1000;
@@ -313,10 +325,16 @@ function openEnds(nodes: DeploymentRow["nodes"]): string[] {
   const waiting = inState("waiting");
   return [
     ...(offline.length > 0
-      ? [`${listed(offline)} was not connected and gets its policy when it connects.`]
+      ? [
+          offline.length === 1
+            ? `${listed(offline)} was not connected and gets its policy when it connects.`
+            : `${listed(offline)} were not connected and get their policies when they connect.`,
+        ]
       : []),
     ...(waiting.length > 0
-      ? [`${listed(waiting)} was not sent anything. Correct the cause and apply again.`]
+      ? [
+          `${listed(waiting)} ${waiting.length === 1 ? "was" : "were"} not sent anything. Correct the cause and apply again.`,
+        ]
       : []),
   ];
 }

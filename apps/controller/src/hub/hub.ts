@@ -245,6 +245,7 @@ export class AgentHub {
       case "commandResult":
         return this.#commands.settle(node, frame.id, frame.result);
       case "bundleResult":
+        this.#options.live.answeredBundle(node);
         return this.#bundleResult({
           node,
           generation: frame.generation,

@@ -6,10 +6,10 @@ import type { KeyObject } from "node:crypto";
 import type { Refusal } from "@bulkhead/core/fleet";
 import { closeCodes, type LinkConnection } from "@bulkhead/net";
 import {
+  compiledParseToController,
   type Handshake,
   newNonce,
   orderSigner,
-  parseToController,
   readPublicKey,
   type SignOrder,
   type Speaker,
@@ -27,6 +27,8 @@ const helloWithinMs = 5_000;
 /** An agent reports once a second and on changes; several times that is a fault or an attack. */
 const framesPerWindowMax = 400;
 const windowMs = 5_000;
+
+const parseToController = compiledParseToController();
 
 export type Hello = Extract<ToController, { type: "hello" }>;
 export type NodeFrame = Exclude<ToController, { type: "hello" }>;
@@ -136,9 +138,9 @@ export class LinkSession {
   #receive(text: string): void {
     if (!this.#isWithinRate()) return this.close("too many frames");
     this.#lastFrameMs = this.#options.clock.monotonicMs();
-    const sentAt = this.#node === null ? null : this.#gate.sameSince(text, this.#lastFrameMs);
-    if (sentAt !== null && this.#passPulse(sentAt, text)) return;
-    const frame = parseToController(text);
+    const report = this.#node === null ? null : this.#gate.take(text, this.#lastFrameMs);
+    if (report && this.#passPulse(report.sentAt)) return;
+    const frame = parseToController(report ? this.#gate.kept : text);
     if (!frame.ok) return this.close(frame.problem);
     if (frame.value.type === "hello") {
       if (this.#isGreeted) return this.close("second hello");
@@ -150,11 +152,11 @@ export class LinkSession {
       return;
     }
     if (this.#node === null) return this.close("no hello before the first frame");
+    if (frame.value.type === "bundleResult") this.#gate.readNext();
     this.#options.handlers.onFrame(this, frame.value);
   }
 
-  #passPulse(sentAt: number, text: string): boolean {
-    this.#gate.keep(text);
+  #passPulse(sentAt: number): boolean {
     const read = () => {
       const frame = parseToController(this.#gate.kept);
       if (frame.ok && frame.value.type === "status") return frame.value.status;
@@ -179,8 +181,14 @@ export class LinkSession {
     }
     if (!this.#options.connection.isOpen) return;
     this.#hello = hello;
+    if (hello.sendsShortReports) this.#gate.expectShortReports();
     if (hello.wantsSignedOrders) this.#sign = orderSigner(handshake, signingKey);
-    this.send({ type: "welcome", signature: signWelcome(handshake, signingKey), now: clock.nowMs() });
+    this.send({
+      type: "welcome",
+      signature: signWelcome(handshake, signingKey),
+      now: clock.nowMs(),
+      takesShortReports: true,
+    });
     if (hello.isQuestion) return;
     this.#node = hello.node;
     if (machine.standing === "member") handlers.onReady(this, hello);

@@ -1,3 +1,4 @@
+import { ReportShortener } from "@bulkhead/protocol";
 import { expect, it } from "vitest";
 import { wlbsStatus } from "../testing/statuses.ts";
 import { ReportGate } from "./report-gate.ts";
@@ -25,4 +26,15 @@ it("keeps the last report whole, whether it is longer or shorter than the one be
     gate.keep(text);
     expect(gate.kept).toBe(text);
   }
+});
+
+it("gives a short report in full, and lets news of its agent through at once", () => {
+  const [gate, agent] = [new ReportGate(), new ReportShortener()];
+  gate.expectShortReports();
+  expect(gate.take('{"type":"figures","at":1,"changed":""}', 0), "nothing came before it").toBeNull();
+  expect(gate.take(agent.shorten(frame(1)), 0)).toBeNull();
+  expect(gate.take(agent.shorten(frame(2, { openConnections: 7 })), 10)?.sentAt).toBe(2);
+  expect(gate.kept).toBe(frame(2, { openConnections: 7 }));
+  expect(gate.take(agent.shorten(frame(3, { leaseAlive: false })), 20)).toBeNull();
+  expect(gate.kept).toBe(frame(3, { leaseAlive: false }));
 });

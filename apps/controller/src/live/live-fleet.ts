@@ -23,6 +23,8 @@ export interface LiveNode {
   statusAt: number | null;
   /** When it was sent by the clock of the node: other times in the report compare with it. */
   statusSentAt: number | null;
+  /** `status` is from before the node answered its last bundle, so it says nothing of that policy. */
+  isStatusOutdated: boolean;
   clockGap: ClockGap;
   /** Since when the node says without a break that it is the default host (coordinator) and converged. */
   coordinatorSince: number | null;
@@ -100,6 +102,10 @@ export class LiveFleet {
     this.#feed.poke();
   }
 
+  answeredBundle(name: string): void {
+    this.#entry(name).isStatusOutdated = true;
+  }
+
   /** Brings the figures of these nodes up to date. */
   readFigures(names: Iterable<string>): void {
     for (const name of names) {
@@ -115,6 +121,7 @@ export class LiveFleet {
   #heard(node: LiveNode, sentAt: number | null): void {
     const now = this.#clock.nowMs();
     node.statusAt = now;
+    node.isStatusOutdated = false;
     node.statusSentAt = sentAt;
     if (sentAt !== null) node.clockGap.add(sentAt - now);
     node.lastSeenAt = now;
@@ -167,6 +174,7 @@ export class LiveFleet {
       status: null,
       statusAt: null,
       statusSentAt: null,
+      isStatusOutdated: false,
       clockGap: new ClockGap(),
       coordinatorSince: null,
       rates: new RateWindow(),

@@ -23,6 +23,7 @@ import {
   parseEnrolResponse,
   parseToAgent,
   publicKeyText,
+  ReportShortener,
   readPublicKey,
   type Speaker,
   type StatusReport,
@@ -86,6 +87,7 @@ export class FakeAgent {
   #controllerKey: KeyObject | null = null;
   #link: LinkClient | null = null;
   #openOrder: OpenOrder | null = null;
+  #reports: ReportShortener | null = null;
   #nonce = "";
   #challenge = "";
   #timer: NodeJS.Timeout | null = null;
@@ -171,7 +173,8 @@ export class FakeAgent {
   }
 
   send(frame: ToController): void {
-    this.sendText(JSON.stringify(frame));
+    const text = JSON.stringify(frame);
+    this.sendText(this.#reports?.shorten(text) ?? text);
   }
 
   sendText(text: string): void {
@@ -197,6 +200,7 @@ export class FakeAgent {
       case "challenge":
         return this.#hello(frame.value.nonce);
       case "welcome":
+        this.#reports = this.speaker && frame.value.takesShortReports ? new ReportShortener() : null;
         return this.#welcome(frame.value.signature);
       case "bundle":
         return this.#bundle(frame.value);
@@ -237,7 +241,7 @@ export class FakeAgent {
       signature,
       appliedGeneration: this.generation,
       ...(this.tellsBundle && this.envelope ? { appliedDigest: bundleDigest(this.envelope) } : {}),
-      ...(this.speaker ? { speaker: this.speaker, wantsSignedOrders: true } : {}),
+      ...(this.speaker ? { speaker: this.speaker, wantsSignedOrders: true, sendsShortReports: true } : {}),
     });
   }
 

@@ -66,7 +66,8 @@ class Bench {
     await this.#rest();
     await this.#console();
     await this.#deployment();
-    await this.#takeover();
+    // A controller that is killed leaves no profile.
+    if (!values.profile) await this.#takeover();
   }
 
   async end(): Promise<void> {
@@ -134,26 +135,29 @@ class Bench {
   }
 
   async #deployment(): Promise<void> {
-    say("A deployment to all");
-    const { planMs, seconds } = await this.#deploy("single");
-    this.#tell("deploy", "plan", { unit: "s", value: planMs / 1_000 });
+    say("Deployments to all");
+    const rounds = [];
+    for (const affinity of ["single", "none", "single", "none", "single"] as const) {
+      const deployed = await this.#deploy(affinity);
+      const { bundleAt } = await this.#agents.ask({ name: "look" });
+      // The first host of each cluster goes ahead and has to be well before the others follow.
+      const times = bundleAt
+        .map(({ at }) => at)
+        .sort((a, b) => a - b)
+        .slice(clustersOf(count).length);
+      rounds.push({ ...deployed, ours: (times.at(-1) ?? 0) - (times[0] ?? 0), ...(await this.#broadcast()) });
+    }
+    this.#tell("deploy", "plan", { unit: "s", value: rounds.map(({ planMs }) => planMs / 1_000) });
+    const seconds = rounds.map((round) => round.seconds);
     this.#tell("deploy", "from the order to its end", { unit: "s", value: seconds, atMost: 10 });
-    const { bundleAt } = await this.#agents.ask({ name: "look" });
-    // The first host of each cluster goes ahead and has to be well before the others follow.
-    const canaries = clustersOf(count).length;
-    const times = bundleAt
-      .map(({ at }) => at)
-      .sort((a, b) => a - b)
-      .slice(canaries);
-    const ours = (times.at(-1) ?? 0) - (times[0] ?? 0);
-    const { plain, bytes } = await this.#broadcast();
+    const bytes = rounds[0]?.bytes ?? 0;
     this.rows.push({
       figure: "deploy",
       what: "policies sent and acknowledged",
       unit: "ms",
       statistic: "median",
-      ours: [ours],
-      against: { name: "plain WebSockets", values: [plain] },
+      ours: rounds.map(({ ours }) => ours),
+      against: { name: "plain WebSockets", values: rounds.map(({ plain }) => plain) },
       judged: "ratio",
       goal: { atMost: 3 },
       bound: null,

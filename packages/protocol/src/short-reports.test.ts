@@ -1,0 +1,38 @@
+import fc from "fast-check";
+import { expect, it } from "vitest";
+import { expandReport, ReportShortener, readShortReport } from "./short-reports.ts";
+
+const frame = (at: number, rest: object, epoch = 1) =>
+  JSON.stringify({ type: "status", at, status: { service: "wlbs", wlbs: { epoch, members: [], ...rest } } });
+
+it("sends the figures that differ from the last whole report, and anything new in full", () => {
+  const agent = new ReportShortener();
+  const isWhole = (text: string) => agent.shorten(text) === text;
+  expect(isWhole(frame(1, { open: 5 }))).toBe(true);
+  expect(isWhole('{"type":"event"}')).toBe(true);
+  expect(agent.shorten(frame(2, { open: 70 }))).toBe('{"type":"figures","at":2,"changed":"0=2 2=70"}');
+  expect(isWhole(frame(3, { open: 70 }, 2))).toBe(true);
+  expect(isWhole(frame(4, { open: null }, 2))).toBe(true);
+  expect(isWhole('{"type":"status","at":5,"status":{"service":"none"}}')).toBe(true);
+  expect(isWhole(frame(6, { open: null }, 2))).toBe(true);
+});
+
+it("gives the controller every report back, letter for letter", () => {
+  const text = fc.string({ unit: fc.constantFrom("a", "0", "7", ".", "$", "é"), maxLength: 2 });
+  const rest = fc.record({ text, list: fc.array(fc.oneof(fc.nat(), fc.double()), { maxLength: 1 }) });
+  let shortened = 0;
+  fc.assert(
+    fc.property(fc.array(rest, { minLength: 50 }), (rests) => {
+      const agent = new ReportShortener();
+      let whole = "";
+      for (const [at, one] of rests.entries()) {
+        const sent = agent.shorten(frame(at, one));
+        const short = readShortReport(sent);
+        if (short) shortened += 1;
+        else whole = sent;
+        expect(expandReport(whole, short?.changed ?? "")).toBe(frame(at, one));
+      }
+    }),
+  );
+  expect(shortened).toBeGreaterThan(50);
+});
