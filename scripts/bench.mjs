@@ -116,7 +116,7 @@ async function benchConsole(rest) {
 function refuseNoNumbers(values) {
   for (const [name, value] of Object.entries(values))
     if (!/^[1-9]\d{0,8}$/.test(value))
-      throw new Halt(`--${name} ${value} is no number.`, "Give 1 or more.", 2);
+      throw new Halt(`--${name} ${value} is not a number.`, "Give 1 or more.", 2);
 }
 
 /** A program that starts a PostgreSQL of its own. */

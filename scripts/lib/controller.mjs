@@ -26,7 +26,7 @@ export async function checkPort({ host, port }) {
       );
     if (error.code === "EADDRNOTAVAIL" || error.syscall === "getaddrinfo")
       throw new Halt(
-        `--host ${host} is no address of this machine.`,
+        `--host ${host} is not an address of this machine.`,
         'Give one that "ip address" lists, or 0.0.0.0 for all of them.',
         2,
       );

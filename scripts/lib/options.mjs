@@ -89,7 +89,7 @@ function readHost(text) {
   const isName = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/i.test(host) && !/^[\d.]+$/.test(host);
   if (isIP(host) !== 0 || isName) return host;
   throw new Halt(
-    `--host ${text} is no address.`,
+    `--host ${text} is not an address.`,
     "Give an address of this machine without port, for example 192.0.2.10, or 0.0.0.0 for all of them.",
     2,
   );
@@ -101,7 +101,7 @@ function readPublicUrl(text) {
   const url = parseUrl(text.trim());
   if (!/^https?:$/.test(url?.protocol ?? ""))
     throw new Halt(
-      `--public-url ${text} is no web address.`,
+      `--public-url ${text} is not a web address.`,
       "Give it with https:// in front, for example https://bulkhead.example.org.",
       2,
     );

@@ -52,7 +52,7 @@ test("waits for connections and UDP clients, and ends with 0 when the host has s
 test("ends with 3 when the time was not enough", async () => {
   await hostSays({ state: "draining", open: 2 });
   expect(await awaitDrained(path, { limitS: 1 })).toBe(3);
-  expect(said).toContain("Not drained in time: 2 open. The drain goes on");
+  expect(said).toContain("Not drained in time: 2 open. The drain continues");
 });
 
 test("ends with 1 when somebody starts the host again, or the agent is away", async () => {

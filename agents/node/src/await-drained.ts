@@ -76,6 +76,6 @@ function endText({ state, left, problem }: Look): string {
   if (problem !== null) return `The agent does not answer, so it is not known what is open: ${problem}`;
   if (endStates.has(state)) return "Drained: nothing is open any more.";
   return state === "draining"
-    ? `Not drained in time: ${left} open. The drain goes on; run the command again to wait for it.`
+    ? `Not drained in time: ${left} open. The drain continues; run the command again to wait for it.`
     : `The drain was ended before it was done: the host is ${state}.`;
 }

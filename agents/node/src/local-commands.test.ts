@@ -106,7 +106,7 @@ it("reload carries the signed policy on the disk out again, and none that is dam
   writeFileSync(bench.paths.policy, readFileSync(bench.paths.policy, "utf8").replace("payload", "Payload"));
   expect(await agent("wlbs", "reload")).toMatchObject({
     exitCode: 1,
-    stderr: expect.stringMatching(/is damaged .* policy in force goes on/),
+    stderr: expect.stringMatching(/is damaged .* current policy stays in force/),
   });
   expect(bench.half.calls).toHaveLength(2);
 });

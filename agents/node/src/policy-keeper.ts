@@ -262,7 +262,7 @@ export class PolicyKeeper {
 
 function reloadProblem(path: string, { problem }: NodeState): string {
   const why = problem ?? `${path} holds no policy, or an older one than the one in force.`;
-  return `${why} The policy in force goes on; apply the fleet file once more to get a whole one.`;
+  return `${why} The current policy stays in force. Apply the fleet file again to get a complete one.`;
 }
 
 function refused(generation: number, refusal: Refusal): BundleOutcome {

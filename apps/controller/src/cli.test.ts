@@ -221,7 +221,7 @@ describe("audit export", () => {
     [["--person", "Nobody"], 1, /^No event in the audit log fits: person Nobody\.$/],
     [["--after", "999999"], 1, /ends with event \d+, so nothing can come after 999999/],
     [["--after", "x"], 2, /for example 1234/],
-    [["--on", "someday"], 2, /is no time/],
+    [["--on", "someday"], 2, /is not a time/],
   ])("%j is answered plainly, without a file", async (words, code, text) => {
     expect(await audit("export", ...words, "-o", file("none"))).toMatchObject({
       code,
@@ -262,7 +262,7 @@ describe("audit list", () => {
     });
     expect(await list("--on 15.12.2026")).toMatchObject({
       code: 2,
-      err: expect.stringContaining("is no time"),
+      err: expect.stringContaining("is not a time"),
     });
   });
 });

@@ -36,7 +36,9 @@ it("refuses a port that is taken and an address of another machine", async () =>
   const { port } = other.address() as { port: number };
   await expect(start({ port })).rejects.toThrow(`Port ${port} on 127.0.0.1 is already in use. Choose`);
   other.close();
-  await expect(start({ host: "192.0.2.200", port })).rejects.toThrow("is no address of this machine. Give");
+  await expect(start({ host: "192.0.2.200", port })).rejects.toThrow(
+    "is not an address of this machine. Give",
+  );
   expect(existsSync(dataDir())).toBe(false);
 });
 

@@ -50,8 +50,8 @@ export function whyNotListening(error: unknown, { host, port }: { host: string; 
   const text = {
     EADDRINUSE: `Port ${port} on ${host} is already in use. Choose another with --port, or stop what listens there.`,
     EACCES: `Port ${port} on ${host} may not be used by this user. Choose another with --port, or stop what listens there.`,
-    EADDRNOTAVAIL: `${host} is no address of this machine. Give one that "ip address" lists, or 0.0.0.0 for all of them.`,
-    ENOTFOUND: `${host} is no name of this machine. Give an address that "ip address" lists, or 0.0.0.0 for all of them.`,
+    EADDRNOTAVAIL: `${host} is not an address of this machine. Give one that "ip address" lists, or 0.0.0.0 for all of them.`,
+    ENOTFOUND: `${host} is not a name of this machine. Give an address that "ip address" lists, or 0.0.0.0 for all of them.`,
   }[code];
   return text === undefined ? error : new CannotStart(text);
 }

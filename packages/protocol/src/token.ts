@@ -26,6 +26,8 @@ export function formatToken(token: EnrolToken): string {
 export function parseToken(text: string): Parsed<EnrolToken> {
   const [, secret, keyId] = tokenForm.exec(text.trim()) ?? [];
   if (secret === undefined || keyId === undefined)
-    return unreadable("This is no enrolment token (bh1.<secret>.<key id>); copy it again from the console.");
+    return unreadable(
+      "This is not an enrolment token (bh1.<secret>.<key id>); copy it again from the console.",
+    );
   return parsed({ secret, keyId });
 }

@@ -12,7 +12,7 @@ import { isParameter, keepTexts } from "./typed-text.ts";
 export interface ReadDocument {
   document: Document;
   lines: LineCounter;
-  /** Not empty: the document is no fleet file, or not what its author sees. */
+  /** Not empty: the document is not a fleet file, or not what its author sees. */
   problems: Problem[];
   /** False: the rest is not worth looking at. */
   isWhole: boolean;

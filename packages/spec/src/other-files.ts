@@ -16,7 +16,7 @@ export function strangerWords(text: string): Words | null {
   if (/^[\s{"'\ufeff\u00a0]*(version|wlbs|mscs)\b/m.test(text)) return null;
   const title = others.find(([sign]) => sign.test(text))?.[1];
   return {
-    message: title === undefined ? "this is no fleet file" : `this is ${title}, and no fleet file`,
+    message: title === undefined ? "this is not a fleet file" : `this is ${title}, not a fleet file`,
     cure: "A fleet file begins with version: 1; docs/fleet-file.md has one to copy from.",
   };
 }

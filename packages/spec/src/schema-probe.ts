@@ -36,7 +36,7 @@ const request = {
   status: z
     .union([z.int(), z.string()])
     .refine((status) => statusRange(status) !== null, {
-      message: "it is no range of HTTP status codes",
+      message: "it is not a range of HTTP status codes",
       params: { cure: "Write one code from 100 to 599, or a range such as 200-399." },
     })
     .default("200-399"),

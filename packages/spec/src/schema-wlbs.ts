@@ -26,14 +26,14 @@ const host = z.strictObject({
 const ports = z
   .union([z.int(), z.string()], "write one port or a range, for example 80 or 8080-8090")
   .refine((value) => portRange(value) !== null, {
-    message: "it is no range of ports",
+    message: "it is not a range of ports",
     params: { cure: "Write one port from 0 to 65535, or a range such as 8080-8090." },
   });
 
 const ruleVip = z
   .string()
   .refine((text) => text === "all" || canonicalAddress(text) !== null, {
-    message: "it is no address",
+    message: "it is not an address",
     params: { cure: "Write all, or one of the cluster's virtual IPs without its prefix." },
   })
   .default("all");

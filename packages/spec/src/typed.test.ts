@@ -167,15 +167,15 @@ it.each(["[]", "[-w, 3]"])("with args: %s all of command is the program's name",
 });
 
 it.each([
-  ["vrrp_instance FRONT {\n  interface eth0\n}", "this is a configuration of Keepalived, and no fleet file"],
-  ["hello", "this is no fleet file"],
+  ["vrrp_instance FRONT {\n  interface eth0\n}", "this is a configuration of Keepalived, not a fleet file"],
+  ["hello", "this is not a fleet file"],
   ["wlbs: {}", "the field version is missing"],
   ["# nothing yet\n", "the file is empty"],
   [`version: ${"[".repeat(33)}`, "more than 32 brackets are open here"],
   [`version: [${"&a 1, ".repeat(1001)}]`, /1001st anchor/],
   [`version: 1\nwlbs:\n${Array.from({ length: 1001 }, (_, i) => `  w${i}:\n`).join("")}`, /more than 1000/],
   [`version: 1\n#${" ".repeat(1_000_000)}`, "the file is larger than 1 MB"],
-])("what is no fleet file, or none of this size, is refused in one sentence (%#)", (text, message) => {
+])("what is not a fleet file, or none of this size, is refused in one sentence (%#)", (text, message) => {
   const result = parseFleet(text);
   expect(result.ok ? [] : result.problems).toEqual([
     expect.objectContaining({

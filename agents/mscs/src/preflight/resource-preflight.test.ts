@@ -71,7 +71,7 @@ const cases: [MscsResource, Machine, RegExp][] = [
     /unit nonsense\.service, which this node does not have/,
   ],
   [script, { ...whole, hasUser: () => Promise.resolve(false) }, /runs as root.*no such user/],
-  [script, { ...whole, hasFile: () => Promise.resolve(false) }, /\/etc\/it.*no executable file/],
+  [script, { ...whole, hasFile: () => Promise.resolve(false) }, /\/etc\/it.*not an executable file/],
 ];
 
 it.each(cases)("refuses $type with the resource and the cure", async (resource, machine, says) => {

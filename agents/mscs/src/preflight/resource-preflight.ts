@@ -112,7 +112,7 @@ async function otherLack(resource: MscsResource, { group, engine, machine }: Pla
   if (resource.type === "genericApplication" || isOnDisk(resource, group)) return null;
   return (await machine.hasFile(resource.script, true))
     ? null
-    : `runs ${resource.script}, which is no executable file on this node. Put it on both nodes, or let the resource depend on the disk that holds it`;
+    : `runs ${resource.script}, which is not an executable file on this node. Put it on both nodes, or let the resource depend on the disk that holds it`;
 }
 
 async function sambaLack(include: string, machine: Machine): Promise<string | null> {

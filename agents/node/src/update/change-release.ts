@@ -152,7 +152,7 @@ async function whyNotWell(
     wellSinceMs = problem === null ? (wellSinceMs ?? nowMs) : null;
     if (wellSinceMs !== null && nowMs - wellSinceMs >= steadyMs) return null;
     if (nowMs - startedMs >= withinMs)
-      return `after ${withinMs / 1000} s ${problem ?? "it was not well for long enough"}`;
+      return `after ${withinMs / 1000} s ${problem ?? "it did not stay healthy for long enough"}`;
     await pause(everyMs);
   }
 }

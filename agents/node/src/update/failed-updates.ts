@@ -8,7 +8,7 @@ const failedUpdate = z.object({ release: z.string(), problem: z.string() });
 export function failedUpdates(path: string): Ledger<FailedUpdate> {
   return createLedger(path, (plain) => {
     const outcome = failedUpdate.safeParse(plain);
-    return outcome.success ? parsed(outcome.data) : unreadable("it tells of no update");
+    return outcome.success ? parsed(outcome.data) : unreadable("it describes no update");
   });
 }
 

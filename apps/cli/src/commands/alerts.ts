@@ -39,7 +39,7 @@ function addKinds(alerts: Command, session: Session): void {
     const command = add.command(kind).description(text).argument("<name>");
     for (const field of fieldsOf(kind)) command.addOption(optionOf(field));
     command
-      .option("--errors-only", "do not tell it of warnings", false)
+      .option("--errors-only", "do not send warnings", false)
       .action(async (name: string, { errorsOnly, ...given }: Given & { errorsOnly: boolean }) => {
         const settings = Object.fromEntries(fieldsOf(kind).flatMap((field) => valueOf(field, given)));
         const least = errorsOnly ? "error" : "warn";
@@ -88,7 +88,7 @@ function listText(contacts: readonly ContactView[]): string {
     least === "error" ? "errors" : "errors and warnings",
     failing ? `fails since ${timeText(failing.since)}: ${failing.why}` : "ready",
   ]);
-  return table(["contact point", "kind", "to", "told of", "state"], rows);
+  return table(["contact point", "kind", "to", "notified of", "state"], rows);
 }
 
 function testText({ hasArrived, answer }: ContactTest): string {

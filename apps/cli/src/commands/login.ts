@@ -70,7 +70,9 @@ async function signIn(url: string, { email: known, browser, fingerprint }: SignI
   if (answer.status === 429) throw new Failure("Too many attempts. Try again in a minute.");
   const cookie = cookieOf(answer);
   if (!answer.ok || cookie === "")
-    throw new Failure(`What answers at ${url} is no controller that you can sign in to (${answer.status}).`);
+    throw new Failure(
+      `What answers at ${url} is not a controller that you can sign in to (${answer.status}).`,
+    );
   const { twoFactorMethods } = (await answer.json()) as { twoFactorMethods?: string[] };
   if (!twoFactorMethods) return { url, email, cookie, authority };
   const proved = twoFactorMethods.includes("totp") ? await byCode(url, cookie) : null;

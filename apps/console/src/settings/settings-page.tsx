@@ -56,7 +56,7 @@ export function SettingsPage() {
             { term: "Name", value: me?.name ?? "–" },
             { term: "Role", value: me ? roles[me.role].title : "–" },
             { term: "Clusters", value: me ? clustersText(me) : "–" },
-            { term: "Account kept by", value: me && factors ? (factors.provider ?? "Bulkhead") : "–" },
+            { term: "Account managed by", value: me && factors ? (factors.provider ?? "Bulkhead") : "–" },
           ]}
         />
       </Section>

@@ -33,7 +33,7 @@ export function SignIn() {
     <div className="grid gap-4">
       <div className="flex flex-wrap items-start gap-x-10 gap-y-4">
         <Choice
-          label="Require a second factor of"
+          label="Require a second factor for"
           options={rules}
           value={data.secondFactor}
           onChange={(of) => demand.mutate({ of })}

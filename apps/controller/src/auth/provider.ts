@@ -26,7 +26,7 @@ export async function discover(issuer: string, now: number): Promise<{ found: Di
   const { body, headers } = await ask<Discovery>(`${plain(issuer)}/.well-known/openid-configuration`);
   const addresses = [body.issuer, body.authorization_endpoint, body.token_endpoint, body.jwks_uri];
   if (addresses.some((each) => typeof each !== "string"))
-    throw new ProviderProblem(`What answers at ${issuer} is no OpenID Connect provider.`);
+    throw new ProviderProblem(`What answers at ${issuer} is not an OpenID Connect provider.`);
   addresses.forEach(mustBePrivate);
   if (plain(body.issuer) !== plain(issuer))
     throw new ProviderProblem(
@@ -60,7 +60,7 @@ async function ask<T>(
   const body: unknown = await response.json().catch(() => null);
   if (response.ok && body !== null) return { body: body as T, headers: response.headers };
   throw new ProviderProblem(
-    `The provider answers ${url} with ${response.ok ? "something else than JSON" : `HTTP ${response.status}`}.`,
+    `The provider answers ${url} with ${response.ok ? "something other than JSON" : `HTTP ${response.status}`}.`,
   );
 }
 
@@ -105,6 +105,6 @@ export async function withUserInfo(
   if (!found.userinfo_endpoint) return claims;
   const { body } = await ask<JWTPayload>(found.userinfo_endpoint, { authorization: `Bearer ${accessToken}` });
   if (body.sub !== claims.sub)
-    throw new ProviderProblem("The provider's user info is about somebody else than its ID token.");
+    throw new ProviderProblem("The provider's user info is about a different person than its ID token.");
   return { ...body, ...claims };
 }

@@ -33,7 +33,7 @@ export async function* decrypted(
     throw new CannotOpen(
       error.message.startsWith("no identity matched")
         ? "The passphrase is not the one that it was made with."
-        : "It is no backup that was encrypted with a passphrase.",
+        : "It is not a backup that was encrypted with a passphrase.",
     );
   });
   try {

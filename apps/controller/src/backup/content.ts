@@ -63,7 +63,7 @@ export async function readParts({
   const lines = linesOf(plain);
   const first = await lines.next().catch(explain);
   const head = (first.done ? {} : JSON.parse(first.value)) as Partial<BackupHead>;
-  if (head.format !== "bulkhead-backup") throw new CannotOpen("It is no backup of Bulkhead.");
+  if (head.format !== "bulkhead-backup") throw new CannotOpen("It is not a Bulkhead backup.");
   if (head.version !== 1) throw new CannotOpen("A newer version of Bulkhead has made it. Install that one.");
   return { head: head as BackupHead, parts: partsOf(lines) };
 }
@@ -80,7 +80,7 @@ async function* partsOf(lines: AsyncGenerator<string>): AsyncGenerator<BackupPar
 
 /** What was decrypted is what was written: only another program's file does not unpack. */
 function explain(error: NodeJS.ErrnoException): never {
-  throw error.code?.startsWith("Z_") ? new CannotOpen("It is no backup of Bulkhead.") : error;
+  throw error.code?.startsWith("Z_") ? new CannotOpen("It is not a Bulkhead backup.") : error;
 }
 
 async function* linesOf(source: AsyncIterable<Buffer>): AsyncGenerator<string> {

@@ -108,7 +108,7 @@ function readProxy(text: string): string {
   if (isIP(address) !== 0 && (bits === undefined || (/^\d{1,3}$/.test(bits) && Number(bits) <= bitsMax)))
     return text;
   throw new Wrong(
-    "has something in it that is no address",
+    "has something in it that is not an address",
     "Give addresses or networks, for example 127.0.0.1 or 10.0.0.0/8.",
   );
 }
@@ -118,7 +118,7 @@ function readAddress(text: string): string {
   const isName = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/i.test(address) && !/^[\d.]+$/.test(address);
   if (isIP(address) !== 0 || isName) return address;
   throw new Wrong(
-    "is no address",
+    "is not an address",
     "Give an address of this machine without port, for example 192.0.2.10, or 0.0.0.0 for all of them.",
   );
 }
@@ -133,7 +133,7 @@ function readPublicUrl(text: string): string {
   const url = URL.parse(text);
   if (!url || !/^https?:$/.test(url.protocol))
     throw new Wrong(
-      "is no web address",
+      "is not a web address",
       "Give it with https:// in front, for example https://bulkhead.example.org.",
     );
   if (url.href === `${url.origin}/`) return url.origin;

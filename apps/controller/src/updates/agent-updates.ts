@@ -114,7 +114,7 @@ export class AgentUpdates {
     const inventory = lastInventory(row, live);
     const target = this.#name;
     const update = this.#updates.get(row.name);
-    if (update?.state === "updating") return { state: "updating", text: `It changes to ${target}.` };
+    if (update?.state === "updating") return { state: "updating", text: `It is updating to ${target}.` };
     if (!inventory || !target || inventory.release === target) return null;
     if (update?.state === "failed") return { state: "failed", text: update.why ?? "" };
     // A machine that is being enrolled has told what it is, but its agent has not run yet.
@@ -127,7 +127,7 @@ export class AgentUpdates {
     const held = this.#held.get(row.name);
     return held && clock.monotonicMs() - held.since >= heldAfterMs
       ? { state: "held", text: `It is updated later: ${held.why}.` }
-      : { state: "waiting", text: "Its turn comes." };
+      : { state: "waiting", text: "It is waiting for its turn." };
   }
 
   /** Nodes whose agents restart for an update, with the policy that they keep. */
@@ -219,7 +219,7 @@ export class AgentUpdates {
       this.#set(
         node,
         "failed",
-        "It was not well again after 5 minutes. Run the install command on the node.",
+        "It was still not healthy after 5 minutes. Run the install command on the node.",
       );
   }
 
@@ -249,7 +249,7 @@ export class AgentUpdates {
     const at = this.#options.clock.nowMs();
     const release = this.#name;
     const message = {
-      open: "It went away before the update had begun; its turn comes again.",
+      open: "It disconnected before the update began, and is updated when it is back.",
       updating: `Its agent changes to release ${release}.`,
       done: `Its agent runs release ${release}.`,
       failed: why,

@@ -41,7 +41,7 @@ export const nodes = router({
       return { revoked: input.name };
     }),
 
-  /** Where agents look for this controller from now on. 422 for what is no address. */
+  /** Where agents look for this controller from now on. 422 for what is not an address. */
   setControllers: needs("enrol")
     .input(z.object({ urls: z.array(z.string().trim().min(1).max(2048)).max(8) }))
     .mutation(async ({ ctx, input }) => {

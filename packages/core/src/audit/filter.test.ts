@@ -57,11 +57,11 @@ it("goes into an address and comes back", () => {
 });
 
 it.each([
-  [{ on: "15.12.2026" }, /"15.12.2026" is no time. Write it so: 2026-12-15/],
-  [{ from: "2026-02-30" }, /is no time/],
-  [{ from: "2026-12-15 25:00" }, /is no time/],
-  [{ on: "3h" }, /is no time/],
-  [{ outcome: "ok" }, /"ok" is no outcome. There are done, refused, failed/],
+  [{ on: "15.12.2026" }, /"15.12.2026" is not a time. Write it like this: 2026-12-15/],
+  [{ from: "2026-02-30" }, /is not a time/],
+  [{ from: "2026-12-15 25:00" }, /is not a time/],
+  [{ on: "3h" }, /is not a time/],
+  [{ outcome: "ok" }, /"ok" is not an outcome. There are done, refused, failed/],
   [{ from: "today", until: "yesterday" }, /ends before it begins/],
   [{ person: ["a", "b"] }, /Give person once/],
   [{ text: "x".repeat(201) }, /at most 200/],

@@ -69,14 +69,14 @@ function takeAnswer(
     case "until": {
       const span = timeSpan(text, now);
       if (!span || (question === "on" && span.from === span.until))
-        return `"${text}" is no time. Write it so: ${timeForms}`;
+        return `"${text}" is not a time. Write it like this: ${timeForms}`;
       takeSpan(filter, question, span);
       return null;
     }
     case "outcome": {
       const outcome = auditOutcomes.find((each) => each === text.toLowerCase());
       if (outcome) filter.outcome = outcome;
-      return outcome ? null : `"${text}" is no outcome. There are ${auditOutcomes.join(", ")}`;
+      return outcome ? null : `"${text}" is not an outcome. There are ${auditOutcomes.join(", ")}`;
     }
     default:
       filter[question] = text.trim();

@@ -15,7 +15,7 @@ export interface ClusterMacs {
   igmp: string | null;
 }
 
-/** The MACs of all modes for a primary virtual IP, as `wlbs ip2mac` prints them; null if the text is no address. */
+/** The MACs of all modes for a primary virtual IP, as `wlbs ip2mac` prints them; null if the text is not an address. */
 export function allMacs(address: string): ClusterMacs | null {
   const canonical = canonicalAddress(address);
   if (canonical === null) return null;

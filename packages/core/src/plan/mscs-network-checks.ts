@@ -90,7 +90,7 @@ function onePath(intent: Intent, inventory: Inventory, cluster: string): Refusal
     warning("R22", [["mscs-cluster", cluster]], {
       message: `Pair ${cluster} has one heartbeat path only`,
       reason:
-        "If that network fails, both nodes look dead to each other, and one of them is fenced although it was well (KB 176320).",
+        "If that network fails, both nodes look dead to each other, and one of them is fenced although it was healthy (KB 176320).",
       cure: `Connect the nodes by a second network and name both under mscs.${cluster}.networks.`,
     }),
   ];

@@ -46,7 +46,7 @@ function writeAddress(out: Writer, address: string): void {
   for (const group of parseIpv6(address) ?? []) out.u16(group);
 }
 
-/** Null when it is no address. */
+/** Null when it is not an address. */
 function readAddress(input: Reader): string | null {
   const family = input.u8();
   if (family === IPV4) return [input.u8(), input.u8(), input.u8(), input.u8()].join(".");

@@ -59,7 +59,7 @@ function endText(rows: readonly Left[]): string {
   if (rows.some(({ state }) => state === "ended")) return "The drain was ended before it was done.";
   const silent = rows.filter(({ state }) => state === "unknown").map(({ node }) => node);
   if (silent.length > 0) return `Not known whether all are drained: no report from ${silent.join(", ")}.`;
-  return "Not drained in time. The drain goes on; run the command again to wait for it.";
+  return "Not drained in time. The drain continues; run the command again to wait for it.";
 }
 
 function noteEnd(rows: readonly Left[]): void {

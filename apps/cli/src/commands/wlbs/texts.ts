@@ -74,7 +74,7 @@ export function historyText({ name, hosts, history }: WlbsSnapshot): string {
 
 /** A convergence ends converged, or with the beginning of the next one. */
 function unendedText(index: number): string {
-  return index === 0 ? "lasts" : "begun anew";
+  return index === 0 ? "lasts" : "restarted";
 }
 
 export function findingsText({ name, findings }: WlbsSnapshot, at: number): string {

@@ -1,6 +1,5 @@
-/** The field for the name of a pair, group or resource. */
-import { judgeName } from "./field-checks.ts";
 /** The name of a pair, group or resource: its key in the fleet file, so it can be chosen once. */
+import { judgeName } from "./field-checks.ts";
 import { FormText } from "./fields.tsx";
 
 interface NameFieldProps {

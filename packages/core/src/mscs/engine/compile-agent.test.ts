@@ -98,5 +98,5 @@ it("takes the agents that are found in an adopted pair", () => {
 
 it("refuses a name for something that is no address", () => {
   const name = { hostName: "x", update: "hosts" as const, server: null, keyFile: null, ttlS: 1 };
-  expect(() => of({ type: "networkName", ip: "disk", ...name })).toThrow("no address");
+  expect(() => of({ type: "networkName", ip: "disk", ...name })).toThrow("not an address");
 });

@@ -110,7 +110,7 @@ function wrongMove({ policy, view, order }: Asked): Words | null {
   const target = view.nodes.find((node) => node.name === order.to);
   if (target === undefined)
     return {
-      message: `${order.to} is no node of pair ${policy.cluster}`,
+      message: `${order.to} is not a node of pair ${policy.cluster}`,
       reason: `Its nodes are ${view.nodes.map((node) => node.name).join(", ")}.`,
       cure: "Name one of these.",
     };

@@ -78,7 +78,7 @@ export const networkName = describe({
     write({ ip }, { resource, group, addressOf }) {
       const address = addressOf(ip);
       if (address === null)
-        throw new Error(`Network name ${resource} names ${ip}, which is no address of ${group}`);
+        throw new Error(`Network name ${resource} names ${ip}, which is not an address of ${group}`);
       return { ip: address };
     },
     read: ({ ip = "" }, { resourceWith }) => ({ ip: resourceWith(ip) ?? "" }),

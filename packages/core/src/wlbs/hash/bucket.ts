@@ -33,7 +33,7 @@ function hashedBytes(affinity: Affinity, client: Client): number[] {
 
 /**
  * Bucket 0 .. BUCKET_COUNT-1 of a client. `none` hashes address and port, `single` the address, `network` the /24,
- * of IPv6 the /64 (KB 198496). `seed` is the policy's `hashSeed`. Throws RangeError for a text that is no address.
+ * of IPv6 the /64 (KB 198496). `seed` is the policy's `hashSeed`. Throws RangeError for a text that is not an address.
  */
 export function bucketOf(affinity: Affinity, client: Client, seed: number): number {
   return reciprocalScale(jhash(Uint8Array.from(hashedBytes(affinity, client)), seed), BUCKET_COUNT);
