@@ -2,7 +2,7 @@
  * The running agent: puts policy keeper, link, reporter and local socket together. It needs no controller to
  * work; it starts with the last good policy and dials for ever.
  */
-import { hostname } from "node:os";
+import { hostname, networkInterfaces } from "node:os";
 import { errorText, refusalLine } from "@bulkhead/core/fleet";
 import { createLinkClient, type Environment, type LinkClient, type LinkClientOptions } from "@bulkhead/net";
 import {
@@ -150,6 +150,7 @@ export class Agent {
       log,
       send: (frame) => this.#link.send(frame),
       inventoryPeriodMs: periods.inventoryMs,
+      addresses: () => JSON.stringify(networkInterfaces()),
       readInventory: async () => {
         const inventory = await system.inventory();
         return (await this.#foreign?.complete(inventory)) ?? inventory;

@@ -1,4 +1,4 @@
-import type { StatusReport, ToController } from "@bulkhead/protocol";
+import type { InventoryReport, StatusReport, ToController } from "@bulkhead/protocol";
 import { silentLogger } from "@bulkhead/runtime";
 import { HandClock } from "@bulkhead/runtime/testing/hand-clock";
 import { expect, it } from "vitest";
@@ -18,6 +18,7 @@ it("tells a change at once, and figures once a second however often they change"
     send: (frame) => sent.push(frame) > 0,
     inventoryPeriodMs: 1_000_000,
     readInventory: () => Promise.reject(new Error("not asked here")),
+    addresses: () => "",
     status: () => status,
   });
   await settle();
@@ -37,5 +38,31 @@ it("tells a change at once, and figures once a second however often they change"
   clock.turn(100);
   await settle();
   expect(told()).toBe(1);
+  await reporter.stop();
+});
+
+it("reports a new address within a second, and reads the inventory only then", async () => {
+  const clock = new HandClock();
+  const read: string[] = [];
+  let addresses = "10.0.0.1";
+  const reporter = new Reporter({
+    clock,
+    log: silentLogger,
+    send: () => true,
+    inventoryPeriodMs: 1_000_000,
+    readInventory: async () => {
+      read.push(addresses);
+      return {} as InventoryReport;
+    },
+    addresses: () => addresses,
+    status: () => ({ service: "none" }),
+  });
+  for (const now of ["10.0.0.1", "10.0.0.1", "10.0.0.2"]) {
+    await settle();
+    addresses = now;
+    clock.turn(1_000);
+  }
+  await settle();
+  expect(read).toEqual(["10.0.0.1", "10.0.0.2"]);
   await reporter.stop();
 });

@@ -21,6 +21,8 @@ export interface ReporterOptions {
   send(frame: ToController): boolean;
   inventoryPeriodMs: number;
   readInventory(): Promise<InventoryReport>;
+  /** Cheap, and different whenever an address of the machine has changed. */
+  addresses(): string;
   status(): StatusReport;
 }
 
@@ -30,6 +32,7 @@ export class Reporter {
   readonly #inventoryLoop: TaskLoop;
   #events: ToController[] = [];
   #sentInventory = "";
+  #addresses: string | null = null;
   /** What the last status said but for its figures, and when it was sent. */
   #sentWords = "";
   #sentStatusMs = Number.NEGATIVE_INFINITY;
@@ -43,7 +46,10 @@ export class Reporter {
       clock,
       log,
       periodMs: statusPeriodMs,
-      run: async () => this.#sendStatus(),
+      run: async () => {
+        this.#sendStatus();
+        this.#watchAddresses();
+      },
     });
     this.#inventoryLoop = startTaskLoop({
       name: "inventory",
@@ -96,6 +102,13 @@ export class Reporter {
     if (!send({ type: "status", at: clock.nowMs(), status })) return;
     this.#sentWords = words;
     this.#sentStatusMs = now;
+  }
+
+  /** Whoever has just configured an address plans with it next, and must not be told that it is missing. */
+  #watchAddresses(): void {
+    const before = this.#addresses;
+    this.#addresses = this.#options.addresses();
+    if (before !== null && before !== this.#addresses) this.#inventoryLoop.nudge();
   }
 
   async #sendInventory(): Promise<void> {
