@@ -57,8 +57,8 @@ export class ExportRows {
   #full: Buffer[] = [];
   #out = Buffer.allocUnsafe(chunkLength);
   #at = 0;
-  /** Events of one minute share the beginning of their time. */
-  #minute = { number: -1, text: bytes("") };
+  /** Events of one minute share the beginning of their time. A new buffer for each minute would pile up until a full collection. */
+  readonly #minute = { number: -1, text: bytes("1970-01-01T00:00:") };
 
   /** `isPart`: rows of export format 2. */
   constructor(format: ExportFormat, isPart = false) {
@@ -190,8 +190,10 @@ export class ExportRows {
 
   #putTime(ms: number): void {
     const number = Math.floor(ms / 60_000);
-    if (number !== this.#minute.number)
-      this.#minute = { number, text: bytes(new Date(number * 60_000).toISOString().slice(0, 17)) };
+    if (number !== this.#minute.number) {
+      this.#minute.number = number;
+      this.#minute.text.write(new Date(number * 60_000).toISOString());
+    }
     this.#put(this.#minute.text);
     const rest = ms - number * 60_000;
     const out = this.#out;
