@@ -77,7 +77,7 @@ function operationKey({ name, checkLevel }: CibOperation): string {
 function operationText({ intervalS, timeoutS, onFail, startDelayMs }: CibOperation): string {
   return [
     ...(intervalS > 0 ? [`every ${intervalS} s`] : []),
-    `within ${timeoutS} s`,
+    `${intervalS > 0 ? "with " : ""}a timeout of ${timeoutS} s`,
     ...(onFail === undefined ? [] : [`left as it is on failure`]),
     ...(startDelayMs === undefined ? [] : [`delayed ${startDelayMs} ms`]),
   ].join(" ");
