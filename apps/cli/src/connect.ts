@@ -7,7 +7,7 @@ import path from "node:path";
 import type { AppRouter } from "@bulkhead/api";
 import { installedVersion } from "@bulkhead/controller/places";
 import { owedRefusals } from "@bulkhead/core/people";
-import { createTRPCClient, httpLink } from "@trpc/client";
+import { createTRPCClient, httpBatchLink } from "@trpc/client";
 import superjson from "superjson";
 import { Failure } from "./failure.ts";
 import { type Login, storedLogin } from "./login.ts";
@@ -73,7 +73,16 @@ function confirming(connection: Connection): typeof request {
 export function client(connection: Connection) {
   const { url, headers } = connection;
   return createTRPCClient<AppRouter>({
-    links: [httpLink({ url: `${url}/trpc`, transformer: superjson, headers, fetch: confirming(connection) })],
+    // `httpLink` asks whether the input is `FormData`, which loads all of `fetch`.
+    links: [
+      httpBatchLink({
+        maxItems: 1,
+        url: `${url}/trpc`,
+        transformer: superjson,
+        headers,
+        fetch: confirming(connection),
+      }),
+    ],
   });
 }
 

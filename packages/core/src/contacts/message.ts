@@ -68,7 +68,7 @@ function shortened(line: string): string {
   return line.length > 200 ? `${line.slice(0, 199)}…` : line;
 }
 
-const timeForm = new Intl.DateTimeFormat("sv-SE", {
+const timeForm: Intl.DateTimeFormatOptions = {
   year: "numeric",
   month: "2-digit",
   day: "2-digit",
@@ -76,9 +76,9 @@ const timeForm = new Intl.DateTimeFormat("sv-SE", {
   minute: "2-digit",
   second: "2-digit",
   timeZoneName: "short",
-});
+};
 
 /** Local time of the controller, with its zone: "2026-12-22 02:13:05 CET". */
 function timeText(at: number): string {
-  return timeForm.format(at);
+  return new Date(at).toLocaleString("sv-SE", timeForm);
 }

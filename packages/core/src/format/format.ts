@@ -1,10 +1,16 @@
 /** Numbers and times as people read them. Pure: `now` is a parameter. */
 
-const grouping = new Intl.NumberFormat("en", { maximumFractionDigits: 0 });
+let grouping: Intl.NumberFormat | undefined;
+
+/** The format is made at its first use: that takes 20 ms, and most commands never need it. */
+function grouped(value: number): string {
+  grouping ??= new Intl.NumberFormat("en", { maximumFractionDigits: 0 });
+  return grouping.format(value);
+}
 
 /** "1,204"; a missing value is a dash, never a zero. */
 export function count(value: number | null | undefined): string {
-  return value === null || value === undefined ? "–" : grouping.format(value);
+  return value === null || value === undefined ? "–" : grouped(value);
 }
 
 /** "33.3 %"; one decimal, because 32 hosts differ by less than one percent. */
@@ -15,7 +21,7 @@ export function percent(part: number, whole: number): string {
 /** "1,240", "0.4"; small rates keep a decimal so that a trickle is not shown as nothing. The unit stands beside it. */
 export function rate(value: number | null | undefined): string {
   if (value === null || value === undefined) return "–";
-  return value > 0 && value < 10 ? value.toFixed(1) : grouping.format(value);
+  return value > 0 && value < 10 ? value.toFixed(1) : grouped(value);
 }
 
 const byteUnits = ["B", "kB", "MB", "GB", "TB"];
