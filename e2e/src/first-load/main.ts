@@ -53,4 +53,4 @@ console.log(`
 | script of the first load | gzip | as sent (Brotli) | goal, gzip |
 |---|---|---|---|
 | the overview | ${kb(overview)} | ${goalKb} kB${overview.gzip > goalKb ? ", missed" : ""} |
-| an empty page: React, Next.js and the API's client | ${kb(empty)} | |`);
+| an empty page: React, Next.js, the API's client and the shell | ${kb(empty)} | |`);
