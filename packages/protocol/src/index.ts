@@ -15,7 +15,7 @@ export * from "./mscs-what-if.ts";
 export * from "./parse.ts";
 export * from "./parsed.ts";
 export * from "./seal.ts";
-export { expandReport, isStatus, ReportShortener, readShortReport } from "./short-reports.ts";
+export * from "./short-reports.ts";
 export * from "./signed-orders.ts";
 export * from "./status-problem.ts";
 export * from "./status-pulse.ts";

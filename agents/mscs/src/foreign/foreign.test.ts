@@ -78,7 +78,7 @@ it.skipIf(!hasTools)("is looked at for adoption: nothing is dropped in silence",
     "primitive site",
   ]);
   expect(report.changes[3]?.text).toContain(
-    "monitor changes from every 10 s within 30 s to every 10 s within 40 s",
+    "monitor changes from every 10 s with a timeout of 30 s to every 10 s with a timeout of 40 s",
   );
   expect(report.kept.map((item) => item.object)).toEqual([
     "clone dlm-clone",

@@ -102,7 +102,7 @@ const barred = samplePair({
 it.each<{ why: string; change: Partial<MscsOrder>; seen?: ClusterView; wanted?: MscsPolicy; says: RegExp }>([
   { why: "a node does not move", change: { object: node("db-1") }, says: /cannot be given to a node/ },
   { why: "no such group", change: { object: { kind: "group", name: "mail" } }, says: /has no group mail/ },
-  { why: "no such node", change: { to: "db-9" }, says: /db-9 is no node/ },
+  { why: "no such node", change: { to: "db-9" }, says: /db-9 is not a node/ },
   { why: "no such mode", change: { verb: "resume", object: node("db-1"), mode: "now" }, says: /no mode now/ },
   { why: "target paused", change: { to: "db-2" }, seen: paused, says: /db-2 is paused/ },
   { why: "offline, no target", change: {}, seen: offline, says: /unclear where/ },
