@@ -30,7 +30,7 @@ export function parseToController(text: string): Parsed<ToController> {
   return readText(text, toController, { what: "frame" });
 }
 
-/** The same, for who reads the frames of a whole fleet: compiled, which costs memory and saves time. */
+/** The same, for the controller, which reads the frames of a whole fleet: compiled, which costs memory and saves time. */
 export function compiledParseToController(): typeof parseToController {
   const schema = z.compile(toController);
   return (text) => readText(text, schema, { what: "frame" });

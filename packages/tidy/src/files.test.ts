@@ -10,9 +10,7 @@ it("every source file begins by saying what it is for", () => {
   const silent = files
     .filter(
       ({ name, text }) =>
-        !isTest(name) &&
-        !/^(#!.*\n)?("use client";\n+)?\s*(\/\*\*|\/\*|\/\/)/.test(text) &&
-        !name.endsWith(".config.ts"),
+        !isTest(name) && !/^(#!.*\n)?\s*(\/\*\*|\/\*|\/\/)/.test(text) && !name.endsWith(".config.ts"),
     )
     .map(({ name }) => `${name}: begin it with a sentence on its purpose`);
   expect(silent).toEqual([]);

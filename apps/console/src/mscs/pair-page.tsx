@@ -11,7 +11,7 @@ import { ViewTabs } from "../shell/view-tabs.tsx";
 import { OrderDialog } from "./acts/order-dialog.tsx";
 import type { PairAct } from "./acts/pair-act.ts";
 import { PairMenu } from "./acts/pair-menu.tsx";
-import { UnderWay } from "./acts/running-orders.tsx";
+import { RunningOrders } from "./acts/running-orders.tsx";
 import { GroupsView } from "./groups/groups-view.tsx";
 import { HistoryView } from "./history/history-view.tsx";
 import { LastReport } from "./last-report.tsx";
@@ -52,7 +52,7 @@ export function PairPage({ cluster, now }: { cluster: MscsCluster; now: number }
       actions={<PairMenu cluster={cluster} onAct={setAct} />}
     >
       <PairTroubles cluster={cluster} onAct={setAct} />
-      <UnderWay cluster={cluster} />
+      <RunningOrders cluster={cluster} />
       <PairFacts cluster={cluster} />
       <Tabs cluster={cluster} view={view} />
       <View key={cluster.name} cluster={cluster} now={now} onAct={setAct} />

@@ -20,7 +20,7 @@ export function UpdateDialog({ open, nodes, onClose }: UpdateDialogProps) {
       open={open}
       onOpenChange={(next) => !next && onClose()}
       title="Update agents"
-      lead="To the version of this controller: one node first, then the others, and of a cluster or pair one at a time. An agent that is not healthy afterwards rolls back by itself, and the update stops."
+      lead="Agents get this controller's version. One node goes first, and each cluster or pair updates one node at a time. An agent that is not healthy afterwards rolls back by itself, and the update stops."
       width="lg"
     >
       {open ? <UpdateBody nodes={nodes} onClose={onClose} /> : null}

@@ -20,13 +20,13 @@ export function hasEngine(node: string, { live, now }: Sight): boolean {
 export function healthProblem(
   node: string,
   service: NodePolicy["service"],
-  { live, now, mayConverge = false }: Sight & { mayConverge?: boolean },
+  { live, now, mayBeConverging = false }: Sight & { mayBeConverging?: boolean },
 ): string | null {
   if (service === "none" || service === "witness") return null;
   const entry = live.get(node);
   if (!live.isFresh(entry, now)) return `${node} does not report`;
   if (entry.isStatusOutdated) return `${node} has not reported since it took its policy`;
-  if (mayConverge && entry.status.service === "wlbs" && entry.status.wlbs.lastError === null) return null;
+  if (mayBeConverging && entry.status.service === "wlbs" && entry.status.wlbs.lastError === null) return null;
   const problem = statusProblem(entry.status, service);
   return problem === null ? null : `${node} ${problem}`;
 }

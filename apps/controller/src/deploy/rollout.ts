@@ -167,7 +167,8 @@ export class Rollouts {
       return this.#stop.signal.aborted ? null : { state: "failed", why };
     }
     // After a change of host IDs or of the cluster's name, a host that was serving can only converge when the others have followed.
-    const mayConverge = isAhead && wave.service === "wlbs" && this.#problems(wave.nodes, wave).length === 0;
+    const mayBeConverging =
+      isAhead && wave.service === "wlbs" && this.#problems(wave.nodes, wave).length === 0;
     const wasSent = await Promise.all(wave.nodes.map((node) => this.#send(deployment, node)));
     const sent = wave.nodes.filter((_, index) => wasSent[index]);
     const open = () => sent.filter((node) => !this.#answer(deployment, node));
@@ -176,7 +177,7 @@ export class Rollouts {
     return (
       this.#refusalOf(deployment, sent) ??
       this.#lateHalt(open(), wave) ??
-      (await this.#healthHalt(sent, wave, mayConverge))
+      (await this.#healthHalt(sent, wave, mayBeConverging))
     );
   }
 
@@ -197,15 +198,15 @@ export class Rollouts {
     return { state: "failed", why };
   }
 
-  #problems(nodes: readonly string[], { service }: Wave, mayConverge = false): string[] {
+  #problems(nodes: readonly string[], { service }: Wave, mayBeConverging = false): string[] {
     const { live, clock } = this.#options;
     return nodes.flatMap(
-      (node) => healthProblem(node, service, { live, now: clock.nowMs(), mayConverge }) ?? [],
+      (node) => healthProblem(node, service, { live, now: clock.nowMs(), mayBeConverging }) ?? [],
     );
   }
 
-  async #healthHalt(nodes: readonly string[], wave: Wave, mayConverge: boolean): Promise<Halt | null> {
-    const problems = () => this.#problems(nodes, wave, mayConverge);
+  async #healthHalt(nodes: readonly string[], wave: Wave, mayBeConverging: boolean): Promise<Halt | null> {
+    const problems = () => this.#problems(nodes, wave, mayBeConverging);
     if (await this.#until(() => problems().length === 0, wave.healthyWithinMs)) return null;
     if (this.#stop.signal.aborted || problems().length === 0) return null;
     const seconds = wave.healthyWithinMs / 1000;

@@ -73,7 +73,7 @@ const tooLarge: TextFault = {
   line: 1,
   column: 1,
   message: "the file is larger than 1 MB",
-  cure: "Take out what is not a fleet file, such as long comments.",
+  cure: "Remove what the fleet file does not need, such as long comments.",
 };
 
 function notUtf8([line, column]: readonly [number, number], message: string): TextFault {

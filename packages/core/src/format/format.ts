@@ -2,7 +2,7 @@
 
 let grouping: Intl.NumberFormat | undefined;
 
-/** The format is made at its first use: that takes 20 ms, and most commands never need it. */
+/** The format is made at its first use: that loads the data of locales, and most commands never need it. */
 function grouped(value: number): string {
   grouping ??= new Intl.NumberFormat("en", { maximumFractionDigits: 0 });
   return grouping.format(value);

@@ -9,7 +9,7 @@ import { actStates, orderText } from "./act-words.ts";
 /** What ended badly is told for this long. */
 const badShownMs = 10 * 60_000;
 
-export function UnderWay({ cluster }: { cluster: MscsCluster }) {
+export function RunningOrders({ cluster }: { cluster: MscsCluster }) {
   const now = useNow();
   const wasDoneLater = ({ order, startedAt }: MscsCluster["acts"][number]): boolean =>
     cluster.acts.some(

@@ -46,7 +46,7 @@ export interface WlbsState {
   notices: Notices;
   /** What the agent has seen around this host. Changed by `machine/observations.ts`; who is unheard by `convergence/deafness.ts`. */
   seen: Seen;
-  /** What a host keeps of its past for reports: convergences, clashes and findings. Changed wherever something happens that they are told of. */
+  /** What a host keeps of its past for reports: convergences, clashes and findings. */
   journal: Journal;
 }
 
