@@ -36,6 +36,8 @@ describe.skipIf(!canBuildSegments())("two hosts", () => {
   async function put(change: (host: number) => Partial<DataPlane>): Promise<void> {
     for (const [index, host] of hosts.entries()) {
       const plane = samplePlane({
+        // Nobody renews the lease, and on a busy machine a test outlasts the usual one.
+        longestLeaseMs: 60_000,
         generation: ++generation,
         hostId: index + 1,
         dedicatedIp: host.ipv4,
