@@ -222,7 +222,8 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     addresses.remind();
     updates.check();
     hub.noteSeen();
-    figures.readSome();
+    // Figures that nobody looks at can wait while bundles go out.
+    if (!rollouts.isBusy()) figures.readSome();
     blocks.check();
     logGuard.check();
     forwarder.check();

@@ -32,7 +32,8 @@ export class World {
   constructor(db: Pick<Db, "nodes" | "intent" | "telemetry">, feed: ChangeFeed) {
     this.#db = db;
     this.#feed = feed;
-    this.#telemetry = new Groups((told) => db.telemetry.write(told));
+    // In a deployment, a commit for every few answers would hold back the bundles of the other nodes.
+    this.#telemetry = new Groups((told) => db.telemetry.write(told), { gatherMs: 50 });
   }
 
   /** Enrolled nodes that are not revoked, by name. */

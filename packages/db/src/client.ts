@@ -41,10 +41,15 @@ export const toDate = (ms: number): Date => new Date(ms);
 
 /** A value for a JSON column. Characters that Postgres cannot store are replaced: agents may send anything. */
 export function toJson(value: unknown): Prisma.InputJsonValue {
+  return JSON.parse(toJsonText(value)) as Prisma.InputJsonValue;
+}
+
+/** The same as a parameter of a raw query. */
+export function toJsonText(value: unknown): string {
   const text = JSON.stringify(value, (_key, item: unknown) =>
     typeof item === "string" ? cleanText(item) : item,
   );
-  return JSON.parse(text ?? "null") as Prisma.InputJsonValue;
+  return text ?? "null";
 }
 
 /** The same for a column that may be null. */

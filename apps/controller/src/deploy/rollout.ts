@@ -60,6 +60,7 @@ export class Rollouts {
   /** What became of the bundles is written for many nodes at once. */
   readonly #outcomes = new Groups<NodeOutcome>((outcomes) => this.#write(outcomes));
   #changes = 0;
+  #settledMs = Number.NEGATIVE_INFINITY;
   readonly #running = new Map<string, { former: Plan | null; nodes: string[]; end: Promise<void> }>();
 
   constructor(options: RolloutOptions) {
@@ -104,6 +105,11 @@ export class Rollouts {
   /** Is any deployment being carried out. */
   isRunning(): boolean {
     return this.#running.size > 0;
+  }
+
+  /** Was a bundle sent or answered within the last second? */
+  isBusy(): boolean {
+    return this.#options.clock.monotonicMs() - this.#settledMs < 1_000;
   }
 
   /** Nodes that a deployment under way changes, with the policy that they had. */
@@ -261,6 +267,7 @@ export class Rollouts {
   ): Promise<void> {
     await this.#outcomes.add({ deploymentId, node, ...outcome, at: this.#options.clock.nowMs() });
     this.#options.bundles.settle(node, deploymentId, outcome.state);
+    this.#settledMs = this.#options.clock.monotonicMs();
     this.#changes += 1;
     this.#options.feed.poke();
   }

@@ -1,7 +1,7 @@
 /** The plan in force: compare-and-set on the head, and the claims of the plan, which make the wall. */
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { Plan } from "@bulkhead/core/plan";
-import { type Client, toDate, toJsonOrNull } from "../client.ts";
+import { type Client, toDate, toJsonText } from "../client.ts";
 import type { Node } from "../generated/client.ts";
 import { addressClaims, nodeClaims } from "../wall.ts";
 import { type DeploymentRow, deploymentFromRow, planFromRow } from "./plans.ts";
@@ -94,11 +94,11 @@ async function insertDeployment(client: Client, input: ReissueInput): Promise<De
   const { deploymentId, planId, planHash, by } = input;
   const data = { id: deploymentId, planId, planHash, by, state: "running" as const, startedAt: at };
   const row = await client.deployment.create({ data });
-  const bundles = input.nodes.map(({ node, generation, envelope }) => {
-    const state = { state: "waiting" as const, updatedAt: at };
-    return { deploymentId, node, generation, envelope: toJsonOrNull(envelope), ...state };
-  });
-  await client.deploymentNode.createMany({ data: bundles });
+  // With `createMany`, the bundles of 1,000 nodes block the process for half a second.
+  await client.$executeRaw`
+    insert into "DeploymentNode" ("deploymentId", "node", "generation", "envelope", "state", "updatedAt")
+    select ${deploymentId}, "node", "generation", "envelope", 'waiting', to_timestamp(${input.at}::float8 / 1000)
+    from json_to_recordset(${toJsonText(input.nodes)}::json) as made("node" text, "generation" int, "envelope" jsonb)`;
   const nodes = input.nodes.map((bundle) => ({ ...bundle, state: "waiting" as const, refusal: null }));
   return {
     ...deploymentFromRow({ ...row, nodes: [] }),

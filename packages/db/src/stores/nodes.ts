@@ -1,6 +1,6 @@
 /** Enrolled machines, their tokens and their telemetry. */
 import type { Refusal } from "@bulkhead/core/fleet";
-import { type Client, toDate, toJson, toMs, toMsOrNull } from "../client.ts";
+import { type Client, toDate, toJson, toJsonText, toMs, toMsOrNull } from "../client.ts";
 import type { Node } from "../generated/client.ts";
 import { type EnrolInput, enrolNode } from "./enrol.ts";
 import { lockHead } from "./intent.ts";
@@ -90,7 +90,7 @@ export function nodeTelemetry(client: Client) {
   return {
     /** In one statement; of a node that is there more than once the last word counts. */
     async write(told: readonly NodeTold[]) {
-      const rows = JSON.stringify(toJson(lastWords(told)));
+      const rows = toJsonText(lastWords(told));
       // Always in the same order: else two that change many nodes could wait for each other.
       await client.$executeRaw`
         with told as (

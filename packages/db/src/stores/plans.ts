@@ -2,7 +2,7 @@
 import { cleanText } from "@bulkhead/core/audit";
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { Intent, PlanReport } from "@bulkhead/core/plan";
-import { type Client, toDate, toJson, toJsonOrNull, toMs, toMsOrNull } from "../client.ts";
+import { type Client, toDate, toJson, toJsonOrNull, toJsonText, toMs, toMsOrNull } from "../client.ts";
 import type { Deployment, DeploymentNode, Plan } from "../generated/client.ts";
 import { fromStored, toStored } from "./plan-report.ts";
 
@@ -122,8 +122,13 @@ const newestFirst = [{ startedAt: "desc" as const }, { id: "desc" as const }];
 export function deploymentReads(client: Client) {
   return {
     async get(id: string) {
-      const row = await client.deployment.findUnique({ where: { id }, include: withNodes });
-      return row && deploymentFromRow(row);
+      const row = await client.deployment.findUnique({ where: { id } });
+      if (!row) return null;
+      // Clients ask several times a second while it runs, and one row is much cheaper to read than one for each node.
+      const [found] = await client.$queryRaw<{ nodes: string | null }[]>`
+        select json_agg(bundle order by "node")::text as "nodes"
+        from (select "node", "generation", "state", "refusal" from "DeploymentNode" where "deploymentId" = ${id}) as bundle`;
+      return deploymentFromRow({ ...row, nodes: JSON.parse(found?.nodes ?? "[]") as NodeColumns[] });
     },
     /** Newest first. */
     async list(limit: number) {
@@ -185,7 +190,7 @@ export function deploymentWrites(client: Client) {
     /** The last one counts where a node is named twice. */
     async setNodes(outcomes: readonly NodeOutcome[]) {
       const last = new Map(outcomes.map((outcome) => [`${outcome.deploymentId} ${outcome.node}`, outcome]));
-      const rows = JSON.stringify(toJson([...last.values()]));
+      const rows = toJsonText([...last.values()]);
       await client.$executeRaw`
         update "DeploymentNode" as bundle set "state" = told."state"::"DeploymentNodeState",
           "refusal" = told."refusal", "updatedAt" = to_timestamp(told."at" / 1000)
@@ -200,7 +205,8 @@ export function deploymentWrites(client: Client) {
 }
 
 /** With or without its bundle. */
-type NodeColumns = Omit<DeploymentNode, "envelope"> & Partial<Pick<DeploymentNode, "envelope">>;
+type NodeColumns = Pick<DeploymentNode, "node" | "generation" | "state" | "refusal"> &
+  Partial<Pick<DeploymentNode, "envelope">>;
 
 export function deploymentFromRow(row: Deployment & { nodes: NodeColumns[] }): DeploymentRow {
   return {
