@@ -10,6 +10,7 @@ import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { build } from "esbuild";
+import { lazyBuiltins, modulesOnlyDefine, requireBanner } from "../../scripts/lib/bundling.mjs";
 
 const here = dirname(fileURLToPath(import.meta.url));
 const checkout = resolve(here, "../..");
@@ -26,34 +27,6 @@ const entryPoints = {
   mscs: join(checkout, "agents/mscs/src/index.ts"),
   "mscs-policy": join(checkout, "agents/mscs/src/read-policy.ts"),
   "mscs-foreign": join(checkout, "agents/mscs/src/foreign/foreign-program.ts"),
-};
-
-/** CommonJS packages inside the bundle still ask for Node's own modules with `require`. */
-const requireBanner =
-  'import { createRequire as bulkheadRequire } from "node:module"; const require = bulkheadRequire(import.meta.url);';
-
-/**
- * No module of a package does anything but define things, so a module that nobody uses is left out. Without this
- * word an entry would carry every module that its packages mention, the other half's among them.
- */
-const modulesOnlyDefine = {
-  name: "modules-only-define",
-  setup(plugins) {
-    plugins.onResolve({ filter: /^(@bulkhead\/|\.)/ }, async (args) => {
-      if (
-        args.pluginData === "resolved" ||
-        (!args.importer.includes("/packages/") && args.path.startsWith("."))
-      )
-        return null;
-      const { path, errors } = await plugins.resolve(args.path, {
-        importer: args.importer,
-        resolveDir: args.resolveDir,
-        kind: args.kind,
-        pluginData: "resolved",
-      });
-      return errors.length > 0 ? { errors } : { path, sideEffects: false };
-    });
-  },
 };
 
 /** Bundles into `outDir` and returns esbuild's metafile, from which the tests read who is in which file. */
@@ -78,7 +51,7 @@ export async function bundleAgent(outDir) {
       "process.env.WS_NO_UTF_8_VALIDATE": '"1"',
     },
     legalComments: "none",
-    plugins: [modulesOnlyDefine],
+    plugins: [modulesOnlyDefine, lazyBuiltins],
     metafile: true,
     logLevel: "warning",
   });

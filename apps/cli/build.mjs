@@ -1,35 +1,29 @@
 /**
- * Builds the command line, and the controller that it can start, as one program whose parts are loaded when a command needs them. In a
- * checkout, `node apps/cli/build.mjs` puts it into `dist`, with a list of the files that it is made of: when one of them has changed,
- * `bin/bulkhead.mjs` runs the source.
+ * Builds the command line as one file, and beside it the controller that it can start. In a checkout, `node apps/cli/build.mjs` puts them
+ * into `dist`, with lists of the files that they are made of: when one of them has changed, `bin/bulkhead.mjs` runs the source.
  */
 import fs from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
+import { lazyBuiltins, modulesOnlyDefine, requireBanner } from "../../scripts/lib/bundling.mjs";
 
 const here = path.dirname(fileURLToPath(import.meta.url));
 const root = path.resolve(here, "../..");
-
-/** CommonJS packages inside the bundle still ask for Node's own modules with `require`. */
-export const requireBanner =
-  'import { createRequire as bulkheadRequire } from "node:module"; const require = bulkheadRequire(import.meta.url);';
 
 /**
  * @param {object} options
  * @param {string} options.outdir
  * @param {string} options.place  folder of the checkout in whose place it will be
  * @param {string} [options.version]  of an installed program; in a checkout it has none
- * @param {Record<string, string>} [options.others]  more programs that share its parts: name and source
- * @returns {Promise<string[]>} the files of the checkout that are in it
+ * @param {Record<string, string>} [options.others]  more programs that share the parts of the controller: name and source
+ * @returns {Promise<{ commandLine: string[], server: string[] }>} the files of the checkout that are in each
  */
 export async function bundleProgram({ outdir, place, version, others }) {
-  const { metafile } = await build({
-    entryPoints: { bulkhead: path.join(here, "src/main.ts"), ...others },
+  const common = {
     outdir,
     absWorkingDir: root,
     bundle: true,
-    splitting: true,
     format: "esm",
     platform: "node",
     target: "node22.18",
@@ -43,12 +37,42 @@ export async function bundleProgram({ outdir, place, version, others }) {
       "process.env.WS_NO_UTF_8_VALIDATE": '"1"',
     },
     legalComments: "none",
-    plugins: [keepsItsPlace(place)],
     metafile: true,
     logLevel: "warning",
-  });
-  return Object.keys(metafile.inputs);
+  };
+  const [commandLine, server] = await Promise.all([
+    build({
+      ...common,
+      entryPoints: { bulkhead: path.join(here, "src/main.ts") },
+      minifyWhitespace: true,
+      minifySyntax: true,
+      lineLimit: 200,
+      plugins: [serverApart, keepsItsPlace(place), modulesOnlyDefine, lazyBuiltins],
+    }),
+    build({
+      ...common,
+      entryPoints: { server: serverModule, ...others },
+      splitting: true,
+      plugins: [keepsItsPlace(place)],
+    }),
+  ]);
+  const filesOf = ({ metafile }) =>
+    Object.keys(metafile.inputs).filter((name) => !name.startsWith("builtin:"));
+  return { commandLine: filesOf(commandLine), server: filesOf(server) };
 }
+
+const serverModule = "@bulkhead/controller/server";
+
+/** In a shared chunk, every command would load what the controller uses of the same modules. */
+const serverApart = {
+  name: "server-apart",
+  setup(plugins) {
+    plugins.onResolve({ filter: new RegExp(`^${serverModule}$`) }, () => ({
+      path: "./server.mjs",
+      external: true,
+    }));
+  },
+};
 
 /** `import.meta.url` of our own modules stays what it is in the checkout, seen from the one folder of the bundle. */
 const keepsItsPlace = (place) => ({
@@ -70,10 +94,12 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const outdir = path.join(here, "dist");
   fs.rmSync(outdir, { recursive: true, force: true });
   const inputs = await bundleProgram({ outdir, place: outdir });
-  const sources = [...inputs.filter((name) => !name.includes("node_modules/")), "package-lock.json"];
-  const facts = sources.map((name) => {
-    const { size, mtimeMs } = fs.statSync(path.join(root, name));
-    return [name, size, mtimeMs];
-  });
-  fs.writeFileSync(path.join(outdir, "sources.json"), JSON.stringify(facts));
+  for (const [part, files] of Object.entries(inputs)) {
+    const sources = [...files.filter((name) => !name.includes("node_modules/")), "package-lock.json"];
+    const facts = sources.map((name) => {
+      const { size, mtimeMs } = fs.statSync(path.join(root, name));
+      return [name, size, mtimeMs];
+    });
+    fs.writeFileSync(path.join(outdir, `${part}-sources.json`), JSON.stringify(facts));
+  }
 }

@@ -71,7 +71,9 @@ export async function setUpControllerBuilds() {
   await build(client, async (onStart) => {
     await run(await runtimeNode(), ["packages/db/generate.mjs"], { cwd: root, onStart });
   });
+  const bundling = "scripts/lib/bundling.mjs";
   const agentSources = [
+    bundling,
     "agents",
     "packages/core/src",
     "packages/protocol/src",
@@ -84,7 +86,7 @@ export async function setUpControllerBuilds() {
   await build(agent, async (onStart) => {
     await run(await runtimeNode(), ["agents/node/build.mjs"], { cwd: root, onStart });
   });
-  const programSources = ["apps/cli", "apps/controller/src", "packages", "prisma/schema.prisma"];
+  const programSources = [bundling, "apps/cli", "apps/controller/src", "packages", "prisma/schema.prisma"];
   const program = { title: "Command line", sources: programSources, outputs: ["apps/cli/dist"] };
   await build(program, async (onStart) => {
     await run(await runtimeNode(), ["apps/cli/build.mjs"], { cwd: root, onStart });

@@ -4,7 +4,7 @@ import { durationForm, errorText, readSeconds } from "@bulkhead/core/fleet";
 import type { CommandResult } from "@bulkhead/protocol";
 import { askLocalServer } from "@bulkhead/runtime";
 import { InvalidArgumentError } from "commander";
-import { z } from "zod";
+import * as z from "zod";
 import { exitCodes } from "./local-client.ts";
 
 const everyMs = 500;

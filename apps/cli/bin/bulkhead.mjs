@@ -1,24 +1,29 @@
 #!/usr/bin/env node
 /** Starts the command line, on this Node or on the one that Bulkhead brings along; any Node can run this file. In the package it is in `bin/`. */
-import { spawn } from "node:child_process";
-import fs from "node:fs";
 import { createRequire } from "node:module";
-import path from "node:path";
-import { fileURLToPath } from "node:url";
+
+// An import would also load the parts of these modules that Node keeps for their first use.
+const require = createRequire(import.meta.url);
+const fs = require("node:fs");
+const path = require("node:path");
+const { fileURLToPath } = require("node:url");
 
 const at = (place) => fileURLToPath(new URL(place, import.meta.url));
 const [built, source] = [at("../dist/bulkhead.mjs"), at("../src/main.ts")];
+const isServer = process.argv.includes("server");
 
 /** What was built starts in a quarter of the time. In a checkout it may be older than the source. */
 function program() {
-  return !fs.existsSync(source) || isCurrent() ? built : source;
+  const parts = isServer ? ["commandLine", "server"] : ["commandLine"];
+  return !fs.existsSync(source) || parts.every(isCurrent) ? built : source;
 }
 
-function isCurrent() {
+function isCurrent(part) {
   try {
-    const sources = JSON.parse(fs.readFileSync(at("../dist/sources.json"), "utf8"));
+    const sources = JSON.parse(fs.readFileSync(at(`../dist/${part}-sources.json`), "utf8"));
+    const root = at("../../../");
     return sources.every(([name, size, mtimeMs]) => {
-      const file = fs.statSync(at(`../../../${name}`));
+      const file = fs.statSync(root + name);
       return file.size === size && file.mtimeMs === mtimeMs;
     });
   } catch {
@@ -29,7 +34,7 @@ function isCurrent() {
 /** Null where npm has left out the package for this processor. */
 function pinnedNode() {
   try {
-    const manifest = createRequire(import.meta.url).resolve(`node-linux-${process.arch}/package.json`);
+    const manifest = require.resolve(`node-linux-${process.arch}/package.json`);
     const node = path.join(path.dirname(manifest), "bin/node");
     return fs.existsSync(node) ? node : null;
   } catch {
@@ -40,7 +45,7 @@ function pinnedNode() {
 const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
 const isAble = major > 24 || (major === 24 && minor >= 5) || (major === 22 && minor >= 19);
 // The server is a process by itself, with its own options of Node.
-if (isAble && !process.argv.includes("server")) await import(program());
+if (isAble && !isServer) await import(program());
 else startAnother();
 
 function startAnother() {
@@ -60,7 +65,7 @@ function startAnother() {
     program(),
     ...process.argv.slice(2),
   ];
-  const child = spawn(pinned ?? process.execPath, argv, { stdio: "inherit" });
+  const child = require("node:child_process").spawn(pinned ?? process.execPath, argv, { stdio: "inherit" });
   // A terminal tells both; a service manager or a script tells this process alone.
   process.on("SIGINT", () => process.stdin.isTTY || child.kill("SIGINT"));
   for (const signal of ["SIGTERM", "SIGHUP"]) process.on(signal, () => child.kill(signal));

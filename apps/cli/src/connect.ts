@@ -11,8 +11,10 @@ import { createTRPCClient, httpBatchLink } from "@trpc/client";
 import superjson from "superjson";
 import { Failure } from "./failure.ts";
 import { type Login, storedLogin } from "./login.ts";
+import { isSomebodyThere } from "./question.ts";
 import { request } from "./request.ts";
 import { runningFrom } from "./running.ts";
+import { confirmAgain } from "./sign-in.ts";
 import { trust } from "./trust.ts";
 
 export interface GlobalOptions {
@@ -59,11 +61,9 @@ function confirming(connection: Connection): typeof request {
     const answer = await request(address, asked);
     const login = answer.status === 403 && connection.headers["cookie"] ? storedLogin() : null;
     if (login?.url !== connection.url) return answer;
-    const { isSomebodyThere } = await import("./question.ts");
     const body = await answer.json();
     if (!isSomebodyThere() || !JSON.stringify(body).includes(`"rule":"${owedRefusals.proof.rule}"`))
       return { ok: false, status: answer.status, json: async () => body };
-    const { confirmAgain } = await import("./sign-in.ts");
     const cookie = await confirmAgain(login, (await client(connection).session.factors.query()).hasApp);
     connection.headers["cookie"] = cookie;
     return await request(address, { ...asked, headers: { ...(asked?.headers as object), cookie } });

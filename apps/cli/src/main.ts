@@ -9,7 +9,7 @@ process.stdout.on("error", () => process.exit(141));
 
 const session = new Session();
 try {
-  await build(session).parseAsync(process.argv);
+  await build(session, process.argv[2]).parseAsync(process.argv);
 } catch (error) {
   process.exitCode = end(error);
 }

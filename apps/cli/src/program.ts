@@ -21,7 +21,8 @@ import type { Session } from "./session.ts";
 
 const defaultData = process.env.BULKHEAD_DATA ?? usualDataDir();
 
-export function build(session: Session): Command {
+/** If `firstWord` names a command, the others are not prepared. */
+export function build(session: Session, firstWord?: string): Command {
   const program = new Command("bulkhead")
     .description("Fleet controller for WLBS front hosts and MSCS back-end pairs")
     .enablePositionalOptions()
@@ -31,6 +32,7 @@ export function build(session: Session): Command {
     .exitOverride();
   if (installedVersion !== null) program.version(installedVersion);
   program.hook("preAction", (_program, action) => session.configure(globalOptions(action)));
+  let named: Command | undefined;
   for (const add of [
     addLogin,
     addNodes,
@@ -46,9 +48,12 @@ export function build(session: Session): Command {
     addControllers,
     addServer,
     addLab,
-  ])
+  ]) {
     add(program, session);
-  for (const command of every(program)) {
+    named = program.commands.find((command) => command.name() === firstWord);
+    if (named) break;
+  }
+  for (const command of named ? [program, ...every(named)] : every(program)) {
     command.exitOverride().showHelpAfterError(whereToLook(command));
     for (const option of globals()) {
       if (command === program) command.addOption(option);

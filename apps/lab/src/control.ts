@@ -5,7 +5,7 @@
 import { chmod, rm } from "node:fs/promises";
 import { createServer, type Server, type Socket } from "node:net";
 import { createInterface } from "node:readline";
-import { z } from "zod";
+import * as z from "zod";
 import { errorText } from "./error-text.ts";
 import { linkNames } from "./topology.ts";
 

@@ -1,5 +1,5 @@
 /** Plans without the policies of all nodes: they grow with the square of the fleet, and no page shows them. */
-import { z } from "zod";
+import * as z from "zod";
 import type { PlanView } from "./context.ts";
 
 /** Left out: the whole plan, as the first release gave it. */

@@ -2,7 +2,7 @@
 import { type AuditFilter, auditOutcomes } from "@bulkhead/core/audit";
 import { type NameKind, nameProblem } from "@bulkhead/core/fleet";
 import { roleIds } from "@bulkhead/core/people";
-import { z } from "zod";
+import * as z from "zod";
 import { overridableRules } from "./context.ts";
 
 /** What a new node is called: the one rule for names. */

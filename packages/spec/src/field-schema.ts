@@ -1,6 +1,6 @@
 /** What core's tables of fields let a file say, for zod: type, range, default and description. */
 import type { Field, OwnName, ValuesOf } from "@bulkhead/core/fleet";
-import { z } from "zod";
+import * as z from "zod";
 import { absolutePath, cidr, hostName, networkInterface, nodeName, objectName } from "./schema-parts.ts";
 
 /** As they are read: defaults are filled in, and what has none is missing. */

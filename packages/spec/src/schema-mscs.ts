@@ -1,7 +1,7 @@
 /** An MSCS pair in the fleet file: nodes, networks, witness, fencing, groups. */
 import { networkOf, parseCidr } from "@bulkhead/core/fleet";
 import { groupFields, pairFields } from "@bulkhead/core/mscs";
-import { z } from "zod";
+import * as z from "zod";
 import { own, parameters, shapeOf } from "./field-schema.ts";
 import { cidr, guarded, name, nodeName, objectName } from "./schema-parts.ts";
 import { resource } from "./schema-resource.ts";

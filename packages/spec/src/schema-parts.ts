@@ -1,6 +1,6 @@
 /** The small schemas that both tiers use: names, addresses, interfaces, paths. */
 import { type NameKind, nameProblem, nameRules, parseCidr } from "@bulkhead/core/fleet";
-import { z } from "zod";
+import * as z from "zod";
 
 /** Names are keys, and appear in URLs, host names and CIB ids. */
 export const name = nameOf("cluster");

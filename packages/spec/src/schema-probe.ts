@@ -1,6 +1,6 @@
 /** Health probes of port rules, as the fleet file writes them. */
 import { probeFields } from "@bulkhead/core/wlbs";
-import { z } from "zod";
+import * as z from "zod";
 import { own, shapeOf } from "./field-schema.ts";
 import { absolutePath } from "./schema-parts.ts";
 

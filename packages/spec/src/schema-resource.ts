@@ -1,6 +1,6 @@
 /** Resources of a group in the fleet file: each type's own fields come from core's registry, so that they are described once. */
 import { type ResourceType, resourceFields, resourceTypes, restartFields } from "@bulkhead/core/mscs";
-import { z } from "zod";
+import * as z from "zod";
 import { own, shapeOf } from "./field-schema.ts";
 
 /** Every field may be left out; core's table has what holds then. */

@@ -1,7 +1,7 @@
 /** A WLBS cluster as the fleet file writes it. docs/fields.md has the ranges and defaults. */
 import { canonicalAddress } from "@bulkhead/core/fleet";
 import { clusterFields, hostFields, ruleFields } from "@bulkhead/core/wlbs";
-import { z } from "zod";
+import * as z from "zod";
 import { own, shapeOf } from "./field-schema.ts";
 import { cidr, guarded, name, networkInterface, nodeName } from "./schema-parts.ts";
 import { type FileProbe, probe } from "./schema-probe.ts";

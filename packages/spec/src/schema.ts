@@ -2,7 +2,7 @@
  * The fleet file as zod sees it. Strict: an unknown key is an error, because a misspelt
  * key that is silently ignored is a deployment that does something else than its author believes.
  */
-import { z } from "zod";
+import * as z from "zod";
 import { mscsCluster } from "./schema-mscs.ts";
 import { name } from "./schema-parts.ts";
 import { wlbsCluster } from "./schema-wlbs.ts";

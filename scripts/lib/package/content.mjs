@@ -5,7 +5,8 @@
 import fs from "node:fs";
 import path from "node:path";
 import { build } from "esbuild";
-import { bundleProgram, requireBanner } from "../../../apps/cli/build.mjs";
+import { bundleProgram } from "../../../apps/cli/build.mjs";
+import { requireBanner } from "../bundling.mjs";
 import { sources } from "../product.mjs";
 import { run } from "../run.mjs";
 import { root } from "../setup.mjs";
@@ -47,7 +48,7 @@ export async function layOut(directory, consoleDir = path.join(root, "apps/conso
     others: sources,
   });
   await addLab(directory);
-  fs.writeFileSync(path.join(directory, "third-party-licences.txt"), licences(inputs));
+  fs.writeFileSync(path.join(directory, "third-party-licences.txt"), licences(Object.values(inputs).flat()));
   writeManifest(directory);
   refuseOwnPlace(directory);
 }

@@ -1,6 +1,6 @@
 /** `alerts.*` and `incidents.*`: what went wrong in the fleet, and who is told of it. */
 import { contactKindIds } from "@bulkhead/core/contacts";
-import { z } from "zod";
+import * as z from "zod";
 import { labelInput, limitInput } from "../inputs.ts";
 import { needs, router } from "../trpc.ts";
 import { answered } from "./http-errors.ts";

@@ -1,6 +1,6 @@
 /** `audit.*`: the audit log as answers. Exports go over plain HTTP. */
 import { readTargetAddress, targetFormats } from "@bulkhead/core/audit";
-import { z } from "zod";
+import * as z from "zod";
 import { auditFilterInput, limitInput } from "../inputs.ts";
 import { needs, router } from "../trpc.ts";
 import { answered } from "./http-errors.ts";

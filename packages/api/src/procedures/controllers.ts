@@ -1,5 +1,5 @@
 /** `controllers.*`: the controllers that share this database. */
-import { z } from "zod";
+import * as z from "zod";
 import { needs, router } from "../trpc.ts";
 import { answered } from "./http-errors.ts";
 

@@ -1,6 +1,6 @@
 /** `deployments.*`: plans that are carried out. */
 import { tracked } from "@trpc/server";
-import { z } from "zod";
+import * as z from "zod";
 import { idInput, limitInput, overrideInput, resumeInput } from "../inputs.ts";
 import { needs, notFound, refuse, router } from "../trpc.ts";
 

@@ -1,6 +1,6 @@
 /** `fleet.*`: the live picture, with all nodes, clusters and pairs. */
 import { tracked } from "@trpc/server";
-import { z } from "zod";
+import * as z from "zod";
 import { nameInput, resumeInput } from "../inputs.ts";
 import { needs, router } from "../trpc.ts";
 

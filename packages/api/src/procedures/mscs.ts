@@ -1,6 +1,6 @@
 /** `mscs.*`: orders and questions to the pairs of the back tier. 404 for what a pair does not have, 409 for refusals. */
 import { mscsVerbs } from "@bulkhead/core/mscs";
-import { z } from "zod";
+import * as z from "zod";
 import { agentInput, idInput, limitInput, nameInput, objectInput } from "../inputs.ts";
 import { needs, notFound, router } from "../trpc.ts";
 import { answered } from "./http-errors.ts";

@@ -1,5 +1,5 @@
 /** `nodes.*`: machines of the fleet, and how they come in and go. */
-import { z } from "zod";
+import * as z from "zod";
 import { nameInput, nodeNameInput } from "../inputs.ts";
 import { needs, refuse, refuseInput, router } from "../trpc.ts";
 import { answered } from "./http-errors.ts";

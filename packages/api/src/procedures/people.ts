@@ -1,5 +1,5 @@
 /** `people.*`, `tokens.*`, `session.*`: who may do what, by password or by API token. */
-import { z } from "zod";
+import * as z from "zod";
 import { clustersInput, emailInput, idInput, labelInput, roleInput } from "../inputs.ts";
 import { withKnownClusters } from "../limits/known-clusters.ts";
 import { needs, router } from "../trpc.ts";

@@ -1,6 +1,6 @@
 /** `plans.*`, `intent.*`: what a fleet file would change, and the one that is in force. */
 import { fleetFileMax } from "@bulkhead/core/fleet";
-import { z } from "zod";
+import * as z from "zod";
 import { briefInput, planShown } from "../brief-plan.ts";
 import { idInput, limitInput, nameInput, overrideInput } from "../inputs.ts";
 import { needs, notFound, router } from "../trpc.ts";

@@ -1,5 +1,5 @@
 /** `setup.*`: for who cannot sign in yet. */
-import { z } from "zod";
+import * as z from "zod";
 import { emailInput, labelInput } from "../inputs.ts";
 import { publicProcedure, refuseInput, router } from "../trpc.ts";
 

@@ -1,6 +1,6 @@
 /** `signIn.*`: who must have a second factor, and single sign-on. */
 import { factorRules, providerDefaults } from "@bulkhead/core/people";
-import { z } from "zod";
+import * as z from "zod";
 import { clustersInput, labelInput, roleInput } from "../inputs.ts";
 import { withKnownClusters } from "../limits/known-clusters.ts";
 import { needs, router } from "../trpc.ts";

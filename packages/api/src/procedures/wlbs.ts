@@ -1,7 +1,7 @@
 /** `wlbs.*`, `clusters.*`: commands and questions to the hosts of the front tier. */
 import { ip2mac, renderIp2Mac, wlbsOrderVerbs, wlbsQuestionVerbs } from "@bulkhead/core/wlbs";
 import { TRPCError } from "@trpc/server";
-import { z } from "zod";
+import * as z from "zod";
 import { endpointInput, nameInput, ruleTargetInput } from "../inputs.ts";
 import { needs, router } from "../trpc.ts";
 import { answered } from "./http-errors.ts";

@@ -1,6 +1,6 @@
 /** `work.*`: planned work on a node, cluster or pair. */
 import { workMsMax } from "@bulkhead/core/incidents";
-import { z } from "zod";
+import * as z from "zod";
 import { labelInput, nameInput } from "../inputs.ts";
 import { needs, router } from "../trpc.ts";
 import { answered } from "./http-errors.ts";
