@@ -40,6 +40,8 @@ export function createPacemakerRunner(options: RunnerOptions) {
   return {
     /** The live view; a blind one, with the reason, when the engine does not answer. Never rejects. */
     read: sight.read,
+    /** The `read` that began last, whoever asked for it. */
+    newestRead: sight.newestRead,
     /** Like `read`, and asks Corosync again: links, votes and the witness. */
     readAll: sight.readAll,
     /** Compares the live CIB with the model. Rejects with `EngineError` while the engine is away. */

@@ -1,17 +1,19 @@
 /** Carries one plan out: step after step, until it is done, has come to nothing, or its time is over. */
 import { errorText } from "@bulkhead/core/fleet";
-import type { MscsAct } from "@bulkhead/core/mscs";
+import type { ClusterView, MscsAct } from "@bulkhead/core/mscs";
 import type { PacemakerRunner } from "@bulkhead/pacemaker";
 import { sleep, type Waiting } from "../wait.ts";
 import type { ActBoard } from "./act-store.ts";
 import type { ActPlan, ActStep } from "./plan.ts";
 
 const pollMs = 200;
+/** If the tracker has not looked after so many pauses, the order looks by itself. */
+const pausesMax = 3;
 /** A failure may be on its way to success: the engine tries again. So many looks in a row make it one. */
-const failedLooksLimit = 15;
+const failedLooksLimit = 9;
 
 export interface Carrying extends Waiting {
-  runner: Pick<PacemakerRunner, "read">;
+  runner: Pick<PacemakerRunner, "read" | "newestRead">;
   board: ActBoard;
 }
 
@@ -45,8 +47,7 @@ async function stepEnd(carrying: Carrying, doing: Doing): Promise<End> {
   try {
     await step.begin();
     if (step.progress === undefined) return { state: "done", message: step.done ?? step.text };
-    for (;;) {
-      const view = await carrying.runner.read();
+    for (let view = await carrying.runner.read(); ; view = await nextView(carrying)) {
       const { state, message } = await step.progress(view);
       const said = view.engineBlind ?? message;
       if (state === "done") return { state, message };
@@ -55,11 +56,21 @@ async function stepEnd(carrying: Carrying, doing: Doing): Promise<End> {
       if (carrying.isStopped()) return { state: "failed", message };
       if (carrying.clock.monotonicMs() >= endsAt) return late(doing, said);
       carrying.board.say(act.id, said);
-      await sleep(carrying.clock, pollMs);
     }
   } catch (error) {
     return { state: "failed", message: errorText(error) };
   }
+}
+
+/** Shares the tracker's next look: each look takes processor time from the move that it watches. */
+async function nextView({ runner, clock }: Carrying): Promise<ClusterView> {
+  const before = runner.newestRead();
+  for (let pause = 0; pause < pausesMax; pause += 1) {
+    await sleep(clock, pollMs);
+    const newest = runner.newestRead();
+    if (newest !== null && newest !== before) return newest;
+  }
+  return runner.read();
 }
 
 function late({ act, isTakenBack }: Doing, said: string): End {

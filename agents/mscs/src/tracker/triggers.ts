@@ -127,11 +127,18 @@ function createOutside(daemons: LookAtDaemons, policy: () => MscsPolicy | null):
   return async () => {
     const running = await daemons(daemonNames.filter((name) => isExpected(name, policy())));
     const witness = policy()?.witness === null ? null : await witnessState();
-    const now = JSON.stringify([running, ownAddresses(), witness]);
+    const now = JSON.stringify([running, fixedAddresses(policy()), witness]);
     const isChanged = before !== "" && now !== before;
     before = now;
     return { daemons: running, isChanged };
   };
+}
+
+/** An address that moves with its group says nothing about links or votes. */
+function fixedAddresses(policy: MscsPolicy | null): string[] {
+  const resources = policy?.groups.flatMap((group) => group.resources) ?? [];
+  const floating = resources.flatMap((resource) => (resource.type === "ipAddress" ? [resource.address] : []));
+  return ownAddresses().filter((address) => !floating.includes(address));
 }
 
 function isExpected(name: string, policy: MscsPolicy | null): boolean {

@@ -1,6 +1,6 @@
 /** What the view needs of a live CIB and crm_mon does not say. */
 import { canonicalAddress } from "@bulkhead/core/fleet";
-import { child, childrenNamed, type XmlElement } from "../xml.ts";
+import { child, childrenNamed, parseXml, type XmlElement } from "../xml.ts";
 import { movePrefix } from "./edit.ts";
 import { epochOf } from "./inspect.ts";
 
@@ -18,6 +18,25 @@ export interface CibFacts {
   fenceTargets: Record<string, string>;
   /** Addresses that resources of any kind let move between the nodes, canonical. */
   floating: string[];
+}
+
+/**
+ * Reads answers of `cibadmin --query`. During a move only their status section changes, and to parse all of each would take the processor
+ * from the move.
+ */
+export function cibFactsReader(): (text: string) => CibFacts {
+  let known: { configuration: string; facts: CibFacts } | null = null;
+  return (text) => {
+    const [start, end] = [text.indexOf("<configuration>"), text.lastIndexOf("</configuration>")];
+    if (start < 0 || end < start) return readCibFacts(parseXml(text, "cib"));
+    const [head, configuration] = [text.slice(0, start), text.slice(start, end)];
+    if (known?.configuration !== configuration)
+      known = {
+        configuration,
+        facts: readCibFacts(parseXml(`${head}${configuration}</configuration></cib>`, "cib")),
+      };
+    return { ...known.facts, epoch: epochOf(parseXml(`${head}</cib>`, "cib")) };
+  };
 }
 
 export function readCibFacts(cib: XmlElement): CibFacts {

@@ -14,12 +14,11 @@ import {
   toClusterView,
   type WitnessView,
 } from "@bulkhead/core/mscs";
-import { type CibFacts, readCibFacts } from "../cib/facts.ts";
+import { type CibFacts, cibFactsReader } from "../cib/facts.ts";
 import { type LinkState, readCfgTool } from "../corosync/cfgtool.ts";
 import { readQdeviceTool } from "../corosync/qdevice-tool.ts";
 import { type QuorumState, readQuorumTool } from "../corosync/quorum-tool.ts";
 import type { Execute } from "../machine/execute.ts";
-import { parseXml } from "../xml.ts";
 import { crmMonArguments, readCrmMon } from "./crm-mon.ts";
 import { createWholeReasons } from "./whole-reason.ts";
 
@@ -45,14 +44,23 @@ export function createSight(options: SightOptions) {
   let corosync: CorosyncFacts = { networks: [], witness: { votes: null, isTls: null, why: null } };
   let last: ClusterView | null = null;
 
-  async function read(): Promise<ClusterView> {
-    last = await readView({ ...options, wholeReasons }, corosync, last);
+  const readFacts = cibFactsReader();
+  let newest: Promise<ClusterView> | null = null;
+
+  async function look(): Promise<ClusterView> {
+    last = await readView({ ...options, wholeReasons, readFacts }, corosync, last);
     return last;
+  }
+
+  function read(): Promise<ClusterView> {
+    newest = look();
+    return newest;
   }
 
   return {
     /** The engine's state. A blind view, with the reason, when the engine does not answer. */
     read,
+    newestRead: (): Promise<ClusterView> | null => newest,
     /** Like `read`, and asks Corosync as well: links, votes and the witness. */
     async readAll() {
       corosync = await readCorosync(options);
@@ -67,7 +75,9 @@ async function readView(
     cluster,
     membership,
     wholeReasons,
+    readFacts,
   }: SightOptions & {
+    readFacts(text: string): CibFacts;
     wholeReasons: ReturnType<typeof createWholeReasons>;
   },
   corosync: CorosyncFacts,
@@ -75,7 +85,7 @@ async function readView(
 ): Promise<ClusterView> {
   try {
     const [cib, done] = await Promise.all([
-      readCib(run),
+      readCib(run, readFacts),
       run("crm_mon", crmMonArguments, { timeoutMs: limitMs, timeZone: "UTC" }),
     ]);
     if (done.code === null) throw new Error(`crm_mon did not end within ${limitMs / 1000} s`);
@@ -113,9 +123,9 @@ function blindReason(error: unknown): string {
   return `Pacemaker does not answer on this node; services may be running on unseen. ${message}`;
 }
 
-async function readCib(run: Execute): Promise<CibFacts> {
+async function readCib(run: Execute, readFacts: (text: string) => CibFacts): Promise<CibFacts> {
   const done = await run("cibadmin", ["--query"], { timeoutMs: limitMs }).catch(() => null);
-  return done?.code === 0 ? readCibFacts(parseXml(done.stdout, "cib")) : nothing;
+  return done?.code === 0 ? readFacts(done.stdout) : nothing;
 }
 
 async function readCorosync(options: SightOptions): Promise<CorosyncFacts> {

@@ -51,6 +51,10 @@ export class FakePacemakerRunner implements PacemakerRunner {
     return Promise.resolve(this.view);
   }
 
+  newestRead(): Promise<ClusterView> | null {
+    return this.read();
+  }
+
   readAll(): Promise<ClusterView> {
     return this.read();
   }
