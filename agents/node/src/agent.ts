@@ -152,7 +152,7 @@ export class Agent {
       inventoryPeriodMs: periods.inventoryMs,
       addresses: () => JSON.stringify(networkInterfaces()),
       readInventory: async () => {
-        const inventory = await system.inventory();
+        const inventory = await system.inventory({ isRoutine: true });
         return (await this.#foreign?.complete(inventory)) ?? inventory;
       },
       status: () => this.#keeper.status(),

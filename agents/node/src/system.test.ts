@@ -3,7 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { RunCommand } from "@bulkhead/runtime";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { createSystemReader, localAddresses, networkCards, seenServices } from "./system.ts";
+import { SeenServices } from "./seen-services.ts";
+import { createSystemReader, localAddresses, networkCards } from "./system.ts";
 
 let folder: string;
 beforeEach(() => {
@@ -28,7 +29,27 @@ function machine(answers: Record<string, string>): RunCommand {
   };
 }
 
+const seenServices = (run: RunCommand, procPath: string) => new SeenServices(run, { procPath }).read();
+
 describe("which daemons are on the machine", () => {
+  it("asks systemd for a decision, when a unit's link appears, and at every twelfth routine look", async () => {
+    const [routine, link] = [{ isRoutine: true }, join(folder, "corosync.service")];
+    const enabledLater = async () => {
+      const answers = { "systemctl is-enabled": "disabled\n" };
+      const services = new SeenServices(machine(answers), { procPath: folder, links: [link] });
+      expect(await services.read(routine)).toEqual([]);
+      answers["systemctl is-enabled"] = "enabled\n";
+      return services;
+    };
+    expect(await (await enabledLater()).read()).toEqual(["mscs"]);
+    const unlinked = await enabledLater();
+    for (let look = 1; look <= 13; look += 1)
+      expect(await unlinked.read(routine)).toEqual(look < 12 ? [] : ["mscs"]);
+    const linked = await enabledLater();
+    writeFileSync(link, "");
+    expect(await linked.read(routine)).toEqual(["mscs"]);
+  });
+
   it.each([
     ["nothing is installed", {}, []],
     [

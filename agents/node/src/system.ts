@@ -2,20 +2,19 @@
  * What the agent asks the machine about itself: identity, addresses, and which engine daemons are there. Only
  * questions; nothing here changes anything.
  */
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { hostname, networkInterfaces, release } from "node:os";
 import { understood } from "@bulkhead/core/fields";
-import { canonicalAddress, type Service } from "@bulkhead/core/fleet";
+import { canonicalAddress } from "@bulkhead/core/fleet";
 import type { FailedUpdate, InventoryReport } from "@bulkhead/protocol";
 import type { RunCommand } from "@bulkhead/runtime";
-
-const mscsUnits = ["corosync", "pacemaker"];
-const mscsProcesses = new Set(["corosync", "pacemakerd"]);
+import { SeenServices } from "./seen-services.ts";
 
 export interface SystemReader {
   /** Throws a sentence when the machine has no identity. */
   machineId(): string;
-  inventory(): Promise<InventoryReport>;
+  /** `isRoutine`: nothing is decided on this answer, so systemd is asked only if something may have changed. */
+  inventory(wish?: { isRoutine: boolean }): Promise<InventoryReport>;
 }
 
 export interface SystemReaderOptions {
@@ -29,9 +28,10 @@ export interface SystemReaderOptions {
 
 export function createSystemReader(options: SystemReaderOptions): SystemReader {
   const machineId = (): string => readMachineId(options.machineIdPath);
+  const services = new SeenServices(options.run);
   return {
     machineId,
-    inventory: async () => ({
+    inventory: async (wish) => ({
       machineId: machineId(),
       hostname: hostname(),
       agentVersion: options.agentVersion,
@@ -40,7 +40,7 @@ export function createSystemReader(options: SystemReaderOptions): SystemReader {
       cards: networkCards(),
       understands: [...understood],
       ...updates(options),
-      servicesSeen: await seenServices(options.run),
+      servicesSeen: await services.read(wish),
     }),
   };
 }
@@ -93,60 +93,4 @@ export function networkCards(procPath = "/proc"): string[] {
 
 function compare(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
-}
-
-/**
- * R3 looks at the machine, not at what we did: whoever enabled or started a daemon, it counts. The process list
- * is read besides, because a daemon started by hand is in no unit, and systemd may not answer.
- */
-export async function seenServices(run: RunCommand, procPath = "/proc"): Promise<Service[]> {
-  const [active, enabled, tables] = await Promise.all([
-    run("systemctl", ["is-active", ...mscsUnits]),
-    run("systemctl", ["is-enabled", ...mscsUnits]),
-    run("nft", ["list", "tables"]),
-  ]);
-  const hasMscs =
-    hasLine(active.stdout, /^(active|activating|reloading)$/) ||
-    hasLine(enabled.stdout, /^enabled(-runtime)?$/) ||
-    processes(procPath).some(({ name, isApart }) => mscsProcesses.has(name) && !isApart());
-  const hasWlbs = hasLine(tables.stdout, /^table \w+ bulkhead$/);
-  return [...(hasWlbs ? ["wlbs" as const] : []), ...(hasMscs ? ["mscs" as const] : [])];
-}
-
-interface ProcessView {
-  name: string;
-  /** In a network of its own (a container, a rehearsal): it does not touch this node's addresses. */
-  isApart(): boolean;
-}
-
-function processes(procPath: string): ProcessView[] {
-  return readdirSync(procPath)
-    .filter((entry) => /^\d+$/.test(entry))
-    .map((pid) => ({
-      name: orNull(() => readFileSync(`${procPath}/${pid}/comm`, "utf8").trim()) ?? "",
-      isApart: () => isOtherNetwork(procPath, pid),
-    }));
-}
-
-/**
- * Every network has files of its own below /proc/PID/net, and everybody may see their numbers; the plainer ns/net may only
- * be read with powers that the agent's unit does not have. Not able to look means not apart: the guard errs on the safe side.
- */
-function isOtherNetwork(procPath: string, pid: string): boolean {
-  const theirs = orNull(() => statSync(`${procPath}/${pid}/net/dev`).ino);
-  const ours = orNull(() => statSync(`${procPath}/self/net/dev`).ino);
-  return theirs !== null && ours !== null && theirs !== ours;
-}
-
-/** Processes end while they are looked at. */
-function orNull<T>(read: () => T): T | null {
-  try {
-    return read();
-  } catch {
-    return null;
-  }
-}
-
-function hasLine(text: string, form: RegExp): boolean {
-  return text.split("\n").some((line) => form.test(line.trim()));
 }

@@ -28,6 +28,7 @@ export class PacketRenewals {
   #loopback: Loopback | null = null;
   #gate: RenewalGate | null = null;
   #waiting: Waiting[] = [];
+  #rungs: number[] = [];
   #count = 0;
   #pause = 0;
 
@@ -50,7 +51,8 @@ export class PacketRenewals {
    */
   renew(plane: DataPlane, leaseMs: number): Promise<boolean | null> | null {
     const gate = this.#gate;
-    const ms = renewalRungs(plane).findLast((each) => each <= leaseMs);
+    if (this.#rungs.at(-1) !== Math.floor(plane.longestLeaseMs)) this.#rungs = renewalRungs(plane);
+    const ms = this.#rungs.findLast((each) => each <= leaseMs);
     if (!gate || ms === undefined) return null;
     if (this.#pause > 0) {
       this.#pause -= 1;

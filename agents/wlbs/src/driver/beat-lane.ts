@@ -144,7 +144,7 @@ export class BeatLane {
 
   /** Verifies what was kept; nothing is kept then. */
   takeKept(): Heard[] {
-    return this.#kept.take().flatMap((arrival) => this.#heardIn(arrival));
+    return this.#heardIn(this.#kept.take());
   }
 
   async close(): Promise<void> {
@@ -176,11 +176,11 @@ export class BeatLane {
 
   #read(): void {
     const readAt = this.#options.machine.now();
-    const arrivals = this.#unread.map((datagram) => ({ ...datagram, readAt }));
+    const arrivals = this.#unread.map(({ bytes, from }) => ({ bytes, from, readAt }));
     this.#unread = [];
     if (this.#closed) return;
     if (this.#keep(arrivals, readAt)) return this.#options.onKept();
-    const heard = [...this.takeKept(), ...arrivals.flatMap((arrival) => this.#heardIn(arrival))];
+    const heard = [...this.takeKept(), ...this.#heardIn(arrivals)];
     if (heard.length > 0) this.#options.onMessages(heard);
   }
 
@@ -199,14 +199,19 @@ export class BeatLane {
     return true;
   }
 
-  #heardIn(arrival: Arrival): Heard[] {
-    const message = this.#messageIn(arrival);
-    return message ? [{ message, heardAt: arrival.readAt }] : [];
+  #heardIn(arrivals: readonly Arrival[]): Heard[] {
+    const heard: Heard[] = [];
+    const wallMs = this.#wall.nowMs();
+    for (const arrival of arrivals) {
+      const message = this.#messageIn(arrival, wallMs);
+      if (message) heard.push({ message, heardAt: arrival.readAt });
+    }
+    return heard;
   }
 
   /** Null when it is refused, which is counted. */
-  #messageIn({ bytes, from }: Arrival): WlbsMessage | null {
-    const verdict = this.#codec?.decode(bytes, this.#wall.nowMs(), this.#hostId);
+  #messageIn({ bytes, from }: Arrival, wallMs: number): WlbsMessage | null {
+    const verdict = this.#codec?.decode(bytes, wallMs, this.#hostId);
     if (!verdict) return null;
     if (verdict.ok) this.#wall.heard();
     if (!verdict.ok) {

@@ -73,6 +73,7 @@ class Signer {
   /** The padded key, and behind it what is to be signed. */
   readonly #inner = Buffer.alloc(BLOCK_BYTES + HEARTBEAT_BYTES_MAX, INNER_PAD);
   readonly #outer = Buffer.alloc(BLOCK_BYTES + DIGEST_BYTES, OUTER_PAD);
+  readonly #mac = Buffer.alloc(MAC_BYTES);
 
   constructor(key: Buffer) {
     const short = key.length > BLOCK_BYTES ? hash("sha256", key, "buffer") : key;
@@ -82,12 +83,14 @@ class Signer {
     }
   }
 
-  /** At most `HEARTBEAT_BYTES_MAX` bytes. */
+  /** Of at most `HEARTBEAT_BYTES_MAX` bytes. Valid until the next call. */
   macOf(bytes: Uint8Array): Uint8Array {
     this.#inner.set(bytes, BLOCK_BYTES);
-    const inner = hash("sha256", this.#inner.subarray(0, BLOCK_BYTES + bytes.length), "buffer");
-    this.#outer.set(inner, BLOCK_BYTES);
-    return hash("sha256", this.#outer, "buffer").subarray(0, MAC_BYTES);
+    // As strings, digests stay on the heap; each buffer would be memory of its own to allocate and to free.
+    const inner = hash("sha256", this.#inner.subarray(0, BLOCK_BYTES + bytes.length), "binary");
+    this.#outer.write(inner, BLOCK_BYTES, "binary");
+    this.#mac.write(hash("sha256", this.#outer, "binary"), "binary");
+    return this.#mac;
   }
 }
 

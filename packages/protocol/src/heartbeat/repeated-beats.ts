@@ -79,8 +79,9 @@ export class Sayings {
 /** The same number of the same lives of hosts, whatever beats of theirs. */
 function acknowledgesSame({ bytes, acksBytes }: Said, datagram: Uint8Array): boolean {
   const at = bytes.length;
-  if (datagram.length !== at + acksBytes.length || acksBytes[0] !== datagram[at]) return false;
-  for (let ack = 1; ack < acksBytes.length; ack += ACK_BYTES)
+  const { length } = acksBytes;
+  if (datagram.length !== at + length || acksBytes[0] !== datagram[at]) return false;
+  for (let ack = 1; ack < length; ack += ACK_BYTES)
     for (let i = ack; i < ack + ACK_MEMBER_BYTES; i += 1) if (acksBytes[i] !== datagram[at + i]) return false;
   return true;
 }

@@ -5,7 +5,7 @@
  */
 import { sameView } from "../membership/epoch.ts";
 import { isAtRest } from "../membership/phases.ts";
-import type { EpochView, MemberId } from "../state/messages.ts";
+import type { MemberId } from "../state/messages.ts";
 import type { Peer } from "../state/other-hosts.ts";
 import { memberKey, timing, type WlbsState } from "../state/state.ts";
 import { deadlineAfter } from "./alarm.ts";
@@ -14,17 +14,6 @@ import { deadlineAfter } from "./alarm.ts";
 const READ_BEFORE_BEAT_MS = 2;
 /** Part of the period that is left of a lease when acknowledgements that are kept must renew it at the latest. */
 const LEASE_LEFT = 0.75;
-
-/** Of which views of ours those of others were found to be: beats that repeat each other carry the same object. */
-const known = new WeakMap<EpochView, EpochView>();
-
-function isView(ours: EpochView | null, theirs: EpochView): boolean {
-  if (ours === null) return false;
-  if (known.get(theirs) === ours) return true;
-  const isSame = sameView(ours, theirs);
-  if (isSame) known.set(theirs, ours);
-  return isSame;
-}
 
 interface Listener {
   readonly peer: Peer;
@@ -67,8 +56,12 @@ export class Rest {
     const listener = this.#listener(sender);
     if (!listener) return false;
     const { view } = listener.peer.beat;
+    const ours = this.#s.standing.view;
     listener.isWithUs ??=
-      view !== null && !this.#s.others.departed.has(memberKey(sender)) && isView(this.#s.standing.view, view);
+      view !== null &&
+      ours !== null &&
+      !this.#s.others.departed.has(memberKey(sender)) &&
+      sameView(ours, view);
     return listener.isWithUs;
   }
 

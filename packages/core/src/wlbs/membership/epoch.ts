@@ -14,6 +14,9 @@ export function sameEpoch(a: Epoch, b: Epoch): boolean {
   return a.counter === b.counter && a.coordinator === b.coordinator;
 }
 
+/** Lists that were found to be equal. None is ever edited, and beats that repeat each other carry the same one. */
+const knownSame = new WeakMap<EpochView["members"], EpochView["members"]>();
+
 function isSame(a: MemberId | undefined, b: MemberId | undefined): boolean {
   return a?.hostId === b?.hostId && a?.incarnation === b?.incarnation;
 }
@@ -24,9 +27,11 @@ function isSame(a: MemberId | undefined, b: MemberId | undefined): boolean {
  */
 export function sameView(a: EpochView, b: EpochView): boolean {
   if (!sameEpoch(a.epoch, b.epoch) || a.tableDigest !== b.tableDigest) return false;
+  if (knownSame.get(b.members) === a.members) return true;
   if (a.members.length !== b.members.length) return false;
   // Asked for every beat that is heard, so without a function for each member.
   for (let i = 0; i < a.members.length; i += 1) if (!isSame(a.members[i], b.members[i])) return false;
+  knownSame.set(b.members, a.members);
   return true;
 }
 
