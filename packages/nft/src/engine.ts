@@ -22,6 +22,7 @@ import { inletTexts } from "./ruleset/beats.ts";
 import { type HostFacts, isIpv6 } from "./ruleset/facts.ts";
 import { announcing } from "./ruleset/neighbours.ts";
 import { renderRuleset } from "./ruleset/render.ts";
+import { sieveProbe } from "./ruleset/sieve.ts";
 import { type Ruleset, tableName } from "./ruleset/table.ts";
 import { readConnections } from "./sockets.ts";
 import { Tables } from "./tables.ts";
@@ -33,6 +34,8 @@ const announceAgainMs = [200, 1_000];
 
 /** Installing everything anew takes tens of milliseconds on an idle machine. */
 const installLimitMs = 5_000;
+
+type Abilities = Pick<HostFacts, "hasEgress" | "hasInlet" | "hasSieve">;
 
 /** What a plane changes on interfaces. */
 interface PresenceChange {
@@ -64,7 +67,7 @@ export class NftEngine implements DataPlaneEngine {
   #presence: PresenceItem[] | undefined;
   #facts: HostFacts | null = null;
   /** What the kernel can do; null = not asked yet. */
-  #abilities: Pick<HostFacts, "hasEgress" | "hasInlet"> | null = null;
+  #abilities: Abilities | null = null;
   #timers: NodeJS.Timeout[] = [];
   /** Installs and removals go one after the other; lease renewals overtake them. */
   #queue: Promise<unknown> = Promise.resolve();
@@ -279,16 +282,17 @@ function addressesOf(items: readonly PresenceItem[]): string[] {
 const isMulticast = (ipv4: string): boolean => Number(ipv4.split(".")[0]) >= 224;
 
 /** Kernels before 5.16 have no hook for frames on their way out, and small ones no module that copies frames. */
-async function readAbilities(plane: DataPlane): Promise<Pick<HostFacts, "hasEgress" | "hasInlet">> {
-  const isAccepted = async (lines: string[]): Promise<boolean> => {
-    const script = `table netdev ${tableName}_probe { chain probe { ${lines.join("; ")}; }; }`;
+async function readAbilities(plane: DataPlane): Promise<Abilities> {
+  const isAccepted = async (lines: string[], sets = ""): Promise<boolean> => {
+    const script = `table netdev ${tableName}_probe { ${sets} chain probe { ${lines.join("; ")}; }; }`;
     return (await runTool("nft", ["-c", script])).status === 0;
   };
-  const [hasEgress, hasInlet] = await Promise.all([
+  const [hasEgress, hasInlet, hasSieve] = await Promise.all([
     isAccepted([`type filter hook egress device "${plane.interface}" priority 0`]),
     isAccepted(Object.values(inletTexts(plane))),
+    isAccepted([sieveProbe.rule], `${sieveProbe.set};`),
   ]);
-  return { hasEgress, hasInlet };
+  return { hasEgress, hasInlet, hasSieve };
 }
 
 /** By which MAC this host answers for the VIPs; in direct mode only the front does, by its own. */

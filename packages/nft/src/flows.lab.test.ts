@@ -1,5 +1,5 @@
 /** Which host takes what: rules with distributions of their own, traffic without a rule, VPN, ICMP, fragments, extended affinity. */
-import { type DataPlane, MARK, type Observation, type PlaneRule } from "@bulkhead/core/wlbs";
+import { bucketOf, type DataPlane, MARK, type Observation, type PlaneRule } from "@bulkhead/core/wlbs";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { allOwned, planeRule, planeTable, samplePlane } from "./testing/planes.ts";
 import {
@@ -92,6 +92,32 @@ describe.skipIf(!canBuildSegments())("two hosts", () => {
       true,
     ]);
   });
+
+  test.each(["single", "none", "network"] as const)(
+    "the sieve finds the bucket that core finds, affinity %s",
+    async (affinity) => {
+      // A SYN from port 40000 to port 80.
+      const syn = { protocol: 6, payload: "9c40005000000001000000005002ffff00000000" };
+      for (const [vip, address] of [
+        [vip4, client.ipv4],
+        [vip6, client.ipv6],
+      ] as const) {
+        const own = bucketOf(affinity, { address, port: 40_000 }, samplePlane().hashSeed);
+        // Host 1 has one bucket, in a bitmap; host 2 has all others, in a hash table.
+        for (const only of [own, own ^ 0x100]) {
+          await put((host) => ({
+            rules: [planeRule({ affinity })],
+            tables: [
+              planeTable((bucket) => ((bucket === only) === (host === 1) ? MARK.owned : MARK.foreign)),
+            ],
+          }));
+          const taken = await accepted(hosts, "tcp sport 40000", () => sendRaw(client, vip, syn));
+          expect(taken, vip).toEqual(only === own ? [1, 0] : [0, 1]);
+        }
+      }
+      expect(hosts[0]!.sh("nft list chain netdev bulkhead in")).toContain("@few0");
+    },
+  );
 
   test("a disabled rule ends open connections too", async () => {
     const rule = (table: number | null): Partial<DataPlane> => ({

@@ -13,6 +13,8 @@ export interface HostFacts {
   hasEgress: boolean;
   /** nft and the kernel can copy heartbeats to loopback. */
   hasInlet: boolean;
+  /** nft accepts the rules of `sieve.ts`. */
+  hasSieve: boolean;
   /** How packets renew the lease; null = they do not. */
   renewal: RenewalGate | null;
 }

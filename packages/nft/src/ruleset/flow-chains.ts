@@ -78,10 +78,12 @@ function foreignLines(ground: Ground, flow: Flow, { kept, index }: TableShape): 
   return [`${isForeign}${foreignText(ground, flow)}`];
 }
 
+/** Does the bucket alone decide? */
+export const isPlain = ({ plane }: Ground, { rule }: Flow): boolean => !rule?.sticky && !plane.isFront;
+
 /** Dropped at once where nothing else is to be looked at. */
 function foreignText(ground: Ground, flow: Flow): string {
-  const isPlain = !flow.rule?.sticky && !ground.plane.isFront;
-  return isPlain ? dropText(ground, flow) : `goto ${foreignChain(ground, flow)}`;
+  return isPlain(ground, flow) ? dropText(ground, flow) : `goto ${foreignChain(ground, flow)}`;
 }
 
 export function dropText(ground: Ground, flow: Flow): string {
@@ -101,7 +103,8 @@ function foreignChain(ground: Ground, flow: Flow): string {
   return name;
 }
 
-function keptLines(ground: Ground, flow: Flow, { draining, index }: TableShape): string[] {
+/** For packets whose bucket is not foreign. */
+export function keptLines(ground: Ground, flow: Flow, { draining, index }: TableShape): string[] {
   const elsewhere = ground.plane.isFront ? [] : elsewhereLines(ground, flow);
   if (draining === "all") return [...elsewhere, `goto ${drainingChain(ground, flow)}`];
   const isDraining = `${bucketText(ground, flow)} @draining${index}`;

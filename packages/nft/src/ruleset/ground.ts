@@ -133,8 +133,11 @@ export function clientKey(affinity: Affinity, ofIpv6: boolean): string {
 
 /** Bucket of a packet, or its group when `count` is smaller: the hash is scaled, so groups are runs of buckets. */
 export function bucketText(ground: Ground, { isIpv6: ofIpv6, rule }: Flow, count = 4096): string {
-  const seed = `0x${ground.plane.hashSeed.toString(16).padStart(8, "0")}`;
-  return `jhash ${hashInput(rule?.affinity ?? "single", ofIpv6)} mod ${count} seed ${seed}`;
+  return hashText(hashInput(rule?.affinity ?? "single", ofIpv6), ground.plane.hashSeed, count);
+}
+
+export function hashText(input: string, seed: number, count = 4096): string {
+  return `jhash ${input} mod ${count} seed 0x${seed.toString(16).padStart(8, "0")}`;
 }
 
 /** One value as it is, several as a set. */

@@ -9,6 +9,7 @@ import { countText, flowOf, type Ground, type Target, targetsOf } from "./ground
 import { neighbourLines } from "./neighbours.ts";
 import { controlRule, portChain } from "./ports.ts";
 import { probeLines } from "./probes.ts";
+import { sieveLines } from "./sieve.ts";
 
 /** Up to so many virtual IPs are compared one by one. */
 const comparedMax = 4;
@@ -19,7 +20,7 @@ export function renderIngress(ground: Ground): void {
   const targets = targetsOf(plane);
   for (const vip of targets) declareTarget(ground, vip);
   const others = [...beatLines(ground), ...probeLines(ground), ...neighbourLines(ground)];
-  netdev.chain("in", [...dispatchLines(targets), ...others], hook);
+  netdev.chain("in", [...sieveLines(ground, targets), ...dispatchLines(targets), ...others], hook);
 }
 
 /** Address -> chain of the target. */

@@ -10,14 +10,13 @@ export interface TableShape {
   draining: "all" | "some" | "none";
 }
 
-/** Buckets; their type makes nft take the result of `jhash` as a key. With a size the kernel takes its fastest kind of set. */
+/** Buckets; their type makes nft take the result of `jhash` as a key. With a size the kernel takes its fastest kind of hash table. */
 const bucketSpec = `{ typeof symhash mod ${BUCKET_COUNT}; size ${BUCKET_COUNT}; }`;
 
 /** Declares the sets that rules on this table look up. */
 export function declareTable(ground: Ground, index: number): TableShape {
-  const table = ground.plane.tables[index];
-  if (!table) throw new Error(`The data plane has no table ${index}.`);
-  const kept = bucketsWith(table, (mark) => mark !== MARK.foreign);
+  const table = tableAt(ground, index);
+  const kept = keptBuckets(ground, index);
   const draining = bucketsWith(table, (mark) => mark === MARK.draining);
   const all = table.marks.length;
   const extent = (count: number): TableShape["kept"] =>
@@ -36,6 +35,17 @@ export function declareTable(ground: Ground, index: number): TableShape {
     });
   }
   return shape;
+}
+
+/** Those that are not foreign. */
+export function keptBuckets(ground: Ground, index: number): number[] {
+  return bucketsWith(tableAt(ground, index), (mark) => mark !== MARK.foreign);
+}
+
+function tableAt({ plane }: Ground, index: number): PlaneTable {
+  const table = plane.tables[index];
+  if (!table) throw new Error(`The data plane has no table ${index}.`);
+  return table;
 }
 
 /** Declares a set of buckets for any other purpose. */

@@ -1,7 +1,7 @@
 /** Port -> rule on virtual IPs that share their rules. Pure. */
 import type { PlaneRule } from "@bulkhead/core/wlbs";
 import { flowChain } from "./flow-chains.ts";
-import { flowOf, type Ground, rulesOn, type Target } from "./ground.ts";
+import { type Flow, flowOf, type Ground, rulesOn, type Target } from "./ground.ts";
 
 /** Up to so many rules are compared one by one, which is cheaper than a look into a set of ranges. */
 const comparedMax = 8;
@@ -11,25 +11,30 @@ const lastPort = 65_535;
 interface PortRange {
   start: number;
   end: number;
+  flow: Flow;
   chain: string;
 }
 
 /** The chain to go to with a packet of a protocol that has ports. */
 export function portChain(ground: Ground, vip: Target, protocol: "tcp" | "udp"): string {
   const unruled = flowChain(ground, flowOf(ground.plane, vip, null));
-  const ranges = disjoint(
-    rulesOn(vip, protocol).map((rule) => ({
-      start: rule.startPort,
-      end: rule.endPort,
-      chain: flowChain(ground, flowOf(ground.plane, vip, rule)),
-    })),
-  );
+  const ranges = portRanges(ground, vip, protocol);
   const [only] = ranges;
   if (!only) return unruled;
   if (only.start === 0 && only.end === lastPort) return only.chain;
   const name = `${protocol}_t${vip.index}`;
   ground.netdev.chain(name, [...rangeLines(ranges), `goto ${unruled}`]);
   return name;
+}
+
+/** No two of them overlap. */
+export function portRanges(ground: Ground, vip: Target, protocol: "tcp" | "udp"): PortRange[] {
+  return disjoint(
+    rulesOn(vip, protocol).map((rule) => {
+      const flow = flowOf(ground.plane, vip, rule);
+      return { start: rule.startPort, end: rule.endPort, flow, chain: flowChain(ground, flow) };
+    }),
+  );
 }
 
 function rangeLines(ranges: readonly PortRange[]): string[] {

@@ -25,6 +25,7 @@ export const plainFacts: HostFacts = {
   ipv4: null,
   hasEgress: true,
   hasInlet: true,
+  hasSieve: true,
   renewal: { port: 40_000, secret: "0123456789abcdef" },
 };
 

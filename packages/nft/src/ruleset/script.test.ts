@@ -7,10 +7,10 @@ import { variants } from "../testing/variants.ts";
 import { plainFacts, renderRuleset } from "./render.ts";
 import { scriptFor } from "./script.ts";
 
-const owning = (count: number) =>
+const owning = (count: number, hasSieve = false) =>
   renderRuleset(
     samplePlane({ tables: [planeTable((bucket) => (bucket < count ? MARK.owned : MARK.foreign))] }),
-    plainFacts,
+    { ...plainFacts, hasSieve },
   );
 
 test("nothing changes, nothing is said", () => {
@@ -20,6 +20,13 @@ test("nothing changes, nothing is said", () => {
 test("buckets that come and go are told one by one", () => {
   expect(scriptFor(owning(100), owning(102))).toEqual(["add element netdev bulkhead kept0 { 100, 101 }"]);
   expect(scriptFor(owning(102), owning(100))).toEqual(["delete element netdev bulkhead kept0 { 100, 101 }"]);
+});
+
+test("the sieve's bitmap changes in the same transaction", () => {
+  expect(scriptFor(owning(100, true), owning(102, true))).toEqual([
+    "add element netdev bulkhead kept0 { 100, 101 }",
+    "add element netdev bulkhead few0 { 100, 101 }",
+  ]);
 });
 
 test("where most changes the set is filled anew", () => {

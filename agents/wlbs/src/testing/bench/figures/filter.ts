@@ -6,7 +6,7 @@ import { inside } from "../../tree.ts";
 import { backlogDrops } from "../facts.ts";
 import type { Context, Figure } from "../figure.ts";
 import { filterMac, filterRuleset, filterVip, foreignClients } from "../ruleset.ts";
-import { addPlace, buildSwitch, type Place, type Program, removePlace, startReady } from "../wires.ts";
+import { addPlace, buildSwitch, type Place, type Program, startReady } from "../wires.ts";
 
 const hostCount = 16;
 const frameCount = 4096;
@@ -24,14 +24,11 @@ const cluster = [
 interface Contender {
   name: string;
   install(host: Place): void;
-  remove(host: Place): void;
 }
 
-const flush = (host: Place): string => inside(host, "nft flush ruleset");
 const byNft = (name: string, script: string): Contender => ({
   name,
   install: (host) => void inside(host, "nft -f -", script),
-  remove: flush,
 });
 
 /** Where the kernel still has them, the older iptables are the faster ones; xt_cluster shall have the better of both. */
@@ -39,16 +36,16 @@ function iptablesOf(host: Place): string {
   return inside(host, "iptables-legacy -S >/dev/null 2>&1 && echo iptables-legacy || echo iptables").trim();
 }
 
-function contenders(iptables: string): Contender[] {
-  const command = (rule: string): string => `${iptables} -w -t mangle -A PREROUTING -i eth0 ${rule}`;
+function contenders(): Contender[] {
+  const commands = (iptables: string): string =>
+    cluster.map((rule) => `${iptables} -w -t mangle -A PREROUTING -i eth0 ${rule}`).join(" && ");
   return [
     byNft("plain", plainDrop),
     byNft("single", filterRuleset("single")),
     byNft("none", filterRuleset("none")),
     {
       name: "xt_cluster",
-      install: (host) => void inside(host, cluster.map(command).join(" && ")),
-      remove: (host) => void inside(host, `${iptables} -w -t mangle -F; nft flush ruleset`),
+      install: (host) => void inside(host, commands(iptablesOf(host))),
     },
   ];
 }
@@ -65,23 +62,40 @@ async function measure(flood: Program, seconds: number): Promise<number> {
   return (sent * hostCount) / cpuS / 1000;
 }
 
-async function rounds(context: Context, hosts: Place[], flood: Program): Promise<Map<string, number[]>> {
-  const all = contenders(hosts[0] ? iptablesOf(hosts[0]) : "iptables");
-  const results = new Map<string, number[]>(all.map(({ name }) => [name, []]));
-  const count = context.isQuick ? 3 : 7;
+/** A switch with its hosts and its sender. They end with the figure's namespaces. */
+async function startSegment({ install }: Contender, number: number): Promise<Program> {
+  const bridge = `br-filter-${number}`;
+  buildSwitch(bridge);
+  for (let host = 1; host <= hostCount; host += 1)
+    install(await addPlace(`f${number}-host-${host}`, [], bridge));
+  const clients = foreignClients(frameCount).map(({ address, port }) => `${address} ${port}`);
+  const words = ["eth0", filterMac, filterVip, "80", clients.join(",")];
+  return startReady(await addPlace(`f${number}-sender`, [], bridge), [
+    "taskset",
+    "-c",
+    "0",
+    "python3",
+    sender,
+    ...words,
+  ]);
+}
+
+/** Many short rounds: the speed of a shared machine changes from one second to the next. */
+async function rounds(context: Context): Promise<Map<string, number[]>> {
+  const segments = [];
+  for (const [number, contender] of contenders().entries())
+    segments.push({
+      name: contender.name,
+      flood: await startSegment(contender, number),
+      speeds: [] as number[],
+    });
+  const count = context.isQuick ? 40 : 120;
   for (let round = 1; round <= count; round += 1) {
-    for (const { name, install, remove } of all) {
-      hosts.forEach(install);
-      await measure(flood, 0.2);
-      const speed = await measure(flood, context.isQuick ? 1 : 2);
-      results.get(name)?.push(speed);
-      hosts.forEach(remove);
-    }
-    context.tell(
-      `round ${round} of ${count}: ${[...results].map(([name, v]) => `${name} ${Math.round(v.at(-1) ?? 0)}`).join(", ")}`,
-    );
+    for (const { flood, speeds } of segments) speeds.push(await measure(flood, 0.05));
+    const last = segments.map(({ name, speeds }) => `${name} ${Math.round(speeds.at(-1) ?? 0)}`);
+    if (round % 20 === 0) context.tell(`round ${round} of ${count}: ${last.join(", ")}`);
   }
-  return results;
+  return new Map(segments.map(({ name, speeds }) => [name, speeds]));
 }
 
 const note =
@@ -106,21 +120,21 @@ function rowsOf(results: Map<string, number[]>): Row[] {
       ...single,
       what: "foreign frames dropped, affinity single",
       against: plain,
-      goal: { atLeast: 0.85 },
+      goal: { atLeast: 0.9 },
       bound: { atLeast: 0.75 },
     },
     {
       ...none,
       what: "foreign frames dropped, affinity none",
       against: plain,
-      goal: { atLeast: 0.75 },
+      goal: { atLeast: 0.9 },
       bound: { atLeast: 0.6 },
     },
     {
       ...single,
       what: "the same split, affinity single",
       against: { name: "xt_cluster", values: sample("xt_cluster") },
-      goal: { atLeast: 1.4 },
+      goal: { atLeast: 1.5 },
       bound: { atLeast: 1.2 },
     },
   ];
@@ -133,28 +147,5 @@ export const filter: Figure = {
     { program: "python3", package: "python3" },
     { program: "iptables", package: "iptables" },
   ],
-  async run(context) {
-    buildSwitch("br-filter");
-    const names = Array.from({ length: hostCount }, (_, index) => `f-host-${index + 1}`);
-    const hosts = await Promise.all(names.map((name) => addPlace(name, [], "br-filter")));
-    const client = await addPlace("f-sender", [], "br-filter");
-    const clients = foreignClients(frameCount).map(({ address, port }) => `${address} ${port}`);
-    const argv = [
-      "taskset",
-      "-c",
-      "0",
-      "python3",
-      sender,
-      "eth0",
-      filterMac,
-      filterVip,
-      "80",
-      clients.join(","),
-    ];
-    const flood = await startReady(client, argv);
-    const results = await rounds(context, hosts, flood);
-    flood.kill("SIGKILL");
-    [...hosts, client].forEach(removePlace);
-    return rowsOf(results);
-  },
+  run: async (context) => rowsOf(await rounds(context)),
 };

@@ -1,0 +1,75 @@
+/**
+ * Most frames that a host sees belong to other hosts. For the usual few TCP ports, the first rule that sees such a frame drops it, and the
+ * host's own frames skip three chains. Those chains would decide and count the same, so the sieve can be left out. Pure.
+ */
+import { BUCKET_COUNT } from "@bulkhead/core/wlbs";
+import { dropText, isPlain, keptLines } from "./flow-chains.ts";
+import { bucketText, type Flow, type Ground, hashText, type Target } from "./ground.ts";
+import { declareTable, keptBuckets } from "./marks.ts";
+import { portRanges, portText } from "./ports.ts";
+
+/** Pairs of address and port range. Every other frame is compared with them all. */
+const matchesMax = 4;
+
+/**
+ * For a key of 16 bits the kernel takes a bitmap, its fastest set. It reads the first two bytes of the hash, which on x86-64 and arm64 are
+ * the low ones. The time to fill it grows with the square of its elements, so it is only for hosts that keep an eighth or less.
+ */
+const bitmap = { spec: "{ typeof ct zone; }", bucketsMax: BUCKET_COUNT / 8 } as const;
+
+/** `ip saddr` and the port, without the call by which nft would check the frame's protocol once more. */
+const rawClient = { single: "@nh,96,32", none: "@nh,96,32 . th sport" } as const;
+
+/** For `nft -c`: what of the sieve an nft may not know. */
+export const sieveProbe = {
+  set: `set few ${bitmap.spec}`,
+  rule: `${hashText(rawClient.none, 1)} != @few drop`,
+} as const;
+
+export function sieveLines(ground: Ground, targets: readonly Target[]): string[] {
+  // In direct mode a host gets hardly any frames but its own.
+  if (!ground.facts.hasSieve || ground.plane.mode === "direct") return [];
+  const matches = targets.slice(0, matchesMax).flatMap((target) =>
+    portRanges(ground, target, "tcp").flatMap((range) => {
+      const { flow } = range;
+      const table = flow.rule?.table ?? null;
+      if (table === null || !isPlain(ground, flow)) return [];
+      return target.addresses.map((address) => ({
+        flow,
+        table,
+        match: matchText(flow, address, portText(range)),
+      }));
+    }),
+  );
+  const [drops, others]: [string[], string[]] = [[], []];
+  for (const { flow, table, match } of matches.slice(0, matchesMax)) {
+    const shape = declareTable(ground, table);
+    const isForeign = shape.kept === "some" ? `${foreignText(ground, flow, table)} ` : "";
+    if (shape.kept !== "all") drops.push(`${match} ${isForeign}${dropText(ground, flow)}`);
+    if (shape.kept !== "none")
+      others.push(...keptLines(ground, flow, shape).map((line) => `${match} ${line}`));
+  }
+  return [...drops, ...others];
+}
+
+/**
+ * For IPv4 only aligned loads, which the kernel does without a call: destination, TCP, port, and "don't fragment" at offset 0, as nearly all
+ * TCP has it. No check of the frame's protocol: `th` matches only in IP, and in IPv6 these bytes would mean next header 64 and hop limit 0.
+ */
+function matchText({ isIpv6 }: Flow, address: string, ports: string): string {
+  if (isIpv6) return `ip6 daddr ${address} th dport ${ports} @nh,48,8 6`;
+  const destination = Buffer.from(address.split(".").map(Number)).toString("hex");
+  return `@nh,128,32 0x${destination} @nh,72,8 6 th dport ${ports} @nh,48,16 0x4000`;
+}
+
+function foreignText(ground: Ground, flow: Flow, table: number): string {
+  const affinity = flow.rule?.affinity ?? "single";
+  const bucket =
+    flow.isIpv6 || affinity === "network"
+      ? bucketText(ground, flow)
+      : hashText(rawClient[affinity], ground.plane.hashSeed);
+  const kept = keptBuckets(ground, table);
+  if (kept.length > bitmap.bucketsMax) return `${bucket} != @kept${table}`;
+  ground.netdev.set({ kind: "set", name: `few${table}`, spec: bitmap.spec, elements: kept.map(String) });
+  return `${bucket} != @few${table}`;
+}
