@@ -46,7 +46,8 @@ export function inletTexts({
 }: Pick<DataPlane, "dedicatedIp" | "heartbeatPort">): { copied: string; readdressed: string } {
   const { group, port } = inletOf(heartbeatPort);
   const isBeat = `ip daddr ${dedicatedIp} udp dport ${heartbeatPort}`;
-  const changes = `udp sport set @nh,112,16 ip saddr set 0.0.0.0 ip daddr set ${group} udp dport set ${port}`;
+  // nft 1.1 refuses raw bytes as the value of a port, so both ports are written at once. That breaks the UDP checksum; 0 means none.
+  const changes = `@th,0,32 set @nh,112,32 ip saddr set 0.0.0.0 ip daddr set ${group} udp dport set ${port} @th,48,16 set 0`;
   const near = `${dedicatedIp.split(".").slice(0, 2).join(".")}.0.0/16`;
   return {
     copied: `${isBeat} ip saddr ${near} dup to "lo"`,
