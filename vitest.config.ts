@@ -19,6 +19,8 @@ export default defineConfig({
     // Wide, because a machine that does other work is no failure: a test that waits says itself for what and how long.
     testTimeout: 60_000,
     hookTimeout: 120_000,
+    // Node runs the source itself, as it does in the product.
+    experimental: { viteModuleRunner: false, nodeLoader: false },
     setupFiles: ["scripts/lib/seeded.mjs"],
     // Files that share a process load what they import once. Vitest starts with the first name of the alphabet.
     projects: [

@@ -56,6 +56,7 @@ async function main() {
   fs.chmodSync(work, 0o755);
   // Agents, command lines and controllers are started hundreds of times: Node compiles their code once.
   process.env.NODE_COMPILE_CACHE ??= path.join(work, "compiled");
+  process.env.BULKHEAD_TEST_DATABASE = path.join(work, "database");
   say("\nBulkhead: tests\n");
   await setUpPackages();
   await setUpControllerBuilds();
@@ -71,8 +72,12 @@ async function main() {
   if (parts.has("unit"))
     await vitest("Unit, simulation, database and namespace tests", "vitest.config.ts", long ? longer : {});
   await built;
-  if (parts.has("machines")) await machines(check, long);
-  if (parts.has("lab") || parts.has("browser")) await onRunningSystem(parts, check);
+  // Both mostly wait, so they run side by side. The long stories need the whole machine.
+  const onOwnMachines = parts.has("machines") ? machines(check, long) : null;
+  if (long) await onOwnMachines;
+  const onLab = parts.has("lab") || parts.has("browser") ? onRunningSystem(parts, check) : null;
+  for (const end of await Promise.allSettled([onOwnMachines, onLab]))
+    if (end.status === "rejected") throw end.reason;
   if (!keep) fs.rmSync(work, { recursive: true, force: true });
 }
 
@@ -122,8 +127,7 @@ async function tool(name, file, args) {
 
 /** Runs a Vitest configuration; its output is shown as it comes, its report is counted. */
 async function vitest(name, config, env = {}) {
-  const file = path.join(work, "vitest.json");
-  fs.rmSync(file, { force: true });
+  const file = path.join(fs.mkdtempSync(path.join(work, "vitest-")), "report.json");
   const args = [
     path.join(root, "node_modules/vitest/vitest.mjs"),
     "run",

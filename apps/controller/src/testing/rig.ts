@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { AppRouter, DeploymentView } from "@bulkhead/api";
 import type { Refusal } from "@bulkhead/core/fleet";
+import { copyReadyDatabase } from "@bulkhead/db/testing/ready-made";
 import { type Logger, silentLogger, systemClock } from "@bulkhead/runtime";
 import type { inferRouterOutputs } from "@trpc/server";
 import superjson, { type SuperJSONResult } from "superjson";
@@ -44,6 +45,7 @@ export async function startRig(log: Logger = silentLogger, databaseUrl: string |
   const dataDir = await mkdtemp(join(tmpdir(), "bulkhead-ctl-"));
   // Open to the account that Postgres runs as when we are root: then the data lies here and goes with the rest.
   await chmod(dataDir, 0o755);
+  if (databaseUrl === null) await copyReadyDatabase(dataDir);
   const start = () => startOn(dataDir, { log, databaseUrl });
   const controller = await start().catch(async (error: unknown) => {
     await rm(dataDir, { recursive: true, force: true });

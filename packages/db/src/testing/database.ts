@@ -8,6 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import pg from "pg";
 import { type Db, migrate, openDatabase, prepareRuntimeRole, startEmbeddedPostgres } from "../index.ts";
+import { copyReadyDatabase } from "./ready-made.ts";
 
 export interface TestDatabase {
   /** As the owner. */
@@ -36,6 +37,7 @@ export async function startTestServer(
   const directory = mkdtempSync(join(tmpdir(), "bulkhead-db-"));
   // Open to the account that Postgres runs as when we are root: then the data lies here and not elsewhere.
   chmodSync(directory, 0o755);
+  await copyReadyDatabase(directory);
   const secretsDir = join(directory, "secrets");
   const server = await startEmbeddedPostgres({
     dataDir: join(directory, "postgres"),

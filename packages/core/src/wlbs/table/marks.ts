@@ -10,9 +10,12 @@ export interface Marks {
 }
 
 function marksOf(marks: Uint8Array): Marks {
-  const counts = [0, 0, 0];
-  for (const mark of marks) counts[mark] = (counts[mark] ?? 0) + 1;
-  return { marks, owned: counts[MARK.owned] ?? 0, draining: counts[MARK.draining] ?? 0 };
+  let [owned, draining] = [0, 0];
+  for (let bucket = 0; bucket < BUCKET_COUNT; bucket += 1) {
+    if (marks[bucket] === MARK.owned) owned += 1;
+    else if (marks[bucket] === MARK.draining) draining += 1;
+  }
+  return { marks, owned, draining };
 }
 
 const uniform = (mark: number): Marks => marksOf(new Uint8Array(BUCKET_COUNT).fill(mark));
@@ -23,7 +26,9 @@ export const ALL_FOREIGN = uniform(MARK.foreign);
 function sameMarks(a: Marks, b: Marks): boolean {
   if (a === b) return true;
   if (a.owned !== b.owned || a.draining !== b.draining) return false;
-  return a.marks.every((mark, bucket) => mark === b.marks[bucket]);
+  for (let bucket = 0; bucket < BUCKET_COUNT; bucket += 1)
+    if (a.marks[bucket] !== b.marks[bucket]) return false;
+  return true;
 }
 
 /**
@@ -44,7 +49,11 @@ export function mapMarks<With>(
     made.set(before, ofMarks);
     const done = ofMarks.get(given);
     if (done) return done;
-    const after = marksOf(before.marks.map((mark, bucket) => change(mark, bucket, given)));
+    // Plain loops: V8 does not inline the callbacks of a typed array, and a takeover waits for this.
+    const marks = new Uint8Array(BUCKET_COUNT);
+    for (let bucket = 0; bucket < BUCKET_COUNT; bucket += 1)
+      marks[bucket] = change(before.marks[bucket] ?? MARK.foreign, bucket, given);
+    const after = marksOf(marks);
     const kept = [before, ...known].find((other) => sameMarks(other, after)) ?? after;
     const one = known.find((other) => sameMarks(other, kept)) ?? kept;
     if (!known.includes(one)) known.push(one);
