@@ -115,6 +115,12 @@ describe(`a story on machines of their own ${suite}`.trim(), () => {
     expect((await inNode("client", ["curl", "-fsS", "http://10.77.0.50/"])).code).toBe(0);
   });
 
+  it("has the rules that an agent leaves out if its nft refuses them", async () => {
+    const { stdout } = await inNode("web-1", ["nft", "list", "chain", "netdev", "bulkhead", "in"]);
+    expect(stdout, "copies of heartbeats").toContain('dup to "lo"');
+    expect(stdout, "sieve").toContain("jhash");
+  });
+
   it("is whole again after each restart of a machine", async () => {
     for (const together of [
       ["web-1", "db-1"],

@@ -103,16 +103,22 @@ describe.skipIf(!canBuildSegments())("two hosts", () => {
         [vip6, client.ipv6],
       ] as const) {
         const own = bucketOf(affinity, { address, port: 40_000 }, samplePlane().hashSeed);
-        // Host 1 has one bucket, in a bitmap; host 2 has all others, in a hash table.
-        for (const only of [own, own ^ 0x100]) {
+        // Host 1 has three buckets, in a bitmap that is emptied and filled in one transaction; host 2 has all others, in a hash table.
+        for (const flips of [
+          [0, 1, 2],
+          [0, 3, 4],
+          [0x100, 5, 6],
+        ]) {
           await put((host) => ({
             rules: [planeRule({ affinity })],
             tables: [
-              planeTable((bucket) => ((bucket === only) === (host === 1) ? MARK.owned : MARK.foreign)),
+              planeTable((bucket) =>
+                flips.includes(bucket ^ own) === (host === 1) ? MARK.owned : MARK.foreign,
+              ),
             ],
           }));
           const taken = await accepted(hosts, "tcp sport 40000", () => sendRaw(client, vip, syn));
-          expect(taken, vip).toEqual(only === own ? [1, 0] : [0, 1]);
+          expect(taken, vip).toEqual(flips.includes(0) ? [1, 0] : [0, 1]);
         }
       }
       expect(hosts[0]!.sh("nft list chain netdev bulkhead in")).toContain("@few0");
