@@ -26,13 +26,18 @@ const pool = new pg.Pool({
 let awaySince: Date | null = null;
 pool.on("error", () => undefined);
 
-const count = `INSERT INTO visits (host, count) VALUES ($1, 1)
-  ON CONFLICT (host) DO UPDATE SET count = visits.count + 1 RETURNING count`;
+/** The sum sees the table as it was before this statement, so the host's own row comes from the update. */
+const count = `WITH own AS (
+    INSERT INTO visits (host, count) VALUES ($1, 1) ON CONFLICT (host) DO UPDATE SET count = visits.count + 1 RETURNING count)
+  SELECT count AS here, count + (SELECT coalesce(sum(count), 0) FROM visits WHERE host <> $1) AS everywhere FROM own`;
 
 async function visit(): Promise<{ here: number; everywhere: number }> {
-  const written = await pool.query<{ count: string }>(count, [me]);
-  const read = await pool.query<{ sum: string }>("SELECT sum(count) FROM visits");
-  return { here: Number(written.rows[0]?.count), everywhere: Number(read.rows[0]?.sum) };
+  const { rows } = await pool.query<{ here: string; everywhere: string }>({
+    name: "count",
+    text: count,
+    values: [me],
+  });
+  return { here: Number(rows[0]?.here), everywhere: Number(rows[0]?.everywhere) };
 }
 
 async function page(request: IncomingMessage, response: ServerResponse): Promise<void> {

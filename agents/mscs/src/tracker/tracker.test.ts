@@ -137,7 +137,7 @@ it("pauses when triggers come faster than it looks, and misses none", async () =
   await it.settle();
   it.runner.view = online("db-2");
   it.onEngine();
-  await it.pass(350);
+  await it.pass(200);
   expect(it.looks.engine - before).toBe(2);
   expect(it.tracker.status().view.groups[0]?.owner).toBe("db-2");
 });

@@ -25,7 +25,7 @@ import { beatPeriodMs, createTriggers, daemonNames, type Triggers } from "./trig
 /** While things move. The engine tells the first of many changes at once and the others up to 2 s later. */
 const movingMs = 450;
 /** When triggers come faster than looks, as in a move. Without it the looks would take the processors from the move itself. */
-const pauseMs = 350;
+const pauseMs = 200;
 const attentionMs = 3_000;
 /** After these the tracker looks or listens again. */
 export const trackerDelaysMs: readonly number[] = [movingMs, beatPeriodMs];

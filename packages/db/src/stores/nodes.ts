@@ -1,6 +1,6 @@
 /** Enrolled machines, their tokens and their telemetry. */
 import type { Refusal } from "@bulkhead/core/fleet";
-import { type Client, toDate, toJson, toJsonText, toMs, toMsOrNull } from "../client.ts";
+import { type Client, toDate, toJsonText, toMs, toMsOrNull } from "../client.ts";
 import type { Node } from "../generated/client.ts";
 import { type EnrolInput, enrolNode } from "./enrol.ts";
 import { lockHead } from "./intent.ts";

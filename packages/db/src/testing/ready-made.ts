@@ -21,7 +21,11 @@ async function make(template: string): Promise<void> {
   chmodSync(fresh, 0o755);
   const places = { dataDir: join(fresh, "postgres"), secretsDir: join(fresh, "secrets") };
   const server = await startEmbeddedPostgres({ ...places, isDurable: false, log: () => {} });
-  await migrate(server.url).finally(() => server.stop());
+  try {
+    await migrate(server.url);
+  } finally {
+    await server.stop();
+  }
   // Each copy chooses a port of its own.
   rmSync(join(server.dataDir, "bulkhead.port"));
   try {
