@@ -2,7 +2,8 @@
  * `npm run bench:wlbs`: makes sure of packages, the pinned Node and the programs that the figures are measured against,
  * then hands over to agents/wlbs/src/testing/bench. `npm run bench:mscs`: starts a lab with a second pair, and hands over
  * to e2e/src/bench. `npm run bench:audit`: packages/db/src/testing/bench. `npm run bench:controller`:
- * apps/controller/src/testing/bench. `npm run bench:console`: e2e/src/first-load. See docs/benchmarks.md.
+ * apps/controller/src/testing/bench. `npm run bench:console`: e2e/src/first-load. `npm run bench:lab`: e2e/src/at-rest.
+ * See docs/benchmarks.md.
  */
 import path from "node:path";
 import { installSystemPackages } from "./lib/apt.mjs";
@@ -62,6 +63,7 @@ async function main() {
   if (tier === "audit") return benchAudit(rest);
   if (tier === "controller") return benchController(rest);
   if (tier === "console") return benchConsole(rest);
+  if (tier === "lab") return benchLab(rest);
   const { words, assumeYes, isList } = readWlbsOptions(tier, rest);
   stopOnSignals(async () => {});
   await setUpPackages();
@@ -111,6 +113,11 @@ async function benchConsole(rest) {
     throw new Halt("No Chromium is here.", "Install one, or name it in CHROMIUM_PATH.", 3);
   process.env.CHROMIUM_PATH = chromium;
   return onOwnSystem({ program: "e2e/src/first-load/main.ts", words: [], startArguments: ["--no-lab"] });
+}
+
+function benchLab(rest) {
+  readWordsOrHelp({ help: { type: "boolean" } }, "Usage: npm run bench:lab\n", rest);
+  return onOwnSystem({ program: "e2e/src/at-rest/main.ts", words: [], startArguments: [] });
 }
 
 function refuseNoNumbers(values) {
@@ -167,7 +174,7 @@ function readWlbsOptions(tier, rest) {
   if (tier !== "wlbs")
     throw new Halt(
       `There is no bench "${tier ?? ""}".`,
-      "There are wlbs, mscs, audit, controller and console.",
+      "There are wlbs, mscs, audit, controller, console and lab.",
       2,
     );
   const words = rest.filter((word) => word !== "--yes");

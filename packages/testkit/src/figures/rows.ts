@@ -22,6 +22,8 @@ export interface Row {
   goal: Limit | null;
   /** Never worse than. */
   bound: Limit | null;
+  /** To miss the goal fails nothing, for example because the figure depends on the speed of the machine. */
+  isGoalOnly?: boolean;
   note: string;
 }
 
@@ -60,5 +62,6 @@ export function verdictOf(row: Row): Verdict {
   const value = valueOf(row);
   if (value === null || row.goal === null) return "told";
   if (keeps(value, row.goal)) return "goal";
+  if (row.isGoalOnly) return "bound";
   return row.bound !== null && keeps(value, row.bound) ? "bound" : "worse";
 }

@@ -3,7 +3,7 @@ import { type Limit, type Row, reduce, type Verdict, valueOf, verdictOf } from "
 
 const words: Record<Verdict, string> = {
   goal: "goal reached",
-  bound: "within bound",
+  bound: "goal missed",
   worse: "WORSE",
   told: "",
 };

@@ -48,6 +48,7 @@ test("no fault on either side is as good as the other; one on ours alone is not"
   };
   expect(verdictOf(calm)).toBe("goal");
   expect(verdictOf({ ...calm, ours: [1] })).toBe("worse");
+  expect(verdictOf({ ...calm, ours: [1], isGoalOnly: true })).toBe("bound");
 });
 
 test("the table holds every number that is judged", () => {

@@ -129,6 +129,9 @@ function serviceEnvironment(): string[] {
   return ["env", ...assignments.split(" ")];
 }
 
+/** Node as the service starts it. */
+export const serviceNode = (): string[] => [...serviceEnvironment(), process.execPath, ...serviceOptions()];
+
 /** Starts the agent of a host, or starts it again as after a crash: what it remembers is still there. */
 export function startAgent({ policy, context }: Cluster, host: BenchHost): void {
   const stateDir = join(context.work, host.name);
@@ -138,8 +141,7 @@ export function startAgent({ policy, context }: Cluster, host: BenchHost): void 
     wall: { vips: [], mscsAddresses: [] },
   };
   host.reports = [];
-  const node = [...serviceEnvironment(), process.execPath, ...serviceOptions()];
-  const argv = [...node, program, context.halfModule, host.name, JSON.stringify(whole), stateDir];
+  const argv = [...serviceNode(), program, context.halfModule, host.name, JSON.stringify(whole), stateDir];
   host.agent = start(host.place, argv, (event) => {
     if (event["event"] !== "status" || event["status"] === undefined) return;
     host.reports.push({ at: Number(event["at"]), status: event["status"] as WlbsStatus });

@@ -3,18 +3,31 @@
 import { fileURLToPath } from "node:url";
 import type { Row } from "@bulkhead/testkit/figures/rows";
 import { sharedMs, until } from "../../tree.ts";
-import { addCluster, endCluster, heartbeats, startAgent, statusOf, tableOf } from "../cluster.ts";
+import {
+  addCluster,
+  endCluster,
+  heartbeats,
+  serviceNode,
+  startAgent,
+  statusOf,
+  tableOf,
+} from "../cluster.ts";
 import type { Context, Figure } from "../figure.ts";
 import { cpuS, family, memoryMb } from "../processes.ts";
 import { addPlace, buildSwitch, pause, removePlace, startReady } from "../wires.ts";
 
 const hostCount = 32;
 const program = fileURLToPath(new URL("../peers-program.ts", import.meta.url));
-async function measure(
-  context: Context,
-  pid: number,
-): Promise<{ cpu: number[]; rss: number[]; pss: number[] }> {
-  const seen = { cpu: [] as number[], rss: [] as number[], pss: [] as number[] };
+const listenerProgram = fileURLToPath(new URL("../listener-program.mjs", import.meta.url));
+
+interface Cost {
+  cpu: number[];
+  rss: number[];
+  pss: number[];
+}
+
+async function measure(context: Context, name: string, pid: number): Promise<Cost> {
+  const seen: Cost = { cpu: [], rss: [], pss: [] };
   const rounds = context.isQuick ? 3 : 6;
   for (let round = 1; round <= rounds; round += 1) {
     const [began, before] = [sharedMs(), cpuS([pid])];
@@ -23,7 +36,7 @@ async function measure(
     seen.rss.push(memoryMb([pid], "VmRSS"));
     seen.pss.push(memoryMb(family(pid), "Pss"));
     const told = `${seen.cpu.at(-1)?.toFixed(2)} % of a core, ${Math.round(seen.rss.at(-1) ?? 0)} MB`;
-    context.tell(`round ${round} of ${rounds}: ${told}`);
+    context.tell(`round ${round} of ${rounds}, ${name}: ${told}`);
   }
   return seen;
 }
@@ -49,52 +62,62 @@ export const agentCost: Figure = {
     const isFull = (): boolean =>
       statusOf(host)?.state === "converged" && new Set(tableOf(host)).size === hostCount;
     await until("32 hosts share the buckets", isFull);
+    const { heartbeatGroup, heartbeatPort } = cluster.policy;
+    const words = [listenerProgram, heartbeatGroup, `${heartbeatPort}`, "10.47.0.200"];
+    const listener = await startReady(await addPlace("h47-listener", ["10.47.0.200"]), [
+      ...serviceNode(),
+      ...words,
+    ]);
     // What is asked for is what it costs all the time: in the first minute V8 compiles what it finds to be hot.
     await pause(context.isQuick ? 10_000 : 60_000);
-    const seen = await measure(context, host.agent?.pid ?? 0);
+    const [seen, least] = await Promise.all([
+      measure(context, "agent", host.agent?.pid ?? 0),
+      measure(context, "listener", listener.pid),
+    ]);
     if (!isFull()) throw new Error("The cluster of 32 did not stay whole while it was measured.");
     peers.kill("SIGKILL");
     endCluster({ ...cluster, hosts: [host] });
     [only, others].forEach(removePlace);
-    return rowsOf(seen);
+    return rowsOf(seen, least);
   },
 };
 
-function rowsOf({ cpu, rss, pss }: { cpu: number[]; rss: number[]; pss: number[] }): Row[] {
-  const row = { figure: "agent-cost", against: null, judged: "ours" as const };
+function rowsOf({ cpu, rss, pss }: Cost, least: Cost): Row[] {
   const note =
     "one real agent from the bundle that nodes get, without its link to a controller; the 31 others are one process that sends and follows signed beats";
+  const row = { figure: "agent-cost", against: null, judged: "ours", bound: null, note } as const;
+  const time = {
+    ...row,
+    what: "processor time, agent and nft",
+    unit: "% of a core",
+    statistic: "median",
+    ours: cpu,
+  } as const;
+  const memory = {
+    ...row,
+    what: "memory of the agent, RSS",
+    unit: "MB",
+    statistic: "max",
+    ours: rss,
+  } as const;
+  const name = "a Node that only listens";
   return [
+    { ...time, goal: { atMost: 1.5 }, isGoalOnly: true },
+    { ...memory, goal: { atMost: 65 }, isGoalOnly: true },
+    { ...memory, what: "memory of agent and nft, PSS", ours: pss, judged: null, goal: null },
     {
-      ...row,
-      what: "processor time, agent and nft",
-      unit: "% of a core",
-      statistic: "median",
-      ours: cpu,
+      ...time,
+      against: { name, values: least.cpu },
+      judged: "ratio",
       goal: { atMost: 2 },
-      bound: { atMost: 4 },
-      note,
+      bound: { atMost: 6 },
     },
     {
-      ...row,
-      what: "memory of the agent, RSS",
-      unit: "MB",
-      statistic: "max",
-      ours: rss,
-      goal: { atMost: 75 },
-      bound: { atMost: 90 },
-      note,
-    },
-    {
-      ...row,
-      what: "memory of agent and nft, PSS",
-      unit: "MB",
-      statistic: "max",
-      ours: pss,
-      judged: null,
-      goal: null,
-      bound: null,
-      note,
+      ...memory,
+      against: { name, values: least.rss },
+      judged: "ratio",
+      goal: { atMost: 1.1 },
+      bound: { atMost: 1.5 },
     },
   ];
 }

@@ -121,14 +121,14 @@ function rowsOf(results: Map<string, number[]>): Row[] {
       what: "foreign frames dropped, affinity single",
       against: plain,
       goal: { atLeast: 0.9 },
-      bound: { atLeast: 0.75 },
+      bound: { atLeast: 0.82 },
     },
     {
       ...none,
       what: "foreign frames dropped, affinity none",
       against: plain,
       goal: { atLeast: 0.9 },
-      bound: { atLeast: 0.6 },
+      bound: { atLeast: 0.82 },
     },
     {
       ...single,

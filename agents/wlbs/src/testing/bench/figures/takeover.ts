@@ -106,7 +106,7 @@ function takeoverRows(ours: readonly Takeover[], theirs: number[]): Row[] {
   return [
     { ...row, what, statistic: "median", judged: "ratio", goal: { atMost: 1 }, bound: { atMost: 1.3 } },
     { ...row, what, statistic: "p99", judged: "ratio", goal: { atMost: 1 }, bound: { atMost: 1.3 } },
-    { ...row, what, statistic: "p99", judged: "ours", goal: { atMost: 600 }, bound: { atMost: 1000 } },
+    { ...row, what, statistic: "p99", judged: "ours", goal: { atMost: 600 }, bound: null, isGoalOnly: true },
     {
       ...common,
       figure: "takeover",
@@ -116,7 +116,8 @@ function takeoverRows(ours: readonly Takeover[], theirs: number[]): Row[] {
       against: null,
       judged: "ours",
       goal: { atMost: 40 },
-      bound: { atMost: 60 },
+      bound: null,
+      isGoalOnly: true,
       note,
     },
   ];

@@ -75,7 +75,12 @@ function rowsOf(kind: Kind, { vip, own, bare }: Results): Row[] {
   return [
     { ...row("", "own address", own), ...limits },
     { ...row("OfCpu", "own address", own), ...limits },
-    { ...row("OfCpu", "host without Bulkhead", bare), goal: null, bound: null },
+    {
+      ...row("OfCpu", "host without Bulkhead", bare),
+      goal: kind.isFresh ? { atLeast: 0.95 } : null,
+      bound: null,
+      isGoalOnly: true,
+    },
   ];
 }
 
