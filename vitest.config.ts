@@ -12,6 +12,10 @@ const alone = [
 const long = process.env["BULKHEAD_LONG"] === "1" ? [] : ["**/*.long.test.ts"];
 const never = ["**/node_modules/**", "**/out/**", "**/dist/**", ...long];
 
+/** Node runs the source itself, as it does in the product. The console's JSX needs Vite. */
+const experimental = { viteModuleRunner: false, nodeLoader: false };
+const withJsx = ["apps/console/**/*.test.ts"];
+
 export default defineConfig({
   test: {
     // Four files at once even on two cores: more than half the time of a test with a lab, a database or a cluster is waiting.
@@ -19,18 +23,18 @@ export default defineConfig({
     // Wide, because a machine that does other work is no failure: a test that waits says itself for what and how long.
     testTimeout: 60_000,
     hookTimeout: 120_000,
-    // Node runs the source itself, as it does in the product.
-    experimental: { viteModuleRunner: false, nodeLoader: false },
-    setupFiles: ["scripts/lib/seeded.mjs"],
+    setupFiles: ["scripts/lib/seeded.mjs", "scripts/lib/keep-compiled.mjs"],
     // Files that share a process load what they import once. Vitest starts with the first name of the alphabet.
     projects: [
-      { extends: true, test: { name: "alone", include: alone, exclude: never } },
+      { extends: true, test: { name: "alone", include: alone, exclude: never, experimental } },
+      { extends: true, test: { name: "with JSX", include: withJsx, exclude: never, isolate: false } },
       {
         extends: true,
         test: {
           name: "together",
-          include: ["{agents,apps,packages}/*/src/**/*.{test,fuzz}.ts", "apps/console/**/*.test.ts"],
-          exclude: [...never, ...alone],
+          include: ["{agents,apps,packages}/*/src/**/*.{test,fuzz}.ts"],
+          exclude: [...never, ...alone, ...withJsx],
+          experimental,
           isolate: false,
         },
       },

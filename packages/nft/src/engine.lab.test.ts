@@ -253,7 +253,7 @@ describe.skipIf(!canBuildSegments())("the engine", () => {
     ];
     const before = inKernel();
     const ipv6 = next({ vips: [{ address: "fd09::100", prefixLength: 64 }] });
-    await expect(set(ipv6)).rejects.toThrow(/disable_ipv6/);
+    await expect(set(ipv6, 60_000)).rejects.toThrow(/disable_ipv6/);
     expect(inKernel()).toEqual(before);
     expect(await isAlive()).toBe(true);
     host.sh("sysctl -qw net.ipv6.conf.eth0.disable_ipv6=0; ip addr add fd09::1/64 dev eth0 nodad");

@@ -1,6 +1,6 @@
 /** Runs the command line against the controller of a story. */
 import { spawn } from "node:child_process";
-import { join, resolve } from "node:path";
+import { resolve } from "node:path";
 import type { Story } from "./story.ts";
 
 interface Ended {
@@ -32,8 +32,7 @@ function lineOf(story: Story, args: readonly string[]): string[] {
 function run(story: Story, [program = "", ...args]: readonly string[], input: string): Promise<Ended> {
   const child = spawn(program, args, {
     stdio: ["pipe", "pipe", "pipe"],
-    // Compiled once for all calls of a file: a start costs a quarter of the time then.
-    env: { ...process.env, BULKHEAD_TOKEN: "", NODE_COMPILE_CACHE: join(story.rig.dataDir, "compiled") },
+    env: { ...process.env, BULKHEAD_TOKEN: "" },
   });
   let [out, err] = ["", ""];
   child.stdout.on("data", (chunk) => (out += String(chunk)));
