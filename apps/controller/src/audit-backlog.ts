@@ -2,11 +2,14 @@
  * Events of nodes, which nobody waits for: they stay here until the database has taken them, however busy it is. After a failure they are
  * tried again; only a controller that ends without its database loses them, and says how many.
  */
+import { setTimeout as pause } from "node:timers/promises";
 import type { AuditEvent } from "@bulkhead/core/audit";
 import type { Db } from "@bulkhead/db";
 import type { Clock, Logger } from "@bulkhead/runtime";
 
 const atOnce = 500;
+/** When a whole fleet connects, a commit for every few events would take the processor from the handshakes. */
+const gatherMs = 100;
 const retryAfterMs = 1_000;
 /** More would fill the memory of a controller whose database is away for hours. */
 const waitingMax = 100_000;
@@ -49,6 +52,8 @@ export class AuditBacklog {
         await db.audit.append(...events);
         this.#waiting = this.#waiting.slice(events.length);
         this.#isFailing = false;
+        if (this.#waiting.length > 0 && this.#waiting.length < atOnce && !this.#isEnding)
+          await pause(gatherMs);
       } catch (error) {
         if (this.#isEnding) this.#lost(this.#waiting.splice(0));
         else if (!this.#isFailing) log.warn({ err: error }, "events wait for the audit log");

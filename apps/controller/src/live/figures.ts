@@ -8,6 +8,8 @@ import type { World } from "../world.ts";
 import type { LiveFleet } from "./live-fleet.ts";
 
 const restEveryMs = 10_000;
+/** In a large fleet the round takes longer instead of more processor time: half a minute for 1,000 hosts. */
+const hostsPerSecond = 30;
 /** A page that shows a cluster says so again sooner. */
 const lookMs = 15_000;
 /** In a small fleet everything is up to date. */
@@ -58,12 +60,15 @@ export class Figures {
     const { world, live, clock } = this.#options;
     const now = clock.monotonicMs();
     const clusters = wlbsClusters(world.applied?.plan);
-    const due = clusters.filter(
-      ({ cluster }) => now - (this.#readAt.get(cluster) ?? Number.NEGATIVE_INFINITY) >= restEveryMs,
-    );
+    const ageOf = ({ cluster }: { cluster: string }): number =>
+      now - (this.#readAt.get(cluster) ?? -restEveryMs);
+    const due = clusters.filter((one) => ageOf(one) >= restEveryMs).sort((a, b) => ageOf(b) - ageOf(a));
+    let count = 0;
     for (const { cluster, hosts } of due.slice(0, Math.ceil((clusters.length * 1_000) / restEveryMs))) {
       this.#readAt.set(cluster, now);
       live.readFigures(hosts.map(({ node }) => node));
+      count += hosts.length;
+      if (count >= hostsPerSecond) return;
     }
   }
 }

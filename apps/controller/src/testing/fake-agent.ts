@@ -268,14 +268,19 @@ export class FakeAgent {
     const verified = this.verified(envelope);
     const { payload } = verified;
     this.bundles.push(payload);
-    this.secrets.push(this.#open(payload));
-    const refusal = this.refuseWith ?? this.#refuse(verified);
+    const refusal = this.examine(verified);
     const accepted = refusal === null;
     if (accepted) {
       this.generation = payload.generation;
       this.envelope = envelope;
     }
     this.send({ type: "bundleResult", generation: payload.generation, accepted, refusal });
+  }
+
+  /** Opens the secrets and asks the guard. */
+  protected examine(verified: VerifiedBundle): Refusal | null {
+    this.secrets.push(this.#open(verified.payload));
+    return this.refuseWith ?? this.#refuse(verified);
   }
 
   /** The guard of the real agent, for what it runs. */

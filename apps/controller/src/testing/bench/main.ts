@@ -107,7 +107,9 @@ class Bench {
   async #rest(): Promise<void> {
     say("At rest");
     await pause(3_000);
-    this.#tell("rest", "processor time", { unit: "% of a core", value: await this.#load(), atMost: 15 });
+    // The first one still has the work that follows a restart, so the median counts.
+    const value = [await this.#load(), await this.#load(), await this.#load()];
+    this.#tell("rest", "processor time", { unit: "% of a core", value, atMost: 15 });
     this.#tell("rest", "memory", { unit: "MB", value: this.#controller.memory(), atMost: 400 });
   }
 

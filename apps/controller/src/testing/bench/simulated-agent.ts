@@ -66,8 +66,12 @@ export class SimulatedAgent extends FakeAgent {
     this.#convergedAt = this.bundleAt + convergesMs;
     // Only the last one is needed, and there are many agents.
     this.bundles.splice(0, this.bundles.length - 1);
-    this.secrets.length = 0;
     for (const delayMs of [100, convergesMs + 100]) setTimeout(() => this.report(), delayMs);
+  }
+
+  /** As on the plain link, a bundle is verified and no more: these agents share the controller's processors, which real ones do not. */
+  protected override examine(): null {
+    return null;
   }
 
   protected override async post(url: string, body: string): Promise<{ status: number; body: string }> {
