@@ -41,6 +41,8 @@ const waitMsMax = 15_000;
 const socketPathMax = 107;
 /** Longer than load balancers keep an idle connection. */
 const keepAliveTimeout = 72_000;
+/** After a takeover a whole fleet connects at once. Beyond Node's usual 511, TCP would make agents wait a second or more. */
+const backlog = 4_096;
 
 export class Doors {
   readonly #servers: Server[] = [];
@@ -114,7 +116,7 @@ export class Doors {
       "upgrade",
       (request, socket, head) => void this.#upgrade(request, socket, head).catch(() => socket.destroy()),
     );
-    await once(server.listen(at), "listening");
+    await once(server.listen({ ...at, backlog }), "listening");
     this.#servers.push(server);
     return server.address() as AddressInfo;
   }

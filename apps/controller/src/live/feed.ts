@@ -20,6 +20,7 @@ export class ChangeFeed {
   /** Something has changed. Cheap: call it as often as needed. */
   poke(): void {
     this.#version += 1;
+    if (this.#waiting.size === 0) return;
     const waiting = [...this.#waiting];
     this.#waiting.clear();
     for (const wake of waiting) wake();
