@@ -5,7 +5,7 @@ export { type CopiedRows, readCopy, writeCopy } from "./copy.ts";
 export { Groups } from "./group-commit.ts";
 export { Lookout, rosterSetting } from "./lookout.ts";
 export { migrate, refuseNewer } from "./migrate.ts";
-export { type Db, openDatabase, type Tx } from "./open.ts";
+export { type Db, openDatabase, type Tx, warmUpQueries } from "./open.ts";
 export { runningPostgres, startEmbeddedPostgres } from "./postgres/start.ts";
 export * from "./refused.ts";
 export { prepareRuntimeRole, runtimeUrl } from "./role/index.ts";

@@ -95,6 +95,13 @@ export function openDatabase(url: string, mayChange: () => Promise<void> = async
   };
 }
 
+/** Prisma loads its query compiler with the first query of a process. A takeover should not wait for that. Never rejects. */
+export async function warmUpQueries(url: string): Promise<void> {
+  const db = openDatabase(url);
+  await db.intent.appliedId().catch(() => {});
+  await db.close().catch(() => {});
+}
+
 function auditStore({ pool, prisma }: Connections, mayChange: () => Promise<void>) {
   const groups = new Groups<AuditEvent>(async (events) => {
     await mayChange();

@@ -15,6 +15,8 @@ export const addressesKey = "controller-addresses";
 const askEveryMs = 30_000;
 /** As many as an agent takes, with room for those that it has. */
 const toldMax = 24;
+/** If more nodes connect in a second, as after a takeover, their handshakes go first and they are told afterwards. */
+const rushFrom = 20;
 
 type Answer = Extract<ToController, { type: "addresses" }>;
 type Peer = Pick<ControllerView, "publicUrl" | "state">;
@@ -29,6 +31,9 @@ export class ControllerAddresses {
   readonly #clock: Clock;
   readonly #feed: ChangeFeed;
   readonly #nodes = new Map<string, Told>();
+  readonly #untold = new Set<string>();
+  /** Since the last `remind`. */
+  #arrivals = 0;
   #urls: readonly string[] = [];
   #peers: readonly Peer[] = [];
 
@@ -75,9 +80,15 @@ export class ControllerAddresses {
   }
 
   connected(node: string, session: LinkSession): void {
-    const told = { session, answer: this.#nodes.get(node)?.answer ?? null, askedMs: 0 };
+    const told = {
+      session,
+      answer: this.#nodes.get(node)?.answer ?? null,
+      askedMs: this.#clock.monotonicMs(),
+    };
     this.#nodes.set(node, told);
-    this.#ask(told);
+    this.#arrivals += 1;
+    if (this.#arrivals > rushFrom) this.#untold.add(node);
+    else this.#ask(told);
   }
 
   disconnected(node: string): void {
@@ -94,7 +105,10 @@ export class ControllerAddresses {
   /** Asks those again who have not been at a new address yet. Call it once a second. */
   remind(): void {
     const now = this.#clock.monotonicMs();
+    const isRush = this.#arrivals > rushFrom;
+    this.#arrivals = 0;
     for (const [node, told] of this.#nodes) {
+      if ((!isRush || now - told.askedMs >= askEveryMs) && this.#untold.delete(node)) this.#ask(told);
       if (now - told.askedMs < askEveryMs) continue;
       const isMoving = (this.view(node) ?? reached) !== reached;
       if (isMoving || this.#peers.some((peer) => misses(told, peer))) this.#ask(told);

@@ -7,7 +7,7 @@ import type { ClientHttp2Session } from "node:http2";
 import { json } from "node:stream/consumers";
 import { setTimeout as pause } from "node:timers/promises";
 import { errorText } from "@bulkhead/core/fleet";
-import { Lookout, NewerDatabase, refuseNewer } from "@bulkhead/db";
+import { Lookout, NewerDatabase, refuseNewer, warmUpQueries } from "@bulkhead/db";
 import { CannotStart } from "../cannot-start.ts";
 import { type DatabaseOptions, DatabaseTaken, type TakenDatabase, takeDatabase } from "../database.ts";
 import type { Doors, Readiness } from "../http/doors.ts";
@@ -65,6 +65,7 @@ export class Standby {
   async wait(): Promise<TakenDatabase | null> {
     const lookout = new Lookout(this.#options.databaseUrl);
     void this.#keepChannel();
+    void warmUpQueries(this.#options.databaseUrl);
     try {
       return await this.#watch(lookout);
     } finally {
