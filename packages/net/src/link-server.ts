@@ -5,7 +5,7 @@
 import type { Server as HttpServer, IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { WebSocket, WebSocketServer } from "ws";
-import { closeReason, frameText, watchSilence } from "./link-socket.ts";
+import { closeReason, frameText, SilenceWatch } from "./link-socket.ts";
 import {
   closeCodes,
   defaultLinkTiming,
@@ -33,11 +33,11 @@ class UpgradeServer implements LinkServer {
     maxPayload: maxFrameBytes,
   });
   readonly #attached = new Map<HttpServer, UpgradeListener>();
-  readonly #timing: { pingPeriodMs: number; silenceMsMax: number };
+  readonly #silence: SilenceWatch;
 
   constructor(options: LinkServerOptions) {
     this.#options = options;
-    this.#timing = { ...defaultLinkTiming, ...options.timing };
+    this.#silence = new SilenceWatch({ ...defaultLinkTiming, ...options.timing });
   }
 
   get connectionCount(): number {
@@ -59,7 +59,7 @@ class UpgradeServer implements LinkServer {
       return true;
     }
     this.#sockets.handleUpgrade(request, socket, head, (accepted) => {
-      watchSilence(accepted, this.#timing);
+      this.#silence.add(accepted);
       const { onConnection, clientOf } = this.#options;
       onConnection(connectionOf(accepted, clientOf?.(request) ?? request.socket.remoteAddress ?? ""));
     });

@@ -3,6 +3,9 @@
  * would not tell for many minutes when a host has been powered off.
  */
 import type { RawData, WebSocket } from "ws";
+import type { LinkTiming } from "./link-types.ts";
+
+type SilenceTiming = Pick<LinkTiming, "pingPeriodMs" | "silenceMsMax">;
 
 /** The text of a frame, or null for a binary frame, which the protocol does not know. */
 export function frameText(data: RawData, isBinary: boolean): string | null {
@@ -25,23 +28,39 @@ export function closeReason(text: string): string {
 }
 
 /**
- * Pings a peer that says nothing, once a period, and cuts the link after `silenceMsMax` without frame, ping or pong. Ends with the socket.
+ * Pings peers that say nothing, once a period, and cuts a link after `silenceMsMax` without frame, ping or pong. All links share one
+ * timer: one for each would wake a large fleet's controller hundreds of times a second. It ends with the last socket.
  */
-export function watchSilence(
-  socket: WebSocket,
-  timing: { pingPeriodMs: number; silenceMsMax: number },
-): void {
-  let heardAt = performance.now();
-  const hear = (): void => {
-    heardAt = performance.now();
-  };
-  for (const event of ["open", "message", "ping", "pong"] as const) socket.on(event, hear);
-  const timer = setInterval(() => {
-    if (socket.readyState !== socket.OPEN) return;
-    const silentMs = performance.now() - heardAt;
-    if (silentMs > timing.silenceMsMax) socket.terminate();
-    // Who answered the last ping is as old as that.
-    else if (silentMs > timing.pingPeriodMs / 2) socket.ping();
-  }, timing.pingPeriodMs);
-  socket.on("close", () => clearInterval(timer));
+export class SilenceWatch {
+  readonly #timing: SilenceTiming;
+  readonly #links = new Map<WebSocket, { heardAt: number }>();
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(timing: SilenceTiming) {
+    this.#timing = timing;
+  }
+
+  add(socket: WebSocket): void {
+    const link = { heardAt: performance.now() };
+    const hear = (): void => {
+      link.heardAt = performance.now();
+    };
+    for (const event of ["open", "message", "ping", "pong"] as const) socket.on(event, hear);
+    if (this.#links.size === 0) this.#timer = setInterval(() => this.#look(), this.#timing.pingPeriodMs);
+    this.#links.set(socket, link);
+    socket.on("close", () => {
+      this.#links.delete(socket);
+      if (this.#links.size === 0) clearInterval(this.#timer);
+    });
+  }
+
+  #look(): void {
+    const now = performance.now();
+    for (const [socket, { heardAt }] of this.#links) {
+      if (socket.readyState !== socket.OPEN) continue;
+      if (now - heardAt > this.#timing.silenceMsMax) socket.terminate();
+      // Who answered the last ping is as old as that.
+      else if (now - heardAt > this.#timing.pingPeriodMs / 2) socket.ping();
+    }
+  }
 }
