@@ -72,7 +72,7 @@ async function main() {
   if (parts.has("unit"))
     await vitest("Unit, simulation, database and namespace tests", "vitest.config.ts", long ? longer : {});
   await built;
-  // Both mostly wait, so they run side by side. The long stories need the whole machine.
+  // Neither fills the processors, so they run side by side. The long stories need the whole machine.
   const onOwnMachines = parts.has("machines") ? machines(check, long) : null;
   if (long) await onOwnMachines;
   const onLab = parts.has("lab") || parts.has("browser") ? onRunningSystem(parts, check) : null;

@@ -10,7 +10,7 @@ const pollMs = 200;
 /** If the tracker has not looked after so many pauses, the order looks by itself. */
 const pausesMax = 3;
 /** A failure may be on its way to success: the engine tries again. So many looks in a row make it one. */
-const failedLooksLimit = 9;
+const failedLooksLimit = 15;
 
 export interface Carrying extends Waiting {
   runner: Pick<PacemakerRunner, "read" | "newestRead">;
