@@ -13,7 +13,7 @@ import { SeenServices } from "./seen-services.ts";
 export interface SystemReader {
   /** Throws a sentence when the machine has no identity. */
   machineId(): string;
-  /** `isRoutine`: nothing is decided on this answer, so systemd is asked only if something may have changed. */
+  /** `isRoutine`: for the periodic report, in which systemd's answer may be a minute old. Not for the guard of a bundle. */
   inventory(wish?: { isRoutine: boolean }): Promise<InventoryReport>;
 }
 

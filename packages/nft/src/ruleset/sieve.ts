@@ -2,6 +2,7 @@
  * Most frames that a host sees belong to other hosts. For the usual few TCP ports, the first rule that sees such a frame drops it, and the
  * host's own frames skip three chains. Those chains would decide and count the same, so the sieve can be left out. Pure.
  */
+import { parseIpv4 } from "@bulkhead/core/fleet";
 import { BUCKET_COUNT } from "@bulkhead/core/wlbs";
 import { dropText, isPlain, keptLines } from "./flow-chains.ts";
 import { bucketText, type Flow, type Ground, hashText, type Target } from "./ground.ts";
@@ -37,7 +38,7 @@ export function sieveLines(ground: Ground, targets: readonly Target[]): string[]
       return target.addresses.map((address) => ({
         flow,
         table,
-        match: matchText(flow, address, portText(range)),
+        match: matchText(address, portText(range)),
       }));
     }),
   );
@@ -56,9 +57,10 @@ export function sieveLines(ground: Ground, targets: readonly Target[]): string[]
  * For IPv4 only aligned loads, which the kernel does without a call: destination, TCP, port, and "don't fragment" at offset 0, as nearly all
  * TCP has it. No check of the frame's protocol: `th` matches only in IP, and in IPv6 these bytes would mean next header 64 and hop limit 0.
  */
-function matchText({ isIpv6 }: Flow, address: string, ports: string): string {
-  if (isIpv6) return `ip6 daddr ${address} th dport ${ports} @nh,48,8 6`;
-  const destination = Buffer.from(address.split(".").map(Number)).toString("hex");
+function matchText(address: string, ports: string): string {
+  const ipv4 = parseIpv4(address);
+  if (ipv4 === null) return `ip6 daddr ${address} th dport ${ports} @nh,48,8 6`;
+  const destination = Buffer.from(ipv4).toString("hex");
   return `@nh,128,32 0x${destination} @nh,72,8 6 th dport ${ports} @nh,48,16 0x4000`;
 }
 
