@@ -70,8 +70,6 @@ export class FakeAgent {
   refuseWith: Refusal | null = null;
   /** What a command gets as its answer; null = none at all. */
   answer: (command: Command) => CommandResult | null = () => ({ code: "ok", message: "done" });
-  /** Told every 200 ms while connected, or as often as its options say. */
-  status: StatusReport = { service: "none" };
   isWelcome = false;
   /** What its hello says of the machine; null = an agent of the first release. */
   speaker: Speaker | null = null;
@@ -84,6 +82,7 @@ export class FakeAgent {
   followsAddresses = false;
   baseUrl: string;
   readonly #options: FakeAgentOptions;
+  #status: StatusReport = { service: "none" };
   #controllerKey: KeyObject | null = null;
   #link: LinkClient | null = null;
   #openOrder: OpenOrder | null = null;
@@ -97,6 +96,16 @@ export class FakeAgent {
     this.signingKey = keys?.signingKey ?? generateKey("ed25519");
     this.sealingKey = keys?.sealingKey ?? generateKey("x25519");
     this.baseUrl = options.baseUrl;
+  }
+
+  get status(): StatusReport {
+    return this.#status;
+  }
+
+  /** Reported at once, as a real agent does. On their timers alone, two agents would disagree for a while. */
+  set status(status: StatusReport) {
+    this.#status = status;
+    this.#sendStatus();
   }
 
   get inventory(): InventoryReport {
@@ -164,7 +173,12 @@ export class FakeAgent {
     this.isWelcome = false;
   }
 
+  /** Called every 200 ms, or as often as the options say. */
   report(): void {
+    this.#sendStatus();
+  }
+
+  #sendStatus(): void {
     if (this.isWelcome) this.send({ type: "status", at: systemClock.nowMs(), status: this.status });
   }
 

@@ -54,8 +54,7 @@ export class SimulatedAgent extends FakeAgent {
       const isConverging = Date.now() < this.#convergedAt;
       if (isConverging && status.service === "wlbs") status.wlbs.state = "converging";
       this.status = status;
-    }
-    super.report();
+    } else super.report();
   }
 
   override send(frame: ToController): void {
