@@ -15,6 +15,6 @@
         preferredOwners: [db-3, db-4]
         failover: { threshold: 100 }
         resources:
-          disk: { type: filesystem, device: /dev/disk/by-id/bulkhead-lab-sql-2, mount: /srv/sql-2, fs: ext4 }
+          disk: { type: filesystem, device: /dev/disk/by-id/bulkhead-lab-sql-2, mount: /srv/sql-2, fs: ext4, quickMount: true }
           ip: { type: ipAddress, address: 10.77.0.52/24 }
           db: { type: postgresql, dataDir: /srv/sql-2/data, dependsOn: [disk, ip] }

@@ -30,14 +30,14 @@ mscs:
         # The usual limit, 10 in six hours, is for a service; a lab is broken on purpose all the time.
         failover: { threshold: 100 }
         resources:
-          disk: { type: filesystem, device: /dev/disk/by-id/bulkhead-lab-sql, mount: /srv/sql, fs: ext4 }
+          disk: { type: filesystem, device: /dev/disk/by-id/bulkhead-lab-sql, mount: /srv/sql, fs: ext4, quickMount: true }
           ip: { type: ipAddress, address: 10.77.0.50/24 }
           db: { type: postgresql, dataDir: /srv/sql/data, dependsOn: [disk, ip] }
       queue:
         preferredOwners: [db-2, db-1]
         failover: { threshold: 100 }
         resources:
-          disk: { type: filesystem, device: /dev/disk/by-id/bulkhead-lab-queue, mount: /srv/queue, fs: ext4 }
+          disk: { type: filesystem, device: /dev/disk/by-id/bulkhead-lab-queue, mount: /srv/queue, fs: ext4, quickMount: true }
           ip: { type: ipAddress, address: 10.77.0.51/24 }
           broker:
             { type: messageQueue, broker: mosquitto, dataDir: /srv/queue/data, port: 1883, dependsOn: [disk, ip] }

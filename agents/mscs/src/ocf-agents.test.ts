@@ -18,7 +18,7 @@ const pidOf = async (one: OcfAgent) => {
 };
 
 describe.skipIf(!canRunOcf)("every agent of ours", () => {
-  it.each(names)("%s has metadata that is well-formed and names it", async (name) => {
+  it.each([...names, "disk"])("%s has metadata that is well-formed and names it", async (name) => {
     const one = await agent(name, {});
     expect(await one.run("meta-data")).toBe(ocf.success);
     expect(one.output()).toContain(`<resource-agent name="${name}"`);

@@ -19,7 +19,7 @@ function settings(field: Field): fc.Arbitrary<Record<string, unknown>> {
   const mayBeNull =
     !field.isRequired && field.fallback === null && !["parameters", "port"].includes(field.kind);
   return (mayBeNull ? fc.option(value) : value).map((given) =>
-    field.later && given === null ? {} : { [field.name]: given },
+    field.later && given === field.fallback ? {} : { [field.name]: given },
   );
 }
 

@@ -28,7 +28,9 @@ export async function checkPairNode(policy: MscsPolicy, missing = missingProgram
   const [program] = await missing(pairPrograms);
   if (program !== undefined) throw new MissingToolError(program);
   const types = new Set(policy.groups.flatMap((group) => group.resources.map((resource) => resource.type)));
-  const [agent] = await missing(packagedAgents(policy));
+  // Also with quickMount: our agent hands it all but the plain case.
+  const forDisks = types.has("filesystem") ? [`${ocfDirectory}/heartbeat/Filesystem`] : [];
+  const [agent] = await missing([...forDisks, ...packagedAgents(policy)]);
   if (agent !== undefined) {
     throw new Error(
       `${agent} is not there. Run: ${installing("resourceAgents")}; or correct the resource's type in the fleet file`,

@@ -42,6 +42,19 @@ it("finds nothing to take over where nothing was changed", () => {
   expect(withDrift(policy, compileCib(policy))).toEqual(policy);
 });
 
+it.each([
+  ["filesystem", { quickMount: true }],
+  ["postgresql", { configFile: "/etc/postgresql/postgresql.conf" }],
+])("takes over that a later field of a %s was set, and that it was removed", (type, field) => {
+  const withField = sql((group) => ({
+    ...group,
+    resources: group.resources.map((item) => (item.type === type ? { ...item, ...field } : item)),
+  }));
+  expect(compileCib(withField)).not.toEqual(compileCib(policy));
+  expect(withDrift(policy, compileCib(withField))).toEqual(withField);
+  expect(withDrift(withField, compileCib(policy))).toEqual(policy);
+});
+
 it.each<[string, CibModel, MscsPolicy]>([
   [
     "a parameter",

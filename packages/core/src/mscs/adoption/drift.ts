@@ -64,5 +64,7 @@ function changed<T extends object>(own: T, was: T, is: T): T {
   const moved = Object.entries(is).filter(
     ([name, value]) => JSON.stringify(value) !== JSON.stringify(before.get(name)),
   );
-  return { ...own, ...Object.fromEntries(moved) };
+  // A later field is absent where its default holds.
+  const kept = Object.entries(own).filter(([name]) => !before.has(name) || name in is);
+  return Object.fromEntries([...kept, ...moved]) as T;
 }

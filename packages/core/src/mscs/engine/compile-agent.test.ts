@@ -14,6 +14,11 @@ const generic = { user: "app" };
 
 it.each<[ResourceSettings, string, Record<string, string>]>([
   [
+    { type: "filesystem", device: "/dev/sdb", mount: "/srv", fs: "xfs", options: "", quickMount: true },
+    "ocf:bulkhead:disk",
+    { device: "/dev/sdb", directory: "/srv", fstype: "xfs" },
+  ],
+  [
     { type: "filesystem", device: "/dev/sdb", mount: "/srv", fs: "xfs", options: "noatime" },
     "ocf:heartbeat:Filesystem",
     { device: "/dev/sdb", directory: "/srv", fstype: "xfs", options: "noatime" },

@@ -21,7 +21,7 @@ export function agentOf(resource: MscsResource, place: AgentPlace): Agent {
     const [, provider = "", type = ""] = resource.agent.split(":");
     return { agent: { class: "ocf", provider, type }, attributes: { ...resource.parameters } };
   }
-  const form = formOf(resource.type, place.engine);
+  const form = formOf(resource, place.engine);
   if (form === null) throw new Error(`Nothing says which agent runs a ${resource.type}`);
   const values = new Map<string, unknown>(Object.entries(resource));
   const said = Object.entries(form.parameters).flatMap(([field, parameter]): [string, string][] => {
@@ -37,8 +37,9 @@ export function agentOf(resource: MscsResource, place: AgentPlace): Agent {
   return { agent: { class: "ocf", provider, type }, attributes: { ...Object.fromEntries(first), ...all } };
 }
 
-export function formOf(type: MscsResource["type"], engine: MscsPolicy["engine"]): AgentForm<object> | null {
-  const { agent, stockAgent } = resourceType(type);
+function formOf(resource: MscsResource, engine: MscsPolicy["engine"]): AgentForm<object> | null {
+  const { agent, stockAgent, optionalAgent } = resourceType(resource.type);
+  if (optionalAgent && Reflect.get(resource, optionalAgent.flag) === true) return optionalAgent;
   return (engine === "adopted" ? stockAgent : undefined) ?? agent;
 }
 

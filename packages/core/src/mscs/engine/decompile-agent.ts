@@ -8,7 +8,7 @@ import { defaultRestart, resourceFields } from "../fields.ts";
 import { type ResourceSettings, resourceTypes } from "../resources/types.ts";
 import type { MscsGroup, MscsResource, ResourceCommon } from "../types.ts";
 import type { CibPrimitive } from "./cib-model.ts";
-import { type AgentPlace, agentOf, formOf, placeOf } from "./compile-agent.ts";
+import { type AgentPlace, agentOf, placeOf } from "./compile-agent.ts";
 
 /** What compiles to this primitive, or null: Bulkhead has no such class of agents. `group` holds the resources before it. */
 export function settingsOf(
@@ -39,8 +39,15 @@ function agentName({ agent }: CibPrimitive): string {
   return [agent.class, ...(agent.provider === null ? [] : [agent.provider]), agent.type].join(":");
 }
 
-/** Agents of resource-agents whose resource must never run on two nodes. */
-const sharedDiskAgents: ReadonlySet<string> = new Set(["Filesystem", "LVM-activate", "LVM", "Raid1", "ZFS"]);
+/** Agents whose resource must never run on two nodes. */
+const sharedDiskAgents: ReadonlySet<string> = new Set([
+  "disk",
+  "Filesystem",
+  "LVM-activate",
+  "LVM",
+  "Raid1",
+  "ZFS",
+]);
 
 function isSame(primitive: CibPrimitive, resource: MscsResource, { group, engine }: AgentPlace): boolean {
   const whole = { ...group, resources: [...group.resources, resource] };
@@ -52,15 +59,16 @@ function isSame(primitive: CibPrimitive, resource: MscsResource, { group, engine
 
 function guessOf({ agent, attributes }: CibPrimitive, group: MscsGroup): ResourceSettings | null {
   if (agent.class === "systemd") return { type: "genericService", unit: agent.type };
-  for (const { type, fields } of resourceTypes) {
-    const form = (["made", "adopted"] as const)
-      .map((engine) => formOf(type, engine))
-      .find((each) => each?.provider === agent.provider && each?.type === agent.type);
+  for (const { type, fields, agent: usual, stockAgent, optionalAgent } of resourceTypes) {
+    const form = [usual, stockAgent, optionalAgent].find(
+      (each) => each?.provider === agent.provider && each?.type === agent.type,
+    );
     if (!form) continue;
     const read = Object.entries(form.parameters).map(([name, parameter = ""]) => {
       const field = fields.find((each) => each.name === name);
       return [name, valueOf(field, attributes[parameter])];
     });
+    if (form === optionalAgent) read.push([optionalAgent.flag, true]);
     const said = Object.fromEntries(read.filter(([, value]) => value !== undefined)) as object;
     return { type, ...said, ...form.read?.(attributes, placeOf("", group)) } as ResourceSettings;
   }

@@ -70,6 +70,8 @@ export interface Descriptor<Name extends string, Fields extends readonly Field[]
   agent: AgentForm<Settings<Fields>> | null;
   /** What runs it in a pair that somebody else set up; absent = the same agent. */
   stockAgent?: AgentForm<Settings<Fields>>;
+  /** What runs it if the field `flag` is set. */
+  optionalAgent?: AgentForm<Settings<Fields>> & { flag: string };
   /** Defaults that hang on other fields. */
   usual?(values: Settings<Fields>): Partial<Settings<Fields>>;
   /** For the reference, and for the tests that go through all types. */

@@ -1,6 +1,8 @@
 /** Physical Disk. */
 import { describe } from "./descriptor.ts";
 
+const parameters = { device: "device", mount: "directory", fs: "fstype", options: "options" };
+
 export const filesystem = describe({
   type: "filesystem",
   title: "Physical Disk",
@@ -40,17 +42,24 @@ export const filesystem = describe({
       fallback: "",
       isRequired: false,
     },
+    {
+      name: "quickMount",
+      title: "Quick mount",
+      help: "Recommended. Bulkhead's own resource agent mounts the disk, which shortens moves and failovers. A change restarts the group.",
+      kind: "flag",
+      // Pacemaker restarts a resource whose agent changes, so an update must not switch this on.
+      fallback: false,
+      isRequired: false,
+      later: true,
+    },
   ],
   requires: [],
   holdsSharedDisk: true,
   defaults: { pendingTimeoutS: 60, looksAliveS: 10, isAliveS: 60 },
   isAliveLevel: 10,
   monitorTimeoutS: 40,
-  agent: {
-    provider: "heartbeat",
-    type: "Filesystem",
-    parameters: { device: "device", mount: "directory", fs: "fstype", options: "options" },
-  },
+  agent: { provider: "heartbeat", type: "Filesystem", parameters },
+  optionalAgent: { flag: "quickMount", provider: "bulkhead", type: "disk", parameters },
   example: { device: "/dev/sdb", mount: "/srv", fs: "xfs", options: "noatime" },
   summary: ({ device, mount }) => `${device} on ${mount}`,
 });

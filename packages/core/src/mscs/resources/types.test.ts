@@ -5,9 +5,9 @@ import { holdsSharedDisk, resourceType, resourceTypes } from "./types.ts";
 
 it("has every type once, and its agent says every field", () => {
   expect(new Set(resourceTypes.map(({ type }) => type)).size).toBe(resourceTypes.length);
-  for (const { type, fields, agent } of resourceTypes) {
+  for (const { type, fields, agent, optionalAgent } of resourceTypes) {
     if (agent === null) continue;
-    const told = Object.keys(agent.parameters);
+    const told = [...Object.keys(agent.parameters), optionalAgent?.flag];
     const rest = fields.map(({ name }) => name).filter((name) => !told.includes(name));
     // The rest is written by a function of the type.
     expect(rest.length === 0 || agent.write !== undefined, type).toBe(true);
