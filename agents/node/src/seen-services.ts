@@ -36,9 +36,10 @@ export class SeenServices {
   async read({ isRoutine } = { isRoutine: false }): Promise<Service[]> {
     const [hasMscs, tables] = await Promise.all([
       this.#hasMscs(isRoutine),
-      this.#run("nft", ["list", "tables"]),
+      // Names all tables too. For `list tables`, nft 1.0.6 fetches every rule and set of the machine.
+      this.#run("nft", ["list", "chains"]),
     ]);
-    const hasWlbs = hasLine(tables.stdout, /^table \w+ bulkhead$/);
+    const hasWlbs = hasLine(tables.stdout, /^table \w+ bulkhead \{$/);
     return [...(hasWlbs ? ["wlbs" as const] : []), ...(hasMscs ? ["mscs" as const] : [])];
   }
 

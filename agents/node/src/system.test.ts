@@ -63,9 +63,17 @@ describe("which daemons are on the machine", () => {
       { "systemctl is-active": "inactive\ninactive\n", "systemctl is-enabled": "enabled\ndisabled\n" },
       ["mscs"],
     ],
-    ["our tables are loaded", { "nft list": "table inet filter\ntable netdev bulkhead\n" }, ["wlbs"]],
-    ["other tables are loaded", { "nft list": "table inet bulkhead-not\n" }, []],
-    ["both", { "nft list": "table arp bulkhead\n", "systemctl is-active": "activating\n" }, ["wlbs", "mscs"]],
+    [
+      "our tables are loaded",
+      { "nft list": "table inet filter {\n}\ntable netdev bulkhead {\n}\n" },
+      ["wlbs"],
+    ],
+    ["other tables are loaded", { "nft list": "table inet bulkhead-not {\n}\n" }, []],
+    [
+      "both",
+      { "nft list": "table arp bulkhead {\n}\n", "systemctl is-active": "activating\n" },
+      ["wlbs", "mscs"],
+    ],
   ])("%s", async (_, answers, services) => {
     expect(await seenServices(machine(answers as Record<string, string>), folder)).toEqual(services);
   });

@@ -2,6 +2,7 @@
  * The part of the database that every view needs, kept in memory: enrolled nodes and the plan in force. Read again after every change of
  * the fleet. What the nodes tell of themselves is taken in here, and written down by the way.
  */
+import { groupAddresses } from "@bulkhead/core/mscs";
 import type { NodePolicy, Plan } from "@bulkhead/core/plan";
 import { type Db, Groups, type NodeRow, type NodeTold, type PlanRow } from "@bulkhead/db";
 import { mscsPairs, wlbsClusters } from "./clusters.ts";
@@ -138,10 +139,7 @@ export class World {
 }
 
 function sharedAddresses(plan: Plan | undefined): ReadonlySet<string> {
-  const groups = mscsPairs(plan).flatMap((pair) => pair.groups);
-  const floating = groups.flatMap(({ resources }) =>
-    resources.flatMap((resource) => (resource.type === "ipAddress" ? [resource.address] : [])),
-  );
+  const floating = mscsPairs(plan).flatMap((pair) => groupAddresses(pair.groups));
   const vips = wlbsClusters(plan).flatMap((cluster) => cluster.vips.map(({ address }) => address));
   return new Set([...vips, ...floating]);
 }

@@ -10,6 +10,7 @@ import type {
   LeaseLeft,
   Observation,
 } from "@bulkhead/core/wlbs";
+import { type Abilities, type OnLeftOut, readAbilities } from "./abilities.ts";
 import { lookUpExisting } from "./existing-rules.ts";
 import { readInterface } from "./interface-reader.ts";
 import { addItem, cutConnections, removeItem } from "./interface-tools.ts";
@@ -18,15 +19,12 @@ import { InteractiveNft, type NftShell } from "./nft-shell.ts";
 import { Observer } from "./observer.ts";
 import { type OpenLoopback, PacketRenewals } from "./packet-renewals.ts";
 import { isThere, noteOf, type PresenceItem, sameItem, wantedItems } from "./presence.ts";
-import { inletTexts } from "./ruleset/beats.ts";
 import { type HostFacts, isIpv6 } from "./ruleset/facts.ts";
 import { announcing } from "./ruleset/neighbours.ts";
 import { renderRuleset } from "./ruleset/render.ts";
-import { sieveProbe } from "./ruleset/sieve.ts";
 import { type Ruleset, tableName } from "./ruleset/table.ts";
 import { readConnections } from "./sockets.ts";
 import { Tables } from "./tables.ts";
-import { runTool } from "./tool.ts";
 import { Asker } from "./vip-asker.ts";
 
 /** An announcement may be lost, and a new front host is without traffic until one has arrived. */
@@ -34,8 +32,6 @@ const announceAgainMs = [200, 1_000];
 
 /** Installing everything anew takes tens of milliseconds on an idle machine. */
 const installLimitMs = 5_000;
-
-type Abilities = Pick<HostFacts, "hasEgress" | "hasInlet" | "hasSieve">;
 
 /** What a plane changes on interfaces. */
 interface PresenceChange {
@@ -52,6 +48,7 @@ export interface EngineOptions {
   openLoopback?: OpenLoopback | null;
   /** A new plane has met tables that somebody else had changed. After it, no repair would find that. */
   onPutBack?: () => void;
+  onLeftOut?: OnLeftOut;
 }
 
 export class NftEngine implements DataPlaneEngine {
@@ -61,6 +58,7 @@ export class NftEngine implements DataPlaneEngine {
   readonly #lease: Lease;
   readonly #observer: Observer;
   readonly #onPutBack: (() => void) | undefined;
+  readonly #onLeftOut: OnLeftOut | undefined;
   readonly #asker = new Asker();
   #applied: DataPlane | null = null;
   /** What this host has added to interfaces; undefined = not looked yet what an earlier process has left. */
@@ -76,7 +74,9 @@ export class NftEngine implements DataPlaneEngine {
     shell = new InteractiveNft(installLimitMs),
     openLoopback = null,
     onPutBack,
+    onLeftOut,
   }: EngineOptions = {}) {
+    this.#onLeftOut = onLeftOut;
     this.#onPutBack = onPutBack;
     this.#shell = shell;
     this.#tables = new Tables(this.#shell);
@@ -201,7 +201,7 @@ export class NftEngine implements DataPlaneEngine {
     const own = state.addresses.find(
       ({ address }) => !isIpv6(address) && !vips.includes(address) && !isMulticast(address),
     );
-    this.#abilities ??= await readAbilities(plane);
+    this.#abilities ??= await readAbilities(plane, this.#onLeftOut);
     this.#facts = {
       mac: state.mac,
       linkLocal: state.linkLocal,
@@ -280,20 +280,6 @@ function addressesOf(items: readonly PresenceItem[]): string[] {
 
 /** The group of IGMP mode stands among the addresses. */
 const isMulticast = (ipv4: string): boolean => Number(ipv4.split(".")[0]) >= 224;
-
-/** Kernels before 5.16 have no hook for frames on their way out, and small ones no module that copies frames. */
-async function readAbilities(plane: DataPlane): Promise<Abilities> {
-  const isAccepted = async (lines: string[], sets = ""): Promise<boolean> => {
-    const script = `table netdev ${tableName}_probe { ${sets} chain probe { ${lines.join("; ")}; }; }`;
-    return (await runTool("nft", ["-c", script])).status === 0;
-  };
-  const [hasEgress, hasInlet, hasSieve] = await Promise.all([
-    isAccepted([`type filter hook egress device "${plane.interface}" priority 0`]),
-    isAccepted(Object.values(inletTexts(plane))),
-    isAccepted([sieveProbe.rule], `${sieveProbe.set};`),
-  ]);
-  return { hasEgress, hasInlet, hasSieve };
-}
 
 /** By which MAC this host answers for the VIPs; in direct mode only the front does, by its own. */
 function answerOf({ clusterMac, isFront }: DataPlane): string {

@@ -6,7 +6,11 @@ import {
   type Observation,
   type PlaneRule,
 } from "@bulkhead/core/wlbs";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { listings } from "./counter-listing.ts";
+import { readCounters } from "./readings.ts";
+import { connectionsTo } from "./socket-tables.ts";
+import { connectionsIn, ssArguments } from "./sockets.ts";
 import { allOwned, planeRule, planeTable, samplePlane } from "./testing/planes.ts";
 import { canBuildSegments, type Place, Segment, until } from "./testing/segment.ts";
 
@@ -182,7 +186,20 @@ describe.skipIf(!canBuildSegments()).each(modes)("%s", (mode) => {
     expect(counted.traffic.drainedPackets).toBeGreaterThan(0);
     const open = await hosts[1]!.ask<{ vip: string }[]>("connections");
     expect(new Set(open.map(({ vip }) => vip))).toEqual(new Set([vip4, vip6]));
+    await vi.waitFor(() => {
+      const bySs = connectionsIn(hosts[1]!.sh(`ss ${ssArguments.join(" ")}`), [vip4, vip6]);
+      const inProc = connectionsTo([vip4, vip6], hosts[1]!.sh("cat /proc/net/tcp /proc/net/tcp6"));
+      expect(new Set(bySs)).toEqual(new Set(inProc));
+    }, 20_000);
     await client.ask("drop");
+  });
+
+  test("both listings give the same counters", async () => {
+    const read = (lines: readonly string[]) =>
+      readCounters(lines.map((line) => hosts[0]!.sh(`nft ${line}`)).join(""));
+    expect(read(listings.tables).size).toBeGreaterThan(20);
+    // A late packet may be counted between the two.
+    await vi.waitFor(() => expect(read(listings.tables)).toEqual(read(listings.counters)), 20_000);
   });
 
   test("what is counted adds up", async () => {

@@ -8,6 +8,7 @@ import {
   type Observation,
   type PlaneRule,
 } from "@bulkhead/core/wlbs";
+import { CounterListing } from "./counter-listing.ts";
 import { listLease } from "./lease.ts";
 import type { NftShell } from "./nft-shell.ts";
 import { readBeats, readCounters, readKeys, readLeaseLeftMs, trafficOf } from "./readings.ts";
@@ -30,12 +31,14 @@ export interface Place {
 export class Observer {
   readonly #shell: NftShell;
   readonly #asker: Asker;
+  readonly #counters: CounterListing;
   #renewals = 0;
   #askedAt = -Infinity;
 
   constructor(shell: NftShell, asker: Asker) {
     this.#shell = shell;
     this.#asker = asker;
+    this.#counters = new CounterListing(shell);
   }
 
   countRenewal(): void {
@@ -47,10 +50,13 @@ export class Observer {
     const leaseRenewals = this.#renewals;
     if (!place) return { traffic: { ...noTraffic, leaseRenewals }, ...nothingSeen };
     this.#ask(place.plane);
-    const text = await this.#shell.request(listingOf(place));
+    const [counters, text] = await Promise.all([
+      this.#counters.read(),
+      this.#shell.request(listingOf(place)),
+    ]);
     const keys: ReadKeys = (set) => readKeys(text, set);
     return {
-      traffic: { ...trafficOf(place.plane, readCounters(text)), leaseRenewals },
+      traffic: { ...trafficOf(place.plane, readCounters(counters)), leaseRenewals },
       leaseAlive: readLeaseLeftMs(text) > 0,
       probesHeardFrom: canProbe(place) ? keys("reached").map(([address = ""]) => address) : null,
       claims: [...keys("claims4"), ...keys("claims6")].map(([vip = "", mac = ""]) => ({
@@ -91,12 +97,7 @@ function listingOf(place: Place): string[] {
     ...(addressesOf(plane, true).length > 0 ? ["claims6"] : []),
     ...new Set(plane.rules.flatMap((rule) => stickySets(plane, rule))),
   ];
-  return [
-    // For each such listing nft fetches every rule of the machine, so there is one for both of our tables.
-    "list counters",
-    listLease,
-    ...sets.map((set) => `list set netdev ${tableName} ${set}`),
-  ];
+  return [listLease, ...sets.map((set) => `list set netdev ${tableName} ${set}`)];
 }
 
 const nothingSeen = { leaseAlive: false, probesHeardFrom: null, claims: [], sticky: [] };

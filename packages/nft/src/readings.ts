@@ -25,7 +25,7 @@ export interface Count {
   bytes: number;
 }
 
-/** Named counters of our tables in the answer to `list counters`, which has those of everybody. */
+/** Named counters of our tables in the answer to `list table`, or to `list counters`, which has those of everybody. */
 export function readCounters(text: string): Map<string, Count> {
   const found = new Map<string, Count>();
   for (const [, table, body = ""] of text.matchAll(/^table \S+ (\S+) \{\n([\s\S]*?)^\}/gm)) {

@@ -1,66 +1,35 @@
 /**
- * Who is connected to the VIPs on this host, from the kernel's socket tables (/proc/net/tcp and tcp6). The sockets are
- * asked and not conntrack, because conntrack remembers for days a client that vanished without a word.
+ * Who is connected to the VIPs on this host. The sockets are asked and not conntrack, because conntrack remembers for days a client that
+ * vanished without a word. With `ss` the kernel leaves out those in TIME_WAIT, of which a busy web server has tens of thousands.
  */
-import { readFile } from "node:fs/promises";
 import { canonicalAddress } from "@bulkhead/core/fleet";
 import type { Connection } from "@bulkhead/core/wlbs";
+import { readSocketTables } from "./socket-tables.ts";
+import { runTool } from "./tool.ts";
 
-/** ESTABLISHED, SYN_RECV, FIN_WAIT1, FIN_WAIT2, CLOSE_WAIT, LAST_ACK, CLOSING; neither LISTEN nor TIME_WAIT. */
-const openStates = new Set(["01", "03", "04", "05", "08", "09", "0B"]);
-/** An IPv4 address in a socket of family IPv6: ::ffff:a.b.c.d, in 32-bit words of the machine's byte order. */
-const mappedPrefix = "0000000000000000FFFF0000";
+export const ssArguments = ["-Htn", "state", "connected", "exclude", "time-wait", "exclude", "syn-sent"];
 
-/**
- * Connections whose local address is one of `vips` (canonical). A host that dials a VIP of its own is no client of the
- * cluster: such connections stay local and are left out. Lines of other shape, such as headings, are passed over.
- */
-export function connectionsTo(vips: readonly string[], tables: string): Connection[] {
+/** `vips`: canonical. A short list would end a drain too early, so at any doubt about `ss` the kernel's tables are read. */
+export async function readConnections(vips: readonly string[], run = runTool): Promise<Connection[]> {
+  const result = await run("ss", ssArguments).catch(() => null);
+  const listed = result?.status === 0 && result.stderr === "" ? connectionsIn(result.stdout, vips) : null;
+  return listed ?? readSocketTables(vips);
+}
+
+/** State, two queues, and both ends: `10.0.0.1:80`, `[::ffff:10.0.0.1]:80` or `[fe80::1]%eth0:80`. */
+const end = String.raw`\[?([\da-f.:]+)\]?(?:%\S+)?:(\d+)`;
+const lineForm = new RegExp(String.raw`^\S+ +\d+ +\d+ +${end} +${end}`);
+
+/** Without the connections that the host makes to its own VIPs. Null: a line has another form. */
+export function connectionsIn(listing: string, vips: readonly string[]): Connection[] | null {
   const found: Connection[] = [];
-  const texts = new Map<string, string>();
-  const addressOf = (hex: string): string => {
-    const known = texts.get(hex);
-    if (known !== undefined) return known;
-    const text = addressText(hex);
-    texts.set(hex, text);
-    return text;
-  };
-  for (const line of tables.split("\n")) {
-    const [, here = "", there = "", state = ""] = line.trim().split(/\s+/, 4);
-    if (!openStates.has(state)) continue;
-    const [localHex = "", localPort = ""] = here.split(":");
-    const [peerHex = "", port = ""] = there.split(":");
-    const vip = addressOf(localHex);
-    const address = addressOf(peerHex);
-    if (!vips.includes(vip) || vips.includes(address)) continue;
-    found.push({ vip, localPort: parseInt(localPort, 16), address, port: parseInt(port, 16) });
+  for (const line of listing.split("\n")) {
+    if (line === "") continue;
+    const [, here = "", localPort, there = "", port] = lineForm.exec(line) ?? [];
+    const [vip, address] = [canonicalAddress(here), canonicalAddress(there)];
+    if (vip === null || address === null) return null;
+    if (vips.includes(vip) && !vips.includes(address))
+      found.push({ vip, localPort: Number(localPort), address, port: Number(port) });
   }
   return found;
-}
-
-/** The same from this machine's tables, in whatever thread it is asked. A kernel without IPv6 has no second table. */
-export async function readConnections(
-  vips: readonly string[],
-  directory = "/proc/thread-self/net",
-): Promise<Connection[]> {
-  const tables = await Promise.all(
-    ["tcp", "tcp6"].map((name) => readFile(`${directory}/${name}`, "utf8").catch(emptyIfMissing)),
-  );
-  return connectionsTo(vips, tables.join("\n"));
-}
-
-/** A table that cannot be read is not empty: a drain would end, and cut what is open. */
-function emptyIfMissing(error: NodeJS.ErrnoException): string {
-  if (error.code === "ENOENT") return "";
-  throw error;
-}
-
-/** The kernel prints words as its own processor reads them; both x86-64 and arm64 are little endian. */
-function addressText(hex: string): string {
-  const plain = hex.startsWith(mappedPrefix) ? hex.slice(mappedPrefix.length) : hex;
-  const words = plain.match(/.{8}/g) ?? [];
-  const bytes = words.flatMap((word) => (word.match(/../g) ?? []).toReversed());
-  if (bytes.length === 4) return bytes.map((byte) => parseInt(byte, 16)).join(".");
-  const groups = bytes.join("").match(/.{4}/g) ?? [];
-  return canonicalAddress(groups.join(":").toLowerCase()) ?? "";
 }

@@ -4,7 +4,7 @@
  */
 import { watch } from "node:fs";
 import { errorText } from "@bulkhead/core/fleet";
-import type { AlertEvent, MscsPolicy } from "@bulkhead/core/mscs";
+import { type AlertEvent, groupAddresses, type MscsPolicy } from "@bulkhead/core/mscs";
 import {
   cibChanges,
   createDaemonWatch,
@@ -136,8 +136,7 @@ function createOutside(daemons: LookAtDaemons, policy: () => MscsPolicy | null):
 
 /** An address that moves with its group says nothing about links or votes. */
 function fixedAddresses(policy: MscsPolicy | null): string[] {
-  const resources = policy?.groups.flatMap((group) => group.resources) ?? [];
-  const floating = resources.flatMap((resource) => (resource.type === "ipAddress" ? [resource.address] : []));
+  const floating = groupAddresses(policy?.groups ?? []);
   return ownAddresses().filter((address) => !floating.includes(address));
 }
 

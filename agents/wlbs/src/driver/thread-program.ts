@@ -43,7 +43,11 @@ const driver = new WlbsDriver(
     log: logger(),
     openBeats,
     openDirect,
-    engine: new NftEngine({ openLoopback, onPutBack: () => logger().warn({}, putBack) }),
+    engine: new NftEngine({
+      openLoopback,
+      onPutBack: () => logger().warn({}, putBack),
+      onLeftOut: (message, problem) => logger().warn({ problem }, message),
+    }),
     rest: (forMs) => void Atomics.wait(sleepCell, 0, 0, forMs),
   },
   {

@@ -29,6 +29,7 @@ export * from "./orders/objects.ts";
 export type * from "./orders/order.ts";
 export * from "./orders/progress.ts";
 export * from "./orders/table.ts";
+export * from "./resources/addresses.ts";
 export * from "./resources/dependencies.ts";
 export type { RequiredDependency } from "./resources/descriptor.ts";
 export * from "./resources/types.ts";

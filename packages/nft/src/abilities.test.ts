@@ -1,0 +1,17 @@
+/** A rule that is left out is reported. */
+import { expect, test, vi } from "vitest";
+import { readAbilities } from "./abilities.ts";
+import { samplePlane } from "./testing/planes.ts";
+
+test("says what the host does without, and what nft said", async () => {
+  const onLeftOut = vi.fn();
+  const abilities = await readAbilities(samplePlane(), onLeftOut, async (_, [, script]) => ({
+    status: script?.includes("dup to") ? 1 : 0,
+    stdout: "",
+    stderr: "Error: No such file or directory\n",
+  }));
+  expect(abilities).toEqual({ hasEgress: true, hasInlet: false, hasSieve: true });
+  expect(onLeftOut.mock.calls).toEqual([
+    [expect.stringContaining("copies of heartbeats"), "Error: No such file or directory"],
+  ]);
+});

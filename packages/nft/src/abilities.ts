@@ -1,0 +1,37 @@
+/** Which of the optional rules this machine takes. Kernels before 5.16 have no egress hook, and small ones no module that copies frames. */
+import type { DataPlane } from "@bulkhead/core/wlbs";
+import { inletTexts } from "./ruleset/beats.ts";
+import type { HostFacts } from "./ruleset/facts.ts";
+import { sieveProbe } from "./ruleset/sieve.ts";
+import { tableName } from "./ruleset/table.ts";
+import { complaint, runTool } from "./tool.ts";
+
+export type Abilities = Pick<HostFacts, "hasEgress" | "hasInlet" | "hasSieve">;
+
+/** What the host does without, and what nft said. */
+export type OnLeftOut = (message: string, problem: string) => void;
+
+export async function readAbilities(
+  plane: DataPlane,
+  onLeftOut?: OnLeftOut,
+  run = runTool,
+): Promise<Abilities> {
+  const isAccepted = async (otherwise: string, lines: string[], sets = ""): Promise<boolean> => {
+    const script = `table netdev ${tableName}_probe { ${sets} chain probe { ${lines.join("; ")}; }; }`;
+    const result = await run("nft", ["-c", script]);
+    if (result.status !== 0) onLeftOut?.(`nft refuses an optional rule, so ${otherwise}`, complaint(result));
+    return result.status === 0;
+  };
+  const [hasEgress, hasInlet, hasSieve] = await Promise.all([
+    isAccepted("this host neither tests the cluster MAC nor announces IPv6 addresses", [
+      `type filter hook egress device "${plane.interface}" priority 0`,
+    ]),
+    isAccepted("copies of heartbeats cannot get past this host's firewall", Object.values(inletTexts(plane))),
+    isAccepted(
+      "dropping other hosts' frames takes more processor time",
+      [sieveProbe.rule],
+      `${sieveProbe.set};`,
+    ),
+  ]);
+  return { hasEgress, hasInlet, hasSieve };
+}
