@@ -23,6 +23,7 @@ const services = [
   "mosquitto",
   "rsyslog",
   "webhook",
+  "prometheus",
   "prometheus-alertmanager",
 ];
 

@@ -1,8 +1,15 @@
-/** The servers to which `npm test -- --long` sends alerts and the audit log. */
+/** The servers that get alerts, metrics and the audit log in `npm test -- --long`. */
 import { installSystemPackages } from "./apt.mjs";
 import { attempt } from "./run.mjs";
 
-const wanted = ["rsyslog", "rsyslog-gnutls", "python3-aiosmtpd", "webhook", "prometheus-alertmanager"];
+const wanted = [
+  "rsyslog",
+  "rsyslog-gnutls",
+  "python3-aiosmtpd",
+  "webhook",
+  "prometheus",
+  "prometheus-alertmanager",
+];
 
 export async function installReceivers() {
   const packages = [];
@@ -10,5 +17,5 @@ export async function installReceivers() {
     const { stdout } = await attempt("dpkg-query", ["--status", name]);
     if (!stdout.includes("ok installed")) packages.push(name);
   }
-  await installSystemPackages({ packages, purpose: "the test of alerts", assumeYes: true });
+  await installSystemPackages({ packages, purpose: "the tests of alerts and metrics", assumeYes: true });
 }

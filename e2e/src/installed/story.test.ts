@@ -1,4 +1,7 @@
-/** A controller from its Debian package on a booted machine without a checkout: two hosts, a backup, and the same fleet on another machine. */
+/**
+ * A controller from its Debian package on a booted machine without a checkout: two hosts, a backup, the same fleet on another machine, and
+ * a standby on a third.
+ */
 import { copyFileSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -10,7 +13,7 @@ import { typed, visits, webServer, well } from "../machines/steps.ts";
 import { type Ended, inNode, lab, labData, program, until, vip } from "../system.ts";
 
 const suite = process.env["BULKHEAD_SUITE"] ?? "trixie";
-const [first, second] = ["web-3", "db-1"];
+const [first, second, standby] = ["web-3", "db-1", "db-2"];
 const hosts = ["web-1", "web-2"];
 const passphrase = "/root/passphrase";
 
@@ -39,6 +42,11 @@ async function install(node: string, file: string): Promise<void> {
   await at(node, `DEBIAN_FRONTEND=noninteractive ${command(/^apt-get install .*\.\//)} --yes`);
 }
 
+async function letNameLead(node: string, name: string, to: string): Promise<void> {
+  const address = (await at(to, "hostname -I | tr ' ' '\\n' | grep 10.77.0.")).trim();
+  await at(node, `sed -i 's/^.* ${name}$/${address} ${name}/' /etc/hosts`);
+}
+
 async function online(node: string): Promise<void> {
   await until(`${hosts.join(" and ")} to be online`, async () => {
     const nodes = JSON.parse(await at(node, "bulkhead nodes --json")) as { name: string; online: boolean }[];
@@ -64,7 +72,7 @@ describe(`an installed controller on ${suite}`, () => {
     const words = ["up", "--data", labData, "--no-fleet", "--lifeline", "--system", system];
     machines = new Background(process.execPath, [join(checkout, "apps/lab/src/main.ts"), ...words]);
     await machines.says('"ready":true');
-    const all = [first, second, ...hosts];
+    const all = [first, second, standby, ...hosts];
     await Promise.all(all.map((node) => inNode(node, ["systemctl", "is-system-running", "--wait"])));
     await Promise.all(hosts.map((node) => at(node, `${command(/^apt-get install .*nftables/)} --yes`)));
     await Promise.all(hosts.map(webServer));
@@ -134,8 +142,7 @@ describe(`an installed controller on ${suite}`, () => {
     expect(restored).toContain(`Write publicUrl: https://${first}:7700 into the settings.`);
     await at(second, `sed -i 's,^publicUrl:.*,publicUrl: https://${first}:7700,' /etc/bulkhead/server.yaml`);
     await at(second, "systemctl start bulkhead");
-    const address = (await at(second, "hostname -I | tr ' ' '\\n' | grep 10.77.0.")).trim();
-    for (const node of hosts) await at(node, `sed -i 's/^.* ${first}$/${address} ${first}/' /etc/hosts`);
+    for (const node of hosts) await letNameLead(node, first, second);
     await online(second);
     await deploy(second, 80);
     expect((await inNode("client", ["curl", "-fsS", `http://${vip}/whoami`])).stdout).toMatch(/^web-[12]$/m);
@@ -161,5 +168,43 @@ describe(`an installed controller on ${suite}`, () => {
     await until("the client's address in the audit log", () =>
       at(second, "bulkhead audit list --json | grep -F 10.77.0.207"),
     );
+  });
+
+  it("gets a standby as the manual sets it up", async () => {
+    const postgres = "cd /etc/postgresql/*/main";
+    const letIn = `echo "host bulkhead all 10.77.0.0/24 scram-sha-256" >> pg_hba.conf`;
+    await at(second, `${postgres} && ${letIn} && echo "listen_addresses = '*'" >> postgresql.conf`);
+    await at(second, "systemctl restart postgresql");
+    await online(second);
+    await letNameLead(standby, first, second);
+
+    copyFileSync(join(labData, "packages", file), handOver(standby, file));
+    const apt = "DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends";
+    expect(await at(standby, `${apt} postgresql-client ./${file}`)).toContain("Bulkhead needs a PostgreSQL");
+    await at(second, "tar -C /var/lib/bulkhead-server -cf secrets.tar secrets");
+    copyFileSync(handOver(second, "secrets.tar"), handOver(standby, "secrets.tar"));
+    await at(standby, "install -d -o bulkhead -g bulkhead -m 0700 /var/lib/bulkhead-server");
+    await at(standby, "tar -C /var/lib/bulkhead-server -xf secrets.tar");
+    const database = (await at(second, "grep ^database: /etc/bulkhead/server.yaml")).trim();
+    await at(standby, `echo '${database.replace("127.0.0.1", second)}' >> /etc/bulkhead/server.yaml`);
+    await at(standby, "systemctl start bulkhead");
+    expect(await at(standby, "bulkhead controllers")).toMatch(new RegExp(`https://${standby}:7700 +standby`));
+    for (const node of hosts)
+      await until(`${node} to know it`, () => at(node, `grep ${standby}:7700 /etc/bulkhead/agent.json`));
+  });
+
+  it("ends a deployment on the standby when the active one is killed, and no connection fails", async () => {
+    const visited = await visits();
+    // The second host hears no controller, so the deployment is still running at the kill.
+    const deaf = "chain in { type filter hook input priority 0; tcp sport { 443, 7700 } drop; }";
+    await at("web-2", `nft 'table ip deaf { ${deaf}; }'`);
+    const deployed = deploy(standby, 70);
+    await until("the first host to have it", () => at("web-1", "bulkhead-agent wlbs params | grep -w 70"));
+    await at(second, "systemctl kill --signal KILL bulkhead; systemctl stop bulkhead");
+    expect(await at("web-2", "bulkhead-agent wlbs params")).not.toMatch(/\b70\b/);
+    await at("web-2", "nft delete table ip deaf");
+    await deployed;
+    expect(await at(standby, "bulkhead controllers")).toMatch(new RegExp(`https://${standby}:7700 +active`));
+    expect(await visited()).toMatch(/^0 of /);
   });
 });

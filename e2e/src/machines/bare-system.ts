@@ -16,7 +16,7 @@ const kept = join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "b
 const isForApt = (line: string) => line.startsWith("apt-get install") && !ofInstallation.test(line);
 
 /** What apt installs with the controller's package. */
-const ofPackage = "apt-get install --no-install-recommends adduser postgresql";
+const ofPackage = "apt-get install --no-install-recommends adduser postgresql postgresql-client";
 
 /** `suite`: Debian's word for a release, for example `trixie`. Resolves with the root directory. */
 export async function bareSystem(suite: string): Promise<string> {
