@@ -1,7 +1,7 @@
 /** A controller that the machine does not let start says why in one sentence, and leaves nothing behind. */
 
 import { existsSync } from "node:fs";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { chmod, mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -57,4 +57,14 @@ it("names the data directory when a write finds the disk full", async () => {
     "message",
     expect.stringMatching(/cannot be written: the disk is full\. Free/),
   );
+});
+
+it("says in a sentence why its own database does not start", async () => {
+  const taken = join(root, "taken");
+  await mkdir(join(taken, "postgres/photos"), { recursive: true });
+  await chmod(root, 0o755);
+  await expect(start({ dataDir: taken })).rejects.toMatchObject({
+    name: "CannotStart",
+    message: expect.stringContaining("holds files but no database"),
+  });
 });

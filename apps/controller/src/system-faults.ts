@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync } from "node:fs";
 import { createServer } from "node:net";
 import { dirname } from "node:path";
+import { NoEmbeddedServer } from "@bulkhead/db";
 import { CannotStart } from "./cannot-start.ts";
 
 const files: Record<string, string> = {
@@ -16,6 +17,7 @@ const files: Record<string, string> = {
 
 /** The error itself when it is none of these. */
 export function explainFault(error: unknown, dataDir?: string): unknown {
+  if (error instanceof NoEmbeddedServer) return new CannotStart(error.message);
   const { code = "", path: named } = (error instanceof Error ? error : {}) as NodeJS.ErrnoException;
   // A disk is found full when an open file is written, and that error names no path.
   const path = named ?? (code === "ENOSPC" || code === "EDQUOT" ? dataDir : undefined);

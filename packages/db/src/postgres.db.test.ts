@@ -198,5 +198,13 @@ it.each([
   ["something new", /DATABASE_URL/],
 ])("explains %j", (line, cure) => {
   expect(explainFailure("start the database", "/data", [line])).toMatch(cure);
-  expect(explainFailure("start the database", "/data", [line])).toContain(line);
+  expect(explainFailure("start the database", "/data", [line])).toContain(line.split(": ").at(-1));
+});
+
+it("says a known cause in one line, without the rest of what initdb has printed", () => {
+  const full =
+    '2026-01-02 03:04:05.678 UTC [41] FATAL:  could not write to file "x": No space left on device';
+  expect(explainFailure("make the database", "/data", ["creating ... ok", full, "initdb: removing"])).toBe(
+    'Could not make the database in /data (could not write to file "x": No space left on device). The disk is full. Free some space and start again; nothing was lost.',
+  );
 });

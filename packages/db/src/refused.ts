@@ -28,3 +28,8 @@ export class NewerDatabase extends Error {
     this.name = "NewerDatabase";
   }
 }
+
+/** The embedded server cannot be started. The message says what to do. */
+export class NoEmbeddedServer extends Error {
+  override readonly name = "NoEmbeddedServer";
+}

@@ -2,9 +2,11 @@
  * Postgres refuses to run as root. When we are root it runs as the system account `postgres`, which is made if the
  * machine has none, and which must be able to reach every directory on the way to its files.
  */
+
 import { spawnSync } from "node:child_process";
 import { readFileSync, statSync } from "node:fs";
 import { dirname } from "node:path";
+import { NoEmbeddedServer } from "../refused.ts";
 
 export interface Account {
   uid: number;
@@ -37,7 +39,7 @@ function makeAccount(): Account {
   const account = findAccount("postgres");
   if (account) return account;
   const cause = made.error?.message ?? made.stderr?.toString().trim();
-  throw new Error(
+  throw new NoEmbeddedServer(
     `Postgres cannot run as root and the account "postgres" could not be made (${cause}). Run "useradd --system postgres", or start as an ordinary user, or set BULKHEAD_DATABASE_URL.`,
   );
 }

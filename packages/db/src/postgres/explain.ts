@@ -21,11 +21,14 @@ const cures: [RegExp, string][] = [
   ],
 ];
 
-/** `what` completes "Could not ...". The last lines are quoted, so that nothing is hidden. */
+/** `what` completes "Could not ...". The line with the cause is quoted, or the last ones if the cause is unknown. */
 export function explainFailure(what: string, dataDir: string, lines: readonly string[]): string {
-  const text = lines.join("\n");
-  const cure =
-    cures.find(([pattern]) => pattern.test(text))?.[1] ??
-    "Read the lines below, or set BULKHEAD_DATABASE_URL to use your own Postgres.";
-  return `Could not ${what} in ${dataDir}. ${cure}\n${lines.slice(-6).join("\n")}`;
+  const failure = `Could not ${what} in ${dataDir}`;
+  for (const [pattern, cure] of cures) {
+    const cause = lines.find((line) => pattern.test(line));
+    if (cause !== undefined)
+      return `${failure} (${cause.replace(/^.*?(FATAL|PANIC|LOG|error): +/, "")}). ${cure}`;
+  }
+  const cure = "Read the lines below, or set BULKHEAD_DATABASE_URL to use your own Postgres.";
+  return `${failure}. ${cure}\n${lines.slice(-6).join("\n")}`;
 }

@@ -1,4 +1,5 @@
 /** Directories, password and port of the embedded server. */
+
 import { createHash, randomBytes } from "node:crypto";
 import {
   existsSync,
@@ -11,6 +12,7 @@ import {
 } from "node:fs";
 import { createServer } from "node:net";
 import { dirname, join, resolve } from "node:path";
+import { NoEmbeddedServer } from "../refused.ts";
 import { type Account, canReach } from "./account.ts";
 import { systemStateDir } from "./programs.ts";
 
@@ -47,7 +49,7 @@ export function makePassword(secretsDir: string, name = ownerFile): string {
  */
 export function putAside(dataDir: string, wanted: string, log: (line: string) => void): void {
   if (dataDir === resolve(wanted)) {
-    throw new Error(
+    throw new NoEmbeddedServer(
       `The database in ${dataDir} has lost its password (secrets/pg.password). Put the file back from a backup, or move the database away to start over.`,
     );
   }
@@ -72,7 +74,7 @@ async function isFree(port: number): Promise<boolean> {
 
 async function anyFreePort(): Promise<number> {
   const port = await tryListen(0);
-  if (port === null) throw new Error("No free TCP port on 127.0.0.1 for the embedded Postgres.");
+  if (port === null) throw new NoEmbeddedServer("No free TCP port on 127.0.0.1 for the embedded Postgres.");
   return port;
 }
 

@@ -2,8 +2,10 @@
  * A start that was killed may leave its postmaster running. It is recognised by the pid file that Postgres keeps and by
  * its working directory, and it is stopped, unless the process that started it still lives: then the directory is in use.
  */
+
 import { readFileSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { NoEmbeddedServer } from "../refused.ts";
 
 const ownerFile = "bulkhead.owner";
 
@@ -21,7 +23,7 @@ export async function clearLeftover(dataDir: string, log: (line: string) => void
   if (!isPostmasterOf(pid, dataDir)) return rmSync(join(dataDir, "postmaster.pid"));
   const owner = livingOwner(dataDir);
   if (owner !== null) {
-    throw new Error(
+    throw new NoEmbeddedServer(
       `The database in ${dataDir} is in use by process ${owner}. Stop that controller first, or choose another --data directory.`,
     );
   }
@@ -44,7 +46,9 @@ export async function endServer(pid: number): Promise<void> {
   if (await gone(pid, 20_000)) return;
   signal(pid, "SIGQUIT");
   if (await gone(pid, 10_000)) return;
-  throw new Error(`Postgres ${pid} does not stop. End it by hand with "kill -9 ${pid}" and start again.`);
+  throw new NoEmbeddedServer(
+    `Postgres ${pid} does not stop. End it by hand with "kill -9 ${pid}" and start again.`,
+  );
 }
 
 async function gone(pid: number, limitMs: number): Promise<boolean> {

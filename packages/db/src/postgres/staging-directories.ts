@@ -2,8 +2,10 @@
  * Directories beside the data directory in which a new database is made before it gets its name. They carry the number of the
  * process that makes them, so that a later start can clear up after one that was killed meanwhile.
  */
+
 import { chownSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { NoEmbeddedServer } from "../refused.ts";
 import type { Account } from "./account.ts";
 import { isAlive } from "./leftover.ts";
 
@@ -21,7 +23,7 @@ function handOver(dir: string, { uid, gid }: Account): void {
   } catch (error) {
     rmSync(dir, { recursive: true, force: true });
     const { code } = error as NodeJS.ErrnoException;
-    throw new Error(
+    throw new NoEmbeddedServer(
       `Postgres does not run as root, and this root may not hand files to the account "postgres" (${code}). Start as an ordinary user, give the container the capabilities CHOWN, SETUID and SETGID, or set BULKHEAD_DATABASE_URL.`,
     );
   }

@@ -7,6 +7,7 @@ import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSyn
 import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 import pg from "pg";
+import { NoEmbeddedServer } from "../refused.ts";
 import { type Account, serverAccount } from "./account.ts";
 import { explainFailure } from "./explain.ts";
 import { ensurePrograms } from "./fetch-programs.ts";
@@ -105,7 +106,7 @@ function hasDatabase(dataDir: string): boolean {
 /** The new database replaces an empty directory at most, never somebody's files. */
 function refuseForeignContent(dataDir: string): void {
   if (!existsSync(dataDir) || readdirSync(dataDir).length === 0) return;
-  throw new Error(
+  throw new NoEmbeddedServer(
     `${dataDir} holds files but no database. Move them away or choose another --data directory.`,
   );
 }
@@ -127,7 +128,7 @@ async function initialise(server: Server, password: string): Promise<void> {
       child.once("error", reject);
       child.once("close", resolve);
     });
-    if (code !== 0) throw new Error(explainFailure("make the database", server.dataDir, lines));
+    if (code !== 0) throw new NoEmbeddedServer(explainFailure("make the database", server.dataDir, lines));
     renameSync(fresh, server.dataDir);
   } finally {
     rmSync(fresh, { recursive: true, force: true });
@@ -138,7 +139,7 @@ async function initialise(server: Server, password: string): Promise<void> {
 function checkVersion(dataDir: string): void {
   const found = readFileSync(join(dataDir, "PG_VERSION"), "utf8").trim();
   if (found === postgresMajor) return;
-  throw new Error(
+  throw new NoEmbeddedServer(
     `The database in ${dataDir} was made by Postgres ${found}, this version uses Postgres ${postgresMajor}. Start the old version, dump the database, and load it into a new --data directory.`,
   );
 }
@@ -163,7 +164,9 @@ async function launch(server: Server, port: number): Promise<ChildProcess> {
       if (line.includes("database system is ready to accept connections")) resolve();
     });
     child.once("error", reject);
-    child.once("close", () => reject(new Error(explainFailure("start the database", server.dataDir, lines))));
+    child.once("close", () =>
+      reject(new NoEmbeddedServer(explainFailure("start the database", server.dataDir, lines))),
+    );
   });
   return child;
 }
