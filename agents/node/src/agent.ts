@@ -43,7 +43,7 @@ import type { TakeUpdateOrder } from "./update/take-order.ts";
 interface AgentPeriods {
   /** Between tries to carry out the last good policy. */
   resumeMs: number;
-  /** Each reading of the inventory spawns three small programs; drift is to be seen within seconds. */
+  /** A reading of the inventory may start programs; drift is to be seen within seconds. */
   inventoryMs: number;
 }
 
@@ -152,7 +152,8 @@ export class Agent {
       inventoryPeriodMs: periods.inventoryMs,
       addresses: () => JSON.stringify(networkInterfaces()),
       readInventory: async () => {
-        const inventory = await system.inventory({ isRoutine: true });
+        const isFrontHost = this.#keeper.service === "wlbs";
+        const inventory = await system.inventory({ isRoutine: true, isFrontHost });
         return (await this.#foreign?.complete(inventory)) ?? inventory;
       },
       status: () => this.#keeper.status(),

@@ -16,8 +16,15 @@ const unitLinks = mscsUnits.flatMap((unit) => [
   `/etc/systemd/system/multi-user.target.wants/${unit}.service`,
 ]);
 
-/** While no link changes, systemd is asked at every twelfth routine look: once a minute. */
+/** What is unlikely to have changed is asked at every twelfth routine look: once a minute. */
 const askEvery = 12;
+
+export interface Look {
+  /** For the periodic report, in which some answers may be a minute old. Not for the guard of a bundle. */
+  isRoutine: boolean;
+  /** The node has a WLBS policy, so our tables on it break no rule. */
+  isFrontHost?: boolean;
+}
 
 export class SeenServices {
   readonly #run: RunCommand;
@@ -26,6 +33,8 @@ export class SeenServices {
   /** The links as they were when systemd last said that no unit is on. */
   #linksWhenOff: string | null = null;
   #looks = 0;
+  /** For so many more routine looks a front host is taken to have its tables. */
+  #tablesTrusted = 0;
 
   constructor(run: RunCommand, { procPath = "/proc", links = unitLinks } = {}) {
     this.#run = run;
@@ -33,14 +42,18 @@ export class SeenServices {
     this.#links = links;
   }
 
-  async read({ isRoutine } = { isRoutine: false }): Promise<Service[]> {
-    const [hasMscs, tables] = await Promise.all([
-      this.#hasMscs(isRoutine),
-      // Names all tables too. For `list tables`, nft 1.0.6 fetches every rule and set of the machine.
-      this.#run("nft", ["list", "chains"]),
-    ]);
-    const hasWlbs = hasLine(tables.stdout, /^table \w+ bulkhead \{$/);
+  async read(look: Look = { isRoutine: false }): Promise<Service[]> {
+    const [hasMscs, hasWlbs] = await Promise.all([this.#hasMscs(look.isRoutine), this.#hasWlbs(look)]);
     return [...(hasWlbs ? ["wlbs" as const] : []), ...(hasMscs ? ["mscs" as const] : [])];
+  }
+
+  async #hasWlbs({ isRoutine, isFrontHost }: Look): Promise<boolean> {
+    if (isRoutine && isFrontHost && --this.#tablesTrusted > 0) return true;
+    // Names all tables too. For `list tables`, nft 1.0.6 fetches every rule and set of the machine.
+    const { stdout } = await this.#run("nft", ["list", "chains"]);
+    const hasTables = hasLine(stdout, /^table \w+ bulkhead \{$/);
+    this.#tablesTrusted = hasTables ? askEvery : 0;
+    return hasTables;
   }
 
   async #hasMscs(isRoutine: boolean): Promise<boolean> {

@@ -50,6 +50,24 @@ describe("which daemons are on the machine", () => {
     expect(await linked.read(routine)).toEqual(["mscs"]);
   });
 
+  it("asks nft at every look, but on a front host that has its tables only at every twelfth", async () => {
+    const answers = { "nft list": "" };
+    const services = new SeenServices(machine(answers), { procPath: folder, links: [] });
+    const read = (isFrontHost: boolean, isRoutine = true) => services.read({ isRoutine, isFrontHost });
+    const removedLater = async () => {
+      answers["nft list"] = "table netdev bulkhead {\n}\n";
+      expect(await read(true)).toEqual(["wlbs"]);
+      answers["nft list"] = "";
+    };
+    expect(await read(true)).toEqual([]);
+    await removedLater();
+    for (let look = 1; look <= 12; look += 1) expect(await read(true)).toEqual(look < 12 ? ["wlbs"] : []);
+    await removedLater();
+    expect(await read(false)).toEqual([]);
+    await removedLater();
+    expect(await read(true, false)).toEqual([]);
+  });
+
   it.each([
     ["nothing is installed", {}, []],
     [

@@ -8,13 +8,12 @@ import { understood } from "@bulkhead/core/fields";
 import { canonicalAddress } from "@bulkhead/core/fleet";
 import type { FailedUpdate, InventoryReport } from "@bulkhead/protocol";
 import type { RunCommand } from "@bulkhead/runtime";
-import { SeenServices } from "./seen-services.ts";
+import { type Look, SeenServices } from "./seen-services.ts";
 
 export interface SystemReader {
   /** Throws a sentence when the machine has no identity. */
   machineId(): string;
-  /** `isRoutine`: for the periodic report, in which systemd's answer may be a minute old. Not for the guard of a bundle. */
-  inventory(wish?: { isRoutine: boolean }): Promise<InventoryReport>;
+  inventory(look?: Look): Promise<InventoryReport>;
 }
 
 export interface SystemReaderOptions {
@@ -31,7 +30,7 @@ export function createSystemReader(options: SystemReaderOptions): SystemReader {
   const services = new SeenServices(options.run);
   return {
     machineId,
-    inventory: async (wish) => ({
+    inventory: async (look) => ({
       machineId: machineId(),
       hostname: hostname(),
       agentVersion: options.agentVersion,
@@ -40,7 +39,7 @@ export function createSystemReader(options: SystemReaderOptions): SystemReader {
       cards: networkCards(),
       understands: [...understood],
       ...updates(options),
-      servicesSeen: await services.read(wish),
+      servicesSeen: await services.read(look),
     }),
   };
 }

@@ -19,7 +19,7 @@ import { TrafficSum } from "./traffic.ts";
 /** Counters and connections are read this often; peers and admins see them no fresher. */
 const samplePeriodMs = 1_000;
 /** Connections are counted anew after so many times as long as the last count took, but while something drains every time. */
-const countRestTimes = 400;
+const countRestTimes = 1_000;
 const countRestMaxMs = 5_000;
 
 export class WlbsHost {

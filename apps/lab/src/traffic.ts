@@ -2,10 +2,12 @@
  * Steady traffic from the client node: new connections to the virtual IP at an even pace, from many addresses and
  * ports. What came of them is written to a file once a second, which the lab's control socket reads.
  */
-import { rename, writeFile } from "node:fs/promises";
-import { request } from "node:http";
+import { renameSync, writeFileSync } from "node:fs";
+import { connect } from "node:net";
 
-const target = { host: "10.77.0.100", port: 80, path: "/" };
+const target = { host: "10.77.0.100", port: 80 };
+/** HTTP/1.0, whose answer ends with the connection: Node's HTTP client would cost more than the three web servers together. */
+const question = `GET / HTTP/1.0\r\nHost: ${target.host}\r\nAccept: application/json\r\n\r\n`;
 const everyMs = 50;
 const timeoutMs = 3000;
 const file = "/run/lab/traffic.json";
@@ -69,38 +71,24 @@ function visit(): void {
   const startedAt = performance.now();
   const localAddress = sources[total.sent % sources.length] ?? "";
   total.sent += 1;
-  let done = false;
-  const finish = (action: () => void) => {
-    if (done) return;
-    done = true;
-    clearTimeout(timer);
-    action();
-  };
-  const call = request({
-    ...target,
-    localAddress,
-    agent: false,
-    headers: { accept: "application/json", connection: "close" },
+  const chunks: Buffer[] = [];
+  const socket = connect({ ...target, localAddress });
+  const timer = setTimeout(() => socket.destroy(new Error("no answer in time")), timeoutMs);
+  socket.on("data", (chunk: Buffer) => chunks.push(chunk));
+  socket.on("error", (error: NodeJS.ErrnoException) => onFailure(error.code ?? error.message));
+  socket.on("end", () => {
+    socket.destroy();
+    read(Buffer.concat(chunks).toString(), performance.now() - startedAt);
   });
-  const timer = setTimeout(() => call.destroy(new Error("no answer in time")), timeoutMs);
-  call.on("error", (error: NodeJS.ErrnoException) => finish(() => onFailure(error.code ?? error.message)));
-  call.on("response", (response) => {
-    let body = "";
-    response.setEncoding("utf8");
-    response.on("data", (text: string) => {
-      body += text;
-    });
-    response.on("error", () => finish(() => onFailure("answer broke off")));
-    response.on("end", () =>
-      finish(() => read(response.statusCode ?? 0, body, performance.now() - startedAt)),
-    );
-  });
-  call.end();
+  socket.on("close", () => clearTimeout(timer));
+  socket.write(question);
 }
 
-function read(status: number, body: string, tookMs: number): void {
+function read(answer: string, tookMs: number): void {
+  const [, status, body = ""] = /^HTTP\/\S+ (\d+).*?\r\n\r\n(.*)$/s.exec(answer) ?? [];
+  if (status === undefined) return onFailure("answer broke off");
   try {
-    onAnswer(status, body, tookMs);
+    onAnswer(Number(status), body, tookMs);
   } catch {
     onFailure(`HTTP ${status}`);
   }
@@ -111,7 +99,7 @@ function median(list: number[]): number | null {
   return sorted[Math.floor(sorted.length / 2)] ?? null;
 }
 
-async function report(): Promise<void> {
+function report(): void {
   const text = JSON.stringify({
     at: Date.now(),
     total,
@@ -121,9 +109,13 @@ async function report(): Promise<void> {
     backEndMsMedian: median(backEndMs),
     history,
   });
-  await writeFile(`${file}.new`, text);
-  await rename(`${file}.new`, file);
+  try {
+    writeFileSync(`${file}.new`, text);
+    renameSync(`${file}.new`, file);
+  } catch {
+    // The disk may be full; the next second brings a new report.
+  }
 }
 
 setInterval(visit, everyMs);
-setInterval(() => void report().catch(() => undefined), 1000);
+setInterval(report, 1000);

@@ -61,15 +61,17 @@ export class PacketRenewals {
     this.#count = (this.#count + 1) >>> 0;
     const number = this.#count;
     return new Promise((resolve) => {
-      // Behind the reading of what has arrived: a thread that was busy for so long has not looked yet.
-      const limit = setTimeout(() => setImmediate(() => this.#end(number, null)), limitMs);
-      const done = (isRenewed: boolean | null): void => {
-        clearTimeout(limit);
-        resolve(isRenewed);
-      };
-      this.#waiting.push({ number, resolve: done });
+      this.#waiting.push({ number, resolve });
       this.#loopback?.send(renewalPacket(gate, ms, number));
+      setImmediate(() => this.#limit(number));
     });
+  }
+
+  /** Only if the packet is not back at the first look: a timer wakes the thread even after it was cleared. */
+  #limit(number: number): void {
+    if (!this.#waiting.some((each) => each.number === number)) return;
+    // Behind the reading of what has arrived: a thread that was busy for so long has not looked yet.
+    setTimeout(() => setImmediate(() => this.#end(number, null)), limitMs);
   }
 
   /** What has been asked is answered with null. A later plane opens another socket. */

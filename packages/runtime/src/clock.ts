@@ -16,7 +16,8 @@ export const systemClock: Clock = {
   nowMs: () => Date.now(),
   monotonicMs: () => performance.now(),
   after(delayMs, wake) {
-    const timer = setTimeout(wake, Math.max(0, delayMs));
+    // Node drops the fraction, and whoever is woken too early has to sleep a second time.
+    const timer = setTimeout(wake, Math.max(0, Math.ceil(delayMs)));
     return () => clearTimeout(timer);
   },
 };

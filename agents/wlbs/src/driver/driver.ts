@@ -244,7 +244,7 @@ export class WlbsDriver implements Driver {
 
   /** Once all that has arrived is read, and not while the kernel is asked: its answers are timed, and leases live on that. */
   #restSoon(): void {
-    if (this.#isRestDue) return;
+    if (this.#isRestDue || !this.#shell.isCrowded) return;
     this.#isRestDue = true;
     setImmediate(() => {
       this.#isRestDue = false;

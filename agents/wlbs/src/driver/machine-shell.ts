@@ -19,6 +19,9 @@ import { type Clock, createWakeTimer, type WakeTimer } from "@bulkhead/runtime";
 /** Asked for at every look at the clock, it would cost more than the clock. */
 const origin = performance.timeOrigin;
 
+/** The end of a rest wakes the thread too, five times a period. With fewer peers it wakes less often if it reads each beat at once. */
+const restFromPeers = 7;
+
 /** An event without its time: the shell stamps it when it is taken in. */
 export type Happening = WlbsEvent extends infer Event
   ? Event extends { now: number }
@@ -69,7 +72,12 @@ export class MachineShell {
 
   /** For how long nobody has to look at beats, ms. */
   restMs(): number {
-    return this.#rest.restMs(this.now());
+    return this.isCrowded ? this.#rest.restMs(this.now()) : 0;
+  }
+
+  /** Do so many beats arrive that resting between them saves work? */
+  get isCrowded(): boolean {
+    return this.#state.others.peers.size >= restFromPeers;
   }
 
   /** May beats wait that say nothing new? */
