@@ -143,10 +143,12 @@ describe("a data directory that cannot be one", () => {
 
   it("somebody's files", async () => {
     fs.writeFileSync(path.join(work, "thesis.txt"), "mine");
+    // A benchmark may have run before the first start.
+    fs.mkdirSync(path.join(work, "bench"));
     const { code, said } = await runStart(["--data", work]);
     expect(said).toContain("holds other files (thesis.txt) and no data of Bulkhead");
     expect(code).toBe(1);
-    expect(fs.readdirSync(work)).toEqual(["thesis.txt"]);
+    expect(fs.readdirSync(work)).toEqual(["bench", "thesis.txt"]);
   });
 });
 

@@ -18,7 +18,7 @@ export async function findChromium() {
   if (found !== null) return found;
   if (await canInstall()) {
     for (const name of ["chromium-headless-shell", "chromium"]) {
-      await installSystemPackages({ packages: [name], purpose: "The browser tests", assumeYes: true });
+      await installSystemPackages({ packages: [name], purpose: "the browser tests", assumeYes: true });
       const installed = onThisMachine();
       if (installed !== null) return installed;
     }

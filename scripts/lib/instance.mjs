@@ -101,9 +101,12 @@ const reasons = {
   ENOENT: "no directory can be made there",
 };
 
+/** What may be there before the first start: of the file system, and the results of benchmarks. */
+const harmless = ["lost+found", "bench"];
+
 /** A mistyped --data must not scatter secrets and a database over somebody's home. */
 function refuseForeignContent(directory) {
-  const names = fs.readdirSync(directory).filter((name) => name !== "lost+found");
+  const names = fs.readdirSync(directory).filter((name) => !harmless.includes(name));
   if (names.length === 0 || names.some(isOurs)) return;
   throw new Halt(
     `${directory} holds other files (${names.slice(0, 3).join(", ")}${names.length > 3 ? ", ..." : ""}) and no data of Bulkhead.`,
