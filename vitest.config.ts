@@ -15,6 +15,11 @@ const never = ["**/node_modules/**", "**/out/**", "**/dist/**", ...long];
 /** Node runs the source itself, as it does in the product. The console's JSX needs Vite. */
 const experimental = { viteModuleRunner: false, nodeLoader: false };
 const withJsx = ["apps/console/**/*.test.ts"];
+/** They only compute, so a slow processor changes no result: `npm test` gives them the time that the stories leave. */
+const pure = [
+  "packages/{api,core,protocol,spec,testkit,tidy,ui}/src/**/*.{test,fuzz}.ts",
+  "agents/wlbs/src/{deaf-hosts,wholly-deaf}.test.ts",
+];
 
 export default defineConfig({
   test: {
@@ -27,13 +32,14 @@ export default defineConfig({
     // Files that share a process load what they import once. Vitest starts with the first name of the alphabet.
     projects: [
       { extends: true, test: { name: "alone", include: alone, exclude: never, experimental } },
-      { extends: true, test: { name: "with JSX", include: withJsx, exclude: never, isolate: false } },
+      { extends: true, test: { name: "pure with JSX", include: withJsx, exclude: never, isolate: false } },
+      { extends: true, test: { name: "pure", include: pure, exclude: never, experimental, isolate: false } },
       {
         extends: true,
         test: {
           name: "together",
           include: ["{agents,apps,packages}/*/src/**/*.{test,fuzz}.ts"],
-          exclude: [...never, ...alone, ...withJsx],
+          exclude: [...never, ...alone, ...withJsx, ...pure],
           experimental,
           isolate: false,
         },

@@ -65,21 +65,40 @@ async function main() {
   const check = onlyStatic ? { possible: false } : await prepareLab({ assumeYes: true });
   if (long) Object.assign(process.env, longer);
   if (long && parts.has("unit")) await installReceivers();
-  if (parts.has("static")) await staticChecks();
-  // Unit tests wait for much; the build has the processors meanwhile. What is wrong with it is told to who needs the console.
-  const needsConsole = parts.has("machines") || parts.has("lab") || parts.has("browser");
-  const built = needsConsole ? setUpConsole().catch(() => {}) : null;
-  if (parts.has("unit"))
-    await vitest("Unit, simulation, database and namespace tests", "vitest.config.ts", long ? longer : {});
-  await built;
-  // Neither fills the processors, so they run side by side. The long stories need the whole machine.
-  const onOwnMachines = parts.has("machines") ? machines(check, long) : null;
-  if (long) await onOwnMachines;
-  const onLab = parts.has("lab") || parts.has("browser") ? onRunningSystem(parts, check) : null;
-  for (const end of await Promise.allSettled([onOwnMachines, onLab]))
-    if (end.status === "rejected") throw end.reason;
+  await runParts(parts, check, long);
   if (!keep) fs.rmSync(work, { recursive: true, force: true });
 }
+
+/** Tests with real programs wait for much. What only computes runs beside them and gets the time that they leave. */
+async function runParts(parts, check, long) {
+  const hasUnits = parts.has("unit");
+  const onLab = parts.has("lab") || parts.has("browser");
+  const needsConsole = onLab || parts.has("machines");
+  // What is wrong with the build is told to who needs the console.
+  const prepare = async () => {
+    if (parts.has("static")) await staticChecks();
+    if (needsConsole) await setUpConsole().catch(() => {});
+  };
+  const units = (name, project, isBeside) => vitest(name, "vitest.config.ts", { project, isBeside });
+  await sideBySide(prepare(), hasUnits && units("Unit, database and namespace tests", "!pure*"));
+  const onOwnMachines = parts.has("machines") && machines(check, long);
+  // The long stories need the whole machine.
+  if (long) await onOwnMachines;
+  const pure = async () => {
+    // Booting machines leaves no time.
+    await Promise.allSettled([onOwnMachines]);
+    await units("Pure units and simulations", "pure*", onLab);
+  };
+  await sideBySide(onOwnMachines, onLab && onRunningSystem(parts, check), hasUnits && pure());
+}
+
+/** All come to their end before a failure is thrown, so that none leaves anything running. */
+async function sideBySide(...runs) {
+  for (const end of await Promise.allSettled(runs)) if (end.status === "rejected") throw end.reason;
+}
+
+/** With the least claim on the processors. */
+const attemptNicely = (file, args, options) => attempt("nice", ["-n", "19", file, ...args], options);
 
 function readOptions() {
   const flag = { type: "boolean" };
@@ -117,7 +136,7 @@ async function staticChecks() {
 async function tool(name, file, args) {
   const env = { TURBO_TELEMETRY_DISABLED: "1", DO_NOT_TRACK: "1", NO_COLOR: "1", FORCE_COLOR: undefined };
   const result = await step(name, async (note) => {
-    const outcome = await attempt(file, args, { cwd: root, env });
+    const outcome = await attemptNicely(file, args, { cwd: root, env });
     if (outcome.code !== 0) note("failed");
     return outcome;
   });
@@ -125,8 +144,8 @@ async function tool(name, file, args) {
   tally.one(name, result.code === 0);
 }
 
-/** Runs a Vitest configuration; its output is shown as it comes, its report is counted. */
-async function vitest(name, config, env = {}) {
+/** Runs a Vitest configuration and counts its report. Its output is shown as it comes; of a run beside others at its end. */
+async function vitest(name, config, { env = {}, project = null, isBeside = false }) {
   const file = path.join(fs.mkdtempSync(path.join(work, "vitest-")), "report.json");
   const args = [
     path.join(root, "node_modules/vitest/vitest.mjs"),
@@ -136,9 +155,12 @@ async function vitest(name, config, env = {}) {
     "--reporter=dot",
     "--reporter=json",
     `--outputFile.json=${file}`,
+    ...(project === null ? [] : [`--project=${project}`]),
   ];
-  say(`\n  ${name}`);
-  const { code } = await attempt(await runtimeNode(), args, { cwd: root, inherit: true, env });
+  if (!isBeside) say(`\n  ${name}`);
+  const options = { cwd: root, inherit: !isBeside, env };
+  const { code, output } = await (isBeside ? attemptNicely : attempt)(await runtimeNode(), args, options);
+  if (isBeside) say(`\n  ${name}\n${output}`);
   if (!tally.vitest(file)) tally.one(name, false);
   else if (code !== 0 && tally.failed.length === 0) tally.one(`${name}: ended with ${code}`, false);
 }
@@ -182,7 +204,7 @@ async function onMachines(suite, story = "machines", more = {}) {
     BULKHEAD_SUITE: suite,
     ...more,
   };
-  await vitest(`${stories[story]} ${suite}`.trim(), `e2e/src/${story}/vitest.config.ts`, env);
+  await vitest(`${stories[story]} ${suite}`.trim(), `e2e/src/${story}/vitest.config.ts`, { env });
   tally.one(
     `${story} ${suite}: nothing is left on this machine`.replace(" :", ":"),
     await leavesNothing(directory),
@@ -214,7 +236,7 @@ async function onRunningSystem(parts, check) {
       BULKHEAD_LAB: hasLab ? "1" : "",
     };
     if (why !== null) tally.skip("stories of the lab", why);
-    if (hasLab) await vitest("Stories on the running lab", "e2e/vitest.config.ts", env);
+    if (hasLab) await vitest("Stories on the running lab", "e2e/vitest.config.ts", { env });
     if (parts.has("browser")) await browser(env);
   } finally {
     start.process.kill("SIGINT");

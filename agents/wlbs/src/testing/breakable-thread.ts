@@ -1,4 +1,5 @@
 /** The driver's real program, in a thread that a proof can break: by a fault, or by standing still. */
+import "./keep-compiled.ts";
 import "../driver/thread-program.ts";
 
 const channel = new BroadcastChannel("break");

@@ -2,6 +2,7 @@
  * Program of the proof: a client with many addresses. Keeps connections open, asks them who answers, and probes
  * with short connections at an even pace.
  */
+import "./keep-compiled.ts";
 import { createSocket } from "node:dgram";
 import { connect, type Socket } from "node:net";
 import { createInterface } from "node:readline";

@@ -1,5 +1,5 @@
 /** What the host programs of all proofs share: the real WLBS half of one host, driven by lines of JSON. */
-import { flushCompileCache } from "node:module";
+import "./keep-compiled.ts";
 import { createInterface } from "node:readline";
 import { errorText } from "@bulkhead/core/fleet";
 import type { NodePolicy } from "@bulkhead/core/plan";
@@ -22,8 +22,6 @@ interface HalfOptions {
 export function runHalf({ node, stateDir, log, thread }: HalfOptions): Half {
   // The proof has ended and nobody reads any more.
   process.stdout.on("error", () => process.exit(0));
-  // Hosts are killed, so they would never leave their compiled code for the next one, or for their own thread.
-  flushCompileCache();
   precedeServices();
   const onStatus = (): void => print({ event: "status", node, at: sharedMs(), report: half.status() });
   const half = wlbsHalf({ node, clock: systemClock, log, stateDir, onStatus }, realPorts(thread));

@@ -3,6 +3,7 @@
  * the number of every datagram and adds its name. Its health port listens until SIGUSR2, and again after the next
  * one. It is a process of its own, so that killing the agent does not end connections.
  */
+import "./keep-compiled.ts";
 import { createSocket } from "node:dgram";
 import { createServer } from "node:net";
 

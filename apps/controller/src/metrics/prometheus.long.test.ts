@@ -29,7 +29,8 @@ async function startPrometheus() {
     `--storage.tsdb.path=${join(dataDir, "prometheus")}`,
   ]);
   await server.start();
-  return async (path: string) => (await (await fetch(`http://${server.address}/api/v1/${path}`)).json()).data;
+  return async (path: string) =>
+    JSON.parse(await (await fetch(`http://${server.address}/api/v1/${path}`)).text()).data;
 }
 
 it.runIf(installed("prometheus"))("fills the dashboard, and alerts when a node goes away", async () => {

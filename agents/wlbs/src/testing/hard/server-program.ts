@@ -3,6 +3,7 @@
  * ports. Says its name for every line on TCP. A datagram is noted by sender and answered with its own text and the name;
  * `{ "verb": "senders" }` is answered with what was noted, and forgets it.
  */
+import "../keep-compiled.ts";
 import { createSocket } from "node:dgram";
 import { createServer } from "node:net";
 import { createInterface } from "node:readline";

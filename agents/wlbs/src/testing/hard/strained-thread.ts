@@ -2,6 +2,7 @@
  * The driver's real program in a thread with another clock on the wall (`{ skewMs }`), or one whose memory fills up
  * (`"fill"`). Only `Date` is moved: what never jumps on a real machine does not jump here either.
  */
+import "../keep-compiled.ts";
 import "../../driver/thread-program.ts";
 
 const wallMs = Date.now.bind(Date);
