@@ -6,6 +6,8 @@ const alone = [
   "{agents,packages}/*/src/**/*.{lab,db}.test.ts",
   "apps/{cli,lab}/src/**/*.test.ts",
   "agents/node/src/await-drained.test.ts",
+  // It waits for most of a minute, so it must not be among the last.
+  "apps/controller/src/incidents.test.ts",
   "packages/net/src/proxy.test.ts",
   "scripts/**/*.test.mjs",
 ];

@@ -126,6 +126,9 @@ async function staticChecks() {
     ...typed,
     "--output-logs=errors-only",
     "--no-update-notifier",
+    "--",
+    "--checkers",
+    "1",
   ]);
   await tool("Lint", bin("oxlint"), ["--type-aware", "--deny-warnings", "--quiet"]);
   await tool("Format", bin("biome"), ["ci", "--reporter=summary", "."]);
@@ -134,7 +137,9 @@ async function staticChecks() {
 }
 
 async function tool(name, file, args) {
-  const env = { TURBO_TELEMETRY_DISABLED: "1", DO_NOT_TRACK: "1", NO_COLOR: "1", FORCE_COLOR: undefined };
+  const quiet = { TURBO_TELEMETRY_DISABLED: "1", DO_NOT_TRACK: "1", NO_COLOR: "1", FORCE_COLOR: undefined };
+  // Each thread of the type checker works out the same types again: one is as quick, for half the processor time.
+  const env = { ...quiet, GOMAXPROCS: "1" };
   const result = await step(name, async (note) => {
     const outcome = await attemptNicely(file, args, { cwd: root, env });
     if (outcome.code !== 0) note("failed");
@@ -145,7 +150,7 @@ async function tool(name, file, args) {
 }
 
 /** Runs a Vitest configuration and counts its report. Its output is shown as it comes; of a run beside others at its end. */
-async function vitest(name, config, { env = {}, project = null, isBeside = false }) {
+async function vitest(name, config, { env = {}, project = "", isBeside = false }) {
   const file = path.join(fs.mkdtempSync(path.join(work, "vitest-")), "report.json");
   const args = [
     path.join(root, "node_modules/vitest/vitest.mjs"),
@@ -155,7 +160,7 @@ async function vitest(name, config, { env = {}, project = null, isBeside = false
     "--reporter=dot",
     "--reporter=json",
     `--outputFile.json=${file}`,
-    ...(project === null ? [] : [`--project=${project}`]),
+    ...(project === "" ? [] : [`--project=${project}`]),
   ];
   if (!isBeside) say(`\n  ${name}`);
   const options = { cwd: root, inherit: !isBeside, env };

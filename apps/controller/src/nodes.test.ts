@@ -135,9 +135,10 @@ describe("the end of a node and of the controller", () => {
   it("exports the whole audit log, and only to those who may", async () => {
     const url = `${story.rig.controller.url}/api/audit/export?format=ndjson`;
     expect((await fetch(url)).status).toBe(401);
+    // Before the export: the arrivals of the last test may still be on their way into the log.
+    const head = (await story.rig.query<Outputs["audit"]["head"]>("audit.head")).data;
     const response = await fetch(url, { headers: { authorization: `Bearer ${story.rig.token}` } });
     const text = await response.text();
-    const head = (await story.rig.query<Outputs["audit"]["head"]>("audit.head")).data;
     expect(text).toContain(head.hash);
     expect(text).not.toMatch(/bh1\.|bha_|BEGIN PRIVATE/);
   });
