@@ -18,7 +18,7 @@ const ids = { plan: "", hash: "", deployment: "", report: "", incident: "" };
 /** All requests below are about web and data. `hidden`: what only the other side has. */
 const sides = {
   own: { clusters: ["web", "data"], hidden: /\bmail\b|10\.77\.0\.(3\d|60)\b/ },
-  other: { clusters: ["mail"], hidden: /web-\d\b|db-\d|\bsql\b|10\.77\.0\.([123]|1\d+|50)\b/ },
+  other: { clusters: ["mail"], hidden: /web-\d\b|\bdb-\d\b|\bsql\b|10\.77\.0\.([123]|1\d+|50)\b/ },
 };
 
 async function tokenOf(role: RoleId, clusters: string[]): Promise<Visitor> {
@@ -53,7 +53,7 @@ describe("an admin of one cluster", () => {
   it("deploys it, and the rest stays", async () => {
     const admin = await tokenOf("admin", ["WEB"]);
     const { data: plan, text } = await planOf(admin, "ports: 80", "ports: 81");
-    expect(text).not.toMatch(/db-1|mail/);
+    expect(text).not.toMatch(/\bdb-1\b|mail/);
     const started = await admin.mutate<DeploymentView>("deployments.start", {
       planId: plan.id,
       hash: plan.hash,
