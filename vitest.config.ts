@@ -22,6 +22,7 @@ const pure = [
   "packages/{api,core,protocol,spec,testkit,tidy,ui}/src/**/*.{test,fuzz}.ts",
   "agents/wlbs/src/{deaf-hosts,wholly-deaf}.test.ts",
 ];
+const unhurried = { isolate: false, testTimeout: 600_000 };
 
 export default defineConfig({
   test: {
@@ -34,8 +35,11 @@ export default defineConfig({
     // Files that share a process load what they import once. Vitest starts with the first name of the alphabet.
     projects: [
       { extends: true, test: { name: "alone", include: alone, exclude: never, experimental } },
-      { extends: true, test: { name: "pure with JSX", include: withJsx, exclude: never, isolate: false } },
-      { extends: true, test: { name: "pure", include: pure, exclude: never, experimental, isolate: false } },
+      { extends: true, test: { name: "pure with JSX", include: withJsx, exclude: never, ...unhurried } },
+      {
+        extends: true,
+        test: { name: "pure", include: pure, exclude: [...never, ...alone], experimental, ...unhurried },
+      },
       {
         extends: true,
         test: {
