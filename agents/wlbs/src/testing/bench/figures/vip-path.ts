@@ -38,9 +38,11 @@ type From = Record<Target, { client: Place; address: string; workers: Program[] 
 async function measure(context: Context, from: From, kind: Kind): Promise<Results> {
   const results: Results = { vip: [], own: [], bare: [] };
   const { connections, isFresh, path, what, unit } = kind;
-  const rounds = context.isQuick ? 5 : 15;
+  const rounds = context.isQuick ? 6 : 16;
   for (let round = 1; round <= rounds; round += 1) {
-    for (const target of targets) {
+    // Both addresses share a host, which the second one may find warm.
+    const order: readonly Target[] = round % 2 === 0 ? targets : ["own", "vip", "bare"];
+    for (const target of order) {
       const { client, address, workers } = from[target];
       const wish = { url: `http://${address}/${path}`, connections, isFresh, seconds: 1, workers };
       results[target].push(await load(client, wish));
