@@ -25,6 +25,7 @@ import { renderRuleset } from "./ruleset/render.ts";
 import { type Ruleset, tableName } from "./ruleset/table.ts";
 import { readConnections } from "./sockets.ts";
 import { Tables } from "./tables.ts";
+import { type OpenCardLoop, TcSieve } from "./tc-sieve/sieve.ts";
 import { Asker } from "./vip-asker.ts";
 
 /** An announcement may be lost, and a new front host is without traffic until one has arrived. */
@@ -46,6 +47,8 @@ export interface EngineOptions {
   shell?: NftShell;
   /** For renewals by packets; null = all through nft. */
   openLoopback?: OpenLoopback | null;
+  /** For the sieve at tc; null = nft drops all foreign frames. */
+  openCardLoop?: OpenCardLoop | null;
   /** A new plane has met tables that somebody else had changed. After it, no repair would find that. */
   onPutBack?: () => void;
   onLeftOut?: OnLeftOut;
@@ -56,6 +59,7 @@ export class NftEngine implements DataPlaneEngine {
   readonly #tables: Tables;
   readonly #packets: PacketRenewals;
   readonly #lease: Lease;
+  readonly #sieve: TcSieve;
   readonly #observer: Observer;
   readonly #onPutBack: (() => void) | undefined;
   readonly #onLeftOut: OnLeftOut | undefined;
@@ -73,6 +77,7 @@ export class NftEngine implements DataPlaneEngine {
   constructor({
     shell = new InteractiveNft(installLimitMs),
     openLoopback = null,
+    openCardLoop = null,
     onPutBack,
     onLeftOut,
   }: EngineOptions = {}) {
@@ -82,7 +87,8 @@ export class NftEngine implements DataPlaneEngine {
     this.#tables = new Tables(this.#shell);
     this.#packets = new PacketRenewals(openLoopback);
     this.#lease = new Lease(this.#shell, this.#packets);
-    this.#observer = new Observer(new InteractiveNft(installLimitMs), this.#asker);
+    this.#sieve = new TcSieve(openCardLoop, onLeftOut);
+    this.#observer = new Observer(new InteractiveNft(installLimitMs), this.#asker, this.#sieve);
   }
 
   set(plane: DataPlane | null, leaseLeft: LeaseLeft): Promise<boolean> {
@@ -116,6 +122,7 @@ export class NftEngine implements DataPlaneEngine {
     for (const timer of this.#timers) clearTimeout(timer);
     this.#shell.close();
     this.#packets.close();
+    this.#sieve.close();
     this.#observer.close();
     this.#asker.close();
   }
@@ -139,6 +146,8 @@ export class NftEngine implements DataPlaneEngine {
     const before = this.#applied;
     const change = await this.#presenceChange(plane, how.isRepair);
     const old = this.#tables.current;
+    // If the install fails it stays off, for nobody knows then what nft holds.
+    await this.#sieve.switchOff(plane.interface);
     if (how.isRepair) this.#tables.adopt((await lookUpExisting()).ruleset);
     // A base chain keeps its device: tables for another interface start over.
     if (before && before.interface !== plane.interface) this.#tables.adopt(null);
@@ -150,6 +159,7 @@ export class NftEngine implements DataPlaneEngine {
     this.#presence = change.noted;
     this.#applied = plane;
     await this.renew(how.leaseLeft);
+    this.#sieve.switchOn(plane, this.#factsOf(plane).ipv4);
     if (change.added.some(({ kind }) => kind === "address") || isAnsweredAnew(plane, before)) {
       this.#announce(plane);
     }
@@ -244,6 +254,9 @@ export class NftEngine implements DataPlaneEngine {
     // First the addresses: without our rules the kernel would answer for the VIP with the card's own MAC.
     for (const item of recorded) await removeItem(item);
     await this.#tables.remove();
+    // Also the program of an earlier process.
+    if (recorded[0]) await this.#sieve.switchOff(recorded[0].interface);
+    await this.#sieve.remove();
     this.#presence = [];
     return wasThere;
   }

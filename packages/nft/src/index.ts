@@ -1,4 +1,4 @@
-/** The kernel side of a WLBS host: the ruleset, and the only place that starts `nft`, `ip`, `bridge` and `ss`. */
+/** The kernel side of a WLBS host: the ruleset, and the only place that starts `nft`, `ip`, `bridge`, `tc` and `ss`. */
 export * from "./engine.ts";
 export * from "./nft-shell.ts";
 
@@ -6,3 +6,4 @@ export * from "./readings.ts";
 
 export { renderDataPlane } from "./ruleset/render.ts";
 export { readConnections } from "./sockets.ts";
+export { TcSieve } from "./tc-sieve/sieve.ts";

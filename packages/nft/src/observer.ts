@@ -17,6 +17,7 @@ import type { HostFacts } from "./ruleset/facts.ts";
 import { addressesOf, stickyName, targetsOf } from "./ruleset/ground.ts";
 import { canProbe } from "./ruleset/probes.ts";
 import { tableName } from "./ruleset/table.ts";
+import type { TcSieve } from "./tc-sieve/sieve.ts";
 import type { Asker } from "./vip-asker.ts";
 
 /** How often the default host asks the segment who else has its VIPs: for each four of them, as every question is a broadcast. */
@@ -31,13 +32,15 @@ export interface Place {
 export class Observer {
   readonly #shell: NftShell;
   readonly #asker: Asker;
+  readonly #sieve: TcSieve;
   readonly #counters: CounterListing;
   #renewals = 0;
   #askedAt = -Infinity;
 
-  constructor(shell: NftShell, asker: Asker) {
+  constructor(shell: NftShell, asker: Asker, sieve: TcSieve) {
     this.#shell = shell;
     this.#asker = asker;
+    this.#sieve = sieve;
     this.#counters = new CounterListing(shell);
   }
 
@@ -53,10 +56,11 @@ export class Observer {
     const [counters, text] = await Promise.all([
       this.#counters.read(),
       this.#shell.request(listingOf(place)),
+      this.#sieve.renew(),
     ]);
     const keys: ReadKeys = (set) => readKeys(text, set);
     return {
-      traffic: { ...trafficOf(place.plane, readCounters(counters)), leaseRenewals },
+      traffic: { ...trafficOf(place.plane, this.#sieve.addTo(readCounters(counters))), leaseRenewals },
       leaseAlive: readLeaseLeftMs(text) > 0,
       probesHeardFrom: canProbe(place) ? keys("reached").map(([address = ""]) => address) : null,
       claims: [...keys("claims4"), ...keys("claims6")].map(([vip = "", mac = ""]) => ({

@@ -1,6 +1,7 @@
 /** Renews the lease by packets (see `ruleset/renewals.ts`): a system call each, where nft needs a millisecond of a processor. */
 import { randomBytes } from "node:crypto";
 import type { DataPlane } from "@bulkhead/core/wlbs";
+import { Echoes } from "./echoes.ts";
 import { type RenewalGate, readRenewal, renewalPacket, renewalRungs } from "./ruleset/renewals.ts";
 
 /** A datagram socket that hears what it says itself. */
@@ -18,18 +19,12 @@ const limitMs = 40;
 /** After a loss so many renewals go another way: where loopback is broken, a try each time would cost the lease. */
 const timesAfterLoss = 100;
 
-interface Waiting {
-  number: number;
-  resolve(isRenewed: boolean | null): void;
-}
-
 export class PacketRenewals {
   readonly #open: OpenLoopback | null;
+  readonly #echoes = new Echoes<boolean>(limitMs);
   #loopback: Loopback | null = null;
   #gate: RenewalGate | null = null;
-  #waiting: Waiting[] = [];
   #rungs: number[] = [];
-  #count = 0;
   #pause = 0;
 
   /** Null: this way is never taken. */
@@ -58,27 +53,17 @@ export class PacketRenewals {
       this.#pause -= 1;
       return null;
     }
-    this.#count = (this.#count + 1) >>> 0;
-    const number = this.#count;
-    return new Promise((resolve) => {
-      this.#waiting.push({ number, resolve });
-      this.#loopback?.send(renewalPacket(gate, ms, number));
-      setImmediate(() => this.#limit(number));
-    });
-  }
-
-  /** Only if the packet is not back at the first look: a timer wakes the thread even after it was cleared. */
-  #limit(number: number): void {
-    if (!this.#waiting.some((each) => each.number === number)) return;
-    // Behind the reading of what has arrived: a thread that was busy for so long has not looked yet.
-    setTimeout(() => setImmediate(() => this.#end(number, null)), limitMs);
+    return this.#echoes
+      .ask((number) => this.#loopback?.send(renewalPacket(gate, ms, number)))
+      .then((isRenewed) => {
+        if (isRenewed === null && gate === this.#gate) this.#pause = timesAfterLoss;
+        return isRenewed;
+      });
   }
 
   /** What has been asked is answered with null. A later plane opens another socket. */
   close(): void {
-    const waiting = this.#waiting;
-    this.#waiting = [];
-    for (const { resolve } of waiting) resolve(null);
+    this.#echoes.giveUp();
     this.#loopback?.close();
     this.#loopback = null;
     this.#gate = null;
@@ -86,14 +71,6 @@ export class PacketRenewals {
 
   #hear(bytes: Uint8Array): void {
     const answer = readRenewal(bytes);
-    if (answer) this.#end(answer.number, answer.isRenewed);
-  }
-
-  #end(number: number, isRenewed: boolean | null): void {
-    const waiting = this.#waiting.find((each) => each.number === number);
-    if (!waiting) return;
-    if (isRenewed === null) this.#pause = timesAfterLoss;
-    this.#waiting = this.#waiting.filter((each) => each !== waiting);
-    waiting.resolve(isRenewed);
+    if (answer) this.#echoes.hear(answer.number, answer.isRenewed);
   }
 }

@@ -7,16 +7,25 @@ import { rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
+export const filePrefix = "bulkhead-";
+
 /** `use` gets the path of a file with these lines, which is gone afterwards. One script is one transaction. */
-export async function withScript<Result>(
+export function withScript<Result>(
   lines: readonly string[],
+  use: (path: string) => Promise<Result>,
+): Promise<Result> {
+  return withFile(`${lines.join("\n")}\n`, use);
+}
+
+export async function withFile<Result>(
+  content: string | Uint8Array,
   use: (path: string) => Promise<Result>,
 ): Promise<Result> {
   // Of the agent's unit: in memory, and for root only.
   const directory = process.env.RUNTIME_DIRECTORY ?? tmpdir();
-  const path = join(directory, `${randomUUID()}.nft`);
+  const path = join(directory, `${filePrefix}${randomUUID()}`);
   // "wx": where others may write too, nothing that waits under this name is followed.
-  writeFileSync(path, `${lines.join("\n")}\n`, { mode: 0o600, flag: "wx" });
+  writeFileSync(path, content, { mode: 0o600, flag: "wx" });
   try {
     return await use(path);
   } finally {

@@ -1,5 +1,5 @@
 /**
- * Starts `nft`, `ip`, `bridge` and `ss`: the only place of the project that does. Every call has a time limit, and a tool that
+ * Starts `nft`, `ip`, `bridge`, `tc` and `ss`: the only place of the project that does. Every call has a time limit, and a tool that
  * hangs is killed, so that a caller never waits for ever.
  */
 import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
@@ -12,11 +12,17 @@ export interface ToolResult {
 }
 
 /** The tools must be found under systemd's short PATH, speak English, and keep no history in a home directory. */
-const environment = { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", LC_ALL: "C", HOME: "/nonexistent" };
+const environment = {
+  PATH: "/usr/sbin:/usr/bin:/sbin:/bin",
+  LC_ALL: "C",
+  HOME: "/nonexistent",
+  // Of the agent's unit, in which /sys is read-only: tc loads no program unless it can write to a BPF file system.
+  TC_BPF_MNT: process.env.TC_BPF_MNT,
+};
 
 /** Rejects only when the tool cannot be started; a refusal is a status other than 0. */
 export function runTool(
-  command: "nft" | "ip" | "bridge" | "ss",
+  command: "nft" | "ip" | "bridge" | "tc" | "ss",
   args: readonly string[],
   { limitMs = 5_000 }: { limitMs?: number } = {},
 ): Promise<ToolResult> {

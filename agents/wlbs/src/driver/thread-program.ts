@@ -5,7 +5,7 @@
 import { readlinkSync } from "node:fs";
 import { parentPort, workerData } from "node:worker_threads";
 import { errorText } from "@bulkhead/core/fleet";
-import { openBeats, openDirect, openLoopback } from "@bulkhead/net";
+import { openBeats, openCardLoop, openDirect, openLoopback } from "@bulkhead/net";
 import { NftEngine } from "@bulkhead/nft";
 import { type Logger, systemClock } from "@bulkhead/runtime";
 import { WlbsDriver } from "./driver.ts";
@@ -45,6 +45,7 @@ const driver = new WlbsDriver(
     openDirect,
     engine: new NftEngine({
       openLoopback,
+      openCardLoop,
       onPutBack: () => logger().warn({}, putBack),
       onLeftOut: (message, problem) => logger().warn({ problem }, message),
     }),

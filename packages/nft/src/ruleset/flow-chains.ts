@@ -2,6 +2,7 @@
  * The chains of one flow, that is of a port rule on one virtual IP or of the traffic there without a rule: bucket ->
  * foreign, draining or owned. The foreign decision comes first, for most packets end with it. Pure.
  */
+import type { DataPlane } from "@bulkhead/core/wlbs";
 import { handOnLines, hasDrainers, toDrainersLine } from "./direct.ts";
 import {
   bucketGroupCount,
@@ -79,11 +80,11 @@ function foreignLines(ground: Ground, flow: Flow, { kept, index }: TableShape): 
 }
 
 /** Does the bucket alone decide? */
-export const isPlain = ({ plane }: Ground, { rule }: Flow): boolean => !rule?.sticky && !plane.isFront;
+export const isPlain = (plane: DataPlane, { rule }: Flow): boolean => !rule?.sticky && !plane.isFront;
 
 /** Dropped at once where nothing else is to be looked at. */
 function foreignText(ground: Ground, flow: Flow): string {
-  return isPlain(ground, flow) ? dropText(ground, flow) : `goto ${foreignChain(ground, flow)}`;
+  return isPlain(ground.plane, flow) ? dropText(ground, flow) : `goto ${foreignChain(ground, flow)}`;
 }
 
 export function dropText(ground: Ground, flow: Flow): string {

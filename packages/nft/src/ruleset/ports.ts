@@ -1,5 +1,5 @@
 /** Port -> rule on virtual IPs that share their rules. Pure. */
-import type { PlaneRule } from "@bulkhead/core/wlbs";
+import type { DataPlane, PlaneRule } from "@bulkhead/core/wlbs";
 import { flowChain } from "./flow-chains.ts";
 import { type Flow, flowOf, type Ground, rulesOn, type Target } from "./ground.ts";
 
@@ -8,17 +8,19 @@ const comparedMax = 8;
 
 const lastPort = 65_535;
 
-interface PortRange {
+export interface PortRange {
   start: number;
   end: number;
   flow: Flow;
-  chain: string;
 }
 
 /** The chain to go to with a packet of a protocol that has ports. */
 export function portChain(ground: Ground, vip: Target, protocol: "tcp" | "udp"): string {
   const unruled = flowChain(ground, flowOf(ground.plane, vip, null));
-  const ranges = portRanges(ground, vip, protocol);
+  const ranges = portRanges(ground.plane, vip, protocol).map((range) => ({
+    ...range,
+    chain: flowChain(ground, range.flow),
+  }));
   const [only] = ranges;
   if (!only) return unruled;
   if (only.start === 0 && only.end === lastPort) return only.chain;
@@ -28,16 +30,17 @@ export function portChain(ground: Ground, vip: Target, protocol: "tcp" | "udp"):
 }
 
 /** No two of them overlap. */
-export function portRanges(ground: Ground, vip: Target, protocol: "tcp" | "udp"): PortRange[] {
+export function portRanges(plane: DataPlane, vip: Target, protocol: "tcp" | "udp"): PortRange[] {
   return disjoint(
-    rulesOn(vip, protocol).map((rule) => {
-      const flow = flowOf(ground.plane, vip, rule);
-      return { start: rule.startPort, end: rule.endPort, flow, chain: flowChain(ground, flow) };
-    }),
+    rulesOn(vip, protocol).map((rule) => ({
+      start: rule.startPort,
+      end: rule.endPort,
+      flow: flowOf(plane, vip, rule),
+    })),
   );
 }
 
-function rangeLines(ranges: readonly PortRange[]): string[] {
+function rangeLines(ranges: readonly (PortRange & { chain: string })[]): string[] {
   if (ranges.length <= comparedMax)
     return ranges.map((range) => `th dport ${portText(range)} goto ${range.chain}`);
   return [

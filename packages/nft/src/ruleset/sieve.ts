@@ -3,47 +3,58 @@
  * host's own frames skip three chains. Those chains would decide and count the same, so the sieve can be left out. Pure.
  */
 import { parseIpv4 } from "@bulkhead/core/fleet";
-import { BUCKET_COUNT } from "@bulkhead/core/wlbs";
+import { BUCKET_COUNT, type DataPlane } from "@bulkhead/core/wlbs";
 import { dropText, isPlain, keptLines } from "./flow-chains.ts";
 import { bucketText, type Flow, type Ground, hashText, type Target } from "./ground.ts";
 import { declareTable, keptBuckets } from "./marks.ts";
-import { portRanges, portText } from "./ports.ts";
+import { type PortRange, portRanges, portText } from "./ports.ts";
 
 /** Pairs of address and port range. Every other frame is compared with them all. */
-const matchesMax = 4;
+export const matchesMax = 4;
+
+/** A host that keeps no more than these drops nearly all that it sees. */
+export const fewBucketsMax = BUCKET_COUNT / 8;
+
+interface SievedRange extends PortRange {
+  address: string;
+  table: number;
+}
 
 /**
  * For a key of 16 bits the kernel takes a bitmap, its fastest set. It reads the first two bytes of the hash, which on x86-64 and arm64 are
- * the low ones. The time to fill it grows with the square of its elements, so it is only for hosts that keep an eighth or less.
+ * the low ones. The time to fill it grows with the square of its elements, so it is only for hosts that keep few buckets.
  */
-const bitmap = { spec: "{ typeof ct zone; }", bucketsMax: BUCKET_COUNT / 8 } as const;
+const bitmapSpec = "{ typeof ct zone; }";
 
 /** `ip saddr` and the port, without the call by which nft would check the frame's protocol once more. */
 const rawClient = { single: "@nh,96,32", none: "@nh,96,32 . th sport" } as const;
 
 /** For `nft -c`: what of the sieve an nft may not know. */
 export const sieveProbe = {
-  set: `set few ${bitmap.spec}`,
+  set: `set few ${bitmapSpec}`,
   rule: `${hashText(rawClient.none, 1)} != @few drop`,
 } as const;
 
-export function sieveLines(ground: Ground, targets: readonly Target[]): string[] {
+/** The first pairs of address and TCP port range whose bucket alone decides. */
+export function sievedRanges(plane: DataPlane, targets: readonly Target[]): SievedRange[] {
   // In direct mode a host gets hardly any frames but its own.
-  if (!ground.facts.hasSieve || ground.plane.mode === "direct") return [];
-  const matches = targets.slice(0, matchesMax).flatMap((target) =>
-    portRanges(ground, target, "tcp").flatMap((range) => {
-      const { flow } = range;
-      const table = flow.rule?.table ?? null;
-      if (table === null || !isPlain(ground, flow)) return [];
-      return target.addresses.map((address) => ({
-        flow,
-        table,
-        match: matchText(address, portText(range)),
-      }));
+  if (plane.mode === "direct") return [];
+  const all = targets.slice(0, matchesMax).flatMap((target) =>
+    portRanges(plane, target, "tcp").flatMap((range) => {
+      const table = range.flow.rule?.table ?? null;
+      if (table === null || !isPlain(plane, range.flow)) return [];
+      return target.addresses.map((address) => ({ ...range, table, address }));
     }),
   );
+  return all.slice(0, matchesMax);
+}
+
+export function sieveLines(ground: Ground, targets: readonly Target[]): string[] {
+  if (!ground.facts.hasSieve) return [];
   const [drops, others]: [string[], string[]] = [[], []];
-  for (const { flow, table, match } of matches.slice(0, matchesMax)) {
+  for (const range of sievedRanges(ground.plane, targets)) {
+    const { flow, table } = range;
+    const match = matchText(range.address, portText(range));
     const shape = declareTable(ground, table);
     const isForeign = shape.kept === "some" ? `${foreignText(ground, flow, table)} ` : "";
     if (shape.kept !== "all") drops.push(`${match} ${isForeign}${dropText(ground, flow)}`);
@@ -71,7 +82,7 @@ function foreignText(ground: Ground, flow: Flow, table: number): string {
       ? bucketText(ground, flow)
       : hashText(rawClient[affinity], ground.plane.hashSeed);
   const kept = keptBuckets(ground, table);
-  if (kept.length > bitmap.bucketsMax) return `${bucket} != @kept${table}`;
-  ground.netdev.set({ kind: "set", name: `few${table}`, spec: bitmap.spec, elements: kept.map(String) });
+  if (kept.length > fewBucketsMax) return `${bucket} != @kept${table}`;
+  ground.netdev.set({ kind: "set", name: `few${table}`, spec: bitmapSpec, elements: kept.map(String) });
   return `${bucket} != @few${table}`;
 }

@@ -1,16 +1,22 @@
 /** What it costs a host to drop what is not its own: the ingress filter, a plain drop at the same hook, xt_cluster. */
 
 import { fileURLToPath } from "node:url";
+import type { Affinity } from "@bulkhead/core/wlbs";
+import { readCounters, renderDataPlane } from "@bulkhead/nft";
 import type { Row } from "@bulkhead/testkit/figures/rows";
-import { inside } from "../../tree.ts";
+import { inside, sh } from "../../tree.ts";
 import { backlogDrops } from "../facts.ts";
 import type { Context, Figure } from "../figure.ts";
-import { filterMac, filterRuleset, filterVip, foreignClients } from "../ruleset.ts";
+import { filterMac, filterPlane, filterVip, foreignClients } from "../ruleset.ts";
 import { addPlace, buildSwitch, type Place, type Program, startReady } from "../wires.ts";
 
 const hostCount = 16;
 const frameCount = 4096;
 const sender = fileURLToPath(new URL("../flood.py", import.meta.url));
+
+const sieveProgram = fileURLToPath(new URL("../sieve-program.ts", import.meta.url));
+/** With fewer rights the kernel adds guards to a program. */
+const asInUnit = ["setpriv", "--bounding-set=-all,+net_admin,+bpf,+dac_override"];
 
 const plainDrop =
   'table netdev plain { chain in { type filter hook ingress device "eth0" priority 0; drop; }; }';
@@ -23,13 +29,37 @@ const cluster = [
 
 interface Contender {
   name: string;
-  install(host: Place): void;
+  install(host: Place): Promise<void>;
+  /** Throws if the rounds have not measured what the name says. */
+  check?(host: Place): void;
 }
 
 const byNft = (name: string, script: string): Contender => ({
   name,
-  install: (host) => void inside(host, "nft -f -", script),
+  install: async (host) => void inside(host, "nft -f -", script),
 });
+
+function withSieve(affinity: Affinity): Contender {
+  const plane = filterPlane(affinity);
+  return {
+    name: affinity,
+    async install(host) {
+      inside(host, `ip addr add ${plane.dedicatedIp}/24 dev eth0; nft -f -`, renderDataPlane(plane));
+      await startReady(host, [...asInUnit, process.execPath, sieveProgram, affinity]);
+    },
+    check(host) {
+      const atTc = Number(
+        /clsact.*\n.*dropped (\d+)/.exec(inside(host, "tc -s qdisc show dev eth0"))?.[1] ?? 0,
+      );
+      const byNft = [...readCounters(inside(host, "nft list counters")).values()].reduce(
+        (sum, { packets }) => sum + packets,
+        0,
+      );
+      if (byNft * 20 >= atTc)
+        throw new Error(`On ${host.name} the sieve at tc dropped ${atTc} frames, and left ${byNft} to nft.`);
+    },
+  };
+}
 
 /** Where the kernel still has them, the older iptables are the faster ones; xt_cluster shall have the better of both. */
 function iptablesOf(host: Place): string {
@@ -41,11 +71,12 @@ function contenders(): Contender[] {
     cluster.map((rule) => `${iptables} -w -t mangle -A PREROUTING -i eth0 ${rule}`).join(" && ");
   return [
     byNft("plain", plainDrop),
-    byNft("single", filterRuleset("single")),
-    byNft("none", filterRuleset("none")),
+    withSieve("single"),
+    withSieve("none"),
+    byNft("nft alone", renderDataPlane(filterPlane("none"))),
     {
       name: "xt_cluster",
-      install: (host) => void inside(host, commands(iptablesOf(host))),
+      install: async (host) => void inside(host, commands(iptablesOf(host))),
     },
   ];
 }
@@ -63,14 +94,19 @@ async function measure(flood: Program, seconds: number): Promise<number> {
 }
 
 /** A switch with its hosts and its sender. They end with the figure's namespaces. */
-async function startSegment({ install }: Contender, number: number): Promise<Program> {
+async function startSegment(
+  { install }: Contender,
+  number: number,
+): Promise<{ flood: Program; hosts: Place[] }> {
   const bridge = `br-filter-${number}`;
   buildSwitch(bridge);
+  const hosts: Place[] = [];
   for (let host = 1; host <= hostCount; host += 1)
-    install(await addPlace(`f${number}-host-${host}`, [], bridge));
+    hosts.push(await addPlace(`f${number}-host-${host}`, [], bridge));
+  await Promise.all(hosts.map(install));
   const clients = foreignClients(frameCount).map(({ address, port }) => `${address} ${port}`);
   const words = ["eth0", filterMac, filterVip, "80", clients.join(",")];
-  return startReady(await addPlace(`f${number}-sender`, [], bridge), [
+  const flood = await startReady(await addPlace(`f${number}-sender`, [], bridge), [
     "taskset",
     "-c",
     "0",
@@ -78,15 +114,18 @@ async function startSegment({ install }: Contender, number: number): Promise<Pro
     sender,
     ...words,
   ]);
+  return { flood, hosts };
 }
 
 /** Many short rounds: the speed of a shared machine changes from one second to the next. */
 async function rounds(context: Context): Promise<Map<string, number[]>> {
+  // For tc. It ends with the figure's namespaces.
+  sh("mount -t bpf bpf /sys/fs/bpf");
   const segments = [];
   for (const [number, contender] of contenders().entries())
     segments.push({
-      name: contender.name,
-      flood: await startSegment(contender, number),
+      ...contender,
+      ...(await startSegment(contender, number)),
       speeds: [] as number[],
     });
   const count = context.isQuick ? 40 : 120;
@@ -95,6 +134,7 @@ async function rounds(context: Context): Promise<Map<string, number[]>> {
     const last = segments.map(({ name, speeds }) => `${name} ${Math.round(speeds.at(-1) ?? 0)}`);
     if (round % 20 === 0) context.tell(`round ${round} of ${count}: ${last.join(", ")}`);
   }
+  for (const { hosts, check } of segments) if (check) hosts.forEach(check);
   return new Map(segments.map(({ name, speeds }) => [name, speeds]));
 }
 
@@ -128,6 +168,14 @@ function rowsOf(results: Map<string, number[]>): Row[] {
       what: "foreign frames dropped, affinity none",
       against: plain,
       goal: { atLeast: 0.9 },
+      bound: { atLeast: 0.82 },
+    },
+    {
+      ...common,
+      ours: sample("nft alone"),
+      what: "the same without the sieve at tc",
+      against: plain,
+      goal: null,
       bound: { atLeast: 0.82 },
     },
     {
