@@ -123,12 +123,13 @@ describe(`a story on machines of their own ${suite}`.trim(), () => {
 
   it("sieves at tc on a host with few buckets, within the limits of its unit", async () => {
     const weighted = (yaml: string) =>
-      yaml.replace(/^( +)affinity: none$/m, "$&\n$1weights: { web-1: 5, web-2: 95 }");
+      yaml.replace("affinity: none,", "$& weights: { web-1: 5, web-2: 95 },");
     expect(await applyEdited(weighted)).toMatchObject({ state: "done", why: null });
     await until("web-1 to drop a visit at tc", async () => {
       await inNode("client", ["curl", "-fsS", `http://${vip}/whoami`]);
       const { stdout } = await inNode("web-1", ["tc", "-s", "qdisc", "show", "dev", "eth0"]);
-      return /clsact.*\n.*dropped [1-9]/.test(stdout) || null;
+      if (/clsact.*\n.*dropped [1-9]/.test(stdout)) return true;
+      throw new Error((await inNode("web-1", ["journalctl", "-u", "bulkhead-agent", "-n", "8"])).stdout);
     });
   });
 
