@@ -45,6 +45,8 @@ async function changeByHand(): Promise<void> {
   expect(code, stderr).toBe(0);
 }
 
+const soon = { timeout: 3_000 };
+
 describe.skipIf(!tiers.includes("back"))("the admin of a pair", () => {
   let scratch = "";
   beforeAll(async () => {
@@ -61,11 +63,12 @@ describe.skipIf(!tiers.includes("back"))("the admin of a pair", () => {
     const first = await until("an owner", owner);
     const peer = first === "db-1" ? "db-2" : "db-1";
     await mscs(0, "move", "data:sql");
-    expect(await groupOwner("sql")).toBe(peer);
+    // The answer to a command may overtake the reports of the nodes.
+    await expect.poll(() => groupOwner("sql"), soon).toBe(peer);
     expect(await mscs(0, "restart", "data:sql")).toContain(`online on ${peer}`);
     for (const restart of [1, 2, 3]) {
       expect(await mscs(0, "fail", "data:sql/db")).toContain(`online again on ${peer}`);
-      expect(await failures("sql", "db")).toBe(restart);
+      await expect.poll(() => failures("sql", "db"), soon).toBe(restart);
     }
     await mscs(0, "clear", "data:sql");
     await until("the restarts to have ended for the history, too", async () =>

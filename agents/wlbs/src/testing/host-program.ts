@@ -1,6 +1,6 @@
 /**
  * Program of the proof: the real WLBS half of one host with a static policy. Arguments: node name, policy as JSON,
- * state directory.
+ * state directory. It runs as `bundled.ts` writes it.
  */
 import type { NodePolicy } from "@bulkhead/core/plan";
 import type { BundleSecrets } from "@bulkhead/protocol";
@@ -19,7 +19,7 @@ interface Question {
 
 const [node = "", policyText = "", stateDir = ""] = process.argv.slice(2);
 const log = process.env["WLBS_PROOF_LOG"] ? consoleLogger() : silentLogger;
-const half = runHalf({ node, stateDir, log, thread: new URL("breakable-thread.ts", import.meta.url) });
+const half = runHalf({ node, stateDir, log, thread: new URL("breakable-thread.mjs", import.meta.url) });
 const breaks = new BroadcastChannel("break");
 
 const given = JSON.parse(policyText) as NodePolicy;

@@ -6,6 +6,7 @@
 import { fileURLToPath } from "node:url";
 import { bucketOf, type PortRule, parseTable, type WlbsStatus } from "@bulkhead/core/wlbs";
 import { sampleRule } from "@bulkhead/core/wlbs/testing/sample";
+import { bundled } from "./bundled.ts";
 import { hostNames, proofPolicy, vip } from "./proof-policy.ts";
 import { hearReport, isConverged, type Reporting, statusOf } from "./reports.ts";
 import { count } from "./tally.ts";
@@ -65,6 +66,7 @@ export const result: Record<string, unknown> = {};
 // The mount is the namespace's own, so nothing of it is ever seen or left on the machine.
 const directory = "/mnt";
 sh(`mount -t tmpfs none ${directory}`);
+const hostProgram = bundled(file("host-program.ts"), file("breakable-thread.ts"), `${directory}/plain`);
 
 buildBridge();
 export const clientPlace = await addPlace("client", sources);
@@ -90,7 +92,7 @@ export const [first, second, third] = hosts as [Host, Host, Host];
 
 export function startAgent(host: Host): void {
   host.history = [];
-  const argv = [file("host-program.ts"), host.name, policyText, host.stateDir];
+  const argv = [hostProgram, host.name, policyText, host.stateDir];
   host.agent = start(host.place, argv, (event) => hearReport(host, event));
 }
 

@@ -17,7 +17,7 @@ interface Question {
 const [node = "", stateDir = "", skewMs = "0"] = process.argv.slice(2);
 // For the thread of the driver, which is given what the process has when it begins.
 process.env["WLBS_HARD_SKEW_MS"] = skewMs;
-const thread = new URL("strained-thread.ts", import.meta.url);
+const thread = new URL("strained-thread.mjs", import.meta.url);
 const half = runHalf({ node, stateDir, log: tellingLogger(), thread });
 const strains = new BroadcastChannel("strain");
 

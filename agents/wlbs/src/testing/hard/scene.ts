@@ -9,6 +9,7 @@ import type { NodePolicy } from "@bulkhead/core/plan";
 import type { DeliveryMode, Finding, PortRule, WlbsPolicy } from "@bulkhead/core/wlbs";
 import { sampleRule } from "@bulkhead/core/wlbs/testing/sample";
 import type { BundleSecrets } from "@bulkhead/protocol";
+import { bundled } from "../bundled.ts";
 import { hostNames, proofPolicy, vip } from "../proof-policy.ts";
 import { hearReport, isConverged, ownedBy, type Reporting, statusOf } from "../reports.ts";
 import { asOthers, inside, type Program, sh, sharedMs, start, until } from "../tree.ts";
@@ -57,6 +58,7 @@ export const file = (name: string): string => fileURLToPath(new URL(name, import
 // The mount is the namespace's own, so nothing of it is ever seen or left on the machine.
 const directory = "/mnt";
 sh(`mount -t tmpfs none ${directory}; mount --make-rprivate /`);
+const hostProgram = bundled(file("host-program.ts"), file("strained-thread.ts"), `${directory}/hard`);
 buildSwitch();
 
 /** Client addresses: 16 of IPv4 and 16 of IPv6, four in each /64. */
@@ -96,7 +98,7 @@ export function startAgent(
 ): Promise<Record<string, unknown>> {
   host.history = [];
   host.log = [];
-  const argv = [file("host-program.ts"), host.name, host.stateDir, `${skewMs}`];
+  const argv = [hostProgram, host.name, host.stateDir, `${skewMs}`];
   const by = hostCount > 8 ? asOthers : [];
   host.agent = start({ ...host.place, by }, argv, (event) => hear(host, event));
   return host.agent.ask({ verb: "apply", policy: whole(wlbs), secrets: given });

@@ -1,0 +1,20 @@
+/** The proofs start agents by the dozen, and each would load hundreds of modules twice. From one file it takes a third of the time. */
+import { basename, join } from "node:path";
+import { buildSync } from "esbuild";
+
+/** Writes `NAME.mjs` into the directory for the program and for its thread; the path of the program's. */
+export function bundled(program: string, thread: string, directory: string): string {
+  buildSync({
+    entryPoints: [program, thread],
+    outdir: directory,
+    outExtension: { ".js": ".mjs" },
+    bundle: true,
+    format: "esm",
+    platform: "node",
+    banner: {
+      js: 'import { createRequire as requireFor } from "node:module"; const require = requireFor(import.meta.url);',
+    },
+    logLevel: "error",
+  });
+  return join(directory, `${basename(program, ".ts")}.mjs`);
+}
