@@ -29,6 +29,20 @@ const entryPoints = {
   "mscs-foreign": join(checkout, "agents/mscs/src/foreign/foreign-program.ts"),
 };
 
+/** An agent only counts. The whole of prom-client would load its push gateway, `cluster` and OpenTelemetry: 5 MB on every front host. */
+const countersOnly = {
+  name: "counters-only",
+  setup(plugins) {
+    plugins.onResolve({ filter: /^prom-client$/ }, ({ path }) => ({ path, namespace: "counters" }));
+    plugins.onLoad({ filter: /./, namespace: "counters" }, () => ({
+      contents: ["Counter", "Gauge", "Registry"]
+        .map((name) => `export { default as ${name} } from "prom-client/lib/${name.toLowerCase()}.js";`)
+        .join("\n"),
+      resolveDir: join(checkout, "packages/net"),
+    }));
+  },
+};
+
 /** Bundles into `outDir` and returns esbuild's metafile, from which the tests read who is in which file. */
 export async function bundleAgent(outDir) {
   const { version } = JSON.parse(readFileSync(join(here, "package.json"), "utf8"));
@@ -51,7 +65,7 @@ export async function bundleAgent(outDir) {
       "process.env.WS_NO_UTF_8_VALIDATE": '"1"',
     },
     legalComments: "none",
-    plugins: [modulesOnlyDefine, lazyBuiltins],
+    plugins: [modulesOnlyDefine, lazyBuiltins, countersOnly],
     metafile: true,
     logLevel: "warning",
   });

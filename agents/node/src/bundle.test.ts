@@ -84,6 +84,10 @@ describe("the bundle", () => {
     expect(sourcesOf("mscs.mjs").some((source) => source.startsWith("packages/pacemaker/"))).toBe(true);
   });
 
+  it("has no more of prom-client than it counts with", () => {
+    expect(sourcesOf("wlbs.mjs").filter((source) => /opentelemetry|pushgateway/.test(source))).toEqual([]);
+  });
+
   it("needs nothing that is not in it but Node", () => {
     for (const { imports } of Object.values(outputs))
       for (const { path } of imports) expect(path.endsWith(".mjs") || isBuiltin(path), path).toBe(true);

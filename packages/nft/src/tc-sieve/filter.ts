@@ -8,6 +8,8 @@ import { sieveProgram } from "./program.ts";
 /** Behind the filters of others, which so see all that they saw without it. */
 const placeOn = (card: string): string[] => ["dev", card, "ingress", "protocol", "ip", "pref", "65000"];
 
+const ours = ["handle", "0xb01c", "bpf"];
+
 export class CardFilter {
   readonly card: string;
   /** Filters hang on a qdisc, which may be somebody else's. */
@@ -22,7 +24,7 @@ export class CardFilter {
     // If there can be none, the next command says so.
     const qdisc = await runTool("tc", ["qdisc", "add", "dev", this.card, "clsact"]);
     this.#ownsQdisc ||= qdisc.status === 0;
-    const words = ["filter", "add", ...placeOn(this.card), "bpf", "direct-action", "skip_hw"];
+    const words = ["filter", "add", ...placeOn(this.card), ...ours, "direct-action", "skip_hw"];
     const result = await withFile(sieveProgram(secret, processorCount()), (path) =>
       runTool("tc", [...words, "object-file", path, "section", codeSection]),
     );
@@ -38,7 +40,7 @@ export class CardFilter {
   async remove(): Promise<boolean> {
     // By the name of its file: tc shows the program's own only with CAP_SYS_ADMIN.
     const isThere = (await said(["filter", "show", ...placeOn(this.card)])).includes(` ${filePrefix}`);
-    if (isThere) await said(["filter", "del", ...placeOn(this.card)]);
+    if (isThere) await said(["filter", "del", ...placeOn(this.card), ...ours]);
     return isThere;
   }
 

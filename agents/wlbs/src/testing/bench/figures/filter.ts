@@ -1,4 +1,4 @@
-/** What it costs a host to drop what is not its own: the ingress filter, a plain drop at the same hook, xt_cluster. */
+/** What it costs a host to drop what is not its own: the two sieves, a plain drop of nft at ingress, xt_cluster. */
 
 import { fileURLToPath } from "node:url";
 import type { Affinity } from "@bulkhead/core/wlbs";
@@ -161,14 +161,14 @@ function rowsOf(results: Map<string, number[]>): Row[] {
       what: "foreign frames dropped, affinity single",
       against: plain,
       goal: { atLeast: 0.9 },
-      bound: { atLeast: 0.82 },
+      bound: { atLeast: 0.9 },
     },
     {
       ...none,
       what: "foreign frames dropped, affinity none",
       against: plain,
       goal: { atLeast: 0.9 },
-      bound: { atLeast: 0.82 },
+      bound: { atLeast: 0.9 },
     },
     {
       ...common,
@@ -183,7 +183,7 @@ function rowsOf(results: Map<string, number[]>): Row[] {
       what: "the same split, affinity single",
       against: { name: "xt_cluster", values: sample("xt_cluster") },
       goal: { atLeast: 1.5 },
-      bound: { atLeast: 1.2 },
+      bound: { atLeast: 1.3 },
     },
   ];
 }
