@@ -36,6 +36,7 @@ export class Tally {
   clear(): void {
     this.restart();
     this.#sums.clear();
+    this.#ofNft = new Map();
   }
 
   /** Where a counter of nft is gone or has started anew, so has our part of it. */

@@ -58,7 +58,8 @@ export async function load(client: Place, wish: LoadWish): Promise<Load> {
   const [, amount = "0", unit = "B"] = /Transfer\/sec:\s+([\d.]+)(\w+)/.exec(text) ?? [];
   const requests = Number(/Requests\/sec:\s+([\d.]+)/.exec(text)?.[1] ?? 0);
   const bytes = Number(amount) * (scale[unit] ?? 1);
-  const ofCpu = wish.seconds / cpu;
+  const [, took = "0", per] = /requests in ([\d.]+)(ms|s)/.exec(text) ?? [];
+  const ofCpu = Number(took) / (per === "ms" ? 1_000 : 1) / cpu;
   return { requests, bytes, requestsOfCpu: requests * ofCpu, bytesOfCpu: bytes * ofCpu };
 }
 
@@ -67,7 +68,20 @@ const scale: Record<string, number> = { B: 1, KB: 1024, MB: 1024 ** 2, GB: 1024 
 async function runWrk(client: Place, { url, connections, seconds, isFresh }: LoadWish): Promise<string> {
   const lines: string[] = [];
   const header = isFresh ? ["-H", "Connection: close"] : [];
-  const argv = ["wrk", "-t", "1", "-c", `${connections}`, "-d", `${seconds}s`, ...header, url];
+  // wrk knows whole seconds only, but reports when it is interrupted.
+  const sooner = Number.isInteger(seconds) ? [] : ["timeout", "-s", "INT", `${seconds}`];
+  const argv = [
+    ...sooner,
+    "wrk",
+    "-t",
+    "1",
+    "-c",
+    `${connections}`,
+    "-d",
+    `${Math.ceil(seconds)}s`,
+    ...header,
+    url,
+  ];
   const program = start(client, argv, (event) => lines.push(String(event["line"])));
   await program.ended;
   await until("the report of wrk", () => lines.some((line) => line.startsWith("Transfer/sec")));

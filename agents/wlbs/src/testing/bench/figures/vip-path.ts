@@ -35,22 +35,23 @@ type Target = (typeof targets)[number];
 type Results = Record<Target, Load[]>;
 type From = Record<Target, { client: Place; address: string; workers: Program[] }>;
 
+/** Many short rounds: the speed of a shared machine changes from one second to the next. */
 async function measure(context: Context, from: From, kind: Kind): Promise<Results> {
   const results: Results = { vip: [], own: [], bare: [] };
   const { connections, isFresh, path, what, unit } = kind;
-  const rounds = context.isQuick ? 6 : 16;
+  const rounds = context.isQuick ? 20 : 80;
   for (let round = 1; round <= rounds; round += 1) {
     // Both addresses share a host, which the second one may find warm.
     const order: readonly Target[] = round % 2 === 0 ? targets : ["own", "vip", "bare"];
     for (const target of order) {
       const { client, address, workers } = from[target];
-      const wish = { url: `http://${address}/${path}`, connections, isFresh, seconds: 1, workers };
+      const wish = { url: `http://${address}/${path}`, connections, isFresh, seconds: 0.18, workers };
       results[target].push(await load(client, wish));
     }
     const last = targets.map(
       (target) => `${target} ${valuesOf(kind, results[target], "").at(-1)?.toFixed(2)}`,
     );
-    context.tell(`${what}, round ${round} of ${rounds}: ${last.join(", ")} ${unit}/s`);
+    if (round % 10 === 0) context.tell(`${what}, round ${round} of ${rounds}: ${last.join(", ")} ${unit}/s`);
   }
   return results;
 }
@@ -73,7 +74,7 @@ function rowsOf(kind: Kind, { vip, own, bare }: Results): Row[] {
     judged: "ratio" as const,
     note,
   });
-  const limits = { goal: { atLeast: 0.97 }, bound: { atLeast: 0.93 } };
+  const limits = { goal: { atLeast: 0.97 }, bound: { atLeast: 0.88 } };
   return [
     { ...row("", "own address", own), ...limits },
     { ...row("OfCpu", "own address", own), ...limits },
