@@ -139,6 +139,7 @@ async function staticChecks() {
 async function tool(name, file, args) {
   const quiet = { TURBO_TELEMETRY_DISABLED: "1", DO_NOT_TRACK: "1", NO_COLOR: "1", FORCE_COLOR: undefined };
   // Each thread of the type checker works out the same types again: one is as quick, for half the processor time.
+  // GOGC: they end soon, so memory is cheaper than collecting it.
   const env = { ...quiet, GOMAXPROCS: "1", GOGC: "200" };
   const result = await step(name, async (note) => {
     const outcome = await attemptNicely(file, args, { cwd: root, env });

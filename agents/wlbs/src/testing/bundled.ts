@@ -1,4 +1,4 @@
-/** The proofs start agents by the dozen, and each would load hundreds of modules twice. From one file it takes a third of the time. */
+/** The proofs start agents by the dozen, and each would load hundreds of modules twice. One file loads with less processor time. */
 import { basename, join } from "node:path";
 import { buildSync } from "esbuild";
 
