@@ -264,10 +264,22 @@ describe("a failed installation leaves nothing and says what to do:", () => {
     expectNothing(ended, /The token is spent\. Make a new one/);
   });
 
-  it("a clock that is wrong, and by how much", async () => {
-    controller.aheadMs = 3 * 86_400_000;
+  // The two clocks are read one after the other, in whole seconds, so the gap is never exact.
+  it.each([
+    [3 * 86_400, "3 days behind"],
+    [3 * 86_400 - 2, "3 days behind"],
+    [-3 * 86_400 + 2, "3 days ahead of"],
+    [2 * 86_400 - 2, "2 days behind"],
+    [5 * 3600 - 2, "5 hours behind"],
+    [2 * 3600 - 2, "2 hours behind"],
+    [-600 + 2, "10 minutes ahead of"],
+  ])("a clock that is wrong by %i s, and by how much", async (seconds, gap) => {
+    controller.aheadMs = seconds * 1000;
     files.delete("/agent/manifest.json");
-    expectNothing(await install(), /the clock of this machine is 3 days behind the controller's; set it/);
+    expectNothing(
+      await install(),
+      new RegExp(`the clock of this machine is ${gap} the controller's; set it`),
+    );
   });
 
   it("a proxy that does not answer", async () => {
