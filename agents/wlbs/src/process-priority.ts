@@ -26,16 +26,18 @@ const realTimePriority = "1";
 /**
  * Puts one thread before all ordinary processes (SCHED_RR, sched(7)); the nft that it starts goes with it. It cannot
  * take the machine: the kernel keeps 5 % of the time for others (sched_rt_runtime_us, which is left as it is), and a
- * thread that does not answer is ended. Without the right or without chrt (util-linux) niceness must do.
+ * thread that does not answer is ended. Without the right, chrt (util-linux) or `--single-threaded` niceness must do.
  */
 export async function preferThread(
   tid: number,
   { run, log }: { run: RunCommand; log: Logger },
 ): Promise<void> {
+  const refuse = (why: string): void =>
+    log.info({ why }, "the heartbeats get no real-time priority; niceness must do");
+  // Otherwise the thread waits for V8's helper threads, and in real time it keeps them from running: for a second or more.
+  if (!process.execArgv.includes("--single-threaded")) return refuse("Node runs without --single-threaded");
   const { exitCode, stderr } = await run("chrt", ["--rr", "-p", realTimePriority, String(tid)]);
-  if (exitCode === 0) return;
-  const why = exitCode === null ? "chrt is not installed" : stderr.trim();
-  log.info({ why }, "the heartbeats get no real-time priority; niceness must do");
+  if (exitCode !== 0) refuse(exitCode === null ? "chrt is not installed" : stderr.trim());
 }
 
 function leadsSession(): boolean {

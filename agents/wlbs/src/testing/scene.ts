@@ -9,6 +9,7 @@ import { sampleRule } from "@bulkhead/core/wlbs/testing/sample";
 import { bundled } from "./bundled.ts";
 import { hostNames, proofPolicy, vip } from "./proof-policy.ts";
 import { hearReport, isConverged, type Reporting, statusOf } from "./reports.ts";
+import { serviceOptions } from "./service-node.ts";
 import { count } from "./tally.ts";
 import {
   addPlace,
@@ -92,7 +93,7 @@ export const [first, second, third] = hosts as [Host, Host, Host];
 
 export function startAgent(host: Host): void {
   host.history = [];
-  const argv = [hostProgram, host.name, policyText, host.stateDir];
+  const argv = [...serviceOptions(), hostProgram, host.name, policyText, host.stateDir];
   host.agent = start(host.place, argv, (event) => hearReport(host, event));
 }
 

@@ -1,6 +1,6 @@
 /** A cluster of the bench: real agents on places of their own, with what they report about themselves. */
 
-import { readFileSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import {
@@ -10,6 +10,7 @@ import {
   type WlbsPolicy,
   type WlbsStatus,
 } from "@bulkhead/core/wlbs";
+import { serviceNode } from "../service-node.ts";
 import { inside, until } from "../tree.ts";
 import type { Context } from "./figure.ts";
 import { addPlace, type Place, type Program, start } from "./wires.ts";
@@ -112,25 +113,6 @@ export async function addCluster(context: Context, wish: ClusterWish, given: Pla
   }
   return { vip: `10.${wish.net}.0.100`, policy, hosts, context };
 }
-
-const installScript = fileURLToPath(new URL("../../../../node/install.sh.template", import.meta.url));
-
-/** The options and the environment that the installed service has: what is measured is what runs on nodes. */
-function serviceOptions(): string[] {
-  const text = readFileSync(installScript, "utf8");
-  const [, options] = /^NODE_OPTIONS_OF_SERVICE="(.+)"$/m.exec(text) ?? [];
-  if (options === undefined) throw new Error(`${installScript} does not say how Node is started.`);
-  return options.split(" ");
-}
-
-function serviceEnvironment(): string[] {
-  const [, assignments] = /^Environment=(.+)$/m.exec(readFileSync(installScript, "utf8")) ?? [];
-  if (assignments === undefined) throw new Error(`${installScript} sets no environment.`);
-  return ["env", ...assignments.split(" ")];
-}
-
-/** Node as the service starts it. */
-export const serviceNode = (): string[] => [...serviceEnvironment(), process.execPath, ...serviceOptions()];
 
 /** Starts the agent of a host, or starts it again as after a crash: what it remembers is still there. */
 export function startAgent({ policy, context }: Cluster, host: BenchHost): void {

@@ -12,6 +12,7 @@ import type { BundleSecrets } from "@bulkhead/protocol";
 import { bundled } from "../bundled.ts";
 import { hostNames, proofPolicy, vip } from "../proof-policy.ts";
 import { hearReport, isConverged, ownedBy, type Reporting, statusOf } from "../reports.ts";
+import { serviceOptions } from "../service-node.ts";
 import { asOthers, inside, type Program, sh, sharedMs, start, until } from "../tree.ts";
 import { addPlace, buildSwitch, type Place } from "./wires.ts";
 
@@ -98,7 +99,7 @@ export function startAgent(
 ): Promise<Record<string, unknown>> {
   host.history = [];
   host.log = [];
-  const argv = [hostProgram, host.name, host.stateDir, `${skewMs}`];
+  const argv = [...serviceOptions(), hostProgram, host.name, host.stateDir, `${skewMs}`];
   const by = hostCount > 8 ? asOthers : [];
   host.agent = start({ ...host.place, by }, argv, (event) => hear(host, event));
   return host.agent.ask({ verb: "apply", policy: whole(wlbs), secrets: given });

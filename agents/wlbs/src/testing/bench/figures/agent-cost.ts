@@ -2,16 +2,9 @@
 
 import { fileURLToPath } from "node:url";
 import type { Row } from "@bulkhead/testkit/figures/rows";
+import { serviceNode } from "../../service-node.ts";
 import { sharedMs, until } from "../../tree.ts";
-import {
-  addCluster,
-  endCluster,
-  heartbeats,
-  serviceNode,
-  startAgent,
-  statusOf,
-  tableOf,
-} from "../cluster.ts";
+import { addCluster, endCluster, heartbeats, startAgent, statusOf, tableOf } from "../cluster.ts";
 import type { Context, Figure } from "../figure.ts";
 import { cpuS, family, memoryMb } from "../processes.ts";
 import { addPlace, buildSwitch, pause, removePlace, startReady } from "../wires.ts";

@@ -1,0 +1,27 @@
+import { silentLogger } from "@bulkhead/runtime";
+import { afterEach, expect, test, vi } from "vitest";
+import { preferThread } from "./process-priority.ts";
+import { serviceOptions } from "./testing/service-node.ts";
+
+afterEach(() => vi.restoreAllMocks());
+
+async function prefer(options: string[], exitCode: number | null = 0) {
+  vi.spyOn(process, "execArgv", "get").mockReturnValue(options);
+  const run = vi.fn().mockResolvedValue({ exitCode, stdout: "", stderr: "" });
+  const info = vi.fn();
+  await preferThread(42, { run, log: { ...silentLogger, info } });
+  return { ran: run.mock.calls, said: info.mock.calls.map(([{ why }]) => why) };
+}
+
+test("with the options of the service the thread gets real time", async () => {
+  expect(await prefer(serviceOptions())).toEqual({ ran: [["chrt", ["--rr", "-p", "1", "42"]]], said: [] });
+});
+
+test("where V8 has helper threads it gets none, and the log says why", async () => {
+  expect(await prefer([])).toEqual({ ran: [], said: ["Node runs without --single-threaded"] });
+});
+
+test("without chrt the log says so", async () => {
+  const { said } = await prefer(serviceOptions(), null);
+  expect(said).toEqual(["chrt is not installed"]);
+});
