@@ -5,3 +5,4 @@ export * from "./mscs/orders/table.ts";
 export * from "./mscs/resources/types.ts";
 export * from "./wlbs/fields.ts";
 export * from "./wlbs/orders.ts";
+export * from "./wlbs/rule-ports.ts";

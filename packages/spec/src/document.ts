@@ -5,6 +5,7 @@ import { writeAliasesOut } from "./aliases.ts";
 import { longCollection, overLimit, tooLong } from "./limits.ts";
 import { slipAround, type Words, withoutSlips } from "./lookalike-characters.ts";
 import { placeOf } from "./places.ts";
+import { joinPortLists } from "./port-list.ts";
 import type { Problem } from "./problem.ts";
 import { syntaxProblem } from "./syntax-words.ts";
 import { isParameter, keepTexts } from "./typed-text.ts";
@@ -37,6 +38,7 @@ export function readDocument(given: string): ReadDocument {
   const alias = writeAliasesOut(document);
   if (alias !== null) return broken([at(alias.offset, alias)]);
   keepTexts(document);
+  joinPortLists(document);
   const long = longCollection(document);
   if (long !== null) return broken([at(long, tooLong)]);
   const keys = keyFaults(document).map(({ offset, words }) => at(offset, words));

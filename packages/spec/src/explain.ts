@@ -101,7 +101,7 @@ function commaWords(document: Document, path: Path, key: string): Words {
   const rest = map.items.slice(first + 1);
   const end = rest.findIndex(({ value }) => value !== null);
   const { key: field, value } = map.items[first] ?? {};
-  if (!isScalar(value) || (typeof value.value === "number" && String(field) !== "ports"))
+  if (!isScalar(value) || typeof value.value === "number")
     return { message: `${key} has no value`, cure: `Write ${key}: and its value.` };
   const texts = [
     value.source ?? String(value.value),
@@ -109,15 +109,13 @@ function commaWords(document: Document, path: Path, key: string): Words {
   ];
   return {
     message: `inside { } the comma ends the value of ${String(field)}, and ${key} stands alone`,
-    cure: String(field) === "ports" ? oneRuleEach : `Write ${String(field)}: "${texts.join(",")}" in quotes.`,
+    cure: `Write ${String(field)}: "${texts.join(",")}" in quotes.`,
   };
 }
 
 function indexOf(map: YAMLMap, name: string): number {
   return map.items.findIndex(({ key }) => String(isScalar(key) ? key.value : key) === name);
 }
-
-const oneRuleEach = "A port rule has one port or one range, such as 8080-8090: write a rule for each.";
 
 function valueWords(issue: Issue, node: unknown, name: string): Words {
   if (issue.code === "invalid_value" && node === undefined)
@@ -132,9 +130,7 @@ function valueWords(issue: Issue, node: unknown, name: string): Words {
     const words = slipIn(node.value) ?? durationWords(name, node.value);
     if (words !== null) return words;
   }
-  if (name === "ports" && (isSeq(node) || (isScalar(node) && /[\s,;]/.test(String(node.value)))))
-    return { message: "ports takes one port or one range", cure: oneRuleEach };
-  if (isSeq(node) && isOneValue(issue)) return listWords(node.items.map(textOf), name);
+  if (isSeq(node) && name !== "ports" && isOneValue(issue)) return listWords(node.items.map(textOf), name);
   // A message of the schema's own says more than the kind of value.
   if (issue.code === "invalid_type" && issue.message.startsWith("Invalid"))
     return kindWords(issue.expected, node, name);

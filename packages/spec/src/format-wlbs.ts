@@ -1,7 +1,15 @@
 /** Writes a WLBS cluster: what has its default value is left out, so that what is said stands out. */
 import { mapValues, writtenOf } from "@bulkhead/core/fleet";
 import type { RuleIntent, WlbsIntent } from "@bulkhead/core/plan";
-import { clusterFields, hostFields, type Probe, probeFields, ruleFields } from "@bulkhead/core/wlbs";
+import {
+  clusterFields,
+  hostFields,
+  type Probe,
+  portText,
+  probeFields,
+  rangesOf,
+  ruleFields,
+} from "@bulkhead/core/wlbs";
 import { heartbeatPresets, timeoutMsFor } from "./intent-wlbs.ts";
 import { commandLine, nameOf } from "./schema-probe.ts";
 
@@ -24,10 +32,13 @@ export function fromWlbs(cluster: WlbsIntent) {
 }
 
 function fromRule(rule: RuleIntent) {
-  const { startPort, endPort, probe } = rule;
+  const { probe } = rule;
+  const ports = rangesOf(rule).map((range) =>
+    range.startPort === range.endPort ? range.startPort : portText(range),
+  );
   return {
     vip: rule.vip ?? undefined,
-    ports: startPort === endPort ? startPort : `${startPort}-${endPort}`,
+    ports: ports.length === 1 ? ports[0] : ports,
     ...writtenOf(ruleFields, rule),
     weights: rule.weights ?? undefined,
     priorities: rule.priorities ?? undefined,

@@ -3,7 +3,7 @@
 import { mapValues } from "@bulkhead/core/fleet";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import type { Intent } from "@bulkhead/core/plan";
-import { Document, visit } from "yaml";
+import { Document, isScalar, isSeq, visit } from "yaml";
 import { fromMscs, pairIntent } from "./format-mscs.ts";
 import { fromWlbs } from "./format-wlbs.ts";
 import { slipAround } from "./lookalike-characters.ts";
@@ -24,6 +24,9 @@ export function formatPair(policy: MscsPolicy): string {
 function written(file: object): string {
   const document = new Document(file, { aliasDuplicateObjects: false });
   visit(document, {
+    Pair(_key, { key, value }) {
+      if (isScalar(key) && key.value === "ports" && isSeq(value)) value.flow = true;
+    },
     Scalar(_key, scalar) {
       // Without quotes it would be taken for a slip when it is read again.
       if (typeof scalar.value === "string" && slipAround(scalar.value) !== null) scalar.type = "QUOTE_DOUBLE";

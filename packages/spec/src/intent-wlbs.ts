@@ -10,9 +10,10 @@ import {
   ruleFields,
 } from "@bulkhead/core/wlbs";
 import { canonicalCidr } from "./intent-parts.ts";
+import { readPorts } from "./port-list.ts";
 import type { FleetFile } from "./schema.ts";
 import { type FileProbe, nameOf, statusRange } from "./schema-probe.ts";
-import { defaultRules, portRange } from "./schema-wlbs.ts";
+import { defaultRules } from "./schema-wlbs.ts";
 
 /**
  * Heartbeat presets. `default` finds a dead host in 0.5 s; `fast` in 0.3 s, the fastest that gave no false alarm on a loaded
@@ -49,15 +50,15 @@ export function toWlbs(cluster: FileCluster): WlbsIntent {
 
 function toRule(rule: FileRule): RuleIntent {
   const { ports, vip, weights, priorities, probe } = rule;
-  const range = portRange(ports);
-  if (range === null) throw new Error(`the schema let the ports ${JSON.stringify(ports)} through`);
+  const read = readPorts(ports);
+  if ("message" in read) throw new Error(`the schema let the ports ${JSON.stringify(ports)} through`);
   return {
     ...valuesOf(ruleFields, rule),
-    ...range,
+    ...read,
     vip: vip === "all" ? null : canonicalAddress(vip),
     weights: weights ?? null,
     priorities: priorities ?? null,
-    probe: probe === undefined ? null : toProbe(probe, range.startPort),
+    probe: probe === undefined ? null : toProbe(probe, read.startPort),
   };
 }
 

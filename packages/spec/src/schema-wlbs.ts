@@ -3,6 +3,7 @@ import { canonicalAddress } from "@bulkhead/core/fleet";
 import { clusterFields, hostFields, ruleFields } from "@bulkhead/core/wlbs";
 import * as z from "zod";
 import { own, shapeOf } from "./field-schema.ts";
+import { readPorts } from "./port-list.ts";
 import { cidr, guarded, name, networkInterface, nodeName } from "./schema-parts.ts";
 import { type FileProbe, probe } from "./schema-probe.ts";
 
@@ -23,11 +24,17 @@ const host = z.strictObject({
   }),
 });
 
+const portEntry = z.union([z.int(), z.string()]);
+
 const ports = z
-  .union([z.int(), z.string()], "write one port or a range, for example 80 or 8080-8090")
-  .refine((value) => portRange(value) !== null, {
-    message: "it is not a range of ports",
-    params: { cure: "Write one port from 0 to 65535, or a range such as 8080-8090." },
+  .union(
+    [portEntry, z.array(portEntry)],
+    "write one port or a range, or a list of them: 80, 8080-8090, [80, 443]",
+  )
+  .superRefine((value, context) => {
+    const read = readPorts(value);
+    if ("message" in read)
+      context.addIssue({ code: "custom", message: read.message, params: { cure: read.cure } });
   });
 
 const ruleVip = z
@@ -49,7 +56,7 @@ const portRule = z
       probe: probe.optional(),
     }),
   })
-  .refine((rule) => !lacksPort(rule) || portRange(rule.ports)?.startPort !== 0, {
+  .refine((rule) => !lacksPort(rule) || !beginsWithZero(rule.ports), {
     path: ["probe"],
     message: "the rule begins with port 0, which no probe can ask",
     params: { cure: "Name the port of the probe, for example tcp: { port: 80 }." },
@@ -81,11 +88,9 @@ export const wlbsCluster = z.strictObject({
   rules: z.record(name, portRule).optional().describe("Absent: one rule for all ports with single affinity"),
 });
 
-/** First and last port; null if the value is neither a port nor a range in order. */
-export function portRange(value: string | number): { startPort: number; endPort: number } | null {
-  const [, first = "", last = first] = /^(\d{1,5})(?:-(\d{1,5}))?$/.exec(String(value)) ?? [];
-  const [startPort, endPort] = [Number(first), Number(last)];
-  return first !== "" && startPort <= endPort && endPort <= 65_535 ? { startPort, endPort } : null;
+function beginsWithZero(value: z.infer<typeof ports>): boolean {
+  const read = readPorts(value);
+  return "startPort" in read && read.startPort === 0;
 }
 
 /** Does the probe need the rule's port for want of its own. */

@@ -103,8 +103,6 @@ const refused: [string | RegExp, string, number, RegExp, string | RegExp][] = [
   ["mode: m", "mode:\u00a0m", 5, /no-break space/, /type it again/],
   ["version", "```yaml\nversion", 1, /frame \(```\)/, /Remove the lines/],
   ["    mode:", "\tmode:", 5, /with a tab/, "Write two spaces for each tab."],
-  ["ports: 80", "ports: 80,443", 10, /comma ends the value of ports, and 443/, /write a rule for each/],
-  ["ports: 80", "ports: [80, 443]", 10, /one port or one range/, /write a rule for each/],
   ["noatime", "noatime,nodev,ro", 20, /comma ends the value of options/, /options: "noatime,nodev,ro"/],
   ["plug: 1.1 ", "plug: 1,2 ", 15, /comma ends the value of plug/, 'Write plug: "1,2" in quotes.'],
   ["allow: false", "allow: yes", 18, /true or false, not yes/, "Write true."],

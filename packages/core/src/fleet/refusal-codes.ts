@@ -53,6 +53,7 @@ const ofPlans = {
   "B-weak-dependency": "Warning: a resource that moves its group depends on one that never does.",
   "B-ignored": "Warning: a field that the rule's mode ignores.",
   "B-probe": "Warning: a TCP probe for a UDP rule.",
+  "B-split-clients": "Warning: two port rules of one service, of which only one has a probe.",
   "B-udp-sessions": "Warning: UDP sessions that a drain would move.",
   "B-heartbeat-group": "Warning: two clusters share a heartbeat group.",
   "B-cluster-move": "Warning: a change moves a whole cluster.",

@@ -1,6 +1,6 @@
 /** A policy may only say what the agent of the node understands (B-agent). */
 
-import { httpsProbes, neededFor, neededForType } from "../agent-features.ts";
+import { httpsProbes, neededFor, neededForType, portLists } from "../agent-features.ts";
 import type { Refusal } from "../fleet/index.ts";
 import {
   groupFields,
@@ -79,5 +79,6 @@ function featuresOfRule(rule: RuleIntent): string[] {
     ...neededFor(ruleFields, rule),
     ...(probe === null ? [] : neededFor(probeFields, probe)),
     ...(isHttps ? [httpsProbes] : []),
+    ...(rule.morePorts === undefined ? [] : [portLists]),
   ];
 }

@@ -28,6 +28,7 @@ import {
   checkR13,
   checkR14,
   checkRuleHosts,
+  checkSplitClients,
   checkUdpSessions,
 } from "./wlbs-rule-checks.ts";
 import { checkHeartbeatGroups, checkR7, checkR9, checkVipSubnet, checkVips } from "./wlbs-vip-checks.ts";
@@ -60,6 +61,7 @@ const checks: readonly Check[] = [
   checkR14,
   checkIgnored,
   checkProbe,
+  checkSplitClients,
   checkUdpSessions,
   checkHostCards,
   checkR15,

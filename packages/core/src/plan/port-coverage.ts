@@ -1,5 +1,5 @@
 /** Whether port rules together take what one rule took, however they are cut and called. */
-import type { PortRule, Vip } from "../wlbs/index.ts";
+import { type PortRange, type PortRule, rangesOf, type Vip } from "../wlbs/index.ts";
 
 /** Looks at the virtual IPs that are left: one that is gone has no ports. */
 export function isCovered(rule: PortRule, by: readonly PortRule[], vips: readonly Vip[]): boolean {
@@ -13,16 +13,16 @@ export function isCovered(rule: PortRule, by: readonly PortRule[], vips: readonl
             (other.vip === null || other.vip === address) &&
             (other.protocol === "both" || other.protocol === protocol),
         );
-        return holdsAll(rule, there);
+        return rangesOf(rule).every((range) => holdsAll(range, there.flatMap(rangesOf)));
       }),
     );
 }
 
-function holdsAll({ startPort, endPort }: PortRule, rules: readonly PortRule[]): boolean {
+function holdsAll({ startPort, endPort }: PortRange, ranges: readonly PortRange[]): boolean {
   let port = startPort;
   while (port <= endPort) {
     const at = port;
-    const next = rules.find((rule) => rule.startPort <= at && rule.endPort >= at);
+    const next = ranges.find((range) => range.startPort <= at && range.endPort >= at);
     if (next === undefined) return false;
     port = next.endPort + 1;
   }

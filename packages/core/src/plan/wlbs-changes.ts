@@ -1,6 +1,7 @@
 /** What a new WLBS policy changes, in sentences for the person who applies it. */
 import { changedValue, fieldChanges, isSameJson } from "../fleet/index.ts";
 import { type ClusterHost, clusterFields, hostFields, type Vip, type WlbsPolicy } from "../wlbs/index.ts";
+import { isCovered } from "./port-coverage.ts";
 import { ruleChanges, ruleText } from "./wlbs-rule-changes.ts";
 
 /** One sentence per difference, the cluster first, then hosts and port rules. Empty when the policies are equal. */
@@ -22,7 +23,8 @@ export function wlbsChanges(before: WlbsPolicy, after: WlbsPolicy): string[] {
       byName(after.rules, ({ name }) => name),
       {
         added: (rule) => `port rule ${rule.name} is added: ${ruleText(rule)}`,
-        removed: (rule) => `port rule ${rule.name} is removed: its traffic goes to the default host`,
+        removed: (rule) =>
+          `port rule ${rule.name} is removed: ${isCovered(rule, after.rules, after.vips) ? "other rules cover its ports" : "its traffic goes to the default host"}`,
         changed: (old, rule) => ruleChanges(old, rule, after.hosts),
       },
     ),

@@ -5,6 +5,7 @@ import {
   clusterFields,
   hostFields,
   type PortRule,
+  portsOf,
   ruleFields,
   type WlbsPolicy,
 } from "../wlbs/index.ts";
@@ -65,8 +66,7 @@ function compileRule(name: string, rule: RuleIntent, hosts: readonly ClusterHost
     ...valuesOf(ruleFields, rule),
     name,
     vip: rule.vip,
-    startPort: rule.startPort,
-    endPort: rule.endPort,
+    ...portsOf(rule),
     weights: hosts.map(({ node, hostId }) => ({
       hostId,
       weight: rule.weights?.[node] ?? equalLoadWeight,

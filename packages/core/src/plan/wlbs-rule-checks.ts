@@ -1,5 +1,6 @@
 /** Port rules: R10 to R14, and what a rule says about hosts, virtual IPs and probes. One function per rule. */
 import type { PlanCode, Refusal } from "../fleet/index.ts";
+import { commonPorts, hasPort, portText } from "../wlbs/index.ts";
 import { bareAddress } from "./facts.ts";
 import { refusal, warning } from "./refuse.ts";
 import type { Intent, RuleIntent, WlbsIntent } from "./types.ts";
@@ -15,7 +16,7 @@ export function checkR10(intent: Intent): Refusal[] {
       list
         .slice(index + 1)
         .filter(([, other]) => overlap(rule, other))
-        .map(([other]) => overlapRefusal(cluster, name, other)),
+        .map((other) => overlapRefusal(cluster, [name, rule], other)),
     );
     const own = vips.map(bareAddress);
     const strange = list.flatMap(([name, { vip }]) =>
@@ -29,13 +30,15 @@ export function checkR10(intent: Intent): Refusal[] {
 function overlap(a: RuleIntent, b: RuleIntent): boolean {
   const sameVip = a.vip === null || b.vip === null || a.vip === b.vip;
   const sameProtocol = a.protocol === "both" || b.protocol === "both" || a.protocol === b.protocol;
-  return sameVip && sameProtocol && a.startPort <= b.endPort && b.startPort <= a.endPort;
+  return sameVip && sameProtocol && commonPorts(a, b).length > 0;
 }
 
-function overlapRefusal(cluster: string, name: string, other: string): Refusal {
+type NamedRule = [name: string, rule: RuleIntent];
+
+function overlapRefusal(cluster: string, [name, a]: NamedRule, [other, b]: NamedRule): Refusal {
   return refusal("R10", [...objectsOf({ cluster, name }), ["port-rule", other]], {
     message: `Port rules ${name} and ${other} of ${cluster} overlap`,
-    reason: "A packet must match one port rule only.",
+    reason: `Both cover ${commonPorts(a, b).map(portText).join(", ")}, and a packet must match one port rule only.`,
     cure: `Change the ports, the protocol or the virtual IP of ${other}.`,
   });
 }
@@ -44,7 +47,7 @@ function tooMany(cluster: string, count: number): Refusal {
   return refusal("R10", [["wlbs-cluster", cluster]], {
     message: `WLBS cluster ${cluster} has ${count} port rules; ${rulesMax} is the most`,
     reason: `A cluster has at most ${rulesMax} port rules, besides the default rule.`,
-    cure: "Join port ranges, or split the cluster.",
+    cure: "List the ports of similar rules in one rule, or split the cluster.",
   });
 }
 
@@ -183,10 +186,11 @@ export function checkIgnored(intent: Intent): Refusal[] {
 
 /** A TCP or HTTP probe that asks a port of a UDP rule says nothing about the service behind it. */
 export function checkProbe(intent: Intent): Refusal[] {
-  return eachRule(intent, (at, { probe, protocol, startPort, endPort }) => {
+  return eachRule(intent, (at, rule) => {
+    const { probe, protocol } = rule;
     if (probe === null || probe.check.kind === "script" || protocol !== "udp") return [];
     const { port } = probe.check;
-    if (port < startPort || port > endPort) return [];
+    if (!hasPort(rule, port)) return [];
     return [
       warning("B-probe", objectsOf(at), {
         message: `The probe of rule ${at.name} in ${at.cluster} asks TCP port ${port}, but the rule carries UDP only`,
@@ -212,6 +216,42 @@ export function checkUdpSessions(intent: Intent): Refusal[] {
       }),
     ];
   });
+}
+
+/**
+ * A probe moves only the clients of its own rule. Warns where another rule probably carries the same sessions: it keeps clients on the
+ * same hosts, has no probe, and is the usual companion of the probed ports.
+ */
+export function checkSplitClients(intent: Intent): Refusal[] {
+  return eachRule(intent, (at, rule, { rules, hosts }) => {
+    if (rule.probe !== null || rule.mode !== "multiple" || rule.affinity === "none") return [];
+    const weightsOf = ({ weights }: RuleIntent): string =>
+      Object.keys(hosts)
+        .map((node) => weights?.[node] ?? equalLoadWeight)
+        .join();
+    const found = Object.entries(rules).find(
+      ([, other]) =>
+        other.probe !== null &&
+        (["mode", "affinity", "vip", "protocol"] as const).every((field) => other[field] === rule[field]) &&
+        weightsOf(other) === weightsOf(rule) &&
+        isCompanion(other, rule),
+    );
+    if (!found) return [];
+    const [name, probed] = found;
+    return [
+      warning("B-split-clients", [...objectsOf(at), ["port-rule", name]], {
+        message: `A client of ${at.cluster} can reach different hosts through rules ${name} and ${at.name}`,
+        reason: `Only ${name} has a probe. When it fails on a host, that host still takes clients of ${at.name}.`,
+        cure: `If both belong to one service, write ports: [${portText(probed)}, ${portText(rule)}] in ${name} and remove ${at.name}. Otherwise give ${at.name} a probe of its own.`,
+      }),
+    ];
+  });
+}
+
+/** HTTP with HTTPS, or a control port with a wide range of data ports, as in passive FTP. */
+function isCompanion(probed: RuleIntent, other: RuleIntent): boolean {
+  const isWeb = (rule: RuleIntent): boolean => hasPort(rule, 80) || hasPort(rule, 443);
+  return isWeb(probed) ? isWeb(other) : other.startPort >= 1024 && other.endPort - other.startPort >= 20;
 }
 
 interface RulePlace {

@@ -137,9 +137,9 @@ export const ruleFields = [
   {
     name: "ports",
     title: "Ports",
-    help: "The ports that the rule covers. Rules of one cluster must not overlap.",
+    help: "The ports that the rule covers. They share one probe, and fail and drain together. Rules of one cluster must not overlap.",
     kind: "own",
-    values: "0 to 65535, one or a range",
+    values: "0 to 65535: a port, a range, or a list of up to 32 such as `[21, 20000-20999]`",
     fallback: null,
     isRequired: true,
   },

@@ -34,10 +34,11 @@ export { type Ip2Mac, ip2mac, renderIp2Mac } from "./query/ip2mac.ts";
 export { type FlowProtocol, ruleFor } from "./query/match.ts";
 export { renderDisplay, renderParams } from "./query/params.ts";
 export { noSuchPort, renderQueryPort } from "./query/queryport.ts";
-export { portText, probeText } from "./query/rule-text.ts";
+export { probeText } from "./query/rule-text.ts";
 export { type MachineStatus, statusOf } from "./query/status.ts";
 export * from "./query/target.ts";
 export { renderQuery } from "./query/text.ts";
+export * from "./rule-ports.ts";
 export type {
   Heard,
   RuleTarget,

@@ -3,6 +3,7 @@ import * as z from "zod";
 import { wireShape } from "../fleet/schema-fields.ts";
 import { address, hostId, name, port, prefixLength } from "../fleet/schema-parts.ts";
 import { clusterFields, hostFields, probeFields, ruleFields } from "./fields.ts";
+import { portRangesMax } from "./rule-ports.ts";
 
 /** A virtual IP: canonical address, IPv4 or IPv6, and its prefix. */
 const vip = z.strictObject({ address, prefixLength });
@@ -62,9 +63,15 @@ const portRule = z.strictObject({
   name,
   /** Canonical address of one VIP; null = all. */
   vip: address.nullable(),
-  /** Inclusive. */
+  /** The first range, inclusive. */
   startPort: port,
   endPort: port,
+  /** The other ranges of a rule that lists several. Older agents do not know the field, see `agent-features.ts`. */
+  morePorts: z
+    .array(z.strictObject({ startPort: port, endPort: port }))
+    .min(1)
+    .max(portRangesMax - 1)
+    .exactOptional(),
   /** Multiple mode: load weight of every host of the policy; equal load = 50 for all. Sorted by host ID. */
   weights: z.array(z.strictObject({ hostId, weight: z.number().int().min(0).max(100) })).max(32),
   /** Single mode: handling priority of every host of the policy, distinct, lowest takes all. Sorted by host ID. */

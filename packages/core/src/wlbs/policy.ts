@@ -2,13 +2,17 @@
  * What two hosts must agree on before they may share virtual IPs, as digests that fit in a beat.
  */
 import { canonicalJson, isSameJson } from "../fleet/index.ts";
+import { portsOf, rangesOf } from "./rule-ports.ts";
 import { digestText } from "./table/digest.ts";
 import type { PlaneRule, PortRule, WlbsPolicy } from "./types.ts";
 
 /** What of a rule decides which packets it covers and how they are sorted into buckets. */
 export function ruleKey(rule: PortRule): string {
-  const { vip, startPort, endPort, protocol, mode, affinity } = rule;
-  return [vip ?? "all", startPort, endPort, protocol, mode, affinity].join(" ");
+  const { vip, protocol, mode, affinity } = rule;
+  const ports = rangesOf(rule)
+    .sort((a, b) => a.startPort - b.startPort)
+    .flatMap(({ startPort, endPort }) => [startPort, endPort]);
+  return [vip ?? "all", ...ports, protocol, mode, affinity].join(" ");
 }
 
 /**
@@ -45,6 +49,6 @@ export function isSticky(rule: Pick<PortRule, "mode" | "affinity" | "affinityTim
 
 /** The fields of a rule that the kernel is told as they are. */
 export function planeRuleBase(rule: PortRule): Omit<PlaneRule, "table" | "sticky"> {
-  const { name, vip, startPort, endPort, protocol, affinity } = rule;
-  return { name, vip, startPort, endPort, protocol, affinity };
+  const { name, vip, protocol, affinity } = rule;
+  return { name, vip, ...portsOf(rule), protocol, affinity };
 }

@@ -3,6 +3,7 @@
  * must bring about. Units are in the names. What a host reports stands in `report.ts`.
  */
 import type { Affinity, DeliveryMode, Protocol, Vip } from "./policy-schema.ts";
+import type { RulePorts } from "./rule-ports.ts";
 
 export * from "./causes.ts";
 export type * from "./policy-schema.ts";
@@ -28,11 +29,9 @@ export interface PlaneTable {
 }
 
 /** A rule as the kernel carries it out. */
-export interface PlaneRule {
+export interface PlaneRule extends RulePorts {
   name: string;
   vip: string | null;
-  startPort: number;
-  endPort: number;
   protocol: Protocol;
   affinity: Affinity;
   /** Index into `DataPlane.tables`; null = blocked: everything to it is dropped, open connections too. */
@@ -43,6 +42,11 @@ export interface PlaneRule {
    * to another host although their bucket is ours.
    */
   sticky: { timeoutMin: number; elsewhere: string[] } | null;
+  /**
+   * Clients whose open connections keep them on a host that no longer owns their bucket: on this host (`here`), or on another one
+   * (`elsewhere`). Addresses as above. Absent = none.
+   */
+  sessions?: { here: string[]; elsewhere: string[] };
 }
 
 /** Complete desired state of one host's kernel; `install` effects always carry all of it. */

@@ -80,7 +80,8 @@ function foreignLines(ground: Ground, flow: Flow, { kept, index }: TableShape): 
 }
 
 /** Does the bucket alone decide? */
-export const isPlain = (plane: DataPlane, { rule }: Flow): boolean => !rule?.sticky && !plane.isFront;
+export const isPlain = (plane: DataPlane, { rule }: Flow): boolean =>
+  !rule?.sticky && !rule?.sessions && !plane.isFront;
 
 /** Dropped at once where nothing else is to be looked at. */
 function foreignText(ground: Ground, flow: Flow): string {
@@ -132,7 +133,7 @@ function tailChain(ground: Ground, flow: Flow): string {
 }
 
 function drainingChain(ground: Ground, flow: Flow): string {
-  if (!flow.rule?.sticky && !ground.plane.isFront) return tailChain(ground, flow);
+  if (isPlain(ground.plane, flow)) return tailChain(ground, flow);
   const name = `dr_${flow.id}`;
   if (ground.netdev.has(name)) return name;
   const moves = foreignText(ground, flow);
@@ -145,22 +146,34 @@ function drainingChain(ground: Ground, flow: Flow): string {
   return name;
 }
 
-/** Extended affinity: what this host remembers about clients whose bucket is not its own any more. */
+/** Clients that stay although their bucket has moved: by extended affinity, or for an open session. */
 function rememberedLines(ground: Ground, flow: Flow): string[] {
-  if (!flow.rule?.sticky) return [];
-  const set = declareSticky(ground, flow);
-  return [`${clientKey(flow.rule.affinity, flow.isIpv6)} @${set} goto ${ownedChain(ground, flow)}`];
+  const { rule, isIpv6 } = flow;
+  if (!rule) return [];
+  const keys = [
+    rule.sticky && `${clientKey(rule.affinity, isIpv6)} @${declareSticky(ground, flow)}`,
+    clientsMatch(ground, flow, { name: `here_${flow.id}`, clients: rule.sessions?.here }),
+  ];
+  return keys.flatMap((key) => (key ? `${key} goto ${ownedChain(ground, flow)}` : []));
 }
 
-/** Extended affinity: clients that another host remembers though their bucket is ours, or though we remember them too. */
+/** Declares a set of the clients in the flow's address family, and returns the match for it; null = there are none. */
+function clientsMatch(
+  { netdev }: Ground,
+  { rule, isIpv6 }: Flow,
+  { name, clients = [] }: { name: string; clients: string[] | undefined },
+): string | null {
+  const elements = clients.filter((client) => client.includes(":") === isIpv6);
+  if (!rule || elements.length === 0) return null;
+  netdev.set({ kind: "set", name, spec: `{ type ${isIpv6 ? "ipv6_addr" : "ipv4_addr"}; }`, elements });
+  return `${clientKey(rule.affinity, isIpv6)} @${name}`;
+}
+
+/** Clients that another host remembers though their bucket is ours, or though we remember them too. */
 function elsewhereLines(ground: Ground, flow: Flow): string[] {
-  const { rule, isIpv6 } = flow;
-  const clients = (rule?.sticky?.elsewhere ?? []).filter((client) => client.includes(":") === isIpv6);
-  if (!rule || clients.length === 0) return [];
-  const name = `else_${flow.id}`;
-  const type = isIpv6 ? "ipv6_addr" : "ipv4_addr";
-  ground.netdev.set({ kind: "set", name, spec: `{ type ${type}; }`, elements: clients });
-  const key = `${clientKey(rule.affinity, isIpv6)} @${name}`;
+  const clients = (flow.rule?.sessions ?? flow.rule?.sticky)?.elsewhere;
+  const key = clientsMatch(ground, flow, { name: `else_${flow.id}`, clients });
+  if (key === null) return [];
   // Who of the others remembers a client is not known here: each of them judges by itself.
   const handedOn = ground.plane.isFront ? [`${key} ether saddr != @peers jump dup_all`] : [];
   return [...handedOn, `${key} goto ${tailChain(ground, flow)}`];

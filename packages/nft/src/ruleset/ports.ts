@@ -1,9 +1,9 @@
 /** Port -> rule on virtual IPs that share their rules. Pure. */
-import type { DataPlane, PlaneRule } from "@bulkhead/core/wlbs";
+import { type DataPlane, hasPort, type PlaneRule, rangesOf } from "@bulkhead/core/wlbs";
 import { flowChain } from "./flow-chains.ts";
-import { type Flow, flowOf, type Ground, rulesOn, type Target } from "./ground.ts";
+import { anyOf, type Flow, flowOf, type Ground, rulesOn, type Target } from "./ground.ts";
 
-/** Up to so many rules are compared one by one, which is cheaper than a look into a set of ranges. */
+/** Up to so many ranges are compared one by one, which is cheaper than a look into a set of ranges. */
 const comparedMax = 8;
 
 const lastPort = 65_535;
@@ -32,11 +32,10 @@ export function portChain(ground: Ground, vip: Target, protocol: "tcp" | "udp"):
 /** No two of them overlap. */
 export function portRanges(plane: DataPlane, vip: Target, protocol: "tcp" | "udp"): PortRange[] {
   return disjoint(
-    rulesOn(vip, protocol).map((rule) => ({
-      start: rule.startPort,
-      end: rule.endPort,
-      flow: flowOf(plane, vip, rule),
-    })),
+    rulesOn(vip, protocol).flatMap((rule) => {
+      const flow = flowOf(plane, vip, rule);
+      return rangesOf(rule).map(({ startPort, endPort }) => ({ start: startPort, end: endPort, flow }));
+    }),
   );
 }
 
@@ -70,7 +69,12 @@ function without(range: PortRange, taken: readonly PortRange[]): PortRange[] {
   return parts;
 }
 
-/** Ports of a rule, as nft writes them. */
+/** All ports of a rule, as nft writes them. */
+export function rulePortsText(rule: PlaneRule): string {
+  return anyOf(rangesOf(rule).map(({ startPort, endPort }) => portText({ start: startPort, end: endPort })));
+}
+
+/** One range, as nft writes it. */
 export function portText({ start, end }: { start: number; end: number }): string {
   return start === end ? `${start}` : `${start}-${end}`;
 }
@@ -80,8 +84,6 @@ export function controlRule(
   vip: Target,
   control: { protocol: "tcp" | "udp"; port: number },
 ): PlaneRule | null {
-  const rule = rulesOn(vip, control.protocol).find(
-    ({ startPort, endPort }) => startPort <= control.port && control.port <= endPort,
-  );
+  const rule = rulesOn(vip, control.protocol).find((one) => hasPort(one, control.port));
   return rule && rule.affinity !== "none" ? rule : null;
 }

@@ -14,7 +14,7 @@ import {
   type Target,
   targetsOf,
 } from "./ground.ts";
-import { portText } from "./ports.ts";
+import { rulePortsText } from "./ports.ts";
 
 export function renderRouting(ground: Ground): void {
   const { inet, plane } = ground;
@@ -46,9 +46,7 @@ function strayLines(ground: Ground, vip: Target, kind: "sa" | "sd"): string[] {
   const toDrained = `meta mark & ${drainingMark} != 0 goto straydrain_t${vip.index}`;
   return [
     ...(kind === "sa" ? [inet.counter("stray"), toDrained] : []),
-    ...rulesOn(vip, "tcp").map(
-      (rule) => `tcp dport ${portText({ start: rule.startPort, end: rule.endPort })} ${drop(rule)}`,
-    ),
+    ...rulesOn(vip, "tcp").map((rule) => `tcp dport ${rulePortsText(rule)} ${drop(rule)}`),
     drop(null),
   ];
 }

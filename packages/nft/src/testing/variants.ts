@@ -93,6 +93,21 @@ export const variants: Record<string, DataPlane> = {
     ),
     tables: [few],
   }),
+  "port-list": samplePlane({
+    interface: "lo",
+    vips: bothFamilies,
+    rules: [
+      planeRule({
+        name: "ftp",
+        startPort: 21,
+        endPort: 21,
+        morePorts: [{ startPort: 20_000, endPort: 20_999 }],
+        affinity: "single",
+        sessions: { here: ["192.0.2.8", "2001:db8::8"], elsewhere: ["192.0.2.7"] },
+      }),
+    ],
+    tables: [few],
+  }),
   vpn: samplePlane({
     interface: "lo",
     rules: [

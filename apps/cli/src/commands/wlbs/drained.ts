@@ -1,6 +1,8 @@
 /** What is left of a drain on each host, and the wait for its end. */
+
 import { setTimeout as pause } from "node:timers/promises";
 import type { WlbsHostSnapshot, WlbsSnapshot } from "@bulkhead/api";
+import { hasPort } from "@bulkhead/core/fields";
 import type { Api } from "../../connect.ts";
 import { pick } from "../../pick.ts";
 
@@ -63,7 +65,7 @@ export function rulesAt(cluster: Pick<WlbsSnapshot, "rules">, target: string): s
   const address = vip.replace(/^\[|\]$/g, "").toLowerCase();
   const isMeant = (rule: WlbsSnapshot["rules"][number]) =>
     (address === "all" || rule.vip === null || rule.vip === address) &&
-    (port === undefined || (rule.startPort <= Number(port) && Number(port) <= rule.endPort));
+    (port === undefined || hasPort(rule, Number(port)));
   return cluster.rules.filter(isMeant).map(({ name }) => name);
 }
 

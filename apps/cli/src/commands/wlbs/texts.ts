@@ -2,6 +2,7 @@
 
 import type { ClusterFinding, HeartbeatCell, WlbsHostSnapshot, WlbsSnapshot } from "@bulkhead/api";
 import { wlbsClusterCondition, wlbsHostCondition } from "@bulkhead/api/conditions";
+import { portText } from "@bulkhead/core/fields";
 import { howToFix } from "@bulkhead/core/fleet";
 import { ago, conditionLine, table } from "../../output.ts";
 
@@ -40,8 +41,7 @@ function hostRow(cluster: WlbsSnapshot, host: WlbsHostSnapshot, at: number) {
 }
 
 function ruleText({ hosts }: WlbsSnapshot, rule: WlbsSnapshot["rules"][number]): string {
-  const ports = rule.startPort === rule.endPort ? `${rule.startPort}` : `${rule.startPort}-${rule.endPort}`;
-  const head = `${rule.vip ?? "all"}:${ports} ${rule.protocol}, ${rule.mode}`;
+  const head = `${rule.vip ?? "all"}:${portText(rule)} ${rule.protocol}, ${rule.mode}`;
   const total = rule.distribution.reduce((sum, { buckets }) => sum + buckets, 0);
   const shares = rule.distribution.map(({ hostId, buckets }) => {
     const node = hosts.find((host) => host.hostId === hostId)?.node ?? "nobody";

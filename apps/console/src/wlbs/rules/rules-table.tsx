@@ -53,7 +53,7 @@ const columns: Column<Row>[] = [
     header: "Ports",
     value: ({ rule }) => rule.startPort,
     cell: ({ rule }) => (
-      <span className="whitespace-nowrap">
+      <span className={rule.morePorts ? "block max-w-48" : "whitespace-nowrap"}>
         <span className="text-muted">{protocolText(rule)}</span> {portText(rule)}
       </span>
     ),

@@ -1,7 +1,8 @@
 /**
  * Which port rule a packet falls under, as the data plane sorts it.
  */
-import type { Affinity, PlaneRule, PortRule } from "../types.ts";
+import { hasPort, type RulePorts } from "../rule-ports.ts";
+import type { Affinity, PortRule } from "../types.ts";
 
 export type FlowProtocol = "tcp" | "udp" | "icmp" | "gre" | "esp" | "ah";
 
@@ -12,12 +13,12 @@ const controlPorts = {
   ah: { protocol: "udp", port: 500 },
 } as const;
 
-type Matchable = Pick<PortRule | PlaneRule, "vip" | "startPort" | "endPort" | "protocol" | "affinity">;
+type Matchable = RulePorts & Pick<PortRule, "vip" | "protocol" | "affinity">;
 
 function covers(rule: Matchable, at: { vip: string; protocol: "tcp" | "udp"; port: number }): boolean {
   if (rule.vip !== null && rule.vip !== at.vip) return false;
   if (rule.protocol !== "both" && rule.protocol !== at.protocol) return false;
-  return rule.startPort <= at.port && at.port <= rule.endPort;
+  return hasPort(rule, at.port);
 }
 
 /**

@@ -3,8 +3,9 @@
  */
 import { type Field, fieldText, inSentence, writtenText } from "../../fleet/index.ts";
 import { clusterFields, hostFields, ruleFields } from "../fields.ts";
+import { portText } from "../rule-ports.ts";
 import type { PortRule, WlbsPolicy, WlbsStatus } from "../types.ts";
-import { portText, probeText } from "./rule-text.ts";
+import { probeText } from "./rule-text.ts";
 import { renderQuery } from "./text.ts";
 
 function rows(pairs: readonly (readonly [string, string])[]): string[] {

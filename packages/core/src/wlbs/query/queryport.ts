@@ -1,7 +1,8 @@
 /** `wlbs queryport`: state and counters of the rules that contain a port. */
+
+import { portText } from "../rule-ports.ts";
 import type { RuleTarget } from "../state/events.ts";
 import type { RuleView, WlbsPolicy, WlbsStatus } from "../types.ts";
-import { portText } from "./rule-text.ts";
 import { formatRuleTarget, rulesOf } from "./target.ts";
 
 function health({ health: word, healthText }: RuleView): string {

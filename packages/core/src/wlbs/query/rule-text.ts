@@ -1,10 +1,5 @@
 /** Parts of a port rule in words. */
-import type { PortRule, Probe } from "../types.ts";
-
-/** "80", "8080-8090". */
-export function portText({ startPort, endPort }: Pick<PortRule, "startPort" | "endPort">): string {
-  return startPort === endPort ? `${startPort}` : `${startPort}-${endPort}`;
-}
+import type { Probe } from "../types.ts";
 
 export function probeText({ check, periodMs, timeoutMs, rise, fall, whenAllFail }: Probe): string {
   const timing = `every ${periodMs} ms within ${timeoutMs} ms, up after ${rise}, down after ${fall}`;

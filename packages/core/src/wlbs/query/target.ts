@@ -3,6 +3,7 @@
  * contains the port.
  */
 import { canonicalAddress } from "../../fleet/index.ts";
+import { hasPort, type RulePorts } from "../rule-ports.ts";
 import type { RuleTarget } from "../state/events.ts";
 import type { PortRule } from "../types.ts";
 
@@ -51,13 +52,13 @@ export function formatRuleTarget({ vip, port }: RuleTarget): string {
 }
 
 /** The rules that a target means, in policy order. `all:port` means the rules with that port on whatever VIP. */
-export function rulesOf<Rule extends Pick<PortRule, "vip" | "startPort" | "endPort">>(
+export function rulesOf<Rule extends RulePorts & Pick<PortRule, "vip">>(
   rules: readonly Rule[],
   { vip, port }: RuleTarget,
 ): Rule[] {
   if (port === null) return [...rules];
   return rules.filter((rule) => {
     const hasVip = vip === null || rule.vip === null || rule.vip === vip;
-    return hasVip && rule.startPort <= port && port <= rule.endPort;
+    return hasVip && hasPort(rule, port);
   });
 }

@@ -1,0 +1,73 @@
+/** Rules that list several ports, and separate rules that should: overlaps, older agents, warnings and plan texts. */
+import { expect, test } from "vitest";
+import { understood } from "../agent-features.ts";
+import type { Probe } from "../wlbs/index.ts";
+import { sampleIntent, sampleRuleIntent } from "./testing/sample.ts";
+import { refusalsAfter } from "./testing/wlbs-change.ts";
+import type { RuleIntent } from "./types.ts";
+import { wlbsChanges } from "./wlbs-changes.ts";
+import { compileWlbs } from "./wlbs-policy.ts";
+
+const range = (startPort: number, endPort = startPort) => ({ startPort, endPort });
+const rule = (change: Partial<RuleIntent>) =>
+  sampleRuleIntent({ protocol: "tcp", affinity: "single", ...change });
+const probe: Probe = {
+  check: { kind: "tcp", port: 21 },
+  periodMs: 1000,
+  timeoutMs: 500,
+  rise: 2,
+  fall: 2,
+  whenAllFail: "serve",
+};
+const control = rule({ ...range(21), probe });
+const data = rule(range(20_000, 20_999));
+const ftp = { ...control, morePorts: [range(20_000, 20_999)] };
+
+function refusals(rules: Record<string, RuleIntent>, features = understood) {
+  return refusalsAfter((web, { nodes }) => {
+    web.rules = rules;
+    for (const node of nodes) node.understands = [...features];
+  });
+}
+
+test("every range of a list counts for overlaps, and the gaps between them do not", () => {
+  expect(refusals({ ftp, http: rule(range(80)) })).toEqual([]);
+  expect(refusals({ ftp, app: rule({ ...range(80), morePorts: [range(20_990, 21_010)] }) })).toMatchObject([
+    { rule: "R10", reason: expect.stringContaining("Both cover 20990-20999") },
+  ]);
+});
+
+test("a list needs agents that understand it", () => {
+  expect(refusals({ ftp }, [])).toMatchObject([{ rule: "B-agent" }]);
+  expect(refusals({ control }, [])).toEqual([]);
+});
+
+test("two rules of one service with one probe get a warning that names the list", () => {
+  expect(refusals({ control, data })).toMatchObject([
+    { rule: "B-split-clients", cure: expect.stringContaining("ports: [21, 20000-20999] in control") },
+  ]);
+  expect(refusals({ http: rule({ ...range(80), probe }), https: rule(range(443)) })).toMatchObject([
+    { rule: "B-split-clients" },
+  ]);
+});
+
+test.each<[string, RuleIntent]>([
+  ["an unrelated port", rule(range(25))],
+  ["a few ports of another service", rule(range(8080, 8090))],
+  ["a probe of its own", { ...data, probe }],
+  ["no affinity", { ...data, affinity: "none" }],
+  ["other weights", { ...data, weights: { "web-1": 10 } }],
+])("a second rule with %s gets no warning", (_, other) => {
+  expect(refusals({ control, other })).toEqual([]);
+});
+
+test("the plan says where the ports of a merged rule go", () => {
+  const { web } = sampleIntent().wlbs;
+  if (!web) throw new Error("no sample cluster");
+  const policyOf = (rules: Record<string, RuleIntent>) => compileWlbs("web", { ...web, rules });
+  expect(wlbsChanges(policyOf({ ftp: control, data }), policyOf({ ftp }))).toEqual([
+    "port rule data is removed: other rules cover its ports",
+    "ftp: ports change from 21 to 21, 20000-20999",
+  ]);
+  expect(policyOf({ control }).rules[0]).not.toHaveProperty("morePorts");
+});
