@@ -17,6 +17,7 @@ import { delistMovedNode } from "./engine/moved-node.ts";
 import { releaseNode, stopEngine } from "./engine/release.ts";
 import { createCarrierKeeper } from "./keepers/carrier-keeper.ts";
 import { keepDevice } from "./keepers/device-keeper.ts";
+import { createRevisionKeeper } from "./keepers/revision-keeper.ts";
 import { createTracker, type Tracker } from "./tracker/tracker.ts";
 
 /** What the newest bundle says; replaced as a whole. */
@@ -34,8 +35,8 @@ export interface Member {
   inForce: InForce;
   /** What the engine was given; null until `inForce` was carried out. */
   model: CibModel | null;
-  /** The last `model` of this life, also while a newer policy is refused. */
-  before: CibModel | null;
+  /** The last policy that was carried out since the agent started, also while a newer one is refused. */
+  before: MscsPolicy | null;
   /** Carries `inForce` out; rejects with a sentence for the admin. */
   carryOut(): Promise<void>;
 }
@@ -108,6 +109,7 @@ function trackerOf(parts: {
   const { runner, triggers } = tools;
   const { node, clock, log } = context;
   const keepCarrier = createCarrierKeeper({ node, clock, log, orders: runner.orders });
+  const keepRevision = createRevisionKeeper({ node, clock, log, runner });
   return createTracker({
     context,
     cluster,
@@ -121,6 +123,8 @@ function trackerOf(parts: {
       await keepPaused({ node, orders: runner.orders }, view);
       await keepCarrier(inForce, view);
       await keepDevice(tools, inForce);
+      // It takes seconds, and the tracker must keep reporting meanwhile.
+      void keepRevision(inForce, view);
     },
   });
 }
@@ -139,7 +143,7 @@ async function carryOut(node: string, member: Member, records: Records): Promise
     before: member.before,
   });
   member.model = model;
-  member.before = model;
+  member.before = inForce.policy;
   tell(tracker, found);
   await forgetOrders(member);
 }
@@ -159,9 +163,9 @@ function evictedText(node: string, { cluster }: MscsPolicy): string {
 }
 
 /** Not while a policy is being carried out: then the changes are our own. */
-async function lookForDrift({ tools, tracker, model }: Member): Promise<void> {
+async function lookForDrift({ tools, tracker, model, inForce }: Member): Promise<void> {
   if (model === null) return;
-  const found = await checkDrift(tools, model);
+  const found = await checkDrift(tools, inForce.policy);
   if (found !== null) tell(tracker, found);
 }
 
@@ -171,8 +175,7 @@ function tell(tracker: Tracker, { drift }: Configured): void {
 }
 
 async function revert(member: Member): Promise<void> {
-  const model = member.model ?? compileCib(member.inForce.policy);
-  await member.tools.runner.apply(model, null);
+  await member.tools.runner.apply(member.inForce.policy, null);
   await lookForDrift(member);
 }
 

@@ -48,8 +48,7 @@ it("does not write an older policy back after a restart", async () => {
   await it.half.apply(nodePolicy(), secrets);
   const newer = structuredClone(policy);
   newer.groups[0]!.preferredOwners = ["db-2"];
-  const { compileCib } = await import("@bulkhead/core/mscs");
-  await it.runner.apply(compileCib(newer));
+  await it.runner.apply(newer);
   await it.half.apply(nodePolicy(), secrets);
   expect(it.runner.written).toHaveLength(2);
   await it.half.apply(nodePolicy(newer), secrets);

@@ -1,5 +1,5 @@
 /** `mscs.whatIf` and `mscs.drift`: questions to the engine's own scheduler and to its configuration. Nothing is changed. */
-import { compileCib, type MscsPolicy } from "@bulkhead/core/mscs";
+import type { MscsPolicy } from "@bulkhead/core/mscs";
 import { execute, type PacemakerRunner, simulate } from "@bulkhead/pacemaker";
 import { type CommandResult, parseWhatIf, type WhatIfArguments } from "@bulkhead/protocol";
 import { withPostgresPrograms } from "./preflight/preflight.ts";
@@ -35,7 +35,7 @@ async function resolved({ event, policy, state }: WhatIfArguments): Promise<What
 
 /** The answer's data is `{ lines, foreign }` of `DriftAnswer`. Rejects while the engine is away. */
 export async function answerDrift(runner: PacemakerRunner, policy: MscsPolicy): Promise<CommandResult> {
-  const { differences, foreign, isSamePolicy } = await runner.inspect(compileCib(policy));
+  const { differences, foreign, isSamePolicy } = await runner.inspect(policy);
   const message = isSamePolicy
     ? "What was changed by hand since the policy was written"
     : "Pacemaker has another policy than this one. It is being written, or another node wrote a newer one";

@@ -7,6 +7,7 @@ export * from "./cib/inspect.ts";
 export * from "./cib/merge.ts";
 export * from "./cib/read.ts";
 export * from "./cib/undone-changes.ts";
+export * from "./cib/upgrade.ts";
 export * from "./cib/write.ts";
 export * from "./corosync/cfgtool.ts";
 export * from "./corosync/nss.ts";

@@ -20,6 +20,7 @@ import {
   withPin,
   withProperty,
 } from "./cib/edit.ts";
+import { supportAttribute } from "./cib/upgrade.ts";
 import { EngineError } from "./errors.ts";
 import { type Execute, executeOk } from "./machine/execute.ts";
 import { renderXml, type XmlElement } from "./xml.ts";
@@ -67,6 +68,14 @@ export function createOrders(tools: OrderTools) {
       // Without --force it would be the whole group of the resource.
       const command = ["crm_resource", "--cleanup", "--resource", id, "--node", node, "--force"] as const;
       await executeOk(run, command, { timeoutMs: clearLimitMs });
+    },
+    /** Makes all nodes forget a resource and probe it again. */
+    async reprobe(id: string) {
+      await executeOk(run, ["crm_resource", "--refresh", "--resource", id, "--force"]);
+    },
+    /** Announces the latest CIB revision that this node's agent supports. */
+    async announceRevision(revision: number) {
+      await executeOk(run, ["attrd_updater", "--name", supportAttribute, "--update", String(revision)]);
     },
     /** The node's groups move away, and none comes. */
     drain: (node: string) => edit((cib) => withNodeAttribute(cib, node, { name: standby, value: "on" })),

@@ -68,7 +68,7 @@ it("writes through standard input and tries again when the engine has moved on",
     "cibadmin --query": ok(otherCib),
     "cibadmin --replace": () => answers.shift() ?? ok(""),
   });
-  expect(await runner.apply(model, null)).toBe("written");
+  expect(await runner.apply(pairPolicy, null)).toBe("written");
   expect(lines(calls, "cibadmin")).toEqual([
     "cibadmin --query",
     "cibadmin --replace --xml-pipe --sync-call",
@@ -80,7 +80,7 @@ it("writes through standard input and tries again when the engine has moved on",
 
 it("does not write over a configuration that is not the expected one", async () => {
   const { runner, calls } = bench({ "cibadmin --query": ok(newCib(model)) });
-  expect(await runner.apply(model, "0.4.0")).toBe("outdated");
+  expect(await runner.apply(pairPolicy, "0.4.0")).toBe("outdated");
   expect(lines(calls, "cibadmin --replace")).toEqual([]);
 });
 
@@ -93,7 +93,7 @@ it("shows why the engine refused a configuration", async () => {
       stderr: "Update does not conform to the configured schema",
     },
   });
-  await expect(runner.apply(model, null)).rejects.toThrow("does not conform");
+  await expect(runner.apply(pairPolicy, null)).rejects.toThrow("does not conform");
 });
 
 it("leaves the CIB alone when nothing changes", async () => {

@@ -2,9 +2,10 @@
  * The engine behind one interface: read the live state, write the configuration, move a group. Everything that
  * starts a process goes through `Execute`.
  */
-import type { CibModel } from "@bulkhead/core/mscs";
+import type { MscsPolicy } from "@bulkhead/core/mscs";
 import { epochOf, inspectCib, isSameConfigurationEpoch } from "./cib/inspect.ts";
 import { mergeCib } from "./cib/merge.ts";
+import { modelFor } from "./cib/upgrade.ts";
 import { EngineError } from "./errors.ts";
 import { createSight, readQuorum, type SightOptions } from "./live/read-live-state.ts";
 import { type Execute, execute, executeOk } from "./machine/execute.ts";
@@ -44,15 +45,16 @@ export function createPacemakerRunner(options: RunnerOptions) {
     newestRead: sight.newestRead,
     /** Like `read`, and asks Corosync again: links, votes and the witness. */
     readAll: sight.readAll,
-    /** Compares the live CIB with the model. Rejects with `EngineError` while the engine is away. */
-    async inspect(model: CibModel) {
-      return inspectCib(await cib(), model);
+    /** Compares the live CIB with the policy. Rejects with `EngineError` while the engine is away. */
+    async inspect(policy: MscsPolicy) {
+      const live = await cib();
+      return inspectCib(live, modelFor(live, policy));
     },
     /**
-     * Writes the model into the CIB of the pair; either node may do it. `outdated`: the configuration is no longer
+     * Writes the policy into the CIB of the pair; either node may do it. `outdated`: the configuration is no longer
      * the one of `expectedEpoch` (null: whatever is there), and nothing was written.
      */
-    apply: (model: CibModel, expectedEpoch: string | null) => applyCib(run, model, expectedEpoch),
+    apply: (policy: MscsPolicy, expectedEpoch: string | null) => applyCib(run, policy, expectedEpoch),
     /** Reads the live CIB as it is. Rejects while the engine is away. */
     cib,
     /**
@@ -77,12 +79,12 @@ async function queryCib(run: Execute): Promise<XmlElement> {
 
 async function applyCib(
   run: Execute,
-  model: CibModel,
+  policy: MscsPolicy,
   expectedEpoch: string | null,
 ): Promise<"written" | "outdated"> {
   return writeCib(run, (live) => {
     const isOther = expectedEpoch !== null && !isSameConfigurationEpoch(epochOf(live), expectedEpoch);
-    return isOther ? null : mergeCib(live, model);
+    return isOther ? null : mergeCib(live, modelFor(live, policy));
   });
 }
 

@@ -22,18 +22,20 @@ export interface Configured {
 /**
  * `recordFile` holds the digest of the policy that this node last saw in force. A policy with that digest is not
  * new: then the pair's CIB is right and this node is merely restarting, perhaps with an older policy than its
- * peer, so it must not write. `before`: the model that this node last saw in force; null = none since its agent started.
+ * peer, so it must not write. `before`: the policy that this node last saw in force; null = none since its agent started.
  */
 export async function configure(
   tools: EngineTools,
   model: CibModel,
-  options: { node: string; recordFile: string; policy: MscsPolicy; before: CibModel | null },
+  options: { node: string; recordFile: string; policy: MscsPolicy; before: MscsPolicy | null },
 ): Promise<Configured> {
+  const { before, policy } = options;
+  // `model` is of revision 0, so an older agent recognizes the record after a rollback and leaves the CIB alone.
   const digest = modelDigest(model);
   const isNew = (await readOrNull(options.recordFile))?.toString("utf8") !== digest;
   const start = tools.clock.monotonicMs();
   while (!tools.isStopped()) {
-    const inspection = await tools.runner.inspect(model);
+    const inspection = await tools.runner.inspect(policy);
     if (inspection.isSamePolicy) {
       await writeIfChanged(options.recordFile, digest, 0o600);
       return report(tools, inspection);
@@ -44,11 +46,10 @@ export async function configure(
       throw new Error("The pair's configuration could not be brought to the policy in time");
     const { dc } = await tools.runner.read();
     if (dc === options.node || waitedMs > writerGraceMs) {
-      const { before, policy } = options;
-      await refuseToUndo(tools.runner, { cluster: policy.cluster, before, model });
+      await refuseToUndo(tools.runner, { before, policy });
       await tools.checkAddresses(policy, () => tools.runner.cib());
       await retire(tools, model);
-      const written = await tools.runner.apply(model, inspection.epoch);
+      const written = await tools.runner.apply(policy, inspection.epoch);
       tools.log.info({ digest, written, dc }, "wrote the pair's configuration");
     } else {
       await sleep(tools.clock, 500);
@@ -58,8 +59,8 @@ export async function configure(
 }
 
 /** Looks again after somebody has changed the configuration. Null while the engine is away. */
-export async function checkDrift(tools: EngineTools, model: CibModel): Promise<Configured | null> {
-  const inspection = await tools.runner.inspect(model).catch(() => null);
+export async function checkDrift(tools: EngineTools, policy: MscsPolicy): Promise<Configured | null> {
+  const inspection = await tools.runner.inspect(policy).catch(() => null);
   return inspection === null || !inspection.isSamePolicy ? null : report(tools, inspection);
 }
 

@@ -1,9 +1,10 @@
 /** A new policy must not undo by the way what an admin has changed in the engine meanwhile. */
-import type { CibModel } from "@bulkhead/core/mscs";
+import type { MscsPolicy } from "@bulkhead/core/mscs";
 import {
   configurationDifferences,
   type Difference,
   inspectCib,
+  modelFor,
   type PacemakerRunner,
   undoneChanges,
 } from "@bulkhead/pacemaker";
@@ -17,14 +18,15 @@ const shown = 3;
  */
 export async function refuseToUndo(
   runner: PacemakerRunner,
-  { cluster, before, model }: { cluster: string; before: CibModel | null; model: CibModel },
+  { before, policy }: { before: MscsPolicy | null; policy: MscsPolicy },
 ): Promise<void> {
   if (before === null) return;
   const live = await runner.cib();
-  const { isSamePolicy, differences } = inspectCib(live, before);
+  const { isSamePolicy, differences } = inspectCib(live, modelFor(live, before));
   if (!isSamePolicy || differences.length === 0) return;
-  const undone = undoneChanges(differences, configurationDifferences(live, model));
+  const undone = undoneChanges(differences, configurationDifferences(live, modelFor(live, policy)));
   if (undone.length === 0) return;
+  const { cluster } = policy;
   const more = undone.length > shown ? `, and ${undone.length - shown} more` : "";
   throw new Error(
     `Pacemaker's configuration of ${cluster} was changed by hand, and this policy would undo it: ${undone.slice(0, shown).map(text).join("; ")}${more}. Take it over (bulkhead mscs drift ${cluster} -o FILE) or undo it (bulkhead mscs revert ${cluster}), and apply again`,

@@ -1,14 +1,9 @@
 /** What was changed in the engine by hand, as a part of a fleet file that says the same: taking drift over instead of reverting it. */
-import {
-  type AdoptionFindings,
-  type AdoptionItem,
-  compileCib,
-  type MscsPolicy,
-  withDrift,
-} from "@bulkhead/core/mscs";
+import { type AdoptionFindings, type AdoptionItem, type MscsPolicy, withDrift } from "@bulkhead/core/mscs";
 import {
   configurationDifferences,
   type Difference,
+  modelFor,
   readCib,
   undoneChanges,
   type XmlElement,
@@ -17,8 +12,8 @@ import {
 /** `cib`: the live one of a pair that follows `policy`. */
 export function driftAdoption(policy: MscsPolicy, cib: XmlElement): AdoptionFindings {
   const taken = withDrift(policy, readCib(cib).model);
-  const found = configurationDifferences(cib, compileCib(policy));
-  const left = undoneChanges(found, configurationDifferences(cib, compileCib(taken)));
+  const found = configurationDifferences(cib, modelFor(cib, policy));
+  const left = undoneChanges(found, configurationDifferences(cib, modelFor(cib, taken)));
   const changes = found.filter((item) => !left.includes(item)).map(taking);
   return {
     pair: policy.cluster,

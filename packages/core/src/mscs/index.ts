@@ -10,6 +10,7 @@ export * from "./engine/compile-cib.ts";
 export * from "./engine/crm-mon-data.ts";
 export * from "./engine/decompile-cib.ts";
 export * from "./engine/engine-time.ts";
+export * from "./engine/revision.ts";
 export * from "./fields.ts";
 export * from "./history/failover-limit.ts";
 export type * from "./history/failovers.ts";

@@ -235,6 +235,6 @@ function idOf(item: XmlElement): string {
 }
 
 /** The engine's own way to write a point in time, to the second. */
-function cibTime(ms: number): string {
+export function cibTime(ms: number): string {
   return `${new Date(ms).toISOString().slice(0, 19).replace("T", " ")}Z`;
 }

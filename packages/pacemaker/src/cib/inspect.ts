@@ -51,8 +51,13 @@ function driftLines(live: XmlElement, model: CibModel): string[] {
     const id = item.attributes["id"] ?? "";
     const found = sectionItems(live, section).find((other) => other.attributes["id"] === id);
     if (found === undefined) return [`${item.name} ${id} is missing`];
-    return canonical(withoutRunTime(found)) === canonical(item) ? [] : [`${item.name} ${id} was changed`];
+    return isAsWritten(found, item) ? [] : [`${item.name} ${id} was changed`];
   });
+}
+
+/** True if nothing but commands has changed the element since it was written. */
+export function isAsWritten(found: XmlElement, written: XmlElement): boolean {
+  return canonical(withoutRunTime(found)) === canonical(written);
 }
 
 /** What the live configuration says otherwise than this model. By which policy it was written counts for nothing. */

@@ -8,6 +8,9 @@ import { thisDistribution } from "./this-distribution.ts";
 
 export type EngineUnit = "corosync" | "corosync-qdevice" | "pacemaker" | "corosync-qnetd";
 
+/** Active while an update of the agent can still be rolled back. */
+export const agentUpdateUnit = "bulkhead-agent-update";
+
 /**
  * Pacemaker's stop waits until its groups have moved or stopped; start waits for readiness. Enabling has Debian's tools look through
  * all services, and systemd read all units again: long on a busy machine.
@@ -36,7 +39,7 @@ export function createUnits(run: Execute) {
       // corosync-qdevice ends with an error when it is stopped, and the machine would count as degraded. Nothing failed is no problem.
       await run("systemctl", ["reset-failed", unit]);
     },
-    async isActive(unit: EngineUnit) {
+    async isActive(unit: EngineUnit | typeof agentUpdateUnit) {
       return (await run("systemctl", ["is-active", unit])).code === 0;
     },
   };

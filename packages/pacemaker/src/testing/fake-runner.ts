@@ -2,8 +2,9 @@
  * A runner in memory, for tests of what stands above it. It is named as fake and never part of the product: it
  * has no rules of its own: what an order leads to is the test's to say.
  */
-import { blindView, type CibModel, type ClusterView } from "@bulkhead/core/mscs";
+import { blindView, type CibModel, type ClusterView, type MscsPolicy } from "@bulkhead/core/mscs";
 import { mergeCib } from "../cib/merge.ts";
+import { modelFor } from "../cib/upgrade.ts";
 import { modelDigest, newCib } from "../cib/write.ts";
 import type { QuorumState } from "../corosync/quorum-tool.ts";
 import { EngineError } from "../errors.ts";
@@ -21,7 +22,7 @@ export class FakePacemakerRunner implements PacemakerRunner {
   live: XmlElement = element("cib", {});
   /** Called after every order: how a test lets the engine follow. */
   onOrder: () => void = () => {};
-  readonly running = new Set<EngineUnit>();
+  readonly running = new Set<Parameters<Units["isActive"]>[0]>();
   /** Unit calls in order, for example `start pacemaker`. */
   readonly calls: string[] = [];
   /** Programs that orders ran, with their arguments. */
@@ -59,7 +60,8 @@ export class FakePacemakerRunner implements PacemakerRunner {
     return this.read();
   }
 
-  inspect(model: CibModel) {
+  inspect(policy: MscsPolicy) {
+    const model = modelFor(this.live, policy);
     const last = this.written[0];
     const isSamePolicy = last !== undefined && modelDigest(last) === modelDigest(model);
     return Promise.resolve({
@@ -71,7 +73,8 @@ export class FakePacemakerRunner implements PacemakerRunner {
     });
   }
 
-  apply(model: CibModel): Promise<"written" | "outdated"> {
+  apply(policy: MscsPolicy): Promise<"written" | "outdated"> {
+    const model = modelFor(this.live, policy);
     this.live = this.written.length === 0 ? parseXml(newCib(model), "cib") : mergeCib(this.live, model);
     this.written.unshift(model);
     return Promise.resolve("written");

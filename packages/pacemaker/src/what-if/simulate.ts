@@ -8,6 +8,7 @@ import { join } from "node:path";
 import {
   compileCib,
   type GroupOutcome,
+  latestRevision,
   type MscsGroup,
   type MscsPolicy,
   membershipAfter,
@@ -58,7 +59,7 @@ const featureSet = "3.13.0";
 
 function newPair(policy: MscsPolicy): XmlElement {
   const nodes = policy.nodes.map(({ node, nodeId }) => element("node", { id: String(nodeId), uname: node }));
-  const cib = withItems(parseXml(newCib(compileCib(policy)), "cib"), "nodes", () => nodes);
+  const cib = withItems(parseXml(newCib(compileCib(policy, latestRevision)), "cib"), "nodes", () => nodes);
   const attributes = { ...cib.attributes, crm_feature_set: featureSet, "have-quorum": "1" };
   return { ...cib, attributes };
 }

@@ -7,6 +7,7 @@ import type { Fencing, MscsPolicy } from "../types.ts";
 import { alertId, alertScript, alertSpool } from "./alerts.ts";
 import type { CibAlert, CibModel, CibPrimitive } from "./cib-model.ts";
 import { antiAffinities, compileGroup, groupOrders, ownerLocations } from "./compile-group.ts";
+import { revisionProperty } from "./revision.ts";
 
 export { failsBackAtOnce, possibleOwnersOf } from "./compile-group.ts";
 
@@ -24,13 +25,15 @@ const alert: CibAlert = {
   recipients: [{ id: `${alertId}-spool`, value: alertSpool }],
 };
 
-/** Compiles the whole policy. Throws on dependencies that the planner must have refused (R26). */
-export function compileCib(policy: MscsPolicy): CibModel {
+/** Compiles the whole policy for a revision of the CIB (revision.ts). Throws on dependencies that the planner must have refused (R26). */
+export function compileCib(policy: MscsPolicy, revision = 0): CibModel {
+  const target = { engine: policy.engine, revision };
+  const noted = revision === 0 ? {} : { [revisionProperty]: String(revision) };
   const nodes = policy.nodes.map((node) => node.node);
   const colocations = antiAffinities(policy.groups);
   const groups = {
-    groups: policy.groups.map((group) => compileGroup(policy, group, stickiness)),
-    orders: policy.groups.flatMap((group) => groupOrders(policy, group)),
+    groups: policy.groups.map((group) => compileGroup(target, group, stickiness)),
+    orders: policy.groups.flatMap((group) => groupOrders(target, group)),
     colocations,
   };
   const owners = policy.groups.flatMap((group) =>
@@ -42,10 +45,10 @@ export function compileCib(policy: MscsPolicy): CibModel {
   );
   // What belongs to the engine as a whole is not ours in an adopted pair.
   if (policy.engine === "adopted")
-    return { properties: {}, resourceDefaults: {}, fencing: [], ...groups, locations: owners, alerts: [] };
+    return { properties: noted, resourceDefaults: {}, fencing: [], ...groups, locations: owners, alerts: [] };
   const fencing = policy.fencing === null ? [] : nodes.map(fenceDevice(policy.fencing));
   return {
-    properties: engineProperties(policy),
+    properties: { ...engineProperties(policy), ...noted },
     resourceDefaults: { "resource-stickiness": String(stickiness) },
     fencing,
     ...groups,

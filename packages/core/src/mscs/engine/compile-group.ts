@@ -29,10 +29,15 @@ const priorities: Readonly<Record<GroupPriority, number>> = {
   noAutoStart: 0,
 };
 
-type Engine = Pick<MscsPolicy, "engine">;
+/** Who set the engine up, and the revision of its CIB (default 0). */
+type Engine = Pick<MscsPolicy, "engine"> & { revision?: number };
 
 /** Throws on dependencies that the planner must have refused (R26). `stickiness` is what keeps a group where it is. */
-export function compileGroup({ engine }: Engine, group: MscsGroup, stickiness: number): CibGroup {
+export function compileGroup(
+  { engine, revision = 0 }: Engine,
+  group: MscsGroup,
+  stickiness: number,
+): CibGroup {
   const ordered = lineOf(group);
   return {
     id: group.name,
@@ -47,6 +52,7 @@ export function compileGroup({ engine }: Engine, group: MscsGroup, stickiness: n
       compileResource(resourceId(group.name, resource.name, engine), resource, {
         group,
         engine,
+        revision,
         mayEnd: index > 0 && !ordered.slice(index + 1).some(isCritical),
       }),
     ),

@@ -17,6 +17,8 @@ const freeDelayMs = 500;
  */
 interface Place extends AgentPlace {
   mayEnd: boolean;
+  /** Of the CIB (revision.ts); default 0. */
+  revision?: number;
 }
 
 /** `id` is the CIB id. */

@@ -1,0 +1,141 @@
+/**
+ * Raises a live CIB to a later revision without restarting anything (docs/decisions/0016). Pacemaker restarts a resource whose agent
+ * changes, so the new agents are written together with a hold that leaves all resources unmanaged until they have been probed again.
+ */
+import {
+  type CibModel,
+  compileCib,
+  type MscsPolicy,
+  readRevision,
+  revisionProperty,
+} from "@bulkhead/core/mscs";
+import { child, childrenNamed, element, type XmlElement } from "../xml.ts";
+import { cibTime, withItems } from "./edit.ts";
+import { isAsWritten } from "./inspect.ts";
+import { mergeCib, ownedElements, recordedObjects, recordedProperty, sectionItems } from "./merge.ts";
+import { runTimePrefix } from "./run-time.ts";
+import { cibSections } from "./write.ts";
+
+/** Transient node attribute: the latest revision that the node's agent supports. */
+export const supportAttribute = "bulkhead-supports";
+const holdId = `${runTimePrefix}upgrade`;
+
+export function revisionOf(live: XmlElement): number {
+  return readRevision(recordedProperty(live, revisionProperty));
+}
+
+/** The policy compiled for the revision that the live CIB follows. */
+export function modelFor(live: XmlElement, policy: MscsPolicy): CibModel {
+  return compileCib(policy, revisionOf(live));
+}
+
+/** The latest revision that a node's agent has announced; 0 for an agent that announces none. */
+export function supportedRevision(live: XmlElement, node: string): number {
+  const state = onlineStates(live).find(({ attributes }) => attributes["uname"] === node);
+  const pairs = (child(state, "transient_attributes")?.children ?? []).flatMap((set) => set.children);
+  return readRevision(
+    pairs.find(({ attributes }) => attributes["name"] === supportAttribute)?.attributes["value"],
+  );
+}
+
+/** `live` must carry the policy. Changes made by hand stay, and remain drift. The hold expires at `untilMs` (epoch). */
+export function withRevision(
+  live: XmlElement,
+  { policy, revision, untilMs }: { policy: MscsPolicy; revision: number; untilMs: number },
+): XmlElement {
+  const [before, after] = [modelFor(live, policy), compileCib(policy, revision)];
+  const kept = ownedElements(cibSections(before)).reduce(
+    (cib, { section, item: written }) => {
+      const found = sectionItems(live, section).find(hasIdOf(written));
+      if (found !== undefined && isAsWritten(found, written)) return cib;
+      const keep = (item: XmlElement) => (found === undefined ? [] : [withChanges(item, { written, found })]);
+      return withItems(cib, section, (items) =>
+        items.flatMap((item) => (hasIdOf(written)(item) ? keep(item) : item)),
+      );
+    },
+    mergeCib(live, after),
+  );
+  return unprobed(kept).length === 0 ? kept : withHold(kept, untilMs);
+}
+
+/** Three-way merge: `found`, with what the revision changes from `written` to `next` wherever the admin has not changed it. */
+function withChanges(
+  next: XmlElement,
+  { written, found }: { written: XmlElement; found: XmlElement },
+): XmlElement {
+  const revised = Object.entries(next.attributes).filter(
+    ([name]) => found.attributes[name] === written.attributes[name],
+  );
+  const children = found.children.flatMap((part) => {
+    const [was, is] = [written.children.find(hasIdOf(part)), next.children.find(hasIdOf(part))];
+    if (was === undefined) return [part];
+    return is === undefined ? [] : [withChanges(is, { written: was, found: part })];
+  });
+  const added = next.children.filter((part) => ![...written.children, ...found.children].some(hasIdOf(part)));
+  const attributes = { ...found.attributes, ...Object.fromEntries(revised) };
+  return { ...found, attributes, children: [...children, ...added] };
+}
+
+/** The hold is a resource default, so it also covers other programs' resources that depend on ours. */
+function withHold(cib: XmlElement, untilMs: number): XmlElement {
+  const hold = element("meta_attributes", { id: holdId, score: "INFINITY" }, [
+    element("rule", { id: `${holdId}-rule`, score: "0" }, [
+      element("date_expression", { id: `${holdId}-end`, operation: "lt", end: cibTime(untilMs) }),
+    ]),
+    element("nvpair", { id: `${holdId}-is-managed`, name: "is-managed", value: "false" }),
+  ]);
+  const ours = recordedObjects(cib);
+  const held = withItems(cib, "rsc_defaults", (sets) => [hold, ...sets]);
+  return withItems(held, "resources", (items) =>
+    items.map((item) => (ours.has(item.attributes["id"] ?? "") ? withoutManagedMark(item) : item)),
+  );
+}
+
+/** Some tools leave `is-managed=true` behind, which would override the hold. */
+function withoutManagedMark(item: XmlElement): XmlElement {
+  const isMark = ({ attributes }: XmlElement) =>
+    attributes["name"] === "is-managed" && /^(true|on|yes|y|1)$/i.test(attributes["value"] ?? "");
+  const isOnlyMark = ({ children }: XmlElement) => children.length > 0 && children.every(isMark);
+  const children = item.children.filter((part) => !isMark(part) && !isOnlyMark(part));
+  return { ...item, children: children.map(withoutManagedMark) };
+}
+
+export function isHeld(live: XmlElement): boolean {
+  return sectionItems(live, "rsc_defaults").some(({ attributes }) => attributes["id"] === holdId);
+}
+
+export function withoutHold(live: XmlElement): XmlElement {
+  return withItems(live, "rsc_defaults", (sets) =>
+    sets.filter(({ attributes }) => attributes["id"] !== holdId),
+  );
+}
+
+/** Members of our groups that some online node has not yet probed with their configured agent. */
+export function unprobed(live: XmlElement): string[] {
+  const ours = recordedObjects(live);
+  const members = sectionItems(live, "resources")
+    .filter(({ attributes }) => ours.has(attributes["id"] ?? ""))
+    .flatMap((group) => childrenNamed(group, "primitive"));
+  const isProbed = (member: XmlElement, state: XmlElement) => {
+    const record = child(child(state, "lrm"), "lrm_resources")?.children.find(hasIdOf(member));
+    const isSameAgent = ["provider", "type"].every(
+      (name) => record?.attributes[name] === member.attributes[name],
+    );
+    // Pacemaker records a pending operation with call ID -1.
+    return isSameAgent && record?.children.some(({ attributes }) => attributes["call-id"] !== "-1") === true;
+  };
+  return members
+    .filter((member) => !onlineStates(live).every((state) => isProbed(member, state)))
+    .map(({ attributes }) => attributes["id"] ?? "");
+}
+
+/** Since Pacemaker 2.1.7 `crmd` holds a timestamp, and 0 for offline. */
+function onlineStates(live: XmlElement): XmlElement[] {
+  return childrenNamed(child(live, "status"), "node_state").filter(
+    ({ attributes }) => attributes["crmd"] === "online" || Number(attributes["crmd"]) > 0,
+  );
+}
+
+function hasIdOf({ name, attributes }: XmlElement): (other: XmlElement) => boolean {
+  return (other) => other.name === name && other.attributes["id"] === attributes["id"];
+}
