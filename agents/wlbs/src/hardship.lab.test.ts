@@ -35,11 +35,8 @@ describe.skipIf(!isProofPossible)("a host in trouble with its own machine", () =
   test.each([
     { blow: "link", text: "eth0 of host-2 has no link", cure: "Plug in the cable" },
     { blow: "deleted", text: "There is no interface eth0 on host-2", cure: "Bring eth0 back" },
-    {
-      blow: "renamed",
-      text: "There is no interface eth0 on host-2",
-      cure: "correct interface in the fleet file",
-    },
+    { blow: "address gone", text: "no interface has its dedicated IP 10.9.0.2", cure: "Configure 10.9.0.2" },
+    { blow: "port of a bridge", text: "on eth0, which is a port of br1", cure: "configure it on br1" },
     { blow: "nft refuses", text: "Operation not permitted", cure: "tries again by itself" },
     { blow: "nft hangs", text: "has not answered for 2 s", cure: "tries again by itself" },
   ] as const)(
@@ -56,6 +53,20 @@ describe.skipIf(!isProofPossible)("a host in trouble with its own machine", () =
       expect(held).toMatchObject({ same: 60, of: 60 });
     },
   );
+
+  test.each(["renamed", "renamed back", "bridged", "moved while the agent was down"] as const)(
+    "%s: the host follows its dedicated IP and loses no connection",
+    (move) => {
+      expect(seen[move]).toMatchObject({ held: { same: 60, of: 60 } });
+      expect(Object.keys(seen[move].after)).toEqual(everybody);
+    },
+  );
+
+  test("a virtual IP that is removed returns without waiting for the 5 s poll", () => {
+    const { backMs } = seen["virtual IP removed"];
+    expect(backMs).toHaveLength(3);
+    expect(Math.max(...backMs)).toBeLessThan(2_000);
+  });
 
   test("without nft at the start the others serve, and the host joins when it is there", () => {
     const { lastError, during, after } = seen["nft gone at start"];

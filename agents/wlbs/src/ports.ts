@@ -5,12 +5,6 @@ import type { HalfContext, Logger, MetricsPlace } from "@bulkhead/runtime";
 import type { Driver, DriverOwner } from "./driver/driver-types.ts";
 import type { MetricsServer } from "./metrics/metrics-server.ts";
 
-/** An interface of this machine; `mac` null = there is none of that name. */
-export interface Link {
-  up: boolean;
-  mac: string | null;
-}
-
 interface DriverNeeds {
   context: HalfContext;
   nextIncarnation(): number;
@@ -31,7 +25,6 @@ export interface ProbePlace {
 
 export interface WlbsPorts {
   createDriver(needs: DriverNeeds, owner: DriverOwner): SupervisedDriver;
-  readLink(interfaceName: string): Promise<Link>;
   /** TCP connections to these addresses that end on this host. */
   readConnections(vips: readonly string[]): Promise<Connection[]>;
   /** Never rejects. */

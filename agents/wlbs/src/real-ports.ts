@@ -2,7 +2,6 @@
 import { readConnections } from "@bulkhead/nft";
 import { runCommand } from "@bulkhead/runtime";
 import { DriverThread } from "./driver/driver-thread.ts";
-import { readLink } from "./link.ts";
 import { offerMetrics } from "./metrics/metrics-server.ts";
 import type { WlbsPorts } from "./ports.ts";
 import { runCheck } from "./probes/run-check.ts";
@@ -15,7 +14,6 @@ export function realPorts(program: URL): WlbsPorts {
       const onThread = (tid: number): void => void preferThread(tid, { run: runCommand, log });
       return new DriverThread({ program, node, clock, log, onThread, ...needs }, owner);
     },
-    readLink,
     readConnections,
     runCheck,
     offerMetrics,

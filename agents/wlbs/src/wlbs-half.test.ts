@@ -264,13 +264,13 @@ describe("a policy that cannot be carried out is refused with what to do", () =>
     await expect(cluster.host("web-1").half.apply(policy, given)).rejects.toThrow(message);
   });
 
-  test("a node that it does not name, an interface that is not there", async () => {
+  test("a node that it does not name, a dedicated IP that is not there", async () => {
     using cluster = new TestCluster();
     await expect(cluster.started("web-9")).rejects.toThrow("does not name web-9");
     const host = cluster.host("web-1");
-    host.link.mac = null;
-    await expect(host.half.apply(nodePolicy, secrets)).rejects.toThrow("no interface eth0");
-    host.link.mac = "02:00:00:00:00:01";
+    host.link.lacksAddress = true;
+    await expect(host.half.apply(nodePolicy, secrets)).rejects.toThrow("has the dedicated IP 192.0.2.1");
+    host.link.lacksAddress = false;
     await host.half.apply(nodePolicy, secrets);
     await cluster.pass(3_000);
     expect(host.status().state).toBe("converged");

@@ -1,6 +1,6 @@
 /**
  * One WLBS host in the agent's main thread: everything that may wait. It gives the driver its orders, tells it what
- * the machine here shows (link, connections, health), and puts together what people see.
+ * the machine here shows (connections, health), and puts together what people see.
  */
 
 import { errorText } from "@bulkhead/core/fleet";
@@ -12,7 +12,7 @@ import type { DriverStatus, Finding, Sorting } from "./driver/driver-types.ts";
 import { sortingOf } from "./driver/sorting.ts";
 import { memberOf } from "./member.ts";
 import { Memory } from "./memory.ts";
-import type { Link, SupervisedDriver, WlbsPorts } from "./ports.ts";
+import type { SupervisedDriver, WlbsPorts } from "./ports.ts";
 import { ProbeRunner } from "./probes/probe-runner.ts";
 import { TrafficSum } from "./traffic.ts";
 
@@ -30,9 +30,6 @@ export class WlbsHost {
   readonly #probes: ProbeRunner;
   readonly #traffic = new TrafficSum();
   #policy: WlbsPolicy | null = null;
-  #interface = "";
-  /** As the driver was told last. */
-  #link: Link | null = null;
   #reported: DriverStatus | null = null;
   #openConnections = 0;
   #countAgainAt = 0;
@@ -73,13 +70,8 @@ export class WlbsHost {
 
   async apply(policy: WlbsPolicy, keys: readonly HeartbeatKey[]): Promise<void> {
     const me = memberOf(policy, this.#context.node);
-    const link = await this.#ports.readLink(me.interface);
-    if (link.mac === null)
-      throw new Error(`There is no interface ${me.interface} on this host. Correct it in the fleet file.`);
     await this.#driver.apply({ policy, keys, resume: this.#memory.wanted });
     this.#policy = policy;
-    this.#interface = me.interface;
-    this.#tellLink(link);
     this.#probes.use(policy.rules, { dedicatedIp: me.dedicatedIp, vip: policy.vips[0]?.address ?? "" });
     const { clock, log } = this.#context;
     const run = (): Promise<void> => this.#sample();
@@ -153,7 +145,6 @@ export class WlbsHost {
   async #sample(): Promise<void> {
     this.#memory.retry();
     try {
-      await this.#readLink();
       await this.#readKernel();
       this.#sampleProblem = null;
     } catch (error) {
@@ -161,11 +152,6 @@ export class WlbsHost {
       this.#context.log.warn({ problem: errorText(error) }, "counters and connections cannot be read");
     }
     this.#context.onStatus();
-  }
-
-  async #readLink(): Promise<void> {
-    const link = await this.#ports.readLink(this.#interface);
-    if (JSON.stringify(link) !== JSON.stringify(this.#link)) this.#tellLink(link);
   }
 
   async #readKernel(): Promise<void> {
@@ -208,13 +194,7 @@ export class WlbsHost {
     this.#driver.tell(finding).catch(() => undefined);
   }
 
-  #tellLink(link: Link): void {
-    this.#link = { ...link };
-    this.#tell({ kind: "link", ...link });
-  }
-
   #tellAll(): void {
-    if (this.#link) this.#tellLink(this.#link);
     for (const verdict of this.#probes.verdicts()) this.#tell({ kind: "health", ...verdict });
   }
 }

@@ -146,11 +146,15 @@ export class NftEngine implements DataPlaneEngine {
     const before = this.#applied;
     const change = await this.#presenceChange(plane, how.isRepair);
     const old = this.#tables.current;
+    // The notes name the interface that an earlier process used.
+    const former = before?.interface ?? this.#presence?.[0]?.interface ?? plane.interface;
+    const hasMoved = before ? !isSameInterface(before, plane) : former !== plane.interface;
+    if (!before && hasMoved) await this.#sieve.switchOff(former);
     // If the install fails it stays off, for nobody knows then what nft holds.
     await this.#sieve.switchOff(plane.interface);
     if (how.isRepair) this.#tables.adopt((await lookUpExisting()).ruleset);
     // A base chain keeps its device: tables for another interface start over.
-    if (before && before.interface !== plane.interface) this.#tables.adopt(null);
+    if (hasMoved) this.#tables.adopt(null);
     const isChanged = await this.#carryOut(plane, change).catch(async (error: unknown) => {
       await this.#rollBack(change, old).catch(() => undefined);
       await this.renew(how.leaseLeft);
@@ -160,7 +164,7 @@ export class NftEngine implements DataPlaneEngine {
     this.#applied = plane;
     await this.renew(how.leaseLeft);
     this.#sieve.switchOn(plane, this.#factsOf(plane).ipv4);
-    if (change.added.some(({ kind }) => kind === "address") || isAnsweredAnew(plane, before)) {
+    if (hasMoved || change.added.some(({ kind }) => kind === "address") || isAnsweredAnew(plane, before)) {
       this.#announce(plane);
     }
     return isChanged || change.added.length > 0 || change.gone.length > 0;
@@ -171,10 +175,14 @@ export class NftEngine implements DataPlaneEngine {
     const wanted = wantedItems(plane);
     const isRecorded = (item: PresenceItem): boolean => recorded.some((other) => sameItem(item, other));
     const kept = recorded.filter((item) => wanted.some((other) => sameItem(item, other)));
-    const isKnown = this.#applied?.interface === plane.interface && wanted.every(isRecorded);
+    const isKnown =
+      this.#applied !== null && isSameInterface(this.#applied, plane) && wanted.every(isRecorded);
     const added = isKnown && !isRepair ? [] : await this.#lookAt(plane, wanted);
+    // A renamed interface keeps what was added under its former name.
+    const isOurs = (item: PresenceItem): boolean =>
+      added.includes(item) || recorded.some(({ kind, value }) => kind === item.kind && value === item.value);
     return {
-      noted: [...kept, ...added.filter((item) => !isRecorded(item))],
+      noted: [...kept, ...wanted.filter((item) => !isRecorded(item) && isOurs(item))],
       added,
       gone: recorded.filter((item) => !kept.includes(item)),
     };
@@ -285,6 +293,10 @@ export class NftEngine implements DataPlaneEngine {
     this.#queue = result.catch(() => undefined);
     return result;
   }
+}
+
+function isSameInterface(a: DataPlane, b: DataPlane): boolean {
+  return a.interface === b.interface && a.interfaceIndex === b.interfaceIndex;
 }
 
 function addressesOf(items: readonly PresenceItem[]): string[] {

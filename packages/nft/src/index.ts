@@ -1,5 +1,6 @@
 /** The kernel side of a WLBS host: the ruleset, and the only place that starts `nft`, `ip`, `bridge`, `tc` and `ss`. */
 export * from "./engine.ts";
+export { NetlinkMonitor } from "./link-monitor.ts";
 export * from "./nft-shell.ts";
 
 export * from "./readings.ts";

@@ -5,7 +5,7 @@
 
 import { readFileSync } from "node:fs";
 import { type NetworkInterfaceInfo, networkInterfaces } from "node:os";
-import { isRecord } from "@bulkhead/core/fleet";
+import { records, rows, textOf } from "./ip-json.ts";
 import type { InterfaceState } from "./presence.ts";
 import { complaint, runTool } from "./tool.ts";
 
@@ -64,9 +64,7 @@ async function readByTools(name: string): Promise<InterfaceReading> {
     runTool("bridge", ["-j", "fdb", "show", "dev", name]),
   ]);
   if (addresses.status !== 0) {
-    throw new Error(
-      `There is no interface ${name} on this host (${complaint(addresses)}). Correct it in the fleet file.`,
-    );
+    throw new Error(`There is no interface ${name} on this host (${complaint(addresses)}).`);
   }
   return interfaceState(addresses.stdout, groups.stdout, macs.stdout);
 }
@@ -97,17 +95,4 @@ function macsOf(text: string): string[] {
 
 function texts(values: readonly unknown[]): string[] {
   return values.filter((value) => typeof value === "string").map((value) => value.toLowerCase());
-}
-
-/** The objects of a JSON list; none when the tool has printed nothing. */
-function records(text: string): Record<string, unknown>[] {
-  return text.trim() === "" ? [] : rows(JSON.parse(text));
-}
-
-function rows(value: unknown): Record<string, unknown>[] {
-  return Array.isArray(value) ? value.filter(isRecord) : [];
-}
-
-function textOf(value: unknown): string {
-  return typeof value === "string" ? value : "";
 }

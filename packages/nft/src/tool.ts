@@ -62,6 +62,12 @@ export function startBatch(): ChildProcess {
   return spawn("ip", ["-force", "-batch", "-"], { env: environment, stdio: ["pipe", "ignore", "ignore"] });
 }
 
+/** A running `ip monitor` that prints one line for each netlink event about a link or an address. */
+export function startMonitor(): ChildProcess {
+  const args = ["-oneline", "monitor", "link", "address"];
+  return spawn("ip", args, { env: environment, stdio: ["ignore", "pipe", "ignore"] });
+}
+
 /** First line of what a tool complained about, for messages. */
 export function complaint(result: ToolResult): string {
   const line = result.stderr.split("\n").find((text) => text.trim() !== "");

@@ -8,6 +8,7 @@ import {
   type BeatWord,
   type ClusterHost,
   type Heard,
+  type Link,
   type MemberId,
   probePort,
   type WlbsMessage,
@@ -72,6 +73,8 @@ export class BeatLane {
   #unread: Omit<Arrival, "readAt">[] = [];
   readonly #kept = new KeptBeats();
   #closed = false;
+  /** Index of the interface on which the socket has joined the group. */
+  #interfaceIndex: number | undefined;
   /** Our own; 0 = not known yet. */
   #hostId = 0;
   /** Datagrams that were dropped, and why. */
@@ -107,6 +110,20 @@ export class BeatLane {
     this.#transport = transport;
     this.#place = place;
     if (former) this.#options.clock.after(formerMs, () => this.#closeFormer(former));
+  }
+
+  /** A socket stays on the interface that had the address when it was opened, so a move needs a new one. */
+  useLink({ up, index }: Link): void {
+    if (this.#closed || (this.#place && !up)) return;
+    const isCurrent = this.#transport !== null && index === this.#interfaceIndex;
+    this.#interfaceIndex = index;
+    if (!this.#place || isCurrent) return;
+    this.#cancelTimer();
+    void this.#transport?.close();
+    this.#transport = null;
+    // A new object, so that a socket that is still being opened is discarded.
+    this.#place = { ...this.#place };
+    this.#openAgain(this.#place);
   }
 
   send(message: WlbsMessage): void {
@@ -231,12 +248,14 @@ export class BeatLane {
     if (this.#closed || place !== this.#place) return;
     this.#transport = null;
     this.#options.log.warn({ reason, address: place.address }, "heartbeats are broken; opening them again");
-    this.#cancelTimer = this.#options.clock.after(reopenMs, () => {
-      this.#open(place).then(
-        (transport) => this.#adopt(place, transport),
-        (error: unknown) => this.#reopen(place, errorText(error)),
-      );
-    });
+    this.#cancelTimer = this.#options.clock.after(reopenMs, () => this.#openAgain(place));
+  }
+
+  #openAgain(place: Place): void {
+    this.#open(place).then(
+      (transport) => this.#adopt(place, transport),
+      (error: unknown) => this.#reopen(place, errorText(error)),
+    );
   }
 
   /** The lane may have moved or closed while the socket was being opened. */

@@ -6,6 +6,7 @@ import type {
   DataPlane,
   DataPlaneEngine,
   HostVerb,
+  LinkMonitor,
   MachineStatus,
   Observation,
   PlaneRule,
@@ -31,7 +32,7 @@ export interface Orders {
 }
 
 /** What other threads find out and the machine must know. */
-export type Finding = Extract<Happening, { kind: "health" | "link" }>;
+export type Finding = Extract<Happening, { kind: "health" }>;
 
 export interface DriverStatus {
   machine: MachineStatus;
@@ -105,6 +106,7 @@ export interface DriverOptions {
   /** Absent = a host that the group does not reach is alone. */
   openDirect?: OpenDirect;
   engine: DataPlaneEngine;
+  links: LinkMonitor;
   /**
    * Stops the whole thread for so long, ms; absent = it never rests. A full cluster sends hundreds of beats a second, and to
    * wake up for each costs several times what it costs to read it.

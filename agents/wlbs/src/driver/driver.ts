@@ -33,6 +33,7 @@ import type {
 } from "./driver-types.ts";
 import { KernelLane } from "./kernel-lane.ts";
 import { LapseLog } from "./lapse-log.ts";
+import { LinkLane } from "./link-lane.ts";
 import { MachineShell } from "./machine-shell.ts";
 import { sortingOf } from "./sorting.ts";
 import { StatusGate } from "./status-gate.ts";
@@ -49,6 +50,7 @@ export class WlbsDriver implements Driver {
   readonly #shell: MachineShell;
   readonly #beats: BeatLane;
   readonly #kernel: KernelLane;
+  readonly #link: LinkLane;
   readonly #frames: BeatFrames;
   #heartbeat: WlbsPolicy["heartbeat"] | null = null;
   readonly #gate: StatusGate;
@@ -104,11 +106,23 @@ export class WlbsDriver implements Driver {
       onLapse: (outMs) => lapses.take(outMs),
       beforeRemoval: async () => this.#owner.onLastCount(await engine.counters()),
     });
+    this.#link = new LinkLane({
+      links: options.links,
+      clock,
+      log,
+      onLink: (link) => {
+        this.#beats.useLink(link);
+        this.#shell.tell({ kind: "link", ...link });
+      },
+      repair: () => this.#kernel.repair(),
+    });
   }
 
   async apply({ policy, keys, resume }: Orders): Promise<void> {
     this.#beats.useKeys(keys);
-    await this.#beats.moveTo(policy, memberOf(policy, this.#options.node));
+    const me = memberOf(policy, this.#options.node);
+    await this.#link.follow(me);
+    await this.#beats.moveTo(policy, me);
     this.#heartbeat = policy.heartbeat;
     this.#shell.tell({ kind: "policy", policy, node: this.#options.node, resume });
     if (this.#loops.length === 0) this.#startLoops();
@@ -171,6 +185,7 @@ export class WlbsDriver implements Driver {
     this.#gate.close();
     this.#shell.stop();
     await Promise.all(this.#loops.map((loop) => loop.stop()));
+    await this.#link.close();
     await this.#beats.close();
   }
 

@@ -42,6 +42,8 @@ export class KernelLane {
   /** When the deed began that is under way; null = none, or one that has been reported as hanging. */
   #busySince: number | null = null;
   #lastError: string | null = null;
+  /** A repair that is queued and has not started. */
+  #waitingRepair: Promise<void> | null = null;
 
   constructor(options: KernelLaneOptions) {
     this.#options = options;
@@ -80,9 +82,13 @@ export class KernelLane {
       });
   }
 
-  /** Looks whether somebody has removed our tables or addresses, and puts them back. */
+  /** Restores tables and addresses that another program has removed. If that fails, the host gives up its buckets. Never rejects. */
   repair(): Promise<void> {
-    return this.#queue.run(() => this.#repair());
+    this.#waitingRepair ??= this.#queue.run(async () => {
+      this.#waitingRepair = null;
+      await this.#repair().catch((error: unknown) => this.#fail(errorText(error)));
+    });
+    return this.#waitingRepair;
   }
 
   /** Resolves when everything asked for so far has been done. */

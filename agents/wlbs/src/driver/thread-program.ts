@@ -6,7 +6,7 @@ import { readlinkSync } from "node:fs";
 import { parentPort, workerData } from "node:worker_threads";
 import { errorText } from "@bulkhead/core/fleet";
 import { openBeats, openCardLoop, openDirect, openLoopback } from "@bulkhead/net";
-import { NftEngine } from "@bulkhead/nft";
+import { NetlinkMonitor, NftEngine } from "@bulkhead/nft";
 import { type Logger, systemClock } from "@bulkhead/runtime";
 import { WlbsDriver } from "./driver.ts";
 import { putBack } from "./kernel-lane.ts";
@@ -49,6 +49,7 @@ const driver = new WlbsDriver(
       onPutBack: () => logger().warn({}, putBack),
       onLeftOut: (message, problem) => logger().warn({ problem }, message),
     }),
+    links: new NetlinkMonitor(),
     rest: (forMs) => void Atomics.wait(sleepCell, 0, 0, forMs),
   },
   {

@@ -6,6 +6,7 @@ import type { NodePolicy } from "@bulkhead/core/plan";
 import {
   type BeatSeen,
   type Connection,
+  type Link,
   type WlbsPolicy,
   type WlbsStatus,
   wordPort,
@@ -17,7 +18,7 @@ import type { BundleSecrets } from "@bulkhead/protocol";
 import type { Half } from "@bulkhead/runtime";
 import { HandClock } from "@bulkhead/runtime/testing/hand-clock";
 import { WlbsDriver } from "../driver/driver.ts";
-import type { Link, WlbsPorts } from "../ports.ts";
+import type { WlbsPorts } from "../ports.ts";
 import { wlbsHalf } from "../wlbs-half.ts";
 import { FakeEngine } from "./fake-engine.ts";
 
@@ -126,12 +127,12 @@ export class TestCluster {
               openBeats: segment.open,
               openDirect: segment.openDirect,
               engine: kernel,
+              links: { read: async () => link, watch() {}, close() {} },
             },
             owner,
           ),
           { problem: null, isRunning: true },
         ),
-      readLink: async () => link,
       readConnections: async () => kernel.open,
       runCheck: async () => service.outcome,
       offerMetrics: async () => ({ port: null, close: async () => undefined }),

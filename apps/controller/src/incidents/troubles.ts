@@ -62,6 +62,8 @@ const findingExtents: Readonly<Record<string, Extent>> = {
   "probe-not-made": "all",
   "media-disconnected": "all",
   "no-interface": "all",
+  "no-dedicated-ip": "all",
+  "interface-is-port": "all",
   "beats-blocked": "all",
   "clock-skew": "all",
   deaf: "all",

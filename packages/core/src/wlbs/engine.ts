@@ -2,7 +2,7 @@
  * The data plane as the agent sees it. An engine (nftables today) carries a `DataPlane` out on this machine; nothing
  * in this interface says how.
  */
-import type { BeatWord, DataPlane, TrafficCounters } from "./types.ts";
+import type { BeatWord, ClusterHost, DataPlane, TrafficCounters } from "./types.ts";
 
 /**
  * Milliseconds until the lease must have run out; zero or less = no lease. A function, because it is asked at the
@@ -40,6 +40,31 @@ export interface BeatSeen {
   agoMs: number;
   /** What it said with that one, see `wordPort`. */
   word: BeatWord | null;
+}
+
+/** The cluster interface: the one that has the dedicated IP, or that had it last. */
+export interface Link {
+  /** It can receive: it has a carrier and the dedicated IP, and is not a port of another interface. */
+  up: boolean;
+  /** Null = the interface does not exist. */
+  mac: string | null;
+  /** Absent = the name in the policy. */
+  name?: string;
+  /** The kernel's index. It changes when an interface is recreated under the same name. */
+  index?: number;
+  /** No interface has the dedicated IP. */
+  lacksAddress?: boolean;
+  /** The bond or bridge of which it is a port, and which therefore takes its frames. */
+  master?: string;
+}
+
+/** Finds the cluster interface and reports changes to it. */
+export interface LinkMonitor {
+  /** Cheap unless something has changed. */
+  read(host: Pick<ClusterHost, "dedicatedIp" | "interface">): Promise<Link>;
+  /** `listener` is called when the interface or its addresses may have changed. */
+  watch(listener: () => void): void;
+  close(): void;
 }
 
 export interface DataPlaneEngine {

@@ -130,6 +130,8 @@ export const wlbsStatus = z.object({
   hostId,
   state: hostState,
   isDefaultHost: z.boolean(),
+  /** The interface that has the dedicated IP; absent = the one in the policy. */
+  interface: z.string().max(64).exactOptional(),
   /** Text cause when not converged, for example "waiting for host 3 to release its buckets". */
   cause: sentence.nullable(),
   /** `counter.coordinatorHostId`; null before the first convergence. */

@@ -60,6 +60,8 @@ export interface DataPlane {
   /** Null in direct mode. */
   clusterMac: string | null;
   interface: string;
+  /** See `Link.index`; absent = unknown. */
+  interfaceIndex?: number;
   dedicatedIp: string;
   hashSeed: number;
   rules: PlaneRule[];

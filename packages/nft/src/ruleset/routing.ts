@@ -32,7 +32,8 @@ export function renderRouting(ground: Ground): void {
     "pre",
     targets.map(({ addresses, index, isIpv6 }) => {
       const address = isIpv6 ? "ip6 daddr" : "ip daddr";
-      return `iifname "${plane.interface}" ${address} ${anyOf(addresses)} goto t${index}`;
+      // Not only the cluster interface: once that becomes a port, its frames arrive on the bond or bridge.
+      return `${address} ${anyOf(addresses)} iif != "lo" goto t${index}`;
     }),
     "{ type filter hook prerouting priority mangle; policy accept; }",
   );

@@ -29,6 +29,11 @@ interface Blow {
   held: Checked;
 }
 
+interface Followed {
+  held: Checked;
+  after: Takers;
+}
+
 interface PutBack {
   warning: string;
   backMs: number;
@@ -46,7 +51,13 @@ interface Kept {
 export interface MachineFacts {
   link: Blow;
   deleted: Blow;
-  renamed: Blow;
+  "address gone": Blow;
+  "port of a bridge": Blow;
+  renamed: Followed;
+  "renamed back": Followed;
+  bridged: Followed;
+  "moved while the agent was down": Followed;
+  "virtual IP removed": { backMs: number[] };
   "nft gone at start": Omit<Blow, "held" | "onHost2"> & { lastError: string };
   "nft refuses": Blow;
   "nft hangs": Blow;

@@ -224,16 +224,67 @@ await section("stopped process", async () => {
   return { of: held.length, takenMs, calmMs, ...(await endProbing(since)), held: await check("held") };
 });
 
-await section("renamed", () =>
+const ownIpv4 = "10.9.0.2/24";
+
+await section("address gone", () =>
   suffer({
-    strike: () => void here("ip link set eth0 down; ip link set eth0 name lan0; ip link set lan0 up"),
-    relieve: () =>
-      void here(
-        "ip link set lan0 down; ip link set lan0 name eth0; ip link set eth0 up; ip addr replace fd09::2/64 dev eth0 nodad",
-      ),
-    finding: "no-interface",
+    strike: () => void here(`ip addr del ${ownIpv4} dev eth0`),
+    relieve: () => void here(`ip addr add ${ownIpv4} dev eth0`),
+    finding: "no-dedicated-ip",
   }),
 );
+
+const addBridge = "ip link add br1 type bridge; ip link set eth0 master br1; ip link set br1 up";
+
+await section("port of a bridge", () =>
+  suffer({
+    strike: () => void here(addBridge),
+    relieve: () => void here("ip link del br1"),
+    finding: "interface-is-port",
+  }),
+);
+
+/** Where the virtual IPs are on host 2. */
+const vipInterfaces = (): string[] =>
+  here(`ip -o addr show to ${vip}; ip -o addr show to ${vip6}`)
+    .trim()
+    .split("\n")
+    .map((line) => line.split(/\s+/)[1] ?? "");
+
+/** The dedicated IP moves to the interface `name`. */
+async function follow(name: string, move: () => unknown): Promise<unknown> {
+  const held = await hold("held", 80, 60);
+  await move();
+  await until(`the virtual IPs to be on ${name}`, () => vipInterfaces().join() === `${name},${name}`);
+  await until("the host to report it", () => (statusOf(second)?.interface ?? "eth0") === name);
+  return { of: held.length, calmMs: await calm(), held: await check("held"), after: await takers() };
+}
+
+const rename = (from: string, to: string): string =>
+  `ip link set ${from} down; ip link set ${from} name ${to}; ip link set ${to} up; ip addr replace fd09::2/64 dev ${to} nodad`;
+const moveAddresses = (from: string, to: string): string =>
+  `ip addr add ${ownIpv4} dev ${to}; ip addr add fd09::2/64 dev ${to} nodad; ip addr del ${ownIpv4} dev ${from}; ip addr del fd09::2/64 dev ${from}`;
+
+await section("renamed", () => follow("lan0", () => here(rename("eth0", "lan0"))));
+await section("renamed back", () => follow("eth0", () => here(rename("lan0", "eth0"))));
+await section("bridged", () => follow("br1", () => here(`${addBridge}; ${moveAddresses("eth0", "br1")}`)));
+await section("moved while the agent was down", () =>
+  follow("eth0", async () => {
+    await killAgent(second);
+    here(`ip link set eth0 nomaster; ${moveAddresses("br1", "eth0")}`);
+    await startAgent(second);
+  }),
+);
+
+await section("virtual IP removed", async () => {
+  const backMs: number[] = [];
+  for (const address of [`${vip}/32`, `${vip6}/128`, `${vip}/32`]) {
+    here(`ip addr del ${address} dev eth0`);
+    backMs.push(await timed("the virtual IP to be back", () => vipInterfaces().join() === "eth0,eth0"));
+  }
+  return { backMs };
+});
+
 // The last one, since it is complained of for a minute.
 await section("memory", async () => {
   const held = await hold("held", 80, 60);

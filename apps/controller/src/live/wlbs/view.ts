@@ -54,7 +54,7 @@ function hostView({ host, live, last, fresh }: SeenHost): WlbsHostSnapshot {
     node,
     hostId,
     dedicatedIp,
-    interface: host.interface,
+    interface: last?.interface ?? host.interface,
     online: live?.online ?? false,
     status: last && withoutShared(last),
     statusAt: last ? (live?.statusAt ?? null) : null,

@@ -17,12 +17,14 @@ export function noteHealth(draft: Draft, event: WlbsEvent & { kind: "health" }):
 }
 
 export function noteLink(draft: Draft, event: WlbsEvent & { kind: "link" }): void {
-  const { now } = draft;
-  const { seen } = draft.s;
-  const { up, mac } = event;
-  const same = seen.link?.up === up && seen.link.mac === mac;
-  seen.link = { up, mac, since: same && seen.link ? seen.link.since : now };
+  const { seen, kernel } = draft.s;
+  const { kind: _kind, now, ...link } = event;
+  const before = seen.link;
+  const same = before?.up === link.up && before.mac === link.mac;
+  seen.link = { ...link, since: before?.up === link.up ? before.since : now };
   if (!same) draft.urgent = true;
+  // The missing interface may be why the kernel refused the plane, so don't wait for the backoff.
+  if (link.up && kernel.fault) kernel.fault = { ...kernel.fault, retryAt: now };
 }
 
 export function noteSeen(draft: Draft, event: WlbsEvent & { kind: "seen" }): void {

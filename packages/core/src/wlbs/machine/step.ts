@@ -24,6 +24,7 @@ import { countConnections } from "../plane/drain.ts";
 import { renewLease } from "../plane/lease.ts";
 import { installed, refresh } from "../plane/plane.ts";
 import { gatherElsewhere, rememberClients } from "../plane/sticky.ts";
+import { whyNoLink } from "../query/cause.ts";
 import { lookForFindings } from "../query/findings.ts";
 import { hostState } from "../query/status.ts";
 import type { Heard, WlbsEffect, WlbsEvent } from "../state/events.ts";
@@ -204,8 +205,7 @@ function mindLink(draft: Draft): void {
   const { s, now } = draft;
   if (s.standing.stage !== "member" || s.seen.link?.up !== false) return;
   const downMs = now - s.seen.link.since;
-  if (downMs >= timing(s).detectMs)
-    giveUp(draft, `${s.identity.me?.interface} has had no link for ${Math.round(downMs)} ms`);
+  if (downMs >= timing(s).detectMs) giveUp(draft, whyNoLink(s));
 }
 
 /** A kernel that refuses or does not answer costs the membership; after a while the host tries again. */

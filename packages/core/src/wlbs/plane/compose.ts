@@ -1,7 +1,7 @@
 /** The complete plane under the policy in force, composed from what this host knows. */
 
 import { planeRuleBase } from "../policy.ts";
-import { timing, type WlbsState } from "../state/state.ts";
+import { interfaceName, timing, type WlbsState } from "../state/state.ts";
 import type { OwnerTable } from "../table/distribution.ts";
 import type { Marks } from "../table/marks.ts";
 import {
@@ -93,7 +93,8 @@ export function extrasOf(s: WlbsState): string {
   // Those of a lost host are kept until it is forgotten: a takeover is no time for another install.
   const drains = isFront(s) ? [...s.notices.drains].map(([key, { whole }]) => [key, whole?.version]) : [];
   const peers = isFront(s) ? peersOf(s) : [];
-  return JSON.stringify([answersEcho(s), peers, keeping, s.notices.elsewhere.version, drains]);
+  const place = [interfaceName(s), s.seen.link?.index];
+  return JSON.stringify([place, answersEcho(s), peers, keeping, s.notices.elsewhere.version, drains]);
 }
 
 export function planeOf(
@@ -113,7 +114,8 @@ export function planeOf(
     mode: active.mode,
     vips: active.vips,
     clusterMac: active.clusterMac,
-    interface: me.interface,
+    interface: interfaceName(s),
+    ...(s.seen.link?.index !== undefined && { interfaceIndex: s.seen.link.index }),
     dedicatedIp: me.dedicatedIp,
     hashSeed: active.hashSeed,
     rules: active.rules.map((rule, slot) => ({

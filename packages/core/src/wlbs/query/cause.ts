@@ -11,7 +11,7 @@ import { missing } from "../membership/phases.ts";
 import { allLingering } from "../plane/sticky.ts";
 import type { MemberId } from "../state/messages.ts";
 import { hasConverged } from "../state/standing.ts";
-import { includes, memberKey, nodeOf, self, timing, type WlbsState } from "../state/state.ts";
+import { includes, interfaceName, memberKey, nodeOf, self, timing, type WlbsState } from "../state/state.ts";
 
 function names(s: WlbsState, members: readonly MemberId[]): string {
   return members.map((member) => nodeOf(s, member.hostId)).join(", ");
@@ -46,8 +46,17 @@ function whyNoMajority(missing: readonly string[]): string {
   return `this part of the cluster has no majority; ${whose} cannot be heard`;
 }
 
+/** Why the cluster interface cannot receive. */
+export function whyNoLink(s: WlbsState): string {
+  const { link } = s.seen;
+  const address = s.identity.me?.dedicatedIp;
+  if (link?.lacksAddress) return `no interface has the dedicated IP ${address}`;
+  if (link?.master) return `the dedicated IP ${address} is on ${interfaceName(s)}, a port of ${link.master}`;
+  return `${interfaceName(s)} has no link (media disconnected)`;
+}
+
 function whyJoining(s: WlbsState, now: number): string {
-  if (s.seen.link && !s.seen.link.up) return `${s.identity.me?.interface} has no link (media disconnected)`;
+  if (s.seen.link && !s.seen.link.up) return whyNoLink(s);
   if (s.votes.majorityMissing) return whyNoMajority(s.votes.majorityMissing);
   const duplicate = duplicateOf(s, now, self(s));
   if (duplicate)

@@ -18,11 +18,28 @@ export type { Diagnosis, Evidence, HeardHost } from "./diagnosis.ts";
 const noInterface: Examine = (e) => {
   const name = interfaceOf(e);
   if (e.link === null || (e.link.mac !== null && e.link.up)) return [];
+  const address = e.policy.hosts.find(({ hostId }) => hostId === e.hostId)?.dedicatedIp;
   if (e.link.mac === null) {
     return [
       error("no-interface", {
         text: `There is no interface ${name} on ${e.node}.`,
-        cure: `Bring ${name} back, or correct interface in the fleet file.`,
+        cure: `Bring ${name} back, or configure ${address} on another interface. The host rejoins automatically.`,
+      }),
+    ];
+  }
+  if (e.link.lacksAddress) {
+    return [
+      error("no-dedicated-ip", {
+        text: `${e.node} takes no clients: no interface has its dedicated IP ${address}.`,
+        cure: `Configure ${address} on the cluster's network. The host rejoins automatically.`,
+      }),
+    ];
+  }
+  if (e.link.master) {
+    return [
+      error("interface-is-port", {
+        text: `${e.node} takes no clients: its dedicated IP ${address} is on ${name}, which is a port of ${e.link.master}.`,
+        cure: `Remove ${address} from ${name} and configure it on ${e.link.master}. The host rejoins automatically.`,
       }),
     ];
   }
@@ -126,7 +143,7 @@ const deaf: Examine = (e) => {
   return [
     error("deaf", {
       text: `${e.node} hears no other host of ${e.policy.cluster}, although their heartbeats reach its network card. It takes no new clients as long as another host can.`,
-      cure: `${openFirewall(e.node, e.policy)} If it is open, check that ${interfaceOf(e)} still has its dedicated IP.`,
+      cure: openFirewall(e.node, e.policy),
       evidence: [`heartbeats of ${names} reach ${interfaceOf(e)}, but not the agent`],
     }),
   ];

@@ -1,4 +1,5 @@
 /** What diagnoses are made from, and what they look like. */
+import type { Link } from "../engine.ts";
 import type { BlockedHost } from "../state/events.ts";
 import type { EpochClash } from "../state/journal.ts";
 import type { Finding, WlbsPolicy } from "../types.ts";
@@ -39,7 +40,7 @@ export interface Evidence {
   heard: HeardHost[];
   /** Beats dropped unread, by reason, with where the latest came from; only those of the last minute. */
   rejected: Rejected[];
-  link: { up: boolean; mac: string | null } | null;
+  link: Link | null;
   kernelFault: string | null;
   /** `host`: the host of this cluster whose MAC it is; null = another machine. */
   claims: { vip: string; mac: string; host: string | null }[];
@@ -82,6 +83,8 @@ export function nodeOf({ policy }: Evidence, hostId: number): string {
   return policy.hosts.find((host) => host.hostId === hostId)?.node ?? `host ${hostId}`;
 }
 
-export function interfaceOf({ policy, hostId }: Evidence): string {
-  return policy.hosts.find((host) => host.hostId === hostId)?.interface ?? "the cluster interface";
+export function interfaceOf({ policy, hostId, link }: Evidence): string {
+  return (
+    link?.name ?? policy.hosts.find((host) => host.hostId === hostId)?.interface ?? "the cluster interface"
+  );
 }

@@ -10,7 +10,7 @@ import { lingering, stickyHeld } from "../plane/sticky.ts";
 import type { Beat } from "../state/messages.ts";
 import type { Peer } from "../state/other-hosts.ts";
 import { hasConverged } from "../state/standing.ts";
-import { includes, policyFor, type WlbsState } from "../state/state.ts";
+import { includes, interfaceName, policyFor, type WlbsState } from "../state/state.ts";
 import { distinctTables, type OwnerTable } from "../table/distribution.ts";
 import { formatTable } from "../table/text.ts";
 import type { DrainView, HostState, MemberView, PortRule, RuleView, WlbsStatus } from "../types.ts";
@@ -138,6 +138,7 @@ export function statusOf(s: WlbsState, now: number): MachineStatus {
     hostId: s.identity.me?.hostId ?? 0,
     state: hostState(s),
     isDefaultHost: s.kernel.isDefaultHost,
+    ...(interfaceName(s) !== (s.identity.me?.interface ?? "") && { interface: interfaceName(s) }),
     cause: cause(s, now),
     epoch: standing.view ? epochText(standing.view.epoch) : null,
     convergenceCount: journal.convergenceCount,

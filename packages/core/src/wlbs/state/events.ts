@@ -9,6 +9,7 @@
  * - Kernel lease: at the moment the command is given to the kernel its time-out is `leaseUntil - now`, or none at all
  *   (lease absent) when that is not positive. Never longer: peers take over when it must have run out.
  */
+import type { Link } from "../engine.ts";
 import type { HostVerb, RuleVerb } from "../orders.ts";
 import type { BeatWord, DataPlane, RuleHealth, WlbsPolicy } from "../types.ts";
 import type { WlbsMessage } from "./messages.ts";
@@ -92,8 +93,7 @@ export type WlbsEvent =
     }
   /** Extended affinity: the clients that the kernel remembers, per rule; told every second, and on `readSticky`. */
   | { kind: "sticky"; now: number; rules: { name: string; clients: string[] }[] }
-  /** The cluster interface: has it a link, and its own MAC (null = there is no such interface). */
-  | { kind: "link"; now: number; up: boolean; mac: string | null }
+  | ({ kind: "link"; now: number } & Link)
   /** What the engine saw on the wire; see `Observation`. */
   | { kind: "seen"; now: number; probesHeardFrom: string[] | null; claims: { vip: string; mac: string }[] }
   /** Beats dropped before they came here, since the agent started; `last` = where the latest of each reason came from. */

@@ -1,11 +1,12 @@
 /** What the agent has seen and told: probes, the cluster interface, other machines on the wire, beats that do not arrive. */
+import type { Link } from "../engine.ts";
 import type { RejectedBeats, RuleHealth } from "../types.ts";
 import type { BlockedHost, UnheardHost } from "./events.ts";
 
 export interface Seen {
   /** Probes of this host, by rule. */
   health: Map<string, { health: RuleHealth; text: string | null; unasked: string | null }>;
-  link: { up: boolean; mac: string | null; since: number } | null;
+  link: (Link & { since: number }) | null;
   claims: { vip: string; mac: string }[];
   probesHeardFrom: string[] | null;
   /** Those who are heard only by copies that this host asks for. */

@@ -146,6 +146,11 @@ export function nodeOf(s: WlbsState, hostId: number): string {
   return s.policies.newest?.policy.hosts.find((host) => host.hostId === hostId)?.node ?? `host ${hostId}`;
 }
 
+/** Name of the cluster interface. It follows the dedicated IP, so it can differ from the policy. */
+export function interfaceName({ seen, identity }: WlbsState): string {
+  return seen.link?.name ?? identity.me?.interface ?? "";
+}
+
 export function log(draft: Draft, level: "info" | "warn" | "error", message: string): void {
   draft.effects.push({ kind: "log", level, message });
 }

@@ -1,0 +1,90 @@
+/** Follows the dedicated IP from one interface to another, and triggers a repair when a program changes the interface. */
+import type { ClusterHost, Link, LinkMonitor } from "@bulkhead/core/wlbs";
+import { type Clock, createSerialQueue, type Logger, startTaskLoop, type TaskLoop } from "@bulkhead/runtime";
+
+/** Fallback in case a netlink event is missed. */
+const pollMs = 1_000;
+/** Limits the cost of a burst of events, and of a program that keeps removing the virtual IPs. */
+const eventGapMs = 50;
+
+export interface LinkLaneOptions {
+  links: LinkMonitor;
+  clock: Clock;
+  log: Logger;
+  onLink(link: Link): void;
+  /** Restores the virtual IPs and the cluster MAC. */
+  repair(): Promise<void>;
+}
+
+export class LinkLane {
+  readonly #options: LinkLaneOptions;
+  readonly #reads = createSerialQueue();
+  #host: ClusterHost | null = null;
+  #link: Link | null = null;
+  #loop: TaskLoop | null = null;
+  #hasEvent = false;
+  #repairedAt = Number.NEGATIVE_INFINITY;
+
+  constructor(options: LinkLaneOptions) {
+    this.#options = options;
+    options.links.watch(() => this.#onEvent());
+  }
+
+  /** Reports the link before it resolves. Rejects if no interface has the dedicated IP; the lane then keeps the former one. */
+  async follow(host: ClusterHost): Promise<void> {
+    const { links, clock, log } = this.#options;
+    await this.#reads.run(async () => {
+      const link = await links.read(host);
+      if (link.lacksAddress && host.dedicatedIp !== this.#host?.dedicatedIp)
+        throw new Error(
+          `No interface has the dedicated IP ${host.dedicatedIp}. Configure it on this host, or correct the fleet file.`,
+        );
+      this.#host = host;
+      this.#take(link);
+    });
+    this.#loop ??= startTaskLoop({
+      name: "wlbs-link",
+      clock,
+      log,
+      periodMs: pollMs,
+      run: () => this.#check(),
+    });
+  }
+
+  async close(): Promise<void> {
+    await this.#loop?.stop();
+    this.#options.links.close();
+  }
+
+  #onEvent(): void {
+    if (this.#hasEvent) return;
+    this.#hasEvent = true;
+    const { clock } = this.#options;
+    clock.after(Math.max(0, this.#repairedAt + eventGapMs - clock.monotonicMs()), () => this.#loop?.nudge());
+  }
+
+  async #check(): Promise<void> {
+    const { links, clock } = this.#options;
+    const hadEvent = this.#hasEvent;
+    this.#hasEvent = false;
+    if (hadEvent) this.#repairedAt = clock.monotonicMs();
+    await this.#reads.run(async () => {
+      if (this.#host) this.#take(await links.read(this.#host));
+    });
+    // Not awaited: a hanging nft must not hide the next change of the link.
+    if (hadEvent && this.#link?.up) void this.#options.repair();
+  }
+
+  #take(link: Link): void {
+    const before = this.#link;
+    if (JSON.stringify(link) === JSON.stringify(before)) return;
+    this.#link = { ...link };
+    const former = before?.name ?? this.#host?.interface;
+    if (link.name !== undefined && link.name !== former)
+      this.#options.log.info(
+        { from: former, to: link.name },
+        "following the dedicated IP to another interface",
+      );
+    this.#options.onLink(link);
+  }
+}
