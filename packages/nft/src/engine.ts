@@ -26,13 +26,11 @@ import { type Ruleset, tableName } from "./ruleset/table.ts";
 import { readConnections } from "./sockets.ts";
 import { Tables } from "./tables.ts";
 import { type OpenCardLoop, TcSieve } from "./tc-sieve/sieve.ts";
+import { scaleToolLimit, toolLimitMs } from "./tool.ts";
 import { Asker } from "./vip-asker.ts";
 
 /** An announcement may be lost, and a new front host is without traffic until one has arrived. */
 const announceAgainMs = [200, 1_000];
-
-/** Installing everything anew takes tens of milliseconds on an idle machine. */
-const installLimitMs = 5_000;
 
 /** What a plane changes on interfaces. */
 interface PresenceChange {
@@ -75,7 +73,7 @@ export class NftEngine implements DataPlaneEngine {
   #queue: Promise<unknown> = Promise.resolve();
 
   constructor({
-    shell = new InteractiveNft(installLimitMs),
+    shell = new InteractiveNft(toolLimitMs),
     openLoopback = null,
     openCardLoop = null,
     onPutBack,
@@ -88,7 +86,7 @@ export class NftEngine implements DataPlaneEngine {
     this.#packets = new PacketRenewals(openLoopback);
     this.#lease = new Lease(this.#shell, this.#packets);
     this.#sieve = new TcSieve(openCardLoop, onLeftOut);
-    this.#observer = new Observer(new InteractiveNft(installLimitMs), this.#asker, this.#sieve);
+    this.#observer = new Observer(new InteractiveNft(toolLimitMs), this.#asker, this.#sieve);
   }
 
   set(plane: DataPlane | null, leaseLeft: LeaseLeft): Promise<boolean> {
@@ -134,6 +132,7 @@ export class NftEngine implements DataPlaneEngine {
         `Data plane ${plane.generation} is older than ${before.generation}, which is installed.`,
       );
     }
+    scaleToolLimit(plane.longestLeaseMs);
     const isRepair = before?.generation === plane.generation;
     if (isRepair && (await this.#isIntact(plane))) {
       await this.renew(leaseLeft);

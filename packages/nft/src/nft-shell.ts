@@ -37,7 +37,7 @@ interface Waiting {
 }
 
 export class InteractiveNft implements NftShell {
-  readonly #limitMs: number;
+  readonly #limitMs: () => number;
   readonly #linesOfOneLife: number;
   #child: ChildProcessWithoutNullStreams | null = null;
   #lineCount = 0;
@@ -47,8 +47,8 @@ export class InteractiveNft implements NftShell {
   #processes: NftProcesses | null = null;
 
   /** `limitMs`: for an answer. `lines`: after which a process is replaced. */
-  constructor(limitMs = 1_000, lines = linesOfOneLife) {
-    this.#limitMs = limitMs;
+  constructor(limitMs: number | (() => number) = 1_000, lines = linesOfOneLife) {
+    this.#limitMs = typeof limitMs === "number" ? () => limitMs : limitMs;
     this.#linesOfOneLife = lines;
   }
 
@@ -64,7 +64,7 @@ export class InteractiveNft implements NftShell {
     const child = this.#child ?? this.#start();
     this.#lineCount += lines.length + 1;
     return new Promise((resolve, reject) => {
-      const limit = setTimeout(() => this.#end(child, "nft does not answer"), this.#limitMs);
+      const limit = setTimeout(() => this.#end(child, "nft does not answer"), this.#limitMs());
       this.#waiting.push({ lines, resolve, reject, limit });
       child.stdin.write(`${lines.join("\n")}\n${endRequest}\n`);
     });
@@ -105,7 +105,7 @@ export class InteractiveNft implements NftShell {
     child.kill("SIGKILL");
     const waiting = this.#waiting;
     this.#waiting = [];
-    if (noEditor.test(this.#text)) this.#processes = new NftProcesses(this.#limitMs);
+    if (noEditor.test(this.#text)) this.#processes = new NftProcesses(this.#limitMs());
     for (const { lines, resolve, reject, limit } of waiting) {
       clearTimeout(limit);
       if (this.#processes) resolve(this.#processes.request(lines));

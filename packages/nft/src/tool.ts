@@ -1,5 +1,5 @@
 /**
- * Starts `nft`, `ip`, `bridge`, `tc` and `ss`: the only place of the project that does. Every call has a time limit, and a tool that
+ * Starts `nft`, `ip`, `bridge`, `tc`, `ss` and `conntrack`: the only place of the project that does. Every call has a time limit, and a tool that
  * hangs is killed, so that a caller never waits for ever.
  */
 import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
@@ -20,11 +20,23 @@ const environment = {
   TC_BPF_MNT: process.env.TC_BPF_MNT,
 };
 
+/** Installing everything takes tens of milliseconds on an idle machine. */
+const shortestLimitMs = 5_000;
+let currentLimitMs = shortestLimitMs;
+
+/** The time limit of one call, in this thread. */
+export const toolLimitMs = (): number => currentLimitMs;
+
+/** Slow machines get slow heartbeat timers, and their tools need more time too. */
+export function scaleToolLimit(leaseMs: number): void {
+  currentLimitMs = Math.max(shortestLimitMs, 4 * leaseMs);
+}
+
 /** Rejects only when the tool cannot be started; a refusal is a status other than 0. */
 export function runTool(
-  command: "nft" | "ip" | "bridge" | "tc" | "ss",
+  command: "nft" | "ip" | "bridge" | "tc" | "ss" | "conntrack",
   args: readonly string[],
-  { limitMs = 5_000 }: { limitMs?: number } = {},
+  { limitMs = currentLimitMs }: { limitMs?: number } = {},
 ): Promise<ToolResult> {
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, { env: environment, stdio: ["ignore", "pipe", "pipe"] });

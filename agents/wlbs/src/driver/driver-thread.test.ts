@@ -8,7 +8,7 @@ import { afterEach, expect, test } from "vitest";
 import { DriverThread } from "./driver-thread.ts";
 import type { Orders } from "./driver-types.ts";
 
-const program = new URL("../testing/thread-stub.ts", import.meta.url);
+const stub = new URL("../testing/thread-stub.ts", import.meta.url);
 const orders: Orders = { policy: samplePolicy(1), keys: [{ id: 1, key: "c2VjcmV0" }], resume: null };
 const wanted: Wanted = { run: "started", rules: { http: "disabled" } };
 
@@ -26,7 +26,7 @@ afterEach(async () => {
   for (const { driver } of benches.splice(0)) await driver.leave().catch(() => undefined);
 });
 
-function bench(clock: Clock): Bench {
+function bench(clock: Clock, program = stub): Bench {
   let lives = 0;
   let replacements = 0;
   const [applied, errors, tids]: [Bench["applied"], string[], number[]] = [[], [], []];
@@ -92,6 +92,35 @@ test("a thread that stands still for five seconds is ended and replaced", async 
   await hung;
   expect(errors).toEqual(["it did not answer for 5 s"]);
   await until(() => replaced() === 1);
+});
+
+const slowOrders: Orders = {
+  ...orders,
+  policy: samplePolicy(1, { heartbeat: { ...orders.policy.heartbeat, periodMs: 1_000, tolerance: 5 } }),
+};
+
+test("with slow heartbeats a thread may be silent for longer", async () => {
+  const clock = new HandClock();
+  const { driver, errors } = bench(clock);
+  await driver.apply(slowOrders);
+  const hung = expect(driver.command("suspend", null)).rejects.toThrow("did not answer for 20 s");
+  await clock.pass(19_000);
+  expect(errors).toEqual([]);
+  await clock.pass(3_000);
+  await hung;
+});
+
+test.each([
+  { given: orders, limitS: 60 },
+  { given: slowOrders, limitS: 240 },
+])("a thread that is still loading has $limitS s", async ({ given, limitS }) => {
+  const clock = new HandClock();
+  const { driver, errors } = bench(clock, new URL("data:text/javascript,setInterval(() => {}, 1000)"));
+  const applied = expect(driver.apply(given)).rejects.toThrow(`did not start within ${limitS} s`);
+  await clock.pass((limitS - 1) * 1_000);
+  expect(errors).toEqual([]);
+  await clock.pass(1_050);
+  await applied;
 });
 
 test("a whole process that stood still is no fault of the thread", async () => {

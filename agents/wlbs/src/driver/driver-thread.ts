@@ -5,14 +5,23 @@
  */
 import { Worker } from "node:worker_threads";
 import { errorText } from "@bulkhead/core/fleet";
-import type { DataPlane, HostVerb, RuleTarget, RuleVerb, Wanted } from "@bulkhead/core/wlbs";
+import {
+  type DataPlane,
+  type HostVerb,
+  type RuleTarget,
+  type RuleVerb,
+  timingOf,
+  type Wanted,
+} from "@bulkhead/core/wlbs";
 import { type Clock, type Logger, startTaskLoop, type TaskLoop } from "@bulkhead/runtime";
 import type { Answer, Counted, Driver, DriverOwner, Finding, Orders, Sample } from "./driver-types.ts";
 import type { CallName, FromThread, ToThread } from "./thread-messages.ts";
 
-/** Asked once a second; this many unanswered questions in a row, and the thread stands still. */
-const silenceMax = 5;
 const askMs = 1_000;
+/** A thread may be silent for as long as the cluster waits for a stuck host. This applies until there is a policy. */
+const defaultSilenceMs = 5_000;
+/** Loading the program takes much longer than a ping, and nothing is gained by starting over on a slow machine. */
+const startFactor = 12;
 /** Between the end of a thread and the next one: doubles while they keep dying, starts anew after a good minute. */
 const restartMs = { min: 100, max: 5_000, good: 60_000 } as const;
 const applyAgainMs = 1_000;
@@ -52,6 +61,8 @@ export class DriverThread implements Driver {
   #orders: Orders | null = null;
   #callCount = 0;
   #unanswered = 0;
+  #silenceMs = defaultSilenceMs;
+  #isReady = false;
   #startedAt = 0;
   #waitMs: number = restartMs.min;
   #problem: string | null = null;
@@ -77,6 +88,7 @@ export class DriverThread implements Driver {
   }
 
   async apply(orders: Orders): Promise<void> {
+    this.#silenceMs = timingOf([orders.policy]).stuckMs;
     await this.#call("apply", orders);
     this.#orders = orders;
   }
@@ -137,6 +149,7 @@ export class DriverThread implements Driver {
   #start(): void {
     const { program, node, nextIncarnation, clock } = this.#options;
     this.#unanswered = 0;
+    this.#isReady = false;
     this.#startedAt = clock.monotonicMs();
     const worker = new Worker(program, {
       workerData: { node, incarnation: nextIncarnation() },
@@ -158,6 +171,8 @@ export class DriverThread implements Driver {
     else if (message.kind === "log") this.#options.log[message.level](message.fields, message.message);
     else if (message.kind === "pong") this.#unanswered = 0;
     else if (message.kind === "ready") {
+      this.#isReady = true;
+      this.#unanswered = 0;
       if (message.tid !== null) this.#options.onThread(message.tid);
     } else this.#settle(message);
   }
@@ -173,8 +188,10 @@ export class DriverThread implements Driver {
   #look(): void {
     if (this.#clockIsGood()) this.#problem = null;
     if (!this.#worker) return;
-    if (this.#unanswered >= silenceMax) {
-      this.#ended(this.#worker, `it did not answer for ${(silenceMax * askMs) / 1_000} s`);
+    const limitMs = this.#silenceMs * (this.#isReady ? 1 : startFactor);
+    if (this.#unanswered * askMs >= limitMs) {
+      const what = this.#isReady ? "answer for" : "start within";
+      this.#ended(this.#worker, `it did not ${what} ${Math.round(limitMs / 1_000)} s`);
       return;
     }
     this.#unanswered += 1;

@@ -9,8 +9,8 @@ import { createSerialQueue, type Logger } from "@bulkhead/runtime";
 
 /** TCP repeats a connection attempt after one second: a shorter gap costs a client that time, and no more. */
 const repetitionMs = 1_000;
-/** The kernel does anything that is asked of it in tens of milliseconds; nft gives up after some seconds by itself. */
-const hangMs = 2_000;
+/** The kernel does anything that is asked of it in tens of milliseconds; nft gives up after some seconds by itself. Slow heartbeats allow more. */
+const shortestHangMs = 2_000;
 /** What nft says where tables, chains and sets are not there, or are others than ours. */
 const isChanged = /No such file or directory|File exists|Invalid argument|mismatch|resource busy/i;
 
@@ -108,9 +108,12 @@ export class KernelLane {
   /** Whoever cannot renew serves nobody new: the machine must know it, so that others take over. */
   #mindHang(): void {
     const since = this.#busySince;
+    const hangMs = Math.max(shortestHangMs, 2 * (this.#plane?.longestLeaseMs ?? 0));
     if (since === null || this.#options.now() - since < hangMs || this.isLeaseAlive) return;
     this.#busySince = null;
-    this.#fail(`The packet filter has not answered for ${hangMs / 1_000} s. Look whether nft hangs.`);
+    this.#fail(
+      `The packet filter has not answered for ${Math.round(hangMs / 1_000)} s. Look whether nft hangs.`,
+    );
   }
 
   /** The plane in place is of no use any more. */

@@ -66,6 +66,7 @@ export type {
 } from "./state/messages.ts";
 export { PAGE_CLIENTS } from "./state/messages.ts";
 export { memberKey, type WlbsState } from "./state/state.ts";
+export { timingOf } from "./state/timing.ts";
 export { assignBuckets, bucketsOf } from "./table/assign.ts";
 export { quotas } from "./table/quotas.ts";
 export { parseTable } from "./table/text.ts";
