@@ -17,6 +17,8 @@ const endStates: ReadonlySet<string> = new Set(["stopped", "suspended"]);
 const answer = z.object({
   state: z.string(),
   drain: z.object({ openConnections: z.number() }).nullable(),
+  isCountUnknown: z.boolean().default(false),
+  lastError: z.string().nullable().default(null),
   rules: z.array(z.object({ keptClients: z.number().optional() })),
 });
 
@@ -31,6 +33,8 @@ export function readLimit(text: string): number {
 interface Look {
   state: string;
   left: number;
+  /** Why the host cannot count its connections; null = it can. */
+  uncounted: string | null;
   problem: string | null;
 }
 
@@ -39,15 +43,24 @@ export async function awaitDrained(
   socket: string,
   { limitS, json = false }: { limitS: number | null; json?: boolean | undefined },
 ): Promise<number> {
+  return tellEnd(await watchDrain(socket, { limitS, json }), json);
+}
+
+/** Prints the progress unless `json`, and returns the last state. */
+export async function watchDrain(
+  socket: string,
+  { limitS, json = false }: { limitS: number | null; json?: boolean },
+): Promise<Look> {
   const end = limitS === null ? Number.POSITIVE_INFINITY : Date.now() + limitS * 1_000;
   const settledAt = Date.now() + settleMs;
-  let told = -1;
+  let told = "";
   for (;;) {
     const seen = await look(socket);
     const isDone = endStates.has(seen.state) || (seen.state !== "draining" && Date.now() > settledAt);
-    if (isDone || Date.now() >= end) return tellEnd(seen, json);
-    if (!json && seen.problem === null && seen.left !== told) process.stdout.write(`${seen.left} open\n`);
-    told = seen.left;
+    if (isDone || Date.now() >= end) return seen;
+    const progress = seen.uncounted ?? `${seen.left} open`;
+    if (!json && seen.problem === null && progress !== told) process.stdout.write(`${progress}\n`);
+    told = progress;
     await pause(everyMs);
   }
 }
@@ -56,26 +69,30 @@ async function look(socket: string): Promise<Look> {
   try {
     const request = { verb: "command", command: "wlbs.query", args: {} };
     const result = (await askLocalServer(socket, request, { timeoutMs: answerMs })) as CommandResult;
-    const { state, drain, rules } = answer.parse(result.data);
+    const { state, drain, rules, isCountUnknown, lastError } = answer.parse(result.data);
     const clients = rules.reduce((sum, { keptClients = 0 }) => sum + keptClients, 0);
-    return { state, left: (drain?.openConnections ?? 0) + clients, problem: null };
+    const uncounted = isCountUnknown ? (lastError ?? "Open connections cannot be counted.") : null;
+    return { state, left: (drain?.openConnections ?? 0) + clients, uncounted, problem: null };
   } catch (error) {
-    return { state: "unknown", left: 0, problem: errorText(error) };
+    return { state: "unknown", left: 0, uncounted: null, problem: errorText(error) };
   }
 }
 
-function tellEnd({ state, left, problem }: Look, json: boolean): number {
+function tellEnd(seen: Look, json: boolean): number {
+  const { state, left, uncounted } = seen;
+  const unknown = uncounted === null ? {} : { isCountUnknown: true };
   const isDrained = endStates.has(state);
-  if (json) process.stdout.write(`${JSON.stringify({ isDrained, state, left }, null, 2)}\n`);
-  else (isDrained ? process.stdout : process.stderr).write(`${endText({ state, left, problem })}\n`);
+  if (json) process.stdout.write(`${JSON.stringify({ isDrained, state, left, ...unknown }, null, 2)}\n`);
+  else (isDrained ? process.stdout : process.stderr).write(`${endText(seen)}\n`);
   if (isDrained) return exitCodes.done;
   return state === "draining" ? exitCodes.notInTime : exitCodes.failed;
 }
 
-function endText({ state, left, problem }: Look): string {
+function endText({ state, left, uncounted, problem }: Look): string {
   if (problem !== null) return `The agent does not answer, so it is not known what is open: ${problem}`;
   if (endStates.has(state)) return "Drained: nothing is open any more.";
+  const open = uncounted === null ? `${left} open` : "the open connections cannot be counted";
   return state === "draining"
-    ? `Not drained in time: ${left} open. The drain continues; run the command again to wait for it.`
+    ? `Not drained in time: ${open}. The drain continues; run the command again to wait for it.`
     : `The drain was ended before it was done: the host is ${state}.`;
 }

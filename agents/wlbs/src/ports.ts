@@ -25,8 +25,8 @@ export interface ProbePlace {
 
 export interface WlbsPorts {
   createDriver(needs: DriverNeeds, owner: DriverOwner): SupervisedDriver;
-  /** TCP connections to these addresses that end on this host. */
-  readConnections(vips: readonly string[]): Promise<Connection[]>;
+  /** TCP connections to these addresses that this host serves or forwards. Rejects if they cannot all be listed. */
+  readConnections(vips: readonly string[], hasDnat: boolean): Promise<Connection[]>;
   /** Never rejects. */
   runCheck(check: ProbeCheck, place: ProbePlace): Promise<CheckOutcome>;
   /** Never rejects. */

@@ -1,5 +1,5 @@
 /** The WLBS half's needs, met by this machine. */
-import { readConnections } from "@bulkhead/nft";
+import { ConnectionReader } from "@bulkhead/nft";
 import { runCommand } from "@bulkhead/runtime";
 import { DriverThread } from "./driver/driver-thread.ts";
 import { offerMetrics } from "./metrics/metrics-server.ts";
@@ -9,12 +9,13 @@ import { preferThread } from "./process-priority.ts";
 
 /** `program`: what runs in the driver's thread. */
 export function realPorts(program: URL): WlbsPorts {
+  const connections = new ConnectionReader();
   return {
     createDriver({ context: { node, clock, log }, ...needs }, owner) {
       const onThread = (tid: number): void => void preferThread(tid, { run: runCommand, log });
       return new DriverThread({ program, node, clock, log, onThread, ...needs }, owner);
     },
-    readConnections,
+    readConnections: (vips, hasDnat) => connections.read(vips, hasDnat),
     runCheck,
     offerMetrics,
   };

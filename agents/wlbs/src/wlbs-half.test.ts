@@ -282,3 +282,65 @@ function changed(bytes: Uint8Array, at: number): Uint8Array {
   copy[at] = (copy[at] ?? 0) ^ 1;
   return copy;
 }
+
+test("a drain does not finish, and reports no count, while connections cannot be counted", async () => {
+  using cluster = new TestCluster();
+  const [first] = await pair(cluster);
+  first.kernel.connections = () => Promise.reject(new Error("conntrack is missing"));
+  expect((await first.half.command("wlbs.drainstop", {})).message).not.toContain("0 are open");
+  await cluster.pass(10_000);
+  expect(first.status()).toMatchObject({
+    state: "draining",
+    isCountUnknown: true,
+    lastError: expect.stringContaining("conntrack is missing"),
+  });
+  first.kernel.connections = async () => [];
+  await cluster.pass(3_000);
+  expect(first.status()).toMatchObject({ state: "stopped", lastError: null });
+});
+
+describe("a shutdown", () => {
+  const shutdown = "wlbs.shutdown" as Parameters<TestHost["half"]["command"]>[0];
+
+  async function stateAfterBoot(cluster: TestCluster, host: TestHost): Promise<string> {
+    await cluster.during(host.half.stop({ keepDataPlane: true }), 3_000);
+    const booted = await cluster.started("web-1");
+    await cluster.pass(4_000);
+    return booted.status().state;
+  }
+
+  test("drains the host, which serves again after the boot", async () => {
+    using cluster = new TestCluster();
+    const [first, second] = await pair(cluster);
+    first.kernel.open = [connectionTo(80)];
+    expect(await first.half.command(shutdown, {})).toMatchObject({ code: "ok" });
+    await cluster.pass(4_000);
+    expect([first.status().state, second.kernel.owned.length]).toEqual(["draining", BUCKET_COUNT]);
+    first.kernel.open = [];
+    await cluster.pass(3_000);
+    expect(first.status().state).toBe("stopped");
+    expect(await stateAfterBoot(cluster, first)).toBe("converged");
+  });
+
+  test.each([
+    { when: "before it", verbs: ["wlbs.stop", shutdown] },
+    { when: "during it", verbs: [shutdown, "wlbs.stop"] },
+    { when: "with a drain during it", verbs: [shutdown, "wlbs.drainstop"] },
+  ] as const)("leaves a host stopped that the admin stopped $when", async ({ verbs }) => {
+    using cluster = new TestCluster();
+    const [first] = await pair(cluster);
+    for (const verb of verbs) await first.half.command(verb, {});
+    await cluster.pass(4_000);
+    expect(await stateAfterBoot(cluster, first)).toBe("stopped");
+  });
+
+  test("does not drain the last serving host", async () => {
+    using cluster = new TestCluster();
+    const [first, second] = await pair(cluster);
+    second.kernel.open = [connectionTo(80)];
+    await second.half.command("wlbs.drainstop", {});
+    await cluster.pass(2_000);
+    expect(await first.half.command(shutdown, {})).toMatchObject({ code: "refused" });
+    expect(first.status().state).toBe("converged");
+  });
+});

@@ -4,12 +4,18 @@
  */
 
 import { errorText } from "@bulkhead/core/fleet";
-import { sortConnections, type WlbsPolicy, type WlbsStatus } from "@bulkhead/core/wlbs";
+import {
+  hostVerbs,
+  type MemberView,
+  sortConnections,
+  type Wanted,
+  type WlbsPolicy,
+  type WlbsStatus,
+} from "@bulkhead/core/wlbs";
 import type { CommandResult, HeartbeatKey } from "@bulkhead/protocol";
 import { type HalfContext, startTaskLoop, type TaskLoop } from "@bulkhead/runtime";
 import { type Args, runCommand } from "./commands.ts";
-import type { DriverStatus, Finding, Sorting } from "./driver/driver-types.ts";
-import { sortingOf } from "./driver/sorting.ts";
+import type { DriverStatus, Finding, Sample } from "./driver/driver-types.ts";
 import { memberOf } from "./member.ts";
 import { Memory } from "./memory.ts";
 import type { SupervisedDriver, WlbsPorts } from "./ports.ts";
@@ -21,6 +27,8 @@ const samplePeriodMs = 1_000;
 /** Connections are counted anew after so many times as long as the last count took, but while something drains every time. */
 const countRestTimes = 1_000;
 const countRestMaxMs = 5_000;
+
+const overridesShutdownDrain: ReadonlySet<string> = new Set(hostVerbs.map((verb) => `wlbs.${verb}`));
 
 export class WlbsHost {
   readonly #context: HalfContext;
@@ -35,6 +43,9 @@ export class WlbsHost {
   #countAgainAt = 0;
   #loop: TaskLoop | null = null;
   #sampleProblem: string | null = null;
+  /** The current drain is for a shutdown, so it must not outlast the next boot. */
+  #isShutdownDrain = false;
+  #lastWanted: Wanted | null = null;
 
   constructor(context: HalfContext, ports: WlbsPorts) {
     const { clock, log } = context;
@@ -51,7 +62,7 @@ export class WlbsHost {
       },
       {
         onStatus: (status) => this.#take(status),
-        onRemember: (wanted) => this.#memory.remember(wanted),
+        onRemember: (wanted) => this.#remember(wanted),
         onLastCount: ({ traffic }) => {
           this.#traffic.take(traffic);
           // With the plane the connections go.
@@ -91,6 +102,7 @@ export class WlbsHost {
         this.#memory.problem ??
         this.#sampleProblem,
       openConnections: this.#openConnections,
+      ...(this.#sampleProblem !== null && { isCountUnknown: true }),
       // The machine counts only what it waits for; people see the latest count.
       drain: machine.drain && { ...machine.drain, openConnections: this.#openConnections },
       leaseAlive: leaseAlive && this.#driver.isRunning,
@@ -107,12 +119,42 @@ export class WlbsHost {
     };
     const ground = { driver: this.#driver, status, policy: () => this.#policy };
     try {
+      if (verb === "wlbs.shutdown") return await this.#drainForShutdown(status());
+      if (overridesShutdownDrain.has(verb)) this.#adoptShutdownDrain();
       // At rest the count may be seconds old, and who reads "0 are open" reboots.
       if (verb === "wlbs.drainstop" || verb === "wlbs.drain") await this.#countNow();
       return await runCommand(ground, verb, args);
     } catch (error) {
       return { code: "failed", message: errorText(error) };
     }
+  }
+
+  /** `ok`: the host is draining, and the shutdown should wait for it. */
+  async #drainForShutdown({ state, hostId, members }: WlbsStatus): Promise<CommandResult> {
+    if (state === "stopped" || state === "suspended")
+      return { code: "stopped", message: `This host is ${state}; there is nothing to drain.` };
+    if (state === "draining") return { code: "ok", message: "This host is already draining." };
+    const canTakeOver = (member: MemberView): boolean =>
+      member.hostId !== hostId &&
+      (member.state === "converged" || (member.isMember && member.state === "converging"));
+    // Refusing new clients while it waits would only make the outage longer.
+    if (!members.some(canTakeOver))
+      return { code: "refused", message: "Not draining: no other host can take the clients." };
+    await this.#countNow();
+    this.#isShutdownDrain = true;
+    return this.#driver.command("drainstop", null);
+  }
+
+  /** The admin's command during a shutdown holds after the boot, like any other. */
+  #adoptShutdownDrain(): void {
+    if (!this.#isShutdownDrain) return;
+    this.#isShutdownDrain = false;
+    if (this.#lastWanted) this.#memory.remember(this.#lastWanted);
+  }
+
+  #remember(wanted: Wanted): void {
+    this.#lastWanted = wanted;
+    this.#memory.remember(this.#isShutdownDrain ? { ...wanted, run: "started" } : wanted);
   }
 
   /** The agent ends, the connections stay. */
@@ -146,10 +188,8 @@ export class WlbsHost {
     this.#memory.retry();
     try {
       await this.#readKernel();
-      this.#sampleProblem = null;
     } catch (error) {
-      this.#sampleProblem = `Counters and connections cannot be read: ${errorText(error)}`;
-      this.#context.log.warn({ problem: errorText(error) }, "counters and connections cannot be read");
+      this.#noteCountFailure(error);
     }
     this.#context.onStatus();
   }
@@ -158,13 +198,14 @@ export class WlbsHost {
     const sample = await this.#driver.sample();
     if (!sample) {
       this.#openConnections = 0;
+      this.#sampleProblem = null;
       return;
     }
     this.#traffic.take(sample.traffic);
     const { clock } = this.#context;
     const began = clock.monotonicMs();
     if (began < this.#countAgainAt && !this.#isDraining) return;
-    await this.#countConnections(sample.sorting);
+    await this.#countConnections(sample);
     // The kernel walks through all of its sockets for it, which takes longer the more memory the machine has.
     const costMs = clock.monotonicMs() - began;
     this.#countAgainAt = began + Math.min(countRestMaxMs, costMs * countRestTimes);
@@ -176,14 +217,27 @@ export class WlbsHost {
     return !machine || machine.drain !== null || machine.state !== "converged" || machine.drainingCount > 0;
   }
 
-  /** If it fails, the next sample says why. */
-  async #countNow(): Promise<void> {
-    const plane = await this.#driver.plane();
-    if (plane) await this.#countConnections(sortingOf(plane)).catch(() => undefined);
+  #noteCountFailure(error: unknown): void {
+    const problem = `Open connections cannot be counted, so a drain cannot finish: ${errorText(error).replace(/\.$/, "")}.`;
+    if (problem !== this.#sampleProblem) this.#context.log.warn({}, problem);
+    this.#sampleProblem = problem;
+    this.#countAgainAt = 0;
+    this.#tell({ kind: "countFailed" });
   }
 
-  async #countConnections(sorting: Sorting): Promise<void> {
-    const connections = await this.#ports.readConnections(sorting.vips);
+  /** Never rejects. */
+  async #countNow(): Promise<void> {
+    try {
+      const sample = await this.#driver.sample();
+      if (sample) await this.#countConnections(sample);
+    } catch (error) {
+      this.#noteCountFailure(error);
+    }
+  }
+
+  async #countConnections({ sorting, hasDnat }: Sample): Promise<void> {
+    const connections = await this.#ports.readConnections(sorting.vips, hasDnat);
+    this.#sampleProblem = null;
     const sorted = sortConnections(sorting.rules, connections, sorting.hashSeed);
     this.#openConnections = sorted.open;
     await this.#driver.counted({ ...sorted, generation: sorting.generation });

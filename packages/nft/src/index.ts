@@ -1,4 +1,5 @@
-/** The kernel side of a WLBS host: the ruleset, and the only place that starts `nft`, `ip`, `bridge`, `tc` and `ss`. */
+/** The kernel side of a WLBS host: the ruleset, and the only place that starts `nft`, `ip`, `bridge`, `tc`, `ss` and `conntrack`. */
+export { ConnectionReader } from "./connections.ts";
 export * from "./engine.ts";
 export { NetlinkMonitor } from "./link-monitor.ts";
 export * from "./nft-shell.ts";
@@ -6,5 +7,4 @@ export * from "./nft-shell.ts";
 export * from "./readings.ts";
 
 export { renderDataPlane } from "./ruleset/render.ts";
-export { readConnections } from "./sockets.ts";
 export { TcSieve } from "./tc-sieve/sieve.ts";

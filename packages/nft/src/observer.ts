@@ -16,6 +16,7 @@ import { beatsSet } from "./ruleset/beats.ts";
 import type { HostFacts } from "./ruleset/facts.ts";
 import { addressesOf, stickyName, targetsOf } from "./ruleset/ground.ts";
 import { canProbe } from "./ruleset/probes.ts";
+import { dnatCounter } from "./ruleset/routing.ts";
 import { tableName } from "./ruleset/table.ts";
 import type { TcSieve } from "./tc-sieve/sieve.ts";
 import type { Asker } from "./vip-asker.ts";
@@ -59,8 +60,10 @@ export class Observer {
       this.#sieve.renew(),
     ]);
     const keys: ReadKeys = (set) => readKeys(text, set);
+    const counts = readCounters(counters);
     return {
-      traffic: { ...trafficOf(place.plane, this.#sieve.addTo(readCounters(counters))), leaseRenewals },
+      traffic: { ...trafficOf(place.plane, this.#sieve.addTo(counts)), leaseRenewals },
+      hasDnat: (counts.get(dnatCounter)?.packets ?? 0) > 0,
       leaseAlive: readLeaseLeftMs(text) > 0,
       probesHeardFrom: canProbe(place) ? keys("reached").map(([address = ""]) => address) : null,
       claims: [...keys("claims4"), ...keys("claims6")].map(([vip = "", mac = ""]) => ({
@@ -104,7 +107,7 @@ function listingOf(place: Place): string[] {
   return [listLease, ...sets.map((set) => `list set netdev ${tableName} ${set}`)];
 }
 
-const nothingSeen = { leaseAlive: false, probesHeardFrom: null, claims: [], sticky: [] };
+const nothingSeen = { leaseAlive: false, hasDnat: false, probesHeardFrom: null, claims: [], sticky: [] };
 
 /** Raw fields are printed as numbers, without leading zeros. */
 function addressText(key: string): string {

@@ -13,7 +13,7 @@ import type { Clock, Logger } from "@bulkhead/runtime";
 /** Authenticates nobody: it brings a host of the cluster nothing but copies of what all may hear. */
 const question = Buffer.from("bulkhead: I miss your heartbeats");
 /** How long an asker gets copies, and how often it asks. */
-const copiesMs = 3_000;
+const shortestCopiesMs = 3_000;
 const askEveryMs = 1_000;
 /**
  * So many periods without a beat, and it is asked for. A lease may last for less than three after the last beat that came, and copies of
@@ -21,7 +21,7 @@ const askEveryMs = 1_000;
  */
 const missedPeriods = 1.2;
 /** As long as that, a host that heard nothing from the group has had bad luck. */
-export const blockedMs = 5_000;
+export const blockedMs = (periodMs: number): number => Math.max(5_000, 3 * periodMs);
 
 const never = Number.NEGATIVE_INFINITY;
 
@@ -99,7 +99,7 @@ export class DirectBeats {
     const now = clock.monotonicMs();
     this.#last = { datagram, at: now };
     for (const [address, peer] of this.#peers)
-      if (now - peer.askedAt < copiesMs) this.#copyTo(address, peer, now);
+      if (now - peer.askedAt < this.#copiesMs) this.#copyTo(address, peer, now);
     this.#askMissed();
     // Half a period more, and another one may be missed.
     const isOneLate = [...this.#peers.values()].some(
@@ -107,6 +107,11 @@ export class DirectBeats {
     );
     this.#cancelLook();
     if (isOneLate) this.#cancelLook = clock.after(this.#periodMs / 2, () => this.#askMissed());
+  }
+
+  /** An asker repeats its question with its own beats, so slow heartbeats need a longer time. */
+  get #copiesMs(): number {
+    return Math.max(shortestCopiesMs, 3 * this.#periodMs);
   }
 
   #askMissed(): void {
@@ -122,7 +127,7 @@ export class DirectBeats {
   /** May what comes from there come twice, by both ways? */
   isDoubled(from: string): boolean {
     const peer = this.#peers.get(from);
-    return peer !== undefined && this.#options.clock.monotonicMs() - peer.hasAskedAt < 2 * copiesMs;
+    return peer !== undefined && this.#options.clock.monotonicMs() - peer.hasAskedAt < 2 * this.#copiesMs;
   }
 
   /** Dedicated IPs of those who are heard only because this host asks them. */
@@ -131,7 +136,8 @@ export class DirectBeats {
     return [...this.#peers]
       .filter(
         ([, peer]) =>
-          peer.heardDirectlyAt - peer.heardByGroupAt > blockedMs && now - peer.heardDirectlyAt < copiesMs,
+          peer.heardDirectlyAt - peer.heardByGroupAt > blockedMs(this.#periodMs) &&
+          now - peer.heardDirectlyAt < this.#copiesMs,
       )
       .map(([address]) => address);
   }

@@ -32,7 +32,7 @@ export interface Orders {
 }
 
 /** What other threads find out and the machine must know. */
-export type Finding = Extract<Happening, { kind: "health" }>;
+export type Finding = Extract<Happening, { kind: "health" | "countFailed" }>;
 
 export interface DriverStatus {
   machine: MachineStatus;
@@ -46,6 +46,8 @@ export interface DriverStatus {
 export interface Sample {
   traffic: TrafficCounters;
   sorting: Sorting;
+  /** See `Observation`. */
+  hasDnat: boolean;
 }
 
 /** The part of a plane by which connections fall into rules and buckets. */

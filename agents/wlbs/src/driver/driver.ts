@@ -15,6 +15,7 @@ import type {
   WlbsMessage,
   WlbsPolicy,
 } from "@bulkhead/core/wlbs";
+import { timingOf } from "@bulkhead/core/wlbs";
 import { startTaskLoop, type TaskLoop } from "@bulkhead/runtime";
 import { memberOf } from "../member.ts";
 import { BeatFrames } from "./beat-frames.ts";
@@ -41,8 +42,8 @@ import { StatusGate } from "./status-gate.ts";
 const repairPeriodMs = 5_000;
 const probePeriodMs = 1_000;
 const farewellMs = 500;
-/** A redistribution takes some 100 ms; a cluster that cannot do it in this time is not waited for. */
-const handOverMs = 2_000;
+/** The wait for a handover grows with the heartbeat timers, but systemd kills the agent 15 s after asking it to stop. */
+const longestHandOverMs = 10_000;
 
 export class WlbsDriver implements Driver {
   readonly #options: DriverOptions;
@@ -56,6 +57,7 @@ export class WlbsDriver implements Driver {
   readonly #gate: StatusGate;
   readonly #answers = new Map<string, Answer>();
   #loops: TaskLoop[] = [];
+  #handOverMs = 0;
   #commandCount = 0;
   #isRestDue = false;
   /** Claims and probe frames as the machine was told last. */
@@ -124,6 +126,7 @@ export class WlbsDriver implements Driver {
     await this.#link.follow(me);
     await this.#beats.moveTo(policy, me);
     this.#heartbeat = policy.heartbeat;
+    this.#handOverMs = Math.min(timingOf([policy]).refusedMs, longestHandOverMs);
     this.#shell.tell({ kind: "policy", policy, node: this.#options.node, resume });
     if (this.#loops.length === 0) this.#startLoops();
     this.#gate.now();
@@ -146,7 +149,7 @@ export class WlbsDriver implements Driver {
     if (!plane) return null;
     const observation = await this.#options.engine.counters();
     this.#heed(observation);
-    return { traffic: observation.traffic, sorting: sortingOf(plane) };
+    return { traffic: observation.traffic, sorting: sortingOf(plane), hasDnat: observation.hasDnat };
   }
 
   async plane(): Promise<DataPlane | null> {
@@ -162,7 +165,7 @@ export class WlbsDriver implements Driver {
     this.#isEnding = true;
     if (this.#hasSuccessor()) {
       await this.command("drainstop", null);
-      await this.#until(handOverMs, () => this.#isHandedOver());
+      await this.#until(this.#handOverMs, () => this.#isHandedOver());
     }
     await this.#end();
     this.#options.engine.close();
@@ -323,7 +326,9 @@ export class WlbsDriver implements Driver {
     const atCard = addresses.length > 0 ? await this.#options.engine.beatsSeen().catch(() => []) : [];
     const from = addresses.map((address) => ({
       address,
-      isAtCard: atCard.some((seen) => seen.from === address && seen.agoMs < blockedMs),
+      isAtCard: atCard.some(
+        (seen) => seen.from === address && seen.agoMs < blockedMs(this.#heartbeat?.periodMs ?? 0),
+      ),
     }));
     const blocked = JSON.stringify(from);
     if (blocked !== this.#blocked) this.#shell.tell({ kind: "blocked", from });

@@ -133,7 +133,7 @@ export class TestCluster {
           ),
           { problem: null, isRunning: true },
         ),
-      readConnections: async () => kernel.open,
+      readConnections: () => kernel.connections(),
       runCheck: async () => service.outcome,
       offerMetrics: async () => ({ port: null, close: async () => undefined }),
     };

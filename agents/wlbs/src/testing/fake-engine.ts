@@ -26,7 +26,11 @@ export class FakeEngine implements DataPlaneEngine {
   open: Connection[] = [];
   /** What reaches its card, read when it is asked for. */
   beats: () => BeatSeen[] = () => [];
-  seen: Omit<Observation, "traffic" | "leaseAlive"> = { probesHeardFrom: [], claims: [], sticky: [] };
+  seen: Omit<Observation, "traffic" | "leaseAlive" | "hasDnat"> = {
+    probesHeardFrom: [],
+    claims: [],
+    sticky: [],
+  };
   traffic = noTraffic;
   #leaseEndsAt = 0;
   readonly #monotonicMs: () => number;
@@ -69,7 +73,7 @@ export class FakeEngine implements DataPlaneEngine {
 
   async counters(): Promise<Observation> {
     const traffic = { ...this.traffic, leaseRenewals: this.renewals };
-    return { ...this.seen, traffic, leaseAlive: this.leaseAlive };
+    return { ...this.seen, traffic, leaseAlive: this.leaseAlive, hasDnat: false };
   }
 
   async beatsSeen(): Promise<BeatSeen[]> {

@@ -105,7 +105,8 @@ function hostCondition(cluster: WlbsCluster, host: WlbsHost, now: number): Condi
 }
 
 /** What a drain still waits for. */
-export function leftText({ drain, openConnections, rules }: WlbsHostStatus): string {
+export function leftText({ drain, openConnections, rules, isCountUnknown }: WlbsHostStatus): string {
+  if (isCountUnknown) return "an unknown number of connections left";
   const open = drain?.openConnections ?? openConnections;
   const clients = rules.reduce((sum, { keptClients = 0 }) => sum + keptClients, 0);
   const idle = clients === 0 ? "" : ` and ${plural(clients, "UDP client")} not idle yet`;

@@ -10,7 +10,7 @@ import type { BeatWord, ClusterHost, DataPlane, TrafficCounters } from "./types.
  */
 export type LeaseLeft = () => number;
 
-/** A TCP connection between a client and a virtual IP that ends on this host, half-open ones included. */
+/** A TCP connection between a client and a virtual IP that this host serves or forwards by DNAT, half-open ones included. */
 export interface Connection {
   vip: string;
   localPort: number;
@@ -24,6 +24,8 @@ export interface Observation {
   traffic: TrafficCounters;
   /** What the kernel says, not what we believe. */
   leaseAlive: boolean;
+  /** DNAT has redirected TCP packets for a virtual IP, so the sockets don't show every connection. */
+  hasDnat: boolean;
   /** Dedicated IPs of hosts whose probe frames to the cluster MAC arrived in the last 10 s. Null in direct mode or where it cannot be told. */
   probesHeardFrom: string[] | null;
   /** Other machines that claim a virtual IP on the segment: seen in the last 10 s. */

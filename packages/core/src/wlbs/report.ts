@@ -154,6 +154,8 @@ export const wlbsStatus = z.object({
   ownedCount: count,
   drainingCount: count,
   openConnections: count,
+  /** The connections cannot be counted, so their numbers may be too low; `lastError` says why. Absent = they can. */
+  isCountUnknown: z.boolean().exactOptional(),
   /** False when the kernel has had no lease for a second; shorter gaps are logged. */
   leaseAlive: z.boolean(),
   traffic,

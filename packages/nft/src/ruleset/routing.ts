@@ -1,7 +1,7 @@
 /**
- * The one check that must wait for conntrack, in prerouting: strays, that is packets of connections that another host
- * holds. They are dropped, never answered with RST, which would end them. Conntrack picks such streams up as `new`,
- * hence the test for "new, but no SYN". Pure.
+ * The rules that need conntrack. Strays, that is packets of connections that another host holds, must never be answered
+ * with RST, which would end them. Conntrack picks such streams up as `new`, so "new, but no SYN" is dropped in prerouting.
+ * Under `notrack` only the TCP stack can tell a stray, and its RST is dropped instead. Pure.
  */
 import {
   anyOf,
@@ -16,6 +16,15 @@ import {
 } from "./ground.ts";
 import { rulePortsText } from "./ports.ts";
 
+/** Counts packets to a virtual IP that DNAT has redirected. */
+export const dnatCounter = "redirected";
+
+/** Local ports whose replies bypass conntrack, which then misjudges the client's packets. */
+const untrackedPorts = "untracked_ports";
+
+/** A reset without ACK answers a segment that matches no socket. Refusals and aborts carry ACK. */
+const isStrayReset = "tcp flags & (rst|ack) == rst";
+
 export function renderRouting(ground: Ground): void {
   const { inet, plane } = ground;
   const targets = targetsOf(plane);
@@ -24,7 +33,8 @@ export function renderRouting(ground: Ground): void {
     inet.chain(`stray_t${vip.index}`, strayLines(ground, vip, "sa"));
     inet.chain(`straydrain_t${vip.index}`, strayLines(ground, vip, "sd"));
     inet.chain(chain, [
-      `${isNoSyn} ct state new,invalid,untracked goto stray_t${vip.index}`,
+      `${isNoSyn} ct state new,invalid tcp dport != @${untrackedPorts} goto stray_t${vip.index}`,
+      `ct status dnat meta l4proto tcp ${inet.counter(dnatCounter)}`,
       `meta mark & ${drainingMark} != 0 meta mark set meta mark & 0xbfffffff`,
     ]);
   }
@@ -36,6 +46,25 @@ export function renderRouting(ground: Ground): void {
       return `${address} ${anyOf(addresses)} iif != "lo" goto t${index}`;
     }),
     "{ type filter hook prerouting priority mangle; policy accept; }",
+  );
+  renderReplies(ground);
+}
+
+function renderReplies({ inet, plane }: Ground): void {
+  const spec = "{ type inet_service; size 65536; flags dynamic; }";
+  inet.set({ kind: "set", name: untrackedPorts, spec, elements: null });
+  const drop = `${inet.counter("stray")} drop`;
+  inet.chain("reply", [
+    `ct state untracked add @${untrackedPorts} { tcp sport }`,
+    `${isStrayReset} tcp sport @${untrackedPorts} ${drop}`,
+    `${isStrayReset} ct state invalid ${drop}`,
+  ]);
+  inet.chain(
+    "replies",
+    targetsOf(plane).map(
+      ({ addresses, isIpv6 }) => `${isIpv6 ? "ip6" : "ip"} saddr ${anyOf(addresses)} oif != "lo" goto reply`,
+    ),
+    "{ type filter hook output priority mangle; policy accept; }",
   );
 }
 

@@ -30,6 +30,8 @@ export interface Left {
   state: "drained" | "draining" | "ended" | "unknown";
   /** Open connections, and UDP clients that are not idle yet. */
   left: number;
+  /** The host cannot count its connections, so there may be more. */
+  isCountUnknown?: true;
 }
 
 /** `since`: reports from before this moment do not know of the order. */
@@ -38,7 +40,12 @@ export function leftOf(cluster: WlbsSnapshot, drain: Drain, since: number): Left
     const host = cluster.hosts.find((row) => row.node === node);
     const isKnown = host?.online && host.status !== null && (host.statusAt ?? 0) >= since;
     if (!host || !isKnown) return { node, state: "unknown", left: 0 };
-    return { node, ...(drain.rules === null ? hostLeft(host) : rulesLeft(host, drain.rules)) };
+    const row = drain.rules === null ? hostLeft(host) : rulesLeft(host, drain.rules);
+    return {
+      node,
+      ...row,
+      ...(row.state === "draining" && host.status?.isCountUnknown && { isCountUnknown: true }),
+    };
   });
 }
 
@@ -56,7 +63,7 @@ function rulesLeft({ status }: WlbsHostSnapshot, names: readonly string[]): Omit
   if (status?.state !== "draining" && rows.some(({ state }) => state === "enabled"))
     return { state: "ended", left };
   const isHandedOver = rows.every(({ ownedCount }) => ownedCount === 0);
-  return { state: isHandedOver && left === 0 ? "drained" : "draining", left };
+  return { state: isHandedOver && left === 0 && !status?.isCountUnknown ? "drained" : "draining", left };
 }
 
 /** Names of the rules that a target means, as the hosts read it. */
@@ -114,5 +121,10 @@ export function leftText(rows: readonly Left[]): string {
     ended: () => "takes new connections again",
     unknown: () => "has not reported",
   };
-  return rows.map(({ node, state, left }) => `${node}: ${words[state](left)}`).join(", ");
+  return rows
+    .map(
+      ({ node, state, left, isCountUnknown }) =>
+        `${node}: ${isCountUnknown ? "cannot count its connections" : words[state](left)}`,
+    )
+    .join(", ");
 }

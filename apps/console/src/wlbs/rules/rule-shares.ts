@@ -101,6 +101,8 @@ export function ruleCondition(host: WlbsHost, rule: WlbsRule, view: RuleView | n
       word: "Disabled",
       why: `Disabled manually: ${node} drops everything to these ports.`,
     };
+  if (view.state === "draining" && host.status?.isCountUnknown)
+    return { role: "warn", word: "Draining", why: `${node} cannot count its open connections.` };
   if (view.state === "draining") return drainingRule(node, view);
   if (host.status?.state === "stopped" || host.status?.state === "suspended")
     return { role: "off", word: `Host ${host.status.state}`, why: `${node} is ${host.status.state}.` };

@@ -103,6 +103,9 @@ function takeIn(draft: Draft, event: WlbsEvent): void {
       return installed(draft, event.generation, event.error);
     case "connections":
       return countConnections(draft, event);
+    case "countFailed":
+      draft.s.clients.open = null;
+      return;
     case "health":
       return noteHealth(draft, event);
     case "sticky":

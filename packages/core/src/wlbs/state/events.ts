@@ -82,6 +82,8 @@ export type WlbsEvent =
       open: number;
       rules: { name: string; open: number; buckets: number[] }[];
     }
+  /** The connections could not be counted, so the last count no longer holds. */
+  | { kind: "countFailed"; now: number }
   /** A probe has changed its verdict; `text` = its last word, `unasked` = why it cannot be made at present. */
   | {
       kind: "health";
