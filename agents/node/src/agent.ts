@@ -28,6 +28,7 @@ import { takeNews } from "./controllers.ts";
 import { watchFirewall } from "./firewall-watch.ts";
 import { createForeignEngine, type ForeignEngine } from "./foreign-engine.ts";
 import type { ForeignLook } from "./foreign-thread.ts";
+import { watchFrontUnits } from "./front-units-watch.ts";
 import type { HalfName, LoadHalf, ReadPolicy } from "./halves.ts";
 import type { Identity } from "./identity.ts";
 import { type LinkSession, openLinkSession } from "./link-session.ts";
@@ -38,6 +39,7 @@ import { policyLedger } from "./policy-ledger.ts";
 import { askWho } from "./question.ts";
 import { Reporter } from "./reporter.ts";
 import type { SystemReader } from "./system.ts";
+import type { Systemctl } from "./systemctl.ts";
 import type { TakeUpdateOrder } from "./update/take-order.ts";
 
 interface AgentPeriods {
@@ -69,6 +71,8 @@ export interface AgentOptions {
   metrics?: MetricsPlace | null;
   /** Whether the half may install packages of the system; absent = not. */
   mayInstall?: boolean;
+  /** Absent = systemd does not manage this agent, so it installs no units. */
+  systemctl?: Systemctl;
   /** Absent = this agent cannot update itself. */
   takeUpdateOrder?: TakeUpdateOrder;
   /** For tests; else the real link. */
@@ -104,6 +108,7 @@ export class Agent {
   readonly #foreign: ForeignEngine | null;
   readonly #resumeLoop: TaskLoop;
   readonly #firewall: TaskLoop;
+  readonly #frontUnits: TaskLoop | undefined;
   #controllers: readonly string[];
   #local: LocalServer | null = null;
   #linkProblem: string | null = "no controller has answered yet";
@@ -144,6 +149,10 @@ export class Agent {
             look: options.foreign,
           });
     this.#firewall = watchFirewall({ clock, log, health: this.#health, service: () => this.#keeper.service });
+    const { systemctl } = options;
+    const isFrontHost = (): boolean => this.#keeper.service === "wlbs";
+    this.#frontUnits =
+      systemctl && watchFrontUnits({ paths, systemctl, clock, log, health: this.#health, isFrontHost });
     this.#link = this.#openLink();
     this.#reporter = new Reporter({
       clock,
@@ -152,8 +161,7 @@ export class Agent {
       inventoryPeriodMs: periods.inventoryMs,
       addresses: () => JSON.stringify(networkInterfaces()),
       readInventory: async () => {
-        const isFrontHost = this.#keeper.service === "wlbs";
-        const inventory = await system.inventory({ isRoutine: true, isFrontHost });
+        const inventory = await system.inventory({ isRoutine: true, isFrontHost: isFrontHost() });
         return (await this.#foreign?.complete(inventory)) ?? inventory;
       },
       status: () => this.#keeper.status(),
@@ -222,6 +230,7 @@ export class Agent {
       this.#reporter.event("bundle.refused", `from ${from}: ${line}`.slice(0, 4096), refusal.objects);
     } else this.#options.log.info({ generation, from, service: this.#keeper.service }, "bundle applied");
     this.#reporter.policyChanged();
+    this.#frontUnits?.nudge();
     if (this.#keeper.mustRestart) this.#options.onReleased();
     return outcome;
   }
@@ -233,6 +242,7 @@ export class Agent {
       this.#resumeLoop.stop(),
       this.#reporter.stop(),
       this.#firewall.stop(),
+      this.#frontUnits?.stop(),
     ]);
     await this.#link.close();
     await this.#local?.close();

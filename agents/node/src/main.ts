@@ -3,10 +3,8 @@
  * commands are for the admin at the node. No command takes a secret as an argument.
  */
 
-import { execFile } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { promisify } from "node:util";
 import { wlbsCommand } from "@bulkhead/core/fields";
 import { errorText } from "@bulkhead/core/fleet";
 import type { CommandResult } from "@bulkhead/protocol";
@@ -24,7 +22,9 @@ import { ask, exitCodes } from "./local-client.ts";
 import { addMscsCommands } from "./mscs-commands.ts";
 import { nodePaths } from "./paths.ts";
 import { keepProxySettings } from "./proxy-settings.ts";
+import { drainForShutdown } from "./shutdown-drain.ts";
 import { createSystemReader } from "./system.ts";
+import { runSystemctl } from "./systemctl.ts";
 import { uninstall } from "./uninstall.ts";
 import { changeRelease, type Look } from "./update/change-release.ts";
 import { lastFailure } from "./update/failed-updates.ts";
@@ -133,13 +133,18 @@ program
       release: { version, sha256 },
       paths,
       restart: async () => {
-        await promisify(execFile)("systemctl", ["restart", "bulkhead-agent"]);
+        await runSystemctl("restart", "bulkhead-agent");
       },
       look,
     });
     if (problem !== null) return fail(`The former release runs again: ${problem}.`);
     say(`Release ${version} runs.`);
   });
+
+program
+  .command("shutdown-drain", { hidden: true })
+  .description("drain this host until its next boot; bulkhead-drain.service runs this at shutdown")
+  .action(() => drainForShutdown(paths.socket, environment.BULKHEAD_SHUTDOWN_DRAIN));
 
 async function look(): Promise<Look | null> {
   const status = askLocalServer(paths.socket, { verb: "status" }, { timeoutMs: 5_000 });
@@ -174,6 +179,7 @@ async function run(): Promise<void> {
     clock: systemClock,
     log,
     ...loaders(import.meta.url),
+    ...(paths.root === "/" && existsSync("/run/systemd/system") && { systemctl: runSystemctl }),
     takeUpdateOrder: updateTaker({
       identity: identity.value,
       release,

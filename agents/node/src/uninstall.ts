@@ -2,21 +2,19 @@
  * Takes everything off the machine that Bulkhead has put there. A node that serves is not touched, unless that is
  * asked for: then it leaves its cluster first, without a controller.
  */
-import { execFile } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { errorText } from "@bulkhead/core/fleet";
 import { type Parsed, parsed, unreadable } from "@bulkhead/protocol";
 import { silentLogger, systemClock } from "@bulkhead/runtime";
+import { removeFrontUnits } from "./front-units.ts";
 import type { HalfName, LoadHalf } from "./halves.ts";
 import { loadIdentity } from "./identity.ts";
 import type { NodePaths } from "./paths.ts";
 import { latchOf, loadNodeState, policyLedger } from "./policy-ledger.ts";
+import { runSystemctl } from "./systemctl.ts";
 
 const unit = "bulkhead-agent";
-/** A host that hands its clients over, or an engine that stops a database, takes its time. */
-const systemctlMsMax = 120_000;
 
 export interface UninstallOptions {
   paths: NodePaths;
@@ -40,10 +38,11 @@ export async function uninstall({ paths, isForced, loadHalf }: UninstallOptions)
     return unreadable(`This machine cannot leave its cluster: ${errorText(error)}. Nothing was removed.`);
   }
   await systemctl(paths, "disable", unit);
+  const frontUnits = await removeFrontUnits(paths, (...args) => systemctl(paths, ...args));
   const gone = ourPlaces(paths).filter((place) => existsSync(place));
   for (const place of gone) rmSync(place, { recursive: true, force: true });
   await systemctl(paths, "daemon-reload");
-  return parsed(gone);
+  return parsed([...frontUnits, ...gone]);
 }
 
 /** What the policy says; where the keys to read it are lost, the traces that a service has left. */
@@ -107,7 +106,6 @@ function isNamedIn(file: string, text: string): boolean {
 }
 
 /** What is not there needs no stop: a half-installed machine may have no unit. A rehearsal has no systemd. */
-async function systemctl({ root }: NodePaths, ...args: string[]): Promise<void> {
-  if (root !== "/") return;
-  await promisify(execFile)("systemctl", args, { timeout: systemctlMsMax }).catch(() => undefined);
+async function systemctl({ root }: NodePaths, ...args: string[]): Promise<string> {
+  return root === "/" ? runSystemctl(...args).catch(() => "") : "";
 }

@@ -1,0 +1,12 @@
+/** Runs `systemctl` for the agent's own units. */
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
+
+/** Resolves with the output, and rejects if the command fails. */
+export type Systemctl = (...args: string[]) => Promise<string>;
+
+/** A host that hands its clients over, or an engine that stops a database, takes its time. */
+const limitMs = 120_000;
+
+export const runSystemctl: Systemctl = async (...args) =>
+  (await promisify(execFile)("systemctl", args, { timeout: limitMs })).stdout;
