@@ -4,3 +4,4 @@ export * from "./controllers.ts";
 export * from "./mscs.ts";
 export * from "./stuck-nodes.ts";
 export * from "./wlbs.ts";
+export * from "./wlbs-problems.ts";

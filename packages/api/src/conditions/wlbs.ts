@@ -58,8 +58,25 @@ function convergedCluster(cluster: WlbsCluster): Condition {
   // The peers know sooner than the controller that a host is lost.
   const lost = hosts.find(({ role }) => role === "bad");
   const hurt = hosts.find(({ role }) => role === "warn");
-  const why = lost?.why ?? cluster.why ?? hurt?.why ?? null;
+  const [unserved] = unservedRules(cluster);
+  const why = lost?.why ?? cluster.why ?? hurt?.why ?? (unserved ? unservedText(unserved) : null);
   return why ? { role: "warn", word: "Degraded", why } : { role: "ok", word: "Converged", why: null };
+}
+
+/** Rules whose new clients no host takes. Empty while hosts converge, or while one that may still serve does not report. */
+export function unservedRules({ rules, hosts }: WlbsCluster): WlbsRule[] {
+  const isUnclear = ({ isFresh, status, hostId }: WlbsHost): boolean =>
+    isFresh ? status?.state === "converging" : !isMissedByPeers(hosts, hostId);
+  if (hosts.some(isUnclear)) return [];
+  const views = hosts.flatMap(({ isFresh, status }) => (isFresh && status ? status.rules : []));
+  return rules.filter(({ name, mode }) => {
+    const own = views.filter((view) => view.name === name);
+    return mode !== "disabled" && own.length > 0 && own.every(({ ownedCount }) => ownedCount === 0);
+  });
+}
+
+export function unservedText({ name }: WlbsRule): string {
+  return `No host takes new clients of ${name}.`;
 }
 
 /** One host. `now` is the controller's clock (`snapshot.at`), because `since` is. */
@@ -75,6 +92,12 @@ function hostCondition(cluster: WlbsCluster, host: WlbsHost, now: number): Condi
       role: "unknown",
       word: "Not reporting",
       why: `The agent on ${host.node} is connected but has not reported its state yet.`,
+    };
+  if (!host.isFresh)
+    return {
+      role: "unknown",
+      word: "Not reporting",
+      why: `The agent on ${host.node} is connected but has stopped reporting.`,
     };
   if (status.lastError) return { role: "bad", word: "Failing", why: status.lastError };
   const since = duration(now - status.since);
@@ -177,6 +200,14 @@ function convergedHost(host: WlbsHost, status: WlbsHostStatus): Condition {
       word: "Probe fails",
       why: `${failingText(host.node, failing)}: ${failing[0]?.healthText ?? "the probe gives no reason"}.`,
     };
+  }
+  const pending = status.rules.filter(({ health, state }) => health === "unknown" && state === "enabled");
+  if (pending.length > 0) {
+    const names = pending.map(({ name }) => name).join(", ");
+    const why = pending.some(({ ownedCount }) => ownedCount > 0)
+      ? `${host.node} serves ${names}, but its probe has no result yet.`
+      : `${host.node} takes no clients of ${names} until its first probe has passed.`;
+    return { role: "active", word: "Probe pending", why };
   }
   if (status.drainingCount > 0) {
     return {

@@ -1,5 +1,6 @@
 /** What the controller knows of whole clusters: state, findings, history, heartbeats. Works while hosts are away. */
 import type { WlbsSnapshot } from "@bulkhead/api";
+import { wlbsProblems } from "@bulkhead/api/conditions";
 import { wlbsCommand } from "@bulkhead/core/fields";
 import type { Command } from "commander";
 import { print } from "../../output.ts";
@@ -36,9 +37,9 @@ export function addLooks(wlbs: Command, session: Session): void {
     verb: "findings",
     description:
       "what is wrong with a cluster, with evidence and how to fix it; exit code 1 when there is an error",
-    of: ({ findings }) => findings,
+    of: wlbsProblems,
     text: (cluster, at) => findingsText(cluster, at),
-    isBad: ({ findings }) => findings.some(({ severity }) => severity === "error"),
+    isBad: (cluster, at) => wlbsProblems(cluster, at).some(({ severity }) => severity === "error"),
   });
   addList(wlbs, session, {
     verb: "heartbeats",
@@ -53,9 +54,9 @@ interface List {
   verb: string;
   description: string;
   /** What --json prints. */
-  of(cluster: WlbsSnapshot): unknown;
+  of(cluster: WlbsSnapshot, at: number): unknown;
   text(cluster: WlbsSnapshot, at: number): string;
-  isBad?(cluster: WlbsSnapshot): boolean;
+  isBad?(cluster: WlbsSnapshot, at: number): boolean;
 }
 
 function addList(wlbs: Command, session: Session, { verb, description, of, text, isBad }: List): void {
@@ -66,7 +67,7 @@ function addList(wlbs: Command, session: Session, { verb, description, of, text,
     .action(async (name: string) => {
       const fleet = await session.api().fleet.snapshot.query();
       const cluster = pick(fleet, "wlbs", name);
-      print(session.json(), of(cluster), () => text(cluster, fleet.at));
-      if (isBad?.(cluster)) process.exitCode = 1;
+      print(session.json(), of(cluster, fleet.at), () => text(cluster, fleet.at));
+      if (isBad?.(cluster, fleet.at)) process.exitCode = 1;
     });
 }

@@ -1,7 +1,7 @@
 /** WLBS clusters as text for a terminal. Pure: times come from the snapshot. */
 
 import type { ClusterFinding, HeartbeatCell, WlbsHostSnapshot, WlbsSnapshot } from "@bulkhead/api";
-import { wlbsClusterCondition, wlbsHostCondition } from "@bulkhead/api/conditions";
+import { wlbsClusterCondition, wlbsHostCondition, wlbsProblems } from "@bulkhead/api/conditions";
 import { portText } from "@bulkhead/core/fields";
 import { howToFix } from "@bulkhead/core/fleet";
 import { ago, conditionLine, table } from "../../output.ts";
@@ -77,8 +77,9 @@ function unendedText(index: number): string {
   return index === 0 ? "lasts" : "restarted";
 }
 
-export function findingsText({ name, findings }: WlbsSnapshot, at: number): string {
-  if (findings.length === 0) return `Nothing is wrong with ${name}.`;
+export function findingsText(cluster: WlbsSnapshot, at: number): string {
+  const findings = wlbsProblems(cluster, at);
+  if (findings.length === 0) return `Nothing is wrong with ${cluster.name}.`;
   return findings.map((finding) => findingText(finding, at)).join("\n\n");
 }
 
@@ -88,7 +89,7 @@ function findingText(
 ): string {
   return [
     `${severity} ${kind}: ${text}`,
-    `  Since:      ${ago(since, at)} (${new Date(since).toISOString()})`,
+    ...(since === at ? [] : [`  Since:      ${ago(since, at)} (${new Date(since).toISOString()})`]),
     `  Hosts:      ${hosts.join(", ")}`,
     ...evidence.map((line) => `  Seen:       ${line}`),
     `  ${howToFix} ${cure}`,

@@ -26,11 +26,12 @@ function memberLine(member: MemberView, me: number): string {
 }
 
 function isRemarkable({ state, health }: RuleView): boolean {
-  return state !== "enabled" || health === "failing";
+  return state !== "enabled" || health === "failing" || health === "unknown";
 }
 
 function ruleLine({ name, state, health, healthText, openConnections }: RuleView): string {
-  const probe = health === "failing" ? `, probe failing${healthText ? ` (${healthText})` : ""}` : "";
+  const failing = health === "failing" ? `, probe failing${healthText ? ` (${healthText})` : ""}` : "";
+  const probe = health === "unknown" && state === "enabled" ? ", probe pending" : failing;
   return `Port rule ${name}: ${state}${probe}, ${openConnections} open connections`;
 }
 
