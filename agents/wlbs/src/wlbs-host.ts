@@ -63,6 +63,10 @@ export class WlbsHost {
       {
         onStatus: (status) => this.#take(status),
         onRemember: (wanted) => this.#remember(wanted),
+        onRequest: (request) => {
+          if (request.kind === "probeNow") this.#probes.askNow(request.rules);
+          else void this.#countNow();
+        },
         onLastCount: ({ traffic }) => {
           this.#traffic.take(traffic);
           // With the plane the connections go.
@@ -238,7 +242,7 @@ export class WlbsHost {
   async #countConnections({ sorting, hasDnat }: Sample): Promise<void> {
     const connections = await this.#ports.readConnections(sorting.vips, hasDnat);
     this.#sampleProblem = null;
-    const sorted = sortConnections(sorting.rules, connections, sorting.hashSeed);
+    const sorted = sortConnections(sorting, connections);
     this.#openConnections = sorted.open;
     await this.#driver.counted({ ...sorted, generation: sorting.generation });
   }

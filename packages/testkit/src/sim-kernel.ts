@@ -2,7 +2,14 @@
  * A model of one host's packet filter: what a plane means by docs/wlbs.md and the ruleset, written without a look at
  * how the machine makes planes. It lives on when the agent dies, and its lease runs out by itself.
  */
-import { type Affinity, bucketOf, type DataPlane, type PlaneRule } from "@bulkhead/core/wlbs";
+import {
+  type Affinity,
+  bucketOf,
+  type DataPlane,
+  hasPort,
+  type PlaneRule,
+  type RuleConnections,
+} from "@bulkhead/core/wlbs";
 
 /** MARK of core, repeated here: a checker must not learn the meaning from what it checks. */
 const FOREIGN = 0;
@@ -39,12 +46,11 @@ function dotted(address: number): string {
 function covers(rule: PlaneRule, flow: Flow): boolean {
   const isItsProtocol = rule.protocol === "both" || (rule.protocol === "udp") === (flow.isUdp ?? false);
   if (!isItsProtocol || (rule.vip !== null && rule.vip !== flow.vip)) return false;
-  return rule.startPort <= flow.port && flow.port <= rule.endPort;
+  return hasPort(rule, flow.port);
 }
 
-/** Another host remembers this client: new connections of it are not ours, whoever has its bucket. */
-function isElsewhere(rule: PlaneRule, flow: Flow): boolean {
-  return rule.sticky?.elsewhere.includes(dotted(clientKey(rule.affinity, flow.client))) ?? false;
+function clientText(rule: PlaneRule, flow: Flow): string {
+  return dotted(clientKey(rule.affinity, flow.client));
 }
 
 export class SimKernel {
@@ -73,8 +79,18 @@ export class SimKernel {
     if (!rule) return this.plane.unruled === "owned";
     if (rule.table === null) return false;
     const mark = this.markOf(rule, flow);
-    if (isElsewhere(rule, flow)) return false;
-    return mark === OWNED || this.isSeen(rule, flow, now);
+    if (this.isElsewhere(flow)) return false;
+    return mark === OWNED || this.isSeen(rule, flow, now) || this.hasSession(rule, flow);
+  }
+
+  /** Another host keeps this client: new connections of it are not ours, whoever has its bucket. */
+  isElsewhere(flow: Flow): boolean {
+    const rule = this.ruleOf(flow);
+    return (rule && (rule.sessions ?? rule.sticky)?.elsewhere.includes(clientText(rule, flow))) ?? false;
+  }
+
+  hasSession(rule: PlaneRule, flow: Flow): boolean {
+    return rule.sessions?.here.includes(clientText(rule, flow)) ?? false;
   }
 
   isSeen(rule: PlaneRule, flow: Flow, now: number): boolean {
@@ -92,7 +108,7 @@ export class SimKernel {
     const rule = this.ruleOf(flow);
     if (!rule) return this.plane.unruled !== "foreign";
     if (rule.table === null) return false;
-    return this.markOf(rule, flow) !== FOREIGN || this.isSeen(rule, flow, now);
+    return this.markOf(rule, flow) !== FOREIGN || this.isSeen(rule, flow, now) || this.hasSession(rule, flow);
   }
 
   /** A SYN or a datagram that was answered. */
@@ -119,12 +135,19 @@ export class SimKernel {
   }
 
   /** What the shell tells the machine: the connections by rule, with the buckets they fall into. */
-  count(): { open: number; rules: { name: string; open: number; buckets: number[] }[] } {
+  count(): { open: number; rules: RuleConnections[] } {
     const rules = (this.plane?.rules ?? []).map((rule) => {
       const flows = [...this.flows.values()].filter((flow) => this.ruleOf(flow) === rule);
       const seed = this.plane?.hashSeed ?? 0;
       const buckets = [...new Set(flows.map((flow) => simBucket(rule.affinity, flow, seed)))];
-      return { name: rule.name, open: flows.length, buckets: buckets.sort((a, b) => a - b) };
+      const moved = (rule.morePorts ? flows : [])
+        .filter((flow) => this.markOf(rule, flow) !== OWNED)
+        .map((flow) => ({
+          client: clientText(rule, flow),
+          bucket: simBucket(rule.affinity, flow, seed),
+          id: `${flow.id}`,
+        }));
+      return { name: rule.name, open: flows.length, buckets: buckets.sort((a, b) => a - b), moved };
     });
     return { open: this.flows.size, rules };
   }

@@ -23,6 +23,8 @@ import { SimKernel } from "./sim-kernel.ts";
 
 /** How often the shell tells connections and sticky clients. */
 const COUNT_PERIOD_MS = 1000;
+/** How long a count takes that the machine asks for. */
+const COUNT_MS = 10;
 
 export class SimHost {
   readonly node: string;
@@ -41,10 +43,16 @@ export class SimHost {
   installFault: InstallFault = "none";
   /** How long an install takes: up to 46 ms were measured for 4096 buckets. */
   installMs: [min: number, max: number] = [5, 45];
+  /** How long a probe takes that the machine asks for. */
+  probeMs = 5;
+  /** Rules whose service is down here; an agent starts with none. */
+  readonly failing = new Set<string>();
   log: string[] = [];
   answers: { id: string; code: string; message: string }[] = [];
   installs = 0;
   #life = 0;
+  /** Rules whose probe runs. */
+  #probed: string[] = [];
   #queue: WlbsEffect[] = [];
   #busy = false;
   #inbox: WlbsEvent[] = [];
@@ -85,6 +93,8 @@ export class SimHost {
     this.#busy = false;
     this.#inbox = [];
     this.#dozing.forget();
+    this.failing.clear();
+    this.#probed = [];
     this.state = initialState({ incarnation: this.#ports.random.between(1, 2 ** 31) });
     this.#ports.onBoot();
     if (policy) this.givePolicy(policy);
@@ -95,6 +105,12 @@ export class SimHost {
   givePolicy(policy: WlbsPolicy): void {
     this.policy = policy;
     this.feed({ kind: "policy", now: 0, policy, node: this.node, resume: this.disk });
+    const before = this.#probed;
+    this.#probed = policy.rules.flatMap(({ name, probe, mode }) =>
+      probe && mode !== "disabled" ? [name] : [],
+    );
+    // A new probe of a service that is down fails again.
+    this.#probeLater(this.#probed.filter((rule) => !before.includes(rule) && this.failing.has(rule)));
   }
 
   /** Tells the machine about its cable; the weather must be changed with it. */
@@ -150,8 +166,22 @@ export class SimHost {
 
   /** A probe changes its verdict. */
   probe(rule: string, isHealthy: boolean): void {
+    if (isHealthy) this.failing.delete(rule);
+    else this.failing.add(rule);
     const health = isHealthy ? "healthy" : "failing";
     this.feed({ kind: "health", now: 0, rule, health, text: isHealthy ? null : "connection refused" });
+  }
+
+  #probeLater(rules: readonly string[]): void {
+    this.#later(this.probeMs, () => {
+      for (const rule of rules) this.probe(rule, !this.failing.has(rule));
+    });
+  }
+
+  /** Unless the agent ends before. */
+  #later(ms: number, run: () => void): void {
+    const life = this.#life;
+    this.#ports.clock.after(ms, () => life === this.#life && run());
   }
 
   /** Code of the last answer; "" when there is none. */
@@ -267,13 +297,12 @@ export class SimHost {
     else if (effect.kind === "remember") this.disk = effect.wanted;
     else if (effect.kind === "commandDone")
       this.answers.push({ id: effect.id, code: effect.code, message: effect.message });
-    else if (effect.kind === "readSticky") {
-      const life = this.#life;
-      clock.after(random.next() * 10, () => {
-        if (life === this.#life)
-          this.feed({ kind: "sticky", now: 0, rules: this.kernel.sticky(clock.now()) });
-      });
-    }
+    else if (effect.kind === "probeNow") this.#probeLater(effect.rules);
+    else if (effect.kind === "countNow") this.#later(COUNT_MS, () => this.frozen || this.countConnections());
+    else if (effect.kind === "readSticky")
+      this.#later(random.next() * 10, () =>
+        this.feed({ kind: "sticky", now: 0, rules: this.kernel.sticky(clock.now()) }),
+      );
   }
 
   #setLease(until: number): void {

@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { playWorlds } from "./sim/crowd.ts";
 import { WorldTally } from "./sim/tally.ts";
 import { runWorld, type WorldResult } from "./worlds/story.ts";
-import { deafFrom, laterFrom } from "./worlds/world.ts";
+import { deafFrom, laterFrom, listsFrom } from "./worlds/world.ts";
 
 const WORLDS = Number(process.env.WLBS_WORLDS ?? 60);
 test(`${WORLDS} worlds keep their promises`, { timeout: 600_000 }, async () => {
@@ -32,6 +32,7 @@ test(`${WORLDS} worlds keep their promises`, { timeout: 600_000 }, async () => {
 test.each([
   ["UDP and rules that stay", laterFrom],
   ["deaf hosts", deafFrom],
+  ["port lists and slow probes", listsFrom],
 ])("worlds with %s keep their promises", { timeout: 600_000 }, async (_what, from) => {
   const broken: WorldResult[] = [];
   const onResult = (result: WorldResult) => {

@@ -47,7 +47,7 @@ function bench(clock: Clock, program = stub): Bench {
       onThread: (tid) => tids.push(tid),
       onReplaced: () => (replacements += 1),
     },
-    { onStatus() {}, onRemember() {}, onLastCount() {} },
+    { onStatus() {}, onRemember() {}, onLastCount() {}, onRequest() {} },
   );
   const made = { driver, applied, errors, tids, replaced: () => replacements };
   benches.push(made);

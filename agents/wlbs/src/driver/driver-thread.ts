@@ -168,6 +168,7 @@ export class DriverThread implements Driver {
     if (message.kind === "status") this.#owner.onStatus(message.status);
     else if (message.kind === "remember") this.#owner.onRemember(message.wanted);
     else if (message.kind === "lastCount") this.#owner.onLastCount(message.observation);
+    else if (message.kind === "request") this.#owner.onRequest(message.request);
     else if (message.kind === "log") this.#options.log[message.level](message.fields, message.message);
     else if (message.kind === "pong") this.#unanswered = 0;
     else if (message.kind === "ready") {

@@ -9,14 +9,16 @@ import type {
   LinkMonitor,
   MachineStatus,
   Observation,
-  PlaneRule,
   RejectedBeats,
+  RuleConnections,
   RuleTarget,
   RuleVerb,
+  Sorting,
   TrafficCounters,
   Wanted,
   WlbsCode,
   WlbsPolicy,
+  WlbsRequest,
 } from "@bulkhead/core/wlbs";
 import type { OpenBeats, OpenDirect } from "@bulkhead/net";
 import type { HeartbeatKey } from "@bulkhead/protocol";
@@ -50,20 +52,11 @@ export interface Sample {
   hasDnat: boolean;
 }
 
-/** The part of a plane by which connections fall into rules and buckets. */
-export interface Sorting {
-  generation: number;
-  /** Canonical addresses. */
-  vips: string[];
-  rules: PlaneRule[];
-  hashSeed: number;
-}
-
 /** Connections as `sortConnections` gives them, with the generation of the plane whose rules sorted them. */
 export interface Counted {
   generation: number;
   open: number;
-  rules: { name: string; open: number; buckets: number[] }[];
+  rules: RuleConnections[];
 }
 
 export interface Answer {
@@ -96,6 +89,8 @@ export interface DriverOwner {
   onRemember(wanted: Wanted): void;
   /** The counters go away now with the plane: their last reading. */
   onLastCount(observation: Observation): void;
+  /** The machine waits for a count of connections, or for probes. */
+  onRequest(request: WlbsRequest): void;
 }
 
 export interface DriverOptions {

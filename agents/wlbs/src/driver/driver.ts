@@ -15,7 +15,7 @@ import type {
   WlbsMessage,
   WlbsPolicy,
 } from "@bulkhead/core/wlbs";
-import { timingOf } from "@bulkhead/core/wlbs";
+import { sortingOf, timingOf } from "@bulkhead/core/wlbs";
 import { startTaskLoop, type TaskLoop } from "@bulkhead/runtime";
 import { memberOf } from "../member.ts";
 import { BeatFrames } from "./beat-frames.ts";
@@ -36,7 +36,6 @@ import { KernelLane } from "./kernel-lane.ts";
 import { LapseLog } from "./lapse-log.ts";
 import { LinkLane } from "./link-lane.ts";
 import { MachineShell } from "./machine-shell.ts";
-import { sortingOf } from "./sorting.ts";
 import { StatusGate } from "./status-gate.ts";
 
 const repairPeriodMs = 5_000;
@@ -158,7 +157,10 @@ export class WlbsDriver implements Driver {
 
   /** Sorted by rules that have been replaced meanwhile, they would name the wrong buckets as busy. */
   async counted({ generation, open, rules }: Counted): Promise<void> {
-    if (generation === this.#kernel.plane?.generation) this.#shell.tell({ kind: "connections", open, rules });
+    if (generation !== this.#kernel.plane?.generation) return;
+    // An agent that is stopping keeps no sessions: without its lease nobody would answer their clients.
+    const kept = this.#isEnding ? rules.map((rule) => ({ ...rule, moved: [] })) : rules;
+    this.#shell.tell({ kind: "connections", open, rules: kept });
   }
 
   async leave(): Promise<void> {
@@ -248,6 +250,7 @@ export class WlbsDriver implements Driver {
     else if (effect.kind === "log") this.#options.log[effect.level]({}, effect.message);
     else if (effect.kind === "remember") this.#remember(effect.wanted);
     else if (effect.kind === "readSticky") void this.#readSticky();
+    else if (effect.kind === "countNow" || effect.kind === "probeNow") this.#owner.onRequest(effect);
     else {
       this.#kernel.carryOut(effect);
       void this.#kernel.idle().then(() => this.#restSoon());

@@ -1,5 +1,5 @@
 /** What the two ends of the driver's thread say to each other. */
-import type { Observation, Wanted } from "@bulkhead/core/wlbs";
+import type { Observation, Wanted, WlbsRequest } from "@bulkhead/core/wlbs";
 import type { Driver, DriverStatus } from "./driver-types.ts";
 
 export type CallName = keyof Driver;
@@ -24,6 +24,7 @@ export type FromThread =
   | { kind: "status"; status: DriverStatus }
   | { kind: "remember"; wanted: Wanted }
   | { kind: "lastCount"; observation: Observation }
+  | { kind: "request"; request: WlbsRequest }
   | {
       kind: "log";
       level: "debug" | "info" | "warn" | "error";

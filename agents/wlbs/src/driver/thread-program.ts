@@ -56,6 +56,7 @@ const driver = new WlbsDriver(
     onStatus: (status) => tellMain({ kind: "status", status }),
     onRemember: (wanted) => tellMain({ kind: "remember", wanted }),
     onLastCount: (observation) => tellMain({ kind: "lastCount", observation }),
+    onRequest: (request) => tellMain({ kind: "request", request }),
   },
 );
 

@@ -56,6 +56,25 @@ test("asks in its rhythm after a start by chance", async () => {
   expect(asked.map((at) => at - began)).toEqual([500, 1_500, 2_500, 3_500]);
 });
 
+test.each([
+  ["before", true],
+  ["after", false],
+])(
+  "a probe that the host asks for %s its policy runs at once, and one failure decides",
+  async (_, isEarly) => {
+    const { clock, asked, seen, runner, fail } = bench();
+    const began = clock.monotonicMs();
+    fail("connection refused");
+    if (isEarly) runner.askNow(["web"]);
+    runner.use([ruleWith({ fall: 5 })], place);
+    if (!isEarly) runner.askNow(["web"]);
+    await clock.pass(900);
+    // The clock moves in steps of 10 ms.
+    expect(asked).toEqual([began + 10]);
+    expect(seen.verdicts).toMatchObject([{ rule: "web", health: "failing" }]);
+  },
+);
+
 test("a service that fails is told after `fall` failures, with its word, and again when the word changes", async () => {
   const { clock, seen, runner, fail } = bench();
   runner.use([ruleWith({})], place);

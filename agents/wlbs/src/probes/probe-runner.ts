@@ -48,6 +48,8 @@ interface Running {
 export class ProbeRunner {
   readonly #options: ProbeRunnerOptions;
   readonly #running = new Map<string, Running>();
+  /** Rules whose first verdict the host waits for. */
+  readonly #awaited = new Set<string>();
 
   constructor(options: ProbeRunnerOptions) {
     this.#options = options;
@@ -69,6 +71,16 @@ export class ProbeRunner {
     }
   }
 
+  /** Starts these probes again at once, or as soon as `use` names them. Their first outcome is their verdict. */
+  askNow(rules: readonly string[]): void {
+    for (const name of rules) {
+      this.#awaited.add(name);
+      const assignment = this.#running.get(name)?.assignment;
+      this.#end(name);
+      if (assignment) this.#begin(name, assignment);
+    }
+  }
+
   /** The present verdicts, those that nobody knows yet left out. */
   verdicts(): Verdict[] {
     return [...this.#running].flatMap(([rule, { state }]) =>
@@ -81,9 +93,12 @@ export class ProbeRunner {
   }
 
   #begin(name: string, assignment: Assignment): void {
-    const running: Running = { assignment, state: unjudged, cancel: () => undefined };
+    const { fall, periodMs } = assignment.probe;
+    const isAwaited = this.#awaited.has(name);
+    const state = isAwaited ? { ...unjudged, against: fall - 1 } : unjudged;
+    const running: Running = { assignment, state, cancel: () => undefined };
     this.#running.set(name, running);
-    this.#plan(running, this.#options.random() * assignment.probe.periodMs);
+    this.#plan(running, isAwaited ? 0 : this.#options.random() * periodMs);
   }
 
   #end(name: string): void {
@@ -113,6 +128,7 @@ export class ProbeRunner {
   #take(running: Running, outcome: ProbeOutcome): void {
     const { rule, probe } = running.assignment;
     const before = running.state;
+    this.#awaited.delete(rule);
     running.state = judge(before, probe, outcome);
     const { health, text, unasked } = running.state;
     if (unasked !== null && before.unasked === null)

@@ -22,7 +22,7 @@ export * from "./mode-needs.ts";
 export * from "./orders.ts";
 export { judge, type ProbeOutcome, type ProbeState, unjudged } from "./probe/verdict.ts";
 export * from "./query/codes.ts";
-export { sortConnections } from "./query/connections.ts";
+export { type Sorting, sortConnections, sortingOf } from "./query/connections.ts";
 export {
   type FilterGround,
   type FilterVerdict,
@@ -41,12 +41,14 @@ export { renderQuery } from "./query/text.ts";
 export * from "./rule-ports.ts";
 export type {
   Heard,
+  RuleConnections,
   RuleTarget,
   UnheardHost,
   Wanted,
   WlbsCode,
   WlbsEffect,
   WlbsEvent,
+  WlbsRequest,
 } from "./state/events.ts";
 export { initialState } from "./state/initial-state.ts";
 export type {

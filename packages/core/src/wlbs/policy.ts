@@ -2,7 +2,7 @@
  * What two hosts must agree on before they may share virtual IPs, as digests that fit in a beat.
  */
 import { canonicalJson, isSameJson } from "../fleet/index.ts";
-import { portsOf, rangesOf } from "./rule-ports.ts";
+import { portsOf, type RulePorts, rangesOf } from "./rule-ports.ts";
 import { digestText } from "./table/digest.ts";
 import type { PlaneRule, PortRule, WlbsPolicy } from "./types.ts";
 
@@ -51,4 +51,22 @@ export function isSticky(rule: Pick<PortRule, "mode" | "affinity" | "affinityTim
 export function planeRuleBase(rule: PortRule): Omit<PlaneRule, "table" | "sticky"> {
   const { name, vip, protocol, affinity } = rule;
   return { name, vip, ...portsOf(rule), protocol, affinity };
+}
+
+/** Does a probe run for the rule? */
+export function isProbed({ probe, mode }: PortRule): boolean {
+  return probe !== null && mode !== "disabled";
+}
+
+/**
+ * Does a client of the rule stay on its host while it has a connection open there? Only for port lists: older agents would answer
+ * such a client as well, and a cluster with a list has none of them.
+ */
+export function keepsSessions(rule: RulePorts & Pick<PortRule, "protocol" | "affinity">): boolean {
+  return rule.morePorts !== undefined && rule.protocol !== "udp" && rule.affinity !== "none";
+}
+
+/** Do hosts announce clients of the rule that stay with them, for either reason? */
+export function hasExceptions(rule: PortRule): boolean {
+  return isSticky(rule) || keepsSessions(rule);
 }

@@ -36,7 +36,7 @@ const rule = z.object({
   name,
   /** Port states of `queryport`. */
   state: z.enum(["enabled", "disabled", "draining"]),
-  /** `unknown` until the first verdict; it counts as healthy. `none` = the rule has no probe. */
+  /** `unknown` until the first verdict; only a host that already served the rule has a share then. `none` = the rule has no probe. */
   health: z.enum(["none", "unknown", "healthy", "failing"]),
   /** The last word of a failing probe, for example "connection refused". */
   healthText: sentence.nullable(),

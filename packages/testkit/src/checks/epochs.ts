@@ -45,6 +45,27 @@ function tablesOf(status: MachineStatus): Tables {
   return new Map(status.rules.map((rule) => [rule.name, textOf(rule.table)]));
 }
 
+/** Names of the rules that have a table, grouped by affinity and by the number of buckets of each host. */
+function groupsOf({ policies, standing }: WlbsState, tables: Tables): string[][] {
+  const known = [policies.newest, policies.active, ...policies.earlier];
+  const rules = known.find((held) => held?.digest === standing.view?.policyDigest)?.policy.rules ?? [];
+  const groups = new Map<string, string[]>();
+  for (const { name, affinity } of rules) {
+    const text = tables.get(name);
+    if (!text) continue;
+    const key = `${affinity} ${[...countsOf(ownersFromText(text))].map(String).sort().join(" ")}`;
+    groups.set(key, [...(groups.get(key) ?? []), name]);
+  }
+  return [...groups.values()];
+}
+
+/** Rules of one group send every client to the same host. */
+function apart(node: string, groups: readonly string[][], tables: Tables): Finding[] {
+  return groups
+    .filter((rules) => new Set(rules.map((rule) => tables.get(rule))).size > 1)
+    .map((rules) => ({ check: "together", text: `${rules.join(" and ")} have different tables on ${node}` }));
+}
+
 export class EpochWatch {
   readonly #seen = new Map<string, Seen>();
   /** What the first member of each epoch said its tables were. */
@@ -83,10 +104,13 @@ export class EpochWatch {
     this.entered += 1;
     this.#movedAt.set(node, now);
     for (const { hostId } of view.members) this.#together.set(`${node} ${hostId}`, now);
+    const groups = groupsOf(state, tables);
+    const isProposer = view.epoch.coordinator === state.identity.me?.hostId;
     const found = [
       ...risen(node, before, view),
       ...this.#same(node, key, tables),
-      ...(view.epoch.coordinator === state.identity.me?.hostId ? this.#moves(node, before, tables) : []),
+      ...apart(node, groups, tables),
+      ...(isProposer ? groups.flatMap((rules) => this.#moves(node, before, { rules, tables })) : []),
     ];
     const { incarnation } = state.identity;
     const { counter } = view.epoch;
@@ -115,19 +139,27 @@ export class EpochWatch {
     return [{ check: "agreement", text: `${first.node} and ${node} have different tables in epoch ${key}` }];
   }
 
-  /** Of the proposer only: it started from what it had, or, when that was never reached, from something before. */
-  #moves(node: string, before: Seen | undefined, tables: Tables): Finding[] {
+  /**
+   * Of the proposer only: it started from what it had, or, when that was never reached, from something before. Rules that had
+   * different tables and now share one cannot all move the fewest buckets, but one of them must.
+   */
+  #moves(
+    node: string,
+    before: Seen | undefined,
+    { rules, tables }: { rules: string[]; tables: Tables },
+  ): Finding[] {
     if (!before) return [];
-    return [...tables].flatMap(([rule, text]): Finding[] => {
+    const surpluses = rules.map((rule) => {
+      const text = tables.get(rule) ?? null;
       const earlier = basesAfter(before).map((base) => base.get(rule) ?? null);
       const bases = earlier.filter((base) => base !== null);
       // A rule that had no table in one of them may have begun anew from there.
-      if (text === null || bases.length === 0 || bases.length < earlier.length) return [];
-      const surplus = Math.min(...bases.map((base) => this.#surplus(base, text)));
-      return surplus === 0
-        ? []
-        : [{ check: "moves", text: `${node} moved ${surplus} buckets of rule ${rule} more than needed` }];
+      if (text === null || bases.length === 0 || bases.length < earlier.length) return null;
+      return Math.min(...bases.map((base) => this.#surplus(base, text)));
     });
+    const surplus = Math.min(...surpluses.map((one) => one ?? 0));
+    const text = `${node} moved ${surplus} buckets of rule ${rules.join(", ")} more than needed`;
+    return surplus === 0 ? [] : [{ check: "moves", text }];
   }
 
   #surplus(base: string, text: string): number {

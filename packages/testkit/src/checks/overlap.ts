@@ -2,13 +2,13 @@
  * Is there a packet that two planes would both answer with a new connection? Works on packets, not on slots: two hosts
  * may live under different policies, and then the same slot is not the same traffic.
  */
-import type { DataPlane, PlaneRule } from "@bulkhead/core/wlbs";
+import { commonPorts, type DataPlane, type PlaneRule, rangesOf } from "@bulkhead/core/wlbs";
 import { firstCommon, isEmpty, ownedBits } from "./marks.ts";
 
 function shareTraffic(a: PlaneRule, b: PlaneRule): boolean {
   const protocols = a.protocol === b.protocol || a.protocol === "both" || b.protocol === "both";
   const vips = a.vip === null || b.vip === null || a.vip === b.vip;
-  return protocols && vips && a.startPort <= b.endPort && b.startPort <= a.endPort;
+  return protocols && vips && commonPorts(a, b).length > 0;
 }
 
 function commonBucket(a: [DataPlane, PlaneRule], b: [DataPlane, PlaneRule]): string | null {
@@ -21,11 +21,15 @@ function commonBucket(a: [DataPlane, PlaneRule], b: [DataPlane, PlaneRule]): str
   return bucket < 0 ? null : `rule ${a[1].name} bucket ${bucket}`;
 }
 
-/** Does some rule of `plane` cover both ends of `rule`? */
+/** Does some rule of `plane` cover both ends of each range of `rule`? */
 function isRuled(plane: DataPlane, rule: PlaneRule): boolean {
-  return [rule.startPort, rule.endPort].every((port) =>
-    plane.rules.some((other) => shareTraffic({ ...rule, startPort: port, endPort: port }, other)),
-  );
+  return rangesOf(rule)
+    .flatMap(({ startPort, endPort }) => [startPort, endPort])
+    .every((port) =>
+      plane.rules.some((other) =>
+        shareTraffic({ ...rule, startPort: port, endPort: port, morePorts: [] }, other),
+      ),
+    );
 }
 
 /** `a` takes all traffic without a rule; `b` owns some of it by a rule that `a` does not have. */

@@ -8,6 +8,8 @@ export type CheckName =
   | "coverage"
   /** (c) The same tables everywhere in one epoch. */
   | "agreement"
+  /** Rules with the same affinity and shares have the same table. */
+  | "together"
   /** (d) Nobody outside the members owns. */
   | "outsider"
   /** (e) Exact shares by weight, single rules at the best priority. */
@@ -22,6 +24,8 @@ export type CheckName =
   | "codes"
   /** Extended affinity: a client stays with its host. */
   | "sticky"
+  /** A client whose session has ended is answered by the owner of its bucket. */
+  | "sessions"
   /** A deaf host takes no new clients while others can; of hosts that are all deaf one serves. */
   | "deaf"
   /** The machine threw, or did not come to rest. */

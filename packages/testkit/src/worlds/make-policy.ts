@@ -65,6 +65,16 @@ export function withLaterRules(policy: WlbsPolicy): WlbsPolicy {
   return { ...policy, rules };
 }
 
+/** Each rule lists the same ten ports 5000 higher too. Most rules are alike but for their probes, so their tables part and meet. */
+export function withPortLists(policy: WlbsPolicy, random: Random): WlbsPolicy {
+  const { weights } = sampleRule(policy.hosts.length);
+  const rules = policy.rules.map((rule): PortRule => {
+    const morePorts = [{ startPort: rule.startPort + 5000, endPort: rule.endPort + 5000 }];
+    return { ...rule, morePorts, ...(random.chance(0.7) ? { affinity: "single", weights } : {}) };
+  });
+  return { ...policy, rules };
+}
+
 /** A cluster of this size with one to four rules. */
 export function makePolicy(hosts: number, random: Random): WlbsPolicy {
   const count = random.between(1, 4);

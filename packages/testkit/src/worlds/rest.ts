@@ -2,7 +2,7 @@
  * What must be true of a world in which nothing has gone wrong for a while: who is in, who owns what and how much, what
  * everybody says about it. Reads kernels and reports; the shares come from what the story did.
  */
-import { type PortRule, statusOf, type WlbsStatus } from "@bulkhead/core/wlbs";
+import { hasPort, type PortRule, statusOf, type WlbsStatus } from "@bulkhead/core/wlbs";
 import { countBits, isEmpty, ownedBits } from "../checks/marks.ts";
 import { type HostTruth, takersOf, whyNotExact } from "../checks/shares.ts";
 import type { CheckName } from "../checks/violation.ts";
@@ -147,16 +147,26 @@ function newest({ history }: Report): unknown {
  */
 export function whyStrayClient(world: World, host: SimHost, flow: Flow): string | null {
   const { policy, hosts, clock } = world.lab;
-  const rule = policy.rules.find((one) => one.startPort <= flow.port && flow.port <= one.endPort);
+  const rule = policy.rules.find((one) => hasPort(one, flow.port));
   if (!rule || !isSticky(rule)) return null;
   const takers = takersOf(rule, truthsOf(world, world.expected())).map(({ hostId }) => hostId);
   const since = clock.now() - rule.affinityTimeoutMin * 60_000;
   const knows = (other: SimHost) => other.kernel.lastSeen(rule, flow) > since;
   const mayKeep = (other: SimHost) => takers.includes(other.hostId) || keepsWhileDraining(world, other, rule);
   const rightful = hosts.find((other) => mayKeep(other) && knows(other));
-  return rightful && !knows(host)
+  const planeRule = host.kernel.ruleOf(flow);
+  const hasSession = planeRule !== null && host.kernel.hasSession(planeRule, flow);
+  return rightful && !knows(host) && !hasSession
     ? `${host.node} answers a client of ${rule.name} that belongs to ${rightful.node}`
     : null;
+}
+
+/** Null unless some host refuses this client for a session elsewhere, although no host keeps it. */
+export function whyRefusedClient({ lab }: World, flow: Flow): string | null {
+  const rules = lab.hosts.map(({ kernel }) => kernel.ruleOf(flow));
+  if (rules.some((rule) => rule?.sticky)) return null;
+  const refusing = lab.hosts.find((host) => lab.serves(host) && host.kernel.isElsewhere(flow));
+  return refusing ? `${refusing.node} refuses a client on port ${flow.port} that no host keeps` : null;
 }
 
 /** A drain leaves UDP clients where they are. */

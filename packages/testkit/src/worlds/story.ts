@@ -8,8 +8,8 @@ import type { SimHost } from "../wlbs-host.ts";
 import { STICKY_SETTLE_MS } from "../wlbs-lab.ts";
 import { playDeafness, useFirewalls } from "./deaf.ts";
 import { calmDown, somethingHappens } from "./faults.ts";
-import { checkReports, whyNotAtRest, whyStrayClient, whyUncovered } from "./rest.ts";
-import { deafFrom, World } from "./world.ts";
+import { checkReports, whyNotAtRest, whyRefusedClient, whyStrayClient, whyUncovered } from "./rest.ts";
+import { deafFrom, listsFrom, World } from "./world.ts";
 
 export interface WorldResult {
   seed: number;
@@ -65,7 +65,7 @@ export function runWorld(seed: number, { logLines }: { logLines?: number } = {})
   const start = lab.clock.now();
   let restMsMax = 0;
   try {
-    const isDeaf = seed >= deafFrom;
+    const isDeaf = seed >= deafFrom && seed < listsFrom;
     if (isDeaf) useFirewalls(world);
     lab.bootAll();
     restMsMax = Math.max(restMsMax, rest(world));
@@ -138,7 +138,7 @@ function rest(world: World): number {
   return took;
 }
 
-/** While nothing happens, every sticky client must come to the host that knows it. */
+/** While nothing happens, every sticky client must come to the host that knows it, and no client is left waiting for a session that has ended. */
 function watchClients(world: World, during: () => void): void {
   const { lab, traffic } = world;
   lab.run(STICKY_SETTLE_MS);
@@ -146,8 +146,13 @@ function watchClients(world: World, during: () => void): void {
     const why = whyStrayClient(world, host, flow);
     if (why) lab.fail("sticky", why);
   };
+  traffic.onRepeatLost = (flow) => {
+    const why = whyRefusedClient(world, flow);
+    if (why) lab.fail("sessions", why);
+  };
   during();
   traffic.onAccept = () => {};
+  traffic.onRepeatLost = () => {};
 }
 
 /** Null = not within the bound; the violation is noted then. */

@@ -2,6 +2,7 @@
  * Clients of a simulated cluster: they open TCP connections to ports with and without a rule and end them after a
  * while. Every SYN reaches every kernel, as on a real segment, so it also shows whether exactly one answers.
  */
+import { rangesOf } from "@bulkhead/core/wlbs";
 import type { Flow } from "../sim-kernel.ts";
 import type { SimHost } from "../wlbs-host.ts";
 import type { WlbsLab } from "../wlbs-lab.ts";
@@ -18,6 +19,8 @@ export class Traffic {
   ended = 0;
   /** Told of every connection before it is opened. */
   onAccept: (host: SimHost, flow: Flow) => void = () => {};
+  /** Told when a SYN stays unanswered a second time. */
+  onRepeatLost: (flow: Flow) => void = () => {};
   readonly #lab: WlbsLab;
   readonly #everyMs: number;
   #flows = 0;
@@ -46,12 +49,13 @@ export class Traffic {
   #client(): Flow {
     const { random, policy } = this.#lab;
     const rule = random.chance(0.1) ? null : random.pick(policy.rules);
+    const range = rule?.morePorts ? random.pick(rangesOf(rule)) : rule;
     this.#flows += 1;
     return {
       id: this.#flows,
       ...(rule?.protocol === "udp" ? { isUdp: true } : {}),
       vip: random.pick(policy.vips).address,
-      port: rule ? random.between(rule.startPort, rule.endPort) : UNRULED_PORT,
+      port: range ? random.between(range.startPort, range.endPort) : UNRULED_PORT,
       client: 0xc6336400 + random.between(0, CLIENTS - 1) * 37,
       clientPort: random.between(1024, 65_535),
     };
@@ -73,6 +77,7 @@ export class Traffic {
   }
 
   #repeat(flow: Flow, tries: number): void {
+    if (tries > 0) this.onRepeatLost(flow);
     const waitMs = REPEATS_MS[tries];
     if (waitMs === undefined) this.unanswered += 1;
     else this.#lab.clock.after(waitMs, () => this.#syn(flow, tries + 1));

@@ -2,11 +2,11 @@
  * One simulated world: a cluster made from a seed, what has been done to it, and what must therefore be true. The story (in
  * `story.ts`) acts on it, the faults (in `faults.ts`) are its verbs.
  */
-import type { HostVerb, PortRule, RuleVerb, WlbsPolicy } from "@bulkhead/core/wlbs";
+import { type HostVerb, type PortRule, type RuleVerb, rangesOf, type WlbsPolicy } from "@bulkhead/core/wlbs";
 import type { Random } from "../random.ts";
 import type { SimHost } from "../wlbs-host.ts";
 import { WlbsLab } from "../wlbs-lab.ts";
-import { makePolicy, withLaterRules } from "./make-policy.ts";
+import { makePolicy, withLaterRules, withPortLists } from "./make-policy.ts";
 import { Traffic } from "./traffic.ts";
 import { applyHostVerb, applyRuleVerb, freshTruth, type Truth } from "./truth.ts";
 
@@ -16,8 +16,16 @@ const LATE_PLANE_MS = 20_000;
 export const laterFrom = 1_000_000;
 /** Worlds from this seed on are about firewalls that drop all heartbeats, see `deaf.ts`. */
 export const deafFrom = 2_000_000;
+/** Worlds from this seed on have port lists and slow probes, and no deaf hosts. */
+export const listsFrom = 3_000_000;
 /** An agent that starts has reached its controller after this. */
 const CONTROLLER_MS = 1000;
+
+function everyPort(rule: PortRule): number[] {
+  return rangesOf(rule).flatMap(({ startPort, endPort }) =>
+    Array.from({ length: endPort - startPort + 1 }, (_, i) => startPort + i),
+  );
+}
 
 export class World {
   readonly lab: WlbsLab;
@@ -34,7 +42,9 @@ export class World {
     this.lab = new WlbsLab({ seed, hosts });
     this.random = this.lab.random;
     const policy = makePolicy(hosts, this.random);
-    this.lab.usePolicy({ ...(seed >= laterFrom ? withLaterRules(policy) : policy), ...change });
+    const later = seed >= laterFrom ? withLaterRules(policy) : policy;
+    this.lab.usePolicy({ ...(seed >= listsFrom ? withPortLists(policy, this.random) : later), ...change });
+    if (seed >= listsFrom) for (const host of this.lab.hosts) host.probeMs = this.random.between(1, 1000);
     for (const host of this.lab.hosts) this.truth.set(host.node, freshTruth());
     this.traffic = new Traffic(this.lab, 60);
   }
@@ -104,17 +114,17 @@ export class World {
   }
 
   #permit(host: SimHost, rules: readonly PortRule[]): void {
-    for (const { startPort, endPort } of rules)
-      for (let port = startPort; port <= endPort; port += 1) this.lab.cuts.permitPort(host.node, port);
+    for (const port of rules.flatMap(everyPort)) this.lab.cuts.permitPort(host.node, port);
   }
 
   #forbidLater(host: SimHost, rules: readonly PortRule[]): void {
     this.lab.clock.after(LATE_PLANE_MS, () => {
       const truth = this.truthOf(host);
-      for (const { name, startPort, endPort } of rules) {
+      for (const closed of rules) {
+        const { name } = closed;
         const inPolicy = this.lab.policy.rules.find((rule) => rule.name === name);
         if (truth.rules.get(name) === "disabled" || inPolicy?.mode === "disabled") continue;
-        for (let port = startPort; port <= endPort; port += 1) this.lab.cuts.forbidPort(host.node, port);
+        for (const port of everyPort(closed)) this.lab.cuts.forbidPort(host.node, port);
       }
     });
   }
@@ -142,9 +152,8 @@ export class World {
   /** Everybody gets the policy, one after the other; whoever is dead finds it when it boots. */
   apply(policy: WlbsPolicy, what: string, closes: readonly number[]): void {
     this.note(`policy: ${what}`);
-    for (const port of closes)
-      for (const host of this.lab.hosts)
-        for (let i = 0; i < 10; i += 1) this.lab.cuts.permitPort(host.node, port + i);
+    const closed = policy.rules.filter(({ startPort }) => closes.includes(startPort));
+    for (const host of this.lab.hosts) this.#permit(host, closed);
     this.lab.usePolicy(policy);
     for (const host of this.lab.hosts) {
       const late = this.random.chance(0.1) ? 3 * this.detectMs : 300;

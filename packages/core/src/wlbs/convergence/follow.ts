@@ -19,6 +19,7 @@ import { emitBeat } from "../membership/own-beat.ts";
 import { missing } from "../membership/phases.ts";
 import { announce, lacksExceptions } from "../plane/announce.ts";
 import { install, release, sameMapping, take, usePolicy } from "../plane/plane.ts";
+import { beginHandover, forgetSessions } from "../plane/sessions.ts";
 import { awaitClients, gatherElsewhere } from "../plane/sticky.ts";
 import { isSettled } from "../state/kernel.ts";
 import type { Beat, EpochView, MemberId, Order } from "../state/messages.ts";
@@ -94,7 +95,10 @@ export function adopt(draft: Draft, view: EpochView, distribution: Distribution)
   const isDefault = view.defaultHost === self(s).hostId;
   // Since the lease ran out, others may have taken what we own and may not be in this epoch to say so.
   const kept = hasLapsed ? { distribution: NO_DISTRIBUTION, isDefault: false } : { distribution, isDefault };
+  const marks = s.kernel.slots;
   release(draft, keeps ? { ...kept, policy: held.policy } : null);
+  if (keeps && !hasLapsed && held.slots === s.policies.active?.slots) beginHandover(draft, marks);
+  else forgetSessions(s);
   awaitClients(draft, isNewcomer);
   install(draft);
   draft.urgent = true;
@@ -192,7 +196,15 @@ function mayRelease(draft: Draft): boolean {
   const { s, now } = draft;
   const leasesOver = [...s.others.departed.values()].every((departed) => departed.until <= now);
   const clientsTold = s.clients.stickyWaitUntil === null || s.clients.stickyWaitUntil <= now;
-  return isSettled(s) && leasesOver && clientsTold && now >= s.standing.quietUntil && now >= votesFreeAt(s);
+  const isCounted = s.clients.handover === null || s.clients.handover.until <= now;
+  return (
+    isSettled(s) &&
+    leasesOver &&
+    clientsTold &&
+    isCounted &&
+    now >= s.standing.quietUntil &&
+    now >= votesFreeAt(s)
+  );
 }
 
 /** Advances release -> take as far as kernel, leases of the departed and the other members allow. */
@@ -203,6 +215,7 @@ export function progress(draft: Draft): void {
   if (standing.phase === "received" && mayRelease(draft)) {
     standing.phase = "released";
     s.clients.stickyWaitUntil = null;
+    s.clients.handover = null;
     // The exceptions go out before the word that we have released, so the gainers have them when they take.
     announce(draft, true);
     draft.urgent = true;
@@ -248,6 +261,7 @@ export function giveUp(draft: Draft, why: string): void {
   tables.incoming = [];
   tables.sending = null;
   s.clients.stickyWaitUntil = null;
+  forgetSessions(s);
   // Not revived by whatever comes next, before the kernel has confirmed that it owns nothing.
   s.kernel.leaseUntil = 0;
   release(draft, null);

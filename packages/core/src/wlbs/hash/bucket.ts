@@ -38,3 +38,13 @@ function hashedBytes(affinity: Affinity, client: Client): number[] {
 export function bucketOf(affinity: Affinity, client: Client, seed: number): number {
   return reciprocalScale(jhash(Uint8Array.from(hashedBytes(affinity, client)), seed), BUCKET_COUNT);
 }
+
+/** The client as an affinity sees it: its canonical address, or with `network` the first address of its network. */
+export function clientOf(affinity: Affinity, address: string): string {
+  const bytes = hashedBytes(affinity === "network" ? "network" : "single", { address, port: 0 });
+  if (bytes.length === 4) return bytes.join(".");
+  const groups = Array.from({ length: 8 }, (_, i) =>
+    (((bytes[2 * i] ?? 0) << 8) | (bytes[2 * i + 1] ?? 0)).toString(16),
+  );
+  return canonicalAddress(groups.join(":")) ?? address;
+}

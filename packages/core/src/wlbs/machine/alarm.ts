@@ -1,5 +1,6 @@
 /** When a machine has to be called again, though nobody says anything. */
 import { votesFreeAt } from "../membership/majority.ts";
+import { sessionNewsAt } from "../plane/sticky.ts";
 import { timing, type WlbsState } from "../state/state.ts";
 
 export interface Alarm {
@@ -45,6 +46,8 @@ export function deadlineAfter(s: WlbsState, after: number): number {
     s.tables.sending?.at,
     s.intent.drain?.deadline,
     s.clients.stickyWaitUntil,
+    s.clients.handover?.until,
+    sessionNewsAt(s),
     standing.phase === "released" && standing.takingSince !== null
       ? standing.takingSince + 2 * detectMs
       : null,

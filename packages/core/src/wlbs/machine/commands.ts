@@ -5,12 +5,14 @@
 import { strikeVoter } from "../membership/majority.ts";
 import type { HostVerb } from "../orders.ts";
 import { removePlane } from "../plane/plane.ts";
+import { forgetSessions } from "../plane/sessions.ts";
 import { allLingering } from "../plane/sticky.ts";
 import { isSticky } from "../policy.ts";
 import type { Wanted, WlbsCode, WlbsEvent } from "../state/events.ts";
 import { ownsAnything } from "../state/kernel.ts";
 import { hasConverged } from "../state/standing.ts";
 import { type Draft, log, self, timing, type WlbsState } from "../state/state.ts";
+import { awaitAllProbes } from "./first-probe.ts";
 
 type Answer = [WlbsCode, string];
 
@@ -43,6 +45,7 @@ export function begin(draft: Draft, run: "started" | "draining" = "started"): vo
   s.standing.stageSince = now;
   s.others.establishedAt = null;
   s.kernel.fault = null;
+  awaitAllProbes(s);
   // Between two parts of a split cluster it would join whom it hears first, beside others that it would hear a moment later.
   beats.listensUntil = now + timing(s).periodMs;
   beats.nextBeatAt = beats.listensUntil;
@@ -65,6 +68,7 @@ export function halt(draft: Draft, reason: string, run: "stopped" | "suspended" 
   s.tables.incoming = [];
   s.tables.sending = null;
   s.clients.stickyWaitUntil = null;
+  forgetSessions(s);
   s.votes.majorityMissing = null;
   s.kernel.fault = null;
   removePlane(draft);

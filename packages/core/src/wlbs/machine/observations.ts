@@ -4,14 +4,17 @@ import type { Draft } from "../state/state.ts";
 
 const MINUTE_MS = 60_000;
 
-/** A probe's verdict; a rule that begins or ends to fail here gives cause for a new epoch. */
+/** A probe's verdict; the first one, and each change to or from failing, gives cause for a new epoch. */
 export function noteHealth(draft: Draft, event: WlbsEvent & { kind: "health" }): void {
   const { s } = draft;
   const { seen } = s;
   const { rule, health, text, unasked = null } = event;
   const wasFailing = seen.health.get(rule)?.health === "failing";
   seen.health = new Map(seen.health).set(rule, { health, text, unasked });
-  if (wasFailing === (health === "failing")) return;
+  // A probe that cannot run is no failure of the service: the host serves, and reports a problem.
+  const isFirst = seen.unproven.has(rule) && (health !== "unknown" || unasked !== null);
+  if (isFirst) seen.unproven = new Map([...seen.unproven].filter(([name]) => name !== rule));
+  if (!isFirst && wasFailing === (health === "failing")) return;
   if (s.identity.me) s.journal.lastChange = { hostId: s.identity.me.hostId, cause: "rule-state" };
   draft.urgent = true;
 }

@@ -7,6 +7,7 @@ import type { Wanted, WlbsEvent } from "../state/events.ts";
 import { type Draft, log, type WlbsState } from "../state/state.ts";
 import type { ClusterHost, WlbsPolicy } from "../types.ts";
 import { begin, halt } from "./commands.ts";
+import { awaitNewProbes } from "./first-probe.ts";
 
 /** Policies that are remembered besides the newest. */
 const EARLIER_MAX = 4;
@@ -40,6 +41,7 @@ export function acceptPolicy(draft: Draft, event: WlbsEvent & { kind: "policy" }
     halt(draft, `the policy of ${policy.cluster} does not name ${node}`);
   }
   identity.node = node;
+  const previous = policies.newest?.policy;
   keepEarlier(s);
   policies.newest = { policy, digest: wlbsPolicyDigest(policy), slots: slotsDigest(policy) };
   if (isFirst && event.resume) recall(s, event.resume);
@@ -50,6 +52,7 @@ export function acceptPolicy(draft: Draft, event: WlbsEvent & { kind: "policy" }
   const isFree = s.standing.stage !== "member" && s.standing.stage !== "leaving";
   if (isFree || !policies.active) usePolicy(draft, policies.newest);
   dropStaleRuleStates(s);
+  if (me) awaitNewProbes(s, previous);
   draft.urgent = true;
   if (before.hostId === undefined) firstStart(draft, isFirst ? event.resume : null);
 }

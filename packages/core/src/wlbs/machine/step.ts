@@ -19,10 +19,17 @@ import { forgetSilent, hear, noteArrival } from "../membership/hearing.ts";
 import { strikeVoter } from "../membership/majority.ts";
 import { emitBeat, isListening } from "../membership/own-beat.ts";
 import { isAtRest } from "../membership/phases.ts";
-import { announce, forgetAnnouncements, hearDrains, hearExceptions } from "../plane/announce.ts";
+import {
+  announce,
+  announceSessions,
+  forgetAnnouncements,
+  hearDrains,
+  hearExceptions,
+} from "../plane/announce.ts";
 import { countConnections } from "../plane/drain.ts";
 import { renewLease } from "../plane/lease.ts";
 import { installed, refresh } from "../plane/plane.ts";
+import { askSessions } from "../plane/sessions.ts";
 import { gatherElsewhere, rememberClients } from "../plane/sticky.ts";
 import { whyNoLink } from "../query/cause.ts";
 import { lookForFindings } from "../query/findings.ts";
@@ -41,6 +48,7 @@ import {
 } from "../state/state.ts";
 import { alarmOf } from "./alarm.ts";
 import { command, finishDrain, rememberVoters } from "./commands.ts";
+import { askProbes } from "./first-probe.ts";
 import { noteBlocked, noteHealth, noteLink, noteRejected, noteSeen } from "./observations.ts";
 import { acceptPolicy } from "./policy-arrival.ts";
 import { ruleCommand } from "./rule-commands.ts";
@@ -201,6 +209,9 @@ function settle(draft: Draft): void {
   finishDrain(draft);
   gatherElsewhere(draft, false);
   refresh(draft);
+  askProbes(draft);
+  askSessions(draft);
+  announceSessions(draft);
 }
 
 /** Without a link nobody hears us; the lease ends by itself, and the others have taken over. */

@@ -1,5 +1,6 @@
 /** Rule states on the wire: one bit per slot of the policy that the sender goes by. */
 
+import { isProbed } from "../policy.ts";
 import type { Held } from "../state/identity.ts";
 import type { Beat } from "../state/messages.ts";
 import { policyFor, type WlbsState } from "../state/state.ts";
@@ -24,12 +25,24 @@ function flagPolicy(s: WlbsState): Held | null {
     : s.policies.newest;
 }
 
+/**
+ * Probed rules that have no bit in a beat under `policy`, because they are new. They count as closed, so the epoch that introduces
+ * them gives them to nobody, and the next one goes by the probes.
+ */
+function unreported(s: WlbsState, policy: WlbsPolicy | undefined): string[] {
+  if (!policy) return [];
+  const inForce = s.standing.view && policyFor(s, s.standing.view.policyDigest);
+  return [s.policies.newest, inForce]
+    .flatMap((held) => (held && held.policy !== policy ? held.policy.rules.filter(isProbed) : []))
+    .flatMap(({ name }) => (policy.rules.some((rule) => rule.name === name) ? [] : [name]));
+}
+
 /** What our beat says of our rules. */
 export function ownMasks(s: WlbsState): { closed: number; failing: number } {
   const policy = flagPolicy(s)?.policy;
   if (!policy) return { closed: 0, failing: 0 };
   return {
-    closed: toMask(policy, (rule) => s.intent.ruleStates[rule] !== undefined),
+    closed: toMask(policy, (rule) => s.intent.ruleStates[rule] !== undefined || s.seen.unproven.has(rule)),
     failing: toMask(policy, (rule) => s.seen.health.get(rule)?.health === "failing"),
   };
 }
@@ -38,7 +51,11 @@ export function ownMasks(s: WlbsState): { closed: number; failing: number } {
 export function ownFlags(s: WlbsState): { closed: ReadonlySet<string>; failing: ReadonlySet<string> } {
   const failing = [...s.seen.health].filter(([, { health }]) => health === "failing");
   return {
-    closed: new Set(Object.keys(s.intent.ruleStates)),
+    closed: new Set([
+      ...Object.keys(s.intent.ruleStates),
+      ...s.seen.unproven.keys(),
+      ...unreported(s, flagPolicy(s)?.policy),
+    ]),
     failing: new Set(failing.map(([rule]) => rule)),
   };
 }
@@ -46,5 +63,6 @@ export function ownFlags(s: WlbsState): { closed: ReadonlySet<string>; failing: 
 /** Names of the rules that are closed or failing at the sender. */
 export function flagsOf(s: WlbsState, beat: Beat) {
   const policy = policyFor(s, beat.view?.policyDigest ?? beat.policyDigest)?.policy;
-  return { closed: toNames(beat.closed, policy), failing: toNames(beat.failing, policy) };
+  const closed = new Set([...toNames(beat.closed, policy), ...unreported(s, policy)]);
+  return { closed, failing: toNames(beat.failing, policy) };
 }

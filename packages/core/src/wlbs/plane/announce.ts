@@ -4,16 +4,19 @@
  * a page that is lost comes again a second later.
  */
 
-import { isSticky } from "../policy.ts";
+import { hasExceptions } from "../policy.ts";
 import type { Announced, DrainsPage, ExceptionsPage } from "../state/clients.ts";
 import { isSettled } from "../state/kernel.ts";
 import { type Drains, type Envelope, type Exceptions, PAGE_CLIENTS, type Page } from "../state/messages.ts";
 import { type Draft, memberKey, self, type WlbsState } from "../state/state.ts";
 import type { Marks } from "../table/marks.ts";
 import { drainingBitmap } from "./compose.ts";
+import { sessionClients } from "./sessions.ts";
 import { exceptionsOf, limitExceptions, stickyHeld } from "./sticky.ts";
 
 const ANNOUNCE_PERIOD_MS = 1000;
+/** An empty list of exceptions is repeated for this long: a host that missed it would keep refusing the clients of the one before. */
+const REPEAT_EMPTY_MS = 30_000;
 
 type Unsent<Message extends Envelope> = Omit<Message, keyof Envelope>;
 /** One page for each group of slots with the same marks. */
@@ -70,27 +73,29 @@ function renewExceptions(draft: Draft): boolean {
   const held = stickyHeld(s);
   const rules = held?.policy.rules ?? [];
   // What is not in the kernel yet must not be told: others would take clients that it still answers.
-  if (!rules.some(isSticky) || !isSettled(s)) return false;
-  const bySlot = rules.map((rule, slot) =>
-    limitExceptions(draft, { rule: rule.name, slot }, exceptionsOf(s, slot)),
-  );
+  if (!rules.some(hasExceptions) || !isSettled(s) || s.clients.handover) return false;
+  const bySlot = rules.map((rule, slot) => {
+    const sessions = new Set(sessionClients(s, rule));
+    const sticky = exceptionsOf(s, slot).filter((client) => !sessions.has(client));
+    return limitExceptions(draft, { rule: rule.name, slot }, [...sticky, ...sessions]);
+  });
   const text = JSON.stringify([held?.slots, bySlot]);
   const { exceptions } = notices.announced;
   const isEmpty = bySlot.every((clients) => clients.length === 0);
   if (text === exceptions.text || (isEmpty && exceptions.version === 0)) return false;
   notices.announced = {
     ...notices.announced,
-    exceptions: { version: exceptions.version + 1, text, bySlot },
+    exceptions: { version: exceptions.version + 1, text, bySlot, changedAt: draft.now },
   };
   return true;
 }
 
 function exceptionsToSend(draft: Draft, again: boolean): Unsent<Exceptions>[] {
   const isNew = renewExceptions(draft);
-  const { version, bySlot } = draft.s.notices.announced.exceptions;
+  const { version, bySlot, changedAt } = draft.s.notices.announced.exceptions;
   const isEmpty = bySlot.every((clients) => clients.length === 0);
   // A newcomer waits for the newest version, also when there is nothing in it.
-  const isAwaited = draft.s.standing.view?.order !== "stable";
+  const isAwaited = draft.s.standing.view?.order !== "stable" || draft.now < changedAt + REPEAT_EMPTY_MS;
   if (version === 0 || (!isNew && (!again || (isEmpty && !isAwaited)))) return [];
   const slots = stickyHeld(draft.s)?.slots ?? "";
   return paginate(exceptionsPages(bySlot), { slots, version }).map((page) => ({
@@ -113,6 +118,15 @@ export function announce(draft: Draft, atOnce: boolean): void {
     s.beats.seq += 1;
     draft.effects.push({ kind: "send", message: { ...content, cluster, ...self(s), seq: s.beats.seq } });
   }
+}
+
+/** Announces the end of a session as soon as the kernel has let its client go. */
+export function announceSessions(draft: Draft): void {
+  const { s } = draft;
+  const { sessionsVersion } = s.clients;
+  if (sessionsVersion === s.notices.announced.sessionsVersion || !isSettled(s)) return;
+  s.notices.announced = { ...s.notices.announced, sessionsVersion };
+  announce(draft, true);
 }
 
 /** Puts a page where it belongs; a version counts when all its pages are there. */
@@ -153,7 +167,7 @@ export function hearExceptions(draft: Draft, message: Exceptions): void {
 
 /** Members whose newest exceptions have not all arrived here. */
 export function lacksExceptions(s: WlbsState): boolean {
-  if (!(stickyHeld(s)?.policy.rules ?? []).some(isSticky)) return false;
+  if (!(stickyHeld(s)?.policy.rules ?? []).some(hasExceptions)) return false;
   return (s.standing.view?.members ?? []).some((member) => {
     const announced = s.others.peers.get(memberKey(member))?.beat.exceptions ?? 0;
     return announced > (s.notices.exceptions.get(memberKey(member))?.whole?.version ?? 0);

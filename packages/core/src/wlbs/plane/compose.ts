@@ -1,6 +1,6 @@
 /** The complete plane under the policy in force, composed from what this host knows. */
 
-import { planeRuleBase } from "../policy.ts";
+import { keepsSessions, planeRuleBase } from "../policy.ts";
 import { interfaceName, timing, type WlbsState } from "../state/state.ts";
 import type { OwnerTable } from "../table/distribution.ts";
 import type { Marks } from "../table/marks.ts";
@@ -13,6 +13,7 @@ import {
   type PortRule,
   type WlbsPolicy,
 } from "../types.ts";
+import { sessionClients } from "./sessions.ts";
 import { keepsSticky } from "./sticky.ts";
 
 /** Direct mode: does this host receive all frames and hand them on? */
@@ -39,6 +40,13 @@ function peersOf(s: WlbsState): DataPlane["peers"] {
 function stickyOf(s: WlbsState, rule: PortRule, slot: number): PlaneRule["sticky"] {
   if (!keepsSticky(s, rule)) return null;
   return { timeoutMin: rule.affinityTimeoutMin, elsewhere: s.notices.elsewhere.bySlot[slot] ?? [] };
+}
+
+function sessionsOf(s: WlbsState, rule: PortRule, slot: number): Pick<PlaneRule, "sessions"> {
+  if (!keepsSessions(rule)) return {};
+  const here = sessionClients(s, rule);
+  const elsewhere = s.notices.elsewhere.bySlot[slot] ?? [];
+  return here.length + elsewhere.length === 0 ? {} : { sessions: { here, elsewhere } };
 }
 
 /** Direct mode, front: hosts that keep connections in buckets of these slots, sorted. */
@@ -122,6 +130,7 @@ export function planeOf(
       ...planeRuleBase(rule),
       table: tableOf(slot),
       sticky: stickyOf(s, rule, slot),
+      ...sessionsOf(s, rule, slot),
     })),
     tables: groups.map(({ marks, owners, slots }) => ({
       marks: marks.marks,

@@ -9,6 +9,7 @@ import { isSettled } from "../state/kernel.ts";
 import type { Draft, WlbsState } from "../state/state.ts";
 import { sampleSpanMs } from "./drain-estimate.ts";
 import { install, trimDraining } from "./plane.ts";
+import { countSessions } from "./sessions.ts";
 import { keepsSticky } from "./sticky.ts";
 
 /** A handshake that was under way when the bucket began to drain must have had time to be counted. */
@@ -32,7 +33,10 @@ function busyBySlot(s: WlbsState, event: Count): (ReadonlySet<number> | null)[] 
 function noteOpen(draft: Draft, event: Count): void {
   const { s, now } = draft;
   const { intent } = s;
-  s.clients.openByRule = new Map(event.rules.map(({ name, open }) => [name, open]));
+  // A rule is not drained while the kernel still lets a client with a session connect.
+  s.clients.openByRule = new Map(
+    event.rules.map(({ name, open }) => [name, Math.max(open, s.clients.sessions.get(name)?.size ?? 0)]),
+  );
   if (!intent.drain) return;
   const recent = intent.drain.samples.filter(({ at }) => at >= now - sampleSpanMs);
   intent.drain = { ...intent.drain, samples: [...recent, { at: now, open: event.open }] };
@@ -43,6 +47,9 @@ export function countConnections(draft: Draft, event: Count): void {
   const { s, now } = draft;
   const { standing, kernel } = s;
   noteOpen(draft, event);
+  const { sessionsVersion } = s.clients;
+  countSessions(draft, event.rules);
+  if (s.clients.sessionsVersion !== sessionsVersion) install(draft);
   if (now < kernel.drainingSince + HANDSHAKE_MS) return;
   s.clients.open = { at: now, count: event.open };
   const atRest = standing.stage === "member" ? standing.phase === "applied" : standing.stage === "joining";

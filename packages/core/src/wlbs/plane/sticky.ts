@@ -4,22 +4,16 @@
  */
 
 import { bucketOf } from "../hash/bucket.ts";
-import { isSticky } from "../policy.ts";
-import type { StickyClients } from "../state/clients.ts";
+import { hasExceptions, isSticky, keepsSessions } from "../policy.ts";
+import { EXCEPTIONS_MAX, type StickyClients } from "../state/clients.ts";
 import type { Held } from "../state/identity.ts";
-import { type Draft, log, memberKey, policyFor, self, timing, type WlbsState } from "../state/state.ts";
+import { type Draft, hasShare, log, memberKey, policyFor, timing, type WlbsState } from "../state/state.ts";
 import type { PortRule } from "../types.ts";
 
-/** Exceptions that a host may have per rule; the oldest are let go beyond it. */
-const EXCEPTIONS_MAX = 4096;
 /** What others announce is given to the kernel at most this often, and before buckets are taken. */
 const GATHER_PERIOD_MS = 1000;
-
-/** Has this host buckets of the rule in its epoch? */
-function hasShare(s: WlbsState, rule: PortRule): boolean {
-  const table = s.tables.distribution.slots[s.tables.distribution.rules.indexOf(rule.name)];
-  return s.standing.view !== null && (table?.counts[self(s).hostId] ?? 0) > 0;
-}
+/** Sooner with sessions: nobody answers a client from the end of its session until the owner of its bucket knows of that. */
+const SESSION_GATHER_PERIOD_MS = 100;
 
 /**
  * Does this host hold on to its sticky clients of the rule? Not when it means to lose them, unless it takes its share
@@ -131,7 +125,7 @@ function sortAnnounced(s: WlbsState): void {
     const bySlot = new Map<number, StickyClients>();
     for (const [slot, rule] of held.policy.rules.entries()) {
       const pages = whole.slotsDigest === held.slots ? whole.pages.filter((page) => page.slot === slot) : [];
-      if (pages.length === 0 || !isSticky(rule)) continue;
+      if (pages.length === 0 || !hasExceptions(rule)) continue;
       const before = known?.slotsDigest === held.slots ? known.bySlot.get(slot) : undefined;
       const clients = pages.flatMap((page) => page.clients);
       bySlot.set(slot, sortClients(rule, clients, { seed: held.policy.hashSeed, before }));
@@ -151,20 +145,22 @@ function* announcedClients(s: WlbsState, slot: number, below: number): Iterable<
 }
 
 /**
- * Clients that we remember and a host with a lower ID announces: it keeps them. After a split has healed, two hosts may
+ * Clients that we remember, or keep for a session, and a host with a lower ID announces: it keeps them. After a split has healed, two hosts may
  * remember the same client. One that was yielded is not taken back when the other host has forgotten it, for then it is the owner's.
  */
 function yielded(s: WlbsState, rule: PortRule, slot: number): Set<string> {
   const mine = s.clients.sticky.get(rule.name);
   const { me } = s.identity;
   const found = new Set<string>();
-  if (!mine || !me) return found;
+  const sessions = s.clients.sessions.get(rule.name);
+  if ((!mine && !sessions) || !me) return found;
   const owners = s.tables.distribution.slots[slot]?.owners;
   for (const client of s.notices.elsewhere.bySlot[slot] ?? []) {
-    const bucket = mine.get(client);
+    const bucket = mine?.get(client);
     if (bucket !== undefined && owners?.[bucket] !== me.hostId) found.add(client);
   }
-  for (const [client] of announcedClients(s, slot, me.hostId)) if (mine.has(client)) found.add(client);
+  for (const [client] of announcedClients(s, slot, me.hostId))
+    if (mine?.has(client) || sessions?.has(client)) found.add(client);
   return found;
 }
 
@@ -202,7 +198,7 @@ function elsewhere(s: WlbsState, slot: number): string[] {
   const table = s.tables.distribution.slots[slot];
   const policy = stickyHeld(s)?.policy;
   const rule = policy?.rules[slot];
-  if (!table || !rule || !isSticky(rule)) return [];
+  if (!table || !rule || !hasExceptions(rule)) return [];
   const isFront = policy?.mode === "direct" && s.standing.view?.defaultHost === s.identity.me?.hostId;
   const found = yielded(s, rule, slot);
   for (const [client, bucket] of announcedClients(s, slot, Number.POSITIVE_INFINITY)) {
@@ -211,16 +207,28 @@ function elsewhere(s: WlbsState, slot: number): string[] {
   return [...found].sort();
 }
 
+/** When announcements that may end sessions are due for the kernel; null = none wait. */
+export function sessionNewsAt(s: WlbsState): number | null {
+  const { exceptions, exceptionClients, elsewhere } = s.notices;
+  if (exceptions.size === 0 || !stickyHeld(s)?.policy.rules.some(keepsSessions)) return null;
+  const hasNews = [...exceptions].some(
+    ([key, { whole }]) => whole?.version !== exceptionClients.get(key)?.version,
+  );
+  return hasNews ? elsewhere.at + SESSION_GATHER_PERIOD_MS : null;
+}
+
 /** Brings `s.notices.elsewhere` up to date; a member that was lost has none any more. `atOnce`: buckets are about to be taken. */
 export function gatherElsewhere(draft: Draft, atOnce: boolean): void {
   const { s, now } = draft;
   const { notices } = s;
   const held = stickyHeld(s);
-  if (!held?.policy.rules.some(isSticky)) return;
+  if (!held?.policy.rules.some(hasExceptions)) return;
   const isDue =
     s.standing.stage === "member" &&
+    // Until then a host that has left the epoch may still answer its clients.
+    s.standing.phase !== "received" &&
     held.digest === s.policies.active?.digest &&
-    now - notices.elsewhere.at >= GATHER_PERIOD_MS;
+    now >= (sessionNewsAt(s) ?? notices.elsewhere.at + GATHER_PERIOD_MS);
   if (!atOnce && !isDue) return;
   sortAnnounced(s);
   const bySlot = held.policy.rules.map((_, slot) => elsewhere(s, slot));

@@ -22,11 +22,11 @@ export interface ProbeState {
   unasked: string | null;
 }
 
-/** Before the first verdict: unknown, which counts as healthy. */
+/** Before the first verdict. */
 export const unjudged: ProbeState = { health: "unknown", against: 0, text: null, unasked: null };
 
 /**
- * The state after one more outcome. The first success is a verdict at once, since unknown counts as healthy anyway;
+ * The state after one more outcome. The first success is a verdict at once;
  * a failing service needs `rise` successes in a row, any other one `fall` failures.
  */
 export function judge(

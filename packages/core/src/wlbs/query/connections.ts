@@ -2,37 +2,71 @@
  * Connections of this host, sorted by port rule and bucket: what drains wait for.
  */
 import type { Connection } from "../engine.ts";
-import { bucketOf } from "../hash/bucket.ts";
-import type { PlaneRule, PortRule } from "../types.ts";
+import { bucketOf, clientOf } from "../hash/bucket.ts";
+import { keepsSessions } from "../policy.ts";
+import type { RuleConnections } from "../state/events.ts";
+import { type DataPlane, MARK, type PlaneRule } from "../types.ts";
 import { ruleFor } from "./match.ts";
+
+/** The part of a plane by which connections fall into rules and buckets. */
+export interface Sorting {
+  generation: number;
+  /** Canonical addresses. */
+  vips: string[];
+  /** `marks`: only of rules that keep sessions. */
+  rules: (Omit<PlaneRule, "sticky" | "sessions"> & { marks: Uint8Array | null })[];
+  hashSeed: number;
+}
+
+/** Without the clients of extended affinity and sessions, of which there may be thousands. */
+export function sortingOf({ generation, vips, rules, tables, hashSeed }: DataPlane): Sorting {
+  return {
+    generation,
+    vips: vips.map(({ address }) => address),
+    rules: rules.map(({ sticky: _sticky, sessions: _sessions, ...rule }) => ({
+      ...rule,
+      marks: keepsSessions(rule) ? (tables[rule.table ?? -1]?.marks ?? null) : null,
+    })),
+    hashSeed,
+  };
+}
 
 export interface SortedConnections {
   /** All of them, those without a rule included. */
   open: number;
-  /** One row per rule, in the order of `rules`; buckets ascending, each once. */
-  rules: { name: string; open: number; buckets: number[] }[];
+  /** One row per rule, in the order of the plane. */
+  rules: RuleConnections[];
 }
 
-/** `seed` is the policy's `hashSeed`. */
 export function sortConnections(
-  rules: readonly (PortRule | PlaneRule)[],
+  { rules, hashSeed }: Sorting,
   connections: readonly Connection[],
-  seed: number,
 ): SortedConnections {
-  const rows = new Map(rules.map(({ name }) => [name, { open: 0, buckets: new Set<number>() }]));
+  const rows = new Map(
+    rules.map(({ name }) => [
+      name,
+      { open: 0, buckets: new Set<number>(), moved: [] as NonNullable<RuleConnections["moved"]> },
+    ]),
+  );
   for (const { vip, localPort, address, port } of connections) {
     const match = ruleFor(rules, { protocol: "tcp", vip, port: localPort });
     const row = match && rows.get(match.rule.name);
     if (!match || !row) continue;
+    const bucket = bucketOf(match.affinity, { address, port }, hashSeed);
     row.open += 1;
-    row.buckets.add(bucketOf(match.affinity, { address, port }, seed));
+    row.buckets.add(bucket);
+    if (match.rule.marks && match.rule.marks[bucket] !== MARK.owned) {
+      const id = `${address} ${port} ${vip} ${localPort}`;
+      row.moved.push({ client: clientOf(match.affinity, address), bucket, id });
+    }
   }
   return {
     open: connections.length,
-    rules: [...rows].map(([name, { open, buckets }]) => ({
+    rules: [...rows].map(([name, { open, buckets, moved }]) => ({
       name,
       open,
       buckets: [...buckets].sort((a, b) => a - b),
+      ...(moved.length > 0 ? { moved } : {}),
     })),
   };
 }

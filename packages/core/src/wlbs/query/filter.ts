@@ -3,7 +3,7 @@
  * Get-NlbClusterDriverInfo -Filter.
  */
 import { canonicalAddress } from "../../fleet/index.ts";
-import { bucketOf } from "../hash/bucket.ts";
+import { bucketOf, clientOf } from "../hash/bucket.ts";
 import { type BucketTable, type DataPlane, MARK, type PlaneRule } from "../types.ts";
 import { type FlowProtocol, ruleFor } from "./match.ts";
 import { type Endpoint, formatEndpoint, parseEndpoint } from "./target.ts";
@@ -94,7 +94,12 @@ export function filterVerdict(ground: FilterGround, packet: Packet): FilterVerdi
     });
   }
   const bucket = bucketOf(match.affinity, packet.from, plane.hashSeed);
-  return byBucket(ground, { plane, rule: match.rule, bucket, client: packet.from.address });
+  return byBucket(ground, {
+    plane,
+    rule: match.rule,
+    bucket,
+    client: clientOf(match.affinity, packet.from.address),
+  });
 }
 
 function echo(ground: FilterGround, plane: DataPlane): FilterVerdict {
@@ -131,6 +136,14 @@ function byBucket(
   if (mark === MARK.owned && rule.sticky?.elsewhere.includes(at.client)) {
     const text = `${inBucket}: this host owns the bucket, but extended affinity keeps the client on the host that it used before.`;
     return no(text, { ...where, acceptsOpenConnections: true });
+  }
+  if (mark === MARK.owned && rule.sessions?.elsewhere.includes(at.client)) {
+    const text = `${inBucket}: this host owns the bucket, but the client stays on the host where it has an open connection.`;
+    return no(text, { ...where, acceptsOpenConnections: true });
+  }
+  if (mark !== MARK.owned && rule.sessions?.here.includes(at.client)) {
+    const text = `${inBucket}: the bucket has moved, but the client stays on this host while its connection is open.${leaseText(ground)}`;
+    return { ...where, accepts: ground.leaseAlive, acceptsOpenConnections: true, text };
   }
   if (mark === MARK.owned) {
     const text = `${inBucket}: this host owns it.${leaseText(ground)}`;

@@ -16,7 +16,27 @@ export interface Clients {
   stickySlots: string;
   /** Until when `released` waits for the kernel's clients; null = it need not wait. */
   stickyWaitUntil: number | null;
+  /** Clients that stay here although their bucket has moved, by rule. */
+  sessions: ReadonlyMap<string, Sessions>;
+  /** Rises with every change of these clients. */
+  sessionsVersion: number;
+  /** While `released` waits for a count of connections; null = it does not. */
+  handover: Handover | null;
 }
+
+/** By client: the IDs of its connections that were open when its bucket left and still are. */
+export type Sessions = ReadonlyMap<string, ReadonlySet<string>>;
+
+interface Handover {
+  /** By slot, from before buckets were released. */
+  marks: readonly (Marks | null)[];
+  until: number;
+  /** Generation of the plane for which a count was asked; 0 = none yet. */
+  askedFor: number;
+}
+
+/** Most clients of one rule that a host keeps in buckets of other hosts. */
+export const EXCEPTIONS_MAX = 4096;
 
 /** What a host has announced: the pages of the newest version as they come in, and the last version that was whole. */
 export interface Announced<Content> {
@@ -40,7 +60,9 @@ export interface Notices {
   announced: {
     at: number;
     drains: { version: number; slots: (Marks | null)[] };
-    exceptions: { version: number; text: string; bySlot: string[][] };
+    exceptions: { version: number; text: string; bySlot: string[][]; changedAt: number };
+    /** See `Clients.sessionsVersion`. */
+    sessionsVersion: number;
   };
   /** What others have announced, by `memberKey`. */
   drains: Map<string, Announced<DrainsPage>>;
@@ -59,6 +81,9 @@ export function noClients(): Clients {
     stickyAt: Number.NEGATIVE_INFINITY,
     stickySlots: "",
     stickyWaitUntil: null,
+    sessions: new Map(),
+    sessionsVersion: 0,
+    handover: null,
   };
 }
 
@@ -67,7 +92,8 @@ export function noNotices(): Notices {
     announced: {
       at: 0,
       drains: { version: 0, slots: [] },
-      exceptions: { version: 0, text: "", bySlot: [] },
+      exceptions: { version: 0, text: "", bySlot: [], changedAt: 0 },
+      sessionsVersion: 0,
     },
     drains: new Map(),
     exceptions: new Map(),

@@ -62,6 +62,16 @@ export interface BlockedHost {
   isAtCard: boolean;
 }
 
+/** The open connections of one port rule on this host. */
+export interface RuleConnections {
+  name: string;
+  open: number;
+  /** Ascending, each once. */
+  buckets: number[];
+  /** Rules that keep sessions: the connections in buckets that this host does not own, each with an ID of its own. Absent = none. */
+  moved?: { client: string; bucket: number; id: string }[];
+}
+
 export type WlbsEvent =
   /** `resume`: what was wanted before a restart; null = take the policy's initial state. Heeded with the first policy only. */
   | { kind: "policy"; now: number; policy: WlbsPolicy; node: string; resume: Wanted | null }
@@ -80,7 +90,7 @@ export type WlbsEvent =
       kind: "connections";
       now: number;
       open: number;
-      rules: { name: string; open: number; buckets: number[] }[];
+      rules: RuleConnections[];
     }
   /** The connections could not be counted, so the last count no longer holds. */
   | { kind: "countFailed"; now: number }
@@ -105,6 +115,9 @@ export type WlbsEvent =
   | { kind: "unheard"; now: number; from: UnheardHost[] }
   | { kind: "wake"; now: number };
 
+/** Effects that need the agent's main thread. */
+export type WlbsRequest = Extract<WlbsEffect, { kind: "countNow" | "probeNow" }>;
+
 export type WlbsEffect =
   /** `plane.leaseMs` is `leaseUntil` minus the event's now; recompute it when the command really runs. */
   | { kind: "install"; plane: DataPlane; leaseUntil: number }
@@ -116,6 +129,10 @@ export type WlbsEffect =
   | { kind: "say"; word: BeatWord }
   /** Tell the sticky clients (`sticky`) at once: others wait for them. */
   | { kind: "readSticky" }
+  /** Count the connections (`connections`) at once: a handover waits for them. */
+  | { kind: "countNow" }
+  /** Run the probes of these rules at once, and take their first outcome as the verdict (`health`). */
+  | { kind: "probeNow"; rules: string[] }
   /** Keep this over a restart. */
   | { kind: "remember"; wanted: Wanted }
   | { kind: "commandDone"; id: string; code: WlbsCode; message: string }

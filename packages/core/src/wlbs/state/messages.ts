@@ -92,7 +92,10 @@ export interface Beat extends Envelope {
   /** Newest policy this host holds (it may differ from the one in force) and its number of port rules. */
   policyDigest: string;
   ruleCount: number;
-  /** Rules that are disabled or draining here by command: bit n = slot n of the policy of `view`, without a view of the newest one. */
+  /**
+   * Rules that are disabled or draining here by command, or wait for their first probe: bit n = slot n of the policy of `view`,
+   * without a view of the newest one.
+   */
   closed: number;
   /** Rules whose probe fails here, likewise. */
   failing: number;

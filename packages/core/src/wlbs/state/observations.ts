@@ -6,6 +6,8 @@ import type { BlockedHost, UnheardHost } from "./events.ts";
 export interface Seen {
   /** Probes of this host, by rule. */
   health: Map<string, { health: RuleHealth; text: string | null; unasked: string | null }>;
+  /** Rules that take no clients here until their probe has a verdict, and whether the agent was asked for it. */
+  unproven: ReadonlyMap<string, "due" | "asked">;
   link: (Link & { since: number }) | null;
   claims: { vip: string; mac: string }[];
   probesHeardFrom: string[] | null;
@@ -24,6 +26,7 @@ export interface Seen {
 export function nothingSeen(): Seen {
   return {
     health: new Map(),
+    unproven: new Map(),
     link: null,
     claims: [],
     probesHeardFrom: null,

@@ -40,11 +40,11 @@ export interface WlbsState {
   clock: Clock;
   /** What the kernel is to do, and what it has confirmed. Changed by `plane/`; whoever leaves an epoch ends the lease, and a start or a stop forgets a fault. */
   kernel: Kernel;
-  /** Who uses this host, as the kernel counts them. Changed by `plane/drain.ts` and `plane/sticky.ts`; commands and `convergence/` ask anew. */
+  /** Who uses this host, as the kernel counts them. Changed by `plane/drain.ts`, `plane/sessions.ts` and `plane/sticky.ts`; commands and `convergence/` ask anew. */
   clients: Clients;
   /** What hosts announce beside their beats. Changed by `plane/announce.ts` and `plane/sticky.ts`. */
   notices: Notices;
-  /** What the agent has seen around this host. Changed by `machine/observations.ts`; who is unheard by `convergence/deafness.ts`. */
+  /** What the agent has seen around this host. Changed by `machine/observations.ts` and `machine/first-probe.ts`; who is unheard by `convergence/deafness.ts`. */
   seen: Seen;
   /** What a host keeps of its past for reports: convergences, clashes and findings. */
   journal: Journal;
@@ -139,6 +139,12 @@ function timingUnder(policy: WlbsPolicy): Timing {
 export function policyFor(s: WlbsState, digest: string): Held | null {
   const { newest, active, earlier } = s.policies;
   return [newest, active, ...earlier].find((held) => held?.digest === digest) ?? null;
+}
+
+/** Has this host buckets of the rule in its epoch? */
+export function hasShare(s: WlbsState, { name }: { name: string }): boolean {
+  const { rules, slots } = s.tables.distribution;
+  return s.standing.view !== null && (slots[rules.indexOf(name)]?.counts[self(s).hostId] ?? 0) > 0;
 }
 
 /** Name of a host of the policy, for people. */

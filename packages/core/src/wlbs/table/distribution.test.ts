@@ -6,9 +6,11 @@ import { BUCKET_COUNT, type PortRule, type WlbsPolicy } from "../types.ts";
 import {
   type Distribution,
   distinctTables,
+  distribution,
   isDue,
   NO_DISTRIBUTION,
   nextDistribution,
+  ownerTable,
   uniformOwner,
 } from "./distribution.ts";
 import { sharesOf, type Taker } from "./shares.ts";
@@ -106,6 +108,27 @@ test("a rule that is closed on one host leaves the common table, and a change ba
   expect(after.slots[0]).toBe(before.slots[0]);
   expect(after.slots[1]?.counts.slice(0, 4)).toEqual([0, 2048, 0, 2048]);
   expect(after.digest).not.toBe(before.digest);
+});
+
+test("tables that an older coordinator let drift apart are not due, and the majority's wins", () => {
+  const policy = policyOf(named("a"), named("b", { weights: weights(10, 10, 10) }), named("c"));
+  const [usual = null] = nextDistribution(NO_DISTRIBUTION, three, policy).slots;
+  const drifted = usual && ownerTable(usual.owners.toReversed());
+  const inherited = distribution(["a", "b", "c"], [drifted, usual, usual]);
+  expect(isDue(inherited, three, policy)).toBe(false);
+  const merged = nextDistribution(inherited, three, policy);
+  expect(distinctTables(merged.slots)).toEqual([usual]);
+  expect(isDue(merged, three, policy)).toBe(true);
+  // Another affinity hashes clients differently anyway, so nothing moves for it.
+  const unlike = policyOf(named("a", { affinity: "network" }), named("b"), named("c"));
+  expect(isDue(inherited, three, unlike)).toBe(true);
+});
+
+test("a rule whose host returns takes the table of the rule that was undisturbed", () => {
+  const policy = policyOf(named("a"), named("b"));
+  const before = nextDistribution(nextDistribution(NO_DISTRIBUTION, [taker(3)], policy), three, policy);
+  const closed = nextDistribution(before, [taker(1), taker(2, { closed: new Set(["a"]) }), taker(3)], policy);
+  expect(nextDistribution(closed, three, policy)).toEqual(before);
 });
 
 test("a new rule begins with the table of a rule that is shared alike, otherwise afresh", () => {

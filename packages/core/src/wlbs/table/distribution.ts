@@ -1,8 +1,9 @@
 /**
  * The bucket tables of all port rules. Equal tables are one object, so that a usual cluster, where all rules are shared
  * alike, has one table however many rules it has, and unchanged tables are recognised without looking into them.
+ * Rules with the same affinity and shares always get the same table, so a client reaches one host through all of them.
  */
-import { BUCKET_COUNT, type BucketTable, type WlbsPolicy } from "../types.ts";
+import { type Affinity, BUCKET_COUNT, type BucketTable, type WlbsPolicy } from "../types.ts";
 import { assignBuckets, emptyTable } from "./assign.ts";
 import { digestBytes } from "./digest.ts";
 import { quotas } from "./quotas.ts";
@@ -74,77 +75,99 @@ export function distribution(rules: readonly string[], slots: readonly (OwnerTab
 /** A cluster without a past. */
 export const NO_DISTRIBUTION: Distribution = { rules: [], slots: [], digest: "" };
 
-function hasQuotas(table: OwnerTable, shares: readonly Share[]): boolean {
-  const due = quotas(shares, BUCKET_COUNT);
-  return table.counts.every((count, hostId) => {
-    if (hostId > 0) return count === (due.get(hostId) ?? 0);
-    const nobody = [...due.values()].every((quota) => quota === 0);
-    return count === (nobody ? BUCKET_COUNT : 0);
-  });
+/** Rules that must have one table. */
+interface RuleGroup {
+  affinity: Affinity;
+  shares: Share[];
+  /** Buckets due by host ID, as `OwnerTable.counts`, joined. Weights in the same proportion give the same text. */
+  due: string;
+  slots: number[];
 }
 
-const keyOf = (shares: readonly Share[]): string =>
-  shares.map(({ hostId, weight }) => `${hostId}:${weight}`).join();
+function dueText(shares: readonly Share[]): string {
+  const due = quotas(shares, BUCKET_COUNT);
+  const unowned = shares.length === 0 ? BUCKET_COUNT : 0;
+  return Array.from({ length: 33 }, (_, hostId) => (hostId === 0 ? unowned : (due.get(hostId) ?? 0))).join();
+}
 
-/** Hosts with no weight own nothing whether they are listed or not. */
-function sharesBySlot(
-  takers: readonly Taker[],
-  policy: WlbsPolicy,
-  present: Distribution,
-): (Share[] | null)[] {
-  return policy.rules.map((rule) => {
+/** Disabled rules are in no group. */
+function groupRules(present: Distribution, takers: readonly Taker[], policy: WlbsPolicy): RuleGroup[] {
+  const groups: RuleGroup[] = [];
+  for (const [slot, rule] of policy.rules.entries()) {
     const table = rule.failback === false ? tableOf(present, rule.name) : null;
-    const shares = sharesOf(rule, takers, table && uniformOwner(table));
-    return shares?.filter(({ weight }) => weight > 0) ?? null;
-  });
+    const shares = sharesOf(rule, takers, table && uniformOwner(table))?.filter(({ weight }) => weight > 0);
+    if (!shares) continue;
+    const { affinity } = rule;
+    const due = dueText(shares);
+    const group = groups.find((other) => other.affinity === affinity && other.due === due);
+    if (group) group.slots.push(slot);
+    else groups.push({ affinity, shares, due, slots: [slot] });
+  }
+  return groups;
 }
 
 function tableOf({ rules, slots }: Distribution, name: string): OwnerTable | null {
   return slots[rules.indexOf(name)] ?? null;
 }
 
-/** True when the tables are just as `takers` are due: nothing has to move. Looks at counts only. */
+/** True when nothing has to move: each group of rules has one table, with the counts that `takers` are due. */
 export function isDue(present: Distribution, takers: readonly Taker[], policy: WlbsPolicy): boolean {
-  const checked = new Map<OwnerTable, Map<string, boolean>>();
-  return sharesBySlot(takers, policy, present).every((shares, slot) => {
-    const table = present.slots[slot] ?? null;
-    if (!shares || !table) return shares === null && table === null;
-    const key = keyOf(shares);
-    const known = checked.get(table) ?? new Map<string, boolean>();
-    checked.set(table, known);
-    const verdict = known.get(key) ?? hasQuotas(table, shares);
-    known.set(key, verdict);
-    return verdict;
+  const hasStrayTable = policy.rules.some(({ mode }, slot) => mode === "disabled" && present.slots[slot]);
+  if (hasStrayTable) return false;
+  return groupRules(present, takers, policy).every(({ due, slots }) => {
+    const [table, ...others] = new Set(slots.map((slot) => present.slots[slot]));
+    return others.length === 0 && table?.counts.join() === due;
   });
 }
 
+function countMoves(from: OwnerTable, to: OwnerTable): number {
+  let moves = 0;
+  for (let bucket = 0; bucket < BUCKET_COUNT; bucket += 1)
+    if (from.owners[bucket] !== to.owners[bucket]) moves += 1;
+  return moves;
+}
+
+/** The table with the fewest moves from `from`. */
+function advance(from: OwnerTable, { due, shares }: RuleGroup): OwnerTable {
+  return from.counts.join() === due ? from : ownerTable(assignBuckets(from.owners, shares));
+}
+
 /**
- * The next tables of all rules, each with the fewest moves from its own present one. Rules are known by name; a new one
- * begins with the table of a rule that is shared alike, so that the two stay one table.
+ * One table for a group whose rules have the tables `before`. Where these differ, the one that moves the fewest buckets in total
+ * wins. Between equals it is one that needs no change, so a rule that was undisturbed keeps its clients in place.
+ */
+function commonTable(before: readonly OwnerTable[], group: RuleGroup): OwnerTable {
+  const [first = ownerTable(emptyTable()), ...others] = distinctTables(before);
+  if (others.length === 0) return advance(first, group);
+  const choices = [first, ...others].map((from) => {
+    const table = advance(from, group);
+    const total = before.reduce((sum, other) => sum + countMoves(other, table), 0);
+    return { table, total, own: countMoves(from, table) };
+  });
+  return choices.reduce((a, b) => ((b.total - a.total || b.own - a.own) < 0 ? b : a)).table;
+}
+
+/**
+ * The next tables of all rules. Rules are known by name. A group of new rules starts from the table of a group with the same shares
+ * and another affinity, if there is one: that saves a table on the wire and in the kernel.
  */
 export function nextDistribution(
   base: Distribution,
   takers: readonly Taker[],
   policy: WlbsPolicy,
 ): Distribution {
-  const rows = sharesBySlot(takers, policy, base).map((shares, slot) => {
-    const before = tableOf(base, policy.rules[slot]?.name ?? "");
-    return { shares, before, key: shares ? keyOf(shares) : "" };
-  });
-  const fresh = ownerTable(emptyTable());
-  const made = new Map<OwnerTable, Map<string, OwnerTable>>();
-  const slots = rows.map(({ shares, before, key }) => {
-    if (!shares) return null;
-    const from = before ?? rows.find((row) => row.before && row.key === key)?.before ?? fresh;
-    const ofBase = made.get(from) ?? new Map<string, OwnerTable>();
-    made.set(from, ofBase);
-    const next =
-      ofBase.get(key) ?? (hasQuotas(from, shares) ? from : ownerTable(assignBuckets(from.owners, shares)));
-    ofBase.set(key, next);
-    return next;
-  });
-  return distribution(
-    policy.rules.map(({ name }) => name),
-    slots,
-  );
+  const names = policy.rules.map(({ name }) => name);
+  const groups = groupRules(base, takers, policy);
+  const tablesOf = ({ slots }: RuleGroup): OwnerTable[] =>
+    slots
+      .flatMap((slot) => tableOf(base, names[slot] ?? "") ?? [])
+      .filter((table) => uniformOwner(table) !== 0);
+  const slots: (OwnerTable | null)[] = names.map(() => null);
+  for (const group of groups) {
+    const own = tablesOf(group);
+    const before = own.length > 0 ? own : groups.filter(({ due }) => due === group.due).flatMap(tablesOf);
+    const table = commonTable(before, group);
+    for (const slot of group.slots) slots[slot] = table;
+  }
+  return distribution(names, slots);
 }

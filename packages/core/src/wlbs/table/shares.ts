@@ -11,7 +11,7 @@ export type { Share };
 export interface Taker {
   hostId: number;
   draining: boolean;
-  /** Disabled or draining there by command. */
+  /** Disabled or draining there by command, or waiting for its first probe. */
   closed: ReadonlySet<string>;
   /** Its probe fails there. */
   failing: ReadonlySet<string>;

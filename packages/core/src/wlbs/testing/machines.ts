@@ -153,6 +153,11 @@ export class Machines {
       host.leaseUntil = 0;
       this.#confirm(host, effect.generation);
     }
+    if (effect.kind === "probeNow")
+      this.#waiting.push({
+        at: this.now,
+        run: () => effect.rules.forEach((rule) => this.#probe(host, rule)),
+      });
     if (effect.kind === "readSticky")
       this.#waiting.push({
         at: this.now,
@@ -162,6 +167,11 @@ export class Machines {
             rules: Object.entries(host.clients).map(([name, clients]) => ({ name, clients })),
           }),
       });
+  }
+
+  /** Every first probe passes. */
+  #probe(host: Machine, rule: string): void {
+    this.tell(host, { kind: "health", rule, health: "healthy", text: null });
   }
 
   #install(host: Machine, { plane, leaseUntil }: WlbsEffect & { kind: "install" }): void {

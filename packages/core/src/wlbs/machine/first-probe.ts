@@ -1,0 +1,47 @@
+/**
+ * A host takes no clients of a rule before the rule's probe has a verdict. Until then its heartbeat reports the rule as closed, which
+ * coordinators of every version understand. Reporting it as failing would let `whenAllFail: serve` hand out clients too early.
+ */
+import { isSameJson } from "../../fleet/index.ts";
+import { isReady } from "../membership/own-beat.ts";
+import { isProbed } from "../policy.ts";
+import { type Draft, hasShare, type WlbsState } from "../state/state.ts";
+import type { PortRule, WlbsPolicy } from "../types.ts";
+
+function forgetVerdict({ seen }: WlbsState, { name }: PortRule): void {
+  seen.health = new Map([...seen.health].filter(([rule]) => rule !== name));
+}
+
+/** A failing probe stays failing until it has passed. */
+function awaitVerdict(s: WlbsState, rule: PortRule): void {
+  if (s.seen.health.get(rule.name)?.health === "failing") return;
+  forgetVerdict(s, rule);
+  s.seen.unproven = new Map(s.seen.unproven).set(rule.name, "due");
+}
+
+/** At a start: a verdict from before may be older than the maintenance that the host was stopped for. */
+export function awaitAllProbes(s: WlbsState): void {
+  for (const rule of s.policies.newest?.policy.rules.filter(isProbed) ?? []) awaitVerdict(s, rule);
+}
+
+/** After a new policy has arrived. A host that serves a rule keeps its share while a new or changed probe runs for the first time. */
+export function awaitNewProbes(s: WlbsState, before: WlbsPolicy | undefined): void {
+  const probed = s.policies.newest?.policy.rules.filter(isProbed) ?? [];
+  s.seen.unproven = new Map(
+    [...s.seen.unproven].filter(([name]) => probed.some((rule) => rule.name === name)),
+  );
+  for (const rule of probed) {
+    const old = before?.rules.find((other) => other.name === rule.name && isProbed(other));
+    if (!old) forgetVerdict(s, rule);
+    if (!isSameJson(old?.probe ?? null, rule.probe) && !hasShare(s, rule)) awaitVerdict(s, rule);
+  }
+}
+
+/** Waits for the data plane, because a server may listen on the virtual IP only. */
+export function askProbes({ s, effects }: Draft): void {
+  const { seen } = s;
+  const rules = [...seen.unproven].flatMap(([rule, stage]) => (stage === "due" ? [rule] : []));
+  if (rules.length === 0 || !isReady(s)) return;
+  seen.unproven = new Map([...seen.unproven.keys()].map((rule) => [rule, "asked"]));
+  effects.push({ kind: "probeNow", rules });
+}
