@@ -11,6 +11,7 @@ import type {
   Observation,
 } from "@bulkhead/core/wlbs";
 import { type Abilities, type OnLeftOut, readAbilities } from "./abilities.ts";
+import { readBridge } from "./bridge-uplink.ts";
 import { lookUpExisting } from "./existing-rules.ts";
 import { readInterface } from "./interface-reader.ts";
 import { addItem, cutConnections, removeItem } from "./interface-tools.ts";
@@ -223,6 +224,7 @@ export class NftEngine implements DataPlaneEngine {
       mac: state.mac,
       linkLocal: state.linkLocal,
       ipv4: own?.address ?? null,
+      ...(plane.mode === "unicast" && readBridge(plane.interface)),
       ...this.#abilities,
       renewal: await this.#packets.gate(),
     };

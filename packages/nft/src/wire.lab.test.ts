@@ -90,6 +90,41 @@ describe.skipIf(!canBuildSegments())("on the wire", () => {
     await hosts[1]!.ask("set", null, 0);
   });
 
+  test.each([
+    ["one port", "true", true],
+    ["an unknown uplink", "ip link add guest master br0 type veth peer name inside", false],
+  ])(
+    "unicast on a Linux bridge with %s: probes arrive and clients are served",
+    async (_, addPort, isTested) => {
+      const bridged = hosts[0]!;
+      const address = `${bridged.ipv4}/24`;
+      bridged.sh(
+        `ip link add br0 type bridge && ip link set eth0 master br0 && ip link set br0 up && ip addr del ${address} dev eth0 && ip addr add ${address} dev br0`,
+      );
+      try {
+        bridged.sh(addPort);
+        client.sh(bystander("02:bf:0a:09:00:64"));
+        const unicast = { mode: "unicast", clusterMac: "02:bf:0a:09:00:64" } as const;
+        await put((hostId) => ({ ...unicast, interface: hostId === 1 ? "br0" : "eth0" }));
+        const arrives = (from: number): Promise<void> =>
+          until(`the probe of host ${from + 1}`, async () => {
+            const { ipv4 } = hosts[from]!;
+            await hosts[from]!.ask("probe", group, probePort, ipv4);
+            return (await observe(1 - from)).probesHeardFrom?.includes(ipv4) ?? false;
+          });
+        await arrives(0);
+        expect(/packets [1-9]/.test(client.sh("nft list table netdev watch"))).toBe(isTested);
+        await arrives(1);
+        const answered = await client.ask<Record<string, number>>("dial", vip4, 80, { count: 40 });
+        expect(Object.keys(answered).sort()).toEqual(["one", "two"]);
+      } finally {
+        client.sh("nft delete table netdev watch");
+        for (const host of hosts) await host.ask("set", null, 0);
+        bridged.sh(`ip link del br0 && ip addr add ${address} dev eth0`);
+      }
+    },
+  );
+
   test("a switch that does not carry the cluster MAC is found by them", async () => {
     await put(() => ({}));
     segment.sw(

@@ -17,6 +17,8 @@ export interface HostFacts {
   hasSieve: boolean;
   /** How packets renew the lease; null = they do not. */
   renewal: RenewalGate | null;
+  /** Unicast mode on a Linux bridge: the index of its one port to the network; null = unknown. */
+  bridge?: { uplink: number | null };
 }
 
 export const isIpv6 = (address: string): boolean => address.includes(":");

@@ -16,14 +16,20 @@ export function canProbe({ plane, facts }: Pick<Ground, "plane" | "facts">): boo
   return plane.clusterMac !== null && facts.hasEgress;
 }
 
-/** Ingress: keeps who was heard, and ends the frame. */
+/** Ingress: keeps who was heard, and ends the frame. A frame that its sender could not readdress counts too: it shows no fault. */
 export function probeLines(ground: Ground): string[] {
   if (!canProbe(ground)) return [];
   ground.netdev.set({ kind: "set", name: "reached", spec: remember, elements: null });
-  return [`ether daddr ${ground.plane.clusterMac} ${matchText(ground)} update @reached { ip saddr } drop`];
+  return [`${matchText(ground)} update @reached { ip saddr } drop`];
 }
 
-/** Egress: readdresses the frame. */
+/**
+ * Egress: readdresses the frame. A bridge discards what it sends to a unicast MAC of its own, so there the frame goes straight to
+ * the uplink, or keeps its address if that is unknown.
+ */
 export function probeSendLines(ground: Ground): string[] {
-  return canProbe(ground) ? [`${matchText(ground)} ether daddr set ${ground.plane.clusterMac}`] : [];
+  const uplink = ground.facts.bridge?.uplink;
+  if (!canProbe(ground) || uplink === null) return [];
+  const readdressed = `${matchText(ground)} ether daddr set ${ground.plane.clusterMac}`;
+  return [uplink === undefined ? readdressed : `${readdressed} fwd to ${uplink}`];
 }
