@@ -130,6 +130,66 @@ describe.skipIf(!canRunOcf)("ip-address", () => {
     });
   });
 
+  const sourceTo = ({ ip }: Host, target: string) => / src (\S+)/.exec(ip("route", "get", target))?.[1];
+
+  it.each(["16", "24", "25", "32"])(
+    "is never the source of the host's connections with /%s",
+    async (prefix) => {
+      await onHost({ ip: "192.0.2.50", cidr_netmask: prefix }, async (host) => {
+        const routes = host.ip("route");
+        await host.run("start");
+        expect(sourceTo(host, "192.0.2.2")).toBe("192.0.2.1");
+        // A network manager has put the host's own address behind the group's.
+        host.ip("addr", "flush", "dev", "bh0");
+        host.ip("addr", "add", `192.0.2.50/${prefix}`, "dev", "bh0");
+        host.ip("addr", "add", "192.0.2.1/24", "dev", "bh0");
+        expect(await host.run("monitor")).toBe(ocf.success);
+        host.ip("route", "add", "default", "via", "192.0.2.2");
+        for (const target of ["192.0.2.2", "192.0.3.2", "198.51.100.1"])
+          expect(sourceTo(host, target)).toBe("192.0.2.1");
+        host.ip("route", "del", "default");
+        await host.run("stop");
+        expect(host.ip("route")).toBe(routes);
+      });
+    },
+  );
+
+  it("stops an IPv6 address that an older agent started from being the source", async () => {
+    await onHost({ ip: "fd77::50", cidr_netmask: "64" }, async (host) => {
+      for (const address of ["fd77::1/64", "fd77::50/64"])
+        host.ip("addr", "add", address, "dev", "bh0", "nodad");
+      expect(sourceTo(host, "fd77::51")).toBe("fd77::50");
+      expect(await host.run("monitor")).toBe(ocf.success);
+      expect(sourceTo(host, "fd77::51")).toBe("fd77::1");
+    });
+  });
+
+  it.each([
+    ["192.0.2.50", "24", ""],
+    ["192.0.2.50", "24", "bh0"],
+    ["fd77::50", "64", ""],
+  ])(
+    "puts %s/%s back when it is removed, and follows into a bridge (interface '%s')",
+    async (ip, prefix, nic) => {
+      await onHost({ ip, cidr_netmask: prefix, nic }, async (host) => {
+        host.ip("addr", "add", "fd77::1/64", "dev", "bh0", "nodad");
+        const holders = () => host.ip("-brief", "addr", "show", "to", ip).match(/^\w+/gm);
+        await host.run("start");
+        host.ip("addr", "flush", "dev", "bh0", "scope", "global");
+        expect(await host.run("monitor")).toBe(ocf.success);
+        expect(holders()).toEqual(["bh0"]);
+        host.ip("link", "add", "br0", "up", "type", "bridge", "forward_delay", "0");
+        host.ip("link", "set", "bh0", "master", "br0");
+        await expect.poll(() => host.ip("link", "show", "br0")).toContain("state UP");
+        expect(await host.run("monitor")).toBe(ocf.success);
+        expect(holders()).toEqual(["br0"]);
+        expect(await host.run("stop")).toBe(ocf.success);
+        expect(await host.run("monitor")).toBe(ocf.notRunning);
+        expect(holders()).toBeNull();
+      });
+    },
+  );
+
   it("does not start on a node without an interface in the subnet", async () => {
     await onHost({ ip: "198.51.100.50", cidr_netmask: "24", nic: "" }, async (host) => {
       host.ip("route", "add", "default", "via", "192.0.2.2");

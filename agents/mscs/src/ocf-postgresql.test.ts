@@ -188,6 +188,36 @@ describe.skipIf(!canRun)("ocf:bulkhead:postgresql", () => {
     await act("stop");
   });
 
+  it("names a data directory of another user", async () => {
+    await act("stop");
+    execFileSync("chown", ["1999", data]);
+    const result = await act("start");
+    execFileSync("chown", ["postgres", data]);
+    expect(result).toMatchObject({
+      code: 1,
+      reason: expect.stringContaining("belongs to UID 1999, but postgres has UID"),
+    });
+  });
+
+  it("kills an archive_command that holds up the stop, and still shuts down cleanly", async () => {
+    const settings = join(data, "postgresql.auto.conf");
+    writeFileSync(settings, "archive_mode = on\narchive_command = 'exec sleep 600'\n");
+    await act("start");
+    const startedAt = performance.now();
+    const result = await runOcf("postgresql", "stop", { parameters, timeoutMs: 120_000 });
+    writeFileSync(settings, "");
+    expect(result).toMatchObject({
+      code: 0,
+      reason: expect.stringMatching(/^Killed what held up the stop: sleep \(PID/),
+    });
+    expect(performance.now() - startedAt).toBeLessThan(20_000);
+    const control = execFileSync(`${programs}/pg_controldata`, [data], {
+      encoding: "utf8",
+      env: { LC_ALL: "C" },
+    });
+    expect(control).toMatch(/cluster state: +shut down\n/);
+  });
+
   it("takes settings that are kept apart from the data, as Debian does", async () => {
     await act("stop");
     const settings = join(home, "etc");

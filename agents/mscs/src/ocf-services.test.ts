@@ -197,3 +197,15 @@ describe.skipIf(!canRunOcf)("time-service and print-spooler", () => {
     expect(await run("monitor")).toBe(ocf.notRunning);
   });
 });
+
+describe.skipIf(!canRunOcf)("a helper that holds up the stop of an application", () => {
+  it("is killed and named, so that the application can finish", async () => {
+    const one = await agent("application", {});
+    const body = `trap '' TERM; setsid sleep 600; : > ${one.directory}/finished`;
+    const more = { OCF_RESKEY_command: await shellProgram(one.directory, "app", body) };
+    expect(await one.run("start", more)).toBe(ocf.success);
+    expect(await one.run("stop", more)).toBe(ocf.success);
+    expect(one.reason()).toMatch(/^Killed what held up the stop: sleep \(PID \d+[^)]*\)$/);
+    expect(await readFile(join(one.directory, "finished"), "utf8")).toBe("");
+  });
+});

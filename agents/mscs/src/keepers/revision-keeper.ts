@@ -6,13 +6,17 @@ import { errorText } from "@bulkhead/core/fleet";
 import { type ClusterView, latestRevision, type MscsPolicy } from "@bulkhead/core/mscs";
 import {
   agentUpdateUnit,
+  changesAgents,
   inspectCib,
   isHeld,
+  isProbed,
+  isQuiet,
   modelFor,
+  outdatedMembers,
   type PacemakerRunner,
   revisionOf,
   supportedRevision,
-  unprobed,
+  withHold,
   withoutHold,
   withRevision,
   type XmlElement,
@@ -23,9 +27,11 @@ import { sleep } from "../wait.ts";
 /** Pacemaker manages the resources again after this long, even if both agents have died. */
 const holdMs = 300_000;
 /** The agent that began an upgrade gets this long to finish it. */
-const takeOverMs = 10_000;
+const takeOverMs = 30_000;
 /** A probe that takes longer has timed out, or is never run because its node is in maintenance. */
-const probeLimitMs = 60_000;
+const waitLimitMs = 60_000;
+/** An upgrade that came to nothing must not keep the pair on hold most of the time. */
+const retryMs = 600_000;
 const pollMs = 200;
 
 export interface RevisionKeeperOptions {
@@ -42,6 +48,7 @@ export function createRevisionKeeper(options: RevisionKeeperOptions) {
   /** The CIB epoch at which there was nothing to do. */
   let idleAt = "";
   let heldSince: number | null = null;
+  let retryAt = Number.NEGATIVE_INFINITY;
 
   async function step(policy: MscsPolicy | null, view: ClusterView): Promise<void> {
     const live = await runner.cib();
@@ -51,8 +58,9 @@ export function createRevisionKeeper(options: RevisionKeeperOptions) {
       if (isAlone || clock.monotonicMs() - heldSince >= takeOverMs) await finish(options);
     } else if (revisionOf(live) === latestRevision) idleAt = configurationEpoch(view);
     else if (policy !== null && (await announce(options, live))) {
-      if (!isSupported(live, policy)) idleAt = view.cibEpoch;
-      else if (isCalm(view)) await upgrade(options, policy);
+      if (!isSupported(live, policy)) idleAt = view.cibEpoch ?? "";
+      else if (isCalm(view) && clock.monotonicMs() >= retryAt && (await upgrade(options, policy)))
+        retryAt = clock.monotonicMs() + retryMs;
     }
   }
 
@@ -90,29 +98,45 @@ function isCalm({ isMaintenance, hasQuorum, groups }: ClusterView): boolean {
   return hasQuorum && !isMaintenance && !isMoving;
 }
 
-async function upgrade(options: RevisionKeeperOptions, policy: MscsPolicy): Promise<void> {
+/** True if this agent has tried. */
+async function upgrade(options: RevisionKeeperOptions, policy: MscsPolicy): Promise<boolean> {
   const { clock, log, runner } = options;
-  if ((await runner.orders.unfinished()).length > 0) return;
-  let isWritten = false;
+  if ((await runner.orders.unfinished()).length > 0) return false;
+  const isDue = (live: XmlElement) =>
+    revisionOf(live) < latestRevision &&
+    isSupported(live, policy) &&
+    inspectCib(live, modelFor(live, policy)).isSamePolicy;
+  const raised = (live: XmlElement) => withRevision(live, policy, latestRevision);
+  let isMine = false;
   await runner.edit((live) => {
-    isWritten =
-      revisionOf(live) < latestRevision &&
-      isSupported(live, policy) &&
-      inspectCib(live, modelFor(live, policy)).isSamePolicy;
-    const untilMs = clock.nowMs() + holdMs;
-    return isWritten ? withRevision(live, { policy, revision: latestRevision, untilMs }) : live;
+    isMine = isDue(live) && !isHeld(live);
+    if (!isMine) return live;
+    return changesAgents(live, policy, latestRevision)
+      ? withHold(live, clock.nowMs() + holdMs)
+      : raised(live);
   });
-  if (!isWritten) return;
+  if (!isMine) return false;
+  await waitInHold(options, isQuiet);
+  await runner.edit((live) => (isHeld(live) && isQuiet(live) && isDue(live) ? raised(live) : live));
   await finish(options);
-  log.info({ revision: latestRevision }, "upgraded the pair's configuration");
+  log.info({ revision: revisionOf(await runner.cib()) }, "upgraded the pair's configuration");
+  return true;
 }
 
-/** Probes the resources whose agent has changed, then lifts the hold. */
-async function finish({ clock, runner }: RevisionKeeperOptions): Promise<void> {
-  const live = await runner.cib();
-  if (!isHeld(live)) return;
-  for (const id of unprobed(live)) await runner.orders.reprobe(id);
-  const endsAt = clock.monotonicMs() + probeLimitMs;
-  while (unprobed(await runner.cib()).length > 0 && clock.monotonicMs() < endsAt) await sleep(clock, pollMs);
-  await runner.edit(withoutHold);
+/** Probes the members whose agent has changed, then removes the hold. */
+async function finish(options: RevisionKeeperOptions): Promise<void> {
+  for (const id of outdatedMembers(await options.runner.cib())) await options.runner.orders.reprobe(id);
+  await waitInHold(options, isProbed);
+  await options.runner.edit(withoutHold);
+}
+
+async function waitInHold(
+  { clock, runner }: RevisionKeeperOptions,
+  isReached: (live: XmlElement) => boolean,
+): Promise<void> {
+  const endsAt = clock.monotonicMs() + waitLimitMs;
+  for (let live = await runner.cib(); isHeld(live) && !isReached(live); live = await runner.cib()) {
+    if (clock.monotonicMs() >= endsAt) return;
+    await sleep(clock, pollMs);
+  }
 }

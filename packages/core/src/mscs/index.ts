@@ -9,6 +9,7 @@ export * from "./engine/cib-model.ts";
 export * from "./engine/compile-cib.ts";
 export * from "./engine/crm-mon-data.ts";
 export * from "./engine/decompile-cib.ts";
+export { unguardedName } from "./engine/disk-guard.ts";
 export * from "./engine/engine-time.ts";
 export * from "./engine/revision.ts";
 export * from "./fields.ts";

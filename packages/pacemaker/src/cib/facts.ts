@@ -1,8 +1,11 @@
 /** What the view needs of a live CIB and crm_mon does not say. */
 import { canonicalAddress } from "@bulkhead/core/fleet";
+import type { CrmMonFailure } from "@bulkhead/core/mscs";
 import { child, childrenNamed, parseXml, type XmlElement } from "../xml.ts";
 import { movePrefix } from "./edit.ts";
+import { readFailedProbes } from "./failed-probes.ts";
 import { epochOf } from "./inspect.ts";
+import { isHeld } from "./upgrade.ts";
 
 /** Meta attribute of a group that its failover limit holds offline; its value is when, in epoch seconds. */
 const haltedMeta = "bulkhead-halted";
@@ -18,6 +21,10 @@ export interface CibFacts {
   fenceTargets: Record<string, string>;
   /** Addresses that resources of any kind let move between the nodes, canonical. */
   floating: string[];
+  /** Resources are being probed again for a new CIB revision. */
+  isHeld?: true;
+  /** Absent = none, or the status section was not read. */
+  failedProbes?: CrmMonFailure[];
 }
 
 /**
@@ -35,7 +42,9 @@ export function cibFactsReader(): (text: string) => CibFacts {
         configuration,
         facts: readCibFacts(parseXml(`${head}${configuration}</configuration></cib>`, "cib")),
       };
-    return { ...known.facts, epoch: epochOf(parseXml(`${head}</cib>`, "cib")) };
+    const epoch = epochOf(parseXml(`${head}</cib>`, "cib"));
+    const failedProbes = readFailedProbes(text);
+    return { ...known.facts, epoch, ...(failedProbes.length === 0 ? {} : { failedProbes }) };
   };
 }
 
@@ -51,6 +60,7 @@ export function readCibFacts(cib: XmlElement): CibFacts {
       .map(({ attributes }) => attributes["rsc"] ?? ""),
     fenceTargets: Object.fromEntries(childrenNamed(resources, "primitive").flatMap(fenceTarget)),
     floating: everyPrimitive(resources).flatMap(floatingAddress),
+    ...(isHeld(cib) ? { isHeld: true } : {}),
   };
 }
 

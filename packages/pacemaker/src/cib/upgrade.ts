@@ -1,6 +1,6 @@
 /**
  * Raises a live CIB to a later revision without restarting anything (docs/decisions/0016). Pacemaker restarts a resource whose agent
- * changes, so the new agents are written together with a hold that leaves all resources unmanaged until they have been probed again.
+ * changes, so the new agents are written during a hold, in which Pacemaker only probes.
  */
 import {
   type CibModel,
@@ -38,13 +38,20 @@ export function supportedRevision(live: XmlElement, node: string): number {
   );
 }
 
-/** `live` must carry the policy. Changes made by hand stay, and remain drift. The hold expires at `untilMs` (epoch). */
-export function withRevision(
-  live: XmlElement,
-  { policy, revision, untilMs }: { policy: MscsPolicy; revision: number; untilMs: number },
-): XmlElement {
+/** True if the revision runs a member of a group with another agent. */
+export function changesAgents(live: XmlElement, policy: MscsPolicy, revision: number): boolean {
+  const agentsOf = ({ groups }: CibModel) =>
+    groups
+      .flatMap(({ members }) => members.map(({ id, agent }) => JSON.stringify([id, agent])))
+      .sort()
+      .join();
+  return agentsOf(modelFor(live, policy)) !== agentsOf(compileCib(policy, revision));
+}
+
+/** `live` must carry the policy. Changes made by hand stay, and remain drift. */
+export function withRevision(live: XmlElement, policy: MscsPolicy, revision: number): XmlElement {
   const [before, after] = [modelFor(live, policy), compileCib(policy, revision)];
-  const kept = ownedElements(cibSections(before)).reduce(
+  return ownedElements(cibSections(before)).reduce(
     (cib, { section, item: written }) => {
       const found = sectionItems(live, section).find(hasIdOf(written));
       if (found !== undefined && isAsWritten(found, written)) return cib;
@@ -55,7 +62,6 @@ export function withRevision(
     },
     mergeCib(live, after),
   );
-  return unprobed(kept).length === 0 ? kept : withHold(kept, untilMs);
 }
 
 /** Three-way merge: `found`, with what the revision changes from `written` to `next` wherever the admin has not changed it. */
@@ -76,28 +82,28 @@ function withChanges(
   return { ...found, attributes, children: [...children, ...added] };
 }
 
-/** The hold is a resource default, so it also covers other programs' resources that depend on ours. */
-function withHold(cib: XmlElement, untilMs: number): XmlElement {
+/** A resource default, so it also covers other programs' resources that depend on ours. It expires at `untilMs` (epoch). */
+export function withHold(cib: XmlElement, untilMs: number): XmlElement {
   const hold = element("meta_attributes", { id: holdId, score: "INFINITY" }, [
     element("rule", { id: `${holdId}-rule`, score: "0" }, [
       element("date_expression", { id: `${holdId}-end`, operation: "lt", end: cibTime(untilMs) }),
     ]),
-    element("nvpair", { id: `${holdId}-is-managed`, name: "is-managed", value: "false" }),
+    element("nvpair", { id: `${holdId}-maintenance`, name: "maintenance", value: "true" }),
   ]);
   const ours = recordedObjects(cib);
   const held = withItems(cib, "rsc_defaults", (sets) => [hold, ...sets]);
   return withItems(held, "resources", (items) =>
-    items.map((item) => (ours.has(item.attributes["id"] ?? "") ? withoutManagedMark(item) : item)),
+    items.map((item) => (ours.has(item.attributes["id"] ?? "") ? withoutOverride(item) : item)),
   );
 }
 
-/** Some tools leave `is-managed=true` behind, which would override the hold. */
-function withoutManagedMark(item: XmlElement): XmlElement {
+/** Some tools leave `maintenance=false` behind, which would override the hold. */
+function withoutOverride(item: XmlElement): XmlElement {
   const isMark = ({ attributes }: XmlElement) =>
-    attributes["name"] === "is-managed" && /^(true|on|yes|y|1)$/i.test(attributes["value"] ?? "");
+    attributes["name"] === "maintenance" && /^(false|off|no|n|0)$/i.test(attributes["value"] ?? "");
   const isOnlyMark = ({ children }: XmlElement) => children.length > 0 && children.every(isMark);
   const children = item.children.filter((part) => !isMark(part) && !isOnlyMark(part));
-  return { ...item, children: children.map(withoutManagedMark) };
+  return { ...item, children: children.map(withoutOverride) };
 }
 
 export function isHeld(live: XmlElement): boolean {
@@ -110,23 +116,46 @@ export function withoutHold(live: XmlElement): XmlElement {
   );
 }
 
-/** Members of our groups that some online node has not yet probed with their configured agent. */
-export function unprobed(live: XmlElement): string[] {
+/** True once the hold has cancelled all checks. A check that Pacemaker starts or cancels while it changes the agent hangs for minutes. */
+export function isQuiet(live: XmlElement): boolean {
+  return histories(live).every(({ record }) =>
+    (record?.children ?? []).every(({ attributes }) => attributes["interval"] === "0"),
+  );
+}
+
+/** Members that some node still knows under their former agent. */
+export function outdatedMembers(live: XmlElement): string[] {
+  const ids = histories(live)
+    .filter(
+      ({ member, record }) =>
+        record && ["provider", "type"].some((name) => record.attributes[name] !== member.attributes[name]),
+    )
+    .map(({ member }) => member.attributes["id"] ?? "");
+  return [...new Set(ids)];
+}
+
+export function isProbed(live: XmlElement): boolean {
+  // Pacemaker records a pending operation with call ID -1.
+  const hasResult = ({ attributes }: XmlElement) => attributes["call-id"] !== "-1";
+  return (
+    outdatedMembers(live).length === 0 &&
+    histories(live).every(({ record }) => record?.children.some(hasResult))
+  );
+}
+
+/** Each member of our groups on each online node, with its operation history there. */
+function histories(live: XmlElement): { member: XmlElement; record: XmlElement | undefined }[] {
   const ours = recordedObjects(live);
   const members = sectionItems(live, "resources")
     .filter(({ attributes }) => ours.has(attributes["id"] ?? ""))
     .flatMap((group) => childrenNamed(group, "primitive"));
-  const isProbed = (member: XmlElement, state: XmlElement) => {
-    const record = child(child(state, "lrm"), "lrm_resources")?.children.find(hasIdOf(member));
-    const isSameAgent = ["provider", "type"].every(
-      (name) => record?.attributes[name] === member.attributes[name],
-    );
-    // Pacemaker records a pending operation with call ID -1.
-    return isSameAgent && record?.children.some(({ attributes }) => attributes["call-id"] !== "-1") === true;
-  };
-  return members
-    .filter((member) => !onlineStates(live).every((state) => isProbed(member, state)))
-    .map(({ attributes }) => attributes["id"] ?? "");
+  return onlineStates(live).flatMap((state) => {
+    const records = child(child(state, "lrm"), "lrm_resources")?.children ?? [];
+    return members.map((member) => ({
+      member,
+      record: records.find(({ attributes }) => attributes["id"] === member.attributes["id"]),
+    }));
+  });
 }
 
 /** Since Pacemaker 2.1.7 `crmd` holds a timestamp, and 0 for offline. */

@@ -8,6 +8,8 @@ import { errorText } from "@bulkhead/core/fleet";
 import {
   blindView,
   type ClusterView,
+  type CrmMonData,
+  type CrmMonFailure,
   type MscsPolicy,
   type NetworkView,
   networksOf,
@@ -20,6 +22,8 @@ import { readQdeviceTool } from "../corosync/qdevice-tool.ts";
 import { type QuorumState, readQuorumTool } from "../corosync/quorum-tool.ts";
 import type { Execute } from "../machine/execute.ts";
 import { crmMonArguments, readCrmMon } from "./crm-mon.ts";
+import { withDetails } from "./group-details.ts";
+import { createSharedReasons } from "./shared-reasons.ts";
 import { createWholeReasons } from "./whole-reason.ts";
 
 const limitMs = 5_000;
@@ -45,10 +49,11 @@ export function createSight(options: SightOptions) {
   let last: ClusterView | null = null;
 
   const readFacts = cibFactsReader();
+  const sharedReasons = createSharedReasons(options.run);
   let newest: Promise<ClusterView> | null = null;
 
   async function look(): Promise<ClusterView> {
-    last = await readView({ ...options, wholeReasons, readFacts }, corosync, last);
+    last = await readView({ ...options, wholeReasons, sharedReasons, readFacts }, corosync, last);
     return last;
   }
 
@@ -75,10 +80,12 @@ async function readView(
     cluster,
     membership,
     wholeReasons,
+    sharedReasons,
     readFacts,
   }: SightOptions & {
     readFacts(text: string): CibFacts;
     wholeReasons: ReturnType<typeof createWholeReasons>;
+    sharedReasons: ReturnType<typeof createSharedReasons>;
   },
   corosync: CorosyncFacts,
   last: ClusterView | null,
@@ -92,8 +99,9 @@ async function readView(
     // Errors come as XML on standard output too, and the reader tells them apart.
     const data = readCrmMon(done.stdout);
     const node = membership?.()?.node ?? "";
+    data.failures.push(...unlistedProbes(data, cib));
     const told = await wholeReasons([...data.failures, ...(data.warnings ?? [])], node);
-    const failures = told.splice(0, data.failures.length);
+    const failures = await sharedReasons(data, told.splice(0, data.failures.length), node);
     const view = toClusterView(
       { ...data, failures, warnings: told },
       {
@@ -105,17 +113,23 @@ async function readView(
         fenceTargets: cib.fenceTargets,
       },
     );
-    const isPinned = (name: string) => cib.pinned.includes(name);
     return {
       ...view,
       ...(cib.epoch === null ? {} : { floating: cib.floating }),
-      groups: view.groups.map((group) => (isPinned(group.name) ? { ...group, isPinned: true } : group)),
+      groups: view.groups.map((group) => withDetails(group, { cib, data, last })),
     };
   } catch (error) {
     // Networks and votes are Corosync's, which may be well.
     const witnessVotes = corosync.witness.votes;
     return { ...blindView(cluster, blindReason(error), last), ...corosync, witnessVotes };
   }
+}
+
+/** Older versions of Pacemaker list them themselves. */
+function unlistedProbes({ failures }: CrmMonData, { failedProbes = [] }: CibFacts): CrmMonFailure[] {
+  return failedProbes.filter(
+    (probe) => !failures.some(({ node, resource }) => node === probe.node && resource === probe.resource),
+  );
 }
 
 function blindReason(error: unknown): string {

@@ -5,12 +5,12 @@
 import type { CibModel } from "../engine/cib-model.ts";
 import { compileCib, ownedIds } from "../engine/compile-cib.ts";
 import { decompile } from "../engine/decompile-cib.ts";
-import { readRevision, revisionProperty } from "../engine/revision.ts";
+import { modelRevision } from "../engine/revision.ts";
 import type { MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
 
 /** `live`: the engine's configuration as it is. Groups and constraints that Bulkhead did not write are left out. */
 export function withDrift(policy: MscsPolicy, live: CibModel): MscsPolicy {
-  const written = compileCib(policy, readRevision(live.properties[revisionProperty]));
+  const written = compileCib(policy, modelRevision(live));
   const origin = { nodes: policy.nodes.map(({ node }) => node), engine: policy.engine };
   const before = decompile(written, origin).groups;
   const { groups: after, failed } = decompile(ownPart(live, new Set(ownedIds(written))), origin);

@@ -3,10 +3,11 @@
  * take and what its failure does.
  */
 
-import { resourceType } from "../resources/types.ts";
+import { type ResourceTypeName, resourceType } from "../resources/types.ts";
 import type { MscsResource } from "../types.ts";
 import type { CibOperation, CibPrimitive } from "./cib-model.ts";
 import { type AgentPlace, agentOf } from "./compile-agent.ts";
+import { guardedAgent } from "./disk-guard.ts";
 
 /** The engine itself takes about as long from the failure to the restart, so that much needs no delay of its own. */
 const freeDelayMs = 500;
@@ -24,7 +25,15 @@ interface Place extends AgentPlace {
 /** `id` is the CIB id. */
 export function compileResource(id: string, resource: MscsResource, place: Place): CibPrimitive {
   const meta = restartMeta(resource, place.mayEnd);
-  return { id, meta, ...agentOf(resource, place), operations: operations(resource) };
+  const { agent, attributes } = agentOf(resource, place);
+  const { revision = 0 } = place;
+  const used = revision === 0 ? agent : guardedAgent(agent);
+  return { id, meta, agent: used, attributes, operations: operations(resource, revision) };
+}
+
+/** Disks were checked every 10 s in CIB revision 0. */
+export function defaultLooksAliveS(type: ResourceTypeName, revision: number): number {
+  return type === "filesystem" && revision === 0 ? 10 : resourceType(type).defaults.looksAliveS;
 }
 
 /**
@@ -43,7 +52,7 @@ function restartMeta({ restart, retryAfterS }: MscsResource, mayEnd: boolean): R
   return mayEnd ? { ...threshold, ...period, critical: "false" } : period;
 }
 
-function operations(resource: MscsResource): CibOperation[] {
+function operations(resource: MscsResource, revision: number): CibOperation[] {
   const { defaults } = resourceType(resource.type);
   const pendingS = resource.pendingTimeoutS ?? defaults.pendingTimeoutS;
   const isLeft = resource.restart.action === "none";
@@ -53,16 +62,16 @@ function operations(resource: MscsResource): CibOperation[] {
   return [
     { name: "start", intervalS: 0, timeoutS: pendingS, ...delay, ...failure },
     { name: "stop", intervalS: 0, timeoutS: pendingS },
-    ...monitors(resource).map((monitor) => ({ ...monitor, ...failure })),
+    ...monitors(resource, revision).map((monitor) => ({ ...monitor, ...failure })),
     // Without it a failure that is initiated by order would be mended after all.
     ...(isLeft ? [{ name: "asyncmon" as const, intervalS: 0, timeoutS: pendingS, ...failure }] : []),
   ];
 }
 
 /** LooksAlive, and IsAlive where there is one. The engine tells monitors apart by their interval, so equal ones differ by 1 s. */
-function monitors(resource: MscsResource): CibOperation[] {
+function monitors(resource: MscsResource, revision: number): CibOperation[] {
   const { defaults, isAliveLevel, monitorTimeoutS: timeoutS } = resourceType(resource.type);
-  const looksS = resource.looksAliveS ?? defaults.looksAliveS;
+  const looksS = resource.looksAliveS ?? defaultLooksAliveS(resource.type, revision);
   const isS = resource.isAliveS ?? defaults.isAliveS;
   const cheap: CibOperation = { name: "monitor", intervalS: looksS, timeoutS };
   if (isAliveLevel === null || isS === null) return [cheap];

@@ -9,19 +9,17 @@ import { type ResourceSettings, resourceTypes } from "../resources/types.ts";
 import type { MscsGroup, MscsResource, ResourceCommon } from "../types.ts";
 import type { CibPrimitive } from "./cib-model.ts";
 import { type AgentPlace, agentOf, placeOf } from "./compile-agent.ts";
+import { agentName, unguardedAgent } from "./disk-guard.ts";
 
 /** What compiles to this primitive, or null: Bulkhead has no such class of agents. `group` holds the resources before it. */
-export function settingsOf(
-  primitive: CibPrimitive,
-  name: string,
-  place: AgentPlace,
-): ResourceSettings | null {
+export function settingsOf(found: CibPrimitive, name: string, place: AgentPlace): ResourceSettings | null {
+  const primitive = { ...found, agent: unguardedAgent(found.agent) };
   const guess = guessOf(primitive, place.group);
   if (guess !== null && isSame(primitive, { ...bare, name, ...guess }, place)) return guess;
   if (primitive.agent.class !== "ocf" || primitive.agent.provider === null) return null;
   return {
     type: "ocf",
-    agent: agentName(primitive),
+    agent: agentName(primitive.agent),
     parameters: { ...primitive.attributes },
     holdsSharedDisk: sharedDiskAgents.has(primitive.agent.type),
   };
@@ -33,11 +31,6 @@ const bare: Omit<ResourceCommon, "name"> = {
   restart: defaultRestart,
   retryAfterS: null,
 };
-
-/** For example `ocf:heartbeat:IPaddr2`, `systemd:nginx`. */
-function agentName({ agent }: CibPrimitive): string {
-  return [agent.class, ...(agent.provider === null ? [] : [agent.provider]), agent.type].join(":");
-}
 
 /** Agents whose resource must never run on two nodes. */
 const sharedDiskAgents: ReadonlySet<string> = new Set([

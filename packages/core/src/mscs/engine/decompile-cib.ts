@@ -9,6 +9,7 @@ import { type CibGroup, type CibModel, type CibPrimitive, resourceNameOf } from 
 import { settingsOf } from "./decompile-agent.ts";
 import { classesOf, hourWindow, preferencesOf } from "./decompile-group.ts";
 import { commonOf } from "./decompile-resource.ts";
+import { modelRevision } from "./revision.ts";
 
 export interface Decompiled {
   groups: MscsGroup[];
@@ -44,6 +45,7 @@ function readGroup(
   const read = emptyGroup(model, group);
   const failed: Decompiled["failed"] = [];
   const possible = possibleOwners(model, group, nodes);
+  const revision = modelRevision(model);
   for (const member of group.members) {
     const name = nameOf(group, member, engine);
     const settings = settingsOf(member, name, { group: read, engine });
@@ -54,7 +56,7 @@ function readGroup(
       });
       continue;
     }
-    const own = commonOf(member, { name, type: settings.type, engine });
+    const own = commonOf(member, { name, type: settings.type, engine, revision });
     const dependsOn = dependenciesOf(model, group, member).map((item) => nameOf(group, item, engine));
     // The CIB has the owners for the whole group: one resource says it for all.
     const possibleOwners = member === group.members[0] ? possible : [];

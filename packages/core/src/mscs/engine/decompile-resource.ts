@@ -4,12 +4,18 @@ import { defaultRestart, defaultRetryAfterS } from "../fields.ts";
 import { type ResourceTypeName, resourceType } from "../resources/types.ts";
 import type { MscsPolicy, ResourceCommon, Restart } from "../types.ts";
 import type { CibOperation, CibPrimitive } from "./cib-model.ts";
+import { defaultLooksAliveS } from "./compile-resource.ts";
 import { engineTimeMs } from "./engine-time.ts";
 
 /** Without dependencies and owners, which stand elsewhere in a CIB. Null = as its type has it. */
 export function commonOf(
   primitive: CibPrimitive,
-  { name, type, engine }: { name: string; type: ResourceTypeName; engine: MscsPolicy["engine"] },
+  {
+    name,
+    type,
+    engine,
+    revision,
+  }: { name: string; type: ResourceTypeName; engine: MscsPolicy["engine"]; revision: number },
 ): ResourceCommon {
   const { defaults, isAliveLevel } = resourceType(type);
   const monitors = primitive.operations.filter((item) => item.name === "monitor" && item.intervalS > 0);
@@ -22,7 +28,7 @@ export function commonOf(
     possibleOwners: [],
     restart: restartOf(primitive, { start, engine }),
     pendingTimeoutS: unless(start?.timeoutS, defaults.pendingTimeoutS),
-    looksAliveS: unless(looks?.intervalS, defaults.looksAliveS),
+    looksAliveS: unless(looks?.intervalS, defaultLooksAliveS(type, revision)),
     isAliveS: unless(is?.intervalS, defaults.isAliveS),
     retryAfterS: hasNoRetry(primitive, engine) ? null : defaultRetryAfterS(defaultRestart),
   };

@@ -113,7 +113,20 @@ export function addViewSteps(steps: Step[], { at, before, view, group, from }: V
       found.push({ at, node: old.owner, text: words.offline(resource.name) });
   }
   if (before.hasQuorum && !view.hasQuorum) found.push({ at, node: null, text: "This side has no quorum" });
-  return found.reduce(addStep, steps);
+  return withStopNotes(found.reduce(addStep, steps), { at, group, from });
+}
+
+/** A note gets the time of the stop that it is about. */
+function withStopNotes(
+  steps: Step[],
+  { at, group, from }: Pick<ViewStepInput, "at" | "group" | "from">,
+): Step[] {
+  const notes = group.resources.flatMap(({ name, stopNote }) => {
+    if (stopNote?.node !== from) return [];
+    const stop = steps.findLast(({ node, text }) => node === from && text === words.offline(name));
+    return [{ at: stop?.at ?? at, node: from, text: `${name}: ${stopNote.text}` }];
+  });
+  return notes.filter((note) => steps.every(({ text }) => text !== note.text)).reduce(addStep, steps);
 }
 
 export function nodeState(view: ClusterView | null, name: string | null): NodeState | null {

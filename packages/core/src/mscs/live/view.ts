@@ -28,6 +28,8 @@ const resourceView = z.object({
   lastFailure: sentence.nullable().default(null),
   /** It works, but its check has something to say, in one sentence: a database without a free connection. Absent = nothing. */
   warning: sentence.exactOptional(),
+  /** What held up its last stop, and what was done about it. Absent = nothing did. */
+  stopNote: z.object({ node: name, text: sentence }).exactOptional(),
 });
 export type ResourceView = z.infer<typeof resourceView>;
 export type ResourceState = ResourceView["state"];

@@ -20,7 +20,8 @@ export function moveProgress(view: ClusterView, order: MscsOrder, policy?: MscsG
   const where = `on ${order.to}`;
   if (group === undefined || !isServing(group))
     return notYet(group, { name: order.object.name, wanted: `online ${where}` });
-  if (group.owner === order.to) return { state: "done", message: `Group ${group.name} is online ${where}` };
+  if (group.owner === order.to)
+    return { state: "done", message: `Group ${group.name} is online ${where}${stopNotes(group.resources)}` };
   const barring = group.resources.find((item) => isBarred(item, order.to, policy));
   if (barring === undefined) return notYet(group, { name: group.name, wanted: `online ${where}` });
   const cause = barring.lastFailure ?? `${barring.name} failed there`;
@@ -28,6 +29,13 @@ export function moveProgress(view: ClusterView, order: MscsOrder, policy?: MscsG
     state: "failed",
     message: `Group ${group.name} is online on ${group.owner} and not ${where}, where ${barring.name} failed too often: ${cause}. Remove the cause, order "clear", then move it again`,
   };
+}
+
+/** What held up the stop, as further sentences. */
+function stopNotes(resources: readonly ResourceView[]): string {
+  return resources
+    .map(({ name, stopNote }) => (stopNote ? `. ${name} on ${stopNote.node}: ${stopNote.text}` : ""))
+    .join("");
 }
 
 /** Failed on the node more often than its restarts, or in a way that trying again does not cure. */
@@ -51,7 +59,7 @@ export function offlineProgress(view: ClusterView, order: MscsOrder): OrderProgr
   const seen = objectOf(view, order);
   const parts = seen === undefined ? [] : "resources" in seen ? seen.resources : [seen];
   if (seen !== undefined && parts.every((part) => part.state === "offline" || isStopped(part)))
-    return { state: "done", message: `${label(order)} is offline` };
+    return { state: "done", message: `${label(order)} is offline${stopNotes(parts)}` };
   return notYet(seen, { name: order.object.name, wanted: "offline" });
 }
 

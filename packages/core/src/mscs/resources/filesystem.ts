@@ -55,7 +55,8 @@ export const filesystem = describe({
   ],
   requires: [],
   holdsSharedDisk: true,
-  defaults: { pendingTimeoutS: 60, looksAliveS: 10, isAliveS: 60 },
+  // The cheap check finds a file system that has turned read-only, and acknowledged writes can be lost until then.
+  defaults: { pendingTimeoutS: 60, looksAliveS: 2, isAliveS: 60 },
   isAliveLevel: 10,
   monitorTimeoutS: 40,
   agent: { provider: "heartbeat", type: "Filesystem", parameters },

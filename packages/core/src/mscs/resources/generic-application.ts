@@ -31,7 +31,7 @@ export const genericApplication = describe({
     {
       name: "stopSignal",
       title: "Stop signal",
-      help: "Asks the program to end. It is killed after the pending timeout.",
+      help: "Asks the program to stop. It is killed after 5 s unless it is saving data; raise the pending timeout to give it longer.",
       kind: "choice",
       choices: ["TERM", "INT", "QUIT", "HUP", "USR1", "USR2"],
       fallback: "TERM",

@@ -1,0 +1,42 @@
+/** Completes a group's view with what Bulkhead itself has noted in the CIB. */
+import {
+  type ClusterView,
+  type CrmMonData,
+  type GroupView,
+  type ResourceView,
+  resourceNameOf,
+  unguardedName,
+} from "@bulkhead/core/mscs";
+import type { CibFacts } from "../cib/facts.ts";
+
+/** Transient node attribute that a resource agent sets: "EPOCH-SECONDS TEXT" (agents/mscs/ocf/.processes). */
+const stopNotePrefix = "bulkhead-stop-";
+
+/** `last`: the view before this one. */
+export function withDetails(
+  group: GroupView,
+  { cib, data, last }: { cib: CibFacts; data: CrmMonData; last: ClusterView | null },
+): GroupView {
+  const before = last?.groups.find(({ name }) => name === group.name);
+  // While a resource is probed again for a new revision, Pacemaker lists it as stopped although it runs.
+  if (cib.isHeld && before?.state === "online" && ["partial", "pending", "offline"].includes(group.state)) {
+    if (group.owner === before.owner || group.resources.length === 1) return before;
+  }
+  const members = data.groups.find(({ id }) => id === group.name)?.resources ?? [];
+  const resources = group.resources.map((resource) => {
+    const member = members.find(({ id }) => resourceNameOf(group.name, id) === resource.name);
+    return { ...resource, type: unguardedName(resource.type), ...stopNoteOf(data, member?.id ?? "") };
+  });
+  return { ...group, resources, ...(cib.pinned.includes(group.name) ? { isPinned: true } : {}) };
+}
+
+/** The attribute outlives its stop, so it counts only if it was set during the latest one. */
+function stopNoteOf({ operations, nodes }: CrmMonData, id: string): Pick<ResourceView, "stopNote"> {
+  const [stop] = operations
+    .filter(({ resource, task }) => resource === id && task === "stop")
+    .sort((a, b) => (b.at ?? 0) - (a.at ?? 0));
+  const value = nodes.find(({ name }) => name === stop?.node)?.attributes[stopNotePrefix + id] ?? "";
+  const [, seconds, text] = /^(\d+) (.+)/.exec(value) ?? [];
+  if (stop === undefined || text === undefined || Number(seconds) * 1000 < (stop.at ?? 0)) return {};
+  return { stopNote: { node: stop.node, text } };
+}
