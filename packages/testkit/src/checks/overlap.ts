@@ -2,13 +2,18 @@
  * Is there a packet that two planes would both answer with a new connection? Works on packets, not on slots: two hosts
  * may live under different policies, and then the same slot is not the same traffic.
  */
-import { commonPorts, type DataPlane, type PlaneRule, rangesOf } from "@bulkhead/core/wlbs";
+import type { DataPlane, PlaneRule, PortRange } from "@bulkhead/core/wlbs";
 import { firstCommon, isEmpty, ownedBits } from "./marks.ts";
+
+const rangesOf = (rule: PlaneRule): PortRange[] => [rule, ...(rule.morePorts ?? [])];
 
 function shareTraffic(a: PlaneRule, b: PlaneRule): boolean {
   const protocols = a.protocol === b.protocol || a.protocol === "both" || b.protocol === "both";
   const vips = a.vip === null || b.vip === null || a.vip === b.vip;
-  return protocols && vips && commonPorts(a, b).length > 0;
+  const ports = rangesOf(a).some((one) =>
+    rangesOf(b).some((other) => one.startPort <= other.endPort && other.startPort <= one.endPort),
+  );
+  return protocols && vips && ports;
 }
 
 function commonBucket(a: [DataPlane, PlaneRule], b: [DataPlane, PlaneRule]): string | null {
