@@ -1,0 +1,112 @@
+/** One writer per disk, on the running pair: upgrading a running group, holders of its disk, and the reasons of failures. */
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { applyEdited, owner, wholePair } from "./fleet.ts";
+import { bulkhead, inNode, tiers, until } from "./system.ts";
+
+const nodes = ["db-1", "db-2"];
+
+async function sh(node: string, script: string): Promise<string> {
+  const { code, stdout, stderr } = await inNode(node, ["sh", "-c", script]);
+  expect(code, `${script}\n${stderr}`).toBe(0);
+  return stdout.trim();
+}
+
+async function mscs(...args: string[]): Promise<string> {
+  const { stdout, stderr } = await bulkhead("mscs", ...args);
+  return stdout + stderr;
+}
+
+const sqlOwner = () => until("sql to be online", owner, 120_000);
+const postmaster = (node: string) => sh(node, "head -n 1 /srv/sql/data/postmaster.pid");
+const settle = () => sh("db-1", "crm_resource --wait --timeout 100");
+const apply = async (edit: (yaml: string) => string) =>
+  expect(await applyEdited(edit)).toMatchObject({ state: "done" });
+
+/** Writes the configuration as agents without CIB revisions would. */
+const backToRevision0 = `cibadmin --query --scope configuration | sed -E '
+  /name="bulkhead-revision"/d
+  s/provider="bulkhead" type="filesystem"/provider="heartbeat" type="Filesystem"/
+  s/disk-monitor-2" name="monitor" interval="2s"/disk-monitor-10" name="monitor" interval="10s"/
+  /name="bulkhead-digest"/s/value="[^"]*"/value="'"$(cat /var/lib/bulkhead/mscs/policy-in-force)"'"/' |
+  cibadmin --replace --scope configuration --xml-pipe`;
+
+describe.skipIf(!tiers.includes("back"))("a disk without quickMount", { timeout: 300_000 }, () => {
+  beforeAll(async () => {
+    await wholePair();
+    await apply((yaml) => yaml.replace(/(\/srv\/sql, fs: ext4), quickMount: true/, "$1"));
+  }, 300_000);
+  afterAll(async () => {
+    await apply((yaml) => yaml.replace("/srv/sql, fs: ext4 }", "/srv/sql, fs: ext4, quickMount: true }"));
+    await settle();
+    await mscs("clear", "data");
+    await wholePair();
+  }, 300_000);
+
+  it("gets Bulkhead's resource agent without a restart, once both agents support it", async () => {
+    for (const node of nodes)
+      await sh(node, "systemctl stop bulkhead-agent; attrd_updater -n bulkhead-supports -D");
+    await sh("db-1", backToRevision0);
+    await settle();
+    await sh("db-1", "systemctl start bulkhead-agent");
+    const node = await sqlOwner();
+    const before = await postmaster(node);
+    const configuration = () => sh("db-1", "cibadmin --query");
+    await expect.poll(configuration, { timeout: 60_000 }).toContain("bulkhead-supports");
+    expect(await configuration()).toContain('type="Filesystem"');
+    const startedAt = new Date().toISOString();
+    await sh("db-2", "systemctl start bulkhead-agent");
+    await expect.poll(configuration, { timeout: 90_000 }).toContain('type="filesystem"');
+    await expect.poll(configuration, { timeout: 50_000 }).not.toContain("bulkhead-run-upgrade");
+    await settle();
+    expect(await postmaster(node)).toBe(before);
+    const times = (await mscs("history", "data")).match(/^\d{4}-\S+Z/gm) ?? [];
+    expect(times.filter((time) => time >= startedAt)).toEqual([]);
+    expect(await mscs("drift", "data")).toContain("matches its policy");
+  });
+
+  it("is taken from a container and a shell in a move, and both are named", async () => {
+    const node = await sqlOwner();
+    await sh(
+      node,
+      `systemd-run -q --collect --unit=box unshare -m sh -c 'mount --bind /srv/sql /mnt; umount -l /srv/sql /srv/queue; : > /run/box; exec sleep 300'
+      systemd-run -q --collect --unit=admin --working-directory=/srv/sql sh -c 'trap "" TERM; exec sleep 300'
+      until rm /run/box 2> /dev/null; do sleep 0.1; done`,
+    );
+    const named =
+      /\/srv\/sql was in use: killed sleep \(PID \d+, admin.service\); unmounted it for sleep \(PID \d+, box.service\)/;
+    expect(await mscs("move", "data:sql")).toMatch(named);
+    await expect
+      .poll(() => mscs("history", "data", "--steps", "--limit", "1"), { timeout: 30_000 })
+      .toMatch(named);
+    expect(
+      await sh(node, "grep -c lab-sql /proc/$(systemctl show -P MainPID box)/mountinfo; systemctl stop box"),
+    ).toBe("0");
+  });
+
+  it("is mounted again when its file system refuses writes", async () => {
+    await sh(await sqlOwner(), "mount -o remount,abort /srv/sql");
+    await expect
+      .poll(() => mscs("show", "data"), { timeout: 30_000 })
+      .toMatch(/\/srv\/sql has (become read-only|been shut down)/);
+    await settle();
+    await sh(await sqlOwner(), "touch /srv/sql/.written && rm /srv/sql/.written");
+  });
+
+  it("shows why a unit does not start on the other node", async () => {
+    const node = await sqlOwner();
+    const unit = `[Service]\nType=forking\nExecStart=/bin/sh -c 'test %H = ${node} || { echo no licence here; sleep 1; exit 3; }; sleep infinity &'`;
+    for (const each of nodes)
+      await sh(
+        each,
+        `cat > /etc/systemd/system/picky.service << 'END'\n${unit}\nEND\nsystemctl daemon-reload`,
+      );
+    const resource = "picky: { type: genericService, unit: picky.service, restart: { threshold: 0 } }";
+    await apply((yaml) => yaml.replace(/^( +)db: \{ type: postgresql.*\n/m, `$&$1${resource}\n`));
+    await settle();
+    const said = await mscs("move", "data:sql");
+    await apply((yaml) => yaml.replace(/^ +picky: .*\n/m, ""));
+    for (const each of nodes)
+      await sh(each, "rm /etc/systemd/system/picky.service; systemctl daemon-reload; systemctl reset-failed");
+    expect(said).toContain("no licence here");
+  });
+});
