@@ -28,7 +28,7 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: Pair {{ $labels.pair }} cannot lose a node and go on.
+          summary: Pair {{ $labels.pair }} is not known to survive the loss of a node.
           description: "The reasons: bulkhead mscs show {{ $labels.pair }}"
       - alert: BulkheadGroupOffline
         expr: bulkhead_group_online == 0

@@ -5,8 +5,14 @@
 
 import { join } from "node:path";
 import { errorText } from "@bulkhead/core/fleet";
-import type { MscsPolicy } from "@bulkhead/core/mscs";
-import { createPacemakerRunner, execute, type PacemakerRunner, withFleetNames } from "@bulkhead/pacemaker";
+import type { MscsPolicy, Readiness } from "@bulkhead/core/mscs";
+import {
+  createPacemakerRunner,
+  execute,
+  missingPrograms,
+  type PacemakerRunner,
+  withFleetNames,
+} from "@bulkhead/pacemaker";
 import type { Half, HalfContext } from "@bulkhead/runtime";
 import { answerMember } from "./commands.ts";
 import type { EngineTools } from "./engine/bring-up.ts";
@@ -15,6 +21,8 @@ import { createMember, type InForce, type Member, releaseMember } from "./member
 import { checkPolicy } from "./preflight/checked-policy.ts";
 import { checkPairNode, provideEngine, withPostgresPrograms } from "./preflight/preflight.ts";
 import { refuseTakenAddresses } from "./preflight/taken-address.ts";
+import { readinessOf } from "./readiness/readiness.ts";
+import { createReadinessWatch } from "./readiness/watch.ts";
 import { installWitnessKeys } from "./witness/witness-keys.ts";
 
 /** What tests replace. */
@@ -27,6 +35,8 @@ export interface MscsSeams {
   triggers?: EngineTools["triggers"];
   /** Default: look at the machine. */
   preflight?: (policy: MscsPolicy) => Promise<MscsPolicy>;
+  /** Default: look at the machine. */
+  readiness?: (policy: MscsPolicy) => Promise<Readiness>;
 }
 
 /** The half of a pair's node. Programs that are missing are named, with their packages, when it is applied. */
@@ -34,6 +44,7 @@ export function createMscsHalf(context: HalfContext, seams: MscsSeams = {}): Hal
   let member: Member | null = null;
   let isStopped = false;
   const paths = seams.paths ?? enginePaths(context.stateDir);
+  const readiness = createReadinessWatch(context, seams.readiness ?? readinessOf);
 
   /** One pair, one member: a newer policy of the same pair keeps its acts and its history. */
   function enter(inForce: InForce): Member {
@@ -75,6 +86,7 @@ export function createMscsHalf(context: HalfContext, seams: MscsSeams = {}): Hal
         throw new Error(`A node of a pair cannot apply a policy for ${policy.service}`);
       checkMembership(policy.mscs, context.node);
       const resolved = await (seams.preflight ?? preflight(context))(policy.mscs);
+      await readiness.watch(resolved);
       const entered = enter({ policy: resolved, secrets });
       member = entered;
       entered.tracker.start();
@@ -87,7 +99,9 @@ export function createMscsHalf(context: HalfContext, seams: MscsSeams = {}): Hal
     },
 
     status: () =>
-      member === null ? { service: "none" } : { service: "mscs", mscs: member.tracker.status() },
+      member === null
+        ? { service: "none" }
+        : { service: "mscs", mscs: { ...member.tracker.status(), ...readiness.status() } },
 
     command: (verb, args) =>
       member === null
@@ -100,6 +114,7 @@ export function createMscsHalf(context: HalfContext, seams: MscsSeams = {}): Hal
 
     async stop({ keepDataPlane }) {
       isStopped = true;
+      readiness.stop();
       member?.tracker.stop();
       const tools = member?.tools ?? toolsOf(runnerOf(""));
       if (!keepDataPlane) await releaseMember(context.stateDir, tools);
@@ -110,8 +125,8 @@ export function createMscsHalf(context: HalfContext, seams: MscsSeams = {}): Hal
 
 function preflight(context: HalfContext): (policy: MscsPolicy) => Promise<MscsPolicy> {
   const { mayInstall = false, log, stateDir } = context;
-  const check = async (policy: MscsPolicy) => {
-    await checkPairNode(policy);
+  const check = async (policy: MscsPolicy, before: MscsPolicy | null) => {
+    await checkPairNode(policy, missingPrograms, before);
     return withPostgresPrograms(policy);
   };
   return async (policy) => {

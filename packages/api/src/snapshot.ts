@@ -202,7 +202,7 @@ export interface WlbsTables {
 export interface PairCause {
   /**
    * `unseen`: no fresh view; `silence`: who does not report; `blind`: the engine does not answer; `order`: as somebody ordered it,
-   * or on its way there. The others name what is wrong.
+   * or on its way there; `unverified`: evidence of protection is missing, which is a note at first. The others name what is wrong.
    */
   code:
     | "unseen"
@@ -214,6 +214,7 @@ export interface PairCause {
     | "order"
     | "maintenance"
     | "protection"
+    | "unverified"
     | "network"
     | "clock"
     | "drift";

@@ -15,3 +15,8 @@ test("says what the host does without, and what nft said", async () => {
     [expect.stringContaining("copies of heartbeats"), "Error: No such file or directory"],
   ]);
 });
+
+test("names an nft that is too old", async () => {
+  const old = async () => ({ status: 0, stdout: "nftables v0.9.8 (E.D.S.)\n", stderr: "" });
+  await expect(readAbilities(samplePlane(), undefined, old)).rejects.toThrow("nft 0.9.8 is too old");
+});

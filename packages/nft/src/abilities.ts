@@ -1,4 +1,5 @@
 /** Which of the optional rules this machine takes. Kernels before 5.16 have no egress hook, and small ones no module that copies frames. */
+import { tooOld, tooOldFix, versionIn } from "@bulkhead/core/fleet";
 import type { DataPlane } from "@bulkhead/core/wlbs";
 import { inletTexts } from "./ruleset/beats.ts";
 import type { HostFacts } from "./ruleset/facts.ts";
@@ -11,11 +12,14 @@ export type Abilities = Pick<HostFacts, "hasEgress" | "hasInlet" | "hasSieve">;
 /** What the host does without, and what nft said. */
 export type OnLeftOut = (message: string, problem: string) => void;
 
+/** Rejects if nft is too old for the rules that are not optional. */
 export async function readAbilities(
   plane: DataPlane,
   onLeftOut?: OnLeftOut,
   run = runTool,
 ): Promise<Abilities> {
+  const old = tooOld("nft", versionIn((await run("nft", ["--version"])).stdout));
+  if (old !== null) throw new Error(`${old}. ${tooOldFix}.`);
   const isAccepted = async (otherwise: string, lines: string[], sets = ""): Promise<boolean> => {
     const script = `table netdev ${tableName}_probe { ${sets} chain probe { ${lines.join("; ")}; }; }`;
     const result = await run("nft", ["-c", script]);

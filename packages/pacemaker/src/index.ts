@@ -16,6 +16,7 @@ export * from "./corosync/quorum-tool.ts";
 export * from "./corosync/read-conf.ts";
 export * from "./corosync/write-conf.ts";
 export * from "./errors.ts";
+export * from "./fence-metadata.ts";
 export * from "./live/crm-mon.ts";
 export * from "./live/daemon-watch.ts";
 export * from "./live/daemons.ts";

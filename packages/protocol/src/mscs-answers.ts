@@ -86,3 +86,6 @@ export const readNodeFacts = reader(nodeFacts, "inspection");
 
 /** Of `mscs.inspect` on the witness. */
 export const readWitnessFacts = reader(witnessFacts, "inspection");
+
+/** Of `mscs.inspect` with `only: readiness`. */
+export const readReadiness = reader(nodeFacts.shape.readiness.unwrap(), "readiness");

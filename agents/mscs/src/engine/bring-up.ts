@@ -7,6 +7,7 @@ import {
   corosyncConf,
   corosyncConfMark,
   deviceSettings,
+  isExampleCluster,
   newCib,
   type PacemakerRunner,
   type XmlElement,
@@ -98,8 +99,7 @@ async function takeOver(tools: EngineTools): Promise<void> {
   const { runner, paths, log } = tools;
   const present = (await readOrNull(paths.corosyncConf))?.toString("utf8") ?? "";
   if (present.startsWith(corosyncConfMark)) return;
-  const isExample = /^\s*cluster_name:\s*debian\s*$/m.test(present);
-  if (present !== "" && !isExample) {
+  if (present !== "" && !isExampleCluster(present)) {
     throw new Error(
       `This node already belongs to a Corosync cluster that Bulkhead did not set up (${paths.corosyncConf}). If it is no longer needed, stop pacemaker and corosync and move that file away, then apply again`,
     );

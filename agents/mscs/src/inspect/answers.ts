@@ -3,6 +3,7 @@ import { errorText } from "@bulkhead/core/fleet";
 import { describeAgent, type Execute, execute, installedAgents } from "@bulkhead/pacemaker";
 import { type CommandResult, parseMscsPolicy } from "@bulkhead/protocol";
 import { outside } from "../outside-sandbox.ts";
+import { readinessOf } from "../readiness/readiness.ts";
 import { type InspectOptions, inspectNode } from "./index.ts";
 
 type Args = Record<string, string>;
@@ -15,12 +16,15 @@ export interface InspectContext {
   run?: Execute;
 }
 
-/** `args.policy`: the `MscsPolicy` as JSON. Data is `NodeFacts`. */
+/** `args.policy`: the `MscsPolicy` as JSON. Data is `NodeFacts`, or with `args.only` "readiness" that part of them. */
 export async function answerInspect(context: InspectContext, args: Args): Promise<CommandResult> {
   const policy = parseMscsPolicy(args["policy"] ?? "");
   if (!policy.ok) return { code: "bad-params", message: policy.problem };
   const { node, nowMs, witness, run = execute } = context;
-  const data = await inspectNode({ run, nowMs }, { node, policy: policy.value, witness });
+  const data =
+    args["only"] === "readiness"
+      ? await readinessOf(policy.value, run)
+      : await inspectNode({ run, nowMs }, { node, policy: policy.value, witness });
   return { code: "ok", message: `Facts of ${node}`, data };
 }
 

@@ -7,9 +7,10 @@ import {
   type WitnessFacts,
 } from "@bulkhead/core/mscs";
 import { holdTcpPort } from "@bulkhead/net/port-test";
-import { runningDaemons, thisDistribution } from "@bulkhead/pacemaker";
+import { isExampleCluster, runningDaemons, thisDistribution } from "@bulkhead/pacemaker";
 import { outside } from "../outside-sandbox.ts";
 import { withPostgresPrograms } from "../preflight/preflight.ts";
+import { readinessOf } from "../readiness/readiness.ts";
 import {
   agentFacts,
   bootUnits,
@@ -18,6 +19,7 @@ import {
   programFacts,
   said,
   systemFacts,
+  textOf,
   versionOf,
 } from "./machine.ts";
 import {
@@ -83,6 +85,8 @@ export async function inspectNode(look: Look, options: InspectOptions): Promise<
     witness,
     bootUnits: units,
     runningPair: pair,
+    isExampleCluster: pair !== null && isExampleCluster(await textOf("/etc/corosync/corosync.conf")),
+    readiness: await readinessOf(policy, run),
     system: await systemFacts(look),
   };
 }

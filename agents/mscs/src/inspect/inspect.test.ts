@@ -103,7 +103,7 @@ it.each([
     { target: "db-1", works },
     { target: "db-2" },
   ]);
-  expect(asked[0]).toBe("/usr/sbin/fence_ipmilan port=db-1\nip=192.0.2.1\naction=status\n");
+  expect(asked[0]).toBe("/usr/sbin/fence_ipmilan nodename=db-1\nip=192.0.2.1\nport=db-1\naction=status\n");
 });
 
 it("is not fooled by a port that is taken", async () => {

@@ -1,6 +1,7 @@
 /** Facts of the machine itself: system, programs, agents, units. Looks only; nothing is changed. */
 import { access, constants, readFile } from "node:fs/promises";
 import { machine, release } from "node:os";
+import { versionIn } from "@bulkhead/core/fleet";
 import type { CibModel, NodeFacts, ProgramFact, SystemFacts } from "@bulkhead/core/mscs";
 import { type Execute, missingPrograms } from "@bulkhead/pacemaker";
 
@@ -47,7 +48,7 @@ export async function programFacts(run: Execute, names: readonly string[]): Prom
 export async function versionOf(run: Execute, program: string): Promise<string> {
   const flag = program.startsWith("corosync") ? "-v" : "--version";
   const done = await run(program, [flag], { timeoutMs: 5_000 }).catch(() => null);
-  return /\d+\.\d+[\w.+~-]*/.exec(`${done?.stdout ?? ""}\n${done?.stderr ?? ""}`)?.[0] ?? "unknown";
+  return versionIn(`${done?.stdout ?? ""}\n${done?.stderr ?? ""}`) ?? "unknown";
 }
 
 /** Every agent that the configuration names, once. */

@@ -1,10 +1,17 @@
 /** Facts of the disks of `filesystem` resources, and of fencing, as seen from this node. */
-import type { DiskFact, FencingFact, MscsPolicy } from "@bulkhead/core/mscs";
+import {
+  type DiskFact,
+  type FencingFact,
+  fenceAgentError,
+  type MscsPolicy,
+  statusInput,
+} from "@bulkhead/core/mscs";
 import type { Execute } from "@bulkhead/pacemaker";
 import { outside } from "../outside-sandbox.ts";
 import { textOf } from "./machine.ts";
 
-const fenceMs = 20_000;
+/** Above the agents' own limit of 20 s, so that they get to report it. */
+const fenceMs = 30_000;
 
 /** As `lsblk --json` prints it. */
 interface LsblkDevice {
@@ -72,19 +79,18 @@ export async function fencingFacts(run: Execute, policy: MscsPolicy): Promise<Fe
   if (fencing === null) return null;
   return Promise.all(
     policy.nodes.map(async ({ node }) => {
-      const given = { ...fencing.parameters, ...fencing.nodes[node] };
-      const input = Object.entries({ port: node, ...given, action: "status" });
       const done = await outside(run)(`/usr/sbin/${fencing.agent}`, [], {
-        stdin: input.map(([name, value]) => `${name}=${value}\n`).join(""),
+        stdin: statusInput({ ...fencing.parameters, ...fencing.nodes[node] }, node),
         timeoutMs: fenceMs,
       }).catch((error: unknown) => ({ code: null, stdout: "", stderr: String(error) }));
       // Fence agents answer 0 for "on" and 2 for "off".
-      const works = done.code === 0 || done.code === 2;
-      const line = `${done.stdout}\n${done.stderr}`.trim().split("\n").at(-1) ?? "";
+      if (done.code === 0 || done.code === 2)
+        return { target: node, works: true, isOff: done.code === 2, said: done.code === 0 ? "on" : "off" };
+      const silent = done.code === null ? `no answer within ${fenceMs / 1000} s` : `exit ${done.code}`;
       return {
         target: node,
-        works,
-        said: line || (works ? "it answers" : `exit ${done.code ?? "by time limit"}`),
+        works: false,
+        said: fenceAgentError(done.stderr) || fenceAgentError(done.stdout) || silent,
       };
     }),
   );

@@ -11,22 +11,23 @@ export interface PolicyCheck {
   /** Where the last policy without faults is kept, with what was found for it on this node. */
   recordFile: string;
   log: Logger;
-  /** Rejects with what is missing; answers with the policy and what was found. */
-  check(policy: MscsPolicy): Promise<MscsPolicy>;
+  /** Rejects with what is missing; answers with the policy and what was found. `before`: the last one that passed, if any. */
+  check(policy: MscsPolicy, before: MscsPolicy | null): Promise<MscsPolicy>;
 }
 
 /** The policy with what was found for it, now or at an earlier time. Rejects with what a policy lacks that is new to this node. */
 export async function checkPolicy(policy: MscsPolicy, parts: PolicyCheck): Promise<MscsPolicy> {
   const { recordFile, log, check } = parts;
   const digest = createHash("sha256").update(JSON.stringify(policy)).digest("hex");
+  const [known, text] = ((await readOrNull(recordFile))?.toString("utf8") ?? "").split("\n");
+  const before = text ? (JSON.parse(text) as MscsPolicy) : null;
   try {
-    const found = await check(policy);
+    const found = await check(policy, before);
     await writeIfChanged(recordFile, `${digest}\n${JSON.stringify(found)}\n`, 0o600);
     return found;
   } catch (error) {
-    const [known, found] = ((await readOrNull(recordFile))?.toString("utf8") ?? "").split("\n");
-    if (known !== digest || found === undefined) throw error;
+    if (known !== digest || before === null) throw error;
     log.warn({ why: String(error) }, "something is gone that the policy in force needs on this node");
-    return JSON.parse(found) as MscsPolicy;
+    return before;
   }
 }

@@ -1,7 +1,9 @@
 /** What is missing is named with its cure. */
+import { distributionOf } from "@bulkhead/core/fleet";
 import { sampleGroup } from "@bulkhead/core/mscs/testing/sample";
 import { expect, it } from "vitest";
 import { policy } from "../testing/bench.ts";
+import { calledProgramLacks } from "./called-programs.ts";
 import { checkPairNode, withPostgresPrograms } from "./preflight.ts";
 
 it("names a fence agent that is not there, or the package that must come first", async () => {
@@ -9,14 +11,53 @@ it("names a fence agent that is not there, or the package that must come first",
   await expect(checkPairNode(lacking)).rejects.toThrow(/fence_not_there|apt-get install/);
 });
 
-it("names kmod for a pair that mounts a file system, and only for such a pair", async () => {
-  const [group] = policy.groups;
-  const disk = sampleGroup().resources.filter(({ type }) => type === "filesystem");
-  const withDisk = { ...policy, groups: [{ ...group!, resources: disk }] };
-  const lacksModprobe = (programs: readonly string[]) =>
-    Promise.resolve(programs.filter((program) => program === "modprobe"));
-  await expect(checkPairNode(withDisk, lacksModprobe)).rejects.toThrow(/install .* kmod/);
-  await expect(checkPairNode(policy, lacksModprobe)).resolves.toBeUndefined();
+const disk = sampleGroup().resources.filter(({ type }) => type === "filesystem");
+const withDisk = { ...policy, groups: [{ ...policy.groups[0]!, resources: disk }] };
+const without = (absent: string) => (programs: readonly string[]) =>
+  Promise.resolve(programs.filter((program) => program === absent));
+
+it.each([
+  ["modprobe", "kmod"],
+  ["fuser", "psmisc"],
+])(
+  "names the package of %s for a pair that mounts a file system, and only for such a pair",
+  async (program, name) => {
+    await expect(checkPairNode(withDisk, without(program))).rejects.toThrow(new RegExp(`install .* ${name}`));
+    await expect(checkPairNode(policy, without(program))).resolves.toBeUndefined();
+  },
+);
+
+it("does not refuse a running node for what it lacked before, but for what a new policy adds", async () => {
+  await expect(
+    checkPairNode({ ...withDisk, tokenMs: 5000 }, without("fuser"), withDisk),
+  ).resolves.toBeUndefined();
+  await expect(checkPairNode(withDisk, without("fuser"), policy)).rejects.toThrow("psmisc");
+});
+
+it("finds the programs of a fence agent in its metadata and its parameters", async () => {
+  const defaults = {
+    ipmitool_path: "/usr/bin/ipmitool",
+    ssh_path: "/usr/bin/ssh",
+    sudo_path: "/usr/bin/sudo",
+  };
+  const lacks = async (parameters: Record<string, string>, needsUnfencing = false): Promise<string[]> => {
+    const found = await calledProgramLacks(
+      { ...policy, groups: [], fencing: { agent: "fence_x", parameters, nodes: {} } },
+      {
+        distribution: distributionOf("ID=debian"),
+        missing: (paths) => Promise.resolve(paths.filter((path) => path.startsWith("/usr"))),
+      },
+      (name) => Promise.resolve({ name, defaults, needsUnfencing }),
+    );
+    return found.map(({ text, fix }) => `${text}. ${fix}`);
+  };
+  const own = { ipmitool_path: "/opt/ipmitool" };
+  expect(await lacks({})).toEqual([
+    expect.stringMatching(/fence_x needs \/usr\/bin\/ipmitool.*install .* ipmitool$/),
+  ]);
+  expect(await lacks(own)).toEqual([]);
+  expect(await lacks({ ...own, ssh: "1" })).toEqual([expect.stringContaining("openssh-client")]);
+  expect(await lacks(own, true)).toEqual([expect.stringContaining("unfenced")]);
 });
 
 it("leaves a policy without PostgreSQL, or with a binDir, as it is", async () => {

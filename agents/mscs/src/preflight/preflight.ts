@@ -3,13 +3,20 @@
  * refusal names what to install or to write.
  */
 import { readdir } from "node:fs/promises";
-import { installCommand, type Need } from "@bulkhead/core/fleet";
-import { compileCib, type MscsPolicy, type MscsResource } from "@bulkhead/core/mscs";
+import { installCommand, type Need, tooOld, tooOldFix } from "@bulkhead/core/fleet";
+import {
+  compileCib,
+  type Lack,
+  type MscsGroup,
+  type MscsPolicy,
+  type MscsResource,
+} from "@bulkhead/core/mscs";
 import { execute, MissingToolError, missingPrograms, thisDistribution } from "@bulkhead/pacemaker";
+import { pairPrograms, programFacts } from "../inspect/machine.ts";
+import { calledProgramLacks } from "./called-programs.ts";
 import { installPackages } from "./packages.ts";
-import { checkResources } from "./resource-preflight.ts";
+import { checkResources, refuse } from "./resource-preflight.ts";
 
-const pairPrograms = ["corosync", "corosync-qdevice", "pacemakerd", "crm_mon", "cibadmin", "crm_resource"];
 const ocfDirectory = "/usr/lib/ocf/resource.d";
 /** Where servers are kept by version: Debian's, and those of PostgreSQL's own repository for RPM systems. */
 const versionedServers = [
@@ -23,42 +30,61 @@ export async function provideEngine(mayInstall: boolean): Promise<void> {
   await installPackages(execute, "pair");
 }
 
-/** Rejects with the first thing that is missing, and its cure. `missing`: tests replace it. */
-export async function checkPairNode(policy: MscsPolicy, missing = missingPrograms): Promise<void> {
+/**
+ * Rejects with what is missing, and the fix. `missing`: tests replace it. `running`: the policy that this node already carries out.
+ * Programs that were missing for it refuse nothing, or an update of the agent would take the node out of its pair; they are reported.
+ */
+export async function checkPairNode(
+  policy: MscsPolicy,
+  missing = missingPrograms,
+  running: MscsPolicy | null = null,
+): Promise<void> {
   const [program] = await missing(pairPrograms);
   if (program !== undefined) throw new MissingToolError(program);
-  const types = new Set(policy.groups.flatMap((group) => group.resources.map((resource) => resource.type)));
-  // Also with quickMount: our agent hands it all but the plain case.
-  const forDisks = types.has("filesystem") ? [`${ocfDirectory}/heartbeat/Filesystem`] : [];
-  const [agent] = await missing([...forDisks, ...packagedAgents(policy)]);
-  if (agent !== undefined) {
-    throw new Error(
-      `${agent} is not there. Run: ${installing("resourceAgents")}; or correct the resource's type in the fleet file`,
-    );
-  }
-  // The agent calls modprobe even for a file system that the kernel has built in, and resource-agents does not ask for it.
-  if (types.has("filesystem") && (await missing(["modprobe"])).length > 0) {
-    throw new Error(
-      `modprobe is not there, and the resource agent Filesystem does not run without it. Run: ${installing("modprobe")}`,
-    );
-  }
+  if (running === null && policy.engine === "made") await checkVersions();
+  refuse(await agentLacks(policy, missing));
   await checkResources(policy);
-  if (policy.fencing === null) return;
-  const fence = policy.fencing.agent;
-  if ((await missing([`/usr/sbin/${fence}`])).length > 0) {
-    throw new Error(
-      `The fence agent /usr/sbin/${fence} is not on this node. Run: ${installing("fenceAgents")}; or correct fencing.agent in the fleet file`,
-    );
+  const machine = { missing, distribution: thisDistribution() };
+  const known = running === null ? [] : await calledProgramLacks(running, machine);
+  const lacks = await calledProgramLacks(policy, machine);
+  refuse(lacks.filter(({ text }) => !known.some((lack) => lack.text === text)));
+}
+
+async function checkVersions(): Promise<void> {
+  const programs = await programFacts(execute, ["corosync", "pacemakerd"]);
+  const old = programs.flatMap(({ name, version }) => tooOld(name, version) ?? []);
+  refuse(old.map((text) => ({ group: null, text, fix: tooOldFix })));
+}
+
+/** The resource and fence agents that are not installed. */
+export async function agentLacks(policy: MscsPolicy, missing = missingPrograms): Promise<Lack[]> {
+  const lacks: Lack[] = [];
+  for (const group of policy.groups) {
+    const fix = `Run: ${installing("resourceAgents")}; or correct the resource's type in the fleet file`;
+    for (const agent of await missing(packagedAgents(policy, group)))
+      lacks.push({ group: group.name, text: `${agent} is not there`, fix });
   }
+  for (const agent of await missing(policy.fencing === null ? [] : [`/usr/sbin/${policy.fencing.agent}`]))
+    lacks.push({
+      group: null,
+      text: `The fence agent ${agent} is not on this node`,
+      fix: `Run: ${installing("fenceAgents")}; or correct fencing.agent in the fleet file`,
+    });
+  return lacks;
 }
 
 const installing = (need: Need) => installCommand(thisDistribution(), [need]);
 
-/** Paths of the resource agents that the policy uses; those of our own come with us. */
-function packagedAgents(policy: MscsPolicy): string[] {
-  const agents = compileCib(policy).groups.flatMap((group) => group.members.map((member) => member.agent));
-  const foreign = agents.filter((agent) => agent.class === "ocf" && agent.provider !== "bulkhead");
-  return [...new Set(foreign.map(({ provider, type }) => `${ocfDirectory}/${provider}/${type}`))];
+/** Paths of the resource agents that the group uses; those of our own come with us. */
+function packagedAgents(policy: MscsPolicy, { name, resources }: MscsGroup): string[] {
+  const members = compileCib(policy).groups.find(({ id }) => id === name)?.members ?? [];
+  const foreign = members
+    .map(({ agent }) => agent)
+    .filter((agent) => agent.class === "ocf" && agent.provider !== "bulkhead");
+  // Also with quickMount: our agent hands it all but the plain case.
+  const forDisks = resources.some(({ type }) => type === "filesystem") ? ["heartbeat/Filesystem"] : [];
+  const names = new Set([...forDisks, ...foreign.map(({ provider, type }) => `${provider}/${type}`)]);
+  return [...names].map((agent) => `${ocfDirectory}/${agent}`);
 }
 
 /**

@@ -140,7 +140,7 @@ function pairAlerts(pair: MscsCluster): Alert[] {
     .map((cause): Alert => {
       const { code, about, text, cure, since = null } = cause;
       const alert: Alert = {
-        id: `mscs ${pair.name} ${code} ${about?.name ?? (code === "protection" ? text : "")}`,
+        id: `mscs ${pair.name} ${code} ${about?.name ?? (code === "protection" || code === "unverified" ? text : "")}`,
         role: causeRole(cause),
         kind: "mscs",
         name: pair.name,
@@ -164,7 +164,7 @@ function stuckWords(pair: MscsCluster, node: string): Pick<Alert, "text" | "cure
 
 /** What nobody can tell is no failure, and not well either. */
 function causeRole({ code, severity }: PairCause): StateRole {
-  if (code === "unseen" || code === "blind" || code === "silence" || code === "node") return "unknown";
+  if (["unseen", "blind", "silence", "node", "unverified"].includes(code)) return "unknown";
   return severity === "error" ? "bad" : "warn";
 }
 
@@ -172,6 +172,7 @@ function causePath(pair: MscsCluster, { code }: PairCause): string {
   switch (code) {
     case "protection":
       return mscsViewPath(pair.name, weaknessView(pair));
+    case "unverified":
     case "quorum":
     case "node":
       return mscsViewPath(pair.name, "quorum");

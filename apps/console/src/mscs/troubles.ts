@@ -17,5 +17,5 @@ export function weaknesses(cluster: MscsCluster): string[] {
 
 /** Where the weakness can be seen and mended: a lost node among the nodes, all else with the votes. */
 export function weaknessView({ view }: MscsCluster): "nodes" | "quorum" {
-  return view?.nodes.some(({ state }) => state !== "up" && state !== "paused") ? "nodes" : "quorum";
+  return view?.nodes.some(({ state }) => state !== "up") ? "nodes" : "quorum";
 }

@@ -62,7 +62,7 @@ function calmedPair(pair: MscsSnapshot, workOn: WorkOn): MscsSnapshot {
 /** Nodes of which one is enough to explain it: a pair whose node is away is not protected, and has nobody to talk to. */
 function explainers(pair: MscsSnapshot, { code, about }: PairCause): string[] {
   if (about?.kind === "node") return [about.name];
-  return code === "protection" || code === "network" ? nodesOf(pair) : [];
+  return code === "protection" || code === "unverified" || code === "network" ? nodesOf(pair) : [];
 }
 
 const hostsOf = ({ hosts }: WlbsSnapshot): string[] => hosts.map(({ node }) => node);

@@ -5,6 +5,9 @@
 import type { FleetSnapshot, MscsSnapshot, PairCause } from "@bulkhead/api";
 import { violationKey } from "./violations.ts";
 
+/** Evidence of a pair's protection takes a while after it forms: a slow fence device needs up to 50 s for its start and first check. */
+const evidenceGraceMs = 60_000;
+
 export class SinceBook {
   #seen = new Map<string, number>();
 
@@ -20,7 +23,7 @@ export class SinceBook {
       ...snapshot,
       mscs: snapshot.mscs.map((pair) => ({
         ...pair,
-        causes: pair.causes.map((cause) => ({ ...cause, since: since(causeKey(pair, cause)) })),
+        causes: pair.causes.map((cause) => aged(cause, since(causeKey(pair, cause)), snapshot.at)),
       })),
       violations: snapshot.violations.map((violation) => ({
         ...violation,
@@ -32,12 +35,17 @@ export class SinceBook {
   }
 }
 
+function aged(cause: PairCause, since: number, now: number): PairCause {
+  const isOverdue = cause.code === "unverified" && now - since >= evidenceGraceMs;
+  return { ...cause, since, severity: isOverdue ? "warn" : cause.severity };
+}
+
 /**
  * A text may count on (an age, failures, the time of the last one) while it tells of the same thing. What protects a pair is told by
  * nothing else than what comes before its colon.
  */
 export function causeKey({ name }: Pick<MscsSnapshot, "name">, { code, about, text }: PairCause): string {
-  const weakness = code === "protection" ? text.split(":", 1).join() : "";
+  const weakness = code === "protection" || code === "unverified" ? text.split(":", 1).join() : "";
   const what = about === null ? weakness : `${about.kind} ${about.name}`;
   return `${name} ${code} ${what}`;
 }

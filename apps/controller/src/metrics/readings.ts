@@ -86,7 +86,7 @@ const services = {
   },
   pair_protected: {
     kind: "gauge",
-    help: "1 while the pair can lose a node and go on.",
+    help: "1 while the pair is known to survive the loss of a node; 0 if not, or if that is unknown.",
     labels: ["pair"],
     read: perPair(({ protection }) => flag(protection.isProtected)),
   },

@@ -42,9 +42,10 @@ function clusterCondition(cluster: MscsCluster): Condition {
       word: "Moving",
       why: why ?? `Group ${pending.name} is starting, stopping or moving.`,
     };
+  if (view.isMaintenance) return { role: "warn", word: "Maintenance", why: why ?? maintenanceText };
   const weak = notProtected(cluster);
   if (weak.length > 0) return { role: "bad", word: "Not protected", why: weak.join(" ") };
-  if (view.isMaintenance) return { role: "warn", word: "Maintenance", why: why ?? maintenanceText };
+  if (cluster.protection.isUnknown) return { role: "unknown", word: "Protection unknown", why };
   return why ? { role: "warn", word: "Degraded", why } : { role: "ok", word: "Online", why: null };
 }
 
@@ -62,7 +63,8 @@ export const maintenanceText = "Pacemaker is not monitoring: failures go unnotic
 export function notProtected(cluster: MscsCluster): string[] {
   if (cluster.plannedWork) return [];
   const isKnown = cluster.view !== null && cluster.view.engineBlind === null;
-  return isKnown && !cluster.protection.isProtected ? cluster.protection.why : [];
+  const { isProtected, isUnknown, why } = cluster.protection;
+  return isKnown && !isProtected && !isUnknown ? why : [];
 }
 
 const nodeWords: Record<NodeState, Condition> = {

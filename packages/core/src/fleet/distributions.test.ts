@@ -1,6 +1,6 @@
 /** Each distribution by the /etc/os-release that it ships. */
 import { expect, it } from "vitest";
-import { distributionOf, installCommand, sameEverywhere } from "./distributions.ts";
+import { distributionOf, installCommand, sameEverywhere, tooOld } from "./distributions.ts";
 
 it.each([
   ["Debian 13", 'PRETTY_NAME="Debian GNU/Linux 13 (trixie)"\nVERSION_ID="13"\nID=debian\n', "debian"],
@@ -23,4 +23,18 @@ it("names each package once, in the distribution's own words", () => {
   expect(installCommand(distributionOf("ID=sles"), ["witness"])).toBe(
     "zypper install --no-recommends corosync-qnetd mozilla-nss-tools openssl",
   );
+});
+
+it("names the packages that Ubuntu has in place of resource-agents", () => {
+  const names = installCommand(distributionOf("ID=ubuntu\nID_LIKE=debian"), ["pair"]).split(" ");
+  expect(names).toContain("resource-agents-extra");
+  expect(names).not.toContain("resource-agents");
+});
+
+it("refuses the versions of SUSE 15, and none that it cannot read", () => {
+  expect(tooOld("nft", "0.9.8")).toBe("nft 0.9.8 is too old: Bulkhead needs 1.0 or newer");
+  expect(tooOld("corosync", "2.4.6")).not.toBeNull();
+  expect(
+    ["2.1.2+20211124", "3.0.0", "10.0", "unknown"].flatMap((it) => tooOld("pacemakerd", it) ?? []),
+  ).toEqual([]);
 });

@@ -5,14 +5,7 @@
  */
 
 /** What a node may lack besides the programs of resources, whose types name their packages. */
-export type Need =
-  | "pair"
-  | "witness"
-  | "resourceAgents"
-  | "fenceAgents"
-  | "modprobe"
-  | "nftables"
-  | "postgresql";
+export type Need = "pair" | "witness" | "resourceAgents" | "fenceAgents" | "nftables" | "postgresql";
 
 /** Names of packages, separated by blanks. */
 export type PackageNames = Readonly<Record<Distribution["family"], string>>;
@@ -44,17 +37,27 @@ const debian: Distribution = {
   installUnattended:
     "export DEBIAN_FRONTEND=noninteractive; apt-get update -q && apt-get install -q -y --no-install-recommends",
   packages: {
-    pair: "pacemaker pacemaker-cli-utils corosync corosync-qdevice resource-agents libnss3-tools openssl",
+    pair: "pacemaker pacemaker-cli-utils corosync corosync-qdevice resource-agents kmod psmisc libnss3-tools openssl",
     witness: "corosync-qnetd libnss3-tools openssl",
     resourceAgents: "resource-agents",
     fenceAgents: "fence-agents",
-    modprobe: "kmod",
     nftables: "nftables",
     postgresql: "postgresql",
   },
   units: { chrony: "chrony", samba: "smbd" },
   qnetdOptions: "/etc/default/corosync-qnetd",
   corosyncLogs: "/var/log/corosync",
+};
+
+/** Ubuntu splits the resource agents: Filesystem and exportfs are in the second package. */
+const ubuntuAgents = "resource-agents-base resource-agents-extra";
+const ubuntu: Distribution = {
+  ...debian,
+  packages: {
+    ...debian.packages,
+    pair: debian.packages.pair.replace("resource-agents", ubuntuAgents),
+    resourceAgents: ubuntuAgents,
+  },
 };
 
 /** The engine's packages are in the High Availability repository, which is off until somebody asks for it. */
@@ -67,7 +70,6 @@ const redhat: Distribution = {
     witness: "corosync-qnetd nss-tools openssl",
     resourceAgents: "resource-agents",
     fenceAgents: "fence-agents-all",
-    modprobe: "kmod",
     nftables: "nftables",
     postgresql: "postgresql-server",
   },
@@ -91,7 +93,8 @@ const suse: Distribution = {
 
 /** By `ID` and `ID_LIKE`: the derivatives that do not name their origin, and reports that carry the ID alone. */
 const families: readonly [RegExp, Distribution][] = [
-  [/^(debian|ubuntu)$/, debian],
+  [/^debian$/, debian],
+  [/^ubuntu$/, ubuntu],
   [/^(rhel|centos|fedora|almalinux|rocky|ol)$/, redhat],
   [/^(suse|sle.*|opensuse.*)$/, suse],
 ];
@@ -117,3 +120,26 @@ export function installCommand(
   );
   return `${install} ${[...new Set(names)].join(" ")}`;
 }
+
+/** The oldest versions that work: Corosync 2 has no knet, Pacemaker 2.0 no `critical` and no degraded results. */
+const minimumVersions: Readonly<Record<string, string>> = { nft: "1.0", corosync: "3.0", pacemakerd: "2.1" };
+
+/** The version in what a program prints about itself; null = there is none. */
+export function versionIn(text: string): string | null {
+  return /\d+\.\d+[\w.+~-]*/.exec(text)?.[0] ?? null;
+}
+
+/** A sentence if this version of the program is too old, otherwise null. A version that cannot be read passes. */
+export function tooOld(program: string, version: string | null): string | null {
+  const minimum = minimumVersions[program];
+  if (minimum === undefined || version === null || !/^\d/.test(version)) return null;
+  const rank = (text: string): number => {
+    const [major = 0, minor = 0] = text.split(".").map((part) => Number.parseInt(part, 10));
+    return major * 1000 + minor;
+  };
+  return rank(version) < rank(minimum)
+    ? `${program} ${version} is too old: Bulkhead needs ${minimum} or newer`
+    : null;
+}
+
+export const tooOldFix = "Upgrade to a supported system, such as Debian 12, Ubuntu 24.04, RHEL 9 or SUSE 16";

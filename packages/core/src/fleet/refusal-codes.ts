@@ -42,7 +42,7 @@ const ofPlans = {
   "B-dedicated-ipv4": "Dedicated IPs are IPv4.",
   "B-secret":
     "No secret is in the file ([what to write instead](pair-engine.md#fencing-without-secrets-in-files)).",
-  "B-fencing": "Fencing names only the pair's nodes.",
+  "B-fencing": "Fencing names only the pair's nodes, and its agent needs no unfencing.",
   "B-protection": "A pair with a shared disk has a witness and fencing (a warning if the pair is adopted).",
   "B-card":
     "The card of a group address is on both nodes, or can be found by its subnet (a warning if the address is already deployed with that card).",

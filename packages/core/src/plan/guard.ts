@@ -7,7 +7,14 @@ import { checkAgents } from "./agent-checks.ts";
 import { checkGroupCards, checkHostCards } from "./card-checks.ts";
 import { checkLimits, checkNames, checkR27, checkR28, checkR29 } from "./mscs-group-checks.ts";
 import { checkNetworks, checkR22, checkR23, checkR25 } from "./mscs-network-checks.ts";
-import { checkFencing, checkProtection, checkR21, checkR24, checkSecrets } from "./mscs-pair-checks.ts";
+import {
+  checkFencing,
+  checkProtection,
+  checkR21,
+  checkR24,
+  checkSecrets,
+  checkUnfencing,
+} from "./mscs-pair-checks.ts";
 import {
   checkNames as checkNetworkNames,
   checkR26,
@@ -77,6 +84,7 @@ const checks: readonly Check[] = [
   checkGroupCards,
   checkProtection,
   checkFencing,
+  checkUnfencing,
   checkSecrets,
   checkLimits,
   checkNames,

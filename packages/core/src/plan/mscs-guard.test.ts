@@ -81,6 +81,16 @@ describe("a pair", () => {
       },
     ],
     [
+      "a fence agent that needs unfencing",
+      ["B-fencing error"],
+      (intent) => Object.assign(pairOf(intent).fencing!, { agent: "fence_scsi" }),
+    ],
+    [
+      "a fence agent that disables a switch port",
+      ["B-fencing warn"],
+      (intent) => Object.assign(pairOf(intent).fencing!, { agent: "fence_brocade" }),
+    ],
+    [
       "fencing of a stranger",
       ["B-fencing error"],
       (intent) => Object.assign(pairOf(intent).fencing?.nodes ?? {}, { "db-3": { plug: "3" } }),

@@ -1,6 +1,12 @@
 /** A pair as a whole: its nodes (R21), its witness (R24), its fencing, and what may not run without them. */
 import type { Refusal } from "../fleet/index.ts";
-import { holdsSharedDisk } from "../mscs/index.ts";
+import {
+  holdsSharedDisk,
+  isFabricAgent,
+  needsUnfencing,
+  powerFencingFix,
+  unfencingText,
+} from "../mscs/index.ts";
 import { nodeRoles } from "./facts.ts";
 import { eachPair, eachResource, resourceObjects } from "./mscs-parts.ts";
 import { refusal, warning } from "./refuse.ts";
@@ -101,6 +107,31 @@ export function checkFencing(intent: Intent): Refusal[] {
         ),
       ),
   );
+}
+
+/** Bulkhead never unfences a node. The engine of an adopted pair may. */
+export function checkUnfencing(intent: Intent): Refusal[] {
+  return eachPair(intent, (cluster, { engine, fencing }) => {
+    if (engine === "adopted" || fencing === null) return [];
+    const { agent } = fencing;
+    const cure = `${powerFencingFix}.`;
+    if (needsUnfencing(agent))
+      return [
+        refusal("B-fencing", [["mscs-cluster", cluster]], {
+          message: `Pair ${cluster} cannot be fenced with ${agent}`,
+          reason: `${unfencingText(agent)}. A fenced node could keep writing to the disk.`,
+          cure,
+        }),
+      ];
+    if (!isFabricAgent(agent)) return [];
+    return [
+      warning("B-fencing", [["mscs-cluster", cluster]], {
+        message: `A node of ${cluster} that ${agent} has fenced stays cut off until you enable its switch port`,
+        reason: "The agent disables a port instead of rebooting the node, and Bulkhead does not unfence.",
+        cure,
+      }),
+    ];
+  });
 }
 
 /**

@@ -75,3 +75,11 @@ function readNode({ values }: Block): CorosyncSettings["nodes"][number] {
 function isLoopback(address: string): boolean {
   return /^(127\.|::1$|localhost$)/.test(address);
 }
+
+/** The one-node cluster on loopback that Debian's package starts. A real cluster may have kept its name. */
+export function isExampleCluster(text: string): boolean {
+  const addresses = [...text.matchAll(/^\s*ring\d_addr:\s*(\S+)/gm)];
+  return (
+    /^\s*cluster_name:\s*debian\s*$/m.test(text) && addresses.every(([, address]) => address === "127.0.0.1")
+  );
+}

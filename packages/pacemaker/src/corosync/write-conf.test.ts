@@ -38,7 +38,10 @@ it("waits for both nodes when no witness tells the halves apart", () => {
 it("knows what of it qdevice reads", () => {
   const settings = deviceSettings(corosyncConf(pairPolicy));
   expect(settings).toContain("tls: required\n    }\n  }");
-  expect(deviceSettings(corosyncConf({ ...pairPolicy, tokenMs: 3000 }, "db-2"))).toBe(settings);
+  expect(deviceSettings(corosyncConf(pairPolicy, "db-2"))).toBe(settings);
+  expect(deviceSettings(corosyncConf({ ...pairPolicy, tokenMs: 5000 }))).toMatch(
+    /timeout: 5000\s+sync_timeout: 15000/,
+  );
   expect(deviceSettings(corosyncConf({ ...pairPolicy, witness: null }))).toBe("");
 });
 

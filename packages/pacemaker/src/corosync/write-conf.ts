@@ -21,11 +21,12 @@ const consensusOfToken = 0.5;
 const tokenRetransmits = 10;
 /**
  * qdevice defaults (10 s / 30 s) make a power loss last 6 to 14 s, because ffsplit waits until the witness has
- * dropped the dead peer; with these two it was about 3 s. The manual page advises against
- * changing them, which is why the numbers are argued here.
+ * dropped the dead peer. With one and three tokens it was about 3 s, and a node that Corosync waits for keeps the witness too.
+ * The manual page advises against changing them, which is why the numbers are argued here.
  */
-const witnessTimeoutMs = 1000;
-const witnessSyncTimeoutMs = 3000;
+const witnessSyncTokens = 3;
+/** qnetd accepts no heartbeat interval above 120 s. */
+const witnessTimeoutMaxMs = 120_000;
 
 /**
  * `evicted`: a node of the policy that does not belong to the pair for now; null = both do. `logs`: a directory that is there:
@@ -87,18 +88,19 @@ function nodeLines(node: MscsPolicy["nodes"][number]): string[] {
  * Without a witness each half of a cut pair has a quorum, so only fencing keeps them apart. `wait_for_all` at least keeps
  * a node that starts alone from taking everything while its peer runs unseen.
  */
-function quorumLines({ witness }: MscsPolicy, nodes: number): string[] {
-  if (witness !== null) return nested("device", witnessLines(witness.address));
+function quorumLines({ witness, tokenMs }: MscsPolicy, nodes: number): string[] {
+  if (witness !== null) return nested("device", witnessLines(witness.address, tokenMs));
   return nodes === 2 ? ["two_node: 1", "wait_for_all: 1"] : [];
 }
 
 /** `tls: required`: neither end talks to one that cannot prove who it is. */
-function witnessLines(address: string): string[] {
+function witnessLines(address: string, tokenMs: number): string[] {
+  const timeoutMs = Math.min(Math.max(tokenFloorMs, tokenMs), witnessTimeoutMaxMs);
   return [
     "model: net",
     "votes: 1",
-    `timeout: ${witnessTimeoutMs}`,
-    `sync_timeout: ${witnessSyncTimeoutMs}`,
+    `timeout: ${timeoutMs}`,
+    `sync_timeout: ${timeoutMs * witnessSyncTokens}`,
     ...nested("net", [`host: ${address}`, "algorithm: ffsplit", "tls: required"]),
   ];
 }

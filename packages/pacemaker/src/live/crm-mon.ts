@@ -29,7 +29,8 @@ export function readCrmMon(text: string): CrmMonData {
   return {
     dc: dc?.attributes["present"] === "true" ? (dc.attributes["name"] ?? null) : null,
     withQuorum: dc?.attributes["with_quorum"] === "true",
-    stonithEnabled: options?.["stonith-enabled"] === "true",
+    // Pacemaker 3.0.2 renamed it.
+    stonithEnabled: (options?.["fencing-enabled"] ?? options?.["stonith-enabled"]) === "true",
     isMaintenance: options?.["maintenance-mode"] === "true",
     nodes: childrenNamed(child(root, "nodes"), "node").map((node) => readNode(node, attributes)),
     groups: [
@@ -42,6 +43,7 @@ export function readCrmMon(text: string): CrmMonData {
     warnings: failuresOf(root, true),
     operations: historyNodes(root).flatMap(readOperations),
     fenceEvents: childrenNamed(child(root, "fence_history"), "fence_event").map(readFenceEvent),
+    bans: childrenNamed(child(root, "bans"), "ban").flatMap(readBan),
   };
 }
 
@@ -120,6 +122,7 @@ function readOperations(node: XmlElement): CrmMonOperation[] {
       node: node.attributes["name"] ?? "",
       resource: history.attributes["id"] ?? "",
       task: attributes["task"] ?? "",
+      ...(readScore(attributes["interval"] ?? "0") > 0 ? { isRecurring: true as const } : {}),
       rc: readScore(attributes["rc"] ?? "-1"),
       at: engineTime(attributes["last-rc-change"]),
       execMs: attributes["exec-time"] === undefined ? null : readScore(attributes["exec-time"]),
@@ -174,6 +177,12 @@ function readFenceEvent({ attributes }: XmlElement): CrmMonFenceEvent {
     reason: plainText(attributes["exit-reason"] ?? ""),
     at: engineTime(attributes["completed"]),
   };
+}
+
+/** The tool also lists negative scores that only discourage a node. */
+function readBan({ attributes }: XmlElement): NonNullable<CrmMonData["bans"]> {
+  const { id = "", resource = "", node = "", weight = "0" } = attributes;
+  return weight === "-INFINITY" || readScore(weight) <= -infinity ? [{ id, resource, node }] : [];
 }
 
 function isTrue(item: XmlElement, attribute: string): boolean {

@@ -21,9 +21,8 @@ export function createSharedReasons(run: Execute) {
     failures: readonly CrmMonFailure[],
     node: string,
   ): Promise<CrmMonFailure[]> => {
-    const agents = new Map(
-      data.groups.flatMap((group) => group.resources.map(({ id, agent }) => [id, agent])),
-    );
+    const resources = [...data.groups.flatMap((group) => group.resources), ...data.fenceDevices];
+    const agents = new Map(resources.map(({ id, agent }) => [id, agent]));
     const attributesOf = (name: string) => data.nodes.find((item) => item.name === name)?.attributes ?? {};
     const next: typeof known = new Map();
     const wanted = new Map<string, string>();

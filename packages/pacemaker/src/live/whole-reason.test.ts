@@ -32,3 +32,15 @@ it("leaves a reason as it is that is whole, or that no log has", async () => {
   const whole = createWholeReasons(() => Promise.reject(new Error("no log")));
   expect(await whole([failure, short], "db-1")).toEqual([failure, short]);
 });
+
+it("finds the error of a fence agent, which Pacemaker does not record", async () => {
+  const log = [
+    "warning: fence_ipmilan[77] stderr: [ 2026-12-26 07:00:01,101 ERROR: Connection timed out ]",
+    "warning: fence_ipmilan[77] stderr: [  ]",
+    "notice: Operation 'monitor' [77] using fence-db-2 returned 1",
+    "warning: fence_ipmilan[78] stderr: [ ERROR: of another call ]",
+  ].join("\n");
+  const whole = createWholeReasons(() => Promise.resolve(log));
+  const [found] = await whole([{ ...failure, resource: "fence-db-2", reason: "" }], "db-1");
+  expect(found?.reason).toBe("Connection timed out");
+});

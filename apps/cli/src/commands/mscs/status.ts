@@ -25,7 +25,9 @@ export function addLooks(mscs: Command, session: Session): void {
   mscs
     .command("show")
     .alias("query")
-    .description("show everything about all pairs, or one; exit code 1 if a pair is not protected")
+    .description(
+      "show everything about all pairs, or one; exit code 1 unless every pair is known to be protected",
+    )
     .argument("[pair]")
     .action(async (name?: string) => {
       const fleet = await session.api().fleet.snapshot.query();

@@ -34,7 +34,10 @@ const view = {
 } as unknown as NonNullable<MscsSnapshot["view"]>;
 
 test("nothing is called protected, off or running before somebody has reported", () => {
-  const text = showText(pair, 0);
+  const text = showText(
+    { ...pair, protection: { isProtected: false, isUnknown: true, why: [], warnings: [] } },
+    0,
+  );
   expect(text).toContain("protected: unknown");
   expect(text).toContain("fencing: unknown");
   expect(text).toContain("quorum: unknown");

@@ -33,10 +33,9 @@ export function showText(pair: MscsSnapshot, at: number): string {
   ].join("\n");
 }
 
-/** What nobody has reported cannot be called protected. */
-function protectionText({ protection, view }: MscsSnapshot): string {
-  if (!protection.isProtected) return "NOT PROTECTED";
-  return view === null ? "protected: unknown, no node has reported" : "protected: yes";
+function protectionText({ protection }: MscsSnapshot): string {
+  if (protection.isUnknown) return "protected: unknown";
+  return protection.isProtected ? "protected: yes" : "NOT PROTECTED";
 }
 
 function headText({ name, nodes, witness, view }: MscsSnapshot): string {

@@ -34,6 +34,7 @@ export function protectionText(cluster: MscsCluster): { role: StateRole; text: s
   const { view, protection } = cluster;
   if (view === null || view.engineBlind !== null)
     return { role: "unknown", text: "It is unknown whether the pair would survive a failure now" };
+  if (protection.isUnknown) return { role: "unknown", text: `Protection is unknown. ${protection.why[0]}` };
   return protection.isProtected
     ? { role: "ok", text: "Protected: the pair survives the loss of one node, or of the witness" }
     : { role: "bad", text: "Not protected" };

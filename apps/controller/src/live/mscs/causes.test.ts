@@ -1,4 +1,5 @@
 /** The one sentence about a pair: the worst first, and nothing that is too old to be true. */
+import type { FleetSnapshot } from "@bulkhead/api";
 import type { ClusterView } from "@bulkhead/core/mscs";
 import {
   sampleGroupView,
@@ -12,6 +13,7 @@ import { describe, expect, it } from "vitest";
 import { HandClock } from "../../testing/hand-clock.ts";
 import { ChangeFeed } from "../feed.ts";
 import { LiveFleet } from "../live-fleet.ts";
+import { SinceBook } from "../problem-starts.ts";
 import { mscsView } from "./view.ts";
 
 function setUp() {
@@ -179,5 +181,32 @@ describe("why", () => {
       groups: [sampleGroupView({ state: "offline", isOrderedOffline: true, owner: null, failovers })],
     });
     expect(look().why).toMatch(/sql reached its failover limit \(10\)/);
+  });
+});
+
+describe("protection", () => {
+  it("is unknown once the reports are stale, or one node's own report is", () => {
+    const { clock, live, report, look } = setUp();
+    report();
+    clock.turn(60_000);
+    expect(look().protection).toMatchObject({ isProtected: false, isUnknown: true });
+    live.status("db-1", { service: "mscs", mscs: samplePairStatus("db-1") });
+    expect(look().protection.why[0]).toBe("db-2 does not report its own state");
+  });
+
+  it("raises no alert for a pause, or in the first minute without evidence", () => {
+    const { report, look } = setUp();
+    report({ nodes: sampleView().nodes.map((node) => ({ ...node, state: "paused" })) });
+    expect(look().protection.isProtected).toBe(false);
+    expect(look().causes.map(({ severity }) => severity)).toEqual(["note", "note"]);
+    report({ witness: { votes: null, isTls: null, why: null } });
+    const book = new SinceBook();
+    const at = (at: number) =>
+      book.stamped({ at, mscs: [look()], violations: [] } as unknown as FleetSnapshot).mscs[0]?.causes;
+    expect([at(0), at(59_000), at(60_000)].flat().map((cause) => cause?.severity)).toEqual([
+      "note",
+      "note",
+      "warn",
+    ]);
   });
 });

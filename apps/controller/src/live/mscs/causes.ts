@@ -6,7 +6,7 @@ import {
   clockCure,
   clockGapText,
   type MscsPolicy,
-  type Protection,
+  type ProtectionGap,
 } from "@bulkhead/core/mscs";
 import type { LiveFleet } from "../live-fleet.ts";
 import { whyText } from "../words.ts";
@@ -17,7 +17,7 @@ export interface Causes {
   policy: MscsPolicy;
   live: LiveFleet;
   best: Witnessed | null;
-  protection: Protection;
+  gaps: readonly ProtectionGap[];
   drift: readonly string[];
   /** An order is being carried out: between two of its steps a group is partly online. */
   isActing: boolean;
@@ -75,17 +75,22 @@ function viewCauses(view: ClusterView, from: string, isActing: boolean): PairCau
 }
 
 /** What is not of the groups themselves, and decides how they outlive the next failure. */
-function surroundings({ policy, live, protection }: Causes, view: ClusterView): PairCause[] {
+function surroundings({ policy, live, gaps }: Causes, view: ClusterView): PairCause[] {
   return [
-    ...weaknesses(protection).map((text) => cause("protection", "error", sentence(text))),
+    ...gaps.flatMap(gapCauses),
     ...view.networks.flatMap(networkCauses),
     ...wrongClocks(policy, live).map(clockCause),
   ];
 }
 
-/** What only warns is told by the networks themselves, or is as somebody built it. */
-function weaknesses({ isProtected, why, warnings }: Protection): string[] {
-  return isProtected ? [] : why.filter((text) => !warnings.includes(text));
+/** Warnings are reported by the networks, or describe how the pair was built. */
+function gapCauses({ level, text, isConsequence }: ProtectionGap): PairCause[] {
+  if (level === "warning" || isConsequence) return [];
+  return [
+    level === "fault"
+      ? cause("protection", "error", sentence(text))
+      : cause("unverified", "note", sentence(text)),
+  ];
 }
 
 /** Of the pair as a whole. */

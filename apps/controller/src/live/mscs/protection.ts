@@ -1,28 +1,25 @@
-/** Whether a pair survives the loss of a node, by its freshest view and by the agent of its witness. */
-import { type ClusterView, type MscsPolicy, type Protection, protectionOf } from "@bulkhead/core/mscs";
+/** The evidence from which core judges whether a pair is protected: only what is current. */
+import { type MscsPolicy, type ProtectionGap, protectionGaps } from "@bulkhead/core/mscs";
 import type { LiveFleet } from "../live-fleet.ts";
-import type { Witnessed } from "./node-reports.ts";
+import type { SeenNode, Witnessed } from "./node-reports.ts";
 
-export function protectionOfPair(
+export function gapsOfPair(
   policy: MscsPolicy,
-  { live, best, now }: { live: LiveFleet; best: Witnessed | null; now: number },
-): Protection {
-  // An old view is no proof of anything, good or bad.
-  const view = best?.isFresh ? best.view : null;
-  const { isProtected, why, warnings } = protectionOf(policy, view, witnessOnline(policy, live, now));
-  const strangers = view === null || view.engineBlind !== null ? [] : notMembers(policy, view);
-  return { isProtected: isProtected && strangers.length === 0, why: [...strangers, ...why], warnings };
-}
-
-/** An evicted node is not down: the engine does not know it at all. */
-function notMembers(policy: MscsPolicy, view: ClusterView): string[] {
-  const members = new Set(view.nodes.map(({ name }) => name));
-  return policy.nodes
-    .filter(({ node }) => !members.has(node))
-    .map(
-      ({ node }) =>
-        `${node} is no member of the pair (evicted, or not joined yet): there is no node to take over. Rebuild it, or take it out of the fleet file`,
-    );
+  {
+    live,
+    nodes,
+    best,
+    now,
+  }: { live: LiveFleet; nodes: readonly SeenNode[]; best: Witnessed | null; now: number },
+): ProtectionGap[] {
+  return protectionGaps(policy, {
+    view: best?.isFresh ? best.view : null,
+    witnessOnline: witnessOnline(policy, live, now),
+    // A blind view has no quorum either.
+    reports: nodes.flatMap(({ node, status, isFresh }) =>
+      isFresh && status?.view.hasQuorum ? [{ node, readiness: status.readiness }] : [],
+    ),
+  });
 }
 
 /** Null = not known: its agent has not reported since this controller runs. */

@@ -1,10 +1,16 @@
 /** One MSCS pair of the snapshot: its policy joined with the best view that one of its nodes has of the engine. */
 import type { MscsSnapshot } from "@bulkhead/api";
-import { type FailoverRecord, type MscsPolicy, mergeViews, withWholeReasons } from "@bulkhead/core/mscs";
+import {
+  type FailoverRecord,
+  type MscsPolicy,
+  mergeViews,
+  protectionOf,
+  withWholeReasons,
+} from "@bulkhead/core/mscs";
 import type { LiveFleet } from "../live-fleet.ts";
 import { pairCauses, pairWhy } from "./causes.ts";
 import { bestView, type SeenNode, seenNodes, type Witnessed } from "./node-reports.ts";
-import { protectionOfPair } from "./protection.ts";
+import { gapsOfPair } from "./protection.ts";
 
 export interface MscsViewInput {
   policy: MscsPolicy;
@@ -19,11 +25,11 @@ export function mscsView({ policy, live, failovers, now }: MscsViewInput): MscsS
   const best = joined(bestView(nodes), nodes);
   const { witness, fencing } = policy;
   const isWitnessOnline = witness !== null && (live.get(witness.node)?.online ?? false);
-  const protection = protectionOfPair(policy, { live, best, now });
+  const gaps = gapsOfPair(policy, { live, nodes, best, now });
   const drift = best?.status.drift ?? [];
   const acts = actsOf(nodes, best);
   const isActing = acts.some(({ endedAt }) => endedAt === null);
-  const causes = pairCauses({ policy, live, best, protection, drift, isActing, now });
+  const causes = pairCauses({ policy, live, best, gaps, drift, isActing, now });
   return {
     name: policy.cluster,
     engine: policy.engine,
@@ -36,7 +42,7 @@ export function mscsView({ policy, live, failovers, now }: MscsViewInput): MscsS
     view: best?.view ?? null,
     viewAt: best?.at ?? null,
     viewFrom: best?.from ?? null,
-    protection,
+    protection: protectionOf(gaps),
     drift,
     acts,
     failovers: [...failovers],

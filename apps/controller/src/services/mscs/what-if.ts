@@ -5,14 +5,16 @@ import {
   explain,
   type FailoverRecord,
   type MscsPolicy,
+  type Obstacle,
+  obstaclesOf,
   type PairState,
   plannedState,
   stateOf,
   type WhatIfEvent,
 } from "@bulkhead/core/mscs";
-import { readPrediction } from "@bulkhead/protocol";
+import { readPrediction, readReadiness } from "@bulkhead/protocol";
 import { bestView, seenNodes } from "../../live/mscs/node-reports.ts";
-import { askPair, type MscsServiceOptions, pairOf } from "./pairs.ts";
+import { askNode, askPair, type MscsServiceOptions, pairOf } from "./pairs.ts";
 import { plannedPair } from "./plan-policy.ts";
 
 /** How many failovers of each group are told, and how far back they are looked for. */
@@ -29,13 +31,16 @@ export async function whatIf(options: MscsServiceOptions, input: Input): Promise
   const state = startState(options, input, policy);
   if ("refusals" in state) return state;
   const args = { event: JSON.stringify(event), policy: JSON.stringify(policy), state: JSON.stringify(state) };
-  const answer = await askPair(options, policy, {
-    verb: "mscs.whatIf",
-    args: { ...args, from: input.from },
-    read: readPrediction,
-  });
+  const [answer, obstacles] = await Promise.all([
+    askPair(options, policy, {
+      verb: "mscs.whatIf",
+      args: { ...args, from: input.from },
+      read: readPrediction,
+    }),
+    currentObstacles(options, event.kind === "policy" ? event.policy : policy),
+  ]);
   if ("refusals" in answer) return answer;
-  const prediction = explain({ policy, state, event }, answer.value);
+  const prediction = explain({ policy, state, event }, answer.value, obstacles);
   const rows = await options.db.mscs.failovers({
     pair: policy.cluster,
     group: null,
@@ -49,6 +54,20 @@ export async function whatIf(options: MscsServiceOptions, input: Input): Promise
     differences: [],
     tookLast: tookLast(policy, rows),
   };
+}
+
+/** Asks the nodes again, since their reports may be a minute old. Released agents would answer with a whole inspection. */
+async function currentObstacles(options: MscsServiceOptions, policy: MscsPolicy): Promise<Obstacle[]> {
+  const args = { policy: JSON.stringify(policy), only: "readiness" };
+  const nodes = seenNodes(policy, options.live, options.clock.nowMs()).map(
+    async ({ node, status, isOnline }) => {
+      const reported = { node, readiness: status?.readiness };
+      if (!isOnline || reported.readiness === undefined) return reported;
+      const answer = await askNode(options, node, { verb: "mscs.inspect", args, read: readReadiness });
+      return "value" in answer ? { node, readiness: answer.value } : reported;
+    },
+  );
+  return obstaclesOf(policy, await Promise.all(nodes));
 }
 
 /** A plan may bring a pair that is not in force yet: then it is both what was and what comes. */

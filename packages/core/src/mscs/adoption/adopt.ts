@@ -164,7 +164,7 @@ function fencingOf({ model, nodes }: FoundPair): Fencing | null {
   if (first === undefined) return null;
   const open = ({ attributes }: CibPrimitive) =>
     Object.fromEntries(
-      Object.entries(attributes).filter(([name]) => !/pass|secret|key|pcmk_host/i.test(name)),
+      Object.entries(attributes).filter(([name]) => !/pass|secret|key|pcmk_host_(list|check)/i.test(name)),
     );
   const deviceOf = (node: string) =>
     model.fencing.find((item) => (item.attributes["pcmk_host_list"] ?? "").split(/[\s,;]+/).includes(node)) ??

@@ -38,8 +38,8 @@ export interface CibOperation {
   timeoutS: number;
   /** OCF_CHECK_LEVEL of a thorough monitor; absent = 0. */
   checkLevel?: number;
-  /** `block`: a failure is left as it is. Absent = the engine's own way (recover; fence after a failed stop). */
-  onFail?: "block";
+  /** `block`: a failure is left as it is. `ignore`: it is only recorded. Absent = the engine's own way (recover; fence after a failed stop). */
+  onFail?: "block" | "ignore";
   /** Milliseconds that a start waits; absent = 0. */
   startDelayMs?: number;
 }

@@ -3,9 +3,10 @@
  * matter which of them writes it. docs/mscs.md, "Groups and resources", has the table.
  */
 
-import type { Fencing, MscsPolicy } from "../types.ts";
+import type { MscsPolicy } from "../types.ts";
 import { alertId, alertScript, alertSpool } from "./alerts.ts";
-import type { CibAlert, CibModel, CibPrimitive } from "./cib-model.ts";
+import type { CibAlert, CibModel } from "./cib-model.ts";
+import { fenceDevices, notOnItself } from "./compile-fencing.ts";
 import { antiAffinities, compileGroup, groupOrders, ownerLocations } from "./compile-group.ts";
 import { revisionProperty } from "./revision.ts";
 
@@ -46,13 +47,12 @@ export function compileCib(policy: MscsPolicy, revision = 0): CibModel {
   // What belongs to the engine as a whole is not ours in an adopted pair.
   if (policy.engine === "adopted")
     return { properties: noted, resourceDefaults: {}, fencing: [], ...groups, locations: owners, alerts: [] };
-  const fencing = policy.fencing === null ? [] : nodes.map(fenceDevice(policy.fencing));
+  const fencing = fenceDevices(policy, revision);
   return {
-    properties: { ...engineProperties(policy), ...noted },
+    properties: { ...engineProperties(policy, revision), ...noted },
     resourceDefaults: { "resource-stickiness": String(stickiness) },
     fencing,
     ...groups,
-    // A node that is to be fenced must not be the one that carries it out.
     locations: [...owners, ...(fencing.length === 0 ? [] : nodes).map(notOnItself)],
     alerts: [alert],
   };
@@ -66,10 +66,13 @@ export function ownedIds(model: CibModel): string[] {
     .sort();
 }
 
-function engineProperties(policy: MscsPolicy): Record<string, string> {
+function engineProperties(policy: MscsPolicy, revision: number): Record<string, string> {
+  const [enabled, timeout] = [String(policy.fencing !== null), "60s"];
   return {
-    "stonith-enabled": String(policy.fencing !== null),
-    "stonith-timeout": "60s",
+    "stonith-enabled": enabled,
+    "stonith-timeout": timeout,
+    // Their names since Pacemaker 3.0.2, which warns of the old ones unless these are set. Older versions ignore them.
+    ...(revision >= 1 ? { "fencing-enabled": enabled, "fencing-timeout": timeout } : {}),
     "no-quorum-policy": "stop",
     // A failed start counts like any other failure: it is tried again on the node, up to the threshold.
     "start-failure-is-fatal": "false",
@@ -83,33 +86,5 @@ function engineProperties(policy: MscsPolicy): Record<string, string> {
     "load-threshold": "10000%",
     // Failback windows and failure periods are looked at on these ticks.
     "cluster-recheck-interval": "60s",
-  };
-}
-
-function fenceId(node: string): string {
-  return `fence-${node}`;
-}
-
-function fenceDevice(fencing: Fencing): (node: string) => CibPrimitive {
-  return (node) => ({
-    id: fenceId(node),
-    agent: { class: "stonith", provider: null, type: fencing.agent },
-    attributes: {
-      pcmk_host_list: node,
-      pcmk_host_check: "static-list",
-      ...fencing.parameters,
-      ...fencing.nodes[node],
-    },
-    meta: {},
-    operations: [{ name: "monitor", intervalS: 60, timeoutS: 30 }],
-  });
-}
-
-function notOnItself(node: string) {
-  return {
-    id: `${fenceId(node)}-not-on-${node}`,
-    resource: fenceId(node),
-    node,
-    score: "-INFINITY" as const,
   };
 }

@@ -24,6 +24,8 @@ export interface CrmMonData {
   /** The last run of each operation. */
   operations: CrmMonOperation[];
   fenceEvents: CrmMonFenceEvent[];
+  /** Constraints that forbid a group or resource on a node. Absent = none. */
+  bans?: { id: string; resource: string; node: string }[];
 }
 
 export interface CrmMonNode {
@@ -70,6 +72,8 @@ export interface CrmMonOperation {
   node: string;
   resource: string;
   task: string;
+  /** It repeats at an interval. Absent = it ran once. */
+  isRecurring?: true;
   /** OCF code; 0 = done or running, 7 = not running. */
   rc: number;
   /** Of its last run, for recurring ones of its last change. */

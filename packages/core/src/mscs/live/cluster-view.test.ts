@@ -215,9 +215,18 @@ const device: CrmMonResource = {
   nodes: ["db-2"],
 };
 const fenced = { target: "db-1", action: "reboot", completed: "", delegate: "db-2", reason: "" };
+const check = {
+  node: "db-2",
+  resource: "fence-db-1",
+  task: "monitor",
+  rc: 0,
+  at: 2000,
+  execMs: 5,
+  isRecurring: true,
+} as const;
 const fencing = (changes: Partial<CrmMonData>) =>
   toClusterView(
-    { ...healthy, fenceDevices: [device], ...changes },
+    { ...healthy, fenceDevices: [device], operations: [check], ...changes },
     { ...extras, fenceTargets: { "fence-db-1": "db-1" } },
   ).fencing[0];
 
@@ -235,6 +244,16 @@ it("calls a fence device working only while it is watched and its last action di
   });
   expect(fencing({ fenceEvents: [failed, { ...fenced, status: "success", at: 9000 }] })?.working).toBe(true);
   expect(fencing({ fenceEvents: [{ ...failed, target: "db-2" }] })?.working).toBe(true);
+});
+
+it("does not call a fence device working because it is starting, or because its failure is ignored", () => {
+  const failures = [
+    { node: "db-2", resource: "fence-db-1", task: "start", result: "error", reason: "", at: 3000 },
+  ];
+  expect(fencing({ operations: [] })?.working).toBeNull();
+  expect(fencing({ operations: [], failures })?.working).toBe(false);
+  expect(fencing({ failures })?.working).toBe(false);
+  expect(fencing({ failures, operations: [{ ...check, at: 63_000 }] })?.working).toBe(true);
 });
 
 it("does not call a node paused that is still joining, which the engine has as standby", () => {

@@ -128,8 +128,14 @@ function groupView(
 ): GroupView {
   const resources = group.resources.map((resource) => resourceView(data, group.id, resource));
   const owner = resources.find((resource) => resource.owner !== null)?.owner ?? null;
+  const ids = [group.id, ...group.resources.map(({ id }) => id)];
+  const bans = (data.bans ?? []).flatMap(({ id, resource, node }) =>
+    // Those of a pause come and go with it.
+    ids.includes(resource) && !id.startsWith("bulkhead-run-") ? [{ id, node }] : [],
+  );
   return {
     name: group.id,
+    ...(bans.length === 0 ? {} : { bans }),
     state: groupState(resources.map((resource) => resource.state)),
     owner,
     since: owner === null ? null : ownedSince(data, group, owner),

@@ -1,5 +1,5 @@
 /** What the engine remembers of failures, as sentences for people: resources and fence devices. */
-import type { CrmMonData, CrmMonFailure, CrmMonFenceEvent } from "../engine/crm-mon-data.ts";
+import type { CrmMonData, CrmMonFailure, CrmMonFenceEvent, CrmMonResource } from "../engine/crm-mon-data.ts";
 import type { ClusterView } from "./view.ts";
 
 /** What a failure by order ("initiate failure") says of itself in the engine's status. */
@@ -27,26 +27,48 @@ function timeWords(at: number | null): string {
 }
 
 /**
- * Each fence device and whether it works: its own check (the monitor of its resource), and the last action against the
- * node that it switches off. Null = nobody has looked: it runs nowhere, or fencing is off.
+ * Each fence device and whether it works, by its recurring check and by the last action against its node. Pacemaker records a check
+ * only when its result changes, so a passed check of a running device is at most one interval old. Null = no result.
  */
 export function fencingView(
   data: CrmMonData,
   targets: Readonly<Record<string, string>>,
 ): ClusterView["fencing"] {
-  return data.fenceDevices.map((device) => {
-    const failure = data.failures.find((item) => item.resource === device.id);
-    const action = lastAction(data, targets[device.id]);
-    if (device.failed || (failure !== undefined && !device.active)) {
-      const why = failure === undefined ? "Its last check failed" : failureSentence(failure);
-      return { device: device.id, working: false, why };
-    }
-    if (action?.status === "failed")
-      return { device: device.id, working: false, why: actionSentence(action) };
-    if (device.active && data.stonithEnabled) return { device: device.id, working: true, why: null };
-    const why = data.stonithEnabled ? "It runs on no node, so nobody checks it" : "Fencing is switched off";
-    return { device: device.id, working: null, why };
-  });
+  return data.fenceDevices.map((device) => ({
+    device: device.id,
+    ...deviceState(data, device, lastAction(data, targets[device.id])),
+  }));
+}
+
+function deviceState(
+  data: CrmMonData,
+  device: CrmMonResource,
+  action: CrmMonFenceEvent | undefined,
+): { working: boolean | null; why: string | null } {
+  const [failure] = data.failures
+    .filter(({ resource }) => resource === device.id)
+    .sort((a, b) => (b.at ?? 0) - (a.at ?? 0));
+  // Pacemaker also calls a device active while it starts, and while its failures are ignored.
+  const isPassing =
+    device.active &&
+    data.operations.some(
+      ({ node, resource, isRecurring, rc, at }) =>
+        resource === device.id &&
+        device.nodes.includes(node) &&
+        isRecurring === true &&
+        rc === 0 &&
+        (at ?? 0) >= (failure?.at ?? 0),
+    );
+  if (failure !== undefined && !isPassing)
+    return { working: false, why: failureSentence({ ...failure, task: "monitor" }) };
+  if (device.failed) return { working: false, why: "Its last check failed" };
+  if (action?.status === "failed") return { working: false, why: actionSentence(action) };
+  if (!data.stonithEnabled) return { working: null, why: "Fencing is switched off" };
+  if (isPassing) return { working: true, why: null };
+  return {
+    working: null,
+    why: device.active ? "No check has passed yet" : "It runs on no node, so it is not checked",
+  };
 }
 
 /** The newest action that has ended; the tool lists newest first, and tells of what is under way without a time. */

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { sampleGroupView, samplePair, sampleResourceView, sampleView } from "../testing/sample.ts";
 import { mergeViews, withWholeReasons } from "./merge-views.ts";
-import { protectionOf } from "./protection.ts";
+import { protectionGaps } from "./protection.ts";
 import type { ClusterView } from "./view.ts";
 
 const both = (first: Partial<ClusterView>, second: Partial<ClusterView>): [ClusterView, ClusterView] => {
@@ -17,7 +17,7 @@ it("says with one cable cut who still has the witness, whichever node has report
   for (const view of both({ witness: cut }, { witness: votes })) {
     expect(view.witnessVotes).toBe(false);
     expect(view.witness).toEqual({ ...cut, onlyFor: "db-2" });
-    expect(protectionOf(samplePair(), view, true).why[0]).toBe(
+    expect(protectionGaps(samplePair(), { view, witnessOnline: true, reports: [] })[0]?.text).toBe(
       "Witness witness-1 votes only with db-2: db-1 has no connection to it. If db-2 is lost now, all groups stop",
     );
   }
@@ -42,4 +42,13 @@ it("has the whole reason from the node that knows it", () => {
   expect(withWholeReasons(`sql did not come online: ${beginning}.`, own, merged)).toBe(
     `sql did not come online: ${whole}.`,
   );
+});
+
+it("takes the worse verdict on a fence device, with the longer reason", () => {
+  const said = (working: boolean, why: string | null) => ({
+    fencing: [{ device: "fence-db-1", working, why }],
+  });
+  const whole = said(false, "A check failed: error (wrong password)");
+  for (const other of [said(true, null), said(false, "A check failed: error")])
+    for (const view of both(whole, other)) expect(view.fencing).toEqual(whole.fencing);
 });

@@ -8,6 +8,7 @@ export function mergeViews(a: Sighting, b: Sighting): ClusterView {
   return {
     ...a.view,
     networks: mergeNetworks(a, b),
+    fencing: mergeFencing(a.view, b.view),
     witness,
     witnessVotes: witness.votes,
     groups: a.view.groups.map((group) => withReasons(group, b.view)),
@@ -23,6 +24,19 @@ function mergeWitness({ node, view }: Sighting, other: Sighting): WitnessView {
   const [mine, theirs] = [view.witness, other.view.witness];
   if (!isOnePart || mine.votes === theirs.votes || mine.votes === null || theirs.votes === null) return mine;
   return mine.votes ? { ...theirs, onlyFor: node } : { ...mine, onlyFor: other.node };
+}
+
+/**
+ * The worse verdict counts, because released agents call a device working while it starts. Only the node that runs a device has its
+ * agent's error.
+ */
+function mergeFencing(view: ClusterView, other: ClusterView): ClusterView["fencing"] {
+  if (!other.hasQuorum || other.engineBlind !== null) return view.fencing;
+  return view.fencing.map((mine) => {
+    const theirs = other.fencing.find(({ device }) => device === mine.device);
+    if (theirs === undefined || theirs.working === true) return mine;
+    return mine.working === false ? { ...mine, why: longer(mine.why, theirs.why) } : theirs;
+  });
 }
 
 /** Where a resource failed its node knows the whole reason, and the other one the beginning. */

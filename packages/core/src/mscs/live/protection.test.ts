@@ -1,8 +1,15 @@
-/** Protected means: fencing works and the witness votes, so that one failure is survived. */
+/** A pair is protected only on current evidence for every part. */
 import { expect, it } from "vitest";
-import { samplePair, sampleView } from "../testing/sample.ts";
-import { protectionOf } from "./protection.ts";
-import type { ClusterView } from "./view.ts";
+import {
+  sampleGroup,
+  sampleGroupView,
+  samplePair,
+  sampleResourceView,
+  sampleView,
+} from "../testing/sample.ts";
+import type { MscsPolicy } from "../types.ts";
+import { type Protection, type ProtectionEvidence, protectionGaps, protectionOf } from "./protection.ts";
+import type { ClusterView, NodeView, ResourceView } from "./view.ts";
 
 const policy = samplePair({
   networks: [
@@ -10,42 +17,106 @@ const policy = samplePair({
     { name: "private", subnet: "10.78.0.0/24", role: "internal", link: 1 },
   ],
 });
-const of = (change: Partial<ClusterView>, witnessOnline: boolean | null = true) =>
-  protectionOf(policy, sampleView(change), witnessOnline);
-const down = { name: "db-2", state: "down" as const, pause: null };
 
-it("calls a healthy pair protected", () => {
+function of(
+  view: Partial<ClusterView>,
+  more: Partial<ProtectionEvidence> = {},
+  pair: Partial<MscsPolicy> = {},
+): Protection {
+  const evidence = {
+    view: sampleView(view),
+    witnessOnline: true,
+    reports: [{ node: "db-1" }, { node: "db-2" }],
+  };
+  return protectionOf(protectionGaps({ ...policy, ...pair }, { ...evidence, ...more }));
+}
+
+const standby = (state: NodeView["state"]): Partial<ClusterView> => ({
+  nodes: [
+    { name: "db-1", state: "up", pause: null },
+    { name: "db-2", state, pause: null },
+  ],
+});
+const device = (working: boolean | null, why: string): Partial<ClusterView> => ({
+  fencing: [
+    { device: "fence-db-1", working, why },
+    { device: "fence-db-2", working: true, why: null },
+  ],
+});
+const failedOn = (item: NonNullable<ResourceView["failedOn"]>[number]): Partial<ClusterView> => ({
+  groups: [sampleGroupView({ resources: [sampleResourceView({ name: "db", failedOn: [item] })] })],
+});
+const unseenWitness = { witness: { votes: null, isTls: null, why: null } };
+const lacks = [{ group: "sql", text: "It needs fuser", fix: "Install psmisc" }];
+const lacking = {
+  reports: [{ node: "db-1" }, { node: "db-2", readiness: { lacks, services: [], mentions: [] } }],
+};
+const unplugged: Partial<ClusterView> = {
+  networks: [
+    {
+      name: "service",
+      role: "both",
+      state: "up",
+      interfaces: [{ node: "db-2", address: "10.77.0.12", state: "failed" }],
+    },
+  ],
+};
+
+it("calls a healthy pair protected, also when released agents report it", () => {
   expect(of({})).toEqual({ isProtected: true, why: [], warnings: [] });
 });
 
 it.each([
-  ["no fencing", protectionOf({ ...policy, fencing: null }, sampleView(), true), "There is no fencing"],
-  ["no witness", protectionOf({ ...policy, witness: null }, sampleView(), null), "There is no witness"],
-  ["fencing switched off", of({ fencingEnabled: false }), "stonith-enabled"],
-  [
-    "fencing broken",
-    of({ fencing: [{ device: "fence-db-1", working: false, why: "no answer" }] }),
-    "no answer",
-  ],
-  ["no vote", of({ witness: { votes: false, isTls: null, why: "cut" } }), "does not vote: cut"],
-  ["no witness seen", of({ witness: { votes: null, isTls: null, why: null } }, false), "does not report"],
-  ["a node down", of({ nodes: [{ name: "db-1", state: "up", pause: null }, down] }), "db-2 is down"],
-])("is not protected: %s", (_, { isProtected, why }, sentence) => {
-  expect(isProtected).toBe(false);
-  expect(why).toHaveLength(1);
-  expect(why[0]).toContain(sentence);
+  ["There is no fencing", of({}, {}, { fencing: null })],
+  ["There is no witness", of({}, { view: null }, { witness: null })],
+  ["fence_scsi works only if", of({}, {}, { fencing: { agent: "fence_scsi", parameters: {}, nodes: {} } })],
+  ["stonith-enabled", of({ fencingEnabled: false })],
+  ["has no fence device", of({ fencing: [] })],
+  ["fence-db-1 does not work: no answer", of(device(false, "no answer"))],
+  ["does not vote: cut", of({ witness: { votes: false, isTls: null, why: "cut" } })],
+  ["witness-1 does not report", of(unseenWitness, { witnessOnline: false })],
+  ["no quorum", of({ hasQuorum: false })],
+  ["in maintenance", of({ isMaintenance: true })],
+  ["db-2 is down", of(standby("down"), { reports: [{ node: "db-1" }] })],
+  ["db-2 is paused", of(standby("paused"))],
+  ["db-2 is no member", of({ nodes: [{ name: "db-1", state: "up", pause: null }] })],
+  ["db has failed too often on db-2", of(failedOn({ node: "db-2", count: 4, hard: null }))],
+  ["db cannot be tried again on db-2", of(failedOn({ node: "db-2", count: 1, hard: "here" }))],
+  ["cli-ban bans it", of({ groups: [sampleGroupView({ bans: [{ id: "cli-ban", node: "db-2" }] })] })],
+  ["db-2 cannot take over sql: its interface in network service is down", of(unplugged)],
+  ["db-2 cannot start sql: It needs fuser. Install psmisc", of({}, lacking)],
+])("is not protected: %s", (sentence, protection) => {
+  expect(protection).toEqual({ isProtected: false, why: [expect.stringContaining(sentence)], warnings: [] });
 });
 
-it("only warns of one way for heartbeats", () => {
-  const one = protectionOf({ ...policy, networks: policy.networks.slice(0, 1) }, sampleView(), true);
+it.each([
+  ["No node has a current report", of({}, { view: null })],
+  ["Pacemaker does not answer", of({ engineBlind: "no answer", fencingEnabled: false, ...standby("down") })],
+  ["fence-db-1 is not verified", of(device(null, "No check has passed yet"))],
+  ["has not reported a vote", of(unseenWitness)],
+  ["db-2 does not report its own state", of({}, { reports: [{ node: "db-1" }] })],
+])("is unknown: %s", (sentence, protection) => {
+  const why = [expect.stringContaining(sentence)];
+  expect(protection).toEqual({ isProtected: false, isUnknown: true, why, warnings: [] });
+});
+
+it("stays protected while restarts are left, and if only an offline group lacks something", () => {
+  expect(of(failedOn({ node: "db-2", count: 3, hard: null })).isProtected).toBe(true);
+  const groups = [sampleGroupView({ state: "offline", owner: null, isOrderedOffline: true })];
+  expect(of({ groups }, lacking).isProtected).toBe(true);
+});
+
+it("only warns of a single heartbeat network, and of a group that is tied to one node", () => {
+  const one = of({}, {}, { networks: policy.networks.slice(0, 1) });
   expect(one).toMatchObject({ isProtected: true, why: [expect.stringContaining("Only one network")] });
   expect(one.warnings).toEqual(one.why);
   const cut = of({ networks: [{ name: "private", role: "internal", state: "partitioned", interfaces: [] }] });
   expect(cut).toMatchObject({ isProtected: true, why: [expect.stringContaining("private is partitioned")] });
+  const resources = sampleGroup().resources.map((resource) => ({ ...resource, possibleOwners: ["db-1"] }));
+  const tied = of({}, lacking, { groups: [sampleGroup({ resources })] });
+  expect(tied).toMatchObject({ isProtected: true, why: [expect.stringContaining("sql does not fail over")] });
 });
 
-it("trusts the engine's vote more than the witness's agent, and guesses nothing while blind", () => {
-  expect(of({}, false).isProtected).toBe(true);
-  expect(protectionOf(policy, null, null)).toEqual({ isProtected: true, why: [], warnings: [] });
-  expect(of({ engineBlind: "no answer", fencingEnabled: false, nodes: [down] }).why).toEqual([]);
+it("trusts Corosync's vote more than the witness's agent", () => {
+  expect(of({}, { witnessOnline: false }).isProtected).toBe(true);
 });

@@ -6,6 +6,7 @@ import * as z from "zod";
 import { address, count, name, rows, sentence } from "../../fleet/schema-parts.ts";
 import { failover } from "../history/failovers.ts";
 import { mscsAct } from "../orders/order.ts";
+import { readiness } from "../readiness/facts.ts";
 
 const resourceView = z.object({
   name,
@@ -45,6 +46,8 @@ const groupView = z.object({
   failovers: z.object({ count, isHalted: z.boolean() }).nullable().default(null),
   /** An order that is under way holds or draws it to a node: a restart, a move. */
   isPinned: z.boolean().exactOptional(),
+  /** Constraints that keep it, or one of its resources, off a node. Absent = none, or the agent does not report them. */
+  bans: rows(z.object({ id: sentence, node: name })).exactOptional(),
   resources: rows(resourceView),
 });
 export type GroupView = z.infer<typeof groupView>;
@@ -97,7 +100,7 @@ const clusterView = z.object({
   witnessVotes: z.boolean().nullable(),
   witness: witnessView.default({ votes: null, isTls: null, why: null }),
   fencingEnabled: z.boolean(),
-  /** Fence devices that the engine has verified by their monitor; `working` false = the last check or action failed. */
+  /** `working`: true = its recurring check passes; false = the last check or action failed; null = no result. */
   fencing: rows(
     z.object({ device: name, working: z.boolean().nullable(), why: sentence.nullable() }),
   ).default([]),
@@ -132,6 +135,8 @@ export const mscsStatus = z.object({
   /** Daemons of the engine that should run and whether they do. */
   daemons: rows(z.object({ name, running: z.boolean() })),
   lastError: sentence.nullable(),
+  /** What this node has and lacks for the policy in force. Absent = the agent does not check it. */
+  readiness: readiness.exactOptional(),
   /** Differences between policy and CIB, a sentence each; empty = none. */
   drift: rows(sentence).default([]),
   /** Commands under way and the last few that ended, newest first, at most 16. */

@@ -65,6 +65,7 @@ export function sampleNodeFacts(node: "db-1" | "db-2", change: Partial<NodeFacts
     witness: { address: "10.77.0.20", isReachable: true, isTls: true, said: "answers with TLS" },
     bootUnits: [{ unit: "postgresql.service", isEnabled: false }],
     runningPair: null,
+    readiness: { lacks: [], services: [], mentions: [] },
     ...change,
   };
 }

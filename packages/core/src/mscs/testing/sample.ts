@@ -83,7 +83,10 @@ export function sampleView(change: Partial<ClusterView> = {}): ClusterView {
     witnessVotes: true,
     witness: { votes: true, isTls: true, why: null },
     fencingEnabled: true,
-    fencing: [],
+    fencing: [
+      { device: "fence-db-1", working: true, why: null },
+      { device: "fence-db-2", working: true, why: null },
+    ],
     isMaintenance: false,
     dc: "db-1",
     nodes: [

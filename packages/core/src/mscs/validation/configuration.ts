@@ -1,5 +1,6 @@
 /** Validation, category configuration: quorum, fencing, and what would start or fail besides the engine. */
 import { possibleOwnersOf } from "../engine/compile-group.ts";
+import { needsUnfencing, powerFencingFix, unfencingText } from "../engine/fence-agents.ts";
 import { holdsSharedDisk } from "../resources/types.ts";
 import type { MscsGroup, MscsPolicy } from "../types.ts";
 import {
@@ -29,7 +30,7 @@ export function configurationTests(inspection: Inspection): ValidationTest[] {
     witnessRuns(inspection),
     ...known.map((facts) => witnessReached(policy, facts)),
     hasFencing(policy),
-    ...known.map((facts) => fencingAnswers(policy, facts)),
+    ...known.map((facts) => fencingAnswers(inspection, facts)),
     ...known.map(watchdog),
     token(policy),
     ...known.map((facts) => otherEngine(policy, facts)),
@@ -57,12 +58,14 @@ function hasFencing(policy: MscsPolicy): ValidationTest {
       found: "A lost node cannot be proven dead, so both nodes may run the same group.",
       cure: "Add fencing to the pair in the fleet file (IPMI, the hypervisor, or a power switch).",
     });
-  const named = policy.fencing.nodes;
+  const { agent, nodes: named, parameters } = policy.fencing;
+  if (policy.engine === "made" && needsUnfencing(agent))
+    return failed(it, `${unfencingText(agent)}.`, `${powerFencingFix}.`);
   const lost = policy.nodes
-    .filter(({ node }) => !(node in named))
+    .filter(({ node }) => !(node in named) && !("pcmk_host_map" in parameters))
     .map(({ node }) => `${node} has no fence device.`);
   return judged(it, lost, {
-    fine: `${policy.fencing.agent} for ${Object.keys(named).join(" and ")}`,
+    fine: `${agent} for ${policy.nodes.map(({ node }) => node).join(" and ")}`,
     cure: "Give fencing parameters for both nodes.",
   });
 }
@@ -79,7 +82,7 @@ function missingProtection(
   return failed(it, `${found} It holds a shared disk (${names}).`, cure);
 }
 
-function witnessRuns({ policy, witness }: Inspection): ValidationTest {
+function witnessRuns({ policy, witness, known }: Inspection): ValidationTest {
   const it = subject("witness-runs", "The witness runs and requires certificates", policy.witness?.node);
   if (policy.witness === null) return notNeeded(it, "The pair has no witness.");
   const facts = witness?.facts ?? null;
@@ -91,7 +94,9 @@ function witnessRuns({ policy, witness }: Inspection): ValidationTest {
       "corosync-qnetd is not installed.",
       `On ${facts.node}: ${installing(facts.system, "witness")}`,
     );
-  if (facts.isRunning && facts.isTls === false)
+  // Debian's package starts it with its own settings, which a deployment replaces.
+  const isDeployed = known.some(({ runningPair }) => runningPair === policy.cluster);
+  if (facts.isRunning && facts.isTls === false && isDeployed)
     return failed(
       it,
       "It accepts connections without TLS.",
@@ -125,15 +130,23 @@ function witnessReached(policy: MscsPolicy, { node, witness, runningPair }: Node
   return passed(it, witness.said);
 }
 
-function fencingAnswers(policy: MscsPolicy, { node, fencing }: NodeFacts): ValidationTest {
+function fencingAnswers({ policy, known }: Inspection, { node, fencing }: NodeFacts): ValidationTest {
   const it = subject("fencing-answers", "The fence devices answer", node);
   if (policy.fencing === null) return notNeeded(it, "The pair has no fencing.");
   const tried = (fencing ?? []).filter(({ works }) => works !== null);
   if (tried.length === 0) return skipped(it, `${node} could not ask them.`);
   const faults = tried.filter(({ works }) => works === false).map(({ target, said }) => `${target}: ${said}`);
-  return judged(it, faults, {
+  // Fencing would report success without touching the node.
+  const wrong = tried
+    .filter(({ works, said, isOff = /\boff$/i.test(said) }) => works && isOff)
+    .filter(({ target }) => known.some((facts) => facts.node === target))
+    .map(
+      ({ target }) =>
+        `The device of ${target} reports it as off, but it is running: the device controls another machine.`,
+    );
+  return judged(it, [...faults, ...wrong], {
     fine: tried.map(({ target, said }) => `${target}: ${said}`).join("\n"),
-    cure: "Correct the address and credentials of the device in the fleet file, and check that this node can reach it.",
+    cure: "Correct the address, plug and credentials of the device in the fleet file, and check that this node can reach it.",
   });
 }
 

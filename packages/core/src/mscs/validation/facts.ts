@@ -29,7 +29,16 @@ export interface Inspection extends PairInspection {
 }
 
 export function inspectionOf(policy: MscsPolicy, found: PairInspection): Inspection {
-  return { ...found, policy, known: found.nodes.flatMap(({ facts }) => (facts === null ? [] : [facts])) };
+  const known = found.nodes.flatMap(({ facts }) => (facts === null ? [] : [withoutExample(policy, facts)]));
+  return { ...found, policy, known };
+}
+
+/** A deployment stops Debian's example cluster, so the node is judged as if that had happened. */
+function withoutExample({ cluster, engine }: MscsPolicy, facts: NodeFacts): NodeFacts {
+  const { runningPair, isExampleCluster = runningPair === "debian" && cluster !== "debian", ports } = facts;
+  if (!isExampleCluster || engine === "adopted") return facts;
+  const free = ports.map((port) => (port.heldBy === "corosync" ? { ...port, heldBy: null } : port));
+  return { ...facts, runningPair: null, ports: free };
 }
 
 interface Subject {
@@ -95,8 +104,8 @@ export function sameOnAll(
 }
 
 /** The command that installs what is missing, in the words of the machine's distribution. */
-export function installing({ os }: SystemFacts, need: Need): string {
-  return installCommand(distributionOf(`ID=${os.split(" ", 1)[0]}`), [need]);
+export function installing({ os }: SystemFacts, ...needs: Need[]): string {
+  return installCommand(distributionOf(`ID=${os.split(" ", 1)[0]}`), needs);
 }
 
 /** Every resource of the pair with its full name, `group/resource`. */

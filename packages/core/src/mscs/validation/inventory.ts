@@ -1,11 +1,15 @@
 /** Validation, category inventory: two machines that are alike, with everything that the pair needs on each. */
 
+import { tooOld, tooOldFix } from "../../fleet/index.ts";
+import { obstaclesOf } from "../readiness/obstacles.ts";
 import { clockCure, clockGapText, clockMsMax } from "./clock.ts";
 import {
+  failed,
   type Inspected,
   type Inspection,
   installing,
   judged,
+  notNeeded,
   passed,
   sameOnAll,
   skipped,
@@ -35,7 +39,11 @@ export function inventoryTests(inspection: Inspection): ValidationTest[] {
       cure: "Install the same versions of corosync and pacemaker on both nodes.",
     }),
     kernels(inspection),
-    ...inspection.known.flatMap((facts) => [programs(facts), resourceAgents(facts)]),
+    ...inspection.known.flatMap((facts) => [
+      programs(inspection, facts),
+      resourceAgents(facts),
+      readiness(inspection, facts),
+    ]),
     postgresVersions(inspection),
     ...clocks(inspection),
   ];
@@ -78,24 +86,44 @@ function kernels({ known }: Inspection): ValidationTest {
   );
 }
 
-function programs({ node, programs: list, system }: NodeFacts): ValidationTest {
+function programs({ policy }: Inspection, { node, programs: list, system }: NodeFacts): ValidationTest {
+  const it = subject("programs", "Pacemaker and Corosync are installed", node);
+  const old = list.flatMap(({ name, version }) => tooOld(name, version) ?? []);
+  if (old.length > 0 && policy.engine === "made") return failed(it, lines(old), `${tooOldFix}.`);
   const missing = list
     .filter(({ version }) => version === null)
     .map(({ name }) => `${name} is not installed.`);
-  return judged(subject("programs", "Pacemaker and Corosync are installed", node), missing, {
+  return judged(it, missing, {
     fine: list.map(({ name, version }) => (version === "unknown" ? name : `${name} ${version}`)).join(", "),
     cure: installing(system, "pair"),
   });
 }
 
-function resourceAgents({ node, agents }: NodeFacts): ValidationTest {
+function resourceAgents({ node, agents, runningPair, system }: NodeFacts): ValidationTest {
+  const comesWithDeployment = (agent: string): boolean =>
+    runningPair === null && agent.startsWith("ocf:bulkhead:");
   const missing = agents
-    .filter(({ isInstalled }) => !isInstalled)
+    .filter(({ agent, isInstalled }) => !isInstalled && !comesWithDeployment(agent))
     .map(({ agent }) => `${agent} is not installed.`);
   return judged(subject("agents", "Resource and fence agents are installed", node), missing, {
     fine: agents.map(({ agent }) => agent).join(", ") || "The policy needs none.",
-    cure: `On ${node}, install the package that contains the agent (resource-agents, fence-agents, or the service itself).`,
+    cure: `On ${node}, install the package that contains the agent. The usual ones: ${installing(system, "resourceAgents", "fenceAgents")}`,
   });
+}
+
+function readiness({ policy, known }: Inspection, facts: NodeFacts): ValidationTest {
+  const { node } = facts;
+  const it = subject("readiness", "The node can start every group and fence its peer", node);
+  if (facts.readiness === undefined)
+    return notNeeded(it, `The agent on ${node} does not check this yet. Update it.`);
+  const obstacles = obstaclesOf(policy, known).filter((obstacle) => obstacle.node === node);
+  if (obstacles.length === 0) return passed(it, "Programs, files and users are in place.");
+  const verdict = obstacles.some(({ isCertain }) => isCertain) ? failed : warned;
+  return verdict(it, lines(obstacles.map(({ text }) => text)), lines(obstacles.map(({ fix }) => fix)));
+}
+
+function lines(sentences: readonly string[]): string {
+  return [...new Set(sentences)].map((sentence) => `${sentence}.`).join("\n");
 }
 
 function postgresVersions(inspection: Inspection): ValidationTest {

@@ -13,6 +13,7 @@ import {
   rows,
   sentence,
 } from "../../fleet/schema-parts.ts";
+import { readiness } from "../readiness/facts.ts";
 
 const system = z.object({
   /** `ID` and `VERSION_ID` of /etc/os-release, for example "debian 12". */
@@ -97,6 +98,8 @@ const fenceDevice = z.object({
   target: name,
   /** Null = it was not asked. */
   works: z.boolean().nullable(),
+  /** It reports that the node is powered off. Released agents have this only in `said`. */
+  isOff: z.boolean().exactOptional(),
   /** What the agent said, in one line. */
   said: sentence,
 });
@@ -140,6 +143,10 @@ export const nodeFacts = z.object({
   bootUnits: rows(z.object({ unit: sentence, isEnabled: z.boolean() })).nullable(),
   /** The engine that runs on this node now: its pair's name; null = none runs. */
   runningPair: name.nullable(),
+  /** What runs is the one-node cluster on loopback that Debian's package starts. Absent = the agent does not say. */
+  isExampleCluster: z.boolean().exactOptional(),
+  /** Absent = the agent does not check it. */
+  readiness: readiness.exactOptional(),
 });
 export type NodeFacts = z.infer<typeof nodeFacts>;
 

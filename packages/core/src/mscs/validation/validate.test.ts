@@ -287,3 +287,49 @@ it("what could not be tested keeps a report from passing; what does not apply do
   expect(results(tests, "configuration.fencing-answers")).toEqual(["db-1 skipped", "db-2 pass"]);
   expect(worstResult(tests)).toBe("warning");
 });
+
+describe("fresh Debian machines", () => {
+  const fresh: Partial<NodeFacts> = {
+    runningPair: "debian",
+    ports: [{ port: 5405, protocol: "udp", heldBy: "corosync" }],
+    agents: [{ agent: "ocf:bulkhead:postgresql", isInstalled: false }],
+  };
+
+  it("pass with the example cluster, the package's qnetd, and without the agents that a deployment installs", () => {
+    const witness = inspected(sampleWitnessFacts({ isTls: false }));
+    expect(worstResult(validatePair(twoNetworks, { ...found(fresh, fresh), witness }))).toBe("pass");
+  });
+
+  it("fail with a real cluster that has kept the example's name", () => {
+    const tests = validatePair(twoNetworks, found({ ...fresh, isExampleCluster: false }, fresh));
+    expect(results(tests, "configuration.engine")).toEqual(["db-1 fail", "db-2 pass"]);
+  });
+});
+
+it.each([{ said: "off", isOff: true }, { said: "Status: OFF" }])(
+  "fails if a device reports a running node as %j",
+  (answer) => {
+    const inspection = found({ fencing: [{ target: "db-2", works: true, ...answer }] });
+    expect(results(validatePair(twoNetworks, inspection), "configuration.fencing-answers")).toEqual([
+      "db-1 fail",
+      "db-2 pass",
+    ]);
+    const nodes = inspection.nodes.map((item) => (item.node === "db-2" ? { ...item, facts: null } : item));
+    expect(
+      results(validatePair(twoNetworks, { ...inspection, nodes }), "configuration.fencing-answers"),
+    ).toEqual(["db-1 pass"]);
+  },
+);
+
+it("fails on Corosync 2, and on what a node lacks", () => {
+  const lacks = [{ group: null, text: "It needs ipmitool", fix: "Install it" }];
+  const tests = validatePair(
+    twoNetworks,
+    found({
+      programs: [{ name: "corosync", version: "2.4.6" }],
+      readiness: { lacks, services: [], mentions: [] },
+    }),
+  );
+  expect(results(tests, "inventory.programs")).toEqual(["db-1 fail", "db-2 pass"]);
+  expect(results(tests, "inventory.readiness")).toEqual(["db-1 fail", "db-2 pass"]);
+});

@@ -1,5 +1,6 @@
 /** Why a group goes where Pacemaker's scheduler sends it. What the scheduler itself says is tried in packages/pacemaker. */
 import { expect, it } from "vitest";
+import type { Obstacle } from "../readiness/obstacles.ts";
 import {
   sampleGroup,
   sampleGroupView,
@@ -21,13 +22,14 @@ interface Told {
   state?: Partial<PairState>;
   group?: Partial<MscsGroup>;
   pair?: Partial<MscsPolicy>;
+  obstacles?: Obstacle[];
 }
 
-function explained({ event, from = "db-1", to, stopped = [], state, group, pair }: Told) {
+function explained({ event, from = "db-1", to, stopped = [], state, group, pair, obstacles }: Told) {
   const policy = samplePair({ groups: [sampleGroup(group)], ...pair });
   const outcome = { group: "sql", from, to, verdict: "moves" as const, stopped, why: "" };
   const told = { hasQuorum: true, fenced: [], groups: [outcome], steps: [], warnings: [] };
-  return explain({ policy, state: { ...plannedState(policy), ...state }, event }, told);
+  return explain({ policy, state: { ...plannedState(policy), ...state }, event }, told, obstacles);
 }
 const why = (told: Told) => explained(told).groups[0]?.why;
 
@@ -137,4 +139,16 @@ it("takes a live view as it is safe to: what is not known is down", () => {
     coordinator: "db-1",
     brokenFencing: ["db-2"],
   });
+});
+
+it("does not promise a start on a node that cannot make it", () => {
+  const obstacles = [{ node: "db-2", group: "sql", isCertain: true, text: "UID 1999", fix: "Change it" }];
+  const cause = "db-2 cannot start sql: UID 1999. Change it.";
+  expect(explained({ event: lost, to: "db-2", obstacles }).groups).toMatchObject([
+    { to: null, verdict: "stops", why: `sql is left offline. ${cause}` },
+  ]);
+  expect(explained({ event: move, to: "db-2", obstacles }).groups).toMatchObject([
+    { to: "db-1", verdict: "restarts", why: `sql is interrupted and returns to db-1. ${cause}` },
+  ]);
+  expect(explained({ event: { kind: "witnessLoss" }, to: "db-1", obstacles }).warnings).toContain(cause);
 });

@@ -2,6 +2,7 @@
  * Pacemaker's scheduler tells where each group goes and in which order. Why, in MSCS words, is told here, and the failover
  * limit is applied, which is counted above Pacemaker.
  */
+import { type Obstacle, obstacleText } from "../readiness/obstacles.ts";
 import type { MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
 import type { GroupOutcome, PairState, PredictedStep, Prediction, WhatIfEvent } from "./prediction.ts";
 import {
@@ -16,23 +17,52 @@ import {
 import { membershipAfter } from "./votes.ts";
 import { warningsOf } from "./warnings.ts";
 
-/** `told`: the answer of Pacemaker's scheduler to this question. */
+/** `told`: the answer of Pacemaker's scheduler to this question. It does not know of `obstacles`, and assumes that every start succeeds. */
 export function explain(
   asked: { policy: MscsPolicy; state: PairState; event: WhatIfEvent },
   told: Prediction,
+  obstacles: readonly Obstacle[] = [],
 ): Prediction {
   const { state, event } = asked;
   const policy = event.kind === "policy" ? event.policy : asked.policy;
   const question = { policy, state, event, membership: membershipAfter(asked.policy, state, event) };
-  const groups = told.groups.map((outcome) => explained(question, outcome, told.steps));
+  const hoped = told.groups.map((outcome) => explained(question, outcome, told.steps));
+  const groups = hoped.map((outcome) => obstructed(question, outcome, { obstacles, fenced: told.fenced }));
+  const isUnsaid = (text: string): boolean => !groups.some(({ why }) => why.includes(text));
+  const notes = obstacles.map((obstacle) => `${obstacleText(obstacle)}.`).filter(isUnsaid);
   const isOffline = (name: string | undefined) =>
-    groups.some(({ group, to }) => group === name && to === null);
+    groups.some(({ group, to }, index) => group === name && (to === null || to !== hoped[index]?.to));
   return {
     ...told,
     groups,
     steps: told.steps.filter(({ action, object }) => action !== "start" || !isOffline(object.split("/")[0])),
-    warnings: warningsOf(question, groups),
+    warnings: [...notes, ...warningsOf(question, groups)],
   };
+}
+
+/** The outcome if the node that would get the group cannot start it, or cannot fence its owner. */
+function obstructed(
+  question: Question,
+  outcome: GroupOutcome,
+  { obstacles, fenced }: { obstacles: readonly Obstacle[]; fenced: readonly string[] },
+): GroupOutcome {
+  const { from, to } = outcome;
+  const group = question.policy.groups.find(({ name }) => name === outcome.group);
+  if (group === undefined || to === null || to === from) return outcome;
+  const obstacle = obstacles.find(
+    (item) =>
+      item.isCertain &&
+      item.node === to &&
+      (item.group === null ? fenced.length > 0 : item.group === group.name),
+  );
+  if (obstacle === undefined) return outcome;
+  const cause = `${obstacleText(obstacle)}.`;
+  if (from !== null && whyNot({ ...question, group, from }, from) === null) {
+    const why = `${group.name} is interrupted and returns to ${from}. ${cause}`;
+    return { ...outcome, to: from, verdict: "restarts", stopped: [], why };
+  }
+  const why = `${group.name} is left offline. ${cause}`;
+  return { ...outcome, to: null, verdict: from === null ? "offline" : "stops", stopped: [], why };
 }
 
 interface Fate extends Question {

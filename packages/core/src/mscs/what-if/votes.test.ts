@@ -43,9 +43,11 @@ it("splits the pair only when the last heartbeat network is gone", () => {
   ]);
 });
 
-it("tells a split without a witness for the coordinator, and one with a witness for the lower node ID", () => {
+it("gives a split to the first node, or to the coordinator if the file sets its own fence delay", () => {
   const event: WhatIfEvent = { kind: "linkLoss", network: "service" };
   const coordinator = "db-2";
-  expect(after(event, { witness: null }, { coordinator }).lost).toEqual(["db-1"]);
+  const fencing = { agent: "fence_ipmilan", parameters: { pcmk_delay_max: "9s" }, nodes: {} };
+  expect(after(event, { witness: null }, { coordinator }).lost).toEqual(["db-2"]);
+  expect(after(event, { witness: null, fencing }, { coordinator }).lost).toEqual(["db-1"]);
   expect(after(event, {}, { coordinator }).lost).toEqual(["db-2"]);
 });

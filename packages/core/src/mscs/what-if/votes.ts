@@ -3,6 +3,7 @@
  * Corosync decides this before Pacemaker's scheduler is asked, and no tool of theirs plays it through.
  */
 
+import { favoredNode } from "../engine/compile-fencing.ts";
 import type { MscsPolicy } from "../types.ts";
 import type { PairState, WhatIfEvent } from "./prediction.ts";
 
@@ -74,15 +75,15 @@ function returned(
 }
 
 /**
- * ffsplit gives its vote to the side with the lowest node ID. Without a witness it is a race, which the coordinator wins: it has only to
- * decide while the other one is still electing itself (ten of ten tries).
+ * ffsplit gives its vote to the side with the lowest node ID. Without a witness the favored node wins. If there is none, the coordinator
+ * is faster, because the other node must elect itself first.
  */
 function split(
   policy: MscsPolicy,
   alive: readonly string[],
   { hasWitness, coordinator }: { hasWitness: boolean; coordinator: string | null },
 ): Omit<Membership, "hasWitness"> {
-  const isFirst = (name: string) => policy.witness === null && name === coordinator;
+  const isFirst = (name: string) => policy.witness === null && name === (favoredNode(policy) ?? coordinator);
   const [winner, ...others] = inOrder(policy, alive).toSorted(
     (a, b) => Number(isFirst(b)) - Number(isFirst(a)),
   );

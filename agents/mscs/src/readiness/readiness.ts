@@ -1,0 +1,212 @@
+/** What this node has and lacks to start the groups of a policy and to fence its peer. Nothing is changed. */
+import {
+  type Lack,
+  type MscsGroup,
+  type MscsPolicy,
+  type MscsResource,
+  type Readiness,
+  type ServiceFact,
+  withDependencies,
+} from "@bulkhead/core/mscs";
+import { type Execute, execute } from "@bulkhead/pacemaker";
+import { said, versionOf } from "../inspect/machine.ts";
+import { calledProgramLacks } from "../preflight/called-programs.ts";
+import { agentLacks, withPostgresPrograms } from "../preflight/preflight.ts";
+import { resourceLacks, thisMachine } from "../preflight/resource-preflight.ts";
+import { type Needs, needsOf } from "./needs.ts";
+import { type Survey, survey } from "./survey.ts";
+
+interface Subject {
+  group: MscsGroup;
+  resource: MscsResource;
+  needs: Needs;
+}
+
+export async function readinessOf(given: MscsPolicy, run: Execute = execute): Promise<Readiness> {
+  const policy = await withPostgresPrograms(given).catch(() => given);
+  const subjects = await Promise.all(
+    policy.groups.flatMap((group) =>
+      group.resources.map(async (resource) =>
+        localNeeds({ group, resource, needs: await needsOf(resource, run) }),
+      ),
+    ),
+  );
+  const disks = policy.groups.flatMap(disksOf);
+  const secrets = secretFiles(policy);
+  const paths = [
+    ...secrets,
+    ...disks.flatMap(({ mount }) => [mount, `${mount}/..`]),
+    ...subjects.flatMap(({ needs: { programs = [], files = [], mentions = [], data = [] } }) =>
+      [programs, files, mentions, data].flat(),
+    ),
+  ];
+  const found = await survey(
+    run,
+    [...new Set(paths.filter((path) => path.startsWith("/")))],
+    disks.map(({ fs }) => fs),
+  );
+  const results = await Promise.all(subjects.map((subject) => examine(subject, found, run)));
+  return {
+    lacks: [
+      ...(await agentLacks(policy)),
+      ...(await resourceLacks(policy, thisMachine)),
+      ...(await calledProgramLacks(policy, thisMachine)),
+      ...secrets
+        .filter((path) => !found.paths.has(path))
+        .map((path) => ({
+          group: null,
+          text: `Fencing needs ${path}, which is not on this node`,
+          fix: copyFix,
+        })),
+      ...results.flatMap(({ lacks }) => lacks),
+    ],
+    services: results.flatMap(({ services }) => services),
+    mentions: results.flatMap(({ mentions }) => mentions),
+  };
+}
+
+const copyFix = "Put it on both nodes, or correct the fleet file";
+
+function disksOf({ resources }: MscsGroup): Extract<MscsResource, { type: "filesystem" }>[] {
+  return resources.filter((resource) => resource.type === "filesystem");
+}
+
+function isBelow(path: string, directory: string): boolean {
+  return `${path}/`.startsWith(directory.replace(/\/*$/, "/"));
+}
+
+/** Without what appears only once the group runs here: files on its disks, and whatever an agent below the resource provides. */
+function localNeeds(subject: Subject): Subject {
+  const { group, resource, needs } = subject;
+  const below = withDependencies(group, resource.name).filter((name) => name !== resource.name);
+  const isProvided = group.resources.some(
+    ({ name, type }) => below.includes(name) && ["ocf", "genericScript", "genericService"].includes(type),
+  );
+  const local = (paths: string[] = []): string[] =>
+    isProvided ? [] : paths.filter((path) => !disksOf(group).some(({ mount }) => isBelow(path, mount)));
+  return {
+    ...subject,
+    needs: {
+      ...needs,
+      programs: local(needs.programs),
+      files: local(needs.files),
+      mentions: local(needs.mentions),
+    },
+  };
+}
+
+/** Password scripts and keys of the fence devices. */
+function secretFiles({ fencing }: MscsPolicy): string[] {
+  const sets = fencing === null ? [] : [fencing.parameters, ...Object.values(fencing.nodes)];
+  const paths = sets
+    .flatMap(Object.entries<string>)
+    .flatMap(([name, value]) =>
+      /^(passw(or)?d_script|identity_file)$/.test(name) && value.startsWith("/") ? value.split(" ", 1) : [],
+    );
+  return [...new Set(paths)];
+}
+
+async function examine(subject: Subject, found: Survey, run: Execute): Promise<Readiness> {
+  const { group, resource, needs } = subject;
+  const { user = "root", mentions = [] } = needs;
+  const account = user === "root" ? null : await accountOf(run, user);
+  const faults = [...(await fileFaults(needs, found)), ...diskFaults(resource, found)];
+  // The preflight reports the user of a resource that names one.
+  if (user !== "root" && account === null && !("user" in resource))
+    faults.push({
+      text: `runs as ${user}, and this node has no such user`,
+      fix: "Create it with the same UID and GID on both nodes",
+    });
+  const ids = { group: group.name, resource: resource.name };
+  const isShared = account !== null && disksOf(group).length > 0;
+  return {
+    lacks: faults.map(({ text, fix }) => ({
+      group: group.name,
+      text: `Resource ${resource.name} of group ${group.name} ${text}`,
+      fix,
+    })),
+    services: isShared
+      ? [
+          {
+            ...ids,
+            user,
+            ...account,
+            version: await serverVersion(resource, run),
+            data: dataOf(subject, found),
+          },
+        ]
+      : [],
+    mentions: mentions.map((path) => ({ ...ids, path, isPresent: found.paths.has(path) })),
+  };
+}
+
+type Fault = Pick<Lack, "text" | "fix">;
+
+async function fileFaults(
+  { programs = [], files = [], unitFault }: Needs,
+  { paths }: Survey,
+): Promise<Fault[]> {
+  const [program] = [
+    ...programs.filter((path) => path.startsWith("/") && paths.get(path)?.isExecutable !== true),
+    ...(await thisMachine.missing(programs.filter((path) => !path.startsWith("/")))),
+  ];
+  return [
+    ...(unitFault === undefined ? [] : [unitFault]),
+    ...(program === undefined
+      ? []
+      : [
+          {
+            text: `runs ${program}, which is not an executable file on this node`,
+            fix: "Install it on both nodes",
+          },
+        ]),
+    ...files
+      .filter((path) => !paths.has(path))
+      .map((path) => ({
+        text: `needs ${path.replace("/sys/class/net/", "the interface ")}, which is not on this node`,
+        fix: copyFix,
+      })),
+  ];
+}
+
+function diskFaults(resource: MscsResource, { paths, unsupported }: Survey): Fault[] {
+  if (resource.type !== "filesystem") return [];
+  const { fs, mount } = resource;
+  if (unsupported.includes(fs))
+    return [
+      {
+        text: `needs ${fs}, which the running kernel does not support`,
+        fix: "Install its module, or boot the kernel whose modules are installed",
+      },
+    ];
+  return paths.get(mount)?.isDirectory === false
+    ? [{ text: `is mounted on ${mount}, which is not a directory on this node`, fix: "Move that file away" }]
+    : [];
+}
+
+async function accountOf(run: Execute, user: string): Promise<{ uid: number; gid: number } | null> {
+  const [, , uid, gid] = (await said(run, "getent", ["passwd", "--", user])).split(":");
+  return uid === undefined ? null : { uid: Number(uid), gid: Number(gid) };
+}
+
+async function serverVersion(resource: MscsResource, run: Execute): Promise<string | null> {
+  if (resource.type !== "postgresql") return null;
+  // Before version 10, a major version had two numbers.
+  return /^(9\.\d+|\d+)/.exec(await versionOf(run, `${resource.binDir ?? "/usr/bin"}/pg_ctl`))?.[0] ?? null;
+}
+
+/** Null unless the disk is mounted here: what lies below an empty mount point is not the data. */
+function dataOf({ group, resource, needs }: Subject, { paths }: Survey): ServiceFact["data"] {
+  const mounted = disksOf(group).filter(
+    ({ mount }) => paths.get(mount)?.device !== paths.get(`${mount}/..`)?.device,
+  );
+  const { data } = needs;
+  const isOnDisk = data !== undefined && disksOf(group).some(({ mount }) => isBelow(data, mount));
+  // Of a program that does not name its data, the owner of the disk's root directory is the best evidence.
+  const path = isOnDisk || resource.type === "postgresql" ? data : mounted[0]?.mount;
+  const fact =
+    path !== undefined && mounted.some(({ mount }) => isBelow(path, mount)) ? paths.get(path) : undefined;
+  return path === undefined || fact === undefined
+    ? null
+    : { path, uid: fact.uid, version: fact.postgresVersion };
+}

@@ -1,0 +1,60 @@
+/** Looks at paths and file system types as Pacemaker's agents see them, in one process outside the agent's sandbox. */
+import { type Execute, executeOk } from "@bulkhead/pacemaker";
+import { outside } from "../outside-sandbox.ts";
+
+interface PathFact {
+  isDirectory: boolean;
+  isExecutable: boolean;
+  uid: number;
+  /** The file system that holds it. */
+  device: number;
+  /** Content of PG_VERSION in this directory; null = there is none. */
+  postgresVersion: string | null;
+}
+
+export interface Survey {
+  /** Only the paths that exist. */
+  paths: Map<string, PathFact>;
+  /** File system types that the kernel neither has nor can load. */
+  unsupported: string[];
+}
+
+/** One line for each argument. Paths are absolute; anything else is a file system type. */
+const script = `for it; do
+  case $it in
+    /*) echo $(stat -L -c '%f %u %d' -- "$it" 2>/dev/null) $([ ! -f "$it/PG_VERSION" ] || head -c 16 -- "$it/PG_VERSION") ;;
+    *) grep -qw -- "$it" /proc/filesystems || modprobe -qn -- "fs-$it" 2>/dev/null; echo $? ;;
+  esac
+done`;
+
+export async function survey(
+  run: Execute,
+  paths: readonly string[],
+  types: readonly string[],
+): Promise<Survey> {
+  const all = [...paths, ...types];
+  const text =
+    all.length === 0
+      ? ""
+      : await executeOk(outside(run), ["sh", "-c", script, "sh", ...all], { timeoutMs: 5_000 });
+  const lines = text.split("\n");
+  return {
+    paths: new Map(
+      paths.flatMap((path, index) => (lines[index] ? [[path, readFact(lines[index])] as const] : [])),
+    ),
+    unsupported: types.filter((_, index) => lines[paths.length + index] !== "0"),
+  };
+}
+
+function readFact(line: string): PathFact {
+  const [hex = "", uid, device, postgresVersion = null] = line.split(" ");
+  const mode = Number.parseInt(hex, 16);
+  const isDirectory = (mode & 0o170000) === 0o040000;
+  return {
+    isDirectory,
+    isExecutable: !isDirectory && (mode & 0o111) !== 0,
+    uid: Number(uid),
+    device: Number(device),
+    postgresVersion,
+  };
+}

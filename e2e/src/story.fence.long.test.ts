@@ -1,0 +1,169 @@
+/** "Protected" on the running lab: a standby that could not take over, and fence_ipmilan against simulated management boards. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { applyEdited, owner, pair, wholePair } from "./fleet.ts";
+import { bulkhead, inNode, lab, query, tiers, until } from "./system.ts";
+
+const nodes = ["db-1", "db-2"];
+const peerOf = (node: string): string => (node === "db-1" ? "db-2" : "db-1");
+
+async function shell(node: string, script: string): Promise<string> {
+  const { code, stdout, stderr } = await inNode(node, ["sh", "-ec", script]);
+  expect(code, stderr).toBe(0);
+  return stdout.trim();
+}
+
+async function mscs(...args: string[]): Promise<string> {
+  const { stdout, stderr } = await bulkhead("mscs", ...args);
+  return stdout + stderr;
+}
+
+async function notProtectedBy(pattern: RegExp): Promise<void> {
+  const why = async (): Promise<string> => {
+    const protection = (await pair())?.protection;
+    return protection?.isProtected === false ? protection.why.join("\n") : "protected";
+  };
+  await expect.poll(why, { timeout: 90_000, interval: 500 }).toMatch(pattern);
+}
+
+/** Each node has both boards on its loopback, and they switch the lab's power strip. The password script counts the logins. */
+const boards = `mkdir -p /var/lib/boards; cd /var/lib/boards
+cat > power <<'END'
+ask() { printf 'action=%s\\nplug=%s\\n' "$1" "$2" | fence_bulkhead_lab; }
+case "$2 $3 $4" in
+  "get power ") if ask status "$1"; then echo power:1; else echo power:0; fi ;;
+  "set power 0") ask off "$1" ;;
+  "set power 1") ask on "$1" ;;
+esac
+END
+printf '#!/bin/sh\\necho >> /var/lib/boards/logins\\ncat /var/lib/boards/password\\n' > secret; chmod 700 secret
+echo right > password
+printf 'mc_setbmc 0x20\\nmc_add 0x20 0 no-device-sdrs 0x23 9 8 0x9f 0x1291 0xf02\\nmc_enable 0x20\\n' > commands
+for n in 1 2; do
+cat > $n.conf <<END
+name "db-$n"
+set_working_mc 0x20
+startlan 1
+  addr 127.0.0.1 623$n
+  priv_limit admin
+  allowed_auths_admin md5
+  guid a123456789abcdefa123456789abcdef
+endlan
+chassis_control "sh /var/lib/boards/power db-$n"
+user 2 true "admin" "right" admin 10 md5
+END
+done
+cat > /etc/systemd/system/board@.service <<END
+[Service]
+WorkingDirectory=/var/lib/boards
+ExecStart=ipmi_sim -c %i.conf -f commands -s . -n
+[Install]
+WantedBy=multi-user.target
+END
+systemctl enable --now board@1 board@2`;
+
+const ipmi = `    fencing:
+      agent: fence_ipmilan
+      parameters: { ip: 127.0.0.1, lanplus: "1", cipher: "3", username: admin, password_script: /var/lib/boards/secret }
+      nodes: { db-1: { ipport: "6231" }, db-2: { ipport: "6232" } }
+`;
+const fencingBlock = /^ {4}fencing:.*?(?=^ {4}\w)/ms;
+
+const hasBoards =
+  tiers.includes("back") && (await inNode("db-1", ["which", "ipmi_sim", "fence_ipmilan"])).code === 0;
+
+describe.skipIf(!tiers.includes("back"))("a standby that could not take over", () => {
+  beforeAll(wholePair, 200_000);
+  afterAll(wholePair, 200_000);
+
+  it("is found by validation, what-if and the live state when postgres has another UID there", async () => {
+    const first = await until("an owner", owner);
+    const standby = peerOf(first);
+    const uid = await shell(standby, "id -u postgres");
+    const renumber = (to: string) =>
+      shell(standby, `sed -i 's/^postgres:x:[0-9]*:/postgres:x:${to}:/' /etc/passwd`);
+    await renumber("1999");
+    try {
+      expect(await mscs("what-if", "data", "--node-loss", first)).toMatch(/sql is left offline.*UID 1999/);
+      expect(await mscs("validate", "data")).toMatch(/FAIL .*\n.*UID 1999/);
+      await notProtectedBy(/cannot start sql.*UID 1999/);
+    } finally {
+      await renumber(uid);
+    }
+  }, 200_000);
+
+  it("is found when it is banned by hand", async () => {
+    const standby = peerOf(await until("an owner", owner));
+    await shell(standby, `crm_resource --ban --resource sql --node ${standby}`);
+    onTestFinished(async () => void (await shell(standby, "crm_resource --clear --resource sql")));
+    await notProtectedBy(/cli-ban-sql/);
+  }, 200_000);
+
+  it("keeps its policy, and names the package, when its agent restarts without fuser", async () => {
+    const standby = peerOf(await until("an owner", owner));
+    await shell(standby, "mv /usr/bin/fuser /usr/bin/fuser.away; systemctl restart bulkhead-agent");
+    onTestFinished(async () => void (await shell(standby, "mv /usr/bin/fuser.away /usr/bin/fuser")));
+    await notProtectedBy(/needs fuser.*install.* psmisc/);
+  }, 200_000);
+});
+
+describe.skipIf(!hasBoards)("a pair that is fenced over IPMI", () => {
+  let original = "";
+  beforeAll(async () => {
+    original = fencingBlock.exec((await query<{ yaml: string }>("intent.current")).yaml)?.[0] ?? "";
+    for (const node of nodes) await shell(node, boards);
+    expect(await applyEdited((yaml) => yaml.replace(fencingBlock, ipmi))).toMatchObject({ state: "done" });
+    await wholePair();
+  }, 400_000);
+  afterAll(async () => {
+    await applyEdited((yaml) => yaml.replace(fencingBlock, original));
+    for (const node of nodes) await shell(node, "systemctl disable --now board@1 board@2");
+    await mscs("clear", "data");
+    await wholePair();
+  }, 400_000);
+
+  async function breakPassword(node: string): Promise<void> {
+    await shell(node, "echo wrong > /var/lib/boards/password");
+    // Restarts the device, so that the test need not wait for its next check.
+    const role = `crm_resource --resource fence-${peerOf(node)} --meta`;
+    await shell(
+      node,
+      `${role} --set-parameter target-role --parameter-value Stopped; crm_resource --wait; ${role} --delete-parameter target-role`,
+    );
+    await notProtectedBy(/does not work: .*(Unable to obtain correct plug status|Connection timed out)/);
+  }
+
+  it("logs in once a minute with a wrong password, shows the error, and recovers after the repair", async () => {
+    await breakPassword("db-1");
+    await shell("db-1", "crm_resource --wait; : > /var/lib/boards/logins");
+    for (let second = 0; second < 70; second += 1) {
+      expect((await pair())?.protection.isProtected).toBe(false);
+      await sleep(1_000);
+    }
+    expect(["1", "2"]).toContain(await shell("db-1", "wc -l < /var/lib/boards/logins"));
+    expect(await mscs("validate", "data")).toMatch(
+      /db-2: .*(Unable to obtain correct plug status|Connection timed out)/,
+    );
+    await shell("db-1", "echo right > /var/lib/boards/password");
+    await wholePair();
+  }, 500_000);
+
+  it("still fences with a device whose last check failed", async () => {
+    const first = await until("an owner", owner);
+    const survivor = peerOf(first);
+    await breakPassword(survivor);
+    // A change of the configuration makes Pacemaker decide again which devices it may use.
+    await shell(
+      survivor,
+      `crm_resource --wait; crm_resource --ban --resource sql --node ${survivor}; crm_resource --clear --resource sql`,
+    );
+    await shell(survivor, "echo right > /var/lib/boards/password");
+    await lab({ verb: "freeze", node: first });
+    await until(
+      "the group to be taken over",
+      async () => ((await owner()) === survivor ? true : null),
+      120_000,
+    );
+    await wholePair();
+  }, 500_000);
+});

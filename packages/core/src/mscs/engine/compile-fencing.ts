@@ -1,0 +1,71 @@
+/** The fence devices of a pair: one for each node, run by the other node. */
+import type { MscsPolicy } from "../types.ts";
+import type { CibLocation, CibPrimitive } from "./cib-model.ts";
+import { configuredHostArgument } from "./fence-agents.ts";
+
+/** Longer than a slow management board takes to cut the power. */
+const headStart = "15s";
+const delayParameters = ["pcmk_delay_base", "pcmk_delay_max", "delay"];
+
+/**
+ * Without a witness both halves of a split pair fence, and with slow devices both succeed. So fencing this node waits, and it wins.
+ * Null = the pair needs no delay, or its file sets one.
+ */
+export function favoredNode({ engine, witness, fencing, nodes }: MscsPolicy): string | null {
+  if (engine === "adopted" || witness !== null || fencing === null) return null;
+  const sets = [fencing.parameters, ...Object.values(fencing.nodes)];
+  return sets.some((set) => delayParameters.some((name) => name in set)) ? null : nodes[0].node;
+}
+
+export function fenceDevices(policy: MscsPolicy, revision: number): CibPrimitive[] {
+  const { fencing } = policy;
+  if (fencing === null) return [];
+  return policy.nodes.map(({ node }) => {
+    const device: CibPrimitive = {
+      id: fenceId(node),
+      agent: { class: "stonith", provider: null, type: fencing.agent },
+      attributes: {
+        pcmk_host_list: node,
+        pcmk_host_check: "static-list",
+        ...fencing.parameters,
+        ...fencing.nodes[node],
+      },
+      meta: {},
+      operations: [{ name: "monitor", intervalS: 60, timeoutS: 30 }],
+    };
+    return revision >= 1 ? revised(device, node === favoredNode(policy)) : device;
+  });
+}
+
+/**
+ * Pacemaker would restart a failed device without a pause, and a wrong password would lock the board. A failure threshold would
+ * disable the device for fencing too. With failures ignored it stays usable, logs in once a minute, and recovers with its next check.
+ */
+function revised(device: CibPrimitive, isFavored: boolean): CibPrimitive {
+  const hostArgument = configuredHostArgument(device.attributes);
+  return {
+    ...device,
+    attributes: {
+      // Counts tries, not retries.
+      pcmk_monitor_retries: "1",
+      ...(hostArgument === null ? {} : { pcmk_host_argument: hostArgument }),
+      ...(isFavored ? { pcmk_delay_base: headStart } : {}),
+      ...device.attributes,
+    },
+    operations: [{ name: "start" as const, intervalS: 0, timeoutS: 30 }, ...device.operations].map(
+      (operation) => ({
+        ...operation,
+        onFail: "ignore",
+      }),
+    ),
+  };
+}
+
+/** A node that is to be fenced must not be the one that carries it out. */
+export function notOnItself(node: string): CibLocation {
+  return { id: `${fenceId(node)}-not-on-${node}`, resource: fenceId(node), node, score: "-INFINITY" };
+}
+
+function fenceId(node: string): string {
+  return `fence-${node}`;
+}

@@ -1,0 +1,34 @@
+/** What a node reports about its ability to start the groups and to fence its peer. `obstacles.ts` judges both nodes together. */
+import * as z from "zod";
+import { count, name, rows, sentence } from "../../fleet/schema-parts.ts";
+
+/** Something that is missing on this node. `text` and `fix` are sentences without the final period. */
+const lack = z.object({
+  /** The group that needs it; null = fencing does. */
+  group: name.nullable(),
+  text: sentence,
+  fix: sentence,
+});
+export type Lack = z.infer<typeof lack>;
+
+/** A resource that runs as its own user on a shared disk. */
+const service = z.object({
+  group: name,
+  resource: name,
+  user: name,
+  uid: count,
+  gid: count,
+  /** Major version of the installed server; null = it has none that matters. */
+  version: name.nullable(),
+  /** Its data directory; null = the disk is not mounted on this node. */
+  data: z.object({ path: sentence, uid: count, version: name.nullable() }).nullable(),
+});
+export type ServiceFact = z.infer<typeof service>;
+
+export const readiness = z.object({
+  lacks: rows(lack),
+  services: rows(service),
+  /** Paths in arguments and parameters, which a resource may or may not need. */
+  mentions: rows(z.object({ group: name, resource: name, path: sentence, isPresent: z.boolean() })),
+});
+export type Readiness = z.infer<typeof readiness>;

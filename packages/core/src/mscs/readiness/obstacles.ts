@@ -1,0 +1,107 @@
+/** What would keep a node from starting a group or from fencing its peer. Validation, what-if and protection share it. */
+import { possibleOwnersOf } from "../engine/compile-group.ts";
+import type { MscsGroup, MscsPolicy } from "../types.ts";
+import type { Lack, Readiness, ServiceFact } from "./facts.ts";
+
+export interface Obstacle extends Lack {
+  node: string;
+  /** False = the nodes differ, and the start may still succeed. */
+  isCertain: boolean;
+}
+
+export interface NodeReadiness {
+  node: string;
+  /** Absent: the node has not reported it, as released agents never do. */
+  readiness?: Readiness | undefined;
+}
+
+type NodeService = ServiceFact & { node: string };
+
+export function obstaclesOf(policy: MscsPolicy, nodes: readonly NodeReadiness[]): Obstacle[] {
+  const lacks = nodes.flatMap(({ node, readiness }) =>
+    (readiness?.lacks ?? []).map((lack) => ({ ...lack, node, isCertain: true })),
+  );
+  const names = policy.nodes.map(({ node }) => node);
+  const mayRun = ({ node, group }: Obstacle): boolean =>
+    group === null ||
+    policy.groups.some((item) => item.name === group && possibleOwnersOf(item, names).includes(node));
+  return [
+    ...lacks,
+    ...policy.groups.flatMap((group) => serviceObstacles(group, nodes)),
+    ...mentionObstacles(nodes),
+  ].filter(mayRun);
+}
+
+/** For example "db-2 cannot start sql: ... . Fix", without the final period. */
+export function obstacleText({ node, group, text, fix, isCertain }: Obstacle): string {
+  const what = group === null ? "fence its peer" : `start ${group}`;
+  return `${node} ${isCertain ? "cannot" : "may fail to"} ${what}: ${text}. ${fix}`;
+}
+
+function serviceObstacles(group: MscsGroup, nodes: readonly NodeReadiness[]): Obstacle[] {
+  return group.resources.flatMap(({ name, type }) => {
+    const services = nodes.flatMap(({ node, readiness }) =>
+      (readiness?.services ?? [])
+        .filter((service) => service.group === group.name && service.resource === name)
+        .map((service) => ({ ...service, node })),
+    );
+    // The node with the data knows best. Before the first start, the preferred owner does.
+    const model =
+      services.find(({ data }) => data !== null) ??
+      services.find(({ node }) => node === group.preferredOwners[0]) ??
+      services[0];
+    if (model === undefined) return [];
+    return services.flatMap((service) => [
+      ...userObstacles(service, model, type),
+      ...versionObstacles(service, model),
+    ]);
+  });
+}
+
+/** Files on a shared disk belong to numbers, not to names. */
+function userObstacles(service: NodeService, model: NodeService, type: string): Obstacle[] {
+  const { node, group, user, uid, gid } = service;
+  const { data } = model;
+  const say = (isCertain: boolean, text: string, command: string): Obstacle[] => [
+    { node, group, isCertain, text, fix: `On ${node}, while ${group} does not run there: ${command}` },
+  ];
+  // PostgreSQL insists on owning its directory. Other programs may get along with group permissions.
+  if (data !== null && data.uid !== uid && (type === "postgresql" || data.uid === model.uid)) {
+    const text = `User ${user} has UID ${uid} on ${node}, but ${data.path} belongs to UID ${data.uid}`;
+    return data.uid === model.uid
+      ? say(true, text, `usermod -u ${data.uid} ${user}, then chown its local files`)
+      : [{ node, group, isCertain: true, text, fix: `On ${model.node}: chown -R ${user}: ${data.path}` }];
+  }
+  if (data?.uid !== uid && uid !== model.uid)
+    return say(
+      type === "postgresql" || type === "messageQueue",
+      `User ${user} has UID ${uid} on ${node} and UID ${model.uid} on ${model.node}`,
+      `usermod -u ${model.uid} ${user}, then chown its local files`,
+    );
+  if (gid === model.gid) return [];
+  return say(
+    false,
+    `User ${user} has GID ${gid} on ${node} and GID ${model.gid} on ${model.node}`,
+    `groupmod -g ${model.gid} $(id -gn ${user}), then chgrp its local files`,
+  );
+}
+
+function versionObstacles({ node, group, version }: NodeService, model: NodeService): Obstacle[] {
+  const wanted = model.data?.version ?? model.version;
+  if (version === null || wanted === null || version === wanted) return [];
+  const other = model.data?.version ? `${model.data.path} was made by` : `${model.node} has`;
+  const text = `It has PostgreSQL ${version}, but ${other} version ${wanted}`;
+  return [{ node, group, isCertain: true, text, fix: `Install PostgreSQL ${wanted} on ${node}` }];
+}
+
+function mentionObstacles(nodes: readonly NodeReadiness[]): Obstacle[] {
+  const all = nodes.flatMap(({ node, readiness }) =>
+    (readiness?.mentions ?? []).map((mention) => ({ ...mention, node })),
+  );
+  return all.flatMap(({ node, group, resource, path, isPresent }) => {
+    const holder = all.find((other) => other.path === path && other.isPresent);
+    if (isPresent || holder === undefined) return [];
+    const text = `Resource ${resource} uses ${path}, which exists on ${holder.node} only`;
+    return [{ node, group, isCertain: false, text, fix: `Copy it to ${node}` }];
+  });
+}

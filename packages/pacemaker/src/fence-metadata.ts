@@ -1,0 +1,44 @@
+/** What a fence agent says about itself. */
+import { stat } from "node:fs/promises";
+import type { Execute } from "./machine/execute.ts";
+import { child, childrenNamed, parseXml } from "./xml.ts";
+
+export interface FenceAgent {
+  name: string;
+  /** Of the parameters that have one. */
+  defaults: Record<string, string>;
+  /** A node must run `on` for itself before it may use the disks. */
+  needsUnfencing: boolean;
+}
+
+/** By path and modification time: most agents start Python, and they are asked every minute. */
+const known = new Map<string, FenceAgent>();
+
+/** Null = it is not installed, or has no readable metadata. */
+export async function describeFenceAgent(run: Execute, name: string): Promise<FenceAgent | null> {
+  const path = `/usr/sbin/${name}`;
+  try {
+    const key = `${path} ${(await stat(path)).mtimeMs}`;
+    const agent =
+      known.get(key) ?? readMetadata(name, (await run(path, [], { stdin: "action=metadata\n" })).stdout);
+    known.set(key, agent);
+    return agent;
+  } catch {
+    return null;
+  }
+}
+
+function readMetadata(name: string, text: string): FenceAgent {
+  const root = parseXml(text, "resource-agent");
+  const defaults = childrenNamed(child(root, "parameters"), "parameter").flatMap(
+    (parameter): [string, string][] => {
+      const value = child(parameter, "content")?.attributes["default"];
+      return value === undefined ? [] : [[parameter.attributes["name"] ?? "", value]];
+    },
+  );
+  const on = childrenNamed(child(root, "actions"), "action").find(
+    ({ attributes }) => attributes["name"] === "on",
+  );
+  const needsUnfencing = on?.attributes["on_target"] === "1" && on.attributes["automatic"] === "1";
+  return { name, defaults: Object.fromEntries(defaults), needsUnfencing };
+}
