@@ -36,8 +36,12 @@ describe.skipIf(!tiers.includes("front")).each(["multicast", "direct"])("a port 
     await whole();
     before = (await query<{ yaml: string }>("intent.current")).yaml;
     for (const node of webHosts) await serve(node);
+    // Slow heartbeats: a host that a busy machine starves out of the cluster would lose its sessions.
     const edit = (yaml: string) =>
-      yaml.replace("mode: multicast", `mode: ${mode}`).replace(/^( +)rules:\n/m, `$&$1  ${rule}\n`);
+      yaml
+        .replace("mode: multicast", `mode: ${mode}`)
+        .replace(/heartbeat: \w+/, "heartbeat: nlb")
+        .replace(/^( +)rules:\n/m, `$&$1  ${rule}\n`);
     expect(await applyEdited(edit)).toMatchObject({ why: null });
     await findings(/^Nothing is wrong/);
   }, 180_000);
