@@ -1,7 +1,10 @@
 /** A front host as a machine: containers behind DNAT, notrack rules, shutdown and boot. */
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { applyEdited, hosts, servedBy, webHosts } from "./fleet.ts";
+import { hosts, servedBy, webHosts } from "./fleet.ts";
 import { bulkhead, inClient, inNode, query, tiers, until } from "./system.ts";
 
 const port = 8088;
@@ -19,6 +22,15 @@ const stateOf = async (node: string): Promise<string | undefined> =>
   (await hosts()).find((host) => host.node === node && host.online)?.status?.state;
 const reach = (node: string, state: string): Promise<true> =>
   until(`${node} to be ${state}`, async () => ((await stateOf(node)) === state ? true : null), 120_000);
+
+async function applyFront(yaml: string): Promise<void> {
+  const directory = await mkdtemp(join(tmpdir(), "bulkhead-host-"));
+  const file = join(directory, "fleet.yaml");
+  await writeFile(file, yaml);
+  const { code, stdout, stderr } = await bulkhead("apply", "-f", file, "--only", "web", "--yes");
+  await rm(directory, { recursive: true });
+  expect(code, stdout + stderr).toBe(0);
+}
 
 /** Answers every packet with the host's name. Arguments: port, addresses. */
 const echoProgram = `const [port, ...addresses] = process.argv.slice(2);
@@ -96,9 +108,7 @@ describe.skipIf(!tiers.includes("back"))("a front host", () => {
     fleetFile = (await query<{ yaml: string }>("intent.current")).yaml;
     await onAll(`cat >/etc/echo.cjs <<'END'\n${echoProgram}\nEND`);
     const rule = `      echo: { ports: ${port}, protocol: tcp, affinity: none }\n`;
-    expect(await applyEdited((yaml) => yaml.replace(/^ {4}rules:\n/m, `$&${rule}`))).toMatchObject({
-      state: "done",
-    });
+    await applyFront(fleetFile.replace(/^ {4}rules:\n/m, `$&${rule}`));
   });
   afterEach(async () => {
     await onAll(`systemctl disable --now echo || systemctl stop echo || true
@@ -111,7 +121,7 @@ describe.skipIf(!tiers.includes("back"))("a front host", () => {
   });
   afterAll(async () => {
     await onAll("rm /etc/echo.cjs");
-    expect(await applyEdited(() => fleetFile)).toMatchObject({ state: "done" });
+    await applyFront(fleetFile);
   });
 
   it("counts and keeps connections that DNAT forwards to a container", async () => {
