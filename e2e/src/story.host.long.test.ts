@@ -100,8 +100,8 @@ async function reboot(meanwhile?: () => Promise<void>): Promise<void> {
 
 const drainLog = (): Promise<string> => sh("web-2", "journalctl -b -1 -u bulkhead-drain -o cat");
 
-// Only a lab with the back tier has root, and so systemd.
-describe.skipIf(!tiers.includes("back"))("a front host", () => {
+// Without root the lab has no systemd.
+describe.skipIf(!tiers.includes("front") || process.getuid?.() !== 0)("a front host", () => {
   let fleetFile = "";
   beforeAll(async () => {
     await allServe();

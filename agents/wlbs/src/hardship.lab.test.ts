@@ -62,6 +62,11 @@ describe.skipIf(!isProofPossible)("a host in trouble with its own machine", () =
     },
   );
 
+  test("a host on a bridge takes only its share of a port that it forwards by DNAT", () => {
+    expect(seen["DNAT on a bridge"]).toMatchObject({ held: { same: 60, of: 60 } });
+    expect(Object.keys(seen["DNAT on a bridge"].after)).toEqual(everybody);
+  });
+
   test("a virtual IP that is removed returns without waiting for the 5 s poll", () => {
     const { backMs } = seen["virtual IP removed"];
     expect(backMs).toHaveLength(3);

@@ -5,7 +5,6 @@
 
 import { errorText } from "@bulkhead/core/fleet";
 import {
-  hostVerbs,
   type MemberView,
   sortConnections,
   type Wanted,
@@ -28,7 +27,12 @@ const samplePeriodMs = 1_000;
 const countRestTimes = 1_000;
 const countRestMaxMs = 5_000;
 
-const overridesShutdownDrain: ReadonlySet<string> = new Set(hostVerbs.map((verb) => `wlbs.${verb}`));
+const overridesShutdownDrain: ReadonlySet<string> = new Set([
+  "wlbs.start",
+  "wlbs.stop",
+  "wlbs.drainstop",
+  "wlbs.suspend",
+]);
 
 export class WlbsHost {
   readonly #context: HalfContext;

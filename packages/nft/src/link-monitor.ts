@@ -1,5 +1,6 @@
 /** Finds the interface that has the dedicated IP, and watches netlink for changes to it. */
 import type { ChildProcess } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import { isRecord } from "@bulkhead/core/fleet";
 import type { Link, LinkMonitor } from "@bulkhead/core/wlbs";
@@ -20,7 +21,7 @@ export class NetlinkMonitor implements LinkMonitor {
     this.#child ??= this.#start();
     this.#address = host.dedicatedIp;
     // Also catches what happened while `ip monitor` was starting, or was not running.
-    const state = JSON.stringify([host, networkInterfaces()]);
+    const state = JSON.stringify([host, networkInterfaces(), hasBridgeNetfilter()]);
     if (this.#link && state === this.#readFor) return this.#link;
     this.#readFor = state;
     try {
@@ -76,13 +77,23 @@ function linkIn(listing: string, { address, names }: { address: string; names: [
   const holder = candidates.find(isPort) ?? named(candidates)[0] ?? candidates[0];
   const row = holder ?? named(all)[0];
   if (!row) return { up: false, mac: null, name: names[0], lacksAddress: true };
+  const isBridge = isRecord(row["linkinfo"]) && row["linkinfo"]["info_kind"] === "bridge";
+  const ports = all.filter(({ master }) => master === row["ifname"]).map(({ ifname }) => textOf(ifname));
   return {
     up: holder !== undefined && isRunning(row) && !isPort(row),
     mac: textOf(row["address"]).toLowerCase(),
     name: textOf(row["ifname"]),
     index: Number(row["ifindex"]),
+    ...(isBridge && hasBridgeNetfilter() && { filteredPorts: ports }),
     ...(holder ? isPort(row) && { master: textOf(row["master"]) } : { lacksAddress: true }),
   };
+}
+
+/** The settings exist only once br_netfilter is loaded, for example by Docker. */
+function hasBridgeNetfilter(): boolean {
+  return ["iptables", "ip6tables"]
+    .map((name) => `/proc/sys/net/bridge/bridge-nf-call-${name}`)
+    .some((file) => existsSync(file) && readFileSync(file, "utf8").trim() === "1");
 }
 
 function isRunning({ flags, operstate }: Record<string, unknown>): boolean {

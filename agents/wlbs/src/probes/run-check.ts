@@ -2,6 +2,7 @@
  * One health check of this host's own service. It asks on the dedicated IP; a service that listens on the virtual IP
  * alone refuses there and is asked on that, from that very address, so that the question cannot leave the host.
  */
+import { networkInterfaces } from "node:os";
 import type { ProbeCheck } from "@bulkhead/core/wlbs";
 import { type CheckOutcome, type CheckTarget, checkHttp, checkTcp } from "@bulkhead/net";
 import { runScript } from "@bulkhead/runtime";
@@ -12,10 +13,16 @@ export async function runCheck(check: ProbeCheck, place: ProbePlace): Promise<Ch
   if (check.kind === "script") return runScriptCheck(check, place);
   const { dedicatedIp, vip, timeoutMs } = place;
   const outcome = await checkAt({ address: dedicatedIp, port: check.port, timeoutMs }, check);
-  if (!outcome.refused) return outcome;
+  if (!outcome.refused || isAbsentIpv6(vip)) return outcome;
   const onVip = await checkAt({ address: vip, port: check.port, timeoutMs, localAddress: vip }, check);
   // The virtual IP is not here while the host is stopped; then the first answer says more.
   return onVip.ok ? onVip : outcome;
+}
+
+/** With `ip_nonlocal_bind`, IPv6 sends from an address that the host does not have, so the check would leave the host. */
+function isAbsentIpv6(vip: string): boolean {
+  const own = Object.values(networkInterfaces()).flatMap((entries) => entries ?? []);
+  return vip.includes(":") && !own.some(({ address }) => address === vip);
 }
 
 function checkAt(target: CheckTarget, check: Exclude<ProbeCheck, { kind: "script" }>): Promise<CheckOutcome> {

@@ -58,6 +58,8 @@ export interface Link {
   lacksAddress?: boolean;
   /** The bond or bridge of which it is a port, and which therefore takes its frames. */
   master?: string;
+  /** Its ports, if it is a bridge with br_netfilter. That runs conntrack and NAT before the bridge itself receives a frame. */
+  filteredPorts?: string[];
 }
 
 /** Finds the cluster interface and reports changes to it. */

@@ -62,6 +62,8 @@ export interface DataPlane {
   interface: string;
   /** See `Link.index`; absent = unknown. */
   interfaceIndex?: number;
+  /** See `Link.filteredPorts`. */
+  filteredPorts?: string[];
   dedicatedIp: string;
   hashSeed: number;
   rules: PlaneRule[];

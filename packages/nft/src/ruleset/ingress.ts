@@ -5,7 +5,7 @@
 import { beatLines } from "./beats.ts";
 import { dropText, flowChain, leaseText, takeText, vetLines } from "./flow-chains.ts";
 import { fragmentChain } from "./fragments.ts";
-import { countText, flowOf, type Ground, type Target, targetsOf } from "./ground.ts";
+import { countText, digest, flowOf, type Ground, type Target, targetsOf } from "./ground.ts";
 import { neighbourLines } from "./neighbours.ts";
 import { controlRule, portChain } from "./ports.ts";
 import { probeLines } from "./probes.ts";
@@ -16,11 +16,20 @@ const comparedMax = 4;
 
 export function renderIngress(ground: Ground): void {
   const { netdev, plane } = ground;
-  const hook = `{ type filter hook ingress device "${plane.interface}" priority 0; policy accept; }`;
   const targets = targetsOf(plane);
   for (const vip of targets) declareTarget(ground, vip);
   const others = [...beatLines(ground), ...probeLines(ground), ...neighbourLines(ground)];
-  netdev.chain("in", [...sieveLines(ground, targets), ...dispatchLines(targets), ...others], hook);
+  const forVips = [...sieveLines(ground, targets), ...dispatchLines(targets)];
+  netdev.chain("in", [...(plane.filteredPorts ? [] : forVips), ...others], ingressHook(plane.interface));
+  // On the bridge it would be too late: DNAT has already replaced the virtual IP, and every host would answer.
+  for (const port of plane.filteredPorts ?? []) {
+    const toBridge = `ether daddr ${ground.facts.mac} meta pkttype set host`;
+    netdev.chain(`port_${digest(port)}`, [toBridge, ...forVips], ingressHook(port));
+  }
+}
+
+function ingressHook(device: string): string {
+  return `{ type filter hook ingress device "${device}" priority 0; policy accept; }`;
 }
 
 /** Address -> chain of the target. */

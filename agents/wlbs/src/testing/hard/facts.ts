@@ -56,6 +56,7 @@ export interface MachineFacts {
   renamed: Followed;
   "renamed back": Followed;
   bridged: Followed;
+  "DNAT on a bridge": Followed;
   "moved while the agent was down": Followed;
   "virtual IP removed": { backMs: number[] };
   "nft gone at start": Omit<Blow, "held" | "onHost2"> & { lastError: string };

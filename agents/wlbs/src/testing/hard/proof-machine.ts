@@ -268,6 +268,17 @@ const moveAddresses = (from: string, to: string): string =>
 await section("renamed", () => follow("lan0", () => here(rename("eth0", "lan0"))));
 await section("renamed back", () => follow("eth0", () => here(rename("lan0", "eth0"))));
 await section("bridged", () => follow("br1", () => here(`${addBridge}; ${moveAddresses("eth0", "br1")}`)));
+await section("DNAT on a bridge", async () => {
+  // Port 80 is redirected to the dedicated IPs, so after NAT no rule could see the virtual IP.
+  const rules = "tcp dport 80 dnat ip to 10.9.0.2:9000; tcp dport 80 dnat ip6 to [fd09::2]:9000";
+  here(`nft 'table inet box { chain in { type nat hook prerouting priority dstnat; ${rules}; }; }'`);
+  const held = await hold("held", 80, 60);
+  const onHost2 = held.filter(({ host }) => host === "host-2").length;
+  await until("the connections to be counted", () => (statusOf(second)?.openConnections ?? 0) >= onHost2);
+  const seen = { held: await check("held"), after: await takers() };
+  here("nft delete table inet box");
+  return seen;
+});
 await section("moved while the agent was down", () =>
   follow("eth0", async () => {
     await killAgent(second);

@@ -101,7 +101,7 @@ export function extrasOf(s: WlbsState): string {
   // Those of a lost host are kept until it is forgotten: a takeover is no time for another install.
   const drains = isFront(s) ? [...s.notices.drains].map(([key, { whole }]) => [key, whole?.version]) : [];
   const peers = isFront(s) ? peersOf(s) : [];
-  const place = [interfaceName(s), s.seen.link?.index];
+  const place = [interfaceName(s), s.seen.link?.index, s.seen.link?.filteredPorts];
   return JSON.stringify([place, answersEcho(s), peers, keeping, s.notices.elsewhere.version, drains]);
 }
 
@@ -124,6 +124,7 @@ export function planeOf(
     clusterMac: active.clusterMac,
     interface: interfaceName(s),
     ...(s.seen.link?.index !== undefined && { interfaceIndex: s.seen.link.index }),
+    ...(s.seen.link?.filteredPorts && { filteredPorts: s.seen.link.filteredPorts }),
     dedicatedIp: me.dedicatedIp,
     hashSeed: active.hashSeed,
     rules: active.rules.map((rule, slot) => ({
