@@ -18,6 +18,7 @@ import { releaseNode, stopEngine } from "./engine/release.ts";
 import { createCarrierKeeper } from "./keepers/carrier-keeper.ts";
 import { keepDevice } from "./keepers/device-keeper.ts";
 import { createRevisionKeeper } from "./keepers/revision-keeper.ts";
+import { createQuorumKeeper } from "./keepers/quorum-keeper.ts";
 import { createTracker, type Tracker } from "./tracker/tracker.ts";
 
 /** What the newest bundle says; replaced as a whole. */
@@ -110,6 +111,7 @@ function trackerOf(parts: {
   const { node, clock, log } = context;
   const keepCarrier = createCarrierKeeper({ node, clock, log, orders: runner.orders });
   const keepRevision = createRevisionKeeper({ node, clock, log, runner });
+  const keepQuorum = createQuorumKeeper({ clock, log, runner });
   return createTracker({
     context,
     cluster,
@@ -120,6 +122,7 @@ function trackerOf(parts: {
     onConfiguration: () => lookForDrift(member()),
     onView: async (view) => {
       const inForce = member().model === null ? null : member().inForce.policy;
+      await keepQuorum(view);
       await keepPaused({ node, orders: runner.orders }, view);
       await keepCarrier(inForce, view);
       await keepDevice(tools, inForce);

@@ -14,6 +14,7 @@ import {
   withFleetNames,
 } from "@bulkhead/pacemaker";
 import type { Half, HalfContext } from "@bulkhead/runtime";
+import { answersOnNetwork } from "./acts/running-peer.ts";
 import { answerMember } from "./commands.ts";
 import type { EngineTools } from "./engine/bring-up.ts";
 import { type EnginePaths, enginePaths } from "./engine/files.ts";
@@ -31,6 +32,7 @@ export interface MscsSeams {
   paths?: EnginePaths;
   installKeys?: EngineTools["installKeys"];
   checkAddresses?: EngineTools["checkAddresses"];
+  answers?: EngineTools["answers"];
   /** Default: the engine's subscriptions and alerts. */
   triggers?: EngineTools["triggers"];
   /** Default: look at the machine. */
@@ -70,12 +72,12 @@ export function createMscsHalf(context: HalfContext, seams: MscsSeams = {}): Hal
   function toolsOf(runner: PacemakerRunner): EngineTools {
     const { log, clock } = context;
     const installKeys = seams.installKeys ?? installWitnessKeys;
-    const { triggers } = seams;
+    const { triggers, answers = answersOnNetwork } = seams;
     const checkAddresses =
       seams.checkAddresses ??
       ((policy, live) => refuseTakenAddresses({ run: execute, node: context.node, policy, live }));
     const isDone = () => isStopped;
-    return { runner, paths, installKeys, checkAddresses, log, clock, triggers, isStopped: isDone };
+    return { runner, paths, installKeys, checkAddresses, answers, log, clock, triggers, isStopped: isDone };
   }
 
   return {

@@ -97,6 +97,10 @@ export function createOrders(tools: OrderTools) {
     async confirmOff(node: string) {
       await executeOk(run, ["stonith_admin", "--confirm", node]);
     },
+    /** Gives this node quorum alone. Nothing is stored: `isForced` says when it ends. */
+    async forceQuorum() {
+      await executeOk(run, ["corosync-quorumtool", "-e", "1"]);
+    },
     /** Takes a node that is down out of the engine's memory. */
     async forgetNode(node: string) {
       await executeOk(run, ["crm_node", "--force", "--remove", node]);

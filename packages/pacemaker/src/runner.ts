@@ -7,7 +7,7 @@ import { epochOf, inspectCib, isSameConfigurationEpoch } from "./cib/inspect.ts"
 import { mergeCib } from "./cib/merge.ts";
 import { modelFor } from "./cib/upgrade.ts";
 import { EngineError } from "./errors.ts";
-import { createSight, readQuorum, type SightOptions } from "./live/read-live-state.ts";
+import { createSight, readLinks, readQuorum, type SightOptions } from "./live/read-live-state.ts";
 import { type Execute, execute, executeOk } from "./machine/execute.ts";
 import { createUnits } from "./machine/units.ts";
 import { createOrders } from "./orders.ts";
@@ -65,7 +65,9 @@ export function createPacemakerRunner(options: RunnerOptions) {
     orders: createOrders({ run, edit, cib }),
     /** Membership as Corosync sees it; null while Corosync does not answer. */
     quorum: () => readQuorum(run),
-    /** Makes a running Corosync read its file again. */
+    /** The links to the other node; empty while Corosync does not answer. */
+    links: () => readLinks(run),
+    /** Makes Corosync on every member read its own file again. This ends a forced quorum. */
     async reloadCorosync() {
       await executeOk(run, ["corosync-cfgtool", "-R"]);
     },

@@ -19,6 +19,7 @@ import { type ActBoard } from "./act-store.ts";
 import { carryOut } from "./carry-out.ts";
 import type { ActPlan, ActTools } from "./plan.ts";
 import { planOf } from "./plans.ts";
+import { type Answers, refuseRunningPeer } from "./running-peer.ts";
 
 export interface Given {
   id: string;
@@ -38,6 +39,7 @@ export interface DeskOptions extends Waiting {
   log: Logger;
   board: ActBoard;
   runner: PacemakerRunner;
+  answers: Answers;
   /** As they are now: a newer policy counts from the next order on. */
   tools(): ActTools;
   /** After every end. */
@@ -67,9 +69,10 @@ export function createDesk(options: DeskOptions) {
       const known = board.find(given.id);
       if (known !== undefined) return { act: known, refusal: null, ended: Promise.resolve(known) };
       const tools = options.tools();
-      const before = await runner.read();
+      // This confirmation overrides fencing and quorum, so it is checked against the current votes.
+      const before = await (given.order.verb === "confirmOff" ? runner.readAll() : runner.read());
       const order = resolveOrder(tools.policy, before, given.order);
-      const refusal = refuseOrder({ policy: tools.policy, view: before, order }) ?? busy(board, order);
+      const refusal = refuseOrder({ policy: tools.policy, view: before, order }) ?? (await refuseRunningPeer(tools.policy, order, options.answers)) ?? busy(board, order);
       const startedAt = clock.nowMs();
       const deadlineAt = startedAt + orderDeadlineS(tools.model, order) * 1000;
       const fresh = { id: given.id, by: given.by, order, startedAt, deadlineAt, steps: [] };

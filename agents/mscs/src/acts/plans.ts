@@ -5,6 +5,8 @@ import {
   drainProgress,
   failureOutcome,
   failureSeen,
+  forcedQuorumText,
+  forcesQuorum,
   groupPolicyOf,
   groupViewOf,
   type MscsOrder,
@@ -14,6 +16,7 @@ import {
   offlineProgress,
   offProgress,
   onlineProgress,
+  possibleOwnersOf,
   resourceId,
   resourceViewOf,
   resumeProgress,
@@ -225,25 +228,63 @@ function resumePlan(input: PlanInput): ActPlan {
 }
 
 /** What the lost node may have run comes up again here. */
-function confirmOffPlan({ tools, order, before }: PlanInput): ActPlan {
+function confirmOffPlan(input: PlanInput): ActPlan {
+  const { tools, order, before } = input;
   const node = order.object.name;
   const told: ActStep = {
     text: `Telling Pacemaker that ${node} is off`,
     begin: () => tools.orders.confirmOff(node),
     progress: (view) => offProgress(view, node),
   };
-  const waiting = before.groups.filter(
-    ({ state, isOrderedOffline }) => state === "unknown" && !isOrderedOffline,
-  );
-  const online = waiting.map(({ name }): ActStep => {
+  // An evicted node is not listed, and Pacemaker does not wait for it.
+  const confirming = before.nodes.some(({ name }) => name === node) ? [told] : [];
+  const isForcing = forcesQuorum(before, order);
+  // In this order: with quorum, Pacemaker would first try to fence the node, and a dead fence device takes a minute to fail.
+  const steps = isForcing ? [electionStep, ...confirming, forceStep(tools)] : confirming;
+  const note = isForcing ? `. ${forcedQuorumText(tools.node, node)}` : "";
+  const online = startingGroups(input).map((name): ActStep => {
     const asked: MscsOrder = { ...order, verb: "online", object: { kind: "group", name } };
     return {
       text: `Waiting for group ${name}`,
       begin: () => Promise.resolve(),
-      progress: (view) => onlineProgress(view, asked),
+      progress(view) {
+        const { state, message } = onlineProgress(view, asked);
+        return { state, message: `${message}${state === "waiting" ? "" : note.replace(/\.$/, "")}` };
+      },
     };
   });
-  return { steps: [told, ...online] };
+  return { steps: [...steps, ...online] };
+}
+
+/** Groups that waited for the lost node and may run on this one. */
+function startingGroups({ tools: { node, policy }, before }: PlanInput): string[] {
+  if (before.nodes.some(({ name, pause }) => name === node && pause === "drain")) return [];
+  const mayRunHere = (name: string) =>
+    possibleOwnersOf(groupPolicyOf(policy, name) ?? { resources: [] }, [node]).length > 0;
+  return before.groups
+    .filter(({ name, state, isOrderedOffline }) => state === "unknown" && !isOrderedOffline && mayRunHere(name))
+    .map(({ name }) => name);
+}
+
+/** Only the coordinator records that a node is off. */
+const electionStep: ActStep = {
+  text: "Waiting until Pacemaker is ready",
+  begin: () => Promise.resolve(),
+  progress: ({ dc }) =>
+    dc === null
+      ? { state: "waiting", message: "Pacemaker is still starting" }
+      : { state: "done", message: "Pacemaker is ready" },
+};
+
+function forceStep({ node, orders }: ActTools): ActStep {
+  return {
+    text: `Forcing quorum on ${node}`,
+    begin: () => orders.forceQuorum(),
+    progress: ({ hasQuorum }) =>
+      hasQuorum
+        ? { state: "done", message: `Quorum is forced on ${node}` }
+        : { state: "waiting", message: `${node} has no quorum yet` },
+  };
 }
 
 function maintenancePlan({ tools, order }: PlanInput): ActPlan {

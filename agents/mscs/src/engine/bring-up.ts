@@ -14,6 +14,7 @@ import {
 } from "@bulkhead/pacemaker";
 import type { BundleSecrets } from "@bulkhead/protocol";
 import type { Logger } from "@bulkhead/runtime";
+import type { Answers } from "../acts/running-peer.ts";
 import { restartDevice } from "../keepers/device-keeper.ts";
 import { installOcfAgents } from "../ocf-agents.ts";
 import type { Triggers } from "../tracker/triggers.ts";
@@ -35,6 +36,8 @@ export interface EngineTools extends Waiting {
   installKeys: typeof installWitnessKeys;
   /** Rejects when somebody else answers for an address that the pair is to take. */
   checkAddresses(policy: MscsPolicy, live: () => Promise<XmlElement | null>): Promise<void>;
+  /** Whether a machine answers at an address. */
+  answers: Answers;
   paths: EnginePaths;
   log: Logger;
   /** What wakes the tracker; undefined: the engine's subscriptions and alerts. */

@@ -113,6 +113,8 @@ export interface Bench {
   runner: FakePacemakerRunner;
   paths: EnginePaths;
   clock: Clock;
+  /** Addresses at which a machine answers. */
+  answering: Set<string>;
   stateDir: string;
   /** From now on the engine does what its CIB says: pins, standby, and groups that are ordered offline. */
   follow(): void;
@@ -141,12 +143,14 @@ export async function bench(node = "db-1"): Promise<Bench> {
   const runner = new FakePacemakerRunner(healthyView("db-1"));
   const clock = waitingClock();
   const context = { node, clock, log: silentLogger, stateDir: join(directory, "state"), onStatus() {} };
+  const answering = new Set<string>();
   const create = () =>
     createMscsHalf(context, {
       runner: () => runner,
       triggers: quietTriggers(),
       paths,
       checkAddresses: () => Promise.resolve(),
+      answers: (address) => Promise.resolve(answering.has(address)),
       installKeys: (place) => Promise.resolve(place.directory === ""),
       preflight: (given) => Promise.resolve(given),
     });
@@ -156,6 +160,7 @@ export async function bench(node = "db-1"): Promise<Bench> {
     runner,
     paths,
     clock,
+    answering,
     stateDir: context.stateDir,
     follow: () => {
       runner.onOrder = () => {

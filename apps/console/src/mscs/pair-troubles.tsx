@@ -1,6 +1,6 @@
 /** What is wrong with a pair, above every view of it: first what waits for a person, then what the next failure would cost. */
 import type { MscsCluster } from "@bulkhead/api/conditions";
-import { confirmOffLine, type StuckNode, stuckNodes } from "@bulkhead/api/conditions";
+import { absentNode, confirmOffLine, type StuckNode, stuckNodes } from "@bulkhead/api/conditions";
 import { plural } from "@bulkhead/core/format";
 import { buttonLook } from "@bulkhead/ui/button-look.ts";
 import { CopyBlock } from "@bulkhead/ui/copy.tsx";
@@ -21,15 +21,53 @@ interface TroublesProps {
 }
 
 export function PairTroubles({ cluster, onAct }: TroublesProps) {
+  const absent = absentNode(cluster);
   return (
     <>
-      {stuckNodes(cluster).map((stuck) => (
-        <Stuck key={stuck.node} cluster={cluster} stuck={stuck} onAct={onAct} />
-      ))}
+      {absent === null ? (
+        stuckNodes(cluster).map((stuck) => (
+          <Stuck key={stuck.node} cluster={cluster} stuck={stuck} onAct={onAct} />
+        ))
+      ) : (
+        <NoQuorum cluster={cluster} node={absent} onAct={onAct} />
+      )}
       <NotProtected cluster={cluster} />
       <Drifted cluster={cluster} />
       <Blind cluster={cluster} />
     </>
+  );
+}
+
+interface NodeProps extends TroublesProps {
+  node: string;
+}
+
+function ConfirmOff({ cluster, node, onAct, label }: NodeProps & { label: string }) {
+  return (
+    <ActButton
+      needs="operate"
+      size="sm"
+      onClick={() => onAct(nodeAct("confirmOff", cluster, node))}
+      blockedBy={nodeBlockedBy("confirmOff", cluster, node)}
+    >
+      {label}
+    </ActButton>
+  );
+}
+
+function NoQuorum({ cluster, node, onAct }: NodeProps) {
+  return (
+    <Notice
+      role="bad"
+      title={`No group runs: ${cluster.viewFrom} has no quorum`}
+      live
+      action={<ConfirmOff cluster={cluster} node={node} onAct={onAct} label="Force quorum" />}
+    >
+      <p>
+        Bring {node} or the witness back. Or make sure on site that {node} is powered off, then force quorum here or with
+      </p>
+      <CopyBlock label="Command" text={confirmOffLine(cluster.name, node)} className="mt-1.5 max-w-xl" />
+    </Notice>
   );
 }
 
@@ -47,16 +85,7 @@ function Stuck({ cluster, onAct, stuck: { node, attempts, lastAt, groups } }: St
       role="bad"
       title={`${node} is lost and could not be switched off`}
       live
-      action={
-        <ActButton
-          needs="operate"
-          size="sm"
-          onClick={() => onAct(nodeAct("confirmOff", cluster, node))}
-          blockedBy={nodeBlockedBy("confirmOff", cluster, node)}
-        >
-          {nodeVerbLabels.confirmOff}
-        </ActButton>
-      }
+      action={<ConfirmOff cluster={cluster} node={node} onAct={onAct} label={nodeVerbLabels.confirmOff} />}
     >
       <p>
         {plural(attempts, "attempt")} failed, the last one {at === null ? lastAt : <TimeAgo at={at} />}.{" "}

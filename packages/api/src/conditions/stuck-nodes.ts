@@ -1,4 +1,4 @@
-/** A node that was lost and could not be fenced: the one state of a pair in which nothing helps but a person. Pure. */
+/** States of a pair that need an admin: a lost node that could not be fenced, and a lone node without quorum. Pure. */
 import type { MscsCluster } from "./mscs.ts";
 
 /** A lost node whose groups wait, because switching it off has failed. */
@@ -34,4 +34,14 @@ export function confirmOffLine(pair: string, node: string): string {
 
 export function stuckCure(pair: string, node: string): string {
   return `Repair its fence device. Or make sure on site that ${node} is powered off, and only then confirm it: ${confirmOffLine(pair, node)}`;
+}
+
+/** The node that an admin can confirm as off to force quorum; null = the pair has quorum, or both agents are connected. */
+export function absentNode({ view, viewFrom, nodes }: MscsCluster): string | null {
+  if (view === null || view.engineBlind !== null || view.hasQuorum) return null;
+  return nodes.find(({ name, online }) => name !== viewFrom && !online)?.name ?? null;
+}
+
+export function noQuorumCure(pair: string, absent: string): string {
+  return `Bring ${absent} or the witness back. Or make sure on site that ${absent} is powered off, and only then force quorum: ${confirmOffLine(pair, absent)}`;
 }

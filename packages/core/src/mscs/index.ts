@@ -27,6 +27,7 @@ export * from "./live/own-cards.ts";
 export * from "./live/protection.ts";
 export type * from "./live/view.ts";
 export * from "./orders/deadline.ts";
+export * from "./orders/forced-quorum.ts";
 export * from "./orders/guard.ts";
 export * from "./orders/objects.ts";
 export type * from "./orders/order.ts";

@@ -19,7 +19,7 @@ import {
 import { type CibFacts, cibFactsReader } from "../cib/facts.ts";
 import { type LinkState, readCfgTool } from "../corosync/cfgtool.ts";
 import { readQdeviceTool } from "../corosync/qdevice-tool.ts";
-import { type QuorumState, readQuorumTool } from "../corosync/quorum-tool.ts";
+import { isForced, type QuorumState, readQuorumTool } from "../corosync/quorum-tool.ts";
 import type { Execute } from "../machine/execute.ts";
 import { crmMonArguments, readCrmMon } from "./crm-mon.ts";
 import { withDetails } from "./group-details.ts";
@@ -41,11 +41,12 @@ export interface SightOptions {
 interface CorosyncFacts {
   networks: NetworkView[];
   witness: WitnessView;
+  isQuorumForced: boolean;
 }
 
 export function createSight(options: SightOptions) {
   const wholeReasons = createWholeReasons();
-  let corosync: CorosyncFacts = { networks: [], witness: { votes: null, isTls: null, why: null } };
+  let corosync: CorosyncFacts = { networks: [], witness: { votes: null, isTls: null, why: null }, isQuorumForced: false };
   let last: ClusterView | null = null;
 
   const readFacts = cibFactsReader();
@@ -115,6 +116,7 @@ async function readView(
     );
     return {
       ...view,
+      isQuorumForced: corosync.isQuorumForced,
       ...(cib.epoch === null ? {} : { floating: cib.floating }),
       groups: view.groups.map((group) => withDetails(group, { cib, data, last })),
     };
@@ -145,8 +147,12 @@ async function readCib(run: Execute, readFacts: (text: string) => CibFacts): Pro
 async function readCorosync(options: SightOptions): Promise<CorosyncFacts> {
   const { run } = options;
   const [quorum, links, witness] = await Promise.all([readQuorum(run), readLinks(run), readQdevice(run)]);
-  const node = options.membership?.()?.node ?? "this node";
-  return { networks: networks(options, quorum, links), witness: witnessView(quorum, witness, node) };
+  const known = options.membership?.() ?? null;
+  return {
+    networks: networks(options, quorum, links),
+    witness: witnessView(quorum, witness, known?.node ?? "this node"),
+    isQuorumForced: known !== null && isForced(quorum, known.policy),
+  };
 }
 
 function networks(
@@ -198,7 +204,7 @@ export async function readQuorum(run: Execute): Promise<QuorumState | null> {
   return done !== null && done.stdout.includes("Membership information") ? readQuorumTool(done.stdout) : null;
 }
 
-async function readLinks(run: Execute): Promise<LinkState[]> {
+export async function readLinks(run: Execute): Promise<LinkState[]> {
   const done = await run("corosync-cfgtool", ["-n"], { timeoutMs: limitMs }).catch(() => null);
   return readCfgTool(done?.stdout ?? "");
 }

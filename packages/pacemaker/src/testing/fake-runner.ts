@@ -6,6 +6,7 @@ import { blindView, type CibModel, type ClusterView, type MscsPolicy } from "@bu
 import { mergeCib } from "../cib/merge.ts";
 import { modelFor } from "../cib/upgrade.ts";
 import { modelDigest, newCib } from "../cib/write.ts";
+import type { LinkState } from "../corosync/cfgtool.ts";
 import type { QuorumState } from "../corosync/quorum-tool.ts";
 import { EngineError } from "../errors.ts";
 import type { EngineUnit, Units } from "../machine/units.ts";
@@ -30,6 +31,9 @@ export class FakePacemakerRunner implements PacemakerRunner {
   drift: string[] = [];
   members: number[] = [1, 2];
   quorate = true;
+  expectedVotes = 3;
+  /** Numbers of the links on which the other node is heard. */
+  connected: number[] = [0, 1];
   units: Units = {
     start: (unit) => this.#unit("start", unit),
     restart: (unit) => this.#unit("restart", unit),
@@ -94,7 +98,14 @@ export class FakePacemakerRunner implements PacemakerRunner {
 
   quorum(): Promise<QuorumState | null> {
     if (!this.running.has("corosync")) return Promise.resolve(null);
-    return Promise.resolve({ quorate: this.quorate, witnessVotes: true, members: this.members });
+    const { quorate, members, expectedVotes } = this;
+    return Promise.resolve({ quorate, witnessVotes: true, members, expectedVotes, isTwoNode: false });
+  }
+
+  links(): Promise<LinkState[]> {
+    return Promise.resolve(
+      this.connected.map((link) => ({ link, local: "", remote: "", peer: 2, isConnected: true })),
+    );
   }
 
   reloadCorosync(): Promise<void> {

@@ -1,6 +1,6 @@
 /** Pairs as text for a terminal. Pure: times come from the snapshot. */
 import type { DriftAnswer, MscsSnapshot } from "@bulkhead/api";
-import { groupCondition, mscsClusterCondition, stuckCure, stuckNodes } from "@bulkhead/api/conditions";
+import { absentNode, groupCondition, mscsClusterCondition, noQuorumCure, stuckCure, stuckNodes } from "@bulkhead/api/conditions";
 import type { FailoverRecord, ResourceView } from "@bulkhead/core/mscs";
 import { ago, conditionLine, table } from "../../output.ts";
 
@@ -52,8 +52,12 @@ function nodeState(view: MscsSnapshot["view"], node: string): string {
 }
 
 function conditionLines(pair: MscsSnapshot): string[] {
-  const cures = stuckNodes(pair).map(({ node }) => `  How to fix: ${stuckCure(pair.name, node)}`);
-  return [...conditionLine(mscsClusterCondition(pair)), ...cures];
+  const absent = absentNode(pair);
+  const cures =
+    absent === null
+      ? stuckNodes(pair).map(({ node }) => stuckCure(pair.name, node))
+      : [noQuorumCure(pair.name, absent)];
+  return [...conditionLine(mscsClusterCondition(pair)), ...cures.map((cure) => `  How to fix: ${cure}`)];
 }
 
 /** Reports come each second; what is older than some of them is said. */
@@ -110,7 +114,7 @@ function nodeTable({ nodes, view }: MscsSnapshot, at: number): string {
 }
 
 function quorumText({ witness, view }: MscsSnapshot): string {
-  const quorum = view === null ? "unknown" : view.hasQuorum ? "yes" : "NO";
+  const quorum = view === null ? "unknown" : view.isQuorumForced ? "FORCED" : view.hasQuorum ? "yes" : "NO";
   const votes = view?.witness.votes ?? view?.witnessVotes ?? null;
   const vote = votes === null ? "vote unknown" : votes ? "votes" : "DOES NOT VOTE";
   const tls = view?.witness.isTls === false ? ", without TLS" : "";

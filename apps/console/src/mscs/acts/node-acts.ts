@@ -1,6 +1,7 @@
 /** What may be done with a node of a pair and with the pair itself, why not, and what will happen. Pure. */
 
 import type { MscsCluster } from "@bulkhead/api/conditions";
+import { forcedQuorumText, lacksQuorum } from "@bulkhead/core/mscs";
 import { breaking, breakingFirst, type Consequence, calm, listed } from "../../acts/consequence.ts";
 import { guardBlockedBy, objectBlockedBy, type PairAct, pairAct } from "./pair-act.ts";
 
@@ -146,6 +147,7 @@ function linesOf(verb: NodeVerb, cluster: MscsCluster, node: string): Consequenc
         breaking(
           `If ${node} is still running, both nodes write to the same disks and destroy the data. Check the machine itself: its power must be off.`,
         ),
+        ...(cluster.view && lacksQuorum(cluster.view) ? [breaking(forcedQuorumText(peer, node))] : []),
         calm(`${peer} starts the groups of ${node}. It has no standby until ${node} is back.`),
       ];
     case "rebuild":

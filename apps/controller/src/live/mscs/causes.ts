@@ -1,5 +1,6 @@
 /** What is not as it should be in a pair, worst first, with how old the news is. Null = nothing. */
 import type { PairCause } from "@bulkhead/api";
+import { noQuorumCure } from "@bulkhead/api/conditions";
 import { duration } from "@bulkhead/core/format";
 import {
   type ClusterView,
@@ -7,6 +8,7 @@ import {
   clockGapText,
   type MscsPolicy,
   type ProtectionGap,
+  peerOf,
 } from "@bulkhead/core/mscs";
 import type { LiveFleet } from "../live-fleet.ts";
 import { whyText } from "../words.ts";
@@ -41,7 +43,8 @@ export function pairCauses(causes: Causes): PairCause[] {
       ...silent,
     ];
   return [
-    ...viewCauses(view, from, isActing),
+    ...quorumCauses(causes, best),
+    ...viewCauses(view, isActing),
     ...surroundings(causes, view),
     ...silent,
     ...driftCauses(causes.drift),
@@ -53,7 +56,16 @@ export function pairWhy(causes: readonly PairCause[]): string | null {
   return whyText(causes.map(({ text }) => text));
 }
 
-function viewCauses(view: ClusterView, from: string, isActing: boolean): PairCause[] {
+function quorumCauses({ policy, live }: Causes, { view, from }: Witnessed): PairCause[] {
+  const peer = peerOf(policy, from) ?? "the other node";
+  if (view.isQuorumForced === true)
+    return [cause("quorum", "warn", `Quorum is forced on ${from}: an admin confirmed that ${peer} is off.`)];
+  if (view.hasQuorum) return [];
+  const none = cause("quorum", "error", `${from} has no quorum: no group runs there until a second vote is back.`);
+  return [live.get(peer)?.online ? none : { ...none, cure: noQuorumCure(policy.cluster, peer) }];
+}
+
+function viewCauses(view: ClusterView, isActing: boolean): PairCause[] {
   const lost = view.nodes.find(({ state }) => state === "unclean")?.name;
   const groups = view.groups.flatMap((group) =>
     group.state === "unknown" && lost !== undefined
@@ -61,10 +73,8 @@ function viewCauses(view: ClusterView, from: string, isActing: boolean): PairCau
       : groupCauses(group, isActing),
   );
   const these = (severity: PairCause["severity"]) => groups.filter((item) => item.severity === severity);
-  const noQuorum = `${from} has no quorum: no group runs there until a second vote is back.`;
   const maintenance = "The pair is in maintenance: Pacemaker does not monitor it.";
   return [
-    ...(view.hasQuorum ? [] : [cause("quorum", "error", noQuorum)]),
     ...view.nodes.filter(({ state }) => state === "unclean").map(nodeCause),
     ...these("error"),
     ...these("warn"),

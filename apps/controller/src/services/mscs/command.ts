@@ -6,6 +6,8 @@ import { randomUUID } from "node:crypto";
 import type { Actor, ApiContext } from "@bulkhead/api";
 import type { Refusal } from "@bulkhead/core/fleet";
 import {
+  type ClusterView,
+  forcesQuorum,
   type MscsAct,
   type MscsOrder,
   type MscsPolicy,
@@ -36,7 +38,7 @@ export async function command(options: MscsServiceOptions, actor: Actor, input: 
     action: `mscs.${order.verb}`,
     kind: order.object.kind === "pair" ? "mscs-cluster" : order.object.kind,
     name: order.object.name,
-    args: orderArgs(cluster, order),
+    args: { ...orderArgs(cluster, order), ...("missing" in policy ? {} : forcingArgs(options, policy, order)) },
   };
   const missing = "missing" in policy ? policy : missingObject(policy, order);
   if (missing || "missing" in policy) {
@@ -53,10 +55,18 @@ export async function command(options: MscsServiceOptions, actor: Actor, input: 
   return await begin(options, actor, { policy, order, entry, isAwaited });
 }
 
-function refusalOf(options: MscsServiceOptions, policy: MscsPolicy, input: Input): Refusal | null {
-  const { live, clock } = options;
+function freshView({ live, clock }: MscsServiceOptions, policy: MscsPolicy): ClusterView | null {
   const best = bestView(seenNodes(policy, live, clock.nowMs()));
-  const view = best?.isFresh ? best.view : null;
+  return best?.isFresh ? best.view : null;
+}
+
+function forcingArgs(options: MscsServiceOptions, policy: MscsPolicy, order: MscsOrder): Record<string, string> {
+  const view = freshView(options, policy);
+  return view && forcesQuorum(view, order) ? { quorum: "forced" } : {};
+}
+
+function refusalOf(options: MscsServiceOptions, policy: MscsPolicy, input: Input): Refusal | null {
+  const view = freshView(options, policy);
   if (nodesToAsk(options, policy).length === 0) return pairUnreachable(policy.cluster);
   // The node judges again by what it sees then; here nobody is asked for a yes to what cannot be.
   const order = view ? resolveOrder(policy, view, input.order) : input.order;

@@ -1,7 +1,7 @@
 /** What is checked of an order to a pair before it reaches a node. The rules of the order itself are core's. Pure. */
 import type { Missing } from "@bulkhead/api";
 import type { ObjectRef, Refusal } from "@bulkhead/core/fleet";
-import type { ClusterView, MscsOrder, MscsPolicy } from "@bulkhead/core/mscs";
+import { type ClusterView, forcedQuorumText, forcesQuorum, type MscsOrder, type MscsPolicy } from "@bulkhead/core/mscs";
 
 /** Null = the pair has what the order names. */
 export function missingObject(policy: MscsPolicy, { object, to }: MscsOrder): Missing | null {
@@ -72,7 +72,7 @@ function consequence(policy: MscsPolicy, view: ClusterView | null, order: MscsOr
     case "rebuild":
       return `Pacemaker and Corosync on ${object.name} are stopped and set up again. Until it has rejoined, ${peer} runs alone.`;
     case "confirmOff":
-      return `${peer} then starts what ${object.name} ran. If ${object.name} still runs, both write to the same disks, and the data is destroyed. Look at the machine: its power must be off.`;
+      return `${view && forcesQuorum(view, order) ? `${forcedQuorumText(peer, object.name)} ` : ""}${peer} then starts what ${object.name} ran. If ${object.name} still runs, both write to the same disks, and the data is destroyed. Look at the machine: its power must be off.`;
     case "pause":
       return drainsNowhere(view, order, peer);
     default:

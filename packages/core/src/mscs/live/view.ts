@@ -97,6 +97,8 @@ const clusterView = z.object({
   /** Null when the engine answers. Otherwise why it is blind; then states are unknown. */
   engineBlind: sentence.nullable(),
   hasQuorum: z.boolean(),
+  /** The node has quorum only because an admin confirmed that the other one is off. Absent = the agent cannot force quorum. */
+  isQuorumForced: z.boolean().exactOptional(),
   witnessVotes: z.boolean().nullable(),
   witness: witnessView.default({ votes: null, isTls: null, why: null }),
   fencingEnabled: z.boolean(),
@@ -139,6 +141,8 @@ export const mscsStatus = z.object({
   readiness: readiness.exactOptional(),
   /** Differences between policy and CIB, a sentence each; empty = none. */
   drift: rows(sentence).default([]),
+  /** Why Corosync does not yet use the heartbeat networks of the policy; absent = it does. */
+  pendingLinks: sentence.exactOptional(),
   /** Commands under way and the last few that ended, newest first, at most 16. */
   acts: z.array(mscsAct).max(16).default([]),
   /** Failovers that this node saw, newest first, at most 32; the controller keeps them for good. */

@@ -5,6 +5,7 @@
 import type { ObjectRef, Refusal } from "../../fleet/index.ts";
 import type { ClusterView } from "../live/view.ts";
 import type { MscsPolicy } from "../types.ts";
+import { isOutvoted } from "./forced-quorum.ts";
 import { groupPolicyOf, groupViewOf, namesOf, peerOf, resourceViewOf, wouldBounce } from "./objects.ts";
 import type { MscsOrder } from "./order.ts";
 import { orderOf } from "./table.ts";
@@ -94,11 +95,12 @@ function wrongTime({ policy, view, order }: Asked): Words | null {
       reason: "During maintenance, resources are not monitored.",
       cure: `End it with "maintenance off" first.`,
     };
-  if (view.hasQuorum) return null;
+  if (view.hasQuorum || verb === "confirmOff") return null;
   return {
     message: `Pair ${policy.cluster} has no quorum on this node`,
     reason: "Without a majority of the votes, Pacemaker stops all groups and starts none.",
-    cure: "Bring the other node or the witness back first.",
+    cure: 
+      'Bring the other node or the witness back first. If the other node is powered off and stays off, "confirm-off" forces quorum.',
   };
 }
 
@@ -181,7 +183,7 @@ function wrongNode(asked: Asked): Words | null {
   const { policy, view, order } = asked;
   if (order.object.kind !== "node") return resourceTrouble(asked);
   const node = order.object.name;
-  if (order.verb === "confirmOff") return notUnknown(node, view);
+  if (order.verb === "confirmOff") return view.hasQuorum ? notUnknown(node, view) : cannotForce(node, asked);
   const isMembership = order.verb === "evict" || order.verb === "rebuild";
   if (isMembership && policy.engine === "adopted")
     return {
@@ -211,6 +213,30 @@ function notUnknown(node: string, view: ClusterView): Words | null {
       state === "down"
         ? "The pair continues by itself."
         : `To switch ${node} off cleanly, pause it with "drain" first.`,
+  };
+}
+
+/** Without quorum, the confirmation also forces it. */
+function cannotForce(node: string, { policy, view }: Asked): Words | null {
+  const state = view.nodes.find(({ name }) => name === node)?.state;
+  const survivor = peerOf(policy, node);
+  if (state === "up" || state === "paused")
+    return {
+      message: `${node} is not off: Pacemaker runs there`,
+      reason: "To force quorum, you confirm that the missing node is off.",
+      cure: `If ${survivor} is powered off, name ${survivor} instead.`,
+    };
+  if (view.isQuorumForced === undefined)
+    return {
+      message: `The agent of ${survivor} cannot force quorum`,
+      reason: "Its version does not have this feature.",
+      cure: `Update the agent on ${survivor}, or bring ${node} or the witness back.`,
+    };
+  if (!isOutvoted(view)) return null;
+  return {
+    message: `${node} is not off: the witness votes for it`,
+    reason: `${node} has quorum and may be running the groups. Both nodes would write to the same disks.`,
+    cure: `Repair the network between ${survivor} and ${node}.`,
   };
 }
 

@@ -103,7 +103,7 @@ const mscsOrders = {
   confirmOff: {
     kinds: ["node"],
     command: "confirm-off",
-    help: "confirm that a lost node, which could not be fenced, is powered off; the pair then continues",
+    help: "confirm that a lost node is powered off: the other node takes over without fencing, and forces quorum if it has none",
     title: (name) => `Confirm that ${name} is off`,
     confirm: "confirm that you have checked on site that it is off",
   },

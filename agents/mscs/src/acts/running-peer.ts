@@ -1,0 +1,53 @@
+/** Checks an admin's word that the other node is off. A machine that answers on the network is not. */
+import { connect } from "node:net";
+import type { Refusal } from "@bulkhead/core/fleet";
+import type { MscsOrder, MscsPolicy } from "@bulkhead/core/mscs";
+import { execute } from "@bulkhead/pacemaker";
+import { outside } from "../outside-sandbox.ts";
+
+const answerMs = 1_000;
+
+export type Answers = (address: string) => Promise<boolean>;
+
+/** Null unless the command confirms that a node is off and one of its heartbeat addresses answers. */
+export async function refuseRunningPeer(
+  policy: MscsPolicy,
+  { verb, object: { name } }: MscsOrder,
+  answers: Answers,
+): Promise<Refusal | null> {
+  const peer = policy.nodes.find(({ node }) => node === name);
+  if (verb !== "confirmOff" || peer === undefined) return null;
+  const addresses = [peer.address, peer.secondAddress].filter((address) => address !== null);
+  const address = addresses[(await Promise.all(addresses.map(answers))).indexOf(true)];
+  if (address === undefined) return null;
+  return {
+    rule: "B-order",
+    severity: "error",
+    objects: [
+      { kind: "node", name },
+      { kind: "mscs-cluster", name: policy.cluster },
+    ],
+    message: `${name} is not off: ${address} answers on the network`,
+    reason: "If the pair continued without it, both nodes could write to the same disks.",
+    cure: `If ${name} is starting, wait until it has joined. Otherwise power it off, then confirm again.`,
+  };
+}
+
+/** Two ways, because ping may not be installed and a firewall may drop either. */
+export async function answersOnNetwork(address: string): Promise<boolean> {
+  const ping = outside(execute)("ping", ["-c", "1", "-W", "1", address], { timeoutMs: 5_000 }).then(
+    ({ code }) => code === 0,
+    () => false,
+  );
+  return (await Promise.all([ping, answersTcp(address)])).includes(true);
+}
+
+/** A refused connection is an answer too. */
+function answersTcp(host: string): Promise<boolean> {
+  const socket = connect({ host, port: 22, timeout: answerMs });
+  return new Promise<boolean>((resolve) => {
+    socket.on("connect", () => resolve(true));
+    socket.on("timeout", () => resolve(false));
+    socket.on("error", (error: NodeJS.ErrnoException) => resolve(error.code === "ECONNREFUSED"));
+  }).finally(() => socket.destroy());
+}

@@ -1,0 +1,22 @@
+/** Forced quorum: `confirm-off` on a node without quorum lets that node run the groups alone. */
+import type { ClusterView } from "../live/view.ts";
+import type { MscsOrder } from "./order.ts";
+
+/** The node's Pacemaker answers, and it sees neither the other node nor a vote of the witness. */
+export function lacksQuorum(view: ClusterView): boolean {
+  return view.engineBlind === null && !view.hasQuorum;
+}
+
+export function forcesQuorum(view: ClusterView, { verb }: Pick<MscsOrder, "verb">): boolean {
+  return verb === "confirmOff" && lacksQuorum(view);
+}
+
+/** The witness is connected (only then is TLS known) and withholds its vote, so the other node is running and has it. */
+export function isOutvoted({ witness }: ClusterView): boolean {
+  return witness.votes === false && witness.isTls !== null;
+}
+
+/** What an admin has to know before confirming. */
+export function forcedQuorumText(node: string, off: string): string {
+  return `Quorum is forced on ${node} until ${off} or the witness is back, or ${node} restarts.`;
+}
