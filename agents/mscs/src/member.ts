@@ -13,7 +13,6 @@ import { bringUp, type EngineTools, rewriteCorosync } from "./engine/bring-up.ts
 import { type Configured, checkDrift, configure } from "./engine/configure.ts";
 import { readEvicted, writeEvicted } from "./engine/evicted.ts";
 import { removeCib } from "./engine/files.ts";
-import { delistMovedNode } from "./engine/moved-node.ts";
 import { releaseNode, stopEngine } from "./engine/release.ts";
 import { createCarrierKeeper } from "./keepers/carrier-keeper.ts";
 import { keepDevice } from "./keepers/device-keeper.ts";
@@ -119,12 +118,14 @@ function trackerOf(parts: {
     policy: () => member().inForce.policy,
     ...(triggers === undefined ? {} : { triggers }),
     acts: () => board.acts(),
+    pendingLinks: () => (member().model === null ? null : tools.corosyncConf.pendingLinks),
     onConfiguration: () => lookForDrift(member()),
     onView: async (view) => {
       const inForce = member().model === null ? null : member().inForce.policy;
       await keepQuorum(view);
       await keepPaused({ node, orders: runner.orders }, view);
       await keepCarrier(inForce, view);
+      if (inForce !== null) await tools.corosyncConf.advance();
       await keepDevice(tools, inForce);
       // It takes seconds, and the tracker must keep reporting meanwhile.
       void keepRevision(inForce, view);
@@ -137,7 +138,6 @@ async function carryOut(node: string, member: Member, records: Records): Promise
   member.model = null;
   const evicted = await readEvicted(records.evicted);
   if (evicted === node) return tracker.setError(evictedText(node, inForce.policy));
-  await delistMovedNode(tools, { ...inForce, evicted });
   const model = await bringUp(tools, { ...inForce, evicted });
   const found = await configure(tools, model, {
     node,

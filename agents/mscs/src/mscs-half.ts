@@ -17,6 +17,7 @@ import type { Half, HalfContext } from "@bulkhead/runtime";
 import { answersOnNetwork } from "./acts/running-peer.ts";
 import { answerMember } from "./commands.ts";
 import type { EngineTools } from "./engine/bring-up.ts";
+import { CorosyncConf } from "./engine/corosync-conf.ts";
 import { type EnginePaths, enginePaths } from "./engine/files.ts";
 import { createMember, type InForce, type Member, releaseMember } from "./member.ts";
 import { checkPolicy } from "./preflight/checked-policy.ts";
@@ -76,8 +77,9 @@ export function createMscsHalf(context: HalfContext, seams: MscsSeams = {}): Hal
     const checkAddresses =
       seams.checkAddresses ??
       ((policy, live) => refuseTakenAddresses({ run: execute, node: context.node, policy, live }));
-    const isDone = () => isStopped;
-    return { runner, paths, installKeys, checkAddresses, answers, log, clock, triggers, isStopped: isDone };
+    const common = { runner, paths, log, clock, isStopped: () => isStopped };
+    const corosyncConf = new CorosyncConf({ ...common, node: context.node });
+    return { ...common, corosyncConf, installKeys, checkAddresses, answers, triggers };
   }
 
   return {

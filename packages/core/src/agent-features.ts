@@ -8,6 +8,7 @@ import { resourceType, resourceTypes } from "./mscs/resources/types.ts";
 import { clusterFields, hostFields, probeFields, ruleFields } from "./wlbs/fields.ts";
 
 export const httpsProbes = "health probes over HTTPS";
+export const renumbering = "how to change the heartbeat addresses of a running pair";
 export const portLists = "port rules with a list of ports";
 
 const tables: readonly [string, readonly Field[]][] = [
@@ -30,6 +31,7 @@ const typeFeature = (type: string) => `resources of type ${type}`;
 /** All that this version understands. */
 export const understood: readonly string[] = [
   httpsProbes,
+  renumbering,
   portLists,
   ...resourceTypes.filter(({ later }) => later).map(({ type }) => typeFeature(type)),
   ...tables.flatMap(([of, fields]) => fields.filter(({ later }) => later).map((field) => feature(of, field))),

@@ -20,6 +20,7 @@ import { installOcfAgents } from "../ocf-agents.ts";
 import type { Triggers } from "../tracker/triggers.ts";
 import { type Waiting, waitUntil } from "../wait.ts";
 import type { installWitnessKeys } from "../witness/witness-keys.ts";
+import type { CorosyncConf } from "./corosync-conf.ts";
 import {
   type EnginePaths,
   hasCib,
@@ -32,6 +33,7 @@ import {
 
 export interface EngineTools extends Waiting {
   runner: PacemakerRunner;
+  corosyncConf: CorosyncConf;
   /** Puts the certificates of the witness in place; true if they are new. */
   installKeys: typeof installWitnessKeys;
   /** Rejects when somebody else answers for an address that the pair is to take. */
@@ -73,7 +75,7 @@ export async function bringUp(tools: EngineTools, wanted: Wanted): Promise<CibMo
   const isFirst = !(await hasCib(paths));
   if (isFirst) await tools.checkAddresses(wanted.policy, () => Promise.resolve(null));
   if (isFirst) await seedCib(paths, newCib(model));
-  await startCorosync(tools, changed);
+  await startCorosync(tools);
   await startDevice(tools, wanted.policy, changed);
   if (isFirst) await waitForPeer(tools, wanted);
   if (!(await runner.units.isActive("pacemaker"))) await runner.units.start("pacemaker");
@@ -84,7 +86,7 @@ export async function bringUp(tools: EngineTools, wanted: Wanted): Promise<CibMo
 /** Takes a changed list of nodes into the running engine. */
 export async function rewriteCorosync(tools: EngineTools, wanted: Wanted): Promise<void> {
   const changed = await writeFiles(tools, wanted);
-  await startCorosync(tools, changed);
+  await startCorosync(tools);
   await startDevice(tools, wanted.policy, changed);
 }
 
@@ -116,16 +118,12 @@ async function takeOver(tools: EngineTools): Promise<void> {
 }
 
 interface Changed {
-  /** Something that Corosync reads. */
-  corosync: boolean;
   /** Something that qdevice reads only when it starts: its settings, or its certificates. */
   device: boolean;
 }
 
-async function writeFiles(
-  { paths, installKeys }: EngineTools,
-  { policy, secrets, evicted }: Wanted,
-): Promise<Changed> {
+async function writeFiles(tools: EngineTools, { policy, secrets, evicted }: Wanted): Promise<Changed> {
+  const { paths, installKeys } = tools;
   const authkey = secrets.corosyncAuthkey;
   const isKeyNew = authkey !== undefined && (await writeAuthkey(paths, authkey));
   if (authkey === undefined && (await readOrNull(paths.authkey)) === null) {
@@ -134,10 +132,8 @@ async function writeFiles(
   const place = { directory: paths.qdeviceKeys, nickname: "Cluster Cert" } as const;
   const keys = policy.witness !== null && (await installKeys(place, secrets));
   const before = (await readOrNull(paths.corosyncConf))?.toString("utf8") ?? "";
-  const text = corosyncConf(policy, evicted, paths.corosyncLogs);
-  const isConfNew = await writeIfChanged(paths.corosyncConf, text, 0o644);
-  const device = keys || deviceSettings(before) !== deviceSettings(text);
-  return { corosync: isKeyNew || isConfNew, device };
+  await tools.corosyncConf.write({ policy, evicted }, isKeyNew);
+  return { device: keys || deviceSettings(before) !== deviceSettings(corosyncConf(policy)) };
 }
 
 async function writeAuthkey(paths: EnginePaths, authkey: string): Promise<boolean> {
@@ -150,11 +146,8 @@ async function writeAuthkey(paths: EnginePaths, authkey: string): Promise<boolea
   return writeIfChanged(paths.authkey, key, 0o400);
 }
 
-async function startCorosync({ runner, log }: EngineTools, changed: Changed): Promise<void> {
-  if (!(await runner.units.isActive("corosync"))) return runner.units.start("corosync");
-  if (!changed.corosync) return;
-  log.info({}, "corosync reads its changed files again");
-  await runner.reloadCorosync();
+async function startCorosync({ runner }: EngineTools): Promise<void> {
+  if (!(await runner.units.isActive("corosync"))) await runner.units.start("corosync");
 }
 
 /** A node that is alone needs the witness's vote at every moment: then the restart waits until the peer is there. */

@@ -57,6 +57,8 @@ export interface TrackerOptions {
   onConfiguration?: () => Promise<void>;
   /** Commands under way and ended, newest first; absent = none. */
   acts?: () => MscsAct[];
+  /** Why Corosync does not have the links of the policy yet; absent or null = it has. */
+  pendingLinks?: () => string | null;
   /** Called with every view, and about every second while there is no newer one. */
   onView?: (view: ClusterView) => Promise<void>;
   /** Default: the engine's subscriptions and alerts. */
@@ -225,7 +227,10 @@ class PairTracker implements Tracker {
   }
 
   #update(part: Partial<MscsStatus>): void {
-    const next = { ...this.#status, ...part, lastError: this.#error ?? this.#memory.problem() };
+    const { pendingLinks: _, ...known } = this.#status;
+    const pendingLinks = this.#options.pendingLinks?.() ?? null;
+    const lastError = this.#error ?? this.#memory.problem();
+    const next = { ...known, ...part, lastError, ...(pendingLinks === null ? {} : { pendingLinks }) };
     if (JSON.stringify(next) === JSON.stringify(this.#status)) return;
     this.#status = next;
     this.#options.context.onStatus();

@@ -4,6 +4,7 @@
  * controller it goes on with what is still running.
  */
 import { listed, type Refusal, refusalLine } from "@bulkhead/core/fleet";
+import { pendingLinksCure } from "@bulkhead/core/mscs";
 import type { NodePolicy, Plan } from "@bulkhead/core/plan";
 import {
   type Db,
@@ -19,7 +20,7 @@ import type { AgentHub, BundleResult } from "../hub/hub.ts";
 import type { ChangeFeed } from "../live/feed.ts";
 import type { LiveFleet } from "../live/live-fleet.ts";
 import type { Roster } from "../peers/roster.ts";
-import { hasEngine, healthProblem } from "./health.ts";
+import { hasEngine, healthProblem, pendingLinks } from "./health.ts";
 import type { NewestBundles } from "./newest-bundles.ts";
 import { type Lane, orderOf, type Wave } from "./waves.ts";
 
@@ -27,6 +28,8 @@ import { type Lane, orderOf, type Wave } from "./waves.ts";
 const connectWithinMs = 600_000;
 /** After a restart of the controller the agents dial again within seconds. */
 const reconnectWithinMs = 15_000;
+/** Moving to other heartbeat networks takes up to three steps of about a token each. */
+const linksWithinMs = 60_000;
 
 export interface RolloutOptions {
   db: Pick<Db, "change" | "deployments" | "plans">;
@@ -155,12 +158,25 @@ export class Rollouts {
       if (halt) return { ...halt, why: `${lane.title}: ${halt.why}` };
       if (this.#stop.signal.aborted) return null;
     }
+    const linksHalt = await this.#linksHalt(lane);
+    if (linksHalt) return linksHalt;
     // The host that went ahead has no reason left to be converging.
     const [ahead] = lane.waves;
     if (ahead?.service !== "wlbs") return null;
     const online = ahead.nodes.filter((node) => this.#options.hub.isOnline(node));
     const halt = await this.#healthHalt(online, ahead, false);
     return halt && { ...halt, why: `${lane.title}: ${halt.why}` };
+  }
+
+  /** New heartbeat networks need both nodes, so only the end of the lane can wait for them. */
+  async #linksHalt({ title, waves }: Lane): Promise<Halt | null> {
+    const { hub, live, clock } = this.#options;
+    const nodes = waves.filter(({ service }) => service === "mscs").flatMap((wave) => wave.nodes);
+    if (!nodes.every((node) => hub.isOnline(node))) return null;
+    const pending = () => nodes.flatMap((node) => pendingLinks(node, { live, now: clock.nowMs() }) ?? []);
+    if ((await this.#until(() => pending().length === 0, linksWithinMs)) || this.#stop.signal.aborted) return null;
+    const why = `${title}: the groups keep running, but the new heartbeat networks are not in use after ${linksWithinMs / 1000} s. ${pending()[0]}. ${pendingLinksCure}`;
+    return { state: "failed", why };
   }
 
   async #wave(deployment: DeploymentRow, wave: Wave, isAhead = false): Promise<Halt | null> {

@@ -13,6 +13,7 @@ export { unguardedName } from "./engine/disk-guard.ts";
 export * from "./engine/engine-time.ts";
 export * from "./engine/fence-agents.ts";
 export * from "./engine/revision.ts";
+export * from "./engine/links.ts";
 export * from "./fields.ts";
 export * from "./history/failover-limit.ts";
 export type * from "./history/failovers.ts";

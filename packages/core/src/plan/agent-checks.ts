@@ -1,9 +1,10 @@
 /** A policy may only say what the agent of the node understands (B-agent). */
 
-import { httpsProbes, neededFor, neededForType, portLists } from "../agent-features.ts";
+import { httpsProbes, neededFor, neededForType, portLists, renumbering } from "../agent-features.ts";
 import type { Refusal } from "../fleet/index.ts";
 import {
   groupFields,
+  linksOf,
   type MscsResource,
   pairFields,
   resourceFields,
@@ -11,11 +12,36 @@ import {
   restartFields,
 } from "../mscs/index.ts";
 import { clusterFields, hostFields, probeFields, ruleFields } from "../wlbs/index.ts";
+import type { Policies } from "./clusters.ts";
 import { refusal } from "./refuse.ts";
 import type { Intent, Inventory, RuleIntent } from "./types.ts";
 
-export function checkAgents(intent: Intent, { nodes }: Inventory): Refusal[] {
-  return needs(intent).flatMap(({ feature, users }) => {
+interface Need {
+  feature: string;
+  /** The nodes that must understand it. */
+  users: string[];
+}
+
+export function checkAgents(intent: Intent, inventory: Inventory): Refusal[] {
+  return unmet(needs(intent), inventory);
+}
+
+/** Older agents can give a replaced node a new address, but cannot move both nodes to another network. */
+export function checkRenumbering(before: Policies, after: Policies, inventory: Inventory): Refusal[] {
+  const users = Object.keys(after).filter((node) => {
+    const [old, now] = [before[node], after[node]];
+    if (old?.service !== "mscs" || now?.service !== "mscs" || now.mscs.engine !== "made") return false;
+    const links = linksOf(now.mscs);
+    return linksOf(old.mscs).some((link, number) => {
+      const next = links[number];
+      return link && next && !link.some((address) => next.includes(address));
+    });
+  });
+  return unmet([{ feature: renumbering, users }], inventory);
+}
+
+function unmet(needed: readonly Need[], { nodes }: Inventory): Refusal[] {
+  return needed.flatMap(({ feature, users }) => {
     const old = users.filter((name) => {
       const node = nodes.find((row) => row.name === name);
       return node !== undefined && !(node.understands ?? []).includes(feature);
@@ -37,7 +63,7 @@ export function checkAgents(intent: Intent, { nodes }: Inventory): Refusal[] {
 }
 
 /** What the intent uses, and the nodes that must understand it. */
-function needs(intent: Intent): { feature: string; users: string[] }[] {
+function needs(intent: Intent): Need[] {
   const clusters = Object.values(intent.wlbs).map((cluster) => ({
     users: Object.keys(cluster.hosts),
     features: [

@@ -2,7 +2,7 @@
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import { expect, it } from "vitest";
 import { pairPolicy } from "../testing/policy.ts";
-import { corosyncConf, corosyncConfMark, deviceSettings, listedAddresses } from "./write-conf.ts";
+import { corosyncConf, corosyncConfMark, deviceSettings, listedNodes } from "./write-conf.ts";
 
 it("is the golden file and begins with our mark", async () => {
   const text = corosyncConf(pairPolicy);
@@ -23,9 +23,9 @@ it("gives each node an address on each link", () => {
   ];
   const text = corosyncConf({ ...pairPolicy, nodes });
   expect(text).toContain("ring0_addr: 10.77.0.12\n    ring1_addr: 10.78.0.12\n");
-  expect([...listedAddresses(text)]).toEqual([
-    [1, ["10.77.0.11", "10.78.0.11"]],
-    [2, ["10.77.0.12", "10.78.0.12"]],
+  expect(listedNodes(text)).toEqual([
+    { node: "db-1", nodeId: 1, addresses: ["10.77.0.11", "10.78.0.11"] },
+    { node: "db-2", nodeId: 2, addresses: ["10.77.0.12", "10.78.0.12"] },
   ]);
 });
 

@@ -1,7 +1,7 @@
 /**
  * corosync.conf of a pair. Identical on both nodes.
  */
-import type { MscsPolicy } from "@bulkhead/core/mscs";
+import { type Links, linksOf, type MscsPolicy } from "@bulkhead/core/mscs";
 
 /** First line of every file that we wrote: how a later run knows its own from an admin's. */
 export const corosyncConfMark = "# Written by bulkhead-agent. Changes by hand are overwritten.";
@@ -30,14 +30,16 @@ const witnessTimeoutMaxMs = 120_000;
 
 /**
  * `evicted`: a node of the policy that does not belong to the pair for now; null = both do. `logs`: a directory that is there:
- * without it Corosync does not start.
+ * without it Corosync does not start. `links`: other than the policy's only while the pair moves to those.
  */
 export function corosyncConf(
   policy: MscsPolicy,
   evicted: string | null = null,
-  logs = "/var/log/corosync",
+  { logs = "/var/log/corosync", links = linksOf(policy) }: { logs?: string; links?: Links } = {},
 ): string {
-  const nodes = policy.nodes.filter(({ node }) => node !== evicted);
+  const nodes = policy.nodes
+    .map((node, place) => ({ ...node, addresses: links.map((link) => link?.[place] ?? null) }))
+    .filter(({ node }) => node !== evicted);
   const tokenMs = Math.max(tokenFloorMs, policy.tokenMs);
   return [
     corosyncConfMark,
@@ -63,24 +65,29 @@ export function deviceSettings(text: string): string {
   return /^  device \{[\s\S]*?^  \}/m.exec(text)?.[0] ?? "";
 }
 
-/** The addresses of each node in a corosync.conf of ours, by node ID and in the order of the links. */
-export function listedAddresses(text: string): Map<number, string[]> {
+interface ListedNode {
+  node: string;
+  nodeId: number;
+  /** By link number; null = no such link. */
+  addresses: (string | null)[];
+}
+
+/** The nodes in a corosync.conf of ours. */
+export function listedNodes(text: string): ListedNode[] {
   const nodes = [...text.matchAll(/^  node \{\n([\s\S]*?)^  \}/gm)].map(([, lines = ""]) => lines);
-  return new Map(
-    nodes.map((lines) => [
-      Number(/^ *nodeid: (\d+)$/m.exec(lines)?.[1]),
-      [...lines.matchAll(/^ *ring\d_addr: (.+)$/gm)].map(([, address = ""]) => address),
-    ]),
-  );
+  return nodes.map((lines) => {
+    const value = (key: string) => new RegExp(`^ *${key}: (.+)$`, "m").exec(lines)?.[1] ?? null;
+    const addresses = [value("ring0_addr"), value("ring1_addr")];
+    return { node: value("name") ?? "", nodeId: Number(value("nodeid")), addresses };
+  });
 }
 
 /** knet carries heartbeats on both links at once and uses one that works. */
-function nodeLines(node: MscsPolicy["nodes"][number]): string[] {
+function nodeLines(node: ListedNode): string[] {
   return nested("node", [
     `name: ${node.node}`,
     `nodeid: ${node.nodeId}`,
-    `ring0_addr: ${node.address}`,
-    ...(node.secondAddress === null ? [] : [`ring1_addr: ${node.secondAddress}`]),
+    ...node.addresses.flatMap((address, link) => (address === null ? [] : [`ring${link}_addr: ${address}`])),
   ]);
 }
 

@@ -9,6 +9,7 @@ import {
   type MscsPolicy,
   type ProtectionGap,
   peerOf,
+  pendingLinksCure,
 } from "@bulkhead/core/mscs";
 import type { LiveFleet } from "../live-fleet.ts";
 import { whyText } from "../words.ts";
@@ -89,6 +90,7 @@ function surroundings({ policy, live, gaps }: Causes, view: ClusterView): PairCa
   return [
     ...gaps.flatMap(gapCauses),
     ...view.networks.flatMap(networkCauses),
+    ...linkCauses(policy, live),
     ...wrongClocks(policy, live).map(clockCause),
   ];
 }
@@ -205,6 +207,14 @@ function networkCauses({ name, state }: ClusterView["networks"][number]): PairCa
     state === "down" ? `Network ${name} is down.` : `The nodes do not hear each other on network ${name}.`;
   const cure = `Check the cables, cards and switches of ${name}.`;
   return [{ code: "network", severity: "warn", about: { kind: "network", name }, text, cure }];
+}
+
+function linkCauses({ nodes }: MscsPolicy, live: LiveFleet): PairCause[] {
+  const [text] = nodes.flatMap(({ node }) => {
+    const entry = live.get(node);
+    return (entry?.online && entry.status?.service === "mscs" && entry.status.mscs.pendingLinks) || [];
+  });
+  return text === undefined ? [] : [{ ...cause("network", "warn", sentence(text)), cure: pendingLinksCure }];
 }
 
 function clockCause({ node, aheadMs }: { node: string; aheadMs: number }): PairCause {

@@ -1,0 +1,171 @@
+/**
+ * Writes corosync.conf and has a running Corosync load it. New heartbeat addresses take several steps (`nextLinks` of core), some of
+ * which wait for the other node; `advance` takes those.
+ */
+import { hostname } from "node:os";
+import { errorText } from "@bulkhead/core/fleet";
+import { areSameLinks, keptLinks, type Links, linksOf, type MscsPolicy, nextLinks } from "@bulkhead/core/mscs";
+import { corosyncConf, isForced, listedNodes, type PacemakerRunner } from "@bulkhead/pacemaker";
+import { createSerialQueue, type Logger } from "@bulkhead/runtime";
+import { sleep, type Waiting, waitUntil } from "../wait.ts";
+import { type EnginePaths, readOrNull, writeIfChanged } from "./files.ts";
+
+export interface CorosyncConfOptions extends Waiting {
+  /** This node. */
+  node: string;
+  runner: PacemakerRunner;
+  paths: EnginePaths;
+  log: Logger;
+}
+
+interface Target {
+  policy: MscsPolicy;
+  evicted: string | null;
+}
+
+/** Pacemaker learns of a change of quorum within milliseconds. */
+const quorumNoticeMs = 500;
+const quorumLimitMs = 10_000;
+
+export class CorosyncConf {
+  readonly #options: CorosyncConfOptions;
+  readonly #queue = createSerialQueue();
+  /** Null = Corosync has the links of the policy. */
+  #pending: { target: Target; text: string } | null = null;
+  /** The links and which of them are connected, and since when that has not changed. */
+  #stable = { state: "", sinceMs: 0 };
+
+  constructor(options: CorosyncConfOptions) {
+    this.#options = options;
+  }
+
+  /** Why Corosync does not have the links of the policy yet; null = it has. */
+  get pendingLinks(): string | null {
+    return this.#pending?.text ?? null;
+  }
+
+  /** Goes as far as is safe now. `mustReload`: another file that Corosync reads has changed. */
+  write(target: Target, mustReload: boolean): Promise<void> {
+    return this.#queue.run(() => this.#write(target, mustReload));
+  }
+
+  /** To be called about every second. Never rejects. */
+  advance(): Promise<void> {
+    return this.#queue.run(async () => {
+      if (this.#pending === null) return;
+      await this.#write(this.#pending.target, false).catch((error: unknown) =>
+        this.#options.log.warn({ error: errorText(error) }, "cannot change the heartbeat links"),
+      );
+    });
+  }
+
+  async #write(target: Target, mustReload: boolean): Promise<void> {
+    const { node, runner, paths } = this.#options;
+    const { policy } = target;
+    const wanted = linksOf(policy);
+    if (!(await runner.units.isActive("corosync"))) {
+      await this.#save(target, wanted);
+      this.#pending = null;
+      return;
+    }
+    const text = (await readOrNull(paths.corosyncConf))?.toString("utf8") ?? "";
+    const listed = listedNodes(text);
+    const quorum = await runner.quorum();
+    const peer = policy.nodes.find((item) => item.node !== node);
+    // If Corosync does not answer, assume that there is a connection to lose.
+    const isAlone = quorum !== null && quorum.members.length < 2;
+    const holder = listed.find(({ nodeId }) => nodeId === peer?.nodeId && quorum?.members.includes(nodeId));
+    if (holder !== undefined && holder.node !== peer?.node) throw new Error(takenIdText(policy, holder.node));
+
+    const current = listed.length === 0 ? wanted : listedLinks(listed, policy);
+    const steps = isAlone ? stepsAlone(current, policy) : await this.#stepWithPeer(current, policy);
+    const last = steps.at(-1) ?? current;
+    if (mustReload || text !== this.#text(target, last)) {
+      const load = () => this.#load(target, [current, ...steps]);
+      await (isForced(quorum, policy) ? this.#keepingForcedQuorum(load) : load());
+    }
+    this.#pending = areSameLinks(last, wanted) ? null : { target, text: pendingText(node, policy, last) };
+  }
+
+  /** The other node may see a link connect up to half a token later, so a link is relied on only after that time. */
+  async #stepWithPeer(current: Links, policy: MscsPolicy): Promise<Links[]> {
+    const { runner, clock } = this.#options;
+    const connected = (await runner.links()).filter(({ isConnected }) => isConnected).map(({ link }) => link);
+    const state = JSON.stringify([current, connected]);
+    if (this.#pending === null || state !== this.#stable.state)
+      this.#stable = { state, sinceMs: clock.monotonicMs() };
+    const isStable = clock.monotonicMs() - this.#stable.sinceMs >= policy.tokenMs / 2 + 500;
+    const next = nextLinks(current, linksOf(policy), isStable ? connected : []);
+    return areSameLinks(next, current) ? [] : [next];
+  }
+
+  /** `path`: the current links, then those of each step. */
+  async #load(target: Target, path: readonly Links[]): Promise<void> {
+    const { runner, log } = this.#options;
+    for (const [step, links] of path.entries()) {
+      const before = path[step - 1];
+      if (before === undefined && path.length > 1) continue;
+      log.info({ links }, "Corosync reloads its configuration");
+      // Also if the step only adds: an agent that was killed may have written a removal without loading it.
+      for (const stage of before === undefined ? [links] : [keptLinks(before, links), links]) {
+        await this.#save(target, stage);
+        await runner.reloadCorosync();
+      }
+    }
+  }
+
+  /** A reload ends a forced quorum. In maintenance, Pacemaker leaves the groups running until it is forced again. */
+  async #keepingForcedQuorum(load: () => Promise<void>): Promise<void> {
+    const { runner, clock } = this.#options;
+    const { isMaintenance } = await runner.read();
+    await runner.orders.setMaintenance(true);
+    try {
+      await load();
+    } finally {
+      await sleep(clock, quorumNoticeMs);
+      const quorum = await runner.quorum();
+      if (quorum?.members.length === 1 && quorum.witnessVotes !== true) await runner.orders.forceQuorum();
+      await waitUntil(this.#options, quorumLimitMs, async () => (await runner.read()).hasQuorum);
+      if (!isMaintenance) await runner.orders.setMaintenance(false);
+    }
+  }
+
+  async #save(target: Target, links: Links): Promise<void> {
+    await writeIfChanged(this.#options.paths.corosyncConf, this.#text(target, links), 0o644);
+  }
+
+  #text({ policy, evicted }: Target, links: Links): string {
+    const { node, paths } = this.#options;
+    const text = corosyncConf(policy, evicted, { logs: paths.corosyncLogs, links });
+    // Corosync finds its own entry by the host name, or else by ring0_addr, which is missing between two reloads.
+    return links[0] === null ? text.replace(`    name: ${node}\n`, `    name: ${hostname()}\n`) : text;
+  }
+}
+
+/** An evicted node is not listed: any address is new for it, so it counts as having the wanted one. */
+function listedLinks(listed: ReturnType<typeof listedNodes>, policy: MscsPolicy): Links {
+  const wanted = linksOf(policy);
+  const linkOf = (link: 0 | 1): Links[number] => {
+    const [a, b] = policy.nodes.map(({ nodeId }) => listed.find((item) => item.nodeId === nodeId)?.addresses[link]);
+    const [wantedA, wantedB] = wanted[link] ?? wanted[0];
+    return a === null || b === null ? null : [a ?? wantedA, b ?? wantedB];
+  };
+  return [linkOf(0), linkOf(1)];
+}
+
+/** Without the other node there is no connection to keep, but Corosync still needs one link at all times. */
+function stepsAlone(current: Links, policy: MscsPolicy): Links[] {
+  const next = nextLinks(current, linksOf(policy), [0, 1]);
+  return areSameLinks(next, current) ? [] : [next, ...stepsAlone(next, policy)];
+}
+
+function pendingText(node: string, policy: MscsPolicy, links: Links): string {
+  const names = (list: Links) => [...new Set(list.flatMap((link) => link?.join(" - ") ?? []))].join(" and ");
+  return `${node} is moving its heartbeats to ${names(linksOf(policy))}. It keeps ${names(links)} until the other node answers on a new link`;
+}
+
+function takenIdText({ cluster, nodes }: MscsPolicy, member: string): string {
+  return nodes.some(({ node }) => node === member)
+    ? `The order of the nodes of pair ${cluster} has changed, and Corosync cannot change the ID of a running node. List them in their former order, then apply again`
+    : `${member} is still a member of pair ${cluster}, so no other node can take its place. Shut it down, then apply again`;
+}
