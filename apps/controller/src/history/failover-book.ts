@@ -2,7 +2,7 @@
  * The history of failovers: both nodes of a pair report the last few, the database keeps them for good, and the end of each
  * is audited once, with its cause.
  */
-import type { FailoverRecord, MscsStatus } from "@bulkhead/core/mscs";
+import { type FailoverRecord, fromReported, type MscsStatus } from "@bulkhead/core/mscs";
 import type { Db } from "@bulkhead/db";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import { AttemptLimit } from "../attempt-limit.ts";
@@ -52,7 +52,7 @@ export class FailoverBook {
   /** Call it with every status of a node of a pair. */
   seen(node: string, { cluster, failovers }: MscsStatus): void {
     const known = this.#pairs.get(cluster) ?? [];
-    const joined = joinFailovers(known, failovers);
+    const joined = joinFailovers(known, failovers.map(fromReported));
     this.#pairs.set(cluster, joined.slice(0, recentMax));
     for (const record of joined) this.#keep(node, cluster, record);
   }

@@ -80,6 +80,7 @@ function readNode(node: XmlElement, attributes: Map<string, Record<string, strin
     maintenance: isTrue(node, "maintenance"),
     pending: isTrue(node, "pending"),
     unclean: isTrue(node, "unclean"),
+    ...(isTrue(node, "shutdown") ? { isShuttingDown: true } : {}),
     attributes: attributes.get(name) ?? {},
   };
 }

@@ -7,6 +7,8 @@ import type { StateRole } from "@bulkhead/ui/state.tsx";
 export const causeWords: Record<FailoverCause, string> = {
   "node-lost": "Node lost",
   "node-fenced": "Node fenced",
+  "node-shutdown": "Node shut down",
+  "power-loss": "Power loss or crash",
   "resource-failed": "Resource failed",
   move: "Move",
   pause: "Pause",
@@ -24,6 +26,7 @@ export const causeWords: Record<FailoverCause, string> = {
 const unasked: readonly FailoverCause[] = [
   "node-lost",
   "node-fenced",
+  "power-loss",
   "resource-failed",
   "quorum-lost",
   "limit",

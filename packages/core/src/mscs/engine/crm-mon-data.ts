@@ -35,6 +35,8 @@ export interface CrmMonNode {
   maintenance: boolean;
   pending: boolean;
   unclean: boolean;
+  /** Pacemaker is stopping there. Absent = it is not. */
+  isShuttingDown?: boolean;
   /** Permanent and transient node attributes. */
   attributes: Record<string, string>;
 }

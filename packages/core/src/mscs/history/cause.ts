@@ -19,7 +19,11 @@ export interface CauseInput {
 
 /** The first that holds: what people ordered, what stops a group for good, what happened to its owner, what is left. */
 export function causeOf(evidence: Evidence, input: CauseInput): Cause {
-  const found = orderCause(evidence, input) ?? stopCause(evidence, input) ?? ownerCause(evidence, input);
+  const found =
+    orderCause(evidence, input) ??
+    stopCause(evidence, input) ??
+    restartCause(evidence, input) ??
+    ownerCause(evidence, input);
   return found ?? quietCause(evidence, input);
 }
 
@@ -58,6 +62,22 @@ function stopCause(evidence: Evidence, { to, outcome }: CauseInput): Cause | nul
   if (evidence.noQuorum && outcome !== "online" && evidence.fencedBy === null)
     return plain("quorum-lost", "The pair had no quorum, so nothing may run");
   return null;
+}
+
+/** Before `ownerCause`, because a node that shuts down ends up as gone, and a node that boots first takes its peer for lost. */
+function restartCause(evidence: Evidence, { from }: CauseInput): Cause | null {
+  const { boot, shutDown, fencedBy, failure } = evidence;
+  if (from === null) return null;
+  if (shutDown === true && fencedBy === null && failure === null)
+    return plain("node-shutdown", `${from} was shut down or rebooted, or Pacemaker was stopped there`);
+  if (!boot) return null;
+  if (boot.wasClean)
+    return from === boot.node
+      ? plain("node-shutdown", `${from} was shut down or rebooted`)
+      : plain("pair-start", `It stopped on ${from} while ${boot.node} was shut down`);
+  const site =
+    from === boot.node ? "" : `, and the group stopped on ${from} too, as when the whole site loses power`;
+  return plain("power-loss", `${boot.node} lost power or crashed${site}`);
 }
 
 function ownerCause(evidence: Evidence, { from }: CauseInput): Cause | null {

@@ -42,6 +42,19 @@ export interface Evidence {
   isNewPolicy: boolean;
   /** The engine of this node has started anew: it had been away. */
   isStarted: boolean;
+  /** Pacemaker on the owner was seen stopping in an orderly way. */
+  shutDown?: boolean;
+  /** This node has booted since the group was last at rest, so it did not see what happened. */
+  boot?: Boot | null;
+}
+
+/** A boot of this node. */
+export interface Boot {
+  node: string;
+  /** Epoch ms. */
+  at: number;
+  /** The node had been shut down; otherwise it lost power, crashed or was fenced. */
+  wasClean: boolean;
 }
 
 export const noEvidence: Evidence = {
@@ -84,6 +97,7 @@ export interface EvidenceInput {
   policySince: number | null;
   /** When the engine of this node started; null = before all that is known. */
   engineSince: number | null;
+  boot: Boot | null;
   acts: readonly MscsAct[];
   alerts: readonly AlertEvent[];
   /** CIB ids of the group's resources -> names. */
@@ -121,7 +135,17 @@ export function gatherEvidence(known: Evidence, input: EvidenceInput): Evidence 
     isEdited: known.isEdited || isEdited(last, view),
     isNewPolicy: known.isNewPolicy || isNewPolicy(input),
     isStarted: known.isStarted || (input.engineSince !== null && input.engineSince >= settled.at),
+    shutDown: known.shutDown === true || [last, view].some((seen) => isShuttingDown(seen, settled.owner)),
+    boot: known.boot ?? bootSince(input),
   };
+}
+
+function isShuttingDown(view: ClusterView | null, node: string | null): boolean {
+  return view?.nodes.some((item) => item.name === node && item.isShuttingDown === true) === true;
+}
+
+function bootSince({ boot, settled }: EvidenceInput): Boot | null {
+  return boot !== null && settled.isFromLastBoot === true ? boot : null;
 }
 
 /** It ran nowhere because the pair did not, or the engine does not know that anybody has ever had it. */

@@ -2,6 +2,10 @@
 import * as z from "zod";
 import { count, name, rows, sentence } from "../../fleet/schema-parts.ts";
 
+/** Causes that earlier controllers would reject in `cause`, each with the nearest one that they know. */
+const laterCauses = { "node-shutdown": "pause", "power-loss": "pair-start" } as const;
+const laterCause = z.enum(["node-shutdown", "power-loss"]);
+
 export const failover = z.object({
   /** The same on both nodes for the same failover: group and start time of the coordinator, as text. */
   id: z.string().min(1).max(256),
@@ -20,7 +24,10 @@ export const failover = z.object({
     "pair-start",
     "policy",
     "unknown",
+    ...laterCause.options,
   ]),
+  /** Only in an agent's report: replaces `cause`. */
+  laterCause: laterCause.exactOptional(),
   /** One sentence, for example "db-1 was lost at 03:12:07 and fenced by db-2". */
   detail: sentence,
   /** Who ordered it; absent = nobody did, or nobody knows. */
@@ -36,3 +43,13 @@ export const failover = z.object({
 });
 export type FailoverRecord = z.infer<typeof failover>;
 export type FailoverCause = FailoverRecord["cause"];
+
+/** The record as an agent stores and reports it, so that earlier versions can read it. */
+export function toReported(record: FailoverRecord): FailoverRecord {
+  const { data } = laterCause.safeParse(record.cause);
+  return data === undefined ? record : { ...record, cause: laterCauses[data], laterCause: data };
+}
+
+export function fromReported({ laterCause, ...record }: FailoverRecord): FailoverRecord {
+  return { ...record, cause: laterCause ?? record.cause };
+}

@@ -8,7 +8,7 @@ import type { AlertEvent } from "../engine/alerts.ts";
 import type { ClusterView, GroupView } from "../live/view.ts";
 import type { MscsAct } from "../orders/order.ts";
 import type { MscsPolicy } from "../types.ts";
-import { type Evidence, gatherEvidence, noEvidence } from "./evidence.ts";
+import { type Boot, type Evidence, gatherEvidence, noEvidence } from "./evidence.ts";
 import type { FailoverRecord } from "./failovers.ts";
 import { recordOf } from "./record.ts";
 import { type Settled, settledOf, withAway } from "./settled-group.ts";
@@ -50,12 +50,15 @@ export interface FailoverHistory {
   policy?: { text: string; since: number | null };
   /** The newest alert, and the first of the engine's present life; null = that was before the first alert that was seen. */
   engine?: { sequence: number; at: number; startedAt: number | null };
+  /** The newest boot of this node; absent = none is known. */
+  boot?: Boot;
   /** When the count of a group's limit began anew. */
   resets: Record<string, number>;
 }
 
 export type HistoryEvent =
   | { kind: "alert"; alert: AlertEvent }
+  | { kind: "boot"; boot: Boot }
   /** `acts`: orders that this node carries out or has carried out. */
   | { kind: "view"; at: number; view: ClusterView; policy: MscsPolicy | null; acts: readonly MscsAct[] };
 
@@ -70,9 +73,17 @@ export const emptyHistory: FailoverHistory = {
 
 export function stepHistory(history: FailoverHistory, event: HistoryEvent): FailoverHistory {
   if (event.kind === "view") return seeView(history, event);
+  if (event.kind === "boot") return seeBoot(history, event.boot);
   const since = event.alert.at - alertMemoryMs;
   const alerts = [...history.alerts.filter(({ at }) => at >= since), event.alert];
   return { ...history, alerts, engine: engineNow(history, event.alert) };
+}
+
+function seeBoot(history: FailoverHistory, boot: Boot): FailoverHistory {
+  const groups = Object.entries(history.groups).map(
+    ([name, settled]) => [name, { ...settled, isFromLastBoot: true }] as const,
+  );
+  return { ...history, boot, groups: Object.fromEntries(groups) };
 }
 
 /** The engine of this node numbers its alerts, from 1 when it starts. They may come out of order by a moment. */
@@ -143,8 +154,8 @@ function seeGroup(history: FailoverHistory, event: ViewEvent, group: GroupView):
   const marked = noteReset(known, event, group);
   const isSteady = group.state === "online" && group.owner !== null;
   const isAsBefore = group.state === before.state && group.owner === before.owner;
-  if ((isSteady || isAsBefore) && group.owner === before.owner && group.state !== "unknown")
-    return stay(marked, event, group);
+  const isInPlace = group.owner === before.owner && !hasStartedSinceBoot(marked, group);
+  if ((isSteady || isAsBefore) && isInPlace && group.state !== "unknown") return stay(marked, event, group);
   const isIdle = group.state === "offline" || group.state === "failed";
   if (isIdle && before.owner === null && marked.open[group.name] === undefined)
     return stay(marked, event, group);
@@ -155,6 +166,13 @@ function seeGroup(history: FailoverHistory, event: ViewEvent, group: GroupView):
   return hasEnded(open, event, group)
     ? close(opened, { event, group, outcome: outcomeAtRest(group), endedAt: open.rest?.since ?? event.at })
     : opened;
+}
+
+/** It ran before this node booted and was started again afterwards: an outage, even if it is back on the same node. */
+function hasStartedSinceBoot({ boot, groups }: FailoverHistory, { name, since }: GroupView): boolean {
+  const before = groups[name];
+  if (boot === undefined || before?.isFromLastBoot !== true || before.owner === null) return false;
+  return since !== null && since !== before.since && since >= boot.at;
 }
 
 /** The mark of the limit has gone: somebody has lifted it, and the count begins anew. */
@@ -206,6 +224,7 @@ function follow(history: FailoverHistory, event: ViewEvent, group: GroupView): F
     resources,
     last: history.last,
     policySince: history.policy?.since ?? null,
+    boot: history.boot ?? null,
     engineSince: history.engine?.startedAt ?? null,
     startedAt: known.startedAt,
   });
@@ -214,7 +233,10 @@ function follow(history: FailoverHistory, event: ViewEvent, group: GroupView): F
     steps,
     evidence,
     startedAt: Math.min(known.startedAt, steps[0]?.at ?? known.startedAt),
-    isSure: known.isSure || isCertain(evidence, event.view, { group, owner: settled.owner }),
+    isSure:
+      known.isSure ||
+      hasStartedSinceBoot(history, group) ||
+      isCertain(evidence, event.view, { group, owner: settled.owner }),
     rest: restOf(known, event, group),
   };
   return { ...history, open: { ...history.open, [group.name]: open } };

@@ -67,6 +67,14 @@ function byCertainty(best: FailoverRecord, other: FailoverRecord): FailoverRecor
   const isGuess = ({ cause, from }: FailoverRecord) =>
     cause === "move" || (cause === "pair-start" && from !== null);
   const rank = (record: FailoverRecord) =>
-    record.by !== undefined ? 0 : record.cause === "unknown" ? 3 : isGuess(record) ? 2 : 1;
+    record.by !== undefined
+      ? 0
+      : record.cause === "unknown"
+        ? 4
+        : isGuess(record)
+          ? 3
+          : record.cause === "power-loss"
+            ? 2
+            : 1;
   return rank(other) < rank(best) ? other : best;
 }

@@ -1,7 +1,7 @@
 /** A failover as it is reported: its id, its cause and its times. */
 
 import { causeOf } from "./cause.ts";
-import type { FailoverRecord } from "./failovers.ts";
+import { type FailoverRecord, toReported } from "./failovers.ts";
 import type { OpenFailover } from "./history.ts";
 
 export interface RecordParts {
@@ -18,7 +18,7 @@ export function recordOf(
   { group, open, to, outcome, endedAt }: RecordParts,
 ): FailoverRecord {
   const { cause, detail, by } = causeOf(open.evidence, { group, from: open.settled.owner, to, outcome });
-  return {
+  return toReported({
     id: idOf(before, group, open),
     group,
     cause,
@@ -30,7 +30,7 @@ export function recordOf(
     endedAt,
     outcome,
     steps: open.steps,
-  };
+  });
 }
 
 /**

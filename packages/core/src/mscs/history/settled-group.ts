@@ -17,6 +17,8 @@ export interface Settled {
   cause: FailoverRecord["cause"] | null;
   /** While it runs nowhere: nodes that were not there, and when that was last seen. */
   away?: Record<string, number>;
+  /** This node has booted since. */
+  isFromLastBoot?: boolean;
 }
 
 /** A view and when it was seen, epoch ms. */
