@@ -14,10 +14,10 @@ import { type Configured, checkDrift, configure } from "./engine/configure.ts";
 import { readEvicted, writeEvicted } from "./engine/evicted.ts";
 import { removeCib } from "./engine/files.ts";
 import { releaseNode, stopEngine } from "./engine/release.ts";
-import { createCarrierKeeper } from "./keepers/carrier-keeper.ts";
 import { keepDevice } from "./keepers/device-keeper.ts";
 import { createRevisionKeeper } from "./keepers/revision-keeper.ts";
 import { createQuorumKeeper } from "./keepers/quorum-keeper.ts";
+import { createRetryKeeper } from "./keepers/retry-keeper.ts";
 import { createTracker, type Tracker } from "./tracker/tracker.ts";
 
 /** What the newest bundle says; replaced as a whole. */
@@ -110,6 +110,7 @@ function trackerOf(parts: {
   const { node, clock, log } = context;
   const keepCarrier = createCarrierKeeper({ node, clock, log, orders: runner.orders });
   const keepRevision = createRevisionKeeper({ node, clock, log, runner });
+  const keepRetrying = createRetryKeeper({ node, clock, log, orders: runner.orders });
   const keepQuorum = createQuorumKeeper({ clock, log, runner });
   return createTracker({
     context,
@@ -124,7 +125,8 @@ function trackerOf(parts: {
       const inForce = member().model === null ? null : member().inForce.policy;
       await keepQuorum(view);
       await keepPaused({ node, orders: runner.orders }, view);
-      await keepCarrier(inForce, view);
+      // Clearing a failure may take seconds, and the tracker must keep reporting meanwhile.
+      void keepRetrying(inForce, view);
       if (inForce !== null) await tools.corosyncConf.advance();
       await keepDevice(tools, inForce);
       // It takes seconds, and the tracker must keep reporting meanwhile.

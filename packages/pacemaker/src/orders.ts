@@ -3,6 +3,7 @@
  * which the engine refuses when somebody else was quicker; then it is made anew on the newer CIB.
  */
 
+import { retryAttribute } from "@bulkhead/core/mscs";
 import { declaredFailure } from "./cib/declared-failure.ts";
 import {
   bannedGroups,
@@ -76,6 +77,10 @@ export function createOrders(tools: OrderTools) {
     /** Announces the latest CIB revision that this node's agent supports. */
     async announceRevision(revision: number) {
       await executeOk(run, ["attrd_updater", "--name", supportAttribute, "--update", String(revision)]);
+    /** Shows both nodes that this one keeps retrying a resource. The mark is lost when the node leaves. */
+    async markRetried(id: string, isRetried: boolean) {
+      const change = isRetried ? ["--update", "1"] : ["--delete"];
+      await executeOk(run, ["attrd_updater", "--name", retryAttribute(id), ...change]);
     },
     /** The node's groups move away, and none comes. */
     drain: (node: string) => edit((cib) => withNodeAttribute(cib, node, { name: standby, value: "on" })),

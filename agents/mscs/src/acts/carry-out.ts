@@ -51,7 +51,8 @@ async function stepEnd(carrying: Carrying, doing: Doing): Promise<End> {
       const { state, message } = await step.progress(view);
       const said = view.engineBlind ?? message;
       if (state === "done") return { state, message };
-      failedLooks = state === "failed" ? failedLooks + 1 : 0;
+      if (state === "failed") failedLooks += 1;
+      else if (!isRetrying(view)) failedLooks = 0;
       if (failedLooks >= failedLooksLimit) return { state: "failed", message };
       if (carrying.isStopped()) return { state: "failed", message };
       if (carrying.clock.monotonicMs() >= endsAt) return late(doing, said);
@@ -60,6 +61,11 @@ async function stepEnd(carrying: Carrying, doing: Doing): Promise<End> {
   } catch (error) {
     return { state: "failed", message: errorText(error) };
   }
+}
+
+/** The agents' own retries interrupt a lasting failure every few seconds. */
+function isRetrying({ groups }: ClusterView): boolean {
+  return groups.some(({ resources }) => resources.some(({ retriedOn }) => retriedOn !== undefined));
 }
 
 /** Shares the tracker's next look: each look takes processor time from the move that it watches. */

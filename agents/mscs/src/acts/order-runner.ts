@@ -72,7 +72,10 @@ export function createDesk(options: DeskOptions) {
       // This confirmation overrides fencing and quorum, so it is checked against the current votes.
       const before = await (given.order.verb === "confirmOff" ? runner.readAll() : runner.read());
       const order = resolveOrder(tools.policy, before, given.order);
-      const refusal = refuseOrder({ policy: tools.policy, view: before, order }) ?? (await refuseRunningPeer(tools.policy, order, options.answers)) ?? busy(board, order);
+      const refusal =
+        refuseOrder({ policy: tools.policy, view: before, order }) ??
+        (await refuseRunningPeer(tools.policy, order, options.answers)) ??
+        busy(board, order);
       const startedAt = clock.nowMs();
       const deadlineAt = startedAt + orderDeadlineS(tools.model, order) * 1000;
       const fresh = { id: given.id, by: given.by, order, startedAt, deadlineAt, steps: [] };

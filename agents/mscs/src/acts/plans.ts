@@ -262,7 +262,9 @@ function startingGroups({ tools: { node, policy }, before }: PlanInput): string[
   const mayRunHere = (name: string) =>
     possibleOwnersOf(groupPolicyOf(policy, name) ?? { resources: [] }, [node]).length > 0;
   return before.groups
-    .filter(({ name, state, isOrderedOffline }) => state === "unknown" && !isOrderedOffline && mayRunHere(name))
+    .filter(
+      ({ name, state, isOrderedOffline }) => state === "unknown" && !isOrderedOffline && mayRunHere(name),
+    )
     .map(({ name }) => name);
 }
 

@@ -4,7 +4,14 @@
  */
 import { hostname } from "node:os";
 import { errorText } from "@bulkhead/core/fleet";
-import { areSameLinks, keptLinks, type Links, linksOf, type MscsPolicy, nextLinks } from "@bulkhead/core/mscs";
+import {
+  areSameLinks,
+  keptLinks,
+  type Links,
+  linksOf,
+  type MscsPolicy,
+  nextLinks,
+} from "@bulkhead/core/mscs";
 import { corosyncConf, isForced, listedNodes, type PacemakerRunner } from "@bulkhead/pacemaker";
 import { createSerialQueue, type Logger } from "@bulkhead/runtime";
 import { sleep, type Waiting, waitUntil } from "../wait.ts";
@@ -146,7 +153,9 @@ export class CorosyncConf {
 function listedLinks(listed: ReturnType<typeof listedNodes>, policy: MscsPolicy): Links {
   const wanted = linksOf(policy);
   const linkOf = (link: 0 | 1): Links[number] => {
-    const [a, b] = policy.nodes.map(({ nodeId }) => listed.find((item) => item.nodeId === nodeId)?.addresses[link]);
+    const [a, b] = policy.nodes.map(
+      ({ nodeId }) => listed.find((item) => item.nodeId === nodeId)?.addresses[link],
+    );
     const [wantedA, wantedB] = wanted[link] ?? wanted[0];
     return a === null || b === null ? null : [a ?? wantedA, b ?? wantedB];
   };

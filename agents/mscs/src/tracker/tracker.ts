@@ -15,6 +15,7 @@ import {
   type MscsStatus,
   stepHistory,
   withFailoverCounts,
+  withRetriedAsFailed,
 } from "@bulkhead/core/mscs";
 import { isSameConfigurationEpoch, type PacemakerRunner } from "@bulkhead/pacemaker";
 import type { HalfContext } from "@bulkhead/runtime";
@@ -94,7 +95,7 @@ class PairTracker implements Tracker {
     this.#policy = options.policy ?? (() => null);
     const { node, clock, log } = context;
     this.#triggers = options.triggers ?? createTriggers({ clock, log, policy: this.#policy });
-    this.#memory = createTrackerMemory(context.stateDir, log);
+    this.#memory = createTrackerMemory(context);
     this.#keepLimits = createLimitKeeper({ node, clock, log, edit: (change) => runner.edit(change) });
     this.#history = this.#memory.load();
     this.#status = {
@@ -142,6 +143,7 @@ class PairTracker implements Tracker {
     this.#isRunning = false;
     this.#cancel();
     this.#triggers.stop();
+    this.#memory.close(this.#history);
   }
 
   /** Something has changed: look now, and go on looking for a while. */
@@ -200,7 +202,7 @@ class PairTracker implements Tracker {
     this.#lookedAt = this.#now();
     if (what === "all") this.#lookedAtAll = this.#lookedAt;
     const seen = what === "all" ? await runner.readAll() : await runner.read();
-    const view = await this.#remember(seen);
+    const view = await this.#remember(withRetriedAsFailed(seen, before));
     this.#update({ view, failovers: failoversOf(this.#history) });
     this.#seen();
     if (await this.#keepLimits(this.#policy(), view)) this.#attend("engine");

@@ -64,7 +64,8 @@ function NoQuorum({ cluster, node, onAct }: NodeProps) {
       action={<ConfirmOff cluster={cluster} node={node} onAct={onAct} label="Force quorum" />}
     >
       <p>
-        Bring {node} or the witness back. Or make sure on site that {node} is powered off, then force quorum here or with
+        Bring {node} or the witness back. Or make sure on site that {node} is powered off, then force quorum
+        here or with
       </p>
       <CopyBlock label="Command" text={confirmOffLine(cluster.name, node)} className="mt-1.5 max-w-xl" />
     </Notice>

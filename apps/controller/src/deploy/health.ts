@@ -34,5 +34,7 @@ export function healthProblem(
 /** Why the node's Corosync does not use the heartbeat networks of its policy yet; null = it does. */
 export function pendingLinks(node: string, { live, now }: Sight): string | null {
   const entry = live.get(node);
-  return live.isFresh(entry, now) && entry.status.service === "mscs" ? (entry.status.mscs.pendingLinks ?? null) : null;
+  return live.isFresh(entry, now) && entry.status.service === "mscs"
+    ? (entry.status.mscs.pendingLinks ?? null)
+    : null;
 }

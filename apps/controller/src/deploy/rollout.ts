@@ -174,7 +174,8 @@ export class Rollouts {
     const nodes = waves.filter(({ service }) => service === "mscs").flatMap((wave) => wave.nodes);
     if (!nodes.every((node) => hub.isOnline(node))) return null;
     const pending = () => nodes.flatMap((node) => pendingLinks(node, { live, now: clock.nowMs() }) ?? []);
-    if ((await this.#until(() => pending().length === 0, linksWithinMs)) || this.#stop.signal.aborted) return null;
+    if ((await this.#until(() => pending().length === 0, linksWithinMs)) || this.#stop.signal.aborted)
+      return null;
     const why = `${title}: the groups keep running, but the new heartbeat networks are not in use after ${linksWithinMs / 1000} s. ${pending()[0]}. ${pendingLinksCure}`;
     return { state: "failed", why };
   }

@@ -188,7 +188,7 @@ export const resourceFields = [
   {
     name: "retryAfterS",
     title: "Retry after failure",
-    help: "Time until the next attempt after it has failed on both nodes.",
+    help: "Time until the next attempt after it has failed on both nodes. A failed start is retried every few seconds, unless this is never.",
     kind: "own",
     values: "1 to 10000000 s, or never; 3600, or the restart period where that is longer",
     fallback: null,

@@ -3,8 +3,8 @@
  * plan, so that the hash which the admin saw is the hash that is applied.
  */
 import { isSameJson, type Refusal, type Wall } from "../fleet/index.ts";
-import { withCards } from "./cards.ts";
 import { checkRenumbering } from "./agent-checks.ts";
+import { withCards } from "./cards.ts";
 import { checkMoves, checkR32 } from "./change-checks.ts";
 import { changesBetween } from "./changes.ts";
 import { endingsBetween } from "./endings.ts";
@@ -36,7 +36,12 @@ export function planFleet({ intent: written, inventory: reported, parent }: Plan
   const wall = wallOf(intent, inventory);
   const compiled = withFormerLists(compilePolicies(intent, inventory), { before, wall });
   const policies = { ...released(before, inventory, wall), ...compiled };
-  const refusals = [...placement, ...checkR32(before, policies, inventory), ...checkMoves(before, policies), ...checkRenumbering(before, policies, inventory)];
+  const refusals = [
+    ...placement,
+    ...checkR32(before, policies, inventory),
+    ...checkMoves(before, policies),
+    ...checkRenumbering(before, policies, inventory),
+  ];
   if (isBlocking(refusals)) return refused(refusals);
   const changes = withStrays(changesBetween(before, policies), { before, policies, inventory });
   const plan: Plan = { parent: parent?.hash ?? null, intent, policies: sorted(policies), changes };

@@ -46,7 +46,11 @@ interface CorosyncFacts {
 
 export function createSight(options: SightOptions) {
   const wholeReasons = createWholeReasons();
-  let corosync: CorosyncFacts = { networks: [], witness: { votes: null, isTls: null, why: null }, isQuorumForced: false };
+  let corosync: CorosyncFacts = {
+    networks: [],
+    witness: { votes: null, isTls: null, why: null },
+    isQuorumForced: false,
+  };
   let last: ClusterView | null = null;
 
   const readFacts = cibFactsReader();

@@ -1,6 +1,13 @@
 /** Pairs as text for a terminal. Pure: times come from the snapshot. */
 import type { DriftAnswer, MscsSnapshot } from "@bulkhead/api";
-import { absentNode, groupCondition, mscsClusterCondition, noQuorumCure, stuckCure, stuckNodes } from "@bulkhead/api/conditions";
+import {
+  absentNode,
+  groupCondition,
+  mscsClusterCondition,
+  noQuorumCure,
+  stuckCure,
+  stuckNodes,
+} from "@bulkhead/api/conditions";
 import type { FailoverRecord, ResourceView } from "@bulkhead/core/mscs";
 import { ago, conditionLine, table } from "../../output.ts";
 

@@ -53,7 +53,8 @@ export function votesText(cluster: MscsCluster): string {
   if (all.some(({ kind, cast }) => kind === "node" && cast === null))
     return "Pacemaker does not report the votes.";
   const cast = all.filter((vote) => vote.cast === true).length;
-  if (cluster.view?.isQuorumForced) return `${cast} of 3 votes. Quorum is forced until a second vote is back.`;
+  if (cluster.view?.isQuorumForced)
+    return `${cast} of 3 votes. Quorum is forced until a second vote is back.`;
   if (cluster.view && !cluster.view.hasQuorum) return `${cast} of 3 votes: no quorum, so no group runs.`;
   return `${cast} of 3 votes. Two keep the groups running, so ${cast === 3 ? "any one may be lost" : "none may be lost now"}.`;
 }

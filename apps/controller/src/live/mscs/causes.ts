@@ -62,7 +62,11 @@ function quorumCauses({ policy, live }: Causes, { view, from }: Witnessed): Pair
   if (view.isQuorumForced === true)
     return [cause("quorum", "warn", `Quorum is forced on ${from}: an admin confirmed that ${peer} is off.`)];
   if (view.hasQuorum) return [];
-  const none = cause("quorum", "error", `${from} has no quorum: no group runs there until a second vote is back.`);
+  const none = cause(
+    "quorum",
+    "error",
+    `${from} has no quorum: no group runs there until a second vote is back.`,
+  );
   return [live.get(peer)?.online ? none : { ...none, cure: noQuorumCure(policy.cluster, peer) }];
 }
 

@@ -38,7 +38,10 @@ export async function command(options: MscsServiceOptions, actor: Actor, input: 
     action: `mscs.${order.verb}`,
     kind: order.object.kind === "pair" ? "mscs-cluster" : order.object.kind,
     name: order.object.name,
-    args: { ...orderArgs(cluster, order), ...("missing" in policy ? {} : forcingArgs(options, policy, order)) },
+    args: {
+      ...orderArgs(cluster, order),
+      ...("missing" in policy ? {} : forcingArgs(options, policy, order)),
+    },
   };
   const missing = "missing" in policy ? policy : missingObject(policy, order);
   if (missing || "missing" in policy) {
@@ -60,7 +63,11 @@ function freshView({ live, clock }: MscsServiceOptions, policy: MscsPolicy): Clu
   return best?.isFresh ? best.view : null;
 }
 
-function forcingArgs(options: MscsServiceOptions, policy: MscsPolicy, order: MscsOrder): Record<string, string> {
+function forcingArgs(
+  options: MscsServiceOptions,
+  policy: MscsPolicy,
+  order: MscsOrder,
+): Record<string, string> {
   const view = freshView(options, policy);
   return view && forcesQuorum(view, order) ? { quorum: "forced" } : {};
 }

@@ -1,7 +1,13 @@
 /** What is checked of an order to a pair before it reaches a node. The rules of the order itself are core's. Pure. */
 import type { Missing } from "@bulkhead/api";
 import type { ObjectRef, Refusal } from "@bulkhead/core/fleet";
-import { type ClusterView, forcedQuorumText, forcesQuorum, type MscsOrder, type MscsPolicy } from "@bulkhead/core/mscs";
+import {
+  type ClusterView,
+  forcedQuorumText,
+  forcesQuorum,
+  type MscsOrder,
+  type MscsPolicy,
+} from "@bulkhead/core/mscs";
 
 /** Null = the pair has what the order names. */
 export function missingObject(policy: MscsPolicy, { object, to }: MscsOrder): Missing | null {

@@ -34,6 +34,11 @@ export interface ViewExtras {
 /** Node attribute of a node that was paused and keeps its groups. */
 const pauseAttribute = "bulkhead-pause";
 
+/** Transient attribute of a node whose agent keeps retrying the resource with this CIB id. */
+export function retryAttribute(id: string): string {
+  return `bulkhead-retry-${id}`;
+}
+
 export function toClusterView(data: CrmMonData, extras: ViewExtras): ClusterView {
   return {
     cluster: extras.cluster,
@@ -99,6 +104,7 @@ function nodeView(node: CrmMonNode): NodeView {
     state: nodeState(node),
     // The engine calls one that is still joining standby, too; nobody has paused it.
     pause: node.standby && !node.pending ? "drain" : isKept ? "keep" : null,
+    ...(node.isShuttingDown === true ? { isShuttingDown: true } : {}),
   };
 }
 
@@ -167,6 +173,9 @@ function resourceView(data: CrmMonData, group: string, resource: CrmMonResource)
   const failed = failedOn(data, resource.id);
   const failures = data.failures.filter((failure) => failure.resource === resource.id);
   const last = failures.sort((a, b) => (b.at ?? 0) - (a.at ?? 0))[0];
+  const retriedOn = data.nodes
+    .filter(({ online, attributes }) => online && retryAttribute(resource.id) in attributes)
+    .map(({ name }) => name);
   return {
     name: resourceNameOf(group, resource.id),
     type: resource.agent,
@@ -176,6 +185,7 @@ function resourceView(data: CrmMonData, group: string, resource: CrmMonResource)
       .filter((count) => count.resource === resource.id)
       .reduce((sum, count) => sum + count.failCount, 0),
     ...(failed.length === 0 ? {} : { failedOn: failed }),
+    ...(retriedOn.length === 0 ? {} : { retriedOn }),
     isOrderedOffline: resource.targetRole?.toLowerCase() === "stopped",
     lastFailure: last === undefined ? null : failureSentence(last),
     ...(state === "online" ? warningOf(data, resource) : {}),
@@ -230,7 +240,10 @@ function failedOn(data: CrmMonData, id: string): NonNullable<ResourceView["faile
       : isHard
         ? ("here" as const)
         : null;
-    return count > 0 || hard !== null ? [{ node: name, count, hard }] : [];
+    const isAtStart = data.failures.some((item) => isIt(item) && item.task === "start");
+    return count > 0 || hard !== null
+      ? [{ node: name, count, hard, ...(isAtStart ? { isAtStart } : {}) }]
+      : [];
   });
 }
 

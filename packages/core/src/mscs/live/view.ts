@@ -21,8 +21,16 @@ const resourceView = z.object({
    * the configuration, on any (`everywhere`). Absent = the agent tells the sum alone.
    */
   failedOn: rows(
-    z.object({ node: name, count, hard: z.enum(["here", "everywhere"]).nullable() }),
+    z.object({
+      node: name,
+      count,
+      hard: z.enum(["here", "everywhere"]).nullable(),
+      /** The last failure there was that of a start. */
+      isAtStart: z.boolean().exactOptional(),
+    }),
   ).exactOptional(),
+  /** Nodes whose agents keep retrying its start. Absent = none. */
+  retriedOn: rows(name).exactOptional(),
   /** Offline because somebody ordered it, not because it failed. */
   isOrderedOffline: z.boolean().default(false),
   /** The last failure that the engine remembers, in one sentence; null = none. */
@@ -59,6 +67,8 @@ const nodeView = z.object({
   state: z.enum(["up", "down", "paused", "joining", "unclean", "unknown"]),
   /** Paused with `keep`: it keeps its groups and takes no new one. `drain`: its groups have moved away. Null = not paused. */
   pause: z.enum(["keep", "drain"]).nullable().default(null),
+  /** Pacemaker is stopping there, as at a reboot, and hands its groups over first. */
+  isShuttingDown: z.boolean().exactOptional(),
 });
 export type NodeView = z.infer<typeof nodeView>;
 export type NodeState = NodeView["state"];

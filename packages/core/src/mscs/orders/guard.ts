@@ -99,8 +99,7 @@ function wrongTime({ policy, view, order }: Asked): Words | null {
   return {
     message: `Pair ${policy.cluster} has no quorum on this node`,
     reason: "Without a majority of the votes, Pacemaker stops all groups and starts none.",
-    cure: 
-      'Bring the other node or the witness back first. If the other node is powered off and stays off, "confirm-off" forces quorum.',
+    cure: 'Bring the other node or the witness back first. If the other node is powered off and stays off, "confirm-off" forces quorum.',
   };
 }
 

@@ -1,0 +1,102 @@
+/** Retries resources that did not start on this node (`stepRetry` of core says when). */
+import { networkInterfaces } from "node:os";
+import { errorText } from "@bulkhead/core/fleet";
+import {
+  awaitsRetry,
+  type ClusterView,
+  type MscsPolicy,
+  neededPaths,
+  noRetries,
+  type RetryAction,
+  type RetryState,
+  type RetrySubject,
+  resourceId,
+  retrySubjects,
+  stepRetry,
+} from "@bulkhead/core/mscs";
+import { type EngineOrders, execute } from "@bulkhead/pacemaker";
+import type { Clock, Logger } from "@bulkhead/runtime";
+import { onThisMachine } from "../engine/own-cards.ts";
+import { outside } from "../outside-sandbox.ts";
+
+/** Each check of paths starts a transient unit. */
+const pathsPeriodMs = 4_000;
+
+export interface RetryKeeperOptions {
+  node: string;
+  clock: Pick<Clock, "monotonicMs">;
+  log: Logger;
+  orders: Pick<EngineOrders, "clearOn" | "markRetried">;
+  /** Default: what the kernel says; only interfaces that run are in its list. */
+  hasCarrier?: (nic: string) => boolean;
+  /** Default: `existingPaths`. */
+  existing?: (paths: readonly string[]) => Promise<string[]>;
+}
+
+/** To be called with every view, about every second. Never rejects. A call is skipped while the one before it still runs. */
+export function createRetryKeeper(options: RetryKeeperOptions) {
+  const { node, clock, log } = options;
+  const needsOf = createNeedsCheck(options);
+  const states = new Map<string, RetryState>();
+  let isRunning = false;
+
+  return async (policy: MscsPolicy | null, view: ClusterView): Promise<void> => {
+    if (policy === null || isRunning) return;
+    isRunning = true;
+    for (const subject of retrySubjects(onThisMachine(policy), view)) {
+      const id = resourceId(subject.group.name, subject.resource.name, policy.engine);
+      try {
+        const look = { ...subject, node, view, needs: await needsOf(id, subject), now: clock.monotonicMs() };
+        const { state, action } = stepRetry(states.get(id) ?? noRetries, look);
+        states.set(id, state);
+        await act(options, { id, action, subject });
+      } catch (error) {
+        log.warn({ id, error: errorText(error) }, "cannot retry a resource");
+      }
+    }
+    isRunning = false;
+  };
+}
+
+async function act(
+  { node, log, orders }: RetryKeeperOptions,
+  { id, action, subject: { seen } }: { id: string; action: RetryAction; subject: RetrySubject },
+): Promise<void> {
+  if (action === "unmark") await orders.markRetried(id, false);
+  if (action !== "retry") return;
+  if (seen.retriedOn?.includes(node) !== true) {
+    log.info({ id, lastFailure: seen.lastFailure }, "retrying a resource that did not start on this node");
+    if (seen.state !== "online") await orders.markRetried(id, true);
+  }
+  await orders.clearOn(id, node);
+}
+
+/** A carrier is always followed, paths only while the resource waits for a retry. */
+function createNeedsCheck(options: RetryKeeperOptions) {
+  const { node, clock, existing = existingPaths } = options;
+  const { hasCarrier = (nic) => networkInterfaces()[nic] !== undefined } = options;
+  const checked = new Map<string, { at: number; paths: Record<string, boolean> }>();
+
+  return async (id: string, subject: RetrySubject): Promise<Record<string, boolean>> => {
+    const { resource, seen } = subject;
+    // No interface: none has an address in the subnet.
+    if (resource.type === "ipAddress")
+      return { carrier: resource.interface !== null && hasCarrier(resource.interface) };
+    const at = clock.monotonicMs();
+    if (!awaitsRetry(subject, node)) checked.delete(id);
+    else if (at - (checked.get(id)?.at ?? Number.NEGATIVE_INFINITY) >= pathsPeriodMs) {
+      const paths = neededPaths(resource, seen.lastFailure);
+      const found = paths.length === 0 ? [] : await existing(paths);
+      checked.set(id, { at, paths: Object.fromEntries(paths.map((path) => [path, found.includes(path)])) });
+    }
+    return checked.get(id)?.paths ?? {};
+  };
+}
+
+/** Outside the agent's sandbox, which hides devices and home directories. */
+async function existingPaths(paths: readonly string[]): Promise<string[]> {
+  const script = 'for path; do [ ! -e "$path" ] || echo "$path"; done';
+  const done = await outside(execute)("sh", ["-c", script, "sh", ...paths], { timeoutMs: 5_000 });
+  // A path on a dead network mount may hang; the timed retry must go on.
+  return done.stdout.split("\n");
+}

@@ -1,0 +1,29 @@
+/** What a resource needs on a node, as far as the node can check it without starting the resource. */
+import { resourceType } from "../resources/types.ts";
+import type { MscsResource } from "../types.ts";
+
+const programDirectories = ["/usr/bin", "/usr/sbin", "/usr/local/bin", "/usr/local/sbin"];
+const unitDirectories = [
+  "/etc/systemd/system",
+  "/run/systemd/system",
+  "/usr/lib/systemd/system",
+  "/lib/systemd/system",
+];
+
+/** Devices, programs, units and files that its settings or its last failure name. Some may never exist. */
+export function neededPaths(resource: MscsResource, lastFailure: string | null): string[] {
+  const text = `${JSON.stringify(resource)} ${lastFailure ?? ""}`;
+  const named = text.match(/(?<![\w/])\/[\w@+.:/-]*\w/g) ?? [];
+  const program = resourceType(resource.type).program?.(resource)?.program;
+  const unit = resource.type === "genericService" ? unitFile(resource.unit) : undefined;
+  return [...new Set([...named, ...inEach(programDirectories, program), ...inEach(unitDirectories, unit)])];
+}
+
+function inEach(directories: readonly string[], name: string | undefined): string[] {
+  if (name === undefined) return [];
+  return name.startsWith("/") ? [name] : directories.map((directory) => `${directory}/${name}`);
+}
+
+function unitFile(unit: string): string {
+  return unit.includes(".") ? unit : `${unit}.service`;
+}

@@ -1,0 +1,171 @@
+/**
+ * When a node retries a resource that it could not start. Pacemaker gives the node up until the restart period is over, although the
+ * cause is often just late: a disk, a carrier, a file, a remote server. Each node decides for itself, in two ways:
+ *
+ * - On a timer, while the resource runs nowhere and a retry here moves nothing.
+ * - When something that it needs has appeared on this node. That may move a group which serves no clients.
+ *
+ * A resource that started and failed later is left to its restart policy.
+ */
+import type { ClusterView, GroupView, ResourceView } from "../live/view.ts";
+import { groupViewOf } from "../orders/objects.ts";
+import type { MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
+
+/** Between a failed attempt and the next one. Longer after a while, to keep the logs small. */
+const pauseMs = 5_000;
+const longPauseMs = 15_000;
+const longAfterMs = 900_000;
+/** Something that comes and goes is not back yet, and an attempt that began without it has failed by then. */
+const settleMs = 3_000;
+/** A resource that neither starts nor fails for this long after a retry waits for something else. */
+const idleMs = 10_000;
+/** Resources that serve no clients by themselves. */
+const supporting: readonly MscsResource["type"][] = ["filesystem", "ipAddress", "networkName"];
+
+/** One resource, as wanted and as seen. */
+export interface RetrySubject {
+  group: MscsGroup;
+  resource: MscsResource;
+  groupView: GroupView;
+  seen: ResourceView;
+}
+
+/** What a node remembers of one resource. Times are monotonic, ms. */
+export interface RetryState {
+  /** Needs that were missing, and since when each is back; null = still missing. */
+  missing: Readonly<Record<string, number | null>>;
+  /** Since when nothing starts or stops; null = something does. */
+  restingSince: number | null;
+  firstRetryAt: number | null;
+}
+
+/** The carrier may have been missing before the agent started. */
+export const noRetries: RetryState = { missing: { carrier: null }, restingSince: null, firstRetryAt: null };
+
+export interface RetryLook extends RetrySubject {
+  now: number;
+  /** This node. */
+  node: string;
+  view: ClusterView;
+  /** Whether each need is met: `carrier` for an address, and paths. Needs that were not checked are absent. */
+  needs: Readonly<Record<string, boolean>>;
+}
+
+/** `retry`: mark the resource as retried and clear its failures on this node. `unmark`: the retries are over. */
+export type RetryAction = "retry" | "unmark" | null;
+
+export function retrySubjects(policy: MscsPolicy, view: ClusterView): RetrySubject[] {
+  if (view.engineBlind !== null || view.dc === null || !view.hasQuorum || view.isMaintenance) return [];
+  return policy.groups.flatMap((group) => {
+    const groupView = groupViewOf(view, group.name);
+    return group.resources.flatMap((resource) => {
+      const seen = groupView?.resources.find(({ name }) => name === resource.name);
+      return groupView && seen ? [{ group, resource, groupView, seen }] : [];
+    });
+  });
+}
+
+/** Pacemaker has given the node up because the resource did not start there, and its policy and commands allow a retry. */
+export function awaitsRetry(subject: RetrySubject, node: string): boolean {
+  const { resource, groupView, seen } = subject;
+  if (resource.retryAfterS === null || resource.restart.action === "none") return false;
+  if (seen.isOrderedOffline || groupView.failovers?.isHalted === true || seen.owner === node) return false;
+  const failed = barredOn(subject, node);
+  return failed !== undefined && (failed.isAtStart === true || failed.hard !== null);
+}
+
+/** To be called for each subject with every view. */
+export function stepRetry(known: RetryState, look: RetryLook): { state: RetryState; action: RetryAction } {
+  const { now, node, seen, groupView } = look;
+  const isBusy = groupView.isPinned === true || groupView.resources.some(isUnsettled);
+  const restingSince = isBusy ? null : (known.restingSince ?? now);
+  const restedMs = now - (restingSince ?? now);
+  const { missing, hasAppeared } = stepNeeds(known.missing, look, isBusy);
+  const firstRetryAt = seen.state === "online" ? null : known.firstRetryAt;
+  const pause = now - (firstRetryAt ?? now) < longAfterMs ? pauseMs : longPauseMs;
+  const isDue = (restedMs >= pause && movesNothing(look)) || (hasAppeared && disturbsNoClient(look));
+  if (isDue && awaitsRetry(look, node) && takesGroup(look))
+    return { state: { missing, restingSince: null, firstRetryAt: firstRetryAt ?? now }, action: "retry" };
+  const isIdle = restedMs >= idleMs && !awaitsRetry(look, node);
+  const isOver = seen.state === "online" || seen.isOrderedOffline || isIdle;
+  const action = isOver && seen.retriedOn?.includes(node) === true ? "unmark" : null;
+  return { state: { missing, restingSince, firstRetryAt }, action };
+}
+
+/** Each retry clears the failure and starts again. Reports keep showing it as failed, so that alerts and the audit log see one failure. */
+export function withRetriedAsFailed(view: ClusterView, before: ClusterView): ClusterView {
+  const groups = view.groups.map((group): GroupView => {
+    const former = groupViewOf(before, group.name)?.resources ?? [];
+    const resources = group.resources.map((item): ResourceView => {
+      const isDown = item.state === "offline" || item.state === "pending" || item.state === "failed";
+      if (item.retriedOn === undefined || !isDown || item.isOrderedOffline) return item;
+      const was = former.find(({ name }) => name === item.name);
+      const failCount = Math.max(item.failCount, was?.failCount ?? 0);
+      return {
+        ...item,
+        state: "failed",
+        failCount,
+        lastFailure: item.lastFailure ?? was?.lastFailure ?? null,
+      };
+    });
+    return resources.some(({ state }) => state === "failed")
+      ? { ...group, state: "failed", resources }
+      : group;
+  });
+  return { ...view, groups };
+}
+
+function barredOn({ resource, seen }: RetrySubject, node: string) {
+  return seen.failedOn?.find(
+    (failed) => failed.node === node && (failed.hard !== null || failed.count > resource.restart.threshold),
+  );
+}
+
+/** A retried resource counts as failed while it starts, but then it has an owner. */
+function isUnsettled({ state, owner, retriedOn }: ResourceView): boolean {
+  return (
+    state === "pending" ||
+    state === "unknown" ||
+    (state === "failed" && owner !== null && retriedOn !== undefined)
+  );
+}
+
+function stepNeeds(
+  before: RetryState["missing"],
+  { now, needs, node, seen }: RetryLook,
+  isBusy: boolean,
+): { missing: RetryState["missing"]; hasAppeared: boolean } {
+  const followed = Object.entries(needs).flatMap(([need, isMet]): [string, number | null][] => {
+    if (!isMet) return [[need, null]];
+    return need in before ? [[need, before[need] ?? now]] : [];
+  });
+  const back = followed.filter(([, since]) => !isBusy && since !== null && now - since >= settleMs);
+  // A missing carrier is a hard failure; any other failure of an address has another cause.
+  const isHard = seen.failedOn?.some((failed) => failed.node === node && failed.hard !== null) === true;
+  return {
+    missing: Object.fromEntries(followed.filter((entry) => !back.includes(entry))),
+    hasAppeared: back.some(([need]) => need !== "carrier" || isHard),
+  };
+}
+
+function takesGroup({ node, view, groupView }: RetryLook): boolean {
+  const own = view.nodes.find(({ name }) => name === node);
+  return own?.state === "up" || (own?.pause === "keep" && groupView.owner === node);
+}
+
+/** The rest of the group runs here or nowhere, or stays on its owner, where only this node's failure keeps it from starting. */
+function movesNothing(look: RetryLook): boolean {
+  const { node, seen, groupView } = look;
+  if (seen.owner !== null) return false;
+  if (groupView.owner === null || groupView.owner === node) return true;
+  return barredOn(look, node)?.hard === "everywhere" && barredOn(look, groupView.owner) === undefined;
+}
+
+/** A group that is wholly online stays where it is, or fails back as its policy says. */
+function disturbsNoClient(look: RetryLook): boolean {
+  const { group, groupView } = look;
+  const serves = ({ name, state }: ResourceView) =>
+    state === "online" &&
+    group.resources.some((item) => item.name === name && !supporting.includes(item.type));
+  return movesNothing(look) || groupView.state === "online" || !groupView.resources.some(serves);
+}
