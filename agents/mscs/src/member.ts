@@ -108,7 +108,6 @@ function trackerOf(parts: {
   const { context, cluster, board, tools, member } = parts;
   const { runner, triggers } = tools;
   const { node, clock, log } = context;
-  const keepCarrier = createCarrierKeeper({ node, clock, log, orders: runner.orders });
   const keepRevision = createRevisionKeeper({ node, clock, log, runner });
   const keepRetrying = createRetryKeeper({ node, clock, log, orders: runner.orders });
   const keepQuorum = createQuorumKeeper({ clock, log, runner });

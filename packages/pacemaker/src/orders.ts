@@ -77,6 +77,7 @@ export function createOrders(tools: OrderTools) {
     /** Announces the latest CIB revision that this node's agent supports. */
     async announceRevision(revision: number) {
       await executeOk(run, ["attrd_updater", "--name", supportAttribute, "--update", String(revision)]);
+    },
     /** Shows both nodes that this one keeps retrying a resource. The mark is lost when the node leaves. */
     async markRetried(id: string, isRetried: boolean) {
       const change = isRetried ? ["--update", "1"] : ["--delete"];

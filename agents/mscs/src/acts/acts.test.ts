@@ -194,6 +194,31 @@ it("tells the engine that a lost node is off, and waits for what it ran", async 
   expect(await give(it, { verb: "confirmOff", object })).toMatchObject({ code: "refused" });
 });
 
+it("forces quorum for a lone node, unless the other one answers on the network", async () => {
+  await using it = await bench();
+  await it.half.apply(nodePolicy(), secrets);
+  const healthy = it.runner.view;
+  const nodes = (state: "unclean" | "down") => healthy.nodes.map((node) => (node.name === "db-2" ? { ...node, state } : node));
+  const groups = healthy.groups.map((group) => ({ ...group, state: "unknown" as const, owner: null }));
+  it.runner.view = { ...healthy, hasQuorum: false, isQuorumForced: false, nodes: nodes("unclean"), groups };
+  const forcing = ["stonith_admin --confirm db-2", "corosync-quorumtool -e 1"];
+  it.runner.onOrder = () => {
+    if (it.runner.tools.some((line) => forcing.includes(line))) it.runner.view = { ...healthy, nodes: nodes("down") };
+  };
+  const order = { verb: "confirmOff", object: { kind: "node", name: "db-2" } } as const;
+  it.answering.add("10.77.0.12");
+  expect(await give(it, order)).toMatchObject({
+    code: "refused",
+    message: expect.stringContaining("db-2 is not off: 10.77.0.12 answers"),
+  });
+  it.answering.clear();
+  expect(await give(it, order)).toMatchObject({
+    code: "ok",
+    message: expect.stringContaining("Group sql is online on db-1. Quorum is forced on db-1"),
+  });
+  expect(it.runner.tools.filter((line) => forcing.includes(line))).toEqual(forcing);
+});
+
 it("keeps every act that is under way, and of the ended ones the newest", async () => {
   await using it = await bench();
   await it.half.apply(nodePolicy(), secrets);

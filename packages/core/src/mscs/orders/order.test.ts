@@ -44,6 +44,25 @@ const refused = (change: Partial<MscsOrder>, seen: ClusterView = view, wanted: M
 const db = { kind: "resource", name: "sql/db" } as const;
 const node = (name: string) => ({ kind: "node", name }) as const;
 
+it("forces quorum only against a node that is missing, and only with an agent that can", () => {
+  const off = (name: string) => ({ verb: "confirmOff", object: node(name) }) as const;
+  const byOldAgent: ClusterView = {
+    ...view,
+    hasQuorum: false,
+    witness: { votes: false, isTls: null, why: null },
+    nodes: [
+      { name: "db-1", state: "unclean", pause: null },
+      { name: "db-2", state: "up", pause: null },
+    ],
+  };
+  const alone = { ...byOldAgent, isQuorumForced: false };
+  const outvoted = { ...alone, witness: { ...alone.witness, isTls: true } };
+  expect(refused(off("db-1"), alone)).toBeNull();
+  expect(refused(off("db-2"), alone)?.message).toBe("db-2 is not off: Pacemaker runs there");
+  expect(refused(off("db-1"), outvoted)?.message).toBe("db-1 is not off: the witness votes for it");
+  expect(refused(off("db-1"), byOldAgent)?.cure).toMatch(/^Update the agent on db-2/);
+});
+
 it("takes a person's word that a node is off only where the pair waits for it", () => {
   const asked = { verb: "confirmOff", object: node("db-1") } as const;
   const lost = (state: "unclean" | "down"): ClusterView => ({
