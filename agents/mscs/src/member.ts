@@ -15,9 +15,9 @@ import { readEvicted, writeEvicted } from "./engine/evicted.ts";
 import { removeCib } from "./engine/files.ts";
 import { releaseNode, stopEngine } from "./engine/release.ts";
 import { keepDevice } from "./keepers/device-keeper.ts";
-import { createRevisionKeeper } from "./keepers/revision-keeper.ts";
 import { createQuorumKeeper } from "./keepers/quorum-keeper.ts";
 import { createRetryKeeper } from "./keepers/retry-keeper.ts";
+import { createRevisionKeeper } from "./keepers/revision-keeper.ts";
 import { createTracker, type Tracker } from "./tracker/tracker.ts";
 
 /** What the newest bundle says; replaced as a whole. */
@@ -110,7 +110,7 @@ function trackerOf(parts: {
   const { node, clock, log } = context;
   const keepRevision = createRevisionKeeper({ node, clock, log, runner });
   const keepRetrying = createRetryKeeper({ node, clock, log, orders: runner.orders });
-  const keepQuorum = createQuorumKeeper({ clock, log, runner });
+  const keepQuorum = createQuorumKeeper(tools);
   return createTracker({
     context,
     cluster,
@@ -122,11 +122,11 @@ function trackerOf(parts: {
     onConfiguration: () => lookForDrift(member()),
     onView: async (view) => {
       const inForce = member().model === null ? null : member().inForce.policy;
-      await keepQuorum(view);
+      void keepQuorum(view);
       await keepPaused({ node, orders: runner.orders }, view);
       // Clearing a failure may take seconds, and the tracker must keep reporting meanwhile.
       void keepRetrying(inForce, view);
-      if (inForce !== null) await tools.corosyncConf.advance();
+      if (inForce !== null) void tools.corosyncConf.advance();
       await keepDevice(tools, inForce);
       // It takes seconds, and the tracker must keep reporting meanwhile.
       void keepRevision(inForce, view);

@@ -22,6 +22,7 @@ import {
   withProperty,
 } from "./cib/edit.ts";
 import { supportAttribute } from "./cib/upgrade.ts";
+import { forceQuorum } from "./corosync/forced-quorum.ts";
 import { EngineError } from "./errors.ts";
 import { type Execute, executeOk } from "./machine/execute.ts";
 import { renderXml, type XmlElement } from "./xml.ts";
@@ -103,10 +104,7 @@ export function createOrders(tools: OrderTools) {
     async confirmOff(node: string) {
       await executeOk(run, ["stonith_admin", "--confirm", node]);
     },
-    /** Gives this node quorum alone. Nothing is stored: `isForced` says when it ends. */
-    async forceQuorum() {
-      await executeOk(run, ["corosync-quorumtool", "-e", "1"]);
-    },
+    forceQuorum: () => forceQuorum(run),
     /** Takes a node that is down out of the engine's memory. */
     async forgetNode(node: string) {
       await executeOk(run, ["crm_node", "--force", "--remove", node]);

@@ -84,29 +84,21 @@ it("reads membership and the witness vote", () => {
     quorate: true,
     witnessVotes: true,
     members: [1, 2],
-    expectedVotes: 3,
-    isTwoNode: false,
   });
   expect(readQuorumTool(text("quorum-one-node.txt"))).toEqual({
     quorate: true,
     witnessVotes: true,
     members: [2],
-    expectedVotes: 3,
-    isTwoNode: false,
   });
   expect(readQuorumTool(text("quorum-witness-lost.txt"))).toEqual({
     quorate: true,
     witnessVotes: false,
     members: [1, 2],
-    expectedVotes: 3,
-    isTwoNode: false,
   });
   expect(readQuorumTool("Cannot initialize CMAP service")).toEqual({
     quorate: false,
     witnessVotes: null,
     members: [],
-    expectedVotes: null,
-    isTwoNode: false,
   });
 });
 

@@ -6,6 +6,7 @@ import type { MscsPolicy } from "@bulkhead/core/mscs";
 import { epochOf, inspectCib, isSameConfigurationEpoch } from "./cib/inspect.ts";
 import { mergeCib } from "./cib/merge.ts";
 import { modelFor } from "./cib/upgrade.ts";
+import { readForcing } from "./corosync/forced-quorum.ts";
 import { EngineError } from "./errors.ts";
 import { createSight, readLinks, readQuorum, type SightOptions } from "./live/read-live-state.ts";
 import { type Execute, execute, executeOk } from "./machine/execute.ts";
@@ -65,6 +66,7 @@ export function createPacemakerRunner(options: RunnerOptions) {
     orders: createOrders({ run, edit, cib }),
     /** Membership as Corosync sees it; null while Corosync does not answer. */
     quorum: () => readQuorum(run),
+    forcing: () => readForcing(run),
     /** The links to the other node; empty while Corosync does not answer. */
     links: () => readLinks(run),
     /** Makes Corosync on every member read its own file again. This ends a forced quorum. */

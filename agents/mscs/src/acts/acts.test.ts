@@ -198,12 +198,14 @@ it("forces quorum for a lone node, unless the other one answers on the network",
   await using it = await bench();
   await it.half.apply(nodePolicy(), secrets);
   const healthy = it.runner.view;
-  const nodes = (state: "unclean" | "down") => healthy.nodes.map((node) => (node.name === "db-2" ? { ...node, state } : node));
+  const nodes = (state: "unclean" | "down") =>
+    healthy.nodes.map((node) => (node.name === "db-2" ? { ...node, state } : node));
   const groups = healthy.groups.map((group) => ({ ...group, state: "unknown" as const, owner: null }));
   it.runner.view = { ...healthy, hasQuorum: false, isQuorumForced: false, nodes: nodes("unclean"), groups };
   const forcing = ["stonith_admin --confirm db-2", "corosync-quorumtool -e 1"];
   it.runner.onOrder = () => {
-    if (it.runner.tools.some((line) => forcing.includes(line))) it.runner.view = { ...healthy, nodes: nodes("down") };
+    if (it.runner.tools.some((line) => forcing.includes(line)))
+      it.runner.view = { ...healthy, nodes: nodes("down") };
   };
   const order = { verb: "confirmOff", object: { kind: "node", name: "db-2" } } as const;
   it.answering.add("10.77.0.12");

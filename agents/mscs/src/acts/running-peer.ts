@@ -1,11 +1,9 @@
 /** Checks an admin's word that the other node is off. A machine that answers on the network is not. */
-import { connect } from "node:net";
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { MscsOrder, MscsPolicy } from "@bulkhead/core/mscs";
 import { execute } from "@bulkhead/pacemaker";
 import { outside } from "../outside-sandbox.ts";
-
-const answerMs = 1_000;
+import { probeTcp } from "../tcp-probe.ts";
 
 export type Answers = (address: string) => Promise<boolean>;
 
@@ -39,15 +37,5 @@ export async function answersOnNetwork(address: string): Promise<boolean> {
     ({ code }) => code === 0,
     () => false,
   );
-  return (await Promise.all([ping, answersTcp(address)])).includes(true);
-}
-
-/** A refused connection is an answer too. */
-function answersTcp(host: string): Promise<boolean> {
-  const socket = connect({ host, port: 22, timeout: answerMs });
-  return new Promise<boolean>((resolve) => {
-    socket.on("connect", () => resolve(true));
-    socket.on("timeout", () => resolve(false));
-    socket.on("error", (error: NodeJS.ErrnoException) => resolve(error.code === "ECONNREFUSED"));
-  }).finally(() => socket.destroy());
+  return (await probeTcp(address, 22)) !== "silent" || ping;
 }

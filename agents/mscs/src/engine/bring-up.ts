@@ -158,6 +158,7 @@ async function startDevice(tools: EngineTools, policy: MscsPolicy, changed: Chan
     if (isRunning) await units.stop("corosync-qdevice");
     return;
   }
+  if ((await tools.runner.forcing())?.isVoteSuspended) return;
   if (isRunning && changed.device) await restartDevice(tools);
   else await units.start("corosync-qdevice");
 }

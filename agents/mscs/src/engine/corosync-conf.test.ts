@@ -4,8 +4,8 @@ import { hostname } from "node:os";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import { renderXml } from "@bulkhead/pacemaker";
 import { expect, it } from "vitest";
-import { sleep } from "../wait.ts";
 import { authkey, type Bench, bench, nodePolicy, policy } from "../testing/bench.ts";
+import { sleep } from "../wait.ts";
 
 const secrets = { corosyncAuthkey: authkey };
 const [first, second] = policy.nodes;
@@ -59,7 +59,10 @@ it("keeps the old link until the other node answers on the new one, and reports 
 it("refuses to swap the IDs of running nodes", async () => {
   await using it = await bench();
   const files = await running(it);
-  const nodes: MscsPolicy["nodes"] = [{ ...second, nodeId: 1 }, { ...first, nodeId: 2 }];
+  const nodes: MscsPolicy["nodes"] = [
+    { ...second, nodeId: 1 },
+    { ...first, nodeId: 2 },
+  ];
   await expect(it.half.apply(nodePolicy({ ...policy, nodes }), secrets)).rejects.toThrow("former order");
   expect(files).toEqual([]);
 });
@@ -67,8 +70,8 @@ it("refuses to swap the IDs of running nodes", async () => {
 it("keeps a forced quorum, and the groups, through a reload", async () => {
   await using it = await bench();
   await running(it);
-  it.runner.quorum = () =>
-    Promise.resolve({ quorate: true, witnessVotes: false, members: [1], expectedVotes: 1, isTwoNode: false });
+  it.runner.members = [1];
+  it.runner.isForced = true;
   const isInMaintenance = () => renderXml(it.runner.live).includes("maintenance-mode");
   const atReload: boolean[] = [];
   it.runner.reloadCorosync = async () => void atReload.push(isInMaintenance());

@@ -12,10 +12,11 @@ import {
   type MscsPolicy,
   nextLinks,
 } from "@bulkhead/core/mscs";
-import { corosyncConf, isForced, listedNodes, type PacemakerRunner } from "@bulkhead/pacemaker";
+import { corosyncConf, listedNodes, type PacemakerRunner } from "@bulkhead/pacemaker";
 import { createSerialQueue, type Logger } from "@bulkhead/runtime";
-import { sleep, type Waiting, waitUntil } from "../wait.ts";
+import type { Waiting } from "../wait.ts";
 import { type EnginePaths, readOrNull, writeIfChanged } from "./files.ts";
+import { bridgingQuorum } from "./forced-quorum.ts";
 
 export interface CorosyncConfOptions extends Waiting {
   /** This node. */
@@ -29,10 +30,6 @@ interface Target {
   policy: MscsPolicy;
   evicted: string | null;
 }
-
-/** Pacemaker learns of a change of quorum within milliseconds. */
-const quorumNoticeMs = 500;
-const quorumLimitMs = 10_000;
 
 export class CorosyncConf {
   readonly #options: CorosyncConfOptions;
@@ -54,6 +51,11 @@ export class CorosyncConf {
   /** Goes as far as is safe now. `mustReload`: another file that Corosync reads has changed. */
   write(target: Target, mustReload: boolean): Promise<void> {
     return this.#queue.run(() => this.#write(target, mustReload));
+  }
+
+  /** For other work that reloads Corosync. */
+  exclusively(work: () => Promise<void>): Promise<void> {
+    return this.#queue.run(work);
   }
 
   /** To be called about every second. Never rejects. */
@@ -89,7 +91,7 @@ export class CorosyncConf {
     const last = steps.at(-1) ?? current;
     if (mustReload || text !== this.#text(target, last)) {
       const load = () => this.#load(target, [current, ...steps]);
-      await (isForced(quorum, policy) ? this.#keepingForcedQuorum(load) : load());
+      await (quorum?.isForced ? bridgingQuorum(this.#options, load) : load());
     }
     this.#pending = areSameLinks(last, wanted) ? null : { target, text: pendingText(node, policy, last) };
   }
@@ -118,22 +120,6 @@ export class CorosyncConf {
         await this.#save(target, stage);
         await runner.reloadCorosync();
       }
-    }
-  }
-
-  /** A reload ends a forced quorum. In maintenance, Pacemaker leaves the groups running until it is forced again. */
-  async #keepingForcedQuorum(load: () => Promise<void>): Promise<void> {
-    const { runner, clock } = this.#options;
-    const { isMaintenance } = await runner.read();
-    await runner.orders.setMaintenance(true);
-    try {
-      await load();
-    } finally {
-      await sleep(clock, quorumNoticeMs);
-      const quorum = await runner.quorum();
-      if (quorum?.members.length === 1 && quorum.witnessVotes !== true) await runner.orders.forceQuorum();
-      await waitUntil(this.#options, quorumLimitMs, async () => (await runner.read()).hasQuorum);
-      if (!isMaintenance) await runner.orders.setMaintenance(false);
     }
   }
 

@@ -1,7 +1,7 @@
 /**
  * Keeps corosync-qdevice as it should be. It ends when its witness does not speak TLS (yet), and then nobody starts it: the
  * engine would go on with one vote less for ever. And it reads its settings only when it starts, but a node that is alone
- * would lose its quorum, and stop its groups, by a restart. One without quorum, or with a forced one, has nothing to lose. While it runs it goes before
+ * would lose its quorum, and stop its groups, by a restart. One that has no quorum has nothing to lose. While it runs it goes before
  * other work.
  */
 import type { MscsPolicy } from "@bulkhead/core/mscs";
@@ -20,7 +20,7 @@ const kept = new WeakMap<EngineTools["runner"], Kept>();
 export async function restartDevice(tools: EngineTools): Promise<void> {
   const state = stateOf(tools);
   const quorum = await tools.runner.quorum();
-  const livesOnVote = quorum?.quorate === true && quorum.members.length < 2 && quorum.expectedVotes !== 1;
+  const livesOnVote = quorum?.quorate === true && quorum.members.length < 2;
   state.isRestartDue = quorum === null || livesOnVote;
   if (state.isRestartDue) tools.log.info({}, "corosync-qdevice is restarted when both nodes are there");
   else await tools.runner.units.restart("corosync-qdevice");
@@ -45,6 +45,8 @@ export async function keepDevice(
 }
 
 async function startAgain({ runner, log }: EngineTools): Promise<void> {
+  // The quorum keeper starts it when a forced quorum ends.
+  if ((await runner.forcing())?.isVoteSuspended) return;
   log.warn({}, "corosync-qdevice does not run; starting it");
   await runner.units.start("corosync-qdevice").catch((error: unknown) => {
     log.warn({ problem: String(error) }, "corosync-qdevice did not start");

@@ -1,37 +1,65 @@
 /**
- * Corosync ends a forced quorum when a second vote arrives. This covers the one case that it misses: the other node is back, cannot
- * reach this one, and has the vote of the witness. Then this node must stop its groups.
+ * Ends a forced quorum when the other node or the witness is back: restores the witness's vote and starts corosync-qdevice. All state is
+ * read from Corosync, so a restarted agent continues.
  */
 import { errorText } from "@bulkhead/core/fleet";
-import { type ClusterView, isOutvoted } from "@bulkhead/core/mscs";
-import type { PacemakerRunner } from "@bulkhead/pacemaker";
-import type { Clock, Logger } from "@bulkhead/runtime";
+import type { ClusterView } from "@bulkhead/core/mscs";
+import type { EngineTools } from "../engine/bring-up.ts";
+import { bridgingQuorum } from "../engine/forced-quorum.ts";
+import { probeTcp } from "../tcp-probe.ts";
+import { waitUntil } from "../wait.ts";
 
-/** A witness that has just connected needs a moment to vote. */
-const voteMs = 5_000;
+const periodMs = 2_000;
+/** From the start of corosync-qdevice to the vote. */
+const voteMs = 10_000;
+/** After a witness that accepts connections did not vote, for example because of its certificate. */
+const backoffMs = 60_000;
 
-export interface QuorumKeeperOptions {
-  clock: Pick<Clock, "monotonicMs">;
-  log: Logger;
-  runner: Pick<PacemakerRunner, "readAll" | "reloadCorosync">;
-}
+type Tools = Pick<EngineTools, "runner" | "clock" | "log" | "isStopped"> & {
+  corosyncConf: Pick<EngineTools["corosyncConf"], "exclusively">;
+};
 
 /** To be called with every view. Never rejects. */
-export function createQuorumKeeper({ clock, log, runner }: QuorumKeeperOptions) {
-  let since: number | null = null;
-  return async (view: ClusterView): Promise<void> => {
-    since = mustYield(view) ? (since ?? clock.monotonicMs()) : null;
-    if (since === null || clock.monotonicMs() - since < voteMs) return;
-    since = null;
-    // The votes in a view may be ten seconds old.
-    if (!mustYield(await runner.readAll())) return;
-    log.warn({}, "the witness votes for the other node; ending the forced quorum");
-    await runner.reloadCorosync().catch((error: unknown) => {
-      log.error({ error: errorText(error) }, "cannot end the forced quorum");
+export function createQuorumKeeper(tools: Tools, probe = probeTcp) {
+  const { runner, clock, log } = tools;
+  let mayBeForced = true;
+  let wasIncomplete = false;
+  let checkAt = 0;
+  let askWitnessAt = 0;
+
+  async function check(): Promise<void> {
+    const forcing = await runner.forcing();
+    mayBeForced = forcing?.isVoteSuspended ?? true;
+    const quorum = forcing?.isVoteSuspended ? await runner.quorum() : null;
+    // The command takes a moment between its two steps. If it is incomplete twice, the agent was killed in between.
+    const isAbandoned = wasIncomplete && quorum?.isForced === false;
+    wasIncomplete = quorum?.isForced === false;
+    if (forcing === null || quorum === null) return;
+    const { witness } = forcing;
+    if (quorum.members.length > 1 || isAbandoned) return restoreVotes(tools, witness !== null);
+    if (!quorum.isForced || witness === null || clock.monotonicMs() < askWitnessAt) return;
+    if ((await probe(witness.host, witness.port)) !== "open") return;
+    askWitnessAt = clock.monotonicMs() + backoffMs;
+    await bridgingQuorum(tools, async () => {
+      await restoreVotes(tools, true);
+      if (await waitUntil(tools, voteMs, async () => (await runner.quorum())?.quorate === true))
+        askWitnessAt = 0;
     });
+  }
+
+  return async (view: ClusterView): Promise<void> => {
+    mayBeForced ||= !view.hasQuorum || view.isQuorumForced === true;
+    if (!mayBeForced || clock.monotonicMs() < checkAt) return;
+    checkAt = Number.POSITIVE_INFINITY;
+    await tools.corosyncConf
+      .exclusively(check)
+      .catch((error: unknown) => log.error({ error: errorText(error) }, "cannot end the forced quorum"));
+    checkAt = clock.monotonicMs() + periodMs;
   };
 }
 
-function mustYield(view: ClusterView): boolean {
-  return view.isQuorumForced === true && isOutvoted(view);
+async function restoreVotes({ runner, log }: Tools, hasWitness: boolean): Promise<void> {
+  log.info({}, "ending the forced quorum");
+  await runner.reloadCorosync();
+  if (hasWitness) await runner.units.restart("corosync-qdevice");
 }

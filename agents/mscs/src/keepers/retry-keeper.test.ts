@@ -97,7 +97,11 @@ describe("on a timer", () => {
     ["there is no quorum", { ...stuck, hasQuorum: false }],
     ["the node is drained", { ...stuck, nodes: [{ name: "db-1", state: "paused", pause: "drain" }] }],
     ["retryAfterS is never", stuck, { retryAfterS: null }],
-    ["the restart action is none", stuck, { restart: { action: "none", threshold: 1, periodS: 900, delayMs: 0 } }],
+    [
+      "the restart action is none",
+      stuck,
+      { restart: { action: "none", threshold: 1, periodS: 900, delayMs: 0 } },
+    ],
   ])("does not retry when %s", async (_, view, change) => {
     expect(await keeper(change).run(60, view)).toEqual([]);
   });
@@ -141,7 +145,10 @@ it("reports one lasting failure during the retries, until the resource is online
   const { run, marks } = keeper();
   const before = viewOf({ disk: { ...onBoth, failCount: 8, lastFailure: "no such device" } });
   await run(6, before);
-  const starting = viewOf({ disk: { state: "pending", owner: "db-1", retriedOn: ["db-1"] } }, { state: "pending" });
+  const starting = viewOf(
+    { disk: { state: "pending", owner: "db-1", retriedOn: ["db-1"] } },
+    { state: "pending" },
+  );
   const reported = withRetriedAsFailed(starting, before);
   expect(reported.groups[0]?.state).toBe("failed");
   expect(reported.groups[0]?.resources[0]).toMatchObject({ failCount: 8, lastFailure: "no such device" });

@@ -13,11 +13,14 @@ type Kept = Pick<FailoverHistory, "records" | "open" | "groups" | "resets" | "bo
   life?: { bootId: string; isStopped: boolean };
 };
 
-export function createTrackerMemory(
-  { node, stateDir, clock, log }: Pick<HalfContext, "node" | "stateDir" | "clock" | "log">,
-  bootId = readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim(),
-) {
+export function createTrackerMemory({
+  node,
+  stateDir,
+  clock,
+  log,
+}: Pick<HalfContext, "node" | "stateDir" | "clock" | "log">) {
   const ledger = createLedger(join(stateDir, "failovers.json"), parseKept);
+  const { bootId, ageMs } = thisBoot();
   let written = "";
   let problem: string | null = null;
   let isStopped = false;
@@ -29,7 +32,7 @@ export function createTrackerMemory(
       const kept = entry.kind === "good" ? entry.value : entry.kind === "torn" ? entry.lastGood : null;
       const { life, ...history } = { ...emptyHistory, ...kept };
       if (life === undefined || life.bootId === bootId) return history;
-      const boot = { node, at: clock.nowMs() - Math.round(uptime() * 1000), wasClean: life.isStopped };
+      const boot = { node, at: clock.nowMs() - ageMs, wasClean: life.isStopped };
       return stepHistory(history, { kind: "boot", boot });
     },
     /** Tells the next boot that this one did not end in a power loss. */
@@ -60,6 +63,13 @@ export function createTrackerMemory(
     /** Why the history cannot be kept at present; null = it is. */
     problem: (): string | null => problem,
   };
+}
+
+/** With the start time of PID 1, because a container shares the kernel's boot ID. */
+function thisBoot(): { bootId: string; ageMs: number } {
+  const kernel = readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
+  const ticks = Number(readFileSync("/proc/1/stat", "utf8").split(") ").at(-1)?.split(" ")[19]);
+  return { bootId: `${kernel} ${ticks}`, ageMs: Math.round(uptime() * 1000 - ticks * 10) };
 }
 
 /** Without the time of the last look, which changes all the time and alone is not worth a write. */

@@ -14,6 +14,7 @@ export * from "./engine/engine-time.ts";
 export * from "./engine/fence-agents.ts";
 export * from "./engine/revision.ts";
 export * from "./engine/links.ts";
+export * from "./engine/revision.ts";
 export * from "./fields.ts";
 export * from "./history/failover-limit.ts";
 export { type FailoverCause, type FailoverRecord, fromReported } from "./history/failovers.ts";

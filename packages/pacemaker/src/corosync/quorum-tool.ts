@@ -1,5 +1,4 @@
 /** Reader of `corosync-quorumtool -s`: who is a member, and whether the witness gives its vote. */
-import type { MscsPolicy } from "@bulkhead/core/mscs";
 
 export interface QuorumState {
   quorate: boolean;
@@ -7,21 +6,9 @@ export interface QuorumState {
   witnessVotes: boolean | null;
   /** Node ids of the present members, without the witness. */
   members: number[];
-  /** Votes of the whole pair, as Corosync counts them now; null = not known. */
-  expectedVotes: number | null;
-  /** Corosync's mode for a pair without a witness. */
-  isTwoNode: boolean;
 }
 
-/**
- * Only forcing lowers the expected votes to one, except after an eviction from a pair without a witness. Corosync raises them again
- * as soon as a second vote arrives, and at every start and reload.
- */
-export function isForced(quorum: QuorumState | null, { witness }: Pick<MscsPolicy, "witness">): boolean {
-  return quorum?.expectedVotes === 1 && (witness !== null || quorum.isTwoNode);
-}
-
-/** The tool prints tables for people; only the rows below "Membership information" and a few labels are read. */
+/** The tool prints tables for people; only the rows below "Membership information" and two labels are read. */
 export function readQuorumTool(text: string): QuorumState {
   const rows = (text.split(/^Membership information$/m)[1] ?? "")
     .split("\n")
@@ -30,8 +17,6 @@ export function readQuorumTool(text: string): QuorumState {
     quorate: /^Quorate:\s+Yes$/m.test(text),
     witnessVotes: witnessVotes(rows),
     members: rows.filter((row) => /^\d+$/.test(row[0] ?? "") && row[0] !== "0").map((row) => Number(row[0])),
-    expectedVotes: Number(/^Expected votes:\s+(\d+)/m.exec(text)?.[1]) || null,
-    isTwoNode: /^Flags:.*\b2Node\b/m.test(text),
   };
 }
 

@@ -18,8 +18,9 @@ import {
 } from "@bulkhead/core/mscs";
 import { type CibFacts, cibFactsReader } from "../cib/facts.ts";
 import { type LinkState, readCfgTool } from "../corosync/cfgtool.ts";
+import { isForced } from "../corosync/forced-quorum.ts";
 import { readQdeviceTool } from "../corosync/qdevice-tool.ts";
-import { isForced, type QuorumState, readQuorumTool } from "../corosync/quorum-tool.ts";
+import { type QuorumState, readQuorumTool } from "../corosync/quorum-tool.ts";
 import type { Execute } from "../machine/execute.ts";
 import { crmMonArguments, readCrmMon } from "./crm-mon.ts";
 import { withDetails } from "./group-details.ts";
@@ -151,13 +152,20 @@ async function readCib(run: Execute, readFacts: (text: string) => CibFacts): Pro
 async function readCorosync(options: SightOptions): Promise<CorosyncFacts> {
   const { run } = options;
   const [quorum, links, witness] = await Promise.all([readQuorum(run), readLinks(run), readQdevice(run)]);
-  const known = options.membership?.() ?? null;
+  const node = options.membership?.()?.node ?? "this node";
+  const isQuorumForced = quorum?.isForced === true;
   return {
     networks: networks(options, quorum, links),
-    witness: witnessView(quorum, witness, known?.node ?? "this node"),
-    isQuorumForced: known !== null && isForced(quorum, known.policy),
+    witness: isQuorumForced ? suspendedWitness : witnessView(quorum, witness, node),
+    isQuorumForced,
   };
 }
+
+const suspendedWitness: WitnessView = {
+  votes: false,
+  isTls: null,
+  why: "quorum is forced until it is reachable again",
+};
 
 function networks(
   { membership, addresses = ownAddresses }: SightOptions,
@@ -203,9 +211,10 @@ function witnessView(
 }
 
 /** The tool exits with 2 when it is not quorate, and still prints everything. Null while Corosync does not answer. */
-export async function readQuorum(run: Execute): Promise<QuorumState | null> {
+export async function readQuorum(run: Execute): Promise<(QuorumState & { isForced: boolean }) | null> {
   const done = await run("corosync-quorumtool", ["-s"], { timeoutMs: limitMs }).catch(() => null);
-  return done !== null && done.stdout.includes("Membership information") ? readQuorumTool(done.stdout) : null;
+  if (done === null || !done.stdout.includes("Membership information")) return null;
+  return { ...readQuorumTool(done.stdout), isForced: await isForced(run, done.stdout) };
 }
 
 export async function readLinks(run: Execute): Promise<LinkState[]> {

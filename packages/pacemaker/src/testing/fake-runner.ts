@@ -7,6 +7,7 @@ import { mergeCib } from "../cib/merge.ts";
 import { modelFor } from "../cib/upgrade.ts";
 import { modelDigest, newCib } from "../cib/write.ts";
 import type { LinkState } from "../corosync/cfgtool.ts";
+import type { ForcingState } from "../corosync/forced-quorum.ts";
 import type { QuorumState } from "../corosync/quorum-tool.ts";
 import { EngineError } from "../errors.ts";
 import type { EngineUnit, Units } from "../machine/units.ts";
@@ -31,7 +32,7 @@ export class FakePacemakerRunner implements PacemakerRunner {
   drift: string[] = [];
   members: number[] = [1, 2];
   quorate = true;
-  expectedVotes = 3;
+  isForced = false;
   /** Numbers of the links on which the other node is heard. */
   connected: number[] = [0, 1];
   units: Units = {
@@ -96,10 +97,14 @@ export class FakePacemakerRunner implements PacemakerRunner {
     return Promise.resolve();
   }
 
-  quorum(): Promise<QuorumState | null> {
+  quorum(): Promise<(QuorumState & { isForced: boolean }) | null> {
     if (!this.running.has("corosync")) return Promise.resolve(null);
-    const { quorate, members, expectedVotes } = this;
-    return Promise.resolve({ quorate, witnessVotes: true, members, expectedVotes, isTwoNode: false });
+    const { quorate, members, isForced } = this;
+    return Promise.resolve({ quorate, witnessVotes: !isForced, members, isForced });
+  }
+
+  forcing(): Promise<ForcingState | null> {
+    return Promise.resolve({ isVoteSuspended: this.isForced, witness: null });
   }
 
   links(): Promise<LinkState[]> {

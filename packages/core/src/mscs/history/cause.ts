@@ -59,7 +59,7 @@ function stopCause(evidence: Evidence, { to, outcome }: CauseInput): Cause | nul
     return plain("limit", "It has failed over more often than its limit allows, and is left offline");
   if (evidence.ordered && to === null)
     return plain("offline-ordered", "It was taken offline with another tool, or through the other node");
-  if (evidence.noQuorum && outcome !== "online" && evidence.fencedBy === null)
+  if (evidence.noQuorum && outcome !== "online" && evidence.fencedBy === null && !evidence.boot)
     return plain("quorum-lost", "The pair had no quorum, so nothing may run");
   return null;
 }

@@ -8,7 +8,11 @@ import { emptyHistory, failoversOf, type HistoryEvent, stepHistory } from "./his
 import { mergeFailovers } from "./merge.ts";
 
 /** The group is online on `owner` since `since`; null = it is moving. */
-function seen(at: number, owner: string | null, { since = at, first = {} as Partial<NodeView> } = {}): HistoryEvent {
+function seen(
+  at: number,
+  owner: string | null,
+  { since = at, first = {} as Partial<NodeView> } = {},
+): HistoryEvent {
   const state = owner === null ? "pending" : "online";
   const view = sampleView({
     nodes: [
@@ -20,12 +24,19 @@ function seen(at: number, owner: string | null, { since = at, first = {} as Part
   return { kind: "view", at, view, policy: null, acts: [] };
 }
 
-const boot = (node: string, wasClean: boolean): HistoryEvent => ({ kind: "boot", boot: { node, at: 50_000, wasClean } });
-const reported = (...events: HistoryEvent[]) => failoversOf([seen(1000, "db-1"), ...events].reduce(stepHistory, emptyHistory));
+const boot = (node: string, wasClean: boolean): HistoryEvent => ({
+  kind: "boot",
+  boot: { node, at: 50_000, wasClean },
+});
+const reported = (...events: HistoryEvent[]) =>
+  failoversOf([seen(1000, "db-1"), ...events].reduce(stepHistory, emptyHistory));
 const causes = (...events: HistoryEvent[]) => reported(...events).map((record) => fromReported(record).cause);
 
 it("names a shutdown, in a form that earlier controllers accept, and does not count it towards the limit", () => {
-  const records = reported(seen(2000, null, { first: { isShuttingDown: true } }), seen(4000, "db-2", { first: { state: "down" } }));
+  const records = reported(
+    seen(2000, null, { first: { isShuttingDown: true } }),
+    seen(4000, "db-2", { first: { state: "down" } }),
+  );
   expect(records).toMatchObject([{ cause: "pause", laterCause: "node-shutdown", from: "db-1", to: "db-2" }]);
   expect(failoversCounted(sampleGroup(), records, { now: 5000 })).toBe(0);
   expect(causes(boot("db-1", true), seen(60_000, "db-2"))).toEqual(["node-shutdown"]);
@@ -33,7 +44,8 @@ it("names a shutdown, in a form that earlier controllers accept, and does not co
 
 it("names a power loss of the site, wherever the group starts again", () => {
   for (const node of ["db-1", "db-2"])
-    for (const owner of ["db-1", "db-2"]) expect(causes(boot(node, false), seen(60_000, owner))).toEqual(["power-loss"]);
+    for (const owner of ["db-1", "db-2"])
+      expect(causes(boot(node, false), seen(60_000, owner))).toEqual(["power-loss"]);
 });
 
 it("records nothing for a group that ran on, and forgets the boot once the group is at rest", () => {

@@ -1,0 +1,41 @@
+/**
+ * Quorum for one node alone, in the memory of the running Corosync only. Corosync never expects fewer votes than this node and the
+ * witness have together, so the witness's vote is suspended first; corosync-qdevice refuses to run without it. A joining node raises the
+ * expected votes again, and a restart or a reload of Corosync undoes everything.
+ */
+import { type Execute, executeOk } from "../machine/execute.ts";
+
+const limitMs = 5_000;
+const votesKey = "quorum.device.votes";
+const qnetdPort = 5403;
+
+export interface ForcingState {
+  /** Quorum was forced since the last start or reload of Corosync. */
+  isVoteSuspended: boolean;
+  /** Null = the running Corosync has no witness. */
+  witness: { host: string; port: number } | null;
+}
+
+export async function forceQuorum(run: Execute): Promise<void> {
+  // Neither may fail the command: a pair without a witness may not have the unit. It stays enabled for the next boot.
+  await run("systemctl", ["stop", "corosync-qdevice"]);
+  await run("systemctl", ["reset-failed", "corosync-qdevice"]);
+  await executeOk(run, ["corosync-cmapctl", "-s", votesKey, "u32", "0"]);
+  await executeOk(run, ["corosync-quorumtool", "-e", "1"]);
+}
+
+/** Null while Corosync does not answer. */
+export async function readForcing(run: Execute): Promise<ForcingState | null> {
+  const done = await run("corosync-cmapctl", ["quorum."], { timeoutMs: limitMs }).catch(() => null);
+  if (done?.code !== 0) return null;
+  const rows = [...done.stdout.matchAll(/^(\S+) \(\w+\) = (.*)$/gm)];
+  const value = (key: string) => rows.find(([, name]) => name === key)?.[2];
+  const host = value("quorum.device.net.host");
+  const port = Number(value("quorum.device.net.port") ?? qnetdPort);
+  return { isVoteSuspended: value(votesKey) === "0", witness: host === undefined ? null : { host, port } };
+}
+
+/** `status`: the output of `corosync-quorumtool -s`. A pair without a witness also expects one vote after an eviction. */
+export async function isForced(run: Execute, status: string): Promise<boolean> {
+  return /^Expected votes:\s+1$/m.test(status) && (await readForcing(run))?.isVoteSuspended === true;
+}
