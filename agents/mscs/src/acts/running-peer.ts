@@ -1,9 +1,9 @@
 /** Checks an admin's word that the other node is off. A machine that answers on the network is not. */
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { MscsOrder, MscsPolicy } from "@bulkhead/core/mscs";
+import { tryConnect } from "@bulkhead/net";
 import { execute } from "@bulkhead/pacemaker";
 import { outside } from "../outside-sandbox.ts";
-import { probeTcp } from "../tcp-probe.ts";
 
 export type Answers = (address: string) => Promise<boolean>;
 
@@ -37,5 +37,5 @@ export async function answersOnNetwork(address: string): Promise<boolean> {
     ({ code }) => code === 0,
     () => false,
   );
-  return (await probeTcp(address, 22)) !== "silent" || ping;
+  return (await tryConnect({ address, port: 22 }, 1_000)) !== "silent" || ping;
 }

@@ -13,10 +13,7 @@ type Tools = Waiting & { runner: PacemakerRunner };
  * Runs `reload` in maintenance mode, in which Pacemaker stops nothing. Then forces quorum again, unless a second vote has arrived or the
  * witness votes for the other node.
  */
-export async function bridgingQuorum(
-  tools: Tools,
-  reload: () => Promise<void>,
-): Promise<void> {
+export async function bridgingQuorum(tools: Tools, reload: () => Promise<void>): Promise<void> {
   const { runner } = tools;
   const { isMaintenance } = await runner.read();
   await runner.orders.setMaintenance(true);

@@ -19,7 +19,7 @@ async function steps(witness: Witness, members = [1]): Promise<string[]> {
   runner.live = parseXml(newCib(compileCib(policy)), "cib");
   const isInMaintenance = () => renderXml(runner.live).includes("maintenance-mode");
   const hasVote = () => !isForced && witness === "votes";
-  runner.forcing = async () => ({ isVoteSuspended: isForced, witness: { host: "witness-1", port: 5403 } });
+  runner.forcing = async () => ({ isVoteSuspended: isForced, witness: { address: "witness-1", port: 5403 } });
   runner.quorum = async () => ({
     quorate: isForced || hasVote(),
     witnessVotes: hasVote(),
@@ -46,7 +46,7 @@ async function steps(witness: Witness, members = [1]): Promise<string[]> {
   };
   const corosyncConf = { exclusively: (work: () => Promise<void>) => work() };
   const tools = { runner, clock, corosyncConf, log: silentLogger, isStopped: () => false };
-  const keep = createQuorumKeeper(tools, async () => (witness === "down" ? "silent" : "open"));
+  const keep = createQuorumKeeper(tools, async () => (witness === "down" ? "silent" : "taken"));
   for (; now < 30_000; now += 1000) await keep(runner.view);
   expect(isInMaintenance()).toBe(false);
   return [...done, ...runner.calls];

@@ -4,12 +4,13 @@
  */
 import { errorText } from "@bulkhead/core/fleet";
 import type { ClusterView } from "@bulkhead/core/mscs";
+import { tryConnect } from "@bulkhead/net";
 import type { EngineTools } from "../engine/bring-up.ts";
 import { bridgingQuorum } from "../engine/forced-quorum.ts";
-import { probeTcp } from "../tcp-probe.ts";
 import { waitUntil } from "../wait.ts";
 
 const periodMs = 2_000;
+const answerMs = 1_000;
 /** From the start of corosync-qdevice to the vote. */
 const voteMs = 10_000;
 /** After a witness that accepts connections did not vote, for example because of its certificate. */
@@ -20,7 +21,7 @@ type Tools = Pick<EngineTools, "runner" | "clock" | "log" | "isStopped"> & {
 };
 
 /** To be called with every view. Never rejects. */
-export function createQuorumKeeper(tools: Tools, probe = probeTcp) {
+export function createQuorumKeeper(tools: Tools, probe = tryConnect) {
   const { runner, clock, log } = tools;
   let mayBeForced = true;
   let wasIncomplete = false;
@@ -38,7 +39,7 @@ export function createQuorumKeeper(tools: Tools, probe = probeTcp) {
     const { witness } = forcing;
     if (quorum.members.length > 1 || isAbandoned) return restoreVotes(tools, witness !== null);
     if (!quorum.isForced || witness === null || clock.monotonicMs() < askWitnessAt) return;
-    if ((await probe(witness.host, witness.port)) !== "open") return;
+    if ((await probe(witness, answerMs)) !== "taken") return;
     askWitnessAt = clock.monotonicMs() + backoffMs;
     await bridgingQuorum(tools, async () => {
       await restoreVotes(tools, true);

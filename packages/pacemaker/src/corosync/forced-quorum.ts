@@ -13,7 +13,7 @@ export interface ForcingState {
   /** Quorum was forced since the last start or reload of Corosync. */
   isVoteSuspended: boolean;
   /** Null = the running Corosync has no witness. */
-  witness: { host: string; port: number } | null;
+  witness: { address: string; port: number } | null;
 }
 
 export async function forceQuorum(run: Execute): Promise<void> {
@@ -30,9 +30,12 @@ export async function readForcing(run: Execute): Promise<ForcingState | null> {
   if (done?.code !== 0) return null;
   const rows = [...done.stdout.matchAll(/^(\S+) \(\w+\) = (.*)$/gm)];
   const value = (key: string) => rows.find(([, name]) => name === key)?.[2];
-  const host = value("quorum.device.net.host");
+  const address = value("quorum.device.net.host");
   const port = Number(value("quorum.device.net.port") ?? qnetdPort);
-  return { isVoteSuspended: value(votesKey) === "0", witness: host === undefined ? null : { host, port } };
+  return {
+    isVoteSuspended: value(votesKey) === "0",
+    witness: address === undefined ? null : { address, port },
+  };
 }
 
 /** `status`: the output of `corosync-quorumtool -s`. A pair without a witness also expects one vote after an eviction. */
