@@ -126,7 +126,7 @@ function trackerOf(parts: {
       await keepPaused({ node, orders: runner.orders }, view);
       // Clearing a failure may take seconds, and the tracker must keep reporting meanwhile.
       void keepRetrying(inForce, view);
-      if (inForce !== null) void tools.corosyncConf.advance();
+      if (inForce !== null) await tools.corosyncConf.advance();
       await keepDevice(tools, inForce);
       // It takes seconds, and the tracker must keep reporting meanwhile.
       void keepRevision(inForce, view);

@@ -60,6 +60,7 @@ export class CorosyncConf {
 
   /** To be called about every second. Never rejects. */
   advance(): Promise<void> {
+    if (this.#pending === null) return Promise.resolve();
     return this.#queue.run(async () => {
       if (this.#pending === null) return;
       await this.#write(this.#pending.target, false).catch((error: unknown) =>
