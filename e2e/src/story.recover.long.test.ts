@@ -122,6 +122,10 @@ describe.skipIf(!tiers.includes("back"))("a pair recovers", () => {
     await eventually("the move", async () => ![null, first].includes(await owner()));
     await eventually("the node to leave", async () => (await pair())?.protection.isProtected === false);
     await wholePair();
+    await eventually("its agent to see the group", async () => {
+      const { stdout } = await inNode(first, ["/opt/bulkhead/bin/bulkhead-agent", "mscs", "groups"]);
+      return /sql.*online/.test(stdout);
+    });
     expect(await causesSince(begin)).toEqual(["node-shutdown"]);
   });
 
