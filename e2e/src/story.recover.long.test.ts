@@ -144,6 +144,10 @@ describe.skipIf(!tiers.includes("back"))("a pair recovers", () => {
 
     const server = await sh("db-2", "pgrep -o -x postgres");
     await sh("db-2", "systemctl restart bulkhead-agent");
+    await eventually("the restarted agent", async () => {
+      const { stdout } = await inNode("db-2", ["/opt/bulkhead/bin/bulkhead-agent", "mscs", "groups"]);
+      return /sql.*online/.test(stdout) && (await show()).includes("quorum: FORCED");
+    });
     await deploy((yaml) => yaml.replace(/ {6}heartbeat: .*\n/, ""));
     await deploy((yaml) => yaml);
     expect(await show()).toMatch(/NOT PROTECTED[\s\S]*quorum: FORCED/);

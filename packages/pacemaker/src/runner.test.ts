@@ -71,9 +71,9 @@ it("writes through standard input and tries again when the engine has moved on",
   expect(await runner.apply(pairPolicy, null)).toBe("written");
   expect(lines(calls, "cibadmin")).toEqual([
     "cibadmin --query",
-    "cibadmin --replace --xml-pipe --sync-call",
+    "cibadmin --replace --xml-pipe",
     "cibadmin --query",
-    "cibadmin --replace --xml-pipe --sync-call",
+    "cibadmin --replace --xml-pipe",
   ]);
   expect(calls[1]?.stdin).toContain("10.77.0.50");
 });

@@ -105,7 +105,7 @@ async function writeCib(
     const wanted = change(live);
     if (wanted === null) return "outdated";
     if (renderXml(wanted) === renderXml(live)) return "written";
-    const done = await run("cibadmin", ["--replace", "--xml-pipe", "--sync-call"], {
+    const done = await run("cibadmin", ["--replace", "--xml-pipe"], {
       stdin: renderXml(wanted),
     });
     if (done.code === 0) return "written";

@@ -12,7 +12,6 @@ export * from "./engine/decompile-cib.ts";
 export { unguardedName } from "./engine/disk-guard.ts";
 export * from "./engine/engine-time.ts";
 export * from "./engine/fence-agents.ts";
-export * from "./engine/revision.ts";
 export * from "./engine/links.ts";
 export * from "./engine/revision.ts";
 export * from "./fields.ts";

@@ -69,9 +69,10 @@ function unseen(view: ClusterView | null): ProtectionGap {
   return consequence(unknown(view === null ? "No node has a current report" : "Pacemaker does not answer"));
 }
 
-function pairGaps({ hasQuorum, isMaintenance }: ClusterView): ProtectionGap[] {
+function pairGaps({ hasQuorum, isQuorumForced, isMaintenance }: ClusterView): ProtectionGap[] {
   return [
     ...(hasQuorum ? [] : ["The pair has no quorum: no node may start a group"]),
+    ...(isQuorumForced ? ["Quorum is forced: one node runs the groups without a second vote"] : []),
     ...(isMaintenance ? ["The pair is in maintenance: no group fails over until you end it"] : []),
   ].map((text) => consequence(fault(text)));
 }
