@@ -61,6 +61,9 @@ export class SimKernel {
   /** Extended affinity: clients seen, by rule name; the value is the true time of the last packet. */
   readonly seen = new Map<string, Map<number, number>>();
 
+  /** Like `seen`, but for the checkers: it survives drains and power losses. By rule name and client. */
+  readonly #answered = new Map<string, number>();
+
   /** The rule that a plane has for a flow; null = none covers it. */
   ruleOf(flow: Flow): PlaneRule | null {
     return this.plane?.rules.find((rule) => covers(rule, flow)) ?? null;
@@ -102,6 +105,13 @@ export class SimKernel {
     return this.seen.get(rule.name)?.get(clientKey(rule.affinity, flow.client)) ?? Number.NEGATIVE_INFINITY;
   }
 
+  /** When this kernel last answered the client, whether or not it remembers that; minus infinity = never. */
+  lastAnswered(rule: { name: string; affinity: Affinity }, flow: Flow): number {
+    return (
+      this.#answered.get(`${rule.name} ${clientKey(rule.affinity, flow.client)}`) ?? Number.NEGATIVE_INFINITY
+    );
+  }
+
   /** Would a later packet of this connection of ours reach its socket? The lease does not matter to it. */
   keeps(flow: Flow, now: number): boolean {
     if (!this.plane || !this.plane.vips.some((vip) => vip.address === flow.vip)) return false;
@@ -115,6 +125,7 @@ export class SimKernel {
   open(flow: Flow, now: number): void {
     if (!flow.isUdp) this.flows.set(flow.id, flow);
     const rule = this.ruleOf(flow);
+    if (rule) this.#answered.set(`${rule.name} ${clientKey(rule.affinity, flow.client)}`, now);
     if (!rule?.sticky) return;
     const seen = this.seen.get(rule.name) ?? new Map<number, number>();
     seen.set(clientKey(rule.affinity, flow.client), now);

@@ -45,7 +45,7 @@ test.each([
 /** Worlds that broke a promise once, and would again without what was mended then. */
 const MENDED = [
   429, 662, 809, 1138, 1367, 1773, 1782, 2107, 3078, 3203, 3441, 3641, 4723, 4816, 5073, 5169, 5172, 5553,
-  6228, 6451, 6838, 8044, 9286, 2_000_193,
+  6228, 6451, 6838, 8044, 9286, 2_000_193, 3_000_037,
 ];
 test.each(MENDED)("world %i keeps its promises", { timeout: 120_000 }, (seed) => {
   const { story, violations } = runWorld(seed);

@@ -153,7 +153,11 @@ export function whyStrayClient(world: World, host: SimHost, flow: Flow): string 
   const since = clock.now() - rule.affinityTimeoutMin * 60_000;
   const knows = (other: SimHost) => other.kernel.lastSeen(rule, flow) > since;
   const mayKeep = (other: SimHost) => takers.includes(other.hostId) || keepsWhileDraining(world, other, rule);
-  const rightful = hosts.find((other) => mayKeep(other) && knows(other));
+  // A host that has yielded the client to one that answered it later does not take it back when that one forgets.
+  const hasYielded = ({ kernel }: SimHost) =>
+    kernel.isElsewhere(flow) &&
+    hosts.some((other) => other.kernel.lastAnswered(rule, flow) > kernel.lastSeen(rule, flow));
+  const rightful = hosts.find((other) => mayKeep(other) && knows(other) && !hasYielded(other));
   const planeRule = host.kernel.ruleOf(flow);
   const hasSession = planeRule !== null && host.kernel.hasSession(planeRule, flow);
   return rightful && !knows(host) && !hasSession
