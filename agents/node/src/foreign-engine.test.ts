@@ -71,6 +71,15 @@ it("goes on showing the pair, and answers for it, while the node refuses a polic
   expect(await forming.answer("mscs.adoption", {})).toBeNull();
 });
 
+it("does not end the thread while it answers a question", async () => {
+  const fresh = engine({ service: "none" });
+  const report = { ...inventory, servicesSeen: [] };
+  await Promise.all([fresh.answer("mscs.inspect", {}), fresh.complete(report)]);
+  expect(fresh.calls).toEqual(["mscs.inspect"]);
+  await fresh.complete(report);
+  expect(fresh.calls).toEqual(["mscs.inspect", "end"]);
+});
+
 it("leaves the inventory whole when the look fails", async () => {
   const broken = engine({ service: "none", found: new Error("no thread") });
   expect(await broken.complete(inventory)).toBe(inventory);

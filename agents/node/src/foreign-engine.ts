@@ -29,6 +29,8 @@ export interface ForeignEngineOptions {
 
 export function createForeignEngine({ service, hasService, look }: ForeignEngineOptions): ForeignEngine {
   let isSeen = false;
+  /** An inventory must not end the thread while it answers, for example a validation. */
+  let openQuestions = 0;
 
   /** Only a look: whatever hinders it must not hinder the inventory. */
   async function read(): Promise<ForeignPair | null> {
@@ -38,7 +40,7 @@ export function createForeignEngine({ service, hasService, look }: ForeignEngine
   return {
     async complete(inventory) {
       const isStrange = !hasService() && inventory.servicesSeen.includes("mscs");
-      if (!isStrange) await look.end();
+      if (!isStrange && openQuestions === 0) await look.end();
       const foreignPair = isStrange ? await read() : null;
       isSeen = foreignPair !== null;
       return foreignPair === null ? inventory : { ...inventory, foreignPair };
@@ -48,10 +50,13 @@ export function createForeignEngine({ service, hasService, look }: ForeignEngine
       // A half that could not carry out its policy is there as well, but it knows nothing of somebody else's engine.
       const isStranger = service() === "none" || (isSeen && !hasService());
       if (!isStranger || !questions.includes(verb)) return null;
+      openQuestions += 1;
       try {
         return await look.answerStranger(verb, args);
       } catch (error) {
         return { code: "failed", message: errorText(error) };
+      } finally {
+        openQuestions -= 1;
       }
     },
   };
