@@ -33,10 +33,7 @@ export async function survey(
   types: readonly string[],
 ): Promise<Survey> {
   const all = [...paths, ...types];
-  const text =
-    all.length === 0
-      ? ""
-      : await executeOk(outside(run), ["sh", "-c", script, "sh", ...all], { timeoutMs: 5_000 });
+  const text = all.length === 0 ? "" : await executeOk(outside(run), ["sh", "-c", script, "sh", ...all]);
   const lines = text.split("\n");
   return {
     paths: new Map(

@@ -5,10 +5,12 @@ import type { HalfContext } from "@bulkhead/runtime";
 
 const periodMs = 30_000;
 
+type Status = Pick<MscsStatus, "readiness" | "readinessError">;
+
 export interface ReadinessWatch {
   /** Checks now and from then on. Never rejects. */
   watch(policy: MscsPolicy): Promise<void>;
-  status(): Pick<MscsStatus, "readiness">;
+  status(): Status;
   stop(): void;
 }
 
@@ -17,16 +19,19 @@ export function createReadinessWatch(
   check: (policy: MscsPolicy) => Promise<Readiness>,
 ): ReadinessWatch {
   let watched: MscsPolicy | null = null;
-  let status: Pick<MscsStatus, "readiness"> = {};
+  let status: Status = {};
   let cancel = (): void => {};
 
   async function look(policy: MscsPolicy): Promise<void> {
-    const readiness = await check(policy).catch((error: unknown) => {
-      log.warn({ error: errorText(error) }, "cannot check what the groups need on this node");
-      return null;
-    });
+    const next = await check(policy).then(
+      (readiness): Status => ({ readiness }),
+      (error: unknown): Status => {
+        log.warn({ error: errorText(error) }, "cannot check what the groups need on this node");
+        return { ...status, readinessError: errorText(error).slice(0, 500) };
+      },
+    );
     if (watched !== policy) return;
-    if (readiness !== null) status = { readiness };
+    status = next;
     cancel();
     cancel = clock.after(periodMs, () => void look(policy));
   }

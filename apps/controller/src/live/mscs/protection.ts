@@ -17,7 +17,9 @@ export function gapsOfPair(
     witnessOnline: witnessOnline(policy, live, now),
     // A blind view has no quorum either.
     reports: nodes.flatMap(({ node, status, isFresh }) =>
-      isFresh && status?.view.hasQuorum ? [{ node, readiness: status.readiness }] : [],
+      isFresh && status?.view.hasQuorum
+        ? [{ node, readiness: status.readiness, error: status.readinessError }]
+        : [],
     ),
   });
 }

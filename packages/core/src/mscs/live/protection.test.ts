@@ -94,6 +94,7 @@ it.each([
   ["Pacemaker does not answer", of({ engineBlind: "no answer", fencingEnabled: false, ...standby("down") })],
   ["fence-db-1 is not verified", of(device(null, "No check has passed yet"))],
   ["has not reported a vote", of(unseenWitness)],
+  ["db-2 cannot check", of({}, { reports: [{ node: "db-1" }, { node: "db-2", error: "time limit" }] })],
   ["db-2 does not report its own state", of({}, { reports: [{ node: "db-1" }] })],
 ])("is unknown: %s", (sentence, protection) => {
   const why = [expect.stringContaining(sentence)];

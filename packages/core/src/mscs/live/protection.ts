@@ -151,6 +151,9 @@ function standbyGaps(
     ...obstaclesOf(policy, reports)
       .filter(({ group }) => isWanted(group))
       .map((obstacle) => (obstacle.isCertain ? fault : warning)(obstacleText(obstacle))),
+    ...reports.flatMap(({ node, error }) =>
+      error === undefined ? [] : [unknown(`${node} cannot check what its groups need: ${error}`)],
+    ),
     // Only a node itself knows whether it reaches the witness and has what the groups need.
     ...policy.nodes
       .filter(({ node }) => !reports.some((report) => report.node === node))

@@ -149,6 +149,8 @@ export const mscsStatus = z.object({
   lastError: sentence.nullable(),
   /** What this node has and lacks for the policy in force. Absent = the agent does not check it. */
   readiness: readiness.exactOptional(),
+  /** Why the latest check of that failed. `readiness` is then the result of an earlier one. */
+  readinessError: sentence.exactOptional(),
   /** Differences between policy and CIB, a sentence each; empty = none. */
   drift: rows(sentence).default([]),
   /** Why Corosync does not yet use the heartbeat networks of the policy; absent = it does. */

@@ -13,6 +13,8 @@ export interface NodeReadiness {
   node: string;
   /** Absent: the node has not reported it, as released agents never do. */
   readiness?: Readiness | undefined;
+  /** Why its latest check failed. */
+  error?: string | undefined;
 }
 
 type NodeService = ServiceFact & { node: string };
