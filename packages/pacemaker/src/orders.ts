@@ -95,6 +95,8 @@ export function createOrders(tools: OrderTools) {
       edit((cib) => withProperty(cib, "maintenance-mode", isOn ? "true" : null)),
     /** What the engine still has to do before all is as its configuration says, such as "start of sql.ip on db-1". Takes two seconds. */
     unfinished: () => unfinished(run),
+    /** The resources that Pacemaker is about to start or stop. */
+    changing: async () => ((await pendingChanges(run)) ?? []).map(({ id }) => id),
     /**
      * True once after the pair has come up with no node left over from before. The note of it lives in the engine's own
      * memory, which a node loses when it leaves.
@@ -156,16 +158,22 @@ async function clear(run: Execute, id: string | null): Promise<void> {
 const timeoutExit = 124;
 
 async function unfinished(run: Execute): Promise<string[]> {
+  const changes = await pendingChanges(run);
+  if (changes?.length === 0) return ["start of the checks"];
+  return (changes ?? []).map(({ id, verb, node }) => `${verb} of ${id} on ${node}`);
+}
+
+/** Pending actions other than checks; null = Pacemaker is idle. */
+async function pendingChanges(run: Execute): Promise<{ id: string; verb: string; node: string }[] | null> {
   const command = ["--wait", "--timeout", "1"] as const;
   const { code, stdout, stderr } = await run("crm_resource", command);
-  if (code === 0) return [];
+  if (code === 0) return null;
   if (code !== timeoutExit) throw new EngineError(`crm_resource --wait: ${stderr.trim()}`, code);
   // Some versions list them on one channel, some on the other.
   const actions = `${stdout}\n${stderr}`.matchAll(/Action \d+: (\S+)_([a-z-]+)_\d+\s+on (\S+)/g);
-  const changes = [...actions].filter(([, , verb]) => verb !== "monitor");
-  return changes.length === 0
-    ? ["start of the checks"]
-    : changes.map(([, id, verb, node]) => `${verb} of ${id} on ${node}`);
+  return [...actions]
+    .map(([, id = "", verb = "", node = ""]) => ({ id, verb, node }))
+    .filter(({ verb }) => verb !== "monitor");
 }
 
 function withKeep(cib: XmlElement, node: string, away: readonly string[]): XmlElement {

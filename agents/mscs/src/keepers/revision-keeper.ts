@@ -59,7 +59,7 @@ export function createRevisionKeeper(options: RevisionKeeperOptions) {
     } else if (revisionOf(live) === latestRevision) idleAt = configurationEpoch(view);
     else if (policy !== null && (await announce(options, live))) {
       if (!isSupported(live, policy)) idleAt = view.cibEpoch ?? "";
-      else if (isCalm(view) && clock.monotonicMs() >= retryAt && (await upgrade(options, policy)))
+      else if (isCalm(view) && clock.monotonicMs() >= retryAt && (await upgrade(options, policy, view)))
         retryAt = clock.monotonicMs() + retryMs;
     }
   }
@@ -99,9 +99,15 @@ function isCalm({ isMaintenance, hasQuorum, groups }: ClusterView): boolean {
 }
 
 /** True if this agent has tried. */
-async function upgrade(options: RevisionKeeperOptions, policy: MscsPolicy): Promise<boolean> {
+async function upgrade(
+  options: RevisionKeeperOptions,
+  policy: MscsPolicy,
+  view: ClusterView,
+): Promise<boolean> {
   const { clock, log, runner } = options;
-  if ((await runner.orders.unfinished()).length > 0) return false;
+  // In revision 0 a failing fence device restarts forever. Only the upgrade stops that, so it must not wait for it.
+  const devices = view.fencing.map(({ device }) => device);
+  if ((await runner.orders.changing()).some((id) => !devices.includes(id))) return false;
   const isDue = (live: XmlElement) =>
     revisionOf(live) < latestRevision &&
     isSupported(live, policy) &&

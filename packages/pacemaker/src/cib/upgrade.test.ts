@@ -5,7 +5,7 @@ import { pairPolicy } from "../testing/policy.ts";
 import { parseXml, renderXml } from "../xml.ts";
 import { inspectCib } from "./inspect.ts";
 import { readCib } from "./read.ts";
-import { changesAgents, isHeld, modelFor, withHold, withoutHold, withRevision } from "./upgrade.ts";
+import { changesAgents, isHeld, isQuiet, modelFor, withHold, withoutHold, withRevision } from "./upgrade.ts";
 import { newCib } from "./write.ts";
 
 describe.each(["made", "adopted"] as const)("a pair that was %s", (engine) => {
@@ -43,6 +43,17 @@ describe.each(["made", "adopted"] as const)("a pair that was %s", (engine) => {
     expect(inspectCib(changed, modelFor(changed, policy)).differences).toMatchObject([
       { wanted: "10.77.0.50", found: "10.77.0.59" },
     ]);
+  });
+
+  it("is quiet once its checks are cancelled, even if one of them has failed earlier", () => {
+    const disk = compileCib(policy).groups[0]?.members[0]?.id ?? "";
+    const withRecord = (id: string) => {
+      const record = `<lrm_resource id="${disk}"><lrm_rsc_op id="${disk}_${id}" interval="10000"/></lrm_resource>`;
+      const state = `<node_state uname="db-1" in_ccm="true" crmd="online" join="member"><lrm><lrm_resources>${record}</lrm_resources></lrm></node_state>`;
+      return parseXml(text.replace(/<status ?\/>/, `<status>${state}</status>`), "cib");
+    };
+    expect(isQuiet(withRecord("monitor_10000"))).toBe(false);
+    expect(isQuiet(withRecord("last_failure_0"))).toBe(true);
   });
 
   it("is held without drift, and released without a trace", () => {

@@ -118,9 +118,10 @@ export function withoutHold(live: XmlElement): XmlElement {
 
 /** True once the hold has cancelled all checks. A check that Pacemaker starts or cancels while it changes the agent hangs for minutes. */
 export function isQuiet(live: XmlElement): boolean {
-  return histories(live).every(({ record }) =>
-    (record?.children ?? []).every(({ attributes }) => attributes["interval"] === "0"),
-  );
+  // The record of a failed check stays after the check is cancelled.
+  const isRunningCheck = ({ attributes }: XmlElement) =>
+    attributes["interval"] !== "0" && attributes["id"]?.endsWith("_last_failure_0") !== true;
+  return histories(live).every(({ record }) => !record?.children.some(isRunningCheck));
 }
 
 /** Members that some node still knows under their former agent. */
