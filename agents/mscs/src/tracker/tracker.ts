@@ -27,6 +27,8 @@ import { beatPeriodMs, createTriggers, daemonNames, type Triggers } from "./trig
 const movingMs = 450;
 /** When triggers come faster than looks, as in a move. Without it the looks would take the processors from the move itself. */
 const pauseMs = 200;
+/** On a slow machine the tracker rests twice as long as it has worked, up to this. */
+const longestRestMs = 3_000;
 const attentionMs = 3_000;
 /** After these the tracker looks or listens again. */
 export const trackerDelaysMs: readonly number[] = [movingMs, beatPeriodMs];
@@ -158,6 +160,7 @@ class PairTracker implements Tracker {
 
   async #tick(): Promise<void> {
     this.#isTicking = true;
+    const startedAt = this.#now();
     try {
       await this.#beat();
     } catch (error) {
@@ -166,7 +169,8 @@ class PairTracker implements Tracker {
     this.#isTicking = false;
     if (!this.#isRunning) return;
     const delayMs = this.#wanted !== "nothing" ? pauseMs : this.#isMoving() ? movingMs : beatPeriodMs;
-    this.#cancel = this.#options.context.clock.after(delayMs, () => void this.#tick());
+    const restMs = Math.min(2 * (this.#now() - startedAt), longestRestMs);
+    this.#cancel = this.#options.context.clock.after(Math.max(delayMs, restMs), () => void this.#tick());
   }
 
   async #beat(): Promise<void> {

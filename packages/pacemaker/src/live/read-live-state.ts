@@ -27,7 +27,7 @@ import { withDetails } from "./group-details.ts";
 import { createSharedReasons } from "./shared-reasons.ts";
 import { createWholeReasons } from "./whole-reason.ts";
 
-const limitMs = 5_000;
+const shortestLimitMs = 5_000;
 const nothing: CibFacts = { epoch: null, halted: [], pinned: [], fenceTargets: {}, floating: [] };
 
 export interface SightOptions {
@@ -45,7 +45,16 @@ interface CorosyncFacts {
   isQuorumForced: boolean;
 }
 
-export function createSight(options: SightOptions) {
+/** A long token says that the machines are slow, so their tools get more time too. */
+function withTimeLimit({ run, membership }: SightOptions): Execute {
+  return (program, args, options) => {
+    const timeoutMs = Math.max(shortestLimitMs, 2 * (membership?.()?.policy.tokenMs ?? 0));
+    return run(program, args, { timeoutMs, ...options });
+  };
+}
+
+export function createSight(given: SightOptions) {
+  const options = { ...given, run: withTimeLimit(given) };
   const wholeReasons = createWholeReasons();
   let corosync: CorosyncFacts = {
     networks: [],
@@ -99,9 +108,9 @@ async function readView(
   try {
     const [cib, done] = await Promise.all([
       readCib(run, readFacts),
-      run("crm_mon", crmMonArguments, { timeoutMs: limitMs, timeZone: "UTC" }),
+      run("crm_mon", crmMonArguments, { timeZone: "UTC" }),
     ]);
-    if (done.code === null) throw new Error(`crm_mon did not end within ${limitMs / 1000} s`);
+    if (done.code === null) throw new Error("crm_mon did not answer in time");
     // Errors come as XML on standard output too, and the reader tells them apart.
     const data = readCrmMon(done.stdout);
     const node = membership?.()?.node ?? "";
@@ -145,7 +154,7 @@ function blindReason(error: unknown): string {
 }
 
 async function readCib(run: Execute, readFacts: (text: string) => CibFacts): Promise<CibFacts> {
-  const done = await run("cibadmin", ["--query"], { timeoutMs: limitMs }).catch(() => null);
+  const done = await run("cibadmin", ["--query"]).catch(() => null);
   return done?.code === 0 ? readFacts(done.stdout) : nothing;
 }
 
@@ -212,17 +221,17 @@ function witnessView(
 
 /** The tool exits with 2 when it is not quorate, and still prints everything. Null while Corosync does not answer. */
 export async function readQuorum(run: Execute): Promise<(QuorumState & { isForced: boolean }) | null> {
-  const done = await run("corosync-quorumtool", ["-s"], { timeoutMs: limitMs }).catch(() => null);
+  const done = await run("corosync-quorumtool", ["-s"]).catch(() => null);
   if (done === null || !done.stdout.includes("Membership information")) return null;
   return { ...readQuorumTool(done.stdout), isForced: await isForced(run, done.stdout) };
 }
 
 export async function readLinks(run: Execute): Promise<LinkState[]> {
-  const done = await run("corosync-cfgtool", ["-n"], { timeoutMs: limitMs }).catch(() => null);
+  const done = await run("corosync-cfgtool", ["-n"]).catch(() => null);
   return readCfgTool(done?.stdout ?? "");
 }
 
 async function readQdevice(run: Execute) {
-  const done = await run("corosync-qdevice-tool", ["-s", "-v"], { timeoutMs: limitMs }).catch(() => null);
+  const done = await run("corosync-qdevice-tool", ["-s", "-v"]).catch(() => null);
   return readQdeviceTool(done?.stdout ?? "");
 }

@@ -24,7 +24,8 @@ export function createUnits(run: Execute) {
   return {
     /** Starts now and at every boot: the pair must come up without the agent. */
     async start(unit: EngineUnit) {
-      await executeOk(run, ["systemctl", "enable", unit], { timeoutMs: startTimeoutMs });
+      if ((await run("systemctl", ["is-enabled", unit])).stdout.trim() !== "enabled")
+        await executeOk(run, ["systemctl", "enable", unit], { timeoutMs: startTimeoutMs });
       await executeOk(run, ["systemctl", "start", unit], { timeoutMs: startTimeoutMs }).catch(
         (error: unknown) => explain(unit, error),
       );

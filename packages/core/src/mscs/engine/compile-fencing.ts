@@ -33,7 +33,7 @@ export function fenceDevices(policy: MscsPolicy, revision: number): CibPrimitive
       meta: {},
       operations: [{ name: "monitor", intervalS: 60, timeoutS: 30 }],
     };
-    return revision >= 1 ? revised(device, node === favoredNode(policy)) : device;
+    return revision >= 1 ? revised(device, node === favoredNode(policy), policy.tokenMs) : device;
   });
 }
 
@@ -41,7 +41,9 @@ export function fenceDevices(policy: MscsPolicy, revision: number): CibPrimitive
  * Pacemaker would restart a failed device without a pause, and a wrong password would lock the board. A failure threshold would
  * disable the device for fencing too. With failures ignored it stays usable, logs in once a minute, and recovers with its next check.
  */
-function revised(device: CibPrimitive, isFavored: boolean): CibPrimitive {
+function revised(device: CibPrimitive, isFavored: boolean, tokenMs: number): CibPrimitive {
+  // A long token says that the machines are slow.
+  const timeoutS = Math.max(30, Math.ceil((6 * tokenMs) / 1000));
   const hostArgument = configuredHostArgument(device.attributes);
   return {
     ...device,
@@ -52,12 +54,11 @@ function revised(device: CibPrimitive, isFavored: boolean): CibPrimitive {
       ...(isFavored ? { pcmk_delay_base: headStart } : {}),
       ...device.attributes,
     },
-    operations: [{ name: "start" as const, intervalS: 0, timeoutS: 30 }, ...device.operations].map(
-      (operation) => ({
-        ...operation,
-        onFail: "ignore",
-      }),
-    ),
+    operations: [{ name: "start" as const, intervalS: 0 }, ...device.operations].map((operation) => ({
+      ...operation,
+      timeoutS,
+      onFail: "ignore",
+    })),
   };
 }
 
