@@ -47,6 +47,12 @@ describe.skipIf(!tiers.includes("back"))("a disk without quickMount", { timeout:
       await sh(node, "systemctl stop bulkhead-agent; attrd_updater -n bulkhead-supports -D");
     await sh("db-1", backToRevision0);
     await settle();
+    // Revision 0 restarts a failing fence device forever, so Pacemaker is never idle.
+    const device = "$(command -v fence_bulkhead_lab)";
+    await sh(
+      "db-1",
+      `cp ${device} /run/fence; sed -i '1a exit 1' ${device}; crm_resource --refresh --resource fence-db-2`,
+    );
     await sh("db-1", "systemctl start bulkhead-agent");
     const node = await sqlOwner();
     const before = await postmaster(node);
@@ -57,6 +63,7 @@ describe.skipIf(!tiers.includes("back"))("a disk without quickMount", { timeout:
     await sh("db-2", "systemctl start bulkhead-agent");
     await expect.poll(configuration, { timeout: 90_000 }).toContain('type="filesystem"');
     await expect.poll(configuration, { timeout: 50_000 }).not.toContain("bulkhead-run-upgrade");
+    await sh("db-1", `cp /run/fence ${device}; crm_resource --cleanup --resource fence-db-2`);
     await settle();
     expect(await postmaster(node)).toBe(before);
     const times = (await mscs("history", "data")).match(/^\d{4}-\S+Z/gm) ?? [];
@@ -90,6 +97,26 @@ describe.skipIf(!tiers.includes("back"))("a disk without quickMount", { timeout:
       .toMatch(/\/srv\/sql has (become read-only|been shut down)/);
     await settle();
     await sh(await sqlOwner(), "touch /srv/sql/.written && rm /srv/sql/.written");
+  });
+
+  it.each([
+    ["a helper process", "(trap '' TERM; exec sleep 300) & exec tail -f /dev/null"],
+    ["its main process", "trap '' TERM; exec sleep 300"],
+  ])("moves with a unit in which %s ignores SIGTERM, and names that process", async (_, script) => {
+    // Pacemaker's limit is shorter than systemd's, so without help the stop fails and the node is fenced.
+    const resource = "slow: { type: genericService, unit: slow.service, pendingTimeoutS: 40 }";
+    for (const each of nodes)
+      await sh(
+        each,
+        `cat > /run/systemd/system/slow.service << 'END'\n[Service]\nExecStart=/bin/sh -c "${script}"\nEND\nsystemctl daemon-reload`,
+      );
+    await apply((yaml) => yaml.replace(/^( +)db: \{ type: postgresql.*\n/m, `$&$1${resource}\n`));
+    await settle();
+    const said = await mscs("move", "data:sql");
+    await apply((yaml) => yaml.replace(/^ +slow: .*\n/m, ""));
+    for (const each of nodes)
+      await sh(each, "rm /run/systemd/system/slow.service; systemctl daemon-reload; systemctl reset-failed");
+    expect(said).toMatch(/done.*Killed what held up the stop: sleep \(PID \d+, slow.service\)/);
   });
 
   it("shows why a unit does not start on the other node", async () => {

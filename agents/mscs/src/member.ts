@@ -18,6 +18,7 @@ import { keepDevice } from "./keepers/device-keeper.ts";
 import { createQuorumKeeper } from "./keepers/quorum-keeper.ts";
 import { createRetryKeeper } from "./keepers/retry-keeper.ts";
 import { createRevisionKeeper } from "./keepers/revision-keeper.ts";
+import { createStopKeeper } from "./keepers/stop-keeper.ts";
 import { createTracker, type Tracker } from "./tracker/tracker.ts";
 
 /** What the newest bundle says; replaced as a whole. */
@@ -110,6 +111,7 @@ function trackerOf(parts: {
   const { node, clock, log } = context;
   const keepRevision = createRevisionKeeper({ node, clock, log, runner });
   const keepRetrying = createRetryKeeper({ node, clock, log, orders: runner.orders });
+  const cutStopsShort = createStopKeeper({ node, clock, log, ocfAgents: tools.paths.ocfAgents });
   const keepQuorum = createQuorumKeeper(tools);
   return createTracker({
     context,
@@ -123,6 +125,7 @@ function trackerOf(parts: {
     onView: async (view) => {
       const inForce = member().model === null ? null : member().inForce.policy;
       void keepQuorum(view);
+      cutStopsShort(inForce, view);
       await keepPaused({ node, orders: runner.orders }, view);
       // Clearing a failure may take seconds, and the tracker must keep reporting meanwhile.
       void keepRetrying(inForce, view);

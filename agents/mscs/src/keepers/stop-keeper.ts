@@ -1,0 +1,61 @@
+/**
+ * Cuts the slow stop of a Generic Service short. Pacemaker asks systemd directly, and systemd waits 90 s for a process that ignores
+ * SIGTERM. The clients of the group wait that long too.
+ */
+import { errorText } from "@bulkhead/core/fleet";
+import {
+  type ClusterView,
+  groupViewOf,
+  type MscsPolicy,
+  resourceId,
+  resourceType,
+} from "@bulkhead/core/mscs";
+import { type Execute, execute } from "@bulkhead/pacemaker";
+import type { Clock, Logger } from "@bulkhead/runtime";
+import { outside } from "../outside-sandbox.ts";
+
+const graceMs = 3_000;
+
+export interface StopKeeperOptions {
+  node: string;
+  clock: Pick<Clock, "monotonicMs">;
+  log: Logger;
+  /** The directory of Bulkhead's resource agents. */
+  ocfAgents: string;
+  run?: Execute;
+}
+
+/** Call it with every view. Never rejects. */
+export function createStopKeeper(
+  options: StopKeeperOptions,
+): (policy: MscsPolicy | null, view: ClusterView) => void {
+  const { node, clock, log, ocfAgents, run = outside(execute) } = options;
+  const usualS = resourceType("genericService").defaults.pendingTimeoutS;
+  /** For each resource that is starting or stopping here: when to check it next. */
+  const dueAt = new Map<string, number>();
+
+  async function cutShort(id: string, unit: string, timeoutS: number): Promise<void> {
+    dueAt.set(id, Number.POSITIVE_INFINITY);
+    const variables = [`OCF_RESOURCE_INSTANCE=${id}`, `OCF_RESKEY_CRM_meta_on_node=${node}`];
+    const script = ["sh", `${ocfAgents}/.stop-unit`, unit, timeoutS > usualS ? "no" : "yes"];
+    await run("env", [...variables, ...script], { timeoutMs: timeoutS * 1000 }).catch((error: unknown) =>
+      log.warn({ unit, error: errorText(error) }, "cannot watch the stop of a unit"),
+    );
+    dueAt.delete(id);
+  }
+
+  return (policy, view) => {
+    if (policy === null || view.isMaintenance) return;
+    const now = clock.monotonicMs();
+    for (const group of policy.groups)
+      for (const resource of group.resources) {
+        if (resource.type !== "genericService") continue;
+        const id = resourceId(group.name, resource.name, policy.engine);
+        const seen = groupViewOf(view, group.name)?.resources.find(({ name }) => name === resource.name);
+        const at = dueAt.get(id) ?? now + graceMs;
+        if (seen?.state !== "pending" || seen.owner !== node) dueAt.delete(id);
+        else if (now < at) dueAt.set(id, at);
+        else void cutShort(id, resource.unit, resource.pendingTimeoutS ?? usualS);
+      }
+  };
+}
