@@ -9,6 +9,7 @@ import {
   forcesQuorum,
   groupPolicyOf,
   groupViewOf,
+  type MscsGroup,
   type MscsOrder,
   type MscsVerb,
   moveProgress,
@@ -20,6 +21,7 @@ import {
   resourceId,
   resourceViewOf,
   resumeProgress,
+  sharesBeforeAddresses,
   withDependencies,
 } from "@bulkhead/core/mscs";
 import type { ActPlan, ActStep, ActTools, PlanInput } from "./plan.ts";
@@ -96,8 +98,8 @@ function cibId({ tools, order }: Pick<PlanInput, "tools" | "order">): string {
 function onlineStep({ tools, order, before }: PlanInput): ActStep {
   const { group, resource } = namesOf(order);
   const policy = groupPolicyOf(tools.policy, group);
-  const wanted = (name: string) =>
-    resource === null || policy === undefined || withDependencies(policy, resource).includes(name);
+  const needed = resource === null || policy === undefined ? null : neededFor(policy, resource);
+  const wanted = (name: string) => needed?.includes(name) ?? true;
   const hasFailed = groupViewOf(before, group)?.resources.some(
     (item) => wanted(item.name) && item.failCount > 0,
   );
@@ -105,14 +107,22 @@ function onlineStep({ tools, order, before }: PlanInput): ActStep {
     text: `Bringing ${order.object.name} online`,
     async begin() {
       if (hasFailed === true) await tools.orders.clear(group);
-      if (resource === null || policy === undefined) return tools.orders.setGroupOnline(group);
-      const needed = withDependencies(policy, resource).map((name) =>
-        resourceId(group, name, tools.policy.engine),
+      if (needed === null) return tools.orders.setGroupOnline(group);
+      return tools.orders.setMembersOnline(
+        group,
+        needed.map((name) => resourceId(group, name, tools.policy.engine)),
       );
-      return tools.orders.setMembersOnline(group, needed);
     },
     progress: (view) => onlineProgress(view, order),
   };
+}
+
+/** An NFS share and its address need each other: one by the fleet file, the other by the start order. */
+function neededFor(group: MscsGroup, resource: string): string[] {
+  const inStartOrder = sharesBeforeAddresses(group);
+  return [
+    ...new Set(withDependencies(group, resource).flatMap((name) => withDependencies(inStartOrder, name))),
+  ];
 }
 
 function offlineStep({ tools, order }: PlanInput): ActStep {

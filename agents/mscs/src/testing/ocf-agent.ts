@@ -43,6 +43,7 @@ async function ocfAgent(name: string, parameters: Record<string, string>): Promi
   const env: Record<string, string> = {
     PATH: `${directory}/bin:/usr/sbin:/usr/bin:/sbin:/bin`,
     OCF_ROOT: "/usr/lib/ocf",
+    OCF_RESOURCE_TYPE: name,
     OCF_RESOURCE_INSTANCE: `test.${directory.slice(-6)}`,
     HA_RSCTMP: join(directory, "state"),
     HA_LOGFACILITY: "none",

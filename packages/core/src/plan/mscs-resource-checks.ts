@@ -29,7 +29,15 @@ export function checkRequired(intent: Intent): Refusal[] {
 
 /** Of what it depends on, directly or by others, whatever else is wrong in the group. */
 function dependencyTypes(resource: MscsResource, { group }: GroupPlace): MscsResource["type"][] {
-  return withDependencies(group, resource.name)
+  // An NFS share's address may also depend on the share: that is the order in which they start.
+  const isItsAddress = ({ name, type }: MscsResource): boolean =>
+    resource.type === "nfsShare" &&
+    type === "ipAddress" &&
+    withDependencies(group, name).includes(resource.name);
+  return [
+    ...withDependencies(group, resource.name),
+    ...group.resources.filter(isItsAddress).map(({ name }) => name),
+  ]
     .filter((name) => name !== resource.name)
     .flatMap((name) => group.resources.filter((item) => item.name === name).map(({ type }) => type));
 }

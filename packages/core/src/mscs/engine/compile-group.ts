@@ -1,6 +1,7 @@
 /** One MSCS group -> a Pacemaker group with its orders, its owners, and the groups that it keeps away from. */
 
 import { isLineEnough, orderByDependency } from "../resources/dependencies.ts";
+import { sharesBeforeAddresses } from "../resources/share-order.ts";
 import type { GroupPriority, MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
 import {
   type CibColocation,
@@ -10,6 +11,7 @@ import {
   resourceId,
 } from "./cib-model.ts";
 import { compileResource } from "./compile-resource.ts";
+import { latestRevision } from "./revision.ts";
 
 /** Score of the first preferred owner; each following one gets half. */
 const firstOwnerScore = 100;
@@ -38,7 +40,7 @@ export function compileGroup(
   group: MscsGroup,
   stickiness: number,
 ): CibGroup {
-  const ordered = lineOf(group);
+  const ordered = lineOf(group, revision);
   return {
     id: group.name,
     meta: {
@@ -60,8 +62,8 @@ export function compileGroup(
 }
 
 /** The dependencies one by one, for a group that does not stand in one line (docs/decisions/0009). */
-export function groupOrders({ engine }: Engine, group: MscsGroup): CibOrder[] {
-  const ordered = lineOf(group);
+export function groupOrders({ engine, revision = 0 }: Engine, group: MscsGroup): CibOrder[] {
+  const ordered = lineOf(group, revision);
   if (isLineEnough(ordered)) return [];
   return ordered.flatMap(({ name, dependsOn }) =>
     dependsOn.map((first) => ({
@@ -158,10 +160,11 @@ export function failsBackAtOnce(group: MscsGroup): boolean {
  * Start order of the resources. Those that never move the group (action `none` or `restart`) come as late as their dependents
  * allow: what stands behind them in the line stops with them. Throws on what R26 refuses.
  */
-export function lineOf(group: MscsGroup): MscsResource[] {
+export function lineOf(group: MscsGroup, revision = latestRevision): MscsResource[] {
+  const { resources } = revision === 0 ? group : sharesBeforeAddresses(group);
   const criticalFirst = [
-    ...group.resources.filter(isCritical),
-    ...group.resources.filter((resource) => !isCritical(resource)),
+    ...resources.filter(isCritical),
+    ...resources.filter((resource) => !isCritical(resource)),
   ];
   const { ordered, refusals } = orderByDependency(group.name, criticalFirst);
   if (refusals[0] !== undefined) throw new Error(refusals[0].message);

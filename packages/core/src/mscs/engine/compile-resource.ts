@@ -7,7 +7,7 @@ import { type ResourceTypeName, resourceType } from "../resources/types.ts";
 import type { MscsResource } from "../types.ts";
 import type { CibOperation, CibPrimitive } from "./cib-model.ts";
 import { type AgentPlace, agentOf } from "./compile-agent.ts";
-import { guardedAgent } from "./disk-guard.ts";
+import { guardedAgent } from "./guarded-agents.ts";
 
 /** The engine itself takes about as long from the failure to the restart, so that much needs no delay of its own. */
 const freeDelayMs = 500;

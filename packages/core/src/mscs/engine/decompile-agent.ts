@@ -9,7 +9,7 @@ import { type ResourceSettings, resourceTypes } from "../resources/types.ts";
 import type { MscsGroup, MscsResource, ResourceCommon } from "../types.ts";
 import type { CibPrimitive } from "./cib-model.ts";
 import { type AgentPlace, agentOf, placeOf } from "./compile-agent.ts";
-import { agentName, unguardedAgent } from "./disk-guard.ts";
+import { agentName, unguardedAgent } from "./guarded-agents.ts";
 
 /** What compiles to this primitive, or null: Bulkhead has no such class of agents. `group` holds the resources before it. */
 export function settingsOf(found: CibPrimitive, name: string, place: AgentPlace): ResourceSettings | null {
