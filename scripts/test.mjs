@@ -26,16 +26,23 @@ import { readWordsOrHelp } from "./lib/words.mjs";
 
 const usage = `Usage: npm test -- [options]
 
-  --only LIST   parts to run, comma separated: static, unit, machines, lab, browser (default all)
+  --only LIST   parts to run, comma separated: static, unit, machines, lab, browser (default all),
+                upgrades, vms (default with --long)
   --long        real packets in full: 32 hosts, 100,000 flows, 5,000 connections; and on bare Debian 12 and 13 the story of the
-                machines and that of an installed controller; the package from git, with its lab and updates (40 minutes more)
+                machines and that of an installed controller; the package from git, with its lab and updates; upgrades from each
+                release; a front cluster and a pair on virtual machines (90 minutes more)
   --keep        keep the data directory of the lab and browser tests
   --help        this text
 `;
 
 const bin = (name) => path.join(root, "node_modules/.bin", name);
 const tally = new Tally();
-const knownParts = ["static", "unit", "machines", "lab", "browser"];
+const longParts = ["upgrades", "vms"];
+const usualParts = ["static", "unit", "machines", "lab", "browser"];
+const knownParts = [...usualParts, ...longParts];
+const ipmiPrograms = { ipmi_sim: "openipmi", ipmitool: "ipmitool", fence_ipmilan: "fence-agents" };
+/** The released commits. Their agents must update in place. */
+const releases = ["e8d0f62", "a9e8127b"];
 /** Debian's words for the releases of which `--long` makes bare machines. */
 const bareSystems = ["bookworm", "trixie"];
 /** What the tests of the WLBS agent look at, see `agents/wlbs/src/multitude.lab.test.ts`. */
@@ -65,7 +72,10 @@ async function main() {
   const check = onlyStatic ? { possible: false } : await prepareLab({ assumeYes: true });
   if (long) Object.assign(process.env, longer);
   if (long && parts.has("unit")) await installReceivers();
+  if (long && parts.has("lab")) await installPrograms(ipmiPrograms, "fencing over IPMI");
   await runParts(parts, check, long);
+  if (parts.has("upgrades")) await upgrades(check);
+  if (parts.has("vms")) await virtualMachines(check);
   if (!keep) fs.rmSync(work, { recursive: true, force: true });
 }
 
@@ -104,7 +114,7 @@ function readOptions() {
   const flag = { type: "boolean" };
   const options = { only: { type: "string" }, long: flag, keep: flag, help: flag };
   const values = readWordsOrHelp(options, usage);
-  const parts = new Set((values.only ?? knownParts.join(",")).split(","));
+  const parts = new Set(values.only?.split(",") ?? (values.long ? knownParts : usualParts));
   const unknown = [...parts].filter((part) => !knownParts.includes(part));
   if (unknown.length > 0)
     throw new Halt(
@@ -150,10 +160,12 @@ async function tool(name, file, args) {
   tally.one(name, result.code === 0);
 }
 
-/** Runs a Vitest configuration and counts its report. Its output is shown as it comes; of a run beside others at its end. */
-async function vitest(name, config, { env = {}, project = "", isBeside = false }) {
+/** Runs a Vitest configuration and counts its report. Its output is shown as it comes; of a run beside others at its end.
+ * `wrapper` is a command that Node runs Vitest through. */
+async function vitest(name, config, { env = {}, project = "", isBeside = false, wrapper = [] }) {
   const file = path.join(fs.mkdtempSync(path.join(work, "vitest-")), "report.json");
   const args = [
+    ...wrapper,
     path.join(root, "node_modules/vitest/vitest.mjs"),
     "run",
     "--config",
@@ -174,19 +186,14 @@ async function vitest(name, config, { env = {}, project = "", isBeside = false }
 /** Machines that the story installs by the README, breaks, and leaves as they were. */
 async function machines(check, long) {
   const name = "the story on machines of their own";
-  if (!check.tiers?.includes("back"))
-    return tally.skip(name, check.backTierRefused ?? check.why ?? "not possible here");
+  if (!check.tiers?.includes("back")) return tally.skip(name, whyNoPairs(check));
   await setUpConsole();
   await onMachines("");
   if (!long) return;
   const chromium = await findChromium();
   if (chromium === null) tally.skip(stories.packaged, "no Chromium is here and none could be installed");
-  else await onMachines("", "packaged", { CHROMIUM_PATH: chromium });
-  const hasTool = await installSystemPackages({
-    packages: (await attempt("mmdebstrap", ["--version"])).code === 0 ? [] : ["mmdebstrap"],
-    purpose: "bare machines",
-    assumeYes: true,
-  });
+  else await onMachines("", "packaged", { env: { CHROMIUM_PATH: chromium } });
+  const hasTool = await installPrograms({ mmdebstrap: "mmdebstrap" }, "bare machines");
   if (!hasTool) return tally.skip(`${name}: Debian 12 and 13`, "mmdebstrap is not here");
   for (const suite of bareSystems) {
     await onMachines(suite);
@@ -194,14 +201,48 @@ async function machines(check, long) {
   }
 }
 
+async function upgrades(check) {
+  if (!check.tiers?.includes("back")) return tally.skip(stories.upgrade, whyNoPairs(check));
+  await setUpConsole();
+  for (const release of releases)
+    await onMachines(release, "upgrade", { env: { BULKHEAD_RELEASE: release } });
+}
+
+async function virtualMachines(check) {
+  if (!check.tiers?.includes("back")) return tally.skip(stories.vms, whyNoPairs(check));
+  if (process.arch !== "x64") return tally.skip(stories.vms, "their images are built only on x86-64");
+  const programs = {
+    mmdebstrap: "mmdebstrap",
+    "qemu-system-x86_64": "qemu-system-x86",
+    "qemu-img": "qemu-utils",
+    ipmi_sim: "openipmi",
+  };
+  if (!(await installPrograms(programs, "virtual machines")))
+    return tally.skip(stories.vms, "QEMU, OpenIPMI or mmdebstrap is missing");
+  await setUpConsole();
+  await onMachines("bookworm", "vms", { wrapper: ["e2e/src/vms/main.ts", await runtimeNode()] });
+}
+
+const whyNoPairs = (check) => check.backTierRefused ?? check.why ?? "not possible here";
+
+/** Installs the packages of the programs that are missing. Returns whether all are there. */
+async function installPrograms(packageByProgram, purpose) {
+  const packages = [];
+  for (const [program, name] of Object.entries(packageByProgram))
+    if ((await attempt("sh", ["-c", `command -v ${program}`])).code !== 0) packages.push(name);
+  return installSystemPackages({ packages, purpose, assumeYes: true });
+}
+
 const stories = {
   machines: "A story on machines of their own",
   installed: "The story of an installed controller",
   packaged: "The story of the package from the repository",
+  upgrade: "An upgrade from the release",
+  vms: "Stories on virtual machines",
 };
 
-/** `suite`: the machines run that Debian; empty = the system of this machine. */
-async function onMachines(suite, story = "machines", more = {}) {
+/** `suite`: the Debian that the machines run (empty = the system of this machine), or the release that an upgrade starts from. */
+async function onMachines(suite, story = "machines", { env: more = {}, wrapper = [] } = {}) {
   const directory = path.join(work, `${story}-${suite}`);
   const env = {
     BULKHEAD_DATA: path.join(directory, "data"),
@@ -210,7 +251,7 @@ async function onMachines(suite, story = "machines", more = {}) {
     BULKHEAD_SUITE: suite,
     ...more,
   };
-  await vitest(`${stories[story]} ${suite}`.trim(), `e2e/src/${story}/vitest.config.ts`, { env });
+  await vitest(`${stories[story]} ${suite}`.trim(), `e2e/src/${story}/vitest.config.ts`, { env, wrapper });
   tally.one(
     `${story} ${suite}: nothing is left on this machine`.replace(" :", ":"),
     await leavesNothing(directory),

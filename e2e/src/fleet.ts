@@ -164,8 +164,8 @@ export async function healAll(): Promise<void> {
 }
 
 /** Waits until both nodes of the pair are up, all its groups online, and the loss of a node would be survived. */
-export async function wholePair(): Promise<void> {
-  await until("both nodes of the pair to be up, protected, and its groups online", pairIsWhole, 180_000);
+export async function wholePair(timeoutMs = 180_000): Promise<void> {
+  await until("both nodes of the pair to be up, protected, and its groups online", pairIsWhole, timeoutMs);
 }
 
 async function pairIsWhole(): Promise<true | null> {

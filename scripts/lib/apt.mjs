@@ -21,6 +21,7 @@ const services = [
   "keepalived",
   "haproxy",
   "mosquitto",
+  "openipmi",
   "rsyslog",
   "webhook",
   "prometheus",

@@ -7,20 +7,18 @@ import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { program } from "../system.ts";
-import { commands, ofInstallation } from "./readme.ts";
+import { installCommandFor, roles } from "./readme.ts";
 
 const base = "systemd,systemd-sysv,dbus,curl,ca-certificates,iproute2,procps,nginx-light";
 
 const kept = join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "bulkhead/systems");
-
-const isForApt = (line: string) => line.startsWith("apt-get install") && !ofInstallation.test(line);
 
 /** What apt installs with the controller's package. */
 const ofPackage = "apt-get install --no-install-recommends adduser postgresql postgresql-client";
 
 /** `suite`: Debian's word for a release, for example `trixie`. Resolves with the root directory. */
 export async function bareSystem(suite: string): Promise<string> {
-  const needs = [...commands().filter(isForApt), ofPackage];
+  const needs = [...roles.map((role) => installCommandFor(role, suite)), ofPackage];
   const directory = join(
     kept,
     `${suite}-${createHash("sha256").update(needs.join()).digest("hex").slice(0, 8)}`,

@@ -20,7 +20,7 @@ const programs = /^(npm|npx|cp|curl|apt-get|systemctl|bulkhead|bulkhead-agent) /
 const section = /^## Enrol a real machine\n(.*?)^## /ms;
 
 /** Every command of the section, in a block or in running text. */
-export function commands(text: string = readFileSync(join(checkout, "README.md"), "utf8")): string[] {
+function commands(text: string = readFileSync(join(checkout, "README.md"), "utf8")): string[] {
   const found = section.exec(text)?.[1] ?? "";
   const code = [...found.matchAll(/^ *```sh\n(.*?)^ *```$|`([^`]+)`/gms)];
   return code
@@ -32,7 +32,7 @@ export function commands(text: string = readFileSync(join(checkout, "README.md")
 const carriedOut = new Set<string>();
 
 /** How the controller gets onto its machine is a story of its own, in `src/installed`. */
-export const ofInstallation = /^(npm run package|apt-get install .*\.\/|bulkhead server )/;
+const ofInstallation = /^(npm run package|apt-get install .*\.\/|bulkhead server )/;
 
 /** Commands of the section that nobody has asked for: a story that carries out the README leaves none. */
 export const leftOut = (): string[] =>
@@ -50,6 +50,22 @@ export function command(pattern: RegExp, own: Partial<Own> = {}): string {
     .replaceAll("https://bulkhead.example.org", own.controller ?? "$&")
     .replaceAll("my-fleet.yaml", own.fleetFile ?? "$&")
     .replaceAll(/\bNAME\b/g, own.node ?? "$&");
+}
+
+const installCommands = {
+  front: /^apt-get install .*nftables/,
+  pair: /^apt-get install .*pacemaker/,
+  witness: /^apt-get install .*qnetd/,
+};
+
+export type Role = keyof typeof installCommands;
+export const roles = Object.keys(installCommands) as Role[];
+
+/** The README's command that installs the packages for a role on a Debian release. */
+export function installCommandFor(role: Role, suite: string): string {
+  const line = command(installCommands[role]);
+  // As the README advises, because all fence agents take more than 1 GB there.
+  return suite === "bookworm" ? line : line.replace(/fence-agents(?!-)/, "fence-agents-ipmilan");
 }
 
 /** The configuration of nginx as docs/site.md has it, with the certificate of a controller's own authority in `data`. */

@@ -5,7 +5,7 @@ import { expect } from "vitest";
 import { applyEdited, snapshot } from "../fleet.ts";
 import { data, type Ended, inClient, inNode, mutate, program, until, url } from "../system.ts";
 import { Background } from "./background.ts";
-import { checkout, command } from "./readme.ts";
+import { checkout, command, installCommandFor, type Role } from "./readme.ts";
 
 /** Where the machines reach the controller. */
 export const publicUrl = "http://10.77.9.1:7700";
@@ -22,8 +22,8 @@ export async function answers(): Promise<true> {
 }
 
 /** From this checkout: how README's package is installed has a story of its own. */
-export async function startController(): Promise<Background> {
-  const start = `npm start -- --no-lab --data ${data} --public-url ${publicUrl}`;
+export async function startController(options = ""): Promise<Background> {
+  const start = `npm start -- --no-lab --data ${data} --public-url ${publicUrl} ${options}`;
   const controller = new Background("sh", ["-c", `exec ${start} ${ownTerms}`]);
   await Promise.race([
     until("the controller to answer", answers, 120_000),
@@ -53,17 +53,10 @@ export function typed(node: string, line: string, answer = ""): Promise<Ended> {
   return inNode(node, ["sh", "-c", script, "-", `bash --norc -c '${asRoot}'`], `${answer}\n`);
 }
 
-/** README's list of what a machine needs for its part, by apt's own words. */
-const needs = {
-  front: /^apt-get install .*nftables/,
-  pair: /^apt-get install .*pacemaker/,
-  witness: /^apt-get install .*qnetd/,
-};
-
-export async function installPackages(node: string, part: keyof typeof needs): Promise<void> {
-  await well(typed(node, command(needs[part])));
+export async function installPackages(node: string, role: Role, suite: string): Promise<void> {
+  await well(typed(node, installCommandFor(role, suite)));
   // The fleet file wants a unit that is there and disabled.
-  if (part === "pair") await well(inNode(node, ["systemctl", "disable", "--now", "nginx"]));
+  if (role === "pair") await well(inNode(node, ["systemctl", "disable", "--now", "nginx"]));
 }
 
 /** The install command, with the token typed at its prompt. */

@@ -8,7 +8,7 @@ import { Background } from "./background.ts";
 import { bareSystem } from "./bare-system.ts";
 import { differences, type Picture, picture } from "./picture.ts";
 import { checkout, leftOut } from "./readme.ts";
-import { hasRelease, startRelease } from "./released.ts";
+import { firstRelease, hasRelease, startRelease } from "./released.ts";
 import {
   answers,
   apply,
@@ -62,7 +62,13 @@ describe(`a story on machines of their own ${suite}`.trim(), () => {
     if (suite !== "") system = await bareSystem(suite);
     const words = ["up", "--data", labData, "--no-fleet", "--lifeline", "--system", system];
     machines = new Background(process.execPath, [join(checkout, "apps/lab/src/main.ts"), ...words]);
-    const release = { directory: join(data, "released"), data, port: new URL(url).port, publicUrl };
+    const release = {
+      release: firstRelease,
+      directory: join(data, "released"),
+      data,
+      port: new URL(url).port,
+      publicUrl,
+    };
     const [released] = await Promise.all([
       hasRelease ? startRelease(release) : null,
       machines.says('"ready":true'),
@@ -70,9 +76,9 @@ describe(`a story on machines of their own ${suite}`.trim(), () => {
     controller = released;
     await Promise.all(all.map((node) => inNode(node, ["systemctl", "is-system-running", "--wait"])));
     if (suite !== "") {
-      await Promise.all(front.map((node) => installPackages(node, "front")));
-      await Promise.all(["db-1", "db-2"].map((node) => installPackages(node, "pair")));
-      await installPackages("witness-1", "witness");
+      await Promise.all(front.map((node) => installPackages(node, "front", suite)));
+      await Promise.all(["db-1", "db-2"].map((node) => installPackages(node, "pair", suite)));
+      await installPackages("witness-1", "witness", suite);
     }
     await Promise.all(front.map(webServer));
     await Promise.all(all.map(async (node) => before.set(node, await picture(node, system))));

@@ -1,0 +1,169 @@
+/** A fleet that a release has set up is updated in place, node by node, while clients visit the front tier and write to the database. */
+import { mkdirSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { groupOwner, servedBy, webHosts, wholePair } from "../fleet.ts";
+import { Background } from "../machines/background.ts";
+import { checkout } from "../machines/readme.ts";
+import { firstRelease, hasRelease, startRelease } from "../machines/released.ts";
+import {
+  answers,
+  apply,
+  enrol,
+  install,
+  online,
+  publicUrl,
+  startController,
+  tokenOfConsole,
+  visits,
+  well,
+} from "../machines/steps.ts";
+import { bulkhead, data, inClient, inNode, labData, program, until, url } from "../system.ts";
+
+const release = process.env["BULKHEAD_RELEASE"] ?? firstRelease;
+const pair = ["db-1", "db-2"];
+const all = [...webHosts, ...pair, "witness-1"];
+
+/** The lab's fleet of that release, with the distribution's disk agent in one group and an IPv6 address in the other. */
+async function releasedFleet(): Promise<string> {
+  const yaml = await well(program("git", ["-C", checkout, "show", `${release}:apps/lab/fleet.yaml`]));
+  return yaml
+    .replace(", quickMount: true", "")
+    .replace(
+      "    witness: witness-1\n",
+      '      six: { subnet: "fd77::/64", role: client }\n    tokenMs: 3000\n$&',
+    )
+    .replace(/^( +)broker:/m, '$1six: { type: ipAddress, address: "fd77::51/64" }\n$&');
+}
+
+/** Changes if a server restarts or a disk is mounted again. */
+async function running(): Promise<string[]> {
+  const script =
+    "pgrep -ox postgres; pgrep -ox mosquitto; grep ' /srv/[a-z]' /proc/1/mountinfo; ip -o address | grep -oE '(10.77.0.|fd77::)5./'";
+  return Promise.all(pair.map(async (node) => (await inNode(node, ["sh", "-c", script])).stdout));
+}
+
+const configuration = () => well(inNode("db-1", ["cibadmin", "--query", "--scope", "configuration"]));
+
+/** The fleet is healthy, and the agents have stopped writing to Pacemaker. A standby's agent writes after 10 s. */
+async function settled(): Promise<void> {
+  await online(all);
+  await until("all hosts to serve", () => servedBy(webHosts));
+  await pause(20_000);
+  await wholePair();
+  const before = await configuration();
+  await pause(15_000);
+  expect(await configuration()).toBe(before);
+  await well(bulkhead("mscs", "drift", "data"));
+}
+
+/** The client commits rows until the result is called, which resolves with the number of failed and lost commits. */
+async function commits(): Promise<() => Promise<{ unknown: number; missing: unknown[] | null }>> {
+  const stop = "/tmp/stop-ledger";
+  const writing = inClient<{ unknown: number; missing: unknown[] | null }>(
+    "ledger-writer.mjs",
+    "10.77.0.50",
+    stop,
+    "100",
+  );
+  await until("the first commit", async () =>
+    (await inNode("client", ["test", "-e", `${stop}.running`])).code === 0 ? true : null,
+  );
+  return async () => {
+    await inNode("client", ["touch", stop]);
+    return writing;
+  };
+}
+
+describe.skipIf(!hasRelease)(`an upgrade from ${release}`, () => {
+  let machines: Background;
+  let controller: Background;
+
+  /** Runs `change` under traffic, and expects that no client and no group notices. */
+  async function unnoticed(change: () => Promise<void>): Promise<void> {
+    const before = await running();
+    const [visited, committed] = await Promise.all([visits(), commits()]);
+    await change();
+    await settled();
+    expect(await visited()).toMatch(/^0 of /);
+    expect(await committed()).toMatchObject({ missing: [] });
+    expect(await running()).toEqual(before);
+  }
+
+  /** The first release can be updated only by the install command. */
+  async function update(...nodes: string[]): Promise<void> {
+    if (release !== firstRelease) await well(bulkhead("nodes", "update", ...nodes));
+    else for (const node of nodes) await install(node);
+  }
+
+  beforeAll(async () => {
+    mkdirSync(labData, { recursive: true });
+    symlinkSync(join(data, "controller.sock"), join(labData, "controller.sock"));
+    const args = ["up", "--data", labData, "--no-fleet", "--lifeline"];
+    machines = new Background(process.execPath, [join(checkout, "apps/lab/src/main.ts"), ...args]);
+    const directory = join(data, "released");
+    controller = await startRelease({ release, directory, data, port: new URL(url).port, publicUrl });
+    await machines.says('"ready":true');
+    await until("the released controller to answer", answers, 120_000);
+    await Promise.all(all.map(async (node) => enrol(node, await tokenOfConsole(node))));
+    await online(all);
+    await apply(await releasedFleet());
+    await until("all hosts to serve", () => servedBy(webHosts));
+    await wholePair();
+  });
+  afterAll(async () => {
+    await controller.stop();
+    await machines.stop();
+  });
+
+  it("replaces the controller and one agent of each tier", () =>
+    unnoticed(async () => {
+      await controller.stop();
+      controller = await startController();
+      await online(all);
+      await wholePair();
+      await update("web-1", "db-1");
+    }));
+
+  it("moves groups and clients between released and new agents", async () => {
+    for (const to of ["db-2", "db-1"]) {
+      await well(bulkhead("mscs", "move", "data:sql", "--to", to));
+      await until(`sql to be online on ${to}`, async () => ((await groupOwner("sql")) === to ? true : null));
+    }
+    const visited = await visits();
+    for (const host of ["web-1", "web-2"]) {
+      await well(bulkhead("wlbs", "drainstop", `web:${host}`, "--wait"));
+      await until("the other hosts to serve", () => servedBy(webHosts.filter((name) => name !== host)));
+      await well(bulkhead("wlbs", "start", `web:${host}`));
+      await until("all hosts to serve", () => servedBy(webHosts));
+    }
+    expect(await visited()).toMatch(/^0 of /);
+  });
+
+  it("updates the other agents", () => unnoticed(() => update("web-2", "web-3", "db-2", "witness-1")));
+
+  it("releases the disk of a group that the release has started, although a container holds it", async () => {
+    const container =
+      "mount --bind /srv/sql /mnt && umount -l /srv/sql && cd /mnt && touch /run/held && sleep 300";
+    await well(
+      inNode("db-1", [
+        "systemd-run",
+        "--collect",
+        "unshare",
+        "-m",
+        "--propagation",
+        "private",
+        "sh",
+        "-c",
+        container,
+      ]),
+    );
+    await until("the container to hold the disk", async () =>
+      (await inNode("db-1", ["test", "-e", "/run/held"])).code === 0 ? true : null,
+    );
+    // The lab's disks have multiple mount protection, so the move would fail if db-1 still had the disk.
+    await well(bulkhead("mscs", "move", "data:sql", "--to", "db-2"));
+    expect((await inNode("db-1", ["pgrep", "-f", "^sleep 300"])).stdout).toBe("");
+  });
+});

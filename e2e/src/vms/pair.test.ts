@@ -1,0 +1,182 @@
+/** A pair on Debian's kernel with shared disks, PostgreSQL, NFS and fence_ipmilan. A client commits rows throughout. */
+import { setTimeout as pause } from "node:timers/promises";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { groupOwner, wholePair } from "../fleet.ts";
+import type { Background } from "../machines/background.ts";
+import { well } from "../machines/steps.ts";
+import { bulkhead, program, query, until } from "../system.ts";
+import { Ledger } from "./ledger.ts";
+import { createMachines, databaseAddress, db1, db2, fleetFile, shareAddress, witness } from "./pair-setup.ts";
+import { enrol, reboot, startEmptyController, withFleetFile } from "./steps.ts";
+import { sharedDiskFile, slowMs, type Vm } from "./vm.ts";
+
+const peerOf = (vm: Vm): Vm => (vm === db1 ? db2 : db1);
+
+async function ownerOf(group: string): Promise<Vm> {
+  return (await until(`${group} to be online`, () => groupOwner(group), slowMs)) === db1.name ? db1 : db2;
+}
+
+async function onlineOn(vm: Vm, group: string): Promise<void> {
+  const isThere = async () => ((await groupOwner(group)) === vm.name ? true : null);
+  await until(`${group} to be online on ${vm.name}`, isThere, slowMs);
+}
+
+/** Moves a group, and expects that neither node restarts for it. */
+async function move(group: string): Promise<void> {
+  const to = peerOf(await ownerOf(group));
+  const boots = () => Promise.all([db1.booted(), db2.booted()]);
+  const before = await boots();
+  console.log(await well(bulkhead("mscs", "move", `data:${group}`, "--to", to.name)));
+  await onlineOn(to, group);
+  expect(await boots()).toEqual(before);
+}
+
+async function expectCause(group: string, from: Vm, cause: RegExp): Promise<void> {
+  const newest = async () =>
+    (await query<unknown[]>("mscs.history", { cluster: "data", group, limit: 1 }))[0];
+  await expect
+    .poll(newest, { timeout: 60_000 })
+    .toMatchObject({ from: from.name, detail: expect.stringMatching(cause) });
+}
+
+/** The kernel lists a file system in sysfs for as long as it can write to it, in whichever namespace it is mounted. */
+async function hasDisk(vm: Vm, disk: string): Promise<boolean> {
+  const device = `$(basename $(readlink /dev/disk/by-id/virtio-${disk}))`;
+  return (await vm.sh(`[ -e /sys/fs/ext4/${device} ] && echo yes || echo no`)) === "yes";
+}
+
+describe("a pair on virtual machines", () => {
+  const ledger = new Ledger(databaseAddress);
+  const running: Background[] = [];
+
+  beforeAll(async () => {
+    running.push(await startEmptyController());
+    running.push(...(await createMachines()));
+  });
+  afterAll(async () => {
+    await ledger.stop();
+    await Promise.all([db1, db2, witness].map((vm) => vm.switchPower("off")));
+    await Promise.all(running.map((background) => background.stop()));
+  });
+
+  it("passes validation on fresh machines, and forms a protected pair", async () => {
+    await Promise.all([db1, db2, witness].map(enrol));
+    const { id } = JSON.parse(await withFleetFile(fleetFile, "plan", "--json")) as { id: string };
+    await well(bulkhead("mscs", "validate", "data", "--plan", id));
+    await withFleetFile(fleetFile, "apply", "--yes");
+    await wholePair(slowMs);
+    await ledger.start();
+    expect(await ledger.lostRows()).toEqual([]);
+  });
+
+  it("loses no row in a move", async () => {
+    await move("sql");
+    expect(await ledger.lostRows()).toEqual([]);
+  });
+
+  it("keeps the group's address when the network manager restarts", async () => {
+    const owner = await ownerOf("sql");
+    const server = () => owner.sh("head -n 1 /srv/sql/data/postmaster.pid");
+    const before = await server();
+    await owner.sh("systemctl restart systemd-networkd");
+    await pause(20_000);
+    expect(await ledger.lostRows()).toEqual([]);
+    expect(await server()).toBe(before);
+  });
+
+  it.each(["sql", "files"])(
+    "mounts the disk of %s only after a container on the other node has lost it",
+    async (group) => {
+      const owner = await ownerOf(group);
+      const writes =
+        "while date >> /mnt/container.log && sync /mnt/container.log; do touch /run/wrote; sleep 1; done";
+      const container = `mount --bind /srv/${group} /mnt; umount -l /srv/${group}; ${writes}`;
+      await owner.sh(
+        `rm -f /run/wrote; systemd-run --collect unshare --mount --propagation private sh -c '${container}'`,
+      );
+      await until("the container to write", () => owner.sh("ls /run/wrote"));
+      // The new owner is asked first, so if both answer yes, both had the disk at once.
+      const watch = async () => {
+        await until(
+          "the other node to mount",
+          async () => ((await hasDisk(peerOf(owner), group)) ? true : pause(1000, null)),
+          slowMs,
+        );
+        return hasDisk(owner, group);
+      };
+      const [hadBoth] = await Promise.all([watch(), move(group)]);
+      expect(hadBoth).toBe(false);
+      expect(await ledger.lostRows()).toEqual([]);
+    },
+  );
+
+  it.each(["4.2", "3"])(
+    "moves an NFS %s share there and back under a client with an open file",
+    async (version) => {
+      const file = `/mnt/open-${version}`;
+      const options = `vers=${version},addr=${shareAddress},proto=tcp,${version === "3" ? "mountproto=tcp,nolock" : `clientaddr=${witness.address}`}`;
+      await witness.sh(`mount -t nfs -o ${options} ${shareAddress}:/srv/files/public /mnt`);
+      // dd keeps the file open, and ends at the first write that fails.
+      const lines =
+        "n=0; while [ ! -e /run/stop ]; do n=$((n + 1)); echo $n; echo $n > /run/count; sleep 1; done";
+      await witness.write(
+        "/root/writer",
+        `{ ${lines}; } | dd of=${file} bs=4k oflag=sync 2> /run/errors; echo $? > /run/result`,
+      );
+      await witness.sh("rm -f /run/stop /run/result; systemd-run --collect sh /root/writer");
+      const writtenOn = async (vm: Vm) => {
+        const count = () => vm.sh(`wc -l < /srv/files/public/open-${version}`).then(Number);
+        const first = await until("the file", count);
+        await until("more lines", async () => ((await count()) > first + 2 ? true : null), 180_000);
+      };
+      await writtenOn(await ownerOf("files"));
+      for (let moves = 0; moves < 2; moves += 1) {
+        await move("files");
+        await writtenOn(await ownerOf("files"));
+      }
+      await witness.sh("touch /run/stop");
+      expect(
+        await until("the writer to end", () => witness.sh("cat /run/result")),
+        await witness.sh("cat /run/errors"),
+      ).toBe("0");
+      await witness.sh(`seq $(cat /run/count) | cmp - ${file}; umount /mnt`);
+    },
+  );
+
+  it("recovers from a file system that turns read-only", async () => {
+    const owner = await ownerOf("files");
+    await owner.sh("mount -o remount,abort /srv/files");
+    await until(
+      "the disk to be writable",
+      () => Promise.any([db1, db2].map((vm) => vm.sh("touch /srv/files/public/again"))),
+      120_000,
+    );
+    await wholePair(slowMs);
+  });
+
+  it("loses no row in a power loss, and its board switches the node on again", async () => {
+    const owner = await ownerOf("sql");
+    await owner.switchPower("off");
+    await onlineOn(peerOf(owner), "sql");
+    expect(await ledger.lostRows()).toEqual([]);
+    await expectCause("sql", owner, /lost|fenced/);
+    await owner.booted();
+    await wholePair(slowMs);
+  });
+
+  it("loses no row in a clean reboot", async () => {
+    const owner = await ownerOf("sql");
+    await reboot(owner);
+    await onlineOn(peerOf(owner), "sql");
+    expect(await ledger.lostRows()).toEqual([]);
+    await expectCause("sql", owner, /shut down|reboot/);
+    await wholePair(slowMs);
+  });
+
+  it("leaves both file systems intact", async () => {
+    for (const group of ["sql", "files"]) {
+      await well(bulkhead("mscs", "offline", `data:${group}`, "--yes"));
+      await well(program("e2fsck", ["-f", "-n", sharedDiskFile(group)]));
+    }
+  });
+});

@@ -1,0 +1,34 @@
+/** What an admin does with a VM, by the README. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Background } from "../machines/background.ts";
+import { command } from "../machines/readme.ts";
+import { online, publicUrl, startController, tokenOfConsole, well } from "../machines/steps.ts";
+import { bulkhead, data } from "../system.ts";
+import type { Vm } from "./vm.ts";
+
+/** A controller with an empty fleet, on the VMs' network. */
+export const startEmptyController = (): Promise<Background> =>
+  startController("--host 0.0.0.0 --reset --yes");
+
+export async function enrol(vm: Vm): Promise<void> {
+  await vm.write("/root/token", await tokenOfConsole(vm.name));
+  const install = command(/install\.sh/, { controller: publicUrl });
+  await vm.sh(`${install.replace("sudo", "BULKHEAD_TOKEN_FILE=/root/token")}; sync`);
+  await online([vm.name]);
+}
+
+/** Runs `bulkhead plan` or `bulkhead apply` on a fleet file, and resolves with the output. */
+export function withFleetFile(yaml: string, ...args: string[]): Promise<string> {
+  const file = join(data, "fleet.yaml");
+  writeFileSync(file, yaml);
+  return well(bulkhead(...args, "-f", file));
+}
+
+/** Resolves when the machine has booted again. */
+export async function reboot(vm: Vm): Promise<void> {
+  const earlier = await vm.booted();
+  // The connection that carries the command does not survive the shutdown.
+  await vm.sh("systemd-run --quiet --on-active=1 --timer-property=AccuracySec=100ms reboot");
+  await vm.booted(earlier);
+}

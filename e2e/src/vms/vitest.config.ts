@@ -1,0 +1,14 @@
+/** The stories on virtual machines. Started by `npm test -- --long` through `main.ts`. */
+import { defineConfig } from "vitest/config";
+
+export default defineConfig({
+  test: {
+    root: import.meta.dirname,
+    include: ["*.test.ts"],
+    fileParallelism: false,
+    // Each step begins where the one before has ended.
+    bail: 1,
+    testTimeout: 1_800_000,
+    hookTimeout: 1_800_000,
+  },
+});

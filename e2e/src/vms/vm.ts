@@ -1,0 +1,139 @@
+/** A virtual machine under QEMU's emulation, with Debian's kernel. Needs the namespaces that `main.ts` makes. */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { connect } from "node:net";
+import { join } from "node:path";
+import type { Role } from "../machines/readme.ts";
+import { well } from "../machines/steps.ts";
+import { data, program, until } from "../system.ts";
+import { imageFor } from "./images.ts";
+
+/** Emulation is about twenty times slower than hardware. */
+export const slowMs = 600_000;
+
+const powerSwitch = join(import.meta.dirname, "files/power.sh");
+/** The bridge of each NIC, by PCI slot: ens3 and ens4 serve clients, ens6 carries the tests' commands. */
+const bridges = { 3: "service", 4: "service", 6: "control" };
+
+/** Without address randomization, QEMU can reuse the code that it has translated. */
+const kernelOptions =
+  "root=/dev/vda ro console=ttyS0 quiet mitigations=off cryptomgr.notests norandmaps nowatchdog init_on_alloc=0 transparent_hugepage=never systemd.default_timeout_start_sec=600";
+
+export const sharedDiskFile = (name: string): string => join(data, "../vms", `${name}.raw`);
+
+export class Vm {
+  readonly name: string;
+  readonly address: string;
+  readonly directory: string;
+  /** The command that reads and switches its power. */
+  readonly power: string[];
+  readonly #id: string;
+
+  /** `host` is the last byte of its address. */
+  constructor(name: string, host: number) {
+    this.name = name;
+    this.address = `10.77.0.${host}`;
+    this.directory = join(data, "../vms", name);
+    this.power = [powerSwitch, this.directory];
+    this.#id = host.toString(16).padStart(2, "0");
+  }
+
+  /** Boots a new machine and gives it its name and its address on ens3. A shared disk NAME appears as /dev/disk/by-id/virtio-NAME. */
+  async create(role: Role, sharedDisks: string[] = []): Promise<void> {
+    const image = await imageFor(role);
+    const disk = join(this.directory, "disk.qcow2");
+    mkdirSync(this.directory, { recursive: true });
+    await well(
+      program("qemu-img", ["create", "-f", "qcow2", "-F", "raw", "-b", join(image, "disk.raw"), disk]),
+    );
+    const args = [
+      ["-accel", "tcg", "-cpu", "qemu64,+ssse3,+sse4.1,+sse4.2,+popcnt", "-m", "1024"],
+      ["-nodefaults", "-display", "none", "-daemonize", "-pidfile", join(this.directory, "pid")],
+      ["-kernel", join(image, "kernel"), "-initrd", join(image, "initrd")],
+      ["-append", `${kernelOptions} systemd.hostname=${this.name}`],
+      ["-chardev", `file,id=log,append=on,path=${this.directory}/console.log`, "-serial", "chardev:log"],
+      ["-drive", `if=none,id=root,file=${disk}`, "-device", "virtio-blk-pci,drive=root,addr=8"],
+      ["-device", "virtio-rng-pci,addr=7"],
+      await this.#createNics(role === "front" ? "e1000" : "virtio-net-pci"),
+    ].flat();
+    for (const name of sharedDisks) {
+      args.push("-drive", `if=none,id=${name},format=raw,file=${sharedDiskFile(name)}`);
+      args.push(
+        "-device",
+        `virtio-blk-pci,drive=${name},addr=${10 + sharedDisks.indexOf(name)},share-rw=on,serial=${name}`,
+      );
+    }
+    writeFileSync(join(this.directory, "qemu-arguments"), args.join("\0"));
+    await this.switchPower("on");
+    await this.booted();
+    await this.sh(`echo ${this.name} > /etc/hostname; echo 127.0.1.1 ${this.name} >> /etc/hosts`);
+    await this.write("/etc/systemd/network/service.network", this.networkOn("ens3"));
+    await this.sh("networkctl reload; sync");
+  }
+
+  async #createNics(model: string): Promise<string[]> {
+    const args: string[] = [];
+    for (const [slot, bridge] of Object.entries(bridges)) {
+      const tap = `${this.name}-${slot}`;
+      await well(program("ip", ["tuntap", "add", tap, "mode", "tap", "vnet_hdr"]));
+      await well(program("ip", ["link", "set", tap, "master", bridge, "up"]));
+      args.push("-netdev", `tap,id=nic${slot},ifname=${tap},script=no,downscript=no`);
+      args.push(
+        "-device",
+        `${model},netdev=nic${slot},addr=${slot},romfile=,mac=52:54:00:00:1${slot}:${this.#id}`,
+      );
+    }
+    return args;
+  }
+
+  /** The systemd-networkd file that puts its address on an interface. */
+  networkOn(name: string): string {
+    return `[Match]\nName=${name}\n[Network]\nAddress=${this.address}/24\nGateway=10.77.0.200\n`;
+  }
+
+  /** Off is a power loss: what the guest has not synced is lost. */
+  async switchPower(to: "on" | "off"): Promise<void> {
+    await well(program("sh", [...this.power, "set", "power", to === "on" ? "1" : "0"]));
+  }
+
+  /** Resolves with the ID of the current boot once it has finished and is not `earlier`. */
+  booted(earlier = ""): Promise<string> {
+    const script =
+      "systemctl is-system-running --wait | grep -qE 'running|degraded'; cat /proc/sys/kernel/random/boot_id";
+    return until(
+      `${this.name} to boot`,
+      async () => {
+        const id = await this.sh(script);
+        return id === earlier ? null : id;
+      },
+      slowMs,
+    );
+  }
+
+  async write(file: string, content: string): Promise<void> {
+    await this.sh(`base64 -d > ${file} <<< ${Buffer.from(content).toString("base64")}`);
+  }
+
+  /** Runs a bash script as root and resolves with its output. Rejects if a command fails. */
+  sh(script: string): Promise<string> {
+    return new Promise((resolve, reject) => {
+      const socket = connect({
+        host: `fe80::5054:ff:fe00:16${this.#id}%control`,
+        port: 2222,
+        keepAlive: true,
+        keepAliveInitialDelay: 5000,
+      });
+      let output = "";
+      socket.setEncoding("utf8");
+      socket.write(`(set -e -o pipefail\n${script}\n) </dev/null; echo "exit code $?"; exit\n`);
+      socket.on("data", (text: string) => {
+        output += text;
+      });
+      socket.on("error", reject);
+      socket.on("close", () => {
+        const [, printed] = /^(.*)exit code 0\n$/s.exec(output) ?? [];
+        if (printed === undefined) reject(new Error(`On ${this.name}: ${script}\n${output}`));
+        else resolve(printed.trim());
+      });
+    });
+  }
+}
