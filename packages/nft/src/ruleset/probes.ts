@@ -20,7 +20,8 @@ export function canProbe({ plane, facts }: Pick<Ground, "plane" | "facts">): boo
 export function probeLines(ground: Ground): string[] {
   if (!canProbe(ground)) return [];
   ground.netdev.set({ kind: "set", name: "reached", spec: remember, elements: null });
-  return [`${matchText(ground)} update @reached { ip saddr } drop`];
+  // In igmp mode the host is in the group, so the kernel loops its own frame back.
+  return [`${matchText(ground)} ip saddr != ${ground.plane.dedicatedIp} update @reached { ip saddr } drop`];
 }
 
 /**

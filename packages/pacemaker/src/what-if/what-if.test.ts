@@ -168,8 +168,13 @@ it("splits the pair when the last heartbeat network is gone", async () => {
   expect(last).toMatchObject({ fenced: ["db-2"], group: { to: "db-1" } });
   expect(last.group?.why).toBe("sql moves to db-1, because db-2 is cut off.");
   const without = await outcome(pairWith({}, { witness: null }), cut, { coordinator: "db-2" });
-  expect(without).toMatchObject({ fenced: ["db-1"], group: { to: "db-2" } });
-  expect(without.warnings.join()).toContain("assumes that db-2 wins");
+  // Fencing the first node is delayed, so it wins whoever coordinates.
+  expect(without).toMatchObject({ fenced: ["db-2"], group: { to: "db-1" } });
+  expect(without.warnings.join()).toContain("assumes that db-1 wins");
+  const fencing = { agent: "fence_ipmilan", parameters: { delay: "0" }, nodes: {} };
+  const race = await outcome(pairWith({}, { witness: null, fencing }), cut, { coordinator: "db-2" });
+  expect(race).toMatchObject({ fenced: ["db-1"], group: { to: "db-2" } });
+  expect(race.warnings.join()).toContain("assumes that db-2 wins");
   const open = await outcome(pairWith({}, { witness: null, fencing: null }), cut);
   expect(open.warnings[0]).toMatch(/^Split-brain/);
 });

@@ -34,7 +34,7 @@ function splitWarnings({ policy, membership, event }: WarningsInput): string[] {
   }
   if (policy.witness === null) {
     return [
-      `Without a witness it is a race: each node tries to fence the other, and either may win, even one that clients cannot reach. This forecast assumes that ${membership.members[0]} wins.`,
+      `Without a witness it is a race: each node tries to fence the other, and the winner may be one that clients cannot reach. This forecast assumes that ${membership.members[0]} wins.`,
     ];
   }
   if (!membership.hasQuorum) return ["Neither side has quorum, so both nodes stop everything."];
