@@ -5,6 +5,7 @@ export default defineConfig({
   test: {
     root: import.meta.dirname,
     include: ["src/story.*.test.ts"],
+    exclude: process.env["BULKHEAD_LONG"] === "1" ? [] : ["**/*.long.test.ts"],
     fileParallelism: false,
     // Every wait has a limit of its own that says what it waited for; these are for what hangs all the same.
     testTimeout: 300_000,

@@ -125,7 +125,8 @@ function trackerOf(parts: {
     onView: async (view) => {
       const inForce = member().model === null ? null : member().inForce.policy;
       void keepQuorum(view);
-      cutStopsShort(inForce, view);
+      // While a new policy is carried out, the resources that it removes stop.
+      cutStopsShort(inForce ?? member().before, view);
       await keepPaused({ node, orders: runner.orders }, view);
       // Clearing a failure may take seconds, and the tracker must keep reporting meanwhile.
       void keepRetrying(inForce, view);

@@ -93,7 +93,7 @@ async function unitNeeds(unit: string, run: Execute): Promise<Needs> {
         fix: `See why: systemctl status ${unit}`,
       },
     };
-  const [user] = values(/^DynamicUser=(yes)$/gm).length > 0 ? [] : values(/^User=(\D.*)$/gm);
+  const [user] = values(/^DynamicUser=(yes)$/gm).length > 0 ? [] : values(/^User=([^\d\n].*)$/gm);
   const [line] =
     values(/^Root(?:Directory|Image)=(.+)$/gm).length > 0
       ? []

@@ -86,5 +86,6 @@ LoadState=loaded`;
     files: ["/etc/default/app"],
     user: "app",
   });
+  expect(await of("User=\nDynamicUser=no\nLoadState=loaded")).toEqual({ files: [] });
   expect((await of("LoadState=masked")).unitFault?.fix).toContain("unmask app");
 });

@@ -11,6 +11,8 @@ import type { CibFacts } from "../cib/facts.ts";
 
 /** Transient node attribute that a resource agent sets: "EPOCH-SECONDS TEXT" (agents/mscs/ocf/.processes). */
 const stopNotePrefix = "bulkhead-stop-";
+/** Pacemaker dates the stop of a systemd unit by the poll that found it stopped, not by its beginning. */
+const unitPollMs = 4_000;
 
 /** `last`: the view before this one. */
 export function withDetails(
@@ -25,18 +27,19 @@ export function withDetails(
   const members = data.groups.find(({ id }) => id === group.name)?.resources ?? [];
   const resources = group.resources.map((resource) => {
     const member = members.find(({ id }) => resourceNameOf(group.name, id) === resource.name);
-    return { ...resource, type: unguardedName(resource.type), ...stopNoteOf(data, member?.id ?? "") };
+    const note = stopNoteOf(data, member?.id ?? "", resource.type.startsWith("systemd:") ? unitPollMs : 0);
+    return { ...resource, type: unguardedName(resource.type), ...note };
   });
   return { ...group, resources, ...(cib.pinned.includes(group.name) ? { isPinned: true } : {}) };
 }
 
 /** The attribute outlives its stop, so it counts only if it was set during the latest one. */
-function stopNoteOf({ operations, nodes }: CrmMonData, id: string): Pick<ResourceView, "stopNote"> {
+function stopNoteOf({ operations, nodes }: CrmMonData, id: string, slackMs: number): Pick<ResourceView, "stopNote"> {
   const [stop] = operations
     .filter(({ resource, task }) => resource === id && task === "stop")
     .sort((a, b) => (b.at ?? 0) - (a.at ?? 0));
   const value = nodes.find(({ name }) => name === stop?.node)?.attributes[stopNotePrefix + id] ?? "";
   const [, seconds, text] = /^(\d+) (.+)/.exec(value) ?? [];
-  if (stop === undefined || text === undefined || Number(seconds) * 1000 < (stop.at ?? 0)) return {};
+  if (stop === undefined || text === undefined || Number(seconds) * 1000 + slackMs < (stop.at ?? 0)) return {};
   return { stopNote: { node: stop.node, text } };
 }
