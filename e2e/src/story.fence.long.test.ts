@@ -73,8 +73,8 @@ const hasBoards =
   tiers.includes("back") && (await inNode("db-1", ["which", "ipmi_sim", "fence_ipmilan"])).code === 0;
 
 describe.skipIf(!tiers.includes("back"))("a standby that could not take over", () => {
-  beforeAll(wholePair, 200_000);
-  afterAll(wholePair, 200_000);
+  beforeAll(() => wholePair(), 200_000);
+  afterAll(() => wholePair(), 200_000);
 
   it("is found by validation, what-if and the live state when postgres has another UID there", async () => {
     const first = await until("an owner", owner);

@@ -79,9 +79,10 @@ describe.skipIf(!tiers.includes("back"))("a pair recovers", () => {
     await addresses("add");
     // Corosync has to find its own entry without the help of the host name.
     await sh("db-2", "hostname other-name");
-    await eventually("the addresses to be reported", async () =>
-      JSON.stringify(await query("fleet.snapshot")).includes("10.80.0.12"),
-    );
+    await eventually("the addresses to be reported", async () => {
+      const reported = JSON.stringify(await query("fleet.snapshot"));
+      return reported.includes("10.80.0.11") && reported.includes("10.80.0.12");
+    });
     const before = await untouched();
     await moveTo(79, 80);
     await moveTo(80, 79);

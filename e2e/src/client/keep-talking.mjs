@@ -40,5 +40,8 @@ const open = await Promise.all(
   }),
 );
 writeFileSync(`${stopFile}.running`, "");
+// The timer of an AbortSignal does not keep Node running once the server has closed every socket.
+const keepAlive = setInterval(() => undefined, answerMs);
 process.stdout.write(JSON.stringify(await Promise.all(open.map(keepTalking))));
+clearInterval(keepAlive);
 for (const file of [stopFile, `${stopFile}.running`]) rmSync(file, { force: true });

@@ -37,6 +37,13 @@ async function releasedFleet(): Promise<string> {
     .replace(/^( +)broker:/m, '$1six: { type: ipAddress, address: "fd77::51/64" }\n$&');
 }
 
+/** The first release can form a pair only if its unit's sandbox lets it install resource agents and see the disks. */
+function loosenUnit(node: string): Promise<string> {
+  const directory = "/run/systemd/system/bulkhead-agent.service.d";
+  const script = `mkdir -p ${directory}; cat > ${directory}/loose.conf`;
+  return well(inNode(node, ["sh", "-c", script], "[Service]\nProtectSystem=no\nPrivateDevices=no\n"));
+}
+
 /** Changes if a server restarts or a disk is mounted again. */
 async function running(): Promise<string[]> {
   const script =
@@ -106,6 +113,7 @@ describe.skipIf(!hasRelease)(`an upgrade from ${release}`, () => {
     controller = await startRelease({ release, directory, data, port: new URL(url).port, publicUrl });
     await machines.says('"ready":true');
     await until("the released controller to answer", answers, 120_000);
+    if (release === firstRelease) await Promise.all([...pair, "witness-1"].map(loosenUnit));
     await Promise.all(all.map(async (node) => enrol(node, await tokenOfConsole(node))));
     await online(all);
     await apply(await releasedFleet());

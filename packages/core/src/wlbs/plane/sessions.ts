@@ -1,7 +1,7 @@
 /**
  * Sessions of rules with a port list: when a bucket moves, a client with an open connection stays on its host for new connections
- * too, such as FTP's data connections. It stays until the connections that were open at the move have ended. Later ones do not
- * count, or a busy client would keep a drain from ever ending.
+ * too, such as FTP's data connections. It stays until it has no open connection. On a draining host only those count that were
+ * open at the move, or a busy client would keep the drain from ever ending.
  *
  * Clients are added only between the release of their bucket and the word `released`, and are announced as exceptions (`sticky.ts`)
  * before that word. So the new owner never answers them.
@@ -95,7 +95,8 @@ export function countSessions(draft: Draft, counted: readonly RuleConnections[])
     for (const connection of moved) {
       const { client, id } = connection;
       if (elsewhere.has(client)) continue;
-      if (before?.get(client)?.has(id) || isAdded(connection))
+      const isKept = hasShare(s, rule) ? before?.has(client) : before?.get(client)?.has(id);
+      if (isKept || isAdded(connection))
         kept.set(client, (kept.get(client) ?? new Set<string>()).add(id));
     }
     if (kept.size > EXCEPTIONS_MAX)
