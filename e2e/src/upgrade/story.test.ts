@@ -149,7 +149,11 @@ describe.skipIf(!hasRelease)(`an upgrade from ${release}`, () => {
     expect(await visited()).toMatch(/^0 of /);
   });
 
-  it("updates the other agents", () => unnoticed(() => update("web-2", "web-3", "db-2", "witness-1")));
+  it("updates the other agents, which then raise the revision of the CIB", () =>
+    unnoticed(async () => {
+      await update("web-2", "web-3", "db-2", "witness-1");
+      await expect.poll(configuration, { timeout: 120_000, interval: 1000 }).toContain("bulkhead-revision");
+    }));
 
   it("releases the disk of a group that the release has started, although a container holds it", async () => {
     const container =
