@@ -64,7 +64,9 @@ async function readByTools(name: string): Promise<InterfaceReading> {
     runTool("bridge", ["-j", "fdb", "show", "dev", name]),
   ]);
   if (addresses.status !== 0) {
-    throw new Error(`There is no interface ${name} on this host (${complaint(addresses)}). Check this host's dedicatedIp and interface in the fleet file.`);
+    throw new Error(
+      `There is no interface ${name} on this host (${complaint(addresses)}). Check this host's dedicatedIp and interface in the fleet file.`,
+    );
   }
   return interfaceState(addresses.stdout, groups.stdout, macs.stdout);
 }

@@ -4,8 +4,8 @@ import { orderOf } from "./waves.ts";
 
 const wall = { vips: [], mscsAddresses: [] };
 const policyOf = (service: NodePolicy["service"], cluster: string): NodePolicy =>
-  // Only service and cluster decide the order.
-  ({ service, [service]: { cluster }, wall }) as unknown as NodePolicy;
+  // Only service, cluster and token decide the waves.
+  ({ service, [service]: { cluster, tokenMs: 1000 }, wall }) as unknown as NodePolicy;
 
 function plan(before: NodePolicy["service"] | null): Plan {
   const policies: Plan["policies"] = {
@@ -39,6 +39,16 @@ describe("orderOf", () => {
       ["MSCS pair data", "witness-1", "db-1+db-2"],
       ["WLBS cluster web", "web-1", "web-2+web-3"],
     ]);
+  });
+
+  it("gives a pair with a long token more time", () => {
+    const slow = plan(null);
+    const limits = () =>
+      orderOf(slow, all, running).lanes[0]?.waves.map(({ acceptWithinMs }) => acceptWithinMs);
+    expect(limits()).toEqual([60_000, 180_000]);
+    for (const policy of Object.values(slow.policies))
+      if (policy.service === "mscs") policy.mscs.tokenMs = 9000;
+    expect(limits()).toEqual([180_000, 540_000]);
   });
 
   it("starts a new pair together and only when both are there", () => {

@@ -63,6 +63,18 @@ function wave(service: NodePolicy["service"], nodes: string[], needsAllOnline = 
   return { nodes, service, ...limits[service], needsAllOnline };
 }
 
+/** A token above this says that the pair's machines are slow, and its waves get more time in proportion. */
+const usualTokenMs = 3_000;
+
+function stretched(usual: Wave, tokenMs: number): Wave {
+  const longer = (ms: number): number => Math.round(ms * Math.max(1, tokenMs / usualTokenMs));
+  return {
+    ...usual,
+    acceptWithinMs: longer(usual.acceptWithinMs),
+    healthyWithinMs: longer(usual.healthyWithinMs),
+  };
+}
+
 function pairLanes(plan: Plan, chosen: readonly Chosen[], { hasEngine }: Sight): Lane[] {
   const clusters = new Set(
     chosen.flatMap(({ policy }) =>
@@ -86,6 +98,10 @@ function pairLanes(plan: Plan, chosen: readonly Chosen[], { hasEngine }: Sight):
         !hasEngine(name) || plan.changes.some(({ node, before }) => node === name && before !== "mscs"),
     );
     const nodeWaves = isNew ? [wave("mscs", names, true)] : names.map((name) => wave("mscs", [name]));
+    const tokenMs = Math.max(
+      0,
+      ...nodes.map(({ policy }) => (policy.service === "mscs" ? policy.mscs.tokenMs : 0)),
+    );
     const witnessWaves =
       witnesses.length > 0
         ? [
@@ -97,7 +113,9 @@ function pairLanes(plan: Plan, chosen: readonly Chosen[], { hasEngine }: Sight):
         : [];
     return {
       title: `MSCS pair ${cluster}`,
-      waves: [...witnessWaves, ...(names.length > 0 ? nodeWaves : [])],
+      waves: [...witnessWaves, ...(names.length > 0 ? nodeWaves : [])].map((each) =>
+        stretched(each, tokenMs),
+      ),
     };
   });
 }

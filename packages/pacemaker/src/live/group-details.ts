@@ -34,12 +34,17 @@ export function withDetails(
 }
 
 /** The attribute outlives its stop, so it counts only if it was set during the latest one. */
-function stopNoteOf({ operations, nodes }: CrmMonData, id: string, slackMs: number): Pick<ResourceView, "stopNote"> {
+function stopNoteOf(
+  { operations, nodes }: CrmMonData,
+  id: string,
+  slackMs: number,
+): Pick<ResourceView, "stopNote"> {
   const [stop] = operations
     .filter(({ resource, task }) => resource === id && task === "stop")
     .sort((a, b) => (b.at ?? 0) - (a.at ?? 0));
   const value = nodes.find(({ name }) => name === stop?.node)?.attributes[stopNotePrefix + id] ?? "";
   const [, seconds, text] = /^(\d+) (.+)/.exec(value) ?? [];
-  if (stop === undefined || text === undefined || Number(seconds) * 1000 + slackMs < (stop.at ?? 0)) return {};
+  if (stop === undefined || text === undefined || Number(seconds) * 1000 + slackMs < (stop.at ?? 0))
+    return {};
   return { stopNote: { node: stop.node, text } };
 }

@@ -96,8 +96,7 @@ export function countSessions(draft: Draft, counted: readonly RuleConnections[])
       const { client, id } = connection;
       if (elsewhere.has(client)) continue;
       const isKept = hasShare(s, rule) ? before?.has(client) : before?.get(client)?.has(id);
-      if (isKept || isAdded(connection))
-        kept.set(client, (kept.get(client) ?? new Set<string>()).add(id));
+      if (isKept || isAdded(connection)) kept.set(client, (kept.get(client) ?? new Set<string>()).add(id));
     }
     if (kept.size > EXCEPTIONS_MAX)
       log(
