@@ -125,7 +125,9 @@ async function upgrade(
   await waitInHold(options, isQuiet);
   await runner.edit((live) => (isHeld(live) && isQuiet(live) && isDue(live) ? raised(live) : live));
   await finish(options);
-  log.info({ revision: revisionOf(await runner.cib()) }, "upgraded the pair's configuration");
+  const revision = revisionOf(await runner.cib());
+  if (revision === latestRevision) log.info({ revision }, "upgraded the pair's configuration");
+  else log.warn({ revision }, "could not upgrade the pair's configuration; will retry");
   return true;
 }
 

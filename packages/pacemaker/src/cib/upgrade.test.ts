@@ -45,14 +45,16 @@ describe.each(["made", "adopted"] as const)("a pair that was %s", (engine) => {
     ]);
   });
 
-  it("is quiet once its checks are cancelled, even if one of them has failed earlier", () => {
+  it("is quiet once its checks are cancelled, whatever a failure or a move has left behind", () => {
     const disk = compileCib(policy).groups[0]?.members[0]?.id ?? "";
-    const withRecord = (id: string) => {
-      const record = `<lrm_resource id="${disk}"><lrm_rsc_op id="${disk}_${id}" interval="10000"/></lrm_resource>`;
+    const withRecord = (id: string, call = 9) => {
+      const record = `<lrm_resource id="${disk}"><lrm_rsc_op id="${disk}_last_0" interval="0" call-id="5"/><lrm_rsc_op id="${disk}_${id}" interval="10000" call-id="${call}"/></lrm_resource>`;
       const state = `<node_state uname="db-1" in_ccm="true" crmd="online" join="member"><lrm><lrm_resources>${record}</lrm_resources></lrm></node_state>`;
       return parseXml(text.replace(/<status ?\/>/, `<status>${state}</status>`), "cib");
     };
     expect(isQuiet(withRecord("monitor_10000"))).toBe(false);
+    expect(isQuiet(withRecord("monitor_10000", -1))).toBe(false);
+    expect(isQuiet(withRecord("monitor_10000", 4))).toBe(true);
     expect(isQuiet(withRecord("last_failure_0"))).toBe(true);
   });
 

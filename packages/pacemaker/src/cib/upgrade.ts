@@ -118,10 +118,19 @@ export function withoutHold(live: XmlElement): XmlElement {
 
 /** True once the hold has cancelled all checks. A check that Pacemaker starts or cancels while it changes the agent hangs for minutes. */
 export function isQuiet(live: XmlElement): boolean {
-  // The record of a failed check stays after the check is cancelled.
-  const isRunningCheck = ({ attributes }: XmlElement) =>
-    attributes["interval"] !== "0" && attributes["id"]?.endsWith("_last_failure_0") !== true;
-  return histories(live).every(({ record }) => !record?.children.some(isRunningCheck));
+  return histories(live).every(({ record }) => !hasRunningCheck(record?.children ?? []));
+}
+
+/** The record of a check stays after the check has failed, and after the resource has stopped. */
+function hasRunningCheck(operations: readonly XmlElement[]): boolean {
+  const records = operations
+    .map(({ attributes }) => attributes)
+    .filter(({ id = "" }) => !id.endsWith("_last_failure_0"));
+  const lastAction = Number(records.find(({ interval }) => interval === "0")?.["call-id"] ?? 0);
+  // Pacemaker records a pending operation with call ID -1.
+  return records.some(
+    ({ interval, "call-id": call }) => interval !== "0" && (call === "-1" || Number(call) > lastAction),
+  );
 }
 
 /** Members that some node still knows under their former agent. */
