@@ -56,7 +56,9 @@ const isTable = (source: string) =>
   /core\/src\/(wlbs|mscs)\/(fields\.ts|resources\/|orders(\.ts|\/table\.ts))/.test(source);
 /** The frame passes on what a half reports, and the link has one schema for all. */
 const isReport = (source: string) =>
-  /core\/src\/(wlbs\/(report|causes)|mscs\/(live\/view|history\/failovers|orders\/order|readiness\/facts))\.ts/.test(source);
+  /core\/src\/(wlbs\/(report|causes)|mscs\/(live\/view|history\/failovers|orders\/order|readiness\/facts))\.ts/.test(
+    source,
+  );
 const foreign = {
   "wlbs.mjs": /^(packages\/pacemaker|packages\/core\/src\/mscs|agents\/mscs)\//,
   // What delays a beat must not even be there: no metrics, no probes, no link.
