@@ -97,6 +97,6 @@ function createNeedsCheck(options: RetryKeeperOptions) {
 async function existingPaths(paths: readonly string[]): Promise<string[]> {
   const script = 'for path; do [ ! -e "$path" ] || echo "$path"; done';
   const done = await outside(execute)("sh", ["-c", script, "sh", ...paths], { timeoutMs: 5_000 });
-  // A path on a dead network mount may hang; the timed retry must go on.
+  // A path on a dead network mount may hang; the timed retry must continue.
   return done.stdout.split("\n");
 }
