@@ -146,11 +146,9 @@ describe("a pair on virtual machines", () => {
   it("recovers from a file system that turns read-only", async () => {
     const owner = await ownerOf("files");
     await owner.sh("mount -o remount,abort /srv/files");
-    await until(
-      "the disk to be writable",
-      () => Promise.any([db1, db2].map((vm) => vm.sh("touch /srv/files/public/again"))),
-      120_000,
-    );
+    const write = () => Promise.any([db1, db2].map((vm) => vm.sh("touch /srv/files/public/again")));
+    // Every command costs an emulated machine time that it needs for the recovery.
+    await until("the disk to be writable", () => pause(3000).then(write), 120_000);
     await wholePair(slowMs);
   });
 
