@@ -220,7 +220,9 @@ async function virtualMachines(check) {
   if (!(await installPrograms(programs, "virtual machines")))
     return tally.skip(stories.vms, "QEMU, OpenIPMI or mmdebstrap is missing");
   await setUpConsole();
-  await onMachines("bookworm", "vms", { wrapper: ["e2e/src/vms/main.ts", await runtimeNode()] });
+  // The machines reach the controller directly, in a network namespace where its default port is free.
+  const env = { BULKHEAD_URL: "http://127.0.0.1:7700" };
+  await onMachines("bookworm", "vms", { env, wrapper: ["e2e/src/vms/main.ts", await runtimeNode()] });
 }
 
 const whyNoPairs = (check) => check.backTierRefused ?? check.why ?? "not possible here";
