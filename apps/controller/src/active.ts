@@ -55,7 +55,7 @@ const linkTiming = { pingPeriodMs: 2_500, silenceMsMax: 8_000 };
 export async function becomeActive(options: ActiveOptions, onStop: OnStop): Promise<void> {
   const { site, database, secrets, clock, log, trustedProxies = [] } = options;
   const { signingKey } = secrets;
-  const db = await database.open(secrets.directory);
+  const db = await database.open(secrets);
   await noteKey({ db, clock }, database.ties, secrets.keyId);
   const digests = await sharedDigests(secrets.directory, signingKey);
   const roster = new Roster({ db, self: site.self, digests, clock, log });

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { silentLogger } from "@bulkhead/runtime";
 import { expect, it } from "vitest";
 import { takeDatabase } from "./database.ts";
+import { prepareSecrets } from "./secrets.ts";
 
 interface Sql {
   $queryRawUnsafe(statement: string): Promise<unknown>;
@@ -18,8 +19,8 @@ it("works as the role with few rights, after every start", { timeout: 120_000 },
   const log = { ...silentLogger, warn: (_fields: object, text: string) => void warnings.push(text) };
   try {
     for (let start = 1; start <= 2; start++) {
-      const { open, close } = await takeDatabase({ ...options, log });
-      const db = await open(join(dataDir, "secrets"));
+      const { open, close, ties } = await takeDatabase({ ...options, log });
+      const db = await open(await prepareSecrets(dataDir, ties));
       const sql = db.authClient as Sql;
       expect(await sql.$queryRawUnsafe("select current_user::text, session_user::text")).toEqual([
         { current_user: "bulkhead_app", session_user: "bulkhead_app" },

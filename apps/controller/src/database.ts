@@ -4,6 +4,7 @@
  */
 import { join } from "node:path";
 import {
+  CannotDecrypt,
   type Claim,
   claimDatabase,
   type Db,
@@ -20,7 +21,7 @@ import {
 } from "@bulkhead/db";
 import type { Logger } from "@bulkhead/runtime";
 import { CannotStart } from "./cannot-start.ts";
-import { readIfPresent } from "./secrets.ts";
+import { derivedKey, readIfPresent, type Secrets } from "./secrets.ts";
 import { makeDirectory } from "./system-faults.ts";
 
 export interface DatabaseOptions {
@@ -47,7 +48,7 @@ export interface TakenDatabase {
   url: string;
   ties: FleetTies;
   isRecent: Claim["isRecent"];
-  open(secretsDir: string): Promise<Db>;
+  open(secrets: Secrets): Promise<Db>;
   close(): Promise<void>;
 }
 
@@ -68,9 +69,10 @@ export async function takeDatabase(options: DatabaseOptions): Promise<TakenDatab
   return await guarded(async () => {
     const claim = await claimFor(server.url, options);
     undo.push(() => claim.release());
-    const open = async (secretsDir: string) => {
-      const db = await prepare(server.url, { ...options, secretsDir, claim });
+    const open = async (secrets: Secrets) => {
+      const db = await prepare(server.url, { ...options, secrets, claim });
       undo.push(() => db.close());
+      await db.encryptCredentials();
       return db;
     };
     const ties = await readTies(server.url);
@@ -78,7 +80,7 @@ export async function takeDatabase(options: DatabaseOptions): Promise<TakenDatab
       url: server.url,
       ties,
       isRecent: () => claim.isRecent(),
-      open: (secretsDir) => guarded(() => open(secretsDir)),
+      open: (secrets) => guarded(() => open(secrets)),
       close,
     };
   });
@@ -112,8 +114,9 @@ export class DatabaseTaken extends CannotStart {
 
 async function prepare(
   url: string,
-  { secretsDir, databaseUrl, claim, log }: DatabaseOptions & { secretsDir: string; claim: Claim },
+  { secrets, databaseUrl, claim, log }: DatabaseOptions & { secrets: Secrets; claim: Claim },
 ): Promise<Db> {
+  const secretsDir = secrets.directory;
   const fence = () => claim.fence((role) => runtimeUrl(url, role, secretsDir));
   // The locks of one that hangs would hold a migration up. But tables and role are only sure to be there afterwards.
   await fence().catch(() => {});
@@ -122,7 +125,8 @@ async function prepare(
   const role = await prepareRuntimeRole(url, { secretsDir, isOurServer: databaseUrl === null });
   if (role.warning) log.warn({ role: role.name }, role.warning);
   await fence();
-  return openDatabase(role.url, () => claim.confirm(), claim.term);
+  const key = derivedKey(secrets.signingKey, "stored credentials");
+  return openDatabase(role.url, { mayChange: () => claim.confirm(), term: claim.term, key });
 }
 
 /** What PostgreSQL itself answers (its SQLSTATE), and what then helps. */
@@ -140,6 +144,10 @@ const answers: Record<string, (at: URL) => string> = {
 /** Errors of the network say nothing of databases. Names host, user and database, never the password. */
 function explained(error: unknown, databaseUrl: string | null): unknown {
   if (error instanceof NewerDatabase) return new CannotStart(error.message);
+  if (error instanceof CannotDecrypt)
+    return new CannotStart(
+      `${error.message} Restore secrets/signing.key of the controller that had this database, or start with an empty database.`,
+    );
   const { code = "no answer" } = error as { code?: string };
   const at = databaseUrl === null ? null : URL.parse(databaseUrl);
   if (at === null) return error;

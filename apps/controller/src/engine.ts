@@ -1,6 +1,6 @@
 /** Joins the parts between database and API: live picture, agent links, planning, rollout, services. */
 import { join } from "node:path";
-import type { Services } from "@bulkhead/api";
+import { maskedTargets, type Services } from "@bulkhead/api";
 import type { Db } from "@bulkhead/db";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import { AuditBacklog } from "./audit-backlog.ts";
@@ -276,7 +276,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     changing: rollouts.changing.size,
     database: await db.figures(),
     auditEvents: (await db.audit.head()).seq,
-    auditTargets: forwarder.targets,
+    auditTargets: maskedTargets(forwarder.targets),
     contacts: notifier.contacts,
   });
   return { servicesAt, hub, world, enrolment, figures: tellFigures, close };

@@ -8,6 +8,7 @@ export * from "./context-nodes.ts";
 export * from "./context-people.ts";
 export * from "./context-work.ts";
 export { isOwnIncident, ownFleet, territoryOf } from "./limits/fleet.ts";
+export { maskedTargets } from "./masked-targets.ts";
 export { type AppRouter, appRouter } from "./router.ts";
 export * from "./snapshot.ts";
 export { signInFirst } from "./trpc.ts";

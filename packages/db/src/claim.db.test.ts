@@ -56,7 +56,7 @@ it("lets nothing be changed once another has the database", async () => {
   const onLost = vi.fn();
   const claim = await claimed(database.url, { onLost });
   await claim.confirm();
-  const db = openDatabase(database.url, () => claim.confirm());
+  const db = openDatabase(database.url, { mayChange: () => claim.confirm() });
   const next = await database.connect();
   // Stands in line, so it has the lock at the moment in which the connection breaks.
   const taken = next.query(
@@ -77,7 +77,7 @@ it("fences a former holder that still believes to have it, in the middle of a ch
   const asRole = Object.assign(new URL(server.appUrl), { pathname: new URL(database.url).pathname }).href;
   const former = await claimed(database.url, { silenceMs: 60_000 });
   await former.fence(() => asRole);
-  const db = openDatabase(asRole, async () => {}, former.term);
+  const db = openDatabase(asRole, { term: former.term });
   const [begun, woken] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   const change = db.change(async (tx) => {
     await tx.settings.set("by", "the former");

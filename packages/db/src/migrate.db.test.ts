@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { eventText, genesisHash, linkEvents } from "@bulkhead/core/audit";
 import pg from "pg";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import { migrate, openDatabase, sha256 } from "./index.ts";
+import { migrate, openDatabase, readCopy, sha256 } from "./index.ts";
 import { startTestServer, type TestServer } from "./testing/database.ts";
 import { event } from "./testing/fleet.ts";
 import { schemaDrift } from "./testing/schema/drift.ts";
@@ -160,6 +160,55 @@ it("goes on with the audit log of a former version", async () => {
   expect(await db.audit.verifyAll()).toMatchObject({ ok: true, count: 6 });
   expect((await db.audit.list({ limit: 10 })).slice(1)).toEqual(records.toReversed());
   await db.close();
+});
+
+it("encrypts the credentials that a release stored, and opens them with that key only", async () => {
+  const url = await emptyDatabase("plain_credentials");
+  await migrate(
+    url,
+    migrationNames().filter((name) => name < "20261226"),
+  );
+  const target = { url: "https://siem.example.org/in?key=Invented-1", token: "Invented-2", sentSeq: 7 };
+  const settings = { to: "https://chat.example.org/Invented-3" };
+  const provider = { name: "Example", clientSecret: "Invented-4" };
+  await run(
+    url,
+    `insert into "AuditTarget" ("url", "token", "sentSeq") values ('${target.url}', '${target.token}', 7);
+     insert into "ContactPoint" values ('chat', 'slack', 'warn', '${JSON.stringify(settings)}');
+     insert into "Setting" values ('sign-in.provider', '${JSON.stringify(provider)}')`,
+  );
+  await migrate(url);
+  const db = openDatabase(url, { key: Buffer.alloc(32, 1) });
+  const dump = async () => {
+    let text = "";
+    for await (const { rows } of (await readCopy(url)).rows) text += rows;
+    return text;
+  };
+  expect((await dump()).match(/Invented-\d/g)).toHaveLength(5);
+  await db.encryptCredentials();
+  await db.encryptCredentials();
+  expect(await dump()).not.toContain("Invented");
+  await db.audit.sent(target.url, 8);
+  expect(await db.audit.targets()).toEqual([{ ...target, sentSeq: 8, format: "ndjson", authority: null }]);
+  expect(await db.contacts.list()).toEqual([{ name: "chat", kind: "slack", least: "warn", settings }]);
+  expect(await db.people.provider()).toEqual(provider);
+  const [targets, contacts, stored] = [
+    await db.audit.targets(),
+    await db.contacts.list(),
+    await db.people.provider(),
+  ];
+  await db.change(async (tx) => {
+    for (const row of targets) await tx.auditTargets.put(row);
+    for (const contact of contacts) await tx.contacts.put(contact);
+    await tx.people.setProvider(stored);
+    tx.audit.append(event("test.rewrite"));
+  });
+  expect(await dump()).not.toContain("Invented");
+  expect(await db.audit.targets()).toEqual(targets);
+  await db.close();
+  const stranger = openDatabase(url, { key: Buffer.alloc(32, 2) });
+  await expect(stranger.encryptCredentials()).rejects.toThrow("cannot be decrypted");
+  await stranger.close();
 });
 
 it("refuses a database that is not empty and not ours", async () => {

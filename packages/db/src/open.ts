@@ -4,6 +4,7 @@
  * (no log, no change). Times are epoch milliseconds. Hashes and keys are text.
  */
 import type { AuditEvent, AuditFilter } from "@bulkhead/core/audit";
+import { type Cipher, cipherOf } from "./cipher.ts";
 import { type Client, type Connections, connect } from "./client.ts";
 import { readFigures } from "./figures.ts";
 import { Groups } from "./group-commit.ts";
@@ -24,6 +25,7 @@ import {
 import { auditTargetReads, auditTargetWrites } from "./stores/audit/targets.ts";
 import { type ChainCheck, verifyChain } from "./stores/audit/verify.ts";
 import { contactReads, contactWrites, noticeStore } from "./stores/contacts.ts";
+import { encryptCredentials } from "./stores/encrypt-credentials.ts";
 import { incidentReads, incidentWrites } from "./stores/incidents.ts";
 import { intentReads, intentWrites } from "./stores/intent.ts";
 import { mscsHistory, mscsHistoryReads, mscsHistoryWrites } from "./stores/mscs.ts";
@@ -44,16 +46,23 @@ const limits = { maxWait: 10_000, timeout: 20_000 };
 export type Tx = ReturnType<typeof transaction>;
 export type Db = ReturnType<typeof openDatabase>;
 
-/**
- * The database must have been migrated (`migrate`). Connects lazily; call `ping` to know that it answers. `mayChange` rejects when this
- * process must not write any more; with the `term` of a claim the server sees to that as well.
- */
-export function openDatabase(url: string, mayChange: () => Promise<void> = async () => {}, term?: string) {
+interface OpenOptions {
+  /** Rejects when this process must not write any more. */
+  mayChange?: () => Promise<void>;
+  /** The term of a claim. With it, the server enforces `mayChange` as well. */
+  term?: string;
+  /** Encrypts stored credentials. Without it they can be neither read nor written. */
+  key?: Uint8Array;
+}
+
+/** The database must have been migrated (`migrate`). Connects lazily; call `ping` to know that it answers. */
+export function openDatabase(url: string, { mayChange = async () => {}, term, key }: OpenOptions = {}) {
+  const cipher = cipherOf(key);
   const connections = connect(url, term);
   const { prisma, pool } = connections;
   const change = async <T>(work: (tx: Tx) => Promise<T>) => {
     await mayChange();
-    return await runChange(connections, work);
+    return await runChange(connections, cipher, work);
   };
   return {
     nodes: nodeReads(prisma),
@@ -72,11 +81,11 @@ export function openDatabase(url: string, mayChange: () => Promise<void> = async
     },
     mscs: { ...mscsHistoryReads(prisma), ...mscsHistory(prisma) },
     incidents: incidentReads(prisma),
-    contacts: contactReads(prisma),
+    contacts: contactReads(prisma, cipher),
     notices: noticeStore(prisma),
     plannedWork: plannedWorkReads(prisma),
-    audit: auditStore(connections, mayChange),
-    people: peopleReads(prisma),
+    audit: auditStore(connections, cipher, mayChange),
+    people: peopleReads(prisma, cipher),
     sessions: sessionStore(prisma),
     /** For `prismaAdapter(db.authClient, { provider: "postgresql" })` of better-auth and for nothing else. */
     authClient: prisma as object,
@@ -90,6 +99,7 @@ export function openDatabase(url: string, mayChange: () => Promise<void> = async
     async ping() {
       await pool.query("select 1");
     },
+    encryptCredentials: () => encryptCredentials(prisma, cipher),
     figures: () => readFigures(connections),
     close: connections.close,
   };
@@ -102,7 +112,7 @@ export async function warmUpQueries(url: string): Promise<void> {
   await db.close().catch(() => {});
 }
 
-function auditStore({ pool, prisma }: Connections, mayChange: () => Promise<void>) {
+function auditStore({ pool, prisma }: Connections, cipher: Cipher, mayChange: () => Promise<void>) {
   const groups = new Groups<AuditEvent>(async (events) => {
     await mayChange();
     await commitEvents(pool, () => events);
@@ -115,7 +125,7 @@ function auditStore({ pool, prisma }: Connections, mayChange: () => Promise<void
     list: (query: AuditQuery) => listRecords(pool, query),
     /** The next events after this one, oldest first. */
     after: (seq: number, limit: number) => recordsAfter(pool, seq, limit),
-    ...auditTargetReads(prisma),
+    ...auditTargetReads(prisma, cipher),
     /** What the newest events that fit are about: what one may ask next. */
     summary: (filter: AuditFilter) => summarize(pool, filter),
     /** `{ seq: 0, hash: 64 zeros }` while empty. */
@@ -139,10 +149,14 @@ function auditStore({ pool, prisma }: Connections, mayChange: () => Promise<void
   };
 }
 
-async function runChange<T>({ prisma }: Connections, work: (tx: Tx) => Promise<T>): Promise<T> {
+async function runChange<T>(
+  { prisma }: Connections,
+  cipher: Cipher,
+  work: (tx: Tx) => Promise<T>,
+): Promise<T> {
   for (let tries = 1; ; tries++) {
     try {
-      return await prisma.$transaction((client) => changeOnce(client, work), limits);
+      return await prisma.$transaction((client) => changeOnce(client, cipher, work), limits);
     } catch (error) {
       if (isRetryable(error) && tries < triesMax) continue;
       const refusal = refusalFromError(error);
@@ -151,31 +165,31 @@ async function runChange<T>({ prisma }: Connections, work: (tx: Tx) => Promise<T
   }
 }
 
-async function changeOnce<T>(client: Client, work: (tx: Tx) => Promise<T>): Promise<T> {
+async function changeOnce<T>(client: Client, cipher: Cipher, work: (tx: Tx) => Promise<T>): Promise<T> {
   const events: AuditEvent[] = [];
-  const result = await work(transaction(client, events));
+  const result = await work(transaction(client, cipher, events));
   if (events.length === 0) throw new ChangeWithoutAudit();
   await insertEvents(client, events);
   return result;
 }
 
-function transaction(client: Client, events: AuditEvent[]) {
+function transaction(client: Client, cipher: Cipher, events: AuditEvent[]) {
   return {
     nodes: nodeWrites(client),
     intent: intentWrites(client),
     plans: planWrites(client),
     deployments: deploymentWrites(client),
     apiTokens: apiTokenWrites(client),
-    people: peopleWrites(client),
+    people: peopleWrites(client, cipher),
     settings: settingWrites(client),
     mscs: mscsHistoryWrites(client),
     incidents: incidentWrites(client),
-    contacts: contactWrites(client),
+    contacts: contactWrites(client, cipher),
     plannedWork: plannedWorkWrites(client),
     audit: {
       /** Collects; written as one batch under the lock of the chain head just before the commit. */
       append: (...more: AuditEvent[]) => void events.push(...more),
     },
-    auditTargets: auditTargetWrites(client),
+    auditTargets: auditTargetWrites(client, cipher),
   };
 }

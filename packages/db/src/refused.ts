@@ -33,3 +33,11 @@ export class NewerDatabase extends Error {
 export class NoEmbeddedServer extends Error {
   override readonly name = "NoEmbeddedServer";
 }
+
+/** A stored credential was encrypted with another key, or is damaged. */
+export class CannotDecrypt extends Error {
+  override readonly name = "CannotDecrypt";
+  constructor() {
+    super("A credential in the database cannot be decrypted with this controller's key.");
+  }
+}

@@ -85,7 +85,14 @@ export class Notifier {
       if (point.doneWith !== this.#news) await this.#tellAll(point, signal);
     };
     const what = "an incident";
-    const outlet = new Outlet({ what, to: contact.name, forward, clock, log });
+    const outlet = new Outlet({
+      what,
+      to: contact.name,
+      url: contact.settings["to"] ?? "",
+      forward,
+      clock,
+      log,
+    });
     const point: Point = { contact, outlet, doneWith: -1, misses: new Map() };
     this.#points.set(contact.name, point);
     return viewOf(point);

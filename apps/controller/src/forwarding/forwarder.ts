@@ -5,6 +5,7 @@
 import { hostname } from "node:os";
 import type { AuditTargetView } from "@bulkhead/api";
 import { readTargetAddress } from "@bulkhead/core/audit";
+import { maskUrl } from "@bulkhead/core/fleet";
 import type { AuditTargetRow, Db } from "@bulkhead/db";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import { Outlet } from "./outlet.ts";
@@ -49,7 +50,7 @@ export class Forwarder {
     };
     const target = {
       row,
-      outlet: new Outlet({ what: "the audit log", to: row.url, forward, clock, log }),
+      outlet: new Outlet({ what: "the audit log", to: maskUrl(row.url), url: row.url, forward, clock, log }),
     };
     this.#targets.set(row.url, target);
     return viewOf(target);

@@ -1,4 +1,5 @@
 /** What goes to a receiver elsewhere: tried again after each failure, with longer and longer pauses, until all has arrived. */
+import { maskUrlIn } from "@bulkhead/core/fleet";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import { Refused } from "./post.ts";
 import { whyFailed } from "./why-failed.ts";
@@ -10,6 +11,8 @@ export interface OutletOptions {
   /** What goes out, in words that begin "... does not arrive", and where. */
   what: string;
   to: string;
+  /** The receiver's URL. A key in it is masked wherever a failure is shown. */
+  url: string;
   /** Brings all that is there now. Rejects when it is not sure that all has arrived. */
   forward(signal: AbortSignal): Promise<void>;
   clock: Clock;
@@ -71,7 +74,7 @@ export class Outlet {
 
   #failed(error: unknown): void {
     const { what, to, clock, log } = this.#options;
-    const why = whyFailed(error);
+    const why = maskUrlIn(whyFailed(error), this.#options.url);
     const longestMs = error instanceof Refused && error.isForGood ? retryMs.refused : retryMs.longest;
     if (!this.#failing) log.warn({ to, why }, `${what} does not arrive; it is sent again`);
     this.#waitMs = this.#failing ? Math.min(2 * this.#waitMs, longestMs) : retryMs.first;

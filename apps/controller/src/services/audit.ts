@@ -1,6 +1,7 @@
 /** The `audit` part of the API context. */
 import type { ApiContext } from "@bulkhead/api";
 import { type AuditFilter, auditFilterText } from "@bulkhead/core/audit";
+import { maskUrl } from "@bulkhead/core/fleet";
 import type { AuditTargetRow, Db } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
 import { deedOf, refusalDetail } from "../audit.ts";
@@ -16,7 +17,7 @@ export interface AuditServiceOptions {
 
 export function auditService({ db, clock, forwarder, logGuard }: AuditServiceOptions): ApiContext["audit"] {
   const targetDeed = (action: string, url: string) => {
-    return { at: clock.nowMs(), action, object: { kind: "audit-target", name: url } };
+    return { at: clock.nowMs(), action, object: { kind: "audit-target", name: maskUrl(url) } };
   };
   return {
     list: (query) => db.audit.list(query),

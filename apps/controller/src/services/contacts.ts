@@ -1,6 +1,7 @@
 /** The `contacts` part of the API context: where people are notified of incidents. */
 import type { Actor, ContactsContext, Missing } from "@bulkhead/api";
 import { completed, contactChange, refuseContact } from "@bulkhead/core/contacts";
+import { maskUrlIn } from "@bulkhead/core/fleet";
 import type { Db } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
 import { type Deed, deedOf, refusalDetail } from "../audit.ts";
@@ -47,13 +48,14 @@ export function contactsService({ db, notifier, clock }: ContactsServiceOptions)
       return isGone ? { removed: name } : unknown(name);
     },
     async test(actor, name) {
-      if (!notifier.find(name)) return unknown(name);
+      const contact = notifier.find(name);
+      if (!contact) return unknown(name);
       const result = await notifier.test(name).then(
         (answer) => ({ hasArrived: true, answer }),
         (error: unknown) => ({ hasArrived: false, answer: whyFailed(error) }),
       );
       const outcome = result.hasArrived ? "done" : "failed";
-      const detail = { answer: result.answer };
+      const detail = { answer: maskUrlIn(result.answer, contact.settings["to"] ?? "") };
       await db.audit.append(eventOf(actor, name, { action: "alerts.test-contact", outcome, detail }));
       return result;
     },

@@ -1,7 +1,9 @@
 /** `audit.*`: the audit log as answers. Exports go over plain HTTP. */
 import { readTargetAddress, targetFormats } from "@bulkhead/core/audit";
+import { may } from "@bulkhead/core/people";
 import * as z from "zod";
 import { auditFilterInput, limitInput } from "../inputs.ts";
+import { maskedTargets } from "../masked-targets.ts";
 import { needs, router } from "../trpc.ts";
 import { answered } from "./http-errors.ts";
 
@@ -65,7 +67,9 @@ export const audit = router({
     .mutation(async ({ ctx, input }) => answered(await ctx.audit.accept(ctx.actor, input.reason))),
 
   /** Where the log is sent as it grows, and whether it arrives. */
-  targets: needs("readLog").query(({ ctx }) => ctx.audit.targets()),
+  targets: needs("readLog").query(({ ctx }) =>
+    may(ctx.actor.role, "sendLog") ? ctx.audit.targets() : maskedTargets(ctx.audit.targets()),
+  ),
 
   /** From now on it goes to a syslog server or an HTTP collector as well. */
   sendTo: needs("sendLog")

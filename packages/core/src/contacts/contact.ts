@@ -1,6 +1,7 @@
 /** One place where people are notified of incidents, and whether it can work as it was set. */
 import {
   isOwnMachine,
+  maskUrl,
   type Refusal,
   readServerAddress,
   type ServerAddress,
@@ -118,7 +119,15 @@ export function contactChange(before: Contact | null, after: Contact): Record<"f
       const isOld = contact === before || other?.settings[name] === contact.settings[name];
       return [name, isOld ? "a secret" : "a new secret"] as const;
     });
-    return { kind: contact.kind, least: contact.least, ...settings, ...Object.fromEntries(words) };
+    const { to = "" } = settings;
+    const address = to.includes("://") ? { to: maskUrl(to) } : {};
+    return {
+      kind: contact.kind,
+      least: contact.least,
+      ...settings,
+      ...address,
+      ...Object.fromEntries(words),
+    };
   };
   return { from: before ? told(before, after) : {}, to: told(after, before) };
 }

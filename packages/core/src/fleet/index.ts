@@ -12,6 +12,7 @@ export * from "./file-text.ts";
 export * from "./fnv1a.ts";
 export * from "./line-diff.ts";
 export * from "./line-merge.ts";
+export * from "./masked-url.ts";
 export * from "./names.ts";
 export type * from "./offered-policy.ts";
 export * from "./phrases.ts";

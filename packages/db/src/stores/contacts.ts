@@ -1,6 +1,7 @@
 /** Contact points, and what they were told. */
 import type { Contact, Told } from "@bulkhead/core/contacts";
 import type { Incident } from "@bulkhead/core/incidents";
+import type { Cipher } from "../cipher.ts";
 import { type Client, toJson } from "../client.ts";
 
 export interface NoticeRow {
@@ -12,20 +13,24 @@ export interface NoticeRow {
   isOver: boolean;
 }
 
-export function contactReads(client: Client) {
+export function contactReads(client: Client, cipher: Cipher) {
   return {
     /** By name. */
     async list() {
-      return (await client.contactPoint.findMany({ orderBy: { name: "asc" } })) as unknown as Contact[];
+      const rows = await client.contactPoint.findMany({ orderBy: { name: "asc" } });
+      return rows.map(({ settings, ...row }) => ({
+        ...row,
+        settings: typeof settings === "string" ? (JSON.parse(cipher.decrypt(settings)) as unknown) : settings,
+      })) as Contact[];
     },
   };
 }
 
-export function contactWrites(client: Client) {
+export function contactWrites(client: Client, cipher: Cipher) {
   return {
     /** Makes it or changes it. It is also told of the incidents that last. */
     async put({ name, kind, least, settings }: Contact) {
-      const data = { kind, least, settings: toJson(settings) };
+      const data = { kind, least, settings: cipher.encrypt(JSON.stringify(settings)) };
       await client.contactPoint.upsert({ where: { name }, create: { name, ...data }, update: data });
       await openNotices(client);
     },

@@ -1,5 +1,6 @@
 /** Who may sign in, and the links that let somebody in once. E-mail addresses are in lower case. */
 import type { FactorRule, Grant, Provider, RoleId } from "@bulkhead/core/people";
+import type { Cipher } from "../cipher.ts";
 import { type Client, toDate, toMs, toMsOrNull } from "../client.ts";
 import type { Passkey, PersonLink, User } from "../generated/client.ts";
 import { clustersColumn, grantColumns, grantFromRow } from "./grant-columns.ts";
@@ -17,7 +18,9 @@ export interface PersonRow extends Grant {
   isBlocked: boolean;
 }
 
-const keys = { rule: "sign-in.second-factor", provider: "sign-in.provider" };
+/** Encrypted: it holds the client secret. */
+export const providerSetting = "sign-in.provider";
+const keys = { rule: "sign-in.second-factor", provider: providerSetting };
 export const withPasskeys = { include: { passkeys: { orderBy: { createdAt: "asc" } } } } as const;
 
 export interface PersonLinkRow {
@@ -28,7 +31,7 @@ export interface PersonLinkRow {
   expiresAt: number;
 }
 
-export function peopleReads(client: Client) {
+export function peopleReads(client: Client, cipher: Cipher) {
   return {
     /** 0 = the one-time set-up is open. */
     count: () => client.user.count(),
@@ -41,7 +44,9 @@ export function peopleReads(client: Client) {
     factorRule: async () => ((await settingReads(client).get(keys.rule)) ?? "nobody") as FactorRule,
     /** Null = there is no single sign-on. */
     provider: async () =>
-      JSON.parse((await settingReads(client).get(keys.provider)) ?? "null") as Provider | null,
+      JSON.parse(
+        cipher.decrypt((await settingReads(client).get(keys.provider)) ?? "null"),
+      ) as Provider | null,
     /** Those that have not ended. */
     async links(now: number) {
       const rows = await client.personLink.findMany({
@@ -58,8 +63,8 @@ export function peopleReads(client: Client) {
   };
 }
 
-export function peopleWrites(client: Client) {
-  const reads = peopleReads(client);
+export function peopleWrites(client: Client, cipher: Cipher) {
+  const reads = peopleReads(client, cipher);
   const signOut = async (userId: string) => {
     await client.deviceCode.deleteMany({ where: { userId } });
     await client.session.deleteMany({ where: { userId } });
@@ -97,7 +102,7 @@ export function peopleWrites(client: Client) {
     },
     setFactorRule: (rule: FactorRule) => settingWrites(client).set(keys.rule, rule),
     setProvider: (provider: Provider | null) =>
-      settingWrites(client).set(keys.provider, JSON.stringify(provider)),
+      settingWrites(client).set(keys.provider, provider ? cipher.encrypt(JSON.stringify(provider)) : "null"),
     async signedIn(id: string, at: number) {
       await client.user.updateMany({ where: { id }, data: { lastSignInAt: toDate(at) } });
     },

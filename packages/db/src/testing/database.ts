@@ -3,12 +3,15 @@
  * as files, because the default writes all of it to the log as well).
  * Everything lies in a directory of its own that is removed at the end.
  */
+import { randomBytes } from "node:crypto";
 import { chmodSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import pg from "pg";
 import { type Db, migrate, openDatabase, prepareRuntimeRole, startEmbeddedPostgres } from "../index.ts";
 import { copyReadyDatabase } from "./ready-made.ts";
+
+const key = randomBytes(32);
 
 export interface TestDatabase {
   /** As the owner. */
@@ -47,7 +50,7 @@ export async function startTestServer(
   });
   await migrate(server.url);
   const { url: appUrl } = await prepareRuntimeRole(server.url, { secretsDir, isOurServer: true });
-  const template = openDatabase(appUrl);
+  const template = openDatabase(appUrl, { key });
   try {
     await prepare(template);
   } finally {
@@ -80,7 +83,7 @@ async function fresh(template: { url: string; appUrl: string }, name: string): P
     `create database ${name} template bulkhead strategy file_copy`,
   );
   const url = inDatabase(template.url, name);
-  const db = openDatabase(inDatabase(template.appUrl, name));
+  const db = openDatabase(inDatabase(template.appUrl, name), { key });
   const clients: pg.Client[] = [];
   const connect = async () => {
     const client = new pg.Client({ connectionString: url });

@@ -1,5 +1,6 @@
 /** Where the audit log is sent as it grows, and how far it has come there. */
 import type { TargetFormat } from "@bulkhead/core/audit";
+import type { Cipher } from "../../cipher.ts";
 import type { Client } from "../../client.ts";
 
 /** Where the log is sent as it grows. */
@@ -13,32 +14,37 @@ export interface AuditTargetRow {
   sentSeq: number;
 }
 
-export function auditTargetReads(client: Client) {
+export function auditTargetReads(client: Client, cipher: Cipher) {
   return {
     async targets(): Promise<AuditTargetRow[]> {
-      const rows = await client.auditTarget.findMany({ orderBy: { url: "asc" } });
-      return rows.map((row) => ({
+      const rows = await client.auditTarget.findMany({ omit: { id: true } });
+      const targets = rows.map((row) => ({
         ...row,
+        url: cipher.decrypt(row.url),
+        token: row.token && cipher.decrypt(row.token),
         format: row.format as TargetFormat,
         sentSeq: Number(row.sentSeq),
       }));
+      return targets.sort((a, b) => a.url.localeCompare(b.url));
     },
     /** No change of the fleet, therefore not audited: otherwise sending an event would make another one. */
     async sent(url: string, seq: number) {
-      await client.auditTarget.updateMany({ where: { url }, data: { sentSeq: seq } });
+      await client.auditTarget.updateMany({ where: { id: cipher.digest(url) }, data: { sentSeq: seq } });
     },
   };
 }
 
-export function auditTargetWrites(client: Client) {
+export function auditTargetWrites(client: Client, cipher: Cipher) {
   return {
     /** Replaces the one with the same address. */
-    async put({ url, ...data }: AuditTargetRow) {
-      await client.auditTarget.upsert({ where: { url }, create: { url, ...data }, update: data });
+    async put({ url, token, ...rest }: AuditTargetRow) {
+      const id = cipher.digest(url);
+      const data = { ...rest, url: cipher.encrypt(url), token: token && cipher.encrypt(token) };
+      await client.auditTarget.upsert({ where: { id }, create: { id, ...data }, update: data });
     },
     /** False when there was none. */
     async remove(url: string) {
-      return (await client.auditTarget.deleteMany({ where: { url } })).count > 0;
+      return (await client.auditTarget.deleteMany({ where: { id: cipher.digest(url) } })).count > 0;
     },
   };
 }
