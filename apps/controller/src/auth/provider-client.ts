@@ -8,7 +8,7 @@ import { type AuthContext, betterAuth } from "better-auth";
 import { genericOAuth } from "better-auth/plugins/generic-oauth";
 import type { JWTPayload } from "jose";
 import { type AuthOptions, commonOptions } from "./library.ts";
-import { discover, ProviderProblem, readIdToken, withUserInfo } from "./provider.ts";
+import { discover, exchangeCode, lineOf, ProviderProblem, readIdToken, withUserInfo } from "./provider.ts";
 
 export const providerId = "sso";
 
@@ -75,7 +75,6 @@ export async function providerClient(
   }
 
   const withoutTokens = async () => ({ data: { accessToken: null, refreshToken: null, idToken: null } });
-  const methods = found.token_endpoint_auth_methods_supported;
   const library = betterAuth({
     ...commonOptions(options),
     rateLimit: { enabled: false },
@@ -94,10 +93,12 @@ export async function providerClient(
           {
             providerId,
             clientId: provider.clientId,
-            clientSecret: provider.clientSecret,
-            authentication: !methods || methods.includes("client_secret_basic") ? "basic" : "post",
             authorizationUrl: found.authorization_endpoint,
-            tokenUrl: found.token_endpoint,
+            getToken: (code) =>
+              exchangeCode(code, { found, provider }).catch((error: Error) => {
+                keep(error);
+                throw error;
+              }),
             scopes: [...new Set(["openid", ...provider.scopes.split(/[ ,]+/)])],
             ...(isAgain ? { prompt: "login", authorizationUrlParams: { max_age: "0" } } : {}),
             overrideUserInfo: true,
@@ -124,6 +125,3 @@ export async function providerClient(
     return response;
   };
 }
-
-const lineOf = (claim: unknown): string =>
-  typeof claim === "string" ? claim.slice(0, 200).replace(/\p{C}/gu, "").trim() : "";

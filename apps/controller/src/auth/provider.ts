@@ -1,8 +1,10 @@
 /** Questions to an OpenID Connect provider. What goes wrong is thrown as a sentence for the person who waits. */
 import { errorText } from "@bulkhead/core/fleet";
 import type { Provider } from "@bulkhead/core/people";
+import { authorizationCodeRequest, getOAuth2Tokens, type OAuth2Tokens } from "better-auth/oauth2";
 import { createLocalJWKSet, decodeJwt, errors, type JSONWebKeySet, type JWTPayload, jwtVerify } from "jose";
 import { whyFailed } from "../forwarding/why-failed.ts";
+import { type HttpResponse, httpRequest } from "../http-client.ts";
 
 export class ProviderProblem extends Error {}
 
@@ -32,7 +34,7 @@ export async function discover(issuer: string, now: number): Promise<{ found: Di
     throw new ProviderProblem(
       `The provider at ${issuer} calls itself ${body.issuer}. Use that as the issuer.`,
     );
-  const sentAt = Date.parse(headers.get("date") ?? "") + Number(headers.get("age")) * 1000;
+  const sentAt = Date.parse(headers.date ?? "") + Number(headers.age ?? 0) * 1000;
   return { found: body, aheadMs: sentAt - now || 0 };
 }
 
@@ -45,24 +47,60 @@ function mustBePrivate(address: string): void {
     );
 }
 
+async function send(url: string, headers: Record<string, string>, form?: string): Promise<HttpResponse> {
+  mustBePrivate(url);
+  const post = form === undefined ? {} : { method: "POST", body: form };
+  return await httpRequest({ url, headers, ...post, timeoutMs: providerWaitMs }).catch((error: unknown) => {
+    throw new ProviderProblem(
+      `The controller cannot reach the provider at ${new URL(url).origin}: ${whyFailed(error)}. Try again when it is back.`,
+    );
+  });
+}
+
+function jsonOf({ body }: HttpResponse): Record<string, unknown> | null {
+  try {
+    return JSON.parse(body) as Record<string, unknown> | null;
+  } catch {
+    return null;
+  }
+}
+
 async function ask<T>(
   url: string,
   headers: Record<string, string> = {},
-): Promise<{ body: T; headers: Headers }> {
-  mustBePrivate(url);
-  const signal = AbortSignal.timeout(providerWaitMs);
-  const response = await fetch(url, { headers, signal, redirect: "manual" }).catch((error: Error) => {
-    const why = signal.aborted ? "it does not answer" : whyFailed(error.cause ?? error);
-    throw new ProviderProblem(
-      `The controller cannot reach the provider at ${new URL(url).origin}: ${why}. Try again when it is back.`,
-    );
-  });
-  const body: unknown = await response.json().catch(() => null);
-  if (response.ok && body !== null) return { body: body as T, headers: response.headers };
+): Promise<{ body: T; headers: HttpResponse["headers"] }> {
+  const response = await send(url, { accept: "application/json", ...headers });
+  const body = jsonOf(response);
+  const isOk = response.status === 200;
+  if (isOk && body !== null) return { body: body as T, headers: response.headers };
   throw new ProviderProblem(
-    `The provider answers ${url} with ${response.ok ? "something other than JSON" : `HTTP ${response.status}`}.`,
+    `The provider answers ${url} with ${isOk ? "something other than JSON" : `HTTP ${response.status}`}.`,
   );
 }
+
+/** Replaces better-auth's own exchange, which ignores the proxy and hides the provider's error. */
+export async function exchangeCode(
+  code: { code: string; redirectURI: string; codeVerifier?: string | undefined },
+  { found, provider: { clientId, clientSecret } }: { found: Discovery; provider: Provider },
+): Promise<OAuth2Tokens> {
+  const methods = found.token_endpoint_auth_methods_supported;
+  const { headers, body } = await authorizationCodeRequest({
+    ...code,
+    options: { clientId, clientSecret },
+    authentication: !methods || methods.includes("client_secret_basic") ? "basic" : "post",
+  });
+  const response = await send(found.token_endpoint, headers, body.toString());
+  const answer = jsonOf(response);
+  if (response.status === 200 && answer !== null) return getOAuth2Tokens(answer);
+  const cause = lineOf(answer?.["error_description"] ?? answer?.["error"]) || `HTTP ${response.status}`;
+  throw new ProviderProblem(
+    `The provider did not confirm the sign-in (${cause}). Try again; if it fails again, an admin should check the client ID and secret.`,
+  );
+}
+
+/** A string from the provider, shortened and without control characters. */
+export const lineOf = (value: unknown): string =>
+  typeof value === "string" ? value.slice(0, 200).replace(/\p{C}/gu, "").trim() : "";
 
 export function clockText(aheadMs: number): string {
   const minutes = Math.round(Math.abs(aheadMs) / 60_000);

@@ -113,8 +113,6 @@ async function admit(
 function whyNot({ searchParams }: URL): string {
   const code = searchParams.get("error") ?? "no reason";
   if (code.startsWith("state_")) return "This sign-in took too long, or began in another browser. Try again.";
-  if (code === "invalid_code")
-    return "The provider has not confirmed the sign-in to the controller. Try again; if it fails again, an admin should check the client ID and secret.";
   return `Single sign-on has failed: ${(searchParams.get("error_description") ?? code).slice(0, 200)}`;
 }
 

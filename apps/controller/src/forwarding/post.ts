@@ -1,9 +1,5 @@
-/** One POST request to a server that somebody else runs, through the proxy that the environment names. Redirects are not followed: the address is the one that was checked. */
-import { once } from "node:events";
-import { type IncomingMessage, request as requestHttp } from "node:http";
-import { request as requestHttps } from "node:https";
-import { isOwnMachine } from "@bulkhead/core/fleet";
-import { tunnelTo } from "@bulkhead/net";
+/** One POST request to a contact point or an audit target. */
+import { httpRequest } from "../http-client.ts";
 
 export const answerWithinMs = 30_000;
 
@@ -35,45 +31,25 @@ const textMax = 300;
 
 /** Resolves with the answer, such as "200 OK", if it is a yes. Rejects with `Refused` for every other answer than 2xx, and when there is none. */
 export async function post({ url, headers, body, authority, signal }: Post): Promise<string> {
-  const { hostname } = new URL(url);
-  const late = AbortSignal.timeout(answerWithinMs);
-  const options = {
+  const tls = authority === null ? {} : { ca: authority };
+  const response = await httpRequest({
+    url,
     method: "POST",
-    agent: isOwnMachine({ host: hostname.replace(/^\[|\]$/g, "") })
-      ? undefined
-      : tunnelTo(new URL(url), process.env),
-    signal: AbortSignal.any([signal, late]),
-    headers: { ...headers, "content-length": Buffer.byteLength(body) },
-  };
-  const request = url.startsWith("https:")
-    ? requestHttps(url, { ...options, ...(authority === null ? {} : { ca: authority }) })
-    : requestHttp(url, options);
-  // What comes after the answer is no news.
-  request.on("error", () => {});
-  try {
-    request.end(body);
-    const [answer] = (await once(request, "response")) as [IncomingMessage];
-    const { statusCode = 0, statusMessage = "", headers: said } = answer;
-    const text = `${statusCode} ${statusMessage}`.trim();
-    if (statusCode >= 200 && statusCode < 300) {
-      answer.resume();
-      return text;
-    }
-    const words = [`it answered ${text}`, await beginOf(answer)].filter((part) => part !== "").join(": ");
-    throw new Refused(`${words}${clockGap(said.date)}`, statusCode < 500 && !later.includes(statusCode));
-  } catch (error) {
-    request.destroy();
-    throw late.aborted ? new Error(`it did not answer within ${answerWithinMs / 1000} s`) : error;
-  }
+    headers,
+    body,
+    tls,
+    signal,
+    timeoutMs: answerWithinMs,
+  });
+  const { status } = response;
+  const text = `${status} ${response.statusText}`.trim();
+  if (status >= 200 && status < 300) return text;
+  const words = [`it answered ${text}`, beginOf(response.body)].filter((part) => part !== "").join(": ");
+  throw new Refused(`${words}${clockGap(response.headers.date)}`, status < 500 && !later.includes(status));
 }
 
-async function beginOf(answer: IncomingMessage): Promise<string> {
-  let text = "";
-  for await (const chunk of answer) {
-    text += String(chunk);
-    if (text.length > textMax) break;
-  }
-  return text
+function beginOf(body: string): string {
+  return body
     .replace(/[\p{Cc}\s]+/gu, " ")
     .trim()
     .slice(0, textMax);
