@@ -56,3 +56,27 @@ it("keeps characters that the database cannot hold out of it", async () => {
     expect(stored.data.problems).toEqual(data.problems);
   }
 });
+
+it("reports only the first refusals of a rule, and how many there are", async () => {
+  const rules = Array.from({ length: 30 }, (_, at) => `r${at}: { ports: 80 }`).join(", ");
+  const web = `{ vips: [10.0.0.9/24], hosts: { a: { id: 1, dedicatedIp: 10.0.0.1/24 } }, rules: { ${rules} } }`;
+  const { refusals } = (await plan(`version: 1\nwlbs: { web: ${web} }`)).data.report;
+  const last = refusals.at(-1);
+  expect(last?.message).toBe("Only the first 100 of 435 refusals for this rule are shown");
+  expect(refusals.filter(({ rule }) => rule === last?.rule)).toHaveLength(101);
+});
+
+it("pages plans by count and by size, and every plan is on exactly one page", async () => {
+  const list = async (input: object) =>
+    (await story.rig.query<Outputs["plans"]["list"]>("plans.list", input)).data;
+  const earlier = (await list({})).map(({ id }) => id);
+  const large: string[] = [];
+  for (let count = 0; count < 6; count++)
+    large.unshift((await plan(`version: 1 # ${"x".repeat(900_000)}`)).data.id);
+  const first = await list({ limit: 500 });
+  expect(first.map(({ id }) => id)).toEqual(large.slice(0, 4));
+  const seen = first.map(({ id }) => id);
+  for (let page = first; page.length > 0; seen.push(...page.map(({ id }) => id)))
+    page = await list({ limit: 3, before: seen.at(-1) });
+  expect(seen).toEqual([...large, ...earlier]);
+});

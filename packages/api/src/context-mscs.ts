@@ -10,7 +10,7 @@ import type {
   ValidationReport,
   WhatIfEvent,
 } from "@bulkhead/core/mscs";
-import type { Actor, CommandOutcome, Missing } from "./context.ts";
+import type { Actor, CommandOutcome, Missing, Page } from "./context.ts";
 
 /** The policy of another plan is named, not sent. */
 export type WhatIfQuestion = Exclude<WhatIfEvent, { kind: "policy" }> | { kind: "plan"; planId: string };
@@ -88,7 +88,7 @@ export interface MscsContext {
     actor: Actor,
     input: { cluster: string; planId: string | null },
   ): Promise<ValidationReport | { refusals: Refusal[] } | Missing>;
-  validations(input: { cluster: string | null; limit: number }): Promise<ValidationReport[]>;
+  validations(input: Page & { cluster: string | null }): Promise<ValidationReport[]>;
   validation(id: string): Promise<ValidationReport | null>;
   agents(cluster: string): Promise<InstalledAgent[] | { refusals: Refusal[] } | Missing>;
   agentForm(input: {

@@ -5,7 +5,7 @@ import type { AuditFilter, AuditRecord, TargetFormat } from "@bulkhead/core/audi
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { ValidationReport } from "@bulkhead/core/mscs";
 import type { Grant, Owed, RoleId, Within } from "@bulkhead/core/people";
-import type { PlanReport } from "@bulkhead/core/plan";
+import type { Intent, PlanReport } from "@bulkhead/core/plan";
 import type { FilterVerdict, StatusCode, WlbsOrderVerb, WlbsQuestionVerb } from "@bulkhead/core/wlbs";
 import type { ContactsContext } from "./context-contacts.ts";
 import type { ControllersContext } from "./context-controllers.ts";
@@ -45,6 +45,12 @@ export interface CommandOutcome {
 export interface Missing {
   missing: string;
   cure: string;
+}
+
+export interface Page {
+  limit: number;
+  /** ID of the last row of the previous page; null = the first page. */
+  before: string | null;
 }
 
 export interface WlbsOrder {
@@ -252,11 +258,15 @@ export interface ApiContext {
   mscs: MscsContext;
   intent: {
     current(): Promise<{ yaml: string; planHash: string | null }>;
+    /** Null = the file has errors. Use this and `format` instead of `@bulkhead/spec`, which would block the event loop. */
+    parse(yaml: string): Promise<Intent | null>;
+    format(intent: Intent): Promise<string>;
   };
   plans: {
     create(actor: Actor, order: PlanOrder): Promise<PlanView>;
     get(id: string): Promise<PlanView | null>;
-    list(limit: number): Promise<PlanView[]>;
+    /** Newest first; read as many as you need. */
+    list(page: Pick<Page, "before">): AsyncIterable<PlanView>;
   };
   deployments: {
     /** Applies the plan whose hash the admin saw; re-runs the guard; compare-and-set on the parent plan. */
@@ -265,7 +275,7 @@ export interface ApiContext {
       input: { planId: string; hash: string; override?: readonly OverridableRule[] | undefined },
     ): Promise<DeploymentView | { refusals: Refusal[] }>;
     get(id: string): Promise<DeploymentView | null>;
-    list(limit: number): Promise<DeploymentView[]>;
+    list(page: Page): Promise<DeploymentView[]>;
     live(id: string, signal: AbortSignal): AsyncIterable<DeploymentView>;
   };
   incidents: IncidentsContext;

@@ -34,6 +34,10 @@ export function connect(url: string, term?: string): Connections {
   return { prisma, pool, close };
 }
 
+/** Makes a sorted query start after the row with this ID; null = at the first row. */
+export const afterRow = (id: string | null): { cursor?: { id: string }; skip?: number } =>
+  id === null ? {} : { cursor: { id }, skip: 1 };
+
 /** Epoch milliseconds of a column, and back. */
 export const toMs = (at: Date): number => at.getTime();
 export const toMsOrNull = (at: Date | null): number | null => at?.getTime() ?? null;

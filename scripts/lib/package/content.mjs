@@ -45,7 +45,7 @@ export async function layOut(directory, consoleDir = path.join(root, "apps/conso
     outdir: path.join(directory, "dist"),
     place: path.join(root, "dist"),
     version: manifest.version,
-    others: sources,
+    others: { ...sources, planning: "apps/controller/src/planning/thread-program.ts" },
   });
   await addLab(directory);
   fs.writeFileSync(path.join(directory, "third-party-licences.txt"), licences(Object.values(inputs).flat()));

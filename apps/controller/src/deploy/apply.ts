@@ -14,7 +14,7 @@ import type { Mutex } from "../mutex.ts";
 import { makeBundle } from "./bundles.ts";
 import { clockRefusals } from "./new-pairs.ts";
 import { pairsToValidate, reportFor } from "./plan-validations.ts";
-import { endsDetail, type Planner, planHash, planIntent } from "./plans.ts";
+import { endsDetail, type Planner, planIntent } from "./plans.ts";
 import { readFleet } from "./read-fleet.ts";
 import { planHashDiffers, planStale, planUnknown, planUnreadable } from "./refusals.ts";
 
@@ -49,7 +49,7 @@ export async function applyPlan(
 ): Promise<DeploymentRow | { refusals: Refusal[] }> {
   await applier.world.refresh();
   const row = await applier.db.plans.get(order.planId);
-  const refusals = row ? checkOrder(applier, row, order) : [planUnknown(order.planId)];
+  const refusals = row ? await checkOrder(applier, row, order) : [planUnknown(order.planId)];
   const plan = row?.report.plan;
   if (refusals.length > 0 || !row || !plan) return await refused(applier, actor, { order, refusals });
   const { override = [], newKey = null } = order;
@@ -64,7 +64,7 @@ export async function applyPlan(
 }
 
 /** Empty = may go on. The database decides again, under its lock. */
-function checkOrder(applier: Applier, row: PlanRow, order: ApplyOrder): Refusal[] {
+async function checkOrder(applier: Applier, row: PlanRow, order: ApplyOrder): Promise<Refusal[]> {
   if (row.hash !== order.hash) return [planHashDiffers(row.id)];
   if (!row.report.plan)
     return row.report.refusals.length > 0 ? row.report.refusals : [planUnreadable(row.id)];
@@ -72,11 +72,11 @@ function checkOrder(applier: Applier, row: PlanRow, order: ApplyOrder): Refusal[
   if (row.report.plan.parent !== head)
     return [planStale(row.id, "another plan has been applied since it was made")];
   // From the text, not from the stored intent: the database does not keep the order of keys, and order counts.
-  const parsed = readFleet(row.yaml);
+  const parsed = await readFleet(row.yaml);
   if (!parsed.ok) return [planUnreadable(row.id)];
-  const again = planIntent(applier, parsed.intent, order.override);
-  if (!again.plan) return again.refusals;
-  if (planHash(again.plan) !== row.hash) {
+  const again = await planIntent(applier, parsed.intent, order.override);
+  if (!again.report.plan) return again.report.refusals;
+  if (again.hash !== row.hash) {
     return [planStale(row.id, "what the nodes report has changed since it was made")];
   }
   return clockRefusals(row.report.plan, applier.live);

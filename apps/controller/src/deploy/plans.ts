@@ -1,21 +1,15 @@
 /** Planning: fleet file -> stored plan with a hash. Refused plans are kept and audited too. */
-import { createHash, randomUUID } from "node:crypto";
+import { randomUUID } from "node:crypto";
 import type { Actor, OverridableRule, PlanOrder, PlanView } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
 import { canonicalJson, type Refusal } from "@bulkhead/core/fleet";
-import {
-  type Intent,
-  isBlocking,
-  type Plan,
-  type PlanReport,
-  planFleet,
-  planText,
-} from "@bulkhead/core/plan";
+import { type Intent, isBlocking, type PlanReport } from "@bulkhead/core/plan";
 import { type Db, type PlanRow, sha256 } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
-import { formatFleet, withOnly } from "@bulkhead/spec";
+import { formatFleet } from "@bulkhead/spec";
 import { deedOf, refusalDetail } from "../audit.ts";
 import type { LiveFleet } from "../live/live-fleet.ts";
+import { inThread } from "../planning/thread.ts";
 import type { World } from "../world.ts";
 import { inventoryOf } from "./inventory.ts";
 import { planValidations } from "./plan-validations.ts";
@@ -37,19 +31,22 @@ export const emptyFleet = formatFleet({ wlbs: {}, mscs: {} });
 export async function createPlan(planner: Planner, actor: Actor, order: PlanOrder): Promise<PlanView> {
   const { db, world, clock } = planner;
   await world.refresh();
+  const { applied } = world;
   const { override = [] } = order;
-  const { yaml, refusals } = writtenFile(world, order);
-  const parsed = readFleet(yaml);
+  const { yaml, refusals } = await writtenFile(world, order);
+  const parsed = await readFleet(yaml);
   const problems = parsed.ok ? [] : parsed.problems;
   const lost = parsed.ok
     ? await takenBack(planner, { yaml, wanted: parsed.intent, base: order.base ?? null })
     : null;
   const found = [...refusals, ...(lost ? [takesBack(lost)] : [])];
-  const report = reportOn(planner, { override, parsed, refusals: found });
+  const { report, hash } = await reportOn(planner, { override, parsed, refusals: found });
+  // After a deployment in the meantime, a file combined by `--only` would undo it.
+  if (world.applied !== applied) return await createPlan(planner, actor, order);
   const row: PlanRow = {
     id: randomUUID(),
-    hash: report.plan ? planHash(report.plan) : sha256(canonicalJson({ yaml, report, problems })),
-    parentHash: world.applied?.row.hash ?? null,
+    hash: hash ?? sha256(canonicalJson({ yaml, report, problems })),
+    parentHash: applied?.row.hash ?? null,
     yaml,
     intent: parsed.ok ? parsed.intent : null,
     report,
@@ -70,16 +67,20 @@ export async function createPlan(planner: Planner, actor: Actor, order: PlanOrde
 }
 
 /** What is planned: the text that was sent, or the file in force with the named clusters out of that text. */
-function writtenFile(
+async function writtenFile(
   { applied }: World,
   { yaml, only = [] }: PlanOrder,
-): { yaml: string; refusals: Refusal[] } {
-  const part = only.length === 0 ? null : readFleet(yaml);
+): Promise<{ yaml: string; refusals: Refusal[] }> {
+  const part = only.length === 0 ? null : await readFleet(yaml);
   if (!part?.ok) return { yaml, refusals: [] };
   const text = applied?.row.yaml ?? emptyFleet;
-  const inForce = readFleet(text);
+  const inForce = await readFleet(text);
   if (!inForce.ok) return { yaml: text, refusals: [] };
-  const whole = withOnly({ text, intent: inForce.intent }, { text: yaml, intent: part.intent, names: only });
+  const whole = await inThread(
+    "withOnly",
+    { text, intent: inForce.intent },
+    { text: yaml, intent: part.intent, names: only },
+  );
   return "text" in whole
     ? { yaml: whole.text, refusals: [] }
     : { yaml, refusals: [notInFile(whole.missing, whole.known)] };
@@ -87,17 +88,26 @@ function writtenFile(
 
 interface Written {
   override: readonly OverridableRule[];
-  parsed: ReturnType<typeof readFleet>;
+  parsed: Awaited<ReturnType<typeof readFleet>>;
   refusals: Refusal[];
 }
 
-function reportOn(planner: Planner, { override, parsed, refusals }: Written): PlanReport {
-  if (!parsed.ok) return unreadableReport(parsed.problems.length);
+/** `hash` is null if there is no plan. */
+interface Planned {
+  report: PlanReport;
+  hash: string | null;
+}
+
+async function reportOn(planner: Planner, { override, parsed, refusals }: Written): Promise<Planned> {
+  if (!parsed.ok) return { report: unreadableReport(parsed.problems.length), hash: null };
   if (isBlocking(refusals))
-    return { refusals, plan: null, summary: "Refused: the file lacks what --only names" };
-  const report = planIntent(planner, parsed.intent, override);
+    return {
+      report: { refusals, plan: null, summary: "Refused: the file lacks what --only names" },
+      hash: null,
+    };
+  const { report, hash } = await planIntent(planner, parsed.intent, override);
   // What is refused takes nothing back.
-  return report.plan ? { ...report, refusals: [...refusals, ...report.refusals] } : report;
+  return { report: report.plan ? { ...report, refusals: [...refusals, ...report.refusals] } : report, hash };
 }
 
 /** The plan with the reports that should be read before it is applied. */
@@ -116,10 +126,10 @@ export function planIntent(
   { world, live, clock }: Pick<Planner, "world" | "live" | "clock">,
   intent: Intent,
   override: readonly OverridableRule[] = [],
-): PlanReport {
+): Promise<Planned> {
   const { applied } = world;
   const { converging, ...inventory } = inventoryOf(world, live, clock.nowMs());
-  return planFleet({
+  return inThread("makePlan", {
     intent,
     // R32 is set aside by not telling that somebody converges.
     inventory: override.includes("R32") ? inventory : { ...inventory, converging },
@@ -139,12 +149,6 @@ export function planView(row: PlanRow, world: World): PlanView {
     problems: row.problems as PlanView["problems"],
     stale: row.report.plan !== null && row.parentHash !== head && row.hash !== head,
   };
-}
-
-export function planHash(plan: Plan): string {
-  const hash = createHash("sha256");
-  for (const part of planText(plan)) hash.update(part);
-  return hash.digest("hex");
 }
 
 function unreadableReport(problemCount: number): PlanReport {

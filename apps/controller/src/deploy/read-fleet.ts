@@ -1,11 +1,17 @@
-/** Reads a fleet file. To plan it and to apply the plan is to read the same text again and again: the last one is remembered. */
-import { parseFleet } from "@bulkhead/spec";
+/** Parses fleet files. Planning and applying read the same few files repeatedly, so the latest results are cached. */
+import type { parseFleet } from "@bulkhead/spec";
+import { inThread } from "../planning/thread.ts";
 
 type Result = ReturnType<typeof parseFleet>;
 
-let last: { text: string; result: Result } | null = null;
+/** The file that was sent, the file in force, and their combination by `--only`. */
+const cachedMax = 3;
+const cache = new Map<string, Result>();
 
-export function readFleet(text: string): Result {
-  if (last?.text !== text) last = { text, result: parseFleet(text) };
-  return last.result;
+export async function readFleet(text: string): Promise<Result> {
+  const result = cache.get(text) ?? (await inThread("parseFleet", text));
+  cache.delete(text);
+  cache.set(text, result);
+  for (const oldest of [...cache.keys()].slice(0, -cachedMax)) cache.delete(oldest);
+  return result;
 }

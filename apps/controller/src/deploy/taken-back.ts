@@ -3,9 +3,9 @@
  * was in force before somebody's deployment, it is older than that.
  */
 import type { TakenBack } from "@bulkhead/api";
-import { type Intent, undoneBy } from "@bulkhead/core/plan";
+import { type Intent, undoneBy, type Versions } from "@bulkhead/core/plan";
 import type { Db, PlanRow, RevisionRow } from "@bulkhead/db";
-import { mergedText } from "@bulkhead/spec";
+import { inThread } from "../planning/thread.ts";
 import type { World } from "../world.ts";
 
 /** Deployments in which a known revision is looked for. */
@@ -20,6 +20,11 @@ export interface Sent {
   base: string | null;
 }
 
+interface Comparison extends Omit<TakenBack, "merged"> {
+  versions: Versions;
+  texts: Record<keyof Versions, string>;
+}
+
 type Reads = { db: Pick<Db, "plans" | "deployments">; world: World };
 
 /** Null = nothing, as far as anybody can tell. */
@@ -30,7 +35,7 @@ export async function takenBack({ db, world }: Reads, sent: Sent): Promise<Taken
   const earlier = withoutRepeats(rows.slice(rows.findLastIndex(isOf(head.hash)) + 1));
   const known = sent.base === null ? undefined : earlier.find(isOf(sent.base));
   const candidates = known ? [known] : earlier.slice(0, comparedMax);
-  let found: TakenBack | null = null;
+  let found: Comparison | null = null;
   for (const revision of candidates) {
     const base = await db.plans.get(revision.planId);
     const later = rows.slice(0, rows.indexOf(revision));
@@ -38,7 +43,10 @@ export async function takenBack({ db, world }: Reads, sent: Sent): Promise<Taken
     // The revision that explains most is the one that the file is of.
     if (next && next.places.length > (found?.places.length ?? 0)) found = next;
   }
-  return found;
+  if (found === null) return null;
+  const { texts, versions, ...lost } = found;
+  const merged = lost.conflicts.length > 0 ? null : await inThread("mergedText", texts, versions);
+  return { ...lost, merged };
 }
 
 const isOf = (hash: string) => (row: RevisionRow) => row.planHash === hash;
@@ -52,7 +60,7 @@ function compared(
   { base, head, later }: { base: PlanRow; head: PlanRow; later: RevisionRow[] },
   { yaml, wanted }: Sent,
   isKnown: boolean,
-): TakenBack | null {
+): Comparison | null {
   const newest = later[0];
   if (!base.intent || !head.intent || !newest) return null;
   const versions = { base: base.intent, inForce: head.intent, wanted };
@@ -66,6 +74,7 @@ function compared(
     by: [...new Set(later.map((row) => row.by))],
     at: newest.at,
     head: head.hash,
-    merged: conflicts.length > 0 ? null : mergedText(texts, versions),
+    versions,
+    texts,
   };
 }

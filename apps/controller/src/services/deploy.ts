@@ -3,9 +3,11 @@ import type { ApiContext } from "@bulkhead/api";
 import type { Db } from "@bulkhead/db";
 import { type Applier, applyPlan } from "../deploy/apply.ts";
 import { createPlan, emptyFleet, planView, validatedView } from "../deploy/plans.ts";
+import { readFleet } from "../deploy/read-fleet.ts";
 import type { Rollouts } from "../deploy/rollout.ts";
 import { deploymentView } from "../deploy/views.ts";
 import type { ChangeFeed } from "../live/feed.ts";
+import { inThread } from "../planning/thread.ts";
 
 const liveEveryMs = 250;
 
@@ -22,6 +24,11 @@ export function intentService({ applier }: DeployServiceOptions): ApiContext["in
       const { applied } = applier.world;
       return { yaml: applied?.row.yaml ?? emptyFleet, planHash: applied?.row.hash ?? null };
     },
+    async parse(yaml) {
+      const result = await readFleet(yaml);
+      return result.ok ? result.intent : null;
+    },
+    format: (intent) => inThread("formatFleet", intent),
   };
 }
 
@@ -32,8 +39,8 @@ export function plansService({ db, applier }: DeployServiceOptions): ApiContext[
       const row = await db.plans.get(id);
       return row ? await validatedView({ db, world: applier.world }, row) : null;
     },
-    async list(limit) {
-      return (await db.plans.list(limit)).map((row) => planView(row, applier.world));
+    async *list({ before }) {
+      for await (const row of db.plans.list(before)) yield planView(row, applier.world);
     },
   };
 }
@@ -53,8 +60,8 @@ export function deploymentsService(options: DeployServiceOptions): ApiContext["d
       const row = await db.deployments.get(id);
       return row ? deploymentView(row) : null;
     },
-    async list(limit) {
-      return (await db.deployments.list(limit)).map(deploymentView);
+    async list({ limit, before }) {
+      return (await db.deployments.list(limit, before)).map(deploymentView);
     },
     live: (id, signal) => liveDeployment({ db, feed, rollouts }, id, signal),
   };

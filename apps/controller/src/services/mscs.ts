@@ -25,8 +25,8 @@ export function mscsService(options: MscsServiceOptions): ApiContext["mscs"] {
     agentForm: (input) => agentForm(named(input)),
     validate: (actor, input) => validate(options, actor, named(input)),
     async validations(input) {
-      const { cluster, limit } = named(input);
-      return (await db.mscs.validations({ pair: cluster, limit })).map(({ report }) => report);
+      const { cluster, ...page } = named(input);
+      return (await db.mscs.validations({ pair: cluster, ...page })).map(({ report }) => report);
     },
     async validation(id) {
       return (await db.mscs.validation(id))?.report ?? null;

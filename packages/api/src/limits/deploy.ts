@@ -2,33 +2,41 @@
 import { isSameJson, isSameName, type Refusal } from "@bulkhead/core/fleet";
 import { outOfReach, reaches, type Territory } from "@bulkhead/core/people";
 import type { Intent } from "@bulkhead/core/plan";
-import { formatFleet, parseFleet } from "@bulkhead/spec";
 import type { DeploymentView, PlanView, Services } from "../context.ts";
 import { forbid } from "../refusal-error.ts";
 import { isOwnObject, type Members, territoryAmong } from "./fleet.ts";
 
 const nothing: Intent = { wlbs: {}, mscs: {} };
 
-/** So many of the newest are searched for those that concern the role. */
-const searchedMin = 100;
+/** A list ends after this many rows in a row that concern only other clusters. */
+const skippedMax = 100;
 
 export function ownDeploying(
   all: Services,
   territory: () => Territory,
 ): Pick<Services, "intent" | "plans" | "deployments"> {
-  const inForce = async () => intentOf((await all.intent.current()).yaml) ?? nothing;
+  const intentOf = (yaml: string) => all.intent.parse(yaml);
+  const inForce = async () => (await intentOf((await all.intent.current()).yaml)) ?? nothing;
+  /** Formatted from scratch, because comments may mention other clusters. */
+  const ownText = async (yaml: string, own: Territory) =>
+    await all.intent.format(partOf((await intentOf(yaml)) ?? nothing, own.clusters));
+  const withText = async (plan: Omit<PlanView, "yaml">): Promise<PlanView> => ({
+    ...plan,
+    yaml: await all.intent.format(plan.report.plan?.intent ?? nothing),
+  });
   const shown = (view: DeploymentView) => ownDeployment(view, territory());
   return {
     intent: {
+      ...all.intent,
       async current() {
         const { yaml, planHash } = await all.intent.current();
-        return { yaml: ownText(yaml, territory()), planHash };
+        return { yaml: await ownText(yaml, territory()), planHash };
       },
     },
     plans: {
       async create(actor, order) {
         const own = territory();
-        const wanted = intentOf(order.yaml);
+        const wanted = await intentOf(order.yaml);
         // The answer to an unreadable text tells only of that text.
         if (wanted === null) return await all.plans.create(actor, order);
         const only = order.only?.length ? order.only : membersOf(wanted).map(({ name }) => name);
@@ -38,7 +46,7 @@ export function ownDeploying(
         keepToOwnNodes(partOf(wanted, only), await inForce(), own);
         const view = await all.plans.create(actor, { ...order, only });
         const { takesBack } = view;
-        const merged = takesBack?.merged ? ownText(takesBack.merged, own) : null;
+        const merged = takesBack?.merged ? await ownText(takesBack.merged, own) : null;
         const plan = ownPlan(view, own);
         return {
           ...plan,
@@ -54,12 +62,17 @@ export function ownDeploying(
       },
       async get(id) {
         const view = await all.plans.get(id);
-        return view?.report.plan ? ownPlan(view, territory()) : null;
+        return view?.report.plan ? await withText(ownPlan(view, territory())) : null;
       },
-      async list(limit) {
+      async *list(page) {
         const own = territory();
-        const plans = (await all.plans.list(Math.max(limit, searchedMin))).map((view) => ownPlan(view, own));
-        return plans.filter(({ report }) => report.plan?.changes.length).slice(0, limit);
+        let skipped = 0;
+        for await (const view of all.plans.list(page)) {
+          const plan = ownPlan(view, own);
+          skipped = plan.report.plan?.changes.length ? 0 : skipped + 1;
+          if (skipped === 0) yield await withText(plan);
+          if (skipped === skippedMax) return;
+        }
       },
     },
     deployments: {
@@ -67,7 +80,7 @@ export function ownDeploying(
         const own = territory();
         const view = await all.plans.get(order.planId);
         if (view?.report.plan) {
-          const [wanted, present] = [intentOf(view.yaml) ?? nothing, await inForce()];
+          const [wanted, present] = [(await intentOf(view.yaml)) ?? nothing, await inForce()];
           if (!isSameJson(restOf(wanted, own), restOf(present, own)))
             forbid(
               outOfReach(
@@ -88,9 +101,9 @@ export function ownDeploying(
         const view = await all.deployments.get(id);
         return view && shown(view);
       },
-      async list(limit) {
+      async list({ limit, before }) {
         const own = territory();
-        const views = await all.deployments.list(Math.max(limit, searchedMin));
+        const views = await all.deployments.list({ limit: Math.max(limit, skippedMax), before });
         return views
           .map((view) => ownDeployment(view, own))
           .filter(({ nodes }) => nodes.length > 0)
@@ -103,11 +116,6 @@ export function ownDeploying(
   };
 }
 
-function intentOf(yaml: string): Intent | null {
-  const read = parseFleet(yaml);
-  return read.ok ? read.intent : null;
-}
-
 function filtered({ wlbs, mscs }: Intent, isKept: (name: string) => boolean): Intent {
   const kept = <T>(tier: Record<string, T>) =>
     Object.fromEntries(Object.entries(tier).filter(([name]) => isKept(name)));
@@ -117,10 +125,6 @@ function filtered({ wlbs, mscs }: Intent, isKept: (name: string) => boolean): In
 const partOf = (intent: Intent, clusters: readonly string[]): Intent =>
   filtered(intent, (name) => reaches({ clusters }, name));
 const restOf = (intent: Intent, own: Territory): Intent => filtered(intent, (name) => !reaches(own, name));
-
-/** Written anew, because comments may speak of anything. */
-const ownText = (yaml: string, own: Territory): string =>
-  formatFleet(partOf(intentOf(yaml) ?? nothing, own.clusters));
 
 function membersOf({ wlbs, mscs }: Intent): Members[] {
   return [
@@ -169,7 +173,7 @@ function withoutOthers(refusals: readonly Refusal[], own: Territory): Refusal[] 
 /** An ending names its cluster only in its sentence. */
 const endedIn = /(?:cluster|pair|^port rule \S+ of|^resource \S+ of group \S+ in) ([^\s:]+)/;
 
-function ownPlan(view: PlanView, now: Territory): PlanView {
+function ownPlan(view: PlanView, now: Territory): Omit<PlanView, "yaml"> {
   const { id, hash, createdAt, createdBy, stale, report, validations } = view;
   const whole = report.plan?.intent ?? nothing;
   const intent = partOf(whole, now.clusters);
@@ -185,7 +189,6 @@ function ownPlan(view: PlanView, now: Territory): PlanView {
     createdAt,
     createdBy,
     stale,
-    yaml: formatFleet(intent),
     problems: [],
     report: {
       refusals: withoutOthers(report.refusals, own).filter(({ objects }) =>

@@ -85,13 +85,13 @@ function ownPairs({ mscs, plans }: Services, clusters: readonly string[]): Servi
       const report = await mscs.validation(id);
       return report && reaches({ clusters }, report.pair) ? report : null;
     },
-    async validations({ cluster, limit }) {
+    async validations({ cluster, ...page }) {
       const asked = clusters.filter((name) => cluster === null || isSameName(name, cluster));
-      const reports = await Promise.all(asked.map((name) => mscs.validations({ cluster: name, limit })));
+      const reports = await Promise.all(asked.map((name) => mscs.validations({ cluster: name, ...page })));
       return reports
         .flat()
-        .sort((a, b) => b.at - a.at)
-        .slice(0, limit);
+        .sort((a, b) => b.at - a.at || (a.id < b.id ? 1 : -1))
+        .slice(0, page.limit);
     },
   };
 }

@@ -1,7 +1,8 @@
 /** `deployments.*`: plans that are carried out. */
 import { tracked } from "@trpc/server";
 import * as z from "zod";
-import { idInput, limitInput, overrideInput, resumeInput } from "../inputs.ts";
+import { idInput, overrideInput, resumeInput } from "../inputs.ts";
+import { pageInput } from "../pages.ts";
 import { needs, notFound, refuse, router } from "../trpc.ts";
 
 const order = z.object({
@@ -28,10 +29,10 @@ export const deployments = router({
       return deployment ?? notFound(`Deployment ${input.id}`, "List the deployments to see which exist.");
     }),
 
-  /** The newest. */
+  /** Newest first, page by page. */
   list: needs("see")
-    .input(z.object({ limit: limitInput }))
-    .query(({ ctx, input }) => ctx.deployments.list(input.limit)),
+    .input(pageInput)
+    .query(({ ctx, input }) => ctx.deployments.list(input)),
 
   /** One deployment now and on every change, until it is finished. */
   live: needs("see")

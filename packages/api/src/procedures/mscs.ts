@@ -2,6 +2,7 @@
 import { mscsVerbs } from "@bulkhead/core/mscs";
 import * as z from "zod";
 import { agentInput, idInput, limitInput, nameInput, objectInput } from "../inputs.ts";
+import { pageInput } from "../pages.ts";
 import { needs, notFound, router } from "../trpc.ts";
 import { answered } from "./http-errors.ts";
 
@@ -100,9 +101,9 @@ export const mscs = router({
       return report ?? notFound(`Validation report ${input.id}`, "List the reports, or run the tests again.");
     }),
 
-  /** The kept reports of a pair or of all, newest first. */
+  /** The kept reports of a pair or of all, newest first, page by page. */
   validations: needs("see")
-    .input(z.strictObject({ cluster: nameInput.nullable().default(null), limit: limitInput }))
+    .input(z.strictObject({ cluster: nameInput.nullable().default(null), ...pageInput.shape }))
     .query(({ ctx, input }) => ctx.mscs.validations(input)),
 
   /** The resource agents that are installed on both nodes of a pair. */

@@ -2,7 +2,8 @@
 import { fleetFileMax } from "@bulkhead/core/fleet";
 import * as z from "zod";
 import { briefInput, planShown } from "../brief-plan.ts";
-import { idInput, limitInput, nameInput, overrideInput } from "../inputs.ts";
+import { idInput, nameInput, overrideInput } from "../inputs.ts";
+import { pageInput, takePage } from "../pages.ts";
 import { needs, notFound, router } from "../trpc.ts";
 
 const order = z.object({
@@ -31,11 +32,11 @@ export const plans = router({
       return planShown(plan, brief);
     }),
 
-  /** The newest, refused ones included. */
+  /** Newest first, refused ones included. A page of large plans has fewer than `limit`. */
   list: needs("see")
-    .input(z.object({ limit: limitInput, brief: briefInput }))
-    .query(async ({ ctx, input }) =>
-      (await ctx.plans.list(input.limit)).map((plan) => planShown(plan, input.brief)),
+    .input(pageInput.extend({ brief: briefInput }))
+    .query(({ ctx, input: { before, limit, brief } }) =>
+      takePage(ctx.plans.list({ before }), limit, (plan) => planShown(plan, brief)),
     ),
 });
 

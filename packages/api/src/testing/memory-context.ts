@@ -1,5 +1,7 @@
 /** An `ApiContext` in memory for the tests of the procedures: records every call, answers what a test sets. */
+
 import type { Refusal } from "@bulkhead/core/fleet";
+import { formatFleet, parseFleet } from "@bulkhead/spec";
 import type { ApiContext, Caller, DeploymentView, Missing, PlanView } from "../context.ts";
 import type { FleetSnapshot } from "../snapshot.ts";
 import { memoryMscs } from "./memory-mscs.ts";
@@ -125,14 +127,23 @@ function deployParts(
   note: Note,
 ): Pick<ApiContext, "intent" | "plans" | "deployments"> {
   return {
-    intent: { current: async () => ({ yaml: "version: 1\n", planHash: null }) },
+    intent: {
+      current: async () => ({ yaml: "version: 1\n", planHash: null }),
+      async parse(yaml) {
+        const result = parseFleet(yaml);
+        return result.ok ? result.intent : null;
+      },
+      format: async (intent) => formatFleet(intent),
+    },
     plans: {
       async create(_by, { yaml, override = [] }) {
         note("plans.create", yaml, override.join());
         return first([context.plan].filter((plan) => plan !== null));
       },
       get: async () => context.plan,
-      list: async () => (context.plan ? [context.plan] : []),
+      async *list() {
+        if (context.plan) yield context.plan;
+      },
     },
     deployments: {
       async apply(_by, input) {

@@ -3,7 +3,7 @@
  * its history. The bodies are written from checked reports.
  */
 import type { FailoverRecord, MscsAct, ValidationReport } from "@bulkhead/core/mscs";
-import { type Client, toDate, toJson, toJsonOrNull } from "../client.ts";
+import { afterRow, type Client, toDate, toJson, toJsonOrNull } from "../client.ts";
 import type { ValidationReport as ValidationModel } from "../generated/client.ts";
 
 /** Who gave a command, as the audit log names him. */
@@ -32,6 +32,14 @@ interface FailoverQuery {
   group: string | null;
   /** Only what began earlier. */
   before: number | null;
+  limit: number;
+}
+
+interface ValidationQuery {
+  /** Null = all pairs. */
+  pair: string | null;
+  /** ID of the last report of the previous page. */
+  before?: string | null;
   limit: number;
 }
 
@@ -64,12 +72,13 @@ export function mscsHistoryReads(client: Client) {
         act: row.body as unknown as MscsAct,
       };
     },
-    /** Newest first; `pair` null = of all pairs. */
-    async validations({ pair, limit }: { pair: string | null; limit: number }) {
+    /** Newest first. */
+    async validations({ pair, limit, before = null }: ValidationQuery) {
       const rows = await client.validationReport.findMany({
         ...(pair === null ? {} : { where: { pair } }),
         orderBy: [{ at: "desc" }, { id: "desc" }],
         take: limit,
+        ...afterRow(before),
       });
       return rows.map(validationFromRow);
     },

@@ -2,7 +2,16 @@
 import { cleanText } from "@bulkhead/core/audit";
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { Intent, PlanReport } from "@bulkhead/core/plan";
-import { type Client, toDate, toJson, toJsonOrNull, toJsonText, toMs, toMsOrNull } from "../client.ts";
+import {
+  afterRow,
+  type Client,
+  toDate,
+  toJson,
+  toJsonOrNull,
+  toJsonText,
+  toMs,
+  toMsOrNull,
+} from "../client.ts";
 import type { Deployment, DeploymentNode, Plan } from "../generated/client.ts";
 import { fromStored, toStored } from "./plan-report.ts";
 
@@ -79,13 +88,17 @@ export function planReads(client: Client) {
       const row = await client.plan.findUnique({ where: { id } });
       return row && planFromRow(row);
     },
-    /** Newest first. */
-    async list(limit: number) {
-      const rows = await client.plan.findMany({
-        orderBy: [{ createdAt: "desc" }, { id: "desc" }],
-        take: limit,
-      });
-      return rows.map(planFromRow);
+    /** Newest first, starting after the plan `before`. Reads one at a time, because each can have megabytes. */
+    async *list(before: string | null) {
+      for (let last = before; ; ) {
+        const row = await client.plan.findFirst({
+          orderBy: [{ createdAt: "desc" }, { id: "desc" }],
+          ...afterRow(last),
+        });
+        if (!row) return;
+        yield planFromRow(row);
+        last = row.id;
+      }
     },
   };
 }
@@ -100,7 +113,7 @@ export function planWrites(client: Client) {
         problems: toJson(problems),
       };
       const data = { ...plan, ...json, yaml: cleanText(yaml), createdAt: toDate(createdAt) };
-      await client.plan.create({ data });
+      await client.plan.createMany({ data });
     },
   };
 }
@@ -115,29 +128,36 @@ export function planFromRow(row: Plan): PlanRow {
   };
 }
 
-/** Without the bundles, each of which carries the wall of the whole fleet. */
-const withNodes = { nodes: { orderBy: { node: "asc" }, omit: { envelope: true } } } as const;
+/** Omits the bundles, which are large. One row per deployment is much cheaper to read than one per node. */
+async function withNodes(client: Client, rows: readonly Deployment[]): Promise<DeploymentRow[]> {
+  const found = await client.$queryRaw<{ id: string; nodes: string | null }[]>`
+    select deployment."id", (select json_agg(bundle order by "node")::text
+      from (select "node", "generation", "state", "refusal" from "DeploymentNode" where "deploymentId" = deployment."id") as bundle
+    ) as "nodes"
+    from unnest(${rows.map(({ id }) => id)}::text[]) as deployment("id")`;
+  const nodes = new Map(found.map((one) => [one.id, one.nodes]));
+  return rows.map((row) =>
+    deploymentFromRow({ ...row, nodes: JSON.parse(nodes.get(row.id) ?? "[]") as NodeColumns[] }),
+  );
+}
+
 const newestFirst = [{ startedAt: "desc" as const }, { id: "desc" as const }];
 
 export function deploymentReads(client: Client) {
   return {
     async get(id: string) {
       const row = await client.deployment.findUnique({ where: { id } });
-      if (!row) return null;
-      // Clients ask several times a second while it runs, and one row is much cheaper to read than one for each node.
-      const [found] = await client.$queryRaw<{ nodes: string | null }[]>`
-        select json_agg(bundle order by "node")::text as "nodes"
-        from (select "node", "generation", "state", "refusal" from "DeploymentNode" where "deploymentId" = ${id}) as bundle`;
-      return deploymentFromRow({ ...row, nodes: JSON.parse(found?.nodes ?? "[]") as NodeColumns[] });
+      const [found = null] = row ? await withNodes(client, [row]) : [];
+      return found;
     },
     /** Newest first. */
-    async list(limit: number) {
+    async list(limit: number, before: string | null = null) {
       const rows = await client.deployment.findMany({
         orderBy: newestFirst,
         take: limit,
-        include: withNodes,
+        ...afterRow(before),
       });
-      return rows.map(deploymentFromRow);
+      return await withNodes(client, rows);
     },
     /** Those that are being carried out, with the bundles for their nodes. */
     async unfinished() {

@@ -1,0 +1,49 @@
+/** Makes a plan and its hash, with a report that is short enough to store and read. */
+import { createHash } from "node:crypto";
+import { type Refusal, sharedPart } from "@bulkhead/core/fleet";
+import { type Plan, type PlanReport, planFleet, planText } from "@bulkhead/core/plan";
+
+/** Per rule. Rules that compare entries in pairs can find millions of conflicts in one file. */
+const shownMax = { error: 100, warn: 1_000 };
+
+/** `hash` is null if the plan is refused. */
+export function makePlan(input: Parameters<typeof planFleet>[0]): {
+  report: PlanReport;
+  hash: string | null;
+} {
+  // The copy between threads keeps shared objects shared, but loses their marks.
+  for (const policy of Object.values(input.parent?.plan.policies ?? {}))
+    for (const part of Object.values(policy)) if (typeof part === "object" && part !== null) sharedPart(part);
+  const report = planFleet(input);
+  return {
+    report: { ...report, refusals: firstOfEachRule(report.refusals) },
+    hash: report.plan && planHash(report.plan),
+  };
+}
+
+export function planHash(plan: Plan): string {
+  const hash = createHash("sha256");
+  for (const part of planText(plan)) hash.update(part);
+  return hash.digest("hex");
+}
+
+function firstOfEachRule(refusals: readonly Refusal[]): Refusal[] {
+  const counts = new Map<string, Pick<Refusal, "rule" | "severity"> & { count: number }>();
+  const shown = refusals.filter(({ rule, severity }) => {
+    const key = `${rule} ${severity}`;
+    const count = (counts.get(key)?.count ?? 0) + 1;
+    counts.set(key, { rule, severity, count });
+    return count <= shownMax[severity];
+  });
+  const omitted = [...counts.values()]
+    .filter(({ severity, count }) => count > shownMax[severity])
+    .map(({ rule, severity, count }) => ({
+      rule,
+      severity,
+      objects: [],
+      message: `Only the first ${shownMax[severity]} of ${count} ${severity === "error" ? "refusals" : "warnings"} for this rule are shown`,
+      reason: "The full list would be too long to read.",
+      cure: "Fix these, then plan again to see the rest.",
+    }));
+  return [...shown, ...omitted];
+}
