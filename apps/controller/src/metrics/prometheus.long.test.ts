@@ -1,7 +1,12 @@
 /** Debian's Prometheus, set up as the manual says, with the alert rules and the dashboard's queries. Part of `npm test -- --long`. */
-import { readFileSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, it } from "vitest";
+import { copyReadyDatabase } from "@bulkhead/db/testing/ready-made";
+import { silentLogger, systemClock } from "@bulkhead/runtime";
+import { expect, it, onTestFinished } from "vitest";
+import { type Controller, startController } from "../controller.ts";
+import { settingsFrom } from "../server/settings.ts";
 import { daemon, installed } from "../testing/daemon.ts";
 import { eventually, startStory } from "../testing/story.ts";
 
@@ -13,14 +18,19 @@ interface Panel {
   targets: { expr: string }[];
 }
 
-async function startPrometheus() {
-  const { dataDir, controller } = story.rig;
-  const [, manual = ""] = /^```yaml\n(.*?)^```$/ms.exec(readFileSync(docs("monitoring.md"), "utf8")) ?? [];
-  const settings = manual
-    .replace("scheme: https", "scheme: http")
-    .replace("bulkhead.example.org", new URL(controller.url).host)
+const [, manual = ""] = /^```yaml\n(.*?)^```$/ms.exec(readFileSync(docs("monitoring.md"), "utf8")) ?? [];
+
+/** The manual's example, with this machine's files and the address of the controller. */
+function example({ url }: Controller, dataDir: string): string {
+  const { port } = settingsFrom({ file: null, options: {}, env: {} });
+  return manual
+    .replace(`"bulkhead.example.org:${port}"`, `"${new URL(url).host}"`)
     .replace("/etc/prometheus/bulkhead.token", join(dataDir, "cli-token"))
+    .replace("/etc/prometheus/bulkhead-ca.crt", join(dataDir, "secrets/tls/authority.crt"))
     .replace("/etc/prometheus/bulkhead-alerts.yml", docs("monitoring/alerts.yml"));
+}
+
+async function startPrometheus(settings: string, dataDir: string) {
   const file = join(dataDir, "prometheus.yml");
   writeFileSync(file, `global: { scrape_interval: 500ms, evaluation_interval: 500ms }\n${settings}`);
   const server = await daemon("prometheus", (port) => [
@@ -33,9 +43,42 @@ async function startPrometheus() {
     JSON.parse(await (await fetch(`http://${server.address}/api/v1/${path}`)).text()).data;
 }
 
+it.runIf(installed("prometheus"))(
+  "scrapes a controller with the package's port and certificate",
+  async () => {
+    const dataDir = mkdtempSync(join(tmpdir(), "bulkhead-prometheus-"));
+    onTestFinished(() => rmSync(dataDir, { recursive: true }));
+    chmodSync(dataDir, 0o755);
+    await copyReadyDatabase(dataDir);
+    const site = { host: "127.0.0.1", port: 0, publicUrl: null, tls: "own" as const };
+    const database = { databaseUrl: null, isDurable: false, onDatabaseLost: () => {} };
+    const controller = await startController({
+      dataDir,
+      ...site,
+      ...database,
+      clock: systemClock,
+      log: silentLogger,
+    });
+    onTestFinished(() => controller.stop());
+    const settings = example(controller, dataDir);
+    expect(settings).not.toContain("bulkhead.example.org");
+    const ask = await startPrometheus(settings, dataDir);
+    await eventually(async () =>
+      expect((await ask("targets")).activeTargets).toMatchObject([
+        { scrapeUrl: expect.stringMatching(/^https:/), health: "up", lastError: "" },
+      ]),
+    );
+  },
+);
+
 it.runIf(installed("prometheus"))("fills the dashboard, and alerts when a node goes away", async () => {
   await story.deployAll();
-  const ask = await startPrometheus();
+  const { controller, dataDir } = story.rig;
+  // The fake agents don't use TLS.
+  const plain = example(controller, dataDir)
+    .replace("scheme: https", "scheme: http")
+    .replace(/^ *(tls_config|ca_file):.*\n/gm, "");
+  const ask = await startPrometheus(plain, dataDir);
   const { panels }: { panels: Panel[] } = JSON.parse(readFileSync(docs("monitoring/dashboard.json"), "utf8"));
   const emptyPanels = async () => {
     const titles = [];
