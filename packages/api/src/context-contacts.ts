@@ -8,6 +8,8 @@ export interface ContactView extends Contact {
   settings: ContactSettings;
   /** Names of the secrets that are set. */
   secrets: string[];
+  /** A setting that works, but probably not as intended. */
+  warning: string | null;
   /** Epoch milliseconds of the first attempt that failed, and why the last one did; null = nothing is wrong. */
   failing: { since: number; why: string } | null;
 }

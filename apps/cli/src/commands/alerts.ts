@@ -44,10 +44,11 @@ function addKinds(alerts: Command, session: Session): void {
         const settings = Object.fromEntries(fieldsOf(kind).flatMap((field) => valueOf(field, given)));
         const least = errorsOnly ? "error" : "warn";
         const made = await session.api().alerts.setContact.mutate({ name, kind, least, settings });
-        print(
-          session.json(),
-          made,
-          () => `${name} is notified of incidents. Try it: bulkhead alerts test ${name}`,
+        print(session.json(), made, () =>
+          [
+            `${name} is notified of incidents. Try it: bulkhead alerts test ${name}`,
+            ...warningLines(made),
+          ].join("\n"),
         );
       });
   }
@@ -88,7 +89,14 @@ function listText(contacts: readonly ContactView[]): string {
     least === "error" ? "errors" : "errors and warnings",
     failing ? `fails since ${timeText(failing.since)}: ${failing.why}` : "ready",
   ]);
-  return table(["contact point", "kind", "to", "notified of", "state"], rows);
+  return [
+    table(["contact point", "kind", "to", "notified of", "state"], rows),
+    ...contacts.flatMap(warningLines),
+  ].join("\n");
+}
+
+function warningLines({ name, warning }: ContactView): string[] {
+  return warning ? [`Warning for ${name}: ${warning}`] : [];
 }
 
 function testText({ hasArrived, answer }: ContactTest): string {

@@ -116,7 +116,14 @@ export function Contacts() {
   );
 }
 
-function ContactState({ contact: { failing } }: { contact: Contact }) {
+function ContactState({ contact: { failing, warning } }: { contact: Contact }) {
+  if (failing === null && warning !== null)
+    return (
+      <div>
+        <State role="warn" word="Ready" />
+        <p className="max-w-[44ch] break-words text-muted">{warning}</p>
+      </div>
+    );
   if (failing === null) return <State role="ok" word="Ready" />;
   return (
     <div>

@@ -2,28 +2,31 @@
  * Tells Alertmanager of an incident. It knows an alert by its labels, and one of them is the severity, by which people route: when a warning
  * becomes an error, one alert ends and another begins.
  */
-import { severityOf } from "@bulkhead/core/contacts";
+import { contactKinds, severityOf } from "@bulkhead/core/contacts";
 import { postJson } from "./post-json.ts";
 import type { Letter, Teller } from "./tell.ts";
 
+/** An open alert expires after five missed repeats. Without `endsAt`, Alertmanager's `resolve_timeout` could resolve it between two. */
+const validMs = 5 * contactKinds.alertmanager.repeatMs;
+
 export const alertmanager: Teller = (contact, letter, signal) => {
   const { what, incident } = letter;
-  // A test lasts as well, or nobody would be told of it.
-  const end = what === "test" ? null : incident.endedAt;
+  const now = Date.now();
+  // A test alert must be firing, or Alertmanager would notify nobody.
+  const end = (what === "test" ? null : incident.endedAt) ?? now + validMs;
   const alerts = [
     alertOf(letter, severityOf(incident), end),
-    ...(what === "worse" ? [alertOf(letter, "warn", Date.now())] : []),
+    ...(what === "worse" ? [alertOf(letter, "warn", now)] : []),
   ];
   return postJson(contact, { path: "/api/v2/alerts", body: JSON.stringify(alerts) }, signal);
 };
 
 const severities = { warn: "warning", error: "critical" };
 
-/** Without an end it lasts until Alertmanager has heard nothing of it for some minutes. */
 function alertOf(
   { what, incident, message, url }: Letter,
   severity: keyof typeof severities,
-  endedAt: number | null,
+  endsAt: number,
 ) {
   const { id, place, beganAt } = incident;
   return {
@@ -38,8 +41,9 @@ function alertOf(
       summary: message.title,
       description: [...message.paragraphs, ...message.facts].join("\n"),
     },
-    startsAt: new Date(beganAt).toISOString(),
-    ...(endedAt === null ? {} : { endsAt: new Date(endedAt).toISOString() }),
+    // Alertmanager rejects an alert that ends before it starts, as it would after the clock was set back.
+    startsAt: new Date(Math.min(beganAt, endsAt)).toISOString(),
+    endsAt: new Date(endsAt).toISOString(),
     ...(url === null ? {} : { generatorURL: url }),
   };
 }

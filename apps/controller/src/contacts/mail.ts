@@ -1,7 +1,9 @@
 /** Tells of an incident by mail. What belongs to one incident is one conversation in a mail program. */
+import { hostname } from "node:os";
 import { type Contact, messageText, type NewsKind } from "@bulkhead/core/contacts";
 import { createTransport } from "nodemailer";
 import { answerWithinMs, Refused } from "../forwarding/post.ts";
+import { connectTo, ehloName } from "./mail-connection.ts";
 import type { Letter } from "./tell.ts";
 
 interface NodemailerError extends Error {
@@ -15,12 +17,18 @@ interface NodemailerError extends Error {
 const ports = { starttls: 587, tls: 465, none: 25 };
 
 export async function mail({ settings }: Contact, letter: Letter, signal: AbortSignal): Promise<string> {
-  const { to = "", from = "", server = "", user, password = "", ca } = settings;
+  const { to = "", from = "", server = "", user, password = "", ca, ehlo } = settings;
   const encryption = (settings["encryption"] ?? "starttls") as keyof typeof ports;
   const [, ipv6, name, port] = /^(?:\[(.+)\]|([^:]+))(?::(\d+))?$/.exec(server) ?? [];
+  const host = ipv6 ?? name ?? "";
+  const connection = await connectTo(host, Number(port ?? ports[encryption]), signal);
+  // The library reports errors once it has taken over the socket.
+  connection.on("error", () => {});
+  const ownNames = [hostname(), URL.parse(letter.url ?? "")?.hostname ?? ""];
   const transport = createTransport({
-    host: ipv6 ?? name ?? "",
-    port: Number(port ?? ports[encryption]),
+    host,
+    connection,
+    name: ehlo ?? ehloName(ownNames, connection.localAddress ?? ""),
     secure: encryption === "tls",
     requireTLS: encryption === "starttls",
     ignoreTLS: encryption === "none",
@@ -58,5 +66,6 @@ export async function mail({ settings }: Contact, letter: Letter, signal: AbortS
     throw error;
   } finally {
     transport.close();
+    connection.destroySoon();
   }
 }

@@ -11,6 +11,7 @@ import {
   repeatMsOf,
   severityOf,
   shownSettings,
+  signingSecretWarning,
   type Told,
   testIncident,
 } from "@bulkhead/core/contacts";
@@ -192,5 +193,10 @@ export class Notifier {
 }
 
 function viewOf({ contact, outlet: { failing } }: Point): ContactView {
-  return { ...contact, ...shownSettings(contact), failing };
+  return {
+    ...contact,
+    ...shownSettings(contact),
+    warning: signingSecretWarning(contact.settings["secret"]),
+    failing,
+  };
 }

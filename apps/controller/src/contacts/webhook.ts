@@ -1,5 +1,6 @@
 /** Tells programs of an incident, signed as Standard Webhooks wants it, so that they can check with a library who has sent it. */
 import { createHmac } from "node:crypto";
+import { signingKeys } from "@bulkhead/core/contacts";
 import { postJson } from "./post-json.ts";
 import type { Teller } from "./tell.ts";
 
@@ -10,8 +11,8 @@ export const webhook: Teller = (contact, { what, incident, message, url }, signa
     timestamp: new Date(now).toISOString(),
     data: { title: message.title, state: message.state, url, ...incident },
   });
-  // The same whenever it is sent again.
-  const id = `${incident.id}.${what}`;
+  // The same in every attempt. It must have no full stop, which separates the signed parts.
+  const id = `${incident.id}.${what}`.replaceAll(".", "_");
   const timestamp = String(Math.floor(now / 1000));
   const { secret } = contact.settings;
   const signature = secret === undefined ? null : sign(secret, `${id}.${timestamp}.${body}`);
@@ -23,8 +24,9 @@ export const webhook: Teller = (contact, { what, incident, message, url }, signa
   return postJson(contact, { body, headers }, signal);
 };
 
-/** `whsec_` and base64 is how libraries write a key; anything else is the key itself. */
 function sign(secret: string, content: string): string {
-  const key = secret.startsWith("whsec_") ? Buffer.from(secret.slice(6), "base64") : Buffer.from(secret);
-  return `v1,${createHmac("sha256", key).update(content).digest("base64")}`;
+  return signingKeys(secret)
+    .map(({ text, encoding }) => createHmac("sha256", Buffer.from(text, encoding)).update(content))
+    .map((hmac) => `v1,${hmac.digest("base64")}`)
+    .join(" ");
 }

@@ -9,6 +9,7 @@ import {
 } from "../fleet/index.ts";
 import type { Trouble } from "../incidents/index.ts";
 import { type ContactField, type ContactKind, contactKinds, fieldsOf } from "./kinds.ts";
+import { storedSigningSecret } from "./signing-secret.ts";
 
 /** By the names of the fields of its kind; what is absent is empty. */
 export type ContactSettings = Readonly<Record<string, string>>;
@@ -25,6 +26,8 @@ export interface Contact {
 export function completed(contact: Contact, before: Contact | null): Contact {
   const written = Object.entries(contact.settings).filter(([, value]) => value.trim() !== "");
   const settings = Object.fromEntries(written.map(([name, value]) => [name, value.trim()]));
+  const { secret } = settings;
+  if (secret !== undefined) settings["secret"] = storedSigningSecret(secret, before?.settings["secret"]);
   const fields = fieldsOf(contact.kind);
   const isSameServer =
     before?.kind === contact.kind &&

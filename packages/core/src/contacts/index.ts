@@ -3,3 +3,4 @@ export * from "./contact.ts";
 export * from "./kinds.ts";
 export * from "./message.ts";
 export * from "./news.ts";
+export * from "./signing-secret.ts";

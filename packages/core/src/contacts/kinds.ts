@@ -1,5 +1,6 @@
 /** The ways to tell people of incidents, and what each has to know. API, console and command line have it from here. */
 import type { Field } from "../fleet/index.ts";
+import { secretsPattern } from "./signing-secret.ts";
 
 export interface ContactField extends Field {
   kind: "text" | "choice";
@@ -109,6 +110,16 @@ export const contactKinds = {
       user,
       password,
       authority,
+      {
+        ...optional,
+        name: "ehlo",
+        title: "EHLO name",
+        help: "The name that the controller greets the server with. Default: its fully qualified host name.",
+        pattern: {
+          source: "^([A-Za-z0-9.-]{1,253}|\\[(IPv6:)?[0-9a-fA-F:.]+\\])$",
+          says: "Write a host name, for example bulkhead.example.org.",
+        },
+      },
     ],
   },
   webhook: {
@@ -120,9 +131,9 @@ export const contactKinds = {
         ...optional,
         name: "secret",
         title: "Signing secret",
-        help: "The receiver checks with it that a request is from here: see Standard Webhooks.",
+        help: "whsec_ followed by base64, as in Standard Webhooks. The receiver uses it to verify requests.",
         isSecret: true,
-        pattern: { source: "^\\S{16,}$", says: "Give at least 16 characters without spaces." },
+        pattern: { source: secretsPattern.source, says: "Give at least 16 characters without spaces." },
       },
       bearer,
       authority,

@@ -39,7 +39,7 @@ export function messageOf({ what, incident, url }: News): Message {
   const words = { error: "Error", warn: "Warning", over: "Over" };
   return {
     state,
-    title: shortened(oneLine(`${words[state]} in ${place}: ${text}`)),
+    title: textThatFits(oneLine(`${words[state]} in ${place}: ${text}`), ({ length }) => length <= 200),
     paragraphs: [main, ...incident.troubles.filter((trouble) => trouble !== main)].flatMap((trouble) =>
       trouble ? [troubleText(trouble)] : [],
     ),
@@ -64,8 +64,39 @@ function oneLine(text: string): string {
   return text.replace(/[\p{Cc}\s]+/gu, " ").trim();
 }
 
-function shortened(line: string): string {
-  return line.length > 200 ? `${line.slice(0, 199)}…` : line;
+/** Shortens a message for a receiver with a size limit. The main problem stays, and a last paragraph counts those left out. */
+export function messageThatFits(message: Message, fits: (part: Message) => boolean): Message {
+  if (fits(message)) return message;
+  const [main = "", ...others] = message.paragraphs;
+  const part = (first: string, kept: number): Message => {
+    const left = others.length - kept;
+    const note =
+      left === 0 ? [] : [`${left} more ${left === 1 ? "problem is" : "problems are"} listed in Bulkhead.`];
+    return { ...message, paragraphs: [first, ...others.slice(0, kept), ...note] };
+  };
+  const first = textThatFits(main, (text) => fits(part(text, 0)));
+  return part(
+    first,
+    largest(others.length, (kept) => fits(part(first, kept))),
+  );
+}
+
+/** Cuts between characters, and marks the cut. */
+export function textThatFits(text: string, fits: (part: string) => boolean): string {
+  if (fits(text)) return text;
+  const cut = (length: number) => `${text.slice(0, length).replace(/[\uD800-\uDBFF]$/, "")}…`;
+  return cut(largest(text.length, (length) => fits(cut(length))));
+}
+
+/** Binary search from 0 to `max`; 0 if nothing fits. */
+function largest(max: number, fits: (count: number) => boolean): number {
+  let [low, high] = [0, max];
+  while (low < high) {
+    const middle = Math.ceil((low + high) / 2);
+    if (fits(middle)) low = middle;
+    else high = middle - 1;
+  }
+  return low;
 }
 
 const timeForm: Intl.DateTimeFormatOptions = {
