@@ -5,6 +5,7 @@ import { attempt } from "./run.mjs";
 const wanted = [
   "rsyslog",
   "rsyslog-gnutls",
+  "rsyslog-openssl",
   "python3-aiosmtpd",
   "webhook",
   "prometheus",

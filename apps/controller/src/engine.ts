@@ -97,7 +97,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   const drift = new DriftWatch({ audit, find: () => picture.now().violations, clock, log });
   const incidents = new IncidentWatch({
     db,
-    find: () => [...troublesOf(picture.now()), ...logGuard.troubles],
+    find: () => [...troublesOf(picture.now()), ...logGuard.troubles, ...forwarder.troubles],
     changes: () =>
       new Map(
         [...updates.changing, ...rollouts.changing].map(([node, before]) => [

@@ -1,7 +1,13 @@
 /**
  * What the procedures need, as interfaces only: the controller supplies the real things, tests supply memory.
  */
-import type { AuditFilter, AuditRecord, TargetFormat } from "@bulkhead/core/audit";
+import type {
+  AuditFilter,
+  AuditRecord,
+  ClientCertificate,
+  TargetFormat,
+  TargetType,
+} from "@bulkhead/core/audit";
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { ValidationReport } from "@bulkhead/core/mscs";
 import type { Grant, Owed, RoleId, Within } from "@bulkhead/core/people";
@@ -177,17 +183,29 @@ export interface AuditIntegrity {
 /** Where the audit log is sent as it grows. */
 export interface AuditTargetView {
   url: string;
+  type: TargetType;
   format: TargetFormat;
+  clientCertificate: ClientCertificateView | null;
   /** The last event that has arrived there. */
   sentSeq: number;
   /** Epoch milliseconds of the first attempt that failed, and why the last one did; null = nothing is wrong. */
   failing: { since: number; why: string } | null;
 }
 
+export interface ClientCertificateView {
+  subject: string;
+  /** As rsyslog's `permittedPeer` takes it. */
+  fingerprint: string;
+  /** Epoch milliseconds. */
+  expiresAt: number;
+}
+
 /** What is left out stays as it is, if the target is there already. */
-interface AuditTargetWish {
+export interface AuditTargetWish {
   url: string;
+  type?: TargetType | undefined;
   format?: TargetFormat | undefined;
+  clientCertificate?: ClientCertificate | null | undefined;
   authority?: string | null | undefined;
   token?: string | null | undefined;
   after?: number | undefined;
@@ -293,7 +311,10 @@ export interface ApiContext {
     accept(actor: Actor, reason: string): Promise<AuditIntegrity | Missing>;
     targets(): AuditTargetView[];
     /** Sends all events after `after`, and new ones as they come. An address that is there already gets the new settings. */
-    sendTo(actor: Actor, target: AuditTargetWish): Promise<AuditTargetView | Missing>;
+    sendTo(
+      actor: Actor,
+      target: AuditTargetWish,
+    ): Promise<AuditTargetView | { refusals: Refusal[] } | Missing>;
     stopSending(actor: Actor, url: string): Promise<{ stopped: string } | Missing>;
     /** Somebody tried an act that the role does not allow. */
     refused(actor: Actor, procedure: string, refusal: Refusal): Promise<void>;

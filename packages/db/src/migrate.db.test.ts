@@ -189,11 +189,21 @@ it("encrypts the credentials that a release stored, and opens them with that key
   await db.encryptCredentials();
   expect(await dump()).not.toContain("Invented");
   await db.audit.sent(target.url, 8);
-  expect(await db.audit.targets()).toEqual([{ ...target, sentSeq: 8, format: "ndjson", authority: null }]);
+  const defaults = {
+    type: "generic",
+    format: "ndjson",
+    authority: null,
+    clientCertificate: null,
+    resendAfter: null,
+  };
+  expect(await db.audit.targets()).toEqual([{ ...target, sentSeq: 8, ...defaults }]);
   expect(await db.contacts.list()).toEqual([{ name: "chat", kind: "slack", least: "warn", settings }]);
   expect(await db.people.provider()).toEqual(provider);
   const [targets, contacts, stored] = [
-    await db.audit.targets(),
+    (await db.audit.targets()).map((row) => ({
+      ...row,
+      clientCertificate: { certificate: "c", key: "Invented-5" },
+    })),
     await db.contacts.list(),
     await db.people.provider(),
   ];
@@ -209,6 +219,26 @@ it("encrypts the credentials that a release stored, and opens them with that key
   const stranger = openDatabase(url, { key: Buffer.alloc(32, 2) });
   await expect(stranger.encryptCredentials()).rejects.toThrow("cannot be decrypted");
   await stranger.close();
+});
+
+it("remembers where a release's syslog target began, until a batch has arrived", async () => {
+  const url = await emptyDatabase("released_syslog");
+  await migrate(
+    url,
+    migrationNames().filter((name) => name < "20261226"),
+  );
+  const target = "syslog+tls://log.example.org";
+  const db = openDatabase(url, { key: Buffer.alloc(32, 1) });
+  const object = { kind: "audit-target", name: target };
+  for (const after of [3, 5])
+    await db.audit.append({ ...event("audit.send-to"), object, detail: { after, from: {} } });
+  await run(url, `insert into "AuditTarget" ("url", "sentSeq") values ('${target}', 7)`);
+  await migrate(url);
+  await db.encryptCredentials();
+  expect(await db.audit.targets()).toMatchObject([{ sentSeq: 7, resendAfter: 3 }]);
+  await db.audit.sent(target, 8);
+  expect(await db.audit.targets()).toMatchObject([{ sentSeq: 8, resendAfter: null }]);
+  await db.close();
 });
 
 it("refuses a database that is not empty and not ours", async () => {

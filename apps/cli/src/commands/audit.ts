@@ -2,7 +2,6 @@
 import fs from "node:fs";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import type { AuditTargetView } from "@bulkhead/api";
 import {
   type AuditFilter,
   type AuditRecord,
@@ -13,14 +12,13 @@ import {
   fileFormats,
   readAuditFilter,
   shortened,
-  type TargetFormat,
-  targetFormats,
 } from "@bulkhead/core/audit";
-import { type Command, InvalidArgumentError, Option } from "commander";
+import { type Command, Option } from "commander";
 import { Failure } from "../failure.ts";
 import { listLimit, print, table, timeText } from "../output.ts";
 import type { Session } from "../session.ts";
 import { addChecks } from "./audit-checks.ts";
+import { addTargets, eventNumber } from "./audit-targets.ts";
 
 export function addAudit(program: Command, session: Session): void {
   const audit = program.command("audit").description("ask, export, verify and send on the audit log");
@@ -44,64 +42,6 @@ export function addAudit(program: Command, session: Session): void {
     .action((options: ExportOptions) => exportLog(session, options));
   addQuestions(file);
   addChecks(audit, session);
-}
-
-function addTargets(audit: Command, session: Session): void {
-  audit
-    .command("targets")
-    .description("where the log is sent as it grows, and whether it arrives")
-    .action(async () => print(session.json(), await session.api().audit.targets.query(), targetsText));
-  audit
-    .command("send-to")
-    .description("send the log, and each new event, to a syslog server or an HTTP collector")
-    .argument("<url>", "syslog+tls://HOST:6514 or https://HOST/PATH")
-    .addOption(
-      new Option("--format <format>", "ndjson, unless the target has another").choices(targetFormats),
-    )
-    .option("--ca <file>", "certificate (PEM) of the authority that the server's certificate is from")
-    .option("--bearer-file <file>", "file with the token that the collector wants")
-    .option("--after <n>", "begin behind this event", eventNumber)
-    .action(async (url: string, { format, ca, bearerFile, after }: SendOptions) => {
-      const text = (file: string | undefined) =>
-        file === undefined ? undefined : fs.readFileSync(file, "utf8");
-      const target = { url, format, authority: text(ca), token: text(bearerFile), after };
-      print(
-        session.json(),
-        await session.api().audit.sendTo.mutate(target),
-        (made) => `Sending to ${made.url}. See: bulkhead audit targets`,
-      );
-    });
-  audit
-    .command("stop-sending")
-    .description("no longer send the log there")
-    .argument("<url>")
-    .action(async (url: string) => {
-      const done = await session.api().audit.stopSending.mutate({ url });
-      print(session.json(), done, ({ stopped }) => `Nothing more is sent to ${stopped}.`);
-    });
-}
-
-interface SendOptions {
-  format?: TargetFormat;
-  ca?: string;
-  bearerFile?: string;
-  after?: number;
-}
-
-function eventNumber(text: string): number {
-  if (/^\d{1,15}$/.test(text)) return Number(text);
-  throw new InvalidArgumentError("Write the number of an event, for example 1234.");
-}
-
-function targetsText(targets: readonly AuditTargetView[]): string {
-  if (targets.length === 0) return "The audit log is sent nowhere. Begin with: bulkhead audit send-to URL";
-  const rows = targets.map(({ url, format, sentSeq, failing }) => [
-    url,
-    format,
-    String(sentSeq),
-    failing ? `fails since ${timeText(failing.since)}: ${failing.why}` : "arrives",
-  ]);
-  return table(["to", "format", "last event there", "state"], rows);
 }
 
 function addQuestions(command: Command): void {

@@ -1,5 +1,12 @@
 /** Adds a target of the audit log, or gives one new settings. */
-import { readTargetAddress, targetFormats } from "@bulkhead/core/audit";
+import {
+  readTargetAddress,
+  type TargetType,
+  targetFormats,
+  targetTypeOf,
+  targetTypes,
+  targetTypeTitles,
+} from "@bulkhead/core/audit";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { Field, inputLook, SelectField, TextField } from "@bulkhead/ui/field.tsx";
@@ -30,11 +37,21 @@ export function TargetDialog({ target, ...common }: Common & { target: Target | 
   );
 }
 
+const tokenFields: Record<TargetType, { label: string; help: string }> = {
+  generic: { label: "Bearer token", help: "If the collector requires one." },
+  splunk: { label: "HEC token", help: "Index and source type come from its settings in Splunk." },
+  elasticsearch: { label: "API key", help: "The encoded API key, or USER:PASSWORD." },
+};
+
 function TargetForm({ before, headSeq, onClose }: Common & { before: Target | null }) {
   const trpc = useTRPC();
   const save = useMutation(trpc.audit.sendTo.mutationOptions({ onSuccess: onClose }));
   const [url, setUrl] = useState(before?.url ?? "");
   const [problem, setProblem] = useState<string>();
+  const [chosenType, setType] = useState(before?.type);
+  const isSyslog = url.trim().startsWith("syslog");
+  const type = isSyslog ? "generic" : (chosenType ?? targetTypeOf(url.trim()));
+  const [tlsClient, setTlsClient] = useState(before?.clientCertificate ? "keep" : "none");
   const placeholder = before ? "unchanged" : "";
   const submit = (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
@@ -43,8 +60,11 @@ function TargetForm({ before, headSeq, onClose }: Common & { before: Target | nu
     const address = readTargetAddress(url.trim());
     setProblem(typeof address === "string" ? `${address}.` : undefined);
     if (typeof address === "string") return;
+    const written = { certificate: given("certificate") ?? "", key: given("key") ?? "" };
     save.mutate({
       url,
+      type,
+      clientCertificate: tlsClient === "new" ? written : tlsClient === "none" ? null : undefined,
       format: targetFormats.find((format) => format === given("format")),
       token: given("token"),
       authority: given("authority"),
@@ -55,7 +75,7 @@ function TargetForm({ before, headSeq, onClose }: Common & { before: Target | nu
     <form onSubmit={submit} className="grid gap-4">
       <TextField
         label="Address"
-        help="syslog+tls://HOST:6514 or https://HOST/PATH"
+        help="syslog+tls://HOST:6514 or https://HOST/PATH. The path is /services/collector/event for Splunk, and /INDEX/_bulk for Elasticsearch."
         error={problem}
         value={url}
         disabled={before !== null}
@@ -64,6 +84,19 @@ function TargetForm({ before, headSeq, onClose }: Common & { before: Target | nu
         spellCheck={false}
       />
       <div className="flex flex-wrap gap-x-6 gap-y-2">
+        {isSyslog ? null : (
+          <SelectField
+            label="Type"
+            value={type}
+            onChange={(event) => setType(targetTypes.find((id) => id === event.target.value))}
+          >
+            {targetTypes.map((id) => (
+              <option key={id} value={id}>
+                {targetTypeTitles[id]}
+              </option>
+            ))}
+          </SelectField>
+        )}
         <SelectField label="Format" name="format" defaultValue={before?.format}>
           {targetFormats.map((format) => (
             <option key={format} value={format}>
@@ -78,30 +111,50 @@ function TargetForm({ before, headSeq, onClose }: Common & { before: Target | nu
           </SelectField>
         )}
       </div>
-      {url.startsWith("syslog") ? null : (
+      {isSyslog ? null : (
         <TextField
-          label="Bearer token"
-          help="If the collector wants one. It is never shown again."
+          label={tokenFields[type].label}
+          help={`${tokenFields[type].help} It is never shown again.`}
           name="token"
           type="password"
           placeholder={placeholder}
           autoComplete="new-password"
         />
       )}
-      <Field
+      <PemField
         label="Certificate authority"
         help="Its certificate (PEM), if the controller's machine does not know it."
+        name="authority"
+        placeholder={placeholder}
+      />
+      <SelectField
+        label="Client certificate"
+        value={tlsClient}
+        onChange={(event) => setTlsClient(event.target.value)}
       >
-        {(ties) => (
-          <textarea
-            {...ties}
-            name="authority"
-            placeholder={placeholder}
-            className={`${inputLook} h-16 py-1.5 font-mono text-dense`}
-            spellCheck={false}
+        {before?.clientCertificate ? <option value="keep">unchanged</option> : null}
+        <option value="none">none</option>
+        <option value="new">add a new one</option>
+      </SelectField>
+      {tlsClient === "keep" && before?.clientCertificate ? (
+        <CertificateFacts {...before.clientCertificate} />
+      ) : null}
+      {tlsClient === "new" ? (
+        <>
+          <PemField
+            label="Certificate"
+            help="PEM. rsyslog requires one by default."
+            name="certificate"
+            required
           />
-        )}
-      </Field>
+          <PemField
+            label="Private key"
+            help="PEM, without a passphrase. It is never shown again."
+            name="key"
+            required
+          />
+        </>
+      ) : null}
       <TroubleNotice error={save.error} />
       <div className="flex justify-end gap-2">
         <Button onClick={onClose}>Cancel</Button>
@@ -110,5 +163,38 @@ function TargetForm({ before, headSeq, onClose }: Common & { before: Target | nu
         </Button>
       </div>
     </form>
+  );
+}
+
+function CertificateFacts({ subject, fingerprint, expiresAt }: NonNullable<Target["clientCertificate"]>) {
+  return (
+    <p className="break-words text-muted">
+      {subject}, valid until {new Date(expiresAt).toLocaleDateString()}
+      <span className="block font-mono text-dense break-all">{fingerprint}</span>
+    </p>
+  );
+}
+
+interface PemFieldProps {
+  label: string;
+  help: string;
+  name: string;
+  placeholder?: string;
+  required?: boolean;
+}
+
+function PemField({ label, help, ...input }: PemFieldProps) {
+  return (
+    <Field label={label} help={help}>
+      {(ties) => (
+        <textarea
+          {...ties}
+          {...input}
+          className={`${inputLook} h-16 py-1.5 font-mono text-dense`}
+          autoComplete="off"
+          spellCheck={false}
+        />
+      )}
+    </Field>
   );
 }

@@ -1,4 +1,5 @@
 /** Where the audit log is sent as it grows, and whether it arrives. */
+import { targetFormatText } from "@bulkhead/core/audit";
 import { count } from "@bulkhead/core/format";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { Section, Waiting } from "@bulkhead/ui/page.tsx";
@@ -30,7 +31,11 @@ export function Targets({ headSeq }: { headSeq: number }) {
       header: "To",
       cell: ({ url }) => <span className="block min-w-44 font-medium break-all">{url}</span>,
     },
-    { id: "format", header: "Format", cell: ({ format }) => format.toUpperCase() },
+    {
+      id: "format",
+      header: "Format",
+      cell: ({ type, format }) => targetFormatText(type, format.toUpperCase()),
+    },
     {
       id: "sent",
       header: "Last record there",
@@ -71,7 +76,7 @@ export function Targets({ headSeq }: { headSeq: number }) {
           columns={columns}
           rows={list.data ?? []}
           rowKey={({ url }) => url}
-          empty="The log is sent nowhere. Add a syslog server or an HTTP collector that the admins of this controller cannot change."
+          empty="The log is sent nowhere. Add a syslog server, Splunk, Elasticsearch or an HTTP collector that the admins of this controller cannot change."
         />
       )}
       <TargetDialog

@@ -1,6 +1,6 @@
 /** A request with JSON to a contact point, with what it wants to know of the sender. */
 import type { Contact } from "@bulkhead/core/contacts";
-import { post } from "../forwarding/post.ts";
+import { post, statusLine } from "../forwarding/post.ts";
 
 export interface JsonPost {
   body: string;
@@ -26,7 +26,7 @@ export function postJson(
       ...(authorization === undefined ? {} : { authorization }),
     },
     body,
-    authority: ca ?? null,
+    tls: ca === undefined ? {} : { ca },
     signal,
-  });
+  }).then(statusLine);
 }

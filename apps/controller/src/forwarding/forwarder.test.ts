@@ -39,14 +39,17 @@ interface Receiver {
   received(): string;
 }
 
-function nodeReceiver(port: number): Receiver {
+function nodeReceiver(port: number, wantsCertificate = false): Receiver {
   let text = "";
   let server: Server;
   return {
     address: `127.0.0.1:${port}`,
     async start() {
       const options = { cert: readFileSync(file("cert.pem")), key: readFileSync(file("key.pem")) };
-      server = createTlsServer(options, (socket) => {
+      const clients = { requestCert: wantsCertificate, rejectUnauthorized: false, ca: options.cert };
+      server = createTlsServer({ ...options, ...clients }, (socket) => {
+        // As rsyslog does it: after the handshake.
+        if (wantsCertificate && !socket.authorized) return void socket.destroy();
         socket.on("data", (chunk) => (text += String(chunk))).on("error", () => {});
       }).listen(port, "127.0.0.1");
       await once(server, "listening");
@@ -90,6 +93,51 @@ it(`a syslog server (${rsyslogd ? "rsyslog" : "of this test"}) gets every event,
   expect(receiver.received()).toContain("token.create");
   await story.rig.mutate("audit.stopSending", { url });
   await receiver.stop();
+});
+
+it("a server that requires a client certificate gets the whole log once the target has one", async () => {
+  const receiver = nodeReceiver(await freePort(), true);
+  const url = `syslog+tls://${receiver.address}`;
+  const targets = async () => (await story.rig.query<Outputs["audit"]["targets"]>("audit.targets")).data;
+  const [certificate = "", key = ""] = ["cert.pem", "key.pem"].map((name) =>
+    readFileSync(file(name), "utf8"),
+  );
+  await receiver.start();
+  await story.rig.mutate("audit.sendTo", { url, authority: certificate });
+  const failing = { why: expect.stringContaining("--cert and --key") };
+  await eventually(async () => expect(await targets()).toMatchObject([{ sentSeq: 0, failing }]));
+  const wrong = { certificate, key: (await selfSigned()).key };
+  expect((await story.rig.mutate("audit.sendTo", { url, clientCertificate: wrong })).message).toContain(
+    "doesn't match",
+  );
+  const added = await bulkhead([
+    "audit",
+    "send-to",
+    url,
+    "--cert",
+    file("cert.pem"),
+    "--key",
+    file("key.pem"),
+  ]);
+  expect(added.out).toMatch(/CN=test, valid until .*, SHA1(:[\dA-F]{2}){20}$/);
+  // It is stored, and stays if it isn't named.
+  await story.rig.mutate("audit.sendTo", { url });
+  await untilAllIsThere(receiver.received);
+  expect(JSON.stringify([await targets(), receiver.received()])).not.toContain(key.split("\n")[1]);
+  await story.rig.mutate("audit.stopSending", { url });
+  await receiver.stop();
+});
+
+it("a new target gets its type from the URL, and an existing one keeps its type", async () => {
+  const url = `http://127.0.0.1:${await freePort()}/audit/_bulk`;
+  const sendTo = (wish: object) =>
+    story.rig.mutate<Outputs["audit"]["sendTo"]>("audit.sendTo", { url, ...wish });
+  expect((await sendTo({})).data.type).toBe("elasticsearch");
+  await sendTo({ type: "generic" });
+  expect((await sendTo({})).data.type).toBe("generic");
+  expect((await sendTo({ type: "splunk" })).message).toContain("/services/collector/event");
+  expect((await sendTo({ url: url.replace("/audit", "") })).message).toContain("names no index");
+  await story.rig.mutate("audit.stopSending", { url });
 });
 
 it("an HTTP collector that fails gets everything in the end, and the token", async () => {

@@ -2,16 +2,22 @@
  * Sends the audit log on as it grows, each event at least once and in order: how far each target has come is in the database, and moves on
  * only when the events have arrived.
  */
-import { hostname } from "node:os";
 import type { AuditTargetView } from "@bulkhead/api";
-import { readTargetAddress } from "@bulkhead/core/audit";
 import { maskUrl } from "@bulkhead/core/fleet";
+import type { Trouble } from "@bulkhead/core/incidents";
 import type { AuditTargetRow, Db } from "@bulkhead/db";
 import type { Clock, Logger } from "@bulkhead/runtime";
+import { sendBatches } from "./batches.ts";
+import { describeCertificate } from "./client-certificate.ts";
 import { Outlet } from "./outlet.ts";
-import { send } from "./senders.ts";
+import type { Sender } from "./sender.ts";
+import { senderOf } from "./senders.ts";
+import { ClosedByServer } from "./syslog.ts";
 
-const recordsAtOnce = 500;
+/** A restart of the target is no incident. */
+const problemAfterMs = 300_000;
+/** When the controller stops, a batch in flight may finish, so that it isn't sent again. */
+const finishMs = 3_000;
 
 export interface ForwarderOptions {
   db: Pick<Db, "audit">;
@@ -22,6 +28,8 @@ export interface ForwarderOptions {
 interface Target {
   row: AuditTargetRow;
   outlet: Outlet;
+  /** Gives up the batch in flight. */
+  cancel: AbortController;
 }
 
 export class Forwarder {
@@ -40,16 +48,33 @@ export class Forwarder {
     return [...this.#targets.values()].map(viewOf);
   }
 
+  get troubles(): Trouble[] {
+    const now = this.#options.clock.nowMs();
+    return [...this.#targets.values()].flatMap(({ row, outlet: { failing } }) => {
+      if (!failing || now - failing.since < problemAfterMs) return [];
+      const url = maskUrl(row.url);
+      return {
+        place: { kind: "audit", name: "audit", nodes: [] },
+        key: `target ${url}`,
+        severity: "warn",
+        text: `The audit log is not reaching ${url}: ${failing.why}.`,
+        cure: "Repair the target, or change its settings with bulkhead audit send-to. It then gets the events that it missed.",
+        evidence: [],
+        since: failing.since,
+      };
+    });
+  }
+
   /** After it was stored. */
   put(row: AuditTargetRow): AuditTargetView {
     this.drop(row.url);
     const { clock, log } = this.#options;
-    /** Everything that is there, batch by batch. */
-    const forward = async (signal: AbortSignal) => {
-      while (await this.#forwardBatch(row, signal));
-    };
+    const cancel = new AbortController();
+    const sender = senderOf(row);
+    const forward = (stop: AbortSignal) => this.#forward(row, sender, { stop, cancel: cancel.signal });
     const target = {
       row,
+      cancel,
       outlet: new Outlet({ what: "the audit log", to: maskUrl(row.url), url: row.url, forward, clock, log }),
     };
     this.#targets.set(row.url, target);
@@ -65,7 +90,9 @@ export class Forwarder {
   }
 
   drop(url: string): void {
-    void this.#targets.get(url)?.outlet.close();
+    const target = this.#targets.get(url);
+    void target?.outlet.close();
+    target?.cancel.abort();
     this.#targets.delete(url);
   }
 
@@ -75,26 +102,39 @@ export class Forwarder {
   }
 
   async settled(): Promise<void> {
-    await Promise.all([...this.#targets.values()].map(({ outlet }) => outlet.close()));
+    const targets = [...this.#targets.values()];
+    const stopTimer = this.#options.clock.after(finishMs, () => {
+      for (const { cancel } of targets) cancel.abort();
+    });
+    await Promise.all(targets.map(({ outlet }) => outlet.close()));
+    stopTimer();
   }
 
-  async #forwardBatch(row: AuditTargetRow, signal: AbortSignal): Promise<boolean> {
-    const { db } = this.#options;
-    const records = await db.audit.after(row.sentSeq, recordsAtOnce);
-    const last = records.at(-1);
-    const address = readTargetAddress(row.url);
-    if (!last || signal.aborted) return false;
-    if (typeof address === "string") throw new Error(address);
-    const { url, format, authority, token } = row;
-    await send({ url, address, format, records, authority, token, hostname: hostname(), signal });
-    // Replaced meanwhile: its successor begins where it was told to.
-    if (signal.aborted) return false;
-    await db.audit.sent(url, last.seq);
-    row.sentSeq = last.seq;
-    return records.length === recordsAtOnce;
+  async #forward(
+    row: AuditTargetRow,
+    sender: Sender,
+    signals: Record<"stop" | "cancel", AbortSignal>,
+  ): Promise<void> {
+    const { audit } = this.#options.db;
+    const onDelivered = async (seq: number) => {
+      // If the target was replaced meanwhile, its successor has its own position.
+      if (signals.cancel.aborted) return;
+      await audit.sent(row.url, seq);
+      row.sentSeq = seq;
+      row.resendAfter = null;
+    };
+    try {
+      await sendBatches(row.sentSeq, { audit, sender, onDelivered, ...signals });
+    } catch (error) {
+      if (error instanceof ClosedByServer && row.resendAfter !== null)
+        await onDelivered(Math.min(row.resendAfter, row.sentSeq));
+      throw error;
+    }
   }
 }
 
-function viewOf({ row: { url, format, sentSeq }, outlet: { failing } }: Target): AuditTargetView {
-  return { url, format, sentSeq, failing };
+function viewOf({ row, outlet: { failing } }: Target): AuditTargetView {
+  const { url, type, format, sentSeq } = row;
+  const clientCertificate = row.clientCertificate && describeCertificate(row.clientCertificate.certificate);
+  return { url, type, format, clientCertificate, sentSeq, failing };
 }

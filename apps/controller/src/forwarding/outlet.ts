@@ -79,6 +79,13 @@ export class Outlet {
     if (!this.#failing) log.warn({ to, why }, `${what} does not arrive; it is sent again`);
     this.#waitMs = this.#failing ? Math.min(2 * this.#waitMs, longestMs) : retryMs.first;
     this.#failing = { since: this.#failing?.since ?? clock.nowMs(), why };
-    this.#nextMs = clock.monotonicMs() + this.#waitMs;
+    this.#nextMs = clock.monotonicMs() + Math.max(this.#waitMs, retryAfterMs(error, clock.nowMs()));
   }
+}
+
+/** The pause that the server asks for, in seconds or as a date. */
+function retryAfterMs(error: unknown, nowMs: number): number {
+  const text = (error instanceof Refused && error.response?.headers["retry-after"]) || "0";
+  const waitMs = /^\d+$/.test(text) ? 1_000 * Number(text) : Date.parse(text) - nowMs;
+  return Math.min(waitMs || 0, retryMs.refused);
 }

@@ -1,14 +1,21 @@
 /** One POST request to a contact point or an audit target. */
-import { httpRequest } from "../http-client.ts";
+import type * as z from "zod";
+import { type HttpResponse, httpRequest } from "../http-client.ts";
 
 export const answerWithinMs = 30_000;
 
-export interface Post {
+/** PEM. Without `ca`, the machine's certificate authorities are trusted. */
+export interface TlsSettings {
+  ca?: string;
+  cert?: string;
+  key?: string;
+}
+
+interface Post {
   url: string;
   headers: Record<string, string>;
   body: string;
-  /** PEM; null = the well-known authorities. */
-  authority: string | null;
+  tls: TlsSettings;
   signal: AbortSignal;
 }
 
@@ -16,43 +23,52 @@ export interface Post {
 export class Refused extends Error {
   /** It will not take the same later either, unless somebody changes something. */
   readonly isForGood: boolean;
+  readonly response: HttpResponse | undefined;
 
-  constructor(message: string, isForGood: boolean) {
+  constructor(message: string, isForGood: boolean, response?: HttpResponse) {
     super(message);
     this.isForGood = isForGood;
+    this.response = response;
   }
 }
 
-/** Of the 4xx codes those that ask to come back later. */
-const later = [408, 425, 429];
+/** The exceptions are the 4xx codes that ask for a retry. */
+export const isPermanent = (status: number): boolean => status < 500 && ![408, 425, 429].includes(status);
 
-/** Of the answer, so much is of use to a person. */
-const textMax = 300;
-
-/** Resolves with the answer, such as "200 OK", if it is a yes. Rejects with `Refused` for every other answer than 2xx, and when there is none. */
-export async function post({ url, headers, body, authority, signal }: Post): Promise<string> {
-  const tls = authority === null ? {} : { ca: authority };
-  const response = await httpRequest({
-    url,
-    method: "POST",
-    headers,
-    body,
-    tls,
-    signal,
-    timeoutMs: answerWithinMs,
-  });
-  const { status } = response;
-  const text = `${status} ${response.statusText}`.trim();
-  if (status >= 200 && status < 300) return text;
-  const words = [`it answered ${text}`, beginOf(response.body)].filter((part) => part !== "").join(": ");
-  throw new Refused(`${words}${clockGap(response.headers.date)}`, status < 500 && !later.includes(status));
+/** Rejects with `Refused` for every status but 2xx. */
+export async function post(request: Post): Promise<HttpResponse> {
+  const response = await httpRequest({ ...request, method: "POST", timeoutMs: answerWithinMs });
+  const { status, headers } = response;
+  if (status >= 200 && status < 300) return response;
+  throw new Refused(
+    `it answered ${answerText(response)}${clockGap(headers.date)}`,
+    isPermanent(status),
+    response,
+  );
 }
 
-function beginOf(body: string): string {
-  return body
+/** A 2xx may also come from a proxy's login page or the wrong port. `api` names what should have answered. */
+export function readJson<T>(response: HttpResponse, schema: z.ZodType<T>, api: string): T {
+  try {
+    return schema.parse(JSON.parse(response.body));
+  } catch {
+    throw new Refused(`its answer is not from ${api}; check the URL (${answerText(response)})`, false);
+  }
+}
+
+/** "200 OK". */
+export const statusLine = ({ status, statusText }: HttpResponse): string => `${status} ${statusText}`.trim();
+
+function answerText(response: HttpResponse): string {
+  return [statusLine(response), excerpt(response.body)].filter((part) => part !== "").join(": ");
+}
+
+/** The start of a server's text, on one line. */
+export function excerpt(text: string): string {
+  return text
     .replace(/[\p{Cc}\s]+/gu, " ")
     .trim()
-    .slice(0, textMax);
+    .slice(0, 300);
 }
 
 /** Signatures and certificates are good for some minutes or days: a wrong clock looks like a wrong key. */

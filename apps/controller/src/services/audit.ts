@@ -2,11 +2,12 @@
 import type { ApiContext } from "@bulkhead/api";
 import { type AuditFilter, auditFilterText } from "@bulkhead/core/audit";
 import { maskUrl } from "@bulkhead/core/fleet";
-import type { AuditTargetRow, Db } from "@bulkhead/db";
+import type { Db } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
 import { deedOf, refusalDetail } from "../audit.ts";
 import type { LogGuard } from "../checkpoints/log-guard.ts";
 import type { Forwarder } from "../forwarding/forwarder.ts";
+import { completedTarget, refuseTarget, targetDetail } from "../forwarding/target-settings.ts";
 
 export interface AuditServiceOptions {
   db: Pick<Db, "audit" | "change">;
@@ -33,20 +34,24 @@ export function auditService({ db, clock, forwarder, logGuard }: AuditServiceOpt
     targets: () => forwarder.targets,
     async sendTo(actor, wish) {
       const before = (await db.audit.targets()).find(({ url }) => url === wish.url);
-      const {
-        url,
-        format = before?.format ?? "ndjson",
-        authority = before?.authority ?? null,
-        token = before?.token ?? null,
-        after = before?.sentSeq ?? 0,
-      } = wish;
+      const row = completedTarget(wish, before);
+      const { sentSeq: after } = row;
       const { seq } = await db.audit.head();
       if (after > seq)
         return { missing: `Event ${after}`, cure: `Give at most ${seq}: the audit log ends there.` };
-      const row = { url, format, authority, token, sentSeq: after };
+      const refusals = refuseTarget(row);
+      if (refusals.length > 0) {
+        const deed = { ...targetDeed("audit.send-to", row.url), detail: refusalDetail(refusals) };
+        await db.audit.append(deedOf(actor, { ...deed, outcome: "refused" }));
+        return { refusals };
+      }
       await db.change(async (tx) => {
         await tx.auditTargets.put(row);
-        const detail = { after, from: before ? told(before, before) : {}, to: told(row, before) };
+        const detail = {
+          after,
+          from: before ? targetDetail(before, before) : {},
+          to: targetDetail(row, before),
+        };
         tx.audit.append(deedOf(actor, { ...targetDeed("audit.send-to", row.url), outcome: "done", detail }));
       });
       void logGuard.look(true);
@@ -75,17 +80,6 @@ export function auditService({ db, clock, forwarder, logGuard }: AuditServiceOpt
       };
       await db.audit.append(deedOf(actor, deed));
     },
-  };
-}
-
-/** What the log keeps of a target. Of token and authority it says only whether they are the old ones. */
-function told({ format, sentSeq, token, authority }: AuditTargetRow, before?: AuditTargetRow): object {
-  const word = (now: string | null, old?: string | null) => now && (now === old ? "set" : "a new one");
-  return {
-    format,
-    after: sentSeq,
-    token: word(token, before?.token),
-    authority: word(authority, before?.authority),
   };
 }
 

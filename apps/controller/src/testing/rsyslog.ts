@@ -3,16 +3,20 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Daemon, daemon } from "./daemon.ts";
 
-export async function rsyslog(directory: string): Promise<Daemon & { received(): string }> {
+/** `authentication`: parameters of imtcp; empty = rsyslog's default. `ca`: the file that it trusts for clients. */
+export async function rsyslog(
+  directory: string,
+  { driver = "gtls", authentication = 'streamDriver.authMode="anon"', ca = join(directory, "cert.pem") } = {},
+): Promise<Daemon & { received(): string }> {
   const file = (name: string) => join(directory, name);
   const server = await daemon("rsyslogd", (port) => {
-    const settings = `global(workDirectory="${directory}" maxMessageSize="256k" defaultNetstreamDriver="gtls"
-          defaultNetstreamDriverCAFile="${file("cert.pem")}" defaultNetstreamDriverCertFile="${file("cert.pem")}"
+    const settings = `global(workDirectory="${directory}" maxMessageSize="256k" defaultNetstreamDriver="${driver}"
+          defaultNetstreamDriverCAFile="${ca}" defaultNetstreamDriverCertFile="${file("cert.pem")}"
           defaultNetstreamDriverKeyFile="${file("key.pem")}")
-        module(load="imtcp" streamDriver.name="gtls" streamDriver.mode="1" streamDriver.authMode="anon")
+        module(load="imtcp" streamDriver.name="${driver}" streamDriver.mode="1" ${authentication})
         input(type="imtcp" address="127.0.0.1" port="${port}")
         template(name="event" type="string" string="%msgid% %msg%\\n")
-        action(type="omfile" file="${file("rsyslog.log")}" template="event")`;
+        if $inputname == "imtcp" then action(type="omfile" file="${file("rsyslog.log")}" template="event")`;
     writeFileSync(file("rsyslog.conf"), settings);
     return ["-n", "-f", file("rsyslog.conf"), "-i", "NONE"];
   });

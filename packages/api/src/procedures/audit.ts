@@ -1,5 +1,5 @@
 /** `audit.*`: the audit log as answers. Exports go over plain HTTP. */
-import { readTargetAddress, targetFormats } from "@bulkhead/core/audit";
+import { readTargetAddress, targetFormats, targetTypes } from "@bulkhead/core/audit";
 import { may } from "@bulkhead/core/people";
 import * as z from "zod";
 import { auditFilterInput, limitInput } from "../inputs.ts";
@@ -20,6 +20,7 @@ const url = z
 
 const target = z.object({
   url,
+  type: z.enum(targetTypes).optional(),
   format: z.enum(targetFormats).optional(),
   authority: z
     .string()
@@ -32,6 +33,9 @@ const target = z.object({
     .min(1)
     .max(4096)
     .regex(/^[!-~]+$/, "A token has no spaces.")
+    .nullish(),
+  clientCertificate: z
+    .object({ certificate: z.string().max(100_000), key: z.string().max(100_000) })
     .nullish(),
   after: z.number().int().min(0).optional(),
 });

@@ -4,7 +4,7 @@ import type { Missing } from "../context.ts";
 import { notFound, refuse, refuseInput } from "../trpc.ts";
 
 /** Refusals of what was written, whatever the state of the fleet. */
-const inputRules = new Set(["B-rule-target", "B-packet", "B-contact"]);
+const inputRules = new Set(["B-rule-target", "B-packet", "B-contact", "B-audit-target"]);
 
 /** Throws unless the answer is one. */
 export function answered<T>(answer: T | { refusals: Refusal[] } | Missing): T {

@@ -213,7 +213,14 @@ function accountParts(
       targets: () => [],
       async sendTo(_by, target) {
         note("audit.sendTo", target);
-        return { url: target.url, format: "ndjson", sentSeq: 0, failing: null };
+        return {
+          url: target.url,
+          type: "generic",
+          format: "ndjson",
+          clientCertificate: null,
+          sentSeq: 0,
+          failing: null,
+        };
       },
       async stopSending(_by, url) {
         note("audit.stopSending", url);

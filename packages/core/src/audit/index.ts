@@ -2,6 +2,7 @@
 export * from "./canonical.ts";
 export * from "./chain.ts";
 export * from "./checkpoint.ts";
+export * from "./collectors.ts";
 export * from "./detail-line.ts";
 export * from "./differences.ts";
 export * from "./export.ts";

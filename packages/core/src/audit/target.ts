@@ -1,5 +1,5 @@
 /** Where the audit log is sent as it grows, and how an event looks to a syslog server. */
-import { isOwnMachine, readServerAddress, type ServerAddress } from "../fleet/index.ts";
+import { isOwnMachine, type Refusal, readServerAddress, type ServerAddress } from "../fleet/index.ts";
 import { recordRow } from "./export.ts";
 import { ocsfRow } from "./ocsf.ts";
 import type { AuditOutcome, AuditRecord } from "./types.ts";
@@ -16,6 +16,53 @@ export function readTargetAddress(text: string): TargetAddress | string {
     return "Without TLS everybody on the way could read the log. Write https:// in front";
   if (found.protocol === "syslog+tls" && found.path.length > 1) return "A syslog server has no path";
   return found;
+}
+
+/** The API of an HTTP target. `generic` is one event per line, and is also what a syslog target has. */
+export const targetTypes = ["generic", "splunk", "elasticsearch"] as const;
+export type TargetType = (typeof targetTypes)[number];
+
+export const targetTypeTitles: Record<TargetType, string> = {
+  generic: "Generic",
+  splunk: "Splunk HEC",
+  elasticsearch: "Elasticsearch",
+};
+
+const endpoints = [
+  {
+    type: "splunk",
+    path: /\/services\/collector(\/event(\/1\.0)?)?\/?$/,
+    example: "https://HOST:8088/services/collector/event",
+  },
+  { type: "elasticsearch", path: /\/_bulk\/?$/, example: "https://HOST:9200/INDEX/_bulk" },
+] as const;
+
+/** The type that the path of a URL suggests. */
+export function targetTypeOf(url: string): TargetType {
+  const [withoutQuery = ""] = url.split("?");
+  return endpoints.find(({ path }) => path.test(withoutQuery))?.type ?? "generic";
+}
+
+/** Why a target of this type can't have this URL, or null. */
+export function targetTypeProblem(url: string, type: TargetType): Pick<Refusal, "message" | "cure"> | null {
+  const endpoint = endpoints.find((candidate) => candidate.type === type);
+  const hasNoIndex = type === "elasticsearch" && /^[^/]*\/\/[^/]*\/_bulk/.test(url);
+  if (endpoint === undefined || (targetTypeOf(url) === type && !hasNoIndex)) return null;
+  const message = hasNoIndex
+    ? "The URL names no index"
+    : `The URL is not an endpoint of ${targetTypeTitles[type]}`;
+  return { message, cure: `Write it as ${endpoint.example}.` };
+}
+
+/** "ocsf", or "ocsf (Splunk HEC)". */
+export function targetFormatText(type: TargetType, format: string): string {
+  return type === "generic" ? format : `${format} (${targetTypeTitles[type]})`;
+}
+
+/** PEM. The certificate may be followed by its intermediates. */
+export interface ClientCertificate {
+  certificate: string;
+  key: string;
 }
 
 export const targetFormats = ["ndjson", "ocsf"] as const;

@@ -90,6 +90,8 @@ const ofAccess = {
   "B-known-person": "A person who is invited has no account yet.",
   "B-last-admin": "At least one admin remains.",
   "B-contact": "A contact point has what it needs to tell people of incidents.",
+  "B-audit-target":
+    "An audit target has a URL that fits its type, and a usable client certificate if it has one.",
   "B-enrolment-token": "A machine enrols with a token that is known, unused and not expired.",
   "B-controller-address": "A controller's address is one that nodes can reach.",
   "B-unknown-node": "The node is enrolled.",

@@ -1,17 +1,21 @@
 /** Where the audit log is sent as it grows, and how far it has come there. */
-import type { TargetFormat } from "@bulkhead/core/audit";
+import type { ClientCertificate, TargetFormat, TargetType } from "@bulkhead/core/audit";
 import type { Cipher } from "../../cipher.ts";
 import type { Client } from "../../client.ts";
 
 /** Where the log is sent as it grows. */
 export interface AuditTargetRow {
   url: string;
+  type: TargetType;
   format: TargetFormat;
   /** PEM; null = the well-known authorities. */
   authority: string | null;
   token: string | null;
+  clientCertificate: ClientCertificate | null;
   /** The last event that has arrived. */
   sentSeq: number;
+  /** Earlier versions counted refused syslog batches as delivered. If such a target's next batch is refused, it restarts after this event. */
+  resendAfter: number | null;
 }
 
 export function auditTargetReads(client: Client, cipher: Cipher) {
@@ -22,14 +26,23 @@ export function auditTargetReads(client: Client, cipher: Cipher) {
         ...row,
         url: cipher.decrypt(row.url),
         token: row.token && cipher.decrypt(row.token),
+        clientCertificate:
+          row.clientCertificate === null
+            ? null
+            : (JSON.parse(cipher.decrypt(row.clientCertificate)) as ClientCertificate),
+        type: row.type as TargetType,
         format: row.format as TargetFormat,
         sentSeq: Number(row.sentSeq),
+        resendAfter: row.resendAfter === null ? null : Number(row.resendAfter),
       }));
       return targets.sort((a, b) => a.url.localeCompare(b.url));
     },
     /** No change of the fleet, therefore not audited: otherwise sending an event would make another one. */
     async sent(url: string, seq: number) {
-      await client.auditTarget.updateMany({ where: { id: cipher.digest(url) }, data: { sentSeq: seq } });
+      await client.auditTarget.updateMany({
+        where: { id: cipher.digest(url) },
+        data: { sentSeq: seq, resendAfter: null },
+      });
     },
   };
 }
@@ -37,9 +50,14 @@ export function auditTargetReads(client: Client, cipher: Cipher) {
 export function auditTargetWrites(client: Client, cipher: Cipher) {
   return {
     /** Replaces the one with the same address. */
-    async put({ url, token, ...rest }: AuditTargetRow) {
+    async put({ url, token, clientCertificate, ...rest }: AuditTargetRow) {
       const id = cipher.digest(url);
-      const data = { ...rest, url: cipher.encrypt(url), token: token && cipher.encrypt(token) };
+      const data = {
+        ...rest,
+        url: cipher.encrypt(url),
+        token: token && cipher.encrypt(token),
+        clientCertificate: clientCertificate && cipher.encrypt(JSON.stringify(clientCertificate)),
+      };
       await client.auditTarget.upsert({ where: { id }, create: { id, ...data }, update: data });
     },
     /** False when there was none. */
