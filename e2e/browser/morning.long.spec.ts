@@ -78,7 +78,7 @@ test("an incident at night is read the next morning", async () => {
 test("three clicks tell who drained web-2 last Tuesday, and the export of that is verified", async () => {
   await page.goto("/audit");
   const questions = page.getByRole("search", { name: "Questions to the audit log" });
-  for (const name of [/^Tue /, /^web-2/, /^wlbs.drainstop/])
+  for (const name of [/^Tue /, /^web-2/, /^wlbs.drainstop(?!-)/])
     await questions.getByRole("button", { name }).click();
   await expect(page.getByRole("table", { name: "Audit records" }).locator("tbody tr")).toHaveText([
     /Ada Admin.*wlbs.drainstop.*web-2/,

@@ -46,7 +46,11 @@ export async function carryOut(
 /** What a person is asked about; null = nothing. Whoever takes back his own change knows of it. */
 function harmOf({ report, takesBack, createdBy }: PlanView): string | null {
   const others = takesBack?.by.filter((name) => name !== createdBy) ?? [];
+  // A plan without changes is an intended retry.
+  const isRetryToo =
+    Boolean(report.plan?.changes.length) && report.refusals.some(({ rule }) => rule === "B-retry");
   const harm = [
+    ...(isRetryToo ? ["retry the stopped deployment too"] : []),
     ...(report.endings?.length ? [`remove ${endingNames(report)}`] : []),
     ...(others.length > 0 ? [`undo what ${others.join(" and ")} deployed`] : []),
   ];
@@ -56,7 +60,10 @@ function harmOf({ report, takesBack, createdBy }: PlanView): string | null {
 /** Every state of a deployment has a deadline in the controller, so this ends. */
 async function follow(api: Api, deployment: DeploymentView): Promise<DeploymentView> {
   let view = deployment;
+  let shown: string | undefined;
   for (let heardAt = Date.now(); view.state === "running"; ) {
+    if (view.queue && view.queue.text !== shown) process.stderr.write(`${view.queue.text}\n`);
+    shown = view.queue?.text;
     await pause(300);
     try {
       view = (await api.deployments.get.query({ id: deployment.id })) ?? view;

@@ -7,6 +7,7 @@ import { AuditBacklog } from "./audit-backlog.ts";
 import { AuditBlocks } from "./audit-blocks.ts";
 import type { Auth } from "./auth/auth.ts";
 import { LogGuard } from "./checkpoints/log-guard.ts";
+import { ClusterLocks } from "./cluster-locks.ts";
 import type { ClusterSecrets } from "./cluster-secrets.ts";
 import { mscsPairs } from "./clusters.ts";
 import { Notifier } from "./contacts/notifier.ts";
@@ -45,6 +46,7 @@ import { peopleService } from "./services/people.ts";
 import { setupService } from "./services/setup.ts";
 import { tokensService } from "./services/tokens.ts";
 import { wlbsService } from "./services/wlbs.ts";
+import { closeOpenRequests } from "./services/wlbs-audit.ts";
 import { workService } from "./services/work.ts";
 import { StateWatch } from "./state-watch.ts";
 import { AgentUpdates } from "./updates/agent-updates.ts";
@@ -150,14 +152,16 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     },
     onOutdatedBundle: (node) => reissuer.reissue(node),
   });
-  const rollouts = new Rollouts({ db, bundles, hub, roster, live, feed, clock, log });
+  const locks = new ClusterLocks(feed);
   const reportedGeneration = (node: string) => hub.appliedGeneration(node);
+  const fleet = { db, world, live, clock, bundles, reportedGeneration };
+  const rollouts = new Rollouts({ ...fleet, locks, hub, roster, feed, log });
   const { clusterSecrets } = options;
-  const bundleMutex = new Mutex();
-  const applier = { db, world, live, clock, clusterSecrets, signingKey, bundleMutex, reportedGeneration };
-  const rotations = new KeyRotations({ applier, rollouts, isOnline: (node) => hub.isOnline(node), log });
-  const reissuer = new Reissuer({ applier, db, rollouts, live, clock, log });
+  const applier = { ...fleet, rollouts, clusterSecrets, signingKey, bundleMutex: new Mutex() };
+  const rotations = new KeyRotations({ applier, locks, isOnline: (node) => hub.isOnline(node), log });
+  const reissuer = new Reissuer({ applier, db, live, clock, log });
   await Promise.all([world.refresh(), bundles.open(db)]);
+  await closeOpenRequests(db, clock);
   await book.open(pairNames(world));
   await workBook.open();
   await incidents.open();
@@ -174,7 +178,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     feed,
     signingKey,
     readRelease: servedRelease,
-    isDeploying: () => rollouts.isRunning(),
+    locks,
     clock,
     log,
   });
@@ -212,6 +216,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     logGuard,
     notifier,
     workBook,
+    backlog: audit,
   };
   const services = servicesOf(parts);
   const stopTicking = everySecond(clock, feed, () => {
@@ -299,6 +304,7 @@ interface Parts extends EngineOptions {
   logGuard: LogGuard;
   notifier: Notifier;
   workBook: WorkBook;
+  backlog: AuditBacklog;
 }
 
 function pairNames(world: World): string[] {
@@ -329,7 +335,7 @@ function servicesOf(parts: Parts): Omit<Services, "nodes" | "people" | "controll
   const deploy = { db, applier, rollouts, feed };
   return {
     fleet: fleetService({ picture, figures, feed }),
-    wlbs: wlbsService({ db, world, live, hub, clock, rotations }),
+    wlbs: wlbsService({ db, world, live, hub, clock, rotations, backlog: parts.backlog }),
     mscs: mscsService({ db, world, live, hub, clock, acts, book }),
     intent: intentService(deploy),
     plans: plansService(deploy),

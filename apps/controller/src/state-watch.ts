@@ -47,14 +47,14 @@ export class StateWatch {
       for (const rule of status.wlbs.rules) this.#rule(node, status.wlbs.cluster, rule);
     } else this.#hostStates.delete(node);
     if (status.service !== "mscs") return;
-    const { view } = status.mscs;
+    const { cluster, view } = status.mscs;
     // A node without sight or quorum knows nothing of the pair.
-    if (view.engineBlind !== null || !view.hasQuorum || this.#isOutdated(view)) return;
-    for (const group of view.groups) this.#group(node, view.cluster, group);
+    if (view.engineBlind !== null || !view.hasQuorum || this.#isOutdated(cluster, view)) return;
+    for (const group of view.groups) this.#group(node, cluster, group);
   }
 
   /** The two nodes read the engine at different moments: a view older than one already seen would undo a move. */
-  #isOutdated({ cluster, cibEpoch }: ClusterView): boolean {
+  #isOutdated(cluster: string, { cibEpoch }: ClusterView): boolean {
     const now = this.#options.clock.monotonicMs();
     const newest = this.#epochs.get(cluster);
     if (newest && now - newest.seenMs < epochMemoryMs && isOlder(cibEpoch, newest.epoch)) return true;

@@ -47,12 +47,12 @@ export class World {
     return this.#applied;
   }
 
-  /** What the nodes run, as far as it is known: the plan in force, but for nodes that run something else. */
-  get running(): Plan | null {
+  /** What the nodes run, as far as it is known: the plan in force, but for the chosen nodes that run something else. */
+  running(isChosen: (node: string) => boolean): Plan | null {
     if (!this.#applied) return null;
     const { plan } = this.#applied;
     const others = [...this.#strays].flatMap(([node, { policy }]) =>
-      policy ? [[node, policy] as const] : [],
+      policy && isChosen(node) ? [[node, policy] as const] : [],
     );
     return others.length === 0
       ? plan

@@ -163,6 +163,8 @@ export interface DeploymentView {
   by: string;
   /** What is awaited, or the cause of the failure. */
   why: string | null;
+  /** Present while a cluster is busy with an earlier job. `isQueued`: no other cluster is being deployed meanwhile. */
+  queue?: { text: string; isQueued: boolean };
   nodes: {
     node: string;
     generation: number;
@@ -290,7 +292,13 @@ export interface ApiContext {
     /** Applies the plan whose hash the admin saw; re-runs the guard; compare-and-set on the parent plan. */
     apply(
       actor: Actor,
-      input: { planId: string; hash: string; override?: readonly OverridableRule[] | undefined },
+      input: {
+        planId: string;
+        hash: string;
+        override?: readonly OverridableRule[] | undefined;
+        /** The clusters of a limited role: no others are changed or retried. */
+        within?: readonly string[];
+      },
     ): Promise<DeploymentView | { refusals: Refusal[] }>;
     get(id: string): Promise<DeploymentView | null>;
     list(page: Page): Promise<DeploymentView[]>;

@@ -60,6 +60,8 @@ export interface AgentNews {
   state: "outdated" | "manual" | "away" | "waiting" | "held" | "updating" | "failed";
   /** One or two sentences. */
   text: string;
+  /** ID of the deployment that has to finish on the node's cluster first. */
+  queuedBehind?: string;
 }
 
 /** The other side is `generation.desired` and the fleet file in force. */

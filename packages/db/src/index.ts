@@ -18,6 +18,7 @@ export type { NodeRow, NodeTold } from "./stores/nodes.ts";
 export type { PersonRow } from "./stores/people.ts";
 export type {
   BundleHead,
+  DeploymentHalt,
   DeploymentNodeState,
   DeploymentRow,
   NodeOutcome,

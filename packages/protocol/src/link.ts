@@ -141,13 +141,16 @@ const speaker = z.object({
 });
 export type Speaker = z.infer<typeof speaker>;
 
+/** Leaves room in the database's 32-bit column. An overflow would also fail the writes of other nodes in the same transaction. */
+const reportedGeneration = count.max(2 ** 30);
+
 export const toController = z.discriminatedUnion("type", [
   z.object({
     type: z.literal("hello"),
     node: name,
     nonce: idText,
     signature,
-    appliedGeneration: count,
+    appliedGeneration: reportedGeneration,
     /** Hex SHA-256 of the signed bytes of the bundle it runs: two databases may have made two of one generation. */
     appliedDigest: idText.exactOptional(),
     /** Absent: an agent of the first release. */
@@ -173,7 +176,7 @@ export const toController = z.discriminatedUnion("type", [
   z.object({ type: z.literal("status"), at: count, status: statusReport }),
   z.object({
     type: z.literal("bundleResult"),
-    generation: count,
+    generation: reportedGeneration,
     accepted: z.boolean(),
     refusal: refusal.nullable(),
   }),

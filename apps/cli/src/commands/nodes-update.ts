@@ -50,6 +50,7 @@ async function look(api: Api, asked: readonly string[]): Promise<Ended[]> {
 /** The controller gives every node a deadline, so this ends. */
 async function follow(api: Api, asked: readonly string[], tell: (line: string) => void): Promise<Ended[]> {
   const told = new Map<string, string>();
+  const queued = new Map<string, string | undefined>();
   for (;;) {
     const nodes = await look(api, asked);
     for (const { node, agent } of nodes) {
@@ -57,6 +58,8 @@ async function follow(api: Api, asked: readonly string[], tell: (line: string) =
       if (agent?.state === "updating" || told.get(node) === agentWords.updating)
         if (told.get(node) !== word) tell(`${node}: ${word}`);
       told.set(node, word);
+      if (agent?.queuedBehind && queued.get(node) !== agent.queuedBehind) tell(`${node}: ${agent.text}`);
+      queued.set(node, agent?.queuedBehind);
     }
     if (!nodes.some(({ agent }) => agent?.state === "waiting" || agent?.state === "updating")) return nodes;
     await pause(500);

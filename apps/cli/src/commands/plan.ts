@@ -86,14 +86,14 @@ async function applyFile(session: Session, options: ApplyOptions): Promise<void>
 }
 
 /** The plan of both changes, where the file takes something back. */
-async function withTheirs(api: Api, plan: PlanView, { override }: PlanOptions): Promise<PlanView> {
+async function withTheirs(api: Api, plan: PlanView, { override, only }: PlanOptions): Promise<PlanView> {
   if (plan.takesBack === undefined) return plan;
   const { merged, conflicts, by, head } = plan.takesBack;
   if (merged === null)
     throw new Failure(
       `Nothing was applied: ${listed(by)} changed the same places as you: ${listed(conflicts)}.\n  ${howToFix} Export the fleet file again and make your change there.`,
     );
-  return api.plans.create.mutate({ yaml: merged, base: head, override, brief: true });
+  return api.plans.create.mutate({ yaml: merged, base: head, override, only, brief: true });
 }
 
 async function makePlan(

@@ -132,11 +132,12 @@ function Possible({
   const { endings = [] } = plan.report;
   const send = () => apply.mutate({ planId: plan.id, hash: plan.hash, override });
   const names = changes.map((change) => change.node);
+  const isRetry = plan.report.refusals.some(({ rule }) => rule === "B-retry");
   const blocked =
     useRoleBlock("deploy") ??
     (plan.stale
       ? "Another plan has been applied since. Plan again."
-      : changes.length === 0 && isSameFile
+      : changes.length === 0 && isSameFile && !isRetry
         ? "Nothing would change."
         : null);
   return (
@@ -165,7 +166,9 @@ function Possible({
           {apply.isPending
             ? "Starting the rollout"
             : names.length === 0
-              ? "Save the fleet file"
+              ? isRetry
+                ? "Retry the deployment"
+                : "Save the fleet file"
               : names.length > 3
                 ? `Apply to ${names.length} nodes`
                 : `Apply to ${names.join(", ")}`}

@@ -99,7 +99,8 @@ const deploymentWords: Record<DeploymentView["state"], Omit<Condition, "why">> =
 };
 
 /** A deployment with what it awaits. */
-export function deploymentCondition(deployment: Pick<DeploymentView, "state" | "why">): Condition {
+export function deploymentCondition(deployment: Pick<DeploymentView, "state" | "why" | "queue">): Condition {
+  if (deployment.queue?.isQueued) return { role: "active", word: "Queued", why: deployment.why };
   return { ...deploymentWords[deployment.state], why: deployment.why };
 }
 

@@ -5,6 +5,7 @@
 import { type KeyObject, randomUUID } from "node:crypto";
 import type { Actor, OverridableRule } from "@bulkhead/api";
 import type { Refusal } from "@bulkhead/core/fleet";
+import { reaches } from "@bulkhead/core/people";
 import { type NodePolicy, type Plan } from "@bulkhead/core/plan";
 import { type Db, type DeploymentRow, type PlanRow, RefusedByDatabase, type Tx } from "@bulkhead/db";
 import type { BundleSecrets } from "@bulkhead/protocol";
@@ -16,23 +17,27 @@ import { clockRefusals } from "./new-pairs.ts";
 import { pairsToValidate, reportFor } from "./plan-validations.ts";
 import { endsDetail, type Planner, planIntent } from "./plans.ts";
 import { readFleet } from "./read-fleet.ts";
-import { planHashDiffers, planStale, planUnknown, planUnreadable } from "./refusals.ts";
+import { rebased } from "./rebase.ts";
+import { recipientsOf, type Scope } from "./recipients.ts";
+import { behindStoppedRollout, planHashDiffers, planStale, planUnknown, planUnreadable } from "./refusals.ts";
 
 export interface Applier extends Planner {
   db: Planner["db"] & Pick<Db, "audit">;
   clusterSecrets: ClusterSecrets;
   signingKey: KeyObject;
-  /** Bundles are made one after the other; see `bundlesFor`. */
+  /** Bundles are made, and their rollouts started, one after the other; see `bundlesFor`. */
   bundleMutex: Mutex;
-  /** The generation that a node itself says it runs; null when it is not connected. */
-  reportedGeneration(node: string): number | null;
 }
 
 export interface ApplyOrder {
   planId: string;
   hash: string;
   override?: readonly OverridableRule[] | undefined;
+  /** The clusters of a limited role. */
+  within?: readonly string[];
   newKey?: NewPairKey | null;
+  /** See `Scope`. */
+  reissued?: string;
 }
 
 /** A pair that gets a new heartbeat key with this deployment; all of its nodes get a bundle. */
@@ -41,45 +46,85 @@ export interface NewPairKey {
   nodes: string[];
 }
 
-/** Every attempt ends up in the audit log, refused ones too. */
+type Refused = { refusals: Refusal[] };
+
+/** Stores the deployment and starts its rollout. Every attempt ends up in the audit log, refused ones too. */
 export async function applyPlan(
   applier: Applier,
   actor: Actor,
   order: ApplyOrder,
-): Promise<DeploymentRow | { refusals: Refusal[] }> {
-  await applier.world.refresh();
-  const row = await applier.db.plans.get(order.planId);
-  const refusals = row ? await checkOrder(applier, row, order) : [planUnknown(order.planId)];
-  const plan = row?.report.plan;
-  if (refusals.length > 0 || !row || !plan) return await refused(applier, actor, { order, refusals });
-  const { override = [], newKey = null } = order;
+): Promise<DeploymentRow | Refused> {
+  const result = await applier.bundleMutex.take(() => tryApply(applier, actor, order));
+  return "refusals" in result ? await refused(applier, actor, { order, ...result }) : result;
+}
+
+async function tryApply(applier: Applier, actor: Actor, order: ApplyOrder): Promise<DeploymentRow | Refused> {
+  const { world, rollouts } = applier;
+  await world.refresh();
+  const checked = await checkOrder(applier, actor, order);
+  if ("refusals" in checked) return checked;
+  const { row, plan, scope } = checked;
+  const { override = [], newKey = null, reissued } = order;
+  const { changed, retried, followUps } = await recipientsOf(applier, plan, scope);
+  const targets = [...new Set([...changed, ...retried, ...(newKey?.nodes ?? [])])];
+  const behind = targets.filter((node) => applier.bundles.of(node)?.state === "waiting");
+  if (reissued !== undefined && behind.length > 0)
+    return { refusals: [behindStoppedRollout(reissued, behind)] };
+  const former = world.applied?.plan ?? null;
+  const what = {
+    row,
+    plan,
+    override,
+    newKey,
+    targets,
+    followUps: followUps.filter((node) => !targets.includes(node)),
+  };
   try {
-    return await applier.bundleMutex.take(() =>
-      withNewKey(applier, newKey, () => commit(applier, actor, { row, plan, override, newKey })),
-    );
+    const deployment = await withNewKey(applier, newKey, () => commit(applier, actor, what));
+    await world.refresh();
+    rollouts.start(deployment, { plan, former });
+    return deployment;
   } catch (error) {
-    if (!(error instanceof RefusedByDatabase)) throw error;
-    return await refused(applier, actor, { order, refusals: [error.refusal] });
+    if (error instanceof RefusedByDatabase) return { refusals: [error.refusal] };
+    throw error;
   }
 }
 
-/** Empty = may go on. The database decides again, under its lock. */
-async function checkOrder(applier: Applier, row: PlanRow, order: ApplyOrder): Promise<Refusal[]> {
-  if (row.hash !== order.hash) return [planHashDiffers(row.id)];
-  if (!row.report.plan)
-    return row.report.refusals.length > 0 ? row.report.refusals : [planUnreadable(row.id)];
-  const head = applier.world.applied?.row.hash ?? null;
-  if (row.report.plan.parent !== head)
-    return [planStale(row.id, "another plan has been applied since it was made")];
+interface Checked {
+  row: PlanRow;
+  plan: Plan;
+  scope: Scope | null;
+}
+
+/** The database decides again, under its lock. */
+async function checkOrder(applier: Applier, actor: Actor, order: ApplyOrder): Promise<Checked | Refused> {
+  const { override = [] } = order;
+  const given = await applier.db.plans.get(order.planId);
+  if (!given) return { refusals: [planUnknown(order.planId)] };
+  if (given.hash !== order.hash) return { refusals: [planHashDiffers(given.id)] };
+  const { report } = given;
+  if (!report.plan)
+    return { refusals: report.refusals.length > 0 ? report.refusals : [planUnreadable(given.id)] };
+  const isCurrent = report.plan.parent === (applier.world.applied?.row.hash ?? null);
+  const row = isCurrent ? given : await rebased(applier, actor, { row: given, override });
+  if ("refusals" in row) return row;
   // From the text, not from the stored intent: the database does not keep the order of keys, and order counts.
   const parsed = await readFleet(row.yaml);
-  if (!parsed.ok) return [planUnreadable(row.id)];
-  const again = await planIntent(applier, parsed.intent, order.override);
-  if (!again.report.plan) return again.report.refusals;
-  if (again.hash !== row.hash) {
-    return [planStale(row.id, "what the nodes report has changed since it was made")];
-  }
-  return clockRefusals(row.report.plan, applier.live);
+  const { plan } = row.report;
+  if (!parsed.ok || !plan) return { refusals: [planUnreadable(row.id)] };
+  const scope = scopeOf(row, order);
+  const again = await planIntent(applier, parsed.intent, { override, scope });
+  if (!again.report.plan) return { refusals: again.report.refusals };
+  if (again.hash !== row.hash)
+    return { refusals: [planStale(row.id, "what the nodes report has changed since it was made")] };
+  const refusals = clockRefusals(plan, applier.live);
+  return refusals.length > 0 ? { refusals } : { row, plan, scope };
+}
+
+/** The plan's own limit, narrowed to the role of the person who starts it. */
+function scopeOf({ report: { only } }: PlanRow, { within, reissued }: ApplyOrder): Scope | null {
+  const clusters = within ? (only ?? within).filter((name) => reaches({ clusters: within }, name)) : only;
+  return clusters ? { clusters, ...(reissued === undefined ? {} : { reissued }) } : null;
 }
 
 /** What nobody was sent must not stay the key of the pair. */
@@ -102,16 +147,17 @@ interface Commit {
   plan: Plan;
   override: readonly OverridableRule[];
   newKey: NewPairKey | null;
+  targets: readonly string[];
+  followUps: readonly string[];
 }
 
 async function commit(
   applier: Applier,
   actor: Actor,
-  { row, plan, override, newKey }: Commit,
+  { row, plan, override, newKey, targets, followUps }: Commit,
 ): Promise<DeploymentRow> {
-  // Nodes that change, and nodes that never took what they were given: applying again is the way to retry.
-  const changed = new Set([...plan.changes.map(({ node }) => node), ...(newKey?.nodes ?? [])]);
-  const bundles = await bundlesFor(applier, plan, (node) => changed.has(node) || isLagging(applier, node));
+  const chosen = new Set([...targets, ...followUps]);
+  const bundles = await bundlesFor(applier, plan, (node) => chosen.has(node));
   const deploymentId = randomUUID();
   const at = applier.clock.nowMs();
   const wanted = pairsToValidate(plan, applier.world.applied?.plan ?? null);
@@ -126,6 +172,7 @@ async function commit(
       by: actor.name,
       at,
       nodes,
+      followUps,
     });
     if ("refusal" in result) throw new RefusedByDatabase(result.refusal);
     const validations = await allowBy(tx, { wanted, planHash: row.hash, deploymentId });
@@ -194,11 +241,6 @@ export async function bundlesFor(applier: Applier, plan: Plan, isChosen: (node: 
     parts.push({ node, policy, secrets: await applier.clusterSecrets.forPolicy(policy) });
   }
   return { sign: (tx: Tx, at: number) => signAll(applier, tx, { parts, at }) };
-}
-
-function isLagging({ world, reportedGeneration }: Applier, node: string): boolean {
-  const row = world.node(node);
-  return row !== null && (reportedGeneration(node) ?? row.appliedGeneration) < row.desiredGeneration;
 }
 
 async function signAll(applier: Applier, tx: Tx, { parts, at }: { parts: BundlePart[]; at: number }) {

@@ -28,7 +28,11 @@ function floatingAfter(floating: string[] | undefined, ageMs: number): string[] 
   const view = sampleView(floating === undefined ? {} : { floating });
   live.status("db-1", { service: "mscs", mscs: samplePairStatus("db-1", view) });
   clock.turn(ageMs);
-  const [node] = inventoryOf({ nodes: [row], strayOf: () => null }, live, clock.nowMs()).nodes;
+  const [node] = inventoryOf(
+    { nodes: [row], strayOf: () => null, policyOf: () => null },
+    live,
+    clock.nowMs(),
+  ).nodes;
   return node?.floating;
 }
 

@@ -2,16 +2,17 @@
 import type { Inventory } from "@bulkhead/core/plan";
 import { lastInventory } from "../live/last-inventory.ts";
 import type { LiveFleet, LiveNode } from "../live/live-fleet.ts";
+import { memberStatus } from "../live/member-status.ts";
 import type { World } from "../world.ts";
 
 /** `now`: epoch milliseconds. */
 export function inventoryOf(
-  world: Pick<World, "nodes" | "strayOf">,
+  world: Pick<World, "nodes" | "strayOf" | "policyOf">,
   live: LiveFleet,
   now: number,
 ): Omit<Required<Inventory>, "inForce"> {
   return {
-    converging: convergingClusters(live, now),
+    converging: convergingClusters(world, live, now),
     nodes: world.nodes.map((row) => {
       const entry = live.get(row.name);
       const told = lastInventory(row, live);
@@ -39,11 +40,11 @@ function floatingOf(live: LiveFleet, entry: LiveNode | null, now: number): { flo
 }
 
 /** Clusters of which a host says now that it converges (R32). */
-function convergingClusters(live: LiveFleet, now: number): string[] {
+function convergingClusters(world: Pick<World, "policyOf">, live: LiveFleet, now: number): string[] {
   const clusters = live.all().flatMap((node) => {
-    if (!live.isFresh(node, now) || node.status.service !== "wlbs") return [];
-    const { cluster, state } = node.status.wlbs;
-    return state === "converging" ? [cluster] : [];
+    if (!live.isFresh(node, now)) return [];
+    const status = memberStatus(world.policyOf(node.name), node.status);
+    return status.service === "wlbs" && status.wlbs.state === "converging" ? [status.wlbs.cluster] : [];
   });
   return [...new Set(clusters)].sort();
 }

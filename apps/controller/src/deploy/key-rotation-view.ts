@@ -28,8 +28,12 @@ export function rotationHolder(
   return { node, isOnline, applied, desired: row?.desiredGeneration ?? 0, refusal: row?.lastRefusal ?? null };
 }
 
-/** Why no change can begin, or null. Nothing has happened then. */
-export function rotationRefusal(policy: WlbsPolicy, holderOf: (node: string) => Holder): Refusal | null {
+/** Why no change can begin, or null. Nothing has happened then. `job`: what is working on the cluster now. */
+export function rotationRefusal(
+  policy: WlbsPolicy,
+  holderOf: (node: string) => Holder,
+  job: string | null = null,
+): Refusal | null {
   const holders = policy.hosts.map(({ node }) => holderOf(node));
   const offline = holders.filter(({ isOnline }) => !isOnline);
   const behind = holders.filter(({ isOnline, applied, desired }) => isOnline && applied < desired);
@@ -48,7 +52,10 @@ export function rotationRefusal(policy: WlbsPolicy, holderOf: (node: string) => 
     ],
     message: `The heartbeat key of ${policy.cluster} cannot be changed now: ${problems.join(", and ")}`,
     reason: "A host that does not get the new key would be shut out of its cluster.",
-    cure: `Connect ${listed(named)} and apply the fleet file, or take ${named.length === 1 ? "it" : "them"} out of it; then try again.`,
+    cure:
+      job !== null
+        ? `Wait until ${job} has finished, then try again.`
+        : `Connect ${listed(named)} and apply the fleet file, or take ${named.length === 1 ? "it" : "them"} out of it; then try again.`,
   };
 }
 

@@ -9,12 +9,12 @@ import type { Refusal } from "@bulkhead/core/fleet";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 import type { Logger } from "@bulkhead/runtime";
 import { deedOf, refusalDetail, systemDeed } from "../audit.ts";
+import type { ClusterLocks } from "../cluster-locks.ts";
 import type { StoredRotation } from "../cluster-secrets.ts";
 import { wlbsPolicyOf } from "../clusters.ts";
-import { Mutex } from "../mutex.ts";
 import { type Applier, bundlesFor } from "./apply.ts";
 import { mayRetry, rotationHolder, rotationRefusal, rotationWhy, waitingHosts } from "./key-rotation-view.ts";
-import type { Rollouts } from "./rollout.ts";
+import { isLagging } from "./node-progress.ts";
 
 /** A bundle that was refused, got no answer, or was not sent because its wave was halted, is made again; ever more rarely. */
 const retryAfterMs = 30_000;
@@ -24,14 +24,13 @@ const nextStep = { add: "sign", sign: "drop", drop: "done" } as const;
 
 export interface KeyRotationOptions {
   applier: Applier;
-  rollouts: Pick<Rollouts, "start" | "isRunning">;
+  locks: Pick<ClusterLocks, "holder">;
   isOnline(node: string): boolean;
   log: Logger;
 }
 
 export class KeyRotations {
   readonly #options: KeyRotationOptions;
-  readonly #mutex = new Mutex();
   /** When bundles were last made, how often anew, and what was last said to hold the step up, by cluster. */
   readonly #issuedAt = new Map<string, number>();
   readonly #retries = new Map<string, number>();
@@ -44,10 +43,12 @@ export class KeyRotations {
 
   /** Begins, or goes on with what waits. Every attempt is audited. */
   rotate(actor: Actor, policy: WlbsPolicy): Promise<KeyRotation | { refusals: Refusal[] }> {
-    return this.#mutex.take(async () => {
+    return this.#exclusively(async () => {
       const { applier } = this.#options;
       const running = this.#stored(policy.cluster);
-      const refusal = running ? null : rotationRefusal(policy, (node) => this.#holder(node));
+      const refusal = running
+        ? null
+        : rotationRefusal(policy, (node) => this.#holder(node), this.#lockHolder(policy.cluster));
       await applier.db.audit.append(
         deedOf(actor, {
           at: applier.clock.nowMs(),
@@ -63,7 +64,7 @@ export class KeyRotations {
       this.#retries.delete(policy.cluster);
       if (!running) {
         const order = { by: actor.name, now: applier.clock.nowMs() };
-        await applier.bundleMutex.take(() => applier.clusterSecrets.beginRotation(policy.cluster, order));
+        await applier.clusterSecrets.beginRotation(policy.cluster, order);
       }
       await this.#advance(policy.cluster);
       return this.view(policy.cluster) as KeyRotation;
@@ -76,7 +77,7 @@ export class KeyRotations {
       this.#stored(cluster),
     );
     if (open.length === 0) return;
-    await this.#mutex.take(async () => {
+    await this.#exclusively(async () => {
       for (const cluster of open) await this.#advance(cluster);
     });
   }
@@ -87,13 +88,29 @@ export class KeyRotations {
     if (!stored) return null;
     const { generations: _generations, ...rotation } = stored;
     const waitingFor = this.#waiting(cluster, stored);
-    return { ...rotation, waitingFor, why: this.#why(stored, waitingFor) };
+    return { ...rotation, waitingFor, why: this.#queued(waitingFor) ?? this.#why(stored, waitingFor) };
   }
 
   /** Nothing moves after this. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    await this.#mutex.take(async () => {});
+    await this.#exclusively(async () => {});
+  }
+
+  /** No plan may come into force between the check of the hosts and the bundles of a step: these would carry it past its canary. */
+  #exclusively<T>(work: () => Promise<T>): Promise<T> {
+    return this.#options.applier.bundleMutex.take(work);
+  }
+
+  #lockHolder(cluster: string): string | null {
+    return this.#options.locks.holder({ clusters: [cluster], nodes: [] })?.title ?? null;
+  }
+
+  /** Null = the bundles of these hosts are not waiting for another job. */
+  #queued(waiting: readonly string[]): string | null {
+    const { rollouts, bundles } = this.#options.applier;
+    const queues = waiting.map((node) => rollouts.queueOf(bundles.of(node)?.deploymentId ?? ""));
+    return queues.find((queue) => queue?.isQueued)?.text ?? null;
   }
 
   /** The change of the cluster that is under way, or null. */
@@ -124,24 +141,25 @@ export class KeyRotations {
     const { applier } = this.#options;
     const now = applier.clock.nowMs();
     this.#retries.delete(cluster);
-    await applier.bundleMutex.take(() => applier.clusterSecrets.advanceRotation(cluster, step, now));
+    await applier.clusterSecrets.advanceRotation(cluster, step, now);
     const stored = this.#stored(cluster);
     if (stored) return await this.#issue(cluster, stored);
     await this.#audit(cluster, { outcome: "done", detail: { step } });
   }
 
-  /** Bundles with the present keys for all hosts, or for those of them that are named. */
+  /** Bundles with the present keys for the named hosts, or for all that don't have a bundle pending, which may be a stopped change. */
   async #issue(cluster: string, stored: StoredRotation, only?: readonly string[]): Promise<void> {
-    const { applier, rollouts } = this.#options;
+    const { applier } = this.#options;
     const hosts = wlbsPolicyOf(applier.world, cluster)?.hosts.map(({ node }) => node) ?? [];
-    const nodes = hosts.filter((node) => only?.includes(node) ?? true);
+    const nodes = hosts.filter((node) => only?.includes(node) ?? !isLagging(applier, node));
     this.#issuedAt.set(cluster, applier.clock.monotonicMs());
-    const deployment = await applier.bundleMutex.take(() => this.#reissue(cluster, stored, nodes));
-    if (!deployment) return;
+    const deployment = await this.#reissue(cluster, stored, nodes);
+    const plan = applier.world.applied?.plan;
+    if (!deployment || !plan) return;
+    await applier.world.refresh();
+    applier.rollouts.start(deployment, { plan, former: plan });
     const made = Object.fromEntries(deployment.nodes.map(({ node, generation }) => [node, generation]));
     await applier.clusterSecrets.noteGenerations(cluster, { ...stored.generations, ...made });
-    await applier.world.refresh();
-    rollouts.start(deployment, { former: applier.world.applied?.plan ?? null });
   }
 
   /** Null: another plan came into force this moment; the next look tries again. */
@@ -175,7 +193,7 @@ export class KeyRotations {
 
   async #retry(cluster: string, stored: StoredRotation, waiting: readonly string[]): Promise<void> {
     const due = waiting.filter((node) => mayRetry(this.#holder(node), stored));
-    if (due.length === 0 || this.#options.rollouts.isRunning()) return;
+    if (due.length === 0 || this.#lockHolder(cluster) !== null) return;
     if (this.#isRetryDue(cluster)) await this.#issue(cluster, stored, due);
   }
 
@@ -191,7 +209,7 @@ export class KeyRotations {
 
   async #tellWhatHolds(cluster: string, stored: StoredRotation): Promise<void> {
     const waiting = this.#waiting(cluster, stored);
-    const why = this.#why(stored, waiting);
+    const why = this.#queued(waiting) === null ? this.#why(stored, waiting) : null;
     const key = why === null ? "" : `${stored.step} ${waiting.join()}`;
     if (key === (this.#told.get(cluster) ?? "")) return;
     this.#told.set(cluster, key);

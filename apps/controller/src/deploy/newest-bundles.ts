@@ -1,9 +1,11 @@
 /** The newest bundle of each node, without the bundle itself: a node that connects is compared with it, and the database is not asked. */
-import type { BundleHead, Db, DeploymentNodeState, DeploymentRow } from "@bulkhead/db";
+import type { BundleHead, Db, DeploymentRow } from "@bulkhead/db";
 import { type BundleEnvelope, bundleDigest } from "@bulkhead/protocol";
 
 export class NewestBundles {
   readonly #heads = new Map<string, BundleHead>();
+  /** Sent and not answered yet. A queued deployment may have a newer bundle for the same node. */
+  readonly #inFlight = new Map<string, BundleHead>();
 
   async open(db: Pick<Db, "deployments">): Promise<void> {
     for (const head of await db.deployments.newestBundles()) this.#heads.set(head.node, head);
@@ -14,18 +16,31 @@ export class NewestBundles {
     return this.#heads.get(node) ?? null;
   }
 
-  /** Call it when a deployment is stored, before it is carried out. */
-  put({ id: deploymentId, startedAt: issuedAt, nodes }: DeploymentRow): void {
-    for (const { node, generation, state, envelope } of nodes) {
-      if ((this.of(node)?.generation ?? 0) >= generation) continue;
-      const digest = envelope ? bundleDigest(envelope as BundleEnvelope) : null;
-      this.#heads.set(node, { node, deploymentId, generation, state, digest, issuedAt });
-    }
+  /** The bundle that the node should get when it connects, unless its state is `waiting`. */
+  due(node: string): BundleHead | null {
+    const newest = this.of(node);
+    return newest?.state === "waiting" ? (this.#inFlight.get(node) ?? newest) : newest;
   }
 
-  /** After it was stored. */
-  settle(node: string, deploymentId: string, state: DeploymentNodeState): void {
-    const head = this.of(node);
-    if (head?.deploymentId === deploymentId) this.#heads.set(node, { ...head, state });
+  /** Call it when a deployment is stored, before it is carried out. */
+  put(deployment: DeploymentRow): void {
+    for (const row of deployment.nodes)
+      if ((this.of(row.node)?.generation ?? 0) < row.generation)
+        this.#heads.set(row.node, headOf(deployment, row));
   }
+
+  /** Call it after the new state is stored. */
+  settle(head: BundleHead): void {
+    const { node, generation, state } = head;
+    if (this.of(node)?.generation === generation) this.#heads.set(node, head);
+    if (generation < (this.#inFlight.get(node)?.generation ?? 0)) return;
+    if (state === "sent") this.#inFlight.set(node, head);
+    else this.#inFlight.delete(node);
+  }
+}
+
+export function headOf({ id, startedAt }: DeploymentRow, row: DeploymentRow["nodes"][number]): BundleHead {
+  const { node, generation, state, envelope } = row;
+  const digest = envelope ? bundleDigest(envelope as BundleEnvelope) : null;
+  return { node, deploymentId: id, generation, state, digest, issuedAt: startedAt };
 }

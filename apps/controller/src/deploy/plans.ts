@@ -12,14 +12,19 @@ import type { LiveFleet } from "../live/live-fleet.ts";
 import { inThread } from "../planning/thread.ts";
 import type { World } from "../world.ts";
 import { inventoryOf } from "./inventory.ts";
+import type { NewestBundles } from "./newest-bundles.ts";
+import type { ProgressSources } from "./node-progress.ts";
 import { planValidations } from "./plan-validations.ts";
 import { readFleet } from "./read-fleet.ts";
-import { notInFile, takesBack } from "./refusals.ts";
+import { isStrayIn, recipientsOf, type Scope } from "./recipients.ts";
+import { notInFile, retriesStopped, takesBack } from "./refusals.ts";
+import type { Rollouts } from "./rollout.ts";
 import { takenBack } from "./taken-back.ts";
 
-export interface Planner {
+export interface Planner extends ProgressSources {
   db: Pick<Db, "change" | "plans" | "mscs" | "deployments">;
-  world: World;
+  rollouts: Rollouts;
+  bundles: Pick<NewestBundles, "of">;
   live: LiveFleet;
   clock: Clock;
 }
@@ -28,11 +33,15 @@ export interface Planner {
 export const emptyFleet = formatFleet({ wlbs: {}, mscs: {} });
 
 /** Plans the text on the plan in force and on what the nodes report now. */
-export async function createPlan(planner: Planner, actor: Actor, order: PlanOrder): Promise<PlanView> {
+export async function createPlan(
+  planner: Planner,
+  actor: Actor,
+  order: PlanOrder & { scope?: Scope },
+): Promise<PlanView> {
   const { db, world, clock } = planner;
   await world.refresh();
   const { applied } = world;
-  const { override = [] } = order;
+  const { override = [], only = [], scope = only.length > 0 ? { clusters: only } : null } = order;
   const { yaml, refusals } = await writtenFile(world, order);
   const parsed = await readFleet(yaml);
   const problems = parsed.ok ? [] : parsed.problems;
@@ -40,7 +49,7 @@ export async function createPlan(planner: Planner, actor: Actor, order: PlanOrde
     ? await takenBack(planner, { yaml, wanted: parsed.intent, base: order.base ?? null })
     : null;
   const found = [...refusals, ...(lost ? [takesBack(lost)] : [])];
-  const { report, hash } = await reportOn(planner, { override, parsed, refusals: found });
+  const { report, hash } = await reportOn(planner, { override, scope, parsed, refusals: found });
   // After a deployment in the meantime, a file combined by `--only` would undo it.
   if (world.applied !== applied) return await createPlan(planner, actor, order);
   const row: PlanRow = {
@@ -86,8 +95,12 @@ async function writtenFile(
     : { yaml, refusals: [notInFile(whole.missing, whole.known)] };
 }
 
-interface Written {
+interface PlanLimits {
   override: readonly OverridableRule[];
+  scope: Scope | null;
+}
+
+interface Written extends PlanLimits {
   parsed: Awaited<ReturnType<typeof readFleet>>;
   refusals: Refusal[];
 }
@@ -98,16 +111,20 @@ interface Planned {
   hash: string | null;
 }
 
-async function reportOn(planner: Planner, { override, parsed, refusals }: Written): Promise<Planned> {
+async function reportOn(planner: Planner, { override, scope, parsed, refusals }: Written): Promise<Planned> {
   if (!parsed.ok) return { report: unreadableReport(parsed.problems.length), hash: null };
   if (isBlocking(refusals))
     return {
       report: { refusals, plan: null, summary: "Refused: the file lacks what --only names" },
       hash: null,
     };
-  const { report, hash } = await planIntent(planner, parsed.intent, override);
+  const { report, hash } = await planIntent(planner, parsed.intent, { override, scope });
   // What is refused takes nothing back.
-  return { report: report.plan ? { ...report, refusals: [...refusals, ...report.refusals] } : report, hash };
+  if (!report.plan) return { report, hash };
+  const { retried } = await recipientsOf(planner, report.plan, scope);
+  const stopped = retried.filter((node) => planner.bundles.of(node)?.state !== "offline");
+  const warnings = [...refusals, ...(stopped.length > 0 ? [retriesStopped(stopped)] : [])];
+  return { report: { ...report, refusals: [...warnings, ...report.refusals] }, hash };
 }
 
 /** The plan with the reports that should be read before it is applied. */
@@ -125,15 +142,22 @@ export async function validatedView(
 export function planIntent(
   { world, live, clock }: Pick<Planner, "world" | "live" | "clock">,
   intent: Intent,
-  override: readonly OverridableRule[] = [],
+  { override, scope }: PlanLimits,
 ): Promise<Planned> {
   const { applied } = world;
-  const { converging, ...inventory } = inventoryOf(world, live, clock.nowMs());
+  const isStray = (node: string) => isStrayIn(world, scope, node);
+  const known = {
+    nodes: world.nodes,
+    policyOf: (node: string) => world.policyOf(node),
+    strayOf: (node: string) => (isStray(node) ? world.strayOf(node) : null),
+  };
+  const { converging, ...inventory } = inventoryOf(known, live, clock.nowMs());
   return inThread("makePlan", {
     intent,
     // R32 is set aside by not telling that somebody converges.
     inventory: override.includes("R32") ? inventory : { ...inventory, converging },
-    parent: applied ? { hash: applied.row.hash, plan: world.running ?? applied.plan } : null,
+    parent: applied ? { hash: applied.row.hash, plan: world.running(isStray) ?? applied.plan } : null,
+    only: scope?.clusters,
   });
 }
 

@@ -45,6 +45,32 @@ export function planStale(planId: string, what: string): Refusal {
   });
 }
 
+const nodeRefs = (nodes: readonly string[]) => nodes.map((name) => ({ kind: "node" as const, name }));
+
+/** Warning: the plan's changes don't show these nodes. */
+export function retriesStopped(nodes: readonly string[]): Refusal {
+  return {
+    rule: "B-retry",
+    severity: "warn",
+    objects: nodeRefs(nodes),
+    message: `This plan retries a stopped deployment on ${listed(nodes)}`,
+    reason:
+      "The change that stopped is still in the fleet file. If it is faulty, it now reaches nodes that were spared.",
+    cure: "Fix the cause or undo the change first. To deploy other clusters in the meantime, use --only.",
+  };
+}
+
+export function behindStoppedRollout(node: string, behind: readonly string[]): Refusal {
+  return {
+    rule: "B-stopped",
+    severity: "error",
+    objects: nodeRefs([node]),
+    message: `${node} gets no new policy, because a deployment stopped before it reached ${listed(behind)}`,
+    reason: "A new policy would contain the change that stopped.",
+    cure: "Fix the cause or undo the change, then apply the fleet file.",
+  };
+}
+
 /** Does not block: scripts whose file is the truth go on, and have it in their log. */
 export function takesBack({ places, by, at }: TakenBack): Refusal {
   const time = `${new Date(at).toISOString().slice(0, 16).replace("T", " ")} UTC`;

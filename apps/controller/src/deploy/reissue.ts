@@ -1,16 +1,19 @@
 /**
  * A new bundle for a node that has no use for its last one: it enrolled again, with new keys or as another machine, or the database was
- * restored and counts too low. The plan in force is planned and applied once more, by the same way and with the same checks as by hand.
+ * restored and counts too low. The plan in force is planned and applied again with the usual checks, limited to the node's cluster.
  */
 import type { Actor } from "@bulkhead/api";
 import type { Refusal } from "@bulkhead/core/fleet";
+import { clustersOfNode } from "@bulkhead/core/plan";
 import type { Db } from "@bulkhead/db";
 import type { Clock, Logger } from "@bulkhead/runtime";
+import { AttemptLimit } from "../attempt-limit.ts";
 import type { LiveFleet } from "../live/live-fleet.ts";
+import { Mutex } from "../mutex.ts";
 import { type Applier, applyPlan, type NewPairKey } from "./apply.ts";
 import { hasEngine } from "./health.ts";
 import { createPlan } from "./plans.ts";
-import type { Rollouts } from "./rollout.ts";
+import { planStale } from "./refusals.ts";
 
 /** Stands in the audit log as the one who applied. */
 const reissuer: Actor = { kind: "token", id: "controller", name: "controller (new bundle for a node)" };
@@ -21,7 +24,6 @@ const retryAfterMs = 1_000;
 export interface ReissuerOptions {
   applier: Applier;
   db: Pick<Db, "nodes">;
-  rollouts: Rollouts;
   live: LiveFleet;
   clock: Clock;
   log: Logger;
@@ -29,32 +31,38 @@ export interface ReissuerOptions {
 
 export class Reissuer {
   readonly #options: ReissuerOptions;
-  #last: Promise<void> = Promise.resolve();
+  /** Each plan builds on the one before it. */
+  readonly #mutex = new Mutex();
+  /** A node can ask for a new bundle, and each one makes other people's plans stale. */
+  readonly #limit: AttemptLimit;
 
   constructor(options: ReissuerOptions) {
     this.#options = options;
+    this.#limit = new AttemptLimit(options.clock, { attempts: 5, windowMs: 600_000 });
   }
 
-  /** One after the other: each applies to the head that the one before it left. */
-  reissue(node: string): Promise<void> {
-    this.#last = this.#last
-      .then(() => this.#run(node))
-      .catch((error: unknown) => {
-        this.#options.log.error({ node, err: error }, "no new bundle for a node");
+  async reissue(node: string): Promise<void> {
+    const { applier, log } = this.#options;
+    if (!this.#limit.allows(node))
+      return log.warn({ node }, "node needs new bundles too often; apply again by hand");
+    try {
+      // Only the end of a running rollout shows whether its change may reach this node.
+      await applier.rollouts.untilIdle({
+        clusters: clustersOfNode(applier.world.policyOf(node)),
+        nodes: [node],
       });
-    return this.#last;
+      await this.#mutex.take(() => this.#run(node));
+    } catch (error) {
+      if (!applier.rollouts.isClosed) log.error({ node, err: error }, "no new bundle for a node");
+    }
   }
 
   async #run(node: string): Promise<void> {
-    const { applier, rollouts, clock, log } = this.#options;
+    const { applier, clock, log } = this.#options;
     let refusals: readonly Refusal[] = [];
     for (let left = tries; left > 0; left--) {
       const result = await this.#apply(node);
-      if (result === null) return;
-      if ("state" in result) {
-        await applier.world.refresh();
-        return rollouts.start(result);
-      }
+      if (result === null || "state" in result) return;
       refusals = result.refusals;
       if (!refusals.every(({ rule }) => rule === "B-stale-plan")) break;
       await new Promise<void>((resolve) => clock.after(retryAfterMs, resolve));
@@ -70,9 +78,19 @@ export class Reissuer {
     if (!applied) return null;
     // Nothing of the cluster changes: whether it converges does not matter.
     const override = ["R32"] as const;
-    const plan = await createPlan(applier, reissuer, { yaml: applied.row.yaml, override });
+    const scope = { clusters: clustersOfNode(applier.world.policyOf(node)), reissued: node };
+    const plan = await createPlan(applier, reissuer, { yaml: applied.row.yaml, override, scope });
+    // Another deployment came first, and this text would undo it.
+    if (applier.world.applied !== applied)
+      return { refusals: [planStale(plan.id, "another plan has been applied since it was made")] };
     const newKey = await this.#newPairKey(node);
-    return await applyPlan(applier, reissuer, { planId: plan.id, hash: plan.hash, override, newKey });
+    return await applyPlan(applier, reissuer, {
+      planId: plan.id,
+      hash: plan.hash,
+      override,
+      newKey,
+      reissued: node,
+    });
   }
 
   /**

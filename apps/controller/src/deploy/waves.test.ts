@@ -1,6 +1,6 @@
 import type { NodePolicy, Plan } from "@bulkhead/core/plan";
 import { describe, expect, it } from "vitest";
-import { orderOf } from "./waves.ts";
+import { lanesOf, type Sight, wavesOf } from "./waves.ts";
 
 const wall = { vips: [], mscsAddresses: [] };
 const policyOf = (service: NodePolicy["service"], cluster: string): NodePolicy =>
@@ -27,9 +27,21 @@ function plan(before: NodePolicy["service"] | null): Plan {
 }
 
 const all = Object.keys(plan(null).policies);
-const running = { isOnline: () => true, hasEngine: () => true };
+const none = new Set<string>();
+const running: Sight = {
+  isOnline: () => true,
+  hasEngine: () => true,
+  formed: none,
+  behind: none,
+  begun: none,
+};
 
-describe("orderOf", () => {
+function orderOf(planned: Plan, nodes: readonly string[], sight: Sight) {
+  const { releases, others } = lanesOf(planned, nodes, []);
+  return { releases, lanes: others.map((lane) => ({ ...lane, waves: wavesOf(planned, lane, sight) })) };
+}
+
+describe("the order of a deployment", () => {
   it("releases first, then a lane per cluster: canary before the rest, witness before the pair", () => {
     const order = orderOf(plan(null), all, running);
     expect(order.releases?.nodes).toEqual(["old"]);
@@ -68,6 +80,26 @@ describe("orderOf", () => {
     const [pair] = orderOf(plan("mscs"), ["db-1", "db-2"], { ...running, hasEngine: () => false }).lanes;
     expect(pair?.waves.map(({ nodes, needsAllOnline }) => [nodes.join("+"), needsAllOnline])).toEqual([
       ["db-1+db-2", true],
+    ]);
+  });
+
+  it("does not wait for both nodes of a pair that was formed before", () => {
+    const sight = { ...running, hasEngine: () => false, formed: new Set(["db-1", "db-2"]) };
+    const [pair] = orderOf(plan("mscs"), ["db-1", "db-2"], sight).lanes;
+    expect(pair?.waves.map(({ needsAllOnline }) => needsAllOnline)).toEqual([false]);
+  });
+
+  it.each([
+    ["a restart", { begun: new Set(["db-2", "web-2"]) }],
+    ["a stopped deployment", { behind: new Set(["db-1", "web-1"]) }],
+  ])("keeps the last good node last after %s", (_, known) => {
+    const sight = { ...running, hasEngine: (node: string) => node === "db-1", ...known };
+    const { lanes } = orderOf(plan("mscs"), ["db-1", "db-2", "web-1", "web-2"], sight);
+    expect(lanes.flatMap(({ waves }) => waves.map(({ nodes }) => nodes.join()))).toEqual([
+      "db-2",
+      "db-1",
+      "web-2",
+      "web-1",
     ]);
   });
 

@@ -64,12 +64,15 @@ export class ActWatch {
 
   async #tell(row: { pair: string; node: string; act: MscsAct }, outcome: AuditOutcome): Promise<void> {
     const { db, clock } = this.#options;
-    const { pair, node, act } = row;
-    const begun = await db.mscs.act(act.id);
+    const { node } = row;
+    const begun = await db.mscs.act(row.act.id);
     // Both nodes take part in evict and rebuild; the act of the one that was noted at the beginning counts.
     if (begun && begun.node !== node) return;
+    // The event is in a person's name, so the node reports only the result and cannot change what was commanded.
+    const pair = begun?.pair ?? row.pair;
+    const act = begun ? { ...row.act, order: begun.act.order, by: begun.act.by } : row.act;
     const actor = begun?.actor ?? { kind: "node" as const, id: node, name: node };
-    const event = { at: clock.nowMs(), actor, outcome, ...deedOfEnd(row) };
+    const event = { at: clock.nowMs(), actor, outcome, ...deedOfEnd({ pair, node, act }) };
     await recordOnce(db, event, (mscs) => mscs.endAct({ pair, node, act }));
   }
 }

@@ -17,8 +17,8 @@ export interface FormerMachinesOptions {
   log: Logger;
   /** The machine that has the name now; null = none. */
   machineIdOf(node: string): string | null;
-  /** Told once per machine. */
-  onSeen(node: string, detail: Record<string, unknown>): void;
+  /** Writes the audit event, once per machine. */
+  onSeen(node: string, detail: Record<string, unknown>): Promise<void>;
 }
 
 interface Guest {
@@ -34,21 +34,30 @@ export class FormerMachines {
   readonly #guests = new Map<LinkSession, Guest>();
   /** By key of the machine: the generation of the release that it has carried out. */
   readonly #released = new Map<string, number>();
-  readonly #told = new Set<string>();
+  /** By key of the machine: the write of its audit event. */
+  readonly #logged = new Map<string, Promise<void>>();
 
   constructor(options: FormerMachinesOptions) {
     this.#options = options;
   }
 
-  greet(session: LinkSession, hello: Hello, machine: KnownMachine): void {
+  async greet(session: LinkSession, hello: Hello, machine: KnownMachine): Promise<void> {
     const { clock } = this.#options;
     const refusal = formerRefusal(hello.node, machine.standing);
-    this.#tell(hello.node, machine);
+    const logged = this.#log(hello.node, machine);
     const isReleased = this.#released.get(machine.signingKey) === hello.appliedGeneration;
-    if (isReleased || !this.#mayRelease(hello.node, machine)) return session.sayFarewell(refusal);
+    if (isReleased || !this.#mayRelease(hello.node, machine)) {
+      session.sayFarewell(refusal);
+      return await logged;
+    }
     const release = hello.appliedGeneration + 1;
     const cancel = clock.after(releaseWithinMs, () => session.sayFarewell(refusal));
     this.#guests.set(session, { machine, refusal, release, cancel });
+    // The release stops the machine's service, so it is sent only after it is logged. The agent dials again.
+    await logged.catch((error: unknown) => {
+      session.close("the controller cannot write its audit log");
+      throw error;
+    });
     this.#release(session, { node: hello.node, machineId: machine.machineId, generation: release });
   }
 
@@ -73,11 +82,14 @@ export class FormerMachines {
   }
 
   /** Old agents dial every ten seconds. */
-  #tell(node: string, { signingKey, machineId, standing }: KnownMachine): void {
-    if (this.#told.has(signingKey)) return;
-    this.#told.add(signingKey);
+  #log(node: string, { signingKey, machineId, standing }: KnownMachine): Promise<void> {
+    const known = this.#logged.get(signingKey);
+    if (known) return known;
     this.#options.log.warn({ node, machineId, standing }, "a machine dials that has no place any more");
-    this.#options.onSeen(node, { machineId, standing });
+    const logged = this.#options.onSeen(node, { machineId, standing });
+    this.#logged.set(signingKey, logged);
+    logged.catch(() => this.#logged.delete(signingKey));
+    return logged;
   }
 
   /**

@@ -14,6 +14,7 @@ import type { AuditBacklog } from "../audit-backlog.ts";
 import type { NewestBundles } from "../deploy/newest-bundles.ts";
 import type { TwinBook } from "../live/cloned-machines.ts";
 import type { LiveFleet } from "../live/live-fleet.ts";
+import { memberStatus } from "../live/member-status.ts";
 import type { World } from "../world.ts";
 import { offlineResult, PendingCommands } from "./commands.ts";
 import type { ControllerAddresses } from "./controller-addresses.ts";
@@ -37,10 +38,10 @@ export interface BundleResult {
 }
 
 export interface HubOptions {
-  db: Pick<Db, "nodes" | "deployments">;
+  db: Pick<Db, "nodes" | "deployments" | "audit">;
   audit: Pick<AuditBacklog, "add" | "settled">;
   world: World;
-  bundles: Pick<NewestBundles, "of">;
+  bundles: Pick<NewestBundles, "of" | "due">;
   live: LiveFleet;
   twins: TwinBook;
   addresses: ControllerAddresses;
@@ -50,6 +51,7 @@ export interface HubOptions {
   onBundleResult(result: BundleResult): Promise<void>;
   /** Two machines were found that are one node. */
   onTwins(): void;
+  /** Gets only what the node reports about its own cluster or pair. */
   onStatus(node: string, status: StatusReport): void;
   /** The last bundle is of no use to the node: it has enrolled since, or it runs one with a higher number that is not known here. */
   onOutdatedBundle(node: string): Promise<void>;
@@ -80,7 +82,7 @@ export class AgentHub {
     this.#former = new FormerMachines({
       ...options,
       machineIdOf: (node) => options.world.node(node)?.machineId ?? null,
-      onSeen: (node, detail) => this.#audit(node, "node.former-machine", detail),
+      onSeen: (node, detail) => options.db.audit.append(this.#event(node, "node.former-machine", detail)),
     });
   }
 
@@ -96,7 +98,8 @@ export class AgentHub {
         memberOf: (node) => this.#memberOf(node),
         formerOf: (node) => this.#formerOf(node),
         onReady: (session, hello) => this.#seats.arrive(session, hello),
-        onFormer: (session, hello, machine) => this.#former.greet(session, hello, machine),
+        onFormer: (session, hello, machine) =>
+          this.#run(hello.node, () => this.#former.greet(session, hello, machine)),
         onFrame: (session, frame) => this.#frame(session, frame),
         onPulse: (session, pulse) => this.#pulse(session, pulse),
         onEnd: (session, node, reason) => this.#ended(session, node, reason),
@@ -195,7 +198,7 @@ export class AgentHub {
   /** A bundle whose wave has not come (or was halted) stays with the deployment and is not pushed here. */
   async #catchUp({ node, appliedGeneration, appliedDigest }: Hello, isStray: boolean): Promise<void> {
     const { db, world, bundles } = this.#options;
-    const bundle = bundles.of(node);
+    const bundle = bundles.due(node);
     if (!bundle) return;
     if (bundle.issuedAt < (world.node(node)?.enrolledAt ?? 0))
       return world.policyOf(node) ? await this.#options.onOutdatedBundle(node) : undefined;
@@ -237,7 +240,7 @@ export class AgentHub {
     switch (frame.type) {
       case "status":
         this.#options.live.status(node, frame.status, frame.at);
-        return this.#options.onStatus(node, frame.status);
+        return this.#options.onStatus(node, memberStatus(this.#options.world.policyOf(node), frame.status));
       case "addresses":
         return this.#options.addresses.answered(node, frame);
       case "inventory":
@@ -315,7 +318,11 @@ export class AgentHub {
   }
 
   #audit(node: string, action: string, detail: AuditEvent["detail"]): void {
-    this.#options.audit.add({
+    this.#options.audit.add(this.#event(node, action, detail));
+  }
+
+  #event(node: string, action: string, detail: AuditEvent["detail"]): AuditEvent {
+    return {
       at: this.#options.clock.nowMs(),
       actor: { kind: "node", id: node, name: node },
       action,
@@ -323,7 +330,7 @@ export class AgentHub {
       // A node tells of every bundle that it refused, also of one that was handed to it without us.
       outcome: action === "bundle.offer" ? "refused" : "done",
       detail,
-    });
+    };
   }
 
   /** Work for a node that nobody waits for: a failure is logged, never lost and never fatal. */

@@ -42,7 +42,8 @@ export async function findStray(
   if (appliedDigest === undefined) return unknownPolicy(generation);
   const { data } = await askBundle(node);
   const bundle = isEnvelope(data) ? verifyBundle(data, createPublicKey(signingKey)) : null;
-  if (!bundle?.ok) return unknownPolicy(generation);
+  // Another node's bundle has a valid signature too.
+  if (!bundle?.ok || bundle.value.payload.node !== node) return unknownPolicy(generation);
   const { issuedAt, policy } = bundle.value.payload;
   return { generation, issuedAt, policy };
 }

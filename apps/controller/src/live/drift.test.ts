@@ -19,6 +19,7 @@ function node(
 ): ObservedNode {
   return {
     name,
+    machineId: `machine-${name}`,
     policy,
     inventory: {
       machineId: seen.machineId ?? `machine-${name}`,

@@ -15,6 +15,8 @@ import type { InventoryReport } from "@bulkhead/protocol";
 
 export interface ObservedNode {
   name: string;
+  /** The machine ID that it enrolled with. */
+  machineId: string;
   policy: NodePolicy | null;
   inventory: InventoryReport;
 }
@@ -70,12 +72,18 @@ function heldByHost(address: string, owner: string, node: string): Refusal {
   };
 }
 
+/** The violation is filed under the node whose machine ID has changed: its report must not raise an alert on another node. */
 function machineDrift(nodes: readonly ObservedNode[]): Refusal[] {
-  const firstOf = new Map<string, string>();
-  return nodes.flatMap(({ name, inventory }) => {
-    const other = firstOf.get(inventory.machineId);
-    if (other !== undefined) return [r2SameMachine({ node: name, otherNode: other })];
-    firstOf.set(inventory.machineId, name);
-    return [];
+  const isChanged = ({ machineId, inventory }: ObservedNode) => machineId !== inventory.machineId;
+  const firstOf = new Map<string, ObservedNode>();
+  return nodes.flatMap((node) => {
+    const other = firstOf.get(node.inventory.machineId);
+    if (other === undefined) {
+      firstOf.set(node.inventory.machineId, node);
+      return [];
+    }
+    const [original, copy] = isChanged(node) ? [other, node] : [node, other];
+    const objects = [original, copy].filter(isChanged).map(({ name }) => ({ kind: "node" as const, name }));
+    return [{ ...r2SameMachine({ node: original.name, otherNode: copy.name }), objects }];
   });
 }

@@ -146,9 +146,9 @@ export class FleetPicture {
 
 /** Enrolled nodes that have reported an inventory since this controller runs. */
 function observedNodes(world: World, live: LiveFleet): ObservedNode[] {
-  return world.nodes.flatMap(({ name }) => {
+  return world.nodes.flatMap(({ name, machineId }) => {
     const inventory = live.get(name)?.inventory;
-    return inventory ? [{ name, policy: world.policyOf(name), inventory }] : [];
+    return inventory ? [{ name, machineId, policy: world.policyOf(name), inventory }] : [];
   });
 }
 

@@ -49,19 +49,16 @@ export function deploymentsService(options: DeployServiceOptions): ApiContext["d
   const { db, applier, rollouts, feed } = options;
   return {
     async apply(actor, order) {
-      const former = applier.world.applied?.plan ?? null;
       const result = await applyPlan(applier, actor, order);
       if ("refusals" in result) return result;
-      await applier.world.refresh();
-      rollouts.start(result, { former });
-      return deploymentView(result);
+      return deploymentView(result, rollouts);
     },
     async get(id) {
       const row = await db.deployments.get(id);
-      return row ? deploymentView(row) : null;
+      return row ? deploymentView(row, rollouts) : null;
     },
     async list({ limit, before }) {
-      return (await db.deployments.list(limit, before)).map(deploymentView);
+      return (await db.deployments.list(limit, before)).map((row) => deploymentView(row, rollouts));
     },
     live: (id, signal) => liveDeployment({ db, feed, rollouts }, id, signal),
   };
@@ -80,7 +77,7 @@ async function* liveDeployment(
     seen = rollouts.changes;
     const row = await db.deployments.get(id);
     if (!row) return;
-    const view = deploymentView(row);
+    const view = deploymentView(row, rollouts);
     const text = JSON.stringify(view);
     if (text !== shown) yield view;
     shown = text;

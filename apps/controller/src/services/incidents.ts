@@ -1,6 +1,6 @@
 /** The `incidents` part of the API context: what went wrong, and what was done about it. */
 import type { ApiContext } from "@bulkhead/api";
-import type { AuditRecord } from "@bulkhead/core/audit";
+import { type AuditRecord, requestedSuffix } from "@bulkhead/core/audit";
 import { belongsTo, type Incident } from "@bulkhead/core/incidents";
 import type { Db } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
@@ -62,7 +62,8 @@ async function deedsOf(
   let beforeSeq: number | undefined;
   for (let page = 0; page < pagesMax && deeds.length < deedsMax; page++) {
     const records = await audit.list({ ...query, beforeSeq });
-    deeds.push(...records.filter((record) => belongsTo(record, incident)));
+    const results = records.filter(({ action }) => !action.endsWith(requestedSuffix));
+    deeds.push(...results.filter((record) => belongsTo(record, incident)));
     if (records.length < recordsPerPage) break;
     beforeSeq = records.at(-1)?.seq;
   }

@@ -1,6 +1,6 @@
 /** Answers of nodes as the API shows them and as the audit log keeps them. */
 import type { Actor, CommandOutcome } from "@bulkhead/api";
-import type { AuditOutcome } from "@bulkhead/core/audit";
+import type { AuditEvent, AuditOutcome } from "@bulkhead/core/audit";
 import type { Refusal } from "@bulkhead/core/fleet";
 import { statusCodes } from "@bulkhead/core/wlbs";
 import type { Db } from "@bulkhead/db";
@@ -31,23 +31,31 @@ export interface CommandEntry {
   args: Record<string, string>;
 }
 
-/** One attempt with what came of it. */
+type AnsweredEntry = CommandEntry & { result: CommandResult };
+
+/** One attempt with its result. */
+export function commandEvent(
+  actor: Actor,
+  at: number,
+  { action, kind, name, args, result }: AnsweredEntry,
+): AuditEvent {
+  const { code, message, refusal } = result;
+  const told = refusal ? { rule: refusal.rule, cure: refusal.cure } : {};
+  return deedOf(actor, {
+    at,
+    action,
+    object: { kind, name },
+    outcome: outcomeWord(code, refusal),
+    detail: { ...args, code, message, ...told },
+  });
+}
+
 export async function auditCommand(
   { db, clock }: OutcomeLog,
   actor: Actor,
-  { action, kind, name, args, result }: CommandEntry & { result: CommandResult },
+  entry: AnsweredEntry,
 ): Promise<void> {
-  const { code, message, refusal } = result;
-  const told = refusal ? { rule: refusal.rule, cure: refusal.cure } : {};
-  await db.audit.append(
-    deedOf(actor, {
-      at: clock.nowMs(),
-      action,
-      object: { kind, name },
-      outcome: outcomeWord(code, refusal),
-      detail: { ...args, code, message, ...told },
-    }),
-  );
+  await db.audit.append(commandEvent(actor, clock.nowMs(), entry));
 }
 
 /** One attempt that reached no node. */

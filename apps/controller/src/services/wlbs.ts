@@ -12,13 +12,14 @@ import { seenHosts } from "../live/wlbs/host-reports.ts";
 import { newestTables, tablesOf } from "../live/wlbs/tables.ts";
 import type { World } from "../world.ts";
 import { auditCommand, auditRefusals, type OutcomeLog, outcomeOf } from "./outcomes.ts";
+import { logRequest, type WlbsAuditOptions } from "./wlbs-audit.ts";
 import { filterAnswer } from "./wlbs-filter.ts";
 import { orderArgs, orderRefusals, packetRefusal, targetRefusal } from "./wlbs-orders.ts";
 
 /** A host answers at once; draining goes on after the answer. */
 const timeoutMs = 10_000;
 
-export interface WlbsServiceOptions extends OutcomeLog {
+export interface WlbsServiceOptions extends WlbsAuditOptions {
   world: World;
   live: LiveFleet;
   hub: Pick<AgentHub, "command">;
@@ -82,10 +83,11 @@ async function command(options: WlbsServiceOptions, actor: Actor, order: WlbsOrd
     await auditRefusals(options, actor, { action, kind, name, args, refusals });
     return { refusals };
   }
+  const logAnswer = await logRequest(options, actor, { action, nodes: place.nodes, args });
   return await Promise.all(
     place.nodes.map(async (node) => {
       const result = await send(options, place, { node, verb: action, args: orderArgs(order) });
-      await auditCommand(options, actor, { action, kind: "wlbs-host", name: node, args, result });
+      await logAnswer(node, result);
       return outcomeOf(node, result);
     }),
   );

@@ -5,6 +5,7 @@ import { generateKey, type InventoryReport, releaseName, verifyUpdateOrder } fro
 import { sampleInventory } from "@bulkhead/protocol/testing/samples";
 import { silentLogger } from "@bulkhead/runtime";
 import { expect, it } from "vitest";
+import { ClusterLocks } from "../cluster-locks.ts";
 import type { AgentHub } from "../hub/hub.ts";
 import { ChangeFeed } from "../live/feed.ts";
 import { LiveFleet } from "../live/live-fleet.ts";
@@ -37,7 +38,8 @@ async function setUp() {
   const ordered: string[] = [];
   const log: string[] = [];
   /** How the next updates end. */
-  const fate = { problem: null as string | null, isDeploying: false };
+  const fate = { problem: null as string | null, isLogFull: false };
+  const locks = new ClusterLocks(feed);
   const tell = (node: string, change: Partial<InventoryReport>) => {
     online.add(node);
     live.online(node);
@@ -72,13 +74,15 @@ async function setUp() {
   };
   const db = {
     async change(work: (given: typeof tx) => Promise<void>) {
+      if (fate.isLogFull) throw new Error("no space left on device");
       const { length } = log;
       await work(tx);
       if (log.length === length) throw new Error("a change without an event");
     },
     settings: { get: async () => stored },
   } as unknown as AgentUpdatesOptions["db"];
-  const open = async () => {
+  /** A restarted controller has new locks. */
+  const open = async (own = locks) => {
     const updates = new AgentUpdates({
       db,
       world,
@@ -87,7 +91,7 @@ async function setUp() {
       feed,
       signingKey,
       readRelease: () => release,
-      isDeploying: () => fate.isDeploying,
+      locks: own,
       clock,
       log: { ...silentLogger, error: (_fields: object, said: string) => void log.push(said) },
     });
@@ -102,24 +106,33 @@ async function setUp() {
     }
   };
   const states = (updates: AgentUpdates) => rows.map((row) => updates.view(row)?.state ?? "current");
-  return { online, ordered, log, fate, tell, open, pass, states };
+  return { feed, locks, online, ordered, log, fate, tell, open, pass, states };
 }
 
 it("updates host after host, also over a restart of the controller, and who was away when it is back", async () => {
-  const { ordered, log, fate, tell, open, pass, states } = await setUp();
+  const { feed, locks, ordered, log, tell, open, pass, states } = await setUp();
   for (const node of ["web-1", "web-2"]) tell(node, { release: former });
   let updates = await open();
   await pass(updates, 2);
   expect(ordered).toEqual([]);
-  fate.isDeploying = true;
+  const deployment = (cluster: string) =>
+    locks.request({ id: cluster, title: "a deployment" }, { clusters: [cluster], nodes: [] });
+  deployment("data");
+  const first = deployment("web");
   await updates.begin(ada, names);
   await pass(updates, 3);
   expect([ordered, states(updates)]).toEqual([[], ["waiting", "waiting", "current"]]);
-  fate.isDeploying = false;
+  expect(updates.view({ name: "web-1" } as NodeRow)?.text).toBe("It is queued behind a deployment.");
+  first.release();
   await pass(updates, 3);
   expect([ordered, states(updates)]).toEqual([["web-1"], ["updating", "waiting", "current"]]);
-  updates = await open();
+  expect(deployment("web").blocker()?.title).toBe("the agent update on web-1");
+  const restarted = new ClusterLocks(feed);
+  const holder = () => restarted.holder({ clusters: ["web"], nodes: [] })?.title;
+  updates = await open(restarted);
+  expect(holder()).toBe("the agent update on web-1");
   await pass(updates, 40);
+  expect(holder()).toBeUndefined();
   expect(ordered).toEqual(["web-1", "web-2"]);
   tell("web-3", { release: former });
   await pass(updates, 20);
@@ -142,6 +155,19 @@ it("stops when an agent went back, says why, and tries again when it is asked to
   await updates.begin(ada, names);
   await pass(updates, 90);
   expect(states(updates)).toEqual(["current", "current", "current"]);
+});
+
+it("sends no update while it cannot be logged", async () => {
+  const { ordered, fate, tell, open, pass } = await setUp();
+  for (const node of names) tell(node, { release: former });
+  const updates = await open();
+  fate.isLogFull = true;
+  await updates.begin(ada, names);
+  await pass(updates, 5);
+  expect(ordered).toEqual([]);
+  fate.isLogFull = false;
+  await pass(updates, 3);
+  expect(ordered).toEqual(["web-1"]);
 });
 
 it("sends nothing to agents that do not know the order", async () => {

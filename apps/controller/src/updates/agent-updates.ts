@@ -5,12 +5,13 @@
 import type { KeyObject } from "node:crypto";
 import type { Actor, AgentNews } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
-import { type AgentUpdate, type NodePolicy, nextUpdates } from "@bulkhead/core/plan";
+import { type AgentUpdate, clustersOfNode, type NodePolicy, nextUpdates } from "@bulkhead/core/plan";
 import type { Db, NodeRow } from "@bulkhead/db";
 import { type AgentRelease, type InventoryReport, releaseName, signUpdateOrder } from "@bulkhead/protocol";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import * as z from "zod";
 import { deedOf, systemDeed } from "../audit.ts";
+import type { ClusterLocks, LockRequest, LockTarget } from "../cluster-locks.ts";
 import { healthProblem } from "../deploy/health.ts";
 import type { AgentHub } from "../hub/hub.ts";
 import type { ChangeFeed } from "../live/feed.ts";
@@ -53,8 +54,8 @@ export interface AgentUpdatesOptions {
   signingKey: KeyObject;
   /** What is served under `/agent/agent.tgz`; null = the agent has not been built. */
   readRelease(): AgentRelease | null;
-  /** A deployment is carried out; agents are not restarted meanwhile. */
-  isDeploying(): boolean;
+  /** An agent is not restarted during a rollout to its cluster, and a rollout waits for the restart. */
+  locks: ClusterLocks;
   clock: Clock;
   log: Logger;
 }
@@ -67,6 +68,8 @@ export class AgentUpdates {
   readonly #before = new Map<string, InventoryReport | null>();
   readonly #wellSince = new Map<string, number>();
   readonly #held = new Map<string, { why: string; since: number }>();
+  /** Held while the node is updating. */
+  readonly #locks = new Map<string, LockRequest>();
   /** Not written yet. Every change has one. */
   #events: AuditEvent[] = [];
   /** One has failed, and nobody follows. */
@@ -86,6 +89,7 @@ export class AgentUpdates {
     );
     if (stored.success && stored.data.release === this.#name)
       this.#updates = new Map(stored.data.nodes.map((update) => [update.node, update]));
+    this.#syncLocks();
   }
 
   get #name(): string | null {
@@ -124,6 +128,10 @@ export class AgentUpdates {
     if (update?.state !== "open" || this.#isHalted)
       return { state: "outdated", text: `It runs ${inventory.release}; this controller has ${target}.` };
     if (!hub.isOnline(row.name)) return { state: "away", text: "It is updated when it connects." };
+    const job = this.#options.locks.holder(this.#lockTarget(row.name));
+    // Waiting for the other agents of the cluster is the normal order of an update.
+    if (job && !job.id.startsWith(updateKey))
+      return { state: "waiting", text: `It is queued behind ${job.title}.`, queuedBehind: job.id };
     const held = this.#held.get(row.name);
     return held && clock.monotonicMs() - held.since >= heldAfterMs
       ? { state: "held", text: `It is updated later: ${held.why}.` }
@@ -139,22 +147,43 @@ export class AgentUpdates {
   /** Call it every second. */
   check(): void {
     this.#readRelease();
-    if (this.#updates.size === 0) return;
+    if (this.#updates.size === 0) return this.#syncLocks();
     for (const update of this.#updates.values()) if (update.state !== "done") this.#look(update);
     this.#isHalted = [...this.#updates.values()].some(({ state }) => state === "failed");
-    if (!this.#options.isDeploying()) this.#beginNext();
+    this.#syncLocks();
+    this.#beginNext();
     void this.settled();
   }
 
   #beginNext(): void {
-    const { hub, world } = this.#options;
+    const { hub, world, locks } = this.#options;
     const { begin, held } = nextUpdates([...this.#updates.values()], {
       policies: world.applied?.plan.policies ?? {},
       isOnline: (node) => hub.isOnline(node),
       serves: (node) => this.#isWell(node) && !this.#isStopped(node),
+      isLocked: (node) => locks.holder(this.#lockTarget(node)) !== null,
     });
     this.#hold(held);
     for (const node of begin) void this.#order(node);
+    this.#syncLocks();
+  }
+
+  #lockTarget(node: string): LockTarget {
+    return { clusters: clustersOfNode(this.#options.world.policyOf(node)), nodes: [node] };
+  }
+
+  #syncLocks(): void {
+    const updating = this.changing;
+    for (const [node, lock] of this.#locks) {
+      if (updating.has(node)) continue;
+      lock.release();
+      this.#locks.delete(node);
+    }
+    for (const node of updating.keys()) {
+      if (this.#locks.has(node)) continue;
+      const job = { id: `${updateKey} ${node}`, title: `the agent update on ${node}` };
+      this.#locks.set(node, this.#options.locks.request(job, this.#lockTarget(node)));
+    }
   }
 
   /** Resolves when all that happened is written, or could not be. */
@@ -208,13 +237,13 @@ export class AgentUpdates {
       const since = this.#isWell(node) ? (this.#wellSince.get(node) ?? now) : null;
       if (since === null) this.#wellSince.delete(node);
       else this.#wellSince.set(node, since);
-      if (since !== null && now - since >= steadyMs) return this.#set(node, "done", null);
+      if (since !== null && now - since >= steadyMs) return void this.#set(node, "done", null);
     }
     if (state !== "updating") return;
     const failure = inventory?.failedUpdate;
     const isNew = !this.#before.has(node) || this.#before.get(node) !== inventory;
     if (failure?.release === this.#name && isNew && inventory?.release !== this.#name)
-      return this.#set(node, "failed", `Its former release runs: ${failure?.problem}.`);
+      return void this.#set(node, "failed", `Its former release runs: ${failure?.problem}.`);
     if (now - at >= doneWithinMs)
       this.#set(
         node,
@@ -230,7 +259,13 @@ export class AgentUpdates {
     if (!this.#release || !instance || !row) return;
     this.#wellSince.delete(node);
     this.#before.set(node, lastInventory(row, live));
-    this.#set(node, "updating", null);
+    const event = this.#set(node, "updating", null);
+    await this.settled();
+    // A command that cannot be logged is not sent. The next check tries again.
+    if (this.#events.includes(event)) {
+      this.#events = this.#events.filter((other) => other !== event);
+      return void this.#updates.set(node, { node, state: "open", at: event.at, why: null });
+    }
     const order = signUpdateOrder({ purpose: "agent-update", node, instance, ...this.#release }, signingKey);
     const { code, message } = await hub.command({
       node,
@@ -241,11 +276,11 @@ export class AgentUpdates {
     log.info({ node, release: this.#name, code, said: message }, "agent ordered to update");
     if (code === "ok" || code === "already" || this.#updates.get(node)?.state !== "updating") return;
     // It went away before it had begun: its turn comes again.
-    if (hub.instanceOf(node) !== instance) return this.#set(node, "open", null);
+    if (hub.instanceOf(node) !== instance) return void this.#set(node, "open", null);
     this.#set(node, "failed", message);
   }
 
-  #set(node: string, state: Update["state"], why: string | null): void {
+  #set(node: string, state: Update["state"], why: string | null): AuditEvent {
     const at = this.#options.clock.nowMs();
     const release = this.#name;
     const message = {
@@ -255,16 +290,16 @@ export class AgentUpdates {
       failed: why,
     }[state];
     this.#updates.set(node, { node, state, at, why });
-    this.#events.push(
-      systemDeed({
-        at,
-        action: "node.update",
-        object: { kind: "node", name: node },
-        outcome: state === "failed" ? "failed" : "done",
-        detail: { release, message },
-      }),
-    );
+    const event = systemDeed({
+      at,
+      action: "node.update",
+      object: { kind: "node", name: node },
+      outcome: state === "failed" ? "failed" : "done",
+      detail: { release, message },
+    });
+    this.#events.push(event);
     this.#options.feed.poke();
+    return event;
   }
 
   async #save(): Promise<void> {

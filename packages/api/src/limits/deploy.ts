@@ -81,7 +81,9 @@ export function ownDeploying(
         const view = await all.plans.get(order.planId);
         if (view?.report.plan) {
           const [wanted, present] = [(await intentOf(view.yaml)) ?? nothing, await inForce()];
-          if (!isSameJson(restOf(wanted, own), restOf(present, own)))
+          // The controller takes only these clusters from the plan if others have changed since.
+          const isOwn = view.report.only?.every((name) => reaches(own, name)) ?? false;
+          if (!isOwn && !isSameJson(restOf(wanted, own), restOf(present, own)))
             forbid(
               outOfReach(
                 own,
@@ -92,7 +94,7 @@ export function ownDeploying(
             );
           keepToOwnNodes(partOf(wanted, own.clusters), present, own);
         }
-        const result = await all.deployments.apply(actor, order);
+        const result = await all.deployments.apply(actor, { ...order, within: own.clusters });
         return "refusals" in result
           ? { refusals: withoutOthers(result.refusals, own) }
           : ownDeployment(result, own);
@@ -208,6 +210,14 @@ function ownDeployment(view: DeploymentView, own: Territory): DeploymentView {
   if (nodes.length === view.nodes.length) return view;
   return {
     ...view,
+    ...(view.queue
+      ? {
+          queue: {
+            ...view.queue,
+            text: "Queued behind an earlier job on a cluster that this deployment affects.",
+          },
+        }
+      : {}),
     nodes,
     why:
       view.why && "It also concerns nodes outside your role. An admin of the whole fleet sees the details.",

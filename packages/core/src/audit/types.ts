@@ -27,3 +27,6 @@ export interface AuditRecord extends AuditEvent {
   prevHash: string;
   hash: string;
 }
+
+/** Ends the action of the event that is logged before a command is sent: `wlbs.stop-requested`. */
+export const requestedSuffix = "-requested";

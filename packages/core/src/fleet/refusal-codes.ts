@@ -64,7 +64,10 @@ const ofActs = {
   "B-plan-unknown": "Only a stored plan can be applied.",
   "B-plan-unreadable": "A plan whose fleet file could not be read cannot be applied.",
   "B-plan-hash": "The plan that is applied is the one that was reviewed.",
-  "B-stale-plan": "A plan is applied only to the fleet that it was made for.",
+  "B-stale-plan":
+    "A plan is applied only to the fleet that it was made for. With `--only`, other clusters may have changed since.",
+  "B-retry": "Warning: the plan also retries a deployment that has stopped.",
+  "B-stopped": "A node that enrols again does not get a change that stopped before it reached the node.",
   "B-only": "What `--only` names is in the file.",
   "B-confirm": "Whatever stops a service or ends its protection must be confirmed.",
   "B-busy": "An order does not touch what another one is still working on.",

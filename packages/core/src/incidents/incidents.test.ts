@@ -150,10 +150,19 @@ it("has a limit for what it keeps of one, and loses nothing", () => {
 });
 
 it("finds what was done about it, by whole names", () => {
-  const record = (action: string, name: string, detail = {}) => ({ action, object: { name }, detail });
+  const record = (action: string, name: string, detail = {}) => ({
+    action,
+    actor: { kind: "user", name: "Ada" },
+    object: { kind: "group", name },
+    detail,
+  });
   const incident = { place };
   expect(belongsTo(record("mscs.move", "sql", { cluster: "data" }), incident)).toBe(true);
   expect(belongsTo(record("mscs.failover", "sql", { said: "It fenced db-1." }), incident)).toBe(true);
   expect(belongsTo(record("node.offline", "db-10"), incident)).toBe(false);
   expect(belongsTo(record("incident.begin", "data"), incident)).toBe(false);
+  const said = record("node.event", "data", { message: "db-1 of data is fine" });
+  expect(belongsTo({ ...said, actor: { kind: "node", name: "db-2" } }, incident)).toBe(true);
+  expect(belongsTo({ ...said, actor: { kind: "node", name: "web-1" } }, incident)).toBe(false);
+  expect(belongsTo(record("mscs.move", "post", { cluster: "mail", message: "db-1" }), incident)).toBe(false);
 });

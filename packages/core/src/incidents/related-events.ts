@@ -3,7 +3,8 @@ import type { Incident } from "./types.ts";
 
 interface Deed {
   action: string;
-  object: { name: string };
+  actor: { kind: string; name: string };
+  object: { kind: string; name: string };
   detail: Record<string, unknown>;
 }
 
@@ -20,7 +21,11 @@ export function belongsTo(record: Deed, { place }: Pick<Incident, "place">): boo
   )
     return false;
   if (place.kind === "audit") return record.action.startsWith("audit.");
-  const text = JSON.stringify([record.object.name, record.detail]);
+  const { actor, object, detail } = record;
+  // A node's own text could name any place, so it is not searched.
+  if (actor.kind === "node") return place.nodes.includes(actor.name);
+  const mayQuoteNode = object.kind === "node" || "cluster" in detail;
+  const text = JSON.stringify([object.name, mayQuoteNode ? [detail["cluster"], detail["node"]] : detail]);
   // A full stop may be part of a name, but not its end.
   const words = new Set(text.split(/\.*[^\p{L}\p{N}_.-]+/u));
   return [place.name, ...place.nodes].some((name) => words.has(name));

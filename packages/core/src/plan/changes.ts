@@ -18,8 +18,16 @@ export function changesBetween(before: Policies, after: Policies): NodeChange[] 
 }
 
 /** The wall, which may be long, by itself: its text is known already. */
-function isSame({ wall: before, ...old }: NodePolicy, { wall: after, ...present }: NodePolicy): boolean {
-  return isSameJson(before, after) && isSameJson(old, present);
+function isSame(before: NodePolicy, after: NodePolicy): boolean {
+  return isSameJson(before.wall, after.wall) && hasSameService(before, after);
+}
+
+/** The policies are equal, apart from the wall's address lists. */
+export function hasSameService(
+  { wall: _before, ...old }: NodePolicy,
+  { wall: _after, ...present }: NodePolicy,
+): boolean {
+  return isSameJson(old, present);
 }
 
 /** All hosts of a cluster share one policy: its changes are described once. */

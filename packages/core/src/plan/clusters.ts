@@ -1,4 +1,5 @@
 /** The clusters and pairs of a plan by name: all members have one policy. */
+import { isSameName, servedPairs } from "../fleet/index.ts";
 import type { MscsPolicy } from "../mscs/index.ts";
 import type { WlbsPolicy } from "../wlbs/index.ts";
 import type { NodePolicy } from "./types.ts";
@@ -19,4 +20,15 @@ export function pairsOf(policies: Policies): ReadonlyMap<string, MscsPolicy> {
       policy.service === "mscs" ? [[policy.mscs.cluster, policy.mscs] as const] : [],
     ),
   );
+}
+
+/** Only a witness can have more than one. */
+export function clustersOfNode(policy: NodePolicy | null | undefined): string[] {
+  if (policy?.service === "wlbs") return [policy.wlbs.cluster];
+  if (policy?.service === "mscs") return [policy.mscs.cluster];
+  return policy?.service === "witness" ? servedPairs(policy.witness).map(({ cluster }) => cluster) : [];
+}
+
+export function isInClusters(policy: NodePolicy | null | undefined, names: readonly string[]): boolean {
+  return clustersOfNode(policy).some((cluster) => names.some((name) => isSameName(name, cluster)));
 }

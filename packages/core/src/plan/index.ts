@@ -1,6 +1,6 @@
 /** Intent, inventory, the placement guard and the planner. */
-export { changesBetween } from "./changes.ts";
-
+export { changesBetween, hasSameService } from "./changes.ts";
+export { clustersOfNode, isInClusters } from "./clusters.ts";
 export { checkPlacement, isBlocking } from "./guard.ts";
 export { planText } from "./plan-text.ts";
 export { planFleet } from "./planner.ts";

@@ -6,7 +6,8 @@ import { isSameJson, type Refusal, type Wall } from "../fleet/index.ts";
 import { checkRenumbering } from "./agent-checks.ts";
 import { withCards } from "./cards.ts";
 import { checkMoves, checkR32 } from "./change-checks.ts";
-import { changesBetween } from "./changes.ts";
+import { changesBetween, hasSameService } from "./changes.ts";
+import { isInClusters, type Policies } from "./clusters.ts";
 import { endingsBetween } from "./endings.ts";
 import { checkPlacement, isBlocking } from "./guard.ts";
 import { namesIn, withEnrolledNames } from "./names.ts";
@@ -20,10 +21,12 @@ export interface PlanInput {
   inventory: Inventory;
   /** The applied plan, with its hash; null before the first. */
   parent: { hash: string; plan: Plan } | null;
+  /** Limits the plan to these clusters and pairs; absent = the whole fleet. */
+  only?: readonly string[] | undefined;
 }
 
 /** Never throws on bad intent: what is wrong comes back as refusals, and then there is no plan. */
-export function planFleet({ intent: written, inventory: reported, parent }: PlanInput): PlanReport {
+export function planFleet({ intent: written, inventory: reported, parent, only }: PlanInput): PlanReport {
   const before = parent?.plan.policies ?? {};
   const names = parent === null ? [] : namesIn(parent.plan.intent);
   const inventory = { ...reported, inForce: { ...addressesInForce(before), names } };
@@ -35,7 +38,8 @@ export function planFleet({ intent: written, inventory: reported, parent }: Plan
   if (isBlocking(placement)) return refused(placement);
   const wall = wallOf(intent, inventory);
   const compiled = withFormerLists(compilePolicies(intent, inventory), { before, wall });
-  const policies = { ...released(before, inventory, wall), ...compiled };
+  const all = { ...released(before, inventory, wall), ...compiled };
+  const policies = only ? withOthersKept(all, before, only) : all;
   const refusals = [
     ...placement,
     ...checkR32(before, policies, inventory),
@@ -46,7 +50,23 @@ export function planFleet({ intent: written, inventory: reported, parent }: Plan
   const changes = withStrays(changesBetween(before, policies), { before, policies, inventory });
   const plan: Plan = { parent: parent?.hash ?? null, intent, policies: sorted(policies), changes };
   const endings = endingsBetween(before, policies);
-  return { refusals, plan, endings, summary: summarise(changes.length, Object.keys(policies).length) };
+  const summary = summarise(changes.length, Object.keys(policies).length);
+  return { refusals, plan, endings, summary, ...(only ? { only } : {}) };
+}
+
+/**
+ * Nodes of other clusters get the new wall and nothing else. The same text can compile to another policy than before, for example
+ * after a node's address has changed.
+ */
+function withOthersKept(policies: Policies, before: Policies, only: readonly string[]): Policies {
+  return Object.fromEntries(
+    Object.entries(policies).flatMap(([node, policy]) => {
+      const old = before[node];
+      if (isInClusters(policy, only) || isInClusters(old, only)) return [[node, policy] as const];
+      if (old === undefined) return [];
+      return [[node, hasSameService(old, policy) ? policy : { ...old, wall: policy.wall }] as const];
+    }),
+  );
 }
 
 /** Version 0.1.0 told every node the addresses of both tiers: as long as they are right, they are no reason to change it. */

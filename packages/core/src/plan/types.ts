@@ -127,6 +127,8 @@ export interface PlanReport {
   plan: Plan | null;
   /** To be said before everything else. Absent in reports of earlier versions. */
   endings?: Ending[];
+  /** The clusters and pairs that the plan is limited to; absent = the whole fleet. */
+  only?: readonly string[];
   /** One line for people: "3 nodes change, 2 stay", or why it is refused. */
   summary: string;
 }

@@ -2,8 +2,7 @@
  * Whose agent is updated next: one node first, then waves that grow. Of a cluster or a pair with its witness one machine at a time, and
  * never the last that serves. After a failure nobody follows.
  */
-import { servedPairs } from "../fleet/index.ts";
-import type { Policies } from "./clusters.ts";
+import { clustersOfNode, type Policies } from "./clusters.ts";
 import type { NodePolicy } from "./types.ts";
 
 export interface AgentUpdate {
@@ -16,6 +15,8 @@ export interface UpdateSight {
   isOnline(node: string): boolean;
   /** It reports its service, and nothing is wrong with it. */
   serves(node: string): boolean;
+  /** Another job is working on the node or on its cluster. */
+  isLocked?(node: string): boolean;
 }
 
 export interface NextUpdates {
@@ -32,7 +33,9 @@ export function nextUpdates(updates: readonly AgentUpdate[], sight: UpdateSight)
   const count = (state: AgentUpdate["state"]) => updates.filter((one) => one.state === state).length;
   if (count("failed") > 0 || count("updating") > 0) return { begin: [], held: [] };
   const open = updates
-    .flatMap(({ node, state }) => (state === "open" && sight.isOnline(node) ? [node] : []))
+    .flatMap(({ node, state }) =>
+      state === "open" && sight.isOnline(node) && !sight.isLocked?.(node) ? [node] : [],
+    )
     .sort((a, b) => rank(a, sight) - rank(b, sight));
   if (open.length === 0) return { begin: [], held: [] };
   const counts = serving(sight);
@@ -57,12 +60,6 @@ export function nextUpdates(updates: readonly AgentUpdate[], sight: UpdateSight)
 
 function rank(node: string, { policies }: UpdateSight): number {
   return services.indexOf(policies[node]?.service ?? "none");
-}
-
-function clustersOfNode(policy: NodePolicy | undefined): string[] {
-  if (policy?.service === "wlbs") return [policy.wlbs.cluster];
-  if (policy?.service === "mscs") return [policy.mscs.cluster];
-  return policy?.service === "witness" ? servedPairs(policy.witness).map(({ cluster }) => cluster) : [];
 }
 
 /** How many nodes of a cluster serve; a witness serves nobody. */

@@ -18,6 +18,8 @@ export interface ApplyInput {
   at: number;
   /** One per node that changes; generations from `nextGenerations`. */
   nodes: { node: string; generation: number; envelope: unknown }[];
+  /** See `DeploymentRow`. */
+  followUps?: readonly string[];
 }
 
 export type ReissueInput = Omit<ApplyInput, "parentHash" | "plan">;
@@ -91,9 +93,9 @@ async function insertDeployment(client: Client, input: ReissueInput): Promise<De
   await client.$executeRaw`
     update "Node" as node set "desiredGeneration" = made.generation
     from unnest(${names}::text[], ${generations}::int[]) as made(name, generation) where node."name" = made.name`;
-  const { deploymentId, planId, planHash, by } = input;
+  const { deploymentId, planId, planHash, by, followUps = [] } = input;
   const data = { id: deploymentId, planId, planHash, by, state: "running" as const, startedAt: at };
-  const row = await client.deployment.create({ data });
+  const row = await client.deployment.create({ data: { ...data, followUps: [...followUps] } });
   // With `createMany`, the bundles of 1,000 nodes block the process for half a second.
   await client.$executeRaw`
     insert into "DeploymentNode" ("deploymentId", "node", "generation", "envelope", "state", "updatedAt")

@@ -62,6 +62,13 @@ export interface NodeOutcome {
   at: number;
 }
 
+/** Why the rollout to one cluster or pair ended early. */
+export interface DeploymentHalt {
+  lane: string;
+  state: "refused" | "failed";
+  why: string;
+}
+
 export interface DeploymentRow {
   id: string;
   planId: string;
@@ -72,6 +79,9 @@ export interface DeploymentRow {
   by: string;
   why: string | null;
   nodes: DeploymentNodeRow[];
+  /** Nodes whose bundle is sent only if their previous bundle was. */
+  followUps: string[];
+  halts: DeploymentHalt[];
 }
 
 /** One deployment as a step in the history of the fleet file. */
@@ -218,8 +228,14 @@ export function deploymentWrites(client: Client) {
           as told("deploymentId" text, "node" text, "state" text, "refusal" jsonb, "at" float8)
         where bundle."deploymentId" = told."deploymentId" and bundle."node" = told."node"`;
     },
+    async addHalt(id: string, halt: DeploymentHalt) {
+      await client.$executeRaw`update "Deployment" set "halts" = "halts" || ${toJsonText([halt])}::jsonb where "id" = ${id}`;
+    },
     async finish(id: string, { state, why, at }: End) {
-      await client.deployment.update({ where: { id }, data: { state, why, finishedAt: toDate(at) } });
+      await client.deployment.update({
+        where: { id },
+        data: { state, why: why && cleanText(why), finishedAt: toDate(at) },
+      });
     },
   };
 }
@@ -234,6 +250,8 @@ export function deploymentFromRow(row: Deployment & { nodes: NodeColumns[] }): D
     startedAt: toMs(row.startedAt),
     finishedAt: toMsOrNull(row.finishedAt),
     nodes: row.nodes.map(nodeFromRow),
+    followUps: row.followUps as string[],
+    halts: row.halts as unknown as DeploymentHalt[],
   };
 }
 

@@ -1,6 +1,7 @@
 /** `mscs.validate`: asks all machines of a pair for their facts, lets core judge them, and keeps the report. */
 import { randomUUID } from "node:crypto";
 import type { Actor, ApiContext } from "@bulkhead/api";
+import { requestedSuffix } from "@bulkhead/core/audit";
 import {
   type Inspected,
   type MscsPolicy,
@@ -28,9 +29,21 @@ export async function validate(options: MscsServiceOptions, actor: Actor, input:
   if (!("policy" in subject)) return subject;
   const { policy, planHash } = subject;
   const { db, clock } = options;
+  const id = randomUUID();
+  const object = { kind: "mscs-cluster", name: policy.cluster };
+  // The nodes contact fence devices and probe addresses, so the request is logged first.
+  await db.audit.append(
+    deedOf(actor, {
+      at: clock.nowMs(),
+      action: `mscs.validate${requestedSuffix}`,
+      object,
+      outcome: "done",
+      detail: { id, planHash },
+    }),
+  );
   const tests = validatePair(policy, await inspect(options, policy));
   const report: ValidationReport = {
-    id: randomUUID(),
+    id,
     pair: policy.cluster,
     nodes: policy.nodes.map(({ node }) => node),
     at: clock.nowMs(),
@@ -41,7 +54,6 @@ export async function validate(options: MscsServiceOptions, actor: Actor, input:
   };
   await db.change(async (tx) => {
     await tx.mscs.createValidation(report);
-    const object = { kind: "mscs-cluster", name: policy.cluster };
     const detail = { id: report.id, result: report.result, planHash, failed: failedTests(report) };
     tx.audit.append(
       deedOf(actor, { at: report.at, action: "mscs.validate", object, outcome: "done", detail }),
