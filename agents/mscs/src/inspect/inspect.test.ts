@@ -90,6 +90,18 @@ it("tells a disk from none, and who would mount it at boot", async () => {
 });
 
 it.each([
+  ["lsblk", null],
+  ["lsblk", 1],
+  ["blkid", null],
+  ["blkid", 8],
+])("reports a disk as neither missing nor empty when %s ends with %s", async (failing, code) => {
+  const stdout = JSON.stringify({ blockdevices: [{ size: 1e9, fstype: null, mountpoints: [] }] });
+  const run: Execute = (command) =>
+    Promise.resolve(command === failing ? { code, stdout: "", stderr: "" } : { code: 0, stdout, stderr: "" });
+  expect(await diskFacts(run, samplePair())).toEqual([]);
+});
+
+it.each([
   { code: 0, works: true },
   { code: 2, works: true },
   { code: 1, works: false },

@@ -12,6 +12,10 @@ import { textOf } from "./machine.ts";
 
 /** Above the agents' own limit of 20 s, so that they get to report it. */
 const fenceMs = 30_000;
+const diskMs = 20_000;
+/** Exit codes of lsblk and blkid that are answers. Any other code says nothing about the disk. */
+const noSuchDevice = 32;
+const noSignature = 2;
 
 /** As `lsblk --json` prints it. */
 interface LsblkDevice {
@@ -24,23 +28,27 @@ interface LsblkDevice {
 }
 const columns = "SIZE,WWN,SERIAL,UUID,FSTYPE,MOUNTPOINTS";
 
+/** Leaves out a disk that could not be inspected, so that it is reported as neither missing nor empty. */
 export async function diskFacts(run: Execute, policy: MscsPolicy): Promise<DiskFact[]> {
   const devices = policy.groups.flatMap((group) =>
     group.resources.flatMap((item) => (item.type === "filesystem" ? [item.device] : [])),
   );
   const fstab = await textOf("/etc/fstab");
-  return Promise.all([...new Set(devices)].map((device) => diskFact(run, device, fstab)));
+  const facts = await Promise.all([...new Set(devices)].map((device) => diskFact(run, device, fstab)));
+  return facts.filter((fact) => fact !== null);
 }
 
-async function diskFact(run: Execute, device: string, fstab: string): Promise<DiskFact> {
+async function diskFact(run: Execute, device: string, fstab: string): Promise<DiskFact | null> {
   const args = ["--json", "--bytes", "--nodeps", "--output", columns, "--", device];
-  const done = await outside(run)("lsblk", args, { timeoutMs: 5_000 }).catch(() => null);
+  const done = await outside(run)("lsblk", args, { timeoutMs: diskMs }).catch(() => null);
+  if (done?.code !== 0 && done?.code !== noSuchDevice) return null;
   const [disk] =
-    done?.code === 0 ? (JSON.parse(done.stdout) as { blockdevices: LsblkDevice[] }).blockdevices : [];
+    done.code === 0 ? (JSON.parse(done.stdout) as { blockdevices: LsblkDevice[] }).blockdevices : [];
   if (disk === undefined)
     return { device, isPresent: false, sizeBytes: null, id: null, fs: null, mountedAt: [], isInFstab: false };
   // udev's memory may be old, or there may be no udev: blkid looks at the disk itself.
   const probed = await probe(run, device);
+  if (probed === null) return null;
   const uuid = probed["UUID"] ?? disk.uuid ?? null;
   return {
     device,
@@ -53,11 +61,12 @@ async function diskFact(run: Execute, device: string, fstab: string): Promise<Di
   };
 }
 
-async function probe(run: Execute, device: string): Promise<Record<string, string>> {
-  const done = await outside(run)("blkid", ["-p", "-o", "export", device], { timeoutMs: 10_000 }).catch(
+async function probe(run: Execute, device: string): Promise<Record<string, string> | null> {
+  const done = await outside(run)("blkid", ["-p", "-o", "export", device], { timeoutMs: diskMs }).catch(
     () => null,
   );
-  const lines = (done?.stdout ?? "").split("\n").filter((line) => line.includes("="));
+  if (done?.code !== 0 && done?.code !== noSignature) return null;
+  const lines = done.stdout.split("\n").filter((line) => line.includes("="));
   const pairs = lines.map((line): [string, string] => {
     const at = line.indexOf("=");
     return [line.slice(0, at), line.slice(at + 1)];

@@ -44,6 +44,10 @@ function diskOf({ disks }: NodeFacts, { device }: Disk): DiskFact | undefined {
   return disks.find((disk) => disk.device === device);
 }
 
+function notInspected({ device }: Disk, { node }: NodeFacts): string {
+  return `${node} could not inspect ${device}: lsblk or blkid failed, or did not answer in time.`;
+}
+
 /** An NFS export is no device of the node: it can only be tried. */
 function isRemote({ fs }: Disk): boolean {
   return fs.startsWith("nfs") || fs === "cifs";
@@ -53,7 +57,7 @@ function present(disk: Disk, facts: NodeFacts): ValidationTest {
   const it = subject(`present.${disk.full}`, `${disk.device} is attached`, facts.node);
   if (isRemote(disk)) return notNeeded(it, `${disk.device} is a network file system.`);
   const found = diskOf(facts, disk);
-  if (!found) return skipped(it, `${facts.node} did not look for ${disk.device}.`);
+  if (!found) return skipped(it, notInspected(disk, facts));
   const size = found.sizeBytes === null ? "unknown size" : `${(found.sizeBytes / 2 ** 30).toFixed(1)} GiB`;
   return judged(it, found.isPresent ? [] : [`${facts.node} does not see ${disk.device}.`], {
     fine: `${size}, ${found.id ?? "no ID"}`,
@@ -65,7 +69,8 @@ function fileSystem(disk: Disk, facts: NodeFacts): ValidationTest {
   const it = subject(`fs.${disk.full}`, `${disk.device} holds a file system ${disk.fs}`, facts.node);
   if (isRemote(disk)) return notNeeded(it, `${disk.device} is a network file system.`);
   const found = diskOf(facts, disk);
-  if (!found?.isPresent) return skipped(it, "The disk is not attached.");
+  if (!found) return skipped(it, notInspected(disk, facts));
+  if (!found.isPresent) return skipped(it, "The disk is not attached.");
   if (found.fs === disk.fs) return passed(it, disk.fs);
   const cure =
     found.fs === null
@@ -78,7 +83,7 @@ function fileSystem(disk: Disk, facts: NodeFacts): ValidationTest {
 function notAtBoot(disk: Disk, facts: NodeFacts): ValidationTest {
   const it = subject(`fstab.${disk.full}`, `${disk.device} is not mounted at boot`, facts.node);
   const found = diskOf(facts, disk);
-  if (!found) return skipped(it, `${facts.node} did not look for ${disk.device}.`);
+  if (!found) return skipped(it, notInspected(disk, facts));
   return judged(it, found.isInFstab ? [`/etc/fstab of ${facts.node} mounts it.`] : [], {
     fine: "It is not in /etc/fstab.",
     cure: "Remove its line from /etc/fstab: only Pacemaker may mount a shared disk.",
