@@ -20,10 +20,7 @@ export function withDetails(
   { cib, data, last }: { cib: CibFacts; data: CrmMonData; last: ClusterView | null },
 ): GroupView {
   const before = last?.groups.find(({ name }) => name === group.name);
-  // While a resource is probed again for a new revision, Pacemaker lists it as stopped although it runs.
-  if (cib.isHeld && before?.state === "online" && ["partial", "pending", "offline"].includes(group.state)) {
-    if (group.owner === before.owner || group.resources.length === 1) return before;
-  }
+  if (cib.isHeld && before?.state === "online" && isBeingProbed(group, before.owner, data)) return before;
   const members = data.groups.find(({ id }) => id === group.name)?.resources ?? [];
   const resources = group.resources.map((resource) => {
     const member = members.find(({ id }) => resourceNameOf(group.name, id) === resource.name);
@@ -31,6 +28,12 @@ export function withDetails(
     return { ...resource, type: unguardedName(resource.type), ...note };
   });
   return { ...group, resources, ...(cib.pinned.includes(group.name) ? { isPinned: true } : {}) };
+}
+
+/** While resources are probed again for a new revision, Pacemaker lists them as stopped, or as starting on either node. */
+function isBeingProbed({ state }: GroupView, owner: string | null, { nodes }: CrmMonData): boolean {
+  const isOwnerUp = nodes.some(({ name, online }) => name === owner && online);
+  return isOwnerUp && ["partial", "pending", "offline"].includes(state);
 }
 
 /** The attribute outlives its stop, so it counts only if it was set during the latest one. */

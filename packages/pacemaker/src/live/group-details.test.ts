@@ -1,0 +1,26 @@
+import { sampleGroupView, sampleView } from "@bulkhead/core/mscs/testing/sample";
+import { describe, expect, it } from "vitest";
+import { withDetails } from "./group-details.ts";
+
+describe("a group that is probed again during a hold", () => {
+  const before = sampleGroupView({ state: "online", owner: "db-1" });
+  const stateOf = (seen: Parameters<typeof sampleGroupView>[0], { isHeld = true, online = true } = {}) => {
+    const data = { nodes: [{ name: "db-1", online, attributes: {} }], groups: [], operations: [] };
+    const last = sampleView({ groups: [before] });
+    return withDetails(sampleGroupView(seen), { cib: { isHeld, pinned: [] }, data, last } as never).state;
+  };
+
+  it.each([
+    { state: "offline", owner: null },
+    { state: "partial", owner: "db-1" },
+    { state: "pending", owner: "db-2" },
+  ] as const)("stays online while Pacemaker lists it as $state", (seen) => {
+    expect(stateOf(seen)).toBe("online");
+  });
+
+  it("is shown as it is if it failed, its owner is gone, or the hold is over", () => {
+    expect(stateOf({ state: "failed", owner: "db-1" })).toBe("failed");
+    expect(stateOf({ state: "offline", owner: null }, { online: false })).toBe("offline");
+    expect(stateOf({ state: "offline", owner: null }, { isHeld: false })).toBe("offline");
+  });
+});
