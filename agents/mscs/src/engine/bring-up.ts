@@ -7,6 +7,7 @@ import {
   corosyncConf,
   corosyncConfMark,
   deviceSettings,
+  fenceDelay,
   isExampleCluster,
   newCib,
   type PacemakerRunner,
@@ -30,6 +31,9 @@ import {
   seedCib,
   writeIfChanged,
 } from "./files.ts";
+
+/** Two current agents raise a new pair's revision within seconds. Beside an older agent, the fence devices start after this time. */
+const fenceDelayMs = 120_000;
 
 export interface EngineTools extends Waiting {
   runner: PacemakerRunner;
@@ -74,7 +78,7 @@ export async function bringUp(tools: EngineTools, wanted: Wanted): Promise<CibMo
   const changed = await writeFiles(tools, wanted);
   const isFirst = !(await hasCib(paths));
   if (isFirst) await tools.checkAddresses(wanted.policy, () => Promise.resolve(null));
-  if (isFirst) await seedCib(paths, newCib(model));
+  if (isFirst) await seedCib(paths, newCib(model, [fenceDelay(tools.clock.nowMs() + fenceDelayMs)]));
   await startCorosync(tools);
   await startDevice(tools, wanted.policy, changed);
   if (isFirst) await waitForPeer(tools, wanted);

@@ -5,7 +5,16 @@ import { pairPolicy } from "../testing/policy.ts";
 import { parseXml, renderXml } from "../xml.ts";
 import { inspectCib } from "./inspect.ts";
 import { readCib } from "./read.ts";
-import { changesAgents, isHeld, isQuiet, modelFor, withHold, withoutHold, withRevision } from "./upgrade.ts";
+import {
+  changesAgents,
+  fenceDelay,
+  isHeld,
+  isQuiet,
+  modelFor,
+  withHold,
+  withoutHold,
+  withRevision,
+} from "./upgrade.ts";
 import { newCib } from "./write.ts";
 
 describe.each(["made", "adopted"] as const)("a pair that was %s", (engine) => {
@@ -56,6 +65,12 @@ describe.each(["made", "adopted"] as const)("a pair that was %s", (engine) => {
     expect(isQuiet(withRecord("monitor_10000", -1))).toBe(false);
     expect(isQuiet(withRecord("monitor_10000", 4))).toBe(true);
     expect(isQuiet(withRecord("last_failure_0"))).toBe(true);
+  });
+
+  it("delays its fence devices without drift, until it is raised", () => {
+    const delayed = parseXml(newCib(compileCib(policy), [fenceDelay(0)]), "cib");
+    expect(inspectCib(delayed, compileCib(policy))).toMatchObject({ drift: [], foreign: [] });
+    expect(withRevision(delayed, policy, latestRevision)).toEqual(raised);
   });
 
   it("is held without drift, and released without a trace", () => {

@@ -19,6 +19,7 @@ import { cibSections } from "./write.ts";
 /** Transient node attribute: the latest revision that the node's agent supports. */
 export const supportAttribute = "bulkhead-supports";
 const holdId = `${runTimePrefix}upgrade`;
+const fenceDelayId = `${runTimePrefix}fence-delay`;
 
 export function revisionOf(live: XmlElement): number {
   return readRevision(recordedProperty(live, revisionProperty));
@@ -60,8 +61,38 @@ export function withRevision(live: XmlElement, policy: MscsPolicy, revision: num
         items.flatMap((item) => (hasIdOf(written)(item) ? keep(item) : item)),
       );
     },
-    mergeCib(live, after),
+    mergeCib(withoutDefaults(live, fenceDelayId), after),
   );
+}
+
+/**
+ * Resource defaults for a new pair, which begins at revision 0. There Pacemaker restarts a failing fence device without a pause, and a
+ * wrong password would lock its board. So the devices are not started until the revision is raised, or until `untilMs` (epoch). They
+ * can fence all the same.
+ */
+export function fenceDelay(untilMs: number): XmlElement {
+  const isDevice = element("rsc_expression", { id: `${fenceDelayId}-class`, class: "stonith" });
+  return expiringDefault(
+    fenceDelayId,
+    { name: "is-managed", value: "false" },
+    { untilMs, conditions: [isDevice] },
+  );
+}
+
+function expiringDefault(
+  id: string,
+  pair: { name: string; value: string },
+  { untilMs, conditions = [] }: { untilMs: number; conditions?: XmlElement[] },
+): XmlElement {
+  const end = element("date_expression", { id: `${id}-end`, operation: "lt", end: cibTime(untilMs) });
+  return element("meta_attributes", { id, score: "INFINITY" }, [
+    element("rule", { id: `${id}-rule`, score: "0" }, [...conditions, end]),
+    element("nvpair", { id: `${id}-${pair.name}`, ...pair }),
+  ]);
+}
+
+function withoutDefaults(cib: XmlElement, id: string): XmlElement {
+  return withItems(cib, "rsc_defaults", (sets) => sets.filter(({ attributes }) => attributes["id"] !== id));
 }
 
 /** Three-way merge: `found`, with what the revision changes from `written` to `next` wherever the admin has not changed it. */
@@ -84,12 +115,7 @@ function withChanges(
 
 /** A resource default, so it also covers other programs' resources that depend on ours. It expires at `untilMs` (epoch). */
 export function withHold(cib: XmlElement, untilMs: number): XmlElement {
-  const hold = element("meta_attributes", { id: holdId, score: "INFINITY" }, [
-    element("rule", { id: `${holdId}-rule`, score: "0" }, [
-      element("date_expression", { id: `${holdId}-end`, operation: "lt", end: cibTime(untilMs) }),
-    ]),
-    element("nvpair", { id: `${holdId}-maintenance`, name: "maintenance", value: "true" }),
-  ]);
+  const hold = expiringDefault(holdId, { name: "maintenance", value: "true" }, { untilMs });
   const ours = recordedObjects(cib);
   const held = withItems(cib, "rsc_defaults", (sets) => [hold, ...sets]);
   return withItems(held, "resources", (items) =>
@@ -111,9 +137,7 @@ export function isHeld(live: XmlElement): boolean {
 }
 
 export function withoutHold(live: XmlElement): XmlElement {
-  return withItems(live, "rsc_defaults", (sets) =>
-    sets.filter(({ attributes }) => attributes["id"] !== holdId),
-  );
+  return withoutDefaults(live, holdId);
 }
 
 /** True once the hold has cancelled all checks. A check that Pacemaker starts or cancels while it changes the agent hangs for minutes. */

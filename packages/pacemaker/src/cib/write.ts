@@ -60,16 +60,19 @@ export function modelDigest(model: CibModel): string {
 
 /**
  * A complete CIB for a node that has none yet. All counters are 0, so the CIB of a peer that already runs
- * always wins over it.
+ * always wins over it. `defaults`: more sets of resource defaults.
  */
-export function newCib(model: CibModel): string {
+export function newCib(model: CibModel, defaults: readonly XmlElement[] = []): string {
   const sections = cibSections(model);
   const configuration = element("configuration", {}, [
     element("crm_config", {}, [sections.propertySet]),
     element("nodes", {}),
     element("resources", {}, sections.resources.map(orderedOffline(model))),
     element("constraints", {}, sections.constraints),
-    element("rsc_defaults", {}, sections.defaultsSet === null ? [] : [sections.defaultsSet]),
+    element("rsc_defaults", {}, [
+      ...(sections.defaultsSet === null ? [] : [sections.defaultsSet]),
+      ...defaults,
+    ]),
     ...(sections.alerts.length === 0 ? [] : [element("alerts", {}, sections.alerts)]),
   ]);
   return renderXml(
