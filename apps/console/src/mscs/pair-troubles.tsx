@@ -1,6 +1,12 @@
 /** What is wrong with a pair, above every view of it: first what waits for a person, then what the next failure would cost. */
 import type { MscsCluster } from "@bulkhead/api/conditions";
-import { absentNode, confirmOffLine, type StuckNode, stuckNodes } from "@bulkhead/api/conditions";
+import {
+  absentNode,
+  confirmOffLine,
+  notProtected,
+  type StuckNode,
+  stuckNodes,
+} from "@bulkhead/api/conditions";
 import { plural } from "@bulkhead/core/format";
 import { buttonLook } from "@bulkhead/ui/button-look.ts";
 import { CopyBlock } from "@bulkhead/ui/copy.tsx";
@@ -13,7 +19,7 @@ import { mscsViewPath } from "../places.ts";
 import { nodeAct, nodeBlockedBy, nodeVerbLabels } from "./acts/node-acts.ts";
 import type { PairAct } from "./acts/pair-act.ts";
 import { fencedAt } from "./quorum/quorum-model.ts";
-import { weaknesses, weaknessView } from "./troubles.ts";
+import { weaknessView } from "./troubles.ts";
 
 interface TroublesProps {
   cluster: MscsCluster;
@@ -107,7 +113,7 @@ function Stuck({ cluster, onAct, stuck: { node, attempts, lastAt, groups } }: St
 
 /** Red, on every view: the next failure may stop the groups, or let both nodes run them. */
 function NotProtected({ cluster }: { cluster: MscsCluster }) {
-  const why = weaknesses(cluster);
+  const why = notProtected(cluster);
   if (why.length === 0) return null;
   const view = weaknessView(cluster);
   return (

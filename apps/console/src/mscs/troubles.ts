@@ -1,5 +1,5 @@
 /** What the page of a pair says under its title and in its notices, each thing once. Pure. */
-import { type MscsCluster, mscsClusterCondition, notProtected } from "@bulkhead/api/conditions";
+import { type MscsCluster, mscsClusterCondition } from "@bulkhead/api/conditions";
 
 /** The cause in one line, without what the notices below say with its cure; null = nothing is left to say. */
 export function untold(cluster: MscsCluster): string | null {
@@ -8,11 +8,6 @@ export function untold(cluster: MscsCluster): string | null {
   if (!isOfCauses) return condition.why;
   const rest = cluster.causes.filter(({ code }) => code !== "protection" && code !== "drift");
   return rest.length === 0 ? null : rest.map(({ text }) => text).join(" ");
-}
-
-/** Why the pair is not protected, as whole sentences. */
-export function weaknesses(cluster: MscsCluster): string[] {
-  return notProtected(cluster).map((sentence) => (sentence.endsWith(".") ? sentence : `${sentence}.`));
 }
 
 /** Where the weakness can be seen and mended: a lost node among the nodes, all else with the votes. */

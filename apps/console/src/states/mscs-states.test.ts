@@ -5,6 +5,7 @@ import {
   groupCondition,
   type MscsCluster,
   mscsClusterCondition,
+  notProtected,
   type ResourceView,
   resourceCondition,
   stuckNodes,
@@ -13,7 +14,7 @@ import { sampleView } from "@bulkhead/core/mscs/testing/sample";
 import { expect, test } from "vitest";
 import { runsText } from "../mscs/nodes/node-text.ts";
 import { samplePairSnapshot } from "../mscs/testing/sample-pair.ts";
-import { untold, weaknesses, weaknessView } from "../mscs/troubles.ts";
+import { untold, weaknessView } from "../mscs/troubles.ts";
 import { pairRole } from "../shell/rail-roles.ts";
 
 const cause = (code: MscsCluster["causes"][number]["code"], text: string): MscsCluster["causes"][number] => ({
@@ -164,7 +165,7 @@ test("what a notice says is not said again under the title", () => {
   expect(untold(cluster)).toBe("Group sql is pending on db-2.");
   expect(mscsClusterCondition(cluster).role).toBe("active");
   expect(pairRole(cluster)).toBe("bad");
-  expect(weaknesses(cluster)).toEqual([`${weak}.`]);
+  expect(notProtected(cluster)).toEqual([`${weak}.`]);
   expect(weaknessView(cluster)).toBe("quorum");
   expect(untold(pair({}, { protection, causes: [isWeak], why: isWeak.text }))).toBeNull();
   expect(weaknessView(pair(lostNode))).toBe("nodes");

@@ -64,7 +64,7 @@ export function notProtected(cluster: MscsCluster): string[] {
   if (cluster.plannedWork) return [];
   const isKnown = cluster.view !== null && cluster.view.engineBlind === null;
   const { isProtected, isUnknown, why } = cluster.protection;
-  return isKnown && !isProtected && !isUnknown ? why : [];
+  return isKnown && !isProtected && !isUnknown ? why.map((text) => text.replace(/\.?$/, ".")) : [];
 }
 
 const nodeWords: Record<NodeState, Condition> = {

@@ -64,7 +64,10 @@ function conditionLines(pair: MscsSnapshot): string[] {
     absent === null
       ? stuckNodes(pair).map(({ node }) => stuckCure(pair.name, node))
       : [noQuorumCure(pair.name, absent)];
-  return [...conditionLine(mscsClusterCondition(pair)), ...cures.map((cure) => `  How to fix: ${cure}`)];
+  const condition = mscsClusterCondition(pair);
+  // The lines above already list why a pair is not protected.
+  const lines = condition.word === "Not protected" ? [] : conditionLine(condition);
+  return [...lines, ...cures.map((cure) => `  How to fix: ${cure}`)];
 }
 
 /** Reports come each second; what is older than some of them is said. */
