@@ -12,6 +12,22 @@ const withSettings: Change = (intent) => {
     resources.push({ ...resources[0], name: "pg", type: "postgresql", configFile: "/etc/pg.conf" } as never);
 };
 
+test("moving a running pair to another heartbeat network needs agents that can renumber it", () => {
+  const { plan } = planFleet({ ...changedFleet(() => undefined), parent: null });
+  const refusals = (understands: readonly string[]) => {
+    const fleet = changedFleet((intent, inventory) => {
+      pairOf(intent).networks.crossover = { subnet: "10.77.8.0/24", role: "internal" };
+      for (const node of inventory.nodes) {
+        node.understands = [...understands];
+        for (const item of node.addresses) item.address = item.address.replace("10.77.9.", "10.77.8.");
+      }
+    });
+    return planFleet({ ...fleet, parent: plan && { hash: "", plan } }).refusals.map(({ rule }) => rule);
+  };
+  expect(refusals([])).toContain("B-agent");
+  expect(refusals(understood)).not.toContain("B-agent");
+});
+
 test("settings apart from the data need agents that know the field, on every node of the pair", () => {
   const [refusal, ...more] = told(withSettings);
   expect(more).toEqual([]);
