@@ -30,7 +30,7 @@ const usage = `Usage: npm test -- [options]
                 upgrades, vms (default with --long)
   --long        real packets in full: 32 hosts, 100,000 flows, 5,000 connections; and on bare Debian 12 and 13 the story of the
                 machines and that of an installed controller; the package from git, with its lab and updates; upgrades from each
-                release; a front cluster and a pair on virtual machines (90 minutes more)
+                release; a front cluster and a pair on virtual machines (30 minutes more)
   --keep        keep the data directory of the lab and browser tests
   --help        this text
 `;

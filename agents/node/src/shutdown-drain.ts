@@ -1,4 +1,4 @@
-/** What `bulkhead-drain.service` runs when the machine shuts down: drains this host, up to a time limit. */
+/** Drains this host at shutdown, up to a time limit. Run by `bulkhead-drain.service`. */
 import { durationForm, errorText, readSeconds } from "@bulkhead/core/fleet";
 import type { CommandResult } from "@bulkhead/protocol";
 import { askLocalServer } from "@bulkhead/runtime";

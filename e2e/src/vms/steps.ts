@@ -1,4 +1,4 @@
-/** What an admin does with a VM, by the README. */
+/** The README's steps, carried out on a VM. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Background } from "../machines/background.ts";

@@ -1,11 +1,11 @@
-/** What a fence agent says about itself. */
+/** The metadata of a fence agent. */
 import { stat } from "node:fs/promises";
 import type { Execute } from "./machine/execute.ts";
 import { child, childrenNamed, parseXml } from "./xml.ts";
 
 export interface FenceAgent {
   name: string;
-  /** Of the parameters that have one. */
+  /** Default values, by parameter. */
   defaults: Record<string, string>;
   /** A node must run `on` for itself before it may use the disks. */
   needsUnfencing: boolean;

@@ -46,7 +46,7 @@ export function createPacemakerRunner(options: RunnerOptions) {
     newestRead: sight.newestRead,
     /** Like `read`, and asks Corosync again: links, votes and the witness. */
     readAll: sight.readAll,
-    /** Compares the live CIB with the policy. Rejects with `EngineError` while the engine is away. */
+    /** Compares the live CIB with the policy. Rejects with `EngineError` while Pacemaker is down. */
     async inspect(policy: MscsPolicy) {
       const live = await cib();
       return inspectCib(live, modelFor(live, policy));

@@ -87,5 +87,5 @@ export const readNodeFacts = reader(nodeFacts, "inspection");
 /** Of `mscs.inspect` on the witness. */
 export const readWitnessFacts = reader(witnessFacts, "inspection");
 
-/** Of `mscs.inspect` with `only: readiness`. */
+/** The answer to `mscs.inspect` with `only: readiness`. */
 export const readReadiness = reader(nodeFacts.shape.readiness.unwrap(), "readiness");

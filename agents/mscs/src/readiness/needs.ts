@@ -1,4 +1,4 @@
-/** What a resource needs on a node besides its agent: files, programs and a user. */
+/** The files, programs and user that a resource needs on a node besides its agent. */
 import type { MscsResource } from "@bulkhead/core/mscs";
 import type { Execute } from "@bulkhead/pacemaker";
 

@@ -1,4 +1,4 @@
-/** What this node has and lacks to start the groups of a policy and to fence its peer. Nothing is changed. */
+/** Checks whether this node can start the groups of a policy and fence its peer. Read-only. */
 import {
   type Lack,
   type MscsGroup,
@@ -202,7 +202,7 @@ function dataOf({ group, resource, needs }: Subject, { paths }: Survey): Service
   );
   const { data } = needs;
   const isOnDisk = data !== undefined && disksOf(group).some(({ mount }) => isBelow(data, mount));
-  // Of a program that does not name its data, the owner of the disk's root directory is the best evidence.
+  // If a program does not name its data directory, the owner of the disk's root directory is the best evidence.
   const path = isOnDisk || resource.type === "postgresql" ? data : mounted[0]?.mount;
   const fact =
     path !== undefined && mounted.some(({ mount }) => isBelow(path, mount)) ? paths.get(path) : undefined;

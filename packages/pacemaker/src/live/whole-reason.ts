@@ -34,7 +34,7 @@ function isOfFenceDevice({ resource }: CrmMonFailure): boolean {
   return /fenc|stonith/i.test(resource);
 }
 
-/** What the agent printed in the last failed check of this device; null = the log has nothing. */
+/** The agent's output in the last failed check of this device; null = the log has nothing. */
 function fenceReason(text: string, { resource, reason }: CrmMonFailure): string | null {
   const lines = text.split("\n");
   const result = lines.findLast(

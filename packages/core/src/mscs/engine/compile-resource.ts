@@ -18,7 +18,7 @@ const freeDelayMs = 500;
  */
 interface Place extends AgentPlace {
   mayEnd: boolean;
-  /** Of the CIB (revision.ts); default 0. */
+  /** The CIB revision (revision.ts); default 0. */
   revision?: number;
 }
 

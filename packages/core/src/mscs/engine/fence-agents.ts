@@ -25,7 +25,7 @@ export function configuredHostArgument(parameters: Readonly<Record<string, strin
   return parameters["pcmk_host_argument"] ?? ["plug", "port"].find((name) => name in parameters) ?? null;
 }
 
-/** What the agent of a device with these parameters reads when Pacemaker asks it for the power state of `node`. */
+/** The input that Pacemaker gives a fence agent with these parameters to ask for the power state of `node`. */
 export function statusInput(parameters: Readonly<Record<string, string>>, node: string): string {
   const argument = configuredHostArgument(parameters) ?? "port";
   const isAdded = argument !== "none" && (parameters[argument] ?? "dynamic") === "dynamic";

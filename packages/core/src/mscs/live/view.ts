@@ -37,7 +37,7 @@ const resourceView = z.object({
   lastFailure: sentence.nullable().default(null),
   /** It works, but its check has something to say, in one sentence: a database without a free connection. Absent = nothing. */
   warning: sentence.exactOptional(),
-  /** What held up its last stop, and what was done about it. Absent = nothing did. */
+  /** The processes that delayed its last stop, and how they were handled. Absent = none. */
   stopNote: z.object({ node: name, text: sentence }).exactOptional(),
 });
 export type ResourceView = z.infer<typeof resourceView>;
@@ -147,7 +147,7 @@ export const mscsStatus = z.object({
   /** Daemons of the engine that should run and whether they do. */
   daemons: rows(z.object({ name, running: z.boolean() })),
   lastError: sentence.nullable(),
-  /** What this node has and lacks for the policy in force. Absent = the agent does not check it. */
+  /** This node's ability to start the groups and fence its peer. Absent = the agent does not check it. */
   readiness: readiness.exactOptional(),
   /** Why the latest check of that failed. `readiness` is then the result of an earlier one. */
   readinessError: sentence.exactOptional(),

@@ -16,7 +16,7 @@ export function isOutvoted({ witness }: ClusterView): boolean {
   return witness.votes === false && witness.isTls !== null;
 }
 
-/** What an admin has to know before confirming. */
+/** The warning that an admin sees before confirming. */
 export function forcedQuorumText(node: string, off: string): string {
   return `Quorum is forced on ${node} until ${off} or the witness is back, or ${node} restarts.`;
 }

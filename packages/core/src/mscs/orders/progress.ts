@@ -31,7 +31,7 @@ export function moveProgress(view: ClusterView, order: MscsOrder, policy?: MscsG
   };
 }
 
-/** What held up the stop, as further sentences. */
+/** The causes of a slow stop, as further sentences. */
 function stopNotes(resources: readonly ResourceView[]): string {
   return resources
     .map(({ name, stopNote }) => (stopNote ? `. ${name} on ${stopNote.node}: ${stopNote.text}` : ""))

@@ -1,4 +1,4 @@
-/** What a node reports about its ability to start the groups and to fence its peer. `obstacles.ts` judges both nodes together. */
+/** A node's report on its ability to start the groups and to fence its peer. `obstacles.ts` judges both nodes together. */
 import * as z from "zod";
 import { count, name, rows, sentence } from "../../fleet/schema-parts.ts";
 

@@ -1,4 +1,4 @@
-/** What would keep a node from starting a group or from fencing its peer. Validation, what-if and protection share it. */
+/** Reasons why a node could not start a group or fence its peer. Validation, what-if and protection share them. */
 import { possibleOwnersOf } from "../engine/compile-group.ts";
 import type { MscsGroup, MscsPolicy } from "../types.ts";
 import type { Lack, Readiness, ServiceFact } from "./facts.ts";

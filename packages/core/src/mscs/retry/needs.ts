@@ -1,4 +1,4 @@
-/** What a resource needs on a node, as far as the node can check it without starting the resource. */
+/** The prerequisites of a resource that a node can check without starting it. */
 import { resourceType } from "../resources/types.ts";
 import type { MscsResource } from "../types.ts";
 

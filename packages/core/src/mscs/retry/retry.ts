@@ -30,7 +30,7 @@ export interface RetrySubject {
   seen: ResourceView;
 }
 
-/** What a node remembers of one resource. Times are monotonic, ms. */
+/** A node's retry state for one resource. Times are monotonic, ms. */
 export interface RetryState {
   /** Needs that were missing, and since when each is back; null = still missing. */
   missing: Readonly<Record<string, number | null>>;

@@ -143,7 +143,7 @@ export const nodeFacts = z.object({
   bootUnits: rows(z.object({ unit: sentence, isEnabled: z.boolean() })).nullable(),
   /** The engine that runs on this node now: its pair's name; null = none runs. */
   runningPair: name.nullable(),
-  /** What runs is the one-node cluster on loopback that Debian's package starts. Absent = the agent does not say. */
+  /** The running cluster is the one-node example that Debian's package starts on loopback. Absent = the agent does not say. */
   isExampleCluster: z.boolean().exactOptional(),
   /** Absent = the agent does not check it. */
   readiness: readiness.exactOptional(),
