@@ -8,8 +8,8 @@ const ofPlans = {
   R1: "No node is in a WLBS cluster and in a pair (Microsoft KB Q223157; cannot be overridden).",
   R2: "No machine has two names.",
   R3: "The other service's daemon is neither enabled nor running on the node.",
-  R4: "No address of a pair (group, node, witness) is a virtual IP (KB Q223157; cannot be overridden).",
-  R5: "No other machine uses a group address or virtual IP, and no node has one as its own address.",
+  R4: "No address of a pair (group, resource agent, node, witness) is a virtual IP (KB Q223157; cannot be overridden).",
+  R5: "No other machine or fence device uses a group address or virtual IP, and no enrolled node has one as its own address ([details](fleet-file.md#addresses)).",
   R6: "Dedicated IPs are all different, and none is a virtual IP.",
   R7: "A virtual IP is in one cluster, once.",
   R8: "A cluster has 1 to 32 hosts with different host IDs.",
@@ -42,7 +42,7 @@ const ofPlans = {
   "B-dedicated-ipv4": "Dedicated IPs are IPv4.",
   "B-secret":
     "No secret is in the file ([what to write instead](pair-engine.md#fencing-without-secrets-in-files)).",
-  "B-fencing": "Fencing names only the pair's nodes, and its agent needs no unfencing.",
+  "B-fencing": "Fencing names only the pair's nodes, no two nodes share a fence target, and the agent needs no unfencing.",
   "B-protection": "A pair with a shared disk has a witness and fencing (a warning if the pair is adopted).",
   "B-card":
     "The card of a group address is on both nodes, or can be found by its subnet (a warning if the address is already deployed with that card).",

@@ -3,6 +3,7 @@
  * plan, so that the hash which the admin saw is the hash that is applied.
  */
 import { isSameJson, type Refusal, type Wall } from "../fleet/index.ts";
+import { checkAddressLedger } from "./address-ledger.ts";
 import { checkRenumbering } from "./agent-checks.ts";
 import { withCards } from "./cards.ts";
 import { checkMoves, checkR32 } from "./change-checks.ts";
@@ -34,6 +35,7 @@ export function planFleet({ intent: written, inventory: reported, parent, only }
   const placement = [
     ...checkProtected(parent?.plan.intent ?? null, intent),
     ...checkPlacement(intent, inventory),
+    ...checkAddressLedger(intent, inventory, parent?.plan.intent ?? null),
   ];
   if (isBlocking(placement)) return refused(placement);
   const wall = wallOf(intent, inventory);

@@ -176,7 +176,7 @@ export function checkR18(intent: Intent, inventory: Inventory): Refusal[] {
   );
 }
 
-function hasSubnet({ address, prefixLength }: { address: string; prefixLength: number }): boolean {
+export function hasSubnet({ address, prefixLength }: { address: string; prefixLength: number }): boolean {
   return prefixLength < (isIpv4(address) ? 32 : 128);
 }
 

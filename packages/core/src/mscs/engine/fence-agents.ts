@@ -41,7 +41,7 @@ export function statusInput(parameters: Readonly<Record<string, string>>, node: 
 }
 
 /** `map` is like `db-1:1;db-2:2,3`. A backslash escapes the next character, and names ignore case. */
-function mappedHost(map: string, node: string): string {
+export function mappedHost(map: string, node: string): string {
   const entries = [...map.matchAll(/([^\s;:=]+)[:=]((?:\\.|[^\s;])*)/g)];
   const found = entries.findLast(([, name = ""]) => name.toLowerCase() === node.toLowerCase());
   return found?.[2]?.replaceAll("\\", "") ?? node;

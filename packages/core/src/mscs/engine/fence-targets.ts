@@ -1,0 +1,43 @@
+/** What the fence device of a node switches, as far as its parameters reveal it. */
+import { canonicalAddress } from "../../fleet/index.ts";
+import type { Fencing } from "../types.ts";
+import { mappedHost } from "./fence-agents.ts";
+
+export interface FenceTarget {
+  /** Canonical address or lower-case host name of the device; null = the parameters name none. */
+  host: string | null;
+  /** Empty for the standard ports. Several emulated boards can share an address. */
+  port: string;
+  /** Outlets, slots or virtual machines behind the device. Empty = the whole board, or Pacemaker passes the node's name. */
+  plugs: string[];
+  /** `board`: built into one machine. `service`: the API of a hypervisor or cloud, which may be load-balanced. `switch`: anything else. */
+  kind: "board" | "service" | "switch";
+}
+
+/** The parameters that decide which machine is switched. */
+export const fenceTargetParameters = ["ip", "ipaddr", "ipport", "plug", "port", "pcmk_host_map"];
+
+const boards =
+  /^fence_(ipmilan(plus)?|ilo\d?(_ssh)?|ilo_mp|i?drac5?|imm|irmc|rsa|rsb|redfish|amt(_ws)?|alom)$/;
+const services = /^fence_(vmware\w*|rhevm|pve|xenapi|virsh|vbox|docker|kubevirt|openstack|ironic|compute|skalar)$/;
+const standardPorts = ["22", "443", "623"];
+
+export function fenceTarget(fencing: Fencing, node: string): FenceTarget {
+  const all = { ...fencing.parameters, ...fencing.nodes[node] };
+  const kind = boards.test(fencing.agent) ? "board" : services.test(fencing.agent) ? "service" : "switch";
+  const mapped = mappedHost(all["pcmk_host_map"] ?? "", node);
+  const plug = all["plug"] ?? all["port"] ?? (mapped === node ? undefined : mapped);
+  const ip = all["ip"] ?? all["ipaddr"];
+  // The agent of a board takes the plug as its address if it has no other.
+  const [address, plugs] = kind === "board" && ip === undefined ? [plug, undefined] : [ip, plug];
+  const host = address?.trim().toLowerCase().replace(/^\[|\]$/g, "");
+  const { ipport = "" } = all;
+  // Redfish and bridged IPMI reach several machines through one address.
+  const behind = all["systems_uri"] ?? all["target"] ?? plugs;
+  return {
+    host: host ? (canonicalAddress(host) ?? host) : null,
+    port: standardPorts.includes(ipport) ? "" : ipport,
+    plugs: behind === undefined || behind === "dynamic" ? [] : behind.split(",").map((one) => one.trim()),
+    kind,
+  };
+}
