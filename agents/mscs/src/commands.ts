@@ -26,7 +26,7 @@ export async function answerMember(member: Member, verb: CommandVerb, args: Args
       case "mscs.order":
         return await orderCommand(member, args);
       case "mscs.whatIf":
-        return await answerWhatIf(member.tools.runner, args);
+        return await answerWhatIf(member.tools.runner, args, member.inForce.secrets.named);
       case "mscs.drift":
         return await answerDrift(member.tools.runner, member.inForce.policy);
       case "mscs.adoption":
@@ -47,9 +47,14 @@ export async function answerMember(member: Member, verb: CommandVerb, args: Args
   }
 }
 
-function inspectContext({ node, tools, tracker }: Member): InspectContext {
+function inspectContext({ node, tools, tracker, inForce }: Member): InspectContext {
   const { isTls, why } = tracker.status().view.witness;
-  return { node, nowMs: () => tools.clock.nowMs(), witness: { isTls, why } };
+  return {
+    node,
+    nowMs: () => tools.clock.nowMs(),
+    witness: { isTls, why },
+    secrets: inForce.secrets.named ?? {},
+  };
 }
 
 /** How a controller of an earlier version asks for a move. `args`: `group`, and `to` (empty or absent: the other node). */

@@ -1,16 +1,19 @@
 /** `mscs.whatIf` and `mscs.drift`: questions to the engine's own scheduler and to its configuration. Nothing is changed. */
 import type { MscsPolicy } from "@bulkhead/core/mscs";
+import { resolveSecrets } from "@bulkhead/core/secrets";
 import { execute, type PacemakerRunner, simulate } from "@bulkhead/pacemaker";
 import { type CommandResult, parseWhatIf, type WhatIfArguments } from "@bulkhead/protocol";
 import { withPostgresPrograms } from "./preflight/preflight.ts";
 
 /**
  * `args`: `event`, `policy` and `state` as JSON, and `from`: `live` asks about the pair as it runs, `planned` about one that need
- * not run at all. `runner` null = this node runs no pair of ours. The answer's data is a `Prediction`.
+ * not run at all. `runner` null = this node runs no pair of ours. The answer's data is a `Prediction`. `secrets`: the values that the live
+ * CIB has in place of the policy's references.
  */
 export async function answerWhatIf(
   runner: PacemakerRunner | null,
   args: Record<string, string>,
+  secrets: Record<string, string> = {},
 ): Promise<CommandResult> {
   const question = parseWhatIf(args);
   if (!question.ok) return { code: "bad-params", message: question.problem };
@@ -22,7 +25,10 @@ export async function answerWhatIf(
     };
   }
   const live = isLive && runner !== null ? await runner.cib() : null;
-  const data = await simulate(execute, { ...(await resolved(question.value)), live });
+  const data = await simulate(execute, {
+    ...(await resolved(resolveSecrets(question.value, secrets))),
+    live,
+  });
   return { code: "ok", message: "What Pacemaker's scheduler would do", data };
 }
 

@@ -1,4 +1,5 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { secretReference } from "@bulkhead/core/secrets";
 import { generateKey } from "@bulkhead/protocol";
 import { askLocalServer } from "@bulkhead/runtime";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -74,6 +75,22 @@ describe("a linked agent", () => {
     expect(agent.facts()).toMatchObject({ service: "wlbs", cluster: "web", appliedGeneration: 1 });
     expect(readFileSync(bench.paths.policy, "utf8")).not.toContain("c2VjcmV0");
     expect(statSync(bench.paths.policy).mode & 0o777).toBe(0o600);
+  });
+
+  it("gives its half the values of named secrets, and neither stores nor reports them", async () => {
+    await bench.linkedAgent();
+    const fencing = (password: string) => ({ agent: "fence_test", parameters: { password }, nodes: {} });
+    const { mscs } = mscsForUs.service === "mscs" ? mscsForUs : expect.fail("it is a pair");
+    const policy = { ...mscsForUs, mscs: { ...mscs, fencing: fencing(secretReference("ipmi@1")) } };
+    const secrets = { named: { "ipmi@1": "Invented-1" } };
+    expect(JSON.stringify(await bench.push(policy, 1))).toContain("lacks secret ipmi@1");
+    bench.half.fail = "login with Invented-1 failed";
+    expect(JSON.stringify(await bench.push(policy, 2, { secrets }))).toContain(
+      `login with ${secretReference("ipmi")} failed`,
+    );
+    expect(await bench.push(policy, 3, { secrets })).toMatchObject({ accepted: true });
+    expect(bench.half.policies.at(-1)).toMatchObject({ mscs: { fencing: fencing("Invented-1") } });
+    expect(readFileSync(bench.paths.policy, "utf8")).not.toContain("Invented");
   });
 
   it("answers a repeated bundle without doing it again", async () => {

@@ -4,6 +4,14 @@
  */
 import { errorText, type OfferedPolicy, type Refusal, refuseBundle } from "@bulkhead/core/fleet";
 import {
+  isSecretId,
+  namedRedactions,
+  type Redactions,
+  redact,
+  resolveSecrets,
+  secretsUsedBy,
+} from "@bulkhead/core/secrets";
+import {
   type BundleEnvelope,
   type BundleSecrets,
   type CommandResult,
@@ -64,6 +72,8 @@ export class PolicyKeeper {
   #isStopped = false;
   /** A release has ended here: this process still holds the code of the former half. */
   #wasReleased = false;
+  /** The named secrets of every bundle since the start: the engine may still have an earlier value. */
+  #redactions: Redactions = new Map();
 
   constructor(options: PolicyKeeperOptions) {
     this.#options = options;
@@ -109,7 +119,7 @@ export class PolicyKeeper {
         code: "not-found",
         message: "This node has no service yet; apply a fleet file that names it.",
       };
-    return this.#half.command(verb, args);
+    return redact(await this.#half.command(verb, args), this.#redactions);
   }
 
   /** Carries out the last good policy if that has not happened yet; to be called again until it succeeds. */
@@ -230,8 +240,17 @@ export class PolicyKeeper {
     if (!read.ok) throw new Error(read.problem);
     const secrets = this.#secretsOf(bundle);
     if (!secrets.ok) throw new Error(secrets.problem);
+    const { named = {} } = secrets.value;
+    const missing = secretsUsedBy(read.value).find((id) => isSecretId(id) && !Object.hasOwn(named, id));
+    if (missing !== undefined)
+      throw new Error(`The bundle lacks secret ${missing}. Apply the fleet file again.`);
+    this.#redactions = new Map([...this.#redactions, ...namedRedactions(named)]);
     this.#half ??= await this.#create(policy.service);
-    await this.#half.apply(read.value, secrets.value);
+    try {
+      await this.#half.apply(resolveSecrets(read.value, named), secrets.value);
+    } catch (error) {
+      throw new Error(redact(errorText(error), this.#redactions));
+    }
   }
 
   /** Also after a restart: a half that is not loaded is loaded once more, to take away what it left. */

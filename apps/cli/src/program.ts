@@ -11,6 +11,7 @@ import { addMscs } from "./commands/mscs.ts";
 import { addNodes } from "./commands/nodes.ts";
 import { addPlan } from "./commands/plan.ts";
 import { addRevisions } from "./commands/revisions.ts";
+import { addSecrets } from "./commands/secrets.ts";
 import { addServer } from "./commands/server.ts";
 import { addUsers } from "./commands/users.ts";
 import { addWlbs } from "./commands/wlbs.ts";
@@ -38,6 +39,7 @@ export function build(session: Session, firstWord?: string): Command {
     addNodes,
     addPlan,
     addRevisions,
+    addSecrets,
     addWlbs,
     addMscs,
     addIncidents,

@@ -33,6 +33,7 @@ import { LiveFleet } from "./live/live-fleet.ts";
 import { FleetPicture } from "./live/snapshot.ts";
 import type { Figures as FleetFigures } from "./metrics/readings.ts";
 import { Mutex } from "./mutex.ts";
+import { NamedSecrets } from "./named-secrets.ts";
 import type { Roster } from "./peers/roster.ts";
 import type { Secrets } from "./secrets.ts";
 import { auditService } from "./services/audit.ts";
@@ -43,6 +44,7 @@ import { incidentsService } from "./services/incidents.ts";
 import { mscsService } from "./services/mscs.ts";
 import { nodesService } from "./services/nodes.ts";
 import { peopleService } from "./services/people.ts";
+import { secretsService } from "./services/secrets.ts";
 import { setupService } from "./services/setup.ts";
 import { tokensService } from "./services/tokens.ts";
 import { wlbsService } from "./services/wlbs.ts";
@@ -86,6 +88,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   const feed = new ChangeFeed(clock);
   const live = new LiveFleet(clock, feed);
   const world = new World(db, feed);
+  const namedSecrets = new NamedSecrets(db, world);
   const twins = new TwinBook();
   const addresses = new ControllerAddresses(clock, feed);
   await addresses.open(db);
@@ -132,6 +135,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     db,
     audit,
     bundles,
+    namedSecrets,
     world,
     live,
     twins,
@@ -157,10 +161,10 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   const fleet = { db, world, live, clock, bundles, reportedGeneration };
   const rollouts = new Rollouts({ ...fleet, locks, hub, roster, feed, log });
   const { clusterSecrets } = options;
-  const applier = { ...fleet, rollouts, clusterSecrets, signingKey, bundleMutex: new Mutex() };
+  const applier = { ...fleet, rollouts, clusterSecrets, namedSecrets, signingKey, bundleMutex: new Mutex() };
   const rotations = new KeyRotations({ applier, locks, isOnline: (node) => hub.isOnline(node), log });
   const reissuer = new Reissuer({ applier, db, live, clock, log });
-  await Promise.all([world.refresh(), bundles.open(db)]);
+  await Promise.all([world.refresh(), bundles.open(db), namedSecrets.refresh()]);
   await closeOpenRequests(db, clock);
   await book.open(pairNames(world));
   await workBook.open();
@@ -342,6 +346,7 @@ function servicesOf(parts: Parts): Omit<Services, "nodes" | "people" | "controll
     deployments: deploymentsService(deploy),
     incidents: incidentsService({ db, watch: incidents, notifier, clock }),
     contacts: contactsService({ db, notifier, clock }),
+    secrets: secretsService({ ...applier, db }),
     work: workService({ book: workBook, world, feed, clock }),
     audit: auditService({ db, clock, forwarder, logGuard: parts.logGuard }),
     tokens: tokensService({ db, clock }),

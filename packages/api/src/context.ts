@@ -19,6 +19,7 @@ import type { IncidentsContext } from "./context-incidents.ts";
 import type { MscsContext } from "./context-mscs.ts";
 import type { NodesContext } from "./context-nodes.ts";
 import type { PeopleContext } from "./context-people.ts";
+import type { SecretsContext } from "./context-secrets.ts";
 import type { WorkContext } from "./context-work.ts";
 import type { FleetNews, FleetSnapshot, KeyRotation, WlbsTables } from "./snapshot.ts";
 
@@ -306,6 +307,7 @@ export interface ApiContext {
   };
   incidents: IncidentsContext;
   contacts: ContactsContext;
+  secrets: SecretsContext;
   work: WorkContext;
   audit: {
     list(query: AuditQuery): Promise<AuditRecord[]>;

@@ -6,6 +6,7 @@ export * from "./context-incidents.ts";
 export * from "./context-mscs.ts";
 export * from "./context-nodes.ts";
 export * from "./context-people.ts";
+export * from "./context-secrets.ts";
 export * from "./context-work.ts";
 export { isOwnIncident, ownFleet, territoryOf } from "./limits/fleet.ts";
 export { maskedTargets } from "./masked-targets.ts";

@@ -8,6 +8,7 @@ import { mscs } from "./procedures/mscs.ts";
 import { nodes } from "./procedures/nodes.ts";
 import { people, session, tokens } from "./procedures/people.ts";
 import { intent, plans } from "./procedures/plans.ts";
+import { secrets } from "./procedures/secrets.ts";
 import { setup } from "./procedures/setup.ts";
 import { signIn } from "./procedures/sign-in.ts";
 import { clusters, wlbs } from "./procedures/wlbs.ts";
@@ -25,6 +26,7 @@ export const appRouter = router({
   intent,
   plans,
   deployments,
+  secrets,
   incidents,
   alerts,
   audit,

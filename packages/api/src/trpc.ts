@@ -7,12 +7,13 @@
  * 409 (clash with the present state) or 422 (the input itself), whose `data.refusals` lists them.
  */
 import type { Refusal } from "@bulkhead/core/fleet";
-import { grantText, owedRefusals, type Permission, refuseRole } from "@bulkhead/core/people";
+import { grantText, may, owedRefusals, type Permission, refuseRole } from "@bulkhead/core/people";
 import { initTRPC, TRPCError } from "@trpc/server";
 import superjson from "superjson";
 import type { ApiContext, Caller } from "./context.ts";
 import { endsService } from "./grave-acts.ts";
 import { limitedServices, reachOf } from "./limits/reach.ts";
+import { maskedServices } from "./masked-services.ts";
 import { forbid, RefusalError } from "./refusal-error.ts";
 
 /** Who may call a procedure: everybody, or who has the permission. Every procedure carries one in its meta. */
@@ -72,8 +73,16 @@ export function needs(permission: Permission) {
       const isAsked = type === "mutation" && actor.owes === "proof";
       if (isAsked && (permission === "people" || (await endsService(ctx, path, await getRawInput()))))
         forbid(owedRefusals.proof);
-      const result = await next({ ctx: { ...ctx, ...services, actor } });
-      if (type !== "subscription" || !result.ok) return result;
+      // A limited admin sees only clusters in which the role can deploy.
+      const isMasked = !may(actor.role, "deploy");
+      const result = await next({
+        ctx: { ...ctx, ...(isMasked ? maskedServices(services) : services), actor },
+      });
+      if (!result.ok) return result;
+      // The snapshot is large, and masked at its source.
+      const isRedacted = isMasked && !path.startsWith("fleet.");
+      if (type !== "subscription")
+        return isRedacted ? { ...result, data: ctx.secrets.redact(result.data) } : result;
       const admitAgain = async () => admit(signedIn(await ctx.actorNow()));
       return { ...result, data: whileAllowed(result.data as AsyncIterable<unknown>, admitAgain) };
     });

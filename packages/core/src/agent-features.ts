@@ -9,6 +9,7 @@ import { clusterFields, hostFields, probeFields, ruleFields } from "./wlbs/field
 
 export const httpsProbes = "health probes over HTTPS";
 export const renumbering = "how to change the heartbeat addresses of a running pair";
+export const namedSecrets = "named secrets";
 export const portLists = "port rules with a list of ports";
 
 const tables: readonly [string, readonly Field[]][] = [
@@ -33,6 +34,7 @@ export const understood: readonly string[] = [
   httpsProbes,
   renumbering,
   portLists,
+  namedSecrets,
   ...resourceTypes.filter(({ later }) => later).map(({ type }) => typeFeature(type)),
   ...tables.flatMap(([of, fields]) => fields.filter(({ later }) => later).map((field) => feature(of, field))),
 ];

@@ -25,4 +25,5 @@ export type {
   PlanRow,
   RevisionRow,
 } from "./stores/plans.ts";
+export type { SecretRow } from "./stores/secrets.ts";
 export type { SessionRow } from "./stores/sessions.ts";

@@ -33,6 +33,7 @@ import { nodeReads, nodeTelemetry, nodeWrites } from "./stores/nodes.ts";
 import { peopleReads, peopleWrites } from "./stores/people.ts";
 import { plannedWorkReads, plannedWorkWrites } from "./stores/planned-work.ts";
 import { deploymentReads, deploymentWrites, planReads, planWrites } from "./stores/plans.ts";
+import { secretReads, secretWrites } from "./stores/secrets.ts";
 import { sessionStore } from "./stores/sessions.ts";
 import { apiTokenReads, apiTokenWrites, settingReads, settingWrites } from "./stores/tokens-and-settings.ts";
 
@@ -82,6 +83,7 @@ export function openDatabase(url: string, { mayChange = async () => {}, term, ke
     mscs: { ...mscsHistoryReads(prisma), ...mscsHistory(prisma) },
     incidents: incidentReads(prisma),
     contacts: contactReads(prisma, cipher),
+    secrets: secretReads(prisma, cipher),
     notices: noticeStore(prisma),
     plannedWork: plannedWorkReads(prisma),
     audit: auditStore(connections, cipher, mayChange),
@@ -185,6 +187,7 @@ function transaction(client: Client, cipher: Cipher, events: AuditEvent[]) {
     mscs: mscsHistoryWrites(client),
     incidents: incidentWrites(client),
     contacts: contactWrites(client, cipher),
+    secrets: secretWrites(client, cipher),
     plannedWork: plannedWorkWrites(client),
     audit: {
       /** Collects; written as one batch under the lock of the chain head just before the commit. */

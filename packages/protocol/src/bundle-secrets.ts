@@ -14,5 +14,7 @@ export const bundleSecrets = z.strictObject({
   corosyncAuthkey: base64Text.exactOptional(),
   /** For the TLS between a pair and its witness: the authority both trust, and the node's own certificate and key. */
   witnessTls: z.strictObject({ caCert: pem, cert: pem, key: pem }).exactOptional(),
+  /** The named secrets that the policy refers to, by ID. Older agents refuse this member, so it is absent if there are none. */
+  named: z.record(z.string().max(200), z.string().max(4096)).exactOptional(),
 });
 export type BundleSecrets = z.infer<typeof bundleSecrets>;

@@ -1,4 +1,5 @@
 /** What is wrong where a file is no YAML, in the words of the person who typed it. */
+import { secretReference } from "@bulkhead/core/secrets";
 import type { ErrorCode, YAMLError } from "yaml";
 import { slipIn, type Words } from "./lookalike-characters.ts";
 import type { Place } from "./places.ts";
@@ -24,6 +25,7 @@ function syntaxWords({ code, message }: YAMLError, line: string, character: stri
   const [text = ""] = line.split(/(?:^|\s)#/, 1);
   if (/^\s*(`{3}|~{3})/.test(line)) return fence;
   if (/^ *\t/.test(line)) return tab;
+  if (/(?<!["'])\$\{secret:[^}]*\}\s*[,}\]]/.test(text)) return bareReference;
   const slip = slipIn(text);
   if (slip !== null) return slip;
   const [, key, value] = /^\s*(?:- )?([\w-]+):([^\s/:]\S*)\s*$/.exec(text) ?? [];
@@ -51,6 +53,11 @@ function tooMuch(character: string): Words {
     cure: "Remove it; or, if it is part of a text, put the whole text in quotes.",
   };
 }
+
+const bareReference: Words = {
+  message: "a reference to a secret needs quotes inside braces or brackets",
+  cure: `Put the whole value in quotes, for example "${secretReference("NAME")}".`,
+};
 
 const openQuote: Words = {
   message: "a quote that begins in this line is not closed",

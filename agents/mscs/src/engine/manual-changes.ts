@@ -1,5 +1,6 @@
 /** A new policy must not undo by the way what an admin has changed in the engine meanwhile. */
 import type { MscsPolicy } from "@bulkhead/core/mscs";
+import { isSecretFact } from "@bulkhead/core/secrets";
 import {
   configurationDifferences,
   type Difference,
@@ -34,5 +35,6 @@ export async function refuseToUndo(
 }
 
 function text({ object, wanted, found }: Difference): string {
+  if (isSecretFact(object, [wanted, found])) return `${object} was changed`;
   return `${object} is ${found ?? "not there"}, and was written as ${wanted ?? "nothing"}`;
 }

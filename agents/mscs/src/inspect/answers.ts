@@ -1,5 +1,6 @@
 /** `mscs.inspect` and `mscs.agents`: also on a machine that has no policy yet, before a pair is formed of it. */
 import { errorText } from "@bulkhead/core/fleet";
+import { resolveSecrets } from "@bulkhead/core/secrets";
 import { describeAgent, type Execute, execute, installedAgents } from "@bulkhead/pacemaker";
 import { type CommandResult, parseMscsPolicy } from "@bulkhead/protocol";
 import { outside } from "../outside-sandbox.ts";
@@ -12,6 +13,8 @@ export interface InspectContext {
   node: string;
   nowMs(): number;
   witness: InspectOptions["witness"];
+  /** The named secrets that this node has, by ID. */
+  secrets?: Record<string, string>;
   /** Default: the machine's own programs. */
   run?: Execute;
 }
@@ -20,11 +23,12 @@ export interface InspectContext {
 export async function answerInspect(context: InspectContext, args: Args): Promise<CommandResult> {
   const policy = parseMscsPolicy(args["policy"] ?? "");
   if (!policy.ok) return { code: "bad-params", message: policy.problem };
-  const { node, nowMs, witness, run = execute } = context;
+  const { node, nowMs, witness, secrets = {}, run = execute } = context;
+  const resolved = resolveSecrets(policy.value, secrets);
   const data =
     args["only"] === "readiness"
-      ? await readinessOf(policy.value, run)
-      : await inspectNode({ run, nowMs }, { node, policy: policy.value, witness });
+      ? await readinessOf(resolved, run)
+      : await inspectNode({ run, nowMs }, { node, policy: resolved, witness });
   return { code: "ok", message: `Facts of ${node}`, data };
 }
 

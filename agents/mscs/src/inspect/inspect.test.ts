@@ -1,6 +1,7 @@
 /** What a machine tells of itself for a validation: this very machine, and what tools print elsewhere. */
 import { createServer } from "node:net";
 import { samplePair } from "@bulkhead/core/mscs/testing/sample";
+import { secretReference } from "@bulkhead/core/secrets";
 import { type Execute, execute } from "@bulkhead/pacemaker";
 import { readNodeFacts, readWitnessFacts } from "@bulkhead/protocol";
 import { expect, it } from "vitest";
@@ -116,6 +117,23 @@ it.each([
     { target: "db-2" },
   ]);
   expect(asked[0]).toBe("/usr/sbin/fence_ipmilan nodename=db-1\nip=192.0.2.1\nport=db-1\naction=status\n");
+});
+
+it("logs in to a fence device only with a secret that the node has", async () => {
+  const asked: string[] = [];
+  const run: Execute = (_command, _args, options) => {
+    if (options?.stdin) asked.push(options.stdin);
+    return Promise.resolve({ code: 1, stdout: "", stderr: "" });
+  };
+  const [deployed, planned] = ["ipmi@1", "ipmi@2"].map((id) => ({ password: secretReference(id) }));
+  const fencing = { agent: "fence_test", parameters: {}, nodes: { "db-1": deployed, "db-2": planned } };
+  const policy = JSON.stringify({ ...samplePair(), fencing, groups: [], witness: null });
+  const context = { node: "db-1", nowMs, witness: silent, run, secrets: { "ipmi@1": "invented" } };
+  const { data } = await answerInspect(context, { policy });
+  expect(data).toMatchObject({ fencing: [{ works: false }, { works: null }] });
+  expect(asked.filter((input) => input.includes("password"))).toEqual([
+    expect.stringContaining("password=invented\n"),
+  ]);
 });
 
 it("is not fooled by a port that is taken", async () => {

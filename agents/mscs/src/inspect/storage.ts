@@ -6,6 +6,7 @@ import {
   type MscsPolicy,
   statusInput,
 } from "@bulkhead/core/mscs";
+import { secretsUsedBy } from "@bulkhead/core/secrets";
 import type { Execute } from "@bulkhead/pacemaker";
 import { outside } from "../outside-sandbox.ts";
 import { textOf } from "./machine.ts";
@@ -82,14 +83,21 @@ export function isInFstab(fstab: string, names: readonly string[]): boolean {
   });
 }
 
+const withoutSecret = (node: string) =>
+  `The device of ${node} was not tested: nodes get its secret with the deployment. Validate again afterwards.`;
+
 /** Asks each fence device for the state of its node: the same call as for fencing, but nothing is switched. */
 export async function fencingFacts(run: Execute, policy: MscsPolicy): Promise<FencingFact[] | null> {
   const { fencing } = policy;
   if (fencing === null) return null;
   return Promise.all(
     policy.nodes.map(async ({ node }) => {
+      const parameters = { ...fencing.parameters, ...fencing.nodes[node] };
+      // A login with the reference as password could lock the device.
+      if (secretsUsedBy({ parameters }).length > 0)
+        return { target: node, works: null, said: withoutSecret(node) };
       const done = await outside(run)(`/usr/sbin/${fencing.agent}`, [], {
-        stdin: statusInput({ ...fencing.parameters, ...fencing.nodes[node] }, node),
+        stdin: statusInput(parameters, node),
         timeoutMs: fenceMs,
       }).catch((error: unknown) => ({ code: null, stdout: "", stderr: String(error) }));
       // Fence agents answer 0 for "on" and 2 for "off".

@@ -7,6 +7,7 @@ import type { Actor, OverridableRule } from "@bulkhead/api";
 import type { Refusal } from "@bulkhead/core/fleet";
 import { reaches } from "@bulkhead/core/people";
 import { type NodePolicy, type Plan } from "@bulkhead/core/plan";
+import { maskChange } from "@bulkhead/core/secrets";
 import { type Db, type DeploymentRow, type PlanRow, RefusedByDatabase, type Tx } from "@bulkhead/db";
 import type { BundleSecrets } from "@bulkhead/protocol";
 import { deedOf, refusalDetail } from "../audit.ts";
@@ -113,10 +114,12 @@ async function checkOrder(applier: Applier, actor: Actor, order: ApplyOrder): Pr
   const { plan } = row.report;
   if (!parsed.ok || !plan) return { refusals: [planUnreadable(row.id)] };
   const scope = scopeOf(row, order);
-  const again = await planIntent(applier, parsed.intent, { override, scope });
+  const again = await planIntent(applier, parsed.intent, { actor, override, scope });
   if (!again.report.plan) return { refusals: again.report.refusals };
   if (again.hash !== row.hash)
-    return { refusals: [planStale(row.id, "what the nodes report has changed since it was made")] };
+    return {
+      refusals: [planStale(row.id, "a secret or what the nodes report has changed since it was made")],
+    };
   const refusals = clockRefusals(plan, applier.live);
   return refusals.length > 0 ? { refusals } : { row, plan, scope };
 }
@@ -206,7 +209,7 @@ function changesDetail({ changes }: Plan): Record<string, unknown>[] {
   let left = linesLengthMax;
   return changes.map(({ node, before, after, lines }) => {
     left -= JSON.stringify(lines).length;
-    return { node, before, after, ...(left > 0 ? { lines } : {}) };
+    return { node, before, after, ...(left > 0 ? { lines: lines.map(maskChange) } : {}) };
   });
 }
 
@@ -247,7 +250,9 @@ async function signAll(applier: Applier, tx: Tx, { parts, at }: { parts: BundleP
   const generations = await tx.intent.nextGenerations(parts.map(({ node }) => node));
   const rows = new Map((await tx.nodes.list()).map((row) => [row.name, row]));
   const nodes = [];
-  for (const { node, policy, secrets } of parts) {
+  for (const { node, policy, secrets: keys } of parts) {
+    const named = await applier.namedSecrets.sealTo(tx, node, policy);
+    const secrets = named ? { ...keys, named } : keys;
     const row = rows.get(node);
     const generation = generations[node];
     if (!row || generation === undefined)

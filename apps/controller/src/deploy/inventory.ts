@@ -10,7 +10,7 @@ export function inventoryOf(
   world: Pick<World, "nodes" | "strayOf" | "policyOf">,
   live: LiveFleet,
   now: number,
-): Omit<Required<Inventory>, "inForce"> {
+): Omit<Required<Inventory>, "inForce" | "secrets"> {
   return {
     converging: convergingClusters(world, live, now),
     nodes: world.nodes.map((row) => {

@@ -4,11 +4,13 @@ import type { Actor, OverridableRule, PlanOrder, PlanView } from "@bulkhead/api"
 import type { AuditEvent } from "@bulkhead/core/audit";
 import { canonicalJson, type Refusal } from "@bulkhead/core/fleet";
 import { type Intent, isBlocking, type PlanReport } from "@bulkhead/core/plan";
+import { maskProblem, mayHoldSecret } from "@bulkhead/core/secrets";
 import { type Db, type PlanRow, sha256 } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
 import { formatFleet } from "@bulkhead/spec";
 import { deedOf, refusalDetail } from "../audit.ts";
 import type { LiveFleet } from "../live/live-fleet.ts";
+import type { NamedSecrets } from "../named-secrets.ts";
 import { inThread } from "../planning/thread.ts";
 import type { World } from "../world.ts";
 import { inventoryOf } from "./inventory.ts";
@@ -26,6 +28,7 @@ export interface Planner extends ProgressSources {
   rollouts: Rollouts;
   bundles: Pick<NewestBundles, "of">;
   live: LiveFleet;
+  namedSecrets: NamedSecrets;
   clock: Clock;
 }
 
@@ -49,7 +52,7 @@ export async function createPlan(
     ? await takenBack(planner, { yaml, wanted: parsed.intent, base: order.base ?? null })
     : null;
   const found = [...refusals, ...(lost ? [takesBack(lost)] : [])];
-  const { report, hash } = await reportOn(planner, { override, scope, parsed, refusals: found });
+  const { report, hash } = await reportOn(planner, { actor, override, scope, parsed, refusals: found });
   // After a deployment in the meantime, a file combined by `--only` would undo it.
   if (world.applied !== applied) return await createPlan(planner, actor, order);
   const row: PlanRow = {
@@ -96,6 +99,8 @@ async function writtenFile(
 }
 
 interface PlanLimits {
+  /** Decides which secrets the plan may hand out. */
+  actor: Actor;
   override: readonly OverridableRule[];
   scope: Scope | null;
 }
@@ -111,14 +116,17 @@ interface Planned {
   hash: string | null;
 }
 
-async function reportOn(planner: Planner, { override, scope, parsed, refusals }: Written): Promise<Planned> {
+async function reportOn(
+  planner: Planner,
+  { actor, override, scope, parsed, refusals }: Written,
+): Promise<Planned> {
   if (!parsed.ok) return { report: unreadableReport(parsed.problems.length), hash: null };
   if (isBlocking(refusals))
     return {
       report: { refusals, plan: null, summary: "Refused: the file lacks what --only names" },
       hash: null,
     };
-  const { report, hash } = await planIntent(planner, parsed.intent, { override, scope });
+  const { report, hash } = await planIntent(planner, parsed.intent, { actor, override, scope });
   // What is refused takes nothing back.
   if (!report.plan) return { report, hash };
   const { retried } = await recipientsOf(planner, report.plan, scope);
@@ -140,9 +148,9 @@ export async function validatedView(
 
 /** The same function at plan and at apply: the guard runs on the inventory of the moment. */
 export function planIntent(
-  { world, live, clock }: Pick<Planner, "world" | "live" | "clock">,
+  { world, live, namedSecrets, clock }: Pick<Planner, "world" | "live" | "namedSecrets" | "clock">,
   intent: Intent,
-  { override, scope }: PlanLimits,
+  { actor, override, scope }: PlanLimits,
 ): Promise<Planned> {
   const { applied } = world;
   const isStray = (node: string) => isStrayIn(world, scope, node);
@@ -151,7 +159,8 @@ export function planIntent(
     policyOf: (node: string) => world.policyOf(node),
     strayOf: (node: string) => (isStray(node) ? world.strayOf(node) : null),
   };
-  const { converging, ...inventory } = inventoryOf(known, live, clock.nowMs());
+  const { converging, ...reported } = inventoryOf(known, live, clock.nowMs());
+  const inventory = { ...reported, secrets: namedSecrets.availableTo(actor, intent) };
   return inThread("makePlan", {
     intent,
     // R32 is set aside by not telling that somebody converges.
@@ -190,7 +199,9 @@ export function endsDetail({ endings = [] }: PlanReport): { ends?: string[] } {
 }
 
 function planDeed(actor: Actor, row: PlanRow, override: readonly OverridableRule[]): AuditEvent {
-  const { report, problems } = row;
+  const { report } = row;
+  const given = row.problems as PlanView["problems"];
+  const problems = given.length > 0 && mayHoldSecret(row.yaml) ? given.map(maskProblem) : given;
   return deedOf(actor, {
     at: row.createdAt,
     action: "plan.create",

@@ -4,6 +4,7 @@
  */
 import type { Actor } from "@bulkhead/api";
 import type { Refusal } from "@bulkhead/core/fleet";
+import type { Grant } from "@bulkhead/core/people";
 import { clustersOfNode } from "@bulkhead/core/plan";
 import type { Db } from "@bulkhead/db";
 import type { Clock, Logger } from "@bulkhead/runtime";
@@ -15,8 +16,13 @@ import { hasEngine } from "./health.ts";
 import { createPlan } from "./plans.ts";
 import { planStale } from "./refusals.ts";
 
-/** Stands in the audit log as the one who applied. */
-const reissuer: Actor = { kind: "token", id: "controller", name: "controller (new bundle for a node)" };
+/** The actor in the audit log. It administers no cluster, so its plans keep every secret at its deployed version. */
+const reissuer: Actor & Pick<Grant, "clusters"> = {
+  kind: "token",
+  id: "controller",
+  name: "controller (new bundle for a node)",
+  clusters: [],
+};
 /** A machine that has just come tells new things every second, and each makes a plan stale. */
 const tries = 5;
 const retryAfterMs = 1_000;

@@ -15,6 +15,7 @@ import type { NewestBundles } from "../deploy/newest-bundles.ts";
 import type { TwinBook } from "../live/cloned-machines.ts";
 import type { LiveFleet } from "../live/live-fleet.ts";
 import { memberStatus } from "../live/member-status.ts";
+import type { NamedSecrets } from "../named-secrets.ts";
 import type { World } from "../world.ts";
 import { offlineResult, PendingCommands } from "./commands.ts";
 import type { ControllerAddresses } from "./controller-addresses.ts";
@@ -42,6 +43,7 @@ export interface HubOptions {
   audit: Pick<AuditBacklog, "add" | "settled">;
   world: World;
   bundles: Pick<NewestBundles, "of" | "due">;
+  namedSecrets: Pick<NamedSecrets, "withoutNamed" | "withoutLiterals">;
   live: LiveFleet;
   twins: TwinBook;
   addresses: ControllerAddresses;
@@ -232,8 +234,16 @@ export class AgentHub {
     return true;
   }
 
-  #frame(session: LinkSession, frame: NodeFrame): void {
+  /** Answers to commands keep their literals: an admin needs them to adopt a pair, and the API masks them for other roles. */
+  #withoutSecrets(node: string, frame: NodeFrame): NodeFrame {
+    const { namedSecrets } = this.#options;
+    const redacted = namedSecrets.withoutNamed(node, frame);
+    return frame.type === "commandResult" ? redacted : namedSecrets.withoutLiterals(node, redacted);
+  }
+
+  #frame(session: LinkSession, received: NodeFrame): void {
     const node = session.node;
+    const frame = node === null ? received : this.#withoutSecrets(node, received);
     if (this.#seats.takes(session, frame) || this.#former.takes(session, frame)) return;
     // A session that was replaced may still have frames under way; they are history.
     if (node === null || this.#seats.of(node) !== session) return;

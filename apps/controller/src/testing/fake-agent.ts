@@ -66,6 +66,8 @@ export class FakeAgent {
   /** Agents of the first release tell the number of their bundle alone. */
   tellsBundle = true;
   servicesSeen: Service[] = [];
+  /** Null = an agent of the first release. */
+  understands: string[] | null = null;
   /** What to answer to the next bundles; null = accept. */
   refuseWith: Refusal | null = null;
   /** What a command gets as its answer; null = none at all. */
@@ -117,6 +119,7 @@ export class FakeAgent {
       kernel: "6.18",
       addresses: [{ interface: "eth0", address, prefixLength: 24 }],
       servicesSeen: this.servicesSeen,
+      ...(this.understands ? { understands: this.understands } : {}),
     };
   }
 

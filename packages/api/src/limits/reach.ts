@@ -49,10 +49,13 @@ const narrowed = [
   "work.end",
 ];
 
+/** They check the limit themselves. */
+const selfChecked = ["secrets.list", "secrets.set", "secrets.remove"];
+
 /** They tell nothing of any cluster. */
 const neutral = ["session.me", "session.factors", "wlbs.ip2mac", "audit.head", "audit.integrity"];
 
-const open = new Set([...named.wlbs, ...named.mscs, ...narrowed, ...neutral]);
+const open = new Set([...named.wlbs, ...named.mscs, ...narrowed, ...selfChecked, ...neutral]);
 
 export const reachOf = (path: string): "own" | "fleet" => (open.has(path) ? "own" : "fleet");
 

@@ -164,7 +164,7 @@ function accountParts(
   note: Note,
 ): Pick<
   ApiContext,
-  "incidents" | "contacts" | "controllers" | "work" | "audit" | "tokens" | "people" | "setup"
+  "incidents" | "contacts" | "controllers" | "secrets" | "work" | "audit" | "tokens" | "people" | "setup"
 > {
   return {
     incidents: {
@@ -190,6 +190,19 @@ function accountParts(
       },
     },
     controllers: { list: () => [], forget: async (_by, url) => ({ forgotten: url }) },
+    secrets: {
+      list: () => [],
+      set: async (by, { name, cluster }) => ({
+        name,
+        cluster,
+        version: 1,
+        setAt: 0,
+        setBy: by.name,
+        usedBy: [],
+      }),
+      remove: async (_by, { name }) => ({ removed: name }),
+      redact: (result) => result,
+    },
     work: {
       async begin(_by, order) {
         note("work.begin", order);

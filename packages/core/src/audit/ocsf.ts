@@ -27,8 +27,18 @@ const table: [...Activity, actions: string[]][] = [
   [accountChange, 7, "Attach Policy", ["people.set-role"]],
   [apiActivity, 1, "Create", ["plan.create", "token.create", "node.create-token", "node.enrol"]],
   [apiActivity, 2, "Read", ["audit.export"]],
-  [apiActivity, 3, "Update", ["deployment.apply", "nodes.update", "alerts.set-contact", "audit.send-to"]],
-  [apiActivity, 4, "Delete", ["token.revoke", "node.revoke", "alerts.remove-contact", "audit.stop-sending"]],
+  [
+    apiActivity,
+    3,
+    "Update",
+    ["deployment.apply", "nodes.update", "secret.set", "alerts.set-contact", "audit.send-to"],
+  ],
+  [
+    apiActivity,
+    4,
+    "Delete",
+    ["token.revoke", "node.revoke", "secret.remove", "alerts.remove-contact", "audit.stop-sending"],
+  ],
 ];
 const activities = new Map<string, Activity>(
   table.flatMap(([of, id, name, actions]) => actions.map((action) => [action, [of, id, name]])),

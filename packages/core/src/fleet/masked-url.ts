@@ -1,7 +1,7 @@
 /** URLs of outside services for logs, metrics and roles that may not change them. Many services take their key in the path or query. */
 
 /** What is shown in place of a secret. */
-const mask = "********";
+export const mask = "********";
 
 /** A short lower-case word or a version, such as `ingest`, `_bulk` or `v2`. */
 const plainSegment = /^([a-z_.-]{0,15}|v?\d(\.\d)?)$/;

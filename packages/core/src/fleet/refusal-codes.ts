@@ -41,8 +41,9 @@ const ofPlans = {
   "B-vip-count": "A cluster has 1 to 32 virtual IPs.",
   "B-dedicated-ipv4": "Dedicated IPs are IPv4.",
   "B-secret":
-    "No secret is in the file ([what to write instead](pair-engine.md#fencing-without-secrets-in-files)).",
-  "B-fencing": "Fencing names only the pair's nodes, no two nodes share a fence target, and the agent needs no unfencing.",
+    "Every [named secret](secrets.md) is set for its cluster, and no fence password is in the file. Warning: another value that looks like a secret.",
+  "B-fencing":
+    "Fencing names only the pair's nodes, no two nodes share a fence target, and the agent needs no unfencing.",
   "B-protection": "A pair with a shared disk has a witness and fencing (a warning if the pair is adopted).",
   "B-card":
     "The card of a group address is on both nodes, or can be found by its subnet (a warning if the address is already deployed with that card).",
@@ -68,6 +69,7 @@ const ofActs = {
     "A plan is applied only to the fleet that it was made for. With `--only`, other clusters may have changed since.",
   "B-retry": "Warning: the plan also retries a deployment that has stopped.",
   "B-stopped": "A node that enrols again does not get a change that stopped before it reached the node.",
+  "B-secret-in-use": "A secret is removed only when no deployed policy uses it.",
   "B-only": "What `--only` names is in the file.",
   "B-confirm": "Whatever stops a service or ends its protection must be confirmed.",
   "B-busy": "An order does not touch what another one is still working on.",

@@ -41,7 +41,9 @@ export function checkAddressLedger(intent: Intent, inventory: Inventory, inForce
   const found = conflicts(intent, inventory);
   if (found.length === 0 || inForce === null) return found;
   const deployed = new Set(conflicts(inForce, inventory).map(({ message }) => message));
-  return found.map((conflict) => (deployed.has(conflict.message) ? { ...conflict, severity: "warn" } : conflict));
+  return found.map((conflict) =>
+    deployed.has(conflict.message) ? { ...conflict, severity: "warn" } : conflict,
+  );
 }
 
 function conflicts(intent: Intent, inventory: Inventory): Refusal[] {
@@ -54,7 +56,10 @@ function conflicts(intent: Intent, inventory: Inventory): Refusal[] {
       owner: `WLBS cluster ${cluster}`,
       object: ["wlbs-cluster", cluster],
     })),
-    groups: floatingAddresses(intent).map(({ cluster, ...claim }) => ({ ...claim, object: ["mscs-cluster", cluster] })),
+    groups: floatingAddresses(intent).map(({ cluster, ...claim }) => ({
+      ...claim,
+      object: ["mscs-cluster", cluster],
+    })),
     agents: agentClaims(intent),
     heldAt: index(reported, ({ at }) => at.address),
   };
@@ -100,7 +105,11 @@ function naming(found: Refusal, ...objects: Objects): Refusal {
 /** R4 and R5 for resources of type `ocf`. */
 function agentConflicts({ intent, inventory, vips, groups, agents, heldAt }: Ledger): Refusal[] {
   const hosts = dedicatedIps(intent).map(
-    ({ address, node }): Claim => ({ address, owner: `host ${node} (dedicated IP)`, object: ["wlbs-host", node] }),
+    ({ address, node }): Claim => ({
+      address,
+      owner: `host ${node} (dedicated IP)`,
+      object: ["wlbs-host", node],
+    }),
   );
   const vipsAt = index(vips, addressOf);
   const claimsAt = index<Claim & Partial<AgentClaim>>([...hosts, ...groups, ...agents], addressOf);
@@ -109,7 +118,9 @@ function agentConflicts({ intent, inventory, vips, groups, agents, heldAt }: Led
     const [vip] = vipsAt(address);
     if (vip) return [naming(r4AddressIsVip({ address, owner, cluster: vip.object[1] }), object)];
     const isPartner = (other: Claim & Partial<AgentClaim>) =>
-      other.object[0] === "mscs-cluster" && other.object[1] === cluster && [use, other.use].includes("routes");
+      other.object[0] === "mscs-cluster" &&
+      other.object[1] === cluster &&
+      [use, other.use].includes("routes");
     // Each conflict is reported once, at the later claim.
     const other = claimsAt(address).find((each) => each === claim || !isPartner(each));
     if (other && other !== claim)
@@ -119,14 +130,19 @@ function agentConflicts({ intent, inventory, vips, groups, agents, heldAt }: Led
       ({ node }) => !pair.includes(node.name) || (use === "holds" && isOwnAddress(inventory, node, address)),
     )?.node.name;
     if (holder === undefined) return [];
-    return [naming(r5AddressTaken({ address, owner, otherOwner: `node ${holder}` }), object, ["node", holder])];
+    return [
+      naming(r5AddressTaken({ address, owner, otherOwner: `node ${holder}` }), object, ["node", holder]),
+    ];
   });
 }
 
 /** R5 for virtual IPs. R4 covers the nodes and witnesses of pairs, R6 dedicated IPs, and R18 a host's own cluster interface. */
 function vipConflicts({ intent, inventory, vips, heldAt }: Ledger): Refusal[] {
   const backTier = new Set(nodeRoles(intent).flatMap(({ node, role }) => (role === "wlbs" ? [] : [node])));
-  const covered = new Set([...dedicatedIps(intent).map(({ address }) => address), ...(inventory.inForce?.floating ?? [])]);
+  const covered = new Set([
+    ...dedicatedIps(intent).map(({ address }) => address),
+    ...(inventory.inForce?.floating ?? []),
+  ]);
   return vips.flatMap(({ address, owner, object }) => {
     const isConflict = ({ node, at }: NodeAddress) => {
       const host = intent.wlbs[object[1]]?.hosts[node.name];
@@ -173,9 +189,11 @@ function fenceConflicts({ intent, vips, groups, agents, heldAt }: Ledger): Refus
       return [device.isAdopted && twin.isAdopted ? asWarning(found) : found];
     }
     const [service] = servicesAt(host);
-    if (service) return [kind === "service" ? asWarning(noDevice(device, service)) : noDevice(device, service)];
+    if (service)
+      return [kind === "service" ? asWarning(noDevice(device, service)) : noDevice(device, service)];
     // A hypervisor or an emulated board may run on an enrolled node, and Intel AMT shares the address of its own machine.
-    const holder = kind === "board" && port === "" ? heldAt(host).find((held) => held.node.name !== node) : undefined;
+    const holder =
+      kind === "board" && port === "" ? heldAt(host).find((held) => held.node.name !== node) : undefined;
     if (holder === undefined) return [];
     const { name } = holder.node;
     const found = noDevice(device, { owner: `node ${name}`, object: ["node", name] });
@@ -187,7 +205,10 @@ const asWarning = (found: Refusal): Refusal => ({ ...found, severity: "warn" });
 
 function isSameTarget(a: Device, b: Device): boolean {
   const isWholeBoard = ({ kind, plugs }: Device) => kind === "board" && plugs.length === 0;
-  return a.port === b.port && (isWholeBoard(a) || isWholeBoard(b) || a.plugs.some((plug) => b.plugs.includes(plug)));
+  return (
+    a.port === b.port &&
+    (isWholeBoard(a) || isWholeBoard(b) || a.plugs.some((plug) => b.plugs.includes(plug)))
+  );
 }
 
 function deviceObjects({ host, cluster, node }: Device): Objects {
@@ -201,11 +222,16 @@ function deviceObjects({ host, cluster, node }: Device): Objects {
 function sharedTarget(device: Device, other: Device): Refusal {
   const plug = device.plugs.find((one) => other.plugs.includes(one));
   const [first, second] = [device, other].map(({ node, cluster }) => `${node} in ${cluster}`).sort();
-  return refusal("B-fencing", [...deviceObjects(device), ["mscs-cluster", other.cluster], ["node", other.node]], {
-    message: `${first} and ${second} have the same fence target, ${device.host}${plug === undefined ? "" : ` plug ${plug}`}`,
-    reason: "Fencing would switch off the wrong machine, while the failed node could keep writing to its disks.",
-    cure: "Give each node the address or plug of its own power control under fencing.nodes.",
-  });
+  return refusal(
+    "B-fencing",
+    [...deviceObjects(device), ["mscs-cluster", other.cluster], ["node", other.node]],
+    {
+      message: `${first} and ${second} have the same fence target, ${device.host}${plug === undefined ? "" : ` plug ${plug}`}`,
+      reason:
+        "Fencing would switch off the wrong machine, while the failed node could keep writing to its disks.",
+      cure: "Give each node the address or plug of its own power control under fencing.nodes.",
+    },
+  );
 }
 
 function noDevice(device: Device, { owner, object }: Omit<Claim, "address">): Refusal {

@@ -1,6 +1,13 @@
 /** A policy may only say what the agent of the node understands (B-agent). */
 
-import { httpsProbes, neededFor, neededForType, portLists, renumbering } from "../agent-features.ts";
+import {
+  httpsProbes,
+  namedSecrets,
+  neededFor,
+  neededForType,
+  portLists,
+  renumbering,
+} from "../agent-features.ts";
 import type { Refusal } from "../fleet/index.ts";
 import {
   groupFields,
@@ -11,6 +18,7 @@ import {
   resourceType,
   restartFields,
 } from "../mscs/index.ts";
+import { secretsUsedBy } from "../secrets/index.ts";
 import { clusterFields, hostFields, probeFields, ruleFields } from "../wlbs/index.ts";
 import type { Policies } from "./clusters.ts";
 import { refusal } from "./refuse.ts";
@@ -68,6 +76,7 @@ function needs(intent: Intent): Need[] {
     users: Object.keys(cluster.hosts),
     features: [
       ...neededFor(clusterFields, cluster),
+      ...neededForSecrets(cluster.rules),
       ...Object.values(cluster.hosts).flatMap((host) => neededFor(hostFields, host)),
       ...Object.values(cluster.rules).flatMap(featuresOfRule),
     ],
@@ -76,6 +85,7 @@ function needs(intent: Intent): Need[] {
     users: pair.nodes,
     features: [
       ...neededFor(pairFields, pair),
+      ...neededForSecrets(pair),
       ...Object.values(pair.groups).flatMap((group) => [
         ...neededFor(groupFields, group),
         ...group.resources.flatMap(featuresOfResource),
@@ -88,6 +98,8 @@ function needs(intent: Intent): Need[] {
     users: all.filter(({ features }) => features.includes(feature)).flatMap(({ users }) => users),
   }));
 }
+
+const neededForSecrets = (part: object) => (secretsUsedBy(part).length > 0 ? [namedSecrets] : []);
 
 function featuresOfResource(resource: MscsResource): string[] {
   return [

@@ -7,14 +7,7 @@ import { checkAgents } from "./agent-checks.ts";
 import { checkGroupCards, checkHostCards } from "./card-checks.ts";
 import { checkLimits, checkNames, checkR27, checkR28, checkR29 } from "./mscs-group-checks.ts";
 import { checkNetworks, checkR22, checkR23, checkR25 } from "./mscs-network-checks.ts";
-import {
-  checkFencing,
-  checkProtection,
-  checkR21,
-  checkR24,
-  checkSecrets,
-  checkUnfencing,
-} from "./mscs-pair-checks.ts";
+import { checkFencing, checkProtection, checkR21, checkR24, checkUnfencing } from "./mscs-pair-checks.ts";
 import {
   checkNames as checkNetworkNames,
   checkR26,
@@ -23,6 +16,7 @@ import {
 } from "./mscs-resource-checks.ts";
 import { checkNumberNames, checkSameNames } from "./names.ts";
 import { checkEnrolled, checkOnePart } from "./node-checks.ts";
+import { checkSecrets } from "./secret-checks.ts";
 import type { Intent, Inventory } from "./types.ts";
 import { checkR1, checkR2, checkR3, checkR4, checkR5 } from "./wall-checks.ts";
 import { checkDedicatedIps, checkR6, checkR8, checkR15, checkR16, checkR18 } from "./wlbs-host-checks.ts";

@@ -3,6 +3,7 @@ import { type ServedPair, sharedPart, type Wall, type WitnessPolicy } from "../f
 import { type MscsPolicy, orderByDependency } from "../mscs/index.ts";
 import { floatingAddresses, virtualIps } from "./facts.ts";
 import { linkAddress, pairNetworks, witnessAddress } from "./pair-networks.ts";
+import { withPinnedSecrets } from "./secret-checks.ts";
 import type { Intent, Inventory, MscsIntent, NodePolicy } from "./types.ts";
 import { compileWlbs } from "./wlbs-policy.ts";
 
@@ -13,12 +14,13 @@ export function compilePolicies(intent: Intent, inventory: Inventory): Record<st
   const front = sharedPart({ vips: [], mscsAddresses });
   const back = sharedPart({ vips, mscsAddresses: [] });
   const policies = new Map<string, NodePolicy>();
-  for (const [cluster, wlbs] of Object.entries(intent.wlbs)) {
+  const pinned = withPinnedSecrets(intent, inventory);
+  for (const [cluster, wlbs] of Object.entries(pinned.wlbs)) {
     const policy = sharedPart(compileWlbs(cluster, wlbs));
     for (const node of Object.keys(wlbs.hosts))
       policies.set(node, { service: "wlbs", wlbs: policy, wall: front });
   }
-  for (const [cluster, mscs] of Object.entries(intent.mscs)) {
+  for (const [cluster, mscs] of Object.entries(pinned.mscs)) {
     const policy = sharedPart(mscsPolicy(cluster, mscs, { intent, inventory }));
     for (const node of mscs.nodes) policies.set(node, { service: "mscs", mscs: policy, wall: back });
     if (policy.witness === null) continue;

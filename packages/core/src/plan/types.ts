@@ -84,6 +84,8 @@ export interface Inventory {
   nodes: InventoryNode[];
   /** WLBS clusters that converge at this moment (R32); absent = nobody has looked, and R32 is not asked. */
   converging?: string[];
+  /** The value that each cluster gets for the name of a secret, by its ID. Never the value itself. Absent = none. */
+  secrets?: { cluster: string; id: string }[];
   /** What the plan in force made of addresses; absent = there is no plan. The planner adds it. */
   inForce?: AddressesInForce;
 }

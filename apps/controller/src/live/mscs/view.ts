@@ -8,6 +8,7 @@ import {
   withWholeReasons,
 } from "@bulkhead/core/mscs";
 import type { LiveFleet } from "../live-fleet.ts";
+import { maskedPolicy } from "../masked-policy.ts";
 import { pairCauses, pairWhy } from "./causes.ts";
 import { bestView, type SeenNode, seenNodes, type Witnessed } from "./node-reports.ts";
 import { gapsOfPair } from "./protection.ts";
@@ -38,7 +39,7 @@ export function mscsView({ policy, live, failovers, now }: MscsViewInput): MscsS
     nodes: nodes.map((node) => nodeView(policy, node)),
     witness: witness === null ? null : { ...witness, online: isWitnessOnline },
     networks: policy.networks,
-    groups: policy.groups,
+    groups: maskedPolicy(policy).groups,
     view: best?.view ?? null,
     viewAt: best?.at ?? null,
     viewFrom: best?.from ?? null,

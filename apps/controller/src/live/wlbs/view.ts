@@ -3,6 +3,7 @@ import type { KeyRotation, WlbsHostSnapshot, WlbsSnapshot } from "@bulkhead/api"
 import { valuesOf } from "@bulkhead/core/fleet";
 import { clusterFields, hostFields, modeNeeds, type WlbsPolicy } from "@bulkhead/core/wlbs";
 import type { LiveFleet } from "../live-fleet.ts";
+import { maskedPolicy } from "../masked-policy.ts";
 import { whyText } from "../words.ts";
 import { hostCause, splitFinding, splitSentence } from "./causes.ts";
 import { clusterFindings } from "./findings.ts";
@@ -34,7 +35,7 @@ export function wlbsView({ policy, live, keyRotation, now }: WlbsViewInput): Wlb
     hashSeed,
     needs: modeNeeds(policy),
     heartbeat: { ...heartbeat, group, port },
-    rules: ruleViews(policy, newest),
+    rules: ruleViews(maskedPolicy(policy), newest),
     state: split ? "split" : worstState(hosts),
     why: whyText([split && splitSentence(split, now), ...hosts.map((host) => hostCause(host, now))]),
     hosts: hosts.map(hostView),

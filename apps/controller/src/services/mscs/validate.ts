@@ -11,6 +11,7 @@ import {
   type WitnessFacts,
   worstResult,
 } from "@bulkhead/core/mscs";
+import { literalRedactions, literalsIn, redact } from "@bulkhead/core/secrets";
 import { type Parsed, readNodeFacts, readWitnessFacts } from "@bulkhead/protocol";
 import { deedOf } from "../../audit.ts";
 import { askNode, type MscsServiceOptions, pairOf } from "./pairs.ts";
@@ -41,7 +42,8 @@ export async function validate(options: MscsServiceOptions, actor: Actor, input:
       detail: { id, planHash },
     }),
   );
-  const tests = validatePair(policy, await inspect(options, policy));
+  const literals = literalRedactions(literalsIn(policy));
+  const tests = redact(validatePair(policy, await inspect(options, policy)), literals);
   const report: ValidationReport = {
     id,
     pair: policy.cluster,

@@ -19,7 +19,8 @@ export const fenceTargetParameters = ["ip", "ipaddr", "ipport", "plug", "port", 
 
 const boards =
   /^fence_(ipmilan(plus)?|ilo\d?(_ssh)?|ilo_mp|i?drac5?|imm|irmc|rsa|rsb|redfish|amt(_ws)?|alom)$/;
-const services = /^fence_(vmware\w*|rhevm|pve|xenapi|virsh|vbox|docker|kubevirt|openstack|ironic|compute|skalar)$/;
+const services =
+  /^fence_(vmware\w*|rhevm|pve|xenapi|virsh|vbox|docker|kubevirt|openstack|ironic|compute|skalar)$/;
 const standardPorts = ["22", "443", "623"];
 
 export function fenceTarget(fencing: Fencing, node: string): FenceTarget {
@@ -30,7 +31,10 @@ export function fenceTarget(fencing: Fencing, node: string): FenceTarget {
   const ip = all["ip"] ?? all["ipaddr"];
   // The agent of a board takes the plug as its address if it has no other.
   const [address, plugs] = kind === "board" && ip === undefined ? [plug, undefined] : [ip, plug];
-  const host = address?.trim().toLowerCase().replace(/^\[|\]$/g, "");
+  const host = address
+    ?.trim()
+    .toLowerCase()
+    .replace(/^\[|\]$/g, "");
   const { ipport = "" } = all;
   // Redfish and bridged IPMI reach several machines through one address.
   const behind = all["systems_uri"] ?? all["target"] ?? plugs;

@@ -134,7 +134,8 @@ function fencingAnswers({ policy, known }: Inspection, { node, fencing }: NodeFa
   const it = subject("fencing-answers", "The fence devices answer", node);
   if (policy.fencing === null) return notNeeded(it, "The pair has no fencing.");
   const tried = (fencing ?? []).filter(({ works }) => works !== null);
-  if (tried.length === 0) return skipped(it, `${node} could not ask them.`);
+  const untried = fencing?.find(({ works }) => works === null);
+  if (tried.length === 0) return skipped(it, untried?.said || `${node} could not ask them.`);
   const faults = tried.filter(({ works }) => works === false).map(({ target, said }) => `${target}: ${said}`);
   // Fencing would report success without touching the node.
   const wrong = tried
@@ -144,6 +145,7 @@ function fencingAnswers({ policy, known }: Inspection, { node, fencing }: NodeFa
       ({ target }) =>
         `The device of ${target} reports it as off, but it is running: the device controls another machine.`,
     );
+  if (untried && faults.length + wrong.length === 0) return skipped(it, untried.said);
   return judged(it, [...faults, ...wrong], {
     fine: tried.map(({ target, said }) => `${target}: ${said}`).join("\n"),
     cure: "Correct the address, plug and credentials of the device in the fleet file, and check that this node can reach it.",

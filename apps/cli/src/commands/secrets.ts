@@ -1,0 +1,83 @@
+/** `bulkhead secrets`: named secrets that the fleet file refers to. */
+import { text } from "node:stream/consumers";
+import type { SecretView } from "@bulkhead/api";
+import { secretReference } from "@bulkhead/core/secrets";
+import type { Command } from "commander";
+import { Failure } from "../failure.ts";
+import { print, table, timeText } from "../output.ts";
+import { answersTo } from "../question.ts";
+import type { Session } from "../session.ts";
+
+interface Scope {
+  cluster?: string;
+}
+
+export function addSecrets(program: Command, session: Session): void {
+  const secrets = program
+    .command("secrets")
+    .description("manage the passwords and keys that the fleet file refers to");
+  const list = async () => print(session.json(), await session.api().secrets.list.query(), listText);
+  secrets.action(list);
+  secrets.command("list").description("list the secrets, without their values").action(list);
+  secrets
+    .command("set")
+    .description("store a secret; the value comes from a prompt or from standard input")
+    .argument("<name>")
+    .option("--cluster <name>", "the only cluster or pair that may use it; its admins may change it")
+    // Commander's own error would repeat the value.
+    .allowExcessArguments()
+    .action(async (name: string, { cluster }: Scope, { args }: Command) => {
+      if (args.length > 1 || name.includes("="))
+        throw new Failure(
+          "Give only the name: arguments end up in the shell's history. Type the value at the prompt, or pipe it in.",
+          { exitCode: 2 },
+        );
+      const value = await readValue(name);
+      print(session.json(), await session.api().secrets.set.mutate({ name, cluster, value }), setText);
+    });
+  secrets
+    .command("remove")
+    .description("delete a secret that is no longer deployed")
+    .argument("<name>")
+    .option("--cluster <name>", "the cluster or pair that it was set for")
+    .action(async (name: string, { cluster }: Scope) => {
+      const done = await session.api().secrets.remove.mutate({ name, cluster });
+      print(session.json(), done, ({ removed }) => `Removed secret ${removed}.`);
+    });
+}
+
+/** A byte-order mark and the final line break are not part of the value. */
+async function readValue(name: string): Promise<string> {
+  if (!process.stdin.isTTY) return (await text(process.stdin)).replace(/^\ufeff|\r?\n$/g, "");
+  const [value = "", again] = await answersTo(
+    { question: `Value of ${name}:`, isSecret: true },
+    { question: "Repeat it:", isSecret: true },
+  );
+  if (value !== again) throw new Failure("The two values differ. Nothing was stored.");
+  return value;
+}
+
+function setText({ name, version, usedBy }: SecretView): string {
+  const stored = `Stored secret ${name} (version ${version}).`;
+  const behind = usedBy.filter((use) => use.version !== version).map(({ cluster }) => cluster);
+  if (behind.length > 0)
+    return `${stored} The previous value stays in use in ${behind.join(", ")} until you apply the fleet file again, which restarts the resources that use it.`;
+  return usedBy.length > 0
+    ? `${stored} It is already deployed.`
+    : `${stored} Use it in the fleet file as "${secretReference(name)}".`;
+}
+
+function listText(secrets: readonly SecretView[]): string {
+  if (secrets.length === 0) return "There are no secrets. Store one with: bulkhead secrets set NAME";
+  const rows = secrets.map(({ name, cluster, version, setAt, setBy, usedBy }) => [
+    name,
+    cluster ?? "(fleet)",
+    String(version),
+    timeText(setAt),
+    setBy,
+    usedBy
+      .map((use) => (use.version === version ? use.cluster : `${use.cluster} (still version ${use.version})`))
+      .join(", "),
+  ]);
+  return table(["name", "for", "version", "set", "by", "deployed in"], rows);
+}

@@ -1,0 +1,9 @@
+/** All roles share one snapshot, so it shows policies without what looks like a secret. */
+import { maskLiterals } from "@bulkhead/core/secrets";
+
+const masked = new WeakMap<object, object>();
+
+export function maskedPolicy<T extends object>(policy: T): T {
+  if (!masked.has(policy)) masked.set(policy, maskLiterals(policy));
+  return masked.get(policy) as T;
+}

@@ -1,0 +1,5 @@
+/** Named secrets in fleet files and policies, and values that look like secrets. */
+export * from "./literals.ts";
+export * from "./redact.ts";
+export * from "./references.ts";
+export { forEachString, mapStrings, type Place } from "./strings.ts";

@@ -1,0 +1,148 @@
+/** Recognizes and masks secrets that are written into a fleet file. This is a heuristic: it goes by the names beside a value. */
+import { mask } from "../fleet/index.ts";
+import { referencesIn, withoutReferences } from "./references.ts";
+import { forEachString, mapStrings, type Place } from "./strings.ts";
+
+const passwordName =
+  /passw(or)?d|passphrase|passcode|(?<!by|com)pass($|[_.\d-])|pwd|secret|(^|[_.-])(pw|pin|psk|kg)$|community|(api|access|private|account)[_.-]?key/i;
+/** These also name methods and files. */
+const keyName = /token|credential|cookie|bearer|(^|[_.-])(key|auth|authkey|authorization)$/i;
+/** Names where a secret is kept, or how it is used. */
+const aboutSecret =
+  /(script|file|path|dir|url|type|mode|prot|empty|stdin|timeout|ttl|ms|[_.-](id|name|env|fd))$|^-*(no|ask|use)[_-]/i;
+
+const isSecretName = (name: string) =>
+  (passwordName.test(name) || keyName.test(name)) && !aboutSecret.test(name);
+
+function isSecretValue(name: string, value: string): boolean {
+  if (!isSecretName(name) || value === "" || value === mask || referencesIn(value).length > 0) return false;
+  return (
+    passwordName.test(name) ||
+    !/^(\/[\w.@-]+){2,}$|^(true|false|yes|no|on|off|none|[01]|md[25]|password)$/i.test(value)
+  );
+}
+
+type Range = [start: number, end: number];
+
+/** A word as a shell reads it. */
+const word = String.raw`(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|[^\s\\])+`;
+const gap = String.raw`[\s,"']+(?:- )?`;
+/** After a name: `=VALUE` or `: VALUE`, and after an option also a space. */
+const assigned = new RegExp(String.raw`["']?[ \t]*[=:][ \t]*(?:(?:Bearer|Basic) +)?(${word})`, "dy");
+const nextWord = new RegExp(String.raw`,?[ \t]+(?![-<>|&;])(${word})`, "dy");
+
+const afterProgram = (program: string, option: string) =>
+  new RegExp(String.raw`\b(?:${program})\b[^]{0,300}?[\s,"'\[]${option}(${word})`, "dg");
+
+/** Secrets without a name beside them. */
+const unnamed = [
+  /:\/\/[^\s:/@]{0,200}:([^\s/]{1,200})@/dg,
+  new RegExp(String.raw`\bBearer +(${word})`, "dg"),
+  /-----BEGIN [A-Z ]{0,30}PRIVATE KEY-----([^]*)/dg,
+  afterProgram(String.raw`mysql\w{0,10}|mariadb`, "-p"),
+  afterProgram("sshpass|mongo|mongosh", `-p${gap}`),
+  afterProgram("ipmitool|sqlcmd|isql|mosquitto_[ps]ub", `-P${gap}`),
+  afterProgram("redis-cli", `-a${gap}`),
+  afterProgram("ldapsearch|ldapwhoami", `-w${gap}`),
+  afterProgram("curl", String.raw`(?:-u|--user)${gap}[^\s:]{0,200}:`),
+];
+
+const unquoted = (text: string) => text.replace(/^["']+|["']+$/g, "");
+
+/** The shell reads it from a variable or a program. */
+const isIndirect = (text: string) => /^"?(\$\{?\w+\}?"?$|\$\(|`)/.test(text);
+
+/** In a command line, URL or list of options; in no particular order. */
+function* secretRanges(text: string): Generator<Range> {
+  for (const { 0: name, index } of text.matchAll(/[\w.-]{1,80}/g)) {
+    if (!isSecretName(name)) continue;
+    for (const form of name.startsWith("-") ? [assigned, nextWord] : [assigned]) {
+      form.lastIndex = index + name.length;
+      const range = text.endsWith("${", index) ? undefined : form.exec(text)?.indices?.[1];
+      const value = range ? text.slice(...range) : "";
+      if (range && !isIndirect(value) && isSecretValue(name, unquoted(value))) yield range;
+    }
+  }
+  for (const form of unnamed)
+    for (const { 1: value = "", indices } of text.matchAll(form))
+      if (indices?.[1] && !isIndirect(value) && referencesIn(value).length === 0) yield indices[1];
+}
+
+function rangesAt(text: string, { key, kind, parents }: Place): Range[] {
+  if (kind === "other") return [];
+  if (kind === "parameter" && isSecretValue(key, text)) return [[0, text.length]];
+  if (kind !== "argument") return [...secretRanges(text)].sort(([a], [b]) => a - b);
+  // The option is in the argument before. The whole rest of an argument is secret, even after a space.
+  const { command = "", args = [] } = parents.at(-2) as { command?: string; args?: string[] };
+  const before = `${[command, ...args.slice(0, Number(key)).slice(-4)].join(" ")} `;
+  const starts = [...secretRanges(before + text)]
+    .map(([start]) => start - before.length)
+    .filter((start) => start >= 0);
+  return starts.length > 0 ? [[Math.min(...starts), text.length]] : [];
+}
+
+export const holdsLiteral = (text: string, place: Place): boolean => rangesAt(text, place).length > 0;
+
+/** The values in an intent or policy that look like secrets. */
+export function literalsIn(part: unknown): string[] {
+  const values = new Set<string>();
+  forEachString(part, (text, place) => {
+    for (const range of rangesAt(text, place)) values.add(unquoted(text.slice(...range)));
+  });
+  return [...values];
+}
+
+/** Returns the same object if it has none. */
+export function maskLiterals<T>(part: T): T {
+  return mapStrings(part, (text, place) => {
+    let [masked, from] = ["", 0];
+    for (const [start, end] of rangesAt(text, place)) {
+      if (start >= from) masked += text.slice(from, start) + mask;
+      from = Math.max(from, end);
+    }
+    return masked + text.slice(from);
+  });
+}
+
+/** For text that cannot be parsed, and for comments: a mention of a password is enough. */
+export function mayHoldSecret(text: string): boolean {
+  for (const { 0: name, index } of text.matchAll(/[\w.-]{1,80}/g)) {
+    if (!isSecretName(name) || text.endsWith("${", index)) continue;
+    const isReference = /^[\s:="']*\$\{secret:/.test(
+      text.slice(index + name.length, index + name.length + 20),
+    );
+    if (!isReference && !text.endsWith("${secret:", index)) return true;
+  }
+  return unnamed.some((form) => text.search(form) >= 0);
+}
+
+/** Masks the values in a sentence like "parameters of db change from passwd A to passwd B". The old value is in another plan. */
+export function maskChange(line: string): string {
+  const [head = "", verb = "", ...rest] = line.split(/( changes?) from /);
+  const values = rest.join(" ");
+  const name = /(?:^|fence parameter |[;:] )([\w.-]+)(?: for \S+)?$/.exec(head)?.[1] ?? "";
+  const pairs = /\bparameters of /.test(head)
+    ? [...values.matchAll(/(?:^|, | to )([\w.-]+) (?=(\S+))/g)]
+    : [];
+  const isSecret =
+    (isSecretName(name) && !/^(none)? to (none)?\.?$/.test(withoutReferences(values))) ||
+    pairs.some(([, key = "", value = ""]) => isSecretValue(key, value.replace(/,$/, ""))) ||
+    !secretRanges(line).next().done;
+  if (!isSecret) return line;
+  if (verb !== "") return `${head}${verb} from ${mask} to ${mask}`;
+  return line.slice(0, Math.min(line.length, ...[...secretRanges(line)].map(([start]) => start))) + mask;
+}
+
+/** Whether a fact of the CIB may be a secret. `object` is like `primitive sql.db: passwd (ID)`. */
+export function isSecretFact(object: string, values: readonly (string | null)[]): boolean {
+  const name = /: (\S+) \(/.exec(object)?.[1] ?? "";
+  return values.some(
+    (value) => value !== null && (isSecretValue(name, value) || !secretRanges(value).next().done),
+  );
+}
+
+/** An error in a fleet file can quote any part of its line. Only its position stays. */
+export function maskProblem({ line, column }: { line: number; column: number }) {
+  const message = "the error is hidden, because the file may contain a secret";
+  return { line, column, path: "", message, cure: "An admin can open the plan to see it." };
+}

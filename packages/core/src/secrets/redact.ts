@@ -1,0 +1,66 @@
+/** Removes known secret values from what nodes report. Programs repeat their parameters in error messages. */
+import { mask } from "../fleet/index.ts";
+import { secretNameOf, secretReference, spellingsOf } from "./references.ts";
+import { mapStrings } from "./strings.ts";
+
+/** Values, and what is shown in their place. */
+export type Redactions = ReadonlyMap<string, string>;
+
+/** `values`: by ID. They turn back into the references that a fleet file has. */
+export function namedRedactions(values: Readonly<Record<string, string>>): Redactions {
+  return new Map(
+    Object.entries(values).flatMap(([id, value]) =>
+      spellingsOf(value).map((spelling) => [spelling, secretReference(secretNameOf(id))] as const),
+    ),
+  );
+}
+
+/** Very short values would match ordinary words and numbers. */
+export function literalRedactions(values: readonly string[]): Redactions {
+  return new Map(values.filter(({ length }) => length >= 4).map((value) => [value, mask]));
+}
+
+/** Members that can consist of a value alone. Elsewhere, a single word is a name, a state or an ID that programs rely on. */
+const freeText = new Set([
+  "",
+  "wanted",
+  "found",
+  "said",
+  "why",
+  "message",
+  "text",
+  "detail",
+  "lastFailure",
+  "lastError",
+]);
+/** Shorter values count only as whole words. */
+const wholeWordBelow = 8;
+/** Pacemaker truncates long messages, so the start of a long value counts too. */
+const startLength = 12;
+
+/** Returns the same object if it contains none of the values. */
+export function redact<T>(report: T, redactions: Redactions): T {
+  if (redactions.size === 0) return report;
+  const values = [...redactions.keys()].sort((a, b) => b.length - a.length);
+  return mapStrings(report, (text, { key, kind }) => {
+    if (kind === "other" && !freeText.has(key) && !/\s/.test(text)) return text;
+    const present = values.filter((value) => text.includes(value.slice(0, startLength)));
+    if (present.length === 0) return text;
+    let result = "";
+    for (let at = 0; at < text.length; ) {
+      const lengths = present.map((value) => matchLength(text, at, value));
+      const length = Math.max(...lengths);
+      result += length === 0 ? text.charAt(at) : redactions.get(present[lengths.indexOf(length)] ?? "");
+      at += Math.max(length, 1);
+    }
+    return result;
+  });
+}
+
+function matchLength(text: string, at: number, value: string): number {
+  let length = 0;
+  while (length < value.length && text[at + length] === value[length]) length += 1;
+  if (length < Math.min(value.length, startLength)) return 0;
+  const isInWord = /[a-z\d]/i.test(text.charAt(at - 1) + text.charAt(at + length));
+  return value.length < wholeWordBelow && isInWord ? 0 : length;
+}

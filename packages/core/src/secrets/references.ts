@@ -1,0 +1,86 @@
+/**
+ * References to named secrets. A fleet file has `${secret:NAME}`. The planner pins it to one value, such as `${secret:NAME@2}`, so a new
+ * value changes the policy like any other edit. The agent replaces the pinned reference with the value from its sealed bundle.
+ */
+import { forEachString, mapStrings, type Place } from "./strings.ts";
+
+const nameSource = "[A-Za-z][\\w.-]{0,62}";
+export const secretNamePattern = new RegExp(`^${nameSource}$`);
+const reference = new RegExp(`\\$\\{secret:((?:[\\w-]{1,63}/)?${nameSource}@\\d{1,9}|${nameSource})\\}`, "g");
+
+export interface SecretVersion {
+  name: string;
+  /** The only cluster or pair that may use it, in lower case; null = it belongs to the fleet. */
+  cluster: string | null;
+  version: number;
+}
+
+/** Identifies one value, such as `ipmi@2` or `data/ipmi@1`. */
+export function secretId({ name, cluster, version }: SecretVersion): string {
+  return `${cluster === null ? "" : `${cluster}/`}${name}@${version}`;
+}
+
+/** `target` is a name or an ID. */
+export const secretReference = (target: string): string => `\${secret:${target}}`;
+
+export const isSecretId = (target: string): boolean => target.includes("@");
+
+export const secretNameOf = (target: string): string => target.replace(/^.*\/|@.*$/g, "");
+
+/** The names or IDs that a string refers to. */
+export function referencesIn(text: string): string[] {
+  return [...text.matchAll(reference)].map(([, target = ""]) => target);
+}
+
+export const withoutReferences = (text: string): string => text.replace(reference, "");
+
+export const takesReferences = ({ kind }: Place): boolean =>
+  ["parameter", "command", "argument"].includes(kind);
+
+/** The names that an intent refers to, or the IDs that a policy does. */
+export function secretsUsedBy(part: unknown): string[] {
+  const targets = new Set<string>();
+  forEachString(part, (text, place) => {
+    if (takesReferences(place)) for (const target of referencesIn(text)) targets.add(target);
+  });
+  return [...targets];
+}
+
+/** `ids`: by name. */
+export function pinSecrets<T>(part: T, ids: ReadonlyMap<string, string>): T {
+  return mapStrings(part, (text, place) =>
+    takesReferences(place)
+      ? text.replace(reference, (_, name: string) => secretReference(ids.get(name) ?? name))
+      : text,
+  );
+}
+
+/** `values`: by ID. A reference without a value stays. In a command line, the value is escaped for the shell. */
+export function resolveSecrets<T>(part: T, values: Readonly<Record<string, string>>): T {
+  return mapStrings(part, (text, place) => {
+    if (!takesReferences(place)) return text;
+    return text.replace(reference, (whole, id: string, at: number) => {
+      const value = isSecretId(id) ? values[id] : undefined;
+      if (value === undefined) return whole;
+      return place.kind === "command" ? escapes[openQuote(text.slice(0, at))](value) : value;
+    });
+  });
+}
+
+const escapes = {
+  none: (value: string) => value.replace(/[^\w\u0080-\uffff]/g, "\\$&"),
+  single: (value: string) => value.replaceAll("'", "'\\''"),
+  double: (value: string) => value.replace(/["$\\`]/g, "\\$&"),
+};
+
+/** The quote that is open at the end of a shell command line. */
+function openQuote(line: string): keyof typeof escapes {
+  const rest = line.replace(/\\.|'[^']*'|"(?:\\.|[^"\\])*"|(['"].*)/gs, "$1");
+  if (rest.includes("'") && !rest.slice(0, rest.indexOf("'")).includes('"')) return "single";
+  return rest.includes('"') ? "double" : "none";
+}
+
+/** Every way in which `resolveSecrets` can write a value. */
+export function spellingsOf(value: string): string[] {
+  return [...new Set([value, ...Object.values(escapes).map((escaped) => escaped(value))])];
+}

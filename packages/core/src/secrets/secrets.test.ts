@@ -1,0 +1,142 @@
+import { describe, expect, it } from "vitest";
+import {
+  isSecretFact,
+  literalRedactions,
+  literalsIn,
+  maskChange,
+  maskLiterals,
+  mayHoldSecret,
+  namedRedactions,
+  pinSecrets,
+  redact,
+  secretReference as ref,
+  resolveSecrets,
+  secretsUsedBy,
+} from "./index.ts";
+
+const parameter = (name: string, value: string) => ({ parameters: { [name]: value } });
+const command = (line: string) => ({ command: line });
+const probe = (program: string, ...args: string[]) => ({ check: { command: program, args } });
+
+describe("a literal", () => {
+  it.each<object>([
+    ...[
+      "passwd",
+      "PASSWORD",
+      "pwd",
+      "test_pass",
+      "monpassword",
+      "erlang_cookie",
+      "key",
+      "auth",
+      "credentials",
+      "hexadecimal_kg",
+      "secretKey",
+      "api-token",
+    ].map((name) => parameter(name, "Invented, to Invented")),
+    { fencing: { nodes: { "db-1": { pwd: "Invented" } } } },
+    parameter("options", "--user app --password=Invented"),
+    parameter("dsn", "host=db password='Invented Invented' port=5432"),
+    parameter("url", "amqp://app:Invented@Invented@mq/"),
+    command("/bin/app --password Invented --port 80"),
+    command('/bin/app -token "Invented Invented"'),
+    command("env PGPASSWORD=Invented /bin/app"),
+    command("java -Ddb.password=Invented -jar app.jar"),
+    command(`/bin/app --config '{"apiKey": "Invented"}'`),
+    command("/usr/bin/mysql -u app -pInvented"),
+    command("curl -u app:Invented -H 'Authorization: Bearer Invented' https://example.org/"),
+    command(`/bin/app --key ${ref("a")} --password Invented`),
+    { options: "username=app,password=Invented" },
+    { check: { path: "/healthz?token=Invented" } },
+    probe("/bin/check", "--password", "Invented Invented"),
+    probe("/usr/bin/redis-cli", "-a", "Invented", "ping"),
+  ])("is masked in %j", (part) => {
+    expect(JSON.stringify(maskLiterals(part))).not.toContain("Invented");
+    expect(literalsIn(part).join()).toContain("Invented");
+    expect(mayHoldSecret(JSON.stringify(part))).toBe(true);
+  });
+
+  it.each<object>([
+    ...[
+      "passwd_script",
+      "key_file",
+      "keyfile",
+      "smb_passdb_backend",
+      "check_passwd_use_empty",
+      "bypass",
+      "passive",
+      "user",
+    ].map((name) => parameter(name, "value")),
+    parameter("auth", "md5"),
+    parameter("replication_master_ssl_key", "/etc/mysql/client.key"),
+    parameter("password", ref("db")),
+    command(`/bin/app --password ${ref("db-password")} --url mysql://app:${ref("db")}@db/`),
+    command('/bin/app --password "$(cat /etc/app/password)" --token $TOKEN --password-file /etc/app/pw'),
+    command("/bin/app --no-password run -p 80"),
+    { options: "credentials=/etc/cifs/share" },
+    { name: "password", tokenMs: 1000 },
+  ])("is not seen in %j", (part) => expect(maskLiterals(part)).toBe(part));
+
+  it("leaves the rest of a command line", () => {
+    expect(maskLiterals(command("/bin/app --password a --port 80"))).toEqual(
+      command("/bin/app --password ******** --port 80"),
+    );
+  });
+
+  it.each([
+    "group sql: parameters of db change from passwd Invented, user a to user a",
+    "group sql: parameters of db change from none to a b, test_passwd x, Invented to y",
+    "group sql: command line of app changes from /bin/app --password Invented to /bin/app",
+    "value of fence parameter pwd for db-1 changes from Invented to none",
+    "http: probe changes from script /bin/check --token Invented every 1 s to none",
+  ])("is masked in: %s", (line) => expect(maskChange(line)).toMatch(/ changes? from \*+ to \*+$/));
+
+  it.each([
+    "token timeout changes from 1000 ms to 2000 ms",
+    "group sql: parameters of db change from user a to user b",
+    `group sql: parameters of db change from passwd ${ref("db@1")} to passwd ${ref("db@2")}`,
+    `value of fence parameter password changes from ${ref("a@1")} to ${ref("a@2")}`,
+  ])("is not seen in: %s", (line) => expect(maskChange(line)).toBe(line));
+
+  it("is recognized in the CIB", () => {
+    expect(isSecretFact("primitive sql.db: passwd (id)", [ref("db"), "changed by hand"])).toBe(true);
+    expect(isSecretFact("primitive sql.db: user (id)", ["a", null])).toBe(false);
+  });
+});
+
+describe("a reference", () => {
+  it("is pinned, then resolved in one pass", () => {
+    const pinned = pinSecrets(parameter("passwd", `a${ref("db")}`), new Map([["db", "data/db@2"]]));
+    expect(secretsUsedBy(pinned)).toEqual(["data/db@2"]);
+    const value = `$& ${ref("data/db@2")}`;
+    expect(resolveSecrets(pinned, { "data/db@2": value })).toEqual(parameter("passwd", `a${value}`));
+  });
+
+  it("is not a shell's own expansion", () => {
+    expect(secretsUsedBy(command(`/bin/app ${ref("-none")} ${ref("0:4")}`))).toEqual([]);
+  });
+});
+
+describe("a report", () => {
+  const named = namedRedactions({ "db@1": "Invented value-1", "data/short@1": "sql" });
+
+  it("has references in place of values, also of escaped and truncated ones", () => {
+    const report = {
+      why: "denied: Invented value-1.",
+      command: String.raw`app Invented\ value\-1`,
+      text: "got Invented valu",
+    };
+    expect(redact(report, named)).toEqual({
+      why: `denied: ${ref("db")}.`,
+      command: `app ${ref("db")}`,
+      text: `got ${ref("db")}`,
+    });
+  });
+
+  it("keeps names and longer words that contain a short value", () => {
+    const report = { name: "sql", why: "mysql has stopped" };
+    expect(redact(report, named)).toBe(report);
+    expect(redact({ found: "sql" }, named)).toEqual({ found: ref("short") });
+    expect(redact({ why: "exit code 1" }, literalRedactions(["1"]))).toEqual({ why: "exit code 1" });
+  });
+});
