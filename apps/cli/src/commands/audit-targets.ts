@@ -2,6 +2,7 @@
 import fs from "node:fs";
 import type { AuditTargetView } from "@bulkhead/api";
 import {
+  syslogSizeNote,
   type TargetFormat,
   type TargetType,
   targetFormats,
@@ -57,7 +58,11 @@ export function addTargets(audit: Command, session: Session): void {
         after,
       };
       print(session.json(), await session.api().audit.sendTo.mutate(target), (made) =>
-        [`Sending to ${made.url}. See: bulkhead audit targets`, ...certificateLines(made)].join("\n"),
+        [
+          `Sending to ${made.url}. See: bulkhead audit targets`,
+          ...certificateLines(made),
+          ...(/^syslog/i.test(made.url) ? [syslogSizeNote] : []),
+        ].join("\n"),
       );
     });
   audit

@@ -1,6 +1,7 @@
 /** Adds a target of the audit log, or gives one new settings. */
 import {
   readTargetAddress,
+  syslogSizeNote,
   type TargetType,
   targetFormats,
   targetTypeOf,
@@ -75,7 +76,11 @@ function TargetForm({ before, headSeq, onClose }: Common & { before: Target | nu
     <form onSubmit={submit} className="grid gap-4">
       <TextField
         label="Address"
-        help="syslog+tls://HOST:6514 or https://HOST/PATH. The path is /services/collector/event for Splunk, and /INDEX/_bulk for Elasticsearch."
+        help={
+          isSyslog
+            ? `syslog+tls://HOST:6514. ${syslogSizeNote}`
+            : "syslog+tls://HOST:6514 or https://HOST/PATH. The path is /services/collector/event for Splunk, and /INDEX/_bulk for Elasticsearch."
+        }
         error={problem}
         value={url}
         disabled={before !== null}

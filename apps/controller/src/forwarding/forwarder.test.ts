@@ -119,7 +119,7 @@ it("a server that requires a client certificate gets the whole log once the targ
     "--key",
     file("key.pem"),
   ]);
-  expect(added.out).toMatch(/CN=test, valid until .*, SHA1(:[\dA-F]{2}){20}$/);
+  expect(added.out).toMatch(/CN=test, valid until .*, SHA1(:[\dA-F]{2}){20}$/m);
   // It is stored, and stays if it isn't named.
   await story.rig.mutate("audit.sendTo", { url });
   await untilAllIsThere(receiver.received);

@@ -70,8 +70,10 @@ export class Forwarder {
     this.drop(row.url);
     const { clock, log } = this.#options;
     const cancel = new AbortController();
-    const sender = senderOf(row);
-    const forward = (stop: AbortSignal) => this.#forward(row, sender, { stop, cancel: cancel.signal });
+    // Created on first use: a stored target that can't work is a failure to report, and must not stop the controller.
+    let sender: Sender | undefined;
+    const forward = (stop: AbortSignal) =>
+      this.#forward(row, (sender ??= senderOf(row)), { stop, cancel: cancel.signal });
     const target = {
       row,
       cancel,
@@ -83,9 +85,10 @@ export class Forwarder {
 
   /** The log was cut off behind this event. Its next events have numbers that were sent before, and must not be left out. */
   async rewind(seq: number): Promise<void> {
-    for (const { row } of [...this.#targets.values()].filter((target) => target.row.sentSeq > seq)) {
-      this.put({ ...row, sentSeq: seq });
-      await this.#options.db.audit.sent(row.url, seq);
+    for (const { row } of Array.from(this.#targets.values())) {
+      // Also restarts a target that is behind, because its batch in flight may hold events that were cut off.
+      this.put({ ...row, sentSeq: Math.min(row.sentSeq, seq) });
+      if (row.sentSeq > seq) await this.#options.db.audit.sent(row.url, seq);
     }
   }
 

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
 import { type AuditRecord, targetTypeOf } from "@bulkhead/core/audit";
 import type { AuditTargetRow, Db } from "@bulkhead/db";
 import { silentLogger, systemClock } from "@bulkhead/runtime";
@@ -54,7 +55,7 @@ async function forward(
       const failing = why && { why: expect.stringMatching(why) };
       expect(forwarder.targets).toMatchObject([{ sentSeq, failing }]);
     });
-  return { until, forwarder };
+  return { until, forwarder, skip: (ms: number) => (skippedMs += ms) };
 }
 
 const seqs = (records: readonly { seq: number }[]) => records.map(({ seq }) => seq);
@@ -106,6 +107,39 @@ it("stops at an event that is too large on its own, opens a problem, and skips n
   expect(forwarder.troubles).toEqual([]);
 });
 
+it("skips no new event if the log is cut off while a batch is in flight", async () => {
+  const records = auditRecords(5);
+  const stored: AuditRecord[] = [];
+  const { until, forwarder } = await forward(records, { path: "/in" }, (lines) => {
+    if (stored.length === 0) {
+      records.splice(2, 3, ...auditRecords(6, () => ({ isNew: true })).slice(2));
+      void forwarder.rewind(2);
+    }
+    stored.push(...lines.map((line) => JSON.parse(line)));
+    return [204];
+  });
+  await until(6, null);
+  expect(seqs(stored.filter(({ detail }) => detail["isNew"]))).toEqual([3, 4, 5, 6]);
+});
+
+it("waits as long as Retry-After asks", async () => {
+  let requests = 0;
+  const { forwarder, skip } = await forward(
+    auditRecords(1),
+    { path: "/in" },
+    () => (requests++, [429, "", { "retry-after": "120" }]),
+  );
+  forwarder.check();
+  await eventually(() => expect(forwarder.targets[0]?.failing).not.toBeNull());
+  skip(100_000);
+  forwarder.check();
+  await sleep(100);
+  expect(requests).toBe(1);
+  skip(20_000);
+  forwarder.check();
+  await eventually(() => expect(requests).toBe(2));
+});
+
 it.each(["/services/collector", "/audit/_bulk"])(
   "a 200 from something else at %s is no delivery",
   async (path) => {
@@ -149,6 +183,19 @@ it("waits for Splunk's acknowledgment on the same channel and indexer, and sends
   const poll = '/services/collector/ack?index=audit {"acks":[0]} indexer=2';
   expect(requests).toEqual([hec.path, poll, poll, poll]);
   expect([...channels]).toEqual([expect.stringMatching(/^[\da-f-]{36}$/)]);
+});
+
+it.each([
+  [{ text: "HEC queue is approaching its capacity limit", code: 24 }, 1],
+  [{ ackID: "7" }, 2],
+])("Splunk's answer %j is a delivery after %i requests", async (answer, count) => {
+  const replies: Reply[] = [
+    [200, answer],
+    [200, { acks: { 7: true } }],
+  ];
+  const { until } = await forward(auditRecords(2), hec, () => replies.shift() ?? null);
+  await until(2, null);
+  expect(replies).toHaveLength(2 - count);
 });
 
 it("stops at an event that Splunk calls invalid, and doesn't repeat those before it", async () => {

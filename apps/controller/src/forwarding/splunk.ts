@@ -11,7 +11,13 @@ import { type Destination, EventRefused, httpBatch, type Sender } from "./sender
 /** Splunk suggests sending again after five minutes without an acknowledgment. */
 const ackMs = { first: 250, longest: 10_000, total: 300_000 };
 
-const success = z.object({ code: z.literal(0), ackId: z.number().optional() });
+const api = "Splunk's HTTP Event Collector";
+
+/** Codes 24 and 25 accept the events, and warn that a queue is nearly full. The acknowledgment's ID occurs in two spellings. */
+const success = z.union([
+  z.object({ ackID: z.coerce.number() }).transform(({ ackID }) => ({ ackId: ackID })),
+  z.object({ code: z.literal([0, 24, 25]), ackId: z.number().optional() }),
+]);
 const ackStatus = z.object({ acks: z.record(z.string(), z.boolean()) });
 
 export function splunkSender({ url, format, token, tls }: Destination): Sender {
@@ -24,7 +30,7 @@ export function splunkSender({ url, format, token, tls }: Destination): Sender {
 
   async function index(body: string, signal: AbortSignal): Promise<void> {
     const response = await post({ url, headers, body, tls, signal });
-    const { ackId } = readJson(response, success, "Splunk's HTTP Event Collector");
+    const { ackId } = readJson(response, success, api);
     if (ackId !== undefined) await acknowledged(ackId, response, signal);
   }
 
@@ -43,7 +49,7 @@ export function splunkSender({ url, format, token, tls }: Destination): Sender {
       await sleep(waitMs, undefined, { signal });
       const isLast = performance.now() >= deadline;
       try {
-        if (readJson(await post(request), ackStatus, "Splunk's HTTP Event Collector").acks[id]) return;
+        if (readJson(await post(request), ackStatus, api).acks[id]) return;
       } catch (error) {
         // Giving up would send the batch again, although it may be indexed.
         if (isLast || (error instanceof Refused && error.isForGood)) throw error;

@@ -21,9 +21,9 @@ export class ClosedByServer extends Error {}
 
 export function syslogSender(destination: Destination): Sender {
   return {
-    // Large, because each batch holds a connection open.
-    maxEvents: 5_000,
-    maxBytes: 4_000_000,
+    // Each batch takes a second, so it has many events. A slow server must still read it before the timeout.
+    maxEvents: 2_000,
+    maxBytes: 1_000_000,
     encode(record) {
       const message = syslogMessage(record, hostname(), destination.format);
       return `${Buffer.byteLength(message)} ${message}`;

@@ -74,6 +74,10 @@ export function targetRow(format: TargetFormat, record: AuditRecord): string {
   return format === "ocsf" ? ocsfRow({ row, seal: "" }) : row;
 }
 
+/** For the admin who adds a syslog target: the controller can't detect this loss. */
+export const syslogSizeNote =
+  'The server must accept long messages. In rsyslog set global(maxMessageSize="256k"), or it damages events of over 8 kB.';
+
 /** Of the facility "log audit". */
 const priorities: Record<AuditOutcome, number> = {
   done: 13 * 8 + 6,
