@@ -1,5 +1,6 @@
 /** The half over a fake engine: order of start, files, one writer, drift, release, commands. */
 import { readFile, stat, writeFile } from "node:fs/promises";
+import { secretReference } from "@bulkhead/core/secrets";
 import { renderXml } from "@bulkhead/pacemaker";
 import { expect, it, vi } from "vitest";
 import { readOrNull } from "./engine/files.ts";
@@ -16,6 +17,20 @@ it("brings an empty node up: files, CIB, daemons in order", async () => {
   expect((await readFile(it.paths.authkey)).length).toBe(256);
   expect((await stat(`${it.paths.cibDirectory}/cib.xml`)).mode & 0o777).toBe(0o600);
   expect(await readFile(`${it.paths.cibDirectory}/cib.xml`, "utf8")).toContain("10.77.0.50");
+});
+
+it("writes the value of a named secret into the CIB, and writes again for a new value", async () => {
+  await using it = await bench();
+  const apply = (id: string, value: string) => {
+    const fencing = { agent: "fence_test", parameters: { password: secretReference(id) }, nodes: {} };
+    return it.half.apply(nodePolicy({ ...policy, fencing }), { ...secrets, named: { [id]: value } });
+  };
+  await apply("ipmi@1", "a<b");
+  expect(await readFile(`${it.paths.cibDirectory}/cib.xml`, "utf8")).toContain(
+    'name="password" value="a&#60;b"',
+  );
+  await apply("ipmi@2", "c");
+  expect(it.runner.written).toHaveLength(2);
 });
 
 it("changes nothing when it is applied again", async () => {

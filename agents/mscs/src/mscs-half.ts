@@ -6,6 +6,7 @@
 import { join } from "node:path";
 import { errorText } from "@bulkhead/core/fleet";
 import type { MscsPolicy, Readiness } from "@bulkhead/core/mscs";
+import { resolveSecrets } from "@bulkhead/core/secrets";
 import {
   createPacemakerRunner,
   execute,
@@ -91,7 +92,7 @@ export function createMscsHalf(context: HalfContext, seams: MscsSeams = {}): Hal
       checkMembership(policy.mscs, context.node);
       const resolved = await (seams.preflight ?? preflight(context))(policy.mscs);
       await readiness.watch(resolved);
-      const entered = enter({ policy: resolved, secrets });
+      const entered = enter({ policy: resolveSecrets(resolved, secrets.named ?? {}), secrets });
       member = entered;
       entered.tracker.start();
       try {

@@ -79,9 +79,9 @@ describe("a linked agent", () => {
 
   it("gives its half the values of named secrets, and neither stores nor reports them", async () => {
     await bench.linkedAgent();
-    const fencing = (password: string) => ({ agent: "fence_test", parameters: { password }, nodes: {} });
+    const fencing = { agent: "fence_test", parameters: { password: secretReference("ipmi@1") }, nodes: {} };
     const { mscs } = mscsForUs.service === "mscs" ? mscsForUs : expect.fail("it is a pair");
-    const policy = { ...mscsForUs, mscs: { ...mscs, fencing: fencing(secretReference("ipmi@1")) } };
+    const policy = { ...mscsForUs, mscs: { ...mscs, fencing } };
     const secrets = { named: { "ipmi@1": "Invented-1" } };
     expect(JSON.stringify(await bench.push(policy, 1))).toContain("lacks secret ipmi@1");
     bench.half.fail = "login with Invented-1 failed";
@@ -89,7 +89,7 @@ describe("a linked agent", () => {
       `login with ${secretReference("ipmi")} failed`,
     );
     expect(await bench.push(policy, 3, { secrets })).toMatchObject({ accepted: true });
-    expect(bench.half.policies.at(-1)).toMatchObject({ mscs: { fencing: fencing("Invented-1") } });
+    expect(bench.half.secrets.at(-1)).toEqual(secrets);
     expect(readFileSync(bench.paths.policy, "utf8")).not.toContain("Invented");
   });
 

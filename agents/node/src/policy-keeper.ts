@@ -3,14 +3,7 @@
  * the success. A bundle from the link and one from a file take the same way, one after the other.
  */
 import { errorText, type OfferedPolicy, type Refusal, refuseBundle } from "@bulkhead/core/fleet";
-import {
-  isSecretId,
-  namedRedactions,
-  type Redactions,
-  redact,
-  resolveSecrets,
-  secretsUsedBy,
-} from "@bulkhead/core/secrets";
+import { isSecretId, namedRedactions, type Redactions, redact, secretsUsedBy } from "@bulkhead/core/secrets";
 import {
   type BundleEnvelope,
   type BundleSecrets,
@@ -247,7 +240,7 @@ export class PolicyKeeper {
     this.#redactions = new Map([...this.#redactions, ...namedRedactions(named)]);
     this.#half ??= await this.#create(policy.service);
     try {
-      await this.#half.apply(resolveSecrets(read.value, named), secrets.value);
+      await this.#half.apply(read.value, secrets.value);
     } catch (error) {
       throw new Error(redact(errorText(error), this.#redactions));
     }

@@ -1,4 +1,5 @@
 /** The half on a fake kernel and a fake cable; with real ones it is proven in the lab tests. */
+import { secretReference } from "@bulkhead/core/secrets";
 import { BUCKET_COUNT } from "@bulkhead/core/wlbs";
 import { describe, expect, test } from "vitest";
 import {
@@ -206,6 +207,17 @@ describe("health probes", () => {
   const { wlbs } = nodePolicy as Extract<typeof nodePolicy, { service: "wlbs" }>;
   const probed = policyOf({
     rules: wlbs.rules.map((rule) => (rule.name === "web" ? { ...rule, probe } : rule)),
+  });
+
+  test("only the script gets the value of a named secret", async () => {
+    using cluster = new TestCluster();
+    const check = { kind: "script" as const, command: "/bin/check", args: [secretReference("key@1")] };
+    const policy = policyOf({ rules: wlbs.rules.map((rule) => ({ ...rule, probe: { ...probe, check } })) });
+    const host = await cluster.started("web-1", { ...secrets, named: { "key@1": "Invented" } }, policy);
+    await cluster.pass(1_000);
+    expect(cluster.lastCheck).toMatchObject({ args: ["Invented"] });
+    const params = JSON.stringify(await host.half.command("wlbs.params", {}));
+    expect(params).toContain(secretReference("key@1"));
   });
 
   test("a failing one takes its rule from this host only", async () => {

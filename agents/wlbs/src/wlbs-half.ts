@@ -21,7 +21,7 @@ export function wlbsHalf(context: HalfContext, ports: WlbsPorts): Half {
       const keys = secrets.heartbeatKeys ?? [];
       if (keys.length === 0)
         throw new Error("The bundle holds no heartbeat key. Apply the fleet file once more.");
-      await host.apply(policy.wlbs, keys);
+      await host.apply(policy.wlbs, keys, secrets.named ?? {});
       await offer(() => statusOf(host));
     },
     // Before the first policy there is no cluster to tell of.

@@ -4,6 +4,7 @@
  */
 
 import { errorText } from "@bulkhead/core/fleet";
+import { resolveSecrets } from "@bulkhead/core/secrets";
 import {
   type MemberView,
   sortConnections,
@@ -87,11 +88,17 @@ export class WlbsHost {
     });
   }
 
-  async apply(policy: WlbsPolicy, keys: readonly HeartbeatKey[]): Promise<void> {
+  /** Only the probes get the values of `secrets`. The policy's digest is public, and would let its readers test guesses. */
+  async apply(
+    policy: WlbsPolicy,
+    keys: readonly HeartbeatKey[],
+    secrets: Record<string, string>,
+  ): Promise<void> {
     const me = memberOf(policy, this.#context.node);
     await this.#driver.apply({ policy, keys, resume: this.#memory.wanted });
     this.#policy = policy;
-    this.#probes.use(policy.rules, { dedicatedIp: me.dedicatedIp, vip: policy.vips[0]?.address ?? "" });
+    const rules = resolveSecrets(policy.rules, secrets);
+    this.#probes.use(rules, { dedicatedIp: me.dedicatedIp, vip: policy.vips[0]?.address ?? "" });
     const { clock, log } = this.#context;
     const run = (): Promise<void> => this.#sample();
     this.#loop ??= startTaskLoop({ name: "wlbs-sample", clock, log, periodMs: samplePeriodMs, run });

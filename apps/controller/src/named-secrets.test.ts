@@ -190,7 +190,17 @@ describe("a named secret", () => {
     );
     await deploy(both.replace("10.77.0.100/24", "10.77.0.101/24"), root(), ["web"]);
     await deploy(both, await tokenOf("admin", ["data"]), ["data"]);
-    expect(delivered()["db-1"]).toEqual(["Named-1"]);
+    await story.agent("db-2").disconnect();
+    const enrolledAgain = story.rig.agent("db-2");
+    enrolledAgain.understands = ["named secrets"];
+    await enrolledAgain.enrol(
+      (await root().mutate<{ token: string }>("nodes.createToken", { name: "db-2" })).data.token,
+    );
+    story.agents.set("db-2", enrolledAgain);
+    story.reportWell();
+    enrolledAgain.connect();
+    await eventually(() => expect(enrolledAgain.bundles).not.toEqual([]));
+    expect(delivered()).toMatchObject({ "db-1": ["Named-1"], "db-2": ["Named-1"] });
 
     await story.rig.restart();
     for (const agent of story.agents.values()) {

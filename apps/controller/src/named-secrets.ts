@@ -60,8 +60,9 @@ export class NamedSecrets {
   }
 
   /**
-   * What a plan of this actor may give to the clusters of the intent. A cluster's own secret comes before the fleet's. The admin of a cluster is root
-   * on its nodes, so only an admin of the whole fleet can hand out a secret of the fleet, or a new value of it.
+   * What a plan of this actor may give to the clusters of the intent. A cluster's own secret comes before the fleet's.
+   * The admin of a cluster is root on its nodes, so only an admin of the whole fleet can hand out a secret of the fleet, or a new
+   * value of it.
    */
   availableTo(
     { clusters = null }: Actor & Partial<Grant>,

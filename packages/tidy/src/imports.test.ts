@@ -49,7 +49,16 @@ const allowed: Record<string, readonly string[]> = {
     "agent-mscs",
     "types:core",
   ],
-  "agents/wlbs": ["core/fleet", "core/wlbs", "protocol", "net", "runtime", "nft", "types:core"],
+  "agents/wlbs": [
+    "core/fleet",
+    "core/secrets",
+    "core/wlbs",
+    "protocol",
+    "net",
+    "runtime",
+    "nft",
+    "types:core",
+  ],
   "agents/mscs": [
     "core/fleet",
     "core/mscs",

@@ -195,7 +195,6 @@ export class FakeController {
 /** What a half was told, in order. `fail` is thrown by the next `apply`. */
 export class HalfRecord {
   readonly calls: string[] = [];
-  readonly policies: NodePolicy[] = [];
   readonly secrets: BundleSecrets[] = [];
   fail: string | null = null;
 
@@ -204,7 +203,6 @@ export class HalfRecord {
       service,
       apply: async (policy, secrets) => {
         this.calls.push(`apply ${policy.service}`);
-        this.policies.push(policy);
         this.secrets.push(secrets);
         const problem = this.fail;
         this.fail = null;

@@ -67,6 +67,8 @@ export interface TestHost {
 }
 
 export class TestCluster {
+  /** The health check that any host ran last. */
+  lastCheck: Parameters<WlbsPorts["runCheck"]>[0] | null = null;
   readonly segment = createFakeSegment();
   readonly clock = new HandClock();
   readonly #directory = mkdtempSync(join(tmpdir(), "bh-wlbs-"));
@@ -134,7 +136,10 @@ export class TestCluster {
           { problem: null, isRunning: true },
         ),
       readConnections: () => kernel.connections(),
-      runCheck: async () => service.outcome,
+      runCheck: async (check) => {
+        this.lastCheck = check;
+        return service.outcome;
+      },
       offerMetrics: async () => ({ port: null, close: async () => undefined }),
     };
     const stateDir = join(this.#directory, node);

@@ -48,8 +48,9 @@ async function answer<T>(url: string, dataDir: string, path: string): Promise<T>
   return ((await response.json()) as { result: { data: { json: T } } }).result.data.json;
 }
 
-it("brings back nodes, plan, keys and an unbroken audit log", async () => {
+it("brings back nodes, plan, keys, secrets and an unbroken audit log", async () => {
   await story.deployAll();
+  await story.rig.mutate("secrets.set", { name: "ipmi", value: "invented" });
   const { dataDir } = story.rig;
   const nodes = await withFile("wx", (descriptor) => backUp(optionsOf(dataDir), { descriptor, passphrase }));
   expect(nodes).toBe(story.agents.size);
@@ -75,6 +76,7 @@ it("brings back nodes, plan, keys and an unbroken audit log", async () => {
     const names = (list: Outputs["nodes"]["list"]) =>
       list.map(({ name, cluster, generation }) => [name, cluster, generation.desired]);
     expect(names(after)).toEqual(names(before));
+    expect(await answer(controller.url, other, "secrets.list")).toMatchObject([{ name: "ipmi", version: 1 }]);
     const places = { dataDir: join(other, "postgres"), secretsDir: join(other, "secrets") };
     const db = openDatabase(runningPostgres(places) ?? "");
     expect(await db.audit.verifyAll()).toMatchObject({ ok: true });

@@ -143,6 +143,14 @@ it.each<[string, string[], Change[]]>([
     [],
     ["data", "mail"].map((pair) => fence(pair, "virsh", { ip: "10.77.0.90" }, { ip: "10.77.0.90" })),
   ],
+  [
+    "an unknown agent with the address of another pair's device",
+    ["B-fencing warning"],
+    [
+      fence("data", "site", { ip: "10.77.8.1" }, { ip: "10.77.8.2" }),
+      fence("mail", "site", { ip: "10.77.8.2" }, { ip: "10.77.8.3" }),
+    ],
+  ],
   ["a board at a virtual IP", ["R5"], [boards("data", "10.77.0.100", "10.77.8.12")]],
   ["a board at a group address", ["R5"], [boards("mail", "10.77.0.50", "10.77.8.32")]],
   ["a board at a node of another pair", ["R5"], [boards("data", "10.77.0.31", "10.77.8.12")]],

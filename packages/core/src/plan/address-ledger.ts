@@ -172,7 +172,6 @@ interface Device extends FenceTarget {
 /** A fence device is no other machine, and switches one node only. */
 function fenceConflicts({ intent, vips, groups, agents, heldAt }: Ledger): Refusal[] {
   const devices = Object.entries(intent.mscs).flatMap(([cluster, { nodes, fencing, engine }]) =>
-    // Bulkhead does not write the fencing of an adopted pair, but its devices are taken all the same.
     nodes.flatMap((node) => {
       const target = fencing && fenceTarget(fencing, node);
       if (!target?.host || isLocal(target.host)) return [];
@@ -180,14 +179,22 @@ function fenceConflicts({ intent, vips, groups, agents, heldAt }: Ledger): Refus
     }),
   );
   const devicesAt = index(devices, ({ host }) => host);
+  const devicesOf = index(devices, ({ cluster }) => cluster);
   const servicesAt = index<Claim>([...vips, ...groups, ...agents], addressOf);
   return devices.flatMap((device) => {
     const { host, node, kind, port } = device;
     const twin = devicesAt(host).find((other) => other === device || isSameTarget(device, other));
     if (twin && twin.node !== node) {
+      // Bulkhead does not write the fencing of an adopted pair, so its file need not be complete.
       const found = sharedTarget(device, twin);
       return [device.isAdopted && twin.isAdopted ? asWarning(found) : found];
     }
+    // Without plugs, an unknown agent either switches a whole machine or looks up the node's name.
+    const isVague = (one: Device) => one.kind === "switch" && one.plugs.length === 0 && one.port === port;
+    const [first] = devicesAt(host);
+    const isPerNode = devicesOf(device.cluster).some((peer) => peer.host !== host);
+    if (first && first.cluster !== device.cluster && isPerNode && isVague(first) && isVague(device))
+      return [asWarning(sharedTarget(device, first))];
     const [service] = servicesAt(host);
     if (service)
       return [kind === "service" ? asWarning(noDevice(device, service)) : noDevice(device, service)];

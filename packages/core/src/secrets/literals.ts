@@ -54,13 +54,16 @@ const isIndirect = (text: string) => /^"?(\$\{?\w+\}?"?$|\$\(|`)/.test(text);
 
 /** In a command line, URL or list of options; in no particular order. */
 function* secretRanges(text: string): Generator<Range> {
+  let end = 0;
   for (const { 0: name, index } of text.matchAll(/[\w.-]{1,80}/g)) {
-    if (!isSecretName(name)) continue;
+    if (index < end || !isSecretName(name)) continue;
     for (const form of name.startsWith("-") ? [assigned, nextWord] : [assigned]) {
       form.lastIndex = index + name.length;
       const range = text.endsWith("${", index) ? undefined : form.exec(text)?.indices?.[1];
       const value = range ? text.slice(...range) : "";
-      if (range && !isIndirect(value) && isSecretValue(name, unquoted(value))) yield range;
+      if (!range || isIndirect(value) || !isSecretValue(name, unquoted(value))) continue;
+      [, end] = range;
+      yield range;
     }
   }
   for (const form of unnamed)

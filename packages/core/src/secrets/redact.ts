@@ -21,18 +21,7 @@ export function literalRedactions(values: readonly string[]): Redactions {
 }
 
 /** Members that can consist of a value alone. Elsewhere, a single word is a name, a state or an ID that programs rely on. */
-const freeText = new Set([
-  "",
-  "wanted",
-  "found",
-  "said",
-  "why",
-  "message",
-  "text",
-  "detail",
-  "lastFailure",
-  "lastError",
-]);
+const freeText = /^(|wanted|found|said|why|detail|warning)$|(text|message|failure|error)$/i;
 /** Shorter values count only as whole words. */
 const wholeWordBelow = 8;
 /** Pacemaker truncates long messages, so the start of a long value counts too. */
@@ -43,7 +32,7 @@ export function redact<T>(report: T, redactions: Redactions): T {
   if (redactions.size === 0) return report;
   const values = [...redactions.keys()].sort((a, b) => b.length - a.length);
   return mapStrings(report, (text, { key, kind }) => {
-    if (kind === "other" && !freeText.has(key) && !/\s/.test(text)) return text;
+    if (kind === "other" && !freeText.test(key) && !/\s/.test(text)) return text;
     const present = values.filter((value) => text.includes(value.slice(0, startLength)));
     if (present.length === 0) return text;
     let result = "";
