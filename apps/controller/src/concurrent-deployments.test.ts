@@ -199,6 +199,24 @@ describe("deployments to the same cluster", () => {
     expect((await story.rig.deploy(file(80))).state).toBe("done");
   });
 
+  it("queue behind a key rotation, which does not carry their change on when they stop", async () => {
+    const host = story.agent("web-1");
+    const answer = delayAnswers("web-1");
+    const sent = host.bundles.length;
+    await root.mutate("clusters.rotateKey", { cluster: "web" });
+    await eventually(() => expect(host.bundles).toHaveLength(sent + 1));
+    host.refuseWith = refusal;
+    const deployment = await start(root, file(668), ["web"]);
+    expect(deployment.queue?.text).toContain("(heartbeat key)");
+    answer();
+    expect((await ended(deployment)).state).toBe("refused");
+    host.refuseWith = null;
+    expect((await root.mutate("clusters.rotateKey", { cluster: "web" })).data).toMatchObject({ step: "add" });
+    expect((await story.rig.deploy(file(80))).state).toBe("done");
+    await eventually(async () => expect((await story.snapshot()).wlbs[0]?.keyRotation?.step).toBe("done"));
+    expect(portsOf("web-2")).not.toContain(668);
+  });
+
   it("supersede one that waits for a new pair to connect", async () => {
     for (const name of mailNodes) await (await story.rig.join(name)).disconnect();
     await eventually(async () => expect(await isOnline("mail-2")).toBe(false));

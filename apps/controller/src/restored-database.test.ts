@@ -59,9 +59,17 @@ it("tells them as drifted, with both sides, plans what would change, and deploys
   expect(plan.data.report.plan?.changes.map(({ node, lines }) => [node, lines])).toEqual(
     ["web-1", "web-2", "web-3"].map((node) => [node, ["http: ports change from 84 to 80"]]),
   );
+  const yaml = fleetYaml({ groupIp: "10.77.0.51" });
+  const { data: own } = await rig.mutate<Outputs["plans"]["create"]>("plans.create", {
+    yaml,
+    only: ["data"],
+  });
+  const started = await rig.mutate<{ id: string }>("deployments.start", { planId: own.id, hash: own.hash });
+  expect((await rig.ended(started.data.id)).state).toBe("done");
+  expect(story.agent("web-1").bundles.at(-1)?.policy).toMatchObject({ wlbs: { rules: [{ startPort: 84 }] } });
   const { state, why, nodes } = await rig.deploy(fleetYaml());
   expect({ state, why }).toEqual({ state: "done", why: null });
-  expect(nodes.find(({ node }) => node === "web-1")?.generation).toBe(8);
+  expect(nodes.find(({ node }) => node === "web-1")?.generation).toBe(9);
   expect((await story.snapshot()).nodes.flatMap(({ stray }) => stray ?? [])).toEqual([]);
 });
 
@@ -70,16 +78,16 @@ it("gives a returning agent of the first release its policy, although another on
   for (const agent of story.agents.values()) agent.tellsBundle = false;
   await restoreBefore([81], ["web-3"]);
   expect((await story.snapshot()).nodes.find(({ name }) => name === "web-1")?.stray).toEqual({
-    generation: 9,
+    generation: 10,
     issuedAt: null,
     differences: null,
   });
   const { nodes } = await rig.deploy(fleetYaml().replace("ports: 80", "ports: 82"));
-  expect(nodes.flatMap(({ node, generation }) => (node === "web-3" ? generation : []))).toEqual([9]);
+  expect(nodes.flatMap(({ node, generation }) => (node === "web-3" ? generation : []))).toEqual([10]);
   const late = story.agent("web-3");
-  expect(late.generation).toBe(9);
+  expect(late.generation).toBe(10);
   late.connect();
-  await eventually(() => expect(late.generation).toBe(10));
+  await eventually(() => expect(late.generation).toBe(11));
   expect(late.bundles.at(-1)?.policy).toMatchObject({ wlbs: { rules: [{ startPort: 82 }] } });
   await eventually(async () =>
     expect((await story.snapshot()).nodes.flatMap(({ stray }) => stray ?? [])).toEqual([]),

@@ -287,7 +287,7 @@ function openEnds(nodes: DeploymentRow["nodes"], isDone: boolean): string[] {
   const offline = inState("offline");
   const waiting = inState("waiting");
   const notSent = isDone
-    ? `The wall's new address lists were not sent to ${listed(waiting)}, where an earlier deployment has stopped. Retrying that deployment sends them.`
+    ? `The wall's new address lists were not sent to ${listed(waiting)}, where an earlier deployment has stopped or an unknown policy runs. The next deployment to their cluster sends the lists.`
     : `${listed(waiting)} ${waiting.length === 1 ? "was" : "were"} not sent anything. Correct the cause and apply again.`;
   return [
     ...(offline.length > 0

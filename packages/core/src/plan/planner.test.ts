@@ -24,6 +24,20 @@ describe("planFleet", () => {
     expect(changes[2]?.lines).toEqual(["joins WLBS cluster web with virtual IP 10.77.0.100"]);
   });
 
+  it("keeps the policy of other clusters when it is limited to some", () => {
+    const parent = { hash: "h", plan: planned(sampleIntent()) };
+    const inventory = sampleInventory();
+    const moved = inventory.nodes.find(({ name }) => name === "db-1")?.addresses[0];
+    if (moved) moved.address = "10.77.9.111";
+    const pairOf = (only?: string[]) => {
+      const policy = planFleet({ intent: sampleIntent(), inventory, parent, only }).plan?.policies["db-2"];
+      return policy?.service === "mscs" ? JSON.stringify(policy.mscs) : expect.fail("no policy");
+    };
+    expect(pairOf()).toContain("10.77.9.111");
+    expect(pairOf(["DATA"])).toContain("10.77.9.111");
+    expect(pairOf(["web"])).not.toContain("10.77.9.111");
+  });
+
   it("derives the cluster MAC, and sorts resources dependencies first", () => {
     const { policies } = planned(sampleIntent());
     const [front, back] = [policies["web-1"], policies["db-1"]];
