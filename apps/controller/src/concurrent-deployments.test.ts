@@ -217,6 +217,34 @@ describe("deployments to the same cluster", () => {
     expect(portsOf("web-2")).not.toContain(668);
   });
 
+  it("hold up a key rotation, which does not report that as a problem", async () => {
+    const rotation = async () => (await story.snapshot()).wlbs[0]?.keyRotation;
+    const answer = delayAnswers("web-1");
+    const cli = commandLine(story)(["wlbs", "rotate-key", "web"]);
+    await eventually(async () => expect((await rotation())?.step).toBe("add"));
+    // The deployment keeps the lock while its last host is unhealthy.
+    const last = story.agent("web-3");
+    const sendNow = last.send.bind(last);
+    last.send = (frame) => {
+      if (frame.type === "bundleResult" && portsOf("web-3").at(-1) === 88)
+        last.status = wlbsStatus({ lastError: "slow" });
+      sendNow(frame);
+    };
+    const deployment = await start(root, file(88), ["web"]);
+    answer();
+    await eventually(async () =>
+      expect(await rotation()).toMatchObject({
+        step: "sign",
+        why: null,
+        queue: `Queued behind deployment ${deployment.id.slice(0, 8)} by local CLI.`,
+      }),
+    );
+    await eventually(() => expect(portsOf("web-3").at(-1)).toBe(88));
+    last.send = sendNow;
+    story.reportWell();
+    expect(await cli).toMatchObject({ code: 0, out: expect.stringContaining("is in use on all hosts") });
+  });
+
   it("supersede one that waits for a new pair to connect", async () => {
     for (const name of mailNodes) await (await story.rig.join(name)).disconnect();
     await eventually(async () => expect(await isOnline("mail-2")).toBe(false));

@@ -159,6 +159,8 @@ export interface KeyRotation {
   waitingFor: string[];
   /** What stops it, with the cure; null while it goes on. */
   why: string | null;
+  /** Present while the step waits for another job on the cluster. The change then continues automatically. */
+  queue?: string;
 }
 
 export interface WlbsSnapshot extends ValuesOf<typeof clusterFields> {

@@ -9,7 +9,7 @@ import type { Refusal } from "@bulkhead/core/fleet";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 import type { Logger } from "@bulkhead/runtime";
 import { deedOf, refusalDetail, systemDeed } from "../audit.ts";
-import type { ClusterLocks } from "../cluster-locks.ts";
+import type { ClusterLocks, Job } from "../cluster-locks.ts";
 import type { StoredRotation } from "../cluster-secrets.ts";
 import { wlbsPolicyOf } from "../clusters.ts";
 import { type Applier, bundlesFor } from "./apply.ts";
@@ -35,6 +35,9 @@ export class KeyRotations {
   readonly #issuedAt = new Map<string, number>();
   readonly #retries = new Map<string, number>();
   readonly #told = new Map<string, string>();
+  /** When the step was last seen queued, by cluster. */
+  readonly #queuedAt = new Map<string, number>();
+  readonly #ownDeployments = new Set<string>();
   #isClosed = false;
 
   constructor(options: KeyRotationOptions) {
@@ -48,7 +51,7 @@ export class KeyRotations {
       const running = this.#stored(policy.cluster);
       const refusal = running
         ? null
-        : rotationRefusal(policy, (node) => this.#holder(node), this.#lockHolder(policy.cluster));
+        : rotationRefusal(policy, (node) => this.#holder(node), this.#lockHolder(policy.cluster)?.title);
       await applier.db.audit.append(
         deedOf(actor, {
           at: applier.clock.nowMs(),
@@ -88,7 +91,10 @@ export class KeyRotations {
     if (!stored) return null;
     const { generations: _generations, ...rotation } = stored;
     const waitingFor = this.#waiting(cluster, stored);
-    return { ...rotation, waitingFor, why: this.#queued(waitingFor) ?? this.#why(stored, waitingFor) };
+    const job = this.#isQueued(waitingFor) ? this.#lockHolder(cluster) : null;
+    // Each step waits a moment for the one before it.
+    const queue = job && !this.#ownDeployments.has(job.id) ? { queue: `Queued behind ${job.title}.` } : {};
+    return { ...rotation, waitingFor, why: this.#why(cluster, stored, waitingFor), ...queue };
   }
 
   /** Nothing moves after this. */
@@ -102,15 +108,14 @@ export class KeyRotations {
     return this.#options.applier.bundleMutex.take(work);
   }
 
-  #lockHolder(cluster: string): string | null {
-    return this.#options.locks.holder({ clusters: [cluster], nodes: [] })?.title ?? null;
+  #lockHolder(cluster: string): Job | null {
+    return this.#options.locks.holder({ clusters: [cluster], nodes: [] });
   }
 
-  /** Null = the bundles of these hosts are not waiting for another job. */
-  #queued(waiting: readonly string[]): string | null {
+  /** The bundles of these hosts are waiting for another job. */
+  #isQueued(waiting: readonly string[]): boolean {
     const { rollouts, bundles } = this.#options.applier;
-    const queues = waiting.map((node) => rollouts.queueOf(bundles.of(node)?.deploymentId ?? ""));
-    return queues.find((queue) => queue?.isQueued)?.text ?? null;
+    return waiting.some((node) => rollouts.queueOf(bundles.of(node)?.deploymentId ?? "")?.isQueued);
   }
 
   /** The change of the cluster that is under way, or null. */
@@ -157,6 +162,7 @@ export class KeyRotations {
     const plan = applier.world.applied?.plan;
     if (!deployment || !plan) return;
     await applier.world.refresh();
+    this.#ownDeployments.add(deployment.id);
     applier.rollouts.start(deployment, { plan, former: plan });
     const made = Object.fromEntries(deployment.nodes.map(({ node, generation }) => [node, generation]));
     await applier.clusterSecrets.noteGenerations(cluster, { ...stored.generations, ...made });
@@ -209,7 +215,7 @@ export class KeyRotations {
 
   async #tellWhatHolds(cluster: string, stored: StoredRotation): Promise<void> {
     const waiting = this.#waiting(cluster, stored);
-    const why = this.#queued(waiting) === null ? this.#why(stored, waiting) : null;
+    const why = this.#why(cluster, stored, waiting);
     const key = why === null ? "" : `${stored.step} ${waiting.join()}`;
     if (key === (this.#told.get(cluster) ?? "")) return;
     this.#told.set(cluster, key);
@@ -225,9 +231,13 @@ export class KeyRotations {
     return policy ? waitingHosts(policy, stored, (node) => this.#holder(node)) : [];
   }
 
-  #why(stored: StoredRotation, waiting: readonly string[]): string | null {
+  /** Clients treat a reason as a failure, so time in the queue does not count against the hosts. */
+  #why(cluster: string, stored: StoredRotation, waiting: readonly string[]): string | null {
+    const now = this.#options.applier.clock.nowMs();
+    if (this.#isQueued(waiting)) this.#queuedAt.set(cluster, now);
+    const stepSince = Math.max(stored.stepSince, this.#queuedAt.get(cluster) ?? 0);
     const holders = waiting.map((node) => this.#holder(node));
-    return rotationWhy(holders, stored, this.#options.applier.clock.nowMs());
+    return rotationWhy(holders, { ...stored, stepSince }, now);
   }
 
   #holder(node: string) {

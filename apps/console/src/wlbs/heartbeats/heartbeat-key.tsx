@@ -78,6 +78,7 @@ function Progress({ rotation }: { rotation: Rotation }) {
         })}
       </ol>
       {rotation.why ? <Notice role="warn">{rotation.why}</Notice> : null}
+      {rotation.queue ? <Notice role="active">{rotation.queue}</Notice> : null}
       <p className="text-dense text-muted">
         Started by {rotation.by}, <TimeAgo at={rotation.startedAt} />; this step{" "}
         <TimeAgo at={rotation.stepSince} />.
