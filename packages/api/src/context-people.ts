@@ -1,6 +1,6 @@
 /** What the procedures about people need. E-mail addresses name people, and those who are invited. */
 import type { Refusal } from "@bulkhead/core/fleet";
-import type { FactorRule, Grant, Provider, RoleId } from "@bulkhead/core/people";
+import type { Credential, FactorRule, Grant, Provider, RoleId } from "@bulkhead/core/people";
 import type { Actor, Missing } from "./context.ts";
 
 export interface PersonView extends Grant {
@@ -14,6 +14,10 @@ export interface PersonView extends Grant {
   signsInBy: ("password" | "authenticator app" | "passkey" | "single sign-on")[];
   /** The provider would let the person in, but an admin has ended the access. */
   isBlocked: boolean;
+  /** The last single sign-on had no groups claim, so sessions and API tokens do not work. */
+  isSuspended: boolean;
+  /** Who issued the open invitation or password reset link; null = there is none. */
+  linkIssuedBy: string | null;
 }
 
 /** With what somebody confirms that it is them. */
@@ -51,8 +55,14 @@ export interface PersonLink {
   expiresAt: number;
 }
 
+export interface CredentialsContext {
+  list(): Promise<Credential[]>;
+  revoke(actor: Actor, id: string): Promise<Credential | Missing>;
+}
+
 export interface PeopleContext {
   signIn: SignInContext;
+  credentials: CredentialsContext;
   /** Takes away all second factors and sessions of the person. */
   resetFactors(actor: Actor, email: string): Promise<{ reset: string } | { refusals: Refusal[] } | Missing>;
   /** The provider decides again. */
@@ -70,6 +80,6 @@ export interface PeopleContext {
     actor: Actor,
     change: { email: string; role: RoleId; clusters?: Grant["clusters"] | undefined },
   ): Promise<PersonView | { refusals: Refusal[] } | Missing>;
-  /** Ends an invitation, or the person's access with all sessions and tokens. Refusal: B-last-admin. */
+  /** Ends an invitation, or the person's access with all sessions and credentials. Refusal: B-last-admin. */
   end(actor: Actor, email: string): Promise<{ ended: string } | { refusals: Refusal[] } | Missing>;
 }

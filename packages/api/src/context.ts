@@ -10,7 +10,7 @@ import type {
 } from "@bulkhead/core/audit";
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { ValidationReport } from "@bulkhead/core/mscs";
-import type { Grant, Owed, RoleId, Within } from "@bulkhead/core/people";
+import type { Credential, Grant, Owed, RoleId, Within } from "@bulkhead/core/people";
 import type { Intent, PlanReport } from "@bulkhead/core/plan";
 import type { FilterVerdict, StatusCode, WlbsOrderVerb, WlbsQuestionVerb } from "@bulkhead/core/wlbs";
 import type { ContactsContext } from "./context-contacts.ts";
@@ -230,6 +230,7 @@ interface ApiTokenView extends Grant {
   id: string;
   name: string;
   createdBy: string;
+  issuer: Credential["issuer"];
   createdAt: number;
   lastUsedAt: number | null;
   /** Null = it has no end. */

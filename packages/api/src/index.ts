@@ -10,6 +10,7 @@ export * from "./context-secrets.ts";
 export * from "./context-work.ts";
 export { isOwnIncident, ownFleet, territoryOf } from "./limits/fleet.ts";
 export { maskedTargets } from "./masked-targets.ts";
+export { forbid } from "./refusal-error.ts";
 export { type AppRouter, appRouter } from "./router.ts";
 export * from "./snapshot.ts";
 export { signInFirst } from "./trpc.ts";

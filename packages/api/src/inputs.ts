@@ -35,6 +35,14 @@ export const labelInput = z.string().trim().min(1).max(100).regex(lineForm, line
 /** In lower case, as the sign-in reads it. */
 export const emailInput = z.email().max(200).toLowerCase();
 
+/** Names an existing account. Looser, because single sign-on also creates accounts such as `a_b.org#ext#@c.example`. */
+export const accountInput = z
+  .string()
+  .max(200)
+  .regex(lineForm, lineWords)
+  .includes("@", "Write an email address.")
+  .toLowerCase();
+
 export const roleInput = z.enum(roleIds);
 
 /** Where a role counts; null = in the whole fleet. */

@@ -6,7 +6,7 @@ import { deployments } from "./procedures/deployments.ts";
 import { fleet } from "./procedures/fleet.ts";
 import { mscs } from "./procedures/mscs.ts";
 import { nodes } from "./procedures/nodes.ts";
-import { people, session, tokens } from "./procedures/people.ts";
+import { credentials, people, session, tokens } from "./procedures/people.ts";
 import { intent, plans } from "./procedures/plans.ts";
 import { secrets } from "./procedures/secrets.ts";
 import { setup } from "./procedures/setup.ts";
@@ -31,6 +31,7 @@ export const appRouter = router({
   alerts,
   audit,
   tokens,
+  credentials,
   people,
   setup,
   signIn,

@@ -15,6 +15,7 @@ export type { NoticeRow } from "./stores/contacts.ts";
 export { grantColumns } from "./stores/grant-columns.ts";
 export type { MscsHistoryReads, MscsHistoryWrites } from "./stores/mscs.ts";
 export type { NodeRow, NodeTold } from "./stores/nodes.ts";
+export type { Issuer, OneTimeCredential } from "./stores/one-time-credentials.ts";
 export type { PersonRow } from "./stores/people.ts";
 export type {
   BundleHead,
@@ -27,3 +28,4 @@ export type {
 } from "./stores/plans.ts";
 export type { SecretRow } from "./stores/secrets.ts";
 export type { SessionRow } from "./stores/sessions.ts";
+export type { ApiTokenRow } from "./stores/tokens-and-settings.ts";

@@ -241,6 +241,50 @@ it("remembers where a release's syslog target began, until a batch has arrived",
   await db.close();
 });
 
+it("finds the issuers of open links and enrolment tokens in the log, and revokes those of former admins", async () => {
+  const url = await emptyDatabase("unknown_issuers");
+  await migrate(
+    url,
+    migrationNames().filter((name) => name < "20261226"),
+  );
+  await run(
+    url,
+    `insert into "User" ("id", "name", "email", "role") values ('ada', 'Ada', 'ada@example.org', 'admin'), ('bob', 'Bob', 'bob@example.org', 'viewer');
+     insert into "ApiToken" ("id", "name", "role", "tokenHash", "createdBy", "createdAt", "userId") values ('script', 'x', 'admin', 'h', 'Ada', now(), 'ada')`,
+  );
+  const at = Date.now();
+  const expiresAt = new Date(at + 3_600_123);
+  const events = ["ada", "bob", "gone", "script"].flatMap((id) => {
+    const actor = { kind: id === "script" ? ("token" as const) : ("user" as const), id, name: id };
+    const common = { at, actor, outcome: "done" as const, object: { kind: "thing", name: `by-${id}` } };
+    return [
+      { ...common, action: "people.invite", detail: { expiresAt: expiresAt.getTime() } },
+      { ...common, action: "node.create-token", detail: { expiresAt: expiresAt.toISOString() } },
+    ];
+  });
+  const before = openDatabase(url);
+  await before.audit.append(...events);
+  await before.close();
+  const rows = `select distinct "objectName", "objectName", timestamptz '${expiresAt.toISOString()}' from "AuditEvent"`;
+  await run(
+    url,
+    `insert into "PersonLink" ("email", "tokenHash", "expiresAt") ${rows};
+     insert into "EnrolmentToken" ("node", "tokenHash", "expiresAt") ${rows}`,
+  );
+  await migrate(url);
+  const db = openDatabase(url);
+  const open = await db.oneTimeCredentials.open(Date.now());
+  await db.close();
+  expect(
+    open.map((row) => `${row.kind} ${row.subject} ${row.issuerUserId} ${row.issuerTokenId}`).sort(),
+  ).toEqual([
+    "enrolment-token by-ada ada null",
+    "enrolment-token by-script ada script",
+    "password-reset by-ada ada null",
+    "password-reset by-script ada script",
+  ]);
+});
+
 it("refuses a database that is not empty and not ours", async () => {
   const url = await emptyDatabase("foreign_one");
   await run(url, "create table theirs (x int)");

@@ -30,6 +30,7 @@ import { incidentReads, incidentWrites } from "./stores/incidents.ts";
 import { intentReads, intentWrites } from "./stores/intent.ts";
 import { mscsHistory, mscsHistoryReads, mscsHistoryWrites } from "./stores/mscs.ts";
 import { nodeReads, nodeTelemetry, nodeWrites } from "./stores/nodes.ts";
+import { oneTimeCredentialReads, oneTimeCredentialWrites } from "./stores/one-time-credentials.ts";
 import { peopleReads, peopleWrites } from "./stores/people.ts";
 import { plannedWorkReads, plannedWorkWrites } from "./stores/planned-work.ts";
 import { deploymentReads, deploymentWrites, planReads, planWrites } from "./stores/plans.ts";
@@ -72,6 +73,7 @@ export function openDatabase(url: string, { mayChange = async () => {}, term, ke
     plans: planReads(prisma),
     deployments: deploymentReads(prisma),
     apiTokens: apiTokenReads(prisma),
+    oneTimeCredentials: oneTimeCredentialReads(prisma),
     settings: settingReads(prisma),
     /** Settings that controllers leave for each other: nobody's deed, so without an event. */
     notes: {
@@ -182,6 +184,7 @@ function transaction(client: Client, cipher: Cipher, events: AuditEvent[]) {
     plans: planWrites(client),
     deployments: deploymentWrites(client),
     apiTokens: apiTokenWrites(client),
+    oneTimeCredentials: oneTimeCredentialWrites(client),
     people: peopleWrites(client, cipher),
     settings: settingWrites(client),
     mscs: mscsHistoryWrites(client),

@@ -268,7 +268,7 @@ describe("enrolment", () => {
     await token("new-1", "t0");
     expect(await revoke("new-1")).toBeNull();
     expect(await enrol({ tokenHash: "t0" })).toMatchObject({
-      refusal: { message: expect.stringContaining("is no longer valid: new-1 was revoked") },
+      refusal: { message: expect.stringContaining("token for new-1 was revoked") },
     });
     expect(await revoke("new-1")).toMatchObject({ rule: "B-unknown-node" });
     expect((await db.nodes.list()).some(({ name }) => name === "new-1")).toBe(false);

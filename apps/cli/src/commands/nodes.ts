@@ -14,7 +14,7 @@ export function addNodes(program: Command, session: Session): void {
   addTokens(nodes, session);
   nodes
     .command("revoke")
-    .description("end a node's right to connect")
+    .description("revoke a node's right to connect, and the open enrolment tokens for its name")
     .argument("<name>")
     .action(async (name: string) => {
       await session.api().nodes.revoke.mutate({ name });

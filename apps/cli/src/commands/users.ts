@@ -71,7 +71,7 @@ export function addUsers(program: Command, session: Session): void {
     });
   users
     .command("end")
-    .description("end somebody's access at once, with all sessions and API tokens")
+    .description("end a person's access at once, with their sessions and every credential they issued")
     .argument("<email>")
     .action(async (email: string) => {
       const done = await session.api().people.end.mutate({ email });
@@ -89,12 +89,12 @@ function clustersOption(): Option {
 function listText(people: readonly PersonView[]): string {
   if (people.length === 0) return "Nobody yet. Open the setup link: bulkhead server setup-link shows it.";
   const rows = people.map(
-    ({ email, name, role, clusters, lastSignInAt, invitedUntil, signsInBy, isBlocked }) => [
+    ({ email, name, role, clusters, lastSignInAt, invitedUntil, signsInBy, isBlocked, isSuspended }) => [
       email,
       name ?? "",
       grantText({ role, clusters }),
       invitedUntil === null ? ago(lastSignInAt) : `invited until ${new Date(invitedUntil).toISOString()}`,
-      isBlocked ? "blocked" : signsInBy.join(", "),
+      isBlocked ? "blocked" : isSuspended ? "suspended: no groups claim" : signsInBy.join(", "),
     ],
   );
   return table(["e-mail", "name", "role", "last sign-in", "signs in by"], rows);

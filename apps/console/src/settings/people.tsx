@@ -17,8 +17,10 @@ import { RoleField } from "./role-field.tsx";
 
 type Person = Outputs["people"]["list"][number];
 
-const waysText = ({ isBlocked, signsInBy }: Person): string =>
-  isBlocked ? "blocked" : signsInBy.join(", ").replace("authenticator ", "");
+function waysText({ isBlocked, isSuspended, signsInBy }: Person): string {
+  if (isBlocked) return "blocked";
+  return isSuspended ? "suspended: no groups claim" : signsInBy.join(", ").replace("authenticator ", "");
+}
 
 function usePeople() {
   const trpc = useTRPC();
@@ -27,7 +29,7 @@ function usePeople() {
   const onSuccess = () => void queries.invalidateQueries();
   const list = useQuery(trpc.people.list.queryOptions());
   const invite = useMutation(trpc.people.invite.mutationOptions({ onSuccess }));
-  const reset = useMutation(trpc.people.resetPassword.mutationOptions());
+  const reset = useMutation(trpc.people.resetPassword.mutationOptions({ onSuccess }));
   const setRole = useMutation(trpc.people.setRole.mutationOptions({ onSuccess }));
   const end = useMutation(trpc.people.end.mutationOptions({ onSuccess }));
   const resetFactors = useMutation(trpc.people.resetFactors.mutationOptions({ onSuccess }));

@@ -9,6 +9,7 @@ import { contrastOptions, themeOptions, useContrast, useTheme } from "../shell/t
 import { Choice } from "./choice.tsx";
 import { Contacts } from "./contacts.tsx";
 import { Factors } from "./factors.tsx";
+import { OneTimeCredentials } from "./one-time-credentials.tsx";
 import { Password } from "./password.tsx";
 import { People } from "./people.tsx";
 import { SignIn } from "./sign-in.tsx";
@@ -23,10 +24,18 @@ export function SettingsPage() {
     <Page title="Settings">
       <Section
         title="People"
-        note="Who may sign in. Ending a person's access also ends their sessions and API tokens."
+        note="Who may sign in. Ending a person's access also revokes their sessions, API tokens, links and enrolment tokens."
       >
         <ForRole needs="people">
           <People />
+        </ForRole>
+      </Section>
+      <Section
+        title="One-time links and enrolment tokens"
+        note="Issued and not used yet. Each is revoked when its issuer is no longer an admin of the whole fleet."
+      >
+        <ForRole needs="people">
+          <OneTimeCredentials />
         </ForRole>
       </Section>
       <Section

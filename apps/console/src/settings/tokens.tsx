@@ -1,5 +1,5 @@
 /** API tokens: make one, see it once, end it. */
-import { clustersText, type RoleId, roles } from "@bulkhead/core/people";
+import { clustersText, issuerText, type RoleId, roles } from "@bulkhead/core/people";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { CopyBlock } from "@bulkhead/ui/copy.tsx";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
@@ -20,7 +20,8 @@ type Token = Outputs["tokens"]["list"][number];
 function useTokens() {
   const trpc = useTRPC();
   const queries = useQueryClient();
-  const again = () => void queries.invalidateQueries({ queryKey: trpc.tokens.list.queryKey() });
+  // Revoking a token also revokes the links that were issued with it.
+  const again = () => void queries.invalidateQueries();
   const list = useQuery(trpc.tokens.list.queryOptions());
   const create = useMutation(trpc.tokens.create.mutationOptions({ onSuccess: again }));
   const revoke = useMutation(trpc.tokens.revoke.mutationOptions({ onSuccess: again }));
@@ -43,6 +44,7 @@ export function Tokens() {
       cell: (token) => roles[token.role].title,
     },
     { id: "clusters", header: "Clusters", value: clustersText, cell: clustersText },
+    { id: "issuer", header: "Issued by", value: issuerText, cell: issuerText },
     {
       id: "created",
       header: "Created",

@@ -2,7 +2,7 @@
  * better-auth as the client of the provider: state, PKCE, the exchange of the code, account and session. It is made for one request, so
  * settings count at once on every controller, and a provider that is away holds up nothing else.
  */
-import { type Grant, grantOfGroups, groupsIn, type Provider } from "@bulkhead/core/people";
+import { type Grant, grantOfGroups, groupsIn, hasGroupsOverage, type Provider } from "@bulkhead/core/people";
 import { grantColumns } from "@bulkhead/db";
 import { type AuthContext, betterAuth } from "better-auth";
 import { genericOAuth } from "better-auth/plugins/generic-oauth";
@@ -17,7 +17,10 @@ export interface Identity {
   /** Null = comes for the first time. */
   userId: string | null;
   email: string;
-  groups: string[];
+  /** Null = the claim is missing. */
+  groups: string[] | null;
+  /** The claim is missing because the person has too many groups. */
+  isOverage: boolean;
   grant: Grant | null;
   /** When the person last signed in there, by our clock; null = it does not tell. */
   provedAt: number | null;
@@ -36,7 +39,7 @@ export async function providerClient(
   { provider, isAgain, admit }: ClientOptions,
 ): Promise<(request: Request) => Promise<Response>> {
   const { clock, log } = options;
-  const { found } = await discover(provider.issuer, clock.nowMs());
+  const { found, aheadMs } = await discover(provider.issuer, clock.nowMs());
   let verified: JWTPayload | null = null;
   let columns = {};
   /** better-auth would hide it behind a code of its own. */
@@ -49,25 +52,25 @@ export async function providerClient(
   async function userOf(accessToken: string) {
     if (!verified)
       throw new ProviderProblem("The provider has sent no ID token. An admin should check the client there.");
-    const isWhole = verified["email"] && groupsIn(verified, provider.groupsClaim).length > 0;
+    const { groupsClaim } = provider;
+    const isOverage = hasGroupsOverage(verified, groupsClaim);
+    const isWhole = isOverage || (verified["email"] && groupsIn(verified, groupsClaim)?.length);
     const claims = isWhole ? verified : await withUserInfo(verified, found, accessToken);
-    const email = lineOf(claims["email"]).toLowerCase();
-    if (!email.includes("@"))
-      throw new ProviderProblem(
-        "The provider has sent no e-mail address. An admin should check your account there, and the scope email.",
-      );
+    const email = emailIn(claims);
     const id = `${found.issuer} ${claims.sub}`;
     const account = await context.internalAdapter.findAccountByKey({ providerId, accountId: id });
-    const groups = groupsIn(claims, provider.groupsClaim);
-    // Both times are by the provider's clock.
-    const { iat = 0, auth_time: signedInAt } = verified;
+    const groups = groupsIn(claims, groupsClaim);
+    // By the provider's clock. Entra ID backdates `iat`, but not `auth_time`.
+    const providerNow = Math.max((verified.iat ?? 0) * 1000, clock.nowMs() + aheadMs);
+    const signedInAt = verified["auth_time"];
     const provedAt =
-      typeof signedInAt === "number" ? clock.nowMs() - Math.max(0, iat - signedInAt) * 1000 : null;
+      typeof signedInAt === "number" ? clock.nowMs() - Math.max(0, providerNow - signedInAt * 1000) : null;
     const grant = await admit({
       userId: account?.userId ?? null,
       email,
       groups,
-      grant: grantOfGroups(provider.groups, groups),
+      isOverage: hasGroupsOverage(claims, groupsClaim),
+      grant: grantOfGroups(provider.groups, groups ?? []),
       provedAt,
     });
     columns = { ...grantColumns(grant), groups: JSON.stringify(groups) };
@@ -114,7 +117,7 @@ export async function providerClient(
     each.requiresIdTokenNonce = true;
     each.idToken = {
       async verify(token, nonce) {
-        verified = await readIdToken(token, { found, provider, now: clock.nowMs() }).catch(keep);
+        verified = await readIdToken(token, { found, aheadMs, provider, now: clock.nowMs() }).catch(keep);
         return verified !== null && verified["nonce"] === nonce;
       },
     };
@@ -124,4 +127,15 @@ export async function providerClient(
     if (problem) throw problem;
     return response;
   };
+}
+
+/** Only a label: the account is found by `sub`. Entra ID sends no `email` for an account without a mailbox. */
+function emailIn(claims: JWTPayload): string {
+  const email = ["email", "preferred_username", "upn"]
+    .map((name) => lineOf(claims[name]).toLowerCase())
+    .find((value) => value.includes("@"));
+  if (email !== undefined) return email;
+  throw new ProviderProblem(
+    "The provider sent no email address, and no user name in that form. An admin should check your account there, and the scopes email and profile.",
+  );
 }

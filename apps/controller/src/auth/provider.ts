@@ -110,7 +110,7 @@ export function clockText(aheadMs: number): string {
 /** better-auth's own check allows no difference between the clocks, and does not tell why it refuses. */
 export async function readIdToken(
   token: string,
-  { found, provider, now }: { found: Discovery; provider: Provider; now: number },
+  { found, aheadMs, provider, now }: { found: Discovery; aheadMs: number; provider: Provider; now: number },
 ): Promise<JWTPayload> {
   const { body: keys } = await ask<JSONWebKeySet>(found.jwks_uri);
   try {
@@ -118,16 +118,19 @@ export async function readIdToken(
       issuer: found.issuer,
       audience: provider.clientId,
       requiredClaims: ["sub", "exp"],
-      // It was made for this very request.
-      maxTokenAge: providerWaitMs / 1000,
+      // Generous, because Entra ID backdates `iat` by five minutes. The nonce proves that the token is new.
+      maxTokenAge: "1 day",
       clockTolerance: clockToleranceS,
       currentDate: new Date(now),
     });
     return payload;
   } catch (error) {
     const isOfClaim = error instanceof errors.JWTExpired || error instanceof errors.JWTClaimValidationFailed;
-    if (isOfClaim && error.reason === "check_failed" && ["iat", "nbf", "exp"].includes(error.claim))
-      throw new ProviderProblem(clockText((decodeJwt(token).iat ?? 0) * 1000 - now));
+    if (isOfClaim && error.reason === "check_failed" && ["iat", "nbf", "exp"].includes(error.claim)) {
+      // `iat` may be backdated, so the Date header is the better measure if it shows a difference.
+      const isMeasured = Math.abs(aheadMs) > 60_000;
+      throw new ProviderProblem(clockText(isMeasured ? aheadMs : (decodeJwt(token).iat ?? 0) * 1000 - now));
+    }
     throw new ProviderProblem(
       `The provider's ID token is not valid (${errorText(error)}). An admin should check the client there.`,
     );
@@ -144,5 +147,5 @@ export async function withUserInfo(
   const { body } = await ask<JWTPayload>(found.userinfo_endpoint, { authorization: `Bearer ${accessToken}` });
   if (body.sub !== claims.sub)
     throw new ProviderProblem("The provider's user info is about a different person than its ID token.");
-  return { ...body, ...claims };
+  return { ...body, ...claims, email: claims["email"] || body["email"] };
 }

@@ -16,7 +16,7 @@ export const hasFactor = ({ hasApp, passkeys }: PersonRow): boolean => hasApp ||
 export async function sessionOf(parts: AuthParts, headers: Headers): Promise<Session | null> {
   const { db, clock } = parts;
   const row = await rowOf(parts, headers);
-  if (!row || row.person.isBlocked) return null;
+  if (!row || row.person.isBlocked || row.person.isSuspended) return null;
   const { person } = row;
   const now = clock.nowMs();
   const proof = isProofOld(row.provedAt, now) ? "proof" : null;

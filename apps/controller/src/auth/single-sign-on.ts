@@ -1,7 +1,9 @@
 /** The way to the provider and back. Both are pages that a browser opens, so a failure leads to the sign-in page, which tells it. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Grant, grantText, type Provider } from "@bulkhead/core/people";
-import { deedOf } from "../audit.ts";
+import type { PersonRow } from "@bulkhead/db";
+import { deedOf, systemDeed } from "../audit.ts";
+import { revokeOrphans } from "../services/credentials.ts";
 import { followGroups } from "../services/person-roles.ts";
 import type { AuthRequest } from "./answer.ts";
 import { basePath, peerHeader } from "./library.ts";
@@ -49,7 +51,7 @@ export async function singleSignOn(parts: AuthParts, request: AuthRequest): Prom
     await db.change(async (tx) => {
       const { person } = session;
       await tx.people.locked();
-      await tx.people.setGroups(person.id, who.groups);
+      await tx.people.setGroups(person.id, who.groups ?? []);
       await tx.people.signedIn(person.id, clock.nowMs());
       await tx.people.dropLink(person.email);
       // Read again: an admin may have changed the roles meanwhile.
@@ -59,11 +61,12 @@ export async function singleSignOn(parts: AuthParts, request: AuthRequest): Prom
         { provider: await tx.people.provider(), at: clock.nowMs() },
       );
       tx.audit.append(deed(grant ? "done" : "refused", person.id, grant ? { role: grantText(grant) } : {}));
+      await revokeOrphans(tx, clock.nowMs());
     });
     return response;
   } catch (error) {
     if (!(error instanceof ProviderProblem)) throw error;
-    const groups = seen.who ? { groups: seen.who.groups.slice(0, 100) } : {};
+    const groups = seen.who?.groups ? { groups: seen.who.groups.slice(0, 100) } : {};
     await db.audit.append(deed("refused", seen.who?.userId ?? "unknown", { why: error.message, ...groups }));
     return backToSignIn(error.message);
   }
@@ -85,21 +88,24 @@ async function leave(handle: (request: Request) => Promise<Response>, url: URL):
 }
 
 async function admit(
-  { db, clock }: AuthParts,
+  parts: AuthParts,
   provider: Provider,
-  { userId, email, groups, grant }: Identity,
+  { userId, email, groups, isOverage, grant }: Identity,
 ): Promise<Grant> {
-  const people = await db.people.list();
+  const people = await parts.db.people.list();
   const known = people.find(({ id }) => id === userId);
   if (known?.isBlocked)
     throw new ProviderProblem("An admin has ended your access. Ask for it to be allowed again.");
-  if (!grant) {
-    if (known)
-      await db.change((tx) => followGroups(tx, { ...known, groups }, { provider, at: clock.nowMs() }));
+  if (isOverage)
     throw new ProviderProblem(
-      groups.length === 0
-        ? `The provider names no group of ${email} in the claim "${provider.groupsClaim}". An admin should check your groups, the claim and the scopes.`
-        : `No group of ${email} has a role in Bulkhead. Ask an admin.`,
+      `${email} is in too many groups for the provider to list them (Entra ID: more than 200). An admin should limit the groups claim to "Groups assigned to the application", or use app roles.`,
+    );
+  if (!grant) {
+    if (known) await loseAccess(parts, known, { provider, groups });
+    throw new ProviderProblem(
+      groups?.length
+        ? `No group of ${email} has a role in Bulkhead. Ask an admin.`
+        : `The provider names no group of ${email} in the claim "${provider.groupsClaim}". An admin should check your groups, the claim and the scopes.`,
     );
   }
   // At many providers people choose their own address: it must not open the account of somebody else.
@@ -108,6 +114,25 @@ async function admit(
       `${email} already has another account here. Sign in with that, or ask an admin to remove it.`,
     );
   return grant;
+}
+
+/** A missing claim may mean no groups or a misconfigured provider, so it suspends the account and does not delete it. */
+function loseAccess(
+  { db, clock }: AuthParts,
+  person: PersonRow,
+  { provider, groups }: { provider: Provider; groups: Identity["groups"] },
+): Promise<void> {
+  const at = clock.nowMs();
+  return db.change(async (tx) => {
+    await tx.people.locked();
+    if (groups === null) {
+      await tx.people.suspend(person.id);
+      const object = { kind: "user", name: person.email };
+      const detail = { why: `the claim "${provider.groupsClaim}" is missing` };
+      tx.audit.append(systemDeed({ at, action: "people.suspend", object, outcome: "done", detail }));
+    } else await followGroups(tx, { ...person, groups }, { provider, at });
+    await revokeOrphans(tx, at);
+  });
 }
 
 function whyNot({ searchParams }: URL): string {

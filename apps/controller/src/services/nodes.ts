@@ -13,6 +13,7 @@ import type { LiveFleet } from "../live/live-fleet.ts";
 import type { AgentUpdates } from "../updates/agent-updates.ts";
 import type { World } from "../world.ts";
 import { readAddresses } from "./controller-urls.ts";
+import { admitIssuer } from "./credentials.ts";
 import { enrolledName, type Place, placeOf, reportsRefusal, unknownRefusal } from "./node-places.ts";
 
 export interface NodesServiceOptions {
@@ -81,10 +82,18 @@ async function makeToken(
   const { name, ttlMinutes } = order;
   const secret = newTokenSecret();
   const at = clock.nowMs();
-  const expiresAt = at + ttlMinutes * 60_000;
   const gives = place.replaces ? { replaces: place.replaces, replacesRunning: place.isReporting } : {};
-  await db.change(async (tx) => {
-    await tx.nodes.createToken({ tokenHash: sha256(secret), node: name, expiresAt, ...gives });
+  const validUntil = await db.change(async (tx) => {
+    const { issuer, accessEndsAt } = await admitIssuer(tx, actor, "enrolment-token");
+    const expiresAt = Math.min(at + ttlMinutes * 60_000, accessEndsAt);
+    await tx.nodes.createToken({
+      tokenHash: sha256(secret),
+      node: name,
+      issuedAt: at,
+      expiresAt,
+      ...issuer,
+      ...gives,
+    });
     tx.audit.append(
       deedOf(actor, {
         at,
@@ -94,9 +103,10 @@ async function makeToken(
         detail: { expiresAt: new Date(expiresAt).toISOString(), ...gives },
       }),
     );
+    return expiresAt;
   });
   const token = formatToken({ secret, keyId: keyFingerprint(signingKey) });
-  return { token, installCommand: installCommand(options), expiresAt, note: place.note };
+  return { token, installCommand: installCommand(options), expiresAt: validUntil, note: place.note };
 }
 
 /** The token itself is asked for on the terminal: it must not be in a command line or a shell history. */

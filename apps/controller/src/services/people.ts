@@ -1,17 +1,21 @@
 /** The `people` part of the API context: who may sign in, and as what. */
 import type { Actor, Missing, PeopleContext, PersonLink, PersonView } from "@bulkhead/api";
 import type { Refusal } from "@bulkhead/core/fleet";
-import { allows, type Grant, grantText } from "@bulkhead/core/people";
-import { type Db, type PersonRow, sha256, type Tx } from "@bulkhead/db";
-import type { Clock } from "@bulkhead/runtime";
+import { allows, type Credential, type Grant, grantText, issuerText } from "@bulkhead/core/people";
+import { type PersonRow, sha256, type Tx } from "@bulkhead/db";
 import { deedOf, refusalDetail } from "../audit.ts";
 import { randomText } from "../secrets.ts";
+import {
+  admitIssuer,
+  type CredentialsOptions,
+  credentialsService,
+  listCredentials,
+  revokeOrphans,
+} from "./credentials.ts";
 import { giveRole } from "./person-roles.ts";
 import { signInService } from "./sign-in.ts";
 
-export interface PeopleServiceOptions {
-  db: Pick<Db, "change" | "people">;
-  clock: Clock;
+export interface PeopleServiceOptions extends CredentialsOptions {
   /** Where the caller reached us: links begin with it. */
   baseUrl: string;
 }
@@ -22,25 +26,10 @@ export function peopleService(options: PeopleServiceOptions): PeopleContext {
   const { db, clock } = options;
   return {
     signIn: signInService(options),
+    credentials: credentialsService(options),
     async list() {
-      const [people, links] = await Promise.all([db.people.list(), db.people.links(clock.nowMs())]);
-      const invited = links.flatMap(({ email, role, clusters, expiresAt }) =>
-        role === null
-          ? []
-          : [
-              {
-                email,
-                name: null,
-                role,
-                clusters,
-                lastSignInAt: null,
-                invitedUntil: expiresAt,
-                signsInBy: [],
-                isBlocked: false,
-              },
-            ],
-      );
-      return [...people.map(viewOf), ...invited];
+      const [people, credentials] = await Promise.all([db.people.list(), listCredentials(options)]);
+      return [...people.map((person) => viewOf(person, credentials)), ...credentials.flatMap(inviteeOf)];
     },
     async invite(actor, { email, days, ...grant }) {
       const refusal = await refuseInvitation(options, email);
@@ -53,16 +42,17 @@ export function peopleService(options: PeopleServiceOptions): PeopleContext {
       if (person.groups !== null) return { refusals: [ofProvider(email)] };
       return await makeLink(options, actor, { action: "people.reset-password", email, grant: null, days: 1 });
     },
-    setRole(actor, { email, role, clusters }) {
+    async setRole(actor, { email, role, clusters }) {
       const after = (person: PersonRow) => ({
         role,
         clusters: clusters === undefined ? person.clusters : clusters,
       });
       const deed = { actor, email, action: "people.set-role", after, detail: { role } };
-      return changePerson(options, deed, async (tx, person) => {
+      const changed = await changePerson(options, deed, async (tx, person) => {
         await giveRole(tx, person.id, after(person));
-        return viewOf({ ...person, ...after(person) });
+        return { ...person, ...after(person) };
       });
+      return "id" in changed ? viewOf(changed, await listCredentials(options)) : changed;
     },
     resetFactors(actor, email) {
       const deed = {
@@ -101,12 +91,42 @@ export function peopleService(options: PeopleServiceOptions): PeopleContext {
   };
 }
 
-function viewOf(person: PersonRow): PersonView {
-  const { email, name, role, clusters, lastSignInAt, isBlocked } = person;
+function viewOf(person: PersonRow, credentials: readonly Credential[]): PersonView {
+  const { email, name, role, clusters, lastSignInAt, isBlocked, isSuspended } = person;
+  const reset = credentials.find(({ kind, subject }) => kind === "password-reset" && subject === email);
   const signsInBy: PersonView["signsInBy"] = isBlocked ? [] : [person.groups ? "single sign-on" : "password"];
   if (person.hasApp) signsInBy.push("authenticator app");
   if (person.passkeys.length > 0) signsInBy.push("passkey");
-  return { email, name, role, clusters, lastSignInAt, invitedUntil: null, signsInBy, isBlocked };
+  return {
+    email,
+    name,
+    role,
+    clusters,
+    lastSignInAt,
+    invitedUntil: null,
+    signsInBy,
+    isBlocked,
+    isSuspended,
+    linkIssuedBy: reset ? issuerText(reset) : null,
+  };
+}
+
+function inviteeOf(credential: Credential): PersonView[] {
+  const { kind, subject: email, grant, expiresAt: invitedUntil } = credential;
+  if (kind !== "invitation" || grant === null) return [];
+  return [
+    {
+      email,
+      name: null,
+      ...grant,
+      lastSignInAt: null,
+      invitedUntil,
+      signsInBy: [],
+      isBlocked: false,
+      isSuspended: false,
+      linkIssuedBy: issuerText(credential),
+    },
+  ];
 }
 
 async function refuseInvitation({ db }: PeopleServiceOptions, email: string): Promise<Refusal | null> {
@@ -136,21 +156,24 @@ async function makeLink(
 ): Promise<PersonLink> {
   const token = randomText();
   const at = clock.nowMs();
-  const expiresAt = at + days * dayMs;
-  await db.change(async (tx) => {
+  return await db.change(async (tx) => {
+    const { issuer, accessEndsAt } = await admitIssuer(tx, actor, grant ? "invitation" : "password-reset");
+    const expiresAt = Math.min(at + days * dayMs, accessEndsAt);
     await tx.people.addLink({
       email,
       role: null,
       clusters: null,
       ...grant,
+      ...issuer,
+      issuedAt: at,
       expiresAt,
       tokenHash: sha256(token),
     });
     const detail = { expiresAt, ...(grant === null ? {} : { role: grantText(grant) }) };
     const object = { kind: "user", name: email };
     tx.audit.append(deedOf(actor, { at, action, object, outcome: "done", detail }));
+    return { url: `${baseUrl}/setup?token=${token}`, expiresAt };
   });
-  return { url: `${baseUrl}/setup?token=${token}`, expiresAt };
 }
 
 interface PersonDeed {
@@ -190,7 +213,9 @@ async function changePerson<T>(
     const [from, to] = [grantText(person), grant ? grantText(grant) : "no access"];
     const changed = from === to ? detail : { ...detail, from, to };
     tx.audit.append(deedOf(actor, { ...deed, outcome: "done", detail: changed }));
-    return await change(tx, person);
+    const result = await change(tx, person);
+    await revokeOrphans(tx, deed.at);
+    return result;
   });
 }
 

@@ -10,7 +10,7 @@ export async function giveRole(tx: Tx, userId: string, grant: Grant): Promise<vo
     if (token.userId === userId) await tx.apiTokens.setRole(token.id, commonGrant(token, grant));
 }
 
-/** Null = no group gives a role, and the person has gone with all sessions and tokens. */
+/** Null = no group gives a role, and the person has gone with all sessions and API tokens. Call `revokeOrphans` afterwards. */
 export async function followGroups(
   tx: Tx,
   person: PersonRow,

@@ -9,6 +9,7 @@ import type { Clock } from "@bulkhead/runtime";
 import { systemDeed } from "../audit.ts";
 import type { Auth } from "../auth/auth.ts";
 import { randomText } from "../secrets.ts";
+import { revokeOrphans } from "./credentials.ts";
 
 const settingKey = "setup.token";
 
@@ -114,7 +115,10 @@ async function linkUse(
   const common = {
     email,
     take: async (tx: Tx) => (await tx.people.takeLink(hash, clock.nowMs())) !== null,
-    giveBack: (tx: Tx) => tx.people.addLink({ ...link, tokenHash: hash }),
+    async giveBack(tx: Tx) {
+      await tx.people.addLink({ ...link, tokenHash: hash });
+      await revokeOrphans(tx, clock.nowMs());
+    },
   };
   if (role !== null)
     return {
@@ -138,7 +142,7 @@ function refusedLink(email: string): Refusal {
     objects: [{ kind: "fleet", name: email }],
     message: "The link is not valid",
     reason:
-      "Each link works once and expires. The setup link of the first start works until the controller restarts.",
+      "Each link works once, expires, and can be revoked. The setup link of the first start works until the controller restarts.",
     cure: "Sign in if you have an account. Otherwise ask an admin for a new link, or before there is one, start the controller again and open the link that it prints.",
   };
 }

@@ -7,6 +7,7 @@ import type { Clock } from "@bulkhead/runtime";
 import { deedOf } from "../audit.ts";
 import { clockText, discover, ProviderProblem } from "../auth/provider.ts";
 import { returnPath } from "../auth/single-sign-on.ts";
+import { revokeOrphans } from "./credentials.ts";
 import { followGroups } from "./person-roles.ts";
 
 interface SignInOptions {
@@ -93,6 +94,7 @@ function store({ db, clock }: SignInOptions, actor: Actor, provider: Provider | 
     for (const person of people)
       if (person.groups !== null && !person.isBlocked)
         await followGroups(tx, person, { provider: theirs, at });
+    await revokeOrphans(tx, at);
   });
 }
 

@@ -1,34 +1,29 @@
 /** The `tokens` part of the API context, and the check of a bearer token. Only hashes are stored. */
 import { randomUUID } from "node:crypto";
 import type { ApiContext, Caller } from "@bulkhead/api";
-import { commonGrant } from "@bulkhead/core/people";
 import { type Db, sha256 } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
 import { deedOf, systemDeed } from "../audit.ts";
 import { randomText } from "../secrets.ts";
+import { admitIssuer, apiTokenIssuer, revokeApiToken } from "./credentials.ts";
 
 /** Begins every API token, so that one that leaks is recognised. */
 const prefix = "bha_";
 const dayMs = 24 * 60 * 60 * 1000;
 
 export interface TokenServiceOptions {
-  db: Pick<Db, "change" | "apiTokens">;
+  db: Pick<Db, "change" | "apiTokens" | "people">;
   clock: Clock;
 }
 
 export function tokensService({ db, clock }: TokenServiceOptions): ApiContext["tokens"] {
   return {
-    async create(actor, { name, days, ...wanted }) {
+    async create(actor, { name, days, role, clusters }) {
       const made = newToken();
       const createdAt = clock.nowMs();
       const expiresAt = days === null ? null : createdAt + days * dayMs;
       await db.change(async (tx) => {
-        // What a token makes belongs to the same person as the token.
-        const userId =
-          actor.kind === "user" ? actor.id : ((await tx.apiTokens.get(actor.id))?.userId ?? null);
-        // The role of the person may be taken away at this very moment.
-        const person = (await tx.people.locked()).find((each) => each.id === userId);
-        const { role, clusters } = person ? commonGrant(wanted, person) : wanted;
+        const { issuer } = await admitIssuer(tx, actor, "api-token");
         const { id, hash: tokenHash } = made;
         await tx.apiTokens.create({
           id,
@@ -39,7 +34,7 @@ export function tokensService({ db, clock }: TokenServiceOptions): ApiContext["t
           createdBy: actor.name,
           createdAt,
           expiresAt,
-          userId,
+          userId: issuer.issuerUserId,
         });
         const object = { kind: "api-token", name };
         const detail = { id, role, ...(clusters ? { clusters } : {}), expiresAt };
@@ -50,15 +45,14 @@ export function tokensService({ db, clock }: TokenServiceOptions): ApiContext["t
       return { token: made.token, id: made.id };
     },
     async list() {
-      return (await db.apiTokens.list()).map(({ userId: _userId, ...token }) => token);
+      const [tokens, people] = await Promise.all([db.apiTokens.list(), db.people.list()]);
+      return tokens.map((row) => {
+        const { userId: _userId, ...token } = row;
+        return { ...token, issuer: apiTokenIssuer(row, people) };
+      });
     },
     async revoke(actor, id) {
-      await db.change(async (tx) => {
-        const isGone = await tx.apiTokens.revoke(id);
-        const object = { kind: "api-token", name: id };
-        const outcome = isGone ? ("done" as const) : ("failed" as const);
-        tx.audit.append(deedOf(actor, { at: clock.nowMs(), action: "token.revoke", object, outcome }));
-      });
+      await db.change((tx) => revokeApiToken(tx, actor, { id, at: clock.nowMs() }));
     },
   };
 }

@@ -32,7 +32,7 @@ export const nodes = router({
       return "rule" in made ? refuse([made]) : made;
     }),
 
-  /** Ends a node's right to connect. Refused (409) while the intent names it. */
+  /** Revokes a node and the open enrolment tokens for its name. Refused (409) while the intent names it. */
   revoke: needs("enrol")
     .input(z.object({ name: nameInput }))
     .mutation(async ({ ctx, input }) => {

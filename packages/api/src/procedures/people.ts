@@ -1,6 +1,6 @@
-/** `people.*`, `tokens.*`, `session.*`: who may do what, by password or by API token. */
+/** `people.*`, `tokens.*`, `credentials.*`, `session.*`: who may do what, by password or by API token. */
 import * as z from "zod";
-import { clustersInput, emailInput, idInput, labelInput, roleInput } from "../inputs.ts";
+import { accountInput, clustersInput, emailInput, idInput, labelInput, roleInput } from "../inputs.ts";
 import { withKnownClusters } from "../limits/known-clusters.ts";
 import { needs, router } from "../trpc.ts";
 import { answered } from "./http-errors.ts";
@@ -25,29 +25,29 @@ export const people = router({
 
   /** Counts from the next request on. 409 for the last admin. */
   setRole: needs("people")
-    .input(z.object({ email: emailInput, role: roleInput, clusters: clustersInput.optional() }))
+    .input(z.object({ email: accountInput, role: roleInput, clusters: clustersInput.optional() }))
     .mutation(async ({ ctx, input }) =>
       answered(await ctx.people.setRole(ctx.actor, withKnownClusters(ctx, input))),
     ),
 
   /** A link that works once and gives the person a new password. */
   resetPassword: needs("people")
-    .input(z.object({ email: emailInput }))
+    .input(z.object({ email: accountInput }))
     .mutation(async ({ ctx, input }) => answered(await ctx.people.resetPassword(ctx.actor, input.email))),
 
   /** For who has lost the second factor: the password is enough again, until a new one is set up. */
   resetFactors: needs("people")
-    .input(z.object({ email: emailInput }))
+    .input(z.object({ email: accountInput }))
     .mutation(async ({ ctx, input }) => answered(await ctx.people.resetFactors(ctx.actor, input.email))),
 
   /** Somebody whose access was ended may come by single sign-on again. */
   unblock: needs("people")
-    .input(z.object({ email: emailInput }))
+    .input(z.object({ email: accountInput }))
     .mutation(async ({ ctx, input }) => answered(await ctx.people.unblock(ctx.actor, input.email))),
 
-  /** Ends somebody's access at once, with all sessions and tokens, or an invitation. 409 for the last admin. */
+  /** Ends somebody's access at once, with all sessions and credentials, or an invitation. 409 for the last admin. */
   end: needs("people")
-    .input(z.object({ email: emailInput }))
+    .input(z.object({ email: accountInput }))
     .mutation(async ({ ctx, input }) => answered(await ctx.people.end(ctx.actor, input.email))),
 });
 
@@ -75,6 +75,22 @@ export const tokens = router({
       await ctx.tokens.revoke(ctx.actor, input.id);
       return { revoked: input.id };
     }),
+});
+
+export const credentials = router({
+  /** Open invitations, password reset links, enrolment tokens and API tokens, newest first. */
+  list: needs("people")
+    .input(z.object({ issuer: accountInput.optional() }).default({}))
+    .query(async ({ ctx, input: { issuer } }) =>
+      (await ctx.people.credentials.list()).filter(
+        (each) => issuer === undefined || each.issuer.email === issuer,
+      ),
+    ),
+
+  /** Takes effect at once. 404 if it has been used or has expired. */
+  revoke: needs("people")
+    .input(z.object({ id: idInput }))
+    .mutation(async ({ ctx, input }) => answered(await ctx.people.credentials.revoke(ctx.actor, input.id))),
 });
 
 export const session = router({

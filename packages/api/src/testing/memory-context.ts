@@ -262,6 +262,10 @@ function accountParts(
         setProvider: async () => ({ warning: null }),
         removeProvider: async () => note("signIn.removeProvider"),
       },
+      credentials: {
+        list: async () => [],
+        revoke: async (_by, id) => ({ missing: id, cure: "There is none." }),
+      },
       resetFactors: async (_by, email) => ({ reset: email }),
       unblock: async (_by, email) => ({ unblocked: email }),
       list: async () => [],

@@ -1,5 +1,6 @@
 /** Who may do what. */
 
+export * from "./credentials.ts";
 export * from "./grant.ts";
 export * from "./provider.ts";
 export * from "./refusal.ts";

@@ -19,5 +19,6 @@ it("never widens a role by the clusters of another one", () => {
 it("finds groups where providers put them", () => {
   expect(groupsIn({ realm_access: { roles: ["a", 1] } }, "realm_access.roles")).toEqual(["a"]);
   expect(groupsIn({ "https://example.org/groups": "a" }, "https://example.org/groups")).toEqual(["a"]);
-  expect(groupsIn({}, "a.b")).toEqual([]);
+  expect(groupsIn({ groups: [] }, "groups")).toEqual([]);
+  expect(groupsIn({}, "a.b")).toBeNull();
 });

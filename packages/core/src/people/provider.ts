@@ -38,10 +38,22 @@ export function grantOfGroups(lines: readonly GroupRole[], groups: readonly stri
   };
 }
 
-/** `name` is that of a claim, or a path into one: `realm_access.roles`. Some providers send one group as plain text. */
-export function groupsIn(claims: Record<string, unknown>, name: string): string[] {
-  const step = (value: unknown, key: string) => (value as Record<string, unknown> | null | undefined)?.[key];
-  return [claims[name] ?? name.split(".").reduce<unknown>(step, claims)]
-    .flat()
-    .filter((group) => typeof group === "string");
+/**
+ * `name` is that of a claim, or a path into one: `realm_access.roles`. Some providers send one group as plain text.
+ * Null = the claim is missing.
+ */
+export function groupsIn(claims: Record<string, unknown>, name: string): string[] | null {
+  const value = claims[name] ?? name.split(".").reduce<unknown>(member, claims) ?? null;
+  return value === null ? null : [value].flat().filter((group) => typeof group === "string");
 }
+
+/** Entra ID leaves the groups out above 200, and sends a pointer to Microsoft Graph or `hasgroups` instead. */
+export function hasGroupsOverage(claims: Record<string, unknown>, name: string): boolean {
+  if (groupsIn(claims, name) !== null) return false;
+  const pointers = claims["_claim_names"];
+  // The pointer is named `groups` even if the groups are configured to go into another claim.
+  return Boolean(member(pointers, name) ?? member(pointers, "groups") ?? claims["hasgroups"]);
+}
+
+const member = (value: unknown, key: string): unknown =>
+  (value as Record<string, unknown> | null | undefined)?.[key];

@@ -4,6 +4,7 @@ import { type Client, toDate, toJsonText, toMs, toMsOrNull } from "../client.ts"
 import type { Node } from "../generated/client.ts";
 import { type EnrolInput, enrolNode } from "./enrol.ts";
 import { lockHead } from "./intent.ts";
+import { type Issuer, voidEnrolmentTokens } from "./one-time-credentials.ts";
 import { nodeInUse, unknownNode } from "./refusals.ts";
 
 /** Each is a signature to check when a stranger knocks. */
@@ -55,9 +56,10 @@ export function nodeReads(client: Client) {
   };
 }
 
-interface NewToken {
+interface NewToken extends Issuer {
   tokenHash: string;
   node: string;
+  issuedAt: number;
   expiresAt: number;
   /** Machine ID whose place the token gives away. */
   replaces?: string;
@@ -77,10 +79,11 @@ export function nodeWrites(client: Client) {
       const result = await enrolNode(client, input);
       return "refusal" in result ? result : { node: fromRow(result.row), replaced: result.replaced };
     },
-    /** Refused while the applied intent names it. */
+    /** Revokes the node and the open enrolment tokens for its name. Refused while the applied intent names it. */
     revoke: (name: string, at: number) => revoke(client, name, at),
-    async createToken({ expiresAt, ...token }: NewToken) {
-      await client.enrolmentToken.create({ data: { ...token, expiresAt: toDate(expiresAt) } });
+    async createToken({ issuedAt, expiresAt, ...token }: NewToken) {
+      const times = { issuedAt: toDate(issuedAt), expiresAt: toDate(expiresAt) };
+      await client.enrolmentToken.create({ data: { ...token, ...times } });
     },
   };
 }
@@ -133,12 +136,10 @@ function fromRow(row: Node): NodeRow {
 async function revoke(client: Client, name: string, at: number): Promise<Refusal | null> {
   await lockHead(client);
   const node = await client.node.findUnique({ where: { name }, include: { claims: true } });
-  if (!node || node.revokedAt) return unknownNode(name);
+  if (!node || node.revokedAt)
+    return (await voidEnrolmentTokens(client, { node: name }, at)) > 0 ? null : unknownNode(name);
   if (node.claims[0]) return nodeInUse(name, node.claims[0].place);
   await client.node.update({ where: { name }, data: { revokedAt: toDate(at) } });
-  await client.enrolmentToken.updateMany({
-    where: { node: name, usedAt: null },
-    data: { usedAt: toDate(at), voidedAt: toDate(at) },
-  });
+  await voidEnrolmentTokens(client, { node: name }, at);
   return null;
 }

@@ -4,6 +4,7 @@ import type { Cipher } from "../cipher.ts";
 import { type Client, toDate, toMs, toMsOrNull } from "../client.ts";
 import type { Passkey, PersonLink, User } from "../generated/client.ts";
 import { clustersColumn, grantColumns, grantFromRow } from "./grant-columns.ts";
+import type { Issuer } from "./one-time-credentials.ts";
 import { settingReads, settingWrites } from "./tokens-and-settings.ts";
 
 export interface PersonRow extends Grant {
@@ -16,6 +17,8 @@ export interface PersonRow extends Grant {
   /** As the provider named them; null = the person has a password here. */
   groups: string[] | null;
   isBlocked: boolean;
+  /** The last single sign-on had no groups claim. */
+  isSuspended: boolean;
 }
 
 /** Encrypted: it holds the client secret. */
@@ -23,11 +26,12 @@ export const providerSetting = "sign-in.provider";
 const keys = { rule: "sign-in.second-factor", provider: providerSetting };
 export const withPasskeys = { include: { passkeys: { orderBy: { createdAt: "asc" } } } } as const;
 
-export interface PersonLinkRow {
+export interface PersonLinkRow extends Issuer {
   email: string;
   /** Null = a new password for the person who has the address. */
   role: RoleId | null;
   clusters: Grant["clusters"];
+  issuedAt: number | null;
   expiresAt: number;
 }
 
@@ -47,14 +51,6 @@ export function peopleReads(client: Client, cipher: Cipher) {
       JSON.parse(
         cipher.decrypt((await settingReads(client).get(keys.provider)) ?? "null"),
       ) as Provider | null,
-    /** Those that have not ended. */
-    async links(now: number) {
-      const rows = await client.personLink.findMany({
-        where: { expiresAt: { gt: toDate(now) } },
-        orderBy: { email: "asc" },
-      });
-      return rows.map(linkFromRow);
-    },
     /** Null = there is none with this hash, or it has ended. */
     async link(tokenHash: string, now: number) {
       const row = await client.personLink.findFirst({ where: { tokenHash, expiresAt: { gt: toDate(now) } } });
@@ -88,6 +84,11 @@ export function peopleWrites(client: Client, cipher: Cipher) {
       await client.user.update({ where: { id }, data: { isBlocked: true, tokens: { deleteMany: {} } } });
       await signOut(id);
     },
+    /** Ends all sessions. API tokens stay, but are refused until `setGroups`. */
+    async suspend(id: string) {
+      await client.user.updateMany({ where: { id }, data: { isSuspended: true } });
+      await signOut(id);
+    },
     /** With all sessions: the device that was lost may have one. */
     async dropFactors(id: string) {
       const all = { deleteMany: {} };
@@ -98,7 +99,10 @@ export function peopleWrites(client: Client, cipher: Cipher) {
       await signOut(id);
     },
     async setGroups(id: string, groups: readonly string[]) {
-      await client.user.update({ where: { id }, data: { groups: JSON.stringify(groups) } });
+      await client.user.update({
+        where: { id },
+        data: { groups: JSON.stringify(groups), isSuspended: false },
+      });
     },
     setFactorRule: (rule: FactorRule) => settingWrites(client).set(keys.rule, rule),
     setProvider: (provider: Provider | null) =>
@@ -107,8 +111,9 @@ export function peopleWrites(client: Client, cipher: Cipher) {
       await client.user.updateMany({ where: { id }, data: { lastSignInAt: toDate(at) } });
     },
     /** A former link for the address ends. */
-    async addLink({ email, expiresAt, ...link }: PersonLinkRow & { tokenHash: string }) {
-      const data = { ...link, clusters: clustersColumn(link.clusters), expiresAt: toDate(expiresAt) };
+    async addLink({ email, issuedAt, expiresAt, ...link }: PersonLinkRow & { tokenHash: string }) {
+      const times = { issuedAt: issuedAt === null ? null : toDate(issuedAt), expiresAt: toDate(expiresAt) };
+      const data = { ...link, ...times, clusters: clustersColumn(link.clusters) };
       await client.personLink.upsert({ where: { email }, create: { email, ...data }, update: data });
     },
     /** As `link`, and it works no more. */
@@ -136,6 +141,7 @@ export function personFromRow({
     name,
     email,
     isBlocked,
+    isSuspended: row.isSuspended,
     ...grantFromRow(row),
     lastSignInAt: toMsOrNull(row.lastSignInAt),
     hasApp: row.twoFactorEnabled,
@@ -148,7 +154,7 @@ export function personFromRow({
   };
 }
 
-function linkFromRow({ email, role, clusters, expiresAt }: PersonLink): PersonLinkRow {
+function linkFromRow({ tokenHash: _hash, role, clusters, ...row }: PersonLink): PersonLinkRow {
   const grant = role === null ? { role, clusters: null } : grantFromRow({ role, clusters });
-  return { email, ...grant, expiresAt: toMs(expiresAt) };
+  return { ...row, ...grant, issuedAt: toMsOrNull(row.issuedAt), expiresAt: toMs(row.expiresAt) };
 }

@@ -49,8 +49,8 @@ export function tokenExpired(node: string, at: Date): Refusal {
 
 export function tokenVoided(node: string, at: Date): Refusal {
   return refusal("B-enrolment-token", node, {
-    message: `The enrolment token for ${node} is no longer valid: ${node} was revoked at ${timeText(at)}`,
-    reason: "Revoking a node also ends the tokens that were made for its name.",
+    message: `The enrolment token for ${node} was revoked at ${timeText(at)}`,
+    reason: "An admin revoked the token or the node, or the admin who issued the token lost that role.",
     cure: newTokenCure(node),
   });
 }

@@ -31,7 +31,7 @@ export function apiTokenReads(client: Client) {
     /** Valid token with this hash, or null. Notes `lastUsedAt`, at most once a minute. */
     async findByHash(tokenHash: string, now: number) {
       const row = await client.apiToken.findFirst({
-        where: { tokenHash, NOT: { user: { isBlocked: true } } },
+        where: { tokenHash, NOT: { user: { OR: [{ isBlocked: true }, { isSuspended: true }] } } },
       });
       if (!row || (row.expiresAt !== null && row.expiresAt.getTime() <= now)) return null;
       const stale = row.lastUsedAt === null || row.lastUsedAt.getTime() < now - noteEveryMs;

@@ -34,7 +34,7 @@ export async function enrolAll(db: Db, names: readonly string[] = nodeNames): Pr
 }
 
 export function newToken(node: string, tokenHash = "t") {
-  return { tokenHash, node, expiresAt: 1_000 };
+  return { tokenHash, node, issuedAt: 0, expiresAt: 1_000, issuerUserId: null, issuerTokenId: null };
 }
 
 export function enrolment(name: string) {

@@ -1,0 +1,61 @@
+/** Open invitations, password reset links and enrolment tokens: who issued them, and a way to revoke them. */
+import { type Credential, credentialKinds, grantText, issuerText } from "@bulkhead/core/people";
+import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
+import { Waiting } from "@bulkhead/ui/page.tsx";
+import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
+import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
+import { TroubleNotice } from "../api/trouble-notice.tsx";
+import { useTRPC } from "../api/trpc.ts";
+import { EndButton } from "./end-button.tsx";
+
+const kindText = ({ kind, grant }: Credential): string =>
+  `${credentialKinds[kind].title}${grant ? ` as ${grantText(grant)}` : ""}`;
+
+export function OneTimeCredentials() {
+  const trpc = useTRPC();
+  const queries = useQueryClient();
+  const list = useQuery(trpc.credentials.list.queryOptions({}));
+  // Invitations are also listed under People. A failure means that this list is out of date.
+  const onSettled = () => void queries.invalidateQueries();
+  const revoke = useMutation(trpc.credentials.revoke.mutationOptions({ onSettled }));
+  const columns: Column<Credential>[] = [
+    {
+      id: "subject",
+      header: "For",
+      value: ({ subject }) => subject,
+      cell: ({ subject }) => <span className="font-medium">{subject}</span>,
+    },
+    { id: "kind", header: "Kind", value: kindText, cell: kindText },
+    { id: "issuer", header: "Issued by", value: issuerText, cell: issuerText },
+    {
+      id: "expires",
+      header: "Expires",
+      value: ({ expiresAt }) => expiresAt,
+      cell: ({ expiresAt }) => <TimeAgo at={expiresAt} ahead />,
+    },
+    {
+      id: "acts",
+      header: "",
+      align: "right",
+      cell: ({ id, subject }) => (
+        <EndButton label="Revoke" name={subject} onEnd={() => revoke.mutate({ id })} />
+      ),
+    },
+  ];
+  return (
+    <div className="grid gap-4">
+      <TroubleNotice error={revoke.error ?? list.error} />
+      {list.isPending ? (
+        <Waiting />
+      ) : (
+        <DataTable
+          label="One-time links and enrolment tokens"
+          columns={columns}
+          rows={list.data?.filter(({ kind }) => kind !== "api-token") ?? []}
+          rowKey={({ id }) => id}
+          empty="No link or enrolment token is open."
+        />
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,31 @@
+/** What a person can issue that lets its holder in. */
+import type { Grant } from "./grant.ts";
+import type { Permission } from "./roles.ts";
+
+export const credentialKinds = {
+  invitation: { title: "invitation", needs: "people" },
+  "password-reset": { title: "password reset link", needs: "people" },
+  "enrolment-token": { title: "enrolment token", needs: "enrol" },
+  "api-token": { title: "API token", needs: "people" },
+} as const satisfies Record<string, { title: string; needs: Permission }>;
+export type CredentialKind = keyof typeof credentialKinds;
+
+/** A credential that still works. Never contains its secret. */
+export interface Credential {
+  id: string;
+  kind: CredentialKind;
+  /** An email address, a node name, or the name of an API token. */
+  subject: string;
+  /** The role that an invitation or API token gives. */
+  grant: Grant | null;
+  /** The person's email address, and the name of the API token that was used. */
+  issuer: { email: string | null; token: string | null };
+  issuedAt: number | null;
+  /** Null = never. */
+  expiresAt: number | null;
+}
+
+export function issuerText({ issuer: { email, token } }: Pick<Credential, "issuer">): string {
+  if (token === null) return email ?? "controller";
+  return email === null ? `token "${token}"` : `${email} (token "${token}")`;
+}
