@@ -1,4 +1,5 @@
 /** `drainstop --wait` on the node itself: waits until this host has stopped, and tells how many are left. */
+
 import { setTimeout as pause } from "node:timers/promises";
 import { durationForm, errorText, readSeconds } from "@bulkhead/core/fleet";
 import type { CommandResult } from "@bulkhead/protocol";
@@ -6,6 +7,7 @@ import { askLocalServer } from "@bulkhead/runtime";
 import { InvalidArgumentError } from "commander";
 import * as z from "zod";
 import { exitCodes } from "./local-client.ts";
+import { writeLine } from "./terminal.ts";
 
 const everyMs = 500;
 const answerMs = 10_000;
@@ -59,7 +61,7 @@ export async function watchDrain(
     const isDone = endStates.has(seen.state) || (seen.state !== "draining" && Date.now() > settledAt);
     if (isDone || Date.now() >= end) return seen;
     const progress = seen.uncounted ?? `${seen.left} open`;
-    if (!json && seen.problem === null && progress !== told) process.stdout.write(`${progress}\n`);
+    if (!json && seen.problem === null && progress !== told) writeLine(progress);
     told = progress;
     await pause(everyMs);
   }
@@ -82,8 +84,8 @@ function tellEnd(seen: Look, json: boolean): number {
   const { state, left, uncounted } = seen;
   const unknown = uncounted === null ? {} : { isCountUnknown: true };
   const isDrained = endStates.has(state);
-  if (json) process.stdout.write(`${JSON.stringify({ isDrained, state, left, ...unknown }, null, 2)}\n`);
-  else (isDrained ? process.stdout : process.stderr).write(`${endText(seen)}\n`);
+  if (json) writeLine(JSON.stringify({ isDrained, state, left, ...unknown }, null, 2));
+  else writeLine(endText(seen), isDrained ? "stdout" : "stderr");
   if (isDrained) return exitCodes.done;
   return state === "draining" ? exitCodes.notInTime : exitCodes.failed;
 }

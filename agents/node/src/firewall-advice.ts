@@ -1,10 +1,12 @@
 /** What this machine's firewall closes to Bulkhead, for the person at its console, and the commands that open it. */
+
 import { adviceLines, type Tier } from "@bulkhead/core/firewall";
 import { askLocalServer } from "@bulkhead/runtime";
 import type { Command } from "commander";
 import * as z from "zod";
 import { exitCodes } from "./local-client.ts";
 import { readFirewall } from "./read-firewall.ts";
+import { writeLine } from "./terminal.ts";
 
 const tiers: readonly Tier[] = ["wlbs", "mscs", "witness"];
 
@@ -26,7 +28,7 @@ export function addFirewallCommand(program: Command, socketPath: string): void {
       if (lines.length > 0) process.exitCode = exitCodes.failed;
       const text =
         lines.length > 0 ? lines.join("\n") : "No port that Bulkhead needs is closed on this machine.";
-      process.stdout.write(`${text}\n`);
+      writeLine(text);
     });
 }
 

@@ -4,6 +4,7 @@ import { errorText } from "@bulkhead/core/fleet";
 import type { CommandCode, CommandResult } from "@bulkhead/protocol";
 import { askLocalServer } from "@bulkhead/runtime";
 import type { LocalRequest } from "./local-requests.ts";
+import { writeLine } from "./terminal.ts";
 
 /** A bundle for a pair may start an engine; that takes a while. */
 const answerTimeoutMs = 120_000;
@@ -33,11 +34,9 @@ export async function ask(
     const isGood = process.exitCode === exitCodes.done;
     if (isGood && options.isQuiet) return;
     const text = options.json ? JSON.stringify(result, null, 2) : result.message;
-    (isGood || options.json ? process.stdout : process.stderr).write(`${text}\n`);
+    writeLine(text, isGood || options.json ? "stdout" : "stderr");
   } catch (error) {
-    process.stderr.write(
-      `bulkhead-agent: the agent does not answer (${errorText(error)}); ${wayOut(error)}.\n`,
-    );
+    writeLine(`bulkhead-agent: the agent does not answer (${errorText(error)}); ${wayOut(error)}.`, "stderr");
     process.exitCode = exitCodes.failed;
   }
 }

@@ -116,3 +116,10 @@ it("a pair has nothing to reload", async () => {
   expect(await agent("wlbs", "reload")).toMatchObject({ exitCode: 2 });
   expect(bench.half.calls).toEqual(["apply mscs"]);
 });
+
+it("escapes control characters in answers and in usage errors", async () => {
+  await bench.push(wlbsPolicy, 1);
+  const [answer, usage] = await Promise.all([agent("wlbs", "enable", "\u009b2J"), agent("\u001b[2J")]);
+  expect(answer.stdout).toBe('wlbs.enable {"target":"\\u009b2J"}\n');
+  expect(usage.stderr).toContain("\\u001b[2J");
+});

@@ -3,7 +3,7 @@
  * signed bundle, and `command` with any command of the service, for an admin whose controller is away. All answer
  * with a `CommandResult`.
  */
-import { refusalLine } from "@bulkhead/core/fleet";
+import { escapeControls, refusalLine } from "@bulkhead/core/fleet";
 import { type CommandResult, type CommandVerb, parseEnvelope } from "@bulkhead/protocol";
 import * as z from "zod";
 import type { Agent } from "./agent.ts";
@@ -50,7 +50,9 @@ function groupLines(data: unknown): string | null {
   if (!groups.success || groups.data.length === 0) return null;
   const width = Math.max(...groups.data.map(({ name }) => name.length));
   return groups.data
-    .map(({ name, state, owner }) => `${name.padEnd(width)}  ${state}${owner === null ? "" : ` on ${owner}`}`)
+    .map(({ name, state, owner }) =>
+      escapeControls(`${name.padEnd(width)}  ${state}${owner === null ? "" : ` on ${owner}`}`),
+    )
     .join("\n");
 }
 
@@ -63,7 +65,7 @@ function statusResult(agent: Agent): CommandResult {
     `controller  ${facts.controllers.join(", ")}: ${facts.linked ? "linked" : `not linked (${facts.linkProblem})`}`,
     ...facts.warnings.map(({ text }) => `warning     ${text}`),
   ];
-  return { code: "ok", message: lines.join("\n"), data: facts };
+  return { code: "ok", message: lines.map((line) => escapeControls(line)).join("\n"), data: facts };
 }
 
 async function applyResult(agent: Agent, text: string): Promise<CommandResult> {

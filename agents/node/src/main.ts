@@ -25,6 +25,7 @@ import { keepProxySettings } from "./proxy-settings.ts";
 import { drainForShutdown } from "./shutdown-drain.ts";
 import { createSystemReader } from "./system.ts";
 import { runSystemctl } from "./systemctl.ts";
+import { write, writeLine } from "./terminal.ts";
 import { uninstall } from "./uninstall.ts";
 import { changeRelease, type Look } from "./update/change-release.ts";
 import { lastFailure } from "./update/failed-updates.ts";
@@ -47,6 +48,7 @@ const system = createSystemReader({
 const program = new Command("bulkhead-agent")
   .description("The Bulkhead agent of this node.")
   .version(agentVersion)
+  .configureOutput({ writeOut: write, writeErr: (text) => write(text, "stderr") })
   .exitOverride();
 
 program
@@ -58,7 +60,7 @@ program
     const token = readFileSync(options.tokenFile ?? 0, "utf8");
     const node = await enrol({ controllerUrl: options.controller, token, paths, system, environment });
     if (!node.ok) return fail(node.problem);
-    say(`This machine is enrolled as node ${node.value}.`);
+    writeLine(`This machine is enrolled as node ${node.value}.`);
     keepProxy();
   });
 
@@ -74,7 +76,7 @@ program
       return;
     }
     const standing = await settleStanding({ controllerUrl: controller, token, paths, environment });
-    if (standing.said !== null) say(standing.said);
+    if (standing.said !== null) writeLine(standing.said);
     if (standing.isEnrolled) keepProxy();
     process.exitCode = standing.isEnrolled ? 0 : 1;
   });
@@ -106,7 +108,7 @@ program
   .description("check the connection to the controller, and what this machine lacks for its service")
   .action(async () => {
     const { isLinked, lines } = await check(paths);
-    say(lines.join("\n"));
+    writeLine(lines.join("\n"));
     process.exitCode = isLinked ? exitCodes.done : exitCodes.failed;
   });
 
@@ -119,8 +121,8 @@ program
     const { loadHalf } = loaders(import.meta.url);
     const removed = await uninstall({ paths, isForced: force, loadHalf });
     if (!removed.ok) return fail(removed.problem);
-    say(["Removed:", ...removed.value.map((place) => `  ${place}`)].join("\n"));
-    if (identity.ok) say(`In the console, revoke node ${identity.value.node} (Nodes).`);
+    writeLine(["Removed:", ...removed.value.map((place) => `  ${place}`)].join("\n"));
+    if (identity.ok) writeLine(`In the console, revoke node ${identity.value.node} (Nodes).`);
   });
 
 program
@@ -138,7 +140,7 @@ program
       look,
     });
     if (problem !== null) return fail(`The former release runs again: ${problem}.`);
-    say(`Release ${version} runs.`);
+    writeLine(`Release ${version} runs.`);
   });
 
 program
@@ -198,15 +200,11 @@ async function run(): Promise<void> {
 
 function keepProxy(): void {
   if (keepProxySettings(paths.environment, environment))
-    say(`The agent will use the proxy that is set here; it is written down in ${paths.environment}.`);
-}
-
-function say(text: string): void {
-  process.stdout.write(`${text}\n`);
+    writeLine(`The agent will use the proxy that is set here; it is written down in ${paths.environment}.`);
 }
 
 function fail(problem: string): void {
-  process.stderr.write(`bulkhead-agent: ${problem}\n`);
+  writeLine(`bulkhead-agent: ${problem}`, "stderr");
   process.exitCode = 1;
 }
 

@@ -1,8 +1,10 @@
 /** Drains this host at shutdown, up to a time limit. Run by `bulkhead-drain.service`. */
+
 import { durationForm, errorText, readSeconds } from "@bulkhead/core/fleet";
 import type { CommandResult } from "@bulkhead/protocol";
 import { askLocalServer } from "@bulkhead/runtime";
 import { watchDrain } from "./await-drained.ts";
+import { writeLine } from "./terminal.ts";
 
 const defaultLimitS = 60;
 /** systemd forces a reboot after 30 minutes, and the services still need time to stop. */
@@ -41,5 +43,5 @@ function limitOf(setting: string): number {
 }
 
 function say(text: string): void {
-  process.stdout.write(`${text}\n`);
+  writeLine(text);
 }

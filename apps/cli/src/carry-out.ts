@@ -1,12 +1,14 @@
 /** From a plan to the deployment that has ended: what the plan takes away is said, and asked about, before anything is sent. */
+
 import { setTimeout as pause } from "node:timers/promises";
 import type { DeploymentView, PlanView } from "@bulkhead/api";
 import type { Api } from "./connect.ts";
 import { Failure } from "./failure.ts";
 import { print, refusalText } from "./output.ts";
-import { endingNames, endingsText, planText } from "./plan-text.ts";
+import { endingNames, planText, printEndings } from "./plan-text.ts";
 import { isSomebodyThere, saysYes } from "./question.ts";
 import type { Session } from "./session.ts";
+import { writeLine } from "./terminal.ts";
 
 /** A deployment goes on when its controller restarts, or another one takes over. */
 const takeoverMs = 30_000;
@@ -28,9 +30,8 @@ export async function carryOut(
     process.exitCode = 1;
     return;
   }
-  const endings = endingsText(plan, "stderr");
-  if (endings !== null) process.stderr.write(`${endings}\n`);
-  if (!session.json()) process.stdout.write(`${planText(plan)}\n\n`);
+  printEndings(plan, "stderr");
+  if (!session.json()) writeLine(`${planText(plan)}\n`);
   const harm = harmOf(plan);
   if (harm !== null && !yes && isSomebodyThere()) {
     const isWanted = await saysYes(`Type yes to ${harm}:`);
@@ -62,7 +63,7 @@ async function follow(api: Api, deployment: DeploymentView): Promise<DeploymentV
   let view = deployment;
   let shown: string | undefined;
   for (let heardAt = Date.now(); view.state === "running"; ) {
-    if (view.queue && view.queue.text !== shown) process.stderr.write(`${view.queue.text}\n`);
+    if (view.queue && view.queue.text !== shown) writeLine(view.queue.text, "stderr");
     shown = view.queue?.text;
     await pause(300);
     try {

@@ -2,6 +2,7 @@
  * Where the controller is and who we are. Without options: the one that runs on this machine, by its data directory, or else the one
  * that this user is signed in to. A token never stands in the arguments: it comes from a file or from the environment.
  */
+
 import fs from "node:fs";
 import path from "node:path";
 import type { AppRouter } from "@bulkhead/api";
@@ -15,6 +16,7 @@ import { isSomebodyThere } from "./question.ts";
 import { request } from "./request.ts";
 import { runningFrom } from "./running.ts";
 import { confirmAgain } from "./sign-in.ts";
+import { escapeAnswer } from "./terminal.ts";
 import { trust } from "./trust.ts";
 
 export interface GlobalOptions {
@@ -70,7 +72,22 @@ function confirming(connection: Connection): typeof request {
   };
 }
 
-export function client(connection: Connection) {
+/** Errors are left to `toFailure`, which reads JSON in their messages. */
+function escaping(send: typeof request): typeof request {
+  return async (address, asked) => {
+    const answer = await send(address, asked);
+    if (!answer.ok) return answer;
+    const procedure = new URL(address).pathname.split("/").at(-1) ?? "";
+    return {
+      ok: true,
+      status: answer.status,
+      json: async () => escapeAnswer(await answer.json(), procedure),
+    };
+  };
+}
+
+/** `json`: answers are printed as JSON, so their strings stay as they are. */
+export function client(connection: Connection, { json = false } = {}) {
   const { url, headers } = connection;
   return createTRPCClient<AppRouter>({
     // `httpLink` asks whether the input is `FormData`, which loads all of `fetch`.
@@ -80,7 +97,7 @@ export function client(connection: Connection) {
         url: `${url}/trpc`,
         transformer: superjson,
         headers,
-        fetch: confirming(connection),
+        fetch: json ? confirming(connection) : escaping(confirming(connection)),
       }),
     ],
   });

@@ -1,5 +1,5 @@
 /** How commands end badly: with the API's own words and the right exit code (1 refused or failed, 2 wrong usage). */
-import { errorText, type Refusal, refusalLine } from "@bulkhead/core/fleet";
+import { errorText, escapeControls, type Refusal, refusalLine } from "@bulkhead/core/fleet";
 import { TRPCClientError } from "@trpc/client";
 import { whyNoAnswer } from "./no-answer.ts";
 
@@ -23,8 +23,11 @@ export function toFailure(error: unknown, url: string | null): Failure {
     const refusals = refusalsOf(error.data);
     const exitCode = isUsage(error.data) ? 2 : 1;
     if (refusals.length > 0)
-      return new Failure(refusals.map(refusalWords).join("\n"), { refusals, exitCode });
-    return new Failure(inputWords(error.message) ?? error.message, { exitCode });
+      return new Failure(refusals.map((each) => escapeControls(refusalWords(each))).join("\n"), {
+        refusals,
+        exitCode,
+      });
+    return new Failure(inputWords(error.message) ?? escapeControls(error.message), { exitCode });
   }
   return new Failure(errorText(error));
 }
@@ -45,7 +48,7 @@ function inputWords(message: string): string | null {
   if (!message.startsWith("[")) return null;
   try {
     const issues = JSON.parse(message) as { path: string[]; message: string }[];
-    return issues.map((issue) => `${issue.path.join(".")}: ${issue.message}`).join("\n");
+    return issues.map((issue) => escapeControls(`${issue.path.join(".")}: ${issue.message}`)).join("\n");
   } catch {
     return null;
   }

@@ -1,8 +1,10 @@
 /** `bulkhead`: the command line. Exit code 0 done, 1 refused or failed, 2 wrong usage. */
+
 import { CommanderError } from "commander";
 import { toFailure } from "./failure.ts";
 import { build } from "./program.ts";
 import { Session } from "./session.ts";
+import { writeLine } from "./terminal.ts";
 
 // As every program ends whose reader has gone, for example "| head".
 process.stdout.on("error", () => process.exit(141));
@@ -18,9 +20,7 @@ function end(error: unknown): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
   const failure = toFailure(error, session.asked());
   if (session.json())
-    process.stdout.write(
-      `${JSON.stringify({ error: failure.message, refusals: failure.refusals }, null, 2)}\n`,
-    );
-  else process.stderr.write(`${failure.message}\n`);
+    writeLine(JSON.stringify({ error: failure.message, refusals: failure.refusals }, null, 2));
+  else writeLine(failure.message, "stderr");
   return failure.exitCode;
 }

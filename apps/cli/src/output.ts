@@ -4,6 +4,7 @@ import type { Condition } from "@bulkhead/api/conditions";
 import { howToFix, type Refusal } from "@bulkhead/core/fleet";
 import { ago as agoText } from "@bulkhead/core/format";
 import { InvalidArgumentError } from "commander";
+import { writeLine } from "./terminal.ts";
 
 /** Columns are as wide as their widest cell; the last one is not padded. */
 export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
@@ -31,7 +32,7 @@ export function refusalText(refusal: Refusal): string {
 
 /** Prints `value` as JSON, or what `text` makes of it. */
 export function print<T>(json: boolean, value: T, text: (value: T) => string): void {
-  process.stdout.write(`${json ? JSON.stringify(value, null, 2) : text(value)}\n`);
+  writeLine(json ? JSON.stringify(value, null, 2) : text(value));
 }
 
 /** "12 s ago", "3 min ago"; null = "never". */

@@ -1,18 +1,15 @@
 /** A plan as text: what ends first, then what is refused, then what changes. */
-import { styleText } from "node:util";
 import type { PlanView } from "@bulkhead/api";
 import { howToFix, listed } from "@bulkhead/core/fleet";
 import { refusalText } from "./output.ts";
+import { type Stream, writeLine } from "./terminal.ts";
 
-type Stream = "stdout" | "stderr";
-
-/** What the plan ends, in a colour of its own where the stream is a terminal; null = nothing. */
-export function endingsText({ report }: PlanView, stream: Stream): string | null {
+/** What the plan removes, if anything; in red where the stream is a terminal. */
+export function printEndings({ report }: PlanView, stream: Stream): void {
   const { endings = [] } = report;
-  if (endings.length === 0) return null;
+  if (endings.length === 0) return;
   const head = `This plan removes ${endingNames(report)}:`;
-  const lines = [head, ...endings.map(({ text }) => `  ${text}`)].join("\n");
-  return styleText(["bold", "red"], lines, { stream: process[stream] });
+  writeLine([head, ...endings.map(({ text }) => `  ${text}`)].join("\n"), stream, ["bold", "red"]);
 }
 
 export function endingNames({ endings = [] }: PlanView["report"]): string {

@@ -1,9 +1,11 @@
 /** Every command of `bulkhead`, with the options that all of them take. */
+
 import { installedVersion } from "@bulkhead/controller/places";
 import { Command, Help, Option } from "commander";
 import { addAlerts } from "./commands/alerts.ts";
 import { addAudit } from "./commands/audit.ts";
 import { addControllers } from "./commands/controllers.ts";
+import { addCredentials } from "./commands/credentials.ts";
 import { addIncidents } from "./commands/incidents.ts";
 import { addLab } from "./commands/lab.ts";
 import { addLogin } from "./commands/login.ts";
@@ -19,6 +21,7 @@ import { addWork } from "./commands/work.ts";
 import type { GlobalOptions } from "./connect.ts";
 import { labDataDir, usualDataDir } from "./data-dirs.ts";
 import type { Session } from "./session.ts";
+import { write } from "./terminal.ts";
 
 const defaultData = process.env.BULKHEAD_DATA ?? usualDataDir();
 
@@ -27,6 +30,7 @@ export function build(session: Session, firstWord?: string): Command {
   const program = new Command("bulkhead")
     .description("Fleet controller for WLBS front hosts and MSCS back-end pairs")
     .enablePositionalOptions()
+    .configureOutput({ writeOut: write, writeErr: (text) => write(text, "stderr") })
     .configureHelp({ optionDescription })
     // The nearest word may be a dangerous one: whoever types "wlbs show" must not be led to "wlbs stop".
     .showSuggestionAfterError(false)
@@ -47,6 +51,7 @@ export function build(session: Session, firstWord?: string): Command {
     addWork,
     addAudit,
     addUsers,
+    addCredentials,
     addControllers,
     addServer,
     addLab,

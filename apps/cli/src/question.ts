@@ -1,6 +1,8 @@
 /** Asks the person at the terminal. A script has no terminal, and is never kept waiting. */
+
 import { createInterface } from "node:readline";
 import { Writable } from "node:stream";
+import { write, writeLine } from "./terminal.ts";
 
 /** The question goes to standard error, so that standard output can still go into a file. */
 export function isSomebodyThere(): boolean {
@@ -35,11 +37,11 @@ export async function answersTo(...questions: Question[]): Promise<string[]> {
   const typed = lines[Symbol.asyncIterator]();
   const answers = [];
   for (const { question, isSecret = false } of questions) {
-    process.stderr.write(`${question} `);
+    write(`${question} `, "stderr");
     isShown = !isSecret;
     const { value = "" } =
       ahead.length > 0 ? { value: ahead.shift() } : ((await typed.next()) as { value?: string });
-    if (isSecret) process.stderr.write("\n");
+    if (isSecret) writeLine("", "stderr");
     answers.push(isSecret ? value : value.trim());
   }
   lines.close();

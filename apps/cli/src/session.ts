@@ -29,6 +29,6 @@ export class Session {
   }
 
   api(): Api {
-    return client(this.connection());
+    return client(this.connection(), { json: this.json() });
   }
 }

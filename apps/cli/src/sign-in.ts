@@ -1,10 +1,12 @@
 /** How a person at the terminal shows more than a password: by a code, or through a browser. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { codeStep, commandLineClient, signInProblem } from "@bulkhead/core/people";
 import { Failure } from "./failure.ts";
 import { type Login, storeLogin } from "./login.ts";
 import { whyNoAnswer } from "./no-answer.ts";
 import { answersTo } from "./question.ts";
+import { writeLine } from "./terminal.ts";
 
 const triesMax = 3;
 
@@ -20,7 +22,7 @@ export async function byCode(url: string, cookie: string): Promise<{ cookie: str
     if (answer.ok) return { cookie: cookieOf(answer) || cookie };
     const problem = await problemOf(answer);
     if (tries === triesMax || answer.status !== 401) throw new Failure(problem);
-    process.stderr.write(`${problem}\n`);
+    writeLine(problem, "stderr");
   }
 }
 
@@ -38,7 +40,7 @@ export async function byBrowser(url: string): Promise<Pick<Login, "cookie" | "em
   if (!begun.ok) throw new Failure(await problemOf(begun));
   const { device_code, user_code, verification_uri, expires_in, interval } =
     (await begun.json()) as DeviceCode;
-  process.stderr.write(`Open ${verification_uri} and enter ${user_code.slice(0, 4)}-${user_code.slice(4)}\n`);
+  writeLine(`Open ${verification_uri} and enter ${user_code.slice(0, 4)}-${user_code.slice(4)}`, "stderr");
   const body = {
     grant_type: "urn:ietf:params:oauth:grant-type:device_code",
     device_code,
@@ -59,7 +61,7 @@ export async function byBrowser(url: string): Promise<Pick<Login, "cookie" | "em
 
 /** Before a grave act. Gives the cookie with which it is tried again. */
 export async function confirmAgain(login: Login, hasApp: boolean): Promise<string> {
-  process.stderr.write("This ends a service or changes who has access. Confirm that it is you.\n");
+  writeLine("This ends a service or changes who has access. Confirm that it is you.", "stderr");
   const proved = (hasApp ? await byCode(login.url, login.cookie) : null) ?? (await byBrowser(login.url));
   storeLogin({ ...login, ...proved });
   if (proved.cookie !== login.cookie) await post(login.url, "sign-out", { body: {}, cookie: login.cookie });

@@ -7,6 +7,7 @@ import { commandLine } from "./testing/command-line.ts";
 import { fleetYaml } from "./testing/fleet-file.ts";
 import { memberView, ruleView, wlbsStatus } from "./testing/statuses.ts";
 import { eventually, startStory } from "./testing/story.ts";
+import { Visitor } from "./testing/visitor.ts";
 
 const story = startStory();
 beforeAll(() => story.deployAll(), 60_000);
@@ -163,8 +164,8 @@ describe("wlbs on the command line", () => {
   });
 
   it("changes the heartbeat key and waits for the end", async () => {
-    const { code, out } = await wlbs("rotate-key web");
-    expect(code).toBe(0);
+    const { code, out, err } = await wlbs("rotate-key web");
+    expect(code, `${out}${err}`).toBe(0);
     expect(out).toContain("web: heartbeat key 2 is in use on all hosts, the old one is gone");
   });
 });
@@ -264,5 +265,26 @@ describe("audit list", () => {
       code: 2,
       err: expect.stringContaining("is not a time"),
     });
+  });
+});
+
+describe("control characters", () => {
+  const forged = "x\n99  forged\u001b[2J\u009b\u202e";
+  const shown = String.raw`x\n99  forged\u001b[2J\u009b\u202e`;
+
+  it("typed at the sign-in forge no row, and JSON keeps their value", async () => {
+    await new Visitor(story).fetch("/api/auth/sign-in/email", { email: forged, password: "wrong" });
+    const words = ["audit", "list", "--action", "session.sign-in"];
+    const [text, json] = await Promise.all([bulkhead(words), bulkhead([...words, "--json"])]);
+    expect(text.out.split("\n")).toEqual([expect.stringMatching(/^NO\./), expect.stringContaining(shown)]);
+    expect(json.out).toContain(shown);
+    expect(JSON.parse(json.out)).toMatchObject([{ actor: { name: forged } }]);
+  });
+
+  it("from a node are escaped, except line breaks in an answer of several lines", async () => {
+    story.agent("web-2").answer = () => ({ code: "ok", message: forged });
+    const [command, question] = await Promise.all([wlbs("start web:2"), wlbs("params web:2")]);
+    expect(command.out).toBe(`web-2: ok (1000), ${shown}`);
+    expect(question.out).toBe(shown.replace("\\n", "\n"));
   });
 });

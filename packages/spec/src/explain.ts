@@ -1,5 +1,5 @@
 /** What the schema refuses, in the words of the person who typed it: the place, what stands there, and what to write instead. */
-import { sentence } from "@bulkhead/core/fleet";
+import { controlCharacterIn, sentence } from "@bulkhead/core/fleet";
 import { type Document, isMap, isScalar, isSeq, type LineCounter, type YAMLMap } from "yaml";
 import type { ZodError } from "zod";
 import { durationWords } from "./durations.ts";
@@ -117,6 +117,11 @@ function indexOf(map: YAMLMap, name: string): number {
   return map.items.findIndex(({ key }) => String(isScalar(key) ? key.value : key) === name);
 }
 
+function controlWords(name: string, value: string): Words | null {
+  const found = controlCharacterIn(value);
+  return found && { message: `${name} contains ${found.name}`, cure: `${found.reason} ${found.cure}` };
+}
+
 function valueWords(issue: Issue, node: unknown, name: string): Words {
   if (issue.code === "invalid_value" && node === undefined)
     return { message: `the field ${name} is missing`, cure: `Write ${name}: ${issue.values.join(" or ")}.` };
@@ -127,7 +132,7 @@ function valueWords(issue: Issue, node: unknown, name: string): Words {
   if (issue.code !== "custom" && (isEmpty || (node === undefined && issue.message.startsWith("Invalid"))))
     return emptyWords(name);
   if (isScalar(node) && typeof node.value === "string") {
-    const words = slipIn(node.value) ?? durationWords(name, node.value);
+    const words = controlWords(name, node.value) ?? slipIn(node.value) ?? durationWords(name, node.value);
     if (words !== null) return words;
   }
   if (isSeq(node) && name !== "ports" && isOneValue(issue)) return listWords(node.items.map(textOf), name);

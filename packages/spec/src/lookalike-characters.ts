@@ -2,15 +2,12 @@
  * Characters that word processors, mail programs and web pages put in place of plain ones. They look right and mean nothing to YAML, so
  * that a quote or a space ends up in the value.
  */
+import { oddSpaces, smartQuotes } from "@bulkhead/core/fleet";
 
 export interface Words {
   message: string;
   cure: string;
 }
-
-const smartQuotes = /[\u2018-\u201f\u00ab\u00bb\u2039\u203a]/;
-/** Spaces that are none for YAML, and characters without width. */
-const oddSpaces = /[\u00a0\u1680\u2000-\u200d\u2028\u2029\u202f\u205f\u2060\u3000\ufeff]/;
 
 /** What is wrong at the ends of a text without quotes, where none of these is ever meant; null = nothing. */
 export function slipAround(source: string): Words | null {

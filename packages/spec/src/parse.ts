@@ -2,9 +2,12 @@
  * Reads a fleet file. Never throws on bad input: every problem is returned with its line, its column and a cure, all at
  * once, so that one round of editing is enough.
  */
+
+import type { Refusal } from "@bulkhead/core/fleet";
 import type { Intent } from "@bulkhead/core/plan";
 import { isMap } from "yaml";
 import { readDocument } from "./document.ts";
+import { emptyContainsWarnings } from "./empty-contains.ts";
 import { explain, problemsMax } from "./explain.ts";
 import { toIntent } from "./intent.ts";
 import { acceptObvious, type LeftOut } from "./obvious-values.ts";
@@ -12,7 +15,10 @@ import { strangerWords } from "./other-files.ts";
 import type { Problem } from "./problem.ts";
 import { fleetSchema } from "./schema.ts";
 
-export type ParseResult = { ok: true; intent: Intent } | { ok: false; problems: Problem[] };
+/** `warnings`: about what the intent no longer shows; absent if there are none. */
+export type ParseResult =
+  | { ok: true; intent: Intent; warnings?: Refusal[] }
+  | { ok: false; problems: Problem[] };
 
 /** What is accepted may show what is below it: a section, its cluster, a field, its value. */
 const roundsMax = 8;
@@ -30,7 +36,8 @@ export function parseFleet(text: string): ParseResult {
   }
   if (!parsed.success) problems.push(...explain(parsed.error, { document, lines, leftOut }));
   if (problems.length > 0 || !parsed.success) return failed(problems);
-  return { ok: true, intent: toIntent(parsed.data) };
+  const warnings = emptyContainsWarnings(leftOut);
+  return { ok: true, intent: toIntent(parsed.data), ...(warnings.length > 0 ? { warnings } : {}) };
 }
 
 function failed(problems: Problem[]): ParseResult {

@@ -1,4 +1,5 @@
 /** What is wrong where a file is no YAML, in the words of the person who typed it. */
+import { backslashCure } from "@bulkhead/core/fleet";
 import { secretReference } from "@bulkhead/core/secrets";
 import type { ErrorCode, YAMLError } from "yaml";
 import { slipIn, type Words } from "./lookalike-characters.ts";
@@ -94,6 +95,10 @@ const noColon: Words = {
 const usual: Partial<Record<ErrorCode, Words>> = {
   TAB_AS_INDENT: tab,
   BAD_INDENT: indent,
+  BAD_DQ_ESCAPE: {
+    message: "in double quotes a backslash starts an escape sequence, and this one is invalid",
+    cure: backslashCure,
+  },
   KEY_OVER_1024_CHARS: noColon,
   MISSING_CHAR: noColon,
   MULTILINE_IMPLICIT_KEY: noColon,

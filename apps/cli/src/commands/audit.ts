@@ -17,6 +17,7 @@ import { type Command, Option } from "commander";
 import { Failure } from "../failure.ts";
 import { listLimit, print, table, timeText } from "../output.ts";
 import type { Session } from "../session.ts";
+import { writeFileStream } from "../terminal.ts";
 import { addChecks } from "./audit-checks.ts";
 import { addTargets, eventNumber } from "./audit-targets.ts";
 
@@ -98,7 +99,7 @@ async function exportLog(session: Session, options: ExportOptions): Promise<void
   const answer = await fetch(address, { headers });
   if (!answer.ok || answer.body === null) throw await refusedExport(answer);
   const source = Readable.fromWeb(answer.body);
-  if (output === undefined) return pipeline(source, process.stdout, { end: false });
+  if (output === undefined) return writeFileStream(source);
   await pipeline(source, fs.createWriteStream(output, { flags: "wx", mode: 0o600 }));
   print(
     session.json(),

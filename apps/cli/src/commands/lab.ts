@@ -1,4 +1,5 @@
 /** `bulkhead lab` runs the lab; `bulkhead lab VERB` asks the one that runs, over its control socket (docs/lab.md). */
+
 import fs from "node:fs";
 import net from "node:net";
 import path from "node:path";
@@ -7,6 +8,7 @@ import { type Command, Option } from "commander";
 import { Failure } from "../failure.ts";
 import { print } from "../output.ts";
 import type { Session } from "../session.ts";
+import { writeFileContent } from "../terminal.ts";
 import { addStart } from "./lab-start.ts";
 
 /** Longest path that a unix socket address holds, with its final zero byte. */
@@ -59,8 +61,8 @@ export function addLab(program: Command, session: Session): void {
       });
       if (session.json()) return print(true, answer, String);
       const { stdout, stderr, code } = answer as { stdout?: string; stderr?: string; code?: number };
-      process.stdout.write(stdout ?? "");
-      process.stderr.write(stderr ?? "");
+      writeFileContent(stdout ?? "");
+      writeFileContent(stderr ?? "", "stderr");
       if (code !== 0) process.exitCode = 1;
     });
   addStart(lab, session);

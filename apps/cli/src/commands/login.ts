@@ -1,4 +1,5 @@
 /** `bulkhead login` and `logout`: the command line of a laptop, as the person who uses it. */
+
 import type { Command } from "commander";
 import { remoteUrl } from "../connect.ts";
 import { Failure } from "../failure.ts";
@@ -8,6 +9,7 @@ import { print } from "../output.ts";
 import { answersTo, isSomebodyThere, saysYes } from "../question.ts";
 import type { Session } from "../session.ts";
 import { byBrowser, byCode, cookieOf, post } from "../sign-in.ts";
+import { writeLine } from "../terminal.ts";
 import { authorityShownBy, trust } from "../trust.ts";
 
 export function addLogin(program: Command, session: Session): void {
@@ -96,8 +98,9 @@ async function authorityOf(url: string, fingerprint: string | undefined): Promis
       `What answers at ${url} has another fingerprint: ${found}. Somebody may be in between: do not sign in, and compare with bulkhead server fingerprint on the controller's machine.`,
     );
   }
-  process.stderr.write(
-    `${url} has a certificate by an authority of its own, with the fingerprint\n  ${found}\nOn the controller's machine, sudo bulkhead server fingerprint shows the right one.\n`,
+  writeLine(
+    `${url} has a certificate by an authority of its own, with the fingerprint\n  ${found}\nOn the controller's machine, sudo bulkhead server fingerprint shows the right one.`,
+    "stderr",
   );
   if (await saysYes("Type yes if they are the same:")) return shown.toString();
   throw new Failure("Nobody was signed in.");

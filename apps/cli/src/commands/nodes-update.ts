@@ -1,10 +1,12 @@
 /** `bulkhead nodes update`: brings agents to the release of the controller, and shows how it goes. */
+
 import { setTimeout as pause } from "node:timers/promises";
 import type { AgentNews, NodeSnapshot } from "@bulkhead/api";
 import type { Command } from "commander";
 import type { Api } from "../connect.ts";
 import { print } from "../output.ts";
 import type { Session } from "../session.ts";
+import { writeLine } from "../terminal.ts";
 
 export const agentWords: Record<AgentNews["state"], string> = {
   outdated: "outdated",
@@ -31,7 +33,7 @@ export function addNodesUpdate(nodes: Command, session: Session): void {
     .action(async (names: string[], { wait }: { wait: boolean }) => {
       const api = session.api();
       const { asked } = await api.nodes.update.mutate({ names });
-      const tell = (line: string) => void (session.json() || process.stdout.write(`${line}\n`));
+      const tell = (line: string) => void (session.json() || writeLine(line));
       const ended = wait ? await follow(api, asked, tell) : await look(api, asked);
       const needsCommand = ended.some(({ agent }) => agent?.state === "manual");
       const command = needsCommand ? await api.nodes.installCommand.query() : null;

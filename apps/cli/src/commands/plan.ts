@@ -8,8 +8,9 @@ import { revisionNamed } from "../deployed-revisions.ts";
 import { Failure } from "../failure.ts";
 import { fleetFileText } from "../fleet-file.ts";
 import { print } from "../output.ts";
-import { endingsText, planText } from "../plan-text.ts";
+import { planText, printEndings } from "../plan-text.ts";
 import type { Session } from "../session.ts";
+import { writeFileContent } from "../terminal.ts";
 
 export function addPlan(program: Command, session: Session): void {
   program
@@ -21,9 +22,8 @@ export function addPlan(program: Command, session: Session): void {
     .addOption(overrideOption())
     .action(async (options: PlanOptions) => {
       const plan = await makePlan(session, options);
-      print(session.json(), plan, (view) =>
-        [endingsText(view, "stdout"), planText(view)].filter((text) => text !== null).join("\n"),
-      );
+      if (!session.json()) printEndings(plan, "stdout");
+      print(session.json(), plan, planText);
       if (plan.report.plan === null) process.exitCode = 1;
     });
   program
@@ -44,7 +44,8 @@ export function addPlan(program: Command, session: Session): void {
     .description("print the current fleet file")
     .action(async () => {
       const current = await session.api().intent.current.query();
-      print(session.json(), current, ({ yaml }) => yaml.trimEnd());
+      if (session.json()) print(true, current, String);
+      else writeFileContent(`${current.yaml.trimEnd()}\n`);
     });
 }
 

@@ -1,4 +1,5 @@
 /** `bulkhead users sso`: single sign-on by OpenID Connect. */
+
 import { readFileSync } from "node:fs";
 import type { SignInSettings } from "@bulkhead/api";
 import { errorText } from "@bulkhead/core/fleet";
@@ -7,6 +8,7 @@ import { type Command, InvalidArgumentError } from "commander";
 import { Failure } from "../failure.ts";
 import { print, table } from "../output.ts";
 import type { Session } from "../session.ts";
+import { writeLine } from "../terminal.ts";
 
 type Line = { group: string; role: RoleId; clusters: string[] | null };
 
@@ -39,7 +41,7 @@ export function addSso(users: Command, session: Session): void {
       const { warning } = await session
         .api()
         .signIn.setProvider.mutate({ ...rest, issuer, clientSecret, groups: group, asksAgain: askAgain });
-      if (warning) process.stderr.write(`${warning}\n`);
+      if (warning) writeLine(warning, "stderr");
       await show();
     });
   sso

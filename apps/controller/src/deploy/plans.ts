@@ -51,7 +51,8 @@ export async function createPlan(
   const lost = parsed.ok
     ? await takenBack(planner, { yaml, wanted: parsed.intent, base: order.base ?? null })
     : null;
-  const found = [...refusals, ...(lost ? [takesBack(lost)] : [])];
+  const warnings = parsed.ok ? (parsed.warnings ?? []) : [];
+  const found = [...refusals, ...warnings, ...(lost ? [takesBack(lost)] : [])];
   const { report, hash } = await reportOn(planner, { actor, override, scope, parsed, refusals: found });
   // After a deployment in the meantime, a file combined by `--only` would undo it.
   if (world.applied !== applied) return await createPlan(planner, actor, order);

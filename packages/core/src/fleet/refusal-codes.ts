@@ -54,6 +54,9 @@ const ofPlans = {
   "B-weak-dependency": "Warning: a resource that moves its group depends on one that never does.",
   "B-ignored": "Warning: a field that the rule's mode ignores.",
   "B-probe": "Warning: a TCP probe for a UDP rule.",
+  "B-probe-text": "Warning: a probe's `contains` is empty, or has a typographic quote or a no-break space.",
+  "B-control-character":
+    "No value contains a control character (a warning for a tab, a line break, or a value that is already deployed).",
   "B-split-clients": "Warning: two port rules of one service, of which only one has a probe.",
   "B-udp-sessions": "Warning: UDP sessions that a drain would move.",
   "B-heartbeat-group": "Warning: two clusters share a heartbeat group.",

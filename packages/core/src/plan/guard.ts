@@ -23,6 +23,7 @@ import { checkDedicatedIps, checkR6, checkR8, checkR15, checkR16, checkR18 } fro
 import {
   checkIgnored,
   checkProbe,
+  checkProbeText,
   checkR10,
   checkR11,
   checkR12,
@@ -62,6 +63,7 @@ const checks: readonly Check[] = [
   checkR14,
   checkIgnored,
   checkProbe,
+  checkProbeText,
   checkSplitClients,
   checkUdpSessions,
   checkHostCards,

@@ -15,6 +15,7 @@ import { namesIn, withEnrolledNames } from "./names.ts";
 import { addressesInForce } from "./own-addresses.ts";
 import { compilePolicies, wallOf } from "./policies.ts";
 import { checkProtected } from "./protected.ts";
+import { checkControlCharacters } from "./text-checks.ts";
 import type { Intent, Inventory, NodeChange, NodePolicy, Plan, PlanReport } from "./types.ts";
 
 export interface PlanInput {
@@ -34,6 +35,7 @@ export function planFleet({ intent: written, inventory: reported, parent, only }
   const intent = withCards(withEnrolledNames(written, inventory), inventory);
   const placement = [
     ...checkProtected(parent?.plan.intent ?? null, intent),
+    ...checkControlCharacters(parent?.plan.intent ?? null, intent),
     ...checkPlacement(intent, inventory),
     ...checkAddressLedger(intent, inventory, parent?.plan.intent ?? null),
   ];

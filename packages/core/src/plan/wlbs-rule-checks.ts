@@ -1,5 +1,7 @@
 /** Port rules: R10 to R14, and what a rule says about hosts, virtual IPs and probes. One function per rule. */
+
 import type { PlanCode, Refusal } from "../fleet/index.ts";
+import { codePoint, oddSpaces, smartQuotes } from "../fleet/index.ts";
 import { commonPorts, hasPort, portText } from "../wlbs/index.ts";
 import { bareAddress } from "./facts.ts";
 import { refusal, warning } from "./refuse.ts";
@@ -200,6 +202,28 @@ export function checkProbe(intent: Intent): Refusal[] {
       }),
     ];
   });
+}
+
+/** A page may really have these characters, so this only warns. */
+export function checkProbeText(intent: Intent): Refusal[] {
+  const lookalikes = [
+    [smartQuotes, "a typographic quote"],
+    [oddSpaces, "a no-break space or an invisible character"],
+  ] as const;
+  return eachRule(intent, (at, { probe }) =>
+    lookalikes.flatMap(([pattern, name]) => {
+      const [found] = pattern.exec((probe?.check.kind === "http" && probe.check.bodyContains) || "") ?? [];
+      if (found === undefined) return [];
+      return [
+        warning("B-probe-text", objectsOf(at), {
+          message: `The probe of rule ${at.name} in ${at.cluster} may fail on every host: contains has ${name} (${codePoint(found)})`,
+          reason:
+            "The response must have exactly this character. Word processors and web pages put it into copied text.",
+          cure: "Type the text again with straight quotes and plain spaces, unless the page really has this character.",
+        }),
+      ];
+    }),
+  );
 }
 
 /** UDP has no connections to wait for: only extended affinity remembers who is in a session with which host. */

@@ -1,8 +1,10 @@
 /** Orders to pairs, nodes, groups and resources. They wait for the end unless told otherwise. */
+
 import { type MscsVerb, mscsVerbs, orderOf } from "@bulkhead/core/fields";
 import { Argument, type Command, Option } from "commander";
 import { print } from "../../output.ts";
 import type { Session } from "../../session.ts";
+import { writeLine } from "../../terminal.ts";
 import { readDuration } from "../wlbs/place.ts";
 import { endText, followAct } from "./follow.ts";
 import { forms, type PairObject, placeReader } from "./place.ts";
@@ -66,7 +68,7 @@ async function give(
   };
   const request = { cluster, order, confirm: given.yes ?? false };
   const begun = await session.api().mscs.command.mutate(request);
-  const tell = (line: string) => void (session.json() || process.stdout.write(`${line}\n`));
+  const tell = (line: string) => void (session.json() || writeLine(line));
   const act = given.wait ? await followAct(session.api(), begun, { tell }) : begun;
   const isBegun = !given.wait && act.state === "running";
   print(session.json(), act, (value) =>

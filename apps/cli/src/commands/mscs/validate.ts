@@ -7,6 +7,7 @@ import type { Command } from "commander";
 import { Failure } from "../../failure.ts";
 import { print, table } from "../../output.ts";
 import type { Session } from "../../session.ts";
+import { writeLine } from "../../terminal.ts";
 
 export function addValidate(mscs: Command, session: Session): void {
   mscs
@@ -43,7 +44,7 @@ async function writePage(session: Session, id: string, file: string): Promise<vo
     const code = error instanceof Error && "code" in error ? String(error.code) : "error";
     throw new Failure(`The page cannot be written to ${file} (${code}).`);
   }
-  if (!session.json()) process.stdout.write(`Written to ${file}.\n`);
+  if (!session.json()) writeLine(`Written to ${file}.`);
 }
 
 const marks: Record<ValidationTest["result"], string> = {

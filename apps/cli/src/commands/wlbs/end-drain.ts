@@ -1,8 +1,10 @@
 /** What follows an order to drain: the wait for its end, or how many are still open and how to wait for them. */
+
 import type { CommandOutcome } from "@bulkhead/api";
 import { print } from "../../output.ts";
 import { pick } from "../../pick.ts";
 import type { Session } from "../../session.ts";
+import { writeLine } from "../../terminal.ts";
 import { awaitDrained, type Drain, type Left, leftOf, leftText, notInTime, rulesAt } from "./drained.ts";
 import { noteExit, printOutcomes } from "./outcomes.ts";
 import type { Place } from "./place.ts";
@@ -41,7 +43,7 @@ export async function endDrain(
     ...rows.find(({ node }) => node === outcome.node),
   }));
   if (session.json()) print(true, answer, () => "");
-  else process.stdout.write(`${endText(rows)}\n`);
+  else writeLine(endText(rows));
   noteEnd(rows);
 }
 
@@ -51,7 +53,7 @@ async function rulesOf(session: Session, { cluster }: Place, target: string | nu
 }
 
 function tellLeft(session: Session, rows: readonly Left[]): void {
-  if (!session.json()) process.stdout.write(`${leftText(rows)}\n`);
+  if (!session.json()) writeLine(leftText(rows));
 }
 
 function endText(rows: readonly Left[]): string {
@@ -82,7 +84,8 @@ async function tellOpen(
   if (open.length === 0) return;
   const where = place.host === null ? place.cluster : `${place.cluster}:${place.host}`;
   const again = target === null ? `drainstop ${where}` : `drain ${where} ${target}`;
-  process.stderr.write(
-    `Still open: ${open.join(", ")}. To wait until they have ended: bulkhead wlbs ${again} --wait\n`,
+  writeLine(
+    `Still open: ${open.join(", ")}. To wait until they have ended: bulkhead wlbs ${again} --wait`,
+    "stderr",
   );
 }

@@ -1,10 +1,12 @@
 /** `bulkhead wlbs rotate-key`: a new heartbeat key, without a gap; waits for the end unless told otherwise. */
+
 import { setTimeout as pause } from "node:timers/promises";
 import type { KeyRotation } from "@bulkhead/api";
 import { isSameName } from "@bulkhead/core/fleet";
 import type { Command } from "commander";
 import { print } from "../../output.ts";
 import type { Session } from "../../session.ts";
+import { writeLine } from "../../terminal.ts";
 
 const waitMsMax = 60_000;
 
@@ -35,7 +37,7 @@ async function follow(session: Session, cluster: string, begun: KeyRotation): Pr
   let shown = "";
   for (const end = Date.now() + waitMsMax; Date.now() < end; await pause(300)) {
     if (!session.json() && rotation.step !== shown && rotation.step !== "done")
-      process.stdout.write(`${cluster}: ${said[rotation.step]}\n`);
+      writeLine(`${cluster}: ${said[rotation.step]}`);
     shown = rotation.step;
     if (rotation.step === "done" || rotation.why !== null) break;
     const { wlbs } = await session.api().fleet.snapshot.query();

@@ -1,0 +1,63 @@
+/**
+ * Keeps text from people and nodes from acting on the terminal. All output goes through `write`, which escapes every control character
+ * except line breaks and tabs. Those two are escaped as the controller's answers arrive, while data and layout can still be told apart.
+ */
+import type { Readable } from "node:stream";
+import { pipeline } from "node:stream/promises";
+import { styleText } from "node:util";
+import { escapeControls } from "@bulkhead/core/fleet";
+
+export type Stream = "stdout" | "stderr";
+
+export function write(
+  text: string,
+  stream: Stream = "stdout",
+  style: Parameters<typeof styleText>[0] = [],
+): void {
+  process[stream].write(styleText(style, escapeControls(text, "\n\t"), { stream: process[stream] }));
+}
+
+export function writeLine(...[text, ...rest]: Parameters<typeof write>): void {
+  write(`${text}\n`, ...rest);
+}
+
+/** For the content of a file, which a redirection or pipe must get unchanged. */
+export function writeFileContent(content: string, stream: Stream = "stdout"): void {
+  if (process[stream].isTTY) write(content.replaceAll("\r\n", "\n"), stream);
+  else process[stream].write(content);
+}
+
+/** The same for a file of any size. */
+export async function writeFileStream(content: Readable): Promise<void> {
+  if (!process.stdout.isTTY) return await pipeline(content, process.stdout, { end: false });
+  for await (const text of content.setEncoding("utf8")) writeFileContent(text as string);
+}
+
+/** Fields that hold a fleet file, which is sent back or saved. */
+const fileFields = ["yaml", "merged", "fleetFile"];
+
+/** Fields that are printed as several lines, by procedure. */
+const multilineFields: Record<string, readonly string[]> = {
+  "wlbs.ask": ["message"],
+  "wlbs.ip2mac": ["text"],
+  "mscs.validate": ["found", "cure"],
+  "mscs.validation": ["found", "cure"],
+  "mscs.agentForm": ["help"],
+};
+
+/** The parsed JSON of a procedure's answer, with every other string escaped to one line. */
+export function escapeAnswer(answer: unknown, procedure: string): unknown {
+  const kept = [...fileFields, ...(multilineFields[procedure] ?? [])];
+  const escaped = (value: unknown): unknown => {
+    if (typeof value === "string") return escapeControls(value);
+    if (Array.isArray(value)) return value.map(escaped);
+    if (typeof value !== "object" || value === null) return value;
+    return Object.fromEntries(
+      Object.entries(value).map(([key, item]) => [
+        escapeControls(key),
+        kept.includes(key) && typeof item === "string" ? item : escaped(item),
+      ]),
+    );
+  };
+  return escaped(answer);
+}

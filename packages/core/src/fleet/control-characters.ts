@@ -1,0 +1,59 @@
+/** Control characters: how terminals are shown them, and what to tell the author of a fleet file that has one. */
+
+/** C0, DEL and C1, the Unicode line separators, and the marks that reorder text. */
+const controls = /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu;
+const shortEscapes: Record<string, string> = { "\n": "\\n", "\r": "\\r", "\t": "\\t" };
+
+const hex = (character: string): string => character.charCodeAt(0).toString(16).padStart(4, "0");
+
+/** For example `U+00A0`. */
+export const codePoint = (character: string): string => `U+${hex(character).toUpperCase()}`;
+
+/** In JSON's notation, so that escaping a JSON document does not change its value. `kept`: characters to leave as they are. */
+export function escapeControls(text: string, kept = ""): string {
+  return text.replace(controls, (character) =>
+    kept.includes(character) ? character : (shortEscapes[character] ?? `\\u${hex(character)}`),
+  );
+}
+
+/** What YAML makes of a backslash and a letter in double quotes. */
+const yamlEscapes: Record<string, [letter: string, name: string]> = {
+  "\0": ["0", "a NUL character"],
+  "\x07": ["a", "a bell character"],
+  "\b": ["b", "a backspace"],
+  "\t": ["t", "a tab"],
+  "\n": ["n", "a line break"],
+  "\v": ["v", "a vertical tab"],
+  "\f": ["f", "a form feed"],
+  "\r": ["r", "a carriage return"],
+  "\x1b": ["e", "an escape character"],
+  "\x85": ["N", "a next-line character"],
+  "\u2028": ["L", "a line separator"],
+  "\u2029": ["P", "a paragraph separator"],
+};
+
+export interface ControlCharacter {
+  /** For example "a backspace". */
+  name: string;
+  /** A tab or line break, which a value may be meant to have. */
+  isWhitespace: boolean;
+  reason: string;
+  cure: string;
+}
+
+/** The worst one in a value of a fleet file; null = none. Never quotes the value, which may be a password. */
+export function controlCharacterIn(value: string): ControlCharacter | null {
+  // Surrogates, U+FFFE and U+FFFF are not valid in XML either.
+  const [illegal] = /(?![\t\n\r])[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\ufffe\uffff]/u.exec(value) ?? [];
+  const character = illegal ?? /[\t\n\r]/.exec(value)?.[0];
+  if (character === undefined) return null;
+  const [letter, name = `the control character ${codePoint(character)}`] = yamlEscapes[character] ?? [];
+  return {
+    name,
+    isWhitespace: illegal === undefined,
+    reason: `In double quotes, YAML reads ${letter ? `\\${letter} as ${name}` : "\\x and \\u as the code of a character"}.`,
+    cure: `${backslashCure} If you pasted the character, delete it.`,
+  };
+}
+
+export const backslashCure = String.raw`To keep a backslash, use single quotes ('CORP\backup') or double it ("CORP\\backup").`;

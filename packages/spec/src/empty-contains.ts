@@ -1,0 +1,23 @@
+/** An empty `contains:` is read as left out. The intent no longer shows it, so the warning is made here. */
+import type { Refusal } from "@bulkhead/core/fleet";
+import type { LeftOut } from "./obvious-values.ts";
+
+export function emptyContainsWarnings(leftOut: LeftOut): Refusal[] {
+  return [...leftOut.keys()].flatMap((path): Refusal[] => {
+    const [, cluster, rule] = /^wlbs\.([^.]+)\.rules\.([^.]+)\.probe\.https?\.contains$/.exec(path) ?? [];
+    if (cluster === undefined || rule === undefined) return [];
+    return [
+      {
+        rule: "B-probe-text",
+        severity: "warn",
+        objects: [
+          { kind: "wlbs-cluster", name: cluster },
+          { kind: "port-rule", name: rule },
+        ],
+        message: `The probe of rule ${rule} in ${cluster} accepts any response body, because contains is empty`,
+        reason: "YAML reads a missing value, null, ~ and text that starts with # as no value.",
+        cure: 'Write the expected text in quotes, for example contains: "ready", or remove contains.',
+      },
+    ];
+  });
+}
