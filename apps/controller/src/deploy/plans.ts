@@ -15,7 +15,7 @@ import { inThread } from "../planning/thread.ts";
 import type { World } from "../world.ts";
 import { inventoryOf } from "./inventory.ts";
 import type { NewestBundles } from "./newest-bundles.ts";
-import type { ProgressSources } from "./node-progress.ts";
+import { isLagging, type ProgressSources } from "./node-progress.ts";
 import { planValidations } from "./plan-validations.ts";
 import { readFleet } from "./read-fleet.ts";
 import { isStrayIn, recipientsOf, type Scope } from "./recipients.ts";
@@ -130,7 +130,9 @@ async function reportOn(
   const { report, hash } = await planIntent(planner, parsed.intent, { actor, override, scope });
   // What is refused takes nothing back.
   if (!report.plan) return { report, hash };
-  const { retried } = await recipientsOf(planner, report.plan, scope);
+  // Comparing every policy is expensive in a large fleet, and usually no node lags.
+  const hasLagging = planner.world.nodes.some(({ name }) => isLagging(planner, name));
+  const retried = hasLagging ? (await recipientsOf(planner, report.plan, scope)).retried : [];
   const stopped = retried.filter((node) => planner.bundles.of(node)?.state !== "offline");
   const warnings = [...refusals, ...(stopped.length > 0 ? [retriesStopped(stopped)] : [])];
   return { report: { ...report, refusals: [...warnings, ...report.refusals] }, hash };
