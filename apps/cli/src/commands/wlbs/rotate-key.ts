@@ -31,14 +31,19 @@ export function addRotateKey(wlbs: Command, session: Session): void {
     });
 }
 
-/** Ends when the change is done, when something holds it up, or after a minute. */
+/** Ends when the change is done, when something holds it up, or after a minute. Time in a queue does not count. */
 async function follow(session: Session, cluster: string, begun: KeyRotation): Promise<KeyRotation> {
   let rotation = begun;
   let shown = "";
-  for (const end = Date.now() + waitMsMax; Date.now() < end; await pause(300)) {
+  let queue: string | undefined;
+  for (let end = Date.now() + waitMsMax; Date.now() < end; await pause(300)) {
     if (!session.json() && rotation.step !== shown && rotation.step !== "done")
       writeLine(`${cluster}: ${said[rotation.step]}`);
     shown = rotation.step;
+    if (rotation.queue) end = Date.now() + waitMsMax;
+    if (!session.json() && rotation.queue && rotation.queue !== queue)
+      writeLine(`${cluster}: ${rotation.queue}`);
+    queue = rotation.queue;
     if (rotation.step === "done" || rotation.why !== null) break;
     const { wlbs } = await session.api().fleet.snapshot.query();
     rotation = wlbs.find(({ name }) => isSameName(name, cluster))?.keyRotation ?? rotation;
