@@ -138,14 +138,14 @@ function readDatabaseUrl(option) {
   const text = option ?? process.env.BULKHEAD_DATABASE_URL;
   delete process.env.BULKHEAD_DATABASE_URL;
   if (text === undefined || text === "") return undefined;
-  const url = parseUrl(text);
-  if (!/^postgres(ql)?:$/.test(url?.protocol ?? "") || url.hostname === "")
+  // The controller checks the details: these URLs can have several hosts, or none.
+  if (!/^postgres(ql)?:\/\/([^/]*@)?(\[[^\]]+\]|[^[/])*([/?]|$)/.test(text))
     throw new Halt(
       "The database URL cannot be read.",
       "Give it as postgres://user:password@host:5432/name; special characters in the password as %XX.",
       2,
     );
-  if (option !== undefined && url.password !== "")
+  if (option !== undefined && /\/\/[^/]*:[^/]+@|[?&]password=/.test(text))
     say(
       "\nThe password in --database-url is visible to other users of this machine; BULKHEAD_DATABASE_URL is not.",
     );

@@ -10,6 +10,7 @@ import { ClusterSecrets } from "./cluster-secrets.ts";
 import type { ControllerOptions } from "./controller.ts";
 import type { TakenDatabase } from "./database.ts";
 import { createEngine } from "./engine.ts";
+import { Health } from "./health.ts";
 import { buildApp } from "./http/app.ts";
 import type { Backend, Doors } from "./http/doors.ts";
 import { channelPath } from "./peers/channel.ts";
@@ -61,8 +62,11 @@ export async function becomeActive(options: ActiveOptions, onStop: OnStop): Prom
   const roster = new Roster({ db, self: site.self, digests, clock, log });
   await roster.open();
   onStop(() => roster.settled());
-  onStop(endWhenCutOff(options, roster));
-  const { engine, app } = await startApplication({ ...options, db, roster }, onStop);
+  const health = new Health({ db, dataDir: options.dataDir, whyStopped: database.whyStopped, clock });
+  let lastAlerts = async () => {};
+  onStop(endWhenCutOff(options, roster, () => lastAlerts()));
+  const { engine, app } = await startApplication({ ...options, db, roster, health }, onStop);
+  lastAlerts = () => engine.sendLastAlerts();
   const links = createLinkServer({
     path: "/agent/link",
     onConnection: (link) => engine.hub.accept(link),
@@ -89,7 +93,14 @@ export async function becomeActive(options: ActiveOptions, onStop: OnStop): Prom
       : await createLocalToken({ db, clock }),
     setupToken: (await db.people.count()) === 0 ? setupToken : null,
   });
-  const reception = openReception({ signingKey, backend, roster, accessFor, log });
+  const reception = openReception({
+    signingKey,
+    backend,
+    roster,
+    accessFor,
+    notReady: () => health.message,
+    log,
+  });
   onStop(async () => {
     isOpen = false;
     engine.hub.beginStop();
@@ -99,18 +110,15 @@ export async function becomeActive(options: ActiveOptions, onStop: OnStop): Prom
   });
   const access = await accessFor(await site.localToken());
   site.doors.serve(backend);
-  site.doors.readiness = async () => ({
-    role: "active",
-    problem: await db.ping().then(
-      () => null,
-      () => "The database does not answer.",
-    ),
-  });
+  site.doors.readiness = () => ({ role: "active", problem: health.message });
   await site.announce(access);
 }
 
-async function startApplication(options: ActiveOptions & { db: Db; roster: Roster }, onStop: OnStop) {
-  const { db, roster, site, secrets, dataDir, clock, log, publicUrl, trustedProxies = [] } = options;
+async function startApplication(
+  options: ActiveOptions & { db: Db; roster: Roster; health: Health },
+  onStop: OnStop,
+) {
+  const { db, roster, health, site, secrets, dataDir, clock, log, publicUrl, trustedProxies = [] } = options;
   const auth = createAuth({ db, clock, secret: secrets.authSecret, publicUrl, log });
   const clusterSecrets = await ClusterSecrets.open(secrets.directory);
   await clusterSecrets.share(sealedCopy(db, secrets.signingKey));
@@ -123,6 +131,7 @@ async function startApplication(options: ActiveOptions & { db: Db; roster: Roste
     secrets,
     clusterSecrets,
     roster,
+    health,
     publicUrl,
     clock,
     log,
@@ -132,6 +141,7 @@ async function startApplication(options: ActiveOptions & { db: Db; roster: Roste
   const app = await buildApp({
     db,
     auth,
+    health,
     servicesAt: (baseUrl) => engine.servicesAt(baseUrl),
     figures: () => engine.figures(),
     listeningUrl: () => site.url,
@@ -154,13 +164,17 @@ async function startApplication(options: ActiveOptions & { db: Db; roster: Roste
 }
 
 /** Another controller may be active by now, and agents would stay with this one. One that is alone waits for its database. */
-function endWhenCutOff({ database, onDatabaseLost }: ActiveOptions, roster: Roster): () => void {
+function endWhenCutOff(
+  { database, onDatabaseLost }: ActiveOptions,
+  roster: Roster,
+  lastAlerts: () => Promise<void>,
+): () => void {
   const timer = setInterval(() => {
     if (database.isRecent() || !roster.hasOthers) return;
     clearInterval(timer);
     const message =
       "This controller has been out of touch with the database for so long that another one may have taken over: start it again.";
-    onDatabaseLost({ isTaken: true, message });
+    void lastAlerts().finally(() => onDatabaseLost({ isTaken: true, message }));
   }, 250);
   return () => clearInterval(timer);
 }

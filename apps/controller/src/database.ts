@@ -3,15 +3,19 @@
  * version's schema, and works in it as a role that cannot touch the audit log.
  */
 import { join } from "node:path";
+import { errorText } from "@bulkhead/core/fleet";
 import {
   CannotDecrypt,
   type Claim,
   claimDatabase,
   type Db,
   type FleetTies,
+  faultOf,
   type Holder,
+  InvalidDatabaseUrl,
   migrate,
   NewerDatabase,
+  NoConnection,
   openDatabase,
   prepareRuntimeRole,
   readTies,
@@ -40,6 +44,8 @@ export interface DatabaseLoss {
   message: string;
   /** Another controller works in it: from now on every write of ours would be wrong. */
   isTaken: boolean;
+  /** The database can be used, but the controller must load its state from it again. */
+  needsReload?: boolean;
 }
 
 /** Ours, and not changed yet. */
@@ -48,6 +54,8 @@ export interface TakenDatabase {
   url: string;
   ties: FleetTies;
   isRecent: Claim["isRecent"];
+  /** Why the embedded database has stopped, as a clause; null = it has not. */
+  whyStopped(): string | null;
   open(secrets: Secrets): Promise<Db>;
   close(): Promise<void>;
 }
@@ -63,21 +71,25 @@ export async function takeDatabase(options: DatabaseOptions): Promise<TakenDatab
       return await work();
     } catch (error) {
       await close();
-      throw explained(error, options.databaseUrl);
+      throw explainDatabaseError(error);
     }
   };
   return await guarded(async () => {
-    const claim = await claimFor(server.url, options);
+    let db: Db | null = null;
+    const claim = await claimFor(server.url, options, () => db?.reconnect());
+    const url = claim.pinned(server.url);
     undo.push(() => claim.release());
     const open = async (secrets: Secrets) => {
-      const db = await prepare(server.url, { ...options, secrets, claim });
-      undo.push(() => db.close());
-      await db.encryptCredentials();
-      return db;
+      const opened = await prepare(url, { ...options, secrets, claim });
+      db = opened;
+      undo.push(() => opened.close());
+      await opened.encryptCredentials();
+      return opened;
     };
-    const ties = await readTies(server.url);
+    const ties = await readTies(url);
     return {
-      url: server.url,
+      url,
+      whyStopped: server.whyStopped,
       ties,
       isRecent: () => claim.isRecent(),
       open: (secrets) => guarded(() => open(secrets)),
@@ -86,7 +98,11 @@ export async function takeDatabase(options: DatabaseOptions): Promise<TakenDatab
   });
 }
 
-async function claimFor(url: string, { log, onDatabaseLost, patienceMs }: DatabaseOptions): Promise<Claim> {
+async function claimFor(
+  url: string,
+  { log, onDatabaseLost, patienceMs }: DatabaseOptions,
+  reconnect: () => void,
+): Promise<Claim> {
   const claim = await claimDatabase(url, {
     ...(patienceMs === undefined ? {} : { patienceMs }),
     onLost: ({ who }) =>
@@ -94,7 +110,19 @@ async function claimFor(url: string, { log, onDatabaseLost, patienceMs }: Databa
         isTaken: true,
         message: `Another controller has taken over (${who}): start this one again, and it becomes a standby.`,
       }),
-    onRetaken: () => log.warn({}, "the connection that holds the database broke; it is held again"),
+    onRetaken({ server, isNewServer }) {
+      if (isNewServer) reconnect();
+      log.warn({ server }, "reconnected to the database");
+    },
+    onRolledBack() {
+      reconnect();
+      onDatabaseLost({
+        isTaken: false,
+        needsReload: true,
+        message:
+          "The database lost its latest changes in a failover or restore. The controller reloads its state.",
+      });
+    },
   });
   if ("release" in claim) return claim;
   throw new DatabaseTaken(claim);
@@ -126,46 +154,50 @@ async function prepare(
   if (role.warning) log.warn({ role: role.name }, role.warning);
   await fence();
   const key = derivedKey(secrets.signingKey, "stored credentials");
-  return openDatabase(role.url, { mayChange: () => claim.confirm(), term: claim.term, key });
+  return openDatabase(role.url, { mayChange: () => claim.confirm(), term: claim.term, claim, key });
 }
 
-/** What PostgreSQL itself answers (its SQLSTATE), and what then helps. */
-const answers: Record<string, (at: URL) => string> = {
-  "28P01": ({ username }) => `It refuses the password of user "${username}". Correct the password`,
-  "28000": ({ username }) =>
-    `It refuses user "${username}". Allow this user in its pg_hba.conf, or correct the user`,
-  "3D000": ({ pathname }) =>
-    `It has no database "${pathname.slice(1)}". Make it (createdb --owner USER NAME), or correct the name`,
-  "42501": ({ username }) =>
-    `User "${username}" may not create tables there. Make this user the database's owner`,
-  "53300": () => "It has no connection left. Raise its max_connections, or end others",
+/** By SQLSTATE. */
+const fixes: Partial<Record<string, string>> = {
+  "28P01": "Correct the password",
+  "28000": "Allow this user in pg_hba.conf, or correct the user",
+  "3D000": "Create the database (createdb --owner USER NAME), or correct its name",
+  "53300": "Raise max_connections or close other connections, or name another server",
 };
 
-/** Errors of the network say nothing of databases. Names host, user and database, never the password. */
-function explained(error: unknown, databaseUrl: string | null): unknown {
+const urlPlaces = "in server.yaml, --database-url or BULKHEAD_DATABASE_URL";
+
+/** Never shows the password. Returns other errors as they are. */
+export function explainDatabaseError(error: unknown): unknown {
+  if (!(error instanceof Error)) return error;
   if (error instanceof NewerDatabase) return new CannotStart(error.message);
   if (error instanceof CannotDecrypt)
     return new CannotStart(
       `${error.message} Restore secrets/signing.key of the controller that had this database, or start with an empty database.`,
     );
-  const { code = "no answer" } = error as { code?: string };
-  const at = databaseUrl === null ? null : URL.parse(databaseUrl);
-  if (at === null) return error;
-  const end = "in server.yaml, --database-url or BULKHEAD_DATABASE_URL, whichever names it.";
-  if (/^(ECONN|ENOTFOUND|ETIMEDOUT|EHOSTUNREACH|ENETUNREACH|EAI_)/.test(code) || isTimeout(error)) {
+  if (error instanceof InvalidDatabaseUrl)
+    return new CannotStart(`The database URL cannot be used: ${error.message}. Correct it ${urlPlaces}.`, 2);
+  const { code = "" } = (error.cause ?? error) as { code?: string };
+  if (error instanceof NoConnection) {
+    const isReadOnly = faultOf(error).kind === "read-only";
+    const fix = isReadOnly
+      ? "Promote a standby, or add the primary to the URL"
+      : (fixes[code] ?? "Check that PostgreSQL is running there, or correct the URL");
     return new CannotStart(
-      `The database at ${at.host} cannot be reached (${code}). See that PostgreSQL runs and listens there, or correct the address ${end}`,
+      `${isReadOnly ? "No database server is writable" : "Cannot connect to the database"}: ${error.message}. ${fix} ${urlPlaces}.`,
     );
   }
-  // The migration engine hands on the words, not the number.
-  const isForbidden = error instanceof Error && /permission denied for/.test(error.message);
-  const answer = answers[isForbidden ? "42501" : code];
-  return answer ? new CannotStart(`The database at ${at.host} answered. ${answer(at)} ${end}`) : error;
-}
-
-/** The client library names its own time limit by words only. */
-function isTimeout(error: unknown): boolean {
-  return error instanceof Error && /timeout expired/.test(error.message);
+  if (error.message.includes("btree_gist"))
+    return new CannotStart(
+      `The extension btree_gist cannot be created (${errorText(error.cause ?? error)}). Install PostgreSQL's contrib package on the database server, or have its administrator run CREATE EXTENSION btree_gist in this database.`,
+    );
+  if (code === "53100")
+    return new CannotStart("The database's disk is full. Free some space, then start again.");
+  if (code === "42501")
+    return new CannotStart(
+      `The database user lacks a right (${errorText(error.cause ?? error)}). Make this user the owner of the database.`,
+    );
+  return error;
 }
 
 /** For reading beside a controller that works in it. */
@@ -179,8 +211,15 @@ export async function reachDatabase(
   return running === null ? await startServer(options) : { url: running, stop: async () => {} };
 }
 
-async function startServer(options: DatabaseOptions): Promise<{ url: string; stop(): Promise<void> }> {
-  if (options.databaseUrl !== null) return { url: options.databaseUrl, stop: async () => {} };
+interface Server {
+  url: string;
+  whyStopped: TakenDatabase["whyStopped"];
+  stop(): Promise<void>;
+}
+
+async function startServer(options: DatabaseOptions): Promise<Server> {
+  if (options.databaseUrl !== null)
+    return { url: options.databaseUrl, whyStopped: () => null, stop: async () => {} };
   const secretsDir = join(options.dataDir, "secrets");
   await refuseLostPassword(options.dataDir, secretsDir);
   makeDirectory(options.dataDir);
@@ -192,15 +231,21 @@ async function startServer(options: DatabaseOptions): Promise<{ url: string; sto
   });
   options.log.info({ pid: postgres.pid, dataDir: postgres.dataDir }, "embedded database up");
   let isStopping = false;
-  void postgres.ended.then(() => {
-    const message = "Its database ended by itself; what was saved is kept, start it again.";
-    if (!isStopping) options.onDatabaseLost({ isTaken: false, message });
+  let why: string | null = null;
+  void postgres.ended.then(({ isDiskFull }) => {
+    if (isStopping) return;
+    why = isDiskFull ? `the disk of ${postgres.dataDir} is full` : "its embedded database stopped";
+    const fix = isDiskFull ? "Free some space, then start it again." : "Start it again.";
+    options.onDatabaseLost({
+      isTaken: false,
+      message: `The controller stops because ${why}. Saved data is kept. ${fix}`,
+    });
   });
   const stop = () => {
     isStopping = true;
     return postgres.stop();
   };
-  return { url: postgres.url, stop };
+  return { url: postgres.url, whyStopped: () => why, stop };
 }
 
 /** The database may lie elsewhere, and would be taken for the rest of a data directory that was deleted on purpose. */

@@ -18,6 +18,7 @@ import { Reissuer } from "./deploy/reissue.ts";
 import { Rollouts } from "./deploy/rollout.ts";
 import { DriftWatch } from "./drift-watch.ts";
 import { Forwarder } from "./forwarding/forwarder.ts";
+import type { Health } from "./health.ts";
 import { ActWatch } from "./history/act-watch.ts";
 import { FailoverBook } from "./history/failover-book.ts";
 import { ControllerAddresses } from "./hub/controller-addresses.ts";
@@ -64,6 +65,7 @@ export interface EngineOptions {
   secrets: Secrets;
   clusterSecrets: ClusterSecrets;
   roster: Roster;
+  health: Health;
   clock: Clock;
   log: Logger;
   /** Null = nobody has said where people reach the console. */
@@ -80,11 +82,13 @@ export interface Engine {
   enrolment: Pick<Enroller, "isReporting" | "onEnrolled">;
   /** For Prometheus. */
   figures(): Promise<Omit<FleetFigures, "certificateEnd">>;
+  /** Notifies contact points of a failed database now, because the controller is about to exit. */
+  sendLastAlerts(): Promise<void>;
   close(): Promise<void>;
 }
 
 export async function createEngine(options: EngineOptions): Promise<Engine> {
-  const { db, secrets, roster, clock, log, keyPin, publicUrl } = options;
+  const { db, secrets, roster, health, clock, log, keyPin, publicUrl } = options;
   const feed = new ChangeFeed(clock);
   const live = new LiveFleet(clock, feed);
   const world = new World(db, feed);
@@ -95,7 +99,14 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   roster.onChange = () => addresses.setPeers(roster.list());
   roster.onChange();
   const controllers: Services["controllers"] = {
-    list: () => roster.list().map((one) => ({ ...one, unreachedBy: addresses.unreachedBy(one) })),
+    list: () =>
+      roster
+        .list()
+        .map((one) => ({
+          ...one,
+          problem: one.state === "active" ? health.message : one.problem,
+          unreachedBy: addresses.unreachedBy(one),
+        })),
     forget: (actor, url) => roster.forget(actor, url),
   };
   const audit = new AuditBacklog({ db, clock, log });
@@ -103,6 +114,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   const incidents = new IncidentWatch({
     db,
     find: () => [...troublesOf(picture.now()), ...logGuard.troubles, ...forwarder.troubles],
+    findOwn: () => health.troubles,
     changes: () =>
       new Map(
         [...updates.changing, ...rollouts.changing].map(([node, before]) => [
@@ -125,7 +137,13 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     clock,
     log,
   });
-  const notifier = new Notifier({ db, consoleUrl: publicUrl, clock, log });
+  const notifier: Notifier = new Notifier({
+    db,
+    consoleUrl: publicUrl,
+    unstored: () => incidents.unstored,
+    clock,
+    log,
+  });
   const states = new StateWatch({ audit, clock });
   const book = new FailoverBook({ db, clock, log });
   const acts = new ActWatch({ db, clock, log });
@@ -224,6 +242,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   };
   const services = servicesOf(parts);
   const stopTicking = everySecond(clock, feed, () => {
+    health.check();
     drift.check();
     workBook.check();
     incidents.check();
@@ -238,8 +257,14 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     forwarder.check();
     notifier.check();
   });
+  const sendLastAlerts = async () => {
+    if (health.troubles.length === 0) return;
+    incidents.check();
+    await notifier.sendNow(incidents.lasting);
+  };
   const close = async () => {
     stopTicking();
+    await sendLastAlerts();
     await rotations.close();
     await rollouts.close();
     await hub.settled();
@@ -288,7 +313,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     auditTargets: maskedTargets(forwarder.targets),
     contacts: notifier.contacts,
   });
-  return { servicesAt, hub, world, enrolment, figures: tellFigures, close };
+  return { servicesAt, hub, world, enrolment, figures: tellFigures, sendLastAlerts, close };
 }
 
 interface Parts extends EngineOptions {

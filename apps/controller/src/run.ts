@@ -33,17 +33,29 @@ export function runController({ hasLifeline, logLevel, onReady, ...options }: Ru
     })();
   }
 
-  const onDatabaseLost = ({ message, isTaken }: DatabaseLoss) => {
+  const onDatabaseLost = ({ message, isTaken, needsReload = false }: DatabaseLoss) => {
     process.stderr.write(`${message}\n`);
     // An end in order has last words for the database, and those belong to the other one already.
     if (isTaken) process.exit(1);
-    end("it cannot go on", 1);
+    if (needsReload && ending === null) starting = starting.then(restart).catch(cannotStart);
+    else end("it cannot go on", 1);
   };
 
-  async function start(): Promise<void> {
+  async function start(): Promise<Controller> {
     controller = await startController({ ...options, clock: systemClock, log, onDatabaseLost });
     log.info({ url: controller.url }, "controller ready");
-    onReady(controller, log);
+    return controller;
+  }
+
+  async function restart(): Promise<void> {
+    await controller?.stop();
+    await start();
+  }
+
+  function cannotStart(error: unknown): void {
+    if (!(error instanceof CannotStart)) log.error({ err: error }, "controller cannot start");
+    process.stderr.write(`${errorText(error)}\n`);
+    process.exit(error instanceof CannotStart ? error.exitCode : 1);
   }
 
   for (const signal of ["SIGTERM", "SIGINT", "SIGHUP"] as const) process.on(signal, () => end(signal, 0));
@@ -54,9 +66,7 @@ export function runController({ hasLifeline, logLevel, onReady, ...options }: Ru
       .on("error", () => end("the lifeline broke", 0));
     process.stdin.resume();
   }
-  const starting = start().catch((error: unknown) => {
-    if (!(error instanceof CannotStart)) log.error({ err: error }, "controller cannot start");
-    process.stderr.write(`${errorText(error)}\n`);
-    process.exit(error instanceof CannotStart ? error.exitCode : 1);
-  });
+  let starting = start()
+    .then((started) => onReady(started, log))
+    .catch(cannotStart);
 }

@@ -10,7 +10,7 @@ export interface ControllerView {
   state: "active" | "standby" | "offline";
   /** When it got this state, epoch ms. */
   since: number;
-  /** Why a standby could not take over; null = it could. */
+  /** Why the active controller cannot save changes, or why a standby could not take over; null = no problem. */
   problem: string | null;
   /** Connected nodes whose agents do not reach it. */
   unreachedBy: string[];

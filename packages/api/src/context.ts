@@ -253,6 +253,8 @@ export interface ApiContext {
   actor: Caller | null;
   /** The same once more: access can end while a stream runs. */
   actorNow(): Promise<Caller | null>;
+  /** Replaces the message of an unexpected error while the database or the disk fails; null = both work. */
+  whyUnavailable?(): string | null;
   fleet: {
     snapshot(): FleetSnapshot;
     /** Yields now and on every change, at most every 250 ms. */
@@ -355,4 +357,4 @@ export interface ApiContext {
 }
 
 /** All but who asks. */
-export type Services = Omit<ApiContext, "actor" | "actorNow">;
+export type Services = Omit<ApiContext, "actor" | "actorNow" | "whyUnavailable">;

@@ -25,12 +25,15 @@ const t = initTRPC
   .create({
     transformer: superjson,
     sse: { ping: { enabled: true, intervalMs: 2_000 }, client: { reconnectAfterInactivityMs: 6_000 } },
-    errorFormatter({ shape, error }) {
+    errorFormatter({ shape, error, ctx }) {
       const refusals = error.cause instanceof RefusalError ? [...error.cause.refusals] : [];
       // A stack trace is for the log of the controller, never for a browser.
       const { stack: _stack, ...data } = shape.data;
-      const message = error.code === "INTERNAL_SERVER_ERROR" ? internalMessage : shape.message;
-      return { ...shape, message, data: { ...data, refusals } };
+      const isInternal = error.code === "INTERNAL_SERVER_ERROR";
+      const cause = isInternal ? ctx?.whyUnavailable?.() : null;
+      const message = isInternal ? (cause ?? internalMessage) : shape.message;
+      const status = cause ? { code: "SERVICE_UNAVAILABLE" as const, httpStatus: 503 } : {};
+      return { ...shape, message, data: { ...data, ...status, refusals } };
     },
   });
 

@@ -4,8 +4,12 @@
  */
 import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
-import pg from "pg";
-import { endFormerWorkers, isTerm, lockHolders, storeTerm, takenMessage } from "./fence.ts";
+import type pg from "pg";
+import { type Connected, findServer, readState, serverName } from "./connection/connect.ts";
+import { withParameters } from "./connection/url.ts";
+import { type DatabaseFault, faultOf } from "./faults.ts";
+import { endFormerWorkers, isTerm, lockHolders, storeTerm, takenMessage, withTables } from "./fence.ts";
+import type { Head } from "./stores/audit/append.ts";
 
 export interface Claim {
   /**
@@ -19,14 +23,22 @@ export interface Claim {
   readonly term: string;
   /** From now on no former holder can read or write. `urlOf`: the database as another role. */
   fence(urlOf: (role: string) => string): Promise<void>;
+  /** The URL, restricted to the server on which the claim is held: the lock protects no other one. */
+  pinned(url: string): string;
+  /** Why the claim cannot be confirmed now; null = it can. */
+  fault(): DatabaseFault | null;
+  /** Call it with the end of the audit log after each commit. A server that lacks it after a failover has lost changes. */
+  noteCommit(head: Head): void;
   release(): Promise<void>;
 }
 
 export interface ClaimOptions {
   /** Somebody else has the database: whoever goes on working would be the second master. */
   onLost(holder: Holder): void;
-  /** The connection broke and the claim was taken anew. */
-  onRetaken(): void;
+  /** The connection broke and the claim was taken again. After a restart or failover, other connections lead to the old server. */
+  onRetaken(news: { server: string; isNewServer: boolean }): void;
+  /** The new primary lacks changes that were committed. The claim is given up: what the process remembers is ahead of the database. */
+  onRolledBack?(): void;
   /** How long a start waits for the rest of a controller that has just ended. */
   patienceMs?: number;
   silenceMs?: number;
@@ -46,6 +58,10 @@ const patienceMs = 3_000;
 const silenceMs = 10_000;
 const retryMs = 250;
 const confirmWithinMs = 10_000;
+/** So many beats without an answer are reported as a fault. */
+const missedBeatsMax = 3;
+
+class RolledBack extends Error {}
 
 /** Takes the database or says who has it. Needs a direct connection, no pooler that shares sessions. */
 export async function claimDatabase(url: string, options: ClaimOptions): Promise<Claim | Holder> {
@@ -71,6 +87,11 @@ class Keeper implements Claim {
   readonly #former = new Set<string>();
   /** When we last sent what the server answered. By the wall clock, which goes on while a machine sleeps. */
   #heardAt = 0;
+  /** Of the last session: its server, and when that was started. */
+  #server: Connected["server"] | null = null;
+  #serverStart = "";
+  #fault: DatabaseFault | null = null;
+  #committed: Head | null = null;
   #hasTerm = false;
   #isReleased = false;
   #isLost = false;
@@ -83,20 +104,16 @@ class Keeper implements Claim {
 
   /** Null when the claim is ours. */
   async take(patience: number): Promise<Holder | null> {
-    const client = new pg.Client({
-      connectionString: this.#url,
-      connectionTimeoutMillis: 10_000,
-      query_timeout: this.#silenceMs / 2,
-    });
-    client.on("error", () => {});
-    await client.connect();
+    const { client, server } = await findServer(this.#url, { queryTimeoutMs: this.#silenceMs / 2 });
     try {
-      const backend = await introduce(client, this.#silenceMs);
+      const { backend, serverStart } = await introduce(client, this.#silenceMs);
       for (const until = Date.now() + patience; ; await pause(retryMs)) {
         if (await hasLocked(client)) {
+          if (this.#committed && !(await hasEvent(client, this.#committed))) throw new RolledBack();
           // What we remember of the fleet is of before its time.
           if (this.#hasTerm && !(await isTerm(client, this.term)))
             return { who: "one that has ended since", since: null };
+          [this.#server, this.#serverStart, this.#fault] = [server, serverStart, null];
           this.#keep(client, backend);
           return null;
         }
@@ -112,7 +129,9 @@ class Keeper implements Claim {
   }
 
   async confirm(): Promise<void> {
-    for (const until = Date.now() + confirmWithinMs; !this.#isSure; await pause(retryMs / 5)) {
+    // In a longer outage, requests fail at once instead of piling up.
+    const begin = this.#fault === null ? Date.now() : this.#heardAt;
+    for (const until = begin + confirmWithinMs; !this.#isSure; await pause(retryMs / 5)) {
       if (this.#isLost) throw new Error(takenMessage);
       if (Date.now() >= until)
         throw new Error(
@@ -124,6 +143,22 @@ class Keeper implements Claim {
   /** The server keeps the lock for `silenceMs` after the last word that it heard. */
   isRecent(): boolean {
     return Date.now() - this.#heardAt < this.#silenceMs;
+  }
+
+  pinned(url: string): string {
+    if (this.#server === null) return url;
+    const { host, hostaddr, port } = this.#server;
+    return withParameters(url, { host, hostaddr, port: String(port), target_session_attrs: "any" });
+  }
+
+  fault(): DatabaseFault | null {
+    if (this.#fault !== null || this.#server === null) return this.#fault;
+    const isSilent = Date.now() - this.#heardAt > (missedBeatsMax * this.#silenceMs) / 10;
+    return isSilent ? { kind: "unreachable", detail: `${serverName(this.#server)} (no response)` } : null;
+  }
+
+  noteCommit({ seq, hash }: Head): void {
+    if (seq > (this.#committed?.seq ?? 0)) this.#committed = { seq, hash };
   }
 
   get #isSure(): boolean {
@@ -155,8 +190,10 @@ class Keeper implements Claim {
       if (!isAnswered) return;
       isAnswered = false;
       const sentAt = Date.now();
-      client.query("select 1").then(
-        () => {
+      readState(client).then(
+        ({ isReadOnly }) => {
+          // Another host of the URL may be the primary now.
+          if (isReadOnly) return this.#broken(client);
           isAnswered = true;
           this.#heardAt = sentAt;
         },
@@ -181,14 +218,23 @@ class Keeper implements Claim {
 
   /** Until the server answers. */
   async #retake(): Promise<void> {
+    const formerStart = this.#serverStart;
     while (!this.#isReleased) {
       try {
         const holder = await this.take(0);
         if (this.#isReleased) return await this.release();
-        if (!holder) return this.#options.onRetaken();
+        if (!holder) {
+          const server = this.#server ? serverName(this.#server) : "";
+          return this.#options.onRetaken({ server, isNewServer: this.#serverStart !== formerStart });
+        }
         this.#isLost = true;
         return this.#options.onLost(holder);
-      } catch {
+      } catch (error) {
+        if (error instanceof RolledBack) {
+          this.#isLost = true;
+          return this.#options.onRolledBack?.();
+        }
+        this.#fault = faultOf(error);
         await pause(retryMs);
       }
     }
@@ -196,14 +242,23 @@ class Keeper implements Claim {
 }
 
 /** The name is for whoever is refused, and for people who look at `pg_stat_activity`. */
-async function introduce(client: pg.Client, idleMs: number): Promise<string> {
+async function introduce(
+  client: pg.Client,
+  idleMs: number,
+): Promise<{ backend: string; serverStart: string }> {
   const name = `bulkhead: process ${process.pid} on ${hostname()}`;
-  const found = await client.query<{ backend: string }>(
+  const found = await client.query<{ backend: string; serverStart: string }>(
     `select set_config('application_name', $1, false), set_config('idle_session_timeout', $2, false),
-       pid || ' ' || backend_start as backend from pg_stat_activity where pid = pg_backend_pid()`,
+       pid || ' ' || backend_start as backend, pg_postmaster_start_time()::text as "serverStart"
+     from pg_stat_activity where pid = pg_backend_pid()`,
     [name, String(idleMs)],
   );
-  return found.rows[0]?.backend ?? "";
+  return found.rows[0] ?? { backend: "", serverStart: "" };
+}
+
+async function hasEvent(client: pg.Client, { seq, hash }: Head): Promise<boolean> {
+  const text = `select from "AuditEvent" where "seq" = $1 and "hash" = $2`;
+  return (await withTables(client.query(text, [seq, hash])))?.rowCount === 1;
 }
 
 async function hasLocked(client: pg.Client): Promise<boolean> {

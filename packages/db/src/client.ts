@@ -1,7 +1,7 @@
 /** The Prisma client on a pool of its own, and the small conversions that every store needs. */
 import { cleanText } from "@bulkhead/core/audit";
 import { PrismaPg } from "@prisma/adapter-pg";
-import pg from "pg";
+import { ServerPool } from "./connection/pool.ts";
 import { enterTerm } from "./fence.ts";
 import { Prisma, PrismaClient } from "./generated/client.ts";
 
@@ -11,21 +11,17 @@ export type Client = Prisma.TransactionClient;
 export interface Connections {
   prisma: PrismaClient;
   /** For what Prisma is too slow for: long reads of the audit chain. */
-  pool: pg.Pool;
+  pool: ServerPool;
   close(): Promise<void>;
 }
 
-/** The session speaks UTC: otherwise the adapter would relabel local times as UTC, silently. */
-export function connect(url: string, term?: string): Connections {
-  const onConnect = async (client: pg.ClientBase) => {
-    // One that breaks while it is lent fails its next query.
-    client.on("error", () => {});
-    if (term !== undefined) await enterTerm(client, term);
-  };
-  // oxlint-disable-next-line typescript/no-misused-promises -- the pool awaits it, although its types do not say so
-  const pool = new pg.Pool({ connectionString: url, options: "-c TimeZone=UTC", max: 12, onConnect });
-  // A connection that breaks while idle is replaced by the pool; without a listener it would end the process.
-  pool.on("error", () => {});
+/** `urlNow` is asked whenever the pool looks for its server. A read-only server still answers reads. */
+export function connect(urlNow: () => string, term?: string): Connections {
+  const pool = new ServerPool(urlNow, {
+    max: 12,
+    isReadOnly: true,
+    ...(term === undefined ? {} : { prepare: (client) => enterTerm(client, term) }),
+  });
   const prisma = new PrismaClient({ adapter: new PrismaPg(pool) });
   const close = async () => {
     await prisma.$disconnect();

@@ -1,5 +1,5 @@
 /** What a database says of the controller that it belongs to: read before anything is changed, from every schema since the first. */
-import pg from "pg";
+import { openClient } from "./connection/connect.ts";
 
 export interface FleetTies {
   /** Fingerprint of the key that the nodes trust; null = the database does not know. */
@@ -16,9 +16,7 @@ export const keySetting = "controller.key";
 export const clusterKeysSetting = "cluster-secrets";
 
 export async function readTies(url: string): Promise<FleetTies> {
-  const client = new pg.Client({ connectionString: url });
-  client.on("error", () => {});
-  await client.connect();
+  const client = await openClient(url, { isReadOnly: true });
   try {
     const { rows } = await client.query<{ present: boolean }>(
       `select to_regclass('public."DeploymentNode"') is not null as present`,

@@ -3,6 +3,7 @@
  * neither the same version of it nor the same version of ours: the copy names the migrations that it stands on.
  */
 import pg from "pg";
+import { openClient } from "./connection/connect.ts";
 import { migrate, refuseNewer } from "./migrate.ts";
 
 export interface CopiedRows {
@@ -19,7 +20,7 @@ const rowsAtOnceMax = 2_000;
 export async function readCopy(
   url: string,
 ): Promise<{ migrations: string[]; rows: AsyncGenerator<CopiedRows> }> {
-  const client = await connect(url);
+  const client = await openClient(url, { isReadOnly: true });
   try {
     await client.query("begin transaction isolation level repeatable read read only");
     const { rows } = await client.query<{ name: string }>(
@@ -63,7 +64,7 @@ export async function writeCopy(
   rows: AsyncIterable<CopiedRows>,
 ): Promise<void> {
   refuseNewer(migrations);
-  const client = await connect(url);
+  const client = await openClient(url);
   const empty = () => client.query("drop schema if exists public cascade; create schema public");
   try {
     await empty();
@@ -107,11 +108,4 @@ async function tablesOf(client: pg.Client): Promise<string[]> {
        and relname <> '_prisma_migrations' order by 1`,
   );
   return rows.map(({ name }) => name);
-}
-
-async function connect(url: string): Promise<pg.Client> {
-  const client = new pg.Client({ connectionString: url, options: "-c TimeZone=UTC" });
-  client.on("error", () => {});
-  await client.connect();
-  return client;
 }

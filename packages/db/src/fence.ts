@@ -4,6 +4,7 @@
  * So a connection is either refused or ended.
  */
 import pg from "pg";
+import { openClient } from "./connection/connect.ts";
 
 const termSetting = "controller.term";
 /** Any number serves; this one is no other program's. */
@@ -53,10 +54,8 @@ export async function endFormerWorkers(owner: pg.ClientBase, urlOf: (role: strin
     [workersLock],
   );
   for (const { role } of rows) {
-    const client = new pg.Client({ connectionString: urlOf(role), connectionTimeoutMillis: endWithinMs });
-    client.on("error", () => {});
+    const client = await openClient(urlOf(role));
     try {
-      await client.connect();
       await client.query(end, [workersLock]);
     } finally {
       await client.end();

@@ -1,7 +1,11 @@
 /** The database package: stores, embedded Postgres and migrations. The only package that knows Prisma. */
 export { type Claim, type ClaimOptions, claimDatabase, type Holder } from "./claim.ts";
+export { NoConnection } from "./connection/connect.ts";
+export { readSettings as readDatabaseUrl } from "./connection/settings.ts";
+export { InvalidDatabaseUrl } from "./connection/url.ts";
 export { clusterKeysSetting, type FleetTies, keySetting, readTies } from "./controller-ties.ts";
 export { type CopiedRows, readCopy, writeCopy } from "./copy.ts";
+export { type DatabaseFault, faultOf } from "./faults.ts";
 export { Groups } from "./group-commit.ts";
 export { Lookout, rosterSetting } from "./lookout.ts";
 export { migrate, refuseNewer } from "./migrate.ts";

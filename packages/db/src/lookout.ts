@@ -1,6 +1,8 @@
 /** What a standby reads of the database. It changes nothing, and needs nothing that a migration could change: versions may differ. */
-import pg from "pg";
 import { findHolder } from "./claim.ts";
+import { readState } from "./connection/connect.ts";
+import { ServerPool } from "./connection/pool.ts";
+import { withParameters } from "./connection/url.ts";
 import { withTables } from "./fence.ts";
 
 /** The setting in which the active controller lists all controllers. */
@@ -15,20 +17,19 @@ export interface Outlook {
 }
 
 export class Lookout {
-  readonly #pool: pg.Pool;
+  readonly #pool: ServerPool;
 
   constructor(url: string) {
-    this.#pool = new pg.Pool({
-      connectionString: url,
-      application_name: "bulkhead standby",
-      max: 1,
-      connectionTimeoutMillis: answerWithinMs,
-      query_timeout: answerWithinMs,
-    });
-    this.#pool.on("error", () => {});
+    const named = withParameters(url, { application_name: "bulkhead standby" });
+    this.#pool = new ServerPool(() => named, { max: 1, queryTimeoutMs: answerWithinMs });
   }
 
   async look(): Promise<Outlook> {
+    // The lock exists only on the primary: on a former one the database would always look free.
+    if ((await readState(this.#pool)).isReadOnly) {
+      this.#pool.reset();
+      throw new Error("The database has become read-only.");
+    }
     const isFree = (await findHolder(this.#pool)) === undefined;
     const found = await withTables(
       this.#pool.query<Omit<Outlook, "isFree">>(

@@ -4,13 +4,12 @@
  */
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
-import pg from "pg";
+import type pg from "pg";
+import { openClient } from "./connection/connect.ts";
 import { NewerDatabase } from "./refused.ts";
 
 const directory = new URL("../../../prisma/migrations/", import.meta.url);
 
-/** A host that swallows packets would otherwise be waited for as long as the kernel likes, about two minutes. */
-const connectWithinMs = 10_000;
 /** Prisma's own, so that its tool and a controller take turns as well. */
 const turn = 72_707_369;
 
@@ -25,9 +24,7 @@ const bookkeeping = `create table _prisma_migrations (
  * newer version has been at work. `names`: these alone, for a copy that stands on them.
  */
 export async function migrate(url: string, names: readonly string[] = migrationNames()): Promise<string[]> {
-  const client = new pg.Client({ connectionString: url, connectionTimeoutMillis: connectWithinMs });
-  client.on("error", () => {});
-  await client.connect();
+  const client = await openClient(url);
   try {
     await client.query("select pg_advisory_lock($1)", [turn]);
     const applied = await readApplied(client);

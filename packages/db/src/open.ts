@@ -3,9 +3,11 @@
  * inside `Db.change`, which writes its audit events in the same transaction and refuses to commit without one
  * (no log, no change). Times are epoch milliseconds. Hashes and keys are text.
  */
-import type { AuditEvent, AuditFilter } from "@bulkhead/core/audit";
+import type { AuditEvent, AuditFilter, AuditRecord } from "@bulkhead/core/audit";
 import { type Cipher, cipherOf } from "./cipher.ts";
+import type { Claim } from "./claim.ts";
 import { type Client, type Connections, connect } from "./client.ts";
+import { PoolFaults } from "./faults.ts";
 import { readFigures } from "./figures.ts";
 import { Groups } from "./group-commit.ts";
 import { isRetryable, refusalFromError } from "./refusals.ts";
@@ -53,18 +55,30 @@ interface OpenOptions {
   mayChange?: () => Promise<void>;
   /** The term of a claim. With it, the server enforces `mayChange` as well. */
   term?: string;
+  /** Connections follow the claim from server to server. */
+  claim?: Pick<Claim, "pinned" | "fault" | "noteCommit">;
   /** Encrypts stored credentials. Without it they can be neither read nor written. */
   key?: Uint8Array;
 }
 
-/** The database must have been migrated (`migrate`). Connects lazily; call `ping` to know that it answers. */
-export function openDatabase(url: string, { mayChange = async () => {}, term, key }: OpenOptions = {}) {
+/** The database must have been migrated (`migrate`). Connects lazily. */
+export function openDatabase(
+  url: string,
+  { mayChange = async () => {}, term, claim, key }: OpenOptions = {},
+) {
   const cipher = cipherOf(key);
-  const connections = connect(url, term);
+  const connections = connect(() => claim?.pinned(url) ?? url, term);
   const { prisma, pool } = connections;
+  const faults = new PoolFaults(pool);
+  const onCommit = (records: readonly AuditRecord[]) => {
+    const last = records.at(-1);
+    if (last) claim?.noteCommit(last);
+  };
   const change = async <T>(work: (tx: Tx) => Promise<T>) => {
     await mayChange();
-    return await runChange(connections, cipher, work);
+    const { result, records } = await runChange(connections, cipher, work);
+    onCommit(records);
+    return result;
   };
   return {
     nodes: nodeReads(prisma),
@@ -88,7 +102,7 @@ export function openDatabase(url: string, { mayChange = async () => {}, term, ke
     secrets: secretReads(prisma, cipher),
     notices: noticeStore(prisma),
     plannedWork: plannedWorkReads(prisma),
-    audit: auditStore(connections, cipher, mayChange),
+    audit: auditStore(connections, cipher, { mayChange, onCommit }),
     people: peopleReads(prisma, cipher),
     sessions: sessionStore(prisma),
     /** For `prismaAdapter(db.authClient, { provider: "postgresql" })` of better-auth and for nothing else. */
@@ -99,10 +113,12 @@ export function openDatabase(url: string, { mayChange = async () => {}, term, ke
      * `RefusedByDatabase` (with `.refusal`) when a placement constraint spoke.
      */
     change,
-    /** Resolves when the database answers; for /readyz. */
-    async ping() {
-      await pool.query("select 1");
-    },
+    /** Why the database cannot be written now; null = no fault is known. */
+    fault: () => claim?.fault() ?? faults.current,
+    /** Finds out whether a fault is over. Never rejects. */
+    probe: () => faults.probe(),
+    /** Drops all connections; new ones go to the server that the claim is on. */
+    reconnect: () => pool.reset(),
     encryptCredentials: () => encryptCredentials(prisma, cipher),
     figures: () => readFigures(connections),
     close: connections.close,
@@ -116,10 +132,20 @@ export async function warmUpQueries(url: string): Promise<void> {
   await db.close().catch(() => {});
 }
 
-function auditStore({ pool, prisma }: Connections, cipher: Cipher, mayChange: () => Promise<void>) {
+interface Writing {
+  mayChange(): Promise<void>;
+  onCommit(records: readonly AuditRecord[]): void;
+}
+
+interface Committed<T> {
+  result: T;
+  records: AuditRecord[];
+}
+
+function auditStore({ pool, prisma }: Connections, cipher: Cipher, { mayChange, onCommit }: Writing) {
   const groups = new Groups<AuditEvent>(async (events) => {
     await mayChange();
-    await commitEvents(pool, () => events);
+    onCommit(await commitEvents(pool, () => events));
   });
   return {
     /** A change that consists of events only (refusals, sign-ins, node.online). Resolves after the commit. */
@@ -157,7 +183,7 @@ async function runChange<T>(
   { prisma }: Connections,
   cipher: Cipher,
   work: (tx: Tx) => Promise<T>,
-): Promise<T> {
+): Promise<Committed<T>> {
   for (let tries = 1; ; tries++) {
     try {
       return await prisma.$transaction((client) => changeOnce(client, cipher, work), limits);
@@ -169,12 +195,15 @@ async function runChange<T>(
   }
 }
 
-async function changeOnce<T>(client: Client, cipher: Cipher, work: (tx: Tx) => Promise<T>): Promise<T> {
+async function changeOnce<T>(
+  client: Client,
+  cipher: Cipher,
+  work: (tx: Tx) => Promise<T>,
+): Promise<Committed<T>> {
   const events: AuditEvent[] = [];
   const result = await work(transaction(client, cipher, events));
   if (events.length === 0) throw new ChangeWithoutAudit();
-  await insertEvents(client, events);
-  return result;
+  return { result, records: await insertEvents(client, events) };
 }
 
 function transaction(client: Client, cipher: Cipher, events: AuditEvent[]) {

@@ -18,6 +18,7 @@ import { useLive } from "../live/live-provider.tsx";
 import { goTo, replaceAddress, useSearchParams } from "../navigation.ts";
 import { workPath } from "../places.ts";
 import { type Alert, alertsOf } from "./alerts.ts";
+import { ControllerProblem, useControllerProblem } from "./controller-problem.tsx";
 import { found } from "./filter-alerts.ts";
 import { PlannedWorks } from "./planned-work.tsx";
 import { Unreached } from "./unreached-contacts.tsx";
@@ -51,6 +52,7 @@ function AllAlerts() {
         </ActButton>
       }
     >
+      <ControllerProblem />
       <LogFault />
       <Unreached />
       <UnreachedTargets />
@@ -64,8 +66,13 @@ function AllAlerts() {
   );
 }
 
+/** One entry for each error of the controller itself, as opposed to the fleet. */
+function useOwnErrors(): StateRole[] {
+  return [useIntegrity().data?.fault, useControllerProblem()].filter(Boolean).map(() => "bad");
+}
+
 function Calm() {
-  if (useIntegrity().data?.fault) return null;
+  if (useOwnErrors().length > 0) return null;
   return (
     <Empty title="No alerts">
       <p>Rule violations, problems of hosts and pairs, and nodes that stop reporting appear here.</p>
@@ -102,7 +109,7 @@ function Alerts({ alerts }: { alerts: readonly Alert[] }) {
 }
 
 function Summary({ alerts }: { alerts: readonly Alert[] }) {
-  const roles = alerts.map(({ role }): StateRole => role).concat(useIntegrity().data?.fault ? ["bad"] : []);
+  const roles = alerts.map(({ role }): StateRole => role).concat(useOwnErrors());
   return roles.length === 0 ? (
     <State role="ok" word="All quiet" />
   ) : (

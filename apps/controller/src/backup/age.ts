@@ -2,10 +2,14 @@
  * Encrypts a stream with a passphrase in the format of the program `age`, so that a backup also opens without Bulkhead:
  * `age -d FILE | gunzip`. Every piece is authenticated, and so is the end.
  */
+import { errorText } from "@bulkhead/core/fleet";
 import { Decrypter, Encrypter } from "age-encryption";
 
 /** The file was not made by this program, was damaged, or the passphrase is another one. */
 export class CannotOpen extends Error {}
+
+const signature = "age-encryption.org/v1\n";
+const damaged = "It is damaged or not complete. Take another copy of it.";
 
 /** 2^18 rounds take about a second and 256 MB, for us and for whoever guesses. */
 const workFactor = 18;
@@ -29,16 +33,40 @@ export async function* decrypted(
 ): AsyncGenerator<Uint8Array> {
   const decrypter = new Decrypter();
   decrypter.addPassphrase(passphrase.normalize("NFC"));
-  const plain = await decrypter.decrypt(ReadableStream.from(sealed)).catch((error: Error) => {
-    throw new CannotOpen(
-      error.message.startsWith("no identity matched")
-        ? "The passphrase is not the one that it was made with."
-        : "It is not a backup that was encrypted with a passphrase.",
-    );
+  let start = "";
+  let readError: unknown = null;
+  async function* watched(): AsyncGenerator<Uint8Array> {
+    try {
+      for await (const chunk of sealed) {
+        start += Buffer.from(chunk.subarray(0, signature.length - start.length)).toString("latin1");
+        yield chunk;
+      }
+    } catch (error) {
+      readError = error;
+      throw error;
+    }
+  }
+  const failure = (message: string, cause: unknown) =>
+    new CannotOpen(readError === null ? message : `Reading it failed: ${errorText(readError)}.`, { cause });
+  const plain = await decrypter.decrypt(ReadableStream.from(watched())).catch((error: Error) => {
+    throw failure(headerFault(start, error), error);
   });
   try {
     yield* plain;
   } catch (error) {
-    throw new CannotOpen("It is damaged or not complete. Take another copy of it.", { cause: error });
+    throw failure(damaged, error);
   }
+}
+
+/** `start`: the first bytes of the file. */
+function headerFault(start: string, error: Error): string {
+  if (start === "") return "It is empty, so the backup that wrote it did not finish. Use another backup.";
+  if (start === signature.replace("\n", "\r"))
+    return "Its line endings were converted. Copy it again in binary mode.";
+  if (!signature.startsWith(start))
+    return "It is not a backup that was encrypted with a passphrase, or its beginning is damaged.";
+  // A damaged key in the header cannot be told from a wrong passphrase.
+  return error.message.startsWith("no identity matched")
+    ? "The passphrase is not the one that it was made with, or its header is damaged."
+    : damaged;
 }

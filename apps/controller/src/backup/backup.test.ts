@@ -1,5 +1,5 @@
 /** A fleet is backed up while its controller works, and goes on with another controller on another machine. */
-import { closeSync, openSync, truncateSync } from "node:fs";
+import { closeSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { chmod, mkdtemp, readFile, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -89,12 +89,25 @@ it("brings back nodes, plan, keys, secrets and an unbroken audit log", async () 
   ).rejects.toThrow(`has a fleet of ${nodes} nodes`);
 });
 
-it("changes nothing when the backup is not whole", async () => {
+it("says what is wrong with a damaged backup, and changes nothing", async () => {
   const file = join(directory, "fleet.backup");
-  truncateSync(file, (await stat(file)).size - 100);
+  const whole = readFileSync(file);
+  const padding = Buffer.alloc(300_000, "x");
+  const damages: [Buffer, string][] = [
+    [whole.subarray(0, -100), "damaged or not complete"],
+    // Found while the file is still being read.
+    [Buffer.concat([whole, padding]), "damaged or not complete"],
+    [whole.subarray(0, 40), "damaged or not complete"],
+    [Buffer.alloc(0), "It is empty"],
+    [padding, "It is not a backup"],
+    [Buffer.from(whole.toString("latin1").replaceAll("\n", "\r\n"), "latin1"), "line endings were converted"],
+  ];
   const fresh = join(directory, "fresh");
-  await expect(
-    withFile("r", (descriptor) => restore(optionsOf(fresh), { descriptor, passphrase })),
-  ).rejects.toThrow("damaged or not complete");
+  for (const [bytes, why] of damages) {
+    writeFileSync(file, bytes);
+    await expect(
+      withFile("r", (descriptor) => restore(optionsOf(fresh), { descriptor, passphrase })),
+    ).rejects.toThrow(why);
+  }
   await expect(stat(fresh)).rejects.toThrow("ENOENT");
 });

@@ -2,9 +2,10 @@
  * What a backup consists of, line by line: a head, the files of `secrets/`, the rows of the database, and an end that counts them. Compressed,
  * and encrypted with a passphrase.
  */
-import { createReadStream, createWriteStream } from "node:fs";
+import { read, writeFileSync } from "node:fs";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
+import { promisify } from "node:util";
 import { createGunzip, createGzip } from "node:zlib";
 import type { CopiedRows } from "@bulkhead/db";
 import { CannotOpen, decrypted, encrypted } from "./age.ts";
@@ -47,7 +48,9 @@ export async function writeParts(
     Readable.from(lines()),
     createGzip(),
     (source: AsyncIterable<Uint8Array>) => encrypted(source, passphrase),
-    createWriteStream("", { fd: descriptor, autoClose: false }),
+    async (sealed: AsyncIterable<Uint8Array>) => {
+      for await (const chunk of sealed) writeFileSync(descriptor, chunk);
+    },
   );
 }
 
@@ -56,16 +59,40 @@ export async function readParts({
   descriptor,
   passphrase,
 }: Sealed): Promise<{ head: BackupHead; parts: AsyncGenerator<BackupPart> }> {
-  const sealed = createReadStream("", { fd: descriptor, autoClose: false, start: 0 });
+  const sealed = chunksOf(descriptor);
   const plain = createGunzip();
   // An error on the way ends `plain` with the same error, and whoever reads it gets that.
   pipeline(Readable.from(decrypted(sealed, passphrase)), plain).catch(() => {});
   const lines = linesOf(plain);
   const first = await lines.next().catch(explain);
-  const head = (first.done ? {} : JSON.parse(first.value)) as Partial<BackupHead>;
+  const head = first.done ? {} : headOf(first.value);
   if (head.format !== "bulkhead-backup") throw new CannotOpen("It is not a Bulkhead backup.");
   if (head.version !== 1) throw new CannotOpen("A newer version of Bulkhead has made it. Install that one.");
   return { head: head as BackupHead, parts: partsOf(lines) };
+}
+
+function headOf(line: string): Partial<BackupHead> {
+  try {
+    return { ...(JSON.parse(line) as object) };
+  } catch {
+    return {};
+  }
+}
+
+/** Not a file stream: one that fails closes the descriptor in spite of `autoClose: false`, and the owner's close would then fail. */
+async function* chunksOf(descriptor: number): AsyncGenerator<Uint8Array> {
+  for (let position = 0; ; ) {
+    const { buffer, bytesRead } = await promisify(read)(
+      descriptor,
+      Buffer.alloc(65_536),
+      0,
+      65_536,
+      position,
+    );
+    if (bytesRead === 0) return;
+    position += bytesRead;
+    yield buffer.subarray(0, bytesRead);
+  }
 }
 
 async function* partsOf(lines: AsyncGenerator<string>): AsyncGenerator<BackupPart> {

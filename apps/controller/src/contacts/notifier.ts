@@ -1,6 +1,7 @@
 /**
  * Tells people of incidents, wherever they want to be told. What each contact point was told is in the database and moves on only when the
  * receiver has taken a message: so nothing is lost while a receiver or this controller is away, and nothing is told twice.
+ * While the database cannot be written, incidents are sent from memory.
  */
 import type { ContactView } from "@bulkhead/api";
 import {
@@ -20,6 +21,7 @@ import type { Db, NoticeRow } from "@bulkhead/db";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import { Outlet } from "../forwarding/outlet.ts";
 import { Refused } from "../forwarding/post.ts";
+import { Mutex } from "../mutex.ts";
 import { tell } from "./tell.ts";
 
 /** Who is told of an incident days after it has ended learns nothing. */
@@ -31,6 +33,8 @@ export interface NotifierOptions {
   db: Pick<Db, "contacts" | "notices">;
   /** Where people reach the console; null = nobody has said it. */
   consoleUrl: string | null;
+  /** Incidents that must be sent without the database; see `IncidentWatch.unstored`. */
+  unstored?(): readonly Incident[];
   clock: Clock;
   log: Logger;
 }
@@ -38,6 +42,10 @@ export interface NotifierOptions {
 interface Point {
   contact: Contact;
   outlet: Outlet;
+  /** For unstored incidents. `outlet` may be waiting for a database that does not respond. */
+  fallback: Outlet;
+  /** The two outlets take turns, so that they do not both send the same message. */
+  sending: Mutex;
   /** The number of the last news after which nothing was left to be told. */
   doneWith: number;
   /** Failures by incident. */
@@ -47,8 +55,8 @@ interface Point {
 export class Notifier {
   readonly #options: NotifierOptions;
   readonly #points = new Map<string, Point>();
-  /** What has arrived, and the database does not know yet. */
-  readonly #unwritten = new Map<string, Told[]>();
+  /** What was sent, by contact point and open incident. It may be ahead of the database. */
+  readonly #told = new Map<string, Told[]>();
   readonly #remindMs = new Map<string, number>();
   #news = 0;
   readonly #cut = new AbortController();
@@ -78,35 +86,40 @@ export class Notifier {
 
   /** After it was stored. */
   put(contact: Contact): ContactView {
-    const { clock, log } = this.#options;
+    const { clock, log, unstored = () => [] } = this.#options;
     // What is on its way still counts for its successor.
-    const before = this.#points.get(contact.name)?.outlet.close();
+    const before = this.#close(this.#points.get(contact.name));
     const forward = async (signal: AbortSignal) => {
       await before;
       if (point.doneWith !== this.#news) await this.#tellAll(point, signal);
     };
-    const what = "an incident";
-    const outlet = new Outlet({
-      what,
-      to: contact.name,
-      url: contact.settings["to"] ?? "",
-      forward,
-      clock,
-      log,
-    });
-    const point: Point = { contact, outlet, doneWith: -1, misses: new Map() };
+    const common = { what: "an incident", to: contact.name, url: contact.settings["to"] ?? "", clock, log };
+    const point: Point = {
+      contact,
+      outlet: new Outlet({ ...common, forward }),
+      fallback: new Outlet({
+        ...common,
+        forward: () => before.then(() => this.#tellUnstored(point, unstored)),
+      }),
+      sending: new Mutex(),
+      doneWith: -1,
+      misses: new Map(),
+    };
     this.#points.set(contact.name, point);
     return viewOf(point);
   }
 
   drop(name: string): void {
-    void this.#points.get(name)?.outlet.close();
+    void this.#close(this.#points.get(name));
     this.#points.delete(name);
   }
 
   /** Call it every second. */
   check(): void {
-    for (const { outlet } of this.#points.values()) outlet.check();
+    for (const { outlet, fallback } of this.#points.values()) {
+      outlet.check();
+      fallback.check();
+    }
   }
 
   /** Something new has happened: nobody waits for the next attempt. */
@@ -125,10 +138,36 @@ export class Notifier {
     return answer;
   }
 
+  /** For a controller that is about to exit. Makes one more attempt, and waits only briefly for the receivers. */
+  async sendNow(incidents: readonly Incident[]): Promise<void> {
+    const late = Promise.withResolvers<void>();
+    const cancel = this.#options.clock.after(lastMs, late.resolve);
+    const sent = [...this.#points.values()].map((point) => this.#tellUnstored(point, () => incidents));
+    await Promise.race([Promise.allSettled(sent), late.promise]);
+    cancel();
+  }
+
   async settled(): Promise<void> {
     const cancel = this.#options.clock.after(lastMs, () => this.#cut.abort());
-    await Promise.all([...this.#points.values()].map(({ outlet }) => outlet.close()));
+    await Promise.all([...this.#points.values()].map((point) => this.#close(point)));
     cancel();
+  }
+
+  async #close(point: Point | undefined): Promise<void> {
+    await Promise.all([point?.outlet.close(), point?.fallback.close()]);
+  }
+
+  /** One failure does not hold back the other incidents. */
+  async #tellUnstored({ contact, sending }: Point, unstored: () => readonly Incident[]): Promise<void> {
+    const failures: unknown[] = [];
+    for (const { id } of unstored())
+      await sending
+        .take(async () => {
+          const incident = unstored().find((one) => one.id === id);
+          if (incident) await this.#tellNews(contact, incident, []);
+        })
+        .catch((error: unknown) => failures.push(error));
+    if (failures.length > 0) throw failures[0];
   }
 
   /** One after the other. A message that the receiver does not want, or that breaks it, keeps no other one back. */
@@ -142,7 +181,7 @@ export class Notifier {
     for (const notice of notices.toSorted((a, b) => missesOf(a) - missesOf(b))) {
       if (signal.aborted) return;
       try {
-        await this.#tellNext(contact, notice);
+        await this.#tellNext(point, notice);
         misses.delete(notice.incident.id);
       } catch (error) {
         misses.set(notice.incident.id, missesOf(notice) + 1);
@@ -153,25 +192,34 @@ export class Notifier {
     if (refused) throw refused;
   }
 
-  async #tellNext(contact: Contact, notice: NoticeRow): Promise<void> {
-    const { db, clock, log } = this.#options;
+  async #tellNext({ contact, sending }: Point, notice: NoticeRow): Promise<void> {
     const { incident } = notice;
-    const key = `${contact.name} ${incident.id}`;
     const isOver = incident.endedAt !== null;
-    let told = this.#unwritten.get(key) ?? notice.told;
+    const told = await sending.take(() => this.#tellNews(contact, incident, notice.told));
+    if (told.length !== notice.told.length || isOver)
+      await this.#options.db.notices.keep({ ...notice, told, isOver });
+    if (isOver) for (const map of [this.#told, this.#remindMs]) map.delete(`${contact.name} ${incident.id}`);
+  }
+
+  /** Returns all that was sent so far. `stored`: what the database knows of that. */
+  async #tellNews(contact: Contact, incident: Incident, stored: Told[]): Promise<Told[]> {
+    const { clock, log } = this.#options;
+    const key = `${contact.name} ${incident.id}`;
+    const told = this.#told.get(key) ?? stored;
+    this.#told.set(key, told);
     const what = nextNews(incident, told, contact.least);
-    const isStale = incident.endedAt !== null && clock.nowMs() - incident.endedAt > staleMs;
-    if (what !== null && isStale)
-      log.error({ to: contact.name, id: incident.id }, "an incident was never told");
-    if (what !== null && !isStale) {
-      const answer = await this.#send(contact, { what, incident });
-      told = [...told, { what, severity: severityOf(incident), at: clock.nowMs(), answer }];
-      this.#unwritten.set(key, told);
+    if (what === null) {
+      if (incident.endedAt === null) await this.#remind(contact, { incident, told });
+      return told;
     }
-    if (what === null && !isOver) await this.#remind(contact, { incident, told });
-    if (told !== notice.told || isOver) await db.notices.keep({ ...notice, told, isOver });
-    this.#unwritten.delete(key);
-    if (isOver) this.#remindMs.delete(key);
+    if (incident.endedAt !== null && clock.nowMs() - incident.endedAt > staleMs) {
+      log.error({ to: contact.name, id: incident.id }, "an incident was never told");
+      return told;
+    }
+    const answer = await this.#send(contact, { what, incident });
+    const all = [...told, { what, severity: severityOf(incident), at: clock.nowMs(), answer }];
+    this.#told.set(key, all);
+    return all;
   }
 
   /** Some receivers forget what they are not told again. */
@@ -179,7 +227,13 @@ export class Notifier {
     const everyMs = repeatMsOf(contact.kind);
     const now = this.#options.clock.monotonicMs();
     const key = `${contact.name} ${incident.id}`;
-    if (everyMs === null || told.length === 0 || now < (this.#remindMs.get(key) ?? 0)) return;
+    if (
+      everyMs === null ||
+      told.length === 0 ||
+      told.at(-1)?.what === "end" ||
+      now < (this.#remindMs.get(key) ?? 0)
+    )
+      return;
     await this.#send(contact, { what: "begin", incident });
     this.#remindMs.set(key, now + everyMs);
   }
@@ -192,7 +246,8 @@ export class Notifier {
   }
 }
 
-function viewOf({ contact, outlet: { failing } }: Point): ContactView {
+function viewOf({ contact, outlet, fallback }: Point): ContactView {
+  const failing = outlet.failing ?? fallback.failing;
   return {
     ...contact,
     ...shownSettings(contact),

@@ -7,6 +7,7 @@ import helmet from "@fastify/helmet";
 import Fastify, { type FastifyInstance, type FastifyRequest } from "fastify";
 import { AttemptLimit } from "../attempt-limit.ts";
 import type { Auth } from "../auth/auth.ts";
+import type { Health } from "../health.ts";
 import type { Figures } from "../metrics/readings.ts";
 import { actorOfToken } from "../services/tokens.ts";
 import type { ServedCertificate } from "../tls/certificate.ts";
@@ -32,6 +33,7 @@ const bodyMax = 3 * 1024 * 1024;
 export interface AppOptions {
   db: Db;
   auth: Auth;
+  health: Pick<Health, "message" | "outage">;
   servicesAt(baseUrl: string): Services;
   /** But for the certificate. */
   figures(): Promise<Omit<Figures, "certificateEnd">>;
@@ -48,7 +50,7 @@ export interface AppOptions {
 }
 
 export async function buildApp(options: AppOptions): Promise<FastifyInstance> {
-  const { db, auth, servicesAt, clock, log, publicUrl } = options;
+  const { db, auth, health, servicesAt, clock, log, publicUrl } = options;
   const { tls, trustedProxies } = options;
   const app = Fastify({
     bodyLimit: bodyMax,
@@ -87,6 +89,16 @@ export async function buildApp(options: AppOptions): Promise<FastifyInstance> {
     if (isWrite && isForeignOrigin(request, publicUrl)) {
       return refuseRequest(reply, 403, "Requests from other sites are not accepted.");
     }
+    // These would only wait for the database. tRPC has its own error format, and refuses in `registerTrpc`.
+    const outage = /^\/(api\/|metrics|agent\/enrol)/.test(request.url) ? health.outage : null;
+    if (outage !== null) return refuseRequest(reply, 503, outage);
+  });
+  // Here and not in the error handler, because better-auth answers its own failures.
+  app.addHook("onSend", async (request, reply, payload) => {
+    const message = reply.statusCode === 500 && !request.url.startsWith("/trpc/") ? health.message : null;
+    if (message === null) return payload;
+    reply.code(503).type("application/json").removeHeader("content-length");
+    return JSON.stringify({ message });
   });
   app.setErrorHandler((error: Error & { statusCode?: number }, request, reply) => {
     const status = error.statusCode ?? 500;
@@ -110,7 +122,7 @@ export async function buildApp(options: AppOptions): Promise<FastifyInstance> {
   });
   registerValidation(app, { db, actorOf });
   registerAgent(app, options.agent);
-  await registerTrpc(app, { servicesAt, baseUrlOf, actorOf, log });
+  await registerTrpc(app, { servicesAt, baseUrlOf, actorOf, health, log });
   await registerConsole(app, options.consoleDir);
   await app.ready();
   return app;

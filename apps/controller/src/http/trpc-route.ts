@@ -1,10 +1,12 @@
 /** `/trpc/*`: the procedures of the API, with the actor of the request in the context. */
 import { type ApiContext, type AppRouter, appRouter, type Services } from "@bulkhead/api";
 import type { Logger } from "@bulkhead/runtime";
+import { TRPCError } from "@trpc/server";
 import { type FastifyTRPCPluginOptions, fastifyTRPCPlugin } from "@trpc/server/adapters/fastify";
 import { TRPC_ERROR_CODES_BY_KEY } from "@trpc/server/rpc";
 import type { FastifyError, FastifyInstance, FastifyRequest } from "fastify";
 import superjson from "superjson";
+import type { Health } from "../health.ts";
 import type { ActorOf } from "./requests.ts";
 
 export interface TrpcRouteOptions {
@@ -12,18 +14,27 @@ export interface TrpcRouteOptions {
   /** The address that the caller used, or the public one. */
   baseUrlOf(request: FastifyRequest): string;
   actorOf: ActorOf;
+  health: Pick<Health, "message" | "outage">;
   log: Logger;
 }
 
 export async function registerTrpc(app: FastifyInstance, options: TrpcRouteOptions): Promise<void> {
-  const { servicesAt, baseUrlOf, actorOf, log } = options;
+  const { servicesAt, baseUrlOf, actorOf, health, log } = options;
+  const callerOf = async (request: FastifyRequest) => {
+    refuseIfUnavailable(health.outage);
+    return await actorOf(request).catch((error: unknown) => {
+      refuseIfUnavailable(health.message);
+      throw error;
+    });
+  };
   const trpcOptions: FastifyTRPCPluginOptions<AppRouter>["trpcOptions"] = {
     router: appRouter,
     maxBatchSize: 20,
     createContext: async ({ req }): Promise<ApiContext> => ({
       ...servicesAt(baseUrlOf(req)),
-      actor: await actorOf(req),
-      actorNow: () => actorOf(req),
+      actor: await callerOf(req),
+      actorNow: () => callerOf(req),
+      whyUnavailable: () => health.message,
     }),
     onError({ error, path }) {
       if (error.code === "INTERNAL_SERVER_ERROR")
@@ -38,6 +49,10 @@ export async function registerTrpc(app: FastifyInstance, options: TrpcRouteOptio
     });
     await scope.register(fastifyTRPCPlugin, { prefix: "/trpc", trpcOptions });
   });
+}
+
+function refuseIfUnavailable(message: string | null): void {
+  if (message !== null) throw new TRPCError({ code: "SERVICE_UNAVAILABLE", message });
 }
 
 const tooLarge = {

@@ -16,11 +16,15 @@ const settlingMs = 10_000;
 const passingMs = 15_000;
 /** What waits for a database that does not answer. */
 const waitingMax = 1_000;
+/** After this long, notifications no longer wait for the database. */
+const writeWithinMs = 500;
 
 export interface IncidentWatchOptions {
   db: Pick<Db, "change" | "incidents">;
   /** All that is wrong now. */
   find(): readonly FoundTrouble[];
+  /** What is wrong with the controller itself. It is followed from the first second. */
+  findOwn?(): readonly FoundTrouble[];
   /** Nodes that a deployment or an update of their agents is changing: what it brings about there is no incident. */
   changes(): ReadonlyMap<string, PolicyChange>;
   /** After it was written. */
@@ -39,6 +43,8 @@ export class IncidentWatch {
   readonly #changes = new Map<string, PolicyChange & { at: number }>();
   #open: readonly Incident[] = [];
   #waiting: News[] = [];
+  #isFailing = false;
+  #isWriting = false;
 
   constructor(options: IncidentWatchOptions) {
     this.#options = options;
@@ -50,6 +56,16 @@ export class IncidentWatch {
     return this.#open;
   }
 
+  /** Empty while the database takes the news. Otherwise all open incidents, and those whose end is not stored yet. */
+  get unstored(): readonly Incident[] {
+    const now = this.#options.clock.nowMs();
+    if (now - (this.#waiting[0]?.at ?? now) < writeWithinMs && !this.#isFailing) return [];
+    return [
+      ...this.#open,
+      ...this.#waiting.filter(({ what }) => what === "end").map(({ incident }) => incident),
+    ];
+  }
+
   /** Goes on with what an earlier run has left open. */
   async open(): Promise<void> {
     this.#open = await this.#options.db.incidents.open();
@@ -57,11 +73,11 @@ export class IncidentWatch {
 
   /** Call it once a second. */
   check(): void {
-    const { clock, find, changes } = this.#options;
+    const { clock, find, findOwn, changes } = this.#options;
     const nowMs = clock.monotonicMs();
     for (const [node, change] of changes()) this.#changes.set(node, { ...change, at: nowMs });
     for (const [node, { at }] of this.#changes) if (nowMs - at >= settlingMs) this.#changes.delete(node);
-    if (nowMs - this.#startedMs < gatheringMs) return;
+    const isGathering = nowMs - this.#startedMs < gatheringMs;
     const known = new Set(
       this.#open.flatMap(({ place, troubles }) => troubles.map(({ key }) => `${place.name} ${key}`)),
     );
@@ -70,22 +86,29 @@ export class IncidentWatch {
       isBroughtAbout({ nodes: place.nodes, extent: "all", ...by }, this.#changes);
     const at = clock.nowMs();
     const isPassing = ({ mayPass = false, since }: FoundTrouble) => mayPass && at - since < passingMs;
-    const troubles = find()
+    const troubles = [...(isGathering ? [] : find()), ...(findOwn?.() ?? [])]
       .filter((trouble) => isOpen(trouble) || !(isOurs(trouble) || isPassing(trouble)))
       .map(({ by: _by, mayPass: _mayPass, ...trouble }) => trouble);
-    const { open, news } = followIncidents(this.#open, troubles, at);
-    this.#open = open;
+    const held = this.#open.filter(({ place }) => isGathering && place.kind !== "controller");
+    const followed = this.#open.filter((incident) => !held.includes(incident));
+    const { open, news } = followIncidents(followed, troubles, at);
+    this.#open = [...held, ...open];
     this.#waiting = [...this.#waiting, ...news.map((one) => ({ ...one, at }))].slice(-waitingMax);
-    if (this.#waiting.length > 0) void this.settled();
+    if (this.#waiting.length > 0 && !this.#isWriting) void this.settled();
   }
 
   /** Resolves when all that was seen is written, or could not be. */
   settled(): Promise<void> {
-    return this.#mutex
-      .take(() => this.#write())
-      .catch((error: unknown) => {
-        this.#options.log.error({ err: error }, "incident not kept yet");
-      });
+    return this.#mutex.take(async () => {
+      this.#isWriting = true;
+      try {
+        await this.#write();
+      } catch (error) {
+        if (!this.#isFailing) this.#options.log.error({ err: error }, "incident not kept yet");
+        this.#isFailing = true;
+      }
+      this.#isWriting = false;
+    });
   }
 
   async #write(): Promise<void> {
@@ -99,6 +122,7 @@ export class IncidentWatch {
         tx.audit.append(event);
       });
       this.#waiting = this.#waiting.filter((one) => one !== next);
+      this.#isFailing = false;
       this.#options.onNews();
     }
   }

@@ -37,6 +37,8 @@ export interface Welcome {
   /** Why it is not let in, with the cure. */
   refusal?: string;
   access?: LocalAccess;
+  /** Why the active controller is not ready. Then its standbys are not either. */
+  notReady?: string | null;
 }
 
 /** A stream to `greetingPath` has a greeting and its answer. One to `clientPath` has the bytes of one client's HTTP/1.1. */

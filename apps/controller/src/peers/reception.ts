@@ -15,6 +15,7 @@ export interface ReceptionOptions {
   backend: Backend;
   roster: Roster;
   accessFor(localToken: string): Promise<LocalAccess>;
+  notReady(): string | null;
   log: Logger;
 }
 
@@ -28,7 +29,7 @@ export function openReception(options: ReceptionOptions): { accept(socket: Duple
     if (!sessions.has(session)) return {};
     const refusal = roster.greet(session, greeting);
     if (refusal !== null) return { refusal };
-    if (greeting.localToken === undefined) return {};
+    if (greeting.localToken === undefined) return { notReady: options.notReady() };
     await roster.settled();
     return { access: await accessFor(greeting.localToken) };
   }

@@ -55,6 +55,7 @@ export class Standby {
   /** Why it serves nobody, and why it could not take over. */
   #whyApart: string | null;
   #whyUnfit: string | null = null;
+  #whyActiveNotReady: string | null = null;
 
   constructor(options: StandbyOptions) {
     this.#options = options;
@@ -80,7 +81,7 @@ export class Standby {
   }
 
   readiness(): Readiness {
-    return { role: "standby", problem: this.#whyApart };
+    return { role: "standby", problem: this.#whyApart ?? this.#whyActiveNotReady };
   }
 
   async #watch(lookout: Lookout): Promise<TakenDatabase | null> {
@@ -141,6 +142,7 @@ export class Standby {
       if (access === undefined || this.#stop.signal.aborted) return refusal ?? "This controller stops.";
       this.#hasJoined = true;
       this.#whyApart = null;
+      this.#whyActiveNotReady = null;
       doors.serve(relayTo(session, trustedProxies));
       await onJoined(access).catch((error: unknown) => {
         this.stop(new CannotStart(errorText(explainFault(error, this.#options.dataDir))));
@@ -151,7 +153,7 @@ export class Standby {
       session.once("close", () => closed.abort());
       while (this.#active === active) {
         await pause(greetEveryMs, null, { signal: closed.signal });
-        await this.#greet(session, {});
+        this.#whyActiveNotReady = (await this.#greet(session, {})).notReady ?? null;
       }
       return "Another controller is taking over.";
     } catch (error) {

@@ -5,6 +5,8 @@ import { CannotOpen } from "../backup/age.ts";
 import { backUp } from "../backup/backup.ts";
 import { restore } from "../backup/restore.ts";
 import { CannotStart } from "../cannot-start.ts";
+import { explainDatabaseError } from "../database.ts";
+import { explainFault } from "../system-faults.ts";
 import type { Settings } from "./fields.ts";
 import { actAsOwnerOf } from "./system.ts";
 
@@ -38,7 +40,7 @@ export async function backupTo({ file, settings, ...order }: Order): Promise<voi
   } catch (error) {
     // The directory may be closed to the user that we are now; an empty file cannot be taken for a backup.
     ftruncateSync(descriptor);
-    if (!isDiskFull(error)) throw error;
+    if (!isDiskFull(error)) throw explainDatabaseError(error);
     throw new CannotStart(`${file} cannot be written: the disk is full. Give a file on another disk.`);
   } finally {
     closeSync(descriptor);
@@ -53,7 +55,9 @@ export async function restoreFrom({ file, settings, ...order }: Order): Promise<
     const head = await restore(optionsOf(settings), { descriptor, passphrase });
     process.stdout.write(nextSteps(head, settings));
   } catch (error) {
-    throw error instanceof CannotOpen ? new CannotStart(`${file} cannot be opened. ${error.message}`) : error;
+    throw error instanceof CannotOpen
+      ? new CannotStart(`${file} cannot be opened. ${error.message}`)
+      : explainFault(explainDatabaseError(error), settings.data);
   } finally {
     closeSync(descriptor);
   }
@@ -85,12 +89,20 @@ function nextSteps(
   ].join("\n");
 }
 
+const openFaults: Partial<Record<string, string>> = {
+  EEXIST: "there is such a file already; a backup replaces none",
+  ENOENT: "no such file or directory",
+  EACCES: "permission denied",
+  EROFS: "the file system is read-only",
+  ENOSPC: "the disk is full",
+};
+
 function opened(file: string, flags: "wx" | "r"): number {
   try {
     return openSync(file, flags, 0o600);
   } catch (error) {
     const { code = "error" } = error as NodeJS.ErrnoException;
-    const why = code === "EEXIST" ? "there is such a file already; a backup replaces none" : code;
+    const why = openFaults[code] ?? code;
     throw new CannotStart(`${file} cannot be ${flags === "r" ? "read" : "written"}: ${why}.`, 2);
   }
 }

@@ -1,6 +1,7 @@
 /** Every setting of `bulkhead server`: its name in the file, its option, and how both are read. */
 import { isIP } from "node:net";
 import { resolve } from "node:path";
+import { InvalidDatabaseUrl, readDatabaseUrl } from "@bulkhead/db";
 
 /** A value that cannot be meant. `problem` completes "port abc ..."; a secret value is not repeated. */
 export class Wrong extends Error {
@@ -145,10 +146,15 @@ function readPublicUrl(text: string): string {
 }
 
 function readDatabase(text: string): string {
-  if (/^postgres(ql)?:$/.test(URL.parse(text)?.protocol ?? "")) return text;
-  throw new Wrong(
-    "cannot be read",
-    "Give it as postgresql://user:password@host:5432/name; special characters in the password as %XX.",
-    true,
-  );
+  try {
+    readDatabaseUrl(text);
+    return text;
+  } catch (error) {
+    if (!(error instanceof InvalidDatabaseUrl)) throw error;
+    throw new Wrong(
+      "cannot be read",
+      `The reason: ${error.message}. Give it as postgresql://user:password@host:5432/name; special characters in the password as %XX.`,
+      true,
+    );
+  }
 }

@@ -11,6 +11,7 @@ const kindWords: Record<Incident["place"]["kind"], string> = {
   wlbs: "WLBS cluster",
   mscs: "Pair",
   node: "Node",
+  controller: "Controller",
 };
 
 /** A fleet has only one of these. */

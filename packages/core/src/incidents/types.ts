@@ -14,9 +14,9 @@ export interface Trouble {
   since: number;
 }
 
-/** A cluster of the front tier, a pair, a node that belongs to neither, the wall between the tiers, or the audit log. */
+/** A cluster of the front tier, a pair, a node that belongs to neither, the wall between the tiers, the audit log, or a controller. */
 export interface Place {
-  kind: "wlbs" | "mscs" | "node" | "wall" | "audit";
+  kind: "wlbs" | "mscs" | "node" | "wall" | "audit" | "controller";
   name: string;
   /** Its nodes: what happened to them belongs to it. */
   nodes: string[];

@@ -1,10 +1,9 @@
 /** Turns the last words of `initdb` or `postgres` into a sentence that says what to do. */
 
+export const diskFull = /No space left on device|Disk quota exceeded/i;
+
 const cures: [RegExp, string][] = [
-  [
-    /No space left on device|Disk quota exceeded/i,
-    "The disk is full. Free some space and start again; nothing was lost.",
-  ],
+  [diskFull, "The disk is full. Free some space and start again; nothing was lost."],
   [
     /Permission denied|Operation not permitted/i,
     "The server account may not use this directory. Choose another --data directory or correct its permissions.",

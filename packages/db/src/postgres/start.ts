@@ -6,10 +6,11 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
+import { setImmediate } from "node:timers/promises";
 import pg from "pg";
 import { NoEmbeddedServer } from "../refused.ts";
 import { type Account, serverAccount } from "./account.ts";
-import { explainFailure } from "./explain.ts";
+import { diskFull, explainFailure } from "./explain.ts";
 import { ensurePrograms } from "./fetch-programs.ts";
 import { chooseDataDir, choosePort, makePassword, putAside, readPassword } from "./layout.ts";
 import { clearLeftover, endServer, noteOwner, portOfRunning } from "./leftover.ts";
@@ -33,8 +34,8 @@ export interface EmbeddedPostgres {
   dataDir: string;
   /** Fast shutdown; resolves when the server has ended. Safe to call twice. */
   stop(): Promise<void>;
-  /** Resolves when the server ends, by `stop` or by accident. */
-  ended: Promise<void>;
+  /** Resolves when the server stops, by `stop` or by accident. */
+  ended: Promise<{ isDiskFull: boolean }>;
 }
 
 interface Server {
@@ -91,7 +92,11 @@ const urlOf = (password: string, port: number): string =>
 
 function handle(child: ChildProcess, url: string, dataDir: string): EmbeddedPostgres {
   const pid = child.pid ?? 0;
-  const ended = new Promise<void>((resolve) => child.once("exit", () => resolve()));
+  const lines = collect(child, () => {});
+  // Its last lines may arrive just after its exit.
+  const ended = new Promise((resolve) => child.once("exit", resolve))
+    .then(() => setImmediate())
+    .then(() => ({ isDiskFull: lines.some((line) => diskFull.test(line)) }));
   const stop = async () => {
     if (child.exitCode === null && child.signalCode === null) await endServer(pid);
     await ended;

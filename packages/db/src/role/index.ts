@@ -2,7 +2,9 @@
  * Least privilege: the owner migrates, the running controller works as a role that can append to the audit log and cannot
  * touch it otherwise (docs/audit.md). Bulkhead makes that role by itself wherever the owner may make roles.
  */
-import pg from "pg";
+import type pg from "pg";
+import { openClient } from "../connection/connect.ts";
+import { withUser } from "../connection/settings.ts";
 import { makePassword, readPassword } from "../postgres/layout.ts";
 import { findExcess, grantRights } from "./grants.ts";
 import { ensureRole, type Facts, readFacts, takeAttributes } from "./role.ts";
@@ -31,9 +33,7 @@ export async function prepareRuntimeRole(
   ownerUrl: string,
   options: RuntimeRoleOptions,
 ): Promise<RuntimeRole> {
-  const owner = new pg.Client({ connectionString: ownerUrl });
-  owner.on("error", () => {});
-  await owner.connect();
+  const owner = await openClient(ownerUrl);
   try {
     await owner.query("select pg_advisory_lock($1)", [turn]);
     return await prepare(owner, ownerUrl, options);
@@ -49,7 +49,7 @@ async function prepare(
 ): Promise<RuntimeRole> {
   const facts = await readFacts(owner);
   const password = readPassword(secretsDir, passwordFile) || makePassword(secretsDir, passwordFile);
-  const url = urlAs(ownerUrl, facts.role, password);
+  const url = withUser(ownerUrl, facts.role, password);
   const problem = await ensureRole(owner, facts, { url, password, isOurServer });
   if (problem !== null) {
     if (isOurServer) throw new Error(`The controller cannot use its database, because ${problem}.`);
@@ -63,15 +63,7 @@ async function prepare(
 
 /** For a role that another controller with the same `secrets/` has prepared. */
 export function runtimeUrl(ownerUrl: string, role: string, secretsDir: string): string {
-  return urlAs(ownerUrl, role, readPassword(secretsDir, passwordFile) || "unknown");
-}
-
-/** The same server and database as another role, for every form of URL, those with a Unix socket included. */
-function urlAs(ownerUrl: string, role: string, password: string): string {
-  const url = new URL(ownerUrl.replace("@/", "@localhost/"));
-  url.searchParams.set("user", role);
-  url.searchParams.set("password", password);
-  return url.href;
+  return withUser(ownerUrl, role, readPassword(secretsDir, passwordFile) || "unknown");
 }
 
 function ownerWarning({ owner, role }: Facts, problem: string): string {

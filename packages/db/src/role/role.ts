@@ -1,5 +1,6 @@
 /** The login role of the running controller: made by the owner of the database, and kept in step with the password on disk. */
 import pg from "pg";
+import { NoConnection, openClient } from "../connection/connect.ts";
 import { scramVerifier } from "./scram.ts";
 
 export interface Facts {
@@ -81,16 +82,12 @@ async function absence({ role, isPresent }: Facts, url: string): Promise<string>
 
 /** Null when the role can log in. Errors that have nothing to do with the role are thrown. */
 async function loginProblem(url: string): Promise<string | null> {
-  const client = new pg.Client({ connectionString: url });
-  client.on("error", () => {});
   try {
-    await client.connect();
+    await (await openClient(url)).end();
     return null;
   } catch (error) {
-    if (!isForbidden(error)) throw error;
-    return `the server does not let it in (${error.message})`;
-  } finally {
-    await client.end();
+    if (!(error instanceof NoConnection) || !isForbidden(error.cause)) throw error;
+    return `the server does not let it in (${error.cause.message})`;
   }
 }
 

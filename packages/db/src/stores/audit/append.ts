@@ -23,9 +23,11 @@ const insertRecords = `insert into "AuditEvent" ("seq", "prevHash", "hash", "bod
   select * from unnest($1::bigint[], $2::text[], $3::text[], $4::text[]) as record(seq, prev, hash, body) order by record.seq`;
 
 /** Links and inserts the events under the lock of the head. */
-export async function insertEvents(client: Client, events: readonly AuditEvent[]): Promise<void> {
+export async function insertEvents(client: Client, events: readonly AuditEvent[]): Promise<AuditRecord[]> {
   const heads = await client.$queryRawUnsafe<HeadRow[]>(lockHead);
-  await client.$executeRawUnsafe(insertRecords, ...columnsOf(linked(events, headOf(heads[0]))));
+  const records = linked(events, headOf(heads[0]));
+  await client.$executeRawUnsafe(insertRecords, ...columnsOf(records));
+  return records;
 }
 
 /** As long as a change may take: a database that is gone must not keep everybody waiting for ever. */
