@@ -2,6 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { anyFreePort } from "@bulkhead/db/postgres/layout";
 import { OutsideServer } from "@bulkhead/db/testing/outside-server";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { startProcess } from "./testing/controller-process.ts";
@@ -23,7 +24,7 @@ async function setUp() {
   const urlOf = (...servers: OutsideServer[]) =>
     `postgresql://owner:secret@${servers.map(({ port }) => `127.0.0.1:${port}`).join()}/fleet`;
   const start = async (url: string) => {
-    const port = String(Math.min(first.port, second.port) - 1);
+    const port = String(await anyFreePort());
     const controller = await startProcess(dataDir, url, ["--port", port]);
     onTestFinished(() => controller.stop());
     const rig = await rigOn(controller, dataDir);

@@ -21,6 +21,7 @@ import { Forwarder } from "./forwarding/forwarder.ts";
 import type { Health } from "./health.ts";
 import { ActWatch } from "./history/act-watch.ts";
 import { FailoverBook } from "./history/failover-book.ts";
+import { Housekeeping } from "./housekeeping.ts";
 import { ControllerAddresses } from "./hub/controller-addresses.ts";
 import type { Enroller } from "./hub/enrol.ts";
 import { AgentHub } from "./hub/hub.ts";
@@ -110,6 +111,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     forget: (actor, url) => roster.forget(actor, url),
   };
   const audit = new AuditBacklog({ db, clock, log });
+  const housekeeping = new Housekeeping({ db, audit, clock, log });
   const drift = new DriftWatch({ audit, find: () => picture.now().violations, clock, log });
   const incidents = new IncidentWatch({
     db,
@@ -243,6 +245,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   const services = servicesOf(parts);
   const stopTicking = everySecond(clock, feed, () => {
     health.check();
+    housekeeping.check();
     drift.check();
     workBook.check();
     incidents.check();
@@ -268,6 +271,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     await rotations.close();
     await rollouts.close();
     await hub.settled();
+    await housekeeping.close();
     await updates.settled();
     await book.settled();
     await acts.settled();

@@ -3,6 +3,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { commandLine } from "./testing/command-line.ts";
+import { fleetYaml } from "./testing/fleet-file.ts";
 import type { Outputs } from "./testing/rig.ts";
 import { startStory } from "./testing/story.ts";
 
@@ -79,4 +80,37 @@ it("pages plans by count and by size, and every plan is on exactly one page", as
   for (let page = first; page.length > 0; seen.push(...page.map(({ id }) => id)))
     page = await list({ limit: 3, before: seen.at(-1) });
   expect(seen).toEqual([...large, ...earlier]);
+});
+
+it("answers a batch only until it is too large", async () => {
+  const calls = Array.from({ length: 8 }, () => "plans.list");
+  const input = encodeURIComponent(JSON.stringify({ ...calls.map(() => ({ json: {} })) }));
+  const response = await fetch(`${story.rig.controller.url}/trpc/${calls.join()}?batch=1&input=${input}`, {
+    headers: { authorization: `Bearer ${story.rig.token}` },
+  });
+  const answers = (await response.json()) as { error?: { json: { message: string } } }[];
+  expect(answers.flatMap(({ error }) => error?.json.message ?? [])).toEqual(Array(3).fill(expect.stringContaining("larger than 16 MB")));
+});
+
+it("does not multiply a long string by aliases or by quoting it", async () => {
+  const long = "x".repeat(400_000);
+  const aliased = await plan(`version: 1\na: [&s ${long}, ${"*s, ".repeat(20)}]`);
+  expect(aliased.data.problems[0]?.message).toContain("stand for more than 10000 values");
+  const quoted = await plan(`version: 1\n? ${long}\n: 1`);
+  expect(JSON.stringify(quoted.data.problems).length).toBeLessThan(3_000);
+});
+
+it("sends no policy and no question that is too large for an agent", async () => {
+  await story.deployAll();
+  const list = (length: number, entry: (at: number) => string) => `{ ${Array.from({ length }, (_, at) => entry(at)).join(", ")} }`;
+  const resources = (group: number) => list(40, (at) => `r${at}: { type: genericService, unit: u${group}-${at} }`);
+  const withGroups = (count: number) =>
+    fleetYaml().replace(/groups:[^]*/, `groups: ${list(count, (at) => `g${at}: { resources: ${resources(at)} }`)}`);
+  expect((await plan(withGroups(62))).data.report.refusals).toContainEqual(
+    expect.objectContaining({ rule: "B-limit", message: expect.stringContaining("The policy of db-1 is too large") }),
+  );
+  const question = { kind: "plan", planId: (await plan(withGroups(30))).data.id };
+  const { refusals } = await story.rig.query("mscs.whatIf", { cluster: "data", from: "planned", question });
+  expect(refusals).toMatchObject([{ rule: "B-limit" }]);
+  expect(story.agent("db-1").closes).toEqual([]);
 });

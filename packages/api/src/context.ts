@@ -255,6 +255,8 @@ export interface ApiContext {
   actorNow(): Promise<Caller | null>;
   /** Replaces the message of an unexpected error while the database or the disk fails; null = both work. */
   whyUnavailable?(): string | null;
+  /** Characters of JSON that the calls of this HTTP request have answered so far; absent = it has only one call. */
+  batch?: { size: number };
   fleet: {
     snapshot(): FleetSnapshot;
     /** Yields now and on every change, at most every 250 ms. */
@@ -357,4 +359,4 @@ export interface ApiContext {
 }
 
 /** All but who asks. */
-export type Services = Omit<ApiContext, "actor" | "actorNow" | "whyUnavailable">;
+export type Services = Omit<ApiContext, "actor" | "actorNow" | "whyUnavailable" | "batch">;

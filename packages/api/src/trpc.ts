@@ -9,12 +9,12 @@
 import type { Refusal } from "@bulkhead/core/fleet";
 import { grantText, may, owedRefusals, type Permission, refuseRole } from "@bulkhead/core/people";
 import { initTRPC, TRPCError } from "@trpc/server";
-import superjson from "superjson";
 import type { ApiContext, Caller } from "./context.ts";
 import { endsService } from "./grave-acts.ts";
 import { limitedServices, reachOf } from "./limits/reach.ts";
 import { maskedServices } from "./masked-services.ts";
 import { forbid, RefusalError } from "./refusal-error.ts";
+import { transformer } from "./transformer.ts";
 
 /** Who may call a procedure: everybody, or who has the permission. Every procedure carries one in its meta. */
 type AccessRule = "public" | Permission;
@@ -23,7 +23,7 @@ const t = initTRPC
   .context<ApiContext>()
   .meta<{ access: AccessRule }>()
   .create({
-    transformer: superjson,
+    transformer,
     sse: { ping: { enabled: true, intervalMs: 2_000 }, client: { reconnectAfterInactivityMs: 6_000 } },
     errorFormatter({ shape, error, ctx }) {
       const refusals = error.cause instanceof RefusalError ? [...error.cause.refusals] : [];
@@ -53,6 +53,7 @@ export function needs(permission: Permission) {
     .use(async ({ ctx, next, path, type }) => {
       const actor = signedIn(ctx.actor);
       const result = await next({ ctx: { actor } });
+      if (type === "query" && result.ok && ctx.batch) countInBatch(ctx.batch, result.data);
       if (type === "mutation" && !result.ok && result.error.code === "FORBIDDEN") {
         const [refusal] = result.error.cause instanceof RefusalError ? result.error.cause.refusals : [];
         if (refusal) await ctx.audit.refused(actor, path, refusal);
@@ -89,6 +90,18 @@ export function needs(permission: Permission) {
       const admitAgain = async () => admit(signedIn(await ctx.actorNow()));
       return { ...result, data: whileAllowed(result.data as AsyncIterable<unknown>, admitAgain) };
     });
+}
+
+/** All answers of a batch are serialized at once, on the event loop. */
+const batchSizeMax = 16_000_000;
+
+function countInBatch(batch: { size: number }, answer: unknown): void {
+  if (batch.size > batchSizeMax)
+    throw new TRPCError({
+      code: "PAYLOAD_TOO_LARGE",
+      message: "The answers of this batch are larger than 16 MB. Send this call in a request of its own.",
+    });
+  batch.size += JSON.stringify(answer ?? null).length;
 }
 
 function signedIn(actor: Caller | null): Caller {

@@ -90,6 +90,8 @@ class Keeper implements Claim {
   /** Of the last session: its server, and when that was started. */
   #server: Connected["server"] | null = null;
   #serverStart = "";
+  /** Counted rather than timed: a clock that jumps or a process that stalls is no fault of the database. */
+  #missedBeats = 0;
   #fault: DatabaseFault | null = null;
   #committed: Head | null = null;
   #hasTerm = false;
@@ -153,7 +155,7 @@ class Keeper implements Claim {
 
   fault(): DatabaseFault | null {
     if (this.#fault !== null || this.#server === null) return this.#fault;
-    const isSilent = Date.now() - this.#heardAt > (missedBeatsMax * this.#silenceMs) / 10;
+    const isSilent = this.#missedBeats >= missedBeatsMax;
     return isSilent ? { kind: "unreachable", detail: `${serverName(this.#server)} (no response)` } : null;
   }
 
@@ -187,6 +189,7 @@ class Keeper implements Claim {
   #keep(client: pg.Client, backend: string): void {
     let isAnswered = true;
     const beat = setInterval(() => {
+      this.#missedBeats = isAnswered ? 0 : this.#missedBeats + 1;
       if (!isAnswered) return;
       isAnswered = false;
       const sentAt = Date.now();
@@ -195,6 +198,7 @@ class Keeper implements Claim {
           // Another host of the URL may be the primary now.
           if (isReadOnly) return this.#broken(client);
           isAnswered = true;
+          this.#missedBeats = 0;
           this.#heardAt = sentAt;
         },
         () => this.#broken(client),
@@ -203,6 +207,7 @@ class Keeper implements Claim {
     beat.unref();
     this.#session = { client, backend, beat };
     this.#heardAt = Date.now();
+    this.#missedBeats = 0;
     client.on("end", () => this.#broken(client));
   }
 

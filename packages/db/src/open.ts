@@ -1,9 +1,9 @@
 /**
  * Opens a migrated database and hands out its stores: plain rows, no Prisma. Reading is free; every change runs
  * inside `Db.change`, which writes its audit events in the same transaction and refuses to commit without one
- * (no log, no change). Times are epoch milliseconds. Hashes and keys are text.
+ * (no log, no change). Repeated refusals are counted instead of logged. Times are epoch milliseconds. Hashes and keys are text.
  */
-import type { AuditEvent, AuditFilter, AuditRecord } from "@bulkhead/core/audit";
+import { type AuditEvent, type AuditFilter, type AuditRecord, RefusalCounter } from "@bulkhead/core/audit";
 import { type Cipher, cipherOf } from "./cipher.ts";
 import type { Claim } from "./claim.ts";
 import { type Client, type Connections, connect } from "./client.ts";
@@ -37,6 +37,7 @@ import { peopleReads, peopleWrites } from "./stores/people.ts";
 import { plannedWorkReads, plannedWorkWrites } from "./stores/planned-work.ts";
 import { deploymentReads, deploymentWrites, planReads, planWrites } from "./stores/plans.ts";
 import { secretReads, secretWrites } from "./stores/secrets.ts";
+import { deleteExpired } from "./stores/retention.ts";
 import { sessionStore } from "./stores/sessions.ts";
 import { apiTokenReads, apiTokenWrites, settingReads, settingWrites } from "./stores/tokens-and-settings.ts";
 
@@ -70,13 +71,14 @@ export function openDatabase(
   const connections = connect(() => claim?.pinned(url) ?? url, term);
   const { prisma, pool } = connections;
   const faults = new PoolFaults(pool);
+  const refusals = new RefusalCounter();
   const onCommit = (records: readonly AuditRecord[]) => {
     const last = records.at(-1);
     if (last) claim?.noteCommit(last);
   };
   const change = async <T>(work: (tx: Tx) => Promise<T>) => {
     await mayChange();
-    const { result, records } = await runChange(connections, cipher, work);
+    const { result, records } = await runChange(connections, { cipher, refusals }, work);
     onCommit(records);
     return result;
   };
@@ -102,7 +104,7 @@ export function openDatabase(
     secrets: secretReads(prisma, cipher),
     notices: noticeStore(prisma),
     plannedWork: plannedWorkReads(prisma),
-    audit: auditStore(connections, cipher, { mayChange, onCommit }),
+    audit: auditStore(connections, cipher, { mayChange, onCommit, refusals }),
     people: peopleReads(prisma, cipher),
     sessions: sessionStore(prisma),
     /** For `prismaAdapter(db.authClient, { provider: "postgresql" })` of better-auth and for nothing else. */
@@ -120,6 +122,13 @@ export function openDatabase(
     /** Drops all connections; new ones go to the server that the claim is on. */
     reconnect: () => pool.reset(),
     encryptCredentials: () => encryptCredentials(prisma, cipher),
+    /** Events that stand for the refusals that were counted. The caller appends them. */
+    refusalSummaries: (now: number, isLast = false) => refusals.takeSummaries(now, isLast),
+    /** Retention is no change of the fleet, so it has no event. */
+    async deleteExpired(now: number) {
+      await mayChange();
+      return await deleteExpired(prisma, now);
+    },
     figures: () => readFigures(connections),
     close: connections.close,
   };
@@ -133,8 +142,14 @@ export async function warmUpQueries(url: string): Promise<void> {
 }
 
 interface Writing {
+  refusals: RefusalCounter;
   mayChange(): Promise<void>;
   onCommit(records: readonly AuditRecord[]): void;
+}
+
+interface ChangeParts {
+  cipher: Cipher;
+  refusals: RefusalCounter;
 }
 
 interface Committed<T> {
@@ -142,7 +157,7 @@ interface Committed<T> {
   records: AuditRecord[];
 }
 
-function auditStore({ pool, prisma }: Connections, cipher: Cipher, { mayChange, onCommit }: Writing) {
+function auditStore({ pool, prisma }: Connections, cipher: Cipher, { mayChange, onCommit, refusals }: Writing) {
   const groups = new Groups<AuditEvent>(async (events) => {
     await mayChange();
     onCommit(await commitEvents(pool, () => events));
@@ -150,7 +165,8 @@ function auditStore({ pool, prisma }: Connections, cipher: Cipher, { mayChange, 
   return {
     /** A change that consists of events only (refusals, sign-ins, node.online). Resolves after the commit. */
     async append(...events: AuditEvent[]) {
-      if (events.length > 0) await groups.add(...events);
+      const logged = events.filter((event) => refusals.admit(event));
+      if (logged.length > 0) await groups.add(...logged);
     },
     list: (query: AuditQuery) => listRecords(pool, query),
     /** The next events after this one, oldest first. */
@@ -181,12 +197,12 @@ function auditStore({ pool, prisma }: Connections, cipher: Cipher, { mayChange, 
 
 async function runChange<T>(
   { prisma }: Connections,
-  cipher: Cipher,
+  parts: ChangeParts,
   work: (tx: Tx) => Promise<T>,
 ): Promise<Committed<T>> {
   for (let tries = 1; ; tries++) {
     try {
-      return await prisma.$transaction((client) => changeOnce(client, cipher, work), limits);
+      return await prisma.$transaction((client) => changeOnce(client, parts, work), limits);
     } catch (error) {
       if (isRetryable(error) && tries < triesMax) continue;
       const refusal = refusalFromError(error);
@@ -197,13 +213,14 @@ async function runChange<T>(
 
 async function changeOnce<T>(
   client: Client,
-  cipher: Cipher,
+  { cipher, refusals }: ChangeParts,
   work: (tx: Tx) => Promise<T>,
 ): Promise<Committed<T>> {
   const events: AuditEvent[] = [];
   const result = await work(transaction(client, cipher, events));
   if (events.length === 0) throw new ChangeWithoutAudit();
-  return { result, records: await insertEvents(client, events) };
+  const logged = events.filter((event) => refusals.admit(event));
+  return { result, records: logged.length === 0 ? [] : await insertEvents(client, logged) };
 }
 
 function transaction(client: Client, cipher: Cipher, events: AuditEvent[]) {

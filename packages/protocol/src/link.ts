@@ -23,6 +23,7 @@ import {
 } from "@bulkhead/core/schema";
 import * as z from "zod";
 import { commandVerbs } from "./command-verbs.ts";
+import { argumentLengthMax } from "./limits.ts";
 
 /** `payload` is base64 of the signed bytes, so that both ends verify the very same bytes. Ed25519. */
 export const bundleEnvelope = z.object({ payload: base64Text, signature, keyId: idText });
@@ -104,7 +105,7 @@ export const order = z.discriminatedUnion("type", [
     id: idText,
     verb: z.enum(commandVerbs),
     // A policy as JSON is the longest.
-    args: z.record(name, z.string().max(256_000)),
+    args: z.record(name, z.string().max(argumentLengthMax)),
   }),
 ]);
 export type Order = z.infer<typeof order>;

@@ -16,6 +16,8 @@ import {
 
 /** Values that all aliases of a file may add. */
 const aliasedValuesMax = 10_000;
+/** A long string counts as one value for each so many characters. */
+const charactersPerValue = 500;
 
 export interface AliasFault {
   offset: number;
@@ -65,8 +67,9 @@ function wordsFor(name: string, { isKnown, added }: { isKnown: boolean; added: n
 
 function sizeOf(node: Node): number {
   let size = 0;
-  visit(node, () => {
-    size += 1;
+  visit(node, (_key, part) => {
+    const length = isScalar(part) && typeof part.value === "string" ? part.value.length : 0;
+    size += Math.max(1, Math.ceil(length / charactersPerValue));
     return size > aliasedValuesMax ? visit.BREAK : undefined;
   });
   return size;

@@ -22,8 +22,12 @@ export interface Read {
 }
 
 export function explain(error: ZodError, read: Read): Problem[] {
-  const misspelt = new Set(error.issues.flatMap(meantFields));
-  return error.issues
+  const issues = error.issues.map((issue) =>
+    issue.code === "unrecognized_keys" ? { ...issue, keys: issue.keys.slice(0, problemsMax) } : issue,
+  );
+  // An unknown key is reported after the missing fields of its object, so look beyond the issues that are shown.
+  const misspelt = new Set(issues.slice(0, 2 * problemsMax).flatMap(meantFields));
+  return issues
     .slice(0, problemsMax)
     .filter((issue) => !isMissing(issue) || !misspelt.has(issue.path.join(".")))
     .flatMap((issue) => explainIssue(issue, read));

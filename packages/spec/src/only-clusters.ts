@@ -1,7 +1,7 @@
 /** Takes single clusters out of a fleet file and leaves the rest of another one as it is, for teams with a file of their own. */
 import { findName, isSameJson } from "@bulkhead/core/fleet";
 import type { Intent } from "@bulkhead/core/plan";
-import { isMap, isScalar, type Node, type Pair, parseDocument, type YAMLMap } from "yaml";
+import { type Document, isMap, isScalar, type Node, type Pair, parseDocument, type YAMLMap } from "yaml";
 import { formatFleet } from "./format.ts";
 import { parseFleet } from "./parse.ts";
 
@@ -31,43 +31,54 @@ export function withOnly(whole: { text: string; intent: Intent }, part: FilePart
   const chosen = places.filter(({ name }) => names.has(name));
   const wanted = { wlbs: { ...whole.intent.wlbs }, mscs: { ...whole.intent.mscs } };
   for (const { tier, name } of chosen) Object.assign(wanted[tier], { [name]: part.intent[tier][name] });
-  const text = chosen.reduce<string | null>(
-    (sum, place) => sum && spliced(sum, part.text, place),
-    whole.text,
-  );
+  const text = spliced(sourceOf(whole.text), sourceOf(part.text), chosen);
   const read = text === null ? null : parseFleet(text);
   // Where the lines cannot be put in as they are, for example in a file in one line, it is written anew.
   return { text: text !== null && read?.ok && isSameJson(read.intent, wanted) ? text : formatFleet(wanted) };
 }
 
-/** The text with the lines of one cluster as they stand in the other one; null = one of the two is not in lines. */
-function spliced(whole: string, part: string, { tier, name }: Place): string | null {
-  const lines = linesIn(part, { tier, name });
-  if (lines === null) return null;
-  const present = linesIn(whole, { tier, name });
-  if (present !== null) {
-    const text = indented(lines.text, present.column - lines.column);
-    return whole.slice(0, present.from) + text + whole.slice(present.to);
-  }
-  const last = blockOf(whole, tier)?.items.at(-1);
-  if (last === undefined) return null;
-  const { to, column } = rangeOf(whole, last);
-  const head = whole.slice(0, to);
-  const text = indented(lines.text, column - lines.column);
-  return `${head}${head.endsWith("\n") ? "" : "\n"}${text}${whole.slice(to)}`;
+interface Source {
+  text: string;
+  document: Document;
 }
 
-function linesIn(text: string, { tier, name }: Place) {
-  const pair = blockOf(text, tier)?.items.find(({ key }) => isScalar(key) && String(key.source) === name);
+// Both files are known to be valid, and the library would compare each key with all others.
+const sourceOf = (text: string): Source => ({ text, document: parseDocument(text, { uniqueKeys: false }) });
+
+/** The whole text with the lines of these clusters from the part; null = one of them is not written in lines. */
+function spliced(whole: Source, part: Source, places: readonly Place[]): string | null {
+  const edits = places.map((place) => editFor(whole, part, place));
+  if (!edits.every((edit) => edit !== null)) return null;
+  let [text, at] = ["", 0];
+  for (const edit of edits.toSorted((a, b) => a.from - b.from)) {
+    text += whole.text.slice(at, edit.from);
+    text += `${text.endsWith("\n") ? "" : "\n"}${edit.text}`;
+    at = edit.to;
+  }
+  return text + whole.text.slice(at);
+}
+
+/** Replaces the cluster, or adds it at the end of its tier. */
+function editFor(whole: Source, part: Source, place: Place): { from: number; to: number; text: string } | null {
+  const lines = linesIn(part, place);
+  const last = blockOf(whole, place.tier)?.items.at(-1);
+  if (lines === null || last === undefined) return null;
+  const end = rangeOf(whole.text, last);
+  const { from, to, column } = linesIn(whole, place) ?? { ...end, from: end.to };
+  return { from, to, text: indented(lines.text, column - lines.column) };
+}
+
+function linesIn(source: Source, { tier, name }: Place) {
+  const pair = blockOf(source, tier)?.items.find(({ key }) => isScalar(key) && String(key.source) === name);
   if (pair === undefined) return null;
-  const { from, to, column } = rangeOf(text, pair);
-  const lines = text.slice(from, to);
+  const { from, to, column } = rangeOf(source.text, pair);
+  const lines = source.text.slice(from, to);
   return { from, to, column, text: lines.endsWith("\n") ? lines : `${lines}\n` };
 }
 
 /** A tier that is written with one line or more for each cluster; null = it is missing, empty or in braces. */
-function blockOf(text: string, tier: string): YAMLMap | null {
-  const node = parseDocument(text).get(tier, true);
+function blockOf({ document }: Source, tier: string): YAMLMap | null {
+  const node = document.get(tier, true);
   return isMap(node) && node.flow !== true && node.items.length > 0 ? node : null;
 }
 

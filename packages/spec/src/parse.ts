@@ -42,5 +42,11 @@ export function parseFleet(text: string): ParseResult {
 
 function failed(problems: Problem[]): ParseResult {
   const inOrder = problems.sort((a, b) => a.line - b.line);
-  return { ok: false, problems: inOrder.slice(0, problemsMax) };
+  return { ok: false, problems: inOrder.slice(0, problemsMax).map(shortened) };
+}
+
+/** Problems quote the file, where a key or value can be a megabyte long. */
+function shortened({ path, message, cure, ...place }: Problem): Problem {
+  const short = (text: string) => (text.length > 1_000 ? `${text.slice(0, 1_000)}...` : text);
+  return { ...place, path: short(path), message: short(message), cure: short(cure) };
 }

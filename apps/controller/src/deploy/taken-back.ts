@@ -3,7 +3,7 @@
  * was in force before somebody's deployment, it is older than that.
  */
 import type { TakenBack } from "@bulkhead/api";
-import { type Intent, undoneBy, type Versions } from "@bulkhead/core/plan";
+import type { Intent, Versions } from "@bulkhead/core/plan";
 import type { Db, PlanRow, RevisionRow } from "@bulkhead/db";
 import { inThread } from "../planning/thread.ts";
 import type { World } from "../world.ts";
@@ -39,7 +39,7 @@ export async function takenBack({ db, world }: Reads, sent: Sent): Promise<Taken
   for (const revision of candidates) {
     const base = await db.plans.get(revision.planId);
     const later = rows.slice(0, rows.indexOf(revision));
-    const next = base && compared({ base, head, later }, sent, known !== undefined);
+    const next = base && (await compared({ base, head, later }, sent, known !== undefined));
     // The revision that explains most is the one that the file is of.
     if (next && next.places.length > (found?.places.length ?? 0)) found = next;
   }
@@ -56,15 +56,15 @@ function withoutRepeats(rows: RevisionRow[]): RevisionRow[] {
   return rows.filter((row, index) => rows.findIndex(isOf(row.planHash)) === index);
 }
 
-function compared(
+async function compared(
   { base, head, later }: { base: PlanRow; head: PlanRow; later: RevisionRow[] },
   { yaml, wanted }: Sent,
   isKnown: boolean,
-): Comparison | null {
+): Promise<Comparison | null> {
   const newest = later[0];
   if (!base.intent || !head.intent || !newest) return null;
   const versions = { base: base.intent, inForce: head.intent, wanted };
-  const undone = undoneBy(versions).filter(({ isConflict }) => isKnown || !isConflict);
+  const undone = (await inThread("undoneBy", versions)).filter(({ isConflict }) => isKnown || !isConflict);
   if (undone.length === 0) return null;
   const conflicts = undone.filter(({ isConflict }) => isConflict).map(({ path }) => path);
   const texts = { base: base.yaml, inForce: head.yaml, wanted: yaml };

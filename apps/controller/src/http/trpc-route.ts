@@ -30,11 +30,12 @@ export async function registerTrpc(app: FastifyInstance, options: TrpcRouteOptio
   const trpcOptions: FastifyTRPCPluginOptions<AppRouter>["trpcOptions"] = {
     router: appRouter,
     maxBatchSize: 20,
-    createContext: async ({ req }): Promise<ApiContext> => ({
+    createContext: async ({ req, info }): Promise<ApiContext> => ({
       ...servicesAt(baseUrlOf(req)),
       actor: await callerOf(req),
       actorNow: () => callerOf(req),
       whyUnavailable: () => health.message,
+      ...(info.calls.length > 1 ? { batch: { size: 0 } } : {}),
     }),
     onError({ error, path }) {
       if (error.code === "INTERNAL_SERVER_ERROR")

@@ -1,7 +1,8 @@
-/** Entry point of the planning thread: answers each task with its result. An exception stops the thread. */
+/** Entry point of the planning thread: answers each task with its result as bytes, so that its size is known before it is read. An exception stops the thread. */
+import { serialize } from "node:v8";
 import { parentPort } from "node:worker_threads";
 import { type Tasks, tasks } from "./tasks.ts";
 
 parentPort?.on("message", ({ name, args }: { name: keyof Tasks; args: unknown[] }) => {
-  parentPort?.postMessage((tasks[name] as (...values: unknown[]) => unknown)(...args));
+  parentPort?.postMessage(serialize((tasks[name] as (...values: unknown[]) => unknown)(...args)));
 });

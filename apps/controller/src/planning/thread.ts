@@ -4,6 +4,7 @@
  */
 import { once } from "node:events";
 import { join } from "node:path";
+import { deserialize } from "node:v8";
 import { Worker } from "node:worker_threads";
 import { TRPCError } from "@trpc/server";
 import { Mutex } from "../mutex.ts";
@@ -18,6 +19,8 @@ const program = join(
 export interface ThreadLimits {
   timeMs: number;
   memoryMb: number;
+  /** The main thread reads, stores and sends the result. */
+  resultMb: number;
 }
 
 /** An idle thread is stopped, which frees the memory that a large file took. */
@@ -40,7 +43,7 @@ export class PlanningThread {
   ): Promise<ReturnType<Tasks[Name]>> {
     return this.#mutex.take(async () => {
       clearTimeout(this.#idle);
-      const { timeMs, memoryMb } = this.#limits;
+      const { timeMs, memoryMb, resultMb } = this.#limits;
       this.#worker ??= new Worker(program, { resourceLimits: { maxOldGenerationSizeMb: memoryMb } });
       const worker = this.#worker;
       try {
@@ -49,12 +52,14 @@ export class PlanningThread {
         const answer: unknown[] = await once(worker, "message", { signal: AbortSignal.timeout(timeMs) });
         worker.unref();
         this.#idle = setTimeout(() => this.#stop(), idleMs).unref();
-        return answer[0] as ReturnType<Tasks[Name]>;
+        const bytes = answer[0] as Uint8Array;
+        if (bytes.length > resultMb * 1e6) throw overLimit(`${resultMb} MB for its plan`);
+        return deserialize(bytes) as ReturnType<Tasks[Name]>;
       } catch (error) {
         this.#stop();
         const { code } = error as NodeJS.ErrnoException;
-        if (code === "ABORT_ERR") throw overLimit(`${timeMs / 1000} s`);
-        throw code === "ERR_WORKER_OUT_OF_MEMORY" ? overLimit(`${memoryMb} MB of memory`) : error;
+        if (code === "ABORT_ERR") throw overLimit(`${timeMs / 1000} s to check`);
+        throw code === "ERR_WORKER_OUT_OF_MEMORY" ? overLimit(`${memoryMb} MB of memory to check`) : error;
       }
     });
   }
@@ -69,10 +74,10 @@ export class PlanningThread {
 function overLimit(limit: string): TRPCError {
   return new TRPCError({
     code: "UNPROCESSABLE_CONTENT",
-    message: `Nothing was changed: this fleet file needs more than ${limit} to check. Plan it in smaller parts to find the cause, such as thousands of entries that conflict with each other.`,
+    message: `Nothing was changed: this fleet file needs more than ${limit}. Plan it in smaller parts to find the cause, such as thousands of entries that conflict with each other.`,
   });
 }
 
-const thread = new PlanningThread({ timeMs: 60_000, memoryMb: 1_024 });
+const thread = new PlanningThread({ timeMs: 60_000, memoryMb: 1_024, resultMb: 24 });
 
 export const inThread: PlanningThread["run"] = (name, ...args) => thread.run(name, ...args);

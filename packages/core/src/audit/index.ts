@@ -10,6 +10,7 @@ export * from "./filter.ts";
 export * from "./hash-tree.ts";
 export { ocsfFile } from "./ocsf.ts";
 export * from "./part.ts";
+export * from "./refusal-counter.ts";
 export * from "./target.ts";
 export * from "./types.ts";
 export * from "./verify.ts";

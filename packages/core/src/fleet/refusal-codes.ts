@@ -47,7 +47,7 @@ const ofPlans = {
   "B-protection": "A pair with a shared disk has a witness and fencing (a warning if the pair is adopted).",
   "B-card":
     "The card of a group address is on both nodes, or can be found by its subnet (a warning if the address is already deployed with that card).",
-  "B-limit": "A pair has at most 62 groups of 40 resources.",
+  "B-limit": "A pair has at most 62 groups of 40 resources, and a policy at most 524 kB.",
   "B-name":
     "No name is used twice in Pacemaker, or in two spellings (a warning if both are already deployed). No host is named like another one's ID.",
   "B-network-name": "A name in DNS has a server.",

@@ -14,6 +14,7 @@ import { checkPlacement, isBlocking } from "./guard.ts";
 import { namesIn, withEnrolledNames } from "./names.ts";
 import { addressesInForce } from "./own-addresses.ts";
 import { compilePolicies, wallOf } from "./policies.ts";
+import { checkPolicySizes } from "./policy-size.ts";
 import { checkProtected } from "./protected.ts";
 import { checkControlCharacters } from "./text-checks.ts";
 import type { Intent, Inventory, NodeChange, NodePolicy, Plan, PlanReport } from "./types.ts";
@@ -48,6 +49,7 @@ export function planFleet({ intent: written, inventory: reported, parent, only }
     ...placement,
     ...checkR32(before, policies, inventory),
     ...checkMoves(before, policies),
+    ...checkPolicySizes(compiled),
     ...checkRenumbering(before, policies, inventory),
   ];
   if (isBlocking(refusals)) return refused(refusals);

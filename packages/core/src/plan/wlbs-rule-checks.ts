@@ -14,8 +14,10 @@ const rulesMax = 32;
 export function checkR10(intent: Intent): Refusal[] {
   return Object.entries(intent.wlbs).flatMap(([cluster, { rules, vips }]) => {
     const list = Object.entries(rules);
-    const overlaps = list.flatMap(([name, rule], index) =>
-      list
+    // The number of pairs grows with the square, and a longer list is refused anyway.
+    const compared = list.slice(0, rulesMax);
+    const overlaps = compared.flatMap(([name, rule], index) =>
+      compared
         .slice(index + 1)
         .filter(([, other]) => overlap(rule, other))
         .map((other) => overlapRefusal(cluster, [name, rule], other)),

@@ -72,7 +72,7 @@ async function isFree(port: number): Promise<boolean> {
   return (await tryListen(port)) === port;
 }
 
-async function anyFreePort(): Promise<number> {
+export async function anyFreePort(): Promise<number> {
   const port = await tryListen(0);
   if (port === null) throw new NoEmbeddedServer("No free TCP port on 127.0.0.1 for the embedded Postgres.");
   return port;

@@ -11,7 +11,8 @@ const special: Record<string, string | null> = {
   // A row can be locked only with the right to update a column; the trigger refuses the update itself.
   AuditHead: 'SELECT, UPDATE ("id")',
   FleetHead: "SELECT, UPDATE",
-  Plan: "SELECT, INSERT",
+  // For retention. A foreign key protects the plans that were deployed.
+  Plan: "SELECT, INSERT, DELETE",
   Deployment: "SELECT, INSERT, UPDATE",
   DeploymentNode: "SELECT, INSERT, UPDATE",
   _prisma_migrations: null,

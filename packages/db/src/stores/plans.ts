@@ -7,13 +7,13 @@ import {
   type Client,
   toDate,
   toJson,
-  toJsonOrNull,
   toJsonText,
   toMs,
   toMsOrNull,
 } from "../client.ts";
 import type { Deployment, DeploymentNode, Plan } from "../generated/client.ts";
 import { fromStored, toStored } from "./plan-report.ts";
+import { deleteOldPlans } from "./retention.ts";
 
 export interface PlanRow {
   id: string;
@@ -93,18 +93,25 @@ export interface RevisionRow {
 }
 
 export function planReads(client: Client) {
+  // One at a time: plans that arrive together would be parsed in one turn of the event loop.
+  let previous: Promise<unknown> = Promise.resolve();
+  const inTurn = <T>(read: () => Promise<T>): Promise<T> => {
+    const result = previous.then(read);
+    previous = result.catch(() => {});
+    return result;
+  };
   return {
     async get(id: string) {
-      const row = await client.plan.findUnique({ where: { id } });
+      const row = await inTurn(() => client.plan.findUnique({ where: { id } }));
       return row && planFromRow(row);
     },
     /** Newest first, starting after the plan `before`. Reads one at a time, because each can have megabytes. */
     async *list(before: string | null) {
       for (let last = before; ; ) {
-        const row = await client.plan.findFirst({
-          orderBy: [{ createdAt: "desc" }, { id: "desc" }],
-          ...afterRow(last),
-        });
+        const cursor = afterRow(last);
+        const row = await inTurn(() =>
+          client.plan.findFirst({ orderBy: [{ createdAt: "desc" }, { id: "desc" }], ...cursor }),
+        );
         if (!row) return;
         yield planFromRow(row);
         last = row.id;
@@ -117,13 +124,13 @@ export function planWrites(client: Client) {
   return {
     ...planReads(client),
     async create({ yaml, intent, report, problems, createdAt, ...plan }: PlanRow) {
-      const json = {
-        intent: toJsonOrNull(intent),
-        report: toJson(toStored(report)),
-        problems: toJson(problems),
-      };
-      const data = { ...plan, ...json, yaml: cleanText(yaml), createdAt: toDate(createdAt) };
-      await client.plan.createMany({ data });
+      // As text: Prisma would walk through megabytes of JSON several times.
+      await client.$executeRaw`
+        insert into "Plan" ("id", "hash", "parentHash", "yaml", "intent", "report", "problems", "createdAt", "createdBy")
+        values (${plan.id}, ${plan.hash}, ${plan.parentHash}, ${cleanText(yaml)}, ${intent && toJsonText(intent)}::text::jsonb,
+          ${toJsonText(toStored(report))}::text::jsonb, ${toJsonText(problems)}::text::jsonb, ${toDate(createdAt)}, ${plan.createdBy})`;
+      // Not left to the hourly run: a script in a loop could fill the disk before that.
+      await deleteOldPlans(client, createdAt);
     },
   };
 }

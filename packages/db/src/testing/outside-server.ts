@@ -6,7 +6,7 @@ import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { serverAccount } from "../postgres/account.ts";
 import { ensurePrograms } from "../postgres/fetch-programs.ts";
-import { choosePort } from "../postgres/layout.ts";
+import { anyFreePort } from "../postgres/layout.ts";
 
 export const postgresProgram = (name: string): string => join(dirname(ensurePrograms().postgres), name);
 
@@ -58,7 +58,7 @@ export class OutsideServer {
   }
 
   async #configure(): Promise<void> {
-    this.port = await choosePort(mkdtempSync(join(this.directory, "port-")), undefined);
+    this.port = await anyFreePort();
     const settings = `port = ${this.port}\nlisten_addresses = '127.0.0.1'\nunix_socket_directories = '${this.directory}'\nfsync = off\n`;
     appendFileSync(join(this.#data, "postgresql.conf"), settings);
     await this.control("start");

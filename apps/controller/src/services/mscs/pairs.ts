@@ -3,7 +3,7 @@ import type { Missing } from "@bulkhead/api";
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import type { Db } from "@bulkhead/db";
-import type { CommandResult, CommandVerb, Parsed } from "@bulkhead/protocol";
+import { argumentLengthMax, type CommandResult, type CommandVerb, type Parsed } from "@bulkhead/protocol";
 import { mscsPairs } from "../../clusters.ts";
 import type { ActWatch } from "../../history/act-watch.ts";
 import type { FailoverBook } from "../../history/failover-book.ts";
@@ -75,6 +75,7 @@ export async function askNode<T>(
   },
 ): Promise<{ value: T } | { refusal: Refusal }> {
   const { verb, args, read, timeoutMs = askTimeoutMs } = question;
+  if (Object.values(args).some(({ length }) => length > argumentLengthMax)) return { refusal: tooLarge(node) };
   const result = await hub.command({ node, verb, args, timeoutMs });
   if (result.code !== "ok") return { refusal: result.refusal ?? notAnswered(node, result) };
   const answer = read(result.data);
@@ -89,6 +90,17 @@ export function pairUnreachable(cluster: string): Refusal {
     message: `No node of pair ${cluster} is connected`,
     reason: "Only the agents of its nodes can reach Pacemaker.",
     cure: "Check that the agents run and reach the controller, or give the order on a node itself (bulkhead-agent mscs).",
+  };
+}
+
+function tooLarge(node: string): Refusal {
+  return {
+    rule: "B-limit",
+    severity: "error",
+    objects: [{ kind: "node", name: node }],
+    message: `The pair of ${node} is too large for this question`,
+    reason: `Its policy is sent with the question, and an agent accepts at most ${argumentLengthMax / 1000} kB there.`,
+    cure: "Move some groups to another pair.",
   };
 }
 
