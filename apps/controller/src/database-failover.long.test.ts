@@ -38,11 +38,14 @@ async function setUp() {
   return { first, second, urlOf, start };
 }
 
-const tokensOn = (server: OutsideServer) => server.sql(`select string_agg(node, ' ' order by node) from "EnrolmentToken"`);
+const tokensOn = (server: OutsideServer) =>
+  server.sql(`select string_agg(node, ' ' order by node) from "EnrolmentToken"`);
 
 it("follows a failover, with one alert and one resolution, and stays away from the old primary", async () => {
   const { first, second, urlOf, start } = await setUp();
-  await expect(start(urlOf(second))).rejects.toThrow(/^1: No database server is writable: .* \(a read-only standby\)\. Promote/);
+  await expect(start(urlOf(second))).rejects.toThrow(
+    /^1: No database server is writable: .* \(a read-only standby\)\. Promote/,
+  );
   const { rig, readiness, write } = await start(urlOf(first, second));
   const received = await addWebhook(rig);
   const agent = await rig.join("web-1");
@@ -72,7 +75,10 @@ it("names an unreachable database and one that returns as a standby", async () =
   await first.control("stop");
   const cause = `the database is unreachable: 127.0.0.1:${first.port} (connection refused)`;
   await soon(async () => expect(await readiness()).toContain(cause));
-  expect(await rig.query("nodes.list")).toMatchObject({ status: 503, message: expect.stringContaining(cause) });
+  expect(await rig.query("nodes.list")).toMatchObject({
+    status: 503,
+    message: expect.stringContaining(cause),
+  });
   first.write("standby.signal", "");
   await first.control("start");
   await soon(async () => expect(await readiness()).toMatch(/^503 .*a read-only standby/));

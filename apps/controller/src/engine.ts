@@ -101,13 +101,11 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   roster.onChange();
   const controllers: Services["controllers"] = {
     list: () =>
-      roster
-        .list()
-        .map((one) => ({
-          ...one,
-          problem: one.state === "active" ? health.message : one.problem,
-          unreachedBy: addresses.unreachedBy(one),
-        })),
+      roster.list().map((one) => ({
+        ...one,
+        problem: one.state === "active" ? health.message : one.problem,
+        unreachedBy: addresses.unreachedBy(one),
+      })),
     forget: (actor, url) => roster.forget(actor, url),
   };
   const audit = new AuditBacklog({ db, clock, log });

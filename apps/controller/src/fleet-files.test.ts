@@ -89,7 +89,9 @@ it("answers a batch only until it is too large", async () => {
     headers: { authorization: `Bearer ${story.rig.token}` },
   });
   const answers = (await response.json()) as { error?: { json: { message: string } } }[];
-  expect(answers.flatMap(({ error }) => error?.json.message ?? [])).toEqual(Array(3).fill(expect.stringContaining("larger than 16 MB")));
+  expect(answers.flatMap(({ error }) => error?.json.message ?? [])).toEqual(
+    Array(3).fill(expect.stringContaining("larger than 16 MB")),
+  );
 });
 
 it("does not multiply a long string by aliases or by quoting it", async () => {
@@ -102,12 +104,20 @@ it("does not multiply a long string by aliases or by quoting it", async () => {
 
 it("sends no policy and no question that is too large for an agent", async () => {
   await story.deployAll();
-  const list = (length: number, entry: (at: number) => string) => `{ ${Array.from({ length }, (_, at) => entry(at)).join(", ")} }`;
-  const resources = (group: number) => list(40, (at) => `r${at}: { type: genericService, unit: u${group}-${at} }`);
+  const list = (length: number, entry: (at: number) => string) =>
+    `{ ${Array.from({ length }, (_, at) => entry(at)).join(", ")} }`;
+  const resources = (group: number) =>
+    list(40, (at) => `r${at}: { type: genericService, unit: u${group}-${at} }`);
   const withGroups = (count: number) =>
-    fleetYaml().replace(/groups:[^]*/, `groups: ${list(count, (at) => `g${at}: { resources: ${resources(at)} }`)}`);
+    fleetYaml().replace(
+      /groups:[^]*/,
+      `groups: ${list(count, (at) => `g${at}: { resources: ${resources(at)} }`)}`,
+    );
   expect((await plan(withGroups(62))).data.report.refusals).toContainEqual(
-    expect.objectContaining({ rule: "B-limit", message: expect.stringContaining("The policy of db-1 is too large") }),
+    expect.objectContaining({
+      rule: "B-limit",
+      message: expect.stringContaining("The policy of db-1 is too large"),
+    }),
   );
   const question = { kind: "plan", planId: (await plan(withGroups(30))).data.id };
   const { refusals } = await story.rig.query("mscs.whatIf", { cluster: "data", from: "planned", question });

@@ -42,7 +42,9 @@ it("reports a read-only database, and recovers with it", { timeout: 120_000 }, a
   expect((await rig.mutate("nodes.createToken", { name: "web-1" })).status).toBe(200);
   await eventually(async () => {
     const [incident] = await database.db.incidents.open();
-    expect(await database.db.notices.ofIncident(incident?.id ?? "")).toMatchObject([{ told: [{ what: "begin" }] }]);
+    expect(await database.db.notices.ofIncident(incident?.id ?? "")).toMatchObject([
+      { told: [{ what: "begin" }] },
+    ]);
   });
   expect(received).toHaveLength(1);
 });

@@ -22,10 +22,17 @@ afterAll(async () => {
 });
 
 it("counts repeated refusals, and logs the counts before the controller stops", async () => {
-  const { data } = await rig.mutate<Outputs["tokens"]["create"]>("tokens.create", { name: "tv", role: "viewer" });
+  const { data } = await rig.mutate<Outputs["tokens"]["create"]>("tokens.create", {
+    name: "tv",
+    role: "viewer",
+  });
   const headers = { authorization: `Bearer ${data.token}`, "content-type": "application/json" };
   for (let count = 0; count < 25; count++) {
-    const response = await fetch(`${rig.controller.url}/trpc/plans.create`, { method: "POST", headers, body: "{}" });
+    const response = await fetch(`${rig.controller.url}/trpc/plans.create`, {
+      method: "POST",
+      headers,
+      body: "{}",
+    });
     expect(response.status).toBe(403);
     expect((await rig.mutate("plans.create", { yaml: "version: 0" })).status).toBe(200);
   }
@@ -55,17 +62,23 @@ it("deletes what has expired, and keeps what was deployed", async () => {
     insert into "Session" ("id", "token", "userId", "expiresAt", "updatedAt")
       values ('old', 'a', 'ada', ${ago(1)}, now()), ('valid', 'b', 'ada', ${ago(-1)}, now())`);
   const all = async (table: string, column = "id") =>
-    (await admin.query<{ value: string }>(`select "${column}" as value from "${table}" order by 1`)).rows.map(({ value }) => value);
+    (await admin.query<{ value: string }>(`select "${column}" as value from "${table}" order by 1`)).rows.map(
+      ({ value }) => value,
+    );
   const events = await all("AuditEvent", "seq");
   await rig.restart();
   await eventually(async () => expect(await all("Session")).toEqual(["valid"]));
   const busy = Array.from({ length: 200 }, (_, at) => `busy-${at + 1}`);
-  expect(new Set(await all("Plan"))).toEqual(new Set([...busy, "quiet", ...deployments.map(({ planId }) => planId)]));
+  expect(new Set(await all("Plan"))).toEqual(
+    new Set([...busy, "quiet", ...deployments.map(({ planId }) => planId)]),
+  );
   expect(await all("ValidationReport")).toEqual(["deployed", "newest"]);
   expect(await all("EnrolmentToken", "tokenHash")).toEqual(["recent"]);
   expect(await all("ApiToken", "name")).toEqual([expect.not.stringMatching(/^tv$/)]);
   expect(await all("AuditEvent", "seq")).toEqual(expect.arrayContaining(events));
-  await expect(admin.query(`delete from "Plan" where "id" = $1`, [deployments[0]?.planId])).rejects.toThrow("foreign key");
+  await expect(admin.query(`delete from "Plan" where "id" = $1`, [deployments[0]?.planId])).rejects.toThrow(
+    "foreign key",
+  );
 });
 
 it("pages deployments", async () => {

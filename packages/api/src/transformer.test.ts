@@ -3,9 +3,14 @@ import superjson from "superjson";
 import { expect, it } from "vitest";
 import { transformer } from "./transformer.ts";
 
-it.each([[{ a: [1, "b", null, { c: true }] }], [{ a: undefined }], [[new Date(0)]], [{ a: Number.NaN }], [undefined]])(
-  "sends %j unchanged",
-  (value) => expect(superjson.parse(JSON.stringify(transformer.serialize(value)))).toStrictEqual(value),
+it.each([
+  [{ a: [1, "b", null, { c: true }] }],
+  [{ a: undefined }],
+  [[new Date(0)]],
+  [{ a: Number.NaN }],
+  [undefined],
+])("sends %j unchanged", (value) =>
+  expect(superjson.parse(JSON.stringify(transformer.serialize(value)))).toStrictEqual(value),
 );
 
 it("refuses a request with very many values before they are validated", () => {

@@ -10,7 +10,10 @@ export const transformer = {
   serialize: (value: unknown): unknown => (isPlainJson(value) ? { json: value } : superjson.serialize(value)),
   deserialize(input: SuperJSONResult): unknown {
     if (hasMoreValues(input, inputValuesMax))
-      throw new TRPCError({ code: "BAD_REQUEST", message: `The request has more than ${inputValuesMax} values.` });
+      throw new TRPCError({
+        code: "BAD_REQUEST",
+        message: `The request has more than ${inputValuesMax} values.`,
+      });
     return superjson.deserialize(input);
   },
 };

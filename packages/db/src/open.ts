@@ -36,8 +36,8 @@ import { oneTimeCredentialReads, oneTimeCredentialWrites } from "./stores/one-ti
 import { peopleReads, peopleWrites } from "./stores/people.ts";
 import { plannedWorkReads, plannedWorkWrites } from "./stores/planned-work.ts";
 import { deploymentReads, deploymentWrites, planReads, planWrites } from "./stores/plans.ts";
-import { secretReads, secretWrites } from "./stores/secrets.ts";
 import { deleteExpired } from "./stores/retention.ts";
+import { secretReads, secretWrites } from "./stores/secrets.ts";
 import { sessionStore } from "./stores/sessions.ts";
 import { apiTokenReads, apiTokenWrites, settingReads, settingWrites } from "./stores/tokens-and-settings.ts";
 
@@ -157,7 +157,11 @@ interface Committed<T> {
   records: AuditRecord[];
 }
 
-function auditStore({ pool, prisma }: Connections, cipher: Cipher, { mayChange, onCommit, refusals }: Writing) {
+function auditStore(
+  { pool, prisma }: Connections,
+  cipher: Cipher,
+  { mayChange, onCommit, refusals }: Writing,
+) {
   const groups = new Groups<AuditEvent>(async (events) => {
     await mayChange();
     onCommit(await commitEvents(pool, () => events));

@@ -59,7 +59,11 @@ function spliced(whole: Source, part: Source, places: readonly Place[]): string 
 }
 
 /** Replaces the cluster, or adds it at the end of its tier. */
-function editFor(whole: Source, part: Source, place: Place): { from: number; to: number; text: string } | null {
+function editFor(
+  whole: Source,
+  part: Source,
+  place: Place,
+): { from: number; to: number; text: string } | null {
   const lines = linesIn(part, place);
   const last = blockOf(whole, place.tier)?.items.at(-1);
   if (lines === null || last === undefined) return null;

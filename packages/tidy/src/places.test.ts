@@ -39,6 +39,7 @@ const places: readonly Place[] = [
       "apps/cli/src/trust.ts",
       "apps/cli/src/request.ts",
       "packages/testkit/src/identity/",
+      "packages/db/src/connection/",
       "packages/db/src/postgres/",
       "agents/node/src/",
       "e2e/",

@@ -21,7 +21,9 @@ it("logs the first refusals, then one summary a minute, until the caller has bee
   expect(admitted(counter, 1_000, (at) => ({ at, object: { kind: "plan", name: `p${at}` } }))).toBe(20);
   expect(counter.admit(refusal({ actor: { kind: "token", id: "t2", name: "ci" } }))).toBe(true);
   expect(counter.takeSummaries(60_000)).toEqual([]);
-  expect(counter.takeSummaries(61_000)).toMatchObject([{ at: 61_000, outcome: "refused", detail: { count: 980 } }]);
+  expect(counter.takeSummaries(61_000)).toMatchObject([
+    { at: 61_000, outcome: "refused", detail: { count: 980 } },
+  ]);
   expect(counter.admit(refusal({ at: 62_000 }))).toBe(false);
   expect(counter.takeSummaries(662_000)).toMatchObject([{ detail: { message: "Refused 1 more time." } }]);
   expect(counter.admit(refusal({ at: 663_000 }))).toBe(true);
@@ -29,13 +31,18 @@ it("logs the first refusals, then one summary a minute, until the caller has bee
 
 it("counts strangers by address, and very many addresses together", () => {
   const counter = new RefusalCounter();
-  const enrol = (id: string, from: string) => ({ action: "node.enrol", actor: { kind: "node" as const, id, name: id }, detail: { from } });
+  const enrol = (id: string, from: string) => ({
+    action: "node.enrol",
+    actor: { kind: "node" as const, id, name: id },
+    detail: { from },
+  });
   expect(admitted(counter, 100, (at) => enrol(`machine-${at}`, "192.0.2.1"))).toBe(20);
   expect(admitted(counter, 5_000, (at) => enrol("machine", `2001:db8::${at}`))).toBe(199 + 20);
   expect(counter.takeSummaries(0, true).map(({ detail }) => detail["count"])).toEqual([80, 4_781]);
 });
 
-it.each<Partial<AuditEvent>>([{ outcome: "done" }, { action: "wlbs.stop", detail: { id: "c1" } }, { action: "deployment.node" }])(
-  "never counts %j",
-  (changes) => expect(admitted(new RefusalCounter(), 100, () => changes)).toBe(100),
-);
+it.each<Partial<AuditEvent>>([
+  { outcome: "done" },
+  { action: "wlbs.stop", detail: { id: "c1" } },
+  { action: "deployment.node" },
+])("never counts %j", (changes) => expect(admitted(new RefusalCounter(), 100, () => changes)).toBe(100));

@@ -67,7 +67,10 @@ function addressOf({ actor, action, detail: { from } }: AuditEvent): string | nu
   return (actor.id === "unknown" || action === "node.enrol") && typeof from === "string" ? from : null;
 }
 
-function summaryDetail(last: AuditEvent, { count, since, objects }: NonNullable<Series["counted"]>): AuditEvent["detail"] {
+function summaryDetail(
+  last: AuditEvent,
+  { count, since, objects }: NonNullable<Series["counted"]>,
+): AuditEvent["detail"] {
   const { from, rules } = last.detail;
   const why = detailLine(last.detail).slice(0, 500);
   return {

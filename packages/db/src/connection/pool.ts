@@ -48,7 +48,9 @@ export class ServerPool extends pg.Pool {
   override connect(callback: Callback): void;
   override connect(callback?: Callback): Promise<pg.PoolClient> | undefined {
     if (!callback) return this.#lend();
-    callbackify(() => this.#lend())((error, client) => callback(error ?? undefined, client, (fault?: Error) => client?.release(fault)));
+    callbackify(() => this.#lend())((error, client) =>
+      callback(error ?? undefined, client, (fault?: Error) => client?.release(fault)),
+    );
     return undefined;
   }
 

@@ -33,7 +33,9 @@ const cases = [
         (root) => `owner:secret@${server}/fleet?sslmode=${mode}${root}`,
       ),
     ),
-    ...["only_tls", "only_plain"].map((user) => `${user}:secret@localhost:TLS/fleet?sslmode=${mode}&sslrootcert=DIR/ca.crt`),
+    ...["only_tls", "only_plain"].map(
+      (user) => `${user}:secret@localhost:TLS/fleet?sslmode=${mode}&sslrootcert=DIR/ca.crt`,
+    ),
   ]),
   ...targets.flatMap((target) =>
     ["TLS", "PLAIN", "PLAIN,localhost:TLS", "DOWN,localhost:TLS,localhost:PLAIN"].map(
@@ -41,11 +43,16 @@ const cases = [
     ),
   ),
   ...["scram-sha-256", "password", "none", "!password", "!none"].flatMap((method) =>
-    ["owner", "cleartext", "trusted"].map((user) => `${user}:secret@localhost:TLS/fleet?require_auth=${method}`),
+    ["owner", "cleartext", "trusted"].map(
+      (user) => `${user}:secret@localhost:TLS/fleet?require_auth=${method}`,
+    ),
   ),
-  ...["owner:secret@localhost:TLS", "owner:secret@localhost:PLAIN", "cleartext:secret@localhost:TLS", "trusted@localhost:TLS"].map(
-    (server) => `${server}/fleet?channel_binding=require`,
-  ),
+  ...[
+    "owner:secret@localhost:TLS",
+    "owner:secret@localhost:PLAIN",
+    "cleartext:secret@localhost:TLS",
+    "trusted@localhost:TLS",
+  ].map((server) => `${server}/fleet?channel_binding=require`),
   ...[
     "",
     "ssl=true",
@@ -88,12 +95,18 @@ describe.skipIf(!existsSync(postgresProgram("psql")))("a URL means what it means
 
   beforeAll(async () => {
     const request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes";
-    for (const name of ["ca", "other"]) openssl(`${request} -subj /CN=${name} -keyout ${name}.key -out ${name}.crt`);
+    for (const name of ["ca", "other"])
+      openssl(`${request} -subj /CN=${name} -keyout ${name}.key -out ${name}.crt`);
     for (const [name, subject] of Object.entries({ server: "localhost", client: "certified" }))
-      openssl(`${request} -subj /CN=${subject} -keyout ${name}.key -out ${name}.crt -CA ca.crt -CAkey ca.key`);
+      openssl(
+        `${request} -subj /CN=${subject} -keyout ${name}.key -out ${name}.crt -CA ca.crt -CAkey ca.key`,
+      );
     openssl("pkey -in client.key -aes128 -out locked.key -passout", "pass:a+b c");
     writeFileSync(file("index"), "");
-    writeFileSync(file("ca.conf"), "[ca]\ndefault_ca=c\n[c]\ndatabase=index\ndefault_md=sha256\ndefault_crl_days=1\n");
+    writeFileSync(
+      file("ca.conf"),
+      "[ca]\ndefault_ca=c\n[c]\ndatabase=index\ndefault_md=sha256\ndefault_crl_days=1\n",
+    );
     for (const step of ["-gencrl -out empty.crl", "-revoke server.crt", "-gencrl -out revoked.crl"])
       openssl(`ca -config ca.conf -cert ca.crt -keyfile ca.key ${step}`);
     await primary.create();
@@ -101,11 +114,17 @@ describe.skipIf(!existsSync(postgresProgram("psql")))("a URL means what it means
       await primary.sql(`create role ${user} login password 'secret'`);
     primary.write("pg_hba.conf", access);
     await standby.follow(primary);
-    for (const name of ["ca.crt", "server.crt", "server.key"]) primary.write(name, readFileSync(file(name), "utf8"));
+    for (const name of ["ca.crt", "server.crt", "server.key"])
+      primary.write(name, readFileSync(file(name), "utf8"));
     primary.write("postgresql.auto.conf", "ssl = on\nssl_ca_file = 'ca.crt'\n");
     await primary.control("restart");
-    writeFileSync(file("passwords"), "localhost:*:other:owner:wrong\nlocalhost:*:fleet:owner:secret\n", { mode: 0o600 });
-    writeFileSync(file(".pg_service.conf"), `[fleet]\nhost=localhost\nport=${primary.port}\nuser=trusted\ndbname=fleet\n`);
+    writeFileSync(file("passwords"), "localhost:*:other:owner:wrong\nlocalhost:*:fleet:owner:secret\n", {
+      mode: 0o600,
+    });
+    writeFileSync(
+      file(".pg_service.conf"),
+      `[fleet]\nhost=localhost\nport=${primary.port}\nuser=trusted\ndbname=fleet\n`,
+    );
   }, 120_000);
   afterEach(() => vi.unstubAllEnvs());
   afterAll(async () => {
@@ -115,7 +134,13 @@ describe.skipIf(!existsSync(postgresProgram("psql")))("a URL means what it means
 
   async function compare(written: string, home = directory): Promise<string> {
     vi.stubEnv("HOME", home);
-    const values: Record<string, string | number> = { TLS: primary.port, PLAIN: standby.port, DOWN: 1, DIR: directory, SOCKET: primary.directory };
+    const values: Record<string, string | number> = {
+      TLS: primary.port,
+      PLAIN: standby.port,
+      DOWN: 1,
+      DIR: directory,
+      SOCKET: primary.directory,
+    };
     const url = `postgresql://${written.replace(/\b(TLS|PLAIN|DOWN|DIR|SOCKET)\b/g, (name) => String(values[name]))}`;
     const psql = await promisify(execFile)(postgresProgram("psql"), ["-XAtw", "-c", question, url]).then(
       ({ stdout }) => stdout.trim(),

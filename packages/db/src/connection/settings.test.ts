@@ -16,7 +16,9 @@ it("keeps the database and special characters when the user changes", () => {
 });
 
 it("accepts what earlier releases accepted", () => {
-  const { parameters } = readSettings("postgres://u:100%@x@h/db?sslmode=no-verify&schema=public&uselibpqcompat=true");
+  const { parameters } = readSettings(
+    "postgres://u:100%@x@h/db?sslmode=no-verify&schema=public&uselibpqcompat=true",
+  );
   expect(parameters).toMatchObject({ password: "100%@x", sslmode: "require" });
 });
 

@@ -2,15 +2,7 @@
 import { cleanText } from "@bulkhead/core/audit";
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { Intent, PlanReport } from "@bulkhead/core/plan";
-import {
-  afterRow,
-  type Client,
-  toDate,
-  toJson,
-  toJsonText,
-  toMs,
-  toMsOrNull,
-} from "../client.ts";
+import { afterRow, type Client, toDate, toJsonText, toMs, toMsOrNull } from "../client.ts";
 import type { Deployment, DeploymentNode, Plan } from "../generated/client.ts";
 import { fromStored, toStored } from "./plan-report.ts";
 import { deleteOldPlans } from "./retention.ts";

@@ -50,7 +50,9 @@ export async function deleteExpired(client: Client, now: number): Promise<Record
     enrolmentTokens: (await client.enrolmentToken.deleteMany(longExpired)).count,
     links: (await client.personLink.deleteMany(longExpired)).count,
     sessions: (await client.session.deleteMany(expired)).count,
-    signInCodes: (await client.verification.deleteMany(expired)).count + (await client.deviceCode.deleteMany(expired)).count,
+    signInCodes:
+      (await client.verification.deleteMany(expired)).count +
+      (await client.deviceCode.deleteMany(expired)).count,
     rateLimits: (await client.rateLimit.deleteMany(idle)).count,
   };
 }

@@ -23,7 +23,18 @@ export class OutsideServer {
 
   /** With the database `fleet`, owned by the user `owner` with the password `secret`. */
   async create(): Promise<this> {
-    await this.#run("initdb", "-D", this.#data, "-U", "admin", "--auth-local=trust", "--auth-host=scram-sha-256", "--no-sync", "-E", "UTF8");
+    await this.#run(
+      "initdb",
+      "-D",
+      this.#data,
+      "-U",
+      "admin",
+      "--auth-local=trust",
+      "--auth-host=scram-sha-256",
+      "--no-sync",
+      "-E",
+      "UTF8",
+    );
     await this.#configure();
     await this.sql("create role owner login createrole password 'secret'", "postgres");
     await this.sql("create database fleet owner owner", "postgres");
@@ -39,7 +50,20 @@ export class OutsideServer {
 
   /** As the superuser. */
   sql(statement: string, database = "fleet"): Promise<string> {
-    return this.#run("psql", "-XAt", "-h", this.directory, "-p", String(this.port), "-U", "admin", "-d", database, "-c", statement);
+    return this.#run(
+      "psql",
+      "-XAt",
+      "-h",
+      this.directory,
+      "-p",
+      String(this.port),
+      "-U",
+      "admin",
+      "-d",
+      database,
+      "-c",
+      statement,
+    );
   }
 
   /** Writes a file into the data directory. */

@@ -75,7 +75,8 @@ export async function askNode<T>(
   },
 ): Promise<{ value: T } | { refusal: Refusal }> {
   const { verb, args, read, timeoutMs = askTimeoutMs } = question;
-  if (Object.values(args).some(({ length }) => length > argumentLengthMax)) return { refusal: tooLarge(node) };
+  if (Object.values(args).some(({ length }) => length > argumentLengthMax))
+    return { refusal: tooLarge(node) };
   const result = await hub.command({ node, verb, args, timeoutMs });
   if (result.code !== "ok") return { refusal: result.refusal ?? notAnswered(node, result) };
   const answer = read(result.data);
