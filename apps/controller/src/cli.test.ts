@@ -288,3 +288,14 @@ describe("control characters", () => {
     expect(question.out).toBe(shown.replace("\\n", "\n"));
   });
 });
+
+it("warns about an empty contains, whether or not the plan is refused", async () => {
+  const yaml = fleetYaml().replace(
+    "affinity: none",
+    "affinity: none, probe: { http: { path: /, contains: } }",
+  );
+  for (const text of [yaml, yaml.replace("web-3", "unknown")])
+    expect(JSON.stringify(await story.rig.mutate("plans.create", { yaml: text }))).toContain(
+      "contains is empty",
+    );
+});

@@ -51,8 +51,7 @@ export async function createPlan(
   const lost = parsed.ok
     ? await takenBack(planner, { yaml, wanted: parsed.intent, base: order.base ?? null })
     : null;
-  const warnings = parsed.ok ? (parsed.warnings ?? []) : [];
-  const found = [...refusals, ...warnings, ...(lost ? [takesBack(lost)] : [])];
+  const found = [...refusals, ...(lost ? [takesBack(lost)] : [])];
   const { report, hash } = await reportOn(planner, { actor, override, scope, parsed, refusals: found });
   // After a deployment in the meantime, a file combined by `--only` would undo it.
   if (world.applied !== applied) return await createPlan(planner, actor, order);
@@ -127,7 +126,8 @@ async function reportOn(
       report: { refusals, plan: null, summary: "Refused: the file lacks what --only names" },
       hash: null,
     };
-  const { report, hash } = await planIntent(planner, parsed.intent, { actor, override, scope });
+  const { report: planned, hash } = await planIntent(planner, parsed.intent, { actor, override, scope });
+  const report = { ...planned, refusals: [...planned.refusals, ...(parsed.warnings ?? [])] };
   // What is refused takes nothing back.
   if (!report.plan) return { report, hash };
   // Comparing every policy is expensive in a large fleet, and usually no node lags.
