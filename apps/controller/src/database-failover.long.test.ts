@@ -102,3 +102,11 @@ it("reloads its state when the new primary lacks committed changes", async () =>
   expect((await rig.query("nodes.list")).data).toEqual([]);
   expect((await write("web-2")).status).toBe(200);
 });
+
+it("says what to do when btree_gist cannot be created", async () => {
+  const { first, urlOf, start } = await setUp();
+  await first.sql("revoke create on database fleet from owner");
+  await expect(start(urlOf(first))).rejects.toThrow("The extension btree_gist cannot be created");
+  await first.sql("create extension btree_gist");
+  expect(await (await start(urlOf(first))).readiness()).toMatch(/^200/);
+});

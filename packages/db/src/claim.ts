@@ -87,7 +87,7 @@ class Keeper implements Claim {
   readonly #former = new Set<string>();
   /** When we last sent what the server answered. By the wall clock, which goes on while a machine sleeps. */
   #heardAt = 0;
-  /** Of the last session: its server, and when that was started. */
+  /** The server of the latest session, and its start time. */
   #server: Connected["server"] | null = null;
   #serverStart = "";
   /** Counted rather than timed: a clock that jumps or a process that stalls is no fault of the database. */

@@ -6,5 +6,5 @@ export const frameBytesMax = 1024 * 1024;
 /** One enrolment request or response, in UTF-8 bytes. */
 export const enrolBytesMax = 64 * 1024;
 
-/** Of one argument of a command. An agent drops its link at a longer one. */
+/** The length of one command argument. An agent drops its link at a longer one. */
 export const argumentLengthMax = 256_000;

@@ -65,7 +65,7 @@ function headerFault(start: string, error: Error): string {
     return "Its line endings were converted. Copy it again in binary mode.";
   if (!signature.startsWith(start))
     return "It is not a backup that was encrypted with a passphrase, or its beginning is damaged.";
-  // A damaged key in the header cannot be told from a wrong passphrase.
+  // A damaged key in the header looks the same as a wrong passphrase.
   return error.message.startsWith("no identity matched")
     ? "The passphrase is not the one that it was made with, or its header is damaged."
     : damaged;

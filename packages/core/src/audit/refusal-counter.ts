@@ -62,7 +62,7 @@ function isCountable({ outcome, action, detail }: AuditEvent): boolean {
   return outcome === "refused" && detail["id"] === undefined && detail["lastAt"] === undefined && !isRollout;
 }
 
-/** Of a caller who has proved no identity, and so can claim any. */
+/** The address of an unauthenticated caller, who can claim any identity. */
 function addressOf({ actor, action, detail: { from } }: AuditEvent): string | null {
   return (actor.id === "unknown" || action === "node.enrol") && typeof from === "string" ? from : null;
 }

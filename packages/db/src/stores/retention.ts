@@ -3,7 +3,7 @@ import { type Client, toDate } from "../client.ts";
 
 const dayMs = 86_400_000;
 
-/** As stated in docs/controller.md. */
+/** Documented in docs/database.md. */
 const retention = {
   plans: { ms: 90 * dayMs, perAuthor: 200 },
   validations: { ms: 90 * dayMs, perPair: 100 },
