@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { applyEdited, owner, pair, wholePair } from "./fleet.ts";
-import { bulkhead, inNode, lab, query, tiers, until } from "./system.ts";
+import { bulkhead, inNode, lab, mutate, query, tiers, until } from "./system.ts";
 
 const nodes = ["db-1", "db-2"];
 const peerOf = (node: string): string => (node === "db-1" ? "db-2" : "db-1");
@@ -147,6 +147,51 @@ describe.skipIf(!hasBoards)("a pair that is fenced over IPMI", () => {
     await shell("db-1", "echo right > /var/lib/boards/password");
     await wholePair();
   }, 500_000);
+
+  it("logs in once a minute with a wrong password from the first deployment on", async () => {
+    const { yaml } = await query<{ yaml: string }>("intent.current");
+    expect(await applyEdited(() => yaml.replace(/^mscs:.*/ms, ""))).toMatchObject({ state: "done" });
+    await shell("db-1", "echo wrong > /var/lib/boards/password; : > /var/lib/boards/logins");
+    expect(await applyEdited(() => yaml)).toMatchObject({ state: "done" });
+    await notProtectedBy(/does not work: .*(Unable to obtain correct plug status|Connection timed out)/);
+    await sleep(10_000);
+    // The start of the device and its first check.
+    expect(["1", "2"]).toContain(await shell("db-1", "wc -l < /var/lib/boards/logins"));
+    await shell("db-1", "echo right > /var/lib/boards/password");
+    await wholePair();
+  }, 500_000);
+
+  it("fences with a named secret, which changes without a restart and is never shown", async () => {
+    const withSecret = ipmi.replace(/password_script: \S+/, () => `password: "\${secret:board}"`);
+    const deploy = async (value: string) => {
+      await mutate("secrets.set", { name: "board", cluster: "data", value });
+      const deployed = await applyEdited((yaml) => yaml.replace(fencingBlock, () => withSecret));
+      expect(deployed).toMatchObject({ state: "done" });
+    };
+    onTestFinished(async () => {
+      await applyEdited((yaml) => yaml.replace(fencingBlock, ipmi));
+      await wholePair();
+    }, 300_000);
+    const first = await until("an owner", owner);
+    const server = () => shell(first, "head -n 1 /srv/sql/data/postmaster.pid");
+    const before = await server();
+    await deploy("not<it>&9");
+    await notProtectedBy(/does not work/);
+    const shown = [
+      await mscs("show", "data", "--json"),
+      await mscs("drift", "data"),
+      await mscs("what-if", "data", "--node-loss", first),
+      await mscs("validate", "data"),
+      (await bulkhead("audit", "export")).stdout,
+    ];
+    expect(shown.join()).not.toContain("not<it>");
+    await deploy("right");
+    await wholePair();
+    expect(await server()).toBe(before);
+    await lab({ verb: "freeze", node: first });
+    await until("a takeover", async () => ((await owner()) === peerOf(first) ? true : null), 120_000);
+    await wholePair();
+  }, 700_000);
 
   it("still fences with a device whose last check failed", async () => {
     const first = await until("an owner", owner);
