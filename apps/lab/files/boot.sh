@@ -40,8 +40,6 @@ mkdir -p boot dev home media mnt proc root run srv sys tmp
 chmod 700 root
 mount -t proc proc proc || fail "no /proc"
 quiet mount -t sysfs sys sys
-# systemd mounts it on a machine, but not in a container.
-quiet mount -t bpf -o mode=700 bpf sys/fs/bpf
 mount -t tmpfs -o mode=755 run run || fail "no private /run"
 mount -t tmpfs -o mode=1777 tmp tmp
 

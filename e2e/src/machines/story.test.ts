@@ -2,7 +2,7 @@
 import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { applyEdited, groupOwner, servedBy, wholePair } from "../fleet.ts";
+import { groupOwner, servedBy, wholePair } from "../fleet.ts";
 import { data, inNode, lab, labData, until, url, vip } from "../system.ts";
 import { Background } from "./background.ts";
 import { bareSystem } from "./bare-system.ts";
@@ -125,18 +125,6 @@ describe(`a story on machines of their own ${suite}`.trim(), () => {
     const { stdout } = await inNode("web-1", ["nft", "list", "chain", "netdev", "bulkhead", "in"]);
     expect(stdout, "copies of heartbeats").toContain('dup to "lo"');
     expect(stdout, "sieve").toContain("jhash");
-  });
-
-  it("sieves at tc on a host with few buckets, within the limits of its unit", async () => {
-    const weighted = (yaml: string) =>
-      yaml.replace("affinity: none,", "$& weights: { web-1: 5, web-2: 95 },");
-    expect(await applyEdited(weighted)).toMatchObject({ state: "done", why: null });
-    await until("web-1 to drop a visit at tc", async () => {
-      await inNode("client", ["curl", "-fsS", `http://${vip}/whoami`]);
-      const { stdout } = await inNode("web-1", ["tc", "-s", "qdisc", "show", "dev", "eth0"]);
-      if (/clsact.*\n.*dropped [1-9]/.test(stdout)) return true;
-      throw new Error((await inNode("web-1", ["journalctl", "-u", "bulkhead-agent", "-n", "8"])).stdout);
-    });
   });
 
   it("is whole again after each restart of a machine", async () => {

@@ -16,6 +16,7 @@ import { lookUpExisting } from "./existing-rules.ts";
 import { readInterface } from "./interface-reader.ts";
 import { addItem, cutConnections, removeItem } from "./interface-tools.ts";
 import { Lease } from "./lease.ts";
+import { removeLegacyFilter } from "./legacy-tc-filter.ts";
 import { InteractiveNft, type NftShell } from "./nft-shell.ts";
 import { Observer } from "./observer.ts";
 import { type OpenLoopback, PacketRenewals } from "./packet-renewals.ts";
@@ -26,7 +27,6 @@ import { renderRuleset } from "./ruleset/render.ts";
 import { type Ruleset, tableName } from "./ruleset/table.ts";
 import { readConnections } from "./sockets.ts";
 import { Tables } from "./tables.ts";
-import { type OpenCardLoop, TcSieve } from "./tc-sieve/sieve.ts";
 import { scaleToolLimit, toolLimitMs } from "./tool.ts";
 import { Asker } from "./vip-asker.ts";
 
@@ -46,8 +46,6 @@ export interface EngineOptions {
   shell?: NftShell;
   /** For renewals by packets; null = all through nft. */
   openLoopback?: OpenLoopback | null;
-  /** For the sieve at tc; null = nft drops all foreign frames. */
-  openCardLoop?: OpenCardLoop | null;
   /** A new plane has met tables that somebody else had changed. After it, no repair would find that. */
   onPutBack?: () => void;
   onLeftOut?: OnLeftOut;
@@ -58,7 +56,6 @@ export class NftEngine implements DataPlaneEngine {
   readonly #tables: Tables;
   readonly #packets: PacketRenewals;
   readonly #lease: Lease;
-  readonly #sieve: TcSieve;
   readonly #observer: Observer;
   readonly #onPutBack: (() => void) | undefined;
   readonly #onLeftOut: OnLeftOut | undefined;
@@ -76,7 +73,6 @@ export class NftEngine implements DataPlaneEngine {
   constructor({
     shell = new InteractiveNft(toolLimitMs),
     openLoopback = null,
-    openCardLoop = null,
     onPutBack,
     onLeftOut,
   }: EngineOptions = {}) {
@@ -86,8 +82,7 @@ export class NftEngine implements DataPlaneEngine {
     this.#tables = new Tables(this.#shell);
     this.#packets = new PacketRenewals(openLoopback);
     this.#lease = new Lease(this.#shell, this.#packets);
-    this.#sieve = new TcSieve(openCardLoop, onLeftOut);
-    this.#observer = new Observer(new InteractiveNft(toolLimitMs), this.#asker, this.#sieve);
+    this.#observer = new Observer(new InteractiveNft(toolLimitMs), this.#asker);
   }
 
   set(plane: DataPlane | null, leaseLeft: LeaseLeft): Promise<boolean> {
@@ -121,7 +116,6 @@ export class NftEngine implements DataPlaneEngine {
     for (const timer of this.#timers) clearTimeout(timer);
     this.#shell.close();
     this.#packets.close();
-    this.#sieve.close();
     this.#observer.close();
     this.#asker.close();
   }
@@ -149,9 +143,7 @@ export class NftEngine implements DataPlaneEngine {
     // The notes name the interface that an earlier process used.
     const former = before?.interface ?? this.#presence?.[0]?.interface ?? plane.interface;
     const hasMoved = before ? !isSameInterface(before, plane) : former !== plane.interface;
-    if (!before && hasMoved) await this.#sieve.switchOff(former);
-    // If the install fails it stays off, for nobody knows then what nft holds.
-    await this.#sieve.switchOff(plane.interface);
+    if (!before) await removeLegacyFilter([former, plane.interface], this.#onLeftOut);
     if (how.isRepair) this.#tables.adopt((await lookUpExisting()).ruleset);
     // A base chain keeps its device: tables for another interface start over.
     if (hasMoved) this.#tables.adopt(null);
@@ -163,7 +155,6 @@ export class NftEngine implements DataPlaneEngine {
     this.#presence = change.noted;
     this.#applied = plane;
     await this.renew(how.leaseLeft);
-    this.#sieve.switchOn(plane, this.#factsOf(plane).ipv4);
     if (hasMoved || change.added.some(({ kind }) => kind === "address") || isAnsweredAnew(plane, before)) {
       this.#announce(plane);
     }
@@ -263,9 +254,7 @@ export class NftEngine implements DataPlaneEngine {
     // First the addresses: without our rules the kernel would answer for the VIP with the card's own MAC.
     for (const item of recorded) await removeItem(item);
     await this.#tables.remove();
-    // Also the program of an earlier process.
-    if (recorded[0]) await this.#sieve.switchOff(recorded[0].interface);
-    await this.#sieve.remove();
+    if (recorded[0]) await removeLegacyFilter([recorded[0].interface], this.#onLeftOut);
     this.#presence = [];
     return wasThere;
   }

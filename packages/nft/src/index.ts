@@ -7,4 +7,3 @@ export * from "./nft-shell.ts";
 export * from "./readings.ts";
 
 export { renderDataPlane } from "./ruleset/render.ts";
-export { TcSieve } from "./tc-sieve/sieve.ts";

@@ -18,7 +18,6 @@ import { addressesOf, stickyName, targetsOf } from "./ruleset/ground.ts";
 import { canProbe } from "./ruleset/probes.ts";
 import { dnatCounter } from "./ruleset/routing.ts";
 import { tableName } from "./ruleset/table.ts";
-import type { TcSieve } from "./tc-sieve/sieve.ts";
 import type { Asker } from "./vip-asker.ts";
 
 /** How often the default host asks the segment who else has its VIPs: for each four of them, as every question is a broadcast. */
@@ -33,15 +32,13 @@ export interface Place {
 export class Observer {
   readonly #shell: NftShell;
   readonly #asker: Asker;
-  readonly #sieve: TcSieve;
   readonly #counters: CounterListing;
   #renewals = 0;
   #askedAt = -Infinity;
 
-  constructor(shell: NftShell, asker: Asker, sieve: TcSieve) {
+  constructor(shell: NftShell, asker: Asker) {
     this.#shell = shell;
     this.#asker = asker;
-    this.#sieve = sieve;
     this.#counters = new CounterListing(shell);
   }
 
@@ -57,12 +54,11 @@ export class Observer {
     const [counters, text] = await Promise.all([
       this.#counters.read(),
       this.#shell.request(listingOf(place)),
-      this.#sieve.renew(),
     ]);
     const keys: ReadKeys = (set) => readKeys(text, set);
     const counts = readCounters(counters);
     return {
-      traffic: { ...trafficOf(place.plane, this.#sieve.addTo(counts)), leaseRenewals },
+      traffic: { ...trafficOf(place.plane, counts), leaseRenewals },
       hasDnat: (counts.get(dnatCounter)?.packets ?? 0) > 0,
       leaseAlive: readLeaseLeftMs(text) > 0,
       probesHeardFrom: canProbe(place) ? keys("reached").map(([address = ""]) => address) : null,

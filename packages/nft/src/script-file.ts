@@ -7,25 +7,16 @@ import { rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-export const filePrefix = "bulkhead-";
-
 /** `use` gets the path of a file with these lines, which is gone afterwards. One script is one transaction. */
-export function withScript<Result>(
+export async function withScript<Result>(
   lines: readonly string[],
-  use: (path: string) => Promise<Result>,
-): Promise<Result> {
-  return withFile(`${lines.join("\n")}\n`, use);
-}
-
-export async function withFile<Result>(
-  content: string | Uint8Array,
   use: (path: string) => Promise<Result>,
 ): Promise<Result> {
   // Of the agent's unit: in memory, and for root only.
   const directory = process.env.RUNTIME_DIRECTORY ?? tmpdir();
-  const path = join(directory, `${filePrefix}${randomUUID()}`);
+  const path = join(directory, `${randomUUID()}.nft`);
   // "wx": where others may write too, nothing that waits under this name is followed.
-  writeFileSync(path, content, { mode: 0o600, flag: "wx" });
+  writeFileSync(path, `${lines.join("\n")}\n`, { mode: 0o600, flag: "wx" });
   try {
     return await use(path);
   } finally {

@@ -16,8 +16,6 @@ const environment = {
   PATH: "/usr/sbin:/usr/bin:/sbin:/bin",
   LC_ALL: "C",
   HOME: "/nonexistent",
-  // Of the agent's unit, in which /sys is read-only: tc loads no program unless it can write to a BPF file system.
-  TC_BPF_MNT: process.env.TC_BPF_MNT,
 };
 
 /** Installing everything takes tens of milliseconds on an idle machine. */

@@ -5,7 +5,7 @@
 import { readlinkSync } from "node:fs";
 import { parentPort, workerData } from "node:worker_threads";
 import { errorText } from "@bulkhead/core/fleet";
-import { openBeats, openCardLoop, openDirect, openLoopback } from "@bulkhead/net";
+import { openBeats, openDirect, openLoopback } from "@bulkhead/net";
 import { NetlinkMonitor, NftEngine } from "@bulkhead/nft";
 import { type Logger, systemClock } from "@bulkhead/runtime";
 import { WlbsDriver } from "./driver.ts";
@@ -45,7 +45,6 @@ const driver = new WlbsDriver(
     openDirect,
     engine: new NftEngine({
       openLoopback,
-      openCardLoop,
       onPutBack: () => logger().warn({}, putBack),
       onLeftOut: (message, problem) => logger().warn({ problem }, message),
     }),

@@ -14,7 +14,6 @@
 export * from "./engine.ts";
 export * from "./fields.ts";
 export { bucketOf, type Client } from "./hash/bucket.ts";
-export { jhashStart } from "./hash/jhash.ts";
 export { Rest } from "./machine/rest.ts";
 export { step } from "./machine/step.ts";
 export { isMissedByPeers } from "./missed-by-peers.ts";

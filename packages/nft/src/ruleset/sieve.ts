@@ -10,10 +10,10 @@ import { declareTable, keptBuckets } from "./marks.ts";
 import { type PortRange, portRanges, portText } from "./ports.ts";
 
 /** Pairs of address and port range. Every other frame is compared with them all. */
-export const matchesMax = 4;
+const matchesMax = 4;
 
 /** A host that keeps no more than these drops nearly all that it sees. */
-export const fewBucketsMax = BUCKET_COUNT / 8;
+const fewBucketsMax = BUCKET_COUNT / 8;
 
 interface SievedRange extends PortRange {
   address: string;
@@ -36,7 +36,7 @@ export const sieveProbe = {
 } as const;
 
 /** The first pairs of address and TCP port range whose bucket alone decides. */
-export function sievedRanges(plane: DataPlane, targets: readonly Target[]): SievedRange[] {
+function sievedRanges(plane: DataPlane, targets: readonly Target[]): SievedRange[] {
   // In direct mode a host gets hardly any frames but its own.
   if (plane.mode === "direct") return [];
   const all = targets.slice(0, matchesMax).flatMap((target) =>

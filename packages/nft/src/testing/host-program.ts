@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import dgram from "node:dgram";
 import net from "node:net";
 import type { DataPlane } from "@bulkhead/core/wlbs";
-import { openCardLoop, openLoopback } from "@bulkhead/net";
+import { openLoopback } from "@bulkhead/net";
 import { NftEngine } from "../engine.ts";
 import { InteractiveNft } from "../nft-shell.ts";
 import { readLeaseLeftMs } from "../readings.ts";
@@ -24,15 +24,12 @@ const countingShell = {
 };
 /** How the engine renews: by packets, or all through nft. */
 let way: "packets" | "nft" = "packets";
-/** Only on a host of that name: tests that watch at the ingress of nft would not see what tc drops. */
-const hasTcSieve = name === "sieving";
 let timesPutBack = 0;
 const leftOut: string[] = [];
 const newEngine = (): NftEngine =>
   new NftEngine({
     shell: countingShell,
     openLoopback: way === "packets" ? openLoopback : null,
-    openCardLoop: hasTcSieve ? openCardLoop : null,
     onLeftOut: (_, problem) => leftOut.push(problem),
     onPutBack: () => {
       timesPutBack += 1;

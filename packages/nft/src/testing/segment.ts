@@ -12,9 +12,6 @@ let segments = 0;
 /** "ip netns exec" has mounts of its own, so the stand-in ($0) hides the real nft from this program and its children alone. */
 const withStandIn = `nft=$(command -v nft) && mount -t tmpfs none /mnt && cp "$nft" /mnt/nft && mount --bind "$0" "$nft" && exec "$@"`;
 
-/** With a BPF file system, as systemd mounts one, and only the capabilities in $0. */
-const withLimits = `mount -t bpf bpf /sys/fs/bpf && exec setpriv --bounding-set="$0" "$@"`;
-
 /** Whether this machine lets us build one. */
 export function canBuildSegments(): boolean {
   try {
@@ -57,10 +54,10 @@ export class Place {
     return execFileSync("ip", args, { encoding: "utf8", stdio: ["ignore", "pipe", "pipe"] });
   }
 
-  /** Starts the program `testing/NAME.ts` inside; `editor`: with the stand-in `testing/editors/EDITOR.sh` in the place of nft. `may`: its only capabilities. */
+  /** Starts the program `testing/NAME.ts`, or `NAME.ts` if that is an absolute path, inside; `editor`: with the stand-in `testing/editors/EDITOR.sh` in the place of nft. `may`: its only capabilities. */
   run(program: string, { editor = null, may }: { editor?: string | null; may?: string[] } = {}): void {
     const path = fileURLToPath(new URL(`${program}.ts`, import.meta.url));
-    const limits = may ? ["sh", "-c", withLimits, `-all,+${may.join(",+")}`] : [];
+    const limits = may ? ["setpriv", `--bounding-set=-all,+${may.join(",+")}`] : [];
     const command = [...limits, process.execPath, path, this.name];
     const standIn = fileURLToPath(new URL(`editors/${editor}.sh`, import.meta.url));
     const inside = editor === null ? command : ["sh", "-c", withStandIn, standIn, ...command];

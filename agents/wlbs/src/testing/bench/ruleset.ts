@@ -1,4 +1,4 @@
-/** The data plane of one host among 32, and clients that are none of this host's. */
+/** The ruleset of one host among 32, as the product renders it, and clients that are none of this host's. */
 import {
   type Affinity,
   BUCKET_COUNT,
@@ -7,6 +7,7 @@ import {
   type DataPlane,
   MARK,
 } from "@bulkhead/core/wlbs";
+import { renderDataPlane } from "@bulkhead/nft";
 
 export const filterVip = "10.9.0.100";
 export const filterMac = "03:bf:0a:09:00:64";
@@ -16,12 +17,12 @@ const hostId = 5;
 
 const ownerOf = (bucket: number): number => 1 + (bucket % hostCount);
 
-/** Of a host that owns 128 of 4,096 buckets of TCP port 80. */
-export function filterPlane(affinity: Affinity): DataPlane {
+/** nft script of a host that owns 128 of 4,096 buckets of TCP port 80. */
+export function filterRuleset(affinity: Affinity): string {
   const marks = Uint8Array.from({ length: BUCKET_COUNT }, (_, bucket) =>
     ownerOf(bucket) === hostId ? MARK.owned : MARK.foreign,
   );
-  return {
+  const plane: DataPlane = {
     generation: 1,
     cluster: "bench",
     hostId,
@@ -53,6 +54,7 @@ export function filterPlane(affinity: Affinity): DataPlane {
     leaseMs: 60_000,
     longestLeaseMs: 60_000,
   };
+  return renderDataPlane(plane);
 }
 
 /** Clients whose packets this host drops under every affinity that is measured. The same ones at every call. */

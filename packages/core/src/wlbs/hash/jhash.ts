@@ -53,14 +53,9 @@ function add(state: Triple, bytes: Uint8Array, offset: number): void {
   }
 }
 
-/** What the three words of the state are before `length` bytes are added. */
-export function jhashStart(length: number, seed: number): number {
-  return (JHASH_START + length + seed) | 0;
-}
-
 /** 32 bit unsigned hash of `bytes` under `seed` (32 bit unsigned). */
 export function jhash(bytes: Uint8Array, seed: number): number {
-  const start = jhashStart(bytes.length, seed);
+  const start = (JHASH_START + bytes.length + seed) | 0;
   const state: Triple = [start, start, start];
   let offset = 0;
   // The last block, even when it is full, goes through `finish`; only the ones before it are mixed.

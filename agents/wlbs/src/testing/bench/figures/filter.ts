@@ -1,22 +1,16 @@
-/** What it costs a host to drop what is not its own: the two sieves, a plain drop of nft at ingress, xt_cluster. */
+/** What it costs a host to drop what is not its own: the ingress filter, a plain drop at the same hook, xt_cluster. */
 
 import { fileURLToPath } from "node:url";
-import type { Affinity } from "@bulkhead/core/wlbs";
-import { readCounters, renderDataPlane } from "@bulkhead/nft";
 import type { Row } from "@bulkhead/testkit/figures/rows";
-import { inside, sh } from "../../tree.ts";
+import { inside } from "../../tree.ts";
 import { backlogDrops } from "../facts.ts";
 import type { Context, Figure } from "../figure.ts";
-import { filterMac, filterPlane, filterVip, foreignClients } from "../ruleset.ts";
+import { filterMac, filterRuleset, filterVip, foreignClients } from "../ruleset.ts";
 import { addPlace, buildSwitch, type Place, type Program, startReady } from "../wires.ts";
 
 const hostCount = 16;
 const frameCount = 4096;
 const sender = fileURLToPath(new URL("../flood.py", import.meta.url));
-
-const sieveProgram = fileURLToPath(new URL("../sieve-program.ts", import.meta.url));
-/** With fewer rights the kernel adds guards to a program. */
-const asInUnit = ["setpriv", "--bounding-set=-all,+net_admin,+bpf,+dac_override"];
 
 const plainDrop =
   'table netdev plain { chain in { type filter hook ingress device "eth0" priority 0; drop; }; }';
@@ -29,37 +23,13 @@ const cluster = [
 
 interface Contender {
   name: string;
-  install(host: Place): Promise<void>;
-  /** Throws if the rounds have not measured what the name says. */
-  check?(host: Place): void;
+  install(host: Place): void;
 }
 
 const byNft = (name: string, script: string): Contender => ({
   name,
-  install: async (host) => void inside(host, "nft -f -", script),
+  install: (host) => void inside(host, "nft -f -", script),
 });
-
-function withSieve(affinity: Affinity): Contender {
-  const plane = filterPlane(affinity);
-  return {
-    name: affinity,
-    async install(host) {
-      inside(host, `ip addr add ${plane.dedicatedIp}/24 dev eth0; nft -f -`, renderDataPlane(plane));
-      await startReady(host, [...asInUnit, process.execPath, sieveProgram, affinity]);
-    },
-    check(host) {
-      const atTc = Number(
-        /clsact.*\n.*dropped (\d+)/.exec(inside(host, "tc -s qdisc show dev eth0"))?.[1] ?? 0,
-      );
-      const byNft = [...readCounters(inside(host, "nft list counters")).values()].reduce(
-        (sum, { packets }) => sum + packets,
-        0,
-      );
-      if (byNft * 20 >= atTc)
-        throw new Error(`On ${host.name} the sieve at tc dropped ${atTc} frames, and left ${byNft} to nft.`);
-    },
-  };
-}
 
 /** Where the kernel still has them, the older iptables are the faster ones; xt_cluster shall have the better of both. */
 function iptablesOf(host: Place): string {
@@ -71,12 +41,11 @@ function contenders(): Contender[] {
     cluster.map((rule) => `${iptables} -w -t mangle -A PREROUTING -i eth0 ${rule}`).join(" && ");
   return [
     byNft("plain", plainDrop),
-    withSieve("single"),
-    withSieve("none"),
-    byNft("nft alone", renderDataPlane(filterPlane("none"))),
+    byNft("single", filterRuleset("single")),
+    byNft("none", filterRuleset("none")),
     {
       name: "xt_cluster",
-      install: async (host) => void inside(host, commands(iptablesOf(host))),
+      install: (host) => void inside(host, commands(iptablesOf(host))),
     },
   ];
 }
@@ -94,19 +63,14 @@ async function measure(flood: Program, seconds: number): Promise<number> {
 }
 
 /** A switch with its hosts and its sender. They end with the figure's namespaces. */
-async function startSegment(
-  { install }: Contender,
-  number: number,
-): Promise<{ flood: Program; hosts: Place[] }> {
+async function startSegment({ install }: Contender, number: number): Promise<Program> {
   const bridge = `br-filter-${number}`;
   buildSwitch(bridge);
-  const hosts: Place[] = [];
   for (let host = 1; host <= hostCount; host += 1)
-    hosts.push(await addPlace(`f${number}-host-${host}`, [], bridge));
-  await Promise.all(hosts.map(install));
+    install(await addPlace(`f${number}-host-${host}`, [], bridge));
   const clients = foreignClients(frameCount).map(({ address, port }) => `${address} ${port}`);
   const words = ["eth0", filterMac, filterVip, "80", clients.join(",")];
-  const flood = await startReady(await addPlace(`f${number}-sender`, [], bridge), [
+  return startReady(await addPlace(`f${number}-sender`, [], bridge), [
     "taskset",
     "-c",
     "0",
@@ -114,18 +78,15 @@ async function startSegment(
     sender,
     ...words,
   ]);
-  return { flood, hosts };
 }
 
 /** Many short rounds: the speed of a shared machine changes from one second to the next. */
 async function rounds(context: Context): Promise<Map<string, number[]>> {
-  // For tc. It ends with the figure's namespaces.
-  sh("mount -t bpf bpf /sys/fs/bpf");
   const segments = [];
   for (const [number, contender] of contenders().entries())
     segments.push({
-      ...contender,
-      ...(await startSegment(contender, number)),
+      name: contender.name,
+      flood: await startSegment(contender, number),
       speeds: [] as number[],
     });
   const count = context.isQuick ? 40 : 120;
@@ -134,7 +95,6 @@ async function rounds(context: Context): Promise<Map<string, number[]>> {
     const last = segments.map(({ name, speeds }) => `${name} ${Math.round(speeds.at(-1) ?? 0)}`);
     if (round % 20 === 0) context.tell(`round ${round} of ${count}: ${last.join(", ")}`);
   }
-  for (const { hosts, check } of segments) if (check) hosts.forEach(check);
   return new Map(segments.map(({ name, speeds }) => [name, speeds]));
 }
 
@@ -160,30 +120,22 @@ function rowsOf(results: Map<string, number[]>): Row[] {
       ...single,
       what: "foreign frames dropped, affinity single",
       against: plain,
-      goal: { atLeast: 0.9 },
-      bound: { atLeast: 0.9 },
+      goal: { atLeast: 0.85 },
+      bound: { atLeast: 0.82 },
     },
     {
       ...none,
       what: "foreign frames dropped, affinity none",
       against: plain,
-      goal: { atLeast: 0.9 },
-      bound: { atLeast: 0.9 },
-    },
-    {
-      ...common,
-      ours: sample("nft alone"),
-      what: "the same without the sieve at tc",
-      against: plain,
-      goal: null,
+      goal: { atLeast: 0.85 },
       bound: { atLeast: 0.82 },
     },
     {
       ...single,
       what: "the same split, affinity single",
       against: { name: "xt_cluster", values: sample("xt_cluster") },
-      goal: { atLeast: 1.5 },
-      bound: { atLeast: 1.3 },
+      goal: { atLeast: 1.3 },
+      bound: { atLeast: 1.2 },
     },
   ];
 }
