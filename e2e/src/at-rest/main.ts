@@ -41,7 +41,6 @@ const rows: Row[] = [
     against: null,
     judged: "ours",
     goal: { atMost: 10 },
-    isGoalOnly: true,
   },
   {
     ...common,

@@ -52,31 +52,29 @@ interface Told {
   note: string;
 }
 
-interface Judged {
-  statistic: Statistic;
-  goal: Limit | null;
-  judged: "ours" | "ratio";
-}
+type Judged = Pick<Row, "statistic" | "judged" | "goal" | "bound">;
 
-const median = (goal: Limit): Judged => ({ statistic: "median", goal, judged: "ours" });
+/** Seconds depend on the machine, so they have no limit. */
+const median = (goal: Limit): Judged => ({ statistic: "median", judged: "ours", goal, bound: null });
 /** Against the other pair in the same rounds: that holds on slow and fast machines alike. */
-const ratio = (atMost: number, statistic: Statistic = "median"): Judged => ({
+const ratio = (
+  { goal, limit }: { goal: number; limit: number },
+  statistic: Statistic = "median",
+): Judged => ({
   statistic,
-  goal: { atMost },
   judged: "ratio",
+  goal: { atMost: goal },
+  bound: { atMost: limit },
 });
 
-function rowOf(told: Told, samples: number[][], { statistic, goal, judged }: Judged): Row {
+function rowOf(told: Told, samples: number[][], judged: Judged): Row {
   const [ours = [], against] = samples;
   return {
     ...told,
+    ...judged,
     unit: "s",
-    statistic,
     ours,
     against: against === undefined ? null : { name: handPair.name, values: against },
-    judged,
-    goal,
-    bound: null,
   };
 }
 
@@ -90,7 +88,10 @@ const power: MscsFigure = {
       note: "token 1000 ms, witness and fencing",
     };
     const samples = await inTurns([ourSql, handPair], context, powerLoss);
-    return [rowOf(told, samples, ratio(0.35)), rowOf(told, samples, ratio(0.5, "max"))];
+    return [
+      rowOf(told, samples, ratio({ goal: 0.35, limit: 0.6 })),
+      rowOf(told, samples, ratio({ goal: 0.5, limit: 0.75 }, "max")),
+    ];
   },
 };
 
@@ -104,7 +105,7 @@ const application: MscsFigure = {
       what: "PostgreSQL killed",
       note: "by hand: the agent's advised check, every 30 s",
     };
-    const rows = [rowOf(told, samples, ratio(0.1))];
+    const rows = [rowOf(told, samples, ratio({ goal: 0.1, limit: 0.2 }))];
     if (!context.hasQueue) return rows;
     const broker = await inTurns([ourQueue], context, killed("mosquitto", 1883));
     return [...rows, rowOf({ ...told, what: "message broker killed" }, broker, median({ atMost: 1.5 }))];
@@ -117,7 +118,7 @@ const move: MscsFigure = {
   async run(context) {
     const told = { figure: "move", what: "planned move, disk + address + PostgreSQL", note: "" };
     const samples = await inTurns([ourSql, handPair], context, plannedMove);
-    const rows = [rowOf(told, samples, ratio(0.4))];
+    const rows = [rowOf(told, samples, ratio({ goal: 0.4, limit: 0.7 }))];
     if (!context.hasQueue) return rows;
     const light = await inTurns([ourQueue], context, plannedMove);
     return [

@@ -7,7 +7,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { cpus, loadavg, release, totalmem } from "node:os";
 import { dirname } from "node:path";
 import { parseArgs } from "node:util";
-import { type Row, reduce, valueOf, verdictOf } from "@bulkhead/testkit/figures/rows";
+import { exitCodeOf, type Row, reduce, valueOf, verdictOf } from "@bulkhead/testkit/figures/rows";
 import { tableText } from "@bulkhead/testkit/figures/table";
 import { hasBroker } from "../fleet.ts";
 import { inNode } from "../system.ts";
@@ -76,6 +76,7 @@ async function main(): Promise<void> {
     if (values.json !== undefined) keep(values.json, { facts, rows: rows.map(told) });
   }
   console.log(`\n${tableText(rows)}`);
+  process.exitCode = exitCodeOf(rows);
 }
 
 const told = (row: Row) => ({

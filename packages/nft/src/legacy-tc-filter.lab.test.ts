@@ -49,9 +49,7 @@ describe.skipIf(!hasRelease || !canBuildSegments())("the tc filter of a released
   const droppedAtTc = () =>
     Number(/ffff:.*\n.*dropped (\d+)/.exec(host.sh("tc -s qdisc show dev eth0"))?.[1] ?? 0);
   const tcState = () =>
-    host.sh(
-      "tc qdisc show dev eth0; tc filter show dev eth0 ingress; tc filter show dev eth0 egress",
-    );
+    host.sh("tc qdisc show dev eth0; tc filter show dev eth0 ingress; tc filter show dev eth0 egress");
 
   /** SYNs to port 80 with "don't fragment", each from another address that the host has no route to. */
   function sendSyns(): void {

@@ -20,10 +20,8 @@ export interface Row {
   /** The number that is judged: ours, or ours divided by what it is measured against. */
   judged: "ours" | "ratio" | null;
   goal: Limit | null;
-  /** Never worse than. */
+  /** The limit: a row that misses it fails the command. Missing only the goal fails nothing. */
   bound: Limit | null;
-  /** To miss the goal fails nothing, for example because the figure depends on the speed of the machine. */
-  isGoalOnly?: boolean;
   note: string;
 }
 
@@ -57,11 +55,16 @@ function keeps(value: number, limit: Limit): boolean {
   return "atMost" in limit ? value <= limit.atMost : value >= limit.atLeast;
 }
 
-/** `goal`: reached. `bound`: not, but not worse than allowed. `worse`: not allowed. `told`: nothing to judge. */
+/** `goal`: reached. `bound`: goal missed, but within the limit. `worse`: limit missed. `told`: nothing to judge. */
 export function verdictOf(row: Row): Verdict {
   const value = valueOf(row);
-  if (value === null || row.goal === null) return "told";
-  if (keeps(value, row.goal)) return "goal";
-  if (row.isGoalOnly) return "bound";
-  return row.bound !== null && keeps(value, row.bound) ? "bound" : "worse";
+  if (value === null) return "told";
+  if (row.bound !== null && !keeps(value, row.bound)) return "worse";
+  if (row.goal === null) return "told";
+  return keeps(value, row.goal) ? "goal" : "bound";
+}
+
+/** The exit code of a benchmark: 1 if a row misses its limit. */
+export function exitCodeOf(rows: readonly Row[]): 0 | 1 {
+  return rows.some((row) => verdictOf(row) === "worse") ? 1 : 0;
 }

@@ -1,6 +1,6 @@
 /** The arithmetic of the bench: percentiles, verdicts, the table. The figures themselves are measured, not tested. */
 import { BUCKET_COUNT, bucketOf } from "@bulkhead/core/wlbs";
-import { type Row, valueOf, verdictOf } from "@bulkhead/testkit/figures/rows";
+import { exitCodeOf, type Row, valueOf, verdictOf } from "@bulkhead/testkit/figures/rows";
 import { median, quantile } from "@bulkhead/testkit/figures/stats";
 import { short, tableText } from "@bulkhead/testkit/figures/table";
 import { expect, test } from "vitest";
@@ -28,7 +28,7 @@ test("percentiles are values that were measured", () => {
   expect(() => median([])).toThrow(RangeError);
 });
 
-test("a row is judged by its goal first, then by its bound", () => {
+test("a row is judged by its goal and its limit", () => {
   expect(valueOf({ ...row, ours: [80, 90, 100], against: { name: "", values: [100, 100, 200] } })).toBe(0.8);
   expect(valueOf({ ...row, statistic: "max" })).toBeCloseTo(100 / 101);
   const withOurs = (ours: number): Row => ({ ...row, ours: [ours], against: { name: "", values: [100] } });
@@ -44,11 +44,26 @@ test("no fault on either side is as good as the other; one on ours alone is not"
     ours: [0],
     against: { name: "keepalived", values: [0] },
     goal: { atMost: 1 },
-    bound: null,
+    bound: { atMost: 1 },
   };
   expect(verdictOf(calm)).toBe("goal");
   expect(verdictOf({ ...calm, ours: [1] })).toBe("worse");
-  expect(verdictOf({ ...calm, ours: [1], isGoalOnly: true })).toBe("bound");
+  expect(verdictOf({ ...calm, ours: [1], bound: null })).toBe("bound");
+});
+
+test("only a missed limit fails the command", () => {
+  const failover = (seconds: number, change: Partial<Row> = {}): Row => ({
+    ...row,
+    ours: [seconds],
+    against: { name: "pcs", values: [7.4] },
+    goal: { atMost: 0.35 },
+    bound: { atMost: 0.6 },
+    ...change,
+  });
+  expect([2.3, 3.5, 60].map((seconds) => exitCodeOf([row, failover(seconds)]))).toEqual([0, 0, 1]);
+  expect(exitCodeOf([failover(60, { goal: null })])).toBe(1);
+  expect(exitCodeOf([failover(60, { bound: null })])).toBe(0);
+  expect(exitCodeOf([failover(Number.NaN)])).toBe(1);
 });
 
 test("the table holds every number that is judged", () => {

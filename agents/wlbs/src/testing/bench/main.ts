@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { errorText } from "@bulkhead/core/fleet";
-import { type Row, valueOf, verdictOf } from "@bulkhead/testkit/figures/rows";
+import { exitCodeOf, type Row, valueOf, verdictOf } from "@bulkhead/testkit/figures/rows";
 import { tableText } from "@bulkhead/testkit/figures/table";
 import { type Facts, machineFacts } from "./facts.ts";
 import type { Context, Figure } from "./figure.ts";
@@ -145,7 +145,7 @@ async function report(options: Options, chosen: readonly Figure[]): Promise<numb
   const machine = `${facts.cpu}, ${facts.cores} cores, Linux ${facts.kernel}, ${facts.nft}, Node ${facts.node}`;
   process.stdout.write(`\n${tableText(rows)}\n\n${machine}, load at start ${facts.load}\n${file}\n`);
   if (failed.length > 0) process.stdout.write(`Not measured: ${failed.join(", ")}; see above.\n`);
-  return failed.length > 0 || rows.some((row) => verdictOf(row) === "worse") ? 1 : 0;
+  return failed.length > 0 ? 1 : exitCodeOf(rows);
 }
 
 main().then(

@@ -95,8 +95,8 @@ function rowsOf({ cpu, rss, pss }: Cost, least: Cost): Row[] {
   } as const;
   const name = "a Node that only listens";
   return [
-    { ...time, goal: { atMost: 1.5 }, isGoalOnly: true },
-    { ...memory, goal: { atMost: 65 }, isGoalOnly: true },
+    { ...time, goal: { atMost: 1.5 } },
+    { ...memory, goal: { atMost: 65 } },
     { ...memory, what: "memory of agent and nft, PSS", ours: pss, judged: null, goal: null },
     {
       ...time,

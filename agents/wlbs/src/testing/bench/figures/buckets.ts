@@ -50,9 +50,15 @@ function unevenness(count: number): number {
 function rows(): Row[] {
   const clusters = idsUpTo(hostsMax).slice(1).map(idsUpTo);
   const all = clusters.flatMap((ids) => ids.map((changing) => moves(ids, changing)));
-  const common = { figure: "buckets", statistic: "max" as const, judged: "ours" as const, bound: null };
+  const common = { figure: "buckets", statistic: "max" as const, judged: "ours" as const };
   const note = `N = 2 to ${hostsMax}, every host of every cluster leaves and joins once, ${BUCKET_COUNT} buckets`;
-  const moving = { ...common, unit: "x of the least possible", goal: { atMost: 1 }, note };
+  const moving = {
+    ...common,
+    unit: "x of the least possible",
+    goal: { atMost: 1 },
+    bound: { atMost: 1 },
+    note,
+  };
   const modulo = { name: "hash modulo N", values: all.map((one) => one.modulo) };
   return [
     {
@@ -69,6 +75,7 @@ function rows(): Row[] {
       ours: clusters.map((ids) => unevenness(ids.length)),
       against: null,
       goal: { atMost: 1.01 },
+      bound: { atMost: 1.01 },
       note,
     },
   ];

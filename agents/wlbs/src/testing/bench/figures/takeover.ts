@@ -106,7 +106,7 @@ function takeoverRows(ours: readonly Takeover[], theirs: number[]): Row[] {
   return [
     { ...row, what, statistic: "median", judged: "ratio", goal: { atMost: 1 }, bound: { atMost: 1.3 } },
     { ...row, what, statistic: "p99", judged: "ratio", goal: { atMost: 1 }, bound: { atMost: 1.3 } },
-    { ...row, what, statistic: "p99", judged: "ours", goal: { atMost: 600 }, bound: null, isGoalOnly: true },
+    { ...row, what, statistic: "p99", judged: "ours", goal: { atMost: 600 }, bound: null },
     {
       ...common,
       figure: "takeover",
@@ -117,7 +117,6 @@ function takeoverRows(ours: readonly Takeover[], theirs: number[]): Row[] {
       judged: "ours",
       goal: { atMost: 40 },
       bound: null,
-      isGoalOnly: true,
       note,
     },
   ];

@@ -82,7 +82,6 @@ function rowsOf(kind: Kind, { vip, own, bare }: Results): Row[] {
       ...row("OfCpu", "host without Bulkhead", bare),
       goal: kind.isFresh ? { atLeast: 0.95 } : null,
       bound: null,
-      isGoalOnly: true,
     },
   ];
 }
