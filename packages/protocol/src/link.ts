@@ -40,7 +40,7 @@ const inventoryReport = z.object({
   ),
   /** Names of all network cards but `lo`, with or without an address; absent: an agent that does not tell. */
   cards: rows(name).exactOptional(),
-  /** What of policies it knows beyond version 0.1.0, see `fleet/understood.ts` of core. */
+  /** What of policies it knows beyond version 0.1.0, see `agent-features.ts` of core. */
   understands: rows(name).exactOptional(),
   /** Its folder below `/opt/bulkhead/releases`. Absent: it cannot update itself, because it is older or was not installed there. */
   release: name.exactOptional(),

@@ -158,7 +158,8 @@ function messageOf(issue: Issue, node: unknown, name: string): string {
   if ((issue.code !== "too_big" && issue.code !== "too_small") || !issue.message.startsWith("Too "))
     return issue.message;
   const limit = issue.code === "too_big" ? `at most ${issue.maximum}` : `at least ${issue.minimum}`;
-  if (issue.origin === "string") return `${name} takes ${limit} characters, not ${text.length}`;
+  if (issue.origin === "string")
+    return `${name} takes ${limit} characters, not ${(isScalar(node) ? String(node.value) : text).length}`;
   if (isSeq(node)) return `${name} takes ${limit} values, not ${node.items.length}`;
   return `${name} must be ${limit}, not ${text}`;
 }

@@ -1,47 +1,37 @@
-/** What core's tables of fields let a file say, for zod: type, range, default and description. */
-import type { Field, OwnName, ValuesOf } from "@bulkhead/core/fleet";
+/** Derives the zod schema that validates a fleet file from core's fields. */
+import { type Field, type Shape, writtenDefault } from "@bulkhead/core/fleet";
 import * as z from "zod";
-import { absolutePath, cidr, hostName, networkInterface, nodeName, objectName } from "./schema-parts.ts";
+import { absolutePath, cidr, hostName, names, networkInterface, parameters } from "./schema-parts.ts";
 
-/** As they are read: defaults are filled in, and what has none is missing. */
-type Shape<Fields extends readonly Field[]> = {
-  [K in keyof ValuesOf<Fields>]-?: null extends ValuesOf<Fields>[K]
-    ? z.ZodOptional<z.ZodType<NonNullable<ValuesOf<Fields>[K]>>>
-    : z.ZodType<Exclude<ValuesOf<Fields>[K], undefined>>;
-};
-
-/** Fields of kind `own` are left to the schema that this is put into. */
-export function shapeOf<const Fields extends readonly Field[]>(fields: Fields): Shape<Fields> {
-  const plain = fields.filter(({ kind }) => kind !== "own");
-  return Object.fromEntries(plain.map((field) => [field.name, fieldSchema(field)])) as Shape<Fields>;
+export function shapeOf(fields: readonly Field[]): Record<string, z.ZodType> {
+  return Object.fromEntries(fields.map((field) => [field.name, fieldSchema(field).describe(field.help)]));
 }
 
-/** Schemas of the fields of kind `own`, every one, with their descriptions. */
-export function own<const Fields extends readonly Field[], Own extends Record<OwnName<Fields>, z.ZodType>>(
-  fields: Fields,
-  schemas: Own,
-): Own {
-  const helps = new Map(fields.map(({ name, help }) => [name, help]));
-  return Object.fromEntries(
-    Object.entries<z.ZodType>(schemas).map(([name, schema]) => [
-      name,
-      schema.describe(helps.get(name) ?? ""),
-    ]),
-  ) as Own;
-}
-
-/** What may be left out has its default here, or stays out where the default is "nothing". */
+/** Defaults are filled in here too, for the checks and for the JSON Schema. */
 function fieldSchema(field: Field): z.ZodType {
   const schema = valueSchema(field);
-  if (field.isRequired) return schema.describe(field.help);
-  const read = field.fallback === null ? schema.optional() : schema.default(field.fallback);
-  return read.describe(field.help);
+  if (field.isRequired) return schema;
+  const fallback = writtenDefault(field);
+  return fallback === null ? schema.optional() : schema.default(fallback);
 }
 
-function valueSchema(field: Field): z.ZodType {
-  switch (field.kind) {
+function valueSchema(shape: Shape): z.ZodType {
+  const schema = shape.check
+    ? typeSchema(shape).superRefine((written, context) => {
+        for (const { message, cure, path = [] } of shape.check?.(written) ?? [])
+          context.addIssue({ code: "custom", message, path, params: { cure } });
+      })
+    : typeSchema(shape);
+  return shape.isNullable ? schema.nullable() : schema;
+}
+
+function typeSchema(shape: Shape): z.ZodType {
+  const { choices = [], range, length, belowMin, error } = shape;
+  const item = shape.item ? valueSchema(shape.item) : z.never();
+  const options = (shape.options ?? []).map(valueSchema);
+  switch (shape.kind) {
     case "text":
-      return textOf(field);
+      return textSchema(shape);
     case "path":
       return absolutePath;
     case "cidr":
@@ -53,41 +43,46 @@ function valueSchema(field: Field): z.ZodType {
     case "port":
       return z.int().min(1).max(65_535);
     case "number":
-      return z
-        .int()
-        .min(field.range?.[0] ?? 0)
-        .max(field.range?.[1] ?? Number.MAX_SAFE_INTEGER);
+      return range ? z.int().min(range[0], belowMin).max(range[1]) : z.int();
     case "flag":
       return z.boolean();
     case "choice":
-      return z.enum([...(field.choices ?? [])]);
+      return choices.length === 1 ? z.literal(choices) : z.enum([...choices]);
+    case "node":
+      return names.node;
     case "resource":
-      return objectName;
+      return names.object;
     case "parameters":
       return parameters;
     case "nodes":
-      return z.array(nodeName).default([]);
+      return z.array(names.node);
     case "names":
-      return z.array(objectName).default([]);
-    case "own":
-      throw new Error(`${field.name} has a schema of its own`);
+      return z.array(names.object);
+    case "list":
+      return length ? z.array(item).min(length[0], belowMin).max(length[1]) : z.array(item);
+    case "pair":
+      return z.tuple([item, item], error);
+    case "map":
+      return z.record(names[shape.key ?? "object"], item);
+    case "object":
+      return z.strictObject(shapeOf(shape.fields ?? []));
+    case "either":
+      return z.union(options, error);
+    case "variants":
+      return z.discriminatedUnion("type", options as [z.ZodObject], {
+        error: ({ code }) => (code === "invalid_union" ? error : undefined),
+      });
+    case "never":
+      return z.never(error);
   }
 }
 
-function textOf({ pattern }: Field) {
-  const text = z.string().max(4096);
-  return pattern === undefined ? text : text.regex(new RegExp(pattern.source), pattern.says);
+/** A pattern has the better message for an empty string. Without pattern and length, the shape's check decides. */
+function textSchema({ pattern, length }: Shape): z.ZodString {
+  if (pattern)
+    return z
+      .string()
+      .regex(new RegExp(pattern.source), pattern.says)
+      .max(length?.[1] ?? 4096);
+  return length ? z.string().min(length[0]).max(length[1]) : z.string();
 }
-
-/** Parameters of agents: names as OCF and fence agents have them. Values are texts; numbers and flags may be written bare. */
-export const parameters = z.record(
-  z
-    .string()
-    .regex(
-      /^[A-Za-z_][A-Za-z0-9_.-]{0,63}$/,
-      "a parameter's name has letters, digits, dots, dashes and underscores",
-    ),
-  z.union([z.string().max(4096), z.number(), z.boolean()], {
-    error: "write a text, a number, true or false",
-  }),
-);

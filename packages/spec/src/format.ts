@@ -1,24 +1,29 @@
 /** Writes an intent as a fleet file, in one canonical order: what `export` prints and the editor starts from. */
 
-import { mapValues } from "@bulkhead/core/fleet";
-import type { MscsPolicy } from "@bulkhead/core/mscs";
-import type { Intent } from "@bulkhead/core/plan";
+import { writtenOf } from "@bulkhead/core/fleet";
+import { type MscsPolicy, pairFields } from "@bulkhead/core/mscs";
+import { fleetFields, type Intent, type MscsIntent } from "@bulkhead/core/plan";
 import { Document, isScalar, isSeq, visit } from "yaml";
-import { fromMscs, pairIntent } from "./format-mscs.ts";
-import { fromWlbs } from "./format-wlbs.ts";
 import { slipAround } from "./lookalike-characters.ts";
 
 export function formatFleet(intent: Intent): string {
-  return written({
-    version: 1,
-    wlbs: mapValues(intent.wlbs, fromWlbs),
-    mscs: mapValues(intent.mscs, fromMscs),
-  });
+  return written({ version: 1, ...writtenOf(fleetFields, intent) });
 }
 
-/** The part of one pair, for somebody who adopts it or keeps what was changed by hand. */
+/** The part of one pair, for an admin who adopts it or keeps what was changed by hand. */
 export function formatPair(policy: MscsPolicy): string {
-  return written({ mscs: { [policy.cluster]: fromMscs(pairIntent(policy)) } });
+  return written({ mscs: { [policy.cluster]: writtenOf(pairFields, pairIntent(policy)) } });
+}
+
+/** What a fleet file would have to say for this policy. */
+function pairIntent({ nodes, networks, witness, groups, ...same }: MscsPolicy): MscsIntent {
+  return {
+    ...same,
+    nodes: nodes.map(({ node }) => node),
+    networks: Object.fromEntries(networks.map(({ name, ...network }) => [name, network])),
+    witness: witness?.node ?? null,
+    groups: Object.fromEntries(groups.map(({ name, ...group }) => [name, group])),
+  };
 }
 
 function written(file: object): string {

@@ -1,6 +1,5 @@
 /** The declarative fleet file: parse, explain errors with line and column, write. */
 export { formatFleet, formatPair } from "./format.ts";
-export { heartbeatPresets } from "./intent-wlbs.ts";
 export { mergedText } from "./merge.ts";
 export { withOnly } from "./only-clusters.ts";
 export { parseFleet } from "./parse.ts";

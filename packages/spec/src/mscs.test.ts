@@ -8,9 +8,7 @@ import { formatFleet, parseFleet } from "./index.ts";
 const resources = Object.fromEntries(
   exampleSettings.map((settings) => {
     const { fields } = resourceType(settings.type);
-    const address =
-      settings.type === "ipAddress" ? { address: `${settings.address}/${settings.prefixLength}` } : {};
-    const written = Object.entries({ ...writtenOf(fields, settings), ...address });
+    const written = Object.entries(writtenOf(fields, settings));
     const said = written.flatMap(([name, value]) =>
       value === undefined ? [] : [`${name}: ${JSON.stringify(value)}`],
     );

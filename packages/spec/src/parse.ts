@@ -3,13 +3,12 @@
  * once, so that one round of editing is enough.
  */
 
-import type { Refusal } from "@bulkhead/core/fleet";
-import type { Intent } from "@bulkhead/core/plan";
+import { type Refusal, readFields } from "@bulkhead/core/fleet";
+import { fleetFields, type Intent } from "@bulkhead/core/plan";
 import { isMap } from "yaml";
 import { readDocument } from "./document.ts";
 import { emptyContainsWarnings } from "./empty-contains.ts";
 import { explain, problemsMax } from "./explain.ts";
-import { toIntent } from "./intent.ts";
 import { acceptObvious, type LeftOut } from "./obvious-values.ts";
 import { strangerWords } from "./other-files.ts";
 import type { Problem } from "./problem.ts";
@@ -37,7 +36,11 @@ export function parseFleet(text: string): ParseResult {
   if (!parsed.success) problems.push(...explain(parsed.error, { document, lines, leftOut }));
   if (problems.length > 0 || !parsed.success) return failed(problems);
   const warnings = emptyContainsWarnings(leftOut);
-  return { ok: true, intent: toIntent(parsed.data), ...(warnings.length > 0 ? { warnings } : {}) };
+  return {
+    ok: true,
+    intent: readFields(fleetFields, parsed.data),
+    ...(warnings.length > 0 ? { warnings } : {}),
+  };
 }
 
 function failed(problems: Problem[]): ParseResult {

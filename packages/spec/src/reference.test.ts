@@ -1,55 +1,76 @@
-/** docs/fields.md is written from core's tables of fields: `npx vitest run packages/spec/src/reference.test.ts -u` does it. */
+/** Generates docs/fields.md from the fleet file's schema: `npx vitest run packages/spec/src/reference.test.ts -u`. */
 import { readdirSync, readFileSync } from "node:fs";
-import { type Field, type FieldKind, refusalCodes } from "@bulkhead/core/fleet";
-import {
-  groupFields,
-  pairFields,
-  type ResourceType,
-  resourceFields,
-  resourceTypes,
-  restartFields,
-} from "@bulkhead/core/mscs";
-import { clusterFields, hostFields, probeFields, ruleFields } from "@bulkhead/core/wlbs";
+import { type Field, type FieldKind, refusalCodes, type Shape } from "@bulkhead/core/fleet";
+import { type ResourceType, resourceFields, resourceTypes } from "@bulkhead/core/mscs";
+import { fleetFields } from "@bulkhead/core/plan";
+import { probeFields } from "@bulkhead/core/wlbs";
 import { expect, it } from "vitest";
 
 const kindTexts: Partial<Record<FieldKind, string>> = {
+  text: "a string",
   hostName: "a host name",
   path: "an absolute path",
   cidr: "an address with prefix",
-  interface: "the name of a network card",
+  interface: "the name of a network interface",
+  port: "1 to 65535",
+  flag: "true, false",
+  node: "the name of a node",
   resource: "the name of a resource",
   parameters: "names and values",
   nodes: "names of nodes",
   names: "names",
+  object: "see below",
+  variants: "see below",
 };
 
-function valuesText(field: Field): string {
-  const { kind, values, choices = [], range, unit, pattern } = field;
-  if (kind === "own") return values ?? "";
-  if (kind === "choice") return choices.map((choice) => `\`${choice}\``).join(" ");
-  if (kind === "flag") return "true, false";
-  if (kind === "port") return "1 to 65535";
-  if (kind === "number") return `${range?.join(" to ")}${unit === undefined ? "" : ` ${unit}`}`;
-  if (pattern !== undefined) return pattern.says.replace(/^write /, "");
-  return kindTexts[kind] ?? "a text";
+function valuesText(shape: Shape): string {
+  const { kind, values, choices, range, unit, item, options = [] } = shape;
+  if (values !== undefined) return values;
+  if (choices) return choices.map((choice) => `\`${choice}\``).join(" ");
+  if (range) return `${range.join(" to ")}${unit === undefined ? "" : ` ${unit}`}`;
+  if (kind === "either") return options.map(valuesText).join(", or ");
+  if (item)
+    return `${kind === "map" ? `by ${shape.key === "node" ? "node" : "name"}:` : "a list, each"} ${valuesText(item)}`;
+  const text = kindTexts[kind];
+  if (text === undefined || shape.pattern) throw new Error(`Add \`values\` to ${JSON.stringify(shape)}`);
+  return text;
 }
 
-function defaultText({ kind, isRequired, fallback, empty = "none" }: Field): string {
-  if (isRequired) return "; required";
-  if (kind === "own") return "";
-  return `; ${fallback === null || fallback === "" ? empty : String(fallback)}`;
-}
-
-function table(of: string, fields: readonly Field[]): string {
-  return [`## ${of}`, "", ...rows(fields)].join("\n");
+function defaultText({ kind, isRequired, fallback, defaultText: text, empty = "none" }: Field): string {
+  if (isRequired) return "required";
+  if (text !== undefined) return text;
+  if (fallback === null || fallback === "") return empty;
+  if (typeof fallback !== "object") return String(fallback);
+  return kind === "object" ? "see below" : empty;
 }
 
 function rows(fields: readonly Field[]): string[] {
-  const lines = fields.map((field) => {
-    const values = `${valuesText(field)}${defaultText(field)}`.replaceAll("|", "\\|");
-    return `| \`${field.name}\` | ${values} | ${field.help} |`;
+  const lines = fields.map(
+    (field) => `| \`${field.name}\` | ${valuesText(field)} | ${defaultText(field)} | ${field.help} |`,
+  );
+  return ["| field | values | default | meaning |", "|---|---|---|---|", ...lines, ""];
+}
+
+/** The fields that all kinds of probes have are listed once. */
+const isShared = (field: Field): boolean => probeFields.some((shared) => shared === field);
+
+/** A section for each object in and below these fields. */
+function sections(fields: readonly Field[], path: readonly string[] = []): string[] {
+  return fields.flatMap((field) => {
+    const shape = field.item ?? field.options?.find(({ kind }) => kind === "object") ?? field;
+    const members = shape.kind === "variants" ? resourceFields : shape.fields;
+    if (members === undefined) return [];
+    const place = [...path, field.name, ...(field.kind === "map" ? ["NAME"] : [])];
+    return [
+      `${path.length === 0 ? "##" : "###"} ${field.title}`,
+      "",
+      `In \`${place.join(".")}\`.${shape.kind === "variants" ? " Each also has a [`type`](#types-of-resources) and the fields of that type." : ""}`,
+      "",
+      ...rows(members.filter((member) => !isShared(member))),
+      ...(field.name === "probe" ? ["Inside each of them, you can also set:", "", ...rows(probeFields)] : []),
+      ...sections(members, place),
+    ];
   });
-  return ["| field | values; default | meaning |", "|---|---|---|", ...lines, ""];
 }
 
 /** Who runs a type, what it cannot be without, and its defaults. */
@@ -75,17 +96,10 @@ it("docs/fields.md has every field", async () => {
   const page = [
     "# Fields of the fleet file",
     "",
-    "What may stand in a fleet file (`docs/fleet-file.md`), with values and defaults. This page is generated; the tables are in",
-    "`packages/core/src/wlbs/fields.ts`, `packages/core/src/mscs/fields.ts` and `packages/core/src/mscs/resources`.",
+    "Every field of a [fleet file](fleet-file.md), with its values and default. This page is generated from the schema that starts in",
+    "`packages/core/src/plan/fleet-fields.ts`.",
     "",
-    table("A WLBS cluster", clusterFields),
-    table("A host", hostFields),
-    table("A port rule", ruleFields),
-    table("A probe, of any kind", probeFields),
-    table("A pair", pairFields),
-    table("A group", groupFields),
-    table("A resource, of any type", resourceFields),
-    table("`restart` of a resource", restartFields),
+    ...sections(fleetFields),
     "## Types of resources",
     "",
     "The defaults are the pending timeout and the time between two quick and two thorough checks, in seconds.",

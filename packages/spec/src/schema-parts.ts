@@ -3,10 +3,7 @@ import { type NameKind, nameProblem, nameRules, parseCidr } from "@bulkhead/core
 import * as z from "zod";
 
 /** Names are keys, and appear in URLs, host names and CIB ids. */
-export const name = nameOf("cluster");
-export const nodeName = nameOf("node");
-/** Groups, resources and classes. */
-export const objectName = nameOf("object");
+export const names = { cluster: nameOf("cluster"), node: nameOf("node"), object: nameOf("object") };
 
 /** Held against the one rule for names; the pattern is for editors, which read the JSON Schema. */
 function nameOf(kind: NameKind) {
@@ -28,9 +25,6 @@ export const cidr = z
 const cardForm =
   "write the name of a network card, for example eth0, or leave interface out: it is then found";
 
-/** Kept by the planner: a protected cluster or pair cannot end by being left out. */
-export const guarded = z.boolean().optional().describe("true: a plan that leaves it out is refused");
-
 /** Linux limits interface names to 15 characters (IFNAMSIZ). */
 export const networkInterface = z.string(cardForm).regex(/^[a-zA-Z0-9_.@-]{1,15}$/, cardForm);
 
@@ -45,3 +39,16 @@ export const absolutePath = z
   .string()
   .regex(/^\/[^\0\n"'`$\\]*$/, "write an absolute path without quotes")
   .max(1024);
+
+/** Parameters of agents: names as OCF and fence agents have them. Values are texts; numbers and flags may be written bare. */
+export const parameters = z.record(
+  z
+    .string()
+    .regex(
+      /^[A-Za-z_][A-Za-z0-9_.-]{0,63}$/,
+      "a parameter's name has letters, digits, dots, dashes and underscores",
+    ),
+  z.union([z.string().max(4096), z.number(), z.boolean()], {
+    error: "write a text, a number, true or false",
+  }),
+);

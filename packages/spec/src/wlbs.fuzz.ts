@@ -1,9 +1,10 @@
 /** What `formatFleet` writes, `parseFleet` reads as the same intent: for any cluster within the ranges of the file. */
 import type { RuleIntent, WlbsIntent } from "@bulkhead/core/plan";
 import type { Probe } from "@bulkhead/core/wlbs";
+import { heartbeatPresets } from "@bulkhead/core/wlbs";
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { formatFleet, heartbeatPresets, parseFleet } from "./index.ts";
+import { formatFleet, parseFleet } from "./index.ts";
 
 const port = fc.integer({ min: 1, max: 65_535 });
 const printable = fc.string({ minLength: 1, maxLength: 12 });

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
+import { heartbeatPresets } from "@bulkhead/core/wlbs";
 import { describe, expect, it } from "vitest";
-import { fleetJsonSchema, formatFleet, heartbeatPresets, parseFleet } from "./index.ts";
+import { fleetJsonSchema, formatFleet, parseFleet } from "./index.ts";
 
 const full = `version: 1
 wlbs:

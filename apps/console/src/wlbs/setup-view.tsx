@@ -1,6 +1,6 @@
 /** How the cluster is set up: what all hosts share, what each has of its own, and the heartbeat key. */
 import type { WlbsCluster, WlbsHost } from "@bulkhead/api/conditions";
-import { fieldText } from "@bulkhead/core/fleet";
+import { fieldText, policyFields } from "@bulkhead/core/fleet";
 import { clusterFields, hostFields } from "@bulkhead/core/wlbs";
 import { CopyValue } from "@bulkhead/ui/copy.tsx";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
@@ -14,20 +14,14 @@ import type { ViewProps } from "./view-props.ts";
 
 function parameters(cluster: WlbsCluster): { term: string; value: React.ReactNode }[] {
   const { group, port } = cluster.heartbeat;
-  const plain = clusterFields.flatMap((field) =>
-    field.kind === "own"
-      ? []
-      : [
-          {
-            term: field.title,
-            value: (
-              <>
-                {fieldText(field, cluster[field.name])} <span className="text-muted">· {field.help}</span>
-              </>
-            ),
-          },
-        ],
-  );
+  const plain = policyFields(clusterFields, "heartbeat").map((field) => ({
+    term: field.title,
+    value: (
+      <>
+        {fieldText(field, cluster[field.name])} <span className="text-muted">· {field.help}</span>
+      </>
+    ),
+  }));
   return [
     ...plain,
     { term: "Cluster MAC", value: cluster.clusterMac ? <CopyValue value={cluster.clusterMac} /> : "none" },
@@ -54,11 +48,12 @@ const columns: Column<WlbsHost>[] = [
     value: (host) => host.interface,
     cell: (host) => <span className="font-mono text-[0.93em]">{host.interface}</span>,
   },
-  ...hostFields.flatMap((field): Column<WlbsHost>[] => {
-    if (field.kind === "own") return [];
-    const text = (host: WlbsHost) => fieldText(field, host[field.name]);
-    return [{ header: field.title, value: text }];
-  }),
+  ...policyFields(hostFields).map(
+    (field): Column<WlbsHost> => ({
+      header: field.title,
+      value: (host) => fieldText(field, host[field.name]),
+    }),
+  ),
   {
     header: "Convergences since start",
     value: ({ online, status }) => (online ? (status?.convergenceCount ?? null) : null),

@@ -1,71 +1,71 @@
-/** What a pair, its groups and their resources can be told. What only one type of resource has is in `resources/`. */
-import { type Field, valuesOf } from "../fleet/index.ts";
+/** The schema of a pair and its groups. */
+import {
+  type Field,
+  type IntentOf,
+  type Mistake,
+  networkOf,
+  optional,
+  parseCidr,
+  protectedField,
+  required,
+  type Shape,
+} from "../fleet/index.ts";
+import { resourceShape } from "./resource-fields.ts";
+import type { MscsResource } from "./types.ts";
 
-const aDayS = 86_400;
-
-export const pairFields = [
+const failbackFields = [
   {
-    name: "nodes",
-    title: "Nodes",
-    help: "The two nodes.",
-    kind: "own",
-    values: "two names of nodes",
-    fallback: null,
-    isRequired: true,
-  },
-  {
-    name: "engine",
-    title: "Engine",
-    help: "made: Bulkhead sets up Corosync and Pacemaker. adopted: the pair was set up outside Bulkhead, which manages only its groups; membership, witness and fencing stay as they are.",
-    kind: "choice",
-    choices: ["made", "adopted"],
-    fallback: "made",
-    isRequired: false,
-  },
-  {
-    name: "networks",
-    title: "Networks",
-    help: "By name, each with a subnet and a role. The first two that are not only for clients carry heartbeats.",
-    kind: "own",
-    values: "{ subnet, role: both, internal or client }; the network of the group addresses",
-    fallback: null,
-    isRequired: false,
-  },
-  {
-    name: "witness",
-    title: "Witness",
-    help: "The third vote: another node, which runs corosync-qnetd. Without it the pair is not protected.",
-    kind: "own",
-    values: "the name of a node; none",
-    fallback: null,
-    isRequired: false,
-  },
-  {
-    name: "fencing",
-    title: "Fencing",
-    help: "How a lost node is switched off: a fence agent and its parameters, for both nodes and for each. Without it the pair is not protected.",
-    kind: "own",
-    values: "{ agent, parameters, nodes }; none",
-    fallback: null,
-    isRequired: false,
-  },
-  {
-    name: "tokenMs",
-    title: "Token timeout",
-    help: "A node counts as lost after this time without a heartbeat. Below 1000 ms, healthy nodes fence each other under load.",
-    kind: "own",
-    values: "1000 to 30000 ms; 1000",
-    fallback: 1000,
-    isRequired: false,
-  },
-  {
-    name: "protected",
-    title: "Protected",
-    help: "A plan that leaves the pair out is refused.",
-    kind: "own",
-    values: "true, false",
+    name: "allow",
+    title: "Allow failback",
+    help: "The group returns to its preferred owner when that node is back.",
+    kind: "flag",
     fallback: false,
     isRequired: false,
+    isAlwaysWritten: true,
+  },
+  {
+    name: "windowHours",
+    title: "Failback window",
+    help: "Start and end hour in the local time of the nodes, for example [2, 4]. The end hour is not included.",
+    kind: "pair",
+    item: { kind: "number", range: [0, 23], stored: { kind: "number", range: [0, 24] } },
+    error: "a window has two hours from 0 to 23, its start and its end, for example [2, 4]",
+    values: "two hours from 0 to 23",
+    ...optional,
+    empty: "immediately",
+  },
+] as const satisfies readonly Field[];
+
+function failbackText({ allow, windowHours }: IntentOf<typeof failbackFields>): string {
+  if (!allow) return "prevented";
+  return windowHours === null ? "allowed" : `allowed between ${windowHours[0]}:00 and ${windowHours[1]}:00`;
+}
+
+/** Bulkhead counts failovers itself; Pacemaker does not. */
+const failoverFields = [
+  {
+    name: "threshold",
+    title: "Failover threshold",
+    help: "Allowed failovers within the period.",
+    kind: "number",
+    range: [0, 1000],
+    stored: { kind: "number" },
+    // The MSCS console's default. Its SDK says one less than there are nodes, which is too few for a pair.
+    fallback: 10,
+    isRequired: false,
+    isAlwaysWritten: true,
+  },
+  {
+    name: "periodHours",
+    title: "Failover period",
+    help: "Failovers are counted over this period.",
+    kind: "number",
+    range: [0, 1193],
+    stored: { kind: "number", range: [0, 100_000], hasFractions: true },
+    unit: "h",
+    fallback: 6,
+    isRequired: false,
+    isAlwaysWritten: true,
   },
 ] as const satisfies readonly Field[];
 
@@ -75,27 +75,8 @@ export const groupFields = [
     title: "Preferred owners",
     help: "Where the group runs when both nodes are up, in order of preference.",
     kind: "nodes",
-    fallback: null,
-    isRequired: false,
+    ...optional,
     isAlwaysWritten: true,
-  },
-  {
-    name: "failback",
-    title: "Failback",
-    help: "Whether the group returns to its preferred owner when that node is back. With windowHours, only between these two hours, in the local time of the nodes.",
-    kind: "own",
-    values: "{ allow: false } or { allow: true, windowHours: [2, 4] }; not allowed",
-    fallback: null,
-    isRequired: false,
-  },
-  {
-    name: "failover",
-    title: "Failover limit",
-    help: "Allowed failovers within the period. After that the group stays offline.",
-    kind: "own",
-    values: "{ threshold: 0 to 1000, periodHours: 0 to 1193 }; 10 in 6 hours",
-    fallback: null,
-    isRequired: false,
   },
   {
     name: "priority",
@@ -111,8 +92,7 @@ export const groupFields = [
     title: "Anti-affinity classes",
     help: "Groups that share one of these names run on different nodes while both are up.",
     kind: "names",
-    fallback: null,
-    isRequired: false,
+    ...optional,
   },
   {
     name: "persistentState",
@@ -122,127 +102,185 @@ export const groupFields = [
     fallback: true,
     isRequired: false,
   },
-] as const satisfies readonly Field[];
-
-/** What resources of all types have. */
-export const resourceFields = [
   {
-    name: "dependsOn",
-    title: "Dependencies",
-    help: "Resources of the group that must be online before this one starts.",
-    kind: "names",
-    fallback: null,
+    name: "failback",
+    title: "Failback",
+    help: "Whether the group returns to its preferred owner when that node is back.",
+    kind: "object",
+    fields: failbackFields,
+    text: failbackText,
+    fallback: {},
     isRequired: false,
+    isAlwaysWritten: true,
   },
   {
-    name: "possibleOwners",
-    title: "Possible owners",
-    help: "Nodes on which it may run. A group runs only where all of its resources can.",
-    kind: "nodes",
-    empty: "both nodes",
-    fallback: null,
+    name: "failover",
+    title: "Failover limit",
+    help: "Allowed failovers within the period. After that the group stays offline.",
+    kind: "object",
+    fields: failoverFields,
+    text: ({ threshold, periodHours }: IntentOf<typeof failoverFields>): string =>
+      `${threshold} in ${periodHours} h`,
+    fallback: {},
     isRequired: false,
+    isAlwaysWritten: true,
   },
   {
-    name: "restart",
-    title: "Restarts",
-    help: "What happens when it fails.",
-    kind: "own",
-    values: "see below",
-    fallback: null,
-    isRequired: false,
-  },
-  {
-    name: "pendingTimeoutS",
-    title: "Pending timeout",
-    help: "How long starting or stopping may take.",
-    kind: "number",
-    range: [1, aDayS],
-    unit: "s",
-    empty: "the type's default",
-    fallback: null,
-    isRequired: false,
-  },
-  {
-    name: "looksAliveS",
-    title: "LooksAlive interval",
-    help: "Time between two quick checks.",
-    kind: "number",
-    range: [1, aDayS],
-    unit: "s",
-    empty: "the type's default",
-    fallback: null,
-    isRequired: false,
-  },
-  {
-    name: "isAliveS",
-    title: "IsAlive interval",
-    help: "Time between two thorough checks, for types that have one.",
-    kind: "number",
-    range: [1, aDayS],
-    unit: "s",
-    empty: "the type's default",
-    fallback: null,
-    isRequired: false,
-  },
-  {
-    name: "retryAfterS",
-    title: "Retry after failure",
-    help: "Time until the next attempt after it has failed on both nodes. A failed start is retried every few seconds, unless this is never.",
-    kind: "own",
-    values: "1 to 10000000 s, or never; 3600, or the restart period where that is longer",
-    fallback: null,
-    isRequired: false,
+    name: "resources",
+    title: "Resources",
+    help: "The resources that run and move together.",
+    kind: "map",
+    key: "object",
+    item: resourceShape,
+    codec: {
+      read: (byName: Record<string, object>): MscsResource[] =>
+        Object.entries(byName).map(([name, resource]) => ({ name, ...resource }) as MscsResource),
+      write: (resources: MscsResource[]): Record<string, MscsResource> =>
+        Object.fromEntries(resources.map((resource) => [resource.name, resource])),
+    },
+    ...required,
+    isCompiled: true,
   },
 ] as const satisfies readonly Field[];
 
-/** What happens when a resource fails. The defaults are those of MSCS. */
-export const restartFields = [
+export const networkFields = [
   {
-    name: "action",
-    title: "Restart action",
-    help: "failover: restart it, and move the group if that does not help. restart: restart it, never move the group. none: leave it failed.",
+    name: "subnet",
+    title: "Subnet",
+    help: "The network's address, for example 10.77.0.0/24.",
+    kind: "cidr",
+    check: checkSubnet,
+    stored: { kind: "text", length: [4, 64] },
+    ...required,
+  },
+  {
+    name: "role",
+    title: "Role",
+    help: "internal: heartbeats only. client: no heartbeats. both: heartbeats and clients.",
     kind: "choice",
-    choices: ["failover", "restart", "none"],
-    fallback: "failover",
-    isRequired: false,
-  },
-  {
-    name: "threshold",
-    title: "Restart threshold",
-    help: "Allowed restarts on one node within the period.",
-    kind: "number",
-    range: [0, 1000],
-    fallback: 3,
-    isRequired: false,
-    isAlwaysWritten: true,
-  },
-  {
-    name: "periodS",
-    title: "Restart period",
-    help: "Failures are forgotten after this time without a new one.",
-    kind: "number",
-    range: [1, 1_000_000],
-    unit: "s",
-    fallback: 900,
-    isRequired: false,
-    isAlwaysWritten: true,
-  },
-  {
-    name: "delayMs",
-    title: "Restart delay",
-    help: "Time between a failure and the restart.",
-    kind: "number",
-    range: [0, 600_000],
-    unit: "ms",
-    fallback: 500,
+    choices: ["internal", "client", "both"],
+    fallback: "both",
     isRequired: false,
   },
 ] as const satisfies readonly Field[];
 
-export const defaultRestart = valuesOf(restartFields, {});
-
-/** RetryPeriodOnFailure: an hour, and never shorter than the restart period (R29). */
-export function defaultRetryAfterS({ periodS }: { periodS: number }): number {
-  return Math.max(3600, periodS);
+function checkSubnet(text: string): Mistake[] {
+  const cidr = parseCidr(text);
+  if (cidr !== null && networkOf(cidr).address === cidr.address) return [];
+  return [{ message: "write the address of the network itself, for example 10.77.0.0/24" }];
 }
+
+export const fencingFields = [
+  {
+    name: "agent",
+    title: "Fence agent",
+    help: "A program in /usr/sbin on both nodes, for example fence_ipmilan.",
+    kind: "text",
+    length: [1, 128],
+    pattern: {
+      source: "^fence_[a-z0-9_]+$",
+      says: "name a fence agent in /usr/sbin, for example fence_ipmilan",
+    },
+    values: "the name of a fence agent",
+    ...required,
+  },
+  {
+    name: "parameters",
+    title: "Parameters",
+    help: "The agent's parameters for both nodes.",
+    kind: "parameters",
+    ...optional,
+  },
+  {
+    name: "nodes",
+    title: "Parameters by node",
+    help: "The agent's parameters for switching off one node, such as the address of its BMC.",
+    kind: "map",
+    key: "node",
+    item: { kind: "parameters" },
+    fallback: {},
+    isRequired: false,
+    isAlwaysWritten: true,
+  },
+] as const satisfies readonly Field[];
+
+/** The lowest token timeout, and the default. */
+export const tokenMsMin = 1000;
+
+export const pairFields = [
+  protectedField,
+  {
+    name: "nodes",
+    title: "Nodes",
+    help: "The two nodes.",
+    kind: "nodes",
+    values: "two node names",
+    ...required,
+    isCompiled: true,
+  },
+  {
+    name: "engine",
+    title: "Engine",
+    help: "made: Bulkhead sets up Corosync and Pacemaker. adopted: the pair was set up outside Bulkhead, which manages only its groups; membership, witness and fencing stay as they are.",
+    kind: "choice",
+    choices: ["made", "adopted"],
+    fallback: "made",
+    isRequired: false,
+  },
+  {
+    name: "networks",
+    title: "Networks",
+    help: "By name, each with a subnet and a role. The first two that are not only for clients carry heartbeats.",
+    kind: "map",
+    key: "cluster",
+    item: { kind: "object", fields: networkFields },
+    fallback: {},
+    defaultText: "the network of the group addresses",
+    isRequired: false,
+    isCompiled: true,
+  },
+  {
+    name: "witness",
+    title: "Witness",
+    help: "The third vote: another node, which runs corosync-qnetd. Without it the pair is not protected.",
+    kind: "node",
+    isNullable: true,
+    ...optional,
+    isCompiled: true,
+  },
+  {
+    name: "fencing",
+    title: "Fencing",
+    help: "How a lost node is switched off: a fence agent and its parameters, for both nodes and for each. Without it the pair is not protected.",
+    kind: "object",
+    fields: fencingFields,
+    isNullable: true,
+    ...optional,
+  },
+  {
+    name: "tokenMs",
+    title: "Token timeout",
+    help: `A node counts as lost after this time without a heartbeat. Below ${tokenMsMin} ms, healthy nodes fence each other under load.`,
+    kind: "number",
+    range: [tokenMsMin, 30_000],
+    // An adopted pair keeps its own timeout.
+    stored: { kind: "number", range: [tokenMsMin, 600_000] },
+    belowMin: `a token below ${tokenMsMin} ms makes healthy nodes fence each other under load`,
+    unit: "ms",
+    fallback: tokenMsMin,
+    isRequired: false,
+    isAlwaysWritten: true,
+  },
+  {
+    name: "groups",
+    title: "Groups",
+    help: "Sets of resources that fail over together.",
+    kind: "map",
+    key: "object",
+    item: { kind: "object", plural: "groups", fields: groupFields },
+    ...required,
+    isCompiled: true,
+  },
+] as const satisfies readonly Field[];
+
+export const pairShape = { kind: "object", plural: "pairs", fields: pairFields } as const satisfies Shape;

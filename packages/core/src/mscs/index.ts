@@ -36,6 +36,7 @@ export * from "./orders/progress.ts";
 export * from "./orders/table.ts";
 export type * from "./readiness/facts.ts";
 export * from "./readiness/obstacles.ts";
+export * from "./resource-fields.ts";
 export * from "./resources/address-agents.ts";
 export * from "./resources/addresses.ts";
 export * from "./resources/dependencies.ts";

@@ -43,3 +43,15 @@ test("settings apart from the data need agents that know the field, on every nod
   ]);
   expect(told(() => undefined)).toEqual([]);
 });
+
+test("features keep the names that installed agents report", () => {
+  expect(understood).toEqual(
+    expect.arrayContaining([
+      "health probes over HTTPS",
+      "port rules with a list of ports",
+      "the field failback of port rules",
+      "the field configFile of postgresql",
+      "the field quickMount of filesystem",
+    ]),
+  );
+});

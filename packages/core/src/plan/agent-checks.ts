@@ -1,28 +1,13 @@
 /** A policy may only say what the agent of the node understands (B-agent). */
 
-import {
-  httpsProbes,
-  namedSecrets,
-  neededFor,
-  neededForType,
-  portLists,
-  renumbering,
-} from "../agent-features.ts";
-import type { Refusal } from "../fleet/index.ts";
-import {
-  groupFields,
-  linksOf,
-  type MscsResource,
-  pairFields,
-  resourceFields,
-  resourceType,
-  restartFields,
-} from "../mscs/index.ts";
+import { namedSecrets, renumbering } from "../agent-features.ts";
+import { type Refusal, type Shape, usesOf } from "../fleet/index.ts";
+import { linksOf, pairShape } from "../mscs/index.ts";
 import { secretsUsedBy } from "../secrets/index.ts";
-import { clusterFields, hostFields, probeFields, ruleFields } from "../wlbs/index.ts";
+import { clusterShape } from "../wlbs/index.ts";
 import type { Policies } from "./clusters.ts";
 import { refusal } from "./refuse.ts";
-import type { Intent, Inventory, RuleIntent } from "./types.ts";
+import type { Intent, Inventory } from "./types.ts";
 
 interface Need {
   feature: string;
@@ -74,23 +59,11 @@ function unmet(needed: readonly Need[], { nodes }: Inventory): Refusal[] {
 function needs(intent: Intent): Need[] {
   const clusters = Object.values(intent.wlbs).map((cluster) => ({
     users: Object.keys(cluster.hosts),
-    features: [
-      ...neededFor(clusterFields, cluster),
-      ...neededForSecrets(cluster.rules),
-      ...Object.values(cluster.hosts).flatMap((host) => neededFor(hostFields, host)),
-      ...Object.values(cluster.rules).flatMap(featuresOfRule),
-    ],
+    features: [...neededFor(clusterShape, cluster), ...neededForSecrets(cluster.rules)],
   }));
   const pairs = Object.values(intent.mscs).map((pair) => ({
     users: pair.nodes,
-    features: [
-      ...neededFor(pairFields, pair),
-      ...neededForSecrets(pair),
-      ...Object.values(pair.groups).flatMap((group) => [
-        ...neededFor(groupFields, group),
-        ...group.resources.flatMap(featuresOfResource),
-      ]),
-    ],
+    features: [...neededFor(pairShape, pair), ...neededForSecrets(pair)],
   }));
   const all = [...clusters, ...pairs];
   return [...new Set(all.flatMap(({ features }) => features))].map((feature) => ({
@@ -101,22 +74,5 @@ function needs(intent: Intent): Need[] {
 
 const neededForSecrets = (part: object) => (secretsUsedBy(part).length > 0 ? [namedSecrets] : []);
 
-function featuresOfResource(resource: MscsResource): string[] {
-  return [
-    ...neededForType(resource.type),
-    ...neededFor(resourceType(resource.type).fields, resource),
-    ...neededFor(resourceFields, resource),
-    ...neededFor(restartFields, resource.restart),
-  ];
-}
-
-function featuresOfRule(rule: RuleIntent): string[] {
-  const { probe } = rule;
-  const isHttps = probe?.check.kind === "http" && probe.check.tls !== undefined;
-  return [
-    ...neededFor(ruleFields, rule),
-    ...(probe === null ? [] : neededFor(probeFields, probe)),
-    ...(isHttps ? [httpsProbes] : []),
-    ...(rule.morePorts === undefined ? [] : [portLists]),
-  ];
-}
+const neededFor = (shape: Shape, value: object): string[] =>
+  usesOf(shape, value).map(({ feature }) => feature);

@@ -1,6 +1,7 @@
 /** Intent, inventory, the placement guard and the planner. */
 export { changesBetween, hasSameService } from "./changes.ts";
 export { clustersOfNode, isInClusters } from "./clusters.ts";
+export { fleetFields } from "./fleet-fields.ts";
 export { checkPlacement, isBlocking } from "./guard.ts";
 export { planText } from "./plan-text.ts";
 export { planFleet } from "./planner.ts";

@@ -1,11 +1,20 @@
 /** What a plan changes on a pair, in sentences for the person who applies it. */
-import { changedValue, fieldChanges, isSameJson, valueText } from "../fleet/index.ts";
 import {
+  changedValue,
+  fieldChanges,
+  isSameJson,
+  onlyFields,
+  policyFields,
+  valueText,
+} from "../fleet/index.ts";
+import {
+  fencingFields,
   groupFields,
   type MscsGroup,
   type MscsPolicy,
   type MscsResource,
-  type Restart,
+  networkFields,
+  pairFields,
   resourceFields,
   resourceTitle,
   resourceType,
@@ -27,7 +36,7 @@ export function mscsChanges(before: MscsPolicy, after: MscsPolicy): string[] {
 
 function pairChanges(before: MscsPolicy, after: MscsPolicy): string[] {
   return [
-    ...turned("token timeout", `${before.tokenMs} ms`, `${after.tokenMs} ms`),
+    ...fieldChanges(policyFields(pairFields, "engine", "fencing"), { before, after }),
     ...(before.engine === after.engine
       ? []
       : [
@@ -66,7 +75,14 @@ function networkChanges(before: MscsPolicy, after: MscsPolicy): string[] {
   return listed(before.networks, after.networks, {
     added: (network) => `network ${network.name} is added (${text(network)})`,
     removed: (network) => `network ${network.name} is removed`,
-    changed: (old, network) => turned(`settings of network ${network.name}`, text(old), text(network)),
+    changed: (old, network) => [
+      ...turned(`settings of network ${network.name}`, text(old), text(network)),
+      ...fieldChanges(
+        policyFields(networkFields, "subnet", "role"),
+        { before: old, after: network },
+        (title) => `${title} of network ${network.name}`,
+      ),
+    ],
   });
 }
 
@@ -82,7 +98,7 @@ function fencingChanges(before: MscsPolicy["fencing"], after: MscsPolicy["fencin
     ]);
   const [old, present] = [parameters(before), parameters(after)];
   return [
-    ...turned("fence agent", before.agent, after.agent),
+    ...fieldChanges(policyFields(fencingFields, "parameters", "nodes"), { before, after }),
     ...[...new Set([...old.keys(), ...present.keys()])].flatMap((name) =>
       turned(`value of fence parameter ${name}`, old.get(name) ?? null, present.get(name) ?? null),
     ),
@@ -93,8 +109,6 @@ function groupChanges(before: MscsGroup, after: MscsGroup): string[] {
   const of = (what: string) => `group ${after.name}: ${what}`;
   return [
     ...fieldChanges(groupFields, { before, after }, of),
-    ...turned(of("failback"), failbackText(before), failbackText(after)),
-    ...turned(of("failover limit"), limitText(before), limitText(after)),
     ...listed(before.resources, after.resources, {
       added: (resource) => of(`${resourceTitle(resource.type)} ${resource.name} is added`),
       removed: (resource) => of(`${resourceTitle(resource.type)} ${resource.name} is removed and stops`),
@@ -116,33 +130,16 @@ function resourceChanges(of: (what: string) => string, before: MscsResource, aft
     return [of(`${name} becomes a ${resourceTitle(type)}; it was a ${resourceTitle(before.type)}`)];
   const ofName = (what: string) => of(`${what} of ${name}`);
   return [
-    ...fieldChanges([...resourceType(type).fields, ...resourceFields], { before, after }, ofName),
+    ...fieldChanges(
+      [...resourceType(type).fields, ...policyFields(resourceFields, "restart", "retryAfterS")],
+      { before, after },
+      ofName,
+    ),
     ...(before.type === "ipAddress" && after.type === "ipAddress"
       ? turned(ofName("prefix length"), before.prefixLength, after.prefixLength)
       : []),
-    ...changedValue(ofName("restarts"), restartText(before.restart), restartText(after.restart)),
-    ...changedValue(ofName("retry after failure"), retryText(before), retryText(after)),
+    ...fieldChanges(onlyFields(resourceFields, "restart", "retryAfterS"), { before, after }, ofName),
   ];
-}
-
-function retryText({ retryAfterS }: MscsResource): string {
-  return retryAfterS === null ? "never" : `${retryAfterS} s`;
-}
-
-function restartText({ action, threshold, periodS, delayMs }: Restart): string {
-  if (action === "none") return "none";
-  const then = action === "failover" ? "then failover" : "then offline";
-  return `${threshold} in ${periodS} s (each after ${delayMs} ms), ${then}`;
-}
-
-function failbackText({ failback }: MscsGroup): string {
-  if (!failback.allow) return "prevented";
-  const { windowHours } = failback;
-  return windowHours === null ? "allowed" : `allowed between ${windowHours[0]}:00 and ${windowHours[1]}:00`;
-}
-
-function limitText({ failover }: MscsGroup): string {
-  return `${failover.threshold} in ${failover.periodHours} h`;
 }
 
 function resourceList({ resources }: MscsGroup): string {

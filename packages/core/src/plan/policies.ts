@@ -1,6 +1,6 @@
 /** From an intent that the guard let through to the policy of each node: nothing is left to decide for the node. */
-import { type ServedPair, sharedPart, type Wall, type WitnessPolicy } from "../fleet/index.ts";
-import { type MscsPolicy, orderByDependency } from "../mscs/index.ts";
+import { type ServedPair, sharedPart, valuesOf, type Wall, type WitnessPolicy } from "../fleet/index.ts";
+import { type MscsPolicy, orderByDependency, pairFields } from "../mscs/index.ts";
 import { floatingAddresses, virtualIps } from "./facts.ts";
 import { linkAddress, pairNetworks, witnessAddress } from "./pair-networks.ts";
 import { withPinnedSecrets } from "./secret-checks.ts";
@@ -79,13 +79,11 @@ function mscsPolicy(
     secondAddress: linkAddress(intent, inventory, { cluster, node, link: 1 }),
   });
   return {
+    ...valuesOf(pairFields, mscs),
     cluster,
-    engine: mscs.engine,
     nodes: [member(first, 1), member(second, 2)],
     networks: pairNetworks(intent, inventory, cluster),
     witness: witnessPolicy(cluster, mscs.witness, { intent, inventory }),
-    fencing: mscs.fencing,
-    tokenMs: mscs.tokenMs,
     groups: Object.entries(mscs.groups).map(([name, group]) => ({
       name,
       ...group,

@@ -2,60 +2,21 @@
  * Intent (what the fleet file says), inventory (what the agents report) and the plan that is made of both.
  * A plan is specific enough that carrying it out decides nothing.
  */
-import type { ObjectRef, Refusal, Service, ValuesOf, Wall, WitnessPolicy } from "../fleet/index.ts";
-import type { Fencing, MscsGroup, MscsPolicy, NetworkRole } from "../mscs/index.ts";
-import type { clusterFields, hostFields, PortRule, WlbsPolicy } from "../wlbs/index.ts";
+import type { IntentOf, ObjectRef, Refusal, Service, Wall, WitnessPolicy } from "../fleet/index.ts";
+import type { MscsPolicy, pairFields } from "../mscs/index.ts";
+import type { clusterFields, hostFields, ruleFields, WlbsPolicy } from "../wlbs/index.ts";
 import type { AddressesInForce } from "./own-addresses.ts";
 
-/** Parsed, defaulted fleet file. Keys are names. `packages/spec` makes it. */
+/** The parsed fleet file with its defaults filled in. Keys are names. */
 export interface Intent {
   wlbs: Record<string, WlbsIntent>;
   mscs: Record<string, MscsIntent>;
 }
 
-interface Guarded {
-  /** No plan ends it by leaving it out. Absent = it may. */
-  protected?: true;
-}
-
-export interface WlbsIntent extends Guarded, ValuesOf<typeof clusterFields> {
-  /** CIDR texts, 1-32, IPv4 and IPv6; the first is the primary VIP. */
-  vips: string[];
-  /** Manual cluster MAC, lower case with colons; null = derived from the primary VIP. */
-  clusterMac: string | null;
-  heartbeat: { periodMs: number; tolerance: number };
-  hosts: Record<string, HostIntent>;
-  rules: Record<string, RuleIntent>;
-}
-
-export interface HostIntent extends ValuesOf<typeof hostFields> {
-  /** Null = the card that has the dedicated IP. */
-  interface: string | null;
-  /** Host ID = host priority, 1-32. */
-  id: number;
-  /** CIDR text. */
-  dedicatedIp: string;
-}
-
-/** Per-host values by node name, as far as the file names them. */
-export interface RuleIntent extends Omit<PortRule, "name" | "weights" | "priorities"> {
-  /** Multiple mode. Null = equal load; a host that is not named has weight 50. */
-  weights: Record<string, number> | null;
-  /** Single mode. Null = the host IDs; otherwise every host is named. */
-  priorities: Record<string, number> | null;
-}
-
-export interface MscsIntent extends Guarded {
-  /** Exactly two (R21). */
-  nodes: string[];
-  engine: MscsPolicy["engine"];
-  /** By name; empty = one network, the one that the group addresses are in. The first that is not for clients only is link 0. */
-  networks: Record<string, { subnet: string; role: NetworkRole }>;
-  witness: string | null;
-  fencing: Fencing | null;
-  tokenMs: number;
-  groups: Record<string, Omit<MscsGroup, "name">>;
-}
+export interface WlbsIntent extends IntentOf<typeof clusterFields> {}
+export interface HostIntent extends IntentOf<typeof hostFields> {}
+export interface RuleIntent extends IntentOf<typeof ruleFields> {}
+export interface MscsIntent extends IntentOf<typeof pairFields> {}
 
 /** One enrolled node, as last reported. `machineId` tells machines apart, not the name (R2). */
 export interface InventoryNode {
@@ -73,7 +34,7 @@ export interface InventoryNode {
   /** Addresses that the configuration of the node's engine lets move, whoever wrote it; absent = nobody tells. */
   floating?: string[];
   agentVersion: string;
-  /** See `fleet/understood.ts`; absent = an agent of version 0.1.0, which knows nothing of it. */
+  /** See `agent-features.ts`; absent = an agent of version 0.1.0, which knows nothing of it. */
   understands?: string[];
   online: boolean;
   /** It runs a policy that the controller has not given, or does not remember; absent = no. */

@@ -1,5 +1,5 @@
 /** What a new WLBS policy changes, in sentences for the person who applies it. */
-import { changedValue, fieldChanges, isSameJson } from "../fleet/index.ts";
+import { changedValue, fieldChanges, isSameJson, onlyFields, policyFields } from "../fleet/index.ts";
 import { type ClusterHost, clusterFields, hostFields, type Vip, type WlbsPolicy } from "../wlbs/index.ts";
 import { isCovered } from "./port-coverage.ts";
 import { ruleChanges, ruleText } from "./wlbs-rule-changes.ts";
@@ -32,20 +32,15 @@ export function wlbsChanges(before: WlbsPolicy, after: WlbsPolicy): string[] {
 }
 
 function clusterLines(before: WlbsPolicy, after: WlbsPolicy): string[] {
-  const texts: [string, (policy: WlbsPolicy) => string][] = [
-    ["cluster name", ({ cluster }) => cluster],
-    ["cluster MAC", ({ clusterMac }) => clusterMac ?? "none"],
-    [
-      "heartbeat",
-      ({ heartbeat: { periodMs, tolerance } }) =>
-        `${periodMs} ms x ${tolerance} (a dead host is found in ${(periodMs * tolerance) / 1000} s)`,
-    ],
-    ["heartbeat group", ({ heartbeatGroup, heartbeatPort }) => `${heartbeatGroup} port ${heartbeatPort}`],
-    ["seed of the bucket hash", ({ hashSeed }) => String(hashSeed)],
-  ];
+  const changed = (what: string, text: (policy: WlbsPolicy) => string): string[] =>
+    changedValue(what, text(before), text(after));
   return [
-    ...fieldChanges(clusterFields, { before, after }, (title) => title),
-    ...texts.flatMap(([what, text]) => changedValue(what, text(before), text(after))),
+    ...fieldChanges(policyFields(clusterFields, "heartbeat"), { before, after }),
+    ...changed("cluster name", ({ cluster }) => cluster),
+    ...changed("cluster MAC", ({ clusterMac }) => clusterMac ?? "none"),
+    ...fieldChanges(onlyFields(clusterFields, "heartbeat"), { before, after }),
+    ...changed("heartbeat group", (policy) => `${policy.heartbeatGroup} port ${policy.heartbeatPort}`),
+    ...changed("seed of the bucket hash", ({ hashSeed }) => String(hashSeed)),
   ];
 }
 

@@ -5,7 +5,6 @@ import {
   clusterFields,
   hostFields,
   type PortRule,
-  portsOf,
   ruleFields,
   type WlbsPolicy,
 } from "../wlbs/index.ts";
@@ -40,7 +39,6 @@ export function compileWlbs(cluster: string, wlbs: WlbsIntent): WlbsPolicy {
     cluster,
     vips,
     clusterMac,
-    heartbeat: wlbs.heartbeat,
     hosts,
     rules: Object.entries(wlbs.rules)
       .map(([name, rule]) => compileRule(name, rule, hosts))
@@ -65,8 +63,6 @@ function compileRule(name: string, rule: RuleIntent, hosts: readonly ClusterHost
   return {
     ...valuesOf(ruleFields, rule),
     name,
-    vip: rule.vip,
-    ...portsOf(rule),
     weights: hosts.map(({ node, hostId }) => ({
       hostId,
       weight: rule.weights?.[node] ?? equalLoadWeight,
@@ -75,7 +71,6 @@ function compileRule(name: string, rule: RuleIntent, hosts: readonly ClusterHost
       hostId,
       priority: rule.priorities?.[node] ?? hostId,
     })),
-    probe: rule.probe,
   };
 }
 

@@ -1,6 +1,6 @@
 /** What changes in a port rule, in sentences. */
-import { changedValue, fieldChanges } from "../fleet/index.ts";
-import { type ClusterHost, type PortRule, portText, probeText, ruleFields } from "../wlbs/index.ts";
+import { changedValue, fieldChanges, onlyFields, policyFields } from "../fleet/index.ts";
+import { type ClusterHost, type PortRule, portText, ruleFields } from "../wlbs/index.ts";
 
 /** What the rule does, in half a sentence: "TCP 443 on all virtual IPs, several hosts with affinity single". */
 export function ruleText(rule: PortRule): string {
@@ -12,22 +12,19 @@ export function ruleChanges(before: PortRule, after: PortRule, hosts: readonly C
   const stays = new Set(before.weights.map(({ hostId }) => hostId));
   // Hosts that come and go have lines of their own; here only those count that stay.
   const common = hosts.filter(({ hostId }) => stays.has(hostId));
-  const texts: [string, (rule: PortRule) => string][] = [
-    ["ports", portText],
-    ["virtual IP", vipText],
-    ...common.flatMap(({ node, hostId }): [string, (rule: PortRule) => string][] => [
-      [`weight of ${node}`, ({ weights }) => valueOf(weights.find((row) => row.hostId === hostId)?.weight)],
-      [
-        `handling priority of ${node}`,
-        ({ priorities }) => valueOf(priorities.find((row) => row.hostId === hostId)?.priority),
-      ],
-    ]),
-    ["probe", ({ probe }) => (probe === null ? "none" : probeText(probe))],
-  ];
+  const texts = common.flatMap(({ node, hostId }): [string, (rule: PortRule) => string][] => [
+    [`weight of ${node}`, ({ weights }) => valueOf(weights.find((row) => row.hostId === hostId)?.weight)],
+    [
+      `handling priority of ${node}`,
+      ({ priorities }) => valueOf(priorities.find((row) => row.hostId === hostId)?.priority),
+    ],
+  ]);
   const of = (what: string) => `${after.name}: ${what}`;
   return [
-    ...fieldChanges(ruleFields, { before, after }, of),
+    ...fieldChanges(policyFields(ruleFields, "ports", "vip", "probe"), { before, after }, of),
+    ...fieldChanges(onlyFields(ruleFields, "ports", "vip"), { before, after }, of),
     ...texts.flatMap(([what, text]) => changedValue(of(what), text(before), text(after))),
+    ...fieldChanges(onlyFields(ruleFields, "probe"), { before, after }, of),
   ];
 }
 

@@ -20,6 +20,7 @@ export { isMissedByPeers } from "./missed-by-peers.ts";
 export * from "./mode-needs.ts";
 export * from "./orders.ts";
 export { judge, type ProbeOutcome, type ProbeState, unjudged } from "./probe/verdict.ts";
+export { probeFields } from "./probe-fields.ts";
 export * from "./query/codes.ts";
 export { type Sorting, sortConnections, sortingOf } from "./query/connections.ts";
 export {
@@ -33,10 +34,10 @@ export { type Ip2Mac, ip2mac, renderIp2Mac } from "./query/ip2mac.ts";
 export { type FlowProtocol, ruleFor } from "./query/match.ts";
 export { renderDisplay, renderParams } from "./query/params.ts";
 export { noSuchPort, renderQueryPort } from "./query/queryport.ts";
-export { probeText } from "./query/rule-text.ts";
 export { type MachineStatus, statusOf } from "./query/status.ts";
 export * from "./query/target.ts";
 export { renderQuery } from "./query/text.ts";
+export * from "./rule-fields.ts";
 export * from "./rule-ports.ts";
 export type {
   Heard,

@@ -1,8 +1,11 @@
 /** The policy of a WLBS cluster: what its hosts are given. Strict, as all of a bundle. */
 import * as z from "zod";
-import { wireShape } from "../fleet/schema-fields.ts";
+import { wireShape } from "../fleet/fields/wire.ts";
+import type { ValuesOf } from "../fleet/index.ts";
 import { address, hostId, name, port, prefixLength } from "../fleet/schema-parts.ts";
-import { clusterFields, hostFields, probeFields, ruleFields } from "./fields.ts";
+import { clusterFields, hostFields } from "./fields.ts";
+import { plainRequestFields, probeFields, scriptFields } from "./probe-fields.ts";
+import { ruleFields } from "./rule-fields.ts";
 import { portRangesMax } from "./rule-ports.ts";
 
 /** A virtual IP: canonical address, IPv4 or IPv6, and its prefix. */
@@ -19,7 +22,6 @@ const probeTls = z.strictObject({
     z.strictObject({ file: z.string().startsWith("/").max(1024) }),
   ]),
 });
-export type ProbeTls = z.infer<typeof probeTls>;
 
 const httpStatus = z.number().int().min(100).max(599);
 
@@ -30,18 +32,18 @@ const probeCheck = z.discriminatedUnion("kind", [
   /** GET answers with a status in [statusMin, statusMax] and, unless null, a body that contains `bodyContains`. */
   z.strictObject({
     kind: z.literal("http"),
+    ...wireShape(plainRequestFields),
     port,
-    path: z.string().min(1).max(1024),
-    host: z.string().min(1).max(253).nullable(),
     statusMin: httpStatus,
     statusMax: httpStatus,
     bodyContains: z.string().min(1).max(1024).nullable(),
-    /** Absent = without TLS. Agents of version 0.1.0 do not know the field, see `fleet/understood.ts`. */
+    /** Absent = without TLS. Agents of version 0.1.0 do not know the field, see `agent-features.ts`. */
     tls: probeTls.exactOptional(),
   }),
   /** Exit code 0 = healthy. Absolute path; no shell. */
   z.strictObject({
     kind: z.literal("script"),
+    ...wireShape(scriptFields),
     command: z.string().startsWith("/").max(1024),
     args: z.array(z.string().max(1024)).max(32),
   }),
@@ -52,8 +54,6 @@ export type ProbeCheck = z.infer<typeof probeCheck>;
 const probe = z.strictObject({
   ...wireShape(probeFields),
   check: probeCheck,
-  /** Not above the period. */
-  timeoutMs: z.number().int().min(50).max(60_000),
 });
 export type Probe = z.infer<typeof probe>;
 
@@ -61,8 +61,6 @@ export type Probe = z.infer<typeof probe>;
 const portRule = z.strictObject({
   ...wireShape(ruleFields),
   name,
-  /** Canonical address of one VIP; null = all. */
-  vip: address.nullable(),
   /** The first range, inclusive. */
   startPort: port,
   endPort: port,
@@ -77,7 +75,7 @@ const portRule = z.strictObject({
   /** Single mode: handling priority of every host of the policy, distinct, lowest takes all. Sorted by host ID. */
   priorities: z.array(z.strictObject({ hostId, priority: z.number().int().min(1).max(32) })).max(32),
   probe: probe.nullable(),
-});
+}) satisfies z.ZodType<ValuesOf<typeof ruleFields>>;
 export type PortRule = z.infer<typeof portRule>;
 export type Affinity = PortRule["affinity"];
 export type Protocol = PortRule["protocol"];
@@ -108,10 +106,6 @@ export const wlbsPolicy = z.strictObject({
     .string()
     .regex(/^[0-9a-f]{2}(:[0-9a-f]{2}){5}$/)
     .nullable(),
-  heartbeat: z.strictObject({
-    periodMs: z.number().int().min(10).max(60_000),
-    tolerance: z.number().int().min(2).max(100),
-  }),
   hosts: z.array(clusterHost).min(1).max(32),
   /** A rule's slot is its index here. */
   rules: z.array(portRule).max(32),
@@ -120,6 +114,6 @@ export const wlbsPolicy = z.strictObject({
   /** UDP port and IPv4 multicast group of the heartbeats. */
   heartbeatGroup: address,
   heartbeatPort: port,
-});
+}) satisfies z.ZodType<ValuesOf<typeof clusterFields>>;
 export type WlbsPolicy = z.infer<typeof wlbsPolicy>;
 export type DeliveryMode = WlbsPolicy["mode"];

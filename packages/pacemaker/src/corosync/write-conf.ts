@@ -1,13 +1,11 @@
 /**
  * corosync.conf of a pair. Identical on both nodes.
  */
-import { type Links, linksOf, type MscsPolicy } from "@bulkhead/core/mscs";
+import { type Links, linksOf, type MscsPolicy, tokenMsMin } from "@bulkhead/core/mscs";
 
 /** First line of every file that we wrote: how a later run knows its own from an admin's. */
 export const corosyncConfMark = "# Written by bulkhead-agent. Changes by hand are overwritten.";
 
-/** Below 1000 ms healthy nodes fenced each other under load. */
-const tokenFloorMs = 1000;
 /**
  * How long the other node may take to answer after the token was lost, before it counts as gone; of the token. Corosync's own 1.2 is for
  * three nodes and more; its manual page calls less than a token safe for two nodes, and cman took 0.2 for those. A node that stands
@@ -40,7 +38,7 @@ export function corosyncConf(
   const nodes = policy.nodes
     .map((node, place) => ({ ...node, addresses: links.map((link) => link?.[place] ?? null) }))
     .filter(({ node }) => node !== evicted);
-  const tokenMs = Math.max(tokenFloorMs, policy.tokenMs);
+  const tokenMs = Math.max(tokenMsMin, policy.tokenMs);
   return [
     corosyncConfMark,
     block("totem", [
@@ -102,7 +100,7 @@ function quorumLines({ witness, tokenMs }: MscsPolicy, nodes: number): string[] 
 
 /** `tls: required`: neither end talks to one that cannot prove who it is. */
 function witnessLines(address: string, tokenMs: number): string[] {
-  const timeoutMs = Math.min(Math.max(tokenFloorMs, tokenMs), witnessTimeoutMaxMs);
+  const timeoutMs = Math.min(Math.max(tokenMsMin, tokenMs), witnessTimeoutMaxMs);
   return [
     "model: net",
     "votes: 1",

@@ -97,7 +97,11 @@ async function showAgents(session: Session, cluster: string, agent: string | und
       `${agent}: ${title}`,
       help,
       ...fields.map(({ name, isRequired, fallback, help: text }) => {
-        const rest = isRequired ? "required" : fallback === null ? "" : `default ${fallback}`;
+        const rest = isRequired
+          ? "required"
+          : fallback === null
+            ? ""
+            : `default ${typeof fallback === "string" ? fallback : JSON.stringify(fallback)}`;
         return `  ${name}${rest ? ` (${rest})` : ""}: ${text}`;
       }),
     ].join("\n"),

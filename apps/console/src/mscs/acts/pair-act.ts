@@ -9,6 +9,7 @@ import {
   type MscsVerb,
   refuseOrder,
   resolveOrder,
+  tokenMsMin,
 } from "@bulkhead/core/mscs";
 import type { Consequence } from "../../acts/consequence.ts";
 import type { Inputs } from "../../api/trpc.ts";
@@ -109,6 +110,6 @@ function policyOfPair(cluster: MscsCluster): MscsPolicy | null {
     }),
   );
   if (!first || !second) return null;
-  const { name, engine = "made", networks, witness, tokenMs = 1000, groups } = cluster;
+  const { name, engine = "made", networks, witness, tokenMs = tokenMsMin, groups } = cluster;
   return { cluster: name, engine, nodes: [first, second], networks, witness, fencing: null, tokenMs, groups };
 }

@@ -1,9 +1,12 @@
 /** Fencing of a pair: the agent that switches a lost node off, and its parameters. */
+import { fencingFields } from "@bulkhead/core/mscs";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { useFormContext } from "react-hook-form";
-import { judgeParameters } from "./field-checks.ts";
+import { judgeField, judgeParameters } from "./field-checks.ts";
 import { FormLines, FormPart, FormText } from "./fields.tsx";
 import type { PairValues } from "./pair-values.ts";
+
+const [agentField] = fencingFields;
 
 const usual = [
   "fence_ipmilan",
@@ -22,13 +25,11 @@ export function FencingPart() {
     <FormPart title="Fencing" note="Switches a lost node off, so that nothing runs twice.">
       <FormText<PairValues>
         name="fenceAgent"
-        label="Fence agent"
+        label={agentField.title}
         mono
         list="fence-agents"
-        help="A program in /usr/sbin on both nodes, for example fence_ipmilan."
-        judge={(text) =>
-          text === "" || /^fence_[a-z0-9_]+$/.test(text) || "Name a fence agent, for example fence_ipmilan."
-        }
+        help={agentField.help}
+        judge={(text) => text === "" || judgeField(agentField, text)}
       />
       <datalist id="fence-agents">
         {usual.map((name) => (

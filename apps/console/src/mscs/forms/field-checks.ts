@@ -5,6 +5,7 @@ import {
   type NameKind,
   nameProblem,
   parseCidr,
+  type Shape,
   sentence,
 } from "@bulkhead/core/fleet";
 
@@ -69,12 +70,33 @@ function linesOf(text: string): string[] {
     .filter((line) => line !== "");
 }
 
-/** A field of a resource type as core's registry describes it. */
+/** The items of a list that is typed on one line. */
+export function itemsOf(text: string): string[] {
+  return text.split(/[\s,]+/).filter((item) => item !== "");
+}
+
+/** Checks a field by the fleet file's schema. */
 export function judgeField(field: Field, text: string): Verdict {
   const value = text.trim();
   if (value === "") return field.isRequired ? `${field.title} is missing.` : true;
-  if (field.pattern && !new RegExp(field.pattern.source).test(value)) return sentence(field.pattern.says);
-  switch (field.kind) {
+  return judgeValue(field, value);
+}
+
+function judgeValue(shape: Shape, value: string): Verdict {
+  const { item, pattern, options = [] } = shape;
+  if (pattern && !new RegExp(pattern.source).test(value)) return sentence(pattern.says);
+  if (item)
+    return (
+      itemsOf(value)
+        .map((each) => judgeValue(item, each))
+        .find((verdict) => verdict !== true) ?? true
+    );
+  switch (shape.kind) {
+    case "either":
+      return (
+        options.some((option) => option.choices?.includes(value) ?? judgeValue(option, value) === true) ||
+        sentence(shape.error ?? "this value is not allowed")
+      );
     case "path":
       return value.startsWith("/") ? true : "Write an absolute path, for example /srv/sql.";
     case "cidr":
@@ -86,7 +108,7 @@ export function judgeField(field: Field, text: string): Verdict {
     case "port":
       return judgeNumber(value, [1, 65_535]);
     case "number":
-      return judgeNumber(value, field.range ?? [0, Number.MAX_SAFE_INTEGER]);
+      return judgeNumber(value, shape.range ?? [0, Number.MAX_SAFE_INTEGER]);
     case "parameters":
       return judgeParameters(value);
     default:

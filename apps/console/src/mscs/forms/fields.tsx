@@ -3,7 +3,6 @@ import { cn } from "@bulkhead/ui/cn.ts";
 import { Field, FieldNote, inputLook, TextField, type TextFieldProps } from "@bulkhead/ui/field.tsx";
 import { type ReactNode, useId } from "react";
 import { type FieldPath, type FieldValues, get, useController, useFormContext } from "react-hook-form";
-import { judgeNumber } from "./field-checks.ts";
 
 /** A sentence on what is wrong; true = nothing is. */
 type Judge = (value: string) => true | string;
@@ -25,19 +24,6 @@ export function FormText<V extends FieldValues>({ name, judge, ...rest }: FormTe
   const { register } = useFormContext<V>();
   const error = useProblem(name);
   return <TextField {...rest} {...register(name, judge ? { validate: judge } : {})} error={error} />;
-}
-
-interface FormNumberProps<V extends FieldValues> {
-  name: FieldPath<V>;
-  label: string;
-  help?: ReactNode;
-  /** Least and most; an empty field is left out of the file. */
-  range: readonly [number, number];
-}
-
-/** A whole number. */
-export function FormNumber<V extends FieldValues>({ range, ...rest }: FormNumberProps<V>) {
-  return <FormText<V> {...rest} inputMode="numeric" judge={(text) => judgeNumber(text, range)} />;
 }
 
 interface FormSelectProps<V extends FieldValues> {

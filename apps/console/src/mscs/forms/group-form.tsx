@@ -1,10 +1,9 @@
 /** A group's properties as a form. */
-import { groupFields } from "@bulkhead/core/mscs";
 import { useForm } from "react-hook-form";
 import { valueAt } from "../../fleet-file/fleet-document.ts";
-import { FieldRow, FormNumber, FormPart, FormSelect } from "./fields.tsx";
+import { FieldRow, FormPart, FormSelect } from "./fields.tsx";
 import { FormFrame } from "./form-frame.tsx";
-import { type GroupValues, groupFile, groupValues, ownerOrders } from "./group-values.ts";
+import { type GroupValues, groupFile, groupSettings, groupValues, ownerOrders } from "./group-values.ts";
 import { NameField } from "./name-field.tsx";
 import { SettingField } from "./setting-field.tsx";
 
@@ -43,7 +42,9 @@ export function GroupForm({ yaml, cluster, name }: GroupFormProps) {
         help="Where it runs when both nodes are up, in order of preference."
         options={ownerOrders(nodes)}
       />
-      <FailoverPart />
+      {sections.map((field) => (
+        <SettingField key={field.name} field={field} />
+      ))}
       <FailbackPart form={form} />
       <OrderPart />
     </FormFrame>
@@ -51,7 +52,8 @@ export function GroupForm({ yaml, cluster, name }: GroupFormProps) {
 }
 
 /** Owners are chosen above, from the nodes of the pair. */
-const others = groupFields.filter(({ kind, name }) => kind !== "own" && name !== "preferredOwners");
+const others = groupSettings.filter(({ kind, name }) => kind !== "object" && name !== "preferredOwners");
+const sections = groupSettings.filter(({ kind }) => kind === "object");
 
 function OrderPart() {
   return (
@@ -59,27 +61,6 @@ function OrderPart() {
       {others.map((field) => (
         <SettingField key={field.name} field={field} />
       ))}
-    </FormPart>
-  );
-}
-
-function FailoverPart() {
-  return (
-    <FormPart title="Failover" note="How often it may fail over before it stays offline.">
-      <FieldRow>
-        <FormNumber<GroupValues>
-          name="threshold"
-          label="Failover threshold"
-          help="Allowed failovers within the period."
-          range={[0, 1000]}
-        />
-        <FormNumber<GroupValues>
-          name="periodHours"
-          label="Failover period, hours"
-          help="0 to 1193 hours."
-          range={[0, 1193]}
-        />
-      </FieldRow>
     </FormPart>
   );
 }

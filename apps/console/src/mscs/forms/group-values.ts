@@ -1,7 +1,11 @@
 /** A group between the fleet file and its form. What is at its default is not written. Pure. */
+import { policyFields } from "@bulkhead/core/fleet";
 import { groupFields } from "@bulkhead/core/mscs";
 import type { Plain } from "../../fleet-file/plain-data.ts";
 import { type Settings, settingsFile, settingsOf } from "./settings.ts";
+
+/** Failback has its own controls. */
+export const groupSettings = policyFields(groupFields, "failback");
 
 export interface GroupValues {
   name: string;
@@ -9,42 +13,26 @@ export interface GroupValues {
   failback: "prevent" | "allow" | "window";
   windowFrom: string;
   windowTo: string;
-  threshold: string;
-  periodHours: string;
 }
 
 /** The form of what the fleet file says; an empty object gives a new group. */
 export function groupValues(name: string, file: Readonly<Record<string, unknown>>): GroupValues {
   const failback = (file["failback"] ?? {}) as { allow?: boolean; windowHours?: [number, number] | null };
-  const failover = (file["failover"] ?? {}) as { threshold?: number; periodHours?: number };
   const [from, to] = failback.windowHours ?? [2, 4];
   return {
     name,
-    settings: settingsOf(groupFields, file),
+    settings: settingsOf(groupSettings, file),
     failback: failback.allow ? (failback.windowHours ? "window" : "allow") : "prevent",
     windowFrom: String(from),
     windowTo: String(to),
-    threshold: String(failover.threshold ?? 10),
-    periodHours: String(failover.periodHours ?? 6),
   };
 }
 
 /** What the fleet file is to say, key by key; undefined = not said. Resources are not touched. */
 export function groupFile(values: GroupValues): Record<string, Plain | undefined> {
   return {
-    ...settingsFile(groupFields, values.settings),
+    ...settingsFile(groupSettings, values.settings),
     failback: failbackFile(values),
-    failover: failoverFile(values),
-  };
-}
-
-function failoverFile(values: GroupValues): Plain | undefined {
-  const threshold = Number(values.threshold);
-  const periodHours = Number(values.periodHours);
-  if (threshold === 10 && periodHours === 6) return undefined;
-  return {
-    threshold: threshold === 10 ? undefined : threshold,
-    periodHours: periodHours === 6 ? undefined : periodHours,
   };
 }
 

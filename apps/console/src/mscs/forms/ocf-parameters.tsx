@@ -8,7 +8,7 @@ import { skipToken, useQuery } from "@tanstack/react-query";
 import { useFormContext } from "react-hook-form";
 import { troubleOf } from "../../api/errors.ts";
 import { useTRPC } from "../../api/trpc.ts";
-import { judgeField, parametersOf, parametersText } from "./field-checks.ts";
+import { judgeField, parametersOf, parametersText, textOf } from "./field-checks.ts";
 import type { ResourceValues } from "./resource-values.ts";
 
 const agentShape = /^[A-Za-z0-9_-]+(:[A-Za-z0-9_.@-]+){1,2}$/;
@@ -16,7 +16,7 @@ const agentShape = /^[A-Za-z0-9_-]+(:[A-Za-z0-9_.@-]+){1,2}$/;
 export function OcfParameters({ cluster }: { cluster: string }) {
   const trpc = useTRPC();
   const { watch } = useFormContext<ResourceValues>();
-  const agent = String(watch("settings.agent") ?? "");
+  const agent = textOf(watch("settings.agent"));
   const agents = useQuery(trpc.mscs.agents.queryOptions({ cluster }, { staleTime: 60_000 }));
   const isNamed = agentShape.test(agent);
   const known = agents.data?.some((each) => each.agent === agent);
@@ -61,7 +61,7 @@ export function OcfParameters({ cluster }: { cluster: string }) {
 /** Reads and writes one line of the parameters above, so that both always say the same. */
 function Parameter({ field }: { field: Field }) {
   const { watch, setValue } = useFormContext<ResourceValues>();
-  const parameters = parametersOf(String(watch("settings.parameters") ?? ""));
+  const parameters = parametersOf(textOf(watch("settings.parameters")));
   const text = parameters[field.name] ?? "";
   const verdict = text === "" ? true : judgeField(field, text);
   const change = (value: string) => {
@@ -75,7 +75,7 @@ function Parameter({ field }: { field: Field }) {
       help={field.help}
       mono
       value={text}
-      placeholder={field.fallback === null ? "" : String(field.fallback)}
+      placeholder={textOf(field.fallback)}
       error={verdict === true ? null : verdict}
       onChange={(event) => change(event.target.value)}
     />

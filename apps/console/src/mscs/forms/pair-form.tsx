@@ -5,11 +5,12 @@ import { useForm } from "react-hook-form";
 import { ActLink } from "../../acts/act-link.tsx";
 import { valueAt } from "../../fleet-file/fleet-document.ts";
 import { FencingPart } from "./fencing-part.tsx";
-import { FieldRow, FormNumber, FormPart, FormSelect } from "./fields.tsx";
+import { FieldRow, FormPart, FormSelect } from "./fields.tsx";
 import { FormFrame } from "./form-frame.tsx";
 import { NameField } from "./name-field.tsx";
 import { NetworksPart } from "./networks-part.tsx";
-import { freeNodes, type PairValues, pairFile, pairValues } from "./pair-values.ts";
+import { freeNodes, type PairValues, pairFile, pairSettings, pairValues } from "./pair-values.ts";
+import { SettingField } from "./setting-field.tsx";
 
 interface PairFormProps {
   yaml: string;
@@ -45,12 +46,9 @@ export function PairForm({ yaml, nodes, name }: PairFormProps) {
       <NetworksPart form={form} nodes={nodes} isNew={name === null} />
       <FencingPart />
       <FormPart title="Failure detection">
-        <FormNumber<PairValues>
-          name="tokenMs"
-          label="Token timeout, ms"
-          help="A node counts as lost after this time without a heartbeat. Below 1000, healthy nodes fence each other under load."
-          range={[1000, 30_000]}
-        />
+        {pairSettings.map((field) => (
+          <SettingField key={field.name} field={field} />
+        ))}
       </FormPart>
     </FormFrame>
   );

@@ -1,9 +1,13 @@
 /** A pair between the fleet file and its form, and what can be offered from the nodes that are enrolled. Pure. */
 import type { NodeSnapshot } from "@bulkhead/api";
-import { inSubnet, networkOf, parseCidr } from "@bulkhead/core/fleet";
-import type { NetworkRole } from "@bulkhead/core/mscs";
+import { inSubnet, networkOf, parseCidr, policyFields } from "@bulkhead/core/fleet";
+import { type NetworkRole, pairFields } from "@bulkhead/core/mscs";
 import type { Plain } from "../../fleet-file/plain-data.ts";
-import { parametersOf, parametersText, textOf } from "./field-checks.ts";
+import { parametersOf, parametersText } from "./field-checks.ts";
+import { type Settings, settingsFile, settingsOf } from "./settings.ts";
+
+/** Adoption sets the engine, and fencing has its own controls. */
+export const pairSettings = policyFields(pairFields, "engine", "fencing");
 
 export interface PairValues {
   name: string;
@@ -18,7 +22,7 @@ export interface PairValues {
   fenceAll: string;
   fenceFirst: string;
   fenceSecond: string;
-  tokenMs: string;
+  settings: Settings;
 }
 
 /** The form of what the fleet file says; an empty object gives a new pair. */
@@ -44,7 +48,7 @@ export function pairValues(name: string, file: Readonly<Record<string, unknown>>
     fenceAll: parametersText(fencing.parameters ?? {}),
     fenceFirst: parametersText(fencing.nodes?.[first] ?? {}),
     fenceSecond: parametersText(fencing.nodes?.[second] ?? {}),
-    tokenMs: textOf(file["tokenMs"], "1000"),
+    settings: settingsOf(pairSettings, file),
   };
 }
 
@@ -63,7 +67,7 @@ export function pairFile(values: PairValues): Record<string, Plain | undefined> 
           ),
     witness: values.witness || undefined,
     fencing: fencingFile(values),
-    tokenMs: values.tokenMs === "1000" ? undefined : Number(values.tokenMs),
+    ...settingsFile(pairSettings, values.settings),
   };
 }
 

@@ -1,32 +1,29 @@
 /** What happens when a resource fails, and how often it is looked at. */
-import { type ResourceTypeName, resourceType, restartFields } from "@bulkhead/core/mscs";
+import { onlyFields } from "@bulkhead/core/fleet";
+import { type ResourceTypeName, resourceFields, resourceType, restartFields } from "@bulkhead/core/mscs";
 import { useFormContext } from "react-hook-form";
-import { judgeNumber } from "./field-checks.ts";
-import { FieldRow, FormPart, FormText } from "./fields.tsx";
-import { type ResourceValues, timesOf } from "./resource-values.ts";
+import { FieldRow, FormPart } from "./fields.tsx";
+import { timesOf } from "./resource-values.ts";
 import { SettingField } from "./setting-field.tsx";
 
 export function ResourcePolicyPart({ type }: { type: ResourceTypeName }) {
-  const { watch } = useFormContext<ResourceValues>();
+  const { watch } = useFormContext();
   const usual = new Map(Object.entries(resourceType(type).defaults));
   const [action, ...limits] = restartFields;
   return (
     <>
       <FormPart title="When it fails">
-        <SettingField field={action} part="restart" />
-        {watch("restart.action") === "none" ? null : (
+        <SettingField field={action} part="failure.restart" />
+        {watch("failure.restart.action") === "none" ? null : (
           <FieldRow>
             {limits.map((field) => (
-              <SettingField key={field.name} field={field} part="restart" />
+              <SettingField key={field.name} field={field} part="failure.restart" />
             ))}
           </FieldRow>
         )}
-        <FormText<ResourceValues>
-          name="retryAfterS"
-          label="Retry after failure, s"
-          help="Wait this long before the next attempt after it has failed on both nodes, or write never. Default: 3600."
-          judge={(text) => (text.trim() === "never" ? true : judgeNumber(text, [1, 10_000_000]))}
-        />
+        {onlyFields(resourceFields, "retryAfterS").map((field) => (
+          <SettingField key={field.name} field={field} part="failure" />
+        ))}
       </FormPart>
       <FormPart title="Timeouts and checks">
         <FieldRow>

@@ -1,14 +1,7 @@
 /** A resource between the fleet file and its form. What is at its default is not written. Pure. */
-import type { Field } from "@bulkhead/core/fleet";
-import {
-  type ResourceTypeName,
-  resourceFields,
-  resourceTitle,
-  resourceType,
-  restartFields,
-} from "@bulkhead/core/mscs";
+import { type Field, onlyFields, policyFields } from "@bulkhead/core/fleet";
+import { type ResourceTypeName, resourceFields, resourceTitle, resourceType } from "@bulkhead/core/mscs";
 import type { Plain } from "../../fleet-file/plain-data.ts";
-import { textOf } from "./field-checks.ts";
 import { type Settings, settingsFile, settingsOf } from "./settings.ts";
 
 export interface ResourceValues {
@@ -18,16 +11,17 @@ export interface ResourceValues {
   settings: Settings;
   dependsOn: string[];
   possibleOwners: string[];
-  restart: Settings;
+  failure: Settings;
   times: Settings;
-  retryAfterS: string;
 }
+
+const failureFields = onlyFields(resourceFields, "restart", "retryAfterS");
 
 /** Seconds that all types have; those for a thorough check only where there is one. */
 export function timesOf(type: ResourceTypeName): Field[] {
   const { isAliveLevel } = resourceType(type);
-  return resourceFields.filter(
-    ({ kind, name }) => kind === "number" && (name !== "isAliveS" || isAliveLevel !== null),
+  return policyFields(resourceFields, "dependsOn", "possibleOwners", "restart", "retryAfterS").filter(
+    ({ name }) => name !== "isAliveS" || isAliveLevel !== null,
   );
 }
 
@@ -45,9 +39,8 @@ export function resourceValues(name: string, file: Readonly<Record<string, unkno
     settings: settingsOf(resourceType(type).fields, file),
     dependsOn: (file["dependsOn"] ?? []) as string[],
     possibleOwners: (file["possibleOwners"] ?? []) as string[],
-    restart: settingsOf(restartFields, (file["restart"] ?? {}) as Record<string, unknown>),
+    failure: settingsOf(failureFields, file),
     times: settingsOf(timesOf(type), file),
-    retryAfterS: textOf(file["retryAfterS"]),
   };
 }
 
@@ -58,18 +51,15 @@ export function resourceFile(
   values: ResourceValues,
   nodes: readonly string[],
 ): Record<string, Plain | undefined> {
-  const { type, possibleOwners, retryAfterS } = values;
+  const { type, possibleOwners } = values;
   const isEverywhere = nodes.every((node) => possibleOwners.includes(node));
-  const restart = settingsFile(restartFields, values.restart);
-  const retryAfter = retryAfterS.trim();
   return {
     type,
     ...settingsFile(resourceType(type).fields, values.settings),
     dependsOn: filled(values.dependsOn),
     possibleOwners: isEverywhere ? undefined : filled(possibleOwners),
-    restart: Object.values(restart).some((value) => value !== undefined) ? restart : undefined,
+    ...settingsFile(failureFields, values.failure),
     ...settingsFile(timesOf(type), values.times),
-    retryAfterS: retryAfter === "" ? undefined : retryAfter === "never" ? "never" : Number(retryAfter),
   };
 }
 

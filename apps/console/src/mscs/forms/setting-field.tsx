@@ -1,7 +1,7 @@
-/** One field of a form, as core's table describes it. */
+/** The generic form: one field of the fleet file's schema, with the fields nested in it. */
 import type { Field } from "@bulkhead/core/fleet";
 import { judgeField } from "./field-checks.ts";
-import { FormCheck, FormLines, FormSelect, FormText } from "./fields.tsx";
+import { FieldRow, FormCheck, FormLines, FormPart, FormSelect, FormText } from "./fields.tsx";
 
 interface SettingFieldProps {
   field: Field;
@@ -17,6 +17,16 @@ export function SettingField({ field, part = "settings", others = [] }: SettingF
   const title = field.unit === undefined ? field.title : `${field.title}, ${field.unit}`;
   const label = field.isRequired || field.fallback !== null ? title : `${title} (optional)`;
   switch (field.kind) {
+    case "object":
+      return (
+        <FormPart title={field.title} note={field.help}>
+          <FieldRow>
+            {field.fields?.map((member) => (
+              <SettingField key={member.name} field={member} part={name} others={others} />
+            ))}
+          </FieldRow>
+        </FormPart>
+      );
     case "flag":
       return <FormCheck name={name} label={field.title} help={field.help} />;
     case "choice":
@@ -50,8 +60,9 @@ export function SettingField({ field, part = "settings", others = [] }: SettingF
         <FormText
           name={name}
           label={label}
-          help={field.help}
+          help={field.defaultText ? `${field.help} Default: ${field.defaultText}.` : field.help}
           mono
+          inputMode={field.kind === "number" || field.kind === "port" ? "numeric" : undefined}
           judge={judge}
           placeholder={field.kind === "interface" ? "found by its subnet" : undefined}
           list={field.name === "agent" ? "ocf-agents" : undefined}

@@ -1,15 +1,13 @@
-/** The fields of core's tables as values of a form, and back to the fleet file. What is at its default is not written. Pure. */
-import { defaultOf, type Field } from "@bulkhead/core/fleet";
+/** Fields of the fleet file's schema as values of a form, and back. What is at its default is not written. Pure. */
+import { type Field, isRecord, type Shape, writtenDefault } from "@bulkhead/core/fleet";
 import type { Plain } from "../../fleet-file/plain-data.ts";
-import { parametersOf, parametersText, textOf } from "./field-checks.ts";
+import { itemsOf, parametersOf, parametersText, textOf } from "./field-checks.ts";
 
-/** By field: flags, and texts as they are typed. */
-export type Settings = Record<string, string | boolean>;
+/** By field: a flag, a string as it is typed, or the settings of a nested object. */
+export type Settings = Record<string, string | boolean | object>;
 
 export function settingsOf(fields: readonly Field[], file: Readonly<Record<string, unknown>>): Settings {
-  return Object.fromEntries(
-    fields.filter(isPlain).map((field) => [field.name, settingOf(field, file[field.name])]),
-  );
+  return Object.fromEntries(fields.map((field) => [field.name, settingOf(field, file[field.name])]));
 }
 
 /** What the fleet file is to say, key by key; undefined = not said. */
@@ -17,28 +15,34 @@ export function settingsFile(
   fields: readonly Field[],
   settings: Settings,
 ): Record<string, Plain | undefined> {
-  return Object.fromEntries(
-    fields.filter(isPlain).map((field) => [field.name, written(field, settings[field.name])]),
-  );
+  return Object.fromEntries(fields.map((field) => [field.name, written(field, settings[field.name])]));
 }
 
-const isPlain = ({ kind }: Field) => kind !== "own";
-
-function settingOf(field: Field, said: unknown): string | boolean {
-  const value = said ?? defaultOf(field);
+function settingOf(field: Field, said: unknown): Settings[string] {
+  const value = said ?? writtenDefault(field);
+  if (field.fields) return settingsOf(field.fields, isRecord(value) ? value : {});
   if (field.kind === "flag") return value === true;
   if (field.kind === "parameters") return parametersText(value as Record<string, unknown>);
   return Array.isArray(value) ? value.join(", ") : textOf(value);
 }
 
-function written(field: Field, value: string | boolean | undefined): Plain | undefined {
+function written(field: Field, value: Settings[string] | undefined): Plain | undefined {
   if (value === undefined) return undefined;
   if (typeof value === "boolean") return value === field.fallback ? undefined : value;
+  if (typeof value === "object") {
+    const members = settingsFile(field.fields ?? [], value as Settings);
+    return Object.values(members).some((member) => member !== undefined) ? members : undefined;
+  }
   const text = value.trim();
   if (text === "") return undefined;
-  if (field.kind === "parameters") return parametersOf(text);
-  if (field.kind === "nodes" || field.kind === "names")
-    return text.split(/[\s,]+/).filter((name) => name !== "");
-  const plain = field.kind === "port" || field.kind === "number" ? Number(text) : text;
+  const plain = plainOf(field, text);
   return !field.isRequired && plain === field.fallback ? undefined : plain;
+}
+
+function plainOf({ kind, item, options = [] }: Shape, text: string): Plain {
+  if (item) return itemsOf(text).map((each) => plainOf(item, each));
+  if (kind === "parameters") return parametersOf(text);
+  if (kind === "nodes" || kind === "names") return itemsOf(text);
+  const isNumberOption = options.some((option) => option.kind === "number") && Number.isFinite(Number(text));
+  return kind === "port" || kind === "number" || isNumberOption ? Number(text) : text;
 }

@@ -1,5 +1,5 @@
 /** What a form writes into the fleet file: what was chosen, and nothing that is a default. */
-import { type ResourceTypeName, resourceType, resourceTypes } from "@bulkhead/core/mscs";
+import { type ResourceTypeName, resourceFields, resourceType, resourceTypes } from "@bulkhead/core/mscs";
 import { expect, test } from "vitest";
 import { valueAt } from "../../fleet-file/fleet-document.ts";
 import { judgeField, judgeName, judgeNumber, judgeParameters } from "./field-checks.ts";
@@ -102,7 +102,12 @@ test("what nobody changed stays in the words of the file", () => {
     expect(write({ settings: { ...before.settings, priority: "high" } })).toBe(
       `${file}        priority: high\n`,
     );
-    expect(valueAt(write({ threshold: "7" }), [...path, "failover"])).toEqual({ threshold: 7 });
+    expect(
+      valueAt(write({ settings: { ...before.settings, failover: { threshold: "7", periodHours: "6" } } }), [
+        ...path,
+        "failover",
+      ]),
+    ).toEqual({ threshold: 7 });
   }
 });
 
@@ -121,6 +126,9 @@ test("each wrong text is told with what would be right", () => {
   expect(judgeName("object", "Sql", ["sql"])).toContain("sql already exists");
   expect(judgeName("cluster", "3rd-floor", [])).toBe(true);
   expect(judgeNumber("1.5", [1, 9])).toBe("Write a whole number from 1 to 9.");
+  const retry = resourceFields.find(({ name }) => name === "retryAfterS")!;
+  expect(["never", "60"].map((text) => judgeField(retry, text))).toEqual([true, true]);
+  for (const text of ["0", "soon"]) expect(judgeField(retry, text)).toContain("1 to 10000000, or never");
   expect(judgeParameters("ip=1\nnonsense")).toContain("nonsense");
 });
 

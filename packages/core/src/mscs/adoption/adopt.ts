@@ -3,10 +3,12 @@
  * not understood and stays untouched, and what stands in the way. Membership, quorum device, fencing and options of the engine
  * stay somebody else's in any case (`engine: adopted`).
  */
+
 import { type NameKind, nameProblem } from "../../fleet/index.ts";
 import type { CibModel, CibPrimitive } from "../engine/cib-model.ts";
 import { compileCib } from "../engine/compile-cib.ts";
 import { decompile } from "../engine/decompile-cib.ts";
+import { tokenMsMin } from "../fields.ts";
 import type { Fencing, MscsGroup, MscsNetwork, MscsPolicy } from "../types.ts";
 import { differencesIn } from "./differences.ts";
 import { withNodeNames } from "./names.ts";
@@ -153,7 +155,7 @@ function policyOf(found: FoundPair, groups: MscsGroup[]): MscsPolicy | null {
     // Its address is known, but not its name in the fleet.
     witness: null,
     fencing: fencingOf(found),
-    tokenMs: Math.max(1000, found.tokenMs),
+    tokenMs: Math.max(tokenMsMin, found.tokenMs),
     groups,
   };
 }

@@ -4,7 +4,7 @@
  */
 
 import { type Field, valuesOf } from "../../fleet/index.ts";
-import { defaultRestart, resourceFields } from "../fields.ts";
+import { resourceFields } from "../resource-fields.ts";
 import { type ResourceSettings, resourceTypes } from "../resources/types.ts";
 import type { MscsGroup, MscsResource, ResourceCommon } from "../types.ts";
 import type { CibPrimitive } from "./cib-model.ts";
@@ -26,11 +26,7 @@ export function settingsOf(found: CibPrimitive, name: string, place: AgentPlace)
 }
 
 /** Agent and parameters ask for none of it but the name. */
-const bare: Omit<ResourceCommon, "name"> = {
-  ...valuesOf(resourceFields, {}),
-  restart: defaultRestart,
-  retryAfterS: null,
-};
+const bare: Omit<ResourceCommon, "name"> = valuesOf(resourceFields, { retryAfterS: null });
 
 /** Agents whose resource must never run on two nodes. */
 const sharedDiskAgents: ReadonlySet<string> = new Set([

@@ -1,8 +1,8 @@
 /** What all resources have, read back from a primitive: the way back of `compile-resource.ts`. */
 
-import { defaultRestart, defaultRetryAfterS } from "../fields.ts";
+import { defaultRestart, defaultRetryAfterS, type Restart } from "../resource-fields.ts";
 import { type ResourceTypeName, resourceType } from "../resources/types.ts";
-import type { MscsPolicy, ResourceCommon, Restart } from "../types.ts";
+import type { MscsPolicy, ResourceCommon } from "../types.ts";
 import type { CibOperation, CibPrimitive } from "./cib-model.ts";
 import { defaultLooksAliveS } from "./compile-resource.ts";
 import { engineTimeMs } from "./engine-time.ts";

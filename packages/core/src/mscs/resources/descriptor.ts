@@ -10,14 +10,10 @@ export interface RequiredDependency {
   why: string;
 }
 
-/**
- * What a resource of these fields has in a policy: of any fields, nothing is known. An address with its prefix length is one field of the
- * file, and two here.
- */
+/** What a resource with these fields has in a policy. Nothing is known of an arbitrary list of fields. */
 export type Settings<Fields extends readonly Field[]> = readonly Field[] extends Fields
   ? object
-  : ValuesOf<Fields> &
-      ([Extract<Fields[number], { kind: "cidr" }>] extends [never] ? unknown : { prefixLength: number });
+  : ValuesOf<Fields>;
 
 export type Parameters = Record<string, string>;
 
@@ -72,8 +68,6 @@ export interface Descriptor<Name extends string, Fields extends readonly Field[]
   stockAgent?: AgentForm<Settings<Fields>>;
   /** What runs it if the field `flag` is set. */
   optionalAgent?: AgentForm<Settings<Fields>> & { flag: string };
-  /** Defaults that hang on other fields. */
-  usual?(values: Settings<Fields>): Partial<Settings<Fields>>;
   /** For the reference, and for the tests that go through all types. */
   example: NoInfer<Settings<Fields>>;
   /** The value that tells it from others of its type. */

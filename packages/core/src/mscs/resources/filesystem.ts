@@ -39,6 +39,7 @@ export const filesystem = describe({
       help: "As for mount -o, for example noatime. Leave it empty for the defaults.",
       kind: "text",
       pattern: { source: "^[A-Za-z0-9_,=.:/-]{0,512}$", says: "write mount options separated by commas" },
+      values: "mount options, separated by commas",
       fallback: "",
       isRequired: false,
     },

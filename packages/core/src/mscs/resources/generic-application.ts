@@ -16,6 +16,7 @@ export const genericApplication = describe({
         source: "^[^\\n\\r\\0]{1,4096}$",
         says: "write one line with the program and its arguments",
       },
+      values: "a command line",
       fallback: null,
       isRequired: true,
     },

@@ -15,6 +15,7 @@ export const genericService = describe({
         source: "^[A-Za-z0-9_.:@-]{1,128}$",
         says: "write the name of a systemd unit, for example nginx.service",
       },
+      values: "the name of a systemd unit",
       fallback: null,
       isRequired: true,
     },

@@ -1,4 +1,5 @@
 /** IP Address. */
+import { type Cidr, parseCidr } from "../../fleet/index.ts";
 import { describe } from "./descriptor.ts";
 
 export const ipAddress = describe({
@@ -11,6 +12,12 @@ export const ipAddress = describe({
       title: "Address",
       help: "With the prefix length of its network, for example 10.77.0.50/24.",
       kind: "cidr",
+      codec: {
+        read: (text: string): Pick<Cidr, "address" | "prefixLength"> => parseCidr(text) as Cidr,
+        write: ({ address, prefixLength }: Cidr): string => `${address}/${prefixLength}`,
+      },
+      storedAs: ["address", "prefixLength"],
+      text: ({ address }: Cidr): string => address,
       fallback: null,
       isRequired: true,
     },

@@ -31,7 +31,9 @@ export const messageQueue = describe({
       kind: "port",
       fallback: null,
       isRequired: false,
-      isFilled: true,
+      usual: ({ broker }: { broker: string }): number => (broker === "mosquitto" ? 1883 : 5672),
+      defaultText: "5672 for rabbitmq, 1883 for mosquitto",
+      isAlwaysWritten: true,
     },
   ],
   requires: [needsDisk, needsAddress],
@@ -45,7 +47,6 @@ export const messageQueue = describe({
     type: "message-queue",
     parameters: { broker: "broker", dataDir: "data_directory", port: "port" },
   },
-  usual: ({ broker }) => ({ port: broker === "mosquitto" ? 1883 : 5672 }),
   example: { broker: "mosquitto", dataDir: "/srv/mq", port: 1883 },
   summary: ({ broker, port }) => `${broker}, port ${port}`,
   program: ({ broker }) =>

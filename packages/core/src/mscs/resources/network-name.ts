@@ -37,6 +37,7 @@ export const networkName = describe({
       help: "Address of the primary server of the zone. Required with dns.",
       kind: "text",
       pattern: { source: "^[0-9a-fA-F:.]{2,45}$", says: "write the address of the DNS server" },
+      values: "an IP address",
       fallback: null,
       isRequired: false,
     },

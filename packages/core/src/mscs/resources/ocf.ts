@@ -15,6 +15,7 @@ export const ocf = describe({
         source: "^ocf:[A-Za-z0-9_-]{1,64}:[A-Za-z0-9_.-]{1,64}$",
         says: "write the agent as ocf:provider:type, for example ocf:heartbeat:nginx",
       },
+      values: "`ocf:provider:type`",
       fallback: null,
       isRequired: true,
     },

@@ -26,8 +26,9 @@ export const postgresql = describe({
     {
       name: "binDir",
       title: "Program directory",
-      help: "Where pg_ctl and psql are. If left out, each node uses the newest installed version.",
+      help: "Where pg_ctl and psql are. Required if several versions are installed and there is no /usr/bin/pg_ctl.",
       kind: "path",
+      defaultText: "/usr/bin if pg_ctl is there, otherwise the only installed version",
       fallback: null,
       isRequired: false,
     },

@@ -16,6 +16,7 @@ export const smbShare = describe({
         source: "^[A-Za-z0-9][A-Za-z0-9_.-]{0,79}$",
         says: "a share name has 1-80 letters, digits, dots, dashes or underscores",
       },
+      values: "1 to 80 letters, digits, dots, dashes or underscores",
       fallback: null,
       isRequired: true,
     },

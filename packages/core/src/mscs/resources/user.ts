@@ -7,6 +7,7 @@ export const user = {
   help: "The program runs as this user, which must exist on both nodes.",
   kind: "text",
   pattern: { source: "^[a-z_][a-z0-9_-]{0,31}$", says: "write the name of a Linux user" },
+  values: "a user name",
   fallback: "root",
   isRequired: false,
 } as const satisfies Field;

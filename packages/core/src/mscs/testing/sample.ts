@@ -1,8 +1,9 @@
 /** Small parts of a pair's policy for tests, with every value at its default. */
 
 import { valuesOf } from "../../fleet/index.ts";
-import { defaultRestart, groupFields, resourceFields } from "../fields.ts";
+import { groupFields } from "../fields.ts";
 import type { ClusterView, GroupView, MscsStatus, ResourceView } from "../live/view.ts";
+import { defaultRestart, resourceFields } from "../resource-fields.ts";
 import type { MscsGroup, MscsNodePolicy, MscsPolicy, ResourceCommon } from "../types.ts";
 
 /** The defaults: three restarts in 900 s, then failover; 500 ms before each. */

@@ -1,6 +1,7 @@
 /** Validation, category configuration: quorum, fencing, and what would start or fail besides the engine. */
 import { possibleOwnersOf } from "../engine/compile-group.ts";
 import { needsUnfencing, powerFencingFix, unfencingText } from "../engine/fence-agents.ts";
+import { tokenMsMin } from "../fields.ts";
 import { holdsSharedDisk } from "../resources/types.ts";
 import type { MscsGroup, MscsPolicy } from "../types.ts";
 import {
@@ -17,9 +18,6 @@ import {
 } from "./facts.ts";
 import type { NodeFacts } from "./node-facts.ts";
 import type { ValidationTest } from "./report.ts";
-
-/** Below it a busy machine misses heartbeats that were sent, and healthy nodes are fenced. */
-const tokenMsMin = 1_000;
 
 const subject = subjectsOf("configuration");
 

@@ -1,8 +1,9 @@
 /**
  * `wlbs params` and `wlbs display`: the parameters that are in force, in the words of the fleet file.
  */
-import { type Field, fieldText, inSentence, writtenText } from "../../fleet/index.ts";
-import { clusterFields, hostFields, ruleFields } from "../fields.ts";
+import { type Field, inSentence, policyFields, properties, writtenText } from "../../fleet/index.ts";
+import { clusterFields, hostFields } from "../fields.ts";
+import { ruleFields } from "../rule-fields.ts";
 import { portText } from "../rule-ports.ts";
 import type { PortRule, WlbsPolicy, WlbsStatus } from "../types.ts";
 import { probeText } from "./rule-text.ts";
@@ -28,18 +29,18 @@ function ruleLines(policy: WlbsPolicy, hostId: number): string[] {
   if (policy.rules.length === 0) return ["  no port rule: the default host takes everything"];
   return policy.rules.flatMap((rule) => {
     const place = `${rule.vip ?? "all virtual IPs"}, port ${portText(rule)}`;
-    const parts = [place, writtenText(ruleFields, rule), ...shareText(rule, hostId)];
+    const parts = [
+      place,
+      writtenText(policyFields(ruleFields, "vip", "ports", "probe"), rule),
+      ...shareText(rule, hostId),
+    ];
     const probe = rule.probe === null ? [] : [`    probe: ${probeText(rule.probe)}`];
     return [`  ${rule.name}: ${parts.join(", ")}`, ...probe];
   });
 }
 
-/** The fields that are one value, by title. */
 function fieldRows(fields: readonly Field[], values: object): [string, string][] {
-  const found = new Map<string, unknown>(Object.entries(values));
-  return fields.flatMap((field): [string, string][] =>
-    field.kind === "own" ? [] : [[inSentence(field.title), fieldText(field, found.get(field.name))]],
-  );
+  return properties(fields, values).map(({ term, text }) => [inSentence(term), text]);
 }
 
 /** The parameters of the policy in force, for the host with this ID. */
@@ -54,7 +55,7 @@ export function renderParams(policy: WlbsPolicy, hostId: number): string {
       "heartbeat",
       `every ${periodMs} ms, lost after ${tolerance} (${periodMs * tolerance} ms), to ${policy.heartbeatGroup}:${policy.heartbeatPort}`,
     ],
-    ...fieldRows(clusterFields, policy),
+    ...fieldRows(policyFields(clusterFields, "heartbeat"), policy),
   ]);
   const host = rows([
     ["host ID (priority)", String(hostId)],

@@ -1,0 +1,200 @@
+/**
+ * The vocabulary of the fleet file's schema. The parser, writer, wire format, plan differences, agent gating, reference and forms are
+ * derived from it. It is plain data instead of zod, so that the console and the command line can use it without loading zod.
+ *
+ * A setting has up to three forms: as written in the file, its value in the intent, and its value in a policy. The first two differ
+ * where there is a `codec`, the last two where a field `isCompiled`.
+ */
+import type { NameKind } from "../names.ts";
+
+export type FieldKind =
+  | "text"
+  | "path"
+  | "cidr"
+  | "interface"
+  | "hostName"
+  | "port"
+  | "number"
+  | "flag"
+  | "choice"
+  /** The name of a node. */
+  | "node"
+  /** The name of another resource of the group. */
+  | "resource"
+  /** Strings by name. */
+  | "parameters"
+  /** Lists of names: of nodes, and of groups, resources or classes. */
+  | "nodes"
+  | "names"
+  /** Any number of `item`, exactly two, or `item` by name. */
+  | "list"
+  | "pair"
+  | "map"
+  /** Has `fields`. */
+  | "object"
+  /** One of `options`, of which at most one is a list and one an object. */
+  | "either"
+  /** One of `options`: objects whose first field is their `type`. */
+  | "variants"
+  /** Always refused, with `error`. */
+  | "never";
+
+/** What is wrong with a written value. `path` leads from that value to the wrong part. */
+export interface Mistake {
+  message: string;
+  cure?: string;
+  path?: string[];
+}
+
+/** Converts between the form that a shape describes and the value in the intent. `parent` has the fields beside it. */
+interface Codec {
+  read(written: unknown, parent: object): unknown;
+  write(value: unknown, parent: object): unknown;
+}
+
+/** The type of a value, at any depth. */
+export interface Shape {
+  kind: FieldKind;
+  choices?: readonly string[];
+  range?: readonly [number, number];
+  /** Of numbers: s, ms, min, h. */
+  unit?: string;
+  /** Numbers are whole without it. */
+  hasFractions?: true;
+  /** Characters of a string, or items of a list. */
+  length?: readonly [number, number];
+  /** What a string must look like, and the error message if it does not. */
+  pattern?: { source: string; says: string };
+  item?: Shape;
+  /** The kind of name that the keys of a map are. */
+  key?: NameKind;
+  fields?: readonly Field[];
+  /** What objects of this shape are called: "port rules". Part of the feature names that agents report, so it never changes. */
+  plural?: string;
+  options?: readonly Shape[];
+  /** Null is a value of its own, in the file or in `stored`. */
+  isNullable?: true;
+  /** The error message for a value of the wrong type. */
+  error?: string;
+  /** The error message for a value below `range` or `length`. */
+  belowMin?: string;
+  /** Checks the written value, once it has the right type. */
+  check?(written: unknown): Mistake[];
+  codec?: Codec;
+  /** The shape on the wire, where a codec or wider limits make it differ. */
+  stored?: Shape;
+  /**
+   * Newer than version 0.1.0: a plan that uses it needs agents that report the feature. A field stays out of intent and policy while it
+   * has its default. A string is the feature's name; true names it after the field.
+   */
+  later?: true | string;
+  /** The allowed values, for the reference, where the kind does not describe them. */
+  values?: string;
+}
+
+/** A named member of an object. Tables list fields in the order in which `bulkhead export` writes them. */
+export interface Field extends Shape {
+  name: string;
+  title: string;
+  /** One sentence under the field. */
+  help: string;
+  /** The default, as written. Null with `isRequired` false: the value is null, or empty for parameters, nodes and names. */
+  fallback: string | number | boolean | object | null;
+  isRequired: boolean;
+  /** A default that depends on earlier fields of the same object. */
+  usual?(parent: object): number;
+  /** The default, for the reference, where `fallback` does not describe it. */
+  defaultText?: string;
+  /** `bulkhead export` writes it even if it has its default. */
+  isAlwaysWritten?: true;
+  /** The codec returns an object with these keys, which take the field's place in its parent. */
+  storedAs?: readonly string[];
+  /** The planner converts or drops it, so the policy's schema and the plan's sentences describe the result themselves. */
+  isCompiled?: true;
+  /** The value in words, for plans and displays. */
+  text?(value: unknown): string;
+  /** What null or an empty value means. */
+  empty?: string;
+}
+
+export const required = { fallback: null, isRequired: true } as const;
+export const optional = { fallback: null, isRequired: false } as const;
+
+type ShapeValue<S> = S extends { codec: { read(...written: never[]): infer Value } }
+  ? Value
+  : S extends { fields: infer Fields extends readonly Field[] }
+    ? IntentOf<Fields>
+    : S extends { kind: infer Kind extends keyof Collections<unknown>; item: infer Item }
+      ? Collections<ShapeValue<Item>>[Kind]
+      : S extends { choices: readonly (infer Choice)[] }
+        ? Choice
+        : S extends { kind: infer Kind extends keyof Simple }
+          ? Simple[Kind]
+          : S extends { options: readonly (infer Option)[] }
+            ? ShapeValue<Option>
+            : string;
+
+interface Collections<Item> {
+  list: Item[];
+  pair: [Item, Item];
+  map: Record<string, Item>;
+}
+
+interface Simple {
+  flag: boolean;
+  number: number;
+  port: number;
+  parameters: Record<string, string>;
+  nodes: string[];
+  names: string[];
+}
+
+type NeverNull = { isRequired: true } | { usual: unknown } | { kind: "parameters" | "nodes" | "names" };
+type FieldValue<F> =
+  | ShapeValue<F>
+  | (F extends NeverNull ? never : F extends { fallback: null } ? null : never);
+
+/** Fields that are absent while they have their default. */
+type Sparse<F> = F extends { later: true | string } ? F : undefined extends ShapeValue<F> ? F : never;
+type Spread = { storedAs: readonly string[] };
+
+/** The intersection of what the spread fields store. */
+type SpreadValues<F> = (F extends Spread ? (value: ShapeValue<F>) => void : never) extends (
+  value: infer All,
+) => void
+  ? All
+  : unknown;
+
+type Members<F extends Field> = {
+  [Each in Exclude<F, Spread | Sparse<F>> as Each["name"]]: FieldValue<Each>;
+} & {
+  [Each in Extract<F, Sparse<F>> as Each["name"]]?: Exclude<ShapeValue<Each>, undefined>;
+} & SpreadValues<F>;
+
+/** What the intent has for these fields. */
+export type IntentOf<Fields extends readonly Field[]> = Members<Fields[number]>;
+
+/** What intent and policy have in common. */
+export type ValuesOf<Fields extends readonly Field[]> = Members<
+  Exclude<Fields[number], { isCompiled: true }>
+>;
+
+/** The named fields, in the order of the names. */
+export function onlyFields<F extends Field, Name extends F["name"]>(
+  fields: readonly F[],
+  ...names: Name[]
+): Extract<F, { name: Name }>[] {
+  return names.flatMap((name) => fields.filter((field) => field.name === name)) as Extract<
+    F,
+    { name: Name }
+  >[];
+}
+
+/** The fields that a policy has as they are in the intent, without the named ones. */
+export function policyFields<F extends Field, Name extends F["name"] = never>(
+  fields: readonly F[],
+  ...except: Name[]
+): Exclude<F, { name: Name } | { isCompiled: true }>[] {
+  const kept = fields.filter(({ name, isCompiled }) => !isCompiled && !except.includes(name as Name));
+  return kept as Exclude<F, { name: Name } | { isCompiled: true }>[];
+}

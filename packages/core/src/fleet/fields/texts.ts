@@ -1,0 +1,89 @@
+/** The values of a policy in words, by the schema: for plans and displays. */
+import { changedValue } from "../changed-value.ts";
+import { usesOf } from "./features.ts";
+import { type Field, policyFields, type Shape } from "./field.ts";
+import { defaultOf, hasDefault, isWritten, valueIn } from "./values.ts";
+
+interface Change {
+  before: object;
+  after: object;
+}
+
+/** What a file would say, on one line: "protocol tcp, affinity single, extended affinity 20 min". */
+export function writtenText(fields: readonly Field[], values: object): string {
+  return properties(
+    policyFields(fields).filter((field) => isWritten(field, values)),
+    values,
+  )
+    .map(({ term, text }) => `${inSentence(term)} ${text}`)
+    .join(", ");
+}
+
+/** One sentence for each field that differs between two policies. `of` adds whose field it is. */
+export function fieldChanges(
+  fields: readonly Field[],
+  change: Change,
+  of: (title: string) => string = (title) => title,
+): string[] {
+  return policyFields(fields).flatMap((field) => {
+    const text = (values: object): string => fieldText(field, valueIn(field, values));
+    return [
+      ...changedValue(of(inSentence(field.title)), text(change.before), text(change.after)),
+      ...(field.text ? laterChanges(field, change, of) : []),
+    ];
+  });
+}
+
+/** A field's `text` summarizes the members that version 0.1.0 had. Newer ones get a sentence each. */
+function laterChanges(field: Field, change: Change, of: (title: string) => string): string[] {
+  const isMember = (shape: Shape): shape is Field => shape !== field && shape.later === true;
+  const usedIn = (parent: object): Map<Shape, unknown> =>
+    new Map(usesOf(field, valueIn(field, parent), { parent }).map(({ shape, value }) => [shape, value]));
+  const [before, after] = [usedIn(change.before), usedIn(change.after)];
+  return [...new Set([...before.keys(), ...after.keys()])].filter(isMember).flatMap((member) => {
+    const text = (used: Map<Shape, unknown>): string =>
+      fieldText(member, used.has(member) ? used.get(member) : defaultOf(member, {}));
+    const title = `${inSentence(member.title)} of the ${inSentence(field.title)}`;
+    return changedValue(of(title), text(before), text(after));
+  });
+}
+
+/** Each field with its value in words, as a list of properties shows it. */
+export function properties(
+  fields: readonly Field[],
+  values: object,
+): { name: string; term: string; text: string; isDefault: boolean }[] {
+  return policyFields(fields).map((field) => ({
+    name: field.name,
+    term: field.title,
+    text: fieldText(field, valueIn(field, values)),
+    isDefault: hasDefault(field, values),
+  }));
+}
+
+/** "20 min", "yes", "none". */
+export function fieldText(field: Field, value: unknown): string {
+  if (field.text && value !== null) return field.text(value);
+  const text = valueText(value);
+  if (text === "none") return field.empty ?? text;
+  return field.unit === undefined ? text : `${text} ${field.unit}`;
+}
+
+/** Any value of a policy, for people. */
+export function valueText(value: unknown): string {
+  if (value === null || value === undefined || value === "") return "none";
+  if (Array.isArray(value)) return value.length === 0 ? "none" : value.join(", ");
+  if (typeof value === "boolean") return value ? "yes" : "no";
+  if (typeof value === "string") return value;
+  if (typeof value !== "object") return JSON.stringify(value);
+  // What comes out of the database has its members in another order than the file.
+  const pairs = Object.entries(value)
+    .map(([name, part]) => `${name} ${typeof part === "object" ? valueText(part) : String(part)}`)
+    .sort();
+  return pairs.length === 0 ? "none" : pairs.join(", ");
+}
+
+/** "Mount options" -> "mount options"; "DNS server" stays. */
+export function inSentence(title: string): string {
+  return /^[A-Z][a-z]/.test(title) ? title.charAt(0).toLowerCase() + title.slice(1) : title;
+}

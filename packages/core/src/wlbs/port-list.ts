@@ -1,0 +1,64 @@
+/** The ports of a port rule as people write them: `80`, `8080-8090`, `[21, 20000-20999]`, `80, 443`. */
+import type { Mistake } from "../fleet/index.ts";
+import {
+  commonPorts,
+  type PortRange,
+  portRangesMax,
+  portsOf,
+  portText,
+  type RulePorts,
+  rangesOf,
+} from "./rule-ports.ts";
+
+type Entry = string | number;
+export type WrittenPorts = Entry | Entry[];
+
+/** A list only for several ranges. */
+export function writePorts(ports: RulePorts): WrittenPorts {
+  const entry = (range: PortRange): Entry =>
+    range.startPort === range.endPort ? range.startPort : portText(range);
+  return ports.morePorts?.length ? rangesOf(ports).map(entry) : entry(ports);
+}
+
+const examples = "Write a port from 0 to 65535, a range such as 8080-8090, or a list such as [80, 443].";
+
+/** The ports in the order written, or what is wrong with them. */
+export function readPorts(value: WrittenPorts): RulePorts | Mistake {
+  const entries = [value].flat().flatMap(splitEntry);
+  if (entries.length > portRangesMax) {
+    return {
+      message: `ports lists ${entries.length} ports and ranges; the limit is ${portRangesMax}`,
+      cure: "Join neighboring ports into ranges, or use two rules.",
+    };
+  }
+  const ranges: PortRange[] = [];
+  for (const entry of entries) {
+    const range = readRange(entry);
+    if (range === null)
+      return { message: `${entry.slice(0, 40)} is not a range of ports or a port`, cure: examples };
+    // "20,000" must not become the ports 20 and 0.
+    if (entries.length > 1 && /^0\d/.test(entry))
+      return {
+        message: `${entry} is not a port`,
+        cure: "Write ports without thousands separators or leading zeros.",
+      };
+    const [twice] = ranges.flatMap((earlier) => commonPorts(earlier, range));
+    if (twice) return { message: `ports lists ${portText(twice)} twice`, cure: "List each port once." };
+    ranges.push(range);
+  }
+  const [first, ...morePorts] = ranges;
+  return first ? portsOf({ ...first, morePorts }) : { message: "ports lists no port", cure: examples };
+}
+
+function splitEntry(entry: Entry): string[] {
+  // "80 - 443" stays one entry and is refused: YAML makes that text of a list with a wrong indent.
+  return String(entry)
+    .split(/\s*[,;]\s*|(?<=\d)\s+(?=\d)/)
+    .filter(Boolean);
+}
+
+function readRange(text: string): PortRange | null {
+  const [, first = "", last = first] = /^(\d{1,5})(?:-(\d{1,5}))?$/.exec(text) ?? [];
+  const [startPort, endPort] = [Number(first), Number(last)];
+  return first !== "" && startPort <= endPort && endPort <= 65_535 ? { startPort, endPort } : null;
+}

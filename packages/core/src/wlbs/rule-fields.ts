@@ -1,0 +1,166 @@
+/** The schema of a port rule. */
+import {
+  canonicalAddress,
+  type Field,
+  type Mistake,
+  optional,
+  required,
+  type Shape,
+} from "../fleet/index.ts";
+import { readPorts, type WrittenPorts, writePorts } from "./port-list.ts";
+import { probeField } from "./probe-fields.ts";
+import { portText, type RulePorts } from "./rule-ports.ts";
+
+const portEntry = {
+  kind: "either",
+  options: [{ kind: "number" }, { kind: "text" }],
+} as const satisfies Shape;
+
+export const ruleFields = [
+  {
+    name: "vip",
+    title: "Virtual IP",
+    help: "The virtual IP that the rule applies to.",
+    kind: "text",
+    check: checkVip,
+    codec: {
+      read: (text: string): string | null => (text === "all" ? null : canonicalAddress(text)),
+      write: (vip: string | null): string => vip ?? "all",
+    },
+    stored: { kind: "text", length: [2, 64], isNullable: true },
+    values: "an address, or `all`",
+    empty: "all virtual IPs",
+    fallback: "all",
+    isRequired: false,
+  },
+  {
+    name: "ports",
+    title: "Ports",
+    help: "The ports that the rule covers. They share one probe, and fail and drain together. Rules of one cluster must not overlap.",
+    kind: "either",
+    options: [portEntry, { kind: "list", item: portEntry, later: "port rules with a list of ports" }],
+    error: "write one port or a range, or a list of them: 80, 8080-8090, [80, 443]",
+    check: checkPorts,
+    codec: { read: (written: WrittenPorts): RulePorts => readPorts(written) as RulePorts, write: writePorts },
+    storedAs: ["startPort", "endPort", "morePorts"],
+    text: portText,
+    values: "0 to 65535: a port, a range, or a list of up to 32 such as `[21, 20000-20999]`",
+    ...required,
+  },
+  {
+    name: "protocol",
+    title: "Protocol",
+    help: "The protocol that the rule covers.",
+    kind: "choice",
+    choices: ["tcp", "udp", "both"],
+    fallback: "both",
+    isRequired: false,
+    isAlwaysWritten: true,
+  },
+  {
+    name: "mode",
+    title: "Filtering mode",
+    help: "multiple: the hosts share the clients by load weight. single: one host serves all clients, by handling priority. disabled: the ports are blocked.",
+    kind: "choice",
+    choices: ["multiple", "single", "disabled"],
+    fallback: "multiple",
+    isRequired: false,
+  },
+  {
+    name: "affinity",
+    title: "Affinity",
+    help: "Which connections go to the same host, in multiple mode. none: each connection is balanced separately. single: all connections of one client address. network: all connections of one /24, or IPv6 /64, network.",
+    kind: "choice",
+    choices: ["none", "single", "network"],
+    fallback: "single",
+    isRequired: false,
+    isAlwaysWritten: true,
+  },
+  {
+    name: "affinityTimeoutMin",
+    title: "Extended affinity",
+    help: "A client stays on its host for this long after its last packet, even when hosts come and go. 0: off.",
+    kind: "number",
+    range: [0, 240],
+    unit: "min",
+    fallback: 0,
+    isRequired: false,
+  },
+  {
+    name: "failback",
+    title: "Failback",
+    help: "In single mode, clients move back to the host with the better priority when it returns. Off: they stay until their host fails or drains.",
+    kind: "flag",
+    fallback: true,
+    isRequired: false,
+    later: true,
+  },
+  {
+    name: "weights",
+    title: "Load weights",
+    help: "In multiple mode, each host gets clients in proportion to its weight. Hosts without one have 50. 0: no clients.",
+    kind: "map",
+    key: "node",
+    item: { kind: "number", range: [0, 100] },
+    ...optional,
+    empty: "equal load",
+    isCompiled: true,
+  },
+  {
+    name: "priorities",
+    title: "Handling priorities",
+    help: "In single mode, the running host with the lowest number serves all clients.",
+    kind: "map",
+    key: "node",
+    item: { kind: "number", range: [1, 32] },
+    ...optional,
+    empty: "the host IDs",
+    isCompiled: true,
+  },
+  probeField,
+] as const satisfies readonly Field[];
+
+export const ruleShape = {
+  kind: "object",
+  plural: "port rules",
+  fields: ruleFields,
+  check: checkProbePort,
+} as const satisfies Shape;
+
+function checkVip(text: string): Mistake[] {
+  if (text === "all" || canonicalAddress(text) !== null) return [];
+  const cure = "Write all, or one of the cluster's virtual IPs without its prefix.";
+  return [{ message: "it is not an address", cure }];
+}
+
+function checkPorts(written: WrittenPorts): Mistake[] {
+  const ports = readPorts(written);
+  return "message" in ports ? [ports] : [];
+}
+
+interface WrittenRule {
+  ports: WrittenPorts;
+  protocol: string;
+  probe?: Partial<Record<"tcp" | "http" | "https", { port?: number }>>;
+}
+
+/** A probe without a port uses the rule's first port, which must be a usable TCP port. */
+function checkProbePort({ ports, protocol, probe }: WrittenRule): Mistake[] {
+  const request = probe?.tcp ?? probe?.http ?? probe?.https;
+  if (request === undefined || request.port !== undefined) return [];
+  const read = readPorts(ports);
+  const mistakes: Mistake[] = [];
+  if ("startPort" in read && read.startPort === 0)
+    mistakes.push({
+      path: ["probe"],
+      message: "the rule begins with port 0, which no probe can ask",
+      cure: "Name the port of the probe, for example tcp: { port: 80 }.",
+    });
+  if (protocol === "udp")
+    mistakes.push({
+      path: ["probe"],
+      message: "the rule carries UDP only, and a TCP or HTTP probe cannot ask its port",
+      cure: "Name the TCP port of the probe, or use a script.",
+    });
+  return mistakes;
+}
