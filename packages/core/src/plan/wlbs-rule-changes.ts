@@ -1,10 +1,24 @@
 /** What changes in a port rule, in sentences. */
-import { changedValue, fieldChanges, onlyFields, policyFields } from "../fleet/index.ts";
+import { changedValue, fieldChanges, onlyFields, policyFields, writtenText } from "../fleet/index.ts";
 import { type ClusterHost, type PortRule, portText, ruleFields } from "../wlbs/index.ts";
+
+/** The summary words the listed fields itself, or leaves them out. Any other field appears under its title. */
+const otherFields = policyFields(
+  ruleFields,
+  "vip",
+  "ports",
+  "protocol",
+  "mode",
+  "affinity",
+  "affinityTimeoutMin",
+  "failback",
+  "probe",
+);
 
 /** What the rule does, in half a sentence: "TCP 443 on all virtual IPs, several hosts with affinity single". */
 export function ruleText(rule: PortRule): string {
-  return [`${portsText(rule)} on ${vipText(rule)}`, modeText(rule)].join(", ");
+  const parts = [`${portsText(rule)} on ${vipText(rule)}`, modeText(rule), writtenText(otherFields, rule)];
+  return parts.filter((part) => part !== "").join(", ");
 }
 
 /** `hosts` are those of the new policy: they name the host IDs. */
