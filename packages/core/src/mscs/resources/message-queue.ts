@@ -27,7 +27,7 @@ export const messageQueue = describe({
     {
       name: "port",
       title: "Port",
-      help: "TCP port of the broker. If left out, 5672 for AMQP or 1883 for MQTT.",
+      help: "TCP port of the broker.",
       kind: "port",
       fallback: null,
       isRequired: false,
