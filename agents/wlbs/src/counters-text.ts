@@ -14,7 +14,7 @@ export function renderCounters(traffic: TrafficCounters): string {
   const rest = [
     `without a lease, dropped   ${traffic.unleasedPackets}`,
     `of unknown connections     ${traffic.strayPackets}`,
-    `to disabled rules, dropped ${traffic.blockedPackets}`,
+    `blocked by a rule, dropped ${traffic.blockedPackets}`,
     `fragments                  ${traffic.fragmentPackets}`,
     `handed to their owner      ${traffic.forwardedPackets}`,
     `renewals of the lease      ${traffic.leaseRenewals}`,

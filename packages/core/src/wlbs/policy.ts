@@ -49,8 +49,8 @@ export function isSticky(rule: Pick<PortRule, "mode" | "affinity" | "affinityTim
 
 /** The fields of a rule that the kernel is told as they are. */
 export function planeRuleBase(rule: PortRule): Omit<PlaneRule, "table" | "sticky"> {
-  const { name, vip, protocol, affinity } = rule;
-  return { name, vip, ...portsOf(rule), protocol, affinity };
+  const { name, vip, protocol, affinity, sources } = rule;
+  return { name, vip, ...portsOf(rule), protocol, affinity, ...(sources && { sources }) };
 }
 
 /** Does a probe run for the rule? */

@@ -100,7 +100,7 @@ const traffic = flow.extend({
   unleasedPackets: counter,
   /** Stream packets of owned or draining buckets whose connection another host holds. */
   strayPackets: counter,
-  /** Dropped by disabled rules. */
+  /** Dropped by disabled rules, or because the client is not in a rule's allowed sources. */
   blockedPackets: counter,
   /** Fragments beyond the first. */
   fragmentPackets: counter,

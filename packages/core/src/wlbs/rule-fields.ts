@@ -1,9 +1,13 @@
 /** The schema of a port rule. */
 import {
+  type Cidr,
   canonicalAddress,
   type Field,
+  isIpv4,
   type Mistake,
+  networkOf,
   optional,
+  parseCidr,
   required,
   type Shape,
 } from "../fleet/index.ts";
@@ -96,6 +100,27 @@ export const ruleFields = [
     later: true,
   },
   {
+    name: "sources",
+    title: "Allowed sources",
+    help: "Only clients in these networks reach the rule's ports. Packets from other clients are dropped, even on open connections.",
+    kind: "list",
+    item: {
+      kind: "text",
+      check: checkSource,
+      codec: {
+        read: (text: string): string => cidrText(sourceOf(text) as Cidr),
+        write: (text: string): string => text,
+      },
+      stored: { kind: "text", length: [4, 64] },
+    },
+    length: [1, 256],
+    belowMin: "name at least one network, or remove sources to allow all clients",
+    values: "1 to 256 networks or addresses, IPv4 or IPv6",
+    ...optional,
+    empty: "all clients",
+    later: true,
+  },
+  {
     name: "weights",
     title: "Load weights",
     help: "In multiple mode, each host gets clients in proportion to its weight. Hosts without one have 50. 0: no clients.",
@@ -136,6 +161,25 @@ function checkVip(text: string): Mistake[] {
 function checkPorts(written: WrittenPorts): Mistake[] {
   const ports = readPorts(written);
   return "message" in ports ? [ports] : [];
+}
+
+/** A single address is a network of one. */
+function sourceOf(text: string): Cidr | null {
+  const address = canonicalAddress(text);
+  return address === null ? parseCidr(text) : { address, prefixLength: isIpv4(address) ? 32 : 128 };
+}
+
+function cidrText({ address, prefixLength }: Cidr): string {
+  return `${address}/${prefixLength}`;
+}
+
+function checkSource(text: string): Mistake[] {
+  const source = sourceOf(text);
+  if (source === null) return [{ message: "write a network or an address, for example 192.0.2.0/24" }];
+  const network = networkOf(source);
+  if (network.address === source.address) return [];
+  const cure = `Write ${cidrText(network)} for the whole network, or ${source.address} for one client.`;
+  return [{ message: `${text} is not the address of a network`, cure }];
 }
 
 interface WrittenRule {

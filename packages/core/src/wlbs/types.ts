@@ -34,6 +34,8 @@ export interface PlaneRule extends RulePorts {
   vip: string | null;
   protocol: Protocol;
   affinity: Affinity;
+  /** Networks whose packets are accepted, as CIDR strings. Absent = all. */
+  sources?: string[];
   /** Index into `DataPlane.tables`; null = blocked: everything to it is dropped, open connections too. */
   table: number | null;
   /**

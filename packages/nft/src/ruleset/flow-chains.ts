@@ -2,9 +2,11 @@
  * The chains of one flow, that is of a port rule on one virtual IP or of the traffic there without a rule: bucket ->
  * foreign, draining or owned. The foreign decision comes first, for most packets end with it. Pure.
  */
+import { type Cidr, inSubnet, isIpv4, parseCidr } from "@bulkhead/core/fleet";
 import type { DataPlane } from "@bulkhead/core/wlbs";
 import { handOnLines, hasDrainers, toDrainersLine } from "./direct.ts";
 import {
+  anyOf,
   bucketGroupCount,
   bucketText,
   clientKey,
@@ -41,7 +43,7 @@ export function flowChain(ground: Ground, flow: Flow): string {
   return flow.id;
 }
 
-/** Disabled rules: everything is dropped, open connections too. */
+/** Disabled rules and clients outside the allowed sources: everything is dropped, open connections too. */
 function blockedChain(ground: Ground): string {
   const name = "blocked_ports";
   if (!ground.netdev.has(name)) ground.netdev.chain(name, [`${ground.netdev.counter("blocked")} drop`]);
@@ -65,12 +67,29 @@ function declareFlow(ground: Ground, flow: Flow): void {
   // Declared before its rules are made, for a chain that leads back here must find it.
   netdev.chain(flow.id, []);
   netdev.chain(flow.id, [
+    ...sourceLines(ground, flow),
     ...(hasDrainers(ground, flow) ? [toDrainersLine(ground, flow)] : []),
     // The front host looks first, for the owner of a bucket is not where such a client belongs.
     ...(ground.plane.isFront ? elsewhereLines(ground, flow) : []),
     ...foreignLines(ground, flow, shape),
     ...(shape.kept === "none" ? [] : keptLines(ground, flow, shape)),
   ]);
+}
+
+/** Blocks clients outside the rule's allowed sources: all of them, if it allows none of their address family. */
+function sourceLines(ground: Ground, { rule, isIpv6 }: Flow): string[] {
+  if (!rule?.sources) return [];
+  const networks = [...new Set(rule.sources)]
+    .flatMap((source) => parseCidr(source) ?? [])
+    .filter(({ address }) => isIpv4(address) !== isIpv6);
+  // nft can refuse a set whose intervals overlap.
+  const isInsideAnother = ({ address, prefixLength }: Cidr): boolean =>
+    networks.some((other) => other.prefixLength < prefixLength && inSubnet(address, other));
+  const allowed = networks
+    .filter((network) => !isInsideAnother(network))
+    .map(({ address, prefixLength }) => `${address}/${prefixLength}`);
+  const block = `goto ${blockedChain(ground)}`;
+  return [allowed.length === 0 ? block : `${isIpv6 ? "ip6" : "ip"} saddr != ${anyOf(allowed)} ${block}`];
 }
 
 function foreignLines(ground: Ground, flow: Flow, { kept, index }: TableShape): string[] {
@@ -81,7 +100,7 @@ function foreignLines(ground: Ground, flow: Flow, { kept, index }: TableShape): 
 
 /** Does the bucket alone decide? */
 export const isPlain = (plane: DataPlane, { rule }: Flow): boolean =>
-  !rule?.sticky && !rule?.sessions && !plane.isFront;
+  !rule?.sources && !rule?.sticky && !rule?.sessions && !plane.isFront;
 
 /** Dropped at once where nothing else is to be looked at. */
 function foreignText(ground: Ground, flow: Flow): string {

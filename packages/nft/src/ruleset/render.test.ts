@@ -38,6 +38,17 @@ test("without a hook on the way out and copies there are no probes, IPv6 announc
   expect(checked).toMatchObject({ status: 0, stderr: "" });
 });
 
+test("allowed sources are checked first, without overlaps, and no shortcut passes them by", () => {
+  const sources = ["10.0.0.0/8", "10.1.0.0/16", "192.0.2.7/32", "10.0.0.0/8"];
+  const vips = ["10.9.0.100", "fd09::100"].map((address) => ({ address, prefixLength: 24 }));
+  const lines = renderDataPlane(samplePlane({ vips, rules: [planeRule({ sources })] })).split("\n");
+  const first = (chain: string) =>
+    lines.find((line) => line.startsWith(`add rule netdev bulkhead ${chain} `));
+  expect(first("r0_4")).toMatch(/r0_4 ip saddr != \{ 10.0.0.0\/8, 192.0.2.7\/32 \} goto blocked_ports$/);
+  expect(first("r0_6")).toMatch(/r0_6 goto blocked_ports$/);
+  expect(lines.filter((line) => / bulkhead in .*r0_/.test(line))).toEqual([]);
+});
+
 test("a removal is accepted by nft where nothing is installed", (context) => {
   const checked = nftCheck(renderRemoval());
   if (checked === null) context.skip("no network namespace possible here");

@@ -69,6 +69,12 @@ function RuleWords({ rule }: { rule: WlbsRule }) {
           <dd>{affinityText(rule)}</dd>
         </>
       ) : null}
+      {rule.sources ? (
+        <>
+          <dt className="text-muted">Only from</dt>
+          <dd className="font-mono text-[0.93em]">{rule.sources.join(", ")}</dd>
+        </>
+      ) : null}
       <dt className="text-muted">Probe</dt>
       <dd>
         <span className="font-mono text-[0.93em] break-all">{probeText(rule)}</span>

@@ -100,3 +100,14 @@ test("a host that the policy does not name any more leaves, and starts again whe
   lab.run(3000);
   expect(Object.keys(lab.shares("http"))).toEqual(["web-1", "web-2", "web-3"]);
 });
+
+test("allowed sources reach every kernel, and no bucket moves", () => {
+  const lab = cluster();
+  const before = lab.shares("http");
+  const sources = ["192.0.2.0/24"];
+  deliver(lab, withRule({ sources }));
+  lab.run(500);
+  expect(lab.hosts.map(({ plane }) => plane?.rules[0]?.sources)).toEqual([sources, sources, sources]);
+  expect(lab.shares("http")).toEqual(before);
+  expect(lab.hosts.map(({ state }) => state.kernel.slots[0]?.draining)).toEqual([0, 0, 0]);
+});

@@ -109,3 +109,14 @@ test.each([
 ])("%s from %s to %s is malformed", (protocol, from, to) => {
   expect(parsePacket({ protocol, from, to })).toBeNull();
 });
+
+test("a client outside the allowed sources is dropped, open connections too", () => {
+  const packet = parsePacket({ protocol: "tcp", from: "192.0.2.7:4000", to: "10.9.0.100:80" })!;
+  const verdict = (sources: string[]) => filterVerdict(ground({ rules: [rule({ sources })] }), packet);
+  expect(verdict(["10.0.0.0/8", "192.0.2.0/29"]).accepts).toBe(true);
+  expect(verdict(["192.0.2.8/29", "::/0"])).toMatchObject({
+    accepts: false,
+    acceptsOpenConnections: false,
+    text: "192.0.2.7 is not in the allowed sources of rule http: every host drops its packets.",
+  });
+});

@@ -2,7 +2,7 @@
  * "Would this host accept this packet, and why": the same decision as the data plane's, in words. The counterpart of
  * Get-NlbClusterDriverInfo -Filter.
  */
-import { canonicalAddress } from "../../fleet/index.ts";
+import { canonicalAddress, inSubnet, parseCidr } from "../../fleet/index.ts";
 import { bucketOf, clientOf } from "../hash/bucket.ts";
 import { type BucketTable, type DataPlane, MARK, type PlaneRule } from "../types.ts";
 import { type FlowProtocol, ruleFor } from "./match.ts";
@@ -93,6 +93,10 @@ export function filterVerdict(ground: FilterGround, packet: Packet): FilterVerdi
       rule: match.rule.name,
     });
   }
+  if (!isAllowed(match.rule, packet.from.address)) {
+    const text = `${packet.from.address} is not in the allowed sources of rule ${match.rule.name}: every host drops its packets.`;
+    return no(text, { rule: match.rule.name });
+  }
   const bucket = bucketOf(match.affinity, packet.from, plane.hashSeed);
   return byBucket(ground, {
     plane,
@@ -100,6 +104,10 @@ export function filterVerdict(ground: FilterGround, packet: Packet): FilterVerdi
     bucket,
     client: clientOf(match.affinity, packet.from.address),
   });
+}
+
+function isAllowed({ sources }: PlaneRule, client: string): boolean {
+  return sources?.map(parseCidr).some((network) => network !== null && inSubnet(client, network)) ?? true;
 }
 
 function echo(ground: FilterGround, plane: DataPlane): FilterVerdict {
