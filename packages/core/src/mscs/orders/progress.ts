@@ -27,7 +27,7 @@ export function moveProgress(view: ClusterView, order: MscsOrder, policy?: MscsG
   const cause = barring.lastFailure ?? `${barring.name} failed there`;
   return {
     state: "failed",
-    message: `Group ${group.name} is online on ${group.owner} and not ${where}, where ${barring.name} failed too often: ${cause}. Remove the cause, order "clear", then move it again`,
+    message: `Group ${group.name} is online on ${group.owner} and not ${where}, where ${barring.name} failed too often: ${cause}. Fix the cause, clear its failures, then move it again`,
   };
 }
 
@@ -156,7 +156,7 @@ function notYet(
 function causeOf(seen: GroupView | ResourceView): string {
   const failed = "resources" in seen ? seen.resources.filter((item) => item.state === "failed") : [seen];
   const causes = failed.map((item) => item.lastFailure ?? `${item.name} failed`);
-  return `${causes.join("; ")}. Remove the cause, then order "clear"`;
+  return `${causes.join("; ")}. Fix the cause, then clear the failures`;
 }
 
 function label(order: MscsOrder): string {
