@@ -1,5 +1,5 @@
 /** The command line as a program among others. */
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
 
@@ -13,4 +13,10 @@ it("ends without a word when nobody reads what it prints", async () => {
   });
   const code = await new Promise((resolve) => child.once("close", resolve));
   expect({ code, said }).toEqual({ code: 141, said: "" });
+});
+
+it("prints its version in a checkout too", () => {
+  const main = fileURLToPath(new URL("main.ts", import.meta.url));
+  const { status, stdout } = spawnSync(process.execPath, [main, "--version"], { encoding: "utf8" });
+  expect({ status, stdout }).toEqual({ status: 0, stdout: "checkout\n" });
 });

@@ -34,8 +34,8 @@ export function build(session: Session, firstWord?: string): Command {
     .configureHelp({ optionDescription })
     // The nearest word may be a dangerous one: whoever types "wlbs show" must not be led to "wlbs stop".
     .showSuggestionAfterError(false)
-    .exitOverride();
-  if (installedVersion !== null) program.version(installedVersion);
+    .exitOverride()
+    .version(installedVersion ?? "checkout");
   program.hook("preAction", (_program, action) => session.configure(globalOptions(action)));
   let named: Command | undefined;
   for (const add of [

@@ -1,0 +1,58 @@
+/** docs/cli.md is generated from the commands' own help. `npx vitest run --update=all apps/cli/src/reference.test.ts` rewrites it. */
+import type { Command } from "commander";
+import { expect, it } from "vitest";
+import { usualDataDir } from "./data-dirs.ts";
+import { build } from "./program.ts";
+import { Session } from "./session.ts";
+
+/** Help strings are plain text: Markdown would hide `<name>` and end a cell at `|`. */
+const escaped = (text: string) => text.replace(/[<|*_[]/g, "\\$&").replace(/\s+/g, " ");
+
+function table(command: Command): string[] {
+  const help = command.createHelp();
+  const rows = [
+    ...help.visibleArguments(command).map((one) => [help.argumentTerm(one), help.argumentDescription(one)]),
+    ...help
+      .visibleOptions(command)
+      .filter(({ long }) => long !== "--help")
+      .map((one) => [help.optionTerm(one), help.optionDescription(one)]),
+  ].map(([term = "", text = ""]) => `| \`${term.replaceAll("|", "\\|")}\` | ${escaped(text)} |`);
+  return rows.length === 0 ? [] : ["| argument or option | meaning |", "|---|---|", ...rows, ""];
+}
+
+function section(command: Command, path: string[]): string[] {
+  const help = command.createHelp();
+  const aliases = command.aliases().map((alias) => `\`${alias}\``);
+  const description = escaped(command.description()).replace(/^./, (first) => first.toUpperCase());
+  return [
+    `${path.length === 1 ? "##" : "###"} ${path.join(" ")}`,
+    "",
+    `    bulkhead ${path.join(" ")} ${command.usage().replace("[options]", "").trim()}`.trimEnd(),
+    "",
+    `${description.replace(/\.$/, "")}.${aliases.length === 0 ? "" : ` Alias: ${aliases.join(", ")}.`}`,
+    "",
+    ...table(command),
+    ...help
+      .visibleCommands(command)
+      .filter((one) => one.name() !== "help")
+      .flatMap((one) => section(one, [...path, one.name()])),
+  ];
+}
+
+it("docs/cli.md lists every command with its options", async () => {
+  const program = build(new Session());
+  const page = [
+    "# Command line reference",
+    "",
+    "Generated from `bulkhead --help`; do not edit. For signing in, and for the commands and settings of",
+    "`bulkhead server`, see [controller.md](controller.md).",
+    "",
+    "Global options:",
+    "",
+    ...table(program),
+    ...program.commands.flatMap((command) => section(command, [command.name()])),
+  ]
+    .join("\n")
+    .replace(`; default ${escaped(process.env.BULKHEAD_DATA ?? usualDataDir())}`, "");
+  await expect(page).toMatchFileSnapshot("../../../docs/cli.md");
+});
