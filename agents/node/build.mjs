@@ -10,7 +10,7 @@ import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { build } from "esbuild";
-import { lazyBuiltins, modulesOnlyDefine, requireBanner } from "../../scripts/lib/bundling.mjs";
+import { modulesOnlyDefine, requireBanner } from "../../scripts/lib/bundling.mjs";
 
 const here = dirname(fileURLToPath(import.meta.url));
 const checkout = resolve(here, "../..");
@@ -65,7 +65,7 @@ export async function bundleAgent(outDir) {
       "process.env.WS_NO_UTF_8_VALIDATE": '"1"',
     },
     legalComments: "none",
-    plugins: [modulesOnlyDefine, lazyBuiltins, countersOnly],
+    plugins: [modulesOnlyDefine, countersOnly],
     metafile: true,
     logLevel: "warning",
   });

@@ -6,7 +6,7 @@ import fs from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
-import { lazyBuiltins, modulesOnlyDefine, requireBanner } from "../../scripts/lib/bundling.mjs";
+import { modulesOnlyDefine, requireBanner } from "../../scripts/lib/bundling.mjs";
 
 const here = path.dirname(fileURLToPath(import.meta.url));
 const root = path.resolve(here, "../..");
@@ -47,7 +47,7 @@ export async function bundleProgram({ outdir, place, version, others }) {
       minifyWhitespace: true,
       minifySyntax: true,
       lineLimit: 200,
-      plugins: [serverApart, keepsItsPlace(place), modulesOnlyDefine, lazyBuiltins],
+      plugins: [serverApart, keepsItsPlace(place), modulesOnlyDefine],
     }),
     build({
       ...common,
@@ -56,8 +56,7 @@ export async function bundleProgram({ outdir, place, version, others }) {
       plugins: [keepsItsPlace(place)],
     }),
   ]);
-  const filesOf = ({ metafile }) =>
-    Object.keys(metafile.inputs).filter((name) => !name.startsWith("builtin:"));
+  const filesOf = ({ metafile }) => Object.keys(metafile.inputs);
   return { commandLine: filesOf(commandLine), server: filesOf(server) };
 }
 

@@ -27,27 +27,3 @@ export const modulesOnlyDefine = {
     });
   },
 };
-
-/** Those of Node's modules that are plain objects, and that no bundled code writes to. */
-const plainBuiltins =
-  /^node:(child_process|crypto|fs|http|https|net|os|readline|tls|util|zlib|\w+\/promises)$/;
-
-/**
- * Loads such a module when one of its names is first used. An `import` would load it at the start and read all of its exports; for
- * `node:http` that includes all of `fetch` and HTTP/2. The proxy is the prototype, because esbuild keeps that and copies own names.
- */
-export const lazyBuiltins = {
-  name: "lazy-builtins",
-  setup(plugins) {
-    plugins.onResolve({ filter: plainBuiltins }, ({ path }) => ({
-      path,
-      namespace: "builtin",
-      sideEffects: false,
-    }));
-    plugins.onLoad({ filter: /./, namespace: "builtin" }, ({ path }) => ({
-      contents: `let loaded;
-        const get = (_, name) => name === "__esModule" ? false : (loaded ??= process.getBuiltinModule("${path}"))[name];
-        module.exports = Object.create(new Proxy({}, { get }));`,
-    }));
-  },
-};

@@ -49,7 +49,7 @@ const rows: Row[] = [
     ours,
     against: { name: "node -e 0", values: bare },
     judged: "ratio",
-    goal: { atMost: 3 },
+    goal: { atMost: 4 },
   },
 ];
 console.log(tableText(rows));
