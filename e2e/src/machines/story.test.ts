@@ -73,7 +73,7 @@ describe(`a story on machines of their own ${suite}`.trim(), () => {
       hasRelease ? startRelease(release) : null,
       machines.says('"ready":true'),
     ]);
-    controller = released;
+    controller = released ?? (await startController());
     await Promise.all(all.map((node) => inNode(node, ["systemctl", "is-system-running", "--wait"])));
     if (suite !== "") {
       await Promise.all(front.map((node) => installPackages(node, "front", suite)));
@@ -96,18 +96,20 @@ describe(`a story on machines of their own ${suite}`.trim(), () => {
     await until("both hosts to serve", () => servedBy(front));
   });
 
-  it("serves on while the controller is replaced and the agents are updated in place", async () => {
-    const visited = hasRelease ? await visits() : null;
-    await controller?.stop();
-    controller = await startController();
-    if (!hasRelease) return;
-    await online(front);
-    await until("both hosts to serve", () => servedBy(front));
-    for (const node of front) await install(node);
-    await online(front);
-    await until("both hosts to serve", () => servedBy(front));
-    expect(await visited?.()).toMatch(/^0 of /);
-  });
+  it.skipIf(!hasRelease)(
+    "serves on while the controller is replaced and the agents are updated in place",
+    async () => {
+      const visited = await visits();
+      await controller?.stop();
+      controller = await startController();
+      await online(front);
+      await until("both hosts to serve", () => servedBy(front));
+      for (const node of front) await install(node);
+      await online(front);
+      await until("both hosts to serve", () => servedBy(front));
+      expect(await visited()).toMatch(/^0 of /);
+    },
+  );
 
   it("enrols the others and forms a pair that runs a service of systemd", async () => {
     const others = hasRelease ? back : all;
