@@ -9,7 +9,7 @@ const alone = [
   // It waits for most of a minute, so it must not be among the last.
   "apps/controller/src/incidents.test.ts",
   "packages/net/src/proxy.test.ts",
-  "scripts/**/*.test.mjs",
+  "scripts/**/*.test.ts",
 ];
 const long = process.env["BULKHEAD_LONG"] === "1" ? [] : ["**/*.long.test.ts"];
 const never = ["**/node_modules/**", "**/out/**", "**/dist/**", ...long];
@@ -31,7 +31,7 @@ export default defineConfig({
     // Wide, because a machine that does other work is no failure: a test that waits says itself for what and how long.
     testTimeout: 60_000,
     hookTimeout: 120_000,
-    setupFiles: ["scripts/lib/seeded.mjs", "scripts/lib/keep-compiled.mjs"],
+    setupFiles: ["scripts/lib/seeded.ts", "scripts/lib/keep-compiled.ts"],
     // Files that share a process load what they import once. Vitest starts with the first name of the alphabet.
     projects: [
       { extends: true, test: { name: "alone", include: alone, exclude: never, experimental } },

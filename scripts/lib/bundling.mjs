@@ -1,12 +1,14 @@
-/** What the bundles of agent and command line share, so that each loads no more than it uses. */
+// @ts-check
+/** esbuild settings that the agent and CLI bundles share. JavaScript, because their build scripts run on any Node. */
 
 /** CommonJS packages inside the bundle still ask for Node's own modules with `require`. */
 export const requireBanner =
   'import { createRequire as bulkheadRequire } from "node:module"; const require = bulkheadRequire(import.meta.url);';
 
 /**
- * No module of a package does anything but define things, so a module that nobody uses is left out. Without this
- * word an entry would carry every module that its packages mention, the other half's among them.
+ * Marks our packages' modules as free of side effects, so that unused ones are dropped. Otherwise an entry point would include
+ * every module that its packages import, even those of the other tier.
+ * @type {import("esbuild").Plugin}
  */
 export const modulesOnlyDefine = {
   name: "modules-only-define",

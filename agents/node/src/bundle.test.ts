@@ -5,7 +5,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-// @ts-expect-error The build script is plain JavaScript, so that it runs on any Node.
 import { bundleAgent } from "../build.mjs";
 import { halfLoader, loaders } from "./halves.ts";
 import { runProgram } from "./testing/run-program.ts";

@@ -58,7 +58,7 @@ function startAnother() {
   }
   // The certificate authorities in the machine's store are trusted, as by the agents; a Node that cannot do it goes without.
   const knowsStore = pinned !== null || process.allowedNodeEnvironmentFlags.has("--use-system-ca");
-  // The second as `youngSpace` of scripts/lib/setup.mjs.
+  // The second flag matches `semiSpaceFlag` in scripts/lib/setup.ts.
   const argv = [
     ...(knowsStore ? ["--use-system-ca"] : []),
     "--max-semi-space-size=16",

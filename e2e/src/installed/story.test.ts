@@ -66,7 +66,7 @@ describe(`an installed controller on ${suite}`, () => {
   beforeAll(async () => {
     const packages = join(labData, "packages");
     mkdirSync(packages, { recursive: true });
-    await well(program(process.execPath, [join(checkout, "scripts/package.mjs"), "--out", packages]));
+    await well(program(process.execPath, [join(checkout, "scripts/package.ts"), "--out", packages]));
     file = readdirSync(packages).find((name) => name.endsWith(".deb")) ?? "";
     const system = await bareSystem(suite);
     const words = ["up", "--data", labData, "--no-fleet", "--lifeline", "--system", system];

@@ -70,6 +70,7 @@ const allowed: Record<string, readonly string[]> = {
     "types:core",
   ],
   e2e: ["testkit"],
+  scripts: ["spec"],
 };
 
 /** Tests may also use the test kit, and sockets; the core's own tests of wire formats do not exist. */
@@ -88,7 +89,7 @@ function mayImport(file: SourceFile, { target, isType }: Import): boolean {
 
 function folderOf(name: string): string {
   const [first = "", second = ""] = name.split("/");
-  return first === "e2e" ? first : `${first}/${second}`;
+  return first === "e2e" || first === "scripts" ? first : `${first}/${second}`;
 }
 
 function resolved(name: string, target: string): string {
@@ -117,9 +118,15 @@ it("imports between workspaces go only where the table allows", () => {
   expect(wrong).toEqual([]);
 });
 
+/** The package is built with the CLI's bundler and takes its fields from the root manifest. Neither has a package name. */
+const importedByPath = ["apps/cli/build.mjs", "package.json"];
+
 it("no import reaches into another workspace by path", () => {
   const wrong = files.flatMap(({ name, imports }) =>
     imports
+      .filter(
+        ({ target }) => !(folderOf(name) === "scripts" && importedByPath.includes(resolved(name, target))),
+      )
       .filter(({ target }) => target.startsWith(".") && folderOf(resolved(name, target)) !== folderOf(name))
       .map(({ target }) => `${name} imports ${target}: use the package's name, @bulkhead/...`),
   );

@@ -1,7 +1,7 @@
 /** `bulkhead lab` without a verb: the start of `npm start`, which reads its own options. */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { productDir } from "@bulkhead/controller/places";
+import { installedVersion, productDir } from "@bulkhead/controller/places";
 import type { Command } from "commander";
 import { hasServer, labDataDir } from "../data-dirs.ts";
 import type { Session } from "../session.ts";
@@ -24,7 +24,7 @@ export function addStart(lab: Command, session: Session): void {
     .action(async () => {
       const [first] = lab.args;
       if (first !== undefined && !first.startsWith("-")) lab.error(`error: unknown command '${first}'`);
-      const start = join(productDir, "scripts/start.mjs");
+      const start = join(productDir, installedVersion === null ? "scripts/start.ts" : "dist/start.mjs");
       const data = session.dataDir();
       const usual = data === labDataDir() && !hasServer() ? ["--usual-data"] : [];
       process.argv = [process.execPath, start, "--data", data, ...usual, ...lab.args];

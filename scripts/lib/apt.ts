@@ -1,0 +1,141 @@
+/**
+ * Installs system packages on Debian and Ubuntu, after listing them and without recommended packages. Their services are neither
+ * started nor enabled: the lab runs its own copies inside its namespaces.
+ */
+import fs from "node:fs";
+import { ask, canAsk } from "./ask.ts";
+import { errorMessage } from "./errors.ts";
+import { uninterruptible } from "./interrupt.ts";
+import { attempt, run } from "./run.ts";
+import { say, step } from "./steps.ts";
+
+const policyFile = "/usr/sbin/policy-rc.d";
+const policyMark = "# Bulkhead's set-up: no service starts while it installs packages.";
+/** Debian enables these on installation, so they would start at the next boot. */
+const services = [
+  "corosync",
+  "pacemaker",
+  "corosync-qdevice",
+  "corosync-qnetd",
+  "nginx",
+  "postgresql",
+  "keepalived",
+  "haproxy",
+  "mosquitto",
+  "openipmi",
+  "rsyslog",
+  "webhook",
+  "prometheus",
+  "prometheus-alertmanager",
+];
+
+export async function canInstall(): Promise<boolean> {
+  return (
+    process.platform === "linux" &&
+    process.getuid?.() === 0 &&
+    (await attempt("apt-get", ["--version"])).code === 0
+  );
+}
+
+interface PackageRequest {
+  packages: string[];
+  /** Completes "needed for ...". */
+  purpose: string;
+  assumeYes: boolean;
+}
+
+/** Returns whether the packages are installed afterwards. If they cannot be installed, prints how to fix that. */
+export async function installSystemPackages({
+  packages,
+  purpose,
+  assumeYes,
+}: PackageRequest): Promise<boolean> {
+  if (packages.length === 0) return true;
+  const list = packages.join(" ");
+  const command = `apt-get install --no-install-recommends ${list}`;
+  if (!(await canInstall())) {
+    say(
+      `\n  Missing for ${purpose}: ${list}\n  How to fix: sudo ${command}   (Debian, Ubuntu; on other systems, install the same programs)\n`,
+    );
+    return false;
+  }
+  say(
+    `\n  These system packages are needed for ${purpose}. They come from the system's repository, and none of their` +
+      ` services will be started or enabled:\n    ${list}\n`,
+  );
+  if (!(assumeYes || (await agree("  Install them now? [Y/n] ")))) return false;
+  const install = () => step("Install system packages", () => installQuietly(packages));
+  try {
+    await uninterruptible("apt-get", install);
+    return true;
+  } catch (error) {
+    say(
+      `${errorMessage(error)}\n  The packages are needed for ${purpose}. How to fix: run ${command}, then start again.\n`,
+    );
+    return false;
+  }
+}
+
+async function installQuietly(packages: string[]): Promise<void> {
+  const unitsBefore = await presentUnits();
+  try {
+    await aptInstall(packages);
+  } finally {
+    await disableNewUnits(unitsBefore);
+  }
+}
+
+async function aptInstall(packages: string[]): Promise<void> {
+  const removePolicy = forbidServiceStarts();
+  const env = { DEBIAN_FRONTEND: "noninteractive", LC_ALL: "C" };
+  try {
+    await attempt("apt-get", ["update", "-qq"], { env, ignoreInterrupt: true });
+    const options = [
+      "-y",
+      "-qq",
+      "--no-install-recommends",
+      "-o",
+      "Dpkg::Options::=--force-confold",
+      "-o",
+      "DPkg::Lock::Timeout=120",
+    ];
+    await run("apt-get", ["install", ...options, ...packages], { env, ignoreInterrupt: true });
+  } finally {
+    removePolicy();
+  }
+}
+
+/**
+ * Debian starts no service during an installation if policy-rc.d exits with 101. Ours does that only while this process runs,
+ * so the file is harmless if a kill leaves it behind. Returns a function that removes it.
+ */
+function forbidServiceStarts(): () => void {
+  if (fs.existsSync(policyFile) && !fs.readFileSync(policyFile, "utf8").includes(policyMark)) return () => {};
+  fs.writeFileSync(
+    policyFile,
+    `#!/bin/sh\n${policyMark}\n[ -d /proc/${process.pid} ] && exit 101\nexit 0\n`,
+    { mode: 0o755 },
+  );
+  return () => fs.rmSync(policyFile, { force: true });
+}
+
+async function presentUnits(): Promise<Set<string>> {
+  const known = new Set<string>();
+  for (const unit of services) {
+    if ((await systemctl("list-unit-files", "--no-legend", `${unit}.service`)).stdout.trim() !== "")
+      known.add(unit);
+  }
+  return known;
+}
+
+async function disableNewUnits(unitsBefore: Set<string>): Promise<void> {
+  const present = await presentUnits();
+  const fresh = services.filter((unit) => present.has(unit) && !unitsBefore.has(unit));
+  if (fresh.length > 0) await systemctl("disable", ...fresh);
+}
+
+const systemctl = (...args: string[]) => attempt("systemctl", args, { ignoreInterrupt: true });
+
+async function agree(question: string): Promise<boolean> {
+  return !canAsk() || !/^n/i.test(await ask(question));
+}

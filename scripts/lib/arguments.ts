@@ -1,0 +1,36 @@
+/** Command-line parsing that all scripts share. */
+import path from "node:path";
+import { type ParseArgsOptionsConfig, parseArgs } from "node:util";
+import { errorMessage } from "./errors.ts";
+import { Halt } from "./steps.ts";
+
+/** Throws a Halt with the usage and exit code 2 for invalid arguments. `args` defaults to those of this process. */
+export function parseArguments<const T extends ParseArgsOptionsConfig>(
+  options: T,
+  usage: string,
+  args: string[] = process.argv.slice(2),
+): ReturnType<typeof parseArgs<{ options: T }>>["values"] {
+  try {
+    return parseArgs({ args, options }).values;
+  } catch (error) {
+    const [sentence = ""] = errorMessage(error).split(". ");
+    throw new Halt(`${sentence.replace(/\.$/, "")}.`, `\n\n${usage}`, 2);
+  }
+}
+
+/** Like `parseArguments`, and adds `--help`, which prints the usage and exits. */
+export function parseArgumentsOrHelp<const T extends ParseArgsOptionsConfig>(
+  options: T,
+  usage: string,
+  args?: string[],
+): ReturnType<typeof parseArguments<T>> {
+  const values = parseArguments<T>({ ...options, help: { type: "boolean" } }, usage, args);
+  if (!("help" in values)) return values;
+  process.stdout.write(usage);
+  return process.exit(0);
+}
+
+/** Resolves a path that the user typed. npm runs scripts in the checkout, whichever directory the user is in. */
+export function userPath(text: string): string {
+  return path.resolve(process.env.INIT_CWD ?? process.cwd(), text);
+}

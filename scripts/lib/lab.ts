@@ -1,0 +1,107 @@
+/** Checks whether the lab can run, installs the packages that it needs, and starts it. */
+import path from "node:path";
+import { root } from "../bootstrap.mjs";
+import { installSystemPackages } from "./apt.ts";
+import { Child } from "./child.ts";
+import type { Instance } from "./instance.ts";
+import { throwIfInterrupted } from "./interrupt.ts";
+import type { StartOptions } from "./options.ts";
+import { programFile } from "./product.ts";
+import { attempt } from "./run.ts";
+import { runtimeNode } from "./setup.ts";
+import { say } from "./steps.ts";
+
+/** The output of the lab's `check` command (`Preflight` in apps/lab). If the check itself fails, only `possible` and `why` are set. */
+export interface LabCheck {
+  possible: boolean;
+  why?: string | null;
+  tiers?: string[];
+  limits?: string[];
+  missingPackages?: string[];
+  namespacesRefused?: string | null;
+  backTierRefused?: string | null;
+}
+
+export interface LabStart {
+  isUp: boolean;
+  problems: string[];
+  /** Why the lab is not running. */
+  why: string | null;
+}
+
+/** A line of the lab's standard output. */
+interface LabEvent {
+  ready?: boolean;
+  problems?: string[];
+  step?: string;
+  state?: string;
+  ms?: number;
+}
+
+/** Installs missing packages where that is allowed, and returns what the lab can do afterwards. */
+export async function prepareLab({ assumeYes }: { assumeYes: boolean }): Promise<LabCheck> {
+  const check = await labCheck();
+  const { missingPackages: packages = [] } = check;
+  // Packages do not help if the kernel refuses namespaces.
+  if (check.namespacesRefused || packages.length === 0) return check;
+  return (await installSystemPackages({ packages, purpose: "the lab", assumeYes })) ? labCheck() : check;
+}
+
+async function labCheck(): Promise<LabCheck> {
+  const { stdout, output } = await attempt(runtimeNode(), [programFile("lab"), "check"], {
+    cwd: root,
+  });
+  try {
+    return JSON.parse(stdout) as LabCheck;
+  } catch {
+    const lines = output.trim().split("\n");
+    return {
+      possible: false,
+      why: `Its check failed: ${lines.find((line) => /^\w*Error/.test(line)) ?? lines.at(-1)}`,
+    };
+  }
+}
+
+/** A lab that fails to start is not fatal: `why` then has the reason. */
+export async function startLab(options: StartOptions, instance: Instance): Promise<LabStart> {
+  let last = "";
+  const { promise: isReady, resolve: ready } = Promise.withResolvers<LabEvent>();
+  const child = new Child({
+    name: "lab",
+    file: runtimeNode(),
+    args: [programFile("lab"), "up", ...labOptions(options)],
+    cwd: root,
+    logFile: path.join(options.data, "logs", "lab.log"),
+    onLine(line) {
+      const event = parseLine(line);
+      if (event?.ready) ready(event);
+      else if (event?.step) last = showStep(event);
+    },
+  });
+  instance.adopt(child);
+  const result = await Promise.race([isReady, child.ended.then(() => null)]);
+  throwIfInterrupted();
+  if (result !== null) return { isUp: true, problems: result.problems ?? [], why: null };
+  const at = last === "" ? "" : ` at "${last}"`;
+  const why = `It exited while starting${at}: ${child.tail(3)}\nFull log: ${child.logFile}`;
+  return { isUp: false, problems: [], why };
+}
+
+function labOptions({ data, pairs, tokenMs }: StartOptions): string[] {
+  const token = tokenMs === null ? [] : ["--token-ms", String(tokenMs)];
+  return ["--data", data, "--pairs", pairs, "--lifeline", ...token];
+}
+
+function parseLine(line: string): LabEvent | null {
+  try {
+    return JSON.parse(line) as LabEvent | null;
+  } catch {
+    return null;
+  }
+}
+
+function showStep({ step: title = "", state = "", ms = 0 }: LabEvent): string {
+  const mark = { done: "✓", failed: "✗" }[state];
+  if (mark) say(`  ${mark} ${`${(ms / 1000).toFixed(1)} s`.padStart(7)}  Lab: ${title}`);
+  return title;
+}

@@ -1,0 +1,20 @@
+/** What differs between `npm start` in a checkout and `bulkhead lab` in the installed package. */
+import fs from "node:fs";
+import path from "node:path";
+import { root } from "../bootstrap.mjs";
+
+const manifest = JSON.parse(fs.readFileSync(path.join(root, "package.json"), "utf8")) as {
+  workspaces?: string[];
+};
+
+/** In the installed package everything is already built, and nothing may be written. */
+export const isInstalled = manifest.workspaces === undefined;
+
+export const startCommand = isInstalled ? "bulkhead lab" : "npm start --";
+
+/** The programs that the start script runs. The package bundles them under these names. */
+export const sources = { controller: "apps/controller/src/main.ts", lab: "apps/lab/src/main.ts" };
+
+/** Relative to the root. */
+export const programFile = (name: keyof typeof sources): string =>
+  isInstalled ? `dist/${name}.mjs` : sources[name];

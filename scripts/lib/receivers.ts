@@ -1,0 +1,22 @@
+/** Installs the servers that receive alerts, metrics and the audit log in `npm test -- --long`. */
+import { installSystemPackages } from "./apt.ts";
+import { attempt } from "./run.ts";
+
+const wanted = [
+  "rsyslog",
+  "rsyslog-gnutls",
+  "rsyslog-openssl",
+  "python3-aiosmtpd",
+  "webhook",
+  "prometheus",
+  "prometheus-alertmanager",
+];
+
+export async function installReceivers(): Promise<void> {
+  const packages: string[] = [];
+  for (const name of wanted) {
+    const { stdout } = await attempt("dpkg-query", ["--status", name]);
+    if (!stdout.includes("ok installed")) packages.push(name);
+  }
+  await installSystemPackages({ packages, purpose: "the tests of alerts and metrics", assumeYes: true });
+}

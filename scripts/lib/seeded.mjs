@@ -1,9 +1,0 @@
-/** Before each test file of Vitest: property tests draw the same values in every run. `SEED=N npx vitest run FILE` draws others. */
-import { readFileSync } from "node:fs";
-import { expect } from "vitest";
-
-const { testPath } = expect.getState();
-if (testPath !== undefined && readFileSync(testPath, "utf8").includes('from "fast-check"')) {
-  const { configureGlobal } = await import("fast-check");
-  configureGlobal({ seed: Number(process.env.SEED ?? 1) });
-}

@@ -1,0 +1,256 @@
+/**
+ * Prepares a checkout: npm packages, the pinned Node and the builds. Each step runs only if its inputs changed, judged by
+ * content and not by modification time.
+ */
+import { createHash } from "node:crypto";
+import fs from "node:fs";
+import path from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+import { promisify } from "node:util";
+import zlib from "node:zlib";
+import { downloadDir, pinnedNode, root, systemProblem } from "../bootstrap.mjs";
+import { Lock } from "./lock.ts";
+import { stopProcesses } from "./processes.ts";
+import { attempt, run } from "./run.ts";
+import { Halt, say, step } from "./steps.ts";
+
+/** Limits the controller's young generation. Node reports are short-lived, and with plenty of memory V8 would let them pile up. */
+export const semiSpaceFlag = "--max-semi-space-size=16";
+
+const stamps = path.join(root, "node_modules/.cache/bulkhead");
+
+/** Free space for an installation and a first start, with some margin. */
+const freeBytesMin = 2.5e9;
+
+/** Records a child process in the setup lock. */
+type OnStart = (pid: number) => void;
+
+export async function setUpPackages(): Promise<void> {
+  const problem = systemProblem();
+  if (problem !== null) throw new Halt(problem);
+  const lock = digestOf(["package-lock.json"]);
+  const isFresh = () =>
+    readStamp("packages") === lock && fs.existsSync(path.join(root, "node_modules/typescript"));
+  await unlessFresh(isFresh, async (onStart) => {
+    checkSpace(root);
+    await step("Install npm packages", () => installPackages(onStart));
+    writeStamp("packages", lock);
+  });
+  if (fs.existsSync(downloadDir) && pinnedNode() !== null)
+    fs.rmSync(downloadDir, { recursive: true, force: true });
+}
+
+/** Concurrent commands in one checkout take turns: one does the work, and the other waits and finds it done. */
+async function unlessFresh(isFresh: () => boolean, work: (onStart: OnStart) => Promise<void>): Promise<void> {
+  if (isFresh()) return;
+  const lock = new Lock(path.join(root, ".set-up.json"));
+  let hasReported = false;
+  for (;;) {
+    const { heldBy, left } = lock.take();
+    if (heldBy === null) {
+      await stopProcesses(left, 0);
+      break;
+    }
+    if (!hasReported) say(`  Waiting for process ${heldBy.start.pid}, which is setting up this checkout.`);
+    hasReported = true;
+    await pause(200);
+  }
+  try {
+    if (!isFresh()) await work((pid) => lock.adopt(pid));
+  } finally {
+    lock.release();
+  }
+}
+
+/** Builds the Prisma client, the agent bundle and the CLI. */
+export async function setUpControllerBuilds(): Promise<void> {
+  const client = {
+    title: "Prisma client",
+    sources: ["prisma/schema.prisma", "packages/db/generate.mjs"],
+    outputs: ["packages/db/src/generated"],
+  };
+  await build(client, async (onStart) => {
+    await run(runtimeNode(), ["packages/db/generate.mjs"], { cwd: root, onStart });
+  });
+  const bundling = "scripts/lib/bundling.mjs";
+  const agentSources = [
+    bundling,
+    "agents",
+    "packages/core/src",
+    "packages/protocol/src",
+    "packages/nft/src",
+    "packages/net/src",
+    "packages/runtime/src",
+    "packages/pacemaker/src",
+  ];
+  const agent = { title: "Agent bundle", sources: agentSources, outputs: ["agents/node/dist"] };
+  await build(agent, async (onStart) => {
+    await run(runtimeNode(), ["agents/node/build.mjs"], { cwd: root, onStart });
+  });
+  const programSources = [bundling, "apps/cli", "apps/controller/src", "packages", "prisma/schema.prisma"];
+  const program = { title: "Command line", sources: programSources, outputs: ["apps/cli/dist"] };
+  await build(program, async (onStart) => {
+    await run(runtimeNode(), ["apps/cli/build.mjs"], { cwd: root, onStart });
+  });
+}
+
+/** Installs the binaries of the embedded PostgreSQL. */
+export async function setUpPostgres(): Promise<void> {
+  const isFresh = () => fs.existsSync(path.join(readStamp("postgres") ?? "-", "postgres"));
+  await unlessFresh(isFresh, async (onStart) => {
+    const program = ["packages/db/src/postgres/install-programs.ts"];
+    const node = runtimeNode();
+    const place = await step("PostgreSQL", () => run(node, program, { cwd: root, onStart }));
+    writeStamp("postgres", place.trim());
+  });
+}
+
+export async function setUpConsole(): Promise<void> {
+  const sources = [
+    "apps/console",
+    "packages/ui/src",
+    "packages/api/src",
+    "packages/core/src",
+    "package-lock.json",
+  ];
+  await build({ title: "Console", sources, outputs: ["apps/console/out"] }, async (onStart) => {
+    await run(runtimeNode(), [path.join(root, "node_modules/next/dist/bin/next"), "build"], {
+      cwd: path.join(root, "apps/console"),
+      onStart,
+      env: {
+        NEXT_TELEMETRY_DISABLED: "1",
+        NODE_ENV: "production",
+        CI: "1",
+        PATH: pathWith(runtimeNode()),
+      },
+    });
+    await compressAll(path.join(root, "apps/console/out"));
+  });
+}
+
+/** Precompresses the console's text files, so that the controller does not compress them per request. */
+async function compressAll(directory: string): Promise<void> {
+  const names = fs
+    .readdirSync(directory, { recursive: true, encoding: "utf8" })
+    .filter((name) => /\.(js|css|html|svg|txt)$/.test(name));
+  await Promise.all(
+    names.map(async (name) => {
+      const file = path.join(directory, name);
+      const content = fs.readFileSync(file);
+      const params = { [zlib.constants.BROTLI_PARAM_QUALITY]: 9 };
+      fs.writeFileSync(`${file}.br`, await promisify(zlib.brotliCompress)(content, { params }));
+      fs.writeFileSync(`${file}.gz`, await promisify(zlib.gzip)(content, { level: 9 }));
+    }),
+  );
+}
+
+/** The Node that runs Bulkhead's programs: the pinned one if it works on this system, otherwise the current one. */
+export function runtimeNode(): string {
+  return pinnedNode() ?? process.execPath;
+}
+
+/** Runs a program of the checkout with its output on the terminal. Returns its exit code, or 1 if a signal killed it. */
+export async function runProgram(args: string[], env: NodeJS.ProcessEnv = {}): Promise<number> {
+  const { code } = await attempt(runtimeNode(), args, { cwd: root, inherit: true, env });
+  return typeof code === "number" ? code : 1;
+}
+
+/** Throws a Halt if the file system of `directory` is nearly full. */
+export function checkSpace(directory: string, bytesMin = freeBytesMin): void {
+  const { bavail, bsize } = fs.statfsSync(directory);
+  const free = bavail * bsize;
+  if (free >= bytesMin) return;
+  const gigabytes = (bytes: number) => `${(bytes / 1e9).toFixed(1)} GB`;
+  throw new Halt(
+    `Only ${gigabytes(free)} are free on the file system of ${directory}; ${gigabytes(bytesMin)} are needed.`,
+    "Free some space, or use another disk.",
+  );
+}
+
+/** npm runs on the current Node: under an older one it would skip optional packages that the console's build needs. */
+async function installPackages(onStart: OnStart): Promise<void> {
+  // No package needs its install script: the build steps do that work.
+  const args = [
+    "ci",
+    "--ignore-scripts",
+    "--include=dev",
+    "--include=optional",
+    "--no-audit",
+    "--no-fund",
+    "--loglevel=error",
+  ];
+  const fix =
+    "Check the network and the npm registry, then run the command again; nothing is half-installed.";
+  const env = {
+    PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD: "1",
+    NODE_ENV: "development",
+    PATH: pathWith(process.execPath),
+  };
+  const options = { cwd: root, env, fix, onStart };
+  const script = process.env.npm_execpath;
+  if (script?.endsWith(".js")) await run(process.execPath, [script, ...args], options);
+  else await run("npm", args, options);
+}
+
+/** A PATH in which `node` is the given one. */
+const pathWith = (node: string): string => [path.dirname(node), process.env.PATH].join(path.delimiter);
+
+interface Build {
+  title: string;
+  /** Files and directories, relative to the root. */
+  sources: string[];
+  outputs: string[];
+}
+
+async function build(
+  { title, sources, outputs }: Build,
+  make: (onStart: OnStart) => Promise<void>,
+): Promise<void> {
+  const digest = digestOf(sources);
+  const name = title.toLowerCase().replaceAll(" ", "-");
+  const isFresh = () =>
+    readStamp(name) === digest && outputs.every((output) => fs.existsSync(path.join(root, output)));
+  await unlessFresh(isFresh, async (onStart) => {
+    await step(`Build: ${title}`, () => make(onStart));
+    writeStamp(name, digest);
+  });
+}
+
+const skipped = new Set([
+  "node_modules",
+  "dist",
+  "out",
+  ".next",
+  "generated",
+  ".turbo",
+  "next-env.d.ts",
+  "testdata",
+]);
+
+/** SHA-256 of the names and contents of files and directories, given relative to the root. */
+function digestOf(names: string[]): string {
+  const hash = createHash("sha256");
+  const add = (name: string): void => {
+    const full = path.join(root, name);
+    if (!fs.existsSync(full)) return;
+    if (fs.statSync(full).isDirectory()) {
+      for (const entry of fs.readdirSync(full).sort()) if (!skipped.has(entry)) add(path.join(name, entry));
+    } else if (!/\.(test|fuzz)\.tsx?$/.test(name))
+      hash.update(`${name}\0`).update(fs.readFileSync(full)).update("\0");
+  };
+  for (const name of names) add(name);
+  return hash.digest("hex");
+}
+
+function readStamp(name: string): string | null {
+  try {
+    return fs.readFileSync(path.join(stamps, name), "utf8");
+  } catch {
+    return null;
+  }
+}
+
+function writeStamp(name: string, digest: string): void {
+  fs.mkdirSync(stamps, { recursive: true });
+  fs.writeFileSync(path.join(stamps, name), digest);
+}

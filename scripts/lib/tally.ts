@@ -1,0 +1,96 @@
+/** Counts test results, and keeps the names of failed and skipped tests. */
+import fs from "node:fs";
+import { stripVTControlCharacters } from "node:util";
+import type { JSONReport, JSONReportSuite } from "@playwright/test/reporter";
+import type { JsonTestResults } from "vitest/reporters";
+
+const playwrightStatus = { expected: "passed", flaky: "passed", skipped: "skipped", unexpected: "failed" };
+
+export class Tally {
+  passed = 0;
+  readonly failed: string[] = [];
+  readonly skipped: string[] = [];
+
+  /** Counts a single check, such as types or lint. */
+  one(name: string, isGood: boolean): void {
+    if (isGood) this.passed++;
+    else this.failed.push(name);
+  }
+
+  skip(name: string, reason: string): void {
+    this.skipped.push(`${name}: ${reason}`);
+  }
+
+  /** Counts a Vitest JSON report. Returns false if there is none, which means that the run itself failed. */
+  vitest(file: string): boolean {
+    const report = readJson(file) as Partial<JsonTestResults> | null;
+    if (report === null) return false;
+    for (const suite of report.testResults ?? []) {
+      if (suite.status === "failed" && suite.assertionResults.length === 0)
+        this.failed.push(`${short(suite.name)}: ${firstLine(suite.message)}`);
+      for (const test of suite.assertionResults)
+        this.#count(
+          test.status,
+          `${short(suite.name)} > ${test.fullName}`,
+          reason(test.failureMessages?.[0] ?? suite.message),
+        );
+    }
+    return true;
+  }
+
+  /** The same for a Playwright JSON report. */
+  playwright(file: string): boolean {
+    const report = readJson(file) as Partial<JSONReport> | null;
+    if (report === null) return false;
+    const walk = (suite: Partial<JSONReportSuite>, path: string): void => {
+      for (const spec of suite.specs ?? []) {
+        for (const test of spec.tests ?? []) {
+          const status = playwrightStatus[test.status] ?? "failed";
+          const errors = test.results.flatMap((result) => result.errors ?? []);
+          this.#count(status, `${path} > ${spec.title}`, reason(errors[0]?.message));
+        }
+      }
+      for (const child of suite.suites ?? []) walk(child, `${path}${path ? " > " : ""}${child.title}`);
+    };
+    for (const error of report.errors ?? []) this.failed.push(firstLine(error.message ?? "browser run"));
+    walk(report, "");
+    return true;
+  }
+
+  #count(status: string, name: string, why: string): void {
+    if (status === "passed") this.passed++;
+    else if (status === "failed") this.failed.push(why === "" ? name : `${name}: ${why}`);
+    else this.skipped.push(name);
+  }
+
+  /** The totals come last, where other programs read them. */
+  print(): void {
+    for (const name of this.skipped) console.log(`skipped: ${name}`);
+    for (const name of this.failed) console.log(`FAILED: ${name}`);
+    const skipped = this.skipped.length > 0 ? `, ${this.skipped.length} skipped` : "";
+    console.log(`${this.passed} passed, ${this.failed.length} failed${skipped}`);
+  }
+}
+
+function readJson(file: string): unknown {
+  try {
+    return JSON.parse(fs.readFileSync(file, "utf8"));
+  } catch {
+    return null;
+  }
+}
+
+const short = (name: string): string => name.replace(`${process.cwd()}/`, "");
+
+/** A failure message on one line, for readers who see only the end of the output. */
+function reason(message = ""): string {
+  const plain = stripVTControlCharacters(message);
+  const lines = plain.split("\n").filter((line) => line.trim() !== "" && !/^\s+at /.test(line));
+  const text = lines
+    .slice(0, 6)
+    .map((line) => line.trim())
+    .join(" ");
+  return text.length > 400 ? `${text.slice(0, 400)}…` : text;
+}
+
+const firstLine = (text = ""): string => text.split("\n")[0] ?? "";

@@ -1,0 +1,373 @@
+/**
+ * `npm test`: sets up the checkout, then runs the static checks and the unit, simulation, database, machine, lab and browser
+ * tests. The last line is `N passed, N failed`, followed by `, N skipped` if this machine cannot run some of them.
+ */
+import fs from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { root } from "./bootstrap.mjs";
+import { installSystemPackages } from "./lib/apt.ts";
+import { parseArgumentsOrHelp } from "./lib/arguments.ts";
+import type { Child } from "./lib/child.ts";
+import { findChromium } from "./lib/chromium.ts";
+import { interrupted, stopOnSignals } from "./lib/interrupt.ts";
+import { type LabCheck, prepareLab } from "./lib/lab.ts";
+import { freePort, startProduct } from "./lib/own-system.ts";
+import { installReceivers } from "./lib/receivers.ts";
+import { attempt, type RunOptions } from "./lib/run.ts";
+import {
+  runtimeNode,
+  setUpConsole,
+  setUpControllerBuilds,
+  setUpPackages,
+  setUpPostgres,
+} from "./lib/setup.ts";
+import { Halt, report, say, step } from "./lib/steps.ts";
+import { Tally } from "./lib/tally.ts";
+
+const usage = `Usage: npm test -- [options]
+
+  --only LIST   parts to run, comma separated: static, unit, machines, lab, browser (default all),
+                upgrades, vms (default with --long)
+  --long        real packets in full: 32 hosts, 100,000 flows, 5,000 connections; and on bare Debian 12 and 13 the story of the
+                machines and that of an installed controller; the package from git, with its lab and updates; upgrades from each
+                release; a front cluster and a pair on virtual machines (30 minutes more)
+  --keep        keep the data directory of the lab and browser tests
+  --help        this text
+`;
+
+const bin = (name: string): string => path.join(root, "node_modules/.bin", name);
+const tally = new Tally();
+const longParts = ["upgrades", "vms"];
+const usualParts = ["static", "unit", "machines", "lab", "browser"];
+const knownParts = [...usualParts, ...longParts];
+const ipmiPrograms = { ipmi_sim: "openipmi", ipmitool: "ipmitool", fence_ipmilan: "fence-agents" };
+/** The released commits. Their agents must update in place. */
+const releases = ["e8d0f62", "a9e8127b"];
+/** The Debian releases from which `--long` builds bare machines. */
+const bareSystems = ["bookworm", "trixie"];
+/** Turns on the long variants of tests, such as `agents/wlbs/src/multitude.lab.test.ts`. */
+const longer = { BULKHEAD_LONG: "1" };
+let work = "";
+/** The product under test, while it runs. */
+let system: Child | null = null;
+
+async function main(): Promise<void> {
+  const { parts, keep, long } = readOptions();
+  const temporary = fs.existsSync("/var/tmp") ? "/var/tmp" : os.tmpdir();
+  work = fs.mkdtempSync(path.join(temporary, "bulkhead-test-"));
+  stopOnSignals(async () => {
+    await system?.stop(60_000);
+    if (!keep) fs.rmSync(work, { recursive: true, force: true });
+  });
+  process.chdir(root);
+  fs.chmodSync(work, 0o755);
+  // Agents, CLIs and controllers start hundreds of times: compile their code only once.
+  process.env.NODE_COMPILE_CACHE ??= path.join(work, "compiled");
+  process.env.BULKHEAD_TEST_DATABASE = path.join(work, "database");
+  say("\nBulkhead: tests\n");
+  await setUpPackages();
+  await setUpControllerBuilds();
+  const onlyStatic = parts.size === 1 && parts.has("static");
+  if (!onlyStatic) await setUpPostgres();
+  const check = onlyStatic ? { possible: false } : await prepareLab({ assumeYes: true });
+  if (long) Object.assign(process.env, longer);
+  if (long && parts.has("unit")) await installReceivers();
+  if (long && parts.has("lab")) await installPrograms(ipmiPrograms, "fencing over IPMI");
+  await runParts(parts, check, long);
+  if (parts.has("upgrades")) await upgrades(check);
+  if (parts.has("vms")) await virtualMachines(check);
+  if (!keep) fs.rmSync(work, { recursive: true, force: true });
+}
+
+/** Tests with real programs mostly wait, so CPU-bound checks run beside them at the lowest priority. */
+async function runParts(parts: Set<string>, check: LabCheck, long: boolean): Promise<void> {
+  const hasUnits = parts.has("unit");
+  const onLab = parts.has("lab") || parts.has("browser");
+  const needsConsole = onLab || parts.has("machines");
+  // If the console's build fails, the parts that need it retry and report the error.
+  const prepare = async () => {
+    if (parts.has("static")) await staticChecks();
+    if (needsConsole) await setUpConsole().catch(() => {});
+  };
+  const units = (name: string, project: string, isBeside = false) =>
+    vitest(name, "vitest.config.ts", { project, isBeside });
+  await sideBySide(prepare(), hasUnits && units("Unit, database and namespace tests", "!pure*"));
+  const onOwnMachines = parts.has("machines") ? machines(check, long) : Promise.resolve();
+  // The long stories need the whole machine.
+  if (long) await onOwnMachines;
+  const pure = async () => {
+    // Booting machines uses all the CPU time.
+    await Promise.allSettled([onOwnMachines]);
+    await units("Pure units and simulations", "pure*", onLab);
+  };
+  await sideBySide(onOwnMachines, onLab && onRunningSystem(parts, check), hasUnits && pure());
+}
+
+/** Waits for all runs before it throws a failure, so that none leaves anything running. */
+async function sideBySide(...runs: (Promise<void> | false)[]): Promise<void> {
+  for (const result of await Promise.allSettled(runs.filter((run) => run !== false)))
+    if (result.status === "rejected") throw result.reason;
+}
+
+/** Runs at the lowest CPU priority. */
+const attemptNicely = (file: string, args: string[], options: RunOptions) =>
+  attempt("nice", ["-n", "19", file, ...args], options);
+
+function readOptions(): { parts: Set<string>; keep: boolean; long: boolean } {
+  const flag = { type: "boolean" } as const;
+  const options = { only: { type: "string" }, long: flag, keep: flag } as const;
+  const values = parseArgumentsOrHelp(options, usage);
+  const parts = new Set(values.only?.split(",") ?? (values.long ? knownParts : usualParts));
+  const unknown = [...parts].filter((part) => !knownParts.includes(part));
+  if (unknown.length > 0)
+    throw new Halt(
+      `Unknown part "${unknown.join(", ")}" in --only.`,
+      `Choose from: ${knownParts.join(", ")}.`,
+      2,
+    );
+  return { parts, keep: values.keep ?? false, long: values.long ?? false };
+}
+
+async function staticChecks(): Promise<void> {
+  // "//" is the root project: all code that runs in Node. Core is also checked without Node's types, and the UI with the browser's.
+  const typed = ["//", "@bulkhead/core", "@bulkhead/ui", "@bulkhead/console"].map(
+    (name) => `--filter=${name}`,
+  );
+  await tool("Types", bin("turbo"), [
+    "run",
+    "types",
+    ...typed,
+    "--output-logs=errors-only",
+    "--no-update-notifier",
+    "--",
+    "--checkers",
+    "1",
+  ]);
+  await tool("Lint", bin("oxlint"), ["--type-aware", "--deny-warnings", "--quiet"]);
+  await tool("Format", bin("biome"), ["ci", "--reporter=summary", "."]);
+  const knip = path.join(root, "node_modules/knip/bin/knip.js");
+  await tool("Unused code", runtimeNode(), [knip, "--no-progress", "--no-config-hints"]);
+}
+
+async function tool(name: string, file: string, args: string[]): Promise<void> {
+  const quiet = { TURBO_TELEMETRY_DISABLED: "1", DO_NOT_TRACK: "1", NO_COLOR: "1", FORCE_COLOR: undefined };
+  // Every type checker thread computes the same types, so one thread is as fast and takes half the CPU time.
+  // GOGC: these tools exit soon, so using more memory is cheaper than collecting it.
+  const env = { ...quiet, GOMAXPROCS: "1", GOGC: "200" };
+  const result = await step(name, async (note) => {
+    const outcome = await attemptNicely(file, args, { cwd: root, env });
+    if (outcome.code !== 0) note("failed");
+    return outcome;
+  });
+  if (result.code !== 0) say(result.output.trim().split("\n").slice(-60).join("\n"));
+  tally.one(name, result.code === 0);
+}
+
+interface VitestOptions {
+  env?: NodeJS.ProcessEnv;
+  project?: string;
+  /** Runs at the lowest priority beside other tests, and prints its output only at the end. */
+  isBeside?: boolean;
+  /** A script, with its arguments, through which Node runs Vitest. */
+  wrapper?: string[];
+}
+
+/** Runs a Vitest configuration and counts its results. */
+async function vitest(
+  name: string,
+  config: string,
+  { env = {}, project = "", isBeside = false, wrapper = [] }: VitestOptions,
+): Promise<void> {
+  const file = path.join(fs.mkdtempSync(path.join(work, "vitest-")), "report.json");
+  const args = [
+    ...wrapper,
+    path.join(root, "node_modules/vitest/vitest.mjs"),
+    "run",
+    "--config",
+    config,
+    "--reporter=dot",
+    "--reporter=json",
+    `--outputFile.json=${file}`,
+    ...(project === "" ? [] : [`--project=${project}`]),
+  ];
+  if (!isBeside) say(`\n  ${name}`);
+  const options = { cwd: root, inherit: !isBeside, env };
+  const { code, output } = await (isBeside ? attemptNicely : attempt)(runtimeNode(), args, options);
+  if (isBeside) say(`\n  ${name}\n${output}`);
+  if (!tally.vitest(file)) tally.one(name, false);
+  else if (code !== 0 && tally.failed.length === 0) tally.one(`${name}: exited with ${code}`, false);
+}
+
+/** The story that installs machines as the README describes, breaks them, and uninstalls. */
+async function machines(check: LabCheck, long: boolean): Promise<void> {
+  const name = "the story on machines of their own";
+  if (!check.tiers?.includes("back")) return tally.skip(name, whyNoPairs(check));
+  await setUpConsole();
+  await onMachines("");
+  if (!long) return;
+  const chromium = await findChromium();
+  if (chromium === null) tally.skip(stories.packaged, "Chromium is missing and could not be installed");
+  else await onMachines("", "packaged", { env: { CHROMIUM_PATH: chromium } });
+  const hasTool = await installPrograms({ mmdebstrap: "mmdebstrap" }, "bare machines");
+  if (!hasTool) return tally.skip(`${name}: Debian 12 and 13`, "mmdebstrap is missing");
+  for (const suite of bareSystems) {
+    await onMachines(suite);
+    await onMachines(suite, "installed");
+  }
+}
+
+async function upgrades(check: LabCheck): Promise<void> {
+  if (!check.tiers?.includes("back")) return tally.skip(stories.upgrade, whyNoPairs(check));
+  await setUpConsole();
+  for (const release of releases)
+    await onMachines(release, "upgrade", { env: { BULKHEAD_RELEASE: release } });
+}
+
+async function virtualMachines(check: LabCheck): Promise<void> {
+  if (!check.tiers?.includes("back")) return tally.skip(stories.vms, whyNoPairs(check));
+  if (process.arch !== "x64") return tally.skip(stories.vms, "their images are built only on x86-64");
+  const programs = {
+    mmdebstrap: "mmdebstrap",
+    "qemu-system-x86_64": "qemu-system-x86",
+    "qemu-img": "qemu-utils",
+    ipmi_sim: "openipmi",
+  };
+  if (!(await installPrograms(programs, "virtual machines")))
+    return tally.skip(stories.vms, "QEMU, OpenIPMI or mmdebstrap is missing");
+  await setUpConsole();
+  // The machines reach the controller directly, in a network namespace where its default port is free.
+  const env = { BULKHEAD_URL: "http://127.0.0.1:7700" };
+  await onMachines("bookworm", "vms", { env, wrapper: ["e2e/src/vms/main.ts", runtimeNode()] });
+}
+
+const whyNoPairs = (check: LabCheck): string => check.backTierRefused ?? check.why ?? "not possible here";
+
+/** Installs the packages of the programs that are missing. Returns whether all are installed afterwards. */
+async function installPrograms(packageByProgram: Record<string, string>, purpose: string): Promise<boolean> {
+  const packages: string[] = [];
+  for (const [program, name] of Object.entries(packageByProgram))
+    if ((await attempt("sh", ["-c", `command -v ${program}`])).code !== 0) packages.push(name);
+  return installSystemPackages({ packages, purpose, assumeYes: true });
+}
+
+const stories = {
+  machines: "A story on machines of their own",
+  installed: "The story of an installed controller",
+  packaged: "The story of the package from the repository",
+  upgrade: "An upgrade from the release",
+  vms: "Stories on virtual machines",
+};
+
+/** `suite`: the Debian that the machines run (empty = the system of this machine), or the release that an upgrade starts from. */
+async function onMachines(
+  suite: string,
+  story: keyof typeof stories = "machines",
+  { env: more = {}, wrapper = [] }: VitestOptions = {},
+): Promise<void> {
+  const directory = path.join(work, `${story}-${suite}`);
+  const env = {
+    BULKHEAD_DATA: path.join(directory, "data"),
+    BULKHEAD_LAB_DATA: path.join(directory, story === "packaged" ? "data" : "lab"),
+    BULKHEAD_URL: `http://127.0.0.1:${await freePort()}`,
+    BULKHEAD_SUITE: suite,
+    ...more,
+  };
+  await vitest(`${stories[story]} ${suite}`.trim(), `e2e/src/${story}/vitest.config.ts`, { env, wrapper });
+  tally.one(
+    `${story} ${suite}: nothing is left on this machine`.replace(" :", ":"),
+    await leavesNothing(directory),
+  );
+}
+
+/** Runs the lab and browser tests against the whole product, started in a temporary directory. */
+async function onRunningSystem(parts: Set<string>, check: LabCheck): Promise<void> {
+  const why = check.possible ? null : (check.why ?? "not possible here");
+  const data = path.join(work, "data");
+  // A longer token timeout, so that the load of all these tests does not make healthy nodes look dead.
+  const labArguments = why === null && parts.has("lab") ? ["--token-ms", "3000"] : ["--no-lab"];
+  await setUpConsole();
+  const { child: start, ready } = await startProduct(work, labArguments);
+  system = start;
+  try {
+    const facts = await ready;
+    if (facts === null) {
+      say(start.tail(40));
+      tally.one("npm start leads to a running system", false);
+      return;
+    }
+    const hasLab = why === null && parts.has("lab") && facts.lab;
+    if (parts.has("lab")) tally.one("npm start leads to a running system", why !== null || facts.lab);
+    const env = {
+      BULKHEAD_DATA: data,
+      BULKHEAD_URL: facts.url,
+      BULKHEAD_SETUP_URL: facts.setupUrl ?? "",
+      BULKHEAD_LAB: hasLab ? "1" : "",
+    };
+    if (why !== null) tally.skip("stories of the lab", why);
+    if (hasLab) await vitest("Stories on the running lab", "e2e/vitest.config.ts", { env });
+    if (parts.has("browser")) await browser(env);
+  } finally {
+    start.process.kill("SIGINT");
+    await start.stop(60_000);
+    if (parts.has("lab")) tally.one("stopping leaves no process behind", await leavesNothing(data));
+  }
+}
+
+async function browser(env: NodeJS.ProcessEnv): Promise<void> {
+  const chromium = await findChromium();
+  if (chromium === null)
+    return tally.skip("browser stories", "Chromium is missing and could not be installed");
+  const file = path.join(work, "playwright.json");
+  const args = [
+    path.join(root, "node_modules/@playwright/test/cli.js"),
+    "test",
+    "--config",
+    "e2e/playwright.config.ts",
+    "--reporter=list,json",
+  ];
+  const { code } = await attempt(runtimeNode(), args, {
+    cwd: root,
+    inherit: true,
+    env: { ...env, CHROMIUM_PATH: chromium, PLAYWRIGHT_JSON_OUTPUT_NAME: file },
+  });
+  if (!tally.playwright(file)) tally.one("browser stories", false);
+  else if (code !== 0 && tally.failed.length === 0) tally.one(`browser stories: exited with ${code}`, false);
+}
+
+/** Whether no process or mount still refers to the data directory. */
+async function leavesNothing(data: string): Promise<boolean> {
+  if (process.platform !== "linux") return true;
+  const left = fs.readdirSync("/proc").filter((pid) => /^\d+$/.test(pid) && commandLine(pid).includes(data));
+  for (const pid of left) say(`  left behind: ${pid} ${commandLine(pid).replaceAll("\0", " ")}`);
+  const mounts = fs
+    .readFileSync("/proc/mounts", "utf8")
+    .split("\n")
+    .filter((line) => line.includes(data));
+  for (const mount of mounts) say(`  left behind: ${mount}`);
+  return left.length + mounts.length === 0;
+}
+
+function commandLine(pid: string): string {
+  try {
+    return fs.readFileSync(`/proc/${pid}/cmdline`, "utf8");
+  } catch {
+    return "";
+  }
+}
+
+main().then(
+  () => {
+    if (interrupted()) return;
+    tally.print();
+    process.exit(tally.failed.length === 0 ? 0 : 1);
+  },
+  (error) => {
+    if (interrupted()) return;
+    if (work === "") process.exit(report(error));
+    const code = report(error);
+    tally.one("the test run itself", false);
+    tally.print();
+    process.exit(code);
+  },
+);
