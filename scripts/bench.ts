@@ -32,7 +32,7 @@ const usageMscs = `Usage: npm run bench:mscs -- [options]
   --json FILE       where the numbers go (default .bulkhead/bench/mscs.json in the checkout)
   --help            this text
 
-Needs root and the packages of the lab's back tier. Times of a machine that does other work are told, not judged.
+Needs root and the packages of the lab's back tier. Exit code 1: a ratio is worse than its limit.
 `;
 
 const usageAudit = `Usage: npm run bench:audit -- [options]
