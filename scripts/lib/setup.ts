@@ -224,6 +224,7 @@ const skipped = new Set([
   "generated",
   ".turbo",
   "next-env.d.ts",
+  "tsconfig.tsbuildinfo",
   "testdata",
 ]);
 
