@@ -3,6 +3,7 @@ import {
   type AuditEvent,
   type AuditFilter,
   checkContinuation,
+  eventText,
   recordText,
   verifyExport,
 } from "@bulkhead/core/audit";
@@ -70,9 +71,9 @@ describe("one connection", () => {
 
   it("refuses a record that leaves a gap, forks the chain, or has a wrong hash", async () => {
     const head = await test.db.audit.head();
+    const body = eventText(event("x"));
     const insert = async (seq: number, prev: string, hash: string) => {
       await sql.query("savepoint before");
-      const body = recordText(seq, prev, event("x")).split("\n")[2];
       const result = await sql
         .query(`insert into "AuditEvent" ("seq", "prevHash", "hash", "body") values ($1, $2, $3, $4)`, [
           seq,
@@ -87,7 +88,7 @@ describe("one connection", () => {
       await sql.query("rollback to before");
       return result;
     };
-    const hashOf = (seq: number, prev: string) => sha256(recordText(seq, prev, event("x")));
+    const hashOf = (seq: number, prevHash: string) => sha256(recordText({ seq, prevHash, body }));
     expect(await insert(count + 2, head.hash, hashOf(count + 2, head.hash))).toBe("40001");
     expect(await insert(count + 1, "0".repeat(64), hashOf(count + 1, "0".repeat(64)))).toBe("40001");
     expect(await insert(count + 1, head.hash, hashOf(count + 1, `${head.hash}x`))).toBe("23514");
@@ -214,7 +215,7 @@ describe("a long log", () => {
   const part = async (format: "csv" | "ndjson", filter: AuditFilter, after = 0) => {
     const request = { format, exportedAt: 1_795_000_000_000, filter, after, deed };
     let text = "";
-    for await (const chunk of await own.db.audit.exportPart(request)) text += chunk.toString();
+    for await (const chunk of await own.db.audit.exportPart(request)) text += chunk;
     return { text, verdict: await verifyExport([text], { sha256 }) };
   };
 
@@ -288,6 +289,13 @@ describe("somebody with all rights", () => {
   it.each(tampering)("%s and is found", async (_what, statement, seq) => {
     await admin.query(statement);
     expect(await own.db.audit.verifyAll()).toMatchObject({ ok: false, seq });
+  });
+
+  it.each(["csv", "ndjson"] as const)("overwrites a body, and the %s export shows it", async (format) => {
+    await admin.query(`update "AuditEvent" set "body" = 'nonsense' where "seq" = 5`);
+    const text = await file(format, own);
+    expect(text).toMatch(/\nnonsense\r?\n/);
+    expect(await verifyExport([text], { sha256 })).toMatchObject({ ok: false, seq: 5 });
   });
 
   it("changes anything anywhere, and is found at that record", async () => {

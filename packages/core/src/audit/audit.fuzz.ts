@@ -1,7 +1,7 @@
 /** Properties of chain and export over arbitrary events, odd characters included. */
 import { createHash } from "node:crypto";
 import fc from "fast-check";
-import { describe, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import {
   type AuditEvent,
   auditJson,
@@ -10,6 +10,7 @@ import {
   genesisHash,
   headerRow,
   linkEvents,
+  parseCsvRow,
   parseEvent,
   recordRow,
   rowEnd,
@@ -59,6 +60,18 @@ describe("audit, any events", () => {
         list.every((one) => eventText(parseEvent(eventText(one))) === eventText(one)),
       ),
     );
+  });
+
+  it("a row has the canonical JSON of the record, or of its detail in CSV", () => {
+    const lookalike = { a: 1, detail: ',"detail":', object: { kind: ',"object":{"kind":' } };
+    const property = fc.property(events, (list) => {
+      const all = list.flatMap((one) => [one, { ...one, action: ',"detail":', detail: lookalike }]);
+      for (const record of linkEvents(all, start, sha256)) {
+        expect(recordRow("ndjson", record)).toBe(auditJson(record));
+        expect(parseCsvRow(recordRow("csv", record))?.[10]).toBe(auditJson(record.detail));
+      }
+    });
+    fc.assert(property);
   });
 
   it("an export verifies", async () => {

@@ -68,7 +68,7 @@ describe("canonical text", () => {
   });
 
   it("hashes number, hash before and event, one line each", () => {
-    expect(recordText(7, "ab", event("x"))).toBe(`7\nab\n${eventText(event("x"))}`);
+    expect(recordText({ seq: 7, prevHash: "ab", body: "{}" })).toBe("7\nab\n{}");
     expect(eventText(event("x"))).toMatch(/^\{"action":"x","actor":\{/);
   });
 

@@ -3,7 +3,7 @@
  * parameter, because this package brings no cryptography.
  */
 import { auditJson, cleanText } from "./canonical.ts";
-import type { AuditEvent, AuditRecord } from "./types.ts";
+import type { AuditEvent, AuditRecord, StoredRecord } from "./types.ts";
 
 /** Hex SHA-256 of the UTF-8 bytes. */
 export type Sha256 = (text: string) => string;
@@ -58,12 +58,7 @@ function short(name: string): string {
 }
 
 /** The hashed text: three lines. The database computes the same (migration `audit`). */
-export function recordText(seq: number, prevHash: string, event: AuditEvent): string {
-  return hashedText(seq, prevHash, eventText(event));
-}
-
-/** Same, for a body that is canonical already. */
-function hashedText(seq: number, prevHash: string, body: string): string {
+export function recordText({ seq, prevHash, body }: Omit<StoredRecord, "hash">): string {
   return `${seq}\n${prevHash}\n${body}`;
 }
 
@@ -83,21 +78,21 @@ export function linkEvents(
     const body = eventText(event);
     const prevHash = hash;
     seq += 1;
-    hash = sha256(hashedText(seq, prevHash, body));
+    hash = sha256(recordText({ seq, prevHash, body }));
     return { ...parseEvent(body), seq, prevHash, hash };
   });
 }
 
 /** One step of checking: the hash of a good record, or what is wrong with it in words. `previous` is the record before. */
 export function checkLink(
-  record: AuditRecord,
+  record: StoredRecord,
   previous: { seq: number; hash: string },
   sha256: Sha256,
 ): string | null {
   const wanted = previous.seq + 1;
   if (record.seq !== wanted)
     return `record ${wanted} is missing or out of order: found record ${record.seq} in its place`;
-  if (sha256(recordText(record.seq, record.prevHash, record)) !== record.hash)
+  if (sha256(recordText(record)) !== record.hash)
     return `record ${wanted} was changed: its hash does not fit its content`;
   if (record.prevHash !== previous.hash)
     return `record ${wanted} does not follow record ${previous.seq}: one of the two was replaced`;

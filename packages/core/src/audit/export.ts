@@ -5,7 +5,7 @@
  */
 import { auditJson } from "./canonical.ts";
 import { eventText, parseEvent, type Sha256 } from "./chain.ts";
-import type { AuditEvent, AuditRecord } from "./types.ts";
+import type { AuditEvent, AuditRecord, StoredRecord } from "./types.ts";
 
 export type ExportFormat = "csv" | "ndjson";
 
@@ -40,22 +40,24 @@ export function headerRow(format: ExportFormat): string {
 
 /** One record, without row end. */
 export function recordRow(format: ExportFormat, record: AuditRecord): string {
-  if (format === "ndjson") return auditJson(record);
-  const { seq, at, actor, action, object, outcome, detail, prevHash, hash } = record;
-  const who = [actor.kind, actor.id, actor.name];
-  return csvRow([
-    "event",
-    String(seq),
-    isoTime(at),
-    ...who,
-    action,
-    object.kind,
-    object.name,
-    outcome,
-    auditJson(detail),
-    prevHash,
-    hash,
-  ]);
+  return storedRow(format, { ...record, body: eventText(record) });
+}
+
+// Keys are sorted and quotes in strings are escaped, so the first `detailKey` and the last `objectKey` are the event's own.
+const detailKey = ',"detail":';
+const objectKey = ',"object":{"kind":';
+
+/** The row of a stored record. The body is already canonical, so it is copied, not serialized again. Throws if it is not an event. */
+export function storedRow(format: ExportFormat, { seq, prevHash, hash, body }: StoredRecord): string {
+  const objectAt = body.lastIndexOf(objectKey);
+  if (objectAt < 0) throw new TypeError(`Record ${seq} is not an event.`);
+  if (format === "ndjson")
+    return `${body.slice(0, objectAt)},"hash":"${hash}"${body.slice(objectAt, -1)},"prevHash":"${prevHash}","seq":${seq}}`;
+  const detailAt = body.indexOf(detailKey);
+  const detail = body.slice(detailAt + detailKey.length, objectAt);
+  const { at, actor, action, object, outcome } = parseEvent(body.slice(0, detailAt) + body.slice(objectAt));
+  const cells = [actor.kind, actor.id, actor.name, action, object.kind, object.name, outcome, detail];
+  return `event,${seq},${isoTime(at)},${csvRow(cells)},${prevHash},${hash}`;
 }
 
 /** Last row, without row end. Its own digest covers what the chain does not: the time of the export. */
@@ -66,8 +68,11 @@ export function sealRow(format: ExportFormat, seal: ExportSeal, sha256: Sha256):
   return csvRow(["seal", String(count), isoTime(exportedAt), "", "", "", "", "", "", "", "", digest, head]);
 }
 
-/** The record of a row, or null if it is none. The caller compares `recordRow` of it with the row: only then it is genuine. */
-export function parseRecordRow(format: ExportFormat, row: string): AuditRecord | null {
+/**
+ * The record of a row, or null if it has none. The caller must compare `storedRow` of the result with the row: `eventText` drops
+ * what the hash does not cover (an added field, an overlong name), and the comparison reveals it.
+ */
+export function parseRecordRow(format: ExportFormat, row: string): StoredRecord | null {
   return format === "csv" ? recordFromCsv(row) : recordFromJson(row);
 }
 
@@ -92,23 +97,15 @@ function sealFromJson(row: string): ExportSeal | null {
   return { exportedAt, count, head };
 }
 
-function recordFromJson(row: string): AuditRecord | null {
+function recordFromJson(row: string): StoredRecord | null {
   const found = parseJson(row) as Partial<AuditRecord> | null;
   const { seq, prevHash, hash } = found ?? {};
   if (typeof seq !== "number" || typeof hash !== "string" || typeof prevHash !== "string") return null;
   if (!isObject(found?.actor) || !isObject(found?.object)) return null;
-  return { ...asHashed(found as AuditRecord), seq, prevHash, hash };
+  return { seq, prevHash, hash, body: eventText(found as AuditEvent) };
 }
 
-/**
- * The event as the hash sees it. What the hash does not cover (a field that was added, a name beyond its length, a number
- * for a text) is not in it, and so is missed when the row is spelled again from it: nothing can be slipped past the hash.
- */
-function asHashed(event: AuditEvent): AuditEvent {
-  return parseEvent(eventText(event));
-}
-
-function recordFromCsv(row: string): AuditRecord | null {
+function recordFromCsv(row: string): StoredRecord | null {
   const cells = parseCsvRow(row);
   if (cells?.length !== columnCount || cells[0] !== "event") return null;
   const [, seq, at, kind, id, name, action, objectKind, objectName, outcome, detail, prevHash, hash] =
@@ -121,13 +118,9 @@ function recordFromCsv(row: string): AuditRecord | null {
     action,
     object: { kind: objectKind, name: objectName },
     outcome,
+    detail: parsedDetail,
   };
-  return {
-    ...asHashed({ ...event, detail: parsedDetail } as AuditEvent),
-    seq: Number(seq),
-    prevHash,
-    hash,
-  };
+  return { seq: Number(seq), prevHash, hash, body: eventText(event as AuditEvent) };
 }
 
 type Cells = [
@@ -173,7 +166,7 @@ const dangerousStart = /^['=+\-@\t\r\n\uFF1D\uFF0B\uFF0D\uFF20]/;
 /** A cell that is inert in a spreadsheet; `csvValue` undoes it. */
 export function csvCell(value: string): string {
   const inert = dangerousStart.test(value) ? `'${value}` : value;
-  return /[",\r\n]/.test(inert) ? `"${inert.replaceAll('"', '""')}"` : inert;
+  return /[",\r\n]/.test(inert) ? `"${inert.replace(/"/g, '""')}"` : inert;
 }
 
 function csvValue(inert: string): string {

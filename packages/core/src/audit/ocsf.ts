@@ -127,13 +127,11 @@ export function splitOcsfRow(text: string): OcsfContent {
 }
 
 /** The OCSF file for an NDJSON export of format 2, whose chunks end with rows. */
-export async function* ocsfFile(
-  chunks: AsyncIterable<{ toString(): string }> | Iterable<string>,
-): AsyncGenerator<string> {
+export async function* ocsfFile(chunks: AsyncIterable<string> | Iterable<string>): AsyncGenerator<string> {
   let held: string[] = [];
   let headers = 1;
   for await (const chunk of chunks) {
-    const rows = [...held, ...chunk.toString().split("\n").slice(headers, -1)];
+    const rows = [...held, ...chunk.split("\n").slice(headers, -1)];
     headers = 0;
     held = rows.splice(-2);
     yield rows.map((row) => fileRow({ row, seal: "" })).join("");

@@ -3,10 +3,10 @@
  * out before it. Its last row is the event of the export itself, which holds the root of the tree over all events before it. So whoever knows
  * that event, from the console or from a later export, knows that every row belongs to the same log.
  */
-import { recordText, type Sha256 } from "./chain.ts";
+import { parseEvent, recordText, type Sha256 } from "./chain.ts";
 import { type ExportFormat, headerRow } from "./export.ts";
 import { coverOf, type HashTree } from "./hash-tree.ts";
-import type { AuditRecord } from "./types.ts";
+import type { StoredRecord } from "./types.ts";
 
 /** By the byte-order mark Excel knows that accents are UTF-8. */
 export function partHeaderRow(format: ExportFormat): string {
@@ -60,12 +60,12 @@ export function takeSkipped(
 
 /** What is wrong with a record of a part, apart from what was left out before it. */
 export function checkPartRecord(
-  record: AuditRecord,
+  record: StoredRecord,
   previous: { seq: number; hash: string },
   sha256: Sha256,
 ): string | null {
   if (record.seq <= previous.seq) return `record ${record.seq} is out of order`;
-  if (sha256(recordText(record.seq, record.prevHash, record)) !== record.hash)
+  if (sha256(recordText(record)) !== record.hash)
     return `record ${record.seq} was changed: its hash does not fit its content`;
   if (record.seq === previous.seq + 1 && record.prevHash !== previous.hash)
     return `record ${record.seq} does not follow record ${previous.seq}: one of the two was replaced`;
@@ -73,10 +73,11 @@ export function checkPartRecord(
 }
 
 /** The last record must be that of the export, and hold the root of everything before it. */
-export function checkProof(last: AuditRecord | null, root: string): string | null {
-  if (last?.action !== "audit.export")
+export function checkProof(last: StoredRecord | null, root: string): string | null {
+  const event = last && parseEvent(last.body);
+  if (!last || event?.action !== "audit.export")
     return "the event of the export itself is missing: the file was cut off";
-  const { root: proof } = last.detail;
+  const { root: proof } = event.detail;
   return proof === root
     ? null
     : `the records do not belong to the log that record ${last.seq} speaks of: one was replaced together with its hash`;

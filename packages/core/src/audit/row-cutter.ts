@@ -30,16 +30,6 @@ export class RowCutter {
     return this.#text.slice(this.#from);
   }
 
-  /** Where the next row begins, when none is half read: for who can tell quicker where it ends (`skipTo`). */
-  get start(): { text: string; from: number } | null {
-    return this.#at === this.#from ? { text: this.#text, from: this.#from } : null;
-  }
-
-  skipTo(end: number): void {
-    this.#from = end;
-    this.#at = end;
-  }
-
   /** The next row with its end, or why there can be none; null = more text is needed. */
   next(): Cut | null {
     const isCsv = this.#text[this.#from] !== "{";

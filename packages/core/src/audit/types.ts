@@ -19,13 +19,19 @@ export interface AuditEvent {
   detail: Record<string, unknown>;
 }
 
-/** What is stored and exported. */
+/** An event with its position in the chain. */
 export interface AuditRecord extends AuditEvent {
   /** 1, 2, 3, ... without gaps. */
   seq: number;
   /** Hex SHA-256; 64 zeros for the first record. */
   prevHash: string;
   hash: string;
+}
+
+/** A record in the form in which it is stored and hashed. */
+export interface StoredRecord extends Pick<AuditRecord, "seq" | "prevHash" | "hash"> {
+  /** The event as canonical JSON (`eventText`). */
+  body: string;
 }
 
 /** Ends the action of the event that is logged before a command is sent: `wlbs.stop-requested`. */

@@ -19,17 +19,16 @@ import {
   headerRow,
   parseRecordRow,
   parseSealRow,
-  recordRow,
   rowEnd,
   sealRow,
+  storedRow,
 } from "./export.ts";
-import { genuineRow } from "./genuine-row.ts";
 import { HashTree } from "./hash-tree.ts";
 import { ocsfRow, ocsfStart, splitOcsfRow } from "./ocsf.ts";
 import { checkPartRecord, checkProof, partHeaderRow, partRow, splitPartRow, takeSkipped } from "./part.ts";
 import { RowCutter } from "./row-cutter.ts";
 import { savedAgain } from "./saved-again.ts";
-import type { AuditRecord } from "./types.ts";
+import type { StoredRecord } from "./types.ts";
 
 export interface VerifyOptions {
   sha256: Sha256;
@@ -57,10 +56,10 @@ interface Progress {
 interface Part {
   /** Over everything before the last record. */
   tree: HashTree;
-  /** Records read, the first one, and the text of the last one. */
+  /** Number of records read so far. */
   count: number;
   first: { seq: number; prevHash: string } | null;
-  lastRow: string;
+  last: StoredRecord | null;
 }
 
 /** Chunks may be cut anywhere. The format is seen from the first row. */
@@ -80,49 +79,13 @@ export async function verifyExport(
   const cutter = new RowCutter();
   for await (const chunk of chunks) {
     cutter.add(chunk);
-    for (;;) {
-      takeGenuineRows(progress, cutter, options);
-      const cut = cutter.next();
-      if (!cut) break;
+    for (let cut = cutter.next(); cut; cut = cutter.next()) {
       const reason =
         "row" in cut ? takeRow(progress, cut.row, options) : takeNoRow(progress, cut.problem, cutter.rest);
       if (reason) return fault(progress, reason);
     }
   }
   return finish(progress, cutter.rest, options);
-}
-
-/** Takes what is good at first sight; the rest is looked at closely. */
-function takeGenuineRows(progress: Progress, cutter: RowCutter, options: VerifyOptions): void {
-  if (progress.isOcsf || progress.exportedAt !== null) return;
-  for (let start = cutter.start; start; start = cutter.start) {
-    const end = takeGenuineRow(progress, start, options);
-    if (end === null) return;
-    progress.line = progress.nextLine++;
-    cutter.skipTo(end);
-  }
-}
-
-/** Where the next row begins; null = this one was not taken. */
-function takeGenuineRow(
-  progress: Progress,
-  { text, from }: { text: string; from: number },
-  { sha256, checkpoints }: VerifyOptions,
-): number | null {
-  const { format, part, previous } = progress;
-  // The first record of a part says where it begins.
-  if (format === null || part?.first === null) return null;
-  const found = genuineRow(format, { text, from, csvEnd: part ? ",\r" : "\r", previous }, sha256);
-  if (!found) return null;
-  const head = { seq: previous.seq + 1, hash: found.hash };
-  if (checkpoints?.pass(head)) return null;
-  if (part) {
-    part.tree.add(previous.hash);
-    part.lastRow = text.slice(from, found.end - rowEnd(format).length);
-    part.count++;
-  }
-  progress.previous = head;
-  return found.end;
 }
 
 function takeNoRow(progress: Progress, problem: string, text: string): string {
@@ -155,8 +118,7 @@ function takeOcsf(progress: Progress, text: string, options: VerifyOptions): str
   const { row, seal } = splitOcsfRow(text);
   if (spelling(() => ocsfRow({ row, seal }), text))
     return `record ${progress.previous.seq + 1} was changed: ${misspelled}`;
-  const isTaken = takeGenuineRow(progress, { text: `${row}\n`, from: 0 }, options) !== null;
-  const reason = isTaken ? null : takeRecord(progress, row, options);
+  const reason = takeRecord(progress, row, options);
   return reason ?? (seal === "" ? null : takeSeal(progress, seal, options));
 }
 
@@ -165,7 +127,7 @@ function takeHeader(progress: Progress, rowWithEnd: string, { sha256 }: VerifyOp
   const withHeader = (header: (format: ExportFormat) => string) =>
     formats.find((format) => rowWithEnd === header(format) + rowEnd(format)) ?? null;
   const partFormat = withHeader(partHeaderRow);
-  if (partFormat) progress.part = { tree: new HashTree(sha256), count: 0, first: null, lastRow: "" };
+  if (partFormat) progress.part = { tree: new HashTree(sha256), count: 0, first: null, last: null };
   progress.format = partFormat ?? withHeader(headerRow);
   return progress.format ? null : (savedAgain(rowWithEnd) ?? noHeader);
 }
@@ -180,9 +142,9 @@ function takeRecord(progress: Progress, text: string, { sha256, checkpoints }: V
   const record = parseRecordRow(format, row);
   if (!record) return `record ${wanted} was changed: the row cannot be read`;
   const reason =
-    spelling(() => recordRow(format, record), row) ??
+    spelling(() => storedRow(format, record), row) ??
     (part
-      ? takePartRecord({ part, previous, record, skipped, text }, sha256)
+      ? takePartRecord({ part, previous, record, skipped }, sha256)
       : checkLink(record, previous, sha256));
   if (reason) {
     const said = reason === misspelled ? `record ${wanted} was changed: ${reason}` : reason;
@@ -194,7 +156,7 @@ function takeRecord(progress: Progress, text: string, { sha256, checkpoints }: V
 }
 
 /** What a program that saves the file again leaves inside a row. */
-function traceOf({ prevHash, hash }: AuditRecord, row: string): string {
+function traceOf({ prevHash, hash }: StoredRecord, row: string): string {
   if (row.includes("\uFFFD")) return " (letters are lost, as when a program saves it in another encoding)";
   const isHash = /^[0-9a-f]{64}$/;
   // The first record follows 64 zeros.
@@ -206,19 +168,18 @@ function traceOf({ prevHash, hash }: AuditRecord, row: string): string {
 interface PartRecord {
   part: Part;
   previous: ExpectedHead;
-  record: AuditRecord;
+  record: StoredRecord;
   skipped: string;
-  text: string;
 }
 
 function takePartRecord(found: PartRecord, sha256: Sha256): string | null {
-  const { part, previous, record, skipped, text } = found;
+  const { part, previous, record, skipped } = found;
   const reason = checkPartRecord(record, previous, sha256);
   if (reason) return reason;
   if (part.first) part.tree.add(previous.hash);
   const gap = { from: previous.seq + 1, to: record.seq - 1, text: skipped };
   part.first ??= { seq: record.seq, prevHash: record.prevHash };
-  part.lastRow = text;
+  part.last = record;
   part.count++;
   return takeSkipped(part.tree, gap, sha256);
 }
@@ -234,8 +195,7 @@ function takeSeal(progress: Progress, text: string, { sha256 }: VerifyOptions): 
   if (!part) return checkEnd(previous, { seq: seal.count, hash: seal.head });
   if (seal.count !== part.count || seal.head !== previous.hash)
     return `the file had ${seal.count} records, and has ${part.count}`;
-  const last = parseRecordRow(format, splitPartRow(format, part.lastRow).row);
-  return checkProof(last, part.tree.root());
+  return checkProof(part.last, part.tree.root());
 }
 
 const misspelled = "the row is not spelled as it was written";

@@ -7,14 +7,14 @@ import {
   HashTree,
   partHeaderRow,
   partRow,
+  recordRow,
   rowEnd,
   sealRow,
 } from "@bulkhead/core/audit";
 import type pg from "pg";
 import { commitEvents, sha256 } from "./append.ts";
-import { blockLength, blockLevel, candidateBlocks, completeBlocks, eventsOfBlocks } from "./blocks.ts";
-import { copyRows } from "./copy-rows.ts";
-import { ExportRows, exportColumns } from "./export-rows.ts";
+import { blockLength, blockLevel, completeBlocks } from "./blocks.ts";
+import { exportPages, exportRow } from "./export.ts";
 import { conditionOf } from "./filter.ts";
 import { LogTree } from "./log-tree.ts";
 
@@ -28,11 +28,8 @@ export interface PartRequest {
   deed(root: string): AuditEvent;
 }
 
-/** Blocks whose events are in memory at once. */
-const blocksPerPage = 4;
-
 /** Resolves when the export is in the log; then the file can be read. */
-export async function exportPart(pool: pg.Pool, request: PartRequest): Promise<AsyncGenerator<Buffer>> {
+export async function exportPart(pool: pg.Pool, request: PartRequest): Promise<AsyncGenerator<string>> {
   const { complete } = await completeBlocks(pool);
   const found = await pool.query<{ root: string }>(
     'select "root" from "AuditBlock" where "block" < $1 order by "block"',
@@ -59,49 +56,25 @@ async function* chunks(
   pool: pg.Pool,
   request: PartRequest,
   { last, tree }: { last: AuditRecord; tree: LogTree },
-): AsyncGenerator<Buffer> {
-  const { format, exportedAt } = request;
+): AsyncGenerator<string> {
+  const { format, exportedAt, filter, after } = request;
   const end = rowEnd(format);
-  yield Buffer.from(partHeaderRow(format) + end);
-  const rows = new ExportRows(format, true);
   let previous = 0;
   let count = 0;
-  for await (const seqs of matching(pool, request, last.seq)) {
-    const skipped: string[] = [];
-    for (const seq of seqs) {
-      skipped.push(await tree.skipped(previous + 1, seq - 1));
-      previous = seq;
-    }
-    let row = 0;
-    const select = `select ${exportColumns} from "AuditEvent" where "seq" = any('{${seqs.join(",")}}') order by "seq"`;
-    await copyRows(pool, select, (line) => rows.add(line, skipped[row++]));
-    count += seqs.length;
-    yield* rows.take();
+  const line = async (seq: number, row: string) => {
+    const skipped = await tree.skipped(previous + 1, seq - 1);
+    previous = seq;
+    count++;
+    return partRow(format, row, skipped) + end;
+  };
+  yield partHeaderRow(format) + end;
+  const condition = await conditionOf(pool, filter);
+  for await (const page of exportPages(pool, { after, until: last.seq - 1 }, condition)) {
+    let chunk = "";
+    for (const row of page) chunk += await line(Number(row.seq), exportRow(format, row));
+    yield chunk;
   }
+  yield await line(last.seq, recordRow(format, last));
   const seal = sealRow(format, { exportedAt, count, head: last.hash, version: 2 }, sha256);
-  yield Buffer.from(partRow(format, seal, "") + end);
-}
-
-/** Numbers of the events that fit, page by page, and at the end the export's own. */
-async function* matching(
-  pool: pg.Pool,
-  { filter, after }: PartRequest,
-  last: number,
-): AsyncGenerator<number[]> {
-  const { sql, values, needs } = await conditionOf(pool, filter, [after, last]);
-  const candidates = await candidateBlocks(pool, needs);
-  const known = (candidates?.after ?? 0) / blockLength;
-  const newer = Array.from({ length: Math.ceil(last / blockLength) - known }, (_, index) => known + index);
-  const blocks = [...(candidates?.blocks.toReversed() ?? []), ...newer].filter(
-    (block) => (block + 1) * blockLength > after,
-  );
-  while (blocks.length > 0) {
-    const { rows } = await pool.query<{ seq: string }>(
-      `select "seq" from ${eventsOfBlocks(values.length + 1)}
-       where "seq" > $1::bigint and "seq" < $2::bigint and ${sql} order by "seq"`,
-      [...values, blocks.splice(0, blocksPerPage)],
-    );
-    if (rows.length > 0) yield rows.map(({ seq }) => Number(seq));
-  }
-  yield [last];
+  yield partRow(format, seal, "") + end;
 }

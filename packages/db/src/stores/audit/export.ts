@@ -1,39 +1,58 @@
 /**
- * The whole log as a file. It is read page by page up to a head noted at the start: records never change, so all pages together are one
- * picture, and no long transaction is held open.
+ * The whole log as a file. It is read page by page up to a head noted at the start: records never change, so the pages are
+ * consistent without a long transaction.
  */
-import { type ExportFormat, headerRow, rowEnd, sealRow } from "@bulkhead/core/audit";
+import { type ExportFormat, headerRow, rowEnd, sealRow, storedRow } from "@bulkhead/core/audit";
 import type pg from "pg";
 import { sha256 } from "./append.ts";
-import { copyRows } from "./copy-rows.ts";
-import { ExportRows, exportColumns } from "./export-rows.ts";
-import { readHead } from "./find.ts";
+import type { Condition } from "./filter.ts";
+import { type Row, readHead } from "./find.ts";
 
-const rowsPerPage = 2_000;
+const rowsPerPage = 500;
 
-/** A complete export file. */
+/** A complete export file. Every chunk ends with a whole row. */
 export async function* exportChunks(
   pool: pg.Pool,
   format: ExportFormat,
   exportedAt: number,
-): AsyncGenerator<Buffer> {
+): AsyncGenerator<string> {
   const head = await readHead(pool);
   const end = rowEnd(format);
-  yield Buffer.from(headerRow(format) + end);
-  const rows = new ExportRows(format);
-  const read = async (after: number) => {
-    const until = Math.min(after + rowsPerPage, head.seq);
-    const select = `select ${exportColumns} from "AuditEvent" where "seq" > ${after} and "seq" <= ${until} order by "seq"`;
-    if (after < until) await copyRows(pool, select, (line) => rows.add(line));
-    return rows.take();
-  };
-  let next = read(0);
-  for (let after = 0; after < head.seq; after += rowsPerPage) {
-    const chunks = await next;
-    // The database works on the next page while this one is sent; who stops reading does not wait for it.
-    next = read(after + rowsPerPage);
+  yield headerRow(format) + end;
+  for await (const page of exportPages(pool, { after: 0, until: head.seq }))
+    yield page.map((row) => exportRow(format, row) + end).join("");
+  yield sealRow(format, { exportedAt, count: head.seq, head: head.hash }, sha256) + end;
+}
+
+/** The rows with `after < seq <= until` that meet the condition, oldest first. No page is empty. */
+export async function* exportPages(
+  pool: pg.Pool,
+  { after, until }: { after: number; until: number },
+  { sql, values }: Pick<Condition, "sql" | "values"> = { sql: "true", values: [] },
+): AsyncGenerator<Row[]> {
+  const read = (from: number) =>
+    pool.query<Row>(
+      `select "seq", "prevHash", "hash", "body" from "AuditEvent"
+       where "seq" > ${from} and "seq" <= ${Math.min(from + rowsPerPage, until)} and ${sql} order by "seq"`,
+      values,
+    );
+  let next = read(after);
+  for (let from = after; ; from += rowsPerPage) {
+    const { rows } = await next;
+    const isLast = from + rowsPerPage >= until;
+    // The database reads the next page while this one is sent. If the client leaves, that result is never awaited.
+    if (!isLast) next = read(from + rowsPerPage);
     next.catch(() => {});
-    yield* chunks;
+    if (rows.length > 0) yield rows;
+    if (isLast) return;
   }
-  yield Buffer.from(sealRow(format, { exportedAt, count: head.seq, head: head.hash }, sha256) + end);
+}
+
+/** A body that was edited in the database may not be an event. It is exported as it is, for the verifier to find. */
+export function exportRow(format: ExportFormat, row: Row): string {
+  try {
+    return storedRow(format, { ...row, seq: Number(row.seq) });
+  } catch {
+    return row.body;
+  }
 }

@@ -39,8 +39,9 @@ export async function verifyChain(pool: pg.Pool, { after, signal }: ChainCheck =
 function problemOf(row: FullRow, previous: Head): string | null {
   try {
     const record = toRecord(row);
-    const isChanged = eventText(record) !== row.body || !mirrors(row, record);
-    const reason = checkLink(record, previous, sha256);
+    const body = eventText(record);
+    const isChanged = body !== row.body || !mirrors(row, record);
+    const reason = checkLink({ ...record, body }, previous, sha256);
     return reason ?? (isChanged ? `record ${row.seq} was changed: its columns do not fit its body` : null);
   } catch {
     return `record ${row.seq} was changed: its body is no event`;
