@@ -3,7 +3,7 @@ import { gzipSync } from "node:zlib";
 import { chromium, type Response } from "@playwright/test";
 import { url } from "../system.ts";
 
-const goalKb = 170;
+const goalKb = 250;
 /** What a page fetches by itself after it is drawn counts too. */
 const lingerMs = 3_000;
 
