@@ -1,4 +1,4 @@
-/** Sees to it that searches and proofs find the audit log prepared, a little after its events were written. */
+/** Computes the audit log's block roots in the background, so that a partial export starts at once. */
 import type { Db } from "@bulkhead/db";
 import type { Clock, Logger } from "@bulkhead/runtime";
 
@@ -31,7 +31,7 @@ export class AuditBlocks {
     try {
       isMore = await db.audit.prepareBlocks();
     } catch (error) {
-      log.warn({ err: error }, "the audit log is not prepared for searches");
+      log.warn({ err: error }, "could not compute the audit log's block roots");
     }
     this.#work = null;
     this.#nextMs = Math.max(this.#nextMs, isMore ? 0 : clock.monotonicMs() + everyMs);

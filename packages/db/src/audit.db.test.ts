@@ -201,8 +201,7 @@ describe("a long log", () => {
   const find = async (filter: AuditFilter) =>
     (await own.db.audit.list({ ...filter, limit: 100 })).map(({ seq }) => seq - count - 1);
 
-  it.each(["before", "after"])("finds the same events %s it was prepared for searches", async (when) => {
-    if (when === "after") expect(await own.db.audit.prepareBlocks()).toBe(false);
+  it("finds rare events", async () => {
     expect(await find({ text: "istanbul IS" })).toEqual([700]);
     expect(await find({ text: "istanbul was" })).toEqual([]);
     expect(await find({ object: "WEB-1700" })).toEqual([1700]);
@@ -226,7 +225,7 @@ describe("a long log", () => {
     expect(text.split("test.seldom")).toHaveLength(7);
   });
 
-  it("goes on being prepared as it grows", async () => {
+  it("gets a root for each new block", async () => {
     await own.db.audit.append(...Array.from({ length: 1_100 }, (_, index) => event("test.more", { index })));
     expect(await own.db.audit.prepareBlocks()).toBe(false);
     const admin = await own.connect();

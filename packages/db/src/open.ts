@@ -43,7 +43,7 @@ import { apiTokenReads, apiTokenWrites, settingReads, settingWrites } from "./st
 
 const triesMax = 5;
 /** About a second of work. */
-const blocksAtOnce = 32;
+const blocksAtOnce = 256;
 /** Longest wait for a connection, and longest life of a change: a change that hangs must not hold the audit's lock for ever. */
 const limits = { maxWait: 10_000, timeout: 20_000 };
 
@@ -189,7 +189,7 @@ function auditStore(
       await mayChange();
       return await exportPart(pool, request);
     },
-    /** Makes what searches and proofs need of new events, for a second or so; true = there is more to do. Both work without, but slower. */
+    /** Computes missing block roots for about a second; true = more are missing. A partial export computes the rest itself. */
     async prepareBlocks() {
       await mayChange();
       return (await completeBlocks(pool, blocksAtOnce)).missing > 0;

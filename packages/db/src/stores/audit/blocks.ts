@@ -1,11 +1,10 @@
 /**
- * Blocks of 1,024 events that will never change. Each has the root of its part of the hash tree, for proofs, and the bits of its texts, for
- * searches. Both are made from the events, and made again where they are missing.
+ * The hash tree's root for each full block of 1,024 events, so that a partial export does not hash the whole log. The roots are
+ * derived from the events, and are computed again if they are missing.
  */
 import { HashTree } from "@bulkhead/core/audit";
 import type pg from "pg";
 import { sha256 } from "./append.ts";
-import { mayHaveOneOf, TextBits } from "./grams.ts";
 
 /** Levels of the tree that are inside a block. */
 export const blockLevel = 10;
@@ -31,58 +30,23 @@ export async function completeBlocks(pool: pg.Pool, atMost = Infinity): Promise<
   return { complete, missing: missing.length - now.length };
 }
 
-/** Events may be long: so many are in memory at once. */
-const rowsPerPage = 128;
-
 async function makeBlock(pool: pg.Pool, block: number): Promise<void> {
+  const hashes = await blockHashes(pool, block);
+  // A log with a gap has no tree; the chain check reports the gap.
+  if (hashes.length !== blockLength) return;
   const tree = new HashTree(sha256);
-  const texts = new TextBits();
-  for (let after = block * blockLength; after < (block + 1) * blockLength; after += rowsPerPage) {
-    const { rows } = await pool.query<{ hash: string; body: string }>(
-      'select "hash", "body" from "AuditEvent" where "seq" > $1 and "seq" <= $2 order by "seq"',
-      [after, after + rowsPerPage],
-    );
-    // A log with a gap has no tree; the check of the log says where.
-    if (rows.length !== rowsPerPage) return;
-    for (const { hash, body } of rows) {
-      tree.add(hash);
-      texts.add(body);
-    }
-  }
-  await pool.query(
-    'insert into "AuditBlock" ("block", "root", "grams") values ($1, $2, $3) on conflict do nothing',
-    [block, tree.root(), texts.bytes],
+  for (const hash of hashes) tree.add(hash);
+  await pool.query('insert into "AuditBlock" ("block", "root") values ($1, $2) on conflict do nothing', [
+    block,
+    tree.root(),
+  ]);
+}
+
+/** The hashes of a block's events, in order. */
+export async function blockHashes(pool: pg.Pool, block: number): Promise<string[]> {
+  const { rows } = await pool.query<{ hash: string }>(
+    'select "hash" from "AuditEvent" where "seq" > $1 and "seq" <= $2 order by "seq"',
+    [block * blockLength, (block + 1) * blockLength],
   );
-}
-
-/** The events of some blocks. One block after the other by the index: left to itself, the planner reads the whole log for each. */
-export function eventsOfBlocks(parameter: number): string {
-  return `unnest($${parameter}::bigint[]) as block cross join lateral (select * from "AuditEvent"
-    where "seq" > block * ${blockLength} and "seq" <= (block + 1) * ${blockLength} order by "seq" limit ${blockLength}) as event`;
-}
-
-export interface Candidates {
-  /** Newest first. */
-  blocks: number[];
-  /** Events after this one are in no block yet. */
-  after: number;
-}
-
-/**
- * The blocks that may have events for a filter. `needs`: of each list, at least one text stands in every event that is looked for. Null: the
- * texts tell nothing.
- */
-export async function candidateBlocks(
-  pool: pg.Pool,
-  needs: readonly (readonly string[])[],
-): Promise<Candidates | null> {
-  const conditions = needs.map(mayHaveOneOf).filter((condition) => condition !== null);
-  if (conditions.length === 0) return null;
-  const { rows } = await pool.query<{ count: number; blocks: number[] }>(
-    `with known as (select coalesce(max("block") + 1, 0) as count from "AuditBlock")
-     select count, array(select "block" from generate_series(0, count - 1) as "block" left join "AuditBlock" using ("block")
-       where "root" is null or ${conditions.join(" and ")} order by 1 desc) as blocks from known`,
-  );
-  const { count = 0, blocks = [] } = rows[0] ?? {};
-  return { blocks, after: count * blockLength };
+  return rows.map(({ hash }) => hash);
 }

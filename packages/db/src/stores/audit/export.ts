@@ -28,7 +28,7 @@ export async function* exportChunks(
 export async function* exportPages(
   pool: pg.Pool,
   { after, until }: { after: number; until: number },
-  { sql, values }: Pick<Condition, "sql" | "values"> = { sql: "true", values: [] },
+  { sql, values }: Condition = { sql: "true", values: [] },
 ): AsyncGenerator<Row[]> {
   const read = (from: number) =>
     pool.query<Row>(
@@ -49,10 +49,10 @@ export async function* exportPages(
 }
 
 /** A body that was edited in the database may not be an event. It is exported as it is, for the verifier to find. */
-export function exportRow(format: ExportFormat, row: Row): string {
+export function exportRow(format: ExportFormat, { seq, prevHash, hash, body }: Row): string {
   try {
-    return storedRow(format, { ...row, seq: Number(row.seq) });
+    return storedRow(format, { seq: Number(seq), prevHash, hash, body });
   } catch {
-    return row.body;
+    return body;
   }
 }

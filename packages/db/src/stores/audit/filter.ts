@@ -10,22 +10,14 @@ export interface Condition {
   /** Over the columns of "AuditEvent". */
   sql: string;
   values: unknown[];
-  /** Of each list, at least one text stands in every event that fits, whatever its capitals. */
-  needs: string[][];
 }
 
-/** `values`: what the statement has as parameters already. */
-export async function conditionOf(
-  pool: pg.Pool,
-  filter: AuditFilter & Within,
-  values: readonly unknown[] = [],
-): Promise<Condition> {
-  const all = [...values];
-  const given = (value: unknown, cast: string) => `$${all.push(value)}::${cast}`;
+export async function conditionOf(pool: pg.Pool, filter: AuditFilter & Within): Promise<Condition> {
+  const values: unknown[] = [];
+  const given = (value: unknown, cast: string) => `$${values.push(value)}::${cast}`;
   const like = (column: string, patterns: readonly string[]) =>
     `"${column}" ilike any(${given(patterns, "text[]")})`;
   const parts = ["true"];
-  const needs: string[][] = [];
   if (filter.from !== undefined) parts.push(`"at" >= ${given(toDate(filter.from), "timestamptz")}`);
   if (filter.until !== undefined) parts.push(`"at" <= ${given(toDate(filter.until), "timestamptz")}`);
   if (filter.outcome) parts.push(`"outcome" = ${given(filter.outcome, "text")}`);
@@ -33,40 +25,23 @@ export async function conditionOf(
     const { names, ids } = await identitiesOf(pool, filter.person);
     const byId = ids.map((id) => `strpos("body", ${given(`"actor":{"id":${auditJson(id)},`, "text")}) > 0`);
     parts.push(`(${[like("actorName", names.map(patternOf)), ...byId].join(" or ")})`);
-    needs.push([...names, ...ids.map(exactly)].map(literalOf));
   }
   if (filter.object) {
     const { names, cluster } = await objectsOf(pool, filter.object);
     parts.push(like("objectName", names.map(patternOf)));
-    needs.push(names.map(literalOf));
     if (cluster) parts.push(`"body" ilike ${given(partOf(`"cluster":${auditJson(cluster)}`), "text")}`);
   }
-  if (filter.action) {
-    const forms = actionForms(filter.action);
-    parts.push(like("action", forms.map(patternOf)));
-    needs.push(forms.map(literalOf));
-  }
+  if (filter.action) parts.push(like("action", actionForms(filter.action).map(patternOf)));
   if (filter.text) {
     // As it was typed, and as it is spelled inside a JSON text.
     const spellings = [...new Set([filter.text, inJson(filter.text)])];
     parts.push(`"body" ilike any(${given(spellings.map(partOf), "text[]")})`);
-    needs.push(spellings);
   }
-  if (filter.within) {
-    parts.push(withinSql(filter.within, given));
-    needs.push([...filter.within.clusters, ...filter.within.nodes]);
-  }
-  return { sql: parts.join(" and "), values: all, needs };
+  if (filter.within) parts.push(withinSql(filter.within, given));
+  return { sql: parts.join(" and "), values };
 }
 
 const inJson = (text: string): string => auditJson(text).slice(1, -1);
-
-/** The longest text that an event with such a name has, of what stands between the stars. A little of what is around every name tells short ones. */
-function literalOf(name: Name): string {
-  const pieces = (name.isExact ? [name.text] : name.text.split("*")).map(inJson);
-  const all = `:"${pieces.join("\0")}"`.split("\0");
-  return all.toSorted((a, b) => b.length - a.length)[0] ?? "";
-}
 
 /** What was typed, in which `*` stands for any characters, or a name that is known exactly. */
 interface Name {

@@ -2,7 +2,6 @@
 import { type AuditFilter, type AuditRecord, genesisHash, parseEvent } from "@bulkhead/core/audit";
 import type pg from "pg";
 import type { Head } from "./append.ts";
-import { blockLength, candidateBlocks, eventsOfBlocks } from "./blocks.ts";
 import { conditionOf } from "./filter.ts";
 
 export interface AuditQuery extends AuditFilter {
@@ -73,32 +72,16 @@ export async function summarize(pool: pg.Pool, filter: AuditFilter): Promise<Aud
   return { person: valuesOf("person"), object: valuesOf("object"), action: valuesOf("action") };
 }
 
-/** So many blocks are read at first; then four times as many each time. */
-const blocksFirst = 4;
-
-/** Reads the events that are in no block yet, and then only the blocks that may have what is asked for. */
 async function newestRows<T extends pg.QueryResultRow>(
   pool: pg.Pool,
   { columns, limit, beforeSeq, ...filter }: AuditQuery & { columns: string },
 ): Promise<T[]> {
-  const { sql, values, needs } = await conditionOf(pool, filter, [beforeSeq ?? null]);
-  const where = `($1::bigint is null or "seq" < $1) and ${sql}`;
-  const candidates = await candidateBlocks(pool, needs);
-  const after = candidates?.after ?? 0;
-  const newest = await pool.query<T>(
-    `select ${columns} from "AuditEvent" where "seq" > ${after} and ${where} order by "seq" desc limit ${limit}`,
-    values,
+  const { sql, values } = await conditionOf(pool, filter);
+  const before = `$${values.length + 1}::bigint`;
+  const { rows } = await pool.query<T>(
+    `select ${columns} from "AuditEvent" where (${before} is null or "seq" < ${before}) and ${sql} order by "seq" desc limit ${limit}`,
+    [...values, beforeSeq ?? null],
   );
-  const rows = newest.rows;
-  const blocks = candidates?.blocks.filter((block) => block * blockLength < (beforeSeq ?? Infinity)) ?? [];
-  for (let count = blocksFirst; rows.length < limit && blocks.length > 0; count *= 4) {
-    const found = await pool.query<T>(
-      `select ${columns} from ${eventsOfBlocks(values.length + 1)}
-       where ${where} order by "seq" desc limit ${limit - rows.length}`,
-      [...values, blocks.splice(0, count)],
-    );
-    rows.push(...found.rows);
-  }
   return rows;
 }
 

@@ -2,7 +2,7 @@
 import { coverOf, joinedHash, type Subtree, skippedText } from "@bulkhead/core/audit";
 import type pg from "pg";
 import { sha256 } from "./append.ts";
-import { blockLength, blockLevel } from "./blocks.ts";
+import { blockHashes, blockLength, blockLevel } from "./blocks.ts";
 
 const blocksKept = 2;
 
@@ -49,11 +49,7 @@ export class LogTree {
   }
 
   async #readBlock(block: number): Promise<string[][]> {
-    const { rows } = await this.#pool.query<{ hash: string }>(
-      'select "hash" from "AuditEvent" where "seq" > $1 and "seq" <= $2 order by "seq"',
-      [block * blockLength, (block + 1) * blockLength],
-    );
-    const levels = [rows.map(({ hash }) => hash)];
+    const levels = [await blockHashes(this.#pool, block)];
     for (let below = levels[0] ?? []; below.length > 1; below = levels.at(-1) ?? [])
       levels.push(
         Array.from({ length: below.length >> 1 }, (_, index) =>

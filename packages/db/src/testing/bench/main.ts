@@ -76,9 +76,10 @@ async function measure(directory: string, url: string): Promise<void> {
       }
       const seconds = exports.map((one) => one.seconds);
       const memory = Math.max(...exports.map((one) => one.memory)).toFixed(0);
+      const goal = format === "ocsf" ? "" : "; goal 3x, flat memory";
       say(
         `export as ${format}`,
-        `${ratio(seconds, copies)} psql \\copy (${median(seconds).toFixed(1)} s), memory +${memory} MB`,
+        `${ratio(seconds, copies)} psql \\copy (${median(seconds).toFixed(1)} s), memory +${memory} MB${goal}`,
       );
       const rates = [];
       for (const _ of repeat) rates.push(await checkRate(file));
@@ -87,7 +88,8 @@ async function measure(directory: string, url: string): Promise<void> {
     }
     const searches = [];
     for (const round of repeat) searches.push(await controller.search(`nowhere-${round}`));
-    say("search for a text that is nowhere", `${median(searches).toFixed(3)} s`);
+    const perMillion = (median(searches) * 1e6) / events;
+    say("search for a text that is nowhere", `${perMillion.toFixed(2)} s per million events; goal 2 s`);
   } finally {
     await controller.stop();
   }
