@@ -90,12 +90,15 @@ it("core is pure: no clock, no chance, no process, no timers, no node:*", () => 
   expect(wrong).toEqual([]);
 });
 
-it("core has no dependencies but zod, in which it describes what agents read and report", () => {
+/** Pure libraries that also run in the browser. */
+const coreLibraries = ["diff", "ipaddr.js", "zod"];
+
+it("core depends only on pure libraries", () => {
   const wrong = files
     .filter(({ name }) => name.startsWith("packages/core/"))
     .flatMap(({ name, imports }) =>
       imports
-        .filter(({ target }) => !target.startsWith(".") && target !== "zod")
+        .filter(({ target }) => !target.startsWith(".") && !coreLibraries.includes(target))
         .map(({ target }) => `${name} imports ${target}: core decides with what it is given`),
     );
   expect(wrong).toEqual([]);

@@ -1,11 +1,12 @@
-/** Which lines two texts do not share. Pure. */
+/** Line diff of two texts. */
+import { diffArrays } from "diff";
 
 export interface DiffLine {
   kind: "same" | "added" | "removed";
   text: string;
 }
 
-/** Above this many cells the middle is told as replaced: nobody reads such a diff line by line. */
+/** Bounds the work: if the changed region has more pairs of lines than this, it is shown as replaced. */
 const cellsMax = 4_000_000;
 
 /** Whatever ends them: a file from Windows has no other lines than the same one from here. */
@@ -27,46 +28,15 @@ export function lineDiff(before: string, after: string): DiffLine[] {
   ];
 }
 
-function middleDiff(a: readonly string[], b: readonly string[]): DiffLine[] {
+function middleDiff(a: string[], b: string[]): DiffLine[] {
   if (a.length * b.length > cellsMax) return [...all(a, "removed"), ...all(b, "added")];
-  const lengths = commonLengths(a, b);
-  const lines: DiffLine[] = [];
-  let [i, j] = [0, 0];
-  while (i < a.length || j < b.length) {
-    const [left, right] = [a[i], b[j]];
-    if (left !== undefined && left === right) {
-      lines.push({ kind: "same", text: left });
-      i += 1;
-      j += 1;
-    } else if (
-      left !== undefined &&
-      (right === undefined || at(lengths, i + 1, j) >= at(lengths, i, j + 1))
-    ) {
-      lines.push({ kind: "removed", text: left });
-      i += 1;
-    } else {
-      lines.push({ kind: "added", text: right ?? "" });
-      j += 1;
-    }
-  }
-  return lines;
+  return diffArrays(a, b).flatMap(({ value, added, removed }) =>
+    all(value, added ? "added" : removed ? "removed" : "same"),
+  );
 }
 
 const all = (lines: readonly string[], kind: DiffLine["kind"]) =>
   lines.map((text): DiffLine => ({ kind, text }));
-const at = (lengths: readonly Uint32Array[], i: number, j: number) => lengths[i]?.[j] ?? 0;
-
-/** Lengths of the longest common rests. */
-function commonLengths(a: readonly string[], b: readonly string[]): Uint32Array[] {
-  const lengths = Array.from({ length: a.length + 1 }, () => new Uint32Array(b.length + 1));
-  for (let i = a.length - 1; i >= 0; i -= 1) {
-    const row = lengths[i] as Uint32Array;
-    for (let j = b.length - 1; j >= 0; j -= 1)
-      row[j] =
-        a[i] === b[j] ? at(lengths, i + 1, j + 1) + 1 : Math.max(at(lengths, i + 1, j), row[j + 1] ?? 0);
-  }
-  return lengths;
-}
 
 export interface Hunk {
   /** Number of its first line in the new text, from 1. */
