@@ -3,7 +3,7 @@ import { secretReference } from "@bulkhead/core/secrets";
 import { generateKey } from "@bulkhead/protocol";
 import { askLocalServer } from "@bulkhead/runtime";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { isEnrolled } from "./enrolment-state.ts";
+import { isEnrolled } from "./enrolment/enrolment-state.ts";
 import { Bench, machineId, mscsForUs, none, wlbsPolicy } from "./testing/agent-bench.ts";
 import { until } from "./testing/fake-controller.ts";
 

@@ -25,21 +25,21 @@ import {
   type Warning,
 } from "@bulkhead/runtime";
 import { takeNews } from "./controllers.ts";
-import { watchFirewall } from "./firewall-watch.ts";
+import type { Identity } from "./enrolment/identity.ts";
+import { watchFirewall } from "./firewall/firewall-watch.ts";
 import { createForeignEngine, type ForeignEngine } from "./foreign-engine.ts";
 import type { ForeignLook } from "./foreign-thread.ts";
-import { watchFrontUnits } from "./front-units-watch.ts";
 import type { HalfName, LoadHalf, ReadPolicy } from "./halves.ts";
-import type { Identity } from "./identity.ts";
 import { type LinkSession, openLinkSession } from "./link-session.ts";
 import { answerLocal } from "./local-requests.ts";
 import type { NodePaths } from "./paths.ts";
-import { type BundleOutcome, PolicyKeeper } from "./policy-keeper.ts";
-import { policyLedger } from "./policy-ledger.ts";
+import { type BundleOutcome, PolicyKeeper } from "./policy/policy-keeper.ts";
+import { policyLedger } from "./policy/policy-ledger.ts";
 import { askWho } from "./question.ts";
 import { Reporter } from "./reporter.ts";
 import type { SystemReader } from "./system.ts";
-import type { Systemctl } from "./systemctl.ts";
+import { watchFrontUnits } from "./systemd/front-units-watch.ts";
+import type { Systemctl } from "./systemd/systemctl.ts";
 import type { TakeUpdateOrder } from "./update/take-order.ts";
 
 interface AgentPeriods {

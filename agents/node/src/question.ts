@@ -1,7 +1,7 @@
 /** Asks an address who answers there, with one short link that leaves the node's own link as it is. */
 import { closeCodes, createLinkClient, type Environment, type LinkClientOptions } from "@bulkhead/net";
 import { parseToAgent, type ToController, verifyWelcome } from "@bulkhead/protocol";
-import type { Identity } from "./identity.ts";
+import type { Identity } from "./enrolment/identity.ts";
 import { linkUrl, newHello } from "./link-session.ts";
 
 const answerTimeoutMs = 10_000;

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { RunCommand } from "@bulkhead/runtime";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { SeenServices } from "./seen-services.ts";
+import { SeenServices } from "./policy/seen-services.ts";
 import { createSystemReader, localAddresses, networkCards } from "./system.ts";
 
 let folder: string;

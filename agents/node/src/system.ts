@@ -8,7 +8,7 @@ import { understood } from "@bulkhead/core/fields";
 import { canonicalAddress } from "@bulkhead/core/fleet";
 import type { FailedUpdate, InventoryReport } from "@bulkhead/protocol";
 import type { RunCommand } from "@bulkhead/runtime";
-import { type Look, SeenServices } from "./seen-services.ts";
+import { type Look, SeenServices } from "./policy/seen-services.ts";
 
 export interface SystemReader {
   /** Throws a sentence when the machine has no identity. */

@@ -4,16 +4,16 @@
  */
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { bringUpFleet } from "./bring-up.ts";
 import { type LabRequest, serveControl } from "./control.ts";
+import { attachDisks, ensureSharedDisks } from "./disks/shared-disk.ts";
+import { bringUpFleet } from "./fleet/bring-up.ts";
 import { createLabNode, type LabNode } from "./node.ts";
 import { nodePlaces, type Places, placesOf } from "./places.ts";
-import { servePower } from "./power-strip.ts";
+import { servePower } from "./power/power-strip.ts";
 import { progress } from "./progress.ts";
 import { ensureSeed, prepareShare } from "./provision.ts";
 import { startRelay } from "./relay.ts";
 import { run } from "./run.ts";
-import { attachDisks, ensureSharedDisks } from "./shared-disk.ts";
 import { type NodeSpec, network, nodeSpecs, type PairChoice, type Tier } from "./topology.ts";
 import { readTraffic } from "./traffic-report.ts";
 import { buildBridges, linksOf } from "./wires.ts";

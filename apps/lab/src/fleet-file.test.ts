@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { type FleetParts, fleetText } from "./fleet-text.ts";
+import { type FleetParts, fleetText } from "./fleet/fleet-text.ts";
 import { diskDevice, diskSpecs, network, nodeSpecs } from "./topology.ts";
 
 const read = (name: string) => readFileSync(new URL(`../${name}`, import.meta.url), "utf8");

@@ -1,6 +1,6 @@
 /** All schemas of what agents are given and what they report. `protocol` reads with them. */
 export * from "./fleet/offered-policy.ts";
-export * from "./fleet/refusal.ts";
+export * from "./fleet/refusals/refusal.ts";
 export * from "./fleet/schema-parts.ts";
 export * from "./fleet/service.ts";
 export * from "./mscs/adoption/report.ts";

@@ -11,24 +11,24 @@ import type {
   Observation,
 } from "@bulkhead/core/wlbs";
 import { type Abilities, type OnLeftOut, readAbilities } from "./abilities.ts";
-import { readBridge } from "./bridge-uplink.ts";
+import { readConnections } from "./connections/sockets.ts";
 import { lookUpExisting } from "./existing-rules.ts";
-import { readInterface } from "./interface-reader.ts";
-import { addItem, cutConnections, removeItem } from "./interface-tools.ts";
+import { readBridge } from "./interfaces/bridge-uplink.ts";
+import { readInterface } from "./interfaces/interface-reader.ts";
+import { addItem, cutConnections, removeItem } from "./interfaces/interface-tools.ts";
+import { isThere, noteOf, type PresenceItem, sameItem, wantedItems } from "./interfaces/presence.ts";
+import { Asker } from "./interfaces/vip-asker.ts";
 import { Lease } from "./lease.ts";
 import { removeLegacyFilter } from "./legacy-tc-filter.ts";
 import { InteractiveNft, type NftShell } from "./nft-shell.ts";
 import { Observer } from "./observer.ts";
 import { type OpenLoopback, PacketRenewals } from "./packet-renewals.ts";
-import { isThere, noteOf, type PresenceItem, sameItem, wantedItems } from "./presence.ts";
 import { type HostFacts, isIpv6 } from "./ruleset/facts.ts";
 import { announcing } from "./ruleset/neighbours.ts";
 import { renderRuleset } from "./ruleset/render.ts";
 import { type Ruleset, tableName } from "./ruleset/table.ts";
-import { readConnections } from "./sockets.ts";
 import { Tables } from "./tables.ts";
 import { scaleToolLimit, toolLimitMs } from "./tool.ts";
-import { Asker } from "./vip-asker.ts";
 
 /** An announcement may be lost, and a new front host is without traffic until one has arrived. */
 const announceAgainMs = [200, 1_000];

@@ -1,6 +1,6 @@
 /** What an earlier process has left in the kernel. */
 import { isRecord } from "@bulkhead/core/fleet";
-import { type PresenceItem, readNote } from "./presence.ts";
+import { type PresenceItem, readNote } from "./interfaces/presence.ts";
 import { readComments } from "./readings.ts";
 import { presenceSet } from "./ruleset/render.ts";
 import {

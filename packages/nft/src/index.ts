@@ -1,7 +1,7 @@
 /** The kernel side of a WLBS host: the ruleset, and the only place that starts `nft`, `ip`, `bridge`, `tc`, `ss` and `conntrack`. */
-export { ConnectionReader } from "./connections.ts";
+export { ConnectionReader } from "./connections/connections.ts";
 export * from "./engine.ts";
-export { NetlinkMonitor } from "./link-monitor.ts";
+export { NetlinkMonitor } from "./interfaces/link-monitor.ts";
 export * from "./nft-shell.ts";
 
 export * from "./readings.ts";

@@ -7,10 +7,10 @@ import {
   type PlaneRule,
 } from "@bulkhead/core/wlbs";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { connectionsTo } from "./connections/socket-tables.ts";
+import { connectionsIn, ssArguments } from "./connections/sockets.ts";
 import { listings } from "./counter-listing.ts";
 import { readCounters } from "./readings.ts";
-import { connectionsTo } from "./socket-tables.ts";
-import { connectionsIn, ssArguments } from "./sockets.ts";
 import { allOwned, planeRule, planeTable, samplePlane } from "./testing/planes.ts";
 import { canBuildSegments, type Place, Segment, until } from "./testing/segment.ts";
 

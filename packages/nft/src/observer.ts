@@ -9,6 +9,7 @@ import {
   type PlaneRule,
 } from "@bulkhead/core/wlbs";
 import { CounterListing } from "./counter-listing.ts";
+import type { Asker } from "./interfaces/vip-asker.ts";
 import { listLease } from "./lease.ts";
 import type { NftShell } from "./nft-shell.ts";
 import { readBeats, readCounters, readKeys, readLeaseLeftMs, trafficOf } from "./readings.ts";
@@ -18,7 +19,6 @@ import { addressesOf, stickyName, targetsOf } from "./ruleset/ground.ts";
 import { canProbe } from "./ruleset/probes.ts";
 import { dnatCounter } from "./ruleset/routing.ts";
 import { tableName } from "./ruleset/table.ts";
-import type { Asker } from "./vip-asker.ts";
 
 /** How often the default host asks the segment who else has its VIPs: for each four of them, as every question is a broadcast. */
 const askEveryMs = 1_500;

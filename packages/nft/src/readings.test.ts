@@ -1,6 +1,6 @@
 /** Texts as nft 1.0.6 prints them. */
 import { expect, test } from "vitest";
-import { readingOf } from "./interface-reader.ts";
+import { readingOf } from "./interfaces/interface-reader.ts";
 import { readBeats, readComments, readCounters, readKeys, readLeaseLeftMs, trafficOf } from "./readings.ts";
 import { flowKey, flowsOf } from "./ruleset/ground.ts";
 import { planeRule, samplePlane } from "./testing/planes.ts";

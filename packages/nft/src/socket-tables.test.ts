@@ -1,6 +1,6 @@
 /** Lines as /proc/net/tcp and tcp6 print them on a little endian machine. */
 import { expect, test } from "vitest";
-import { connectionsTo, readSocketTables } from "./socket-tables.ts";
+import { connectionsTo, readSocketTables } from "./connections/socket-tables.ts";
 
 const rest = "00000000:00000000 00:00000000 00000000     0        0 12345 1 0000000000000000 20 4 30 10 -1";
 const line = (local: string, remote: string, state: string): string =>

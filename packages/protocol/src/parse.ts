@@ -3,8 +3,9 @@
  */
 import type { OfferedPolicy } from "@bulkhead/core/fleet";
 import * as z from "zod";
-import { type BundlePayload, offeredBundle } from "./bundle-payload.ts";
-import { type BundleSecrets, bundleSecrets } from "./bundle-secrets.ts";
+import { type BundlePayload, offeredBundle } from "./bundles/bundle-payload.ts";
+import { type BundleSecrets, bundleSecrets } from "./bundles/bundle-secrets.ts";
+import { bundlePayload } from "./bundles/schema-policy.ts";
 import { enrolBytesMax } from "./limits.ts";
 import {
   type BundleEnvelope,
@@ -20,7 +21,6 @@ import {
 } from "./link.ts";
 import type { Parsed } from "./parsed.ts";
 import { readText } from "./read.ts";
-import { bundlePayload } from "./schema-policy.ts";
 
 export function parseToAgent(text: string): Parsed<ToAgent> {
   return readText(text, toAgent, { what: "frame" });

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { signBundle, verifyBundle } from "./bundle.ts";
+import { signBundle, verifyBundle } from "./bundles/bundle.ts";
 import { generateKey } from "./keys.ts";
 import { samplePayload, samplePolicies } from "./testing/samples.ts";
 import { parseAgentRelease, releaseName, signUpdateOrder, verifyUpdateOrder } from "./update-order.ts";

@@ -130,7 +130,7 @@ it("docs/refusals.md has every code", async () => {
     "# What is refused, and why",
     "",
     "Every refusal and warning names its code, what clashes, the reason, and how to fix it. Warnings do not stop a plan. R1 to R32 are rules of the",
-    "field, B-... are Bulkhead's own. This page is generated from `packages/core/src/fleet/refusal-codes.ts`.",
+    "field, B-... are Bulkhead's own. This page is generated from `packages/core/src/fleet/refusals/refusal-codes.ts`.",
     "",
     ...codeTables.flatMap(([title, codes]) => [
       `## ${title}`,

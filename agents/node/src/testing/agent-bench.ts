@@ -11,9 +11,9 @@ import { sampleMscsPolicy, samplePolicies } from "@bulkhead/protocol/testing/sam
 import { silentLogger, systemClock } from "@bulkhead/runtime";
 import { Agent } from "../agent.ts";
 import { storeConfig } from "../config.ts";
-import { enrol } from "../enrol.ts";
+import { enrol } from "../enrolment/enrol.ts";
+import { loadIdentity } from "../enrolment/identity.ts";
 import { loaders } from "../halves.ts";
-import { loadIdentity } from "../identity.ts";
 import { type NodePaths, nodePaths } from "../paths.ts";
 import { FakeController, HalfRecord, until } from "./fake-controller.ts";
 

@@ -8,7 +8,7 @@ import { errorText } from "@bulkhead/core/fleet";
 import { type Environment, getBytes, wayProblem } from "@bulkhead/net";
 import { type CommandResult, parseEnvelope, releaseName, verifyUpdateOrder } from "@bulkhead/protocol";
 import type { RunCommand } from "@bulkhead/runtime";
-import type { Identity } from "../identity.ts";
+import type { Identity } from "../enrolment/identity.ts";
 import type { NodePaths } from "../paths.ts";
 import { failedUpdates } from "./failed-updates.ts";
 

@@ -3,10 +3,10 @@
  * it came over the link or from a file, and however well it is signed. Pure, and plain in its parameters,
  * because the fleet folder knows neither plan nor protocol; `BundlePayload` fits `OfferedBundle` as it is.
  */
-import { canonicalAddress } from "./addresses.ts";
+import { canonicalAddress } from "./network/addresses.ts";
 import type { OfferedPolicy, Wall } from "./offered-policy.ts";
-import type { Refusal } from "./refusal.ts";
-import { r1BothServices, r3BothDaemons, r4AddressIsVip, r5AddressTaken } from "./rules.ts";
+import type { Refusal } from "./refusals/refusal.ts";
+import { r1BothServices, r3BothDaemons, r4AddressIsVip, r5AddressTaken } from "./refusals/rules.ts";
 import type { Service } from "./service.ts";
 import { servedPairs } from "./witness-policy.ts";
 

@@ -1,5 +1,5 @@
 /** What a role may not do, in words: the API refuses with them, and the console shows them where an act is blocked. */
-import type { Refusal } from "../fleet/refusal.ts";
+import type { Refusal } from "../fleet/refusals/refusal.ts";
 import { allows, clustersText, type Grant, grantText } from "./grant.ts";
 import { may, type Permission, permissions, type RoleId, roleIds } from "./roles.ts";
 import { type Owed, owedRefusals } from "./sign-in.ts";

@@ -1,5 +1,5 @@
 /** Who must have a second factor, and when it is asked for again. */
-import type { Refusal } from "../fleet/refusal.ts";
+import type { Refusal } from "../fleet/refusals/refusal.ts";
 import type { RoleId } from "./roles.ts";
 
 /** Of whom a second factor is required. */

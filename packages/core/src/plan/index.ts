@@ -1,11 +1,11 @@
 /** Intent, inventory, the placement guard and the planner. */
-export { changesBetween, hasSameService } from "./changes.ts";
+export { changesBetween, hasSameService } from "./changes/changes.ts";
+export { type Extent, isBroughtAbout, type PolicyChange, type SideEffect } from "./changes/side-effects.ts";
+export { checkPlacement, isBlocking } from "./checks/guard.ts";
 export { clustersOfNode, isInClusters } from "./clusters.ts";
 export { fleetFields } from "./fleet-fields.ts";
-export { checkPlacement, isBlocking } from "./guard.ts";
 export { planText } from "./plan-text.ts";
 export { planFleet } from "./planner.ts";
-export { type Extent, isBroughtAbout, type PolicyChange, type SideEffect } from "./side-effects.ts";
 export { mergedIntent, undoneBy, type Versions } from "./three-way.ts";
 export * from "./types.ts";
 export * from "./update-order.ts";

@@ -3,20 +3,20 @@
  * plan, so that the hash which the admin saw is the hash that is applied.
  */
 import { isSameJson, type Refusal, type Wall } from "../fleet/index.ts";
-import { checkAddressLedger } from "./address-ledger.ts";
-import { checkRenumbering } from "./agent-checks.ts";
 import { withCards } from "./cards.ts";
-import { checkMoves, checkR32 } from "./change-checks.ts";
-import { changesBetween, hasSameService } from "./changes.ts";
+import { changesBetween, hasSameService } from "./changes/changes.ts";
+import { endingsBetween } from "./changes/endings.ts";
+import { checkAddressLedger } from "./checks/address-ledger.ts";
+import { checkRenumbering } from "./checks/agent-checks.ts";
+import { checkMoves, checkR32 } from "./checks/change-checks.ts";
+import { checkPlacement, isBlocking } from "./checks/guard.ts";
+import { checkPolicySizes } from "./checks/policy-size.ts";
+import { checkProtected } from "./checks/protected.ts";
+import { checkControlCharacters } from "./checks/text-checks.ts";
 import { isInClusters, type Policies } from "./clusters.ts";
-import { endingsBetween } from "./endings.ts";
-import { checkPlacement, isBlocking } from "./guard.ts";
 import { namesIn, withEnrolledNames } from "./names.ts";
 import { addressesInForce } from "./own-addresses.ts";
 import { compilePolicies, wallOf } from "./policies.ts";
-import { checkPolicySizes } from "./policy-size.ts";
-import { checkProtected } from "./protected.ts";
-import { checkControlCharacters } from "./text-checks.ts";
 import type { Intent, Inventory, NodeChange, NodePolicy, Plan, PlanReport } from "./types.ts";
 
 export interface PlanInput {

@@ -1,9 +1,9 @@
 /** From an intent that the guard let through to the policy of each node: nothing is left to decide for the node. */
 import { type ServedPair, sharedPart, valuesOf, type Wall, type WitnessPolicy } from "../fleet/index.ts";
 import { type MscsPolicy, orderByDependency, pairFields } from "../mscs/index.ts";
+import { withPinnedSecrets } from "./checks/secret-checks.ts";
 import { floatingAddresses, virtualIps } from "./facts.ts";
 import { linkAddress, pairNetworks, witnessAddress } from "./pair-networks.ts";
-import { withPinnedSecrets } from "./secret-checks.ts";
 import type { Intent, Inventory, MscsIntent, NodePolicy } from "./types.ts";
 import { compileWlbs } from "./wlbs-policy.ts";
 

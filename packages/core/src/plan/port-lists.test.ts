@@ -2,10 +2,10 @@
 import { expect, test } from "vitest";
 import { understood } from "../agent-features.ts";
 import type { Probe } from "../wlbs/index.ts";
+import { wlbsChanges } from "./changes/wlbs-changes.ts";
 import { sampleIntent, sampleRuleIntent } from "./testing/sample.ts";
 import { refusalsAfter } from "./testing/wlbs-change.ts";
 import type { RuleIntent } from "./types.ts";
-import { wlbsChanges } from "./wlbs-changes.ts";
 import { compileWlbs } from "./wlbs-policy.ts";
 
 const range = (startPort: number, endPort = startPort) => ({ startPort, endPort });

@@ -12,7 +12,7 @@ import {
 import type { NodePolicy } from "@bulkhead/core/plan";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 import { samplePolicy, sampleRule } from "@bulkhead/core/wlbs/testing/sample";
-import type { BundlePayload } from "../bundle-payload.ts";
+import type { BundlePayload } from "../bundles/bundle-payload.ts";
 import type { InventoryReport, ToAgent, ToController } from "../link.ts";
 import { sampleWlbsStatus } from "./samples-status.ts";
 

@@ -1,5 +1,5 @@
 /** The values of a policy in words, by the schema: for plans and displays. */
-import { changedValue } from "../changed-value.ts";
+import { changedValue } from "../text/changed-value.ts";
 import { usesOf } from "./features.ts";
 import { type Field, policyFields, type Shape } from "./field.ts";
 import { defaultOf, hasDefault, isWritten, valueIn } from "./values.ts";

@@ -1,6 +1,7 @@
 /** Converts between what a fleet file says and the values of the intent, by the schema. */
-import { parseCidr } from "../addresses.ts";
+
 import { isSameJson } from "../canonical.ts";
+import { parseCidr } from "../network/addresses.ts";
 import { isRecord, mapValues } from "../records.ts";
 import { type Field, type IntentOf, policyFields, type Shape, type ValuesOf } from "./field.ts";
 

@@ -1,0 +1,119 @@
+/** What the install command finds out about a machine, against controllers on loopback. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { loadConfig } from "../config.ts";
+import { Bench } from "../testing/agent-bench.ts";
+import { FakeController, until } from "../testing/fake-controller.ts";
+import { settleStanding } from "./enrolment-state.ts";
+
+let bench: Bench;
+beforeEach(async () => {
+  bench = await Bench.open();
+});
+afterEach(() => bench.close());
+
+const settle = (controllerUrl = bench.controller.url, token: string | null = null) =>
+  settleStanding({ controllerUrl, token, paths: bench.paths, environment: {} });
+const controllers = () => {
+  const config = loadConfig(bench.paths.config);
+  return config.ok ? config.value.controllers : [];
+};
+/** Another name for the same controller. */
+const moved = () => bench.controller.url.replace("127.0.0.1", "localhost");
+
+it("a machine that never enrolled is to be enrolled, without a word", async () => {
+  expect(await settle()).toEqual({ isEnrolled: false, said: null });
+});
+
+it("takes over a new address, drops a dead one, and leaves the admin's other settings", async () => {
+  await bench.enrolAs("web-1");
+  const dead = "http://127.0.0.1:9";
+  writeFileSync(
+    bench.paths.config,
+    JSON.stringify({ controllers: [dead, bench.controller.url], metrics: null }),
+  );
+  expect(await settle(moved())).toEqual({
+    isEnrolled: true,
+    said: `This machine is enrolled already, as node web-1; its controller is now ${moved()}.`,
+  });
+  expect(JSON.parse(readFileSync(bench.paths.config, "utf8"))).toEqual({
+    controllers: [moved(), bench.controller.url],
+    metrics: null,
+  });
+  expect((await settle(moved())).said).toBe("This machine is enrolled already, as node web-1.");
+});
+
+it("does not disturb the link of the agent that runs", async () => {
+  await bench.linkedAgent();
+  const hellos = () => bench.controller.frames.filter(({ type }) => type === "hello").length;
+  expect((await settle()).isEnrolled).toBe(true);
+  expect(hellos()).toBe(2);
+  expect(bench.controller.isLinked).toBe(true);
+});
+
+it("is to be enrolled again when the controller does not know it any more", async () => {
+  await bench.enrolAs("web-1");
+  bench.controller.node = null;
+  expect(await settle()).toMatchObject({ isEnrolled: false, said: expect.stringContaining("as node web-1") });
+});
+
+it("is to be enrolled again with another controller's token, or when another one answers", async () => {
+  await bench.enrolAs("web-1");
+  const other = new FakeController();
+  await other.start();
+  try {
+    expect(await settle(other.url, other.token("web-9"))).toMatchObject({
+      isEnrolled: false,
+      said: expect.stringContaining("another controller"),
+    });
+    expect((await settle(other.url)).isEnrolled).toBe(false);
+  } finally {
+    await other.stop();
+  }
+});
+
+it("keeps everything when no link can be opened", async () => {
+  await bench.enrolAs("web-1");
+  const answer = await settle("http://127.0.0.1:9");
+  expect(answer).toMatchObject({ isEnrolled: true, said: expect.stringContaining("ECONNREFUSED") });
+  expect(controllers()).toEqual([bench.controller.url]);
+});
+
+it("a running agent takes new addresses from its controller, and drops the old one when it has come by a new one", async () => {
+  const agent = await bench.linkedAgent();
+  const { controller } = bench;
+  const unborn = "http://127.0.0.1:9";
+  controller.send({ type: "addresses", controllers: [moved(), unborn] });
+  expect(await controller.frame("addresses")).toEqual({
+    type: "addresses",
+    controllers: [moved(), unborn, controller.url],
+    reached: [moved()],
+    problem: null,
+  });
+  expect(controllers()).toEqual([moved(), unborn, controller.url]);
+  const { port } = controller;
+  await controller.stop();
+  await until("the end of the link", () => !agent.facts().linked);
+  controller.frames.length = 0;
+  await controller.start(port);
+  await until("the next link", () => agent.facts().linked);
+  const { speaker } = await controller.frame("hello", ({ isQuestion }) => isQuestion !== true);
+  expect(speaker).toMatchObject({ hostname: expect.any(String), address: "127.0.0.1" });
+  controller.send({ type: "addresses", controllers: [speaker?.controller ?? ""] });
+  await until("the old ones to go", () => controllers().length === 1);
+});
+
+it("shows the last word of a controller that hangs up for good", async () => {
+  const agent = await bench.linkedAgent();
+  const refusal = {
+    rule: "X",
+    severity: "error" as const,
+    objects: [],
+    message: "M",
+    reason: "R.",
+    cure: "C.",
+  };
+  bench.controller.send({ type: "farewell", refusal });
+  await until("the warning", () => agent.facts().warnings.length === 1);
+  expect(agent.facts().warnings[0]?.text).toBe("X: M. R. C.");
+});

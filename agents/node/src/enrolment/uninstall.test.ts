@@ -1,0 +1,69 @@
+/** In a root of its own, with the recording half in place of a real one. */
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { Bench, wlbsPolicy } from "../testing/agent-bench.ts";
+import { uninstall } from "./uninstall.ts";
+
+let bench: Bench;
+beforeEach(async () => {
+  bench = await Bench.open();
+});
+afterEach(() => bench.close());
+
+const remove = (isForced = false) =>
+  uninstall({ paths: bench.paths, isForced, loadHalf: async (service) => bench.half.create(service) });
+const files = () =>
+  readdirSync(bench.root, { recursive: true, withFileTypes: true }).filter((e) => e.isFile());
+
+async function servingNode(): Promise<void> {
+  await bench.linkedAgent();
+  await bench.push(wlbsPolicy, 1);
+  await bench.stopAgents();
+  bench.half.calls.length = 0;
+}
+
+it("refuses a node that serves, and touches nothing", async () => {
+  await servingNode();
+  const before = files().length;
+  expect(await remove()).toMatchObject({ ok: false, problem: expect.stringContaining("--force") });
+  expect(files()).toHaveLength(before);
+  expect(bench.half.calls).toEqual([]);
+});
+
+it("leaves the cluster first when it is forced, and then removes everything", async () => {
+  await servingNode();
+  expect(await remove(true)).toMatchObject({ ok: true });
+  expect(bench.half.calls).toEqual(["stop, data plane goes"]);
+  expect(files()).toEqual([]);
+});
+
+it("leaves the settings of a controller on the same machine", async () => {
+  await bench.linkedAgent();
+  await bench.stopAgents();
+  const settings = join(bench.root, "etc/bulkhead/server.yaml");
+  writeFileSync(settings, "port: 7700\n");
+  expect(await remove()).toMatchObject({ ok: true });
+  expect(files().map(({ name }) => name)).toEqual(["server.yaml"]);
+});
+
+it("takes a node whose keys are lost for one that serves as long as there are traces of it", async () => {
+  await servingNode();
+  mkdirSync(bench.paths.halfState("wlbs"), { recursive: true });
+  writeFileSync(join(bench.paths.halfState("wlbs"), "before"), "");
+  rmSync(bench.paths.identity);
+  expect(await remove()).toMatchObject({ ok: false });
+  expect(await remove(true)).toMatchObject({ ok: true });
+});
+
+it("removes what a broken installation has left, but no resource agents that an engine still uses", async () => {
+  const agents = join(bench.root, "usr/lib/ocf/resource.d/bulkhead");
+  const cib = join(bench.root, "var/lib/pacemaker/cib");
+  for (const folder of [agents, cib, join(bench.root, "opt/bulkhead/releases")])
+    mkdirSync(folder, { recursive: true });
+  writeFileSync(join(cib, "cib.xml"), '<primitive class="ocf" provider="bulkhead" type="script"/>');
+  expect(await remove()).toEqual({ ok: true, value: [join(bench.root, "opt/bulkhead")] });
+  expect(existsSync(agents)).toBe(true);
+  rmSync(cib, { recursive: true });
+  expect(await remove()).toEqual({ ok: true, value: [agents] });
+});

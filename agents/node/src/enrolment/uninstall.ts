@@ -1,0 +1,111 @@
+/**
+ * Takes everything off the machine that Bulkhead has put there. A node that serves is not touched, unless that is
+ * asked for: then it leaves its cluster first, without a controller.
+ */
+import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { errorText } from "@bulkhead/core/fleet";
+import { type Parsed, parsed, unreadable } from "@bulkhead/protocol";
+import { silentLogger, systemClock } from "@bulkhead/runtime";
+import type { HalfName, LoadHalf } from "../halves.ts";
+import type { NodePaths } from "../paths.ts";
+import { latchOf, loadNodeState, policyLedger } from "../policy/policy-ledger.ts";
+import { removeFrontUnits } from "../systemd/front-units.ts";
+import { runSystemctl } from "../systemd/systemctl.ts";
+import { loadIdentity } from "./identity.ts";
+
+const unit = "bulkhead-agent";
+
+export interface UninstallOptions {
+  paths: NodePaths;
+  /** Leave the cluster first, instead of refusing. */
+  isForced: boolean;
+  loadHalf: LoadHalf;
+}
+
+/** Gives one line per thing that was removed, or why nothing was. */
+export async function uninstall({ paths, isForced, loadHalf }: UninstallOptions): Promise<Parsed<string[]>> {
+  const held = heldService(paths);
+  if (held !== null && !isForced)
+    return unreadable(
+      `This machine still serves ${held.cluster ?? "a cluster"} (${held.service}). Take it out of the fleet file and apply that, then run this again; without a controller, "bulkhead-agent uninstall --force" leaves the cluster first.`,
+    );
+  await systemctl(paths, "stop", unit);
+  try {
+    if (held !== null) await release(held.service, { paths, loadHalf });
+  } catch (error) {
+    await systemctl(paths, "start", unit);
+    return unreadable(`This machine cannot leave its cluster: ${errorText(error)}. Nothing was removed.`);
+  }
+  await systemctl(paths, "disable", unit);
+  const frontUnits = await removeFrontUnits(paths, (...args) => systemctl(paths, ...args));
+  const gone = ourPlaces(paths).filter((place) => existsSync(place));
+  for (const place of gone) rmSync(place, { recursive: true, force: true });
+  await systemctl(paths, "daemon-reload");
+  return parsed([...frontUnits, ...gone]);
+}
+
+/** What the policy says; where the keys to read it are lost, the traces that a service has left. */
+function heldService(paths: NodePaths): { service: HalfName; cluster: string | null } | null {
+  const identity = loadIdentity(paths.identity);
+  if (identity.ok) return latchOf(loadNodeState(policyLedger(paths.policy), identity.value.controllerKey));
+  const services: HalfName[] = ["wlbs", "mscs", "witness"];
+  const service = services.find((name) => hasFiles(paths.halfState(name)));
+  return service === undefined ? null : { service, cluster: null };
+}
+
+function hasFiles(folder: string): boolean {
+  return existsSync(folder) && readdirSync(folder).length > 0;
+}
+
+async function release(
+  service: HalfName,
+  { paths, loadHalf }: Pick<UninstallOptions, "paths" | "loadHalf">,
+): Promise<void> {
+  const create = await loadHalf(service);
+  const identity = loadIdentity(paths.identity);
+  const half = create({
+    node: identity.ok ? identity.value.node : "",
+    clock: systemClock,
+    log: silentLogger,
+    stateDir: paths.halfState(service),
+    onStatus: () => undefined,
+  });
+  await half.stop({ keepDataPlane: false });
+}
+
+function ourPlaces({ root }: NodePaths): string[] {
+  const at = (path: string): string => join(root, path);
+  return [
+    at(`etc/systemd/system/${unit}.service`),
+    at(`etc/systemd/system/${unit}.service.d`),
+    // During an update.
+    at("etc/systemd/system/multi-user.target.wants/bulkhead-agent-back.service"),
+    at("etc/systemd/system/bulkhead-agent-back.service"),
+    at("usr/local/bin/bulkhead-agent"),
+    at("opt/bulkhead"),
+    // A controller on the same machine has its settings beside ours.
+    ...(existsSync(at("etc/bulkhead/server.yaml"))
+      ? ["agent.json", "agent.env", "authority.pem"].map((name) => at(`etc/bulkhead/${name}`))
+      : [at("etc/bulkhead")]),
+    at("var/lib/bulkhead"),
+    at("run/bulkhead"),
+    // An engine that somebody else has set up, and that goes on, may run its groups by our resource agents.
+    ...(isNamedIn(at("var/lib/pacemaker/cib/cib.xml"), 'provider="bulkhead"')
+      ? []
+      : [at("usr/lib/ocf/resource.d/bulkhead")]),
+  ];
+}
+
+function isNamedIn(file: string, text: string): boolean {
+  try {
+    return readFileSync(file, "utf8").includes(text);
+  } catch {
+    return false;
+  }
+}
+
+/** What is not there needs no stop: a half-installed machine may have no unit. A rehearsal has no systemd. */
+async function systemctl({ root }: NodePaths, ...args: string[]): Promise<string> {
+  return root === "/" ? runSystemctl(...args).catch(() => "") : "";
+}

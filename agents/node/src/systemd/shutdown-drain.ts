@@ -1,0 +1,47 @@
+/** Drains this host at shutdown, up to a time limit. Run by `bulkhead-drain.service`. */
+
+import { durationForm, errorText, readSeconds } from "@bulkhead/core/fleet";
+import type { CommandResult } from "@bulkhead/protocol";
+import { askLocalServer } from "@bulkhead/runtime";
+import { watchDrain } from "../await-drained.ts";
+import { writeLine } from "../terminal.ts";
+
+const defaultLimitS = 60;
+/** systemd forces a reboot after 30 minutes, and the services still need time to stop. */
+export const longestLimitS = 20 * 60;
+const answerMs = 30_000;
+
+/** `setting`: the value of BULKHEAD_SHUTDOWN_DRAIN. Never rejects: whatever happens, the shutdown continues. */
+export async function drainForShutdown(socket: string, setting: string | undefined): Promise<void> {
+  const limitS = limitOf(setting?.trim() ?? "");
+  if (limitS === 0) return say("Not draining: BULKHEAD_SHUTDOWN_DRAIN is 0.");
+  try {
+    const request = { verb: "command", command: "wlbs.shutdown", args: {} };
+    const { code, message } = (await askLocalServer(socket, request, {
+      timeoutMs: answerMs,
+    })) as CommandResult;
+    say(message);
+    if (code !== "ok") return;
+  } catch (error) {
+    return say(`Not draining: the agent does not answer (${errorText(error)}).`);
+  }
+  say(`The shutdown waits for up to ${limitS} s.`);
+  const { state } = await watchDrain(socket, { limitS });
+  say(
+    state === "stopped" || state === "suspended"
+      ? "This host has stopped. The shutdown continues."
+      : "The drain did not finish. The shutdown continues and closes the remaining connections.",
+  );
+}
+
+function limitOf(setting: string): number {
+  if (setting === "") return defaultLimitS;
+  if (/^0[smh]?$/.test(setting)) return 0;
+  const seconds = readSeconds(setting);
+  if (seconds === null) say(`Ignoring BULKHEAD_SHUTDOWN_DRAIN=${setting}. ${durationForm}`);
+  return Math.min(seconds ?? defaultLimitS, longestLimitS);
+}
+
+function say(text: string): void {
+  writeLine(text);
+}

@@ -1,0 +1,170 @@
+/**
+ * What a plan ends: what clients use today and do not reach after it. It is said before everything else, and whoever applies
+ * the plan is asked about it by name.
+ */
+
+import { listed } from "../../fleet/index.ts";
+import type { MscsGroup, MscsPolicy } from "../../mscs/index.ts";
+import type { Vip, WlbsPolicy } from "../../wlbs/index.ts";
+import { clustersOf, type Policies, pairsOf } from "../clusters.ts";
+import type { Ending } from "../types.ts";
+import { isCovered } from "./port-coverage.ts";
+import { portsText } from "./wlbs-rule-changes.ts";
+
+/** Whole clusters and pairs first. Of a cluster that ends nothing else is told. */
+export function endingsBetween(before: Policies, after: Policies): Ending[] {
+  const [fronts, newFronts] = [clustersOf(before), clustersOf(after)];
+  const [pairs, newPairs] = [pairsOf(before), pairsOf(after)];
+  const gone = [
+    ...[...fronts.values()].flatMap((old) => (newFronts.has(old.cluster) ? [] : [frontEnds(old, newFronts)])),
+    ...[...pairs.values()].flatMap((old) => (newPairs.has(old.cluster) ? [] : [pairEnds(old)])),
+  ];
+  const parts = [
+    ...matched(fronts, newFronts).flatMap(([old, present]) => [
+      ...hostsThatLeave(old, present),
+      ...vipsThatGo(old, present, newFronts),
+      ...rulesThatEnd(old, present),
+    ]),
+    ...matched(pairs, newPairs).flatMap(([old, present]) => [
+      ...nodesThatLeave(old, present),
+      ...groupsThatEnd(old, present),
+    ]),
+  ];
+  return [...gone, ...parts];
+}
+
+type ByName<T> = ReadonlyMap<string, T>;
+
+function matched<T>(before: ByName<T>, after: ByName<T>): [T, T][] {
+  return [...before].flatMap(([name, old]): [T, T][] => {
+    const present = after.get(name);
+    return present === undefined ? [] : [[old, present]];
+  });
+}
+
+function frontEnds({ cluster, vips, hosts }: WlbsPolicy, present: ByName<WlbsPolicy>): Ending {
+  const what = `WLBS cluster ${cluster}`;
+  const lost = vips.filter((vip) => ownerOf(vip, present) === null);
+  const heirs = new Set(vips.map((vip) => ownerOf(vip, present)).filter((heir) => heir !== null));
+  const then =
+    lost.length > 0
+      ? `${doing(
+          hosts.map(({ node }) => node),
+          "stop",
+        )} serving ${addresses(lost)}`
+      : `${listed([...heirs])} takes over ${addresses(vips)}`;
+  return {
+    object: { kind: "wlbs-cluster", name: cluster },
+    what,
+    text: `${what} is not in this file: ${then}`,
+  };
+}
+
+/** An engine that others have set up goes on without Bulkhead. */
+function pairEnds({ cluster, engine, groups, nodes }: MscsPolicy): Ending {
+  const what = `pair ${cluster}`;
+  const places = listed(nodes.map(({ node }) => node));
+  const names = groups.map(({ name }) => name);
+  const stopped =
+    names.length === 0
+      ? "Pacemaker stops"
+      : `its ${names.length === 1 ? "group" : "groups"} ${doing(names, "stop")}`;
+  const then =
+    engine === "adopted"
+      ? `Bulkhead leaves it alone, and what runs on ${places} goes on`
+      : `${stopped} on ${places}`;
+  return {
+    object: { kind: "mscs-cluster", name: cluster },
+    what,
+    text: `${what} is not in this file: ${then}`,
+  };
+}
+
+function hostsThatLeave({ cluster, hosts }: WlbsPolicy, present: WlbsPolicy): Ending[] {
+  const stays = new Set(present.hosts.map(({ node }) => node));
+  return hosts
+    .filter(({ node }) => !stays.has(node))
+    .map(({ node }) => ({
+      object: { kind: "wlbs-host", name: node },
+      what: `host ${node} of ${cluster}`,
+      text: `host ${node} leaves WLBS cluster ${cluster}: its connections end`,
+    }));
+}
+
+function vipsThatGo({ cluster, vips }: WlbsPolicy, present: WlbsPolicy, all: ByName<WlbsPolicy>): Ending[] {
+  const stays = new Set(present.vips.map(({ address }) => address));
+  return vips
+    .filter(({ address }) => !stays.has(address))
+    .map((vip) => {
+      const heir = ownerOf(vip, all);
+      const then = heir === null ? "nobody answers there" : `it goes to ${heir}, and its connections end`;
+      return {
+        object: { kind: "address", name: vip.address },
+        what: `virtual IP ${vip.address}`,
+        text: `virtual IP ${vip.address} leaves WLBS cluster ${cluster}: ${then}`,
+      };
+    });
+}
+
+/** A rule has ended when no rule shares its ports out any more, whatever the others are called. */
+function rulesThatEnd({ cluster, rules }: WlbsPolicy, present: WlbsPolicy): Ending[] {
+  const serving = present.rules.filter(({ mode }) => mode !== "disabled");
+  return rules
+    .filter((rule) => rule.mode !== "disabled" && !isCovered(rule, serving, present.vips))
+    .map((rule) => {
+      const isBlocked = isCovered(rule, present.rules, present.vips);
+      const then = isBlocked ? "is blocked" : "goes to the default host alone";
+      return {
+        object: { kind: "port-rule", name: rule.name },
+        what: `port rule ${rule.name} of ${cluster}`,
+        text: `port rule ${rule.name} of ${cluster} ends: ${portsText(rule)} ${then}`,
+      };
+    });
+}
+
+function nodesThatLeave({ cluster, nodes }: MscsPolicy, present: MscsPolicy): Ending[] {
+  const stays = new Set(present.nodes.map(({ node }) => node));
+  return nodes
+    .filter(({ node }) => !stays.has(node))
+    .map(({ node }) => ({
+      object: { kind: "node", name: node },
+      what: `node ${node} of pair ${cluster}`,
+      text: `node ${node} leaves pair ${cluster}: what runs there stops`,
+    }));
+}
+
+function groupsThatEnd({ cluster, groups }: MscsPolicy, present: MscsPolicy): Ending[] {
+  return groups.flatMap((group) => {
+    const now = present.groups.find(({ name }) => name === group.name);
+    return now === undefined ? [groupEnds(cluster, group)] : resourcesThatEnd(cluster, group, now);
+  });
+}
+
+function groupEnds(cluster: string, { name, resources }: MscsGroup): Ending {
+  const what = `group ${name} of pair ${cluster}`;
+  const names = resources.map((resource) => resource.name);
+  const then = names.length === 0 ? "it was empty" : doing(names, "stop");
+  return { object: { kind: "group", name }, what, text: `${what} is not in this file: ${then}` };
+}
+
+function resourcesThatEnd(cluster: string, { name, resources }: MscsGroup, present: MscsGroup): Ending[] {
+  const stays = new Set(present.resources.map((resource) => resource.name));
+  return resources
+    .filter((resource) => !stays.has(resource.name))
+    .map((resource) => ({
+      object: { kind: "resource", name: resource.name },
+      what: `resource ${resource.name} of group ${name}`,
+      text: `resource ${resource.name} of group ${name} in ${cluster} is not in this file and stops`,
+    }));
+}
+
+/** Null = no cluster has the address. */
+function ownerOf({ address }: Vip, clusters: ByName<WlbsPolicy>): string | null {
+  const owner = [...clusters.values()].find(({ vips }) => vips.some((vip) => vip.address === address));
+  return owner?.cluster ?? null;
+}
+
+const doing = (names: readonly string[], verb: string) =>
+  `${listed(names)} ${verb}${names.length === 1 ? "s" : ""}`;
+
+const addresses = (vips: readonly Vip[]) => listed(vips.map(({ address }) => address));

@@ -1,0 +1,169 @@
+/** What a plan changes on a pair, in sentences for the person who applies it. */
+import {
+  changedValue,
+  fieldChanges,
+  isSameJson,
+  onlyFields,
+  policyFields,
+  valueText,
+} from "../../fleet/index.ts";
+import {
+  fencingFields,
+  groupFields,
+  type MscsGroup,
+  type MscsPolicy,
+  type MscsResource,
+  networkFields,
+  pairFields,
+  resourceFields,
+  resourceTitle,
+  resourceType,
+} from "../../mscs/index.ts";
+
+/** One sentence per difference, the pair first, then group by group. Empty if there is none. */
+export function mscsChanges(before: MscsPolicy, after: MscsPolicy): string[] {
+  return [
+    ...pairChanges(before, after),
+    ...networkChanges(before, after),
+    ...fencingChanges(before.fencing, after.fencing),
+    ...listed(before.groups, after.groups, {
+      added: (group) => `group ${group.name} is added with ${resourceList(group)}`,
+      removed: (group) => `group ${group.name} is removed: ${resourceList(group)} stop`,
+      changed: groupChanges,
+    }),
+  ];
+}
+
+function pairChanges(before: MscsPolicy, after: MscsPolicy): string[] {
+  return [
+    ...fieldChanges(policyFields(pairFields, "engine", "fencing"), { before, after }),
+    ...(before.engine === after.engine
+      ? []
+      : [
+          after.engine === "made"
+            ? "Bulkhead sets up Pacemaker and Corosync from now on"
+            : "Bulkhead no longer sets up Pacemaker and Corosync",
+        ]),
+    ...witnessChanges(before.witness, after.witness),
+    ...after.nodes.flatMap((node) => {
+      const old = before.nodes.find((other) => other.node === node.node);
+      if (old === undefined) return [`node ${node.node} joins the pair`];
+      return [
+        ...turned(`heartbeat address of ${node.node}`, old.address, node.address),
+        ...turned(`second heartbeat address of ${node.node}`, old.secondAddress, node.secondAddress),
+      ];
+    }),
+    ...before.nodes
+      .filter((old) => !after.nodes.some(({ node }) => node === old.node))
+      .map(({ node }) => `node ${node} leaves the pair`),
+  ];
+}
+
+function witnessChanges(before: MscsPolicy["witness"], after: MscsPolicy["witness"]): string[] {
+  if (after === null)
+    return before === null ? [] : [`witness ${before.node} is removed: the pair is not protected`];
+  if (before === null) return [`witness ${after.node} is added`];
+  return [
+    ...turned("witness", before.node, after.node),
+    ...turned("address of the witness", before.address, after.address),
+  ];
+}
+
+function networkChanges(before: MscsPolicy, after: MscsPolicy): string[] {
+  const text = ({ subnet, role, link }: MscsPolicy["networks"][number]) =>
+    `${subnet}, ${role}, ${link === null ? "no heartbeats" : `link ${link}`}`;
+  return listed(before.networks, after.networks, {
+    added: (network) => `network ${network.name} is added (${text(network)})`,
+    removed: (network) => `network ${network.name} is removed`,
+    changed: (old, network) => [
+      ...turned(`settings of network ${network.name}`, text(old), text(network)),
+      ...fieldChanges(
+        policyFields(networkFields, "subnet", "role"),
+        { before: old, after: network },
+        (title) => `${title} of network ${network.name}`,
+      ),
+    ],
+  });
+}
+
+function fencingChanges(before: MscsPolicy["fencing"], after: MscsPolicy["fencing"]): string[] {
+  if (after === null) return before === null ? [] : ["fencing is removed: the pair is not protected"];
+  if (before === null) return [`fencing by ${after.agent} is added`];
+  const parameters = (fencing: NonNullable<MscsPolicy["fencing"]>) =>
+    new Map<string, string>([
+      ...Object.entries(fencing.parameters),
+      ...Object.entries(fencing.nodes).flatMap(([node, own]) =>
+        Object.entries(own).map(([name, value]): [string, string] => [`${name} for ${node}`, value]),
+      ),
+    ]);
+  const [old, present] = [parameters(before), parameters(after)];
+  return [
+    ...fieldChanges(policyFields(fencingFields, "parameters", "nodes"), { before, after }),
+    ...[...new Set([...old.keys(), ...present.keys()])].flatMap((name) =>
+      turned(`value of fence parameter ${name}`, old.get(name) ?? null, present.get(name) ?? null),
+    ),
+  ];
+}
+
+function groupChanges(before: MscsGroup, after: MscsGroup): string[] {
+  const of = (what: string) => `group ${after.name}: ${what}`;
+  return [
+    ...fieldChanges(groupFields, { before, after }, of),
+    ...listed(before.resources, after.resources, {
+      added: (resource) => of(`${resourceTitle(resource.type)} ${resource.name} is added`),
+      removed: (resource) => of(`${resourceTitle(resource.type)} ${resource.name} is removed and stops`),
+      changed: (old, resource) => resourceChanges(of, old, resource),
+    }),
+    ...orderChange(of, before, after),
+  ];
+}
+
+function orderChange(of: (what: string) => string, before: MscsGroup, after: MscsGroup): string[] {
+  const names = (group: MscsGroup) => group.resources.map(({ name }) => name);
+  const isSameSet = isSameJson(names(before).sort(), names(after).sort());
+  return isSameSet ? turned(of("start order"), names(before), names(after)) : [];
+}
+
+function resourceChanges(of: (what: string) => string, before: MscsResource, after: MscsResource): string[] {
+  const { name, type } = after;
+  if (before.type !== type)
+    return [of(`${name} becomes a ${resourceTitle(type)}; it was a ${resourceTitle(before.type)}`)];
+  const ofName = (what: string) => of(`${what} of ${name}`);
+  return [
+    ...fieldChanges(
+      [...resourceType(type).fields, ...policyFields(resourceFields, "restart", "retryAfterS")],
+      { before, after },
+      ofName,
+    ),
+    ...(before.type === "ipAddress" && after.type === "ipAddress"
+      ? turned(ofName("prefix length"), before.prefixLength, after.prefixLength)
+      : []),
+    ...fieldChanges(onlyFields(resourceFields, "restart", "retryAfterS"), { before, after }, ofName),
+  ];
+}
+
+function resourceList({ resources }: MscsGroup): string {
+  return resources.length === 0 ? "no resources" : resources.map(({ name }) => name).join(", ");
+}
+
+/** Goes through two lists by name: what came, what went, and what is another than before. */
+function listed<T extends { name: string }>(
+  before: readonly T[],
+  after: readonly T[],
+  say: { added: (item: T) => string; removed: (item: T) => string; changed: (old: T, item: T) => string[] },
+): string[] {
+  const old = new Map(before.map((item) => [item.name, item]));
+  const present = new Set(after.map(({ name }) => name));
+  return [
+    ...after.flatMap((item) => {
+      const was = old.get(item.name);
+      return was === undefined ? [say.added(item)] : say.changed(was, item);
+    }),
+    ...before.filter(({ name }) => !present.has(name)).map(say.removed),
+  ];
+}
+
+/** Nothing if both say the same. */
+function turned(what: string, before: unknown, after: unknown): string[] {
+  return changedValue(what, valueText(before), valueText(after));
+}

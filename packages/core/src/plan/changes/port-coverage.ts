@@ -1,0 +1,30 @@
+/** Whether port rules together take what one rule took, however they are cut and called. */
+import { type PortRange, type PortRule, rangesOf, type Vip } from "../../wlbs/index.ts";
+
+/** Looks at the virtual IPs that are left: one that is gone has no ports. */
+export function isCovered(rule: PortRule, by: readonly PortRule[], vips: readonly Vip[]): boolean {
+  const protocols = rule.protocol === "both" ? (["tcp", "udp"] as const) : [rule.protocol];
+  return vips
+    .filter(({ address }) => rule.vip === null || rule.vip === address)
+    .every(({ address }) =>
+      protocols.every((protocol) => {
+        const there = by.filter(
+          (other) =>
+            (other.vip === null || other.vip === address) &&
+            (other.protocol === "both" || other.protocol === protocol),
+        );
+        return rangesOf(rule).every((range) => holdsAll(range, there.flatMap(rangesOf)));
+      }),
+    );
+}
+
+function holdsAll({ startPort, endPort }: PortRange, ranges: readonly PortRange[]): boolean {
+  let port = startPort;
+  while (port <= endPort) {
+    const at = port;
+    const next = ranges.find((range) => range.startPort <= at && range.endPort >= at);
+    if (next === undefined) return false;
+    port = next.endPort + 1;
+  }
+  return true;
+}

@@ -1,0 +1,63 @@
+/** What changes in a port rule, in sentences. */
+import { changedValue, fieldChanges, onlyFields, policyFields, writtenText } from "../../fleet/index.ts";
+import { type ClusterHost, type PortRule, portText, ruleFields } from "../../wlbs/index.ts";
+
+/** The summary words the listed fields itself, or leaves them out. Any other field appears under its title. */
+const otherFields = policyFields(
+  ruleFields,
+  "vip",
+  "ports",
+  "protocol",
+  "mode",
+  "affinity",
+  "affinityTimeoutMin",
+  "failback",
+  "probe",
+);
+
+/** What the rule does, in half a sentence: "TCP 443 on all virtual IPs, several hosts with affinity single". */
+export function ruleText(rule: PortRule): string {
+  const parts = [`${portsText(rule)} on ${vipText(rule)}`, modeText(rule), writtenText(otherFields, rule)];
+  return parts.filter((part) => part !== "").join(", ");
+}
+
+/** `hosts` are those of the new policy: they name the host IDs. */
+export function ruleChanges(before: PortRule, after: PortRule, hosts: readonly ClusterHost[]): string[] {
+  const stays = new Set(before.weights.map(({ hostId }) => hostId));
+  // Hosts that come and go have lines of their own; here only those count that stay.
+  const common = hosts.filter(({ hostId }) => stays.has(hostId));
+  const texts = common.flatMap(({ node, hostId }): [string, (rule: PortRule) => string][] => [
+    [`weight of ${node}`, ({ weights }) => valueOf(weights.find((row) => row.hostId === hostId)?.weight)],
+    [
+      `handling priority of ${node}`,
+      ({ priorities }) => valueOf(priorities.find((row) => row.hostId === hostId)?.priority),
+    ],
+  ]);
+  const of = (what: string) => `${after.name}: ${what}`;
+  return [
+    ...fieldChanges(policyFields(ruleFields, "ports", "vip", "probe"), { before, after }, of),
+    ...fieldChanges(onlyFields(ruleFields, "ports", "vip"), { before, after }, of),
+    ...texts.flatMap(([what, text]) => changedValue(of(what), text(before), text(after))),
+    ...fieldChanges(onlyFields(ruleFields, "probe"), { before, after }, of),
+  ];
+}
+
+function valueOf(number: number | undefined): string {
+  return String(number ?? "none");
+}
+
+export function portsText(rule: PortRule): string {
+  return `${{ tcp: "TCP", udp: "UDP", both: "TCP and UDP" }[rule.protocol]} ${portText(rule)}`;
+}
+
+function vipText({ vip }: PortRule): string {
+  return vip ?? "all virtual IPs";
+}
+
+function modeText(rule: PortRule): string {
+  if (rule.mode === "disabled") return "blocked";
+  if (rule.mode === "single")
+    return rule.failback === false ? "one host until it fails" : "one host by priority";
+  const timeout = rule.affinityTimeoutMin === 0 ? "" : ` for ${rule.affinityTimeoutMin} min`;
+  return `several hosts with affinity ${rule.affinity}${timeout}`;
+}

@@ -1,0 +1,57 @@
+/** Agents refuse a policy with fields that they do not know: better said in the plan than by every node. */
+import { expect, test } from "vitest";
+import { understood } from "../../agent-features.ts";
+import { planFleet } from "../index.ts";
+import { type Change, changedFleet, pairOf } from "../testing/mscs-change.ts";
+
+const told = (change: Change) =>
+  planFleet({ ...changedFleet(change), parent: null }).refusals.filter(({ rule }) => rule === "B-agent");
+
+const withSettings: Change = (intent) => {
+  for (const { resources } of Object.values(pairOf(intent).groups))
+    resources.push({ ...resources[0], name: "pg", type: "postgresql", configFile: "/etc/pg.conf" } as never);
+};
+
+test("moving a running pair to another heartbeat network needs agents that can renumber it", () => {
+  const { plan } = planFleet({ ...changedFleet(() => undefined), parent: null });
+  const refusals = (understands: readonly string[]) => {
+    const fleet = changedFleet((intent, inventory) => {
+      pairOf(intent).networks.crossover = { subnet: "10.77.8.0/24", role: "internal" };
+      for (const node of inventory.nodes) {
+        node.understands = [...understands];
+        for (const item of node.addresses) item.address = item.address.replace("10.77.9.", "10.77.8.");
+      }
+    });
+    return planFleet({ ...fleet, parent: plan && { hash: "", plan } }).refusals.map(({ rule }) => rule);
+  };
+  expect(refusals([])).toContain("B-agent");
+  expect(refusals(understood)).not.toContain("B-agent");
+});
+
+test("settings apart from the data need agents that know the field, on every node of the pair", () => {
+  const [refusal, ...more] = told(withSettings);
+  expect(more).toEqual([]);
+  expect(refusal?.message).toMatch(
+    /^The agents of db-1, db-2 do not know the field configFile of postgresql/,
+  );
+  const oneIsNew: Change = (intent, inventory) => {
+    withSettings(intent, inventory);
+    for (const node of inventory.nodes) if (node.name !== "db-2") node.understands = [...understood];
+  };
+  expect(told(oneIsNew)).toMatchObject([
+    { message: expect.stringMatching(/^The agent of db-2 does not know/) },
+  ]);
+  expect(told(() => undefined)).toEqual([]);
+});
+
+test("features keep the names that installed agents report", () => {
+  expect(understood).toEqual(
+    expect.arrayContaining([
+      "health probes over HTTPS",
+      "port rules with a list of ports",
+      "the field failback of port rules",
+      "the field configFile of postgresql",
+      "the field quickMount of filesystem",
+    ]),
+  );
+});

@@ -1,0 +1,78 @@
+/** A policy may only say what the agent of the node understands (B-agent). */
+
+import { namedSecrets, renumbering } from "../../agent-features.ts";
+import { type Refusal, type Shape, usesOf } from "../../fleet/index.ts";
+import { linksOf, pairShape } from "../../mscs/index.ts";
+import { secretsUsedBy } from "../../secrets/index.ts";
+import { clusterShape } from "../../wlbs/index.ts";
+import type { Policies } from "../clusters.ts";
+import { refusal } from "../refuse.ts";
+import type { Intent, Inventory } from "../types.ts";
+
+interface Need {
+  feature: string;
+  /** The nodes that must understand it. */
+  users: string[];
+}
+
+export function checkAgents(intent: Intent, inventory: Inventory): Refusal[] {
+  return unmet(needs(intent), inventory);
+}
+
+/** Older agents can give a replaced node a new address, but cannot move both nodes to another network. */
+export function checkRenumbering(before: Policies, after: Policies, inventory: Inventory): Refusal[] {
+  const users = Object.keys(after).filter((node) => {
+    const [old, now] = [before[node], after[node]];
+    if (old?.service !== "mscs" || now?.service !== "mscs" || now.mscs.engine !== "made") return false;
+    const links = linksOf(now.mscs);
+    return linksOf(old.mscs).some((link, number) => {
+      const next = links[number];
+      return link && next && !link.some((address) => next.includes(address));
+    });
+  });
+  return unmet([{ feature: renumbering, users }], inventory);
+}
+
+function unmet(needed: readonly Need[], { nodes }: Inventory): Refusal[] {
+  return needed.flatMap(({ feature, users }) => {
+    const old = users.filter((name) => {
+      const node = nodes.find((row) => row.name === name);
+      return node !== undefined && !(node.understands ?? []).includes(feature);
+    });
+    if (old.length === 0) return [];
+    const isOne = old.length === 1;
+    return [
+      refusal(
+        "B-agent",
+        old.map((name) => ["node", name]),
+        {
+          message: `The ${isOne ? "agent" : "agents"} of ${old.join(", ")} ${isOne ? "does" : "do"} not know ${feature}`,
+          reason: "An agent refuses a policy that it does not understand, and keeps the previous one.",
+          cure: `Update ${isOne ? "it" : "them"} first: run the install command on ${old.join(", ")}.`,
+        },
+      ),
+    ];
+  });
+}
+
+/** What the intent uses, and the nodes that must understand it. */
+function needs(intent: Intent): Need[] {
+  const clusters = Object.values(intent.wlbs).map((cluster) => ({
+    users: Object.keys(cluster.hosts),
+    features: [...neededFor(clusterShape, cluster), ...neededForSecrets(cluster.rules)],
+  }));
+  const pairs = Object.values(intent.mscs).map((pair) => ({
+    users: pair.nodes,
+    features: [...neededFor(pairShape, pair), ...neededForSecrets(pair)],
+  }));
+  const all = [...clusters, ...pairs];
+  return [...new Set(all.flatMap(({ features }) => features))].map((feature) => ({
+    feature,
+    users: all.filter(({ features }) => features.includes(feature)).flatMap(({ users }) => users),
+  }));
+}
+
+const neededForSecrets = (part: object) => (secretsUsedBy(part).length > 0 ? [namedSecrets] : []);
+
+const neededFor = (shape: Shape, value: object): string[] =>
+  usesOf(shape, value).map(({ feature }) => feature);

@@ -1,0 +1,103 @@
+/**
+ * The placement guard: one pure function over intent and inventory. Plan and apply both call it; what it
+ * returns is what API, CLI and console print. The order is the order in which an admin should read it: the wall first.
+ */
+import type { Refusal } from "../../fleet/index.ts";
+import { checkNumberNames, checkSameNames } from "../names.ts";
+import type { Intent, Inventory } from "../types.ts";
+import { checkAgents } from "./agent-checks.ts";
+import { checkGroupCards, checkHostCards } from "./card-checks.ts";
+import { checkLimits, checkNames, checkR27, checkR28, checkR29 } from "./mscs-group-checks.ts";
+import { checkNetworks, checkR22, checkR23, checkR25 } from "./mscs-network-checks.ts";
+import { checkFencing, checkProtection, checkR21, checkR24, checkUnfencing } from "./mscs-pair-checks.ts";
+import {
+  checkNames as checkNetworkNames,
+  checkR26,
+  checkRequired,
+  checkWeakLinks,
+} from "./mscs-resource-checks.ts";
+import { checkEnrolled, checkOnePart } from "./node-checks.ts";
+import { checkSecrets } from "./secret-checks.ts";
+import { checkR1, checkR2, checkR3, checkR4, checkR5 } from "./wall-checks.ts";
+import { checkDedicatedIps, checkR6, checkR8, checkR15, checkR16, checkR18 } from "./wlbs-host-checks.ts";
+import {
+  checkIgnored,
+  checkProbe,
+  checkProbeText,
+  checkR10,
+  checkR11,
+  checkR12,
+  checkR13,
+  checkR14,
+  checkRuleHosts,
+  checkSplitClients,
+  checkUdpSessions,
+} from "./wlbs-rule-checks.ts";
+import { checkHeartbeatGroups, checkR7, checkR9, checkVipSubnet, checkVips } from "./wlbs-vip-checks.ts";
+
+type Check = (intent: Intent, inventory: Inventory) => Refusal[];
+
+const checks: readonly Check[] = [
+  checkR1,
+  checkR2,
+  checkR3,
+  checkR4,
+  checkR5,
+  checkSameNames,
+  checkEnrolled,
+  checkAgents,
+  checkOnePart,
+  checkR6,
+  checkDedicatedIps,
+  checkVips,
+  checkR7,
+  checkHeartbeatGroups,
+  checkR8,
+  checkNumberNames,
+  checkR9,
+  checkR10,
+  checkR11,
+  checkR12,
+  checkRuleHosts,
+  checkR13,
+  checkR14,
+  checkIgnored,
+  checkProbe,
+  checkProbeText,
+  checkSplitClients,
+  checkUdpSessions,
+  checkHostCards,
+  checkR15,
+  checkVipSubnet,
+  checkR16,
+  checkR18,
+  checkR21,
+  checkNetworks,
+  checkR22,
+  checkR23,
+  checkR24,
+  checkR25,
+  checkGroupCards,
+  checkProtection,
+  checkFencing,
+  checkUnfencing,
+  checkSecrets,
+  checkLimits,
+  checkNames,
+  checkR26,
+  checkRequired,
+  checkNetworkNames,
+  checkWeakLinks,
+  checkR27,
+  checkR28,
+  checkR29,
+];
+
+/** All refusals and warnings; empty means that the intent may be deployed. */
+export function checkPlacement(intent: Intent, inventory: Inventory): Refusal[] {
+  return checks.flatMap((check) => check(intent, inventory));
+}
+
+export function isBlocking(refusals: readonly Refusal[]): boolean {
+  return refusals.some(({ severity }) => severity === "error");
+}

@@ -1,0 +1,168 @@
+/** B-secret: references to named secrets can be resolved, and secrets that are written into the file are pointed out. */
+import { mapValues, type Refusal } from "../../fleet/index.ts";
+import { addressAgent, fenceTargetParameters } from "../../mscs/index.ts";
+import {
+  forEachString,
+  holdsLiteral,
+  isSecretId,
+  type Place,
+  pinSecrets,
+  referencesIn,
+  secretNameOf,
+  secretReference,
+  takesReferences,
+} from "../../secrets/index.ts";
+import { type Objects, refusal, warning } from "../refuse.ts";
+import type { Intent, Inventory } from "../types.ts";
+
+/** A part of the file that can hold secrets. */
+interface Site {
+  cluster: string;
+  objects: Objects;
+  /** For messages, such as `resource db of group sql in data`. */
+  title: string;
+  /** The start of a suggested name. */
+  stem: string;
+  part: object;
+  /** Parameters that the address checks must be able to read. */
+  addresses: readonly string[];
+  isFencing?: true;
+}
+
+function sitesOf({ wlbs, mscs }: Intent): Site[] {
+  const probes = Object.entries(wlbs).flatMap(([cluster, { rules }]) =>
+    Object.entries(rules).flatMap(([rule, { probe }]): Site[] => {
+      const objects: Objects = [
+        ["wlbs-cluster", cluster],
+        ["port-rule", rule],
+      ];
+      const title = `the probe of rule ${rule} in ${cluster}`;
+      return probe ? [{ cluster, objects, title, stem: `probe-${rule}`, part: probe, addresses: [] }] : [];
+    }),
+  );
+  const pairs = Object.entries(mscs).flatMap(([cluster, { fencing, groups }]): Site[] => {
+    const pair: Objects = [["mscs-cluster", cluster]];
+    const device = (node: string | null, parameters: object): Site => ({
+      cluster,
+      objects: node === null ? pair : [...pair, ["node", node]],
+      title: node === null ? `the fencing of ${cluster}` : `the fencing of ${node} in ${cluster}`,
+      stem: `fence-${node ?? cluster}`,
+      part: { parameters },
+      addresses: fenceTargetParameters,
+      isFencing: true,
+    });
+    return [
+      device(null, fencing?.parameters ?? {}),
+      ...Object.entries(fencing?.nodes ?? {}).map(([node, parameters]) => device(node, parameters)),
+      ...Object.entries(groups).flatMap(([group, { resources }]) =>
+        resources.map(
+          (resource): Site => ({
+            cluster,
+            objects: [...pair, ["group", group], ["resource", resource.name]],
+            title: `resource ${resource.name} of group ${group} in ${cluster}`,
+            stem: resource.name,
+            part: resource,
+            addresses: (resource.type === "ocf" ? addressAgent(resource.agent)?.parameters : null) ?? [],
+          }),
+        ),
+      ),
+    ];
+  });
+  return [...probes, ...pairs];
+}
+
+export function checkSecrets(intent: Intent, inventory: Inventory): Refusal[] {
+  return sitesOf(intent).flatMap((site) => {
+    const refusals: Refusal[] = [];
+    forEachString(site.part, (text, place) => {
+      const targets = [...new Set(referencesIn(text))];
+      refusals.push(...targets.flatMap((target) => checkReference(target, { site, place }, inventory)));
+      const isRefused = site.isFencing && targets.length === 0 && isFencePassword(place.key);
+      if (isRefused || holdsLiteral(text, place))
+        refusals.push(
+          (isRefused ? refusal : warning)("B-secret", site.objects, literalWords({ site, place })),
+        );
+    });
+    return refusals;
+  });
+}
+
+/** Every release has refused these. Other literals only get a warning, because files that have them deploy. */
+function isFencePassword(name: string): boolean {
+  return (
+    /pass|secret|token|community|api_?key|access_?key|private_?key|_kg$/i.test(name) &&
+    !/(script|file|path)$/i.test(name)
+  );
+}
+
+interface Where {
+  site: Site;
+  place: Place;
+}
+
+function fieldText({ site, place: { kind, key } }: Where): string {
+  if (kind === "argument") return `Argument ${Number(key) + 1} of ${site.title}`;
+  return `${kind === "parameter" ? "Parameter" : "Field"} ${key} of ${site.title}`;
+}
+
+function checkReference(target: string, where: Where, inventory: Inventory): Refusal[] {
+  const { site, place } = where;
+  const name = secretNameOf(target);
+  const refused = (problem: string, words: Pick<Refusal, "reason" | "cure">) => [
+    refusal("B-secret", site.objects, { message: `${fieldText(where)} ${problem}`, ...words }),
+  ];
+  if (!takesReferences(place))
+    return refused("cannot use a secret", {
+      reason: "Secrets work in parameters of agents, in command lines and in arguments of probe scripts.",
+      cure: "Write the value itself.",
+    });
+  if (place.kind === "parameter" && site.addresses.includes(place.key))
+    return refused("cannot use a secret", {
+      reason: "The plan must check that no other machine has this address.",
+      cure: "Write the value itself.",
+    });
+  if (isSecretId(target))
+    return refused(`names a version of secret ${name}`, {
+      reason: "The plan chooses the version.",
+      cure: `Write ${secretReference(name)}.`,
+    });
+  if (idsFor(inventory, site.cluster).has(name)) return [];
+  return refused(`uses secret ${name}, which is not set for ${site.cluster}`, {
+    reason:
+      "A cluster uses its own secrets. Only an admin of the whole fleet can give it one that belongs to the fleet.",
+    cure: `Run: bulkhead secrets set ${name} --cluster ${site.cluster}`,
+  });
+}
+
+function literalWords(where: Where): Pick<Refusal, "message" | "reason" | "cure"> {
+  const { site, place } = where;
+  const suffix = place.kind === "parameter" ? place.key : "password";
+  const name = `${site.stem}-${suffix}`.slice(0, 63);
+  const set = `Run "bulkhead secrets set ${name} --cluster ${site.cluster}" and enter a new value`;
+  const cures: Partial<Record<string, string>> = {
+    parameter: `${set}, then write ${place.key}: "${secretReference(name)}".`,
+    command: `${set}, then write ${secretReference(name)} in its place and put the whole command in quotes.`,
+    argument: `${set}, then write "${secretReference(name)}" in its place.`,
+    setting:
+      place.key === "options"
+        ? "Put it into a root-only file on both nodes, and name that file with credentials=."
+        : "Use a health check that needs no key, or a probe script with a named secret as its argument.",
+  };
+  return {
+    message: `${fieldText(where)} seems to contain a secret`,
+    reason:
+      "The fleet file is stored unencrypted with every plan. The value is masked for roles that cannot deploy here.",
+    cure: cures[place.kind] ?? "",
+  };
+}
+
+function idsFor({ secrets = [] }: Inventory, cluster: string): Map<string, string> {
+  return new Map(secrets.filter((use) => use.cluster === cluster).map(({ id }) => [secretNameOf(id), id]));
+}
+
+/** The intent from which policies are made. */
+export function withPinnedSecrets(intent: Intent, inventory: Inventory): Intent {
+  if (!inventory.secrets?.length) return intent;
+  const pin = <T>(part: T, cluster: string) => pinSecrets(part, idsFor(inventory, cluster));
+  return { wlbs: mapValues(intent.wlbs, pin), mscs: mapValues(intent.mscs, pin) };
+}

@@ -1,0 +1,51 @@
+/** Characters in the values of a fleet file that its author probably did not mean. */
+import { type ControlCharacter, controlCharacterIn, type Refusal } from "../../fleet/index.ts";
+import { type Objects, refusal, warning } from "../refuse.ts";
+import type { Intent } from "../types.ts";
+
+interface Finding {
+  objects: Objects;
+  /** For example `mscs.data.groups.sql.resources.app.parameters.user`. */
+  path: string;
+  value: string;
+  character: ControlCharacter;
+}
+
+/** A value that is already deployed only warns: otherwise it would block the deployments of all other clusters. */
+export function checkControlCharacters(deployed: Intent | null, intent: Intent): Refusal[] {
+  const found = findingsIn(intent);
+  if (found.length === 0) return [];
+  const before = new Map((deployed ? findingsIn(deployed) : []).map(({ path, value }) => [path, value]));
+  return found.map(({ objects, path, value, character: { name, isWhitespace, reason, cure } }) => {
+    const make = isWhitespace || before.get(path) === value ? warning : refusal;
+    return make("B-control-character", objects, { message: `${path} contains ${name}`, reason, cure });
+  });
+}
+
+function findingsIn(intent: Intent): Finding[] {
+  const found: Finding[] = [];
+  const visit = (value: unknown, path: string, objects: Objects): void => {
+    if (typeof value === "string") {
+      const character = controlCharacterIn(value);
+      // A block of lines (`key: |`) ends with a line break, and is meant to have them.
+      if (character && !(character.isWhitespace && value.endsWith("\n")))
+        found.push({
+          objects,
+          path: path.replace(".check.bodyContains", ".contains").replace(".probe.check.", ".probe."),
+          value,
+          character,
+        });
+    } else if (typeof value === "object" && value !== null)
+      for (const [key, item] of Object.entries(value))
+        visit(
+          item,
+          `${path}.${Array.isArray(value) ? ((item as { name?: string } | null)?.name ?? key) : key}`,
+          objects,
+        );
+  };
+  for (const [name, cluster] of Object.entries(intent.wlbs))
+    visit(cluster, `wlbs.${name}`, [["wlbs-cluster", name]]);
+  for (const [name, pair] of Object.entries(intent.mscs))
+    visit(pair, `mscs.${name}`, [["mscs-cluster", name]]);
+  return found;
+}

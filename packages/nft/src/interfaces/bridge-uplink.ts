@@ -1,0 +1,28 @@
+/** Finds the port by which a Linux bridge reaches the network. */
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import type { HostFacts } from "../ruleset/facts.ts";
+
+/** Empty if the file is missing: guests' ports come and go. */
+function read(name: string, file: string): string {
+  try {
+    return readFileSync(`/sys/class/net/${name}/${file}`, "utf8").trim();
+  } catch {
+    return "";
+  }
+}
+
+/** A NIC, or a bond or VLAN on one, as opposed to the port of a guest. */
+function isUplink(port: string): boolean {
+  return existsSync(`/sys/class/net/${port}/device`) || /^DEVTYPE=(bond|vlan)$/m.test(read(port, "uevent"));
+}
+
+/** Empty unless the interface is a bridge. */
+export function readBridge(name: string): Pick<HostFacts, "bridge"> {
+  const folder = `/sys/class/net/${name}/brif`;
+  if (!existsSync(folder)) return {};
+  const ports = readdirSync(folder);
+  const [port, ...others] = ports.length === 1 ? ports : ports.filter(isUplink);
+  // With VLAN filtering, only the bridge knows how to tag a frame.
+  const isClear = port !== undefined && others.length === 0 && read(name, "bridge/vlan_filtering") !== "1";
+  return { bridge: { uplink: (isClear && Number(read(port, "ifindex"))) || null } };
+}

@@ -1,0 +1,11 @@
+/** The policy of a node of a pair, or of a witness, as the node itself reads it. */
+import type { NodePolicy } from "@bulkhead/core/plan";
+import { mscsPolicy, wall, witnessNodePolicy } from "@bulkhead/core/schema";
+import * as z from "zod";
+import type { Parsed } from "../parsed.ts";
+import { readNodePolicy } from "../read.ts";
+
+export const mscsNodePolicy = z.strictObject({ service: z.literal("mscs"), mscs: mscsPolicy, wall });
+
+export const readMscsNodePolicy = (policy: unknown): Parsed<NodePolicy> =>
+  readNodePolicy(policy, z.discriminatedUnion("service", [mscsNodePolicy, witnessNodePolicy]));
