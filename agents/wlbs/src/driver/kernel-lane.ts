@@ -4,7 +4,7 @@
  */
 
 import { errorText } from "@bulkhead/core/fleet";
-import { type DataPlane, type DataPlaneEngine, MARK, type WlbsEffect } from "@bulkhead/core/wlbs";
+import { type DataPlane, type DataPlaneEngine, hangText, MARK, type WlbsEffect } from "@bulkhead/core/wlbs";
 import { createSerialQueue, type Logger } from "@bulkhead/runtime";
 
 /** TCP repeats a connection attempt after one second: a shorter gap costs a client that time, and no more. */
@@ -111,9 +111,7 @@ export class KernelLane {
     const hangMs = Math.max(shortestHangMs, 2 * (this.#plane?.longestLeaseMs ?? 0));
     if (since === null || this.#options.now() - since < hangMs || this.isLeaseAlive) return;
     this.#busySince = null;
-    this.#fail(
-      `The packet filter has not answered for ${Math.round(hangMs / 1_000)} s. Look whether nft hangs.`,
-    );
+    this.#fail(hangText(hangMs));
   }
 
   /** The plane in place is of no use any more. */

@@ -15,7 +15,7 @@ export * from "./engine.ts";
 export * from "./fields.ts";
 export { bucketOf, type Client } from "./hash/bucket.ts";
 export { Rest } from "./machine/rest.ts";
-export { step } from "./machine/step.ts";
+export { hangText, step } from "./machine/step.ts";
 export { isMissedByPeers } from "./missed-by-peers.ts";
 export * from "./mode-needs.ts";
 export * from "./orders.ts";

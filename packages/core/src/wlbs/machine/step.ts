@@ -222,13 +222,18 @@ function mindLink(draft: Draft): void {
   if (downMs >= timing(s).detectMs) giveUp(draft, whyNoLink(s));
 }
 
+/** For an install that is not confirmed (here) and for a renewal that hangs (the driver). */
+export function hangText(waitedMs: number): string {
+  return `The packet filter has not answered for ${Math.round(waitedMs / 1_000)} s. Check whether nft hangs.`;
+}
+
 /** A kernel that refuses or does not answer costs the membership; after a while the host tries again. */
 function mindKernel(draft: Draft): void {
   const { s, now } = draft;
   const { standing, kernel } = s;
   const waits = kernel.asked !== kernel.confirmed && !kernel.dirty;
-  const silent = waits && now - kernel.askedAt > timing(s).stuckMs;
-  if (silent) installed(draft, kernel.asked, "no answer from the packet filter");
+  const { stuckMs } = timing(s);
+  if (waits && now - kernel.askedAt > stuckMs) installed(draft, kernel.asked, hangText(stuckMs));
   const { fault } = kernel;
   if (fault && standing.stage !== "failed" && standing.stage !== "leaving" && now < fault.retryAt) {
     if (standing.stage === "member") giveUp(draft, "the kernel refused the data plane");
