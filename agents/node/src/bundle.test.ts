@@ -52,7 +52,10 @@ function sourcesOf(file: string): string[] {
 
 /** Tables of fields and orders are data: every agent tells what it understands, and its command line has them all. */
 const isTable = (source: string) =>
-  /core\/src\/(wlbs|mscs)\/(fields\.ts|resources\/|orders(\.ts|\/table\.ts))/.test(source);
+  /core\/src\/(wlbs|mscs)\/(([a-z]+-)?fields\.ts|resources\/|orders(\.ts|\/table\.ts))/.test(source);
+/** The schema's fields name their own codecs and texts. */
+const isCodec = (source: string) =>
+  /core\/src\/wlbs\/(port-list|rule-ports|query\/rule-text)\.ts/.test(source);
 /** The frame passes on what a half reports, and the link has one schema for all. */
 const isReport = (source: string) =>
   /core\/src\/(wlbs\/(report|causes)|mscs\/(live\/view|history\/failovers|orders\/order|readiness\/facts))\.ts/.test(
@@ -75,7 +78,8 @@ describe("the bundle", () => {
   it.each(Object.entries(foreign))("%s loads nothing of the other half", (file, form) => {
     const sources = sourcesOf(file);
     expect(sources.length).toBeGreaterThan(5);
-    const isKnown = (source: string) => isTable(source) || (file === "agent.mjs" && isReport(source));
+    const isKnown = (source: string) =>
+      isTable(source) || (file === "agent.mjs" && (isReport(source) || isCodec(source)));
     expect(sources.filter((source) => form.test(source) && !isKnown(source))).toEqual([]);
   });
 

@@ -4,6 +4,7 @@ import { secretsPattern } from "./signing-secret.ts";
 
 export interface ContactField extends Field {
   kind: "text" | "choice";
+  fallback: string | null;
   /** Never shown again, and in no log. */
   isSecret?: true;
   /** Names the server: its secrets are for this one alone. */
