@@ -4,7 +4,7 @@ import { howToFix, listed } from "@bulkhead/core/fleet";
 import { refusalText } from "./output.ts";
 import { type Stream, writeLine } from "./terminal.ts";
 
-/** What the plan removes, if anything; in red where the stream is a terminal. */
+/** Prints the plan's removals, in red on a terminal. */
 export function printEndings({ report }: PlanView, stream: Stream): void {
   const { endings = [] } = report;
   if (endings.length === 0) return;

@@ -3,7 +3,7 @@ import { type Message, messageThatFits, textThatFits } from "@bulkhead/core/cont
 import { postJson } from "./post-json.ts";
 import type { Teller } from "./tell.ts";
 
-/** In characters, after escaping. Slack documents the footer's limit; the text's is well within what Slack and Mattermost show. */
+/** In characters, after escaping. The footer limit is Slack's; the text limit is well below Slack's and Mattermost's. */
 const slackLimits = { text: 7_000, footer: 300 };
 const slackColours = { error: "#c62828", warn: "#d98200", over: "#2e7d32" };
 

@@ -55,7 +55,7 @@ interface Point {
 export class Notifier {
   readonly #options: NotifierOptions;
   readonly #points = new Map<string, Point>();
-  /** What was sent, by contact point and open incident. It may be ahead of the database. */
+  /** Sent notifications, by contact point and open incident. May be ahead of the database. */
   readonly #told = new Map<string, Told[]>();
   readonly #remindMs = new Map<string, number>();
   #news = 0;

@@ -1,4 +1,4 @@
-/** What it costs a host to drop what is not its own: the ingress filter, a plain drop at the same hook, xt_cluster. */
+/** The cost of dropping other hosts' frames: the ingress filter, a plain drop at the same hook, xt_cluster. */
 
 import { fileURLToPath } from "node:url";
 import type { Row } from "@bulkhead/testkit/figures/rows";
