@@ -19,7 +19,7 @@ const planCodes = {
   R12: "At least one load weight is above 0, and weights list only hosts of the cluster.",
   R13: "Warning: UDP with affinity none, whose fragments may reach the wrong host.",
   R14: "Extended affinity needs multiple mode with affinity single or network.",
-  R15: "All hosts are in one subnet, which contains the virtual IPs of that address family, and the dedicated IP is on the named interface. Warnings: a different prefix length on the interface; an IPv6 virtual IP whose subnet is not on the interface.",
+  R15: "All hosts are in one subnet, and the dedicated IP is on the named interface. Warnings: a different prefix length on the interface; a virtual IP from another subnet.",
   R16: "Warning: a dedicated IP that is not static.",
   R18: "Warning: a host has a virtual IP configured with its subnet, so it could become the source address of outgoing connections.",
   R21: "A pair has two nodes.",

@@ -142,7 +142,6 @@ describe("a WLBS cluster is refused with", () => {
       /^R15: .*web-3/m,
       (web) => (host(web, "web-3").dedicatedIp = "10.78.0.3/24"),
     ],
-    ["a VIP outside the segment", /^R15: .*10\.78\.0\.100/m, (web) => web.vips.push("10.78.0.100/24")],
   ])("%s (%s)", (_, line, change) => {
     const errors = refusalsAfter(change).filter(({ severity }) => severity === "error");
     expect(errors.map(refusalLine).join("\n")).toMatch(line);

@@ -99,7 +99,7 @@ function sharedMac(mac: string, both: string[]): Refusal {
   });
 }
 
-/** R15 for virtual IPs: each must be in the subnet of the dedicated IPs of the same address family. */
+/** R15 for virtual IPs: warns about one outside the subnet of the dedicated IPs of the same address family. */
 export function checkVipSubnet(intent: Intent, inventory: Inventory): Refusal[] {
   return eachCluster(intent, (cluster, { vips, hosts }) =>
     vips.flatMap((text) => {
@@ -123,11 +123,11 @@ export function checkVipSubnet(intent: Intent, inventory: Inventory): Refusal[] 
 }
 
 function outsideSubnet(cluster: string, vip: Cidr, nodes: string[]): Refusal {
-  return refusal("R15", [["address", vip.address], ...clusters([cluster])], {
+  return warning("R15", [["address", vip.address], ...clusters([cluster])], {
     message: `Virtual IP ${vip.address} of ${cluster} is outside the subnet of the dedicated IPs of ${nodes.join(", ")}`,
     reason:
-      "Routers send packets for a virtual IP to the segment of its subnet, so the hosts must be on that segment (KB 232711).",
-    cure: "If the virtual IP is new, choose one in that subnet. Otherwise correct the dedicated IPs or their prefix length.",
+      "Only clients on the hosts' segment can reach it, and clients behind a router that has a route for it to that segment.",
+    cure: `If that is intended, give the router an on-link route for ${vip.address}. Otherwise correct the virtual IP, or the prefix length of the dedicated IPs.`,
   });
 }
 
