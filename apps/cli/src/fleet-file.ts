@@ -5,7 +5,7 @@ import { Failure } from "./failure.ts";
 
 /** `-` is standard input. */
 export async function fleetFileText(file: string): Promise<string> {
-  const { text, fault } = readFleetFile(await readBytes(file));
+  const { text, fault } = readFleetFile(await readBytes(file, fleetFileBytesMax));
   if (fault === null) return text;
   const { line, column, message, cure } = fault;
   throw new Failure(
@@ -14,7 +14,7 @@ export async function fleetFileText(file: string): Promise<string> {
 }
 
 /** Stops reading at the size limit, so endless input cannot hang the command. */
-async function readBytes(file: string): Promise<Buffer> {
+export async function readBytes(file: string, maxBytes: number): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let length = 0;
   try {
@@ -22,7 +22,7 @@ async function readBytes(file: string): Promise<Buffer> {
       const bytes = Buffer.from(chunk as Uint8Array);
       chunks.push(bytes);
       length += bytes.length;
-      if (length > fleetFileBytesMax) break;
+      if (length > maxBytes) break;
     }
   } catch (error) {
     const code = error instanceof Error && "code" in error ? String(error.code) : "error";
@@ -31,7 +31,7 @@ async function readBytes(file: string): Promise<Buffer> {
   return Buffer.concat(chunks);
 }
 
-function displayName(file: string): string {
+export function displayName(file: string): string {
   return file === "-" ? "standard input" : file;
 }
 

@@ -20,11 +20,15 @@ export function addAdopt(mscs: Command, session: Session): void {
     .argument("<node>")
     .option("-o, --output <file>", "write the pair's fleet file section to a new file")
     .action(async (node: string, { output }: { output?: string }) => {
-      const report = await session.api().mscs.adoption.query({ node });
-      if (output !== undefined) writeNewFile(output, report.fleetFile);
-      print(session.json(), report, (value) => adoptionText(value, output));
-      if (report.obstacles.length > 0) process.exitCode = 1;
+      printAdoption(session, await session.api().mscs.adoption.query({ node }), output);
     });
+}
+
+/** Writes the fleet file section to `output`, unless the pair cannot be adopted. */
+export function printAdoption(session: Session, report: AdoptionReport, output?: string): void {
+  if (report.obstacles.length > 0) process.exitCode = 1;
+  else if (output !== undefined) writeNewFile(output, report.fleetFile);
+  print(session.json(), report, (value) => adoptionText(value, output));
 }
 
 /** Fails instead of overwriting an existing file. */
@@ -73,6 +77,6 @@ function adoptionText(report: AdoptionReport, output?: string): string {
     ...section("managed as is", report.asIs),
     ...section("rewritten", report.changes),
     ...section("left untouched", report.kept),
-    ...file,
+    ...(report.obstacles.length === 0 ? file : []),
   ].join("\n");
 }
