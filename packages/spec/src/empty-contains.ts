@@ -4,7 +4,8 @@ import type { OmittedFields } from "./coercion.ts";
 
 export function emptyContainsWarnings(leftOut: OmittedFields): Refusal[] {
   return [...leftOut.keys()].flatMap((path): Refusal[] => {
-    const [, cluster, rule] = /^wlbs\.([^.]+)\.rules\.([^.]+)\.probe\.https?\.contains$/.exec(path) ?? [];
+    const [, cluster, rule] =
+      /^wlbs\.([^.]+)\.rules\.([^.]+)\.(?:probe|probes\.\d+)\.https?\.contains$/.exec(path) ?? [];
     if (cluster === undefined || rule === undefined) return [];
     return [
       {

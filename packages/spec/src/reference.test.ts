@@ -23,7 +23,7 @@ function sections(fields: readonly Field[], path: readonly string[] = []): strin
   return fields.flatMap((field) => {
     const shape = field.item ?? field.options?.find(({ kind }) => kind === "object") ?? field;
     const members = shape.kind === "variants" ? resourceFields : shape.fields;
-    if (members === undefined) return [];
+    if (members === undefined || field.name === "probes") return [];
     const place = [...path, field.name, ...(field.kind === "map" ? ["NAME"] : [])];
     return [
       `${path.length === 0 ? "##" : "###"} ${field.title}`,

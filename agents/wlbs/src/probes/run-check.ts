@@ -11,6 +11,7 @@ import type { ProbeTarget } from "../dependencies.ts";
 /** Never rejects. */
 export async function runCheck(check: ProbeCheck, target: ProbeTarget): Promise<CheckOutcome> {
   if (check.kind === "script") return runScriptCheck(check, target);
+  if (!("port" in check)) return { ok: false, text: "not supported", refused: false, isUnasked: true };
   const { dedicatedIp, vip, timeoutMs } = target;
   const outcome = await checkAt({ address: dedicatedIp, port: check.port, timeoutMs }, check);
   if (!outcome.refused || isAbsentIpv6(vip)) return outcome;
@@ -25,7 +26,7 @@ function isAbsentIpv6(vip: string): boolean {
   return vip.includes(":") && !own.some(({ address }) => address === vip);
 }
 
-function checkAt(target: CheckTarget, check: Exclude<ProbeCheck, { kind: "script" }>): Promise<CheckOutcome> {
+function checkAt(target: CheckTarget, check: Extract<ProbeCheck, { port: number }>): Promise<CheckOutcome> {
   return check.kind === "tcp" ? checkTcp(target) : checkHttp(target, check);
 }
 

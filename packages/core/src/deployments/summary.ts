@@ -23,9 +23,10 @@ type Both<T> = readonly [before: T, after: T];
 
 function clusterChanges([before, after]: Both<WlbsIntent>): string[] {
   return [
-    ...compare("rule", [before.rules, after.rules], (name, both) =>
-      changedKeys(both).join() === "probe" ? [`change the probe of rule ${name}`] : [`change rule ${name}`],
-    ),
+    ...compare("rule", [before.rules, after.rules], (name, both) => {
+      const keys = changedKeys(both).sort().join().replace("probe,probes", "probes");
+      return [`change ${["probe", "probes", "hooks"].includes(keys) ? `the ${keys} of ` : ""}rule ${name}`];
+    }),
     ...compare("host", [before.hosts, after.hosts], (name) => [`change host ${name}`]),
     ...settingChanges([before, after], ["rules", "hosts"]),
   ];

@@ -2,7 +2,15 @@
 import { isSameJson } from "../fleet/index.ts";
 import { type MscsGroup, type MscsPolicy, type MscsResource, resourceType } from "../mscs/index.ts";
 import { isCovered, type NodePolicy } from "../plan/index.ts";
-import { addressesOf, overlaps, type PortRule, type WlbsPolicy } from "../wlbs/index.ts";
+import {
+  addressesOf,
+  detectionMs,
+  overlaps,
+  type PortRule,
+  probesOf,
+  probesOwnPort,
+  type WlbsPolicy,
+} from "../wlbs/index.ts";
 
 export interface Watch {
   tier: "wlbs" | "mscs";
@@ -98,9 +106,10 @@ function predecessorsOf(
 /** Whether hosts check the same thing in the same way under both rules. */
 function isSameCheck(...both: [[WlbsPolicy, PortRule], [WlbsPolicy, PortRule]]): boolean {
   const [old, present] = both.map(([policy, rule]) => {
-    const { name, probe, protocol, startPort, endPort, morePorts = [] } = rule;
+    const { name, protocol, startPort, endPort, morePorts = [] } = rule;
     const addresses = addressesOf(policy, rule);
-    return { name, addresses, check: probe ?? { protocol, startPort, endPort, morePorts } };
+    const sockets = probesOwnPort(rule) ? null : { protocol, startPort, endPort, morePorts };
+    return { name, addresses, probes: probesOf(rule), sockets };
   });
   const [[before], [after]] = both;
   const isMoved = after.hosts.some(({ node, dedicatedIp }) =>
@@ -110,8 +119,8 @@ function isSameCheck(...both: [[WlbsPolicy, PortRule], [WlbsPolicy, PortRule]]):
 }
 
 /** A new probe starts within one period, and its host keeps reporting the old verdict until it has failed `fall` times. */
-function verdictMs({ probe }: PortRule): number {
-  return (probe === null ? listenerPeriodMs : probe.fall * probe.periodMs + probe.timeoutMs) + probeMarginMs;
+function verdictMs(rule: PortRule): number {
+  return Math.max(detectionMs(rule), probesOwnPort(rule) ? 0 : listenerPeriodMs) + probeMarginMs;
 }
 
 function groupWatches(before: MscsPolicy | null, after: MscsPolicy): Watch[] {

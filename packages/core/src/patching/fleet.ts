@@ -1,4 +1,5 @@
 /** The live state on which a patch run decides, and how a machine's part of it follows from its reports. */
+
 import {
   type ClusterView,
   drainProgress,
@@ -11,6 +12,7 @@ import {
 } from "../mscs/index.ts";
 import { type HostEvidence, judgeHost, ruleIdentity, type Service } from "../services/index.ts";
 import type { HostState, WlbsPolicy } from "../wlbs/index.ts";
+import { detectionMs } from "../wlbs/probe/rule-probes.ts";
 
 /**
  * `out`: a stopped host, or a paused node without groups. `holding`: a paused node that keeps its groups. `unknown`: not reporting, or
@@ -91,7 +93,7 @@ export function hostState(policy: Pick<WlbsPolicy, "cluster" | "rules">, host: H
     if (health === "works" || health === "off") return [];
     return [[id, `${host.node} does not serve ${title}: ${detail}.`]];
   });
-  const lags = policy.rules.map(({ probe }) => (probe ? probe.fall * probe.periodMs + probe.timeoutMs : 0));
+  const lags = policy.rules.map(detectionMs);
   return {
     standing: hostStandings[status.state],
     openConnections: status.drain?.openConnections ?? 0,

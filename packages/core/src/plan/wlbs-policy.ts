@@ -5,6 +5,7 @@ import {
   clusterFields,
   hostFields,
   type PortRule,
+  probesOf,
   ruleFields,
   type WlbsPolicy,
 } from "../wlbs/index.ts";
@@ -60,9 +61,12 @@ export function deliveryOf(
 }
 
 function compileRule(name: string, rule: RuleIntent, hosts: readonly ClusterHost[]): PortRule {
+  const [probe = null, ...moreProbes] = probesOf(rule);
   return {
     ...valuesOf(ruleFields, rule),
     name,
+    probe,
+    ...(moreProbes.length > 0 && { moreProbes }),
     weights: hosts.map(({ node, hostId }) => ({
       hostId,
       weight: rule.weights?.[node] ?? equalLoadWeight,

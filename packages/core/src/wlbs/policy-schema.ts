@@ -4,7 +4,14 @@ import { wireShape } from "../fleet/fields/wire.ts";
 import type { ValuesOf } from "../fleet/index.ts";
 import { address, hostId, name, port, prefixLength } from "../fleet/schema-parts.ts";
 import { clusterFields, hostFields } from "./fields.ts";
-import { plainRequestFields, probeFields, scriptFields } from "./probe-fields.ts";
+import {
+  plainRequestFields,
+  probeFields,
+  probesMax,
+  processFields,
+  scriptFields,
+  unitFields,
+} from "./probe-fields.ts";
 import { ruleFields } from "./rule-fields.ts";
 import { portRangesMax } from "./rule-ports.ts";
 
@@ -47,6 +54,8 @@ const probeCheck = z.discriminatedUnion("kind", [
     command: z.string().startsWith("/").max(1024),
     args: z.array(z.string().max(1024)).max(32),
   }),
+  z.strictObject({ kind: z.literal("unit"), ...wireShape(unitFields) }),
+  z.strictObject({ kind: z.literal("process"), ...wireShape(processFields) }),
 ]);
 export type ProbeCheck = z.infer<typeof probeCheck>;
 
@@ -74,7 +83,14 @@ const portRule = z.strictObject({
   weights: z.array(z.strictObject({ hostId, weight: z.number().int().min(0).max(100) })).max(32),
   /** Single mode: every host's unique handling priority, sorted by host ID. The lowest takes all traffic. */
   priorities: z.array(z.strictObject({ hostId, priority: z.number().int().min(1).max(32) })).max(32),
+  /** The first probe. Its `whenAllFail` applies to the rule. */
   probe: probe.nullable(),
+  /** The other probes; see `probesOf`. Older agents do not support this field. */
+  moreProbes: z
+    .array(probe)
+    .min(1)
+    .max(probesMax - 1)
+    .exactOptional(),
 }) satisfies z.ZodType<ValuesOf<typeof ruleFields>>;
 export type PortRule = z.infer<typeof portRule>;
 export type Affinity = PortRule["affinity"];

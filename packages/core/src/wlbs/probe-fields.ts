@@ -1,4 +1,4 @@
-/** The schema of a port rule's health probe, and the codec between its written form and the policy's. */
+/** The schema of a port rule's health probes, and the codec between their written form and the policy's. */
 import {
   type Field,
   type FieldError,
@@ -6,9 +6,18 @@ import {
   optional,
   policyFields,
   required,
+  type Shape,
   valuesOf,
 } from "../fleet/index.ts";
 import type { Probe } from "./policy-schema.ts";
+import {
+  checkCommand,
+  commandFields,
+  commandLine,
+  groupField,
+  userField,
+  type WrittenCommand,
+} from "./program-fields.ts";
 import { probeText } from "./query/rule-text.ts";
 
 /** The fields that all probe kinds share. */
@@ -150,22 +159,37 @@ const tlsFields = [
   },
 ] as const satisfies readonly Field[];
 
+const scriptUser = "a user for script probes";
+
 export const scriptFields = [
+  ...commandFields,
+  { ...userField, later: scriptUser },
+  { ...groupField, later: scriptUser },
+] as const satisfies readonly Field[];
+
+export const unitFields = [
   {
-    name: "command",
-    title: "Command",
-    help: "The program to run, without a shell.",
-    kind: "path",
+    name: "name",
+    title: "Unit",
+    help: "The systemd unit. Without a suffix, it is a service.",
+    kind: "text",
+    length: [1, 255],
+    pattern: { source: "^\\w[\\w:.@\\\\-]*$", says: "write the name of a unit, for example haproxy" },
+    values: "a unit name",
     ...required,
   },
+] as const satisfies readonly Field[];
+
+export const processFields = [
   {
-    name: "args",
-    title: "Arguments",
-    help: "The arguments to pass to the program.",
-    kind: "list",
-    item: { kind: "text", length: [0, 1024] },
-    length: [0, 32],
-    ...optional,
+    name: "name",
+    title: "Process name",
+    help: "The name of the program, as killall and pidof take it.",
+    kind: "text",
+    length: [1, 255],
+    pattern: { source: "^[^/]+$", says: "write the program's name without its path, for example haproxy" },
+    values: "a name without a path",
+    ...required,
   },
 ] as const satisfies readonly Field[];
 
@@ -204,23 +228,67 @@ const kindFields = [
     help: "Healthy if the program exits with status 0.",
     kind: "object",
     fields: [...scriptFields, ...probeFields],
-    check: (written: Timing & Script): FieldError[] => [...checkTimeout(written), ...checkCommand(written)],
+    check: (written: Timing & WrittenCommand): FieldError[] => [
+      ...checkTimeout(written),
+      ...checkCommand(written),
+    ],
     ...optional,
+  },
+  {
+    name: "unit",
+    title: "Unit probe",
+    help: "Healthy if the systemd unit is active or reloading.",
+    kind: "object",
+    fields: [...unitFields, ...probeFields],
+    check: checkTimeout,
+    ...optional,
+    later: "health probes for a systemd unit",
+  },
+  {
+    name: "process",
+    title: "Process probe",
+    help: "Healthy if a process with this name runs. Zombies and stopped processes do not count.",
+    kind: "object",
+    fields: [...processFields, ...probeFields],
+    check: checkTimeout,
+    ...optional,
+    later: "health probes for a process",
   },
 ] as const satisfies readonly Field[];
 
-export const probeField = {
-  name: "probe",
-  title: "Probe",
-  help: "Checks whether the service behind the rule works.",
+const probeShape = {
   kind: "object",
   plural: "probes",
   fields: kindFields,
   check: checkOneKind,
   codec: { read: readProbe, write: writeProbe },
+} as const satisfies Shape;
+
+export const probeField = {
+  name: "probe",
+  title: "Probe",
+  help: "Checks whether the service behind the rule works.",
+  ...probeShape,
   text: probeText,
-  values: "one of `tcp`, `http`, `https` and `script`",
+  values: "one of `tcp`, `http`, `https`, `script`, `unit` and `process`",
   ...optional,
+} as const satisfies Field;
+
+export const probesMax = 8;
+
+export const probesField = {
+  name: "probes",
+  title: "Probes",
+  help: "Several probes, instead of probe. The host is healthy only if all of them pass.",
+  kind: "list",
+  item: probeShape,
+  length: [1, probesMax],
+  belowMin: "write at least one probe, or remove probes",
+  check: checkWhenAllFail,
+  values: `a list of 1 to ${probesMax}, each like \`probe\``,
+  ...optional,
+  isCompiled: true,
+  later: "several probes per rule",
 } as const satisfies Field;
 
 type Kinds = IntentOf<typeof kindFields>;
@@ -233,8 +301,10 @@ interface Rule {
 /** The request fields that are copied into the policy unchanged. */
 export const plainRequestFields = policyFields(requestFields, "port", "status", "contains");
 
-function readProbe({ tcp, http, https, script }: Kinds, { startPort }: Rule): Probe {
+function readProbe({ tcp, http, https, script, unit, process }: Kinds, { startPort }: Rule): Probe {
   if (tcp) return { ...valuesOf(probeFields, tcp), check: { kind: "tcp", port: tcp.port ?? startPort } };
+  if (unit) return { ...valuesOf(probeFields, unit), check: { kind: "unit", name: unit.name } };
+  if (process) return { ...valuesOf(probeFields, process), check: { kind: "process", name: process.name } };
   if (script) {
     const check = { kind: "script", ...valuesOf(scriptFields, script), args: script.args ?? [] } as const;
     return { ...valuesOf(probeFields, script), check };
@@ -259,6 +329,8 @@ function readProbe({ tcp, http, https, script }: Kinds, { startPort }: Rule): Pr
 }
 
 function writeProbe({ check, ...timing }: Probe, rule: Rule): Partial<Kinds> {
+  if (check.kind === "unit" || check.kind === "process")
+    return { [check.kind]: { ...timing, name: check.name } };
   if (check.kind === "script") {
     const isPlain = check.args.length === 0 && commandLine(check.command) === null;
     return { script: { ...timing, ...check, args: isPlain ? null : check.args } };
@@ -289,15 +361,18 @@ interface Names {
   host?: string;
 }
 
-interface Script {
-  command: string;
-  args?: string[];
+/** The hosts tell each other only whether a rule is healthy, not which of its probes fails. */
+function checkWhenAllFail(probes: Record<string, { whenAllFail?: string } | undefined>[]): FieldError[] {
+  const values = probes.flatMap((probe) => Object.values(probe)).map((kind) => kind?.whenAllFail ?? "serve");
+  if (new Set(values).size <= 1) return [];
+  const cure = "Set whenAllFail: stop in all probes of the rule, or in none.";
+  return [{ message: "the probes of a rule must have the same whenAllFail", cure }];
 }
 
 function checkOneKind(kinds: object): FieldError[] {
   if (Object.values(kinds).filter((kind) => kind !== undefined).length === 1) return [];
   const cure =
-    "Write one of tcp: {}, http: { path: /healthz }, https: { path: /healthz } or script: { command: /path }.";
+    "Write one of tcp: {}, http: { path: /healthz }, https: { path: /healthz }, script: { command: /path }, unit: { name: nginx } or process: { name: nginx }. For several, list them under probes.";
   return [{ message: "a probe must have exactly one kind", cure }];
 }
 
@@ -319,13 +394,6 @@ function checkServerName({ authority, serverName, host }: Names): FieldError[] {
   return [{ path: ["serverName"], message: "a server name is required to verify the certificate", cure }];
 }
 
-function checkCommand({ command, args }: Script): FieldError[] {
-  const line = args === undefined ? commandLine(command) : null;
-  if (line === null) return [];
-  const cure = `Write command: ${line.program}, args: [${line.args.join(", ")}]. If the whole string is the program's path, add args: [].`;
-  return [{ path: ["command"], message: "command seems to include the program's arguments", cure }];
-}
-
 /** The first and last status code, or null if the value is not a range within 100-599. */
 function statusRange(status: string | number): { statusMin: number; statusMax: number } | null {
   const [, first = "", last = first] = /^(\d{3})(?:-(\d{3}))?$/.exec(String(status)) ?? [];
@@ -337,10 +405,4 @@ function statusRange(status: string | number): { statusMin: number; statusMax: n
 function serverNameOf(serverName: string | null, host: string | null): string | null {
   const name = serverName ?? host?.replace(/:\d+$/, "") ?? "";
   return /^[A-Za-z0-9_.-]*[A-Za-z][A-Za-z0-9_.-]*$/.test(name) ? name : null;
-}
-
-/** Splits a command that seems to include its arguments; null if it does not. A program's name may contain spaces. */
-function commandLine(command: string): { program: string; args: string[] } | null {
-  const [, program, behind] = /^(.*?)\s+((?:[-/]|\d+(?:\s|$)).*)$/.exec(command) ?? [];
-  return program === undefined || behind === undefined ? null : { program, args: behind.split(/\s+/) };
 }

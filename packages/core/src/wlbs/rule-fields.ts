@@ -11,8 +11,9 @@ import {
   required,
   type Shape,
 } from "../fleet/index.ts";
+import { hooksField } from "./hook-fields.ts";
 import { readPorts, type WrittenPorts, writePorts } from "./port-list.ts";
-import { probeField } from "./probe-fields.ts";
+import { probeField, probesField } from "./probe-fields.ts";
 import { portText, type RulePorts } from "./rule-ports.ts";
 
 const portEntry = {
@@ -40,7 +41,7 @@ export const ruleFields = [
   {
     name: "ports",
     title: "Ports",
-    help: "The ports that the rule covers. They share one probe, and fail and drain together. Rules in a cluster must not overlap.",
+    help: "The ports that the rule covers. They share their probes, and fail and drain together. Rules in a cluster must not overlap.",
     kind: "either",
     options: [portEntry, { kind: "list", item: portEntry, later: "port rules with a list of ports" }],
     error: "write one port or a range, or a list of them: 80, 8080-8090, [80, 443]",
@@ -143,13 +144,15 @@ export const ruleFields = [
     isCompiled: true,
   },
   probeField,
+  probesField,
+  hooksField,
 ] as const satisfies readonly Field[];
 
 export const ruleShape = {
   kind: "object",
   plural: "port rules",
   fields: ruleFields,
-  check: checkProbePort,
+  check: checkProbes,
 } as const satisfies Shape;
 
 function checkVip(text: string): FieldError[] {
@@ -182,29 +185,46 @@ function checkSource(text: string): FieldError[] {
   return [{ message: `${text} is not a network address`, cure }];
 }
 
+type WrittenProbe = Partial<Record<"tcp" | "http" | "https", { port?: number }>>;
+
 interface WrittenRule {
   ports: WrittenPorts;
   protocol: string;
-  probe?: Partial<Record<"tcp" | "http" | "https", { port?: number }>>;
+  probe?: WrittenProbe;
+  probes?: WrittenProbe[];
+}
+
+function checkProbes(rule: WrittenRule): FieldError[] {
+  const { probe, probes } = rule;
+  if (probe && probes) {
+    const cure = "Move the probe into the list under probes.";
+    return [{ path: ["probe"], message: "a rule cannot have both probe and probes", cure }];
+  }
+  if (probe) return checkProbePort(rule, probe, ["probe"]);
+  return (probes ?? []).flatMap((each, index) => checkProbePort(rule, each, ["probes", index]));
 }
 
 /** A probe without a port uses the rule's first port, which must be a usable TCP port. */
-function checkProbePort({ ports, protocol, probe }: WrittenRule): FieldError[] {
-  const request = probe?.tcp ?? probe?.http ?? probe?.https;
+function checkProbePort(
+  { ports, protocol }: WrittenRule,
+  probe: WrittenProbe,
+  path: (string | number)[],
+): FieldError[] {
+  const request = probe.tcp ?? probe.http ?? probe.https;
   if (request === undefined || request.port !== undefined) return [];
   const read = readPorts(ports);
   const errors: FieldError[] = [];
   if ("startPort" in read && read.startPort === 0)
     errors.push({
-      path: ["probe"],
+      path,
       message: "the rule starts at port 0, which cannot be probed",
       cure: "Set the probe's port, for example tcp: { port: 80 }.",
     });
   if (protocol === "udp")
     errors.push({
-      path: ["probe"],
+      path,
       message: "the rule covers only UDP, so a TCP or HTTP probe cannot use its port",
-      cure: "Set a TCP port for the probe, or use a script.",
+      cure: "Set a TCP port for the probe, or use a script, unit or process probe.",
     });
   return errors;
 }

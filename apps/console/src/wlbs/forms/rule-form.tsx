@@ -22,7 +22,16 @@ import {
 } from "./rule-values.ts";
 
 const distributionFields = onlyFields(ruleFields, "mode", "affinity");
-const otherFields = policyFields(ruleFields, "vip", "ports", "protocol", "mode", "affinity", "probe");
+const otherFields = policyFields(
+  ruleFields,
+  "vip",
+  "ports",
+  "protocol",
+  "mode",
+  "affinity",
+  "probe",
+  "hooks",
+);
 
 /** @param name Null for a new rule. */
 function useRuleForm(cluster: string, name: string | null) {

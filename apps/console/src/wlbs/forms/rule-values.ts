@@ -25,7 +25,7 @@ export interface RuleValues {
   priorities: string[];
 }
 
-const ruleSettings = policyFields(ruleFields, "probe");
+const ruleSettings = policyFields(ruleFields, "probe", "hooks");
 
 export const probeKinds: readonly Field[] = onlyFields(ruleFields, "probe").flatMap(({ fields }) => fields);
 

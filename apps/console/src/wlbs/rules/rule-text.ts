@@ -69,7 +69,7 @@ export const modeText: Record<PortRule["mode"], string> = {
 function checkText(check: ProbeCheck): string {
   if (check.kind === "tcp") return `tcp ${check.port}`;
   if (check.kind === "http") return `http ${check.port}${check.path}`;
-  return [check.command, ...check.args].join(" ");
+  return check.kind === "script" ? [check.command, ...check.args].join(" ") : `${check.kind} ${check.name}`;
 }
 
 /** For example, "http 80/healthz every 1 s". */

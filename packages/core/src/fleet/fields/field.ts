@@ -45,7 +45,7 @@ export type FieldKind =
 export interface FieldError {
   message: string;
   cure?: string;
-  path?: string[];
+  path?: (string | number)[];
 }
 
 /** Converts between the written form and the value in the intent. `parent` is the object that contains the field. */

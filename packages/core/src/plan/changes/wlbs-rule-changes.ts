@@ -1,6 +1,20 @@
 /** Describes changes to a port rule. These sentences are part of the plan hash, so their wording must not change. */
-import { changedValue, fieldChanges, onlyFields, policyFields, summarizeFields } from "../../fleet/index.ts";
-import { type ClusterHost, type PortRule, portText, ruleFields } from "../../wlbs/index.ts";
+import {
+  changedValue,
+  fieldChanges,
+  isSameJson,
+  onlyFields,
+  policyFields,
+  summarizeFields,
+} from "../../fleet/index.ts";
+import {
+  type ClusterHost,
+  hookText,
+  type PortRule,
+  portText,
+  probesOf,
+  ruleFields,
+} from "../../wlbs/index.ts";
 
 /** The summary has custom wording for the fields named here, or omits them. All other fields appear under their title. */
 const otherFields = policyFields(
@@ -13,6 +27,7 @@ const otherFields = policyFields(
   "affinityTimeoutMin",
   "failback",
   "probe",
+  "hooks",
 );
 
 /** Summarizes a rule, for example "TCP 443 on all virtual IPs, several hosts with affinity single". */
@@ -21,6 +36,7 @@ export function ruleText(rule: PortRule): string {
     `${portsText(rule)} on ${vipText(rule)}`,
     modeText(rule),
     summarizeFields(otherFields, rule),
+    ...hookTexts(rule).map((hook) => `hook ${hook}`),
   ];
   return parts.filter((part) => part !== "").join(", ");
 }
@@ -39,11 +55,42 @@ export function ruleChanges(before: PortRule, after: PortRule, hosts: readonly C
   ]);
   const of = (what: string) => `${after.name}: ${what}`;
   return [
-    ...fieldChanges(policyFields(ruleFields, "ports", "vip", "probe"), { before, after }, of),
+    ...fieldChanges(policyFields(ruleFields, "ports", "vip", "probe", "hooks"), { before, after }, of),
     ...fieldChanges(onlyFields(ruleFields, "ports", "vip"), { before, after }, of),
     ...texts.flatMap(([what, text]) => changedValue(of(what), text(before), text(after))),
-    ...fieldChanges(onlyFields(ruleFields, "probe"), { before, after }, of),
+    ...differences(probesOf(before), probesOf(after)).flatMap(([old, probe]) =>
+      fieldChanges(onlyFields(ruleFields, "probe"), { before: { probe: old }, after: { probe } }, of),
+    ),
+    ...differences(hookTexts(before), hookTexts(after)).flatMap(([old, hook]) =>
+      changedValue(of("hook"), old ?? "none", hook ?? "none"),
+    ),
+    ...(isReordered(probesOf(before), probesOf(after)) ? [of("the order of the probes changes")] : []),
+    ...(isReordered(hookTexts(before), hookTexts(after)) ? [of("the order of the hooks changes")] : []),
   ];
+}
+
+const hookTexts = ({ hooks = [] }: PortRule): string[] => hooks.map(hookText);
+
+/** Pairs the removed entries with the added ones, and the rest with null. */
+function differences<T>(before: readonly T[], after: readonly T[]): [T | null, T | null][] {
+  const [removed, added] = [without(before, after), without(after, before)];
+  const length = Math.max(removed.length, added.length);
+  return Array.from({ length }, (_, at) => [removed[at] ?? null, added[at] ?? null]);
+}
+
+function isReordered<T>(before: readonly T[], after: readonly T[]): boolean {
+  return differences(before, after).length === 0 && !isSameJson(before, after);
+}
+
+/** Each of `others` cancels one equal entry. */
+function without<T>(entries: readonly T[], others: readonly T[]): T[] {
+  return others.reduce<T[]>(
+    (rest, other) => {
+      const at = rest.findIndex((entry) => isSameJson(entry, other));
+      return rest.filter((_, index) => index !== at);
+    },
+    [...entries],
+  );
 }
 
 function valueOf(number: number | undefined): string {

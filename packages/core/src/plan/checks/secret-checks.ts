@@ -30,14 +30,25 @@ interface SecretHolder {
 }
 
 function secretHolders({ wlbs, mscs }: Intent): SecretHolder[] {
-  const probes = Object.entries(wlbs).flatMap(([cluster, { rules }]) =>
-    Object.entries(rules).flatMap(([rule, { probe }]): SecretHolder[] => {
+  const programs = Object.entries(wlbs).flatMap(([cluster, { rules }]) =>
+    Object.entries(rules).flatMap(([rule, { probe, probes = [], hooks = [] }]): SecretHolder[] => {
       const objects: Objects = [
         ["wlbs-cluster", cluster],
         ["port-rule", rule],
       ];
-      const title = `the probe of rule ${rule} in ${cluster}`;
-      return probe ? [{ cluster, objects, title, stem: `probe-${rule}`, part: probe, addresses: [] }] : [];
+      const holder = (what: string, stem: string, part: object): SecretHolder => ({
+        cluster,
+        objects,
+        title: `${what} of rule ${rule} in ${cluster}`,
+        stem: `${stem}-${rule}`,
+        part,
+        addresses: [],
+      });
+      return [
+        ...(probe ? [holder("the probe", "probe", probe)] : []),
+        ...probes.map((each, at) => holder(`probe ${at + 1}`, "probe", each)),
+        ...hooks.map((each, at) => holder(`hook ${at + 1}`, "hook", { hooks: [each] })),
+      ];
     }),
   );
   const pairs = Object.entries(mscs).flatMap(([cluster, { fencing, groups }]): SecretHolder[] => {
@@ -68,7 +79,7 @@ function secretHolders({ wlbs, mscs }: Intent): SecretHolder[] {
       ),
     ];
   });
-  return [...probes, ...pairs];
+  return [...programs, ...pairs];
 }
 
 export function checkSecrets(intent: Intent, inventory: Inventory): Refusal[] {
@@ -113,7 +124,8 @@ function checkReference(target: string, where: SecretLocation, inventory: Invent
   ];
   if (!takesReferences(place))
     return refused("cannot use a secret", {
-      reason: "Secrets are supported only in agent parameters, command lines and probe script arguments.",
+      reason:
+        "Secrets are supported only in agent parameters, command lines, and the arguments of probe scripts and hooks.",
       cure: "Write the value directly.",
     });
   if (place.kind === "parameter" && site.addresses.includes(place.key))

@@ -33,7 +33,9 @@ function findControlCharacters(intent: Intent): ControlCharacterMatch[] {
       if (character && !(character.isWhitespace && value.endsWith("\n")))
         found.push({
           objects,
-          path: path.replace(".check.bodyContains", ".contains").replace(".probe.check.", ".probe."),
+          path: path
+            .replace(".check.bodyContains", ".contains")
+            .replace(/(\.probe|\.probes\.\d+)\.check\./, "$1."),
           value,
           character,
         });

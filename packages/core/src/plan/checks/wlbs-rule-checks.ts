@@ -2,7 +2,7 @@
 
 import type { PlanCode, Refusal } from "../../fleet/index.ts";
 import { codePoint, oddSpaces, smartQuotes } from "../../fleet/index.ts";
-import { commonPorts, hasPort, overlaps, portText } from "../../wlbs/index.ts";
+import { commonPorts, hasPort, overlaps, portText, probesOf } from "../../wlbs/index.ts";
 import { bareAddress } from "../intent-queries.ts";
 import { refusal, warning } from "../refusals.ts";
 import type { Intent, RuleIntent, WlbsIntent } from "../types.ts";
@@ -171,6 +171,8 @@ export function checkIgnored(intent: Intent): Refusal[] {
       ...(rule.priorities !== null && rule.mode !== "single" ? ["priorities"] : []),
       ...(rule.failback === false && rule.mode !== "single" ? ["failback"] : []),
       ...(rule.probe !== null && rule.mode === "disabled" ? ["probe"] : []),
+      ...(rule.probes && rule.mode === "disabled" ? ["probes"] : []),
+      ...(rule.hooks && rule.mode === "disabled" ? ["hooks"] : []),
     ].map((field) =>
       warning("B-ignored", objectsOf(at), {
         message: `Rule ${at.name} of ${at.cluster} has ${field}, which ${rule.mode} mode ignores`,
@@ -185,10 +187,9 @@ export function checkIgnored(intent: Intent): Refusal[] {
 /** Warns about a TCP or HTTP probe on a UDP rule's port, which does not check the UDP service. */
 export function checkProbe(intent: Intent): Refusal[] {
   return eachRule(intent, (at, rule) => {
-    const { probe, protocol } = rule;
-    if (probe === null || probe.check.kind === "script" || protocol !== "udp") return [];
-    const { port } = probe.check;
-    if (!hasPort(rule, port)) return [];
+    const ports = probesOf(rule).flatMap(({ check }) => ("port" in check ? [check.port] : []));
+    const port = ports.find((each) => hasPort(rule, each));
+    if (rule.protocol !== "udp" || port === undefined) return [];
     return [
       warning("B-probe", objectsOf(at), {
         message: `The probe of rule ${at.name} in ${at.cluster} checks TCP port ${port}, but the rule covers only UDP`,
@@ -205,9 +206,10 @@ export function checkProbeText(intent: Intent): Refusal[] {
     [smartQuotes, "a typographic quote"],
     [oddSpaces, "a no-break space or an invisible character"],
   ] as const;
-  return eachRule(intent, (at, { probe }) =>
+  return eachRule(intent, (at, rule) =>
     lookalikes.flatMap(([pattern, name]) => {
-      const [found] = pattern.exec((probe?.check.kind === "http" && probe.check.bodyContains) || "") ?? [];
+      const texts = probesOf(rule).map(({ check }) => (check.kind === "http" && check.bodyContains) || "");
+      const [found] = pattern.exec(texts.join("")) ?? [];
       if (found === undefined) return [];
       return [
         warning("B-probe-text", objectsOf(at), {
@@ -243,14 +245,14 @@ export function checkUdpSessions(intent: Intent): Refusal[] {
  */
 export function checkSplitClients(intent: Intent): Refusal[] {
   return eachRule(intent, (at, rule, { rules, hosts }) => {
-    if (rule.probe !== null || rule.mode !== "multiple" || rule.affinity === "none") return [];
+    if (probesOf(rule).length > 0 || rule.mode !== "multiple" || rule.affinity === "none") return [];
     const weightsOf = ({ weights }: RuleIntent): string =>
       Object.keys(hosts)
         .map((node) => weights?.[node] ?? equalLoadWeight)
         .join();
     const found = Object.entries(rules).find(
       ([, other]) =>
-        other.probe !== null &&
+        probesOf(other).length > 0 &&
         (["mode", "affinity", "vip", "protocol"] as const).every((field) => other[field] === rule[field]) &&
         weightsOf(other) === weightsOf(rule) &&
         isCompanion(other, rule),

@@ -5,6 +5,7 @@
 import { isSameJson } from "../../fleet/index.ts";
 import { isReady } from "../membership/own-heartbeat.ts";
 import { isProbed } from "../policy.ts";
+import { probesOf } from "../probe/rule-probes.ts";
 import { type Draft, hasShare, type WlbsState } from "../state/state.ts";
 import type { PortRule } from "../types.ts";
 
@@ -35,9 +36,9 @@ export function awaitNewProbes(s: WlbsState, before: readonly PortRule[]): void 
   );
   for (const rule of probed) {
     const old = before.find(({ name }) => name === rule.name);
-    const oldProbe = old && isProbed(old) ? old.probe : null;
-    if (!oldProbe) forgetVerdict(s, rule);
-    if (!isSameJson(oldProbe, rule.probe) && !hasShare(s, rule)) awaitVerdict(s, rule);
+    const oldProbes = old && isProbed(old) ? probesOf(old) : null;
+    if (!oldProbes) forgetVerdict(s, rule);
+    if (!isSameJson(oldProbes, probesOf(rule)) && !hasShare(s, rule)) awaitVerdict(s, rule);
   }
 }
 

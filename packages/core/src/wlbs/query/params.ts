@@ -3,10 +3,11 @@
  */
 import { type Field, inSentence, policyFields, properties, summarizeFields } from "../../fleet/index.ts";
 import { clusterFields, hostFields } from "../fields.ts";
+import { probesOf } from "../probe/rule-probes.ts";
 import { ruleFields } from "../rule-fields.ts";
 import { portText } from "../rule-ports.ts";
 import type { PortRule, WlbsPolicy, WlbsStatus } from "../types.ts";
-import { probeText } from "./rule-text.ts";
+import { hookText, probeText } from "./rule-text.ts";
 import { renderQuery } from "./text.ts";
 
 function rows(pairs: readonly (readonly [string, string])[]): string[] {
@@ -31,11 +32,14 @@ function ruleLines(policy: WlbsPolicy, hostId: number): string[] {
     const place = `${rule.vip ?? "all virtual IPs"}, port ${portText(rule)}`;
     const parts = [
       place,
-      summarizeFields(policyFields(ruleFields, "vip", "ports", "probe"), rule),
+      summarizeFields(policyFields(ruleFields, "vip", "ports", "probe", "hooks"), rule),
       ...shareText(rule, hostId),
     ];
-    const probe = rule.probe === null ? [] : [`    probe: ${probeText(rule.probe)}`];
-    return [`  ${rule.name}: ${parts.join(", ")}`, ...probe];
+    return [
+      `  ${rule.name}: ${parts.join(", ")}`,
+      ...probesOf(rule).map((probe) => `    probe: ${probeText(probe)}`),
+      ...(rule.hooks ?? []).map((hook) => `    hook: ${hookText(hook)}`),
+    ];
   });
 }
 

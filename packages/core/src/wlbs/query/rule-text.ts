@@ -1,4 +1,5 @@
-/** Describes a port rule's probe. This text is part of the plan hash, so its wording must not change. */
+/** Describes a port rule's probes and hooks. This text is part of the plan hash, so its wording must not change. */
+import type { Hook } from "../hook-fields.ts";
 import type { Probe } from "../types.ts";
 
 export function probeText({ check, periodMs, timeoutMs, rise, fall, whenAllFail }: Probe): string {
@@ -6,12 +7,46 @@ export function probeText({ check, periodMs, timeoutMs, rise, fall, whenAllFail 
   return `${checkText(check)} ${timing}, ${whenAllFail === "serve" ? "serves" : "stops"} when all fail`;
 }
 
-function checkText(check: Probe["check"]): string {
+export function hookText(hook: Hook): string {
+  const keepalived = hook.keepalivedArgs ? " with keepalived's arguments" : "";
+  return `${programText(hook)}${keepalived} when ${hook.when}, within ${hook.timeoutS} s`;
+}
+
+/** Names a probe in messages. It leaves out arguments and queries, which may hold secrets. */
+export function checkName(check: Probe["check"]): string {
   switch (check.kind) {
     case "tcp":
       return `TCP ${check.port}`;
+    case "http":
+      return `${check.tls ? "HTTPS" : "HTTP"} ${check.port} ${check.path.replace(/\?.*/, "")}`;
     case "script":
-      return [check.command, ...check.args].join(" ");
+      return check.command;
+    case "unit":
+    case "process":
+      return `${check.kind} ${check.name}`;
+  }
+}
+
+interface Program {
+  command: string;
+  args: string[] | null;
+  user?: string;
+  group?: string | null;
+}
+
+function programText({ command, args, user, group }: Program): string {
+  const account = group ? `${user ?? "nobody"}:${group}` : user;
+  return [command, ...(args ?? []), ...(account ? ["as", account] : [])].join(" ");
+}
+
+function checkText(check: Probe["check"]): string {
+  switch (check.kind) {
+    case "script":
+      return programText(check);
+    case "tcp":
+    case "unit":
+    case "process":
+      return checkName(check);
     case "http": {
       const host = check.host === null ? "" : ` of ${check.host}`;
       const body = check.bodyContains === null ? "" : ` with ${JSON.stringify(check.bodyContains)}`;

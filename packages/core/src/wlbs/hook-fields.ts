@@ -1,0 +1,51 @@
+/** The schema of a port rule's hooks. */
+import { type Field, type IntentOf, optional } from "../fleet/index.ts";
+import { checkCommand, commandFields, groupField, userField } from "./program-fields.ts";
+
+export const hookFields = [
+  {
+    name: "when",
+    title: "When",
+    help: "The hook runs when the rule enters this state on the host. changed: any state. not-serving: standby, failed or stopped.",
+    kind: "choice",
+    choices: ["changed", "serving", "not-serving", "draining", "standby", "failed", "stopped"],
+    fallback: "changed",
+    isRequired: false,
+  },
+  ...commandFields,
+  userField,
+  groupField,
+  {
+    name: "timeoutS",
+    title: "Timeout",
+    help: "After this time, the program is killed with its children.",
+    kind: "number",
+    range: [1, 600],
+    unit: "s",
+    fallback: 30,
+    isRequired: false,
+  },
+  {
+    name: "keepalivedArgs",
+    title: "Arguments of keepalived",
+    help: "Appends the two last arguments of a keepalived notify script: the state (MASTER, BACKUP, FAULT or STOP) and a priority.",
+    kind: "flag",
+    fallback: false,
+    isRequired: false,
+  },
+] as const satisfies readonly Field[];
+
+export type Hook = IntentOf<typeof hookFields>;
+
+export const hooksField = {
+  name: "hooks",
+  title: "Hooks",
+  help: "Programs that a host runs when it starts or stops serving the rule, one at a time in this order. They never delay a takeover.",
+  kind: "list",
+  item: { kind: "object", fields: hookFields, check: checkCommand },
+  length: [1, 16],
+  belowMin: "write at least one hook, or remove hooks",
+  values: "a list of 1 to 16, see below",
+  ...optional,
+  later: "hooks",
+} as const satisfies Field;
