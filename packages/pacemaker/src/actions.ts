@@ -5,8 +5,8 @@
 
 import { retryAttribute } from "@bulkhead/core/mscs";
 import {
-  bannedGroups,
   hasNodeAttribute,
+  isBanned,
   isSetOffline,
   memberIds,
   type Pin,
@@ -20,6 +20,7 @@ import {
   withPin,
   withProperty,
 } from "./cib/edit.ts";
+import { groupParts } from "./cib/group-parts.ts";
 import { simulatedFailureStatus } from "./cib/simulated-failure.ts";
 import { supportAttribute } from "./cib/upgrade.ts";
 import { forceQuorum } from "./corosync/forced-quorum.ts";
@@ -65,8 +66,12 @@ export function createActions(tools: ActionTools) {
      * and the fencing history.
      */
     async clear(id: string | null) {
-      await edit((cib) => withoutHalt(cib, id));
-      await clear(run, id);
+      let parts: string[] = [];
+      await edit((cib) => {
+        parts = groupParts(cib, id ?? "").map(({ attributes }) => attributes["id"] ?? "");
+        return withoutHalt(cib, id);
+      });
+      await clear(run, id === null ? null : parts.length === 0 ? [id] : parts);
     },
     /** Clears a resource's failures on one node, so that it can run there again. */
     async clearOn(id: string, node: string) {
@@ -155,12 +160,14 @@ async function simulateFailure({ run, cib }: ActionTools, id: string, node: stri
  * crm_resource waits for all pending operations on the resources, including a hung start. Pacemaker has
  * received the request long before that, so a timeout is ignored and the caller watches the status instead.
  */
-async function clear(run: Execute, id: string | null): Promise<void> {
-  const command = ["crm_resource", "--cleanup", ...(id === null ? [] : ["--resource", id])] as const;
-  await executeOk(run, command, { timeoutMs: clearLimitMs }).catch((error: unknown) => {
-    if (!(error instanceof PacemakerError && error.code === null)) throw error;
-  });
-  if (id === null) await executeOk(run, ["stonith_admin", "--cleanup", "--history", "*"]);
+async function clear(run: Execute, ids: readonly string[] | null): Promise<void> {
+  for (const scope of ids?.map((id) => ["--resource", id]) ?? [[]])
+    await executeOk(run, ["crm_resource", "--cleanup", ...scope], { timeoutMs: clearLimitMs }).catch(
+      (error: unknown) => {
+        if (!(error instanceof PacemakerError && error.code === null)) throw error;
+      },
+    );
+  if (ids === null) await executeOk(run, ["stonith_admin", "--cleanup", "--history", "*"]);
 }
 
 /** crm_resource's exit code on a timeout (CRM_EX_TIMEOUT). */
@@ -197,7 +204,7 @@ async function banFromPaused(
 ): Promise<boolean> {
   let isChanged = false;
   await edit((cib) => {
-    const missing = bannedGroupNames.filter((group) => !bannedGroups(cib, node).includes(group));
+    const missing = bannedGroupNames.filter((group) => !isBanned(cib, node, group));
     isChanged = missing.length > 0 && hasNodeAttribute(cib, node, { name: pauseAttribute, value: "keep" });
     return isChanged ? withBans(cib, node, missing) : cib;
   });

@@ -19,6 +19,8 @@ export * from "./history/merge.ts";
 export * from "./live/cluster-view.ts";
 export { simulatedFailureReason } from "./live/failure-messages.ts";
 export { withHeldAddresses } from "./live/holds.ts";
+export { promotionScoreAttribute } from "./live/instance-view.ts";
+export * from "./live/instances.ts";
 export * from "./live/local-interfaces.ts";
 export * from "./live/merge-views.ts";
 export * from "./live/networks.ts";

@@ -2,8 +2,9 @@
  * The CIB edits that commands make, as pure functions on the XML document. They use different IDs from the
  * compiled policy, so that neither overwrites the other.
  */
-import type { CibModel } from "@bulkhead/core/mscs";
+import { type CibModel, promotionScoreAttribute } from "@bulkhead/core/mscs";
 import { child, element, type XmlElement } from "../xml.ts";
+import { groupNameOf, groupParts, isPromotable, metaOf } from "./group-parts.ts";
 import { recordedObjects, sectionItems } from "./merge.ts";
 
 /** Node attribute: "keep" while the node is paused and keeps its groups. */
@@ -26,19 +27,56 @@ export interface Pin {
 
 /** Pins a group to a node. The pin expires, so it cannot stay in effect forever if its agent crashes. */
 export function withPin(cib: XmlElement, { by, group, to, untilMs }: Pin): XmlElement {
-  const id = `${movePrefix}${by}-${group}`;
-  const rule = element("rule", { id: `${id}-rule`, score: "INFINITY", "boolean-op": "and" }, [
-    element("expression", { id: `${id}-node`, attribute: "#uname", operation: "eq", value: to }),
-    element("date_expression", { id: `${id}-end`, operation: "lt", end: cibTime(untilMs) }),
+  const pins = movableParts(cib, group).map((part) => {
+    const id = `${movePrefix}${by}-${idOf(part)}`;
+    const rule = element(
+      "rule",
+      { id: `${id}-rule`, score: "INFINITY", "boolean-op": "and", ...roleOf(cib, part) },
+      [
+        isNode(id, to),
+        element("date_expression", { id: `${id}-end`, operation: "lt", end: cibTime(untilMs) }),
+        ...(isPromotable(part) ? [hasPromotionScore(id, part)] : []),
+      ],
+    );
+    return element("rsc_location", { id, rsc: idOf(part) }, [rule]);
+  });
+  return withConstraints(cib, pins);
+}
+
+/** The parts of a group that run on its owner. Of a replicated resource, that is only the primary. */
+function movableParts(cib: XmlElement, group: string): XmlElement[] {
+  return groupParts(cib, group).filter((part) => part.name !== "clone" || isPromotable(part));
+}
+
+/** CIB schemas before 3.7, which an adopted pair may have, know only the old name of the role. */
+function roleOf(cib: XmlElement, part: XmlElement): Record<string, string> {
+  const isOld = /^pacemaker-([12]\.|3\.[0-6]$)/.test(cib.attributes["validate-with"] ?? "");
+  return isPromotable(part) ? { role: isOld ? "Master" : "Promoted" } : {};
+}
+
+function isNode(id: string, node: string): XmlElement {
+  return element("expression", { id: `${id}-node`, attribute: "#uname", operation: "eq", value: node });
+}
+
+/** Pacemaker adds a location score to the promotion score, so a pin alone would promote a stale replica. */
+function hasPromotionScore(id: string, clone: XmlElement): XmlElement {
+  const attribute = promotionScoreAttribute(primitiveIds(clone)[0] ?? "");
+  return element("expression", { id: `${id}-score`, attribute, operation: "gt", value: "0", type: "number" });
+}
+
+function withConstraints(cib: XmlElement, added: readonly XmlElement[]): XmlElement {
+  const ids = new Set(added.map(idOf));
+  return withItems(cib, "constraints", (items) => [
+    ...items.filter((item) => !ids.has(idOf(item))),
+    ...added,
   ]);
-  const pin = element("rsc_location", { id, rsc: group }, [rule]);
-  return withItems(cib, "constraints", (items) => [...items.filter((item) => idOf(item) !== id), pin]);
 }
 
 /** Removes one agent's pins for a group, or for all groups if `group` is null. */
 export function withoutPins(cib: XmlElement, by: string, group: string | null): XmlElement {
-  const isGone = (id: string) =>
-    group === null ? id.startsWith(`${movePrefix}${by}-`) : id === `${movePrefix}${by}-${group}`;
+  const prefix = `${movePrefix}${by}-`;
+  const own = group === null ? null : [group, ...groupParts(cib, group).map(idOf)];
+  const isGone = (id: string) => id.startsWith(prefix) && (own?.includes(id.slice(prefix.length)) ?? true);
   return withItems(cib, "constraints", (items) => items.filter((item) => !isGone(idOf(item))));
 }
 
@@ -47,13 +85,9 @@ export function withoutPins(cib: XmlElement, by: string, group: string | null): 
  * again.
  */
 export function withoutHalt(cib: XmlElement, group: string | null): XmlElement {
-  const isHalted = (item: XmlElement) =>
-    item.children.some(
-      (set) => set.name === "meta_attributes" && set.children.some((pair) => !isNot(haltedMarker)(pair)),
-    );
   return withItems(cib, "resources", (items) =>
     items.map((item) =>
-      (group === null || idOf(item) === group) && isHalted(item)
+      (group === null || groupNameOf(item) === group) && metaOf(item, haltedMarker) !== null
         ? withoutMeta(item, ["target-role", haltedMarker])
         : item,
     ),
@@ -64,7 +98,7 @@ export function withoutHalt(cib: XmlElement, group: string | null): XmlElement {
 export function withHalt(cib: XmlElement, group: string, atS: number): XmlElement {
   return withItems(cib, "resources", (items) =>
     items.map((item) => {
-      if (idOf(item) !== group) return item;
+      if (groupNameOf(item) !== group) return item;
       const free = withoutMeta(item, ["target-role", haltedMarker]);
       return withRuntimeAttribute(
         withRuntimeAttribute(free, "target-role", "Stopped"),
@@ -78,8 +112,13 @@ export function withHalt(cib: XmlElement, group: string, atS: number): XmlElemen
 /** Sets or clears the offline state of one group or resource. Other resources are not affected. */
 export function withOffline(cib: XmlElement, id: string, isOffline: boolean): XmlElement {
   const change = (item: XmlElement): XmlElement => {
-    if (idOf(item) !== id) return { ...item, children: item.children.map(change) };
     const free = withoutMeta(item, ["target-role", haltedMarker]);
+    if (idOf(item) !== id && groupNameOf(item) !== id) {
+      // Other tools stop a cloned resource through its clone.
+      const isItsClone = !isOffline && item.name === "clone" && primitiveIds(item).includes(id);
+      const outer = isItsClone ? free : item;
+      return { ...outer, children: outer.children.map(change) };
+    }
     return isOffline ? withRuntimeAttribute(free, "target-role", "Stopped") : free;
   };
   return withItems(cib, "resources", (items) => items.map(change));
@@ -111,19 +150,17 @@ export function removedIds(live: XmlElement, model: CibModel): string[] {
 export function isSetOffline(cib: XmlElement, id: string): boolean {
   const found = sectionItems(cib, "resources")
     .flatMap((item) => [item, ...item.children])
-    .find((item) => idOf(item) === id);
-  const pairs = (found?.children ?? []).flatMap((set) =>
-    set.name === "meta_attributes" ? set.children : [],
-  );
-  return pairs.some(
-    ({ attributes }) => attributes["name"] === "target-role" && attributes["value"] === "Stopped",
-  );
+    .filter((item) => idOf(item) === id || groupNameOf(item) === id);
+  return found.length > 0 && found.every((item) => metaOf(item, "target-role") === "Stopped");
 }
 
-/** IDs of a group's members. Empty if the group does not exist. */
+/** IDs of a group's resources, including those that run on both nodes. Empty if the group does not exist. */
 export function memberIds(cib: XmlElement, group: string): string[] {
-  const found = sectionItems(cib, "resources").find((item) => item.name === "group" && idOf(item) === group);
-  return (found?.children ?? []).filter((item) => item.name === "primitive").map(idOf);
+  return groupParts(cib, group).flatMap(primitiveIds);
+}
+
+function primitiveIds({ children }: XmlElement): string[] {
+  return children.filter((item) => item.name === "primitive").map(idOf);
 }
 
 /**
@@ -153,20 +190,23 @@ export function hasNodeAttribute(
   );
 }
 
-/** Bans groups from a node, in addition to the existing bans. */
+/** Bans groups from a node, in addition to the existing bans. Their replicas and copies keep running there. */
 export function withBans(cib: XmlElement, node: string, groups: readonly string[]): XmlElement {
-  const bans = groups.map((rsc) =>
-    element("rsc_location", { id: `${pausePrefix}${node}-${rsc}`, rsc, node, score: "-INFINITY" }),
-  );
-  const ids = new Set(bans.map(idOf));
-  return withItems(cib, "constraints", (items) => [...items.filter((item) => !ids.has(idOf(item))), ...bans]);
+  const bans = groups
+    .flatMap((group) => movableParts(cib, group))
+    .map((part) => {
+      const [id, rsc] = [`${pausePrefix}${node}-${idOf(part)}`, idOf(part)];
+      return element("rsc_location", { id, rsc, node, score: "-INFINITY", ...roleOf(cib, part) });
+    });
+  return withConstraints(cib, bans);
 }
 
-/** The groups that are banned from a node because it is paused. */
-export function bannedGroups(cib: XmlElement, node: string): string[] {
-  return sectionItems(cib, "constraints")
-    .filter((item) => isBan(item, node))
-    .map((item) => item.attributes["rsc"] ?? "");
+/** True if a pause keeps the group from moving to the node. */
+export function isBanned(cib: XmlElement, node: string, group: string): boolean {
+  const bans = sectionItems(cib, "constraints").filter((item) => isBan(item, node));
+  return movableParts(cib, group).every((part) =>
+    bans.some(({ attributes }) => attributes["rsc"] === idOf(part)),
+  );
 }
 
 /** Removes the bans that a pause added for a node. */

@@ -4,6 +4,7 @@ import type { CrmMonFailure, Trials } from "@bulkhead/core/mscs";
 import { child, childrenNamed, parseXml, type XmlElement } from "../xml.ts";
 import { movePrefix } from "./edit.ts";
 import { readFailedProbes } from "./failed-probes.ts";
+import { groupNameOf, metaOf } from "./group-parts.ts";
 import { epochOf } from "./inspect.ts";
 import { isHeld, trialsOf } from "./upgrade.ts";
 
@@ -23,6 +24,8 @@ export interface CibFacts {
   fenceTargets: Record<string, string>;
   /** The floating addresses of all resources, in canonical form. */
   floating: string[];
+  /** Maps each clone to its group. Absent if there are none. */
+  cloneGroups?: Record<string, string>;
   /** Absent if there are none. */
   trials?: Trials;
   /** Resources are being probed again for a new CIB revision. */
@@ -55,17 +58,20 @@ export function cibFactsReader(): (text: string) => CibFacts {
 export function readCibFacts(cib: XmlElement): CibFacts {
   const resources = child(child(cib, "configuration"), "resources");
   const trials = trialsOf(cib);
+  const clones = childrenNamed(resources, "clone");
+  const cloneGroups = Object.fromEntries(
+    clones.map((item) => [item.attributes["id"] ?? "", groupNameOf(item)]),
+  );
   return {
     epoch: epochOf(cib),
-    halted: childrenNamed(resources, "group")
-      .filter((group) => valueOf(group, "meta_attributes", haltedMeta) !== null)
-      .map((group) => group.attributes["id"] ?? ""),
+    halted: (resources?.children ?? []).filter((item) => metaOf(item, haltedMeta) !== null).map(groupNameOf),
     pinned: childrenNamed(child(child(cib, "configuration"), "constraints"), "rsc_location")
       .filter(({ attributes }) => attributes["id"]?.startsWith(movePrefix) === true)
-      .map(({ attributes }) => attributes["rsc"] ?? ""),
+      .map(({ attributes: { rsc = "" } }) => cloneGroups[rsc] ?? rsc),
     fenceTargets: Object.fromEntries(childrenNamed(resources, "primitive").flatMap(fenceTarget)),
     floating: everyPrimitive(resources).flatMap(floatingAddress),
     ...(trials.isolated.length + trials.essential.length === 0 ? {} : { trials }),
+    ...(clones.length === 0 ? {} : { cloneGroups }),
     ...(isHeld(cib) ? { isHeld: true } : {}),
   };
 }

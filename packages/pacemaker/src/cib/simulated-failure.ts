@@ -40,10 +40,10 @@ export function simulatedFailureStatus(cib: XmlElement, failure: SimulatedFailur
 
 type Attributes = Record<string, string>;
 
+/** A primary passes its check with code 8. */
 function isPassingMonitor(record: Attributes): boolean {
-  return (
-    record["operation"] === "monitor" && numberAttribute(record, "interval") > 0 && record["rc-code"] === "0"
-  );
+  const hasPassed = record["rc-code"] === "0" || record["rc-code"] === "8";
+  return record["operation"] === "monitor" && numberAttribute(record, "interval") > 0 && hasPassed;
 }
 
 /**

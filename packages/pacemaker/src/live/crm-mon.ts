@@ -17,8 +17,11 @@ import { parseTimestamp } from "./timestamps.ts";
 /** Fetches everything that `readCrmMon` needs in one call (12 ms of CPU time). */
 export const crmMonArguments = ["-1", "-r", "-f", "-o", "-A", "-m3", "--output-as=xml"] as const;
 
+/** Maps the ID of a clone to its group, which only the CIB records. */
+export type CloneGroups = Readonly<Record<string, string>>;
+
 /** Throws if the text is not crm_mon output, or if it reports an error. */
-export function readCrmMon(text: string): CrmMonData {
+export function readCrmMon(text: string, cloneGroups: CloneGroups = {}): CrmMonData {
   const root = parseXml(text, "pacemaker-result");
   const summary = child(root, "summary");
   if (summary === undefined) throw new Error(statusMessage(root));
@@ -27,6 +30,7 @@ export function readCrmMon(text: string): CrmMonData {
   const ungrouped = childrenNamed(child(root, "resources"), "resource").map(readResource);
   const gates = ungrouped.filter(({ agent }) => agent === gateAgent);
   const alone = ungrouped.filter(({ agent }) => agent !== gateAgent);
+  const cloned = childrenNamed(child(root, "resources"), "clone").flatMap(readClone);
   const isFencing = (resource: CrmMonResource) => resource.agent.startsWith("stonith:");
   const attributes = readNodeAttributes(root);
   return {
@@ -36,11 +40,15 @@ export function readCrmMon(text: string): CrmMonData {
     stonithEnabled: (options?.["fencing-enabled"] ?? options?.["stonith-enabled"]) === "true",
     isMaintenance: options?.["maintenance-mode"] === "true",
     nodes: childrenNamed(child(root, "nodes"), "node").map((node) => readNode(node, attributes)),
-    groups: [
-      ...childrenNamed(child(root, "resources"), "group").map(readGroup),
-      ...alone.filter((resource) => !isFencing(resource)).map(groupOfOne),
-    ],
-    fenceDevices: alone.filter(isFencing),
+    groups: withClones(
+      [
+        ...childrenNamed(child(root, "resources"), "group").map(readGroup),
+        ...alone.filter((resource) => !isFencing(resource)).map(groupOfOne),
+      ],
+      cloned.filter((resource) => !isFencing(resource)),
+      cloneGroups,
+    ),
+    fenceDevices: [...alone, ...cloned].filter(isFencing),
     ...(gates.length === 0 ? {} : { gates }),
     failCounts: historyNodes(root).flatMap(readFailCounts),
     failures: failuresOf(root, false),
@@ -97,9 +105,48 @@ function groupOfOne(resource: CrmMonResource): CrmMonData["groups"][number] {
   return { id: resource.id, resources: [resource] };
 }
 
+/** One resource for each primitive of the clone. A cloned group has several. */
+function readClone(clone: XmlElement): CrmMonResource[] {
+  const all = [clone, ...childrenNamed(clone, "group")]
+    .flatMap((parent) => childrenNamed(parent, "resource"))
+    .map(readResource);
+  const firsts = all.filter(({ id }, index) => all.findIndex((item) => item.id === id) === index);
+  return firsts.map((first) => {
+    const instances = all.filter(({ id, nodes }) => id === first.id && nodes.length > 0);
+    return {
+      ...first,
+      targetRole: first.targetRole ?? clone.attributes["target_role"] ?? null,
+      active: instances.length > 0,
+      failed: instances.some(({ failed }) => failed),
+      nodes: instances.flatMap(({ nodes }) => nodes),
+      clone: { id: clone.attributes["id"] ?? "", isPromotable: isTrue(clone, "multi_state"), instances },
+    };
+  });
+}
+
+function withClones(
+  groups: CrmMonData["groups"],
+  cloned: readonly CrmMonResource[],
+  cloneGroups: CloneGroups,
+): CrmMonData["groups"] {
+  const groupOf = ({ clone }: CrmMonResource) => cloneGroups[clone?.id ?? ""] ?? clone?.id ?? "";
+  return [...new Set([...groups.map(({ id }) => id), ...cloned.map(groupOf)])].map((id) => ({
+    id,
+    resources: [
+      ...cloned.filter((resource) => groupOf(resource) === id),
+      ...(groups.find((group) => group.id === id)?.resources ?? []),
+    ],
+  }));
+}
+
+/** Pacemaker numbers the instances of some clones, as in `db:0`. */
+function withoutInstance(id = ""): string {
+  return id.replace(/:\d+$/, "");
+}
+
 function readResource(resource: XmlElement): CrmMonResource {
   return {
-    id: resource.attributes["id"] ?? "",
+    id: withoutInstance(resource.attributes["id"]),
     agent: resource.attributes["resource_agent"] ?? "",
     role: resource.attributes["role"] ?? "Unknown",
     targetRole: resource.attributes["target_role"] ?? null,
@@ -115,7 +162,7 @@ function readResource(resource: XmlElement): CrmMonResource {
 function readFailCounts(node: XmlElement): CrmMonData["failCounts"] {
   return childrenNamed(node, "resource_history").map((history) => ({
     node: node.attributes["name"] ?? "",
-    resource: history.attributes["id"] ?? "",
+    resource: withoutInstance(history.attributes["id"]),
     failCount: readScore(history.attributes["fail-count"] ?? "0"),
     migrationThreshold: readScore(history.attributes["migration-threshold"] ?? "0") || infinity,
   }));
@@ -125,7 +172,7 @@ function readOperations(node: XmlElement): CrmMonOperation[] {
   return childrenNamed(node, "resource_history").flatMap((history) =>
     childrenNamed(history, "operation_history").map(({ attributes }) => ({
       node: node.attributes["name"] ?? "",
-      resource: history.attributes["id"] ?? "",
+      resource: withoutInstance(history.attributes["id"]),
       task: attributes["task"] ?? "",
       ...(readScore(attributes["interval"] ?? "0") > 0 ? { isRecurring: true as const } : {}),
       rc: readScore(attributes["rc"] ?? "-1"),
@@ -158,7 +205,7 @@ function readFailure({ attributes }: XmlElement): CrmMonFailure {
   const [, resource = "", task = ""] = /^(.*)_([^_]+)_\d+$/.exec(attributes["op_key"] ?? "") ?? [];
   return {
     node: attributes["node"] ?? "",
-    resource: resource || (attributes["id"] ?? ""),
+    resource: withoutInstance(resource || attributes["id"]),
     task: attributes["task"] ?? task,
     result: attributes["exitstatus"] ?? "",
     reason: plainText(attributes["exitreason"] ?? ""),

@@ -64,7 +64,7 @@ export function createLiveReader(given: LiveReaderOptions) {
   };
   let last: ClusterView | null = null;
 
-  const readFacts = cibFactsReader();
+  const readFacts = factsKeeper(options.run);
   const sharedReasons = createSharedReasons(options.run);
   let newest: Promise<ClusterView> | null = null;
 
@@ -102,7 +102,7 @@ async function readView(
     sharedReasons,
     readFacts,
   }: LiveReaderOptions & {
-    readFacts(text: string): CibFacts;
+    readFacts(): Promise<CibFacts>;
     wholeReasons: ReturnType<typeof createFullReasonLookup>;
     sharedReasons: ReturnType<typeof createSharedReasons>;
   },
@@ -111,12 +111,12 @@ async function readView(
 ): Promise<ClusterView> {
   try {
     const [cib, done] = await Promise.all([
-      readCib(run, readFacts),
+      readFacts(),
       run("crm_mon", crmMonArguments, { timeZone: "UTC" }),
     ]);
     if (done.code === null) throw new Error("crm_mon timed out");
     // Errors are also printed as XML on stdout, and the parser detects them.
-    const data = readCrmMon(done.stdout);
+    const data = readCrmMon(done.stdout, cib.cloneGroups);
     const node = membership?.()?.node ?? "";
     data.failures.push(...unlistedProbes(data, cib));
     const withReasons = await wholeReasons([...data.failures, ...(data.warnings ?? [])], node);
@@ -157,9 +157,17 @@ function unresponsiveReason(error: unknown): string {
   return `Pacemaker is not responding on this node; services may still be running. ${message}`;
 }
 
-async function readCib(run: Execute, readFacts: (text: string) => CibFacts): Promise<CibFacts> {
-  const done = await run("cibadmin", ["--query"]).catch(() => null);
-  return done?.code === 0 ? readFacts(done.stdout) : emptyFacts;
+/** If the CIB cannot be read, clones stay in their groups, or a group would seem to have lost its resources. */
+function factsKeeper(run: Execute): () => Promise<CibFacts> {
+  const parse = cibFactsReader();
+  let cloneGroups: CibFacts["cloneGroups"];
+  return async () => {
+    const done = await run("cibadmin", ["--query"]).catch(() => null);
+    if (done?.code !== 0) return { ...emptyFacts, ...(cloneGroups && { cloneGroups }) };
+    const facts = parse(done.stdout);
+    ({ cloneGroups } = facts);
+    return facts;
+  };
 }
 
 async function readCorosync(options: LiveReaderOptions): Promise<CorosyncFacts> {

@@ -3,7 +3,8 @@
  * disabled button, an API error and a node's refusal all give the same reason.
  */
 import type { ObjectRef, Refusal } from "../../fleet/index.ts";
-import type { ClusterView } from "../live/view.ts";
+import { instanceObstacle, isOwnerless } from "../live/instances.ts";
+import type { ClusterView, GroupView } from "../live/view.ts";
 import type { MscsPolicy } from "../types.ts";
 import type { PairCommand } from "./command.ts";
 import { isOutvoted } from "./forced-quorum.ts";
@@ -112,6 +113,7 @@ function checkMove({ policy, view, order }: CommandContext): RefusalText | null 
   if (order.verb !== "move" && order.verb !== "moveBack") return null;
   const group = order.object.name;
   const seen = groupViewOf(view, group);
+  if (seen !== undefined && isOwnerless(seen)) return ownerlessRefusal(policy.cluster, group);
   if (order.to === null) return missingDestinationRefusal(order, seen?.owner ?? null);
   const target = view.nodes.find((node) => node.name === order.to);
   if (target === undefined)
@@ -125,8 +127,27 @@ function checkMove({ policy, view, order }: CommandContext): RefusalText | null 
     checkDestination(target.name, target.state) ??
     checkOnline(group, seen?.owner ?? null) ??
     checkPossibleOwner({ policy, view, order }) ??
+    (seen ? checkInstances(policy.cluster, seen, target.name) : null) ??
     (wouldFailBack(policy, order) ? failbackRefusal(order) : null)
   );
+}
+
+function ownerlessRefusal(pair: string, group: string): RefusalText {
+  return {
+    message: `Group ${group} runs on both nodes`,
+    reason: "It has no owner, so there is nothing to move.",
+    cure: `To stop it on one node, drain that node: bulkhead mscs pause ${pair}:NODE --drain.`,
+  };
+}
+
+function checkInstances(pair: string, group: GroupView, to: string): RefusalText | null {
+  const obstacle = instanceObstacle(pair, group, to);
+  if (obstacle === null) return null;
+  return {
+    message: `${to} cannot take over ${group.name} now: ${obstacle.cause}`,
+    reason: `The group keeps running on ${group.owner}.`,
+    cure: obstacle.fix,
+  };
 }
 
 function missingDestinationRefusal(command: PairCommand, owner: string | null): RefusalText {

@@ -1,6 +1,7 @@
 /** Determines a command's progress from the pair's live state. The agent polls until the command is done. */
 
 import { holdNotes } from "../live/holds.ts";
+import { instanceObstacle, nodesRunning } from "../live/instances.ts";
 import { isEstablished } from "../live/trials.ts";
 import type { ClusterView, GroupView, ResourceView } from "../live/view.ts";
 import type { MscsGroup } from "../types.ts";
@@ -29,6 +30,12 @@ export function moveProgress(view: ClusterView, command: PairCommand, policy?: M
     return {
       state: "done",
       message: `Group ${group.name} is online ${where}${trialNotes(group)}${stopNotes(group.resources)}${holdNotes(view, [group])}`,
+    };
+  const obstacle = instanceObstacle(view.cluster, group, command.to ?? "");
+  if (obstacle !== null)
+    return {
+      state: obstacle.isPassing ? "waiting" : "failed",
+      message: `Group ${group.name} is online on ${group.owner} instead of ${command.to}: ${obstacle.cause}. ${obstacle.fix.replace(/\.$/, "")}`,
     };
   const barring = group.resources.filter(isEstablished).find((item) => isBanned(item, command.to, policy));
   if (barring === undefined) return pendingProgress(group, { name: group.name, wanted: `online ${where}` });
@@ -80,7 +87,7 @@ export function onlineProgress(view: ClusterView, command: PairCommand): Command
 export function offlineProgress(view: ClusterView, command: PairCommand): CommandProgress {
   const seen = objectOf(view, command);
   const parts = seen === undefined ? [] : "resources" in seen ? seen.resources : [seen];
-  if (seen !== undefined && parts.every((part) => part.state === "offline" || isStopped(part)))
+  if (seen !== undefined && parts.every(isStopped))
     return { state: "done", message: `${label(command)} is offline${stopNotes(parts)}` };
   return pendingProgress(seen, { name: command.object.name, wanted: "offline" });
 }
@@ -126,7 +133,9 @@ export function drainProgress(
   node: string,
   before: readonly GroupView[] = [],
 ): CommandProgress {
-  const left = view.groups.filter((group) => group.resources.some((item) => item.owner === node));
+  const left = view.groups.filter((group) =>
+    group.resources.some((item) => nodesRunning(item).includes(node)),
+  );
   if (view.engineBlind !== null || left.length > 0)
     return {
       state: left.some((group) => group.state === "failed") ? "failed" : "waiting",
@@ -161,7 +170,7 @@ function isServing(group: GroupView): boolean {
 
 /** For an offline command, a failed resource that is not running also counts as offline. */
 function isStopped(part: ResourceView): boolean {
-  return part.state === "failed" && part.owner === null;
+  return (part.state === "offline" || part.state === "failed") && nodesRunning(part).length === 0;
 }
 
 function objectOf(view: ClusterView, command: PairCommand): GroupView | ResourceView | undefined {

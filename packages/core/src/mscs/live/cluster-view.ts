@@ -6,6 +6,7 @@ import { resourceNameOf } from "../pacemaker/cib-model.ts";
 import type { CrmMonData, CrmMonFailure, CrmMonNode, CrmMonResource } from "../pacemaker/crm-mon-data.ts";
 import { failureBanSuffix } from "../pacemaker/trial.ts";
 import { failureMessage, fencingView } from "./failure-messages.ts";
+import { bothSummary, instancesOf, isChanging, replicatedSummary } from "./instance-view.ts";
 import type {
   ClusterView,
   GroupState,
@@ -36,6 +37,9 @@ export interface ViewExtras {
 const pauseAttribute = "bulkhead-pause";
 /** Transient attribute that the resource agents set (agents/mscs/ocf/.hold). */
 const holdErrorAttribute = "bulkhead-hold-error";
+
+/** OCF code of a check that found a primary. */
+const runningAsPrimary = 8;
 
 /** Transient attribute of a node whose agent keeps retrying the resource with this CIB ID. */
 export function retryAttribute(id: string): string {
@@ -96,7 +100,12 @@ function unknownGroup(group: GroupView): GroupView {
     state: "unknown",
     owner: null,
     since: null,
-    resources: group.resources.map((resource) => ({ ...resource, state: "unknown", owner: null })),
+    resources: group.resources.map(({ instances, ...resource }) => ({
+      ...resource,
+      state: "unknown",
+      owner: null,
+      ...(instances && { instances: instances.map(({ node }) => ({ node, state: "unknown" as const })) }),
+    })),
   };
 }
 
@@ -138,14 +147,28 @@ export function groupState(states: readonly ResourceState[]): GroupState {
   return online === states.length ? "online" : "partial";
 }
 
+/** A copy that runs on both nodes keeps running while the rest is offline, but it doesn't make the group partly online. */
+export function stateOfResources(resources: readonly Pick<ResourceView, "state" | "runs">[]): GroupState {
+  const own = resources.filter(({ runs }) => runs !== "both");
+  const isStopped = own.length > 0 && own.every(({ state }) => state === "offline");
+  return groupState(
+    resources
+      .filter(({ runs, state }) => !isStopped || runs !== "both" || state !== "online")
+      .map(({ state }) => state),
+  );
+}
+
 function groupView(
   data: CrmMonData,
   group: CrmMonData["groups"][number],
   halted: readonly string[],
 ): GroupView {
-  const resources = group.resources.map((resource) => resourceView(data, group.id, resource));
-  const owner = resources.find((resource) => resource.owner !== null)?.owner ?? null;
-  const ids = [group.id, ...group.resources.map(({ id }) => id)];
+  const views = group.resources.map((resource) => resourceView(data, group.id, resource));
+  const owner = views.find((resource) => resource.owner !== null)?.owner ?? null;
+  const resources = views.map((resource) =>
+    resource.runs === "both" ? { ...resource, ...bothSummary(resource.instances ?? [], owner) } : resource,
+  );
+  const ids = [group.id, ...group.resources.flatMap(({ id, clone }) => (clone ? [id, clone.id] : [id]))];
   const bans = (data.bans ?? []).flatMap(({ id, resource, node }) =>
     // Skip the temporary bans that implement a pause or a trial.
     ids.includes(resource) && !id.startsWith("bulkhead-run-") && id !== resource + failureBanSuffix
@@ -155,7 +178,7 @@ function groupView(
   return {
     name: group.id,
     ...(bans.length === 0 ? {} : { bans }),
-    state: groupState(resources.map((resource) => resource.state)),
+    state: stateOfResources(resources),
     owner,
     since: owner === null ? null : ownedSince(data, group, owner),
     isOrderedOffline: resources.length > 0 && resources.every((resource) => resource.isOrderedOffline),
@@ -167,22 +190,34 @@ function groupView(
 
 /**
  * When the owner began bringing the group online: the earliest start of any resource running there. Both
- * nodes read it from the same CIB. For a resource that was already running, the time of the probe is used.
+ * nodes read it from the same CIB. For a resource that was already running, the time of the probe is used. A
+ * clone was running before, so only its promotion counts.
  */
 function ownedSince(data: CrmMonData, group: CrmMonData["groups"][number], owner: string): number | null {
-  const active = group.resources.filter((resource) => resource.active).map((resource) => resource.id);
-  const times = active.flatMap((id) => {
-    const done = data.operations.filter(
-      ({ node, resource, rc, at }) => node === owner && resource === id && rc === 0 && at !== null,
-    );
-    const begun = done.find(({ task }) => task === "start") ?? done.find(({ task }) => task === "monitor");
+  const active = group.resources.filter(
+    (resource) => resource.active && resource.clone?.isPromotable !== false,
+  );
+  const times = active.flatMap(({ id, clone }) => {
+    const done = (task: string, rc: number) =>
+      data.operations.find(
+        (item) =>
+          item.node === owner &&
+          item.resource === id &&
+          item.task === task &&
+          item.rc === rc &&
+          item.at !== null,
+      );
+    const begun = clone
+      ? (done("promote", 0) ?? done("monitor", runningAsPrimary))
+      : (done("start", 0) ?? done("monitor", 0));
     return begun?.at === null || begun === undefined ? [] : [begun.at];
   });
   return times.length === 0 ? null : Math.min(...times);
 }
 
 function resourceView(data: CrmMonData, group: string, resource: CrmMonResource): ResourceView {
-  const state = resourceState(data, resource);
+  const isOrderedOffline = resource.targetRole?.toLowerCase() === "stopped";
+  const placement = placementOf(data, resource, isOrderedOffline);
   const failed = failedOn(data, resource.id);
   const failures = data.failures.filter((failure) => failure.resource === resource.id);
   const last = failures.sort((a, b) => (b.at ?? 0) - (a.at ?? 0))[0];
@@ -192,18 +227,33 @@ function resourceView(data: CrmMonData, group: string, resource: CrmMonResource)
   return {
     name: resourceNameOf(group, resource.id),
     type: resource.agent,
-    state,
-    owner: state === "unknown" ? null : (resource.nodes[0] ?? null),
+    ...placement,
     failCount: data.failCounts
       .filter((count) => count.resource === resource.id)
       .reduce((sum, count) => sum + count.failCount, 0),
     ...(failed.length === 0 ? {} : { failedOn: failed }),
     ...(retriedOn.length === 0 ? {} : { retriedOn }),
-    isOrderedOffline: resource.targetRole?.toLowerCase() === "stopped",
+    isOrderedOffline,
     lastFailure: last === undefined ? null : failureMessage(last),
     ...(last?.log === undefined ? {} : { failureLog: last.log }),
-    ...(state === "online" ? warningOf(data, resource) : {}),
+    ...(placement.state === "online" ? warningOf(data, resource) : {}),
   };
+}
+
+function placementOf(
+  data: CrmMonData,
+  resource: CrmMonResource,
+  isOrderedOffline: boolean,
+): Pick<ResourceView, "state" | "owner" | "runs" | "instances"> {
+  const { id, clone } = resource;
+  if (clone === undefined) {
+    const state = resourceState(data, resource);
+    return { state, owner: state === "unknown" ? null : (resource.nodes[0] ?? null) };
+  }
+  const instances = instancesOf(data, { ...resource, clone }, (node) => hasGivenUp(data, id, node));
+  return clone.isPromotable
+    ? { ...replicatedSummary(instances, isOrderedOffline), runs: "replicated", instances }
+    : { ...bothSummary(instances, null), runs: "both", instances };
 }
 
 /** Pacemaker keeps listing a warning after a later check has passed, so those warnings are filtered out. */
@@ -211,7 +261,10 @@ function warningOf(data: CrmMonData, { id, nodes }: CrmMonResource): Pick<Resour
   const isOver = (warning: CrmMonFailure) =>
     data.operations.some(
       ({ node, resource, rc, at }) =>
-        node === warning.node && resource === id && rc === 0 && (at ?? 0) > (warning.at ?? 0),
+        node === warning.node &&
+        resource === id &&
+        (rc === 0 || rc === runningAsPrimary) &&
+        (at ?? 0) > (warning.at ?? 0),
     );
   const found = (data.warnings ?? []).find(
     (warning) => warning.resource === id && nodes.includes(warning.node) && !isOver(warning),
@@ -223,8 +276,7 @@ function resourceState(data: CrmMonData, resource: CrmMonResource): ResourceStat
   const isUnclean = (name: string) => data.nodes.some((node) => node.name === name && node.unclean);
   if (resource.nodes.some(isUnclean)) return "unknown";
   if (resource.failed || resource.blocked || resource.nodes.length > 1) return "failed";
-  if (resource.pending !== null || resource.role === "Starting" || resource.role === "Stopping")
-    return "pending";
+  if (isChanging(resource)) return "pending";
   if (resource.active) return "online";
   // Without a coordinator or quorum, this node cannot know whether the peer is running the resource.
   if (data.dc === null || !data.withQuorum) return "unknown";
@@ -267,11 +319,14 @@ function failedOn(data: CrmMonData, id: string): NonNullable<ResourceView["faile
  */
 function isExhausted(data: CrmMonData, id: string): boolean {
   const up = data.nodes.filter((node) => node.online && !node.unclean);
-  const failed = failedOn(data, id);
-  if (failed.some(({ hard }) => hard === "everywhere")) return true;
-  const banned = (name: string) =>
+  return up.length > 0 && up.every((node) => hasGivenUp(data, id, node.name));
+}
+
+function hasGivenUp(data: CrmMonData, id: string, name: string): boolean {
+  return (
     data.failCounts.some(
       (count) => count.node === name && count.resource === id && count.failCount >= count.migrationThreshold,
-    ) || failed.some(({ node, hard }) => node === name && hard !== null);
-  return up.length > 0 && up.every((node) => banned(node.name));
+    ) ||
+    failedOn(data, id).some(({ node, hard }) => hard === "everywhere" || (node === name && hard !== null))
+  );
 }

@@ -30,6 +30,8 @@ const taskTexts: Readonly<Record<string, string>> = {
   start: "Bringing it online failed",
   stop: "Taking it offline failed",
   monitor: "A check failed",
+  promote: "Making it the primary failed",
+  demote: "Making it a replica failed",
 };
 
 /** Returns " at 2026-11-23 02:47:05 UTC", or an empty string if the time is unknown. */

@@ -2,7 +2,7 @@
 import { resourceNameOf } from "../pacemaker/cib-model.ts";
 import { addressAgentName, gateId } from "../pacemaker/compile-gates.ts";
 import type { CrmMonData } from "../pacemaker/crm-mon-data.ts";
-import { groupState } from "./cluster-view.ts";
+import { stateOfResources } from "./cluster-view.ts";
 import type { ClusterView, GroupView, ResourceView } from "./view.ts";
 
 /** The kernel ends a hold after 60 s (agents/mscs/ocf/.hold). Pacemaker's times are rounded down to seconds. */
@@ -23,7 +23,7 @@ export function withHeldAddresses(group: GroupView, evidence: HoldEvidence): Gro
     return member && isHeld(member.id, resource, evidence) ? { ...resource, state: "pending" } : resource;
   });
   if (resources.every((resource, index) => resource === group.resources[index])) return group;
-  return { ...group, resources, state: groupState(resources.map(({ state }) => state)) };
+  return { ...group, resources, state: stateOfResources(resources) };
 }
 
 function isHeld(id: string, { name, state, owner }: ResourceView, evidence: HoldEvidence): boolean {

@@ -10,6 +10,7 @@ import type { MscsGroup, MscsPolicy } from "../types.ts";
 import { whyNot } from "../what-if/reasons.ts";
 import { stateOf } from "../what-if/state.ts";
 import { membershipAfter } from "../what-if/votes.ts";
+import { instanceObstacle } from "./instances.ts";
 import { gapKeys } from "./protection-keys.ts";
 import { withoutTrials } from "./trials.ts";
 import type { ClusterView, GroupView, NodeView } from "./view.ts";
@@ -278,6 +279,8 @@ function whyNoTakeover(
       ),
   );
   if (dead !== undefined) return `its interface on network ${dead.name} is down. Check the cable`;
+  const obstacle = instanceObstacle(policy.cluster, seen, node);
+  if (obstacle !== null) return `${obstacle.cause}. ${obstacle.fix.replace(/\.$/, "")}`;
   const ban = seen.bans?.find((item) => item.node === node);
   if (ban !== undefined) return `the constraint ${ban.id} bans it. Remove that constraint`;
   const state = stateOf(policy, withoutTrials(view));

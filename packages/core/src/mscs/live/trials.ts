@@ -2,7 +2,7 @@
 import { withDependencies } from "../commands/objects.ts";
 import type { Trials } from "../pacemaker/trial.ts";
 import type { MscsGroup } from "../types.ts";
-import { groupState } from "./cluster-view.ts";
+import { stateOfResources } from "./cluster-view.ts";
 import type { ClusterView, GroupView, ResourceView } from "./view.ts";
 
 /** How long a resource must run without a failure. Its checks, including the thorough one, begin at once. */
@@ -34,9 +34,11 @@ function hasFailedOn(resource: ResourceView, owner: string | null): boolean {
 
 /** The state of a group with these resources. */
 export function stateWithTrials(resources: readonly ResourceView[]): GroupView["state"] {
-  const state = groupState(resources.filter(isEstablished).map((resource) => resource.state));
+  const state = stateOfResources(resources.filter(isEstablished));
   if (state !== "online") return state;
-  return groupState(resources.map((resource) => (resource.state === "failed" ? "offline" : resource.state)));
+  return stateOfResources(
+    resources.map((item) => (item.state === "failed" ? { ...item, state: "offline" } : item)),
+  );
 }
 
 export function isEstablished({ trial }: Pick<ResourceView, "trial">): boolean {

@@ -8,12 +8,47 @@ import { pairOperationSchema } from "../commands/command.ts";
 import { failover } from "../history/failovers.ts";
 import { readiness } from "../readiness/facts.ts";
 
+const resourceState = z.enum(["online", "offline", "failed", "pending", "unknown"]);
+
+export const replicationStates = [
+  "synchronous",
+  "asynchronous",
+  "catching-up",
+  "copying",
+  "disconnected",
+] as const;
+
+/** What one node runs of a resource that runs on both. */
+const instanceView = z.object({
+  node: name,
+  state: resourceState,
+  /** Absent if it is not running. Each instance of a resource without a primary is a `copy`. */
+  role: z.enum(["primary", "replica", "copy"]).exactOptional(),
+  /** It could become the primary now, without losing data. Absent for a primary and for a copy. */
+  canBePromoted: z.boolean().exactOptional(),
+  /** This and the following fields are present only if the resource agent reports them. */
+  replication: z.enum(replicationStates).exactOptional(),
+  /** How far the replica is behind its primary. */
+  lagBytes: count.exactOptional(),
+  lagS: count.exactOptional(),
+  /** What an admin must do before it can continue, and why. */
+  needs: sentence.exactOptional(),
+  /** A warning that doesn't affect its service. */
+  note: sentence.exactOptional(),
+});
+export type InstanceView = z.infer<typeof instanceView>;
+
 const resourceView = z.object({
   name,
   /** Resource agent, for example `ocf:heartbeat:IPaddr2`. */
   type: name,
-  state: z.enum(["online", "offline", "failed", "pending", "unknown"]),
+  /** Of a replicated resource: that of its primary. Of one that runs on both nodes: that on the group's owner. */
+  state: resourceState,
   owner: name.nullable(),
+  /** Absent, like `instances`, for a resource that runs on one node. */
+  runs: z.enum(["both", "replicated"]).exactOptional(),
+  /** One for each node. */
+  instances: rows(instanceView).exactOptional(),
   /** Total across all nodes. */
   failCount: count,
   /**
@@ -61,6 +96,7 @@ export type ResourceState = ResourceView["state"];
 const groupView = z.object({
   name,
   state: z.enum(["online", "offline", "failed", "partial", "pending", "unknown"]),
+  /** The node of its primary, if it has one. Null if it is offline, or all its resources run on both nodes. */
   owner: name.nullable(),
   /**
    * When the owner began bringing the group online, according to Pacemaker (one-second resolution). Null if

@@ -12,8 +12,8 @@ export interface CrmMonData {
   isMaintenance: boolean;
   nodes: CrmMonNode[];
   /**
-   * A resource outside any group is listed as a group of one. Clones and bundles are omitted because they
-   * have several owners.
+   * A group lists its clones first. A resource or clone outside any group is listed as a group of its own.
+   * Bundles are omitted.
    */
   groups: { id: string; resources: CrmMonResource[] }[];
   /** Resources of class stonith. */
@@ -61,6 +61,8 @@ export interface CrmMonResource {
   pending: string | null;
   /** The nodes where the resource is running. */
   nodes: string[];
+  /** Set if the resource runs on both nodes. Its other fields then summarize the running instances. */
+  clone?: { id: string; isPromotable: boolean; instances: CrmMonResource[] };
 }
 
 export interface CrmMonFailure {

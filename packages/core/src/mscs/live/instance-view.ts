@@ -1,0 +1,106 @@
+/** The state of a resource that runs on both nodes, from the instances of its Pacemaker clone. */
+import type { CrmMonData, CrmMonNode, CrmMonResource } from "../pacemaker/crm-mon-data.ts";
+import { type InstanceView, type ResourceState, type ResourceView, replicationStates } from "./view.ts";
+
+type Clone = NonNullable<CrmMonResource["clone"]>;
+
+/** Pacemaker's node attribute for the promotion score of the resource with this CIB ID. */
+export function promotionScoreAttribute(id: string): string {
+  return `master-${id}`;
+}
+
+/** Roles and pending operations. Pacemaker still reports `Master` if it was built for compatibility with 2.0. */
+const primaryRoles: readonly (string | null)[] = ["Promoted", "Master", "Promoting", "Demoting"];
+const pendingRoles: readonly string[] = ["Starting", "Stopping", "Promoting", "Demoting"];
+
+export function isChanging({ pending, role }: CrmMonResource): boolean {
+  return pending !== null || pendingRoles.includes(role);
+}
+
+/** One instance per node. `hasGivenUp` tells whether failures keep the resource off a node. */
+export function instancesOf(
+  data: CrmMonData,
+  { id, targetRole, clone }: CrmMonResource & { clone: Clone },
+  hasGivenUp: (node: string) => boolean,
+): InstanceView[] {
+  return data.nodes.map((node) => {
+    const running = clone.instances.find(({ nodes }) => nodes.includes(node.name));
+    const isWanted = targetRole?.toLowerCase() !== "stopped";
+    const state = running
+      ? runningState(running, node)
+      : stoppedState(data, node, isWanted && hasGivenUp(node.name));
+    const instance = { node: node.name, state, ...reportedBy(node, id) };
+    if (!clone.isPromotable) return running ? { ...instance, role: "copy" } : instance;
+    if (running && [running.role, running.pending].some((role) => primaryRoles.includes(role)))
+      return { ...instance, role: "primary" };
+    const isBanned = data.bans?.some(
+      (ban) => ban.node === node.name && ban.resource === clone.id && !ban.id.startsWith("bulkhead-run-"),
+    );
+    const canBePromoted = state === "online" && !isBanned && hasScore(node, id) && isCurrent(instance);
+    return { ...instance, ...(running && { role: "replica" }), canBePromoted };
+  });
+}
+
+function runningState(instance: CrmMonResource, node: CrmMonNode): ResourceState {
+  if (node.unclean) return "unknown";
+  if (instance.failed || instance.blocked) return "failed";
+  return isChanging(instance) ? "pending" : "online";
+}
+
+/** Without a coordinator or quorum, this node cannot know what the other one is running. */
+function stoppedState({ dc, withQuorum }: CrmMonData, node: CrmMonNode, hasGivenUp: boolean): ResourceState {
+  if (dc === null || !withQuorum) return "unknown";
+  return node.online && hasGivenUp ? "failed" : "offline";
+}
+
+function hasScore({ attributes }: CrmMonNode, id: string): boolean {
+  const score = attributes[promotionScoreAttribute(id)] ?? "";
+  return /^\+?INFINITY$/i.test(score) || Number(score) > 0;
+}
+
+function isCurrent({ replication }: Pick<InstanceView, "replication">): boolean {
+  return replication === undefined || replication === "synchronous" || replication === "asynchronous";
+}
+
+type Reported = Pick<InstanceView, "replication" | "lagBytes" | "lagS" | "needs" | "note">;
+
+/** The node attributes that any resource agent may set (docs/pair-internals.md). Invalid values are ignored. */
+function reportedBy({ attributes }: CrmMonNode, id: string): Reported {
+  const text = (kind: string) => attributes[`bulkhead-${kind}-${id}`]?.trim().slice(0, 2000) ?? "";
+  const number = (kind: string) => (/^\d{1,15}$/.test(text(kind)) ? Number(text(kind)) : null);
+  const replication = replicationStates.find((state) => state === text("replication"));
+  const [lagBytes, lagS, needs, note] = [number("lag"), number("lag-seconds"), text("needs"), text("note")];
+  return {
+    ...(replication && { replication }),
+    ...(lagBytes !== null && { lagBytes }),
+    ...(lagS !== null && { lagS }),
+    ...(needs !== "" && { needs }),
+    ...(note !== "" && { note }),
+  };
+}
+
+type Summary = Pick<ResourceView, "state" | "owner">;
+
+/** A replicated resource serves its clients only through its primary, so a replica alone is not online. */
+export function replicatedSummary(instances: readonly InstanceView[], isOrderedOffline: boolean): Summary {
+  const [primary, second] = instances.filter(({ role }) => role === "primary");
+  const has = (wanted: ResourceState) => instances.some(({ state }) => state === wanted);
+  if (primary?.state === "unknown" || second?.state === "unknown") return { state: "unknown", owner: null };
+  if (primary) return { state: second ? "failed" : primary.state, owner: primary.node };
+  if (has("unknown")) return { state: "unknown", owner: null };
+  if (has("pending")) return { state: "pending", owner: null };
+  const isStuck =
+    !isOrderedOffline &&
+    !instances.some(({ canBePromoted }) => canBePromoted) &&
+    (instances.some(({ needs }) => needs !== undefined) || (has("failed") && !has("online")));
+  return { state: isStuck ? "failed" : "offline", owner: null };
+}
+
+/** The instance on the group's owner is the one that serves. Without an owner, the healthiest one counts. */
+export function bothSummary(instances: readonly InstanceView[], groupOwner: string | null): Summary {
+  const own = instances.find(({ node }) => node === groupOwner);
+  if (own) return { state: own.state, owner: own.role === undefined ? null : own.node };
+  const states = ["online", "pending", "unknown", "failed"] as const;
+  const state = states.find((wanted) => instances.some((instance) => instance.state === wanted));
+  return { state: state ?? "offline", owner: null };
+}

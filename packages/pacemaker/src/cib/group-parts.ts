@@ -1,0 +1,27 @@
+/**
+ * The CIB elements that make up a group: the Pacemaker group, and one clone for each resource that runs on
+ * both nodes. Either may be missing.
+ */
+import { child, childrenNamed, type XmlElement } from "../xml.ts";
+
+/** Meta attribute of a clone: the group that it belongs to. */
+const groupMeta = "bulkhead-group";
+
+export function groupParts(cib: XmlElement, group: string): XmlElement[] {
+  const items = child(child(cib, "configuration"), "resources")?.children ?? [];
+  return items.filter((item) => groupNameOf(item) === group);
+}
+
+/** The group of a top-level element. One that Bulkhead did not write is a group of its own. */
+export function groupNameOf(item: XmlElement): string {
+  return (item.name === "clone" ? metaOf(item, groupMeta) : null) ?? item.attributes["id"] ?? "";
+}
+
+export function isPromotable(item: XmlElement): boolean {
+  return item.name === "clone" && /^(true|yes|y|on|1)$/i.test(metaOf(item, "promotable") ?? "");
+}
+
+export function metaOf(item: XmlElement, name: string): string | null {
+  const pairs = childrenNamed(item, "meta_attributes").flatMap((set) => childrenNamed(set, "nvpair"));
+  return pairs.find((pair) => pair.attributes["name"] === name)?.attributes["value"] ?? null;
+}
