@@ -10,6 +10,7 @@ import {
   type MscsGroup,
   type MscsPolicy,
   type MscsResource,
+  primitivesOf,
 } from "@bulkhead/core/mscs";
 import { execute, MissingToolError, missingPrograms, thisDistribution } from "@bulkhead/pacemaker";
 import { pairPrograms, programFacts } from "../inspect/machine.ts";
@@ -84,7 +85,7 @@ const installHint = (need: Requirement) => installCommand(thisDistribution(), [n
 
 /** Paths of the third-party resource agents that the group uses. Bulkhead installs its own agents itself. */
 function packagedAgents(policy: MscsPolicy, { name, resources }: MscsGroup): string[] {
-  const members = compileCib(policy).groups.find(({ id }) => id === name)?.members ?? [];
+  const members = primitivesOf(compileCib(policy), name);
   const foreign = members
     .map(({ agent }) => agent)
     .filter((agent) => agent.class === "ocf" && agent.provider !== "bulkhead");

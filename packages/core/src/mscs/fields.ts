@@ -70,6 +70,8 @@ const failoverFields = [
   },
 ] as const satisfies readonly Field[];
 
+const groupLinks = "dependencies and placement between groups";
+
 export const groupFields = [
   {
     name: "preferredOwners",
@@ -94,6 +96,50 @@ export const groupFields = [
     help: "Groups that share one of these names run on different nodes while both are up.",
     kind: "names",
     ...optional,
+  },
+  {
+    name: "dependsOn",
+    title: "Depends on groups",
+    help: "The group runs on the same node as these groups, or as their primary. It starts after them and stops before them.",
+    kind: "names",
+    ...optional,
+    later: groupLinks,
+  },
+  {
+    name: "startsAfter",
+    title: "Starts after groups",
+    help: "The group starts only while these groups are online, on either node. It keeps running when they move or stop.",
+    kind: "names",
+    ...optional,
+    later: groupLinks,
+  },
+  {
+    name: "runsWith",
+    title: "Runs with groups",
+    help: "The group runs only on the same node as these groups, and starts without waiting for them.",
+    kind: "names",
+    ...optional,
+    later: groupLinks,
+  },
+  {
+    name: "apartFrom",
+    title: "Apart from groups",
+    help: "The group never runs on the same node as these groups. With one node left, it goes offline.",
+    kind: "names",
+    ...optional,
+    later: groupLinks,
+  },
+  {
+    name: "gateways",
+    title: "Gateways",
+    help: "Addresses that both nodes ping. The group leaves a node that reaches none of them, unless the other node reaches none either.",
+    kind: "list",
+    item: { kind: "text", length: [1, 253], check: checkGateway },
+    length: [0, 8],
+    values: "up to 8 IPv4 or IPv6 addresses",
+    fallback: [],
+    isRequired: false,
+    later: "gateways of groups",
   },
   {
     name: "persistentState",
@@ -143,6 +189,11 @@ export const groupFields = [
     isCompiled: true,
   },
 ] as const satisfies readonly Field[];
+
+function checkGateway(text: string): FieldError[] {
+  if (parseCidr(`${text}/32`) !== null) return [];
+  return [{ message: "expected an IP address without a prefix length, for example 10.77.0.1" }];
+}
 
 export const networkFields = [
   {

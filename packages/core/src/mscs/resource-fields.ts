@@ -63,8 +63,20 @@ function restartText({ action, threshold, periodS, delayMs }: Restart): string {
   return `${threshold} in ${periodS} s (each after ${delayMs} ms), ${then}`;
 }
 
+const clones = "resources that run on both nodes";
+
 /** The fields common to all resource types. */
 export const resourceFields = [
+  {
+    name: "runs",
+    title: "Runs on",
+    help: "one: on the group's owner. both: on both nodes. replicated: on both nodes, as the primary on the owner and as a replica on the other.",
+    kind: "choice",
+    choices: ["one", "both", "replicated"],
+    fallback: "one",
+    isRequired: false,
+    later: clones,
+  },
   {
     name: "dependsOn",
     title: "Dependencies",
@@ -144,15 +156,64 @@ export const resourceFields = [
     usual: ({ restart = defaultRestart }: { restart?: Restart }): number => defaultRetryAfterS(restart),
     defaultText: "3600, or the restart period if that is longer",
   },
+  {
+    name: "primaries",
+    title: "Primaries",
+    help: "With 2, a replicated resource is promoted on both nodes, as a cluster file system needs.",
+    kind: "number",
+    range: [1, 2],
+    fallback: 1,
+    isRequired: false,
+    later: clones,
+  },
+  {
+    name: "cloneOptions",
+    title: "Clone options",
+    help: "Options of the Pacemaker clone that the resource agent needs, for example notify: true.",
+    kind: "parameters",
+    ...optional,
+    later: clones,
+  },
+  {
+    name: "cloneId",
+    title: "Clone ID",
+    help: "The ID of the Pacemaker clone. Adoption sets it, so that your scripts still find the clone.",
+    kind: "text",
+    pattern: {
+      source: "^[A-Za-z_][A-Za-z0-9_.-]{0,127}$",
+      says: "expected a Pacemaker ID, for example db-clone",
+    },
+    values: "a Pacemaker ID",
+    ...optional,
+    later: clones,
+  },
 ] as const satisfies readonly Field[];
 
-function shapeOf({ type, fields, later, isAliveLevel }: ResourceType): Shape {
-  // Types without a thorough check keep the field, so that the error can explain why it is rejected.
-  const error = `isAliveS is not supported: a resource of type ${type} has no thorough check, only looksAlive`;
-  const common = resourceFields.map(
-    (field): Field =>
-      field.name === "isAliveS" && isAliveLevel === null ? { ...field, kind: "never", error } : field,
-  );
+/** Why the type does not have this common field, or null if it does. */
+function whyUnsupported(name: string, { type, isAliveLevel, runs, mayRun }: ResourceType): string | null {
+  const subject = `a resource of type ${type}`;
+  if (name === "isAliveS")
+    return isAliveLevel === null ? `${subject} has no thorough check, only looksAlive` : null;
+  if (name === "runs" && runs !== undefined) return `${subject} always has runs: ${runs}`;
+  if (name === "primaries")
+    return mayRun?.includes("replicated") ? null : `${subject} cannot have two primaries`;
+  const isAboutClones = ["runs", "cloneOptions", "cloneId"].includes(name);
+  return isAboutClones && (runs ?? mayRun) === undefined ? `${subject} runs on one node at a time` : null;
+}
+
+/** The common fields of a type. Unsupported ones stay in the list, so that the error can explain why. */
+export function commonFieldsOf(type: ResourceType): Field[] {
+  return resourceFields.map((field): Field => {
+    const why = whyUnsupported(field.name, type);
+    if (why !== null) return { ...field, kind: "never", error: `${field.name} is not supported: ${why}` };
+    if (field.name !== "runs" || type.mayRun?.includes("replicated")) return field;
+    const error = `expected one or both: a resource of type ${type.type} cannot be promoted, so use type ocf with an agent that can`;
+    return { ...field, choices: ["one", "both"], error };
+  });
+}
+
+function shapeOf(descriptor: ResourceType): Shape {
+  const { type, fields, later } = descriptor;
   return {
     kind: "object",
     plural: type,
@@ -166,7 +227,7 @@ function shapeOf({ type, fields, later, isAliveLevel }: ResourceType): Shape {
         ...required,
       },
       ...fields,
-      ...common,
+      ...commonFieldsOf(descriptor),
     ],
     ...(later ? { later: `resources of type ${type}` } : {}),
   };

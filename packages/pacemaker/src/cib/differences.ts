@@ -9,7 +9,7 @@ export interface Difference {
 }
 
 /** Element types whose name and ID prefix the values nested in them. */
-const owners: readonly string[] = ["group", "primitive", "alert"];
+const owners: readonly string[] = ["group", "clone", "primitive", "alert"];
 
 /** Maps names to values. The order of a group's members is a separate entry. */
 export function flattenElement(item: XmlElement, owner = titleOf(item)): Map<string, string> {

@@ -4,8 +4,9 @@
  */
 import { type CibModel, promotionScoreAttribute } from "@bulkhead/core/mscs";
 import { child, element, type XmlElement } from "../xml.ts";
-import { groupNameOf, groupParts, isPromotable, metaOf } from "./group-parts.ts";
+import { groupNameOf, groupParts, isPromotable, isSameKind, metaOf } from "./group-parts.ts";
 import { recordedObjects, sectionItems } from "./merge.ts";
+import { cibSections } from "./write.ts";
 
 /** Node attribute: "keep" while the node is paused and keeps its groups. */
 export const pauseAttribute = "bulkhead-pause";
@@ -133,17 +134,24 @@ export function withoutProbes(cib: XmlElement, rsc: string): XmlElement {
   return withItems(cib, "constraints", (items) => [...items.filter((item) => idOf(item) !== id), ban]);
 }
 
-/** IDs of the Bulkhead-managed groups and group members that are no longer in the model. */
+/**
+ * IDs of the Bulkhead-managed groups and resources that are no longer in the model. A resource whose `runs`
+ * changes counts too, because its instances must not be mistaken for the new ones.
+ */
 export function removedIds(live: XmlElement, model: CibModel): string[] {
   const recorded = recordedObjects(live);
-  const groups = sectionItems(live, "resources").filter(({ name }) => name === "group");
-  return groups
-    .filter((group) => recorded.has(idOf(group)))
-    .flatMap((group) => {
-      const wanted = model.groups.find(({ id }) => id === idOf(group));
-      if (wanted === undefined) return [idOf(group)];
-      return memberIds(live, idOf(group)).filter((id) => !wanted.members.some((member) => member.id === id));
-    });
+  const owned = sectionItems(live, "resources").filter(
+    (item) => recorded.has(idOf(item)) && (item.name === "group" || groupNameOf(item) !== idOf(item)),
+  );
+  const parts = new Map(
+    cibSections(model).resources.flatMap((part) => primitiveIds(part).map((id) => [id, part] as const)),
+  );
+  return [...new Set(owned.map(groupNameOf))].flatMap((group) => {
+    if (![...parts.values()].some((part) => groupNameOf(part) === group)) return [group];
+    return groupParts(live, group).flatMap((old) =>
+      primitiveIds(old).filter((id) => !isSameKind(old, parts.get(id))),
+    );
+  });
 }
 
 /** True if the element itself is set to offline. Its group's setting is ignored. */

@@ -2,10 +2,8 @@
  * The CIB elements that make up a group: the Pacemaker group, and one clone for each resource that runs on
  * both nodes. Either may be missing.
  */
+import { cloneGroupMeta } from "@bulkhead/core/mscs";
 import { child, childrenNamed, type XmlElement } from "../xml.ts";
-
-/** Meta attribute of a clone: the group that it belongs to. */
-const groupMeta = "bulkhead-group";
 
 export function groupParts(cib: XmlElement, group: string): XmlElement[] {
   const items = child(child(cib, "configuration"), "resources")?.children ?? [];
@@ -14,11 +12,16 @@ export function groupParts(cib: XmlElement, group: string): XmlElement[] {
 
 /** The group of a top-level element. One that Bulkhead did not write is a group of its own. */
 export function groupNameOf(item: XmlElement): string {
-  return (item.name === "clone" ? metaOf(item, groupMeta) : null) ?? item.attributes["id"] ?? "";
+  return (item.name === "clone" ? metaOf(item, cloneGroupMeta) : null) ?? item.attributes["id"] ?? "";
 }
 
 export function isPromotable(item: XmlElement): boolean {
   return item.name === "clone" && /^(true|yes|y|on|1)$/i.test(metaOf(item, "promotable") ?? "");
+}
+
+/** True if both are parts of one group, and both are Pacemaker groups, plain clones or promotable clones. */
+export function isSameKind(a: XmlElement, b: XmlElement | undefined): boolean {
+  return a.name === b?.name && isPromotable(a) === isPromotable(b) && groupNameOf(a) === groupNameOf(b);
 }
 
 export function metaOf(item: XmlElement, name: string): string | null {

@@ -39,9 +39,11 @@ export function keepRuntimeState(live: XmlElement, item: XmlElement): XmlElement
   return withRuntimeSet({ ...item, children }, runtimePairs);
 }
 
-/** Sets new groups to offline if they do not start automatically. */
+/** Sets new groups and clones to offline if they do not start automatically. */
 export function withInitialState(model: CibModel): (item: XmlElement) => XmlElement {
-  const offline = new Set(model.groups.filter((group) => group.startsOffline).map(({ id }) => id));
+  const offline = new Set(
+    [...model.groups, ...(model.clones ?? [])].filter((item) => item.startsOffline).map(({ id }) => id),
+  );
   return (item) => {
     const id = item.attributes["id"] ?? "";
     if (!offline.has(id)) return item;

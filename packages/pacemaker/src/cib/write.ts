@@ -5,7 +5,9 @@
 import { createHash } from "node:crypto";
 import type {
   CibAlert,
+  CibClone,
   CibColocation,
+  CibCondition,
   CibFailureBan,
   CibGate,
   CibGroup,
@@ -14,6 +16,7 @@ import type {
   CibOperation,
   CibOrder,
   CibPrimitive,
+  CibRule,
 } from "@bulkhead/core/mscs";
 import { gateConstraintId, ownedIds } from "@bulkhead/core/mscs";
 import { element, renderXml, type XmlElement } from "../xml.ts";
@@ -37,7 +40,7 @@ export interface CibSections {
 }
 
 export function cibSections(model: CibModel): CibSections {
-  const { gates = [], failureBans = [] } = model;
+  const { gates = [], failureBans = [], clones = [], rules = [] } = model;
   const properties = {
     ...model.properties,
     [objectsProperty]: ownedIds(model).join(" "),
@@ -48,12 +51,14 @@ export function cibSections(model: CibModel): CibSections {
     defaultsSet: attributeSet("meta_attributes", defaultsSetId, model.resourceDefaults)[0] ?? null,
     resources: [
       ...model.fencing.map(primitive),
+      ...clones.map(clone),
       ...model.groups.map(group),
       ...gates.map((gate) => primitive(gate.primitive)),
     ],
     constraints: [
       ...model.locations.map(location),
-      ...model.orders.map((item) => order(item)),
+      ...rules.map(ruleLocation),
+      ...model.orders.map(order),
       ...model.colocations.map(colocation),
       ...gates.flatMap(gateConstraints),
       ...failureBans.map(failureBan),
@@ -123,12 +128,14 @@ function primitive(item: CibPrimitive): XmlElement {
 }
 
 function operationElement(owner: string, operation: CibOperation): XmlElement {
-  const id = `${owner}-${operation.name}-${operation.intervalS}`;
+  const { intervalS } = operation;
+  const id = `${owner}-${operation.name}-${intervalS}`;
   const attributes = {
     id,
     name: operation.name,
-    interval: `${operation.intervalS}s`,
+    interval: Number.isInteger(intervalS) ? `${intervalS}s` : `${Math.round(intervalS * 1000)}ms`,
     timeout: `${operation.timeoutS}s`,
+    ...(operation.role === undefined ? {} : { role: operation.role }),
     ...(operation.onFail === undefined ? {} : { "on-fail": operation.onFail }),
     ...(operation.startDelayMs === undefined ? {} : { "start-delay": `${operation.startDelayMs}ms` }),
   };
@@ -145,6 +152,13 @@ function group(item: CibGroup): XmlElement {
     ...failbackWindow(item),
     ...attributeSet("meta_attributes", `${item.id}-meta`, item.meta),
     ...item.members.map(primitive),
+  ]);
+}
+
+function clone(item: CibClone): XmlElement {
+  return element("clone", { id: item.id }, [
+    ...attributeSet("meta_attributes", `${item.id}-meta`, item.meta),
+    primitive(item.primitive),
   ]);
 }
 
@@ -171,6 +185,28 @@ function location(item: CibLocation): XmlElement {
     rsc: item.resource,
     node: item.node,
     score: String(item.score),
+    ...(item.role === undefined ? {} : { role: item.role }),
+  });
+}
+
+function ruleLocation({ id, resource, role, score, match, conditions }: CibRule): XmlElement {
+  const attributes = { id: `${id}.rule`, score: String(score), "boolean-op": match, ...(role && { role }) };
+  const expressions = conditions.map((item, index) => expression(`${id}.${index}`, item));
+  return element("rsc_location", { id, rsc: resource }, [element("rule", attributes, expressions)]);
+}
+
+function expression(id: string, condition: CibCondition): XmlElement {
+  if ("hours" in condition)
+    return element("date_expression", { id, operation: "date_spec" }, [
+      element("date_spec", { id: `${id}.spec`, hours: condition.hours }),
+    ]);
+  const { attribute, operation, value } = condition;
+  return element("expression", {
+    id,
+    attribute,
+    operation,
+    ...(value === undefined ? {} : { value: String(value) }),
+    ...(typeof value === "number" ? { type: "number" } : {}),
   });
 }
 
@@ -189,13 +225,19 @@ function failureBan({ id, resource, attributes, from }: CibFailureBan): XmlEleme
 }
 
 /** Built from entries, because an object literal with a `then` property looks like a thenable. */
-function order({ id, first, next }: CibOrder, options: Record<string, string> = {}): XmlElement {
+function order({ id, first, next, firstAction, nextAction, isOptional, isOneWay }: CibOrder): XmlElement {
   const attributes = new Map([
     ["id", id],
     ["first", first],
     ["then", next],
   ]);
-  return element("rsc_order", { ...Object.fromEntries<string>(attributes), ...options });
+  return element("rsc_order", {
+    ...Object.fromEntries<string>(attributes),
+    ...(firstAction && { "first-action": firstAction }),
+    ...(nextAction && { "then-action": nextAction }),
+    ...(isOptional && { kind: "Optional" }),
+    ...(isOneWay && { symmetrical: "false" }),
+  });
 }
 
 /** An optional ordering lets the gate open when a member stays offline, and stay open when one restarts. */
@@ -205,21 +247,23 @@ function gateConstraints(gate: CibGate): XmlElement[] {
   return [
     colocation({ id: gateConstraintId(gate), resource: id, with: gate.address, score: "INFINITY" }),
     order(after(gate.address)),
-    ...gate.after.map((member) => order(after(member), { kind: "Optional" })),
+    ...gate.after.map((member) => order({ ...after(member), isOptional: true })),
   ];
 }
 
 /**
- * `influence` is disabled, because the scheduler would count it once per group member and push running groups
+ * `influence` is off by default, because the scheduler would count it once per group member and push running groups
  * away.
  */
-function colocation(item: Omit<CibColocation, "score"> & { score: number | "INFINITY" }): XmlElement {
+function colocation(item: CibColocation): XmlElement {
   return element("rsc_colocation", {
     id: item.id,
     rsc: item.resource,
     "with-rsc": item.with,
     score: String(item.score),
-    influence: "false",
+    ...(item.role && { "rsc-role": item.role }),
+    ...(item.withRole && { "with-rsc-role": item.withRole }),
+    influence: String(item.hasInfluence === true),
   });
 }
 

@@ -1,13 +1,9 @@
 /** The state of a resource that runs on both nodes, from the instances of its Pacemaker clone. */
+import { promotionScoreAttribute } from "../pacemaker/cib-model.ts";
 import type { CrmMonData, CrmMonNode, CrmMonResource } from "../pacemaker/crm-mon-data.ts";
 import { type InstanceView, type ResourceState, type ResourceView, replicationStates } from "./view.ts";
 
 type Clone = NonNullable<CrmMonResource["clone"]>;
-
-/** Pacemaker's node attribute for the promotion score of the resource with this CIB ID. */
-export function promotionScoreAttribute(id: string): string {
-  return `master-${id}`;
-}
 
 /** Roles and pending operations. Pacemaker still reports `Master` if it was built for compatibility with 2.0. */
 const primaryRoles: readonly (string | null)[] = ["Promoted", "Master", "Promoting", "Demoting"];

@@ -1,6 +1,7 @@
 /** Decides which kind of trial each new resource gets. The planner and the agents share this (docs/decisions/0018). */
 import { isSameJson } from "../../fleet/index.ts";
 import { withDependencies } from "../commands/objects.ts";
+import { isCloned } from "../resources/runs.ts";
 import { holdsSharedDisk, isServer } from "../resources/types.ts";
 import type { MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
 import { type CibGroup, resourceId } from "./cib-model.ts";
@@ -69,7 +70,7 @@ export function newResources(policy: MscsPolicy, former: FormerConfiguration): N
         (isAdded && isRestarting) || [group.name, idOf(user)].some((id) => former.isOffline(id));
       return isStopping ? { cause: "restart", user } : null;
     };
-    const added = group.resources.filter((resource) => !isOld(resource));
+    const added = group.resources.filter((resource) => !isOld(resource) && !isCloned(resource));
     // An essential resource cannot start without its dependencies.
     const reasonsFor = (name: string) =>
       added.flatMap((other) =>

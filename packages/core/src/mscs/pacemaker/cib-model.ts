@@ -22,7 +22,38 @@ export interface CibModel {
   /** This and `failureBans` are absent before revision 2, because released digests must not change. */
   gates?: CibGate[];
   failureBans?: CibFailureBan[];
+  /** This and `rules` are absent while they are empty, for the same reason. */
+  clones?: CibClone[];
+  rules?: CibRule[];
 }
+
+/** A resource with an instance on each node. With the meta attribute `promotable`, one of them is the primary. */
+export interface CibClone {
+  id: string;
+  /** The group that lists the resource, or null for a gateway check. */
+  group: string | null;
+  meta: Record<string, string>;
+  /** As for a group. */
+  startsOffline: boolean;
+  primitive: CibPrimitive;
+}
+
+export type CibScore = number | "INFINITY" | "-INFINITY";
+
+/** A location constraint for the nodes that meet all (`and`) or any (`or`) of the conditions. */
+export interface CibRule {
+  id: string;
+  resource: string;
+  role?: "Promoted";
+  score: CibScore;
+  match: "and" | "or";
+  conditions: CibCondition[];
+}
+
+/** A test of a node attribute, or of the time of day. */
+export type CibCondition =
+  | { attribute: string; operation: "defined" | "not_defined" | "eq" | "lt" | "gt"; value?: string | number }
+  | { hours: string };
 
 /** Bans a resource from each node where one of these fail counts has reached `from`. */
 export interface CibFailureBan {
@@ -50,7 +81,7 @@ export function gateConstraintId({ primitive }: CibGate, member?: string): strin
 export interface CibPrimitive {
   id: string;
   /** `provider` is null for fence agents and systemd units. */
-  agent: { class: "ocf" | "stonith" | "systemd"; provider: string | null; type: string };
+  agent: { class: "ocf" | "stonith" | "systemd" | "lsb" | "service"; provider: string | null; type: string };
   attributes: Record<string, string>;
   meta: Record<string, string>;
   operations: CibOperation[];
@@ -58,17 +89,19 @@ export interface CibPrimitive {
 
 export interface CibOperation {
   /** `asyncmon` is a failure reported externally (`crm_resource --fail`). Pacemaker never runs it. */
-  name: "start" | "stop" | "monitor" | "asyncmon";
-  /** 0 for everything except monitors. */
+  name: "start" | "stop" | "monitor" | "asyncmon" | "promote" | "demote" | "notify";
+  /** The role that a monitor of a promotable clone checks. */
+  role?: "Promoted" | "Unpromoted";
+  /** 0 for everything except monitors. May have a fraction. */
   intervalS: number;
   timeoutS: number;
   /** OCF_CHECK_LEVEL of a thorough monitor; absent = 0. */
   checkLevel?: number;
   /**
    * `block`: do not recover from a failure. `ignore`: only record it. `stop`: stop it and start it nowhere.
-   * By default, Pacemaker recovers the resource, and fences the node after a failed stop.
+   * `demote`: demote it without a restart. By default, Pacemaker recovers the resource, and fences the node after a failed stop.
    */
-  onFail?: "block" | "ignore" | "stop";
+  onFail?: "block" | "ignore" | "stop" | "demote";
   /** Delay before a start, in milliseconds. Defaults to 0. */
   startDelayMs?: number;
   /** Passed to the resource agent as OCF_RESKEY_CRM_meta_NAME. */
@@ -95,6 +128,8 @@ export interface CibLocation {
   resource: string;
   node: string;
   score: number | "-INFINITY";
+  /** The score applies to the primary of a promotable clone, not to its instances. */
+  role?: "Promoted";
 }
 
 /** `next` starts after `first` and stops before it. Both are CIB IDs. */
@@ -102,6 +137,13 @@ export interface CibOrder {
   id: string;
   first: string;
   next: string;
+  /** Both default to `start`. */
+  firstAction?: "start" | "promote";
+  nextAction?: "start" | "promote";
+  /** Applies only if both actions are in the same transition. */
+  isOptional?: true;
+  /** `next` keeps running when `first` stops. */
+  isOneWay?: true;
 }
 
 /** With a negative score, `resource` avoids the node that runs `with` if possible. */
@@ -109,7 +151,11 @@ export interface CibColocation {
   id: string;
   resource: string;
   with: string;
-  score: number;
+  score: CibScore;
+  role?: "Promoted";
+  withRole?: "Promoted";
+  /** The preferences and bans of `resource` count when `with` is placed. */
+  hasInfluence?: true;
 }
 
 export interface CibAlert {
@@ -128,6 +174,30 @@ export interface CibAlert {
  */
 export function resourceId(group: string, resource: string, engine: MscsPolicy["engine"] = "made"): string {
   return engine === "adopted" ? resource : `${group}.${resource}`;
+}
+
+/** The ID of the clone around a primitive, unless the resource sets `cloneId`. */
+export const cloneId = (primitive: string): string => `${primitive}.clone`;
+
+/** The meta attribute of a clone that names its group, so that the CIB alone shows what belongs together. */
+export const cloneGroupMeta = "bulkhead-group";
+
+/** The node attribute in which a resource agent says how suitable its instance is as the primary. */
+export const promotionScoreAttribute = (primitive: string): string => `master-${primitive}`;
+
+/** The primitive that pings a group's gateways. */
+export const gatewayCheckId = (group: string): string => `${group}.gateways.ping`;
+
+/** The node attribute with the number of the group's gateways that the node reaches. */
+export const gatewayAttribute = (group: string): string => `bulkhead-gateways-${group}`;
+
+/** The primitives of a group, with its clones first, or of all groups and gateway checks. */
+export function primitivesOf({ groups, clones = [] }: CibModel, group?: string): CibPrimitive[] {
+  const isWanted = (name: string | null) => group === undefined || name === group;
+  return [
+    ...clones.filter((clone) => isWanted(clone.group)).map(({ primitive }) => primitive),
+    ...groups.filter(({ id }) => isWanted(id)).flatMap(({ members }) => members),
+  ];
 }
 
 /** The resource's name within its group. IDs that Bulkhead did not generate are returned unchanged. */

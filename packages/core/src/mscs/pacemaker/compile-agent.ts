@@ -17,7 +17,7 @@ export interface AgentContext {
 export function agentOf(resource: MscsResource, context: AgentContext): Agent {
   if (resource.type === "genericService") {
     const type = resource.unit.replace(/\.service$/, "");
-    return { agent: { class: "systemd", provider: null, type }, attributes: {} };
+    return { agent: { class: resource.manager ?? "systemd", provider: null, type }, attributes: {} };
   }
   if (resource.type === "ocf") {
     const [, provider = "", type = ""] = resource.agent.split(":");

@@ -3,6 +3,7 @@
  * mapping is listed in docs/mscs.md.
  */
 
+import { isCloned } from "../resources/runs.ts";
 import type { MscsPolicy } from "../types.ts";
 import { alertId, alertScript, alertSpool } from "./alerts.ts";
 import {
@@ -12,9 +13,13 @@ import {
   gateConstraintId,
   resourceId,
 } from "./cib-model.ts";
+import { compileClones, hasMembers } from "./compile-clone.ts";
 import { fenceDevices, selfFencingBan } from "./compile-fencing.ts";
-import { withGates } from "./compile-gates.ts";
-import { antiAffinities, compileGroup, orderingConstraints, ownerLocations } from "./compile-group.ts";
+import { gateOrders, withGates } from "./compile-gates.ts";
+import { compileGateways } from "./compile-gateways.ts";
+import { antiAffinities, compileGroup, orderingConstraints } from "./compile-group.ts";
+import { compileLinks } from "./compile-links.ts";
+import { groupLocations, primaryRules } from "./compile-primaries.ts";
 import { revisionProperty } from "./revision.ts";
 import { failureBan, noTrials, type Trials, trialProperties } from "./trial.ts";
 
@@ -41,7 +46,9 @@ const alert: CibAlert = {
 export function compileCib(policy: MscsPolicy, revision = 0, recorded: Trials = noTrials): CibModel {
   if (revision < 2) return compileModel(policy, revision, noTrials);
   const ids = policy.groups.flatMap((group) =>
-    group.resources.map(({ name }) => resourceId(group.name, name, policy.engine)),
+    group.resources
+      .filter((resource) => !isCloned(resource))
+      .map(({ name }) => resourceId(group.name, name, policy.engine)),
   );
   const onTrial = ids.filter((id) => recorded.isolated.includes(id));
   const essential = ids.filter((id) => recorded.essential.includes(id));
@@ -53,6 +60,7 @@ export function compileCib(policy: MscsPolicy, revision = 0, recorded: Trials = 
   return {
     ...model,
     groups: gated.map(({ group }) => group),
+    orders: [...model.orders, ...gated.flatMap(({ group, gates }) => gateOrders(group.id, gates, policy))],
     gates: gated.flatMap(({ gates }) => gates),
     failureBans: model.groups.flatMap(({ members }) => members.filter(needsBan).map(failureBan)),
   };
@@ -65,19 +73,29 @@ function compileModel(policy: MscsPolicy, revision: number, trials: Trials): Cib
     ...trialProperties(trials),
   };
   const nodes = policy.nodes.map((node) => node.node);
-  const colocations = antiAffinities(policy.groups);
+  const links = compileLinks(policy, trials.isolated);
+  const gateways = policy.groups.flatMap((group) => compileGateways(group, policy.engine));
+  const clones = [
+    ...policy.groups.flatMap((group) => compileClones(group, policy.engine)),
+    ...gateways.map(({ clone }) => clone),
+  ];
+  const rules = [
+    ...policy.groups.flatMap((group) => primaryRules(group, policy.engine)),
+    ...gateways.map(({ rule }) => rule),
+  ];
   const groups = {
-    groups: policy.groups.map((group) => compileGroup(target, group, stickiness)),
-    orders: policy.groups.flatMap((group) => orderingConstraints(target, group)),
-    colocations,
+    groups: policy.groups.filter(hasMembers).map((group) => compileGroup(target, group, stickiness)),
+    orders: [
+      ...policy.groups.flatMap((group) => orderingConstraints(target, group)),
+      ...links.orders,
+      ...gateways.map(({ order }) => order),
+    ],
+    colocations: links.colocations,
+    ...(clones.length === 0 ? {} : { clones }),
+    ...(rules.length === 0 ? {} : { rules }),
   };
-  const owners = policy.groups.flatMap((group) =>
-    ownerLocations(
-      group,
-      nodes,
-      colocations.some((item) => item.resource === group.name || item.with === group.name),
-    ),
-  );
+  const apart = antiAffinities(policy.groups).flatMap((item) => [item.resource, item.with]);
+  const owners = policy.groups.flatMap((group) => groupLocations(group, policy, apart.includes(group.name)));
   // Bulkhead does not manage the cluster-wide settings of an adopted pair.
   if (policy.engine === "adopted")
     return { properties: noted, resourceDefaults: {}, fencing: [], ...groups, locations: owners, alerts: [] };
@@ -102,7 +120,10 @@ export function ownedIds(model: CibModel): string[] {
   ]);
   return [...fencing, ...groups, ...locations, ...orders, ...colocations, ...failureBans, ...alerts]
     .map((item) => item.id)
-    .concat(gateIds)
+    .concat(
+      gateIds,
+      [...(model.clones ?? []), ...(model.rules ?? [])].map(({ id }) => id),
+    )
     .sort();
 }
 

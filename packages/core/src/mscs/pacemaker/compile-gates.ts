@@ -2,7 +2,9 @@
 import { withDependencies } from "../commands/objects.ts";
 import { isServer } from "../resources/types.ts";
 import type { MscsGroup, MscsPolicy } from "../types.ts";
-import { type CibGate, type CibGroup, type CibPrimitive, resourceId } from "./cib-model.ts";
+import { type CibGate, type CibGroup, type CibOrder, type CibPrimitive, resourceId } from "./cib-model.ts";
+import { groupParts, plainPart } from "./compile-clone.ts";
+import { orderAfter } from "./compile-links.ts";
 import { agentName } from "./guarded-agents.ts";
 
 export const addressAgentName = "ocf:bulkhead:ip-address";
@@ -67,6 +69,21 @@ export function withGates(group: CibGroup, { policy, onTrial }: GateContext): Ga
     };
   });
   return { group: { ...group, members }, gates };
+}
+
+/**
+ * A gate opens after the group's clones. It also closes while a primary restarts in place, because the server
+ * is read-only until it is promoted again.
+ */
+export function gateOrders(group: string, gates: readonly CibGate[], policy: MscsPolicy): CibOrder[] {
+  const source = policy.groups.find(({ name }) => name === group);
+  const clones = source ? groupParts(source, policy.engine).filter(({ id }) => id !== group) : [];
+  return gates.flatMap(({ primitive }) =>
+    clones.map((clone) => ({
+      ...orderAfter(plainPart(primitive.id), clone),
+      ...(clone.isPromotable ? {} : { isOptional: true as const }),
+    })),
+  );
 }
 
 /** The CIB IDs of the group's server and then of its dependencies. Empty unless there is exactly one server. */

@@ -1,6 +1,7 @@
 /** Compiles an MSCS group to a Pacemaker group and its ordering, location and anti-affinity constraints. */
 
 import { isSequenceSufficient, orderByDependency } from "../resources/dependencies.ts";
+import { isCloned } from "../resources/runs.ts";
 import { sharesBeforeAddresses } from "../resources/share-order.ts";
 import type { GroupPriority, MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
 import {
@@ -27,7 +28,7 @@ const antiAffinityScore = -500;
 const baseScore = 5000;
 
 /** The values that MSCS uses. Pacemaker places groups with higher priorities first. */
-const priorities: Readonly<Record<GroupPriority, number>> = {
+export const priorities: Readonly<Record<GroupPriority, number>> = {
   high: 3000,
   medium: 2000,
   low: 1000,
@@ -69,11 +70,16 @@ export function compileGroup(target: CompileTarget, group: MscsGroup, stickiness
   };
 }
 
-/** The start sequence with the isolated resources at its end, where their failure stops no other member. */
+/**
+ * The start sequence without the clones, and with the isolated resources at its end, where their failure stops
+ * no other member.
+ */
 function memberSequence(
   { engine, revision = 0, trials = noTrials }: CompileTarget,
-  group: MscsGroup,
+  whole: MscsGroup,
 ): MscsResource[] {
+  const clones = whole.resources.filter(isCloned).map(({ name }) => name);
+  const group = clones.length === 0 ? whole : withoutResources(whole, clones);
   const isolated = group.resources
     .map(({ name }) => name)
     .filter((name) => trials.isolated.includes(resourceId(group.name, name, engine)));
@@ -217,7 +223,7 @@ function stickinessMeta(
 }
 
 /** [22, 4] -> 22-23 and 0-3. The end hour is exclusive. Equal hours mean that single hour. */
-function hourSpans(window: readonly [number, number] | null): string[] {
+export function hourSpans(window: readonly [number, number] | null): string[] {
   if (window === null) return [];
   const [start, end] = window;
   if (start === end) return [String(start)];

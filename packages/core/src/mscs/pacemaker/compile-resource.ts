@@ -3,6 +3,7 @@
  * `compile-agent.ts` selects the resource agent.
  */
 
+import { runsOf } from "../resources/runs.ts";
 import { type ResourceTypeName, resourceType } from "../resources/types.ts";
 import type { MscsResource } from "../types.ts";
 import type { CibOperation, CibPrimitive } from "./cib-model.ts";
@@ -28,7 +29,9 @@ export function compileResource(id: string, resource: MscsResource, context: Res
   const { agent, attributes } = agentOf(resource, context);
   const { revision = 0 } = context;
   const used = revision === 0 ? agent : guardedAgent(agent);
-  return { id, meta, agent: used, attributes, operations: operations(resource, revision) };
+  const usual = operations(resource, revision);
+  const adjusted = resourceType(resource.type).operations?.(usual, resource) ?? usual;
+  return { id, meta, agent: used, attributes, operations: adjusted };
 }
 
 /** Disks were checked every 10 s in CIB revision 0. */
@@ -60,13 +63,31 @@ function operations(resource: MscsResource, revision: number): CibOperation[] {
   const failure = isLeft ? { onFail: "block" as const } : {};
   const { delayMs } = resource.restart;
   const delay = delayMs > implicitDelayMs ? { startDelayMs: delayMs } : {};
+  const isReplicated = runsOf(resource) === "replicated";
+  const checks = monitors(resource, revision);
+  const roleChanges: CibOperation[] = [
+    { name: "promote", intervalS: 0, timeoutS: pendingS, ...failure },
+    { name: "demote", intervalS: 0, timeoutS: pendingS },
+  ];
   return [
     { name: "start", intervalS: 0, timeoutS: pendingS, ...delay, ...failure },
     { name: "stop", intervalS: 0, timeoutS: pendingS },
-    ...monitors(resource, revision).map((monitor) => ({ ...monitor, ...failure })),
+    ...(isReplicated ? roleChanges : []),
+    ...(isReplicated ? forBothRoles(checks) : checks).map((monitor) => ({ ...monitor, ...failure })),
     // Without this operation, Pacemaker would still recover from a simulated failure.
     ...(isLeft ? [{ name: "asyncmon" as const, intervalS: 0, timeoutS: pendingS, ...failure }] : []),
   ];
+}
+
+/** A monitor checks one role, and needs its own interval. The replica gets the next free one. */
+function forBothRoles(checks: readonly CibOperation[]): CibOperation[] {
+  const all = checks.map((check): CibOperation => ({ ...check, role: "Promoted" }));
+  for (const check of checks) {
+    let { intervalS } = check;
+    while (all.some((other) => other.intervalS === intervalS)) intervalS += 1;
+    all.push({ ...check, intervalS, role: "Unpromoted" });
+  }
+  return all;
 }
 
 /**

@@ -33,6 +33,7 @@ export function classesOf(model: CibModel): Map<string, string[]> {
   const isApart = (a: string, b: string) =>
     model.colocations.some(
       (item) =>
+        typeof item.score === "number" &&
         item.score < 0 &&
         ((item.resource === a && item.with === b) || (item.resource === b && item.with === a)),
     );

@@ -3,6 +3,10 @@
  * file schema, wire format, forms, checks, CIB and docs/fields.md are derived from it.
  */
 import type { Distribution, Field, PackageNames, ValuesOf } from "../../fleet/index.ts";
+import type { CibOperation } from "../pacemaker/cib-model.ts";
+
+/** On the group's owner, on both nodes, or on both with the owner's instance as the primary. */
+export type Runs = "one" | "both" | "replicated";
 
 /** A required dependency on a resource of one of these types, in the same group. */
 export interface RequiredDependency {
@@ -62,6 +66,12 @@ export interface Descriptor<Name extends string, Fields extends readonly Field[]
   isAliveLevel: number | null;
   /** Timeout of one check in seconds, as recommended by the agent's metadata. */
   monitorTimeoutS: number;
+  /** Every resource of the type runs this way, and has no field `runs`. */
+  runs?: Exclude<Runs, "one">;
+  /** What the field `runs` may be set to. Without this or `runs`, the type runs on one node. */
+  mayRun?: readonly Exclude<Runs, "one">[];
+  /** Meta attributes that the resource agent needs on its clone, such as `notify`. */
+  cloneMeta?: Parameters;
   /** Null if the resource specifies its own agent. */
   agent: AgentMapping<Settings<Fields>> | null;
   /** The agent to use in an adopted pair. Defaults to `agent`. */
@@ -72,6 +82,8 @@ export interface Descriptor<Name extends string, Fields extends readonly Field[]
   example: NoInfer<Settings<Fields>>;
   /** A short value that distinguishes the resource from others of its type. */
   summary(values: Settings<Fields>): string;
+  /** Changes the usual operations. A replicated type has promote, demote and monitors for both roles. */
+  operations?(usual: CibOperation[], values: Settings<Fields>): CibOperation[];
   /** The program that must be installed on both nodes. */
   program?(values: Settings<Fields>): { program: string; packages: PackageNames } | null;
   /** The distribution's systemd units that would run the same service outside the pair's control. */

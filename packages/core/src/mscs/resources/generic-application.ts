@@ -39,6 +39,7 @@ export const genericApplication = defineResourceType({
       isRequired: false,
     },
   ],
+  mayRun: ["both"],
   requires: [],
   holdsSharedDisk: false,
   defaults: { pendingTimeoutS: 30, looksAliveS: 5, isAliveS: null },

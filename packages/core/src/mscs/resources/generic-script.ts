@@ -17,6 +17,7 @@ export const genericScript = defineResourceType({
     },
     user,
   ],
+  mayRun: ["both"],
   requires: [],
   holdsSharedDisk: false,
   defaults: { pendingTimeoutS: 60, looksAliveS: 5, isAliveS: 60 },

@@ -36,6 +36,7 @@ export const ocf = defineResourceType({
       isRequired: false,
     },
   ],
+  mayRun: ["both", "replicated"],
   requires: [],
   holdsSharedDisk: false,
   defaults: { pendingTimeoutS: 60, looksAliveS: 10, isAliveS: null },
