@@ -1,12 +1,14 @@
 /**
  * Runs Pacemaker's scheduler on a compiled CIB, without a cluster, to show what runs where after each event.
  */
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { CibModel } from "@bulkhead/core/mscs";
+import { withNodeAttribute } from "../cib/edit.ts";
 import { newCib } from "../cib/write.ts";
 import { execute } from "../machine/execute.ts";
+import { parseXml, renderXml, type XmlElement } from "../xml.ts";
 
 export interface Simulation {
   /**
@@ -14,6 +16,12 @@ export interface Simulation {
    * scheduler error.
    */
   step(...events: string[]): Promise<string>;
+  /** Changes the CIB for the next step. */
+  edit(change: (cib: XmlElement) => XmlElement): Promise<void>;
+  /** Sets an attribute on db-1 and db-2, as a resource agent would. Null removes it. */
+  setAttribute(name: string, values: [number | null, number | null]): Promise<void>;
+  /** The node of a clone's primary after the last step, or null if it has none. */
+  primaryOf(id: string): string | null;
   /** The node that runs a resource after the last step, or null if it is stopped. */
   ownerOf(id: string): string | null;
   /** The actions of the last step, excluding monitors, for example `sql.db stop on db-1`. */
@@ -48,18 +56,30 @@ export async function simulate(
   let last = "";
   try {
     await writeFile(file, withNodesUp(newCib(model), ["db-1", "db-2"]));
+    const edit: Simulation["edit"] = async (change) =>
+      writeFile(file, renderXml(change(parseXml(await readFile(file, "utf8"), "cib"))));
+    const inResult = (pattern: string) =>
+      last.split("Revised Cluster Status:")[1]?.match(pattern)?.[1] ?? null;
     await use({
+      edit,
+      setAttribute: (name, values) =>
+        edit((cib) =>
+          values.reduce(
+            (next, value, index) =>
+              withNodeAttribute(next, `db-${index + 1}`, { name, value: value?.toString() ?? null }),
+            cib,
+          ),
+        ),
+      primaryOf: (id) => inResult(`\\[${id}\\].*\\n.*Promoted: \\[ (\\S+)`),
       async step(...events) {
         const done = await execute("crm_simulate", ["-x", file, "-S", "-O", file, ...events]);
         if (done.code !== 0) throw new Error(done.stderr || done.stdout);
         last = done.stdout;
         return last;
       },
-      ownerOf: (id) =>
-        last.split("Revised Cluster Status:")[1]?.match(new RegExp(`\\* ${id}\\s.*Started (\\S+)`))?.[1] ??
-        null,
+      ownerOf: (id) => inResult(`\\* ${id}\\s.*Started (\\S+)`),
       actions: () =>
-        [...last.matchAll(/Resource action: (\S+)\s+(start|stop) on (\S+)/g)].map(
+        [...last.matchAll(/Resource action: ([^\s:]+)\S*\s+(start|stop|promote|demote) on (\S+)/g)].map(
           ([, id, action, node]) => `${id} ${action} on ${node}`,
         ),
     });

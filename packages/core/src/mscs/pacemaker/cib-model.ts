@@ -155,7 +155,7 @@ export interface CibColocation {
   role?: "Promoted";
   withRole?: "Promoted";
   /** The preferences and bans of `resource` count when `with` is placed. */
-  hasInfluence?: true;
+  hasInfluence?: boolean;
 }
 
 export interface CibAlert {

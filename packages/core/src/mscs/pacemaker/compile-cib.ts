@@ -56,11 +56,16 @@ export function compileCib(policy: MscsPolicy, revision = 0, recorded: Trials = 
   // Without a threshold, an essential resource is never given up.
   const needsBan = ({ id, meta }: CibPrimitive) =>
     onTrial.includes(id) || (essential.includes(id) && "migration-threshold" in meta);
-  const gated = model.groups.map((group) => withGates(group, { policy, onTrial }));
+  const { clones = [] } = model;
+  const gated = model.groups.map((group) => withGates(group, { policy, clones, onTrial }));
+  const holders = gated.flatMap((item) => item.clones);
   return {
     ...model,
     groups: gated.map(({ group }) => group),
     orders: [...model.orders, ...gated.flatMap(({ group, gates }) => gateOrders(group.id, gates, policy))],
+    ...(holders.length === 0
+      ? {}
+      : { clones: clones.map((clone) => holders.find(({ id }) => id === clone.id) ?? clone) }),
     gates: gated.flatMap(({ gates }) => gates),
     failureBans: model.groups.flatMap(({ members }) => members.filter(needsBan).map(failureBan)),
   };
@@ -73,7 +78,7 @@ function compileModel(policy: MscsPolicy, revision: number, trials: Trials): Cib
     ...trialProperties(trials),
   };
   const nodes = policy.nodes.map((node) => node.node);
-  const links = compileLinks(policy, trials.isolated);
+  const links = compileLinks(policy, trials);
   const gateways = policy.groups.flatMap((group) => compileGateways(group, policy.engine));
   const clones = [
     ...policy.groups.flatMap((group) => compileClones(group, policy.engine)),

@@ -1,8 +1,15 @@
 /** Compiles the gates that make new connections wait while a group stops or starts (docs/decisions/0017). */
 import { withDependencies } from "../commands/objects.ts";
-import { isServer } from "../resources/types.ts";
+import { isServer, resourceType } from "../resources/types.ts";
 import type { MscsGroup, MscsPolicy } from "../types.ts";
-import { type CibGate, type CibGroup, type CibOrder, type CibPrimitive, resourceId } from "./cib-model.ts";
+import {
+  type CibClone,
+  type CibGate,
+  type CibGroup,
+  type CibOrder,
+  type CibPrimitive,
+  resourceId,
+} from "./cib-model.ts";
 import { groupParts, plainPart } from "./compile-clone.ts";
 import { orderAfter } from "./compile-links.ts";
 import { agentName } from "./guarded-agents.ts";
@@ -29,11 +36,14 @@ export const gateId = (address: string): string => `${address}.gate`;
 /** A group with the holds in its members' operations, and one gate per address. */
 interface GatedGroup {
   group: CibGroup;
+  /** Only those that change. */
+  clones: CibClone[];
   gates: CibGate[];
 }
 
 interface GateContext {
   policy: MscsPolicy;
+  clones: readonly CibClone[];
   /** The CIB IDs of the isolated resources on trial. Clients of an established address never wait for them. */
   onTrial: readonly string[];
 }
@@ -42,7 +52,7 @@ interface GateContext {
  * PostgreSQL writes a checkpoint before it stops, which can take long, and serves clients meanwhile. So if it
  * is the only server, it begins the hold instead of the gate, and ends it as soon as it accepts connections.
  */
-export function withGates(group: CibGroup, { policy, onTrial }: GateContext): GatedGroup {
+export function withGates(group: CibGroup, { policy, clones, onTrial }: GateContext): GatedGroup {
   const nodes = policy.nodes.map(({ node }) => node);
   const source = policy.groups.find(({ name }) => name === group.id);
   const [server, ...needs] = source ? onlyServer(source, policy.engine) : [];
@@ -51,12 +61,16 @@ export function withGates(group: CibGroup, { policy, onTrial }: GateContext): Ga
     ({ id, agent }) =>
       id === server && !onTrial.includes(id) && agentName(agent) === "ocf:bulkhead:postgresql",
   );
-  const own = addresses.filter(({ id }) => database && needs.includes(id) && !onTrial.includes(id));
+  const holder = source?.resources.some((item) => isServer(item) && resourceType(item.type).holdsClients)
+    ? clones.find(({ primitive }) => primitive.id === server)
+    : undefined;
+  const own = addresses.filter(
+    ({ id }) => (database ?? holder) && needs.includes(id) && !onTrial.includes(id),
+  );
+  const ownMeta = { "bulkhead-addresses": own.map(ipOf).join(" ") };
   const members = group.members.map((member) => {
     if (isAddress(member)) return withMeta(member, ["start"], holdMeta);
-    return member === database && own.length > 0
-      ? withMeta(member, ["start", "stop"], { "bulkhead-addresses": own.map(ipOf).join(" ") })
-      : member;
+    return member === database && own.length > 0 ? withMeta(member, ["start", "stop"], ownMeta) : member;
   });
   const gates = addresses.map((address) => {
     const gate = gatePrimitive(address, nodes);
@@ -68,7 +82,11 @@ export function withGates(group: CibGroup, { policy, onTrial }: GateContext): Ga
         .filter((id) => id !== address.id && (onTrial.includes(address.id) || !onTrial.includes(id))),
     };
   });
-  return { group: { ...group, members }, gates };
+  const changed =
+    holder && own.length > 0
+      ? [{ ...holder, primitive: withMeta(holder.primitive, ["promote", "demote"], ownMeta) }]
+      : [];
+  return { group: { ...group, members }, clones: changed, gates };
 }
 
 /**

@@ -7,7 +7,7 @@ import type { MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
 import { type CibColocation, type CibOrder, resourceId } from "./cib-model.ts";
 import { clonePart, type GroupPart, groupParts, leadPart, plainPart } from "./compile-clone.ts";
 import { antiAffinities } from "./compile-group.ts";
-import { withoutResources } from "./trial.ts";
+import { type Trials, withoutResources } from "./trial.ts";
 
 type Engine = MscsPolicy["engine"];
 
@@ -16,12 +16,11 @@ interface Links {
   colocations: CibColocation[];
 }
 
-/** `isolated` holds the CIB IDs of the resources on trial that nothing may depend on yet. */
-export function compileLinks(policy: MscsPolicy, isolated: readonly string[]): Links {
+export function compileLinks(policy: MscsPolicy, trials: Trials): Links {
   const all = policy.groups.flatMap((group) => [
-    cloneDependencies(group, policy.engine, isolated),
+    cloneDependencies(group, policy.engine, trials.isolated),
     { orders: [], colocations: sameOwner(group, policy.engine) },
-    groupLinks(group, policy),
+    groupLinks(group, policy, trials),
   ]);
   return {
     orders: unique(all.flatMap(({ orders }) => orders)),
@@ -69,7 +68,7 @@ function colocatedWith(
   };
 }
 
-/** The dependencies within a group that involve a clone. */
+/** The dependencies within a group that involve a clone. Nothing depends on an `isolated` resource yet. */
 function cloneDependencies(group: MscsGroup, engine: Engine, isolated: readonly string[]): Links {
   const idOf = ({ name }: MscsResource) => resourceId(group.name, name, engine);
   const onTrial = group.resources.filter((resource) => isolated.includes(idOf(resource)));
@@ -91,7 +90,8 @@ function cloneDependencies(group: MscsGroup, engine: Engine, isolated: readonly 
   return {
     orders: edges.map(({ user, used }) => orderAfter(user, used)),
     colocations: edges
-      .filter(({ areClones }) => areClones)
+      // A primary follows the clones on both nodes (`sameOwner`), so they must not follow it in turn.
+      .filter(({ user, used, areClones }) => areClones && (user.isSingle || !used.isSingle))
       .map(({ user, used }) => colocatedWith(user, used)),
   };
 }
@@ -102,22 +102,13 @@ function sameOwner(group: MscsGroup, engine: Engine): CibColocation[] {
   const singles = parts.filter(({ isSingle }) => isSingle);
   const [lead] = singles;
   if (lead === undefined) return [];
-  const dependsOnLead = (part: GroupPart) =>
-    cloneDependencies(group, engine, []).colocations.some(({ resource }) => resource === part.id) &&
-    parts.indexOf(part) > parts.indexOf(lead);
-  const everywhere = parts.filter(({ isSingle }) => !isSingle);
   return [
     ...singles.flatMap((user, index) => singles.slice(0, index).map((used) => colocatedWith(user, used))),
-    // Colocations in both directions would leave the scheduler no order in which to place the two clones.
-    ...everywhere.flatMap((used) =>
-      (dependsOnLead(used) ? singles.filter(({ isPromotable }) => !isPromotable) : [lead]).map((user) =>
-        colocatedWith(user, used, user.isPromotable),
-      ),
-    ),
+    ...parts.filter(({ isSingle }) => !isSingle).map((used) => colocatedWith(lead, used, lead.isPromotable)),
   ];
 }
 
-function groupLinks(group: MscsGroup, { groups, engine }: MscsPolicy): Links {
+function groupLinks(group: MscsGroup, { groups, engine }: MscsPolicy, trials: Trials): Links {
   const named = (names: readonly string[] = []) => groups.filter(({ name }) => names.includes(name));
   const own = groupParts(group, engine);
   const lead = leadPart(group, engine);
@@ -128,6 +119,14 @@ function groupLinks(group: MscsGroup, { groups, engine }: MscsPolicy): Links {
   const beside = [...pairs(group.dependsOn), ...pairs(group.runsWith)].filter(({ user, used }) =>
     user.isSingle ? user.id === lead?.id : !used.isSingle,
   );
+  // A new group that fails must not move the running groups that it follows.
+  const isOnTrial = group.resources.some(({ name }) =>
+    trials.essential.includes(resourceId(group.name, name, engine)),
+  );
+  const follows = beside.map(({ user, used }) => ({
+    ...colocatedWith(user, used),
+    hasInfluence: !isOnTrial,
+  }));
   const apart = named(group.apartFrom).flatMap((other) => {
     const avoided = leadPart(other, engine);
     if (lead === undefined || avoided === undefined) return [];
@@ -141,7 +140,7 @@ function groupLinks(group: MscsGroup, { groups, engine }: MscsPolicy): Links {
         isOneWay: true as const,
       })),
     ],
-    colocations: [...beside.map(({ user, used }) => colocatedWith(user, used)), ...apart],
+    colocations: [...follows, ...apart],
   };
 }
 

@@ -60,6 +60,10 @@ export interface Descriptor<Name extends string, Fields extends readonly Field[]
   requires: readonly RequiredDependency[];
   /** Using it on both nodes at once destroys data, so it requires fencing and a witness. */
   holdsSharedDisk: boolean;
+  /** It keeps data on each node that two primaries would let diverge, so it requires fencing and a witness. */
+  needsFencing?: true;
+  /** Its resource agent holds new connections itself: from its demotion until it is promoted (decision 0017). */
+  holdsClients?: true;
   /** Seconds; MSCS's own defaults are PendingTimeout 180, LooksAlive 5, IsAlive 60. */
   defaults: { pendingTimeoutS: number; looksAliveS: number; isAliveS: number | null };
   /** OCF_CHECK_LEVEL of the thorough check (IsAlive), or null if the type has only one check. */

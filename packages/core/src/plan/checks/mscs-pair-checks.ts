@@ -5,6 +5,7 @@ import {
   isFabricAgent,
   needsUnfencing,
   powerFencingFix,
+  resourceType,
   unfencingText,
 } from "../../mscs/index.ts";
 import { nodeRoles } from "../intent-queries.ts";
@@ -66,13 +67,15 @@ function otherRole(intent: Intent, cluster: string, witness: string): string | n
 export function checkProtection(intent: Intent): Refusal[] {
   return eachResource(intent, (resource, at) => {
     const missing = missingProtection(at.pair);
-    if (missing.length === 0 || !holdsSharedDisk(resource)) return [];
+    const isReplicated = resourceType(resource.type).needsFencing === true;
+    if (missing.length === 0 || !(isReplicated || holdsSharedDisk(resource))) return [];
     const report = at.pair.engine === "made" ? refusal : warning;
     return [
       report("B-protection", resourceObjects(at, resource.name), {
-        message: `Resource ${resource.name} of group ${at.name} uses a shared disk, but pair ${at.cluster} has no ${missing.join(" and no ")}`,
-        reason:
-          "If the nodes lose contact, only a witness and fencing stop both from using the disk at once and destroying its data.",
+        message: `Resource ${resource.name} of group ${at.name} ${isReplicated ? "replicates data" : "uses a shared disk"}, but pair ${at.cluster} has no ${missing.join(" and no ")}`,
+        reason: isReplicated
+          ? "If the nodes lose contact, only a witness and fencing stop both from accepting writes."
+          : "If the nodes lose contact, only a witness and fencing stop both from using the disk at once and destroying its data.",
         cure: `Set ${missing.join(" and ")} under mscs.${at.cluster}.`,
       }),
     ];
