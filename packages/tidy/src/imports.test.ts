@@ -162,6 +162,7 @@ it("inside core, wlbs and mscs never meet, and only plan sees both", () => {
     plan: ["fleet", "wlbs", "mscs", "secrets", "agent-features.ts"],
     services: ["fleet", "format", "mscs", "wlbs"],
     history: ["services"],
+    keepalived: ["fleet", "plan", "secrets", "wlbs"],
     patching: ["fleet", "format", "mscs", "services", "wlbs"],
     audit: ["fleet"],
     people: ["fleet"],
