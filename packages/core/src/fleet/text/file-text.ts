@@ -134,3 +134,13 @@ function utf8Length(text: string): number {
   }
   return length;
 }
+
+/** For another program's configuration. Text that is neither UTF-16 nor valid UTF-8 is read as Windows-1252, which covers Latin-1. */
+export function decodeText(bytes: Uint8Array): string {
+  const [first, second] = bytes;
+  const isBigEndian = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0);
+  const isLittleEndian = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0);
+  if (isBigEndian || isLittleEndian)
+    return new TextDecoder(isBigEndian ? "utf-16be" : "utf-16le").decode(bytes);
+  return decodeStrict("utf-8", bytes) ?? new TextDecoder("windows-1252").decode(bytes);
+}

@@ -1,0 +1,106 @@
+/** Builds probes: recognizes common check commands, and fits keepalived's timing into a probe's limits. */
+import type { Statement } from "../parser/statements.ts";
+import { type CommandOptions, type Script, toCommand } from "./commands.ts";
+import type { Report } from "./report.ts";
+import type { Written } from "./types.ts";
+
+export interface Check {
+  kind: "tcp" | "http" | "https" | "script" | "unit" | "process";
+  fields: object;
+}
+
+export interface Probe extends Check {
+  timing: Written;
+}
+
+/** A value, and the statement that sets it unless it is keepalived's default. */
+export type Setting = [value: number, statement: Statement | undefined];
+
+export const isPort = (port: number): boolean => Number.isInteger(port) && port >= 1 && port <= 65_535;
+
+const local = String.raw`(?:127\.0\.0\.1|localhost)`;
+const processName = String.raw`(?:/[\w./-]*/)?(\w[\w.-]{0,99})`;
+const unitName = String.raw`(\w[\w.@-]{0,99})`;
+
+/** Matched against the command without the program's folder, quiet flags and redirections of its output. */
+const knownCommands: readonly [kind: Check["kind"], pattern: RegExp, difference?: string][] = [
+  ["process", new RegExp(`^(?:killall (?:-0|-s 0)|pidof(?: -s)?|pgrep -x|pkill -0 -x) ${processName}$`)],
+  [
+    "process",
+    new RegExp(`^(?:pgrep|pkill -0) ${processName}$`),
+    "The name must now match the whole name of the process.",
+  ],
+  ["unit", new RegExp(`^systemctl (?:is-active|status) ${unitName}$`)],
+  ["unit", new RegExp(`^service ${unitName} status$`)],
+  ...[
+    `nc(?: -[vn]*z[vn]*| -w ?\\d+){1,2} ${local} (\\d+)`,
+    `(?:(?:ba)?sh -c )?< ?/dev/tcp/${local}/(\\d+)`,
+  ].map((source): [Check["kind"], RegExp, string] => [
+    "tcp",
+    new RegExp(`^${source}$`),
+    "The probe connects to the host's dedicated or virtual IP instead of 127.0.0.1.",
+  ]),
+];
+
+export function scriptCheck(script: Script, options: CommandOptions, report: Report): Check | null {
+  const { statement } = script;
+  const plain = script.argv
+    .filter((word) => word !== "-q" && word !== "--quiet")
+    .join(" ")
+    .replace(/^(\/usr)?(\/local)?\/s?bin\//, "")
+    .replace(/( ?[12&]?> ?(\/dev\/null|&[12])){1,2}$/, "");
+  for (const [kind, pattern, difference] of knownCommands) {
+    const [, name] = pattern.exec(plain) ?? [];
+    if (name === undefined || (kind === "tcp" && !isPort(Number(name)))) continue;
+    if (difference) report.differs(statement, difference);
+    else report.taken(statement, `A ${kind} probe for ${name}.`);
+    return { kind, fields: kind === "tcp" ? { port: Number(name) } : { name } };
+  }
+  const command = toCommand(script, options, report);
+  if (command === null) return null;
+  report.differs(
+    statement,
+    `It runs as ${command.user ?? "nobody"}, without access to home folders and the host's /tmp. Only its exit status counts: stopping keepalived no longer moves the address.`,
+  );
+  if (/(^|\s)\/(home|root|tmp)\//.test(script.line))
+    report.warn(
+      statement,
+      "A probe cannot read /home, /root or /tmp. Move the files that this check uses, for example to /usr/local/bin.",
+    );
+  return { kind: "script", fields: command };
+}
+
+/** Times are in seconds. Values that are Bulkhead's defaults are left out. */
+export function timingOf(
+  settings: Record<"period" | "timeout" | "rise" | "fall", Setting>,
+  report: Report,
+): Written {
+  const fit = ([value, statement]: Setting, [min, max]: [number, number], unit: "s" | ""): number => {
+    const scale = unit === "s" ? 1000 : 1;
+    const wanted = Math.round(value * scale);
+    const fitted = Math.min(max, Math.max(min, wanted));
+    if (fitted === wanted) report.taken(statement);
+    else
+      report.differs(
+        statement,
+        `Changed to ${`${fitted / scale} ${unit}`.trim()}, the limit for this probe.`,
+      );
+    return fitted;
+  };
+  const unless = (value: number, usual: number) => (value === usual ? undefined : value);
+  const periodMs = fit(settings.period, [100, 60_000], "s");
+  return {
+    periodMs: unless(periodMs, 1000),
+    timeoutMs: unless(fit(settings.timeout, [50, periodMs], "s"), Math.min(1000, periodMs)),
+    rise: unless(fit(settings.rise, [1, 10], ""), 2),
+    fall: unless(fit(settings.fall, [1, 10], ""), 2),
+  };
+}
+
+/** The `probe` or `probes` field of a rule. */
+export function probeFields(probes: readonly Probe[], whenAllFail: "serve" | "stop"): Written {
+  const written = probes.map(({ kind, fields, timing }) => ({
+    [kind]: { ...fields, ...timing, whenAllFail: whenAllFail === "stop" ? whenAllFail : undefined },
+  }));
+  return written.length > 1 ? { probes: written } : { probe: written[0] };
+}

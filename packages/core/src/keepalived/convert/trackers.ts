@@ -1,0 +1,221 @@
+/** Converts what a VRRP instance tracks (scripts, processes and interfaces) to probes. */
+import {
+  entriesOf,
+  findAll,
+  findLast,
+  numberOf,
+  optionOf,
+  type Statement,
+  settingOf,
+} from "../parser/statements.ts";
+import { readScript } from "./commands.ts";
+import { accountOf, type HostConfig } from "./host-configs.ts";
+import { blocksOf, byHost, type Instance, type Unit } from "./instances.ts";
+import { type Candidate, mergeHosts } from "./per-host.ts";
+import { type Probe, probeFields, type Setting, scriptCheck, timingOf } from "./probes.ts";
+import type { Report } from "./report.ts";
+import { maskLine } from "./secrets.ts";
+import type { Written } from "./types.ts";
+
+interface Tracker extends Candidate<Probe> {
+  /** 0 means that a failure takes the host out of service. Otherwise it changes the host's priority. */
+  weight: number;
+  definition?: Statement;
+}
+
+export const probesMax = 8;
+
+/** Returns the probe fields of the unit's rule, and the `vrrp_script` and `vrrp_track_process` blocks that they come from. */
+export function trackerProbes(unit: Unit, report: Report): { fields: Written; definitions: Statement[] } {
+  const hosts = byHost(unit);
+  const { kept, values } = mergeHosts(
+    hosts.map((instances) => trackersOf(instances, report)),
+    probesMax,
+    report,
+  );
+  const [first = 0, second = first] = hosts.map(([one]) => one?.priority ?? 0).sort((a, b) => b - a);
+  const isStrict = kept.every(({ weight }) => weight === 0);
+  for (const { statement, weight } of kept)
+    if (weight !== 0 && Math.abs(weight) <= first - second)
+      report.differs(
+        statement,
+        `A failure now moves the address. In keepalived, weight ${weight} alone did not outweigh priorities that are ${first - second} apart.`,
+      );
+    else if (weight !== 0)
+      report.differs(
+        statement,
+        "Any failed check now moves the address to a host that passes all checks. Weights are not added up.",
+      );
+    else if (isStrict) report.taken(statement, "A probe. If it fails on all hosts, none of them serves.");
+    else
+      report.differs(
+        statement,
+        "If it fails on all hosts, one keeps serving, because other checks of the rule have a weight.",
+      );
+  return {
+    fields: probeFields(values, isStrict ? "stop" : "serve"),
+    definitions: kept.flatMap(({ definition }) => definition ?? []),
+  };
+}
+
+function trackersOf(instances: readonly Instance[], report: Report): Tracker[] {
+  const config = instances[0]?.config;
+  if (config === undefined) return [];
+  const served = instances.flatMap(({ vips }) => vips.map((vip) => vip.interface));
+  return blocksOf(instances).flatMap((block) => {
+    const instance = instances.find(({ statement }) => statement === block);
+    const isUnweighted =
+      instance?.syncGroup !== undefined &&
+      !findLast(instance.syncGroup, "sync_group_tracking_weight", "global_tracking");
+    const tracked = (list: string, keyword: string) =>
+      entriesOf(block, list).flatMap((entry) =>
+        definedTracker(entry, { config, block, keyword, isUnweighted }, report),
+      );
+    return [
+      ...tracked("track_script", "vrrp_script"),
+      ...tracked("track_process", "vrrp_track_process"),
+      ...entriesOf(block, "track_interface").flatMap((entry) => interfaceTracker(entry, served, report)),
+    ];
+  });
+}
+
+interface Place {
+  config: HostConfig;
+  /** The instance or sync group. */
+  block: Statement;
+  /** The keyword of the tracker's definition. */
+  keyword: string;
+  isUnweighted: boolean;
+}
+
+function definedTracker(
+  entry: Statement,
+  { config, block, keyword, isUnweighted }: Place,
+  report: Report,
+): Tracker[] {
+  const leaveOut = (why: string): Tracker[] => {
+    report.drop(entry, why);
+    report.warn(entry, `This check is left out. ${why}`);
+    return [];
+  };
+  const definition = findAll(config.root, keyword).find(({ values }) => values[0] === entry.keyword);
+  if (definition === undefined) return leaveOut(`There is no ${keyword} with this name.`);
+  if (config.statements.indexOf(definition) > config.statements.indexOf(block))
+    return leaveOut(`keepalived ignores it too, because its ${keyword} comes later in the file.`);
+  const weight = Number(optionOf(entry, "weight") ?? numberOf(definition, "weight")) || 0;
+  if (weight !== 0 && isUnweighted && keyword === "vrrp_script")
+    return leaveOut(
+      "keepalived ignores it too, because the instance is in a sync group and the script has a weight.",
+    );
+  const options = [...(findLast(definition, "weight")?.values ?? []), ...entry.values];
+  if (
+    (options.includes("reverse") && !options.includes("noreverse")) ||
+    numberOf(definition, "quorum_max") === 0
+  )
+    return leaveOut("A probe cannot be reversed. Use a script that exits with 0 when the host can serve.");
+  const probe =
+    keyword === "vrrp_script" ? scriptProbe(definition, config, report) : processProbe(definition, report);
+  if (probe === null) return leaveOut(`Its ${keyword} has no command that can run.`);
+  report.taken(definition);
+  report.taken(
+    findLast(definition, "weight"),
+    "Decides what happens if the probe fails on all hosts (whenAllFail).",
+  );
+  return [
+    {
+      key: `${keyword} ${entry.keyword}`,
+      action: probe.fields,
+      value: probe,
+      statement: entry,
+      weight,
+      definition,
+    },
+  ];
+}
+
+function scriptProbe(definition: Statement, config: HostConfig, report: Report): Probe | null {
+  const script = readScript(findLast(definition, "script"), report);
+  if (script === null) return null;
+  if (script.rest.length > 0)
+    report.differs(
+      script.statement,
+      "The arguments are left out. keepalived ignores them too, because they are outside the quotes.",
+    );
+  const user = findLast(definition, "user");
+  const check = scriptCheck(
+    script,
+    { account: accountOf(config, user?.values), stem: definition.values[0] ?? "" },
+    report,
+  );
+  if (check === null) return null;
+  report.taken(user);
+  const setting = (keyword: string, usual: number): Setting => [
+    numberOf(definition, keyword) || usual,
+    findLast(definition, keyword),
+  ];
+  const period = setting("interval", 1);
+  // A script may take its whole interval. The other probes are quick, and keep their own default.
+  const timeout = setting("timeout", check.kind === "script" ? period[0] : 1);
+  return {
+    ...check,
+    timing: timingOf({ period, timeout, rise: setting("rise", 1), fall: setting("fall", 1) }, report),
+  };
+}
+
+function processProbe(definition: Statement, report: Report): Probe | null {
+  const statement = findLast(definition, "process");
+  const [name = "", ...args] = statement?.values ?? [];
+  if (!/^[ -~]{1,255}$/.test(name)) return null;
+  for (const delay of findAll(definition, "delay", "fork_delay", "terminate_delay"))
+    report.differs(
+      delay,
+      "The state changes after two equal results, one second apart. To wait longer, set rise and fall.",
+    );
+  const quorum = findLast(definition, "quorum");
+  if (settingOf(definition, "quorum") === "1") report.taken(quorum);
+  else report.drop(quorum, "One running process counts as healthy.");
+  if (args.length === 0 && !name.includes("/")) {
+    report.taken(statement, "A process probe, which runs once a second.");
+    return { kind: "process", fields: { name }, timing: {} };
+  }
+  const safe = args.filter((_, at) => args.slice(0, at + 1).every((arg) => /^[\w./-]+$/.test(arg)));
+  const line = [name, ...safe].join(" ");
+  const pattern = (maskLine(line, report.secrets) === line && line.length < 500 ? line : name).replace(
+    /[^\w /-]/g,
+    "\\$&",
+  );
+  report.differs(
+    statement,
+    "A script probe matches the start of the command line with pgrep. Check its pattern in the fleet file.",
+  );
+  for (const option of findAll(definition, "full_command", "param_match")) report.taken(option);
+  return { kind: "script", fields: { command: "/usr/bin/pgrep", args: ["-f", `^${pattern}`] }, timing: {} };
+}
+
+function interfaceTracker(
+  entry: Statement,
+  served: readonly (string | undefined)[],
+  report: Report,
+): Tracker[] {
+  const name = entry.keyword;
+  if (served.includes(name)) {
+    report.taken(entry, "A host that loses this link leaves the cluster.");
+    return [];
+  }
+  if (!/^\w[\w.-]{0,14}$/.test(name) || entry.values.includes("reverse")) {
+    report.drop(entry, "A probe can only check that an interface with a valid name is up.");
+    return [];
+  }
+  report.differs(entry, "A script probe reads the state of the link once a second.");
+  const fields = { command: "/bin/grep", args: ["-qx", "1", `/sys/class/net/${name}/carrier`] };
+  const weight = Number(optionOf(entry, "weight")) || 0;
+  return [
+    {
+      key: `interface ${name}`,
+      action: fields,
+      value: { kind: "script", fields, timing: {} },
+      statement: entry,
+      weight,
+    },
+  ];
+}
