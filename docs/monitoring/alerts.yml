@@ -51,6 +51,13 @@ groups:
         annotations:
           summary: Pair {{ $labels.pair }} is not known to survive the loss of a node.
           description: "For the cause, run: bulkhead mscs show {{ $labels.pair }}"
+      - alert: BulkheadReplicaLagging
+        expr: bulkhead_replica_lag_bytes > 16 * 1024 * 1024 or bulkhead_replica_lag_seconds > 10
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The replica of {{ $labels.group }} on {{ $labels.node }} is behind its primary.
+          description: "For details, run: bulkhead mscs show {{ $labels.pair }}"
       - alert: BulkheadClusterHostsMissing
         expr: bulkhead_cluster_hosts_converged < bulkhead_cluster_hosts
         for: 5m

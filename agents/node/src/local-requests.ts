@@ -41,17 +41,43 @@ async function queryResult(agent: Agent): Promise<CommandResult> {
   return lines === null ? result : { ...result, message: lines };
 }
 
-const groupRows = z.array(z.object({ name: z.string(), state: z.string(), owner: z.string().nullable() }));
+const instanceRow = z.object({
+  node: z.string(),
+  state: z.string(),
+  role: z.string().optional(),
+  canBePromoted: z.boolean().optional(),
+  needs: z.string().optional(),
+});
+const groupRows = z.array(
+  z.object({
+    name: z.string(),
+    state: z.string(),
+    owner: z.string().nullable(),
+    resources: z
+      .array(z.object({ name: z.string(), instances: z.array(instanceRow).default([]) }))
+      .default([]),
+  }),
+);
 
-/** One line per group with name, state and owner. Returns null if the data is not a list of groups. */
+function instanceLine(
+  resource: string,
+  { node, state, role, canBePromoted, needs }: z.infer<typeof instanceRow>,
+): string {
+  const facts = [state, role !== "copy" && role, canBePromoted === false && "cannot be promoted"];
+  return `  ${resource} on ${node}: ${facts.filter(Boolean).join(", ")}${needs === undefined ? "" : `. ${needs}`}`;
+}
+
+/** One line per group with name, state and owner, and one per instance of its clones. Returns null if the data is not a list of groups. */
 function groupLines(data: unknown): string | null {
   const groups = groupRows.safeParse(data);
   if (!groups.success || groups.data.length === 0) return null;
   const width = Math.max(...groups.data.map(({ name }) => name.length));
   return groups.data
-    .map(({ name, state, owner }) =>
-      escapeControls(`${name.padEnd(width)}  ${state}${owner === null ? "" : ` on ${owner}`}`),
-    )
+    .flatMap(({ name, state, owner, resources }) => [
+      `${name.padEnd(width)}  ${state}${owner === null ? "" : ` on ${owner}`}`,
+      ...resources.flatMap((resource) => resource.instances.map((item) => instanceLine(resource.name, item))),
+    ])
+    .map((line) => escapeControls(line))
     .join("\n");
 }
 

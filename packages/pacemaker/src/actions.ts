@@ -46,8 +46,8 @@ export type PacemakerActions = ReturnType<typeof createActions>;
 export function createActions(tools: ActionTools) {
   const { run, edit } = tools;
   return {
-    /** Pins a group to a node until the pin is removed or expires. */
-    pin: (pin: Pin) => edit((cib) => withPin(cib, pin)),
+    /** Pins groups to nodes until the pins are removed or expire. */
+    pin: (...pins: Pin[]) => edit((cib) => pins.reduce(withPin, cib)),
     /** Removes an agent's pins for a group, or for all groups if `group` is null. */
     unpin: (by: string, group: string | null) => edit((cib) => withoutPins(cib, by, group)),
     setOffline: (id: string, isOffline: boolean) => edit((cib) => withOffline(cib, id, isOffline)),

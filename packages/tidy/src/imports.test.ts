@@ -166,7 +166,7 @@ it("inside core, wlbs and mscs never meet, and only plan sees both", () => {
   const inside: Record<string, readonly string[]> = {
     fleet: [],
     wlbs: ["fleet"],
-    mscs: ["fleet"],
+    mscs: ["fleet", "format"],
     secrets: ["fleet"],
     plan: ["fleet", "wlbs", "mscs", "secrets", "agent-features.ts"],
     services: ["fleet", "format", "mscs", "wlbs"],

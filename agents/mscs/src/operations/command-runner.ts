@@ -5,6 +5,7 @@
 
 import { errorText, type Refusal, refusalLine } from "@bulkhead/core/fleet";
 import {
+  affectedGroups,
   commandDeadlineS,
   namesOf,
   type PairCommand,
@@ -79,12 +80,13 @@ export function createCommandRunner(options: CommandRunnerOptions) {
       // This confirmation overrides fencing and quorum, so it is checked against the current votes.
       const before = await (request.command.verb === "confirmOff" ? runner.readAll() : runner.read());
       const order = resolvePairCommand(tools.policy, before, request.command);
+      const others = affectedGroups(tools.policy, before, namesOf(order).group);
       const refusal =
         refusePairCommand({ policy: tools.policy, view: before, order }) ??
         (await refuseRunningPeer(tools.policy, order, options.answers)) ??
-        refuseIfBusy(store, order);
+        refuseIfBusy(store, order, others);
       const startedAt = clock.nowMs();
-      const deadlineAt = startedAt + commandDeadlineS(tools.model, order) * 1000;
+      const deadlineAt = startedAt + commandDeadlineS(tools.model, order, others) * 1000;
       const fresh = { id: request.id, by: request.by, order, startedAt, deadlineAt, steps: [] };
       if (refusal !== null) {
         const message = refusalLine(refusal);
@@ -120,12 +122,19 @@ export function createCommandRunner(options: CommandRunnerOptions) {
 }
 
 /**
- * A group and its resources count as one object, because their operations would interfere with each other.
+ * A group, its resources and the `others` that are tied to it count as one object, because their operations would
+ * interfere with each other.
  */
-function refuseIfBusy(store: OperationStore, command: PairCommand): Refusal | null {
+function refuseIfBusy(
+  store: OperationStore,
+  command: PairCommand,
+  others: readonly string[],
+): Refusal | null {
+  const isGroup = objectKey(command).startsWith("group ");
+  const keys = [objectKey(command), ...(isGroup ? others.map((name) => `group ${name}`) : [])];
   const other = store
     .acts()
-    .find((operation) => operation.state === "running" && objectKey(operation.order) === objectKey(command));
+    .find((operation) => operation.state === "running" && keys.includes(objectKey(operation.order)));
   if (other === undefined) return null;
   const { verb, object } = other.order;
   return {

@@ -1,27 +1,37 @@
 /** Builds the plan for each command: the Pacemaker actions to run, and the conditions to wait for. */
 import { formatList } from "@bulkhead/core/fleet";
 import {
+  type ClusterView,
   clearProgress,
+  combinedProgress,
+  dependentGroups,
   drainProgress,
   failureOutcome,
   failureSeen,
+  followingMoves,
   forcedQuorumText,
   forcesQuorum,
+  type GroupMove,
   groupPolicyOf,
   groupViewOf,
+  isCloned,
   type MscsGroup,
   type MscsVerb,
   moveProgress,
   namesOf,
+  nodesRunning,
   offlineProgress,
   offProgress,
   onlineProgress,
   type PairCommand,
   possibleOwnersOf,
+  prerequisiteGroups,
   resourceId,
   resourceViewOf,
   resumeProgress,
   sharesBeforeAddresses,
+  takeoverProgress,
+  tiedGroups,
   withDependencies,
 } from "@bulkhead/core/mscs";
 import type { OperationPlan, OperationStep, OperationTools, PlanInput } from "./plan.ts";
@@ -67,23 +77,48 @@ function waitForRestartsStep({ actions: moves }: OperationTools, done: string): 
 }
 
 /** Pins each group to its destination. The pins are always removed afterward. */
-function movePlan({ tools, deadlineAt }: PlanInput, moves: readonly PairCommand[]): OperationPlan {
+function movePlan(input: PlanInput, commands: readonly PairCommand[]): OperationPlan {
+  const { tools, before } = input;
+  const groups = commands.map(({ object }) => object.name);
   return {
-    steps: moves.map((command) => ({
-      text: `Moving group ${command.object.name} to ${command.to}`,
-      begin: () =>
-        tools.actions.pin({
-          by: tools.node,
-          group: command.object.name,
-          to: command.to ?? "",
-          untilMs: deadlineAt,
-        }),
-      progress: (view) => moveProgress(view, command, groupPolicyOf(tools.policy, command.object.name)),
-    })),
+    steps: commands.map(({ object, to }) => moveStep(input, { group: object.name, to: to ?? "" })),
     async cleanup() {
-      for (const command of moves) await tools.actions.unpin(tools.node, command.object.name);
+      for (const group of groups.flatMap((name) => [name, ...tiedGroups(tools.policy, before, name)]))
+        await tools.actions.unpin(tools.node, group);
     },
   };
+}
+
+/** The groups that are tied to this one are pinned in the same write, so that everything moves at once. */
+function moveStep({ tools, command, before, deadlineAt }: PlanInput, move: GroupMove): OperationStep {
+  const others = followingMoves(tools.policy, before, move);
+  const moves = [move, ...others];
+  const also =
+    others.length === 0
+      ? ""
+      : `, which also moves ${formatList(others.map(({ group, to }) => `${group} to ${to}`))}`;
+  return {
+    text: `Moving group ${move.group} to ${move.to}${also}`,
+    begin: () =>
+      tools.actions.pin(...moves.map((item) => ({ ...item, by: tools.node, untilMs: deadlineAt }))),
+    progress: (view) =>
+      combinedProgress(
+        moves.map(({ group, to }) =>
+          moveProgress(view, { ...forGroup(command, group), to }, groupPolicyOf(tools.policy, group)),
+        ),
+      ),
+  };
+}
+
+function forGroup(command: PairCommand, name: string): PairCommand {
+  return { ...command, object: { kind: "group", name } };
+}
+
+/** The groups that stop with the command's group and were online before it. */
+function runningDependents({ tools, command, before }: PlanInput): string[] {
+  return dependentGroups(tools.policy, namesOf(command).group).filter(
+    (name) => groupViewOf(before, name)?.state === "online",
+  );
 }
 
 function cibId({ tools, command }: Pick<PlanInput, "tools" | "command">): string {
@@ -103,9 +138,13 @@ function onlineStep({ tools, command, before }: PlanInput): OperationStep {
   const hasFailed = groupViewOf(before, group)?.resources.some(
     (item) => wanted(item.name) && item.failCount > 0,
   );
+  const first = prerequisiteGroups(tools.policy, group).filter(
+    (name) => groupViewOf(before, name)?.isOrderedOffline,
+  );
   return {
-    text: `Bringing ${command.object.name} online`,
+    text: `Bringing ${command.object.name} online${first.length === 0 ? "" : `, after ${formatList(first)}`}`,
     async begin() {
+      for (const name of first) await tools.actions.setGroupOnline(name);
       if (hasFailed === true) await tools.actions.clear(group);
       if (needed === null) return tools.actions.setGroupOnline(group);
       return tools.actions.setMembersOnline(
@@ -113,8 +152,14 @@ function onlineStep({ tools, command, before }: PlanInput): OperationStep {
         needed.map((name) => resourceId(group, name, tools.policy.engine)),
       );
     },
-    progress: (view) => onlineProgress(view, command),
+    progress: (view) => allOnline(view, command, first),
   };
+}
+
+function allOnline(view: ClusterView, command: PairCommand, others: readonly string[]) {
+  return combinedProgress(
+    [command, ...others.map((name) => forGroup(command, name))].map((item) => onlineProgress(view, item)),
+  );
 }
 
 /** An NFS share and its address need each other: one by the fleet file, the other by the start order. */
@@ -125,11 +170,14 @@ function requiredResources(group: MscsGroup, resource: string): string[] {
   ];
 }
 
-function offlineStep({ tools, command }: PlanInput): OperationStep {
+function offlineStep(input: PlanInput): OperationStep {
+  const { tools, command } = input;
+  const others = command.object.kind === "group" ? runningDependents(input) : [];
+  const commands = [command, ...others.map((name) => forGroup(command, name))];
   return {
-    text: `Bringing ${command.object.name} offline`,
+    text: `Bringing ${command.object.name} offline${others.length === 0 ? "" : `, which also stops ${formatList(others)}`}`,
     begin: () => tools.actions.setOffline(cibId({ tools, command }), true),
-    progress: (view) => offlineProgress(view, command),
+    progress: (view) => combinedProgress(commands.map((item) => offlineProgress(view, item))),
   };
 }
 
@@ -154,7 +202,7 @@ function restartPlan(input: PlanInput): OperationPlan {
   const online: OperationStep = {
     text: `Bringing ${command.object.name} online again`,
     begin: clearOffline,
-    progress: (view) => onlineProgress(view, command),
+    progress: (view) => allOnline(view, command, runningDependents(input)),
   };
   return {
     steps: [pinnedOfflineStep, online],
@@ -166,7 +214,8 @@ function restartPlan(input: PlanInput): OperationPlan {
 }
 
 function failPlan({ tools, command, before }: PlanInput): OperationPlan {
-  const owner = resourceViewOf(before, command)?.owner ?? "";
+  const seen = resourceViewOf(before, command);
+  const owner = seen?.owner ?? (seen && nodesRunning(seen)[0]) ?? "";
   const notice: OperationStep = {
     text: `Reporting ${command.object.name} as failed on ${owner}`,
     begin: () => tools.actions.fail(cibId({ tools, command }), owner),
@@ -238,7 +287,14 @@ function resumePlan(input: PlanInput): OperationPlan {
     ({ name }): PairCommand => ({ ...command, verb: "move", object: { kind: "group", name }, to: node }),
   );
   const back = movePlan(input, moves);
-  return { ...back, steps: [resume, ...back.steps] };
+  const isReady = (view: ClusterView) =>
+    combinedProgress([
+      resumeProgress(view, node),
+      ...returning
+        .filter((group) => group.resources.some(isCloned))
+        .map(({ name }) => takeoverProgress(view, name, node)),
+    ]);
+  return { ...back, steps: [{ ...resume, progress: isReady }, ...back.steps] };
 }
 
 /** Groups that the lost node may have been running are started on this node. */
@@ -263,8 +319,9 @@ function confirmOffPlan(input: PlanInput): OperationPlan {
       text: `Waiting for group ${name}`,
       begin: () => Promise.resolve(),
       progress(view) {
-        const { state, message } = onlineProgress(view, onlineCommand);
-        return { state, message: `${message}${state === "waiting" ? "" : note.replace(/\.$/, "")}` };
+        const progress = onlineProgress(view, onlineCommand);
+        const { state, message } = progress;
+        return { ...progress, message: `${message}${state === "waiting" ? "" : note.replace(/\.$/, "")}` };
       },
     };
   });

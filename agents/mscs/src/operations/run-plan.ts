@@ -14,6 +14,9 @@ const maxPollWaits = 3;
  */
 const maxFailedPolls = 15;
 
+/** How long a command that has had its effect waits for the standby. */
+const standbyWaitMs = 20_000;
+
 export interface RunContext extends WaitContext {
   runner: Pick<PacemakerRunner, "read" | "newestRead">;
   store: OperationStore;
@@ -50,18 +53,21 @@ interface RunningStep {
 async function runStep(context: RunContext, running: RunningStep): Promise<Outcome> {
   const { operation, step, endsAt } = running;
   let failedPolls = 0;
+  let acceptAt: number | null = null;
   try {
     await step.begin();
     if (step.progress === undefined) return { state: "done", message: step.done ?? step.text };
     for (let view = await context.runner.read(); ; view = await nextView(context)) {
-      const { state, message } = await step.progress(view);
+      const { state, message, isAcceptable } = await step.progress(view);
+      const now = context.clock.monotonicMs();
+      acceptAt = isAcceptable ? (acceptAt ?? Math.min(endsAt, now + standbyWaitMs)) : null;
       const waitingFor = view.engineBlind ?? message;
-      if (state === "done") return { state, message };
+      if (state === "done" || (acceptAt !== null && now >= acceptAt)) return { state: "done", message };
       if (state === "failed") failedPolls += 1;
       else if (!isRetrying(view)) failedPolls = 0;
       if (failedPolls >= maxFailedPolls) return { state: "failed", message };
       if (context.isStopped()) return { state: "failed", message };
-      if (context.clock.monotonicMs() >= endsAt) return timedOut(running, waitingFor);
+      if (now >= endsAt) return timedOut(running, waitingFor);
       context.store.setMessage(operation.id, waitingFor);
     }
   } catch (error) {

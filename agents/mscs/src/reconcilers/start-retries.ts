@@ -12,6 +12,7 @@ import {
   type RetrySubject,
   resourceId,
   retrySubjects,
+  stateOn,
   stepRetry,
 } from "@bulkhead/core/mscs";
 import { execute, type PacemakerActions } from "@bulkhead/pacemaker";
@@ -69,7 +70,7 @@ async function runRetryAction(
   if (action !== "retry") return;
   if (seen.retriedOn?.includes(node) !== true) {
     log.info({ id, lastFailure: seen.lastFailure }, "retrying a resource that failed to start on this node");
-    if (seen.state !== "online") await actions.markRetried(id, true);
+    if ((stateOn(seen, node) ?? seen.state) !== "online") await actions.markRetried(id, true);
   }
   await actions.clearOn(id, node);
 }

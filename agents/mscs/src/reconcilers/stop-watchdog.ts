@@ -9,6 +9,7 @@ import {
   type MscsPolicy,
   resourceId,
   resourceType,
+  stateOn,
 } from "@bulkhead/core/mscs";
 import { type Execute, execute } from "@bulkhead/pacemaker";
 import type { Clock, Logger } from "@bulkhead/runtime";
@@ -53,7 +54,7 @@ export function createStopWatchdog(
         const id = resourceId(group.name, resource.name, policy.engine);
         const seen = groupViewOf(view, group.name)?.resources.find(({ name }) => name === resource.name);
         const at = dueAt.get(id) ?? now + graceMs;
-        if (seen?.state !== "pending" || seen.owner !== node) dueAt.delete(id);
+        if (!seen || stateOn(seen, node) !== "pending") dueAt.delete(id);
         else if (now < at) dueAt.set(id, at);
         else void shortenStop(id, resource.unit, resource.pendingTimeoutS ?? usualS);
       }

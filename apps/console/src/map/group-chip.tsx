@@ -1,5 +1,6 @@
 /** A group shown in its owner's cell, with its state, addresses and move target. */
 import { type GroupView, groupCondition, type MscsCluster } from "@bulkhead/api/conditions";
+import { instanceObstacle } from "@bulkhead/core/mscs";
 import { StateIcon, type StateRole } from "@bulkhead/ui/state.tsx";
 import { clsx } from "clsx";
 import { currentMoveTarget } from "../mscs/groups/owner-track.tsx";
@@ -34,6 +35,33 @@ export function GroupChip({ cluster, group }: { cluster: MscsCluster; group: Gro
         <span className="block text-[12px] leading-4 text-muted">
           {target && target !== group.owner ? `moving to ${target}` : condition.word.toLowerCase()}
           {addresses.length > 0 ? <span className="font-mono"> {addresses.join(", ")}</span> : null}
+        </span>
+      </span>
+    </span>
+  );
+}
+
+/** The replica of a group, shown in the cell of the node that does not own it. */
+export function ReplicaChip({
+  cluster,
+  group,
+  node,
+}: {
+  cluster: MscsCluster;
+  group: GroupView;
+  node: string;
+}) {
+  const obstacle = instanceObstacle(cluster.name, group, node);
+  return (
+    <span
+      title={obstacle?.cause}
+      className="inline-flex items-center gap-2 rounded-md border border-dashed border-back-line px-2.5 py-1.5"
+    >
+      <StateIcon role={obstacle ? "warn" : "ok"} />
+      <span>
+        <span className="block leading-4">{group.name}</span>
+        <span className="block text-[12px] leading-4 text-muted">
+          {obstacle ? "replica, not ready" : "replica"}
         </span>
       </span>
     </span>

@@ -9,6 +9,7 @@ import {
   notProtected,
   votes,
 } from "@bulkhead/api/conditions";
+import { hasReplicaOn, servingNodes } from "@bulkhead/core/mscs";
 import { State } from "@bulkhead/ui/state.tsx";
 import { clsx } from "clsx";
 import { Eye } from "lucide-react";
@@ -19,7 +20,7 @@ import { LastReport } from "../mscs/last-report.tsx";
 import { votesShort, votesText } from "../mscs/quorum/quorum-model.ts";
 import { NodeLink } from "../node-link.tsx";
 import { mscsPath, mscsViewPath } from "../paths.ts";
-import { GroupChip } from "./group-chip.tsx";
+import { GroupChip, ReplicaChip } from "./group-chip.tsx";
 import { PairLinks } from "./pair-links.tsx";
 import { useMoveAnimation } from "./use-move-animation.ts";
 
@@ -28,7 +29,9 @@ export function PairCapsule({ cluster }: { cluster: MscsCluster }) {
   const groups = cluster.view?.groups ?? [];
   useMoveAnimation(frame, new Map(groups.map((group) => [group.name, group.owner])));
   const [first, second] = cluster.nodes;
-  const unowned = groups.filter((group) => !cluster.nodes.some((node) => node.name === group.owner));
+  const unowned = groups.filter(
+    (group) => !cluster.nodes.some(({ name }) => servingNodes(group).includes(name)),
+  );
   return (
     <article ref={frame} aria-label={`MSCS pair ${cluster.name}`}>
       <PairHeader cluster={cluster} />
@@ -113,7 +116,9 @@ function PairHeader({ cluster }: { cluster: MscsCluster }) {
 
 function PairCell({ cluster, node }: { cluster: MscsCluster; node: string }) {
   const condition = mscsNodeCondition(cluster, node);
-  const groups = (cluster.view?.groups ?? []).filter((group) => group.owner === node);
+  const all = cluster.view?.groups ?? [];
+  const groups = all.filter((group) => servingNodes(group).includes(node));
+  const replicas = all.filter((group) => !groups.includes(group) && hasReplicaOn(group, node));
   const address = cluster.nodes.find((each) => each.name === node)?.address;
   return (
     <div
@@ -135,7 +140,10 @@ function PairCell({ cluster, node }: { cluster: MscsCluster; node: string }) {
         {groups.map((group) => (
           <GroupChip key={group.name} cluster={cluster} group={group} />
         ))}
-        {groups.length === 0 ? (
+        {replicas.map((group) => (
+          <ReplicaChip key={group.name} cluster={cluster} group={group} node={node} />
+        ))}
+        {groups.length + replicas.length === 0 ? (
           <span className="text-dense text-muted">
             {condition.role === "ok" ? "Standby" : (condition.why ?? "")}
           </span>

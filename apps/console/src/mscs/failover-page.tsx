@@ -1,6 +1,7 @@
 /** The Failover page: all MSCS pairs, or the one named in the query string. */
 import { groupCondition, type MscsCluster, mscsClusterCondition } from "@bulkhead/api/conditions";
 import { plural } from "@bulkhead/core/format";
+import { placeOf } from "@bulkhead/core/mscs";
 import { buttonVariants } from "@bulkhead/ui/button-variants.ts";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { EmptyState, LoadingSkeleton, Page } from "@bulkhead/ui/page.tsx";
@@ -61,8 +62,8 @@ function Groups({ cluster }: { cluster: MscsCluster }) {
         const where =
           role === "unknown"
             ? "location unknown"
-            : group.owner
-              ? `${word === "Online" ? "" : `${word.toLowerCase()} `}on ${group.owner}`
+            : placeOf(group)
+              ? `${word === "Online" ? "" : `${word.toLowerCase()} `}on ${placeOf(group)}`
               : word.toLowerCase();
         return (
           <li key={group.name} className="inline-flex items-center gap-1.5">

@@ -128,7 +128,7 @@ function NotProtected({ cluster }: { cluster: MscsCluster }) {
           scroll={false}
           className={buttonVariants({ size: "sm" })}
         >
-          {view === "nodes" ? "View nodes" : "View quorum and fencing"}
+          {view === "quorum" ? "View quorum and fencing" : `View ${view}`}
         </Link>
       }
     >

@@ -1,5 +1,6 @@
 /** Splits a pair's problems between the status line and the notices, so that each appears once. */
 import { absentNode, type MscsCluster, mscsClusterCondition } from "@bulkhead/api/conditions";
+import { takeoverObstacle } from "@bulkhead/core/mscs";
 import { type Problem, type ProblemCode, problemsOf } from "@bulkhead/core/problems";
 
 /** Returns the problems that no notice covers as one line, or null if there are none. */
@@ -17,13 +18,18 @@ export function statusLineText(cluster: MscsCluster): string | null {
 export function plainProblems(cluster: MscsCluster, problems: readonly Problem[]): Problem[] {
   const dedicated: ProblemCode[] = [
     "not-protected",
+    "standby-not-ready",
     "config-drift",
     absentNode(cluster) === null ? "fence-failed" : "no-quorum",
   ];
   return problemsOf(problems, "mscs", cluster.name).filter(({ code }) => !dedicated.includes(code));
 }
 
-/** Returns the tab that explains a protection problem: Nodes if a node is not up, otherwise Quorum. */
-export function protectionView({ view }: MscsCluster): "nodes" | "quorum" {
-  return view?.nodes.some(({ state }) => state !== "up") ? "nodes" : "quorum";
+/** Returns the tab that explains a protection problem. */
+export function protectionView({ name, view }: MscsCluster): "nodes" | "groups" | "quorum" {
+  if (view?.nodes.some(({ state }) => state !== "up")) return "nodes";
+  const isUnready = view?.groups.some((group) =>
+    view.nodes.some((node) => takeoverObstacle(name, group, node.name)),
+  );
+  return isUnready ? "groups" : "quorum";
 }

@@ -2,6 +2,7 @@
 export * from "./condition.ts";
 export * from "./controllers.ts";
 export * from "./deployments.ts";
+export * from "./group-links.ts";
 export * from "./jobs.ts";
 export * from "./mscs.ts";
 export * from "./nodes.ts";

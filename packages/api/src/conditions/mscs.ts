@@ -3,15 +3,23 @@
 import { formatList } from "@bulkhead/core/fleet";
 import {
   type GroupState,
+  type InstanceView,
+  isLagging,
+  lagText,
   type MscsVerb,
+  missingPrimary,
+  missingPrimaryText,
   type NodeState,
   type PairCommand,
+  prerequisiteGroups,
   type ResourceState,
   trialFix,
 } from "@bulkhead/core/mscs";
 import type { FleetSnapshot } from "../snapshot.ts";
 import { type Condition, duringMaintenance } from "./condition.ts";
 import { stuckNodes, stuckText } from "./stuck-nodes.ts";
+
+export { placeOf } from "@bulkhead/core/mscs";
 
 export type MscsCluster = FleetSnapshot["mscs"][number];
 export type GroupView = NonNullable<MscsCluster["view"]>["groups"][number];
@@ -138,6 +146,13 @@ export function groupCondition(cluster: MscsCluster, group: GroupView): Conditio
       word: "Halted",
       why: `The group reached its failover limit (${group.failovers.count}) and stays offline. Fix the cause, then bring it online.`,
     };
+  const missing = group.state === "unknown" ? null : missingPrimary(group);
+  if (missing)
+    return {
+      role: missing.needs ? "bad" : "warn",
+      word: "No primary",
+      why: `${missingPrimaryText(missing)}.`,
+    };
   if (group.state === "offline") return offlineCondition(cluster, group);
   if (group.state === "unknown") return unknownCondition(cluster, group);
   if (group.state === "partial") return partialCondition(cluster, group);
@@ -200,6 +215,15 @@ function offlineCondition(cluster: MscsCluster, group: GroupView): Condition {
     };
   if (group.resources.length === 0)
     return { role: "off", word: "Offline", why: "This group has no resources yet." };
+  const needed = cluster.view?.groups.find(
+    ({ name, state }) => state !== "online" && prerequisiteGroups(cluster, group.name).includes(name),
+  );
+  if (needed)
+    return {
+      role: needed.isOrderedOffline ? "off" : "warn",
+      word: "Offline",
+      why: `Waiting for group ${needed.name}, which is not online.`,
+    };
   const failed = group.resources.find(isLeftFailed);
   const failure = failed ? ` ${failed.name}: ${withPeriod(failed.lastFailure ?? "it failed")}` : "";
   return { role: "warn", word: "Offline", why: `No node can run this group right now.${failure}` };
@@ -220,6 +244,8 @@ export function resourceCondition(cluster: MscsCluster, resource: ResourceView):
   if (cluster.view?.engineBlind) return resourceConditions.unknown;
   const base = resourceConditions[resource.state];
   if (resource.state === "unknown") return { ...base, word: "Unknown" };
+  const missing = missingPrimary({ resources: [resource] });
+  if (missing) return { role: missing.needs ? "bad" : "warn", word: "No primary", why: null };
   if (resource.state === "offline" && isLeftFailed(resource))
     return { ...base, role: "warn", why: resource.lastFailure };
   if (resource.state === "failed") return { ...base, why: resource.lastFailure };
@@ -232,6 +258,32 @@ export function resourceCondition(cluster: MscsCluster, resource: ResourceView):
   if (resource.state === "offline" && resource.isOrderedOffline)
     return { ...base, why: "Taken offline manually." };
   return base;
+}
+
+/** For example "primary" or "replica, synchronous, 12 MB behind". Empty if there is nothing to add to its state. */
+export function roleText(instance: InstanceView): string {
+  const { role, replication, canBePromoted } = instance;
+  if (role !== "replica") return role === "primary" ? role : "";
+  const lag = lagText(instance);
+  const parts = [
+    role,
+    replication?.replace("-", " "),
+    lag !== null && `${lag} behind`,
+    canBePromoted === false && "cannot be promoted",
+  ];
+  return parts.filter(Boolean).join(", ");
+}
+
+export function isAllOnline({ state, instances = [] }: Pick<ResourceView, "state" | "instances">): boolean {
+  return state === "online" && instances.every((instance) => instance.state === "online");
+}
+
+/** One node's instance of a resource that runs on both. A replica that could not take over is a warning. */
+export function instanceCondition(instance: InstanceView): Condition {
+  const { state, canBePromoted, needs, loss, note } = instance;
+  const why = [needs, loss, note].flatMap((text) => (text ? withPeriod(text) : [])).join(" ") || null;
+  const isWeak = state === "online" && (canBePromoted === false || isLagging(instance) || why !== null);
+  return { ...resourceConditions[state], ...(isWeak && { role: "warn" }), why };
 }
 
 export interface Vote {

@@ -1,6 +1,9 @@
 /** Decides the state of a group from Pacemaker's view of its resources. */
 import { formatList } from "../fleet/index.ts";
+import { prerequisiteGroups } from "../mscs/commands/group-links.ts";
 import type { FailoverCause, FailoverRecord } from "../mscs/history/failovers.ts";
+import { placeOf, servingNodes } from "../mscs/live/instances.ts";
+import { missingPrimary, missingPrimaryText, takeoverObstacle } from "../mscs/live/takeover.ts";
 import { trialFix } from "../mscs/live/trials.ts";
 import type { ClusterView, GroupView, NodeView, ResourceView } from "../mscs/live/view.ts";
 import type { MscsGroup, MscsPolicy, MscsResource } from "../mscs/types.ts";
@@ -27,7 +30,7 @@ export interface PairEvidence {
   isOperationRunning: boolean;
 }
 
-type Pair = Pick<MscsPolicy, "cluster" | "tokenMs">;
+type Pair = Pick<MscsPolicy, "cluster" | "tokenMs" | "groups">;
 
 const plannedCauses: readonly FailoverCause[] = [
   "move",
@@ -57,7 +60,8 @@ export function judgeGroup(policy: Pair, group: MscsGroup, evidence: PairEvidenc
   const seen = evidence.view?.groups.find(({ name }) => name === group.name);
   const record = evidence.failovers.find((failover) => failover.group === group.name);
   const nodes = evidence.nodes.map((node) => judgeNode(policy, node, { view: evidence.view, seen }));
-  const status = statusOf({ pair: policy.cluster, group, evidence, nodes, record }, seen);
+  const needed = prerequisiteGroups(policy, group.name);
+  const status = statusOf({ pair: policy.cluster, group, needed, evidence, nodes, record }, seen);
   const log = seen?.resources.find(({ state, failureLog }) => state === "failed" && failureLog)?.failureLog;
   // A group that was offline or taken offline had no clients to interrupt.
   const isInterruption = record?.from && (record.outcome === "running" || record.outcome === "online");
@@ -84,22 +88,27 @@ function interruptionOf(
 }
 
 function judgeNode(
-  { tokenMs }: Pair,
+  { cluster, tokenMs }: Pair,
   { node, ageMs }: PairEvidence["nodes"][number],
   { view, seen }: { view: ClusterView | null; seen: GroupView | undefined },
 ): NodeVerdict {
   const member = view?.nodes.find(({ name }) => name === node);
   // Corosync needs the token and consensus timeouts to drop a node. After that, a silence is only the agent's.
   const detectMs = 2.2 * tokenMs + 2_000;
-  const mayBeDead = seen?.owner === node && ageMs > missedReportsMs && ageMs <= detectMs;
-  const finding = nodeFinding(member, seen);
+  const serving = seen ? servingNodes(seen) : [];
+  const mayBeDead = serving.includes(node) && ageMs > missedReportsMs && ageMs <= detectMs;
+  const finding = nodeFinding(cluster, member, seen);
   const [health, detail] = mayBeDead && finding[0] === "works" ? notReporting : finding;
   const silentMs = Math.max(0, ageMs - samplingLagMs);
   const lagMs = health === "lost" ? Math.min(silentMs, detectMs) : health === "silent" ? silentMs : 0;
-  return { node, health, share: seen?.owner === node ? 1 : 0, detail, lagMs };
+  return { node, health, share: serving.includes(node) ? 1 / serving.length : 0, detail, lagMs };
 }
 
-function nodeFinding(member: NodeView | undefined, seen: GroupView | undefined): [NodeHealth, string | null] {
+function nodeFinding(
+  pair: string,
+  member: NodeView | undefined,
+  seen: GroupView | undefined,
+): [NodeHealth, string | null] {
   if (!member || member.state === "unknown") return notReporting;
   const { name, state, isShuttingDown } = member;
   if (state === "unclean") return ["lost", "has failed"];
@@ -109,14 +118,16 @@ function nodeFinding(member: NodeView | undefined, seen: GroupView | undefined):
   const broken = established(seen).find((resource) =>
     isOwner
       ? resource.state === "failed"
-      : resource.failedOn?.some(({ node, hard, isAtStart }) => node === name && (hard !== null || isAtStart)),
+      : resource.runs === undefined &&
+        resource.failedOn?.some(({ node, hard, isAtStart }) => node === name && (hard !== null || isAtStart)),
   );
   if (broken) return ["fails", `cannot run ${broken.name}`];
   if (isOwner) return seen.state === "pending" ? ["pending", "is starting or stopping it"] : ["works", null];
   if (state === "paused" || isShuttingDown) return ["off", isShuttingDown ? "is shutting down" : "is paused"];
-  return seen.bans?.some(({ node }) => node === name)
-    ? ["off", "is banned from running it"]
-    : ["works", null];
+  if (seen.bans?.some(({ node }) => node === name)) return ["off", "is banned from running it"];
+  const obstacle = takeoverObstacle(pair, seen, name);
+  if (obstacle === null) return ["works", null];
+  return [obstacle.outlook === "stuck" ? "fails" : "pending", `is not ready: ${obstacle.cause}`];
 }
 
 /** A resource on trial has no clients yet. */
@@ -127,6 +138,8 @@ function established({ resources }: GroupView): ResourceView[] {
 interface Facts {
   pair: string;
   group: MscsGroup;
+  /** The groups that must be online before it can start. */
+  needed: readonly string[];
   evidence: PairEvidence;
   nodes: readonly NodeVerdict[];
   record: FailoverRecord | undefined;
@@ -176,7 +189,7 @@ function partialStatus(
       isMissing(name) && (restart.action === "failover" || supportTypes.includes(type)),
   );
   if (!hasServer || lacksEssential) return null;
-  const running = `it is running on ${seen.owner}`;
+  const running = `it is running on ${seen.owner ?? "both nodes"}`;
   const failed = missing.filter(({ state }) => state === "failed");
   if (failed.length > 0)
     return partlyDown("resource-failed", `${running}, but ${failureText(failed)}`, clearFix(pair, seen));
@@ -193,16 +206,24 @@ function partialStatus(
 }
 
 function servingStatus({ pair, nodes }: Facts, seen: GroupView): ServiceStatus {
-  if (nodes.some(({ node, health }) => node === seen.owner && health === "silent"))
-    return unknown("no-report", `${seen.owner} runs it, but has stopped reporting`);
-  const running = `running on ${seen.owner}`;
+  const place = placeOf(seen);
+  const serving = nodes.filter(({ share }) => share > 0);
+  if (serving.length > 0 && serving.every(({ health }) => health === "silent"))
+    return unknown("no-report", `${place} runs it, but has stopped reporting`);
+  if (place === null && seen.resources.length > 0)
+    return down(
+      "unassigned",
+      "neither node runs all of its resources",
+      `Run bulkhead mscs show ${pair} for details.`,
+    );
+  const running = `running on ${place}`;
   const failed = seen.resources.filter(({ state }) => state === "failed");
   if (failed[0]) {
     const fix = `${trialFix(pair, seen.name, failed[0].name)}.`;
     return atRisk("resource-failed", `it is ${running}, but ${failureText(failed)}`, fix);
   }
-  const standby = nodes.find(({ node }) => node !== seen.owner);
-  if (standby && standby.health !== "works") {
+  const standby = nodes.find(({ node, health }) => node !== seen.owner && health !== "works");
+  if (standby) {
     const reason = `it is ${running} with no standby, because ${standby.node} ${standby.detail}`;
     return { ...atRisk("redundancy", reason), isPlanned: standby.health === "off" };
   }
@@ -238,6 +259,8 @@ function outageStatus(facts: Facts, { view, seen, missing }: Outage): ServiceSta
   const unclean = view.nodes.find(({ state }) => state === "unclean");
   if (unclean && failed.length === 0)
     return down("node-lost", `${unclean.name} failed, and must be fenced before the other node takes over`);
+  const primary = missingPrimary(seen);
+  if (primary?.needs) return down("no-primary", `${primary.resource} has no primary`, `${primary.needs}.`);
   if (seen.state === "failed")
     return down("resource-failed", failureText(failed) || "a resource has failed", clearFix(pair, seen));
   if (seen.state === "unknown") return unknown("pending", "Pacemaker has not checked its resources yet");
@@ -247,7 +270,23 @@ function outageStatus(facts: Facts, { view, seen, missing }: Outage): ServiceSta
       "both nodes are paused",
       `To start it, run bulkhead mscs resume ${pair}:${nodes[0]?.node}.`,
     );
-  return transitionStatus(facts, seen);
+  return dependencyStatus(facts, view) ?? transitionStatus(facts, seen);
+}
+
+/** Null unless a group that it needs is offline or failed for good. */
+function dependencyStatus({ pair, needed }: Facts, view: ClusterView): ServiceStatus | null {
+  const groups = view.groups.filter(({ name }) => needed.includes(name));
+  const broken = groups.find(({ state, failovers }) => state === "failed" || failovers?.isHalted);
+  if (broken)
+    return down(
+      "dependency",
+      `it needs ${broken.name}, which is down`,
+      `Run bulkhead status ${pair}/${broken.name} for the cause.`,
+    );
+  const stopped = groups.find(({ isOrderedOffline }) => isOrderedOffline);
+  if (!stopped) return null;
+  const fix = `To start both, run bulkhead mscs online ${pair}:${stopped.name}.`;
+  return off("stopped", `it needs ${stopped.name}, which an admin took offline`, fix);
 }
 
 function transitionStatus({ pair, evidence, nodes, record }: Facts, seen: GroupView): ServiceStatus {
@@ -266,6 +305,13 @@ function transitionStatus({ pair, evidence, nodes, record }: Facts, seen: GroupV
       `Run bulkhead mscs show ${pair} for details.`,
     );
   }
+  const primary = missingPrimary(seen);
+  // A replica gets its score a moment after it starts, so this is an outage only if it lasts or follows a failure.
+  if (primary)
+    return {
+      ...down("transition", missingPrimaryText(primary), `Run bulkhead mscs show ${pair} for details.`),
+      isPlanned,
+    };
   const doing = seen.owner
     ? `it is starting or stopping on ${seen.owner}`
     : "it is not running on either node";

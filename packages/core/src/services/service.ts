@@ -16,6 +16,10 @@ export type ServiceCause =
   | "no-quorum"
   | "resource-failed"
   | "failover-limit"
+  /** A replicated resource has no replica that can be promoted. */
+  | "no-primary"
+  /** A group that it needs is not online. */
+  | "dependency"
   /** A group is stopping, starting or moving. */
   | "transition"
   /** All clients are served, but a node that could take over is missing. */

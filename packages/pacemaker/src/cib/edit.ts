@@ -4,7 +4,7 @@
  */
 import { type CibModel, promotionScoreAttribute } from "@bulkhead/core/mscs";
 import { child, element, type XmlElement } from "../xml.ts";
-import { groupNameOf, groupParts, isPromotable, isSameKind, metaOf } from "./group-parts.ts";
+import { groupNameOf, groupParts, hasTwoPrimaries, isPromotable, isSameKind, metaOf } from "./group-parts.ts";
 import { recordedObjects, sectionItems } from "./merge.ts";
 import { cibSections } from "./write.ts";
 
@@ -46,7 +46,9 @@ export function withPin(cib: XmlElement, { by, group, to, untilMs }: Pin): XmlEl
 
 /** The parts of a group that run on its owner. Of a replicated resource, that is only the primary. */
 function movableParts(cib: XmlElement, group: string): XmlElement[] {
-  return groupParts(cib, group).filter((part) => part.name !== "clone" || isPromotable(part));
+  return groupParts(cib, group).filter(
+    (part) => part.name !== "clone" || (isPromotable(part) && !hasTwoPrimaries(part)),
+  );
 }
 
 /** CIB schemas before 3.7, which an adopted pair may have, know only the old name of the role. */

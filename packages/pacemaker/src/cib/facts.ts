@@ -4,7 +4,7 @@ import type { CrmMonFailure, Trials } from "@bulkhead/core/mscs";
 import { child, childrenNamed, parseXml, type XmlElement } from "../xml.ts";
 import { movePrefix } from "./edit.ts";
 import { readFailedProbes } from "./failed-probes.ts";
-import { groupNameOf, metaOf } from "./group-parts.ts";
+import { groupNameOf, hasTwoPrimaries, metaOf } from "./group-parts.ts";
 import { epochOf } from "./inspect.ts";
 import { isHeld, trialsOf } from "./upgrade.ts";
 
@@ -26,6 +26,8 @@ export interface CibFacts {
   floating: string[];
   /** Maps each clone to its group. Absent if there are none. */
   cloneGroups?: Record<string, string>;
+  /** The clones that are promoted on both nodes. */
+  dualPrimaries?: string[];
   /** Absent if there are none. */
   trials?: Trials;
   /** Resources are being probed again for a new CIB revision. */
@@ -62,6 +64,7 @@ export function readCibFacts(cib: XmlElement): CibFacts {
   const cloneGroups = Object.fromEntries(
     clones.map((item) => [item.attributes["id"] ?? "", groupNameOf(item)]),
   );
+  const dualPrimaries = clones.filter(hasTwoPrimaries).map(({ attributes }) => attributes["id"] ?? "");
   return {
     epoch: epochOf(cib),
     halted: (resources?.children ?? []).filter((item) => metaOf(item, haltedMeta) !== null).map(groupNameOf),
@@ -71,7 +74,7 @@ export function readCibFacts(cib: XmlElement): CibFacts {
     fenceTargets: Object.fromEntries(childrenNamed(resources, "primitive").flatMap(fenceTarget)),
     floating: everyPrimitive(resources).flatMap(floatingAddress),
     ...(trials.isolated.length + trials.essential.length === 0 ? {} : { trials }),
-    ...(clones.length === 0 ? {} : { cloneGroups }),
+    ...(clones.length === 0 ? {} : { cloneGroups, dualPrimaries }),
     ...(isHeld(cib) ? { isHeld: true } : {}),
   };
 }

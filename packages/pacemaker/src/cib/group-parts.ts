@@ -19,6 +19,11 @@ export function isPromotable(item: XmlElement): boolean {
   return item.name === "clone" && /^(true|yes|y|on|1)$/i.test(metaOf(item, "promotable") ?? "");
 }
 
+/** Such a clone is active on both nodes, so it doesn't move with its group. */
+export function hasTwoPrimaries(item: XmlElement): boolean {
+  return Number(metaOf(item, "promoted-max") ?? metaOf(item, "master-max")) > 1;
+}
+
 /** True if both are parts of one group, and both are Pacemaker groups, plain clones or promotable clones. */
 export function isSameKind(a: XmlElement, b: XmlElement | undefined): boolean {
   return a.name === b?.name && isPromotable(a) === isPromotable(b) && groupNameOf(a) === groupNameOf(b);

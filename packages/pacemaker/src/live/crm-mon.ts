@@ -18,10 +18,14 @@ import { parseTimestamp } from "./timestamps.ts";
 export const crmMonArguments = ["-1", "-r", "-f", "-o", "-A", "-m3", "--output-as=xml"] as const;
 
 /** Maps the ID of a clone to its group, which only the CIB records. */
-export type CloneGroups = Readonly<Record<string, string>>;
+type CloneGroups = Readonly<Record<string, string>>;
 
-/** Throws if the text is not crm_mon output, or if it reports an error. */
-export function readCrmMon(text: string, cloneGroups: CloneGroups = {}): CrmMonData {
+/** Throws if the text is not crm_mon output, or if it reports an error. `dualPrimaries` holds IDs of clones. */
+export function readCrmMon(
+  text: string,
+  cloneGroups: CloneGroups = {},
+  dualPrimaries: readonly string[] = [],
+): CrmMonData {
   const root = parseXml(text, "pacemaker-result");
   const summary = child(root, "summary");
   if (summary === undefined) throw new Error(statusMessage(root));
@@ -30,7 +34,9 @@ export function readCrmMon(text: string, cloneGroups: CloneGroups = {}): CrmMonD
   const ungrouped = childrenNamed(child(root, "resources"), "resource").map(readResource);
   const gates = ungrouped.filter(({ agent }) => agent === gateAgent);
   const alone = ungrouped.filter(({ agent }) => agent !== gateAgent);
-  const cloned = childrenNamed(child(root, "resources"), "clone").flatMap(readClone);
+  const cloned = childrenNamed(child(root, "resources"), "clone").flatMap((clone) =>
+    readClone(clone, dualPrimaries),
+  );
   const isFencing = (resource: CrmMonResource) => resource.agent.startsWith("stonith:");
   const attributes = readNodeAttributes(root);
   return {
@@ -106,7 +112,8 @@ function groupOfOne(resource: CrmMonResource): CrmMonData["groups"][number] {
 }
 
 /** One resource for each primitive of the clone. A cloned group has several. */
-function readClone(clone: XmlElement): CrmMonResource[] {
+function readClone(clone: XmlElement, dualPrimaries: readonly string[]): CrmMonResource[] {
+  const cloneId = clone.attributes["id"] ?? "";
   const all = [clone, ...childrenNamed(clone, "group")]
     .flatMap((parent) => childrenNamed(parent, "resource"))
     .map(readResource);
@@ -119,7 +126,12 @@ function readClone(clone: XmlElement): CrmMonResource[] {
       active: instances.length > 0,
       failed: instances.some(({ failed }) => failed),
       nodes: instances.flatMap(({ nodes }) => nodes),
-      clone: { id: clone.attributes["id"] ?? "", isPromotable: isTrue(clone, "multi_state"), instances },
+      clone: {
+        id: cloneId,
+        isPromotable: isTrue(clone, "multi_state"),
+        ...(dualPrimaries.includes(cloneId) && { hasTwoPrimaries: true }),
+        instances,
+      },
     };
   });
 }

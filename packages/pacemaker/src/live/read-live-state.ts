@@ -116,7 +116,7 @@ async function readView(
     ]);
     if (done.code === null) throw new Error("crm_mon timed out");
     // Errors are also printed as XML on stdout, and the parser detects them.
-    const data = readCrmMon(done.stdout, cib.cloneGroups);
+    const data = readCrmMon(done.stdout, cib.cloneGroups, cib.dualPrimaries);
     const node = membership?.()?.node ?? "";
     data.failures.push(...unlistedProbes(data, cib));
     const withReasons = await wholeReasons([...data.failures, ...(data.warnings ?? [])], node);
@@ -160,12 +160,11 @@ function unresponsiveReason(error: unknown): string {
 /** If the CIB cannot be read, clones stay in their groups, or a group would seem to have lost its resources. */
 function factsKeeper(run: Execute): () => Promise<CibFacts> {
   const parse = cibFactsReader();
-  let cloneGroups: CibFacts["cloneGroups"];
+  let facts = emptyFacts;
   return async () => {
     const done = await run("cibadmin", ["--query"]).catch(() => null);
-    if (done?.code !== 0) return { ...emptyFacts, ...(cloneGroups && { cloneGroups }) };
-    const facts = parse(done.stdout);
-    ({ cloneGroups } = facts);
+    const { cloneGroups = {}, dualPrimaries = [] } = facts;
+    facts = done?.code === 0 ? parse(done.stdout) : { ...emptyFacts, cloneGroups, dualPrimaries };
     return facts;
   };
 }

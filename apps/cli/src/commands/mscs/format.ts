@@ -1,6 +1,13 @@
 /** Formats pairs for the terminal. All times come from the snapshot, never from the clock. */
 import type { DriftAnswer, MscsSnapshot } from "@bulkhead/api";
-import { groupCondition, mscsClusterCondition } from "@bulkhead/api/conditions";
+import {
+  groupCondition,
+  groupLinkTexts,
+  isAllOnline,
+  mscsClusterCondition,
+  placeOf,
+  roleText,
+} from "@bulkhead/api/conditions";
 import type { FailoverRecord, ResourceView } from "@bulkhead/core/mscs";
 import { ago, conditionLine, table } from "../../output.ts";
 
@@ -20,6 +27,7 @@ export function showText(pair: MscsSnapshot, at: number): string {
     ...conditionLines(pair),
     "",
     groupTable(pair),
+    ...linkLines(pair),
     ...failureLogLines(pair),
     "",
     nodeTable(pair, at),
@@ -73,25 +81,42 @@ function ageLine({ viewAt, viewFrom }: MscsSnapshot, at: number): string[] {
 function groupTable(pair: MscsSnapshot): string {
   const { view, groups } = pair;
   const rows = (view?.groups ?? []).flatMap((group) => [
-    [group.name, "group", groupState(group), group.owner ?? "-", groupCondition(pair, group).why ?? ""],
-    ...group.resources.map((resource) => [
-      `  ${resource.name}`,
-      resource.type,
-      resource.trial === undefined ? groupState(resource) : `${groupState(resource)} (on trial)`,
-      resource.owner ?? "-",
-      warningText(resource),
-    ]),
+    [group.name, "group", groupState(group), placeOf(group) ?? "-", groupCondition(pair, group).why ?? ""],
+    ...group.resources.flatMap(resourceRows),
   ]);
   const unseen = groups.filter(({ name }) => !view?.groups.some((seen) => seen.name === name));
   const missing = unseen.map(({ name }) => [name, "group", "unknown", "-", ""]);
   return table(["group", "type", "state", "owner", "reason"], [...rows, ...missing]);
 }
 
+/** A resource that runs on both nodes has a further row for each of them. */
+function resourceRows(resource: ResourceView): string[][] {
+  const { name, type, trial, owner, runs, instances = [] } = resource;
+  const state = trial === undefined ? groupState(resource) : `${groupState(resource)} (on trial)`;
+  return [
+    [`  ${name}`, type, state, runs === "both" ? "both" : (owner ?? "-"), warningText(resource)],
+    ...instances.map((instance) => [
+      "",
+      "",
+      `  ${instance.state}`,
+      `  ${instance.node}`,
+      [roleText(instance), instance.needs, instance.loss, instance.note].filter(Boolean).join("; "),
+    ]),
+  ];
+}
+
+function linkLines(pair: MscsSnapshot): string[] {
+  return pair.groups.flatMap(({ name }) => {
+    const texts = groupLinkTexts(pair, name);
+    return texts.length === 0 ? [] : [`${name}: ${texts.join(" ")}`];
+  });
+}
+
 /** The log of each resource that is not running because it failed. */
 function failureLogLines({ view }: MscsSnapshot): string[] {
   return (view?.groups ?? []).flatMap((group) =>
-    group.resources.flatMap(({ name, state, failureLog }) =>
-      failureLog === undefined || state === "online"
+    group.resources.flatMap(({ name, failureLog, ...resource }) =>
+      failureLog === undefined || isAllOnline(resource)
         ? []
         : ["", `last log lines of ${group.name}/${name}:`, ...failureLog.map((line) => `  ${line}`)],
     ),

@@ -2,7 +2,15 @@
 
 import { type GroupView, groupCondition, type MscsCluster } from "@bulkhead/api/conditions";
 import { sentence } from "@bulkhead/core/fleet";
-import { pairCommandSpec } from "@bulkhead/core/mscs";
+import {
+  dependentGroups,
+  followingMoves,
+  isOwnerless,
+  nodesRunning,
+  pairCommandSpec,
+  placeOf,
+  prerequisiteGroups,
+} from "@bulkhead/core/mscs";
 import { disruptive, disruptiveFirst, type Effect, formatList, harmless } from "../../actions/effect.ts";
 import { clientAddresses, groupPolicy, resourcesInStartOrder } from "../groups/start-order.ts";
 import { guardBlockedBy, objectBlockedBy, type PairAction, pairAction } from "./pair-action.ts";
@@ -43,14 +51,17 @@ export function groupBlockedBy(verb: GroupVerb, cluster: MscsCluster, group: Gro
   const blocked = objectBlockedBy(cluster, "group", group.name);
   if (blocked) return blocked;
   if (group.state === "unknown") return groupCondition(cluster, group).why;
-  if (verb === "offline") return group.state === "offline" ? `Group ${group.name} is already offline.` : null;
+  // Replicas and resources on both nodes keep running in a group that serves no clients.
+  const isStopped =
+    group.state === "offline" && group.resources.every((item) => nodesRunning(item).length === 0);
+  if (verb === "offline") return isStopped ? `Group ${group.name} is already offline.` : null;
   if (verb === "clear") return hasFailures(group) ? null : `Group ${group.name} has no failures to clear.`;
   if (verb === "online" && group.state === "online") return `Group ${group.name} is already online.`;
   if (group.state === "pending")
     return `Group ${group.name} is starting, stopping or moving. Wait for it to finish.`;
   if (verb === "moveBack" && group.owner !== null && preferredOwner(cluster, group) === group.owner)
     return `Group ${group.name} is already on its preferred owner ${group.owner}.`;
-  if (verb === "restart" && group.owner === null)
+  if (verb === "restart" && placeOf(group) === null)
     return `Group ${group.name} is not running. Bring it online first.`;
   return guardBlockedBy(cluster, { verb, object: { kind: "group", name: group.name } });
 }
@@ -80,7 +91,10 @@ export function groupAction(verb: GroupVerb, cluster: MscsCluster, group: GroupV
     button: isMove ? "Move group" : label,
     lead: `${describeGroup(cluster, group)}`,
     to: verb === "move" ? to : null,
-    lines: disruptiveFirst(groupEffects(verb, { cluster, group, to })),
+    lines: disruptiveFirst([
+      ...groupEffects(verb, { cluster, group, to }),
+      ...linkEffects(verb, { cluster, group, to }),
+    ]),
     confirm: verb === "offline",
     question: isMove && to !== null ? { kind: "move", group: group.name, to } : null,
     groups: verb === "clear" ? [] : [group.name],
@@ -88,7 +102,7 @@ export function groupAction(verb: GroupVerb, cluster: MscsCluster, group: GroupV
 }
 
 function describeGroup(cluster: MscsCluster, group: GroupView): string {
-  const where = group.owner === null ? "It is not running." : `It is running on ${group.owner}.`;
+  const where = placeOf(group) === null ? "It is not running." : `It is running on ${placeOf(group)}.`;
   return `Group ${group.name} in ${cluster.name}. ${where}`;
 }
 
@@ -100,9 +114,11 @@ interface GroupContext {
 }
 
 function groupEffects(verb: GroupVerb, { cluster, group, to }: GroupContext): Effect[] {
-  const up = resourcesInStartOrder(cluster, group).map(({ name }) => name);
+  const resources = resourcesInStartOrder(cluster, group);
+  const up = resources.map(({ name }) => name);
   const clients = clientAddresses(cluster, group.name);
-  const owner = group.owner ?? "its owner";
+  const hasClones = resources.some(({ runs }) => runs !== undefined);
+  const owner = hasClones ? "both nodes" : (group.owner ?? "its owner");
   const down = `${up.toReversed().join(", then ")} ${up.length === 1 ? "goes" : "go"} offline`;
   const startup = `${up.join(", then ")} ${up.length === 1 ? "comes" : "come"} online`;
   switch (verb) {
@@ -110,8 +126,12 @@ function groupEffects(verb: GroupVerb, { cluster, group, to }: GroupContext): Ef
     case "moveBack":
       return [
         disruptive(`Clients of ${clients} are disconnected and must reconnect.`),
-        harmless(`On ${owner}: ${down}.`),
-        harmless(`On ${to ?? "the other node"}: ${startup}.`),
+        harmless(
+          `On ${group.owner ?? "its owner"}: ${hasClones ? switchover(resources.toReversed(), "goes offline", "becomes a replica") : down}.`,
+        ),
+        harmless(
+          `On ${to ?? "the other node"}: ${hasClones ? switchover(resources, "comes online", "becomes the primary") : startup}.`,
+        ),
         harmless("The failover and failback settings are not affected."),
       ];
     case "restart":
@@ -122,14 +142,45 @@ function groupEffects(verb: GroupVerb, { cluster, group, to }: GroupContext): Ef
     case "offline":
       return [
         disruptive(`${clients} will be unavailable until the group is back online.`),
-        ...(group.owner === null ? [] : [harmless(`On ${group.owner}: ${down}.`)]),
+        ...(group.owner === null && !hasClones ? [] : [harmless(`On ${owner}: ${down}.`)]),
         harmless(persistenceText(cluster, group)),
       ];
     case "online":
-      return [harmless(sentence(`${startup}, on ${startNode(cluster, group)}`)), ...haltEffects(group)];
+      return [
+        harmless(sentence(`${startup}, on ${isOwnerless(group) ? "both nodes" : startNode(cluster, group)}`)),
+        ...haltEffects(group),
+      ];
     case "clear":
       return clearEffects(group);
   }
+}
+
+/** One node's steps. Resources that run on both nodes alike are not affected. */
+function switchover(resources: GroupView["resources"], single: string, replicated: string): string {
+  return resources
+    .filter(({ runs }) => runs !== "both")
+    .map(({ name, runs }) => `${name} ${runs === undefined ? single : replicated}`)
+    .join(", then ");
+}
+
+/** What happens to the groups that are tied to this one. */
+function linkEffects(verb: GroupVerb, { cluster, group, to }: GroupContext): Effect[] {
+  const { view } = cluster;
+  const among = (names: string[]) => (view?.groups ?? []).filter(({ name }) => names.includes(name));
+  if (view && to !== null)
+    return followingMoves(cluster, view, { group: group.name, to }).map((move) =>
+      disruptive(`Group ${move.group} also moves, to ${move.to}. Its clients must reconnect.`),
+    );
+  if (verb === "online")
+    return among(prerequisiteGroups(cluster, group.name))
+      .filter(({ isOrderedOffline }) => isOrderedOffline)
+      .map(({ name }) => harmless(`Group ${name} comes online first.`));
+  if (verb !== "offline" && verb !== "restart") return [];
+  return among(dependentGroups(cluster, group.name))
+    .filter((other) => placeOf(other) !== null)
+    .map(({ name }) =>
+      disruptive(`Group ${name} needs it, and ${verb === "offline" ? "stops" : "restarts"} too.`),
+    );
 }
 
 function persistenceText(cluster: MscsCluster, group: GroupView): string {

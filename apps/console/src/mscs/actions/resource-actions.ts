@@ -1,7 +1,7 @@
 /** Resource actions: when each is available, and the effects listed in its confirmation dialog. */
 
 import type { GroupView, MscsCluster, ResourceView } from "@bulkhead/api/conditions";
-import { failuresOnOwner, pairCommandSpec } from "@bulkhead/core/mscs";
+import { failuresOnOwner, nodesRunning, pairCommandSpec } from "@bulkhead/core/mscs";
 import { disruptive, disruptiveFirst, type Effect, formatList, harmless } from "../../actions/effect.ts";
 import { dependentsOf, groupPolicy } from "../groups/start-order.ts";
 import { guardBlockedBy, objectBlockedBy, type PairAction, pairAction } from "./pair-action.ts";
@@ -35,7 +35,8 @@ export function resourceBlockedBy(verb: ResourceVerb, context: ResourceContext):
   if (state === "unknown") return `The state of ${name} is unknown.`;
   if (verb === "clear")
     return resource.failCount > 0 || state === "failed" ? null : `${name} has no failures to clear.`;
-  if (verb === "offline") return state === "offline" ? `${name} is already offline.` : null;
+  if (verb === "offline")
+    return state === "offline" && nodesRunning(resource).length === 0 ? `${name} is already offline.` : null;
   if (state === "pending") return `${name} is starting or stopping. Wait for it to finish.`;
   if (verb === "online") {
     const offlineReason = onlineBlockedBy(group, resource);
@@ -59,7 +60,7 @@ export function resourceAction(verb: ResourceVerb, context: ResourceContext): Pa
     object: { kind: "resource", name: fullName(context) },
     title: pairCommandSpec(verb).title(resource.name),
     button: label,
-    lead: `Resource ${resource.name} in group ${group.name}${resource.owner ? `, on ${resource.owner}` : ""}.`,
+    lead: `Resource ${resource.name} in group ${group.name}${resource.runs ? ", on both nodes" : resource.owner ? `, on ${resource.owner}` : ""}.`,
     lines: disruptiveFirst(resourceEffects(verb, context)),
     confirm: verb === "offline",
     question: isFail
@@ -91,14 +92,18 @@ function resourceEffects(verb: ResourceVerb, context: ResourceContext): Effect[]
       ];
     case "offline":
       return [
-        disruptive(`${name} goes offline and stays offline until you bring it online.`),
+        disruptive(
+          `${name} goes offline${resource.runs ? " on both nodes" : ""} and stays offline until you bring it online.`,
+        ),
         ...(dependentsText
           ? [disruptive(`First, ${dependentsText} ${dependents.length === 1 ? "goes" : "go"} offline.`)]
           : []),
       ];
     case "restart":
       return [
-        disruptive(`${name} restarts on the same node. This does not count as a failure.`),
+        disruptive(
+          `${name} restarts on ${resource.runs ? "both nodes" : "the same node"}. This does not count as a failure.`,
+        ),
         ...(dependentsText
           ? [
               disruptive(

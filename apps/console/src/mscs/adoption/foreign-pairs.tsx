@@ -1,5 +1,6 @@
 /** Lists pairs that agents detected but Bulkhead did not set up. They are read-only until adopted. */
 import { groupCondition, mscsClusterCondition, mscsNodeCondition } from "@bulkhead/api/conditions";
+import { placeOf } from "@bulkhead/core/mscs";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { Section } from "@bulkhead/ui/page.tsx";
 import { State, StateIcon } from "@bulkhead/ui/state.tsx";
@@ -76,7 +77,7 @@ export function Groups({ row }: { row: ForeignRow }) {
         <li key={group.name} className="inline-flex items-center gap-1.5">
           <StateIcon role={groupCondition(cluster, group).role} />{" "}
           <span className="font-medium">{group.name}</span>{" "}
-          <span className="text-muted">{group.owner ? `on ${group.owner}` : "no owner"}</span>
+          <span className="text-muted">{placeOf(group) ? `on ${placeOf(group)}` : "no owner"}</span>
         </li>
       ))}
     </ul>

@@ -1,6 +1,7 @@
 /** A group's card: its owner, state, actions and resource tree. */
-import { type GroupView, groupCondition, type MscsCluster } from "@bulkhead/api/conditions";
+import { type GroupView, groupCondition, groupLinkTexts, type MscsCluster } from "@bulkhead/api/conditions";
 import { plural } from "@bulkhead/core/format";
+import { isOwnerless, placeOf } from "@bulkhead/core/mscs";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Menu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
@@ -35,6 +36,7 @@ export interface GroupProps {
 
 export function GroupCard({ cluster, group, onAction }: GroupProps) {
   const condition = groupCondition(cluster, group);
+  const links = groupLinkTexts(cluster, group.name);
   return (
     <article aria-label={`Group ${group.name}`} className="rounded-md border bg-surface">
       <header className="grid gap-x-6 gap-y-3 border-b px-4 py-3 md:grid-cols-[minmax(0,1fr)_auto]">
@@ -47,6 +49,7 @@ export function GroupCard({ cluster, group, onAction }: GroupProps) {
           <p className="text-dense text-muted">
             <OwnerText cluster={cluster} group={group} /> {policyText(cluster, group)}
           </p>
+          {links.length > 0 ? <p className="text-dense text-muted">{links.join(" ")}</p> : null}
           <p>
             <LastReport cluster={cluster} onlyOld />
           </p>
@@ -77,9 +80,10 @@ export function GroupCard({ cluster, group, onAction }: GroupProps) {
 
 function OwnerText({ cluster, group }: Omit<GroupProps, "onAction">) {
   if (groupCondition(cluster, group).role === "unknown") return "Location unknown.";
-  if (group.owner === null) return "Not running.";
+  const place = placeOf(group);
+  if (place === null) return "Not running.";
   if (group.state === "failed") return `Failed on ${group.owner}.`;
-  if (group.since === null) return `Running on ${group.owner}.`;
+  if (group.since === null) return `Running on ${place}.`;
   return (
     <>
       Running on {group.owner}, started <TimeAgo at={group.since} />.
@@ -90,6 +94,7 @@ function OwnerText({ cluster, group }: Omit<GroupProps, "onAction">) {
 function policyText(cluster: MscsCluster, group: GroupView): string {
   const policy = groupPolicy(cluster, group.name);
   if (!policy) return "Not in the fleet file.";
+  if (isOwnerless(group)) return "This group has no owner and never moves.";
   const { failback, failover, preferredOwners } = policy;
   const owners = preferredOwners.length > 0 ? `Prefers ${preferredOwners.join(", then ")}. ` : "";
   const back = failback.allow
@@ -115,6 +120,7 @@ const icons: Record<GroupVerb, ReactNode> = {
 /** Picks the primary action: clear after a failure, bring online if stopped, otherwise move. */
 function primaryVerb(group: GroupView): GroupVerb {
   if (group.state === "failed" || (group.state === "partial" && hasFailures(group))) return "clear";
+  if (isOwnerless(group)) return placeOf(group) === null ? "online" : "restart";
   return group.owner === null && group.state !== "pending" ? "online" : "move";
 }
 

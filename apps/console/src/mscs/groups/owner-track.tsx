@@ -1,23 +1,28 @@
 /** Shows both nodes with a bar under the group's owner. The bar slides across when the group moves. */
 import { type GroupView, groupCondition, type MscsCluster } from "@bulkhead/api/conditions";
+import { placeOf, servingNodes } from "@bulkhead/core/mscs";
 import { clsx } from "clsx";
 import { ArrowLeft, ArrowRight } from "lucide-react";
 
 export function OwnerTrack({ cluster, group }: { cluster: MscsCluster; group: GroupView }) {
   const { role } = groupCondition(cluster, group);
-  const at = role === "unknown" ? -1 : cluster.nodes.findIndex(({ name }) => name === group.owner);
+  const serving = role === "unknown" ? [] : servingNodes(group);
+  const at = cluster.nodes.findIndex(({ name }) => serving.includes(name));
   const target = currentMoveTarget(cluster, group);
   return (
     <div
       className="grid w-full max-w-72 min-w-44 gap-1 text-[12px]"
-      aria-label={`${group.name} runs on ${group.owner ?? "no node"}${target ? `, moving to ${target}` : ""}`}
+      aria-label={`${group.name} runs on ${placeOf(group) ?? "no node"}${target ? `, moving to ${target}` : ""}`}
       role="img"
     >
       <div className="grid grid-cols-2 gap-1">
         {cluster.nodes.map(({ name }, i) => (
           <span
             key={name}
-            className={clsx("truncate text-center", i === at ? "font-medium text-text" : "text-muted")}
+            className={clsx(
+              "truncate text-center",
+              serving.includes(name) ? "font-medium text-text" : "text-muted",
+            )}
           >
             {name === target && i === 1 ? (
               <ArrowRight className="mr-1 inline size-3 animate-pulse text-active" />
@@ -38,7 +43,8 @@ export function OwnerTrack({ cluster, group }: { cluster: MscsCluster; group: Gr
         {at < 0 ? null : (
           <span
             className={clsx(
-              "block h-full w-1/2 rounded-full transition-transform duration-200",
+              "block h-full rounded-full transition-transform duration-200",
+              serving.length > 1 ? "w-full" : "w-1/2",
               role === "bad" ? "bg-bad-fill" : role === "active" ? "bg-active" : "bg-back",
             )}
             style={{ transform: `translateX(${at * 100}%)` }}

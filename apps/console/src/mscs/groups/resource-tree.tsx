@@ -2,6 +2,7 @@
 import {
   type GroupView,
   groupCondition,
+  isAllOnline,
   type MscsCluster,
   resourceCondition,
 } from "@bulkhead/api/conditions";
@@ -24,6 +25,7 @@ import {
   resourceVerbs,
 } from "../actions/resource-actions.ts";
 import type { GroupProps } from "./group-card.tsx";
+import { InstanceList } from "./instance-list.tsx";
 import { dependencyLevels } from "./levels.ts";
 import { groupPolicy, resourcesInStartOrder } from "./start-order.ts";
 
@@ -101,7 +103,8 @@ function ResourceBox({ cluster, group, resource, onAction }: ResourceProps) {
           {condition.why && !isExplainedByGroup ? (
             <p className="text-[12px] leading-4">{condition.why}</p>
           ) : null}
-          {resource.failureLog && resource.state !== "online" ? (
+          <InstanceList resource={resource} />
+          {resource.failureLog && !isAllOnline(resource) ? (
             <pre className="mt-1.5 rounded-md border bg-sunken p-2 font-mono text-[12px] leading-4 break-words whitespace-pre-wrap">
               {resource.failureLog.join("\n")}
             </pre>

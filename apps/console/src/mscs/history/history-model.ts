@@ -1,7 +1,7 @@
 /** Derives table rows and ownership spans from failover records. */
 
 import type { MscsCluster } from "@bulkhead/api/conditions";
-import type { FailoverCause, FailoverRecord } from "@bulkhead/core/mscs";
+import { type FailoverCause, type FailoverRecord, hasOwner } from "@bulkhead/core/mscs";
 import type { StateRole } from "@bulkhead/ui/state.tsx";
 
 export const causeLabels: Record<FailoverCause, string> = {
@@ -80,7 +80,10 @@ export function ownershipSpans(
   records: readonly FailoverRecord[],
   [from, to]: readonly [number, number],
 ): Span[] {
-  const names = new Set([...cluster.groups.map(({ name }) => name), ...records.map(({ group }) => group)]);
+  const names = new Set([
+    ...cluster.groups.filter(hasOwner).map(({ name }) => name),
+    ...records.map(({ group }) => group),
+  ]);
   const input: SpanInput = { cluster, records, now: to };
   return [...names].flatMap((group) => groupSpans(group, input)).flatMap((span) => clipSpan(span, from, to));
 }

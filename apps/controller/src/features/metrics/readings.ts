@@ -10,6 +10,7 @@ import type {
 import type { Incident } from "@bulkhead/core/incidents";
 import type { Metric, MetricRow } from "@bulkhead/net";
 import { type DatabaseSource, databaseMetrics } from "./database-readings.ts";
+import { instanceMetrics } from "./instance-readings.ts";
 import { serviceMetrics } from "./service-readings.ts";
 
 export interface MetricsSource extends DatabaseSource {
@@ -196,6 +197,7 @@ export const metrics: Record<string, Metric<MetricsSource>> = {
   ...serviceMetrics,
   ...nodes,
   ...clusters,
+  ...instanceMetrics,
   ...problems,
   ...controller,
   ...databaseMetrics,

@@ -11,6 +11,7 @@ import { isAloneOnPurpose, isStopped } from "./wlbs/lone-host.ts";
 /** A pair has these problems whenever any one of its nodes is down. */
 const causedByAnyNode: readonly ProblemCode[] = [
   "not-protected",
+  "standby-not-ready",
   "protection-unverified",
   "network-down",
   "links-pending",

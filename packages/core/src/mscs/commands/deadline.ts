@@ -1,6 +1,6 @@
 /** Computes how long a command may run before it times out. */
 
-import type { CibModel, CibPrimitive } from "../pacemaker/cib-model.ts";
+import { type CibModel, type CibPrimitive, primitivesOf } from "../pacemaker/cib-model.ts";
 import type { PairCommand } from "./command.ts";
 import { namesOf } from "./objects.ts";
 
@@ -14,16 +14,20 @@ const maxDeadlineS = 6 * 3600;
 
 /**
  * The deadline in seconds, based on the pending timeouts of the affected resources. The command's `deadlineS`
- * takes precedence.
+ * takes precedence. `others` are the groups that stop, start or move along with its group.
  */
-export function commandDeadlineS(model: CibModel, command: PairCommand): number {
-  return command.deadlineS ?? Math.min(maxDeadlineS, defaultDeadlineS(model, command));
+export function commandDeadlineS(
+  model: CibModel,
+  command: PairCommand,
+  others: readonly string[] = [],
+): number {
+  return command.deadlineS ?? Math.min(maxDeadlineS, defaultDeadlineS(model, command, others));
 }
 
-function defaultDeadlineS(model: CibModel, command: PairCommand): number {
+function defaultDeadlineS(model: CibModel, command: PairCommand, others: readonly string[]): number {
   const { group } = namesOf(command);
-  const members = model.groups.find((item) => item.id === group)?.members ?? [];
-  const all = model.groups.flatMap((item) => item.members);
+  const members = [group, ...others].flatMap((name) => primitivesOf(model, name));
+  const all = primitivesOf(model);
   switch (command.verb) {
     case "clear":
       return shortTimeoutS;
@@ -48,6 +52,6 @@ function defaultDeadlineS(model: CibModel, command: PairCommand): number {
 function pendingS(items: readonly CibPrimitive[]): number {
   const operations = items.flatMap((item) => item.operations);
   return operations
-    .filter(({ name }) => name === "start" || name === "stop")
+    .filter(({ name }) => ["start", "stop", "promote", "demote"].includes(name))
     .reduce((sum, { timeoutS }) => sum + timeoutS, 0);
 }

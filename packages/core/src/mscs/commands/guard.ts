@@ -3,13 +3,15 @@
  * disabled button, an API error and a node's refusal all give the same reason.
  */
 import type { ObjectRef, Refusal } from "../../fleet/index.ts";
-import { instanceObstacle, isOwnerless } from "../live/instances.ts";
-import type { ClusterView, GroupView } from "../live/view.ts";
+import { isOwnerless, nodesRunning } from "../live/instances.ts";
+import type { ClusterView } from "../live/view.ts";
 import type { MscsPolicy } from "../types.ts";
 import type { PairCommand } from "./command.ts";
 import { isOutvoted } from "./forced-quorum.ts";
+import { followingMoves, type GroupMove } from "./group-links.ts";
 import { groupPolicyOf, groupViewOf, namesOf, peerOf, resourceViewOf, wouldFailBack } from "./objects.ts";
 import { pairCommandSpec } from "./table.ts";
+import { checkLastCopy, checkTakeover } from "./takeover-guard.ts";
 
 type RefusalText = Pick<Refusal, "message" | "reason" | "cure">;
 interface CommandContext {
@@ -25,7 +27,8 @@ export function refusePairCommand(context: CommandContext): Refusal | null {
     checkTarget(context) ??
     checkPairState(context) ??
     checkMove(context) ??
-    checkNodeCommand(context);
+    checkNodeCommand(context) ??
+    checkLastCopy(context.policy, context.view, context.order);
   return refusal === null
     ? null
     : { rule: "B-order", severity: "error", objects: objectsOf(context), ...refusal };
@@ -123,11 +126,25 @@ function checkMove({ policy, view, order }: CommandContext): RefusalText | null 
       cure: "Specify one of these.",
     };
   if (seen?.owner === order.to) return null;
+  const move = { group, to: target.name };
+  const own = checkGroupMove({ policy, view, order }, move);
+  if (own !== null) return own;
+  for (const other of followingMoves(policy, view, move)) {
+    const refusal = checkGroupMove({ policy, view, order }, other);
+    if (refusal !== null)
+      return { ...refusal, message: `Moving ${group} also moves ${other.group}. ${refusal.message}` };
+  }
+  return null;
+}
+
+function checkGroupMove({ policy, view, order: given }: CommandContext, move: GroupMove): RefusalText | null {
+  const { group, to } = move;
+  const order: PairCommand = { ...given, object: { kind: "group", name: group }, to };
   return (
-    checkDestination(target.name, target.state) ??
-    checkOnline(group, seen?.owner ?? null) ??
+    checkDestination(to, view.nodes.find(({ name }) => name === to)?.state ?? "unknown") ??
+    checkOnline(group, groupViewOf(view, group)?.owner ?? null) ??
     checkPossibleOwner({ policy, view, order }) ??
-    (seen ? checkInstances(policy.cluster, seen, target.name) : null) ??
+    checkTakeover(policy, view, move) ??
     (wouldFailBack(policy, order) ? failbackRefusal(order) : null)
   );
 }
@@ -137,16 +154,6 @@ function ownerlessRefusal(pair: string, group: string): RefusalText {
     message: `Group ${group} runs on both nodes`,
     reason: "It has no owner, so there is nothing to move.",
     cure: `To stop it on one node, drain that node: bulkhead mscs pause ${pair}:NODE --drain.`,
-  };
-}
-
-function checkInstances(pair: string, group: GroupView, to: string): RefusalText | null {
-  const obstacle = instanceObstacle(pair, group, to);
-  if (obstacle === null) return null;
-  return {
-    message: `${to} cannot take over ${group.name} now: ${obstacle.cause}`,
-    reason: `The group keeps running on ${group.owner}.`,
-    cure: obstacle.fix,
   };
 }
 
@@ -272,7 +279,7 @@ function checkForcedQuorum(node: string, { policy, view }: CommandContext): Refu
 function checkResourceCommand({ view, order }: CommandContext): RefusalText | null {
   if (order.verb !== "fail") return null;
   const seen = resourceViewOf(view, order);
-  if (seen?.state === "online" && seen.owner !== null) return null;
+  if (seen?.state === "online" && nodesRunning(seen).length > 0) return null;
   return {
     message: `Resource ${order.object.name} is ${seen?.state ?? "unknown"}`,
     reason: "A failure can only be simulated on a resource that is online.",

@@ -1,7 +1,8 @@
 /** Determines a command's progress from the pair's live state. The agent polls until the command is done. */
 
 import { holdNotes } from "../live/holds.ts";
-import { instanceObstacle, nodesRunning } from "../live/instances.ts";
+import { nodesRunning, placeOf } from "../live/instances.ts";
+import { instanceObstacle, missingPrimary, missingPrimaryText } from "../live/takeover.ts";
 import { isEstablished } from "../live/trials.ts";
 import type { ClusterView, GroupView, ResourceView } from "../live/view.ts";
 import type { MscsGroup } from "../types.ts";
@@ -15,6 +16,8 @@ import { groupViewOf, namesOf, resourceViewOf } from "./objects.ts";
 export interface CommandProgress {
   state: "waiting" | "done" | "failed";
   message: string;
+  /** The command has had its effect, and waits only a short while for the standby. It is done either way. */
+  isAcceptable?: true;
 }
 
 /**
@@ -26,16 +29,20 @@ export function moveProgress(view: ClusterView, command: PairCommand, policy?: M
   const where = `on ${command.to}`;
   if (group === undefined || !isServing(group))
     return pendingProgress(group, { name: command.object.name, wanted: `online ${where}` });
-  if (group.owner === command.to)
-    return {
-      state: "done",
-      message: `Group ${group.name} is online ${where}${trialNotes(group)}${stopNotes(group.resources)}${holdNotes(view, [group])}`,
-    };
+  if (
+    group.resources.every(({ owner }) => owner === null || owner === command.to) &&
+    group.owner === command.to
+  )
+    return withStandby(
+      view,
+      group,
+      `Group ${group.name} is online ${where}${trialNotes(group)}${stopNotes(group.resources)}${holdNotes(view, [group])}`,
+    );
   const obstacle = instanceObstacle(view.cluster, group, command.to ?? "");
   if (obstacle !== null)
     return {
-      state: obstacle.isPassing ? "waiting" : "failed",
-      message: `Group ${group.name} is online on ${group.owner} instead of ${command.to}: ${obstacle.cause}. ${obstacle.fix.replace(/\.$/, "")}`,
+      state: obstacle.outlook === "passing" ? "waiting" : "failed",
+      message: `Group ${group.name} is online on ${group.owner} instead of ${command.to}: ${obstacle.cause}. ${obstacle.fix}`,
     };
   const barring = group.resources.filter(isEstablished).find((item) => isBanned(item, command.to, policy));
   if (barring === undefined) return pendingProgress(group, { name: group.name, wanted: `online ${where}` });
@@ -44,6 +51,46 @@ export function moveProgress(view: ClusterView, command: PairCommand, policy?: M
     state: "failed",
     message: `Group ${group.name} is online on ${group.owner} instead of ${command.to}, where ${barring.name} failed too often: ${cause}. Fix the cause, clear its failures, then move it again`,
   };
+}
+
+/** A former primary needs a few seconds to become a current replica. Until then, the next move would be refused. */
+function withStandby(view: ClusterView, group: GroupView, message: string): CommandProgress {
+  for (const { name, state, pause } of view.nodes) {
+    const isRunning = state === "up" || pause === "keep";
+    const obstacle = instanceObstacle(view.cluster, group, name);
+    if (!isRunning || obstacle === null || group.bans?.some(({ node }) => node === name)) continue;
+    if (obstacle.outlook === "stuck")
+      return {
+        state: "done",
+        message: `${message}. ${name} cannot take over: ${obstacle.cause}. ${obstacle.fix}`,
+      };
+    return {
+      state: "waiting",
+      isAcceptable: true,
+      message: `${message}. ${name} cannot take over yet: ${obstacle.cause}`,
+    };
+  }
+  return { state: "done", message };
+}
+
+/** Done once the node could take over the group. A node that was drained must start its instances first. */
+export function takeoverProgress(view: ClusterView, name: string, node: string): CommandProgress {
+  const group = groupViewOf(view, name);
+  const obstacle = group ? instanceObstacle(view.cluster, group, node) : null;
+  if (obstacle === null) return { state: "done", message: `${node} can take over ${name}` };
+  const message = `${node} cannot take over ${name}: ${obstacle.cause}`;
+  return obstacle.outlook === "stuck"
+    ? { state: "failed", message: `${message}. ${obstacle.fix}` }
+    : { state: "waiting", message };
+}
+
+/** The progress of a command that affects several groups. The result names all of them. */
+export function combinedProgress(parts: readonly CommandProgress[]): CommandProgress {
+  const open =
+    parts.find(({ state }) => state === "failed") ??
+    parts.find(({ state, isAcceptable }) => state === "waiting" && !isAcceptable);
+  const message = parts.map((part) => part.message).join(". ");
+  return open ?? { state: "done", ...parts.find(({ isAcceptable }) => isAcceptable), message };
 }
 
 /** A command does not wait for resources on trial, so its result names those that are not running. */
@@ -76,12 +123,17 @@ export function onlineProgress(view: ClusterView, command: PairCommand): Command
   const name = command.object.name;
   const seen = objectOf(view, command);
   const exists = seen !== undefined && ("resources" in seen ? isServing(seen) : seen.state === "online");
-  if (exists)
-    return {
-      state: "done",
-      message: `${label(command)} is online on ${seen.owner}${"resources" in seen ? trialNotes(seen) : ""}`,
-    };
-  return pendingProgress(seen, { name, wanted: "online" });
+  const group = groupViewOf(view, namesOf(command).group);
+  if (!exists || group === undefined) return pendingProgress(seen, { name, wanted: "online" });
+  const part = "resources" in seen ? seen : { ...group, resources: [seen] };
+  const place = seen.owner ?? placeOf(part);
+  // Its resources can be online on different nodes for a moment.
+  if (place === null) return pendingProgress(seen, { name, wanted: "online" });
+  return withStandby(
+    view,
+    part,
+    `${label(command)} is online on ${place}${"resources" in seen ? trialNotes(seen) : ""}`,
+  );
 }
 
 export function offlineProgress(view: ClusterView, command: PairCommand): CommandProgress {
@@ -108,8 +160,17 @@ export function failureSeen(before: ClusterView, view: ClusterView, command: Pai
 export function failureOutcome(view: ClusterView, command: PairCommand): CommandProgress {
   const seen = resourceViewOf(view, command);
   const name = command.object.name;
-  if (seen?.state === "online")
-    return { state: "done", message: `Resource ${name} has failed and is online again on ${seen.owner}` };
+  const group = groupViewOf(view, namesOf(command).group);
+  if (group && seen?.state === "online") {
+    const part = { ...group, resources: [seen] };
+    return withStandby(
+      view,
+      part,
+      `Resource ${name} has failed and is online again on ${seen.owner ?? placeOf(part)}`,
+    );
+  }
+  if (seen?.state === "offline" && nodesRunning(seen).length > 0)
+    return { state: "waiting", message: `Resource ${name} has no primary` };
   if (seen?.state === "failed" || seen?.state === "offline")
     return { state: "failed", message: `Resource ${name} has failed and is now ${seen.state}` };
   return { state: "waiting", message: `Resource ${name} is ${seen?.state ?? "unknown"}` };
@@ -121,13 +182,19 @@ export function clearProgress(view: ClusterView, command: PairCommand): CommandP
   const isMeant = (item: GroupView) => command.object.kind === "pair" || item.name === group;
   const resources = view.groups.filter(isMeant).flatMap((item) => item.resources);
   const meant = resource === null ? resources : resources.filter((item) => item.name === resource);
+  const missing = missingPrimary({ resources: meant.filter(({ failCount }) => failCount === 0) });
+  if (missing?.needs)
+    return { state: "failed", message: `The failures are cleared, but ${missingPrimaryText(missing)}` };
   const left = meant.filter((item) => item.failCount > 0 || item.state === "failed");
   return left.length === 0
     ? { state: "done", message: `The failures of ${command.object.name} are cleared` }
     : { state: "waiting", message: `${left.map((item) => item.name).join(", ")} is still failed` };
 }
 
-/** Done once the node owns no groups. `before` has the groups as they were when the drain began. */
+/**
+ * Done once nothing runs on the node, and its primaries serve on the other node if they can. `before` has the
+ * groups as they were when the drain began.
+ */
 export function drainProgress(
   view: ClusterView,
   node: string,
@@ -144,7 +211,26 @@ export function drainProgress(
         `${left.map((group) => `${group.name} (${group.state})`).join(", ")} is still on ${node}`,
     };
   const moved = before.filter(({ owner }) => owner === node);
-  return { state: "done", message: `No groups are running on ${node}${holdNotes(view, moved)}` };
+  return combinedProgress([
+    { state: "done", message: `No groups are running on ${node}${holdNotes(view, moved)}` },
+    ...moved.flatMap((group) => switchoverProgress(view, group) ?? []),
+  ]);
+}
+
+/** Null unless the group had a primary before its node was drained. */
+function switchoverProgress(view: ClusterView, before: GroupView): CommandProgress | null {
+  const { name } = before;
+  const group = groupViewOf(view, name);
+  const hadPrimary = before.state === "online" && before.resources.some(({ runs }) => runs === "replicated");
+  if (!hadPrimary || group === undefined) return null;
+  if (isServing(group)) return { state: "done", message: `Group ${name} is online on ${group.owner}` };
+  if (!view.nodes.some(({ state }) => state === "up"))
+    return { state: "done", message: `Group ${name} is offline until a node is resumed` };
+  const waiting = pendingProgress(group, { name, wanted: "online" });
+  // A constraint may keep it off the other node.
+  return group.state === "offline" && missingPrimary(group) === null
+    ? { ...waiting, isAcceptable: true }
+    : waiting;
 }
 
 /** Done once Pacemaker considers the node off. */
@@ -184,6 +270,12 @@ function pendingProgress(
   { name, wanted }: { name: string; wanted: string },
 ): CommandProgress {
   if (seen === undefined) return { state: "waiting", message: `${name} was not found in Pacemaker` };
+  const missing = missingPrimary("resources" in seen ? seen : { resources: [seen] });
+  if (missing !== null && (missing.needs !== null || seen.state !== "failed"))
+    return {
+      state: missing.needs === null ? "waiting" : "failed",
+      message: `${name} is not ${wanted}: ${missingPrimaryText(missing)}`,
+    };
   if (seen.state !== "failed")
     return { state: "waiting", message: `${name} is ${seen.state}, not ${wanted} yet` };
   return { state: "failed", message: `${name} did not come ${wanted}: ${causeOf(seen)}` };

@@ -33,7 +33,8 @@ export function causeOf(evidence: Evidence, input: CauseInput): Cause {
 function commandCause({ act }: Evidence, input: CauseInput): Cause | null {
   const cause = act === null ? undefined : pairCommandSpec(act.verb).cause;
   if (act === null || cause === undefined) return null;
-  return { cause, detail: `${commandText(act.verb, input)}, requested by ${act.by}`, by: act.by };
+  const text = act.via === undefined ? commandText(act.verb, input) : `It followed group ${act.via}`;
+  return { cause, detail: `${text}, requested by ${act.by}`, by: act.by };
 }
 
 function commandText(verb: PairOperation["order"]["verb"], { from, to }: CauseInput): string {

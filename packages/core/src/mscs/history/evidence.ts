@@ -4,15 +4,21 @@
  */
 
 import type { PairOperation } from "../commands/command.ts";
+import { neededGroups, tiedGroups } from "../commands/group-links.ts";
+import { namesOf } from "../commands/objects.ts";
+import { reachesGateway } from "../live/takeover.ts";
 import type { ClusterView, GroupView } from "../live/view.ts";
 import type { AlertEvent } from "../pacemaker/alerts.ts";
 import type { MscsPolicy } from "../types.ts";
 import type { StableState } from "./stable-state.ts";
-import { nodeState } from "./steps.ts";
+import { hasFailed, nodeState, taskFailures } from "./steps.ts";
 
 export interface Evidence {
-  /** A matching command known to this node. `leaves` is true if the command moves the group off its owner. */
-  act: { verb: PairOperation["order"]["verb"]; by: string; leaves: boolean } | null;
+  /**
+   * A matching command known to this node. `leaves` is true if the command moves the group off its owner. `via` is
+   * the group that the command named, if this group only followed it.
+   */
+  act: { verb: PairOperation["order"]["verb"]; by: string; leaves: boolean; via?: string } | null;
   /** The owner is down or unclean. */
   lost: boolean;
   /** The node that fenced the owner. Empty if the owner was fenced by an unknown node. */
@@ -117,14 +123,13 @@ export function gatherEvidence(known: Evidence, input: EvidenceInput): Evidence 
   const from = nodeState(view, settled.owner);
   const node = view.nodes.find(({ name }) => name === settled.owner);
   const failed = alerts.filter(
-    ({ kind, resource, rc, status }) =>
-      kind === "resource" && resources.has(resource) && rc !== 0 && status !== 1,
+    (alert) => alert.kind === "resource" && resources.has(alert.resource) && hasFailed(alert),
   );
   return {
     act: known.act ?? matchingOperation(input),
     lost: known.lost || from === "down" || from === "unclean" || hasLostAlert(alerts, settled.owner),
     fencedBy: known.fencedBy ?? fencingNode(input),
-    failure: known.failure ?? failureOf(failed, resources) ?? failureSeen(input),
+    failure: known.failure ?? failureOf(failed, resources) ?? failureSeen(input) ?? linkedFailure(input),
     stopFailed: known.stopFailed || failed.some(({ task }) => task === "stop"),
     drained: known.drained || node?.pause === "drain",
     noQuorum: known.noQuorum || !view.hasQuorum,
@@ -181,20 +186,30 @@ function matchingOperation(input: EvidenceInput): Evidence["act"] {
   const found = input.acts
     .filter((operation) => explains(operation, input))
     .toSorted((a, b) => b.startedAt - a.startedAt)[0];
-  return found === undefined
-    ? null
-    : { verb: found.order.verb, by: found.by, leaves: isLeaving(found.order) };
+  if (found === undefined) return null;
+  const { order, by } = found;
+  const named = namesOf(order).group;
+  const isOther = order.object.kind !== "node" && order.object.kind !== "pair" && named !== input.group.name;
+  return { verb: order.verb, by, leaves: isLeaving(order), ...(isOther && { via: named }) };
 }
 
-function explains(operation: PairOperation, { group, settled, startedAt }: EvidenceInput): boolean {
+/** The other groups whose moves, stops and failures this group follows. */
+function leaders({ policy, view, group }: EvidenceInput): string[] {
+  return policy === null
+    ? []
+    : [...tiedGroups(policy, view, group.name), ...neededGroups(policy, group.name)];
+}
+
+function explains(operation: PairOperation, input: EvidenceInput): boolean {
+  const { group, settled, startedAt } = input;
   const { order, state, startedAt: given } = operation;
   if (state === "refused" || isOver(operation, settled)) return false;
   if (startedAt - given > commandEffectMs || given - startedAt > viewLagMs) return false;
   // Clearing failures can start an offline group, but never moves a running one.
   if (order.verb === "clear" && settled.owner !== null) return false;
   const { kind, name } = order.object;
-  if (kind === "group") return name === group.name;
-  if (kind === "resource") return name.startsWith(`${group.name}/`);
+  if (kind === "group" || kind === "resource")
+    return [group.name, ...leaders(input)].includes(namesOf(order).group);
   if (kind === "node") return order.verb === "resume" || (name === settled.owner && !isKeepingPause(order));
   return order.verb === "clear";
 }
@@ -232,17 +247,12 @@ function fencingNode({ view, alerts, settled, startedAt }: EvidenceInput): strin
   return seen === undefined ? null : "";
 }
 
-const failureTexts: Readonly<Record<string, string>> = {
-  start: "failed to start",
-  stop: "failed to stop",
-};
-
 function failureOf(failed: readonly AlertEvent[], resources: ReadonlyMap<string, string>): string | null {
   const first = failed[0];
   if (first === undefined) return null;
   const name = resources.get(first.resource) ?? first.resource;
   if (first.task === "asyncmon") return `A failure of ${name} was simulated on ${first.node}`;
-  const what = failureTexts[first.task] ?? "failed its health check";
+  const what = taskFailures[first.task] ?? "failed its health check";
   return `${name} ${what} on ${first.node}: ${first.text}`;
 }
 
@@ -250,14 +260,29 @@ function failureOf(failed: readonly AlertEvent[], resources: ReadonlyMap<string,
  * Failures on the other node raise no alert here, so they are detected from an increased fail count. A node
  * without quorum sees no failures, and learns about old ones when it rejoins.
  */
-function failureSeen({ last, group }: EvidenceInput): string | null {
+function failureSeen({ last, group, settled }: EvidenceInput): string | null {
   if (last?.hasQuorum === false) return null;
+  if (
+    reachesGateway(group, settled.owner) === false &&
+    group.gateways?.some(({ isReachable }) => isReachable)
+  )
+    return `${settled.owner} reached no gateway of the group`;
   const before = last?.groups.find(({ name }) => name === group.name);
   const risen = group.resources.find(({ name, failCount }) => {
     const old = before?.resources.find((resource) => resource.name === name);
     return old !== undefined && failCount > old.failCount;
   });
   return risen === undefined ? null : `${risen.name}: ${risen.lastFailure ?? "it failed"}`;
+}
+
+function linkedFailure(input: EvidenceInput): string | null {
+  const [found] = input.view.groups
+    .filter(({ name }) => leaders(input).includes(name))
+    .flatMap((group) => {
+      const failure = failureSeen({ ...input, group });
+      return failure === null ? [] : [`It followed group ${group.name}. ${failure}`];
+    });
+  return found ?? null;
 }
 
 function failbackOwner({ policy, group, settled }: EvidenceInput): string | null {

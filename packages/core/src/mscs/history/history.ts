@@ -6,6 +6,7 @@
  */
 
 import type { PairOperation } from "../commands/command.ts";
+import { isOwnerless } from "../live/instances.ts";
 import type { ClusterView, GroupView } from "../live/view.ts";
 import type { AlertEvent } from "../pacemaker/alerts.ts";
 import type { MscsPolicy } from "../types.ts";
@@ -133,8 +134,9 @@ function applyView(history: FailoverHistory, event: ViewEvent): FailoverHistory 
   const { view } = event;
   if (view.engineBlind !== null || view.dc === null || view.isMaintenance) return history;
   let next: FailoverHistory = { ...history, ...trackPolicy(history, event) };
-  for (const group of view.groups) next = applyGroup(closeIfIdle(next, event, group.name), event, group);
-  const names = new Set(view.groups.map(({ name }) => name));
+  const groups = view.groups.filter((group) => !isOwnerless(group));
+  for (const group of groups) next = applyGroup(closeIfIdle(next, event, group.name), event, group);
+  const names = new Set(groups.map(({ name }) => name));
   const isKnown = ([name]: [string, unknown]) => names.has(name);
   return {
     ...next,
@@ -236,10 +238,11 @@ function trackFailover(history: FailoverHistory, event: ViewEvent, group: GroupV
     rest: null,
   };
   const resources = resourcesOf(group);
+  const replicated = group.resources.filter(({ runs }) => runs === "replicated").map(({ name }) => name);
   // Ignore alerts from before the group was last stable. A view that shows it online can lag by a second.
   const from = settled.at - (settled.owner === null ? 0 : 1000);
   const alerts = history.alerts.filter(({ at }) => at >= from);
-  const alertSteps = addAlertSteps(known.steps, alerts, { resources, from: settled.owner });
+  const alertSteps = addAlertSteps(known.steps, alerts, { resources, from: settled.owner, replicated });
   const seen = { at: event.at, before: history.last, view: event.view, group, from: settled.owner };
   const steps = withoutArrival(addViewSteps(alertSteps, seen), settled.owner);
   const evidence = gatherEvidence(known.evidence, {

@@ -4,7 +4,8 @@
  * can report.
  */
 
-import type { ClusterView, GroupView, NodeState } from "../live/view.ts";
+import { instanceOn } from "../live/instances.ts";
+import type { ClusterView, GroupView, InstanceView, NodeState, ResourceView } from "../live/view.ts";
 import type { AlertEvent } from "../pacemaker/alerts.ts";
 import type { FailoverRecord } from "./failovers.ts";
 
@@ -38,11 +39,14 @@ export function addStep(steps: readonly Step[], step: Step): Step[] {
   return all.sort((a, b) => a.at - b.at).slice(0, maxSteps);
 }
 
-export function addAlertSteps(
-  steps: Step[],
-  alerts: readonly AlertEvent[],
-  about: { resources: ReadonlyMap<string, string>; from: string | null },
-): Step[] {
+interface AlertSubject {
+  resources: ReadonlyMap<string, string>;
+  from: string | null;
+  /** The names of the resources that have a primary. */
+  replicated?: readonly string[];
+}
+
+export function addAlertSteps(steps: Step[], alerts: readonly AlertEvent[], about: AlertSubject): Step[] {
   let all = steps;
   for (const alert of alerts) {
     const text = alertText(alert, about);
@@ -52,15 +56,22 @@ export function addAlertSteps(
 }
 
 /** Returns null for alerts that do not affect the group. */
-function alertText(
-  alert: AlertEvent,
-  { resources, from }: { resources: ReadonlyMap<string, string>; from: string | null },
-): string | null {
+function alertText(alert: AlertEvent, { resources, from, replicated = [] }: AlertSubject): string | null {
   if (alert.kind === "node") return alert.text === "lost" && alert.node === from ? stepTexts.lost : null;
   if (alert.kind === "fencing") return alert.node === from ? fenceText(alert) : null;
   const name = resources.get(alert.resource);
   if (name === undefined || alert.status === 1) return null;
-  return taskText(name, alert);
+  if (hasFailed(alert)) return failureText(name, alert);
+  if (alert.task === "start")
+    return replicated.includes(name) ? stepTexts.replica(name) : stepTexts.online(name);
+  if (alert.task === "stop") return stepTexts.offline(name);
+  if (alert.task === "promote") return stepTexts.promoted(name);
+  return alert.task === "demote" ? stepTexts.demoted(name) : null;
+}
+
+/** A primary passes its check with code 8. */
+export function hasFailed({ task, rc, status }: AlertEvent): boolean {
+  return rc !== 0 && status !== 1 && task !== "notify" && !(task === "monitor" && rc === 8);
 }
 
 /** "Operation reboot of n1 by n2 for pacemaker-controld.48@n2: OK (ref=...)". */
@@ -69,12 +80,17 @@ function fenceText({ rc, text }: AlertEvent): string {
   return rc === 0 ? stepTexts.fenced(by ?? null) : stepTexts.notFenced(by ?? null);
 }
 
-function taskText(name: string, { task, rc, text }: AlertEvent): string | null {
-  if (task === "start") return rc === 0 ? stepTexts.online(name) : `${name} failed to start: ${text}`;
-  if (task === "stop") return rc === 0 ? stepTexts.offline(name) : `${name} failed to stop: ${text}`;
+export const taskFailures: Readonly<Record<string, string>> = {
+  start: "failed to start",
+  stop: "failed to stop",
+  promote: "failed to become the primary",
+  demote: "failed to become a replica",
+};
+
+function failureText(name: string, { task, text }: AlertEvent): string {
   // Pacemaker's own description of a simulated failure is not helpful.
   if (task === "asyncmon") return `A failure of ${name} was simulated`;
-  return rc === 0 ? null : `${name} failed its health check: ${text}`;
+  return `${name} ${taskFailures[task] ?? "failed its health check"}: ${text}`;
 }
 
 /**
@@ -82,7 +98,10 @@ function taskText(name: string, { task, rc, text }: AlertEvent): string | null {
  * previous failover.
  */
 export function withoutArrival(steps: Step[], from: string | null): Step[] {
-  const first = steps.findIndex(({ node, text }) => node !== from || !text.endsWith(stepTexts.online("")));
+  const isArrival = ({ node, text }: Step) =>
+    text.endsWith(stepTexts.replica("")) ||
+    (node === from && [stepTexts.online(""), stepTexts.promoted("")].some((end) => text.endsWith(end)));
+  const first = steps.findIndex((step) => !isArrival(step));
   return from === null || first === 0 ? steps : steps.slice(first < 0 ? steps.length : first);
 }
 
@@ -90,6 +109,9 @@ const stepTexts = {
   lost: "Lost: no heartbeats received",
   online: (name: string) => `${name} is online`,
   offline: (name: string) => `${name} is offline`,
+  replica: (name: string) => `${name} is running as a replica`,
+  promoted: (name: string) => `${name} was promoted to primary`,
+  demoted: (name: string) => `${name} was demoted`,
   fenced: (by: string | null) => (by === null ? "Fenced" : `Fenced by ${by}`),
   notFenced: (by: string | null) => (by === null ? "Fencing it failed" : `Fencing it by ${by} failed`),
 };
@@ -114,6 +136,10 @@ export function addViewSteps(steps: Step[], { at, before, view, group, from }: V
     const old = before.groups
       .find(({ name }) => name === group.name)
       ?.resources.find(({ name }) => name === resource.name);
+    if (old !== undefined && resource.instances !== undefined) {
+      found.push(...instanceSteps(old, resource, at));
+      continue;
+    }
     if (old === undefined || (old.state === resource.state && old.owner === resource.owner)) continue;
     if (resource.state === "online")
       found.push({ at, node: resource.owner, text: stepTexts.online(resource.name) });
@@ -122,6 +148,31 @@ export function addViewSteps(steps: Step[], { at, before, view, group, from }: V
   }
   if (before.hasQuorum && !view.hasQuorum) found.push({ at, node: null, text: "This side has no quorum" });
   return withStopNotes(found.reduce(addStep, steps), { at, group, from });
+}
+
+/** In the order in which they happen: the former primary first. */
+function instanceSteps(old: ResourceView, { name, instances = [] }: ResourceView, at: number): Step[] {
+  const isPrimary = (item: InstanceView) => item.role === "primary";
+  const serves = (item: InstanceView) => item.state === "online" && item.role !== "replica";
+  const changes = instances.flatMap((is) => {
+    const was = instanceOn(old, is.node);
+    // An instance on a lost node was not stopped in order.
+    return was === undefined || was.state === "unknown" || is.state === "unknown" ? [] : [{ was, is }];
+  });
+  const step = ({ node }: InstanceView, text: (name: string) => string): Step => ({
+    at,
+    node,
+    text: text(name),
+  });
+  return [
+    ...changes
+      .filter(({ was, is }) => isPrimary(was) && is.role === "replica")
+      .map(({ is }) => step(is, stepTexts.demoted)),
+    ...changes.filter(({ was, is }) => was.role && !is.role).map(({ is }) => step(is, stepTexts.offline)),
+    ...changes
+      .filter(({ was, is }) => !serves(was) && serves(is))
+      .map(({ is }) => step(is, isPrimary(is) ? stepTexts.promoted : stepTexts.online)),
+  ];
 }
 
 /** Each stop note gets the timestamp of the stop that it describes. */

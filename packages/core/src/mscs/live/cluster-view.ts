@@ -2,11 +2,11 @@
  * Translates Pacemaker's live state to MSCS terms. A resource in an unknown state is never shown as running.
  * An UNCLEAN node may be alive or dead, so its resources are `unknown`.
  */
-import { resourceNameOf } from "../pacemaker/cib-model.ts";
+import { gatewayAttribute, gatewayCheckId, resourceNameOf } from "../pacemaker/cib-model.ts";
 import type { CrmMonData, CrmMonFailure, CrmMonNode, CrmMonResource } from "../pacemaker/crm-mon-data.ts";
 import { failureBanSuffix } from "../pacemaker/trial.ts";
 import { failureMessage, fencingView } from "./failure-messages.ts";
-import { bothSummary, instancesOf, isChanging, replicatedSummary } from "./instance-view.ts";
+import { bothSummary, instancesOf, isChanging, isOwnBan, replicatedSummary } from "./instance-view.ts";
 import type {
   ClusterView,
   GroupState,
@@ -59,7 +59,9 @@ export function toClusterView(data: CrmMonData, extras: ViewExtras): ClusterView
     dc: data.dc,
     nodes: data.nodes.map(nodeView),
     networks: extras.networks ?? [],
-    groups: data.groups.map((group) => groupView(data, group, extras.halted ?? [])),
+    groups: data.groups
+      .filter((item) => !data.groups.some(({ id }) => isGatewayCheck(item, id)))
+      .map((group) => groupView(data, group, extras.halted ?? [])),
     fenceHistory: data.fenceEvents.map(({ target, action, status, completed }) => ({
       target,
       action,
@@ -97,6 +99,7 @@ export function unresponsiveView(cluster: string, why: string, last: ClusterView
 function unknownGroup(group: GroupView): GroupView {
   return {
     ...group,
+    ...(group.gateways && { gateways: group.gateways.map(({ node }) => ({ node, isReachable: null })) }),
     state: "unknown",
     owner: null,
     since: null,
@@ -170,10 +173,8 @@ function groupView(
   );
   const ids = [group.id, ...group.resources.flatMap(({ id, clone }) => (clone ? [id, clone.id] : [id]))];
   const bans = (data.bans ?? []).flatMap(({ id, resource, node }) =>
-    // Skip the temporary bans that implement a pause or a trial.
-    ids.includes(resource) && !id.startsWith("bulkhead-run-") && id !== resource + failureBanSuffix
-      ? [{ id, node }]
-      : [],
+    // The ban that implements a trial is temporary too.
+    ids.includes(resource) && !isOwnBan(id) && id !== resource + failureBanSuffix ? [{ id, node }] : [],
   );
   return {
     name: group.id,
@@ -184,8 +185,23 @@ function groupView(
     isOrderedOffline: resources.length > 0 && resources.every((resource) => resource.isOrderedOffline),
     // Pacemaker stores only the halted marker. The count is added by failover-limit.ts.
     failovers: halted.includes(group.id) ? { count: 0, isHalted: true } : null,
+    ...(data.groups.some((item) => isGatewayCheck(item, group.id)) && {
+      gateways: gatewaysOf(data, group.id),
+    }),
     resources,
   };
+}
+
+/** The clone that pings a group's gateways is not one of its resources, nor a group. */
+function isGatewayCheck({ resources }: CrmMonData["groups"][number], group: string): boolean {
+  return resources[0]?.id === gatewayCheckId(group);
+}
+
+function gatewaysOf({ nodes }: CrmMonData, group: string): NonNullable<GroupView["gateways"]> {
+  return nodes.map(({ name, online, attributes }) => {
+    const reached = online ? attributes[gatewayAttribute(group)] : undefined;
+    return { node: name, isReachable: reached === undefined ? null : Number(reached) > 0 };
+  });
 }
 
 /**
@@ -251,7 +267,7 @@ function placementOf(
     return { state, owner: state === "unknown" ? null : (resource.nodes[0] ?? null) };
   }
   const instances = instancesOf(data, { ...resource, clone }, (node) => hasGivenUp(data, id, node));
-  return clone.isPromotable
+  return clone.isPromotable && !clone.hasTwoPrimaries
     ? { ...replicatedSummary(instances, isOrderedOffline), runs: "replicated", instances }
     : { ...bothSummary(instances, null), runs: "both", instances };
 }

@@ -13,6 +13,11 @@ export function isChanging({ pending, role }: CrmMonResource): boolean {
   return pending !== null || pendingRoles.includes(role);
 }
 
+/** The bans that implement a pause, or that only repeat a missing promotion score. */
+export function isOwnBan(id: string): boolean {
+  return id.startsWith("bulkhead-run-") || id.includes(".unscored");
+}
+
 /** One instance per node. `hasGivenUp` tells whether failures keep the resource off a node. */
 export function instancesOf(
   data: CrmMonData,
@@ -29,8 +34,11 @@ export function instancesOf(
     if (!clone.isPromotable) return running ? { ...instance, role: "copy" } : instance;
     if (running && [running.role, running.pending].some((role) => primaryRoles.includes(role)))
       return { ...instance, role: "primary" };
+    // With two primaries, an instance serves only once it is promoted.
+    if (clone.hasTwoPrimaries && state === "online")
+      return { ...instance, state: "pending", role: "replica" };
     const isBanned = data.bans?.some(
-      (ban) => ban.node === node.name && ban.resource === clone.id && !ban.id.startsWith("bulkhead-run-"),
+      (ban) => ban.node === node.name && ban.resource === clone.id && !isOwnBan(ban.id),
     );
     const canBePromoted = state === "online" && !isBanned && hasScore(node, id) && isCurrent(instance);
     return { ...instance, ...(running && { role: "replica" }), canBePromoted };
@@ -58,7 +66,7 @@ function isCurrent({ replication }: Pick<InstanceView, "replication">): boolean 
   return replication === undefined || replication === "synchronous" || replication === "asynchronous";
 }
 
-type Reported = Pick<InstanceView, "replication" | "lagBytes" | "lagS" | "needs" | "note">;
+type Reported = Pick<InstanceView, "replication" | "lagBytes" | "lagS" | "needs" | "loss" | "note">;
 
 /** The node attributes that any resource agent may set (docs/pair-internals.md). Invalid values are ignored. */
 function reportedBy({ attributes }: CrmMonNode, id: string): Reported {
@@ -71,6 +79,7 @@ function reportedBy({ attributes }: CrmMonNode, id: string): Reported {
     ...(lagBytes !== null && { lagBytes }),
     ...(lagS !== null && { lagS }),
     ...(needs !== "" && { needs }),
+    ...(text("loss") !== "" && { loss: text("loss") }),
     ...(note !== "" && { note }),
   };
 }

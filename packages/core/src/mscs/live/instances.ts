@@ -1,4 +1,4 @@
-/** Questions about resources that run on both nodes: where they run, and whether a node could take over. */
+/** Questions about resources that run on both nodes: where they run, and in which role. */
 import { bytes, duration } from "../../format/format.ts";
 import type { GroupView, InstanceView, ResourceView } from "./view.ts";
 
@@ -26,6 +26,15 @@ export function instanceOn({ instances }: ResourceView, node: string | null): In
   return instances?.find((instance) => instance.node === node);
 }
 
+/** The state of what the node runs of the resource. Null if it runs on one node, and that is not this one. */
+export function stateOn(resource: ResourceView, node: string): ResourceView["state"] | null {
+  return instanceOn(resource, node)?.state ?? (resource.owner === node ? resource.state : null);
+}
+
+export function hasReplicaOn({ resources }: GroupView, node: string): boolean {
+  return resources.some((resource) => instanceOn(resource, node)?.role === "replica");
+}
+
 /** For example "12 MB (3 s)". Null if the replica is not known to be behind. */
 export function lagText({ lagBytes = 0, lagS = 0 }: InstanceView): string | null {
   const time = duration(lagS * 1000);
@@ -33,52 +42,14 @@ export function lagText({ lagBytes = 0, lagS = 0 }: InstanceView): string | null
   return lagS === 0 ? bytes(lagBytes) : `${bytes(lagBytes)} (${time})`;
 }
 
-/** Why a node's instance cannot take over. */
-export interface InstanceObstacle {
-  resource: string;
-  /** A clause, such as "the replica of db on db-2 is catching up". */
-  cause: string;
-  /** Whole sentences. */
-  fix: string;
-  /** It usually ends without an admin. */
-  isPassing: boolean;
+/** A replica may be this far behind under normal load. */
+const normalLag = { bytes: 16 * 2 ** 20, seconds: 10 };
+
+export function isLagging({ role, lagBytes = 0, lagS = 0 }: InstanceView): boolean {
+  return role === "replica" && (lagBytes > normalLag.bytes || lagS > normalLag.seconds);
 }
 
-/** The first reason why `node` could not serve the group now. Resources that are offline or on trial don't count. */
-export function instanceObstacle(pair: string, group: GroupView, node: string): InstanceObstacle | null {
-  const found = group.resources.flatMap((resource) => {
-    const instance = instanceOn(resource, node);
-    if (instance === undefined || resource.isOrderedOffline || resource.trial !== undefined) return [];
-    const isReady = resource.runs === "both" ? instance.state === "online" : instance.canBePromoted !== false;
-    return isReady ? [] : [obstacleOf(`${pair}:${group.name}`, resource, instance)];
-  });
-  return found.find(({ isPassing }) => !isPassing) ?? found[0] ?? null;
-}
-
-function obstacleOf(target: string, resource: ResourceView, instance: InstanceView): InstanceObstacle {
-  const { name, runs, lastFailure } = resource;
-  const { node, state, needs } = instance;
-  const subject = runs === "both" ? `${name} on ${node}` : `the replica of ${name} on ${node}`;
-  const obstacle = (predicate: string, fix: string | null): InstanceObstacle => ({
-    resource: name,
-    cause: `${subject} ${predicate}`,
-    fix: needs === undefined ? (fix ?? "Wait for it to finish.") : `${needs.replace(/\.$/, "")}.`,
-    isPassing: needs === undefined && fix === null,
-  });
-  const inspect = `If this lasts, check the log of ${name} on ${node}.`;
-  if (state === "failed")
-    return obstacle(
-      lastFailure === null ? "has failed" : `has failed (${lastFailure})`,
-      `Fix the cause, then run bulkhead mscs clear ${target}/${name}.`,
-    );
-  if (instance.replication === "copying") return obstacle("is being copied from the primary", null);
-  if (state === "pending") return obstacle("is starting or stopping", null);
-  if (state !== "online")
-    return obstacle(state === "offline" ? "is not running" : "is not reachable", inspect);
-  const lag = lagText(instance);
-  if (instance.replication === "catching-up")
-    return obstacle(lag === null ? "is catching up" : `is catching up, ${lag} behind`, null);
-  if (instance.replication === "disconnected")
-    return obstacle("is not connected to the primary", `Check the network between the nodes. ${inspect}`);
-  return obstacle("is not known to be up to date", inspect);
+/** Where the group runs, for example "db-1" or "db-1 and db-2". Null if it runs nowhere. */
+export function placeOf(group: GroupView): string | null {
+  return servingNodes(group).join(" and ") || null;
 }

@@ -2,7 +2,7 @@
  * Determines whether a pair would survive the loss of either node. It is protected only if there is current
  * evidence for every requirement.
  */
-import { inSubnet, parseCidr } from "../../fleet/index.ts";
+import { formatList, inSubnet, parseCidr } from "../../fleet/index.ts";
 import { possibleOwnersOf } from "../pacemaker/compile-group.ts";
 import { needsUnfencing, powerFencingFix, unfencingText } from "../pacemaker/fence-agents.ts";
 import { type NodeReadiness, obstaclesOf, obstacleText } from "../readiness/obstacles.ts";
@@ -10,8 +10,8 @@ import type { MscsGroup, MscsPolicy } from "../types.ts";
 import { whyNot } from "../what-if/reasons.ts";
 import { stateOf } from "../what-if/state.ts";
 import { membershipAfter } from "../what-if/votes.ts";
-import { instanceObstacle } from "./instances.ts";
 import { gapKeys } from "./protection-keys.ts";
+import { reachesGateway, type TakeoverObstacle, takeoverObstacle } from "./takeover.ts";
 import { withoutTrials } from "./trials.ts";
 import type { ClusterView, GroupView, NodeView } from "./view.ts";
 
@@ -47,6 +47,8 @@ export interface ProtectionGap {
   isConsequence?: true;
   /** The node or witness whose absence is the gap. The pair has then lost redundancy, but is built correctly. */
   missing?: string;
+  /** The standby is up, but its replica, its instance or its path to the gateways is not ready for this group. */
+  unready?: TakeoverObstacle & { node: string; group: string };
 }
 
 const fault = (key: string, text: string): ProtectionGap => ({ level: "fault", text, key });
@@ -255,12 +257,42 @@ function groupGaps(policy: MscsPolicy, view: ClusterView, group: MscsGroup): Pro
   const gaps = names
     .filter((node) => node !== seen.owner)
     .flatMap((node) => {
+      const gap = (why: string) =>
+        fault(`takeover ${node} ${group.name}`, `${node} cannot take over ${group.name}: ${why}`);
+      const obstacle = takeoverObstacle(policy.cluster, seen, node);
+      if (obstacle !== null)
+        return [
+          { ...gap(`${obstacle.cause}. ${obstacle.fix}`), unready: { ...obstacle, node, group: group.name } },
+        ];
       const why = whyNoTakeover(policy, view, { group, seen, node });
-      return why === null
-        ? []
-        : [fault(`takeover ${node} ${group.name}`, `${node} cannot take over ${group.name}: ${why}`)];
+      if (why !== null) return [gap(why)];
+      return seen.gateways && reachesGateway(seen, node) === null
+        ? [
+            unknown(
+              `gateways ${node} ${group.name}`,
+              `${node} has not checked the gateways of ${group.name} yet`,
+            ),
+          ]
+        : [];
     });
-  return seen.state === "online" ? gaps : gaps.map(consequence);
+  return [...(seen.state === "online" ? gaps : gaps.map(consequence)), ...designWarnings(group, seen)];
+}
+
+/** Losses that the fleet file accepts. */
+function designWarnings({ name, apartFrom = [] }: MscsGroup, { resources }: GroupView): ProtectionGap[] {
+  const asynchronous = resources.filter(({ instances }) =>
+    instances?.some(({ replication }) => replication === "asynchronous"),
+  );
+  return [
+    ...asynchronous.map(
+      (item) => `${name}/${item.name} is replicated asynchronously: a failover can lose its last writes`,
+    ),
+    ...(apartFrom.length === 0
+      ? []
+      : [
+          `Group ${name} goes offline if a node fails, because it never runs beside ${formatList(apartFrom)}`,
+        ]),
+  ].map(warning);
 }
 
 /** Returns null if neither Pacemaker nor the network shows a reason why `node` could not start the group. */
@@ -279,8 +311,6 @@ function whyNoTakeover(
       ),
   );
   if (dead !== undefined) return `its interface on network ${dead.name} is down. Check the cable`;
-  const obstacle = instanceObstacle(policy.cluster, seen, node);
-  if (obstacle !== null) return `${obstacle.cause}. ${obstacle.fix.replace(/\.$/, "")}`;
   const ban = seen.bans?.find((item) => item.node === node);
   if (ban !== undefined) return `the constraint ${ban.id} bans it. Remove that constraint`;
   const state = stateOf(policy, withoutTrials(view));

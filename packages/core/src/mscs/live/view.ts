@@ -33,6 +33,8 @@ const instanceView = z.object({
   lagS: count.exactOptional(),
   /** What an admin must do before it can continue, and why. */
   needs: sentence.exactOptional(),
+  /** What promoting it anyway would lose. Only while there is no primary. */
+  loss: sentence.exactOptional(),
   /** A warning that doesn't affect its service. */
   note: sentence.exactOptional(),
 });
@@ -116,6 +118,8 @@ const groupView = z.object({
    * does not report them.
    */
   bans: rows(z.object({ id: sentence, node: name })).exactOptional(),
+  /** Whether each node reaches one of the group's gateways; null before its first check. Absent without gateways. */
+  gateways: rows(z.object({ node: name, isReachable: z.boolean().nullable() })).exactOptional(),
   resources: rows(resourceView),
 });
 export type GroupView = z.infer<typeof groupView>;

@@ -62,7 +62,7 @@ export interface CrmMonResource {
   /** The nodes where the resource is running. */
   nodes: string[];
   /** Set if the resource runs on both nodes. Its other fields then summarize the running instances. */
-  clone?: { id: string; isPromotable: boolean; instances: CrmMonResource[] };
+  clone?: { id: string; isPromotable: boolean; hasTwoPrimaries?: true; instances: CrmMonResource[] };
 }
 
 export interface CrmMonFailure {

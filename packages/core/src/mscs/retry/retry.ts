@@ -6,10 +6,14 @@
  * - On a timer, if the resource is not running anywhere and a retry here would not move the group.
  * - When a missing prerequisite appears on this node. This may move a group that serves no clients.
  *
+ * A resource that runs on both nodes is also retried on the timer while the other node serves, because starting a
+ * second instance moves nothing.
+ *
  * A resource that started and failed later is left to its restart policy.
  */
 
 import { groupViewOf } from "../commands/objects.ts";
+import { nodesRunning, stateOn } from "../live/instances.ts";
 import { isEstablished, stateWithTrials } from "../live/trials.ts";
 import type { ClusterView, GroupView, ResourceView } from "../live/view.ts";
 import type { MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
@@ -85,7 +89,8 @@ export function awaitsRetry(subject: RetrySubject, node: string): boolean {
   if (resource.retryAfterS === null || resource.restart.action === "none") return false;
   // A hanging start would keep Pacemaker from recovering the resources that clients already use.
   if (!isEstablished(seen)) return false;
-  if (seen.isOrderedOffline || groupView.failovers?.isHalted === true || seen.owner === node) return false;
+  if (seen.isOrderedOffline || groupView.failovers?.isHalted === true || nodesRunning(seen).includes(node))
+    return false;
   const failed = banOn(subject, node);
   return failed !== undefined && (failed.isAtStart === true || failed.hard !== null);
 }
@@ -93,17 +98,19 @@ export function awaitsRetry(subject: RetrySubject, node: string): boolean {
 /** Call this for each resource on every view. */
 export function stepRetry(known: RetryState, input: RetryInput): { state: RetryState; action: RetryAction } {
   const { now, node, seen, groupView } = input;
-  const isBusy = groupView.isPinned === true || groupView.resources.some(isUnsettled);
+  const own = stateOn(seen, node) ?? seen.state;
+  const isBusy = groupView.isPinned === true || own === "pending" || groupView.resources.some(isUnsettled);
   const restingSince = isBusy ? null : (known.restingSince ?? now);
   const restedMs = now - (restingSince ?? now);
   const { missing, hasAppeared } = stepPrerequisites(known.missing, input, isBusy);
-  const firstRetryAt = seen.state === "online" ? null : known.firstRetryAt;
-  const pause = now - (firstRetryAt ?? now) < longAfterMs ? pauseMs : longPauseMs;
+  const firstRetryAt = own === "online" ? null : known.firstRetryAt;
+  const isUrgent = seen.state !== "online" && now - (firstRetryAt ?? now) < longAfterMs;
+  const pause = isUrgent ? pauseMs : longPauseMs;
   const isDue = (restedMs >= pause && movesNothing(input)) || (hasAppeared && disturbsNoClient(input));
   if (isDue && awaitsRetry(input, node) && acceptsGroup(input))
     return { state: { missing, restingSince: null, firstRetryAt: firstRetryAt ?? now }, action: "retry" };
   const isIdle = restedMs >= idleMs && !awaitsRetry(input, node);
-  const isOver = seen.state === "online" || seen.isOrderedOffline || isIdle;
+  const isOver = own === "online" || seen.isOrderedOffline || isIdle;
   const action = isOver && seen.retriedOn?.includes(node) === true ? "unmark" : null;
   return { state: { missing, restingSince, firstRetryAt }, action };
 }
@@ -116,23 +123,34 @@ export function withRetriedAsFailed(view: ClusterView, before: ClusterView): Clu
   const groups = view.groups.map((group): GroupView => {
     const former = groupViewOf(before, group.name)?.resources ?? [];
     const resources = group.resources.map((item): ResourceView => {
-      const isDown = item.state === "offline" || item.state === "pending" || item.state === "failed";
-      if (item.retriedOn === undefined || !isDown || item.isOrderedOffline) return item;
+      const { retriedOn, instances } = item;
+      // An instance that is not retried may be about to serve.
+      const isServed = nodesRunning(item).some((node) => instances && !retriedOn?.includes(node));
+      if (retriedOn === undefined || item.isOrderedOffline || !(isServed || isDown(item))) return item;
       const was = former.find(({ name }) => name === item.name);
       const failCount = Math.max(item.failCount, was?.failCount ?? 0);
       return {
         ...(was?.failureLog === undefined ? {} : { failureLog: was.failureLog }),
         ...item,
-        state: "failed",
+        state: isServed ? item.state : "failed",
+        ...(instances && {
+          instances: instances.map((one) =>
+            retriedOn.includes(one.node) && isDown(one) ? { ...one, state: "failed" as const } : one,
+          ),
+        }),
         failCount,
         lastFailure: item.lastFailure ?? was?.lastFailure ?? null,
       };
     });
     return resources.some(({ state }) => state === "failed")
       ? { ...group, state: stateWithTrials(resources), resources }
-      : group;
+      : { ...group, resources };
   });
   return { ...view, groups };
+}
+
+function isDown({ state }: Pick<ResourceView, "state">): boolean {
+  return state === "offline" || state === "pending" || state === "failed";
 }
 
 function banOn({ resource, seen }: RetrySubject, node: string) {
@@ -170,9 +188,11 @@ function stepPrerequisites(
   };
 }
 
-function acceptsGroup({ node, view, groupView }: RetryInput): boolean {
+function acceptsGroup({ node, view, groupView, seen }: RetryInput): boolean {
   const own = view.nodes.find(({ name }) => name === node);
-  return own?.state === "up" || (own?.pause === "keep" && groupView.owner === node);
+  return (
+    own?.state === "up" || (own?.pause === "keep" && (groupView.owner === node || seen.runs !== undefined))
+  );
 }
 
 /**
@@ -181,6 +201,7 @@ function acceptsGroup({ node, view, groupView }: RetryInput): boolean {
  */
 function movesNothing(input: RetryInput): boolean {
   const { node, seen, groupView } = input;
+  if (seen.runs !== undefined) return true;
   if (seen.owner !== null) return false;
   if (groupView.owner === null || groupView.owner === node) return true;
   return banOn(input, node)?.hard === "everywhere" && banOn(input, groupView.owner) === undefined;

@@ -99,6 +99,27 @@ export const pairCodes = {
     fix: "The message names what is missing. `bulkhead mscs show PAIR` lists all reasons.",
     sideEffectOf: "links",
   },
+  "standby-not-ready": {
+    title: "The standby cannot take over a group",
+    severity: "warn",
+    impact:
+      "The service is running, but a failure of its node stops it. This is an error if the standby cannot recover without an admin.",
+    causes:
+      "Its replica is missing, behind or still being copied, its instance of a resource that runs on both nodes is down, or it reaches no gateway.",
+    fix: "The message names the cause. A replica that is catching up needs only time.",
+    incident: "delayed",
+    sideEffectOf: "services",
+  },
+  "replica-lagging": {
+    title: "A synchronous replica is slow to apply changes",
+    severity: "warn",
+    impact: "No data is at risk, but a move or failover takes longer.",
+    causes:
+      "The replica is more than 16 MB or 10 s behind, because its disk or CPU is slower than the primary's, or a long query blocks it.",
+    fix: "Check the load and the disk of the replica's node.",
+    incident: "delayed",
+    sideEffectOf: "services",
+  },
   "protection-unverified": {
     title: "A pair's protection is not verified",
     severity: "note",

@@ -1,12 +1,15 @@
 /** The controller's checks before a command is sent to a pair. The command's own rules are in core. */
 import type { Missing } from "@bulkhead/api";
-import type { ObjectRef, Refusal } from "@bulkhead/core/fleet";
+import { formatList, type ObjectRef, type Refusal } from "@bulkhead/core/fleet";
 import {
   type ClusterView,
+  dependentGroups,
   forcedQuorumText,
   forcesQuorum,
   type MscsPolicy,
+  namesOf,
   type PairCommand,
+  servingNodes,
 } from "@bulkhead/core/mscs";
 
 /** Null if every object that the command names exists in the pair. */
@@ -70,9 +73,7 @@ function consequence(policy: MscsPolicy, view: ClusterView | null, order: PairCo
   const peer = policy.nodes.find(({ node }) => node !== object.name)?.node ?? "the other node";
   switch (verb) {
     case "offline":
-      return object.kind === "group"
-        ? `All resources of ${object.name} stop, and its clients are disconnected until it is brought online.`
-        : `${object.name} stops with everything that depends on it, until it is brought online.`;
+      return offlineWarning(policy, order);
     case "evict":
       return `${object.name} leaves the pair. ${peer} then runs alone, with no standby if it fails.`;
     case "rebuild":
@@ -86,11 +87,26 @@ function consequence(policy: MscsPolicy, view: ClusterView | null, order: PairCo
   }
 }
 
+function offlineWarning(policy: MscsPolicy, order: PairCommand): string {
+  const { kind, name } = order.object;
+  const { group } = namesOf(order);
+  const others = dependentGroups(policy, group);
+  const also =
+    others.length === 0
+      ? ""
+      : ` This ${kind === "group" ? "also stops" : "can also stop"} the groups that need ${group}: ${formatList(others)}.`;
+  return kind === "group"
+    ? `All resources of ${name} stop, and its clients are disconnected until it is brought online.${also}`
+    : `${name} stops with everything that depends on it, until it is brought online.${also}`;
+}
+
 /** A drain moves groups to the other node. If that node is not up, they stop. */
 function drainWarning(view: ClusterView | null, order: PairCommand, peer: string): string | null {
   if (order.mode !== "drain" || !view) return null;
   const isUp = view.nodes.some(({ name, state }) => name === peer && state === "up");
-  const groups = view.groups.filter(({ owner }) => owner === order.object.name).map(({ name }) => name);
+  const groups = view.groups
+    .filter((group) => servingNodes(group).join() === order.object.name)
+    .map(({ name }) => name);
   if (isUp || groups.length === 0) return null;
   return `${peer} is not up, so ${groups.join(", ")} would have nowhere to go and would stop.`;
 }

@@ -21,6 +21,8 @@ export const causeCodes: Record<PairCode, PairCause["code"]> = {
   "group-pending": "order",
   "pair-maintenance": "maintenance",
   "not-protected": "protection",
+  "standby-not-ready": "protection",
+  "replica-lagging": "protection",
   "protection-unverified": "unverified",
   "network-down": "network",
   "links-pending": "network",

@@ -7,6 +7,7 @@ import {
   sampleResourceView,
   sampleView,
 } from "@bulkhead/core/mscs/testing/sample";
+import { primary, replica, replicatedGroup, staleReplica } from "@bulkhead/core/mscs/testing/sample-replicas";
 import type { StatusReport } from "@bulkhead/protocol";
 import { describe, expect, it } from "vitest";
 import { ChangeFeed } from "../../../base/change-feed.ts";
@@ -265,4 +266,41 @@ it("a clean failover is one warning that says where the groups run, and how long
   expect(look().problems.map(({ severity, message }) => `${severity}: ${message}`)).toEqual([
     "warn: db-1 failed. sql now runs on db-2 (3 s interruption). No standby until db-1 is back.",
   ]);
+});
+
+describe("a replica", () => {
+  const problemsWith = (...instances: Parameters<typeof replicatedGroup>) => {
+    const { report, look } = setUp();
+    report({ groups: [replicatedGroup(...instances)] });
+    return look().problems.map(({ code, severity, message, fix }) => [code, severity, message, fix]);
+  };
+
+  it("is a warning while it catches up, and an error when it needs an admin", () => {
+    const message = "db-2 cannot take over sql: the replica of db on db-2 is catching up.";
+    const catchingUp = { ...staleReplica, replication: "catching-up" } as const;
+    expect(problemsWith(primary, catchingUp)).toEqual([
+      ["standby-not-ready", "warn", message, "Wait until it has caught up."],
+    ]);
+    expect(problemsWith(primary, { ...catchingUp, needs: "Free some space." })).toEqual([
+      ["standby-not-ready", "error", message, "Free some space."],
+    ]);
+  });
+
+  it("is reported for its lag and its notes while it can take over", () => {
+    const slow = { ...replica, replication: "synchronous", lagS: 30, note: "Old data is kept" } as const;
+    expect(
+      problemsWith(primary, slow)
+        .map(([code, , message]) => [code, message])
+        .sort(),
+    ).toEqual([
+      ["replica-lagging", "A failover of sql would take longer: the replica of db on db-2 is 30 s behind."],
+      ["resource-warning", "sql/db on db-2: Old data is kept."],
+    ]);
+  });
+
+  it("that cannot be promoted leaves its service down, with one problem", () => {
+    expect(problemsWith(staleReplica, { ...staleReplica, needs: "Promote one." })).toEqual([
+      ["service-down", "error", expect.stringContaining("db has no primary"), "Promote one."],
+    ]);
+  });
 });

@@ -5,6 +5,8 @@ import {
   type ClusterView,
   clockSkewFix,
   clockSkewText,
+  isLagging,
+  lagText,
   type MscsPolicy,
   type ProtectionGap,
   peerOf,
@@ -157,14 +159,7 @@ function nodeProblems(
 /** The state of a group in the fleet file is reported for its service. */
 function groupProblems(policy: MscsPolicy, { name, state, resources, isOrderedOffline }: Group): Draft[] {
   const subject = { kind: "group", name } as const;
-  if (state === "online")
-    return resources.flatMap(({ name: resource, warning }): Draft[] => {
-      if (warning === undefined) return [];
-      const fix = `Check ${resource} itself. Pacemaker keeps it running.`;
-      return [
-        { code: "resource-warning", subject, message: sentence(`${name}/${resource}: ${warning}`), fix },
-      ];
-    });
+  if (state === "online") return resources.flatMap((resource) => resourceProblems(name, resource));
   const isManaged = policy.groups.some((group) => group.name === name);
   if (isManaged || isOrderedOffline || state === "pending") return [];
   const message = `Group ${name} is not in the fleet file, and its state is ${state}.`;
@@ -172,10 +167,47 @@ function groupProblems(policy: MscsPolicy, { name, state, resources, isOrderedOf
   return [{ code: "group-not-online", subject, message, fix }];
 }
 
+/** What keeps a replica from taking over is reported as a gap in the pair's protection. */
+function resourceProblems(
+  group: string,
+  { name, warning, instances = [] }: Group["resources"][number],
+): Draft[] {
+  const subject = { kind: "group", name: group } as const;
+  const warnings = [
+    ...(warning === undefined ? [] : [`${group}/${name}: ${warning}`]),
+    ...instances.flatMap(({ node, needs, note, canBePromoted }) =>
+      [canBePromoted === false ? undefined : needs, note].flatMap((text) =>
+        text ? `${group}/${name} on ${node}: ${text}` : [],
+      ),
+    ),
+  ];
+  const lagging = instances.filter((item) => item.replication === "synchronous" && isLagging(item));
+  const fix = `Check ${name} itself. Pacemaker keeps it running.`;
+  return [
+    ...warnings.map((text): Draft => ({ code: "resource-warning", subject, message: sentence(text), fix })),
+    ...lagging.map(
+      (item): Draft => ({
+        code: "replica-lagging",
+        subject,
+        message: `A failover of ${group} would take longer: the replica of ${name} on ${item.node} is ${lagText(item)} behind.`,
+        fix: `Check the load and the disk of ${item.node}.`,
+      }),
+    ),
+  ];
+}
+
 /** Gaps that are only warnings either describe how the pair was built, or are reported as network problems. */
 function protectionProblems(gap: ProtectionGap, { services }: PairFacts, best: ReportedView): Draft[] {
-  const { level, text, key: topic = "", isConsequence, missing } = gap;
+  const { level, text, key: topic = "", isConsequence, missing, unready } = gap;
   if (level === "warning" || isConsequence) return [];
+  if (unready) {
+    const { group, node, cause, fix, outlook } = unready;
+    const message = `${node} cannot take over ${group}: ${cause}.`;
+    const severity = outlook === "stuck" ? "error" : "warn";
+    return [
+      { code: "standby-not-ready", topic: `unready ${node} ${group}`, severity, message, fix: sentence(fix) },
+    ];
+  }
   const code = level === "fault" ? "not-protected" : "protection-unverified";
   if (missing === undefined) return [{ code, topic, message: sentence(text) }];
   const { view, status } = best;

@@ -1,0 +1,53 @@
+/** Refuses moves and drains that would hand a group to a node that cannot serve it now. */
+import type { Refusal } from "../../fleet/index.ts";
+import { servingNodes } from "../live/instances.ts";
+import { gatewayObstacle, instanceObstacle, reachesGateway } from "../live/takeover.ts";
+import type { ClusterView } from "../live/view.ts";
+import type { MscsPolicy } from "../types.ts";
+import type { PairCommand } from "./command.ts";
+import { type GroupMove, neededGroups } from "./group-links.ts";
+import { groupViewOf, peerOf } from "./objects.ts";
+
+type RefusalText = Pick<Refusal, "message" | "reason" | "cure">;
+
+export function checkTakeover(
+  policy: MscsPolicy,
+  view: ClusterView,
+  { group, to }: GroupMove,
+): RefusalText | null {
+  const seen = groupViewOf(view, group);
+  if (seen === undefined) return null;
+  const needed = neededGroups(policy, group).flatMap((name) => groupViewOf(view, name) ?? []);
+  const [obstacle] = [
+    ...[seen, ...needed].flatMap((item) => instanceObstacle(policy.cluster, item, to) ?? []),
+    // The group would return at once.
+    ...(reachesGateway(seen, seen.owner) ? [gatewayObstacle(seen, to) ?? []].flat() : []),
+  ];
+  if (obstacle === undefined) return null;
+  return {
+    message: `${to} cannot take over ${group} now: ${obstacle.cause}`,
+    reason: `The group keeps running on ${seen.owner}.`,
+    cure: `${obstacle.fix}.`,
+  };
+}
+
+/**
+ * The other node looks ready while it is up, so a drain would stop the only working copy unexpectedly. If it is not
+ * up, the admin knows that the groups stop and has confirmed it.
+ */
+export function checkLastCopy(policy: MscsPolicy, view: ClusterView, order: PairCommand): RefusalText | null {
+  const { verb, mode, object } = order;
+  const isDrain = verb === "evict" || verb === "rebuild" || (verb === "pause" && mode === "drain");
+  const peer = view.nodes.find(({ name }) => name === peerOf(policy, object.name));
+  if (!isDrain || peer?.state !== "up") return null;
+  for (const group of view.groups.filter((item) => servingNodes(item).includes(object.name))) {
+    const obstacle = instanceObstacle(policy.cluster, group, peer.name);
+    if (obstacle !== null)
+      return {
+        message: `${object.name} has the only working copy of ${group.name}: ${obstacle.cause}`,
+        reason: `${peer.name} cannot take over, so ${group.name} would stop.`,
+        cure: `${obstacle.fix}. To continue anyway, take the group offline first: bulkhead mscs offline ${policy.cluster}:${group.name}.`,
+      };
+  }
+  return null;
+}

@@ -1,0 +1,327 @@
+/** Protection, commands, service state, history and retries for groups with replicas, copies and links. */
+import { describe, expect, it } from "vitest";
+import type { PairCommand, PairOperation } from "../mscs/commands/command.ts";
+import { followingMoves } from "../mscs/commands/group-links.ts";
+import { refusePairCommand } from "../mscs/commands/guard.ts";
+import { resolvePairCommand } from "../mscs/commands/objects.ts";
+import { drainProgress, moveProgress, offlineProgress, onlineProgress } from "../mscs/commands/progress.ts";
+import { emptyHistory, failoversOf, type HistoryEvent, stepHistory } from "../mscs/history/history.ts";
+import { protectionGaps, protectionOf } from "../mscs/live/protection.ts";
+import type { ClusterView, GroupView } from "../mscs/live/view.ts";
+import { noRetries, retrySubjects, stepRetry, withRetriedAsFailed } from "../mscs/retry/retry.ts";
+import {
+  sampleGroup,
+  sampleGroupView,
+  samplePair,
+  sampleResourceView,
+  sampleView,
+} from "../mscs/testing/sample.ts";
+import {
+  ownerlessGroup,
+  primary,
+  replica,
+  replicatedGroup,
+  runningCopy,
+  staleReplica,
+} from "../mscs/testing/sample-replicas.ts";
+import { judgeGroup } from "./group.ts";
+
+const policy = samplePair({
+  groups: [
+    sampleGroup(),
+    sampleGroup({ name: "web" }),
+    sampleGroup({ name: "app", dependsOn: ["sql", "web"] }),
+    sampleGroup({ name: "batch", apartFrom: ["app"] }),
+  ],
+});
+const viewOf = (...groups: GroupView[]) => sampleView({ groups });
+const plain = (name: string, owner: string | null) => {
+  const place = { state: owner === null ? "offline" : "online", owner } as const;
+  return sampleGroupView({ name, ...place, resources: [sampleResourceView(place)] });
+};
+const stopped = { state: "offline", canBePromoted: false } as const;
+const needs = "Its data is from another server. Run the recopy command.";
+const gateways = (first: boolean | null, second: boolean | null) => ({
+  gateways: [
+    { node: "db-1", isReachable: first },
+    { node: "db-2", isReachable: second },
+  ],
+});
+
+const command = (change: Partial<PairCommand> = {}): PairCommand => ({
+  verb: "move",
+  object: { kind: "group", name: "sql" },
+  to: null,
+  mode: null,
+  deadlineS: null,
+  ...change,
+});
+const refusal = (view: ClusterView, change: Partial<PairCommand> = {}) =>
+  refusePairCommand({ policy, view, order: resolvePairCommand(policy, view, command(change)) })?.message ??
+  null;
+const protection = (view: ClusterView) =>
+  protectionOf(
+    protectionGaps(policy, {
+      view,
+      witnessOnline: true,
+      reports: policy.nodes.map(({ node }) => ({ node, readiness: undefined })),
+    }),
+  );
+function service(view: ClusterView, name = "sql") {
+  const nodes = policy.nodes.map(({ node }) => ({ node, isFresh: true, ageMs: 0 }));
+  const group = policy.groups.find((item) => item.name === name) ?? sampleGroup();
+  return judgeGroup(policy, group, { view, nodes, failovers: [], isOperationRunning: false });
+}
+
+describe("a replica", () => {
+  it.each([
+    [stopped, "is not running"],
+    [{ ...stopped, state: "failed" }, "has failed"],
+    [{ ...staleReplica, state: "pending" }, "is starting or stopping"],
+    [staleReplica, "is not known to be up to date"],
+    [{ ...staleReplica, replication: "copying" }, "is being copied from the primary"],
+    [{ ...staleReplica, replication: "disconnected" }, "is not connected to the primary"],
+    [{ ...staleReplica, replication: "catching-up" }, "is catching up"],
+    [{ ...replica, replication: "asynchronous", lagS: 30 }, "is 30 s behind"],
+  ] as const)("like %j protects nothing, and takes no move or drain", (instance, predicate) => {
+    const view = viewOf(replicatedGroup(primary, instance));
+    const cause = `the replica of db on db-2 ${predicate}`;
+    expect(protection(view).isProtected).toBe(false);
+    expect(protection(view).why[0]).toContain(`db-2 cannot take over sql: ${cause}. `);
+    expect(service(view)).toMatchObject({ state: "degraded", cause: "redundancy", affectsClients: false });
+    expect(refusal(view)).toBe(`db-2 cannot take over sql now: ${cause}`);
+    for (const change of [
+      { verb: "pause", mode: "drain" },
+      { verb: "evict" },
+      { verb: "rebuild" },
+    ] as const) {
+      const on = (name: string) => refusal(view, { ...change, object: { kind: "node", name } });
+      expect([on("db-1"), on("db-2")]).toEqual([`db-1 has the only working copy of sql: ${cause}`, null]);
+    }
+  });
+
+  it("protects its group if it is synchronous, however slowly it applies changes", () => {
+    const view = viewOf(replicatedGroup(primary, { ...replica, replication: "synchronous", lagS: 30 }));
+    expect([protection(view).isProtected, refusal(view), service(view).state]).toEqual([true, null, "up"]);
+  });
+
+  it("is a warning if it is asynchronous", () => {
+    const { isProtected, warnings } = protection(
+      viewOf(replicatedGroup(primary, { ...replica, replication: "asynchronous" })),
+    );
+    expect(isProtected).toBe(true);
+    expect(warnings).toContain("sql/db is replicated asynchronously: a failover can lose its last writes");
+  });
+
+  it("is retried on its node while the primary serves, and stays failed in reports meanwhile", () => {
+    const group = replicatedGroup(primary, { ...stopped, state: "failed" });
+    const failedOn = [{ node: "db-2", count: 1_000_000, hard: null, isAtStart: true }];
+    const view = viewOf({ ...group, resources: group.resources.map((item) => ({ ...item, failedOn })) });
+    const subject = retrySubjects(policy, view).find(({ resource }) => resource.name === "db");
+    const actionAt = (now: number) =>
+      subject &&
+      stepRetry({ ...noRetries, restingSince: 0 }, { ...subject, view, node: "db-2", needs: {}, now }).action;
+    expect([actionAt(6_000), actionAt(15_000)]).toEqual([null, "retry"]);
+
+    const starting = replicatedGroup(primary, { ...staleReplica, state: "pending" });
+    const resources = starting.resources.map((item) => ({ ...item, retriedOn: ["db-2"] }));
+    const [shown] = withRetriedAsFailed(viewOf({ ...starting, resources }), view).groups;
+    expect(shown?.state).toBe("online");
+    expect(shown?.resources[0]?.instances?.map(({ state }) => state)).toEqual(["online", "failed"]);
+  });
+});
+
+describe("a group without a primary", () => {
+  it("is down, with what its resource agent needs as the fix", () => {
+    const view = viewOf(replicatedGroup(stopped, { ...staleReplica, needs }));
+    expect(service(view)).toMatchObject({ state: "down", cause: "no-primary", isPlanned: false, fix: needs });
+    expect(onlineProgress(view, command({ verb: "online" }))).toEqual({
+      state: "failed",
+      message: `sql is not online: db has no primary. ${needs.slice(0, -1)}`,
+    });
+  });
+
+  it("is down while it waits for a promotion score, and not yet offline while a replica runs", () => {
+    const view = viewOf(replicatedGroup(stopped, staleReplica));
+    expect(service(view)).toMatchObject({
+      state: "down",
+      reason: expect.stringContaining("db has no primary"),
+    });
+    expect(offlineProgress(view, command({ verb: "offline" })).state).toBe("waiting");
+    expect(
+      offlineProgress(viewOf(replicatedGroup(stopped, stopped)), command({ verb: "offline" })).state,
+    ).toBe("done");
+  });
+});
+
+describe("a switchover", () => {
+  const progress = (group: GroupView) => moveProgress(viewOf(group), command({ to: "db-2" }));
+
+  it("is done when the new primary serves, and then waits briefly for the new replica", () => {
+    expect(progress(replicatedGroup(replica, replica))).toEqual({
+      state: "waiting",
+      message: expect.any(String),
+    });
+    expect(progress(replicatedGroup(replica, { ...primary, state: "pending" })).isAcceptable).toBeUndefined();
+    expect(progress(replicatedGroup(staleReplica, primary))).toEqual({
+      state: "waiting",
+      isAcceptable: true,
+      message: expect.stringMatching(/^Group sql is online on db-2\. db-1 cannot take over yet: /),
+    });
+    expect(progress(replicatedGroup(replica, primary))).toEqual({
+      state: "done",
+      message: "Group sql is online on db-2",
+    });
+  });
+
+  it("fails if the replica is lost before it begins", () => {
+    expect(progress(replicatedGroup(primary, stopped)).state).toBe("failed");
+  });
+
+  it("completes a drain only when the other node serves", () => {
+    const before = [replicatedGroup(primary, replica)];
+    const states = [
+      replicatedGroup(replica, primary),
+      replicatedGroup(stopped, { ...primary, state: "pending" }),
+      replicatedGroup(stopped, primary),
+    ].map((group) => drainProgress(viewOf(group), "db-1", before).state);
+    expect(states).toEqual(["waiting", "waiting", "done"]);
+  });
+});
+
+describe("a group that runs on both nodes", () => {
+  it("is up without an owner, and cannot be moved", () => {
+    const view = viewOf(ownerlessGroup(runningCopy, runningCopy));
+    expect(service(view, "web")).toMatchObject({ state: "up", reason: "running on db-1 and db-2" });
+    expect(refusal(view, { object: { kind: "group", name: "web" } })).toBe("Group web runs on both nodes");
+  });
+
+  it("keeps the groups that need it off a node where it is missing", () => {
+    const view = viewOf(ownerlessGroup(runningCopy, { state: "offline" }), plain("app", "db-1"));
+    expect(service(view, "web")).toMatchObject({ state: "degraded", nodes: [{ share: 1 }, { share: 0 }] });
+    expect(protection(view).isProtected).toBe(false);
+    expect(refusal(view, { object: { kind: "group", name: "app" } })).toBe(
+      "db-2 cannot take over app now: nginx on db-2 is not running",
+    );
+  });
+});
+
+it("needs a standby that reaches a gateway, and refuses only a move that would be undone", () => {
+  const outcome = (first: boolean | null, second: boolean | null) => {
+    const view = viewOf({ ...plain("sql", "db-1"), ...gateways(first, second) });
+    const { isProtected, isUnknown } = protection(view);
+    return [isUnknown ? "unknown" : isProtected, refusal(view) !== null];
+  };
+  expect([outcome(true, true), outcome(true, false), outcome(false, false), outcome(true, null)]).toEqual([
+    [true, false],
+    [false, true],
+    [false, false],
+    ["unknown", false],
+  ]);
+});
+
+describe("linked groups", () => {
+  const others = [ownerlessGroup(runningCopy, runningCopy), plain("app", "db-1"), plain("batch", "db-2")];
+
+  it("move together or swap, whichever of them is named", () => {
+    const view = viewOf(replicatedGroup(primary, replica), ...others);
+    expect(followingMoves(policy, view, { group: "sql", to: "db-2" })).toEqual([
+      { group: "app", to: "db-2" },
+      { group: "batch", to: "db-1" },
+    ]);
+    expect(followingMoves(policy, view, { group: "batch", to: "db-1" }).map(({ to }) => to)).toEqual([
+      "db-2",
+      "db-2",
+    ]);
+  });
+
+  it("don't move if one of them cannot", () => {
+    const view = viewOf(replicatedGroup(primary, stopped), ...others);
+    expect(refusal(view, { object: { kind: "group", name: "batch" } })).toMatch(
+      /^Moving batch also moves app\. db-2 cannot take over app now: the replica/,
+    );
+  });
+
+  it("are off while an admin has stopped what they need, and down while it has failed", () => {
+    const status = (change: Partial<GroupView>) =>
+      service(viewOf({ ...plain("sql", null), ...change }, plain("app", null)), "app");
+    expect(status({ isOrderedOffline: true })).toMatchObject({
+      state: "off",
+      reason: "it needs sql, which an admin took offline",
+    });
+    expect(status({ state: "failed" })).toMatchObject({ state: "down", cause: "dependency" });
+  });
+});
+
+describe("the history", () => {
+  const seen = (at: number, view: ClusterView, acts: PairOperation[] = []): HistoryEvent => ({
+    kind: "view",
+    at,
+    view,
+    policy,
+    acts,
+  });
+  const alert = (at: number, task: string, rc: number): HistoryEvent => ({
+    kind: "alert",
+    alert: {
+      at,
+      kind: "resource",
+      sequence: at,
+      node: "db-2",
+      resource: "sql.db",
+      task,
+      rc,
+      status: 0,
+      text: "",
+    },
+  });
+  const recordsOf = (...events: HistoryEvent[]) => failoversOf(events.reduce(stepHistory, emptyHistory));
+
+  it("lists the demotion and the promotion, and doesn't take a primary's check for a failure", () => {
+    const [record, ...rest] = recordsOf(
+      seen(10_000, viewOf(replicatedGroup(primary, replica), ownerlessGroup(runningCopy, runningCopy))),
+      seen(
+        11_000,
+        viewOf(replicatedGroup(replica, replica), ownerlessGroup({ state: "offline" }, { state: "offline" })),
+      ),
+      alert(11_200, "promote", 0),
+      alert(11_300, "monitor", 8),
+      seen(12_000, viewOf(replicatedGroup(replica, primary), ownerlessGroup(runningCopy, runningCopy))),
+    );
+    expect(rest).toEqual([]);
+    expect(record).toMatchObject({ from: "db-1", to: "db-2", outcome: "online", cause: "unknown" });
+    expect(record?.steps.map(({ node, text }) => `${node}: ${text}`)).toEqual([
+      "db-1: db was demoted",
+      "db-1: ip is offline",
+      "db-2: db was promoted to primary",
+      "db-2: ip is online",
+    ]);
+  });
+
+  it("names the group that another one followed", () => {
+    const move: PairOperation = {
+      id: "1",
+      order: command(),
+      by: "anna",
+      state: "running",
+      startedAt: 10_500,
+      deadlineAt: 99_000,
+      endedAt: null,
+      steps: [],
+      message: "",
+    };
+    const on = (node: string) => viewOf(plain("sql", node), plain("app", node));
+    const records = recordsOf(seen(10_000, on("db-1")), seen(11_000, on("db-2"), [move]));
+    expect(records.find(({ group }) => group === "app")).toMatchObject({
+      cause: "move",
+      detail: "It followed group sql, requested by anna",
+    });
+  });
+
+  it("names a lost gateway", () => {
+    const on = (node: string) => viewOf({ ...plain("sql", node), ...gateways(false, true) });
+    expect(recordsOf(seen(10_000, on("db-1")), seen(11_000, on("db-2")))).toMatchObject([
+      { cause: "resource-failed", detail: "db-1 reached no gateway of the group" },
+    ]);
+  });
+});
