@@ -17,7 +17,8 @@ const usage = `Usage: ${startCommand} [options]
                          BULKHEAD_DATABASE_URL instead, which other users cannot see
   --log-level LEVEL      controller log level: debug, info (default), warn or error
   --no-lab               start only the controller and console
-  --pairs HOW            pairs in the lab: one (default), two, or by-hand (a second pair for you to set up manually)
+  --pairs HOW            pairs in the lab: one (default), two, replicated (PostgreSQL without a shared disk),
+                         by-hand (a second pair for you to set up manually), or replicated-and-by-hand
   --token-ms N           Corosync token timeout of the lab's pairs, 1000 to 30000 (default 1000)
   --reset                first delete the data directory's contents: fleet, users and audit log
   --yes                  install system packages and reset without asking
@@ -87,8 +88,12 @@ export function readOptions(): StartOptions {
 }
 
 function readPairs(text: string): string {
-  if (["one", "two", "by-hand"].includes(text)) return text;
-  throw new UserError(`Invalid --pairs ${text}.`, "Use one, two or by-hand.", 2);
+  if (["one", "two", "by-hand", "replicated", "replicated-and-by-hand"].includes(text)) return text;
+  throw new UserError(
+    `Invalid --pairs ${text}.`,
+    "Use one, two, replicated, by-hand or replicated-and-by-hand.",
+    2,
+  );
 }
 
 function readToken(text: string | undefined): number | null {

@@ -9,6 +9,7 @@
 #   CHECKOUT       root of the checkout or installed package
 #   NODE_BINARY    the Node.js runtime
 #   SHARED_DISKS   "name=device ...", or empty
+#   OWN_DISKS      "name=directory ..." for those of them that the node mounts at boot
 #   SYSTEM         root of the base system; empty for this machine
 #   CONTROL_GROUP  the lab's cgroup; empty if systemd cannot run here (see files/systemctl)
 set -eu
@@ -100,6 +101,10 @@ cat /proc/sys/kernel/random/uuid > run/lab/boot-id
 mount --bind run/lab/boot-id proc/sys/kernel/random/boot_id || fail "cannot set the boot ID"
 
 pivot_root . . && umount -l . && cd / || fail "cannot change the root directory"
+for disk in $OWN_DISKS; do
+  mkdir -p "${disk#*=}"
+  mount -t ext4 "/dev/disk/by-id/bulkhead-lab-${disk%%=*}" "${disk#*=}" || fail "cannot mount ${disk#*=}"
+done
 ip link set lo up
 echo ready
 read -r _

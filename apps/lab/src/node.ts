@@ -263,6 +263,7 @@ async function startNamespaces(
       SHARED_DISKS: Object.entries(devices)
         .map(([name, device]) => `${name}=${device}`)
         .join(" "),
+      OWN_DISKS: spec.disks.flatMap(({ name, mount }) => (mount ? [`${name}=${mount}`] : [])).join(" "),
     },
   });
   let errorOutput = "";

@@ -11,3 +11,8 @@ export function postgresBinDir(): string | null {
     .sort((a, b) => Number(b) - Number(a));
   return found[0] === undefined ? null : `${versions}/${found[0]}/bin`;
 }
+
+/** The major version of those programs. */
+export function postgresVersion(): string {
+  return postgresBinDir()?.split("/").at(-2) ?? "";
+}

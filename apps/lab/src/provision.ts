@@ -6,6 +6,7 @@ import { createHash, randomBytes } from "node:crypto";
 import { constants, existsSync } from "node:fs";
 import { chmod, copyFile, mkdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { debianClusterScript } from "./disks/disk-content.ts";
 import { type LabPaths, nodePaths } from "./paths.ts";
 import { guestPaths, type NodeSpec, nodeSpecs } from "./topology.ts";
 
@@ -127,5 +128,6 @@ export function firstBootScript(spec: NodeSpec): string {
     "rm -rf /etc/bulkhead /opt/bulkhead /var/lib/bulkhead /etc/systemd/system/bulkhead-agent.service",
     ...(spec.kind === "db" ? ["rm -f /etc/corosync/corosync.conf /etc/corosync/authkey"] : []),
     ...(spec.kind === "db" ? [`find ${stateDirectories} -mindepth 1 -delete`] : []),
+    ...(spec.disks.some(({ content }) => content.startsWith("debian")) ? [debianClusterScript()] : []),
   ].join("\n");
 }

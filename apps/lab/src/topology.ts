@@ -18,6 +18,8 @@ export interface NodeSpec {
   units: string[];
   /** The pair that a `db` node belongs to; null for other nodes. */
   pair: PairNumber | null;
+  /** The block devices that the node can access. */
+  disks: readonly DiskSpec[];
 }
 
 /** Interfaces whose cables can be unplugged. */
@@ -26,18 +28,25 @@ export type LinkName = (typeof linkNames)[number];
 
 type PairNumber = 1 | 2;
 
-/** With `by-hand`, there are two pairs, and the second has no agents so that it can be set up manually. */
-export const pairChoices = ["one", "two", "by-hand"] as const;
+/**
+ * With `by-hand`, there are two pairs, and the second has no agents so that it can be set up manually. With
+ * `replicated`, each node has a disk of its own instead of the shared ones.
+ */
+export const pairChoices = ["one", "two", "by-hand", "replicated", "replicated-and-by-hand"] as const;
 export type PairChoice = (typeof pairChoices)[number];
 
-/** A disk that both nodes of a pair can access but only one may mount. */
+export const isReplicated = (pairs: PairChoice): boolean => pairs.startsWith("replicated");
+
+/** A disk that both nodes of a pair can access but only one may mount, or a node's own data disk. */
 export interface DiskSpec {
   name: string;
   pair: PairNumber;
+  /** Where a node mounts its own disk at boot. Unset for a shared disk. */
+  mount?: string;
   /** Size of the image; the file is sparse. */
   sizeBytes: number;
-  /** The disk's initial contents. */
-  content: "postgresql" | "mosquitto";
+  /** The disk's initial contents. The `debian` ones are a cluster in Debian's layout, with or without the shop. */
+  content: "postgresql" | "mosquitto" | "debian-shop" | "debian-empty" | "nothing";
 }
 
 const mebibyte = 1024 ** 2;
@@ -76,18 +85,29 @@ const web = (index: number): NodeSpec => ({
   managed: true,
   units: ["shop", "nginx"],
   pair: null,
+  disks: [],
 });
 
-const db = (index: number, pair: PairNumber, managed = true): NodeSpec => ({
+/** As on new machines, both nodes of the replicated pair have a cluster, and only the first has data. */
+const ownDisk = (index: number, pair: PairNumber): DiskSpec => ({
+  name: `db-${index}`,
+  pair,
+  mount: "/var/lib/postgresql",
+  sizeBytes: 2048 * mebibyte,
+  content: (["debian-shop", "debian-empty"] as const)[index - 1] ?? "nothing",
+});
+
+const db = (index: number, pair: PairNumber, pairs: PairChoice): NodeSpec => ({
   name: `db-${index}`,
   kind: "db",
   tier: "back",
   serviceAddresses: [`10.77.0.${10 + index}`],
   heartbeatAddress: `10.78.0.${10 + index}`,
   mgmtAddress: `10.77.9.${20 + index}`,
-  managed,
+  managed: pair === 1 || pairs === "two",
   units: [],
   pair,
+  disks: isReplicated(pairs) ? [ownDisk(index, pair)] : diskSpecs.filter((disk) => disk.pair === pair),
 });
 
 const witness: NodeSpec = {
@@ -100,6 +120,7 @@ const witness: NodeSpec = {
   managed: true,
   units: [],
   pair: null,
+  disks: [],
 };
 
 const client: NodeSpec = {
@@ -112,16 +133,12 @@ const client: NodeSpec = {
   managed: false,
   units: ["traffic"],
   pair: null,
+  disks: [],
 };
 
 export function nodeSpecs(pairs: PairChoice = "one"): NodeSpec[] {
-  const second = pairs === "one" ? [] : [3, 4].map((index) => db(index, 2, pairs === "two"));
-  return [web(1), web(2), web(3), db(1, 1), db(2, 1), ...second, witness, client];
-}
-
-/** The shared disks of the node's pair; empty if the node is not in a pair. */
-export function disksOf(spec: NodeSpec): DiskSpec[] {
-  return diskSpecs.filter(({ pair }) => pair === spec.pair);
+  const second = pairs === "one" || pairs === "replicated" ? [] : [db(3, 2, pairs), db(4, 2, pairs)];
+  return [web(1), web(2), web(3), db(1, 1, pairs), db(2, 1, pairs), ...second, witness, client];
 }
 
 /** The device path of a shared disk on its nodes. */

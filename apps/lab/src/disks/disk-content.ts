@@ -1,5 +1,5 @@
-/** Initial contents of a shared disk: a PostgreSQL cluster with the shop's tables, or an empty data directory for Mosquitto. */
-import { postgresBinDir } from "../postgres-bin-dir.ts";
+/** Initial contents of a disk: a PostgreSQL cluster with or without the shop's tables, or an empty data directory for Mosquitto. */
+import { postgresBinDir, postgresVersion } from "../postgres-bin-dir.ts";
 import { runOrThrow } from "../run.ts";
 import type { DiskSpec } from "../topology.ts";
 
@@ -25,13 +25,43 @@ const brokerSettings = "allow_anonymous true\n";
 
 /** Populates the disk mounted at `mount`. Rejects if the required programs are not installed. */
 export async function populateDisk(content: DiskSpec["content"], mount: string): Promise<void> {
-  if (content === "postgresql") return initializePostgres(`${mount}/data`);
+  if (content === "postgresql") return initializePostgres(`${mount}/data`, true);
+  if (content !== "mosquitto") return populateOwnDisk(content, mount);
   const owned = ["install", "-d", "-o", "mosquitto", "-g", "mosquitto", "-m", "0750"];
   await runOrThrow([...owned, `${mount}/data`, `${mount}/data/conf.d`]);
   await runOrThrow(["tee", `${mount}/data/conf.d/lab.conf`], { input: brokerSettings });
 }
 
-async function initializePostgres(dataDir: string): Promise<void> {
+async function populateOwnDisk(content: DiskSpec["content"], mount: string): Promise<void> {
+  await runOrThrow(["chown", "postgres:", mount]);
+  if (content === "nothing") return;
+  const parent = `${mount}/${postgresVersion()}`;
+  await runOrThrow(["install", "-d", "-o", "postgres", "-g", "postgres", parent]);
+  await initializePostgres(`${parent}/main`, content === "debian-shop");
+  await runOrThrow([
+    "rm",
+    ...["postgresql", "pg_hba", "pg_ident"].map((name) => `${parent}/main/${name}.conf`),
+  ]);
+}
+
+/** Shell script that replaces the host's clusters in /etc/postgresql with the configuration of the node's own. */
+export function debianClusterScript(): string {
+  const directory = `/etc/postgresql/${postgresVersion()}/main`;
+  const locations = [
+    `data_directory = '/var/lib/postgresql/${postgresVersion()}/main'`,
+    `hba_file = '${directory}/pg_hba.conf'`,
+    `ident_file = '${directory}/pg_ident.conf'`,
+    "log_line_prefix = '%m [%p] %q%u@%d '",
+  ];
+  return [
+    `rm -rf /etc/postgresql/* && mkdir -p ${directory} && cd ${directory}`,
+    `cat > postgresql.conf <<'END'\n${locations.join("\n")}\n${settings}END`,
+    `cat > pg_hba.conf <<'END'\n${hostRules}END`,
+    "touch pg_ident.conf && echo auto > start.conf && chown -R postgres: /etc/postgresql",
+  ].join("\n");
+}
+
+async function initializePostgres(dataDir: string, hasShop: boolean): Promise<void> {
   const asPostgres = [
     "setpriv",
     "--reuid",
@@ -52,6 +82,7 @@ async function initializePostgres(dataDir: string): Promise<void> {
   await runOrThrow([...asPostgres, ...initdb.split(" ")]);
   await runOrThrow([...asPostgres, "tee", `${dataDir}/pg_hba.conf`], { input: hostRules });
   await runOrThrow([...asPostgres, "tee", "-a", `${dataDir}/postgresql.conf`], { input: settings });
+  if (!hasShop) return;
   const single = (database: string) => [
     ...asPostgres,
     `${postgresBin}/postgres`,

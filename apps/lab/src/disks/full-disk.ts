@@ -29,6 +29,6 @@ export async function fillDisk(exec: Exec, path: string): Promise<number> {
 
 /** Releases the allocated space on every file system that the node has mounted. */
 export async function emptyDisks(exec: Exec): Promise<void> {
-  const script = `for at in / /srv/* /tmp /run /var; do rm -f "$at/${fileName}"; done`;
+  const script = `for at in / /srv/* /tmp /run /var /var/lib/postgresql; do rm -f "$at/${fileName}"; done`;
   await exec(["sh", "-c", script]);
 }

@@ -1,14 +1,14 @@
 /**
  * Shared disks, which both nodes of a pair can access but only one may mount. Each is an ext4 image with multiple mount protection,
  * attached to each node through a separate loop device. The kernel detaches a loop device when its last user closes it, so none
- * outlives the lab.
+ * outlives the lab. The own disks of a replicated pair work the same way, without that protection.
  */
 import { existsSync } from "node:fs";
 import { mkdir, open, rename, truncate } from "node:fs/promises";
 import { hasBroker } from "../broker.ts";
 import { diskImage, type LabPaths } from "../paths.ts";
 import { run, runOrThrow } from "../run.ts";
-import { type DiskSpec, disksOf, type NodeSpec } from "../topology.ts";
+import type { DiskSpec, NodeSpec } from "../topology.ts";
 import { until } from "../until.ts";
 import { populateDisk } from "./disk-content.ts";
 
@@ -59,7 +59,7 @@ export async function attachDisks(paths: LabPaths, spec: NodeSpec): Promise<Atta
 
 /** The node's shared disks whose software is installed on this machine. */
 function availableDisks(spec: NodeSpec): DiskSpec[] {
-  return disksOf(spec).filter(({ content }) => content !== "mosquitto" || hasBroker());
+  return spec.disks.filter(({ content }) => content !== "mosquitto" || hasBroker());
 }
 
 /** Creates the shared disks of these nodes, unless they already exist. */
@@ -78,16 +78,9 @@ async function ensureSharedDisk(paths: LabPaths, disk: DiskSpec): Promise<void> 
   await mkdir(`${paths.data}/lab`, { recursive: true });
   await (await open(draft, "w", 0o600)).close();
   await truncate(draft, disk.sizeBytes);
-  await runOrThrow([
-    "mkfs.ext4",
-    "-q",
-    "-F",
-    "-O",
-    "mmp",
-    "-E",
-    "lazy_itable_init=1,mmp_update_interval=1",
-    draft,
-  ]);
+  const protection = disk.mount === undefined ? ["-O", "mmp"] : [];
+  const options = "lazy_itable_init=1,mmp_update_interval=1";
+  await runOrThrow(["mkfs.ext4", "-q", "-F", ...protection, "-E", options, draft]);
   const attached = await attachSharedDisk(draft);
   try {
     await runOrThrow(["mount", "-t", "ext4", attached.device, scratchMount]);

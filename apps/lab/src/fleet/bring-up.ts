@@ -10,7 +10,7 @@ import { errorText } from "../error-text.ts";
 import type { LabNode } from "../node.ts";
 import { postgresBinDir } from "../postgres-bin-dir.ts";
 import { progress } from "../progress.ts";
-import { network, type PairChoice, type Tier } from "../topology.ts";
+import { isReplicated, network, type PairChoice, type Tier } from "../topology.ts";
 import { until } from "../until.ts";
 import { controllerReady, download, mutate, query } from "./controller-client.ts";
 import { buildFleetFile } from "./fleet-file.ts";
@@ -113,6 +113,9 @@ async function applyFleetFile({ files, tiers, pairs, tokenMs }: BringUpOptions):
   const yaml = buildFleetFile({
     file: await readFile(join(files, "../fleet.yaml"), "utf8"),
     secondPair: await readFile(join(files, "../fleet-pair-2.yaml"), "utf8"),
+    replicatedGroups: isReplicated(pairs)
+      ? await readFile(join(files, "../fleet-replicated.yaml"), "utf8")
+      : null,
     hasBackTier: tiers.includes("back"),
     hasSecondPair: pairs === "two",
     hasBroker: hasBroker(),

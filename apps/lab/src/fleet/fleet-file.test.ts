@@ -7,6 +7,7 @@ const read = (name: string) => readFileSync(new URL(`../../${name}`, import.meta
 const parts: FleetFileOptions = {
   file: read("fleet.yaml"),
   secondPair: read("fleet-pair-2.yaml"),
+  replicatedGroups: null,
   hasBackTier: true,
   hasSecondPair: false,
   hasBroker: true,
@@ -36,6 +37,16 @@ it("uses exactly the disks and group addresses from the topology", () => {
   expect(devices.sort()).toEqual(diskSpecs.map(diskDevice).sort());
   for (const address of [network.groupAddress, network.queueAddress, network.secondGroupAddress])
     expect(text).toContain(`${address}/24`);
+});
+
+it("gives the replicated pair no shared disk", () => {
+  const text = buildFleetFile({ ...parts, replicatedGroups: read("fleet-replicated.yaml") });
+  expect([...text.matchAll(/type: (\w+)/g)].map(([, type]) => type)).toEqual([
+    "replicatedPostgresql",
+    "ipAddress",
+  ]);
+  const disks = nodeSpecs("replicated").flatMap((spec) => spec.disks.map(({ name }) => name));
+  expect(disks).toEqual(["db-1", "db-2"]);
 });
 
 it("gives every pair the requested token timeout", () => {

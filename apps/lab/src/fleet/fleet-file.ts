@@ -5,6 +5,8 @@ export interface FleetFileOptions {
   file: string;
   /** Contents of `fleet-pair-2.yaml`: a second pair, indented to fit under `mscs:`. */
   secondPair: string;
+  /** Contents of `fleet-replicated.yaml`, which replaces the groups of the first pair. Null for shared disks. */
+  replicatedGroups: string | null;
   hasBackTier: boolean;
   hasSecondPair: boolean;
   /** Whether the message broker for the `queue` group is installed. */
@@ -17,7 +19,8 @@ export interface FleetFileOptions {
 
 export function buildFleetFile(parts: FleetFileOptions): string {
   if (!parts.hasBackTier) return parts.file.replace(/^mscs:[\s\S]*$/m, "");
-  const pair = parts.hasBroker ? parts.file : parts.file.replace(/^ {6}queue:\n(?: {8}.*\n)*/m, "");
+  const shared = parts.hasBroker ? parts.file : parts.file.replace(/^ {6}queue:\n(?: {8}.*\n)*/m, "");
+  const pair = shared.replace(/^ {4}groups:\n[\s\S]*$/m, (groups) => parts.replicatedGroups ?? groups);
   const all = parts.hasSecondPair ? `${pair}${parts.secondPair}` : pair;
   const timed =
     parts.tokenMs === null ? all : all.replaceAll(/^( +)witness: .*$/gm, `$&\n$1tokenMs: ${parts.tokenMs}`);

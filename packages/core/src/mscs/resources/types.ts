@@ -14,6 +14,7 @@ import { nfsShare } from "./nfs-share.ts";
 import { ocf } from "./ocf.ts";
 import { postgresql } from "./postgresql.ts";
 import { printSpooler } from "./print-spooler.ts";
+import { replicatedPostgresql } from "./replicated-postgresql.ts";
 import { smbShare } from "./smb-share.ts";
 import { timeService } from "./time-service.ts";
 
@@ -30,6 +31,7 @@ const all = [
   timeService,
   ocf,
   postgresql,
+  replicatedPostgresql,
   messageQueue,
 ] as const;
 

@@ -1,0 +1,81 @@
+/** The replicated PostgreSQL resource type (docs/replicated-postgresql.md). */
+import { defineResourceType } from "./descriptor.ts";
+
+export const replicatedPostgresql = defineResourceType({
+  type: "replicatedPostgresql",
+  later: true,
+  title: "Replicated PostgreSQL",
+  help: "A PostgreSQL primary on the group's owner and a replica on the other node, each on its own disk. Bulkhead creates the replica. It needs fencing, and PostgreSQL 13 or newer.",
+  fields: [
+    {
+      name: "dataDir",
+      title: "Data directory",
+      help: "The same path on both nodes, on a disk of each node. It must not be a mount point.",
+      kind: "path",
+      defaultText: "that of the only cluster in /etc/postgresql, otherwise /var/lib/pgsql/data",
+      fallback: null,
+      isRequired: false,
+    },
+    {
+      name: "configFile",
+      title: "Settings file",
+      help: "The path of postgresql.conf. If it is outside the data directory, keep it the same on both nodes.",
+      kind: "path",
+      defaultText: "that of the cluster in /etc/postgresql, otherwise the one in the data directory",
+      fallback: null,
+      isRequired: false,
+    },
+    {
+      name: "binDir",
+      title: "Program directory",
+      help: "The directory that contains pg_ctl and psql.",
+      kind: "path",
+      defaultText: "that of the version that created the data directory",
+      fallback: null,
+      isRequired: false,
+    },
+    {
+      name: "port",
+      title: "Port",
+      help: "TCP port of the server. The replica connects to it over the heartbeat networks.",
+      kind: "port",
+      fallback: 5432,
+      isRequired: false,
+    },
+    {
+      name: "synchronous",
+      title: "Synchronous",
+      help: "Commits wait for the replica, so a failover loses none. If this is off, the group can be moved, but only an admin can promote the replica after a failure.",
+      kind: "flag",
+      fallback: true,
+      isRequired: false,
+    },
+  ],
+  requires: [],
+  holdsSharedDisk: false,
+  runs: "replicated",
+  defaults: { pendingTimeoutS: 120, looksAliveS: 1, isAliveS: null },
+  isAliveLevel: null,
+  monitorTimeoutS: 30,
+  agent: {
+    provider: "bulkhead",
+    type: "replicated-postgresql",
+    parameters: {
+      dataDir: "data_directory",
+      configFile: "config_file",
+      binDir: "program_directory",
+      port: "port",
+      synchronous: "synchronous",
+    },
+  },
+  // The checks also steer replication, and commits may be waiting for them, so both roles need the short interval.
+  operations: (usual) => {
+    const intervalS = usual.find(({ role }) => role === "Promoted")?.intervalS ?? 1;
+    return usual.map((item) =>
+      item.role === "Unpromoted" ? { ...item, intervalS: intervalS + 0.001 } : item,
+    );
+  },
+  example: { dataDir: null, configFile: null, binDir: null, port: 5432, synchronous: true },
+  summary: ({ port, synchronous }) => `port ${port}, ${synchronous ? "synchronous" : "asynchronous"}`,
+  conflictingUnits: () => ["postgresql.service"],
+});
