@@ -4,5 +4,5 @@
         preferredOwners: [db-1, db-2]
         failover: { threshold: 100 }
         resources:
-          db: { type: replicatedPostgresql }
           ip: { type: ipAddress, address: 10.77.0.50/24 }
+          db: { type: replicatedPostgresql, dependsOn: [ip] }

@@ -33,7 +33,7 @@ export function printSummary({ url, setupUrl, lab, seconds, options }: Summary):
   }
   rows.push(...exposureWarnings(url, options));
   if (!withLab) rows.push(["Next", `${command} nodes token NAME   (README, "Enroll a real machine")`]);
-  else if (lab.isUp) rows.push(...labRows(lab, command));
+  else if (lab.isUp) rows.push(...labRows(lab, command, options.pairs));
   else rows.push(["Lab", `is not running. ${lab.why}`]);
   rows.push([
     "Command line",
@@ -63,7 +63,10 @@ function exposureWarnings(url: string, { host, publicUrl }: StartOptions): Row[]
   return [];
 }
 
-function labRows(lab: Summary["lab"], command: string): Row[] {
+function labRows(lab: Summary["lab"], command: string, pairs: string): Row[] {
+  const services = pairs.startsWith("replicated")
+    ? "PostgreSQL at 10.77.0.50, with a replica and no shared disk"
+    : "PostgreSQL at 10.77.0.50 and MQTT at 10.77.0.51, on shared disks";
   const hasPair = lab.tiers?.includes("back");
   const rows: Row[] = [
     ["Lab", "a real fleet on this machine, with each node in separate kernel namespaces:"],
@@ -71,7 +74,7 @@ function labRows(lab: Summary["lab"], command: string): Row[] {
   ];
   if (hasPair)
     rows.push(
-      ["", "db-1 db-2          PostgreSQL at 10.77.0.50 and MQTT at 10.77.0.51, on shared disks (MSCS)"],
+      ["", `db-1 db-2          ${services} (MSCS)`],
       ["", "witness-1          the pair's third quorum vote"],
     );
   rows.push(["", "client             20 new connections per second to 10.77.0.100"]);

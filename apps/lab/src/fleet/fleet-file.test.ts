@@ -42,8 +42,8 @@ it("uses exactly the disks and group addresses from the topology", () => {
 it("gives the replicated pair no shared disk", () => {
   const text = buildFleetFile({ ...parts, replicatedGroups: read("fleet-replicated.yaml") });
   expect([...text.matchAll(/type: (\w+)/g)].map(([, type]) => type)).toEqual([
-    "replicatedPostgresql",
     "ipAddress",
+    "replicatedPostgresql",
   ]);
   const disks = nodeSpecs("replicated").flatMap((spec) => spec.disks.map(({ name }) => name));
   expect(disks).toEqual(["db-1", "db-2"]);

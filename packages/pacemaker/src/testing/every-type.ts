@@ -5,7 +5,7 @@ import { sampleCommon, sampleGroup, samplePair } from "@bulkhead/core/mscs/testi
 function resource(
   name: string,
   settings: ResourceSettings,
-  change: Partial<MscsResource> = {},
+  change: Partial<ReturnType<typeof sampleCommon>> = {},
 ): MscsResource {
   return { ...sampleCommon(name), ...change, ...settings };
 }

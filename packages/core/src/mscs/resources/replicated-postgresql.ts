@@ -53,6 +53,8 @@ export const replicatedPostgresql = defineResourceType({
   ],
   requires: [],
   holdsSharedDisk: false,
+  needsFencing: true,
+  holdsClients: true,
   runs: "replicated",
   defaults: { pendingTimeoutS: 120, looksAliveS: 1, isAliveS: null },
   isAliveLevel: null,
@@ -72,7 +74,7 @@ export const replicatedPostgresql = defineResourceType({
   operations: (usual) => {
     const intervalS = usual.find(({ role }) => role === "Promoted")?.intervalS ?? 1;
     return usual.map((item) =>
-      item.role === "Unpromoted" ? { ...item, intervalS: intervalS + 0.001 } : item,
+      item.role === "Unpromoted" ? { ...item, intervalS: intervalS + 0.1 } : item,
     );
   },
   example: { dataDir: null, configFile: null, binDir: null, port: 5432, synchronous: true },
