@@ -134,7 +134,7 @@ describe("a resource", () => {
     ],
     [
       "type: dhcp",
-      "Set type to one of ipAddress, networkName, filesystem, nfsShare, smbShare, printSpooler, genericService, genericApplication, genericScript, timeService, ocf, postgresql, messageQueue",
+      "Set type to one of ipAddress, networkName, filesystem, nfsShare, smbShare, printSpooler, genericService, genericApplication, genericScript, timeService, ocf, postgresql, replicatedPostgresql, messageQueue",
     ],
     ["type: ocf, agent: nginx", "Expected ocf:provider:type, for example ocf:heartbeat:nginx"],
     ["type: networkName, hostName: a_b, ip: ip", "Write a host name, for example www.example.com"],

@@ -73,9 +73,7 @@ export const replicatedPostgresql = defineResourceType({
   // The checks also steer replication, and commits may be waiting for them, so both roles need the short interval.
   operations: (usual) => {
     const intervalS = usual.find(({ role }) => role === "Promoted")?.intervalS ?? 1;
-    return usual.map((item) =>
-      item.role === "Unpromoted" ? { ...item, intervalS: intervalS + 0.1 } : item,
-    );
+    return usual.map((item) => (item.role === "Unpromoted" ? { ...item, intervalS: intervalS + 0.1 } : item));
   },
   example: { dataDir: null, configFile: null, binDir: null, port: 5432, synchronous: true },
   summary: ({ port, synchronous }) => `port ${port}, ${synchronous ? "synchronous" : "asynchronous"}`,
