@@ -1,9 +1,10 @@
 /** `npm run bench:NAME`: sets up what a benchmark needs, then runs its program. See docs/benchmarks.md. */
 import { randomInt } from "node:crypto";
+import { existsSync } from "node:fs";
 import path from "node:path";
 import { root } from "./bootstrap.mjs";
 import { installSystemPackages } from "./lib/apt.ts";
-import { parseArgumentsOrHelp, userPath } from "./lib/arguments.ts";
+import { parseArgumentsOrHelp, requireNumbers, userPath } from "./lib/arguments.ts";
 import { findChromium } from "./lib/chromium.ts";
 import { interrupted, stopOnSignals } from "./lib/interrupt.ts";
 import { run } from "./lib/run.ts";
@@ -28,7 +29,8 @@ Requires root, for network namespaces and nftables. Exits with 1 if a result is 
 const usageMscs = `Usage: npm run bench:mscs -- [options]
 
   --list            list the metrics, one per line
-  --only LIST       metrics to measure, comma separated (default all)
+  --only LIST       metrics to measure, comma separated (default all but "replicated", which runs alone)
+  --yes             install Patroni and etcd for "replicated" without asking
   --rounds N        how many times to inject each fault into each pair (default 10)
   --json FILE       where to write the results (default .bulkhead/bench/mscs.json in the checkout)
   --help            show this help
@@ -127,12 +129,6 @@ function benchLab(rest: string[]): Promise<number> {
   return runOnTemporarySystem({ program: "e2e/src/at-rest/main.ts", args: [], startArguments: [] });
 }
 
-function requireNumbers(values: Record<string, string>): void {
-  for (const [name, value] of Object.entries(values))
-    if (!/^[1-9]\d{0,8}$/.test(value))
-      throw new UserError(`Invalid --${name} ${value}.`, "Use a whole number of at least 1.", 2);
-}
-
 /** Runs a benchmark that starts its own PostgreSQL. */
 async function benchDatabase(args: string[]): Promise<number> {
   await setUpPackages();
@@ -144,6 +140,7 @@ async function benchMscs(rest: string[]): Promise<number> {
   const options = {
     list: { type: "boolean", default: false },
     only: { type: "string" },
+    yes: { type: "boolean", default: false },
     rounds: { type: "string", default: "10" },
     json: { type: "string", default: path.join(root, ".bulkhead/bench/mscs.json") },
   } as const;
@@ -156,7 +153,23 @@ async function benchMscs(rest: string[]): Promise<number> {
   const json = userPath(values.json);
   const only = values.only ? ["--only", values.only] : [];
   const args = ["--rounds", values.rounds, "--json", json, ...only];
-  return runOnTemporarySystem({ program: benchProgram, args, startArguments: ["--pairs", "by-hand"] });
+  const isReplicated = values.only?.split(",").includes("replicated") ?? false;
+  if (isReplicated && values.only !== "replicated")
+    throw new UserError('"replicated" needs a different lab than the other metrics.', "Run it alone.", 2);
+  if (isReplicated) await installPatroni(values.yes);
+  const startArguments = ["--pairs", isReplicated ? "replicated-and-by-hand" : "by-hand"];
+  return runOnTemporarySystem({ program: benchProgram, args, startArguments });
+}
+
+async function installPatroni(assumeYes: boolean): Promise<void> {
+  const files = {
+    patroni: "/usr/bin/patroni",
+    "etcd-server": "/usr/bin/etcd",
+    "python3-etcd": "/usr/lib/python3/dist-packages/etcd",
+  };
+  const packages = Object.entries(files).flatMap(([name, file]) => (existsSync(file) ? [] : [name]));
+  if (!(await installSystemPackages({ packages, purpose: "the benchmark", assumeYes })))
+    throw new UserError(`The benchmark needs ${packages.join(", ")}.`, "Install them, or add --yes.", 3);
 }
 
 async function benchTruth(rest: string[]): Promise<number> {

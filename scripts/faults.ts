@@ -1,10 +1,11 @@
 /**
- * `npm run faults:mscs`: injects every fault of the matrix (docs/lab.md) several times in a temporary lab, prints a table and
- * writes the results as JSON.
+ * `npm run faults:mscs`: injects every fault of the matrix (docs/lab.md) several times in a temporary lab, or random
+ * faults into a replicated pair. Prints a table and writes the results as JSON.
  */
+import { randomInt } from "node:crypto";
 import path from "node:path";
 import { root } from "./bootstrap.mjs";
-import { parseArgumentsOrHelp, userPath } from "./lib/arguments.ts";
+import { parseArgumentsOrHelp, requireNumbers, userPath } from "./lib/arguments.ts";
 import { interrupted } from "./lib/interrupt.ts";
 import { reportError } from "./lib/steps.ts";
 import { runOnTemporarySystem } from "./lib/temporary-system.ts";
@@ -12,6 +13,9 @@ import { runOnTemporarySystem } from "./lib/temporary-system.ts";
 const usage = `Usage: npm run faults:mscs -- [options]
 
   --rounds N     how many times to inject each fault (default 5)
+  --replicated   inject random faults into replicated PostgreSQL instead, some of them two in a row
+  --count N      with --replicated: how many faults to inject (default 200)
+  --seed N       with --replicated: repeat the faults of the run that printed this seed (default random)
   --only LIST    faults to inject, comma separated (default all)
   --json FILE    where to write the results (default .bulkhead/faults/results.json in the checkout); the Pacemaker and
                  Corosync logs of failed or slow rounds are saved next to it
@@ -20,19 +24,30 @@ const usage = `Usage: npm run faults:mscs -- [options]
 Requires root and the packages for the lab's back tier. Exits with 1 if a round fails.
 `;
 
-function readOptions(): string[] {
+async function main(): Promise<number> {
   const options = {
     rounds: { type: "string", default: "5" },
+    replicated: { type: "boolean", default: false },
+    count: { type: "string", default: "200" },
+    seed: { type: "string", default: String(randomInt(1, 1_000_000)) },
     only: { type: "string" },
     json: { type: "string", default: path.join(root, ".bulkhead/faults/results.json") },
   } as const;
-  const values = parseArgumentsOrHelp(options, usage);
-  const json = userPath(values.json);
-  return ["--rounds", values.rounds, "--json", json, ...(values.only ? ["--only", values.only] : [])];
+  const { rounds, replicated, count, seed, only, json } = parseArgumentsOrHelp(options, usage);
+  requireNumbers({ rounds, count, seed });
+  const common = ["--json", userPath(json), ...(only ? ["--only", only] : [])];
+  if (!replicated)
+    return runOnTemporarySystem({
+      program: "e2e/src/faults/main.ts",
+      args: ["--rounds", rounds, ...common],
+      startArguments: [],
+    });
+  return runOnTemporarySystem({
+    program: "e2e/src/replicated-faults/main.ts",
+    args: ["--count", count, "--seed", seed, ...common],
+    startArguments: ["--pairs", "replicated"],
+  });
 }
-
-const main = async () =>
-  runOnTemporarySystem({ program: "e2e/src/faults/main.ts", args: readOptions(), startArguments: [] });
 
 main().then(
   (code) => !interrupted() && process.exit(code),

@@ -35,6 +35,7 @@ export interface ServiceSnapshot {
 
 export interface Snapshot {
   services: ServiceSnapshot[];
+  problems: { place: { kind: string }; message: string; fix: string | null }[];
   nodes: {
     name: string;
     online: boolean;
@@ -182,7 +183,7 @@ export async function waitForHealthyPair(timeoutMs = 180_000): Promise<void> {
   await until("the pair to be up and protected, with all groups online", isPairHealthy, timeoutMs);
 }
 
-async function isPairHealthy(): Promise<true | null> {
+export async function isPairHealthy(): Promise<true | null> {
   const { view = null, protection } = (await pair()) ?? {};
   if (view === null || protection?.isProtected !== true) return null;
   const isUp = view.hasQuorum && view.nodes.every(({ state }) => state === "up");

@@ -91,6 +91,13 @@ export async function inNode(node: string, argv: string[], input = ""): Promise<
   return (await lab({ verb: "exec", node, argv, input, timeoutMs: 120_000 })) as unknown as ProcessResult;
 }
 
+/** The output of a command on a node. Rejects if the command fails. */
+export async function outputOf(node: string, argv: string[], input = ""): Promise<string> {
+  const { code, stdout, stderr } = await inNode(node, argv, input);
+  if (code !== 0) throw new Error(`${node}: ${argv.join(" ")} exited with ${code}: ${stderr || stdout}`);
+  return stdout;
+}
+
 /** Tests stop their client programs explicitly. This timeout kills one that a failed test left running. */
 const clientLimitMs = 580_000;
 

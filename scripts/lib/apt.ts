@@ -21,6 +21,8 @@ const services = [
   "postgresql",
   "keepalived",
   "haproxy",
+  "patroni",
+  "etcd",
   "mosquitto",
   "openipmi",
   "rsyslog",

@@ -34,3 +34,9 @@ export function parseArgumentsOrHelp<const T extends ParseArgsOptionsConfig>(
 export function userPath(text: string): string {
   return path.resolve(process.env.INIT_CWD ?? process.cwd(), text);
 }
+
+export function requireNumbers(values: Record<string, string>): void {
+  for (const [name, value] of Object.entries(values))
+    if (!/^[1-9]\d{0,8}$/.test(value))
+      throw new UserError(`Invalid --${name} ${value}.`, "Use a whole number of at least 1.", 2);
+}

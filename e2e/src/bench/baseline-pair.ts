@@ -2,11 +2,11 @@
  * The baseline pair, db-3 and db-4, configured as the pcs 0.11 manual describes (Debian 12): `pcs cluster setup`, one fence device
  * per node, and a group of disk, IP address and PostgreSQL with the timeouts that the resource agents recommend. Nothing is tuned.
  */
-import { inNode, until } from "../system.ts";
+import { inNode, outputOf, until } from "../system.ts";
 
 export const baselineNodes = ["db-3", "db-4"] as const;
 export const baselineAddress = "10.77.0.52";
-const nodeAddress = { "db-3": "10.77.0.13", "db-4": "10.77.0.14" } as const;
+export const nodeAddress = { "db-3": "10.77.0.13", "db-4": "10.77.0.14" } as const;
 
 /** The configuration that pcs writes. The token timeout keeps Corosync's default of 3000 ms. */
 const corosyncConf = `totem {
@@ -102,43 +102,33 @@ function resourcesOf(postgresPrograms: string): string {
   return `<resources>${baselineNodes.map(fence).join("")}<group id="hand">${members.map(primitive).join("")}</group></resources>`;
 }
 
-async function runOrThrow(node: string, argv: string[], input = ""): Promise<string> {
-  const { code, stdout, stderr } = await inNode(node, argv, input);
-  if (code !== 0) throw new Error(`${node}: ${argv.join(" ")} exited with ${code}: ${stderr || stdout}`);
-  return stdout;
-}
-
 /** Sets up the pair and waits until its group is running. */
 export async function setUpBaseline(): Promise<void> {
   const [first, second] = baselineNodes;
-  const key = (await runOrThrow(first, ["sh", "-c", "head -c 256 /dev/urandom | base64 -w0"])).trim();
+  const key = (await outputOf(first, ["sh", "-c", "head -c 256 /dev/urandom | base64 -w0"])).trim();
   for (const node of [first, second]) {
-    await runOrThrow(
+    await outputOf(
       node,
       ["sh", "-c", "mkdir -p /etc/corosync; cat > /etc/corosync/corosync.conf"],
       corosyncConf,
     );
-    await runOrThrow(node, ["sh", "-c", "umask 077; base64 -d > /etc/corosync/authkey"], key);
-    await runOrThrow(node, ["systemctl", "enable", "--now", "corosync", "pacemaker"]);
+    await outputOf(node, ["sh", "-c", "umask 077; base64 -d > /etc/corosync/authkey"], key);
+    await outputOf(node, ["systemctl", "enable", "--now", "corosync", "pacemaker"]);
   }
   const online = async () => {
     const { stdout } = await inNode(first, ["crm_mon", "-1"]);
     return /Online: \[ db-3 db-4 \]/.test(stdout) ? true : null;
   };
   await until("the baseline pair to be online", online, 120_000);
-  const programs = await runOrThrow(first, [
-    "sh",
-    "-c",
-    "ls -d /usr/lib/postgresql/*/bin | sort -V | tail -1",
-  ]);
+  const programs = await outputOf(first, ["sh", "-c", "ls -d /usr/lib/postgresql/*/bin | sort -V | tail -1"]);
   // The only resource default that pcs sets on a new cluster: resources prefer to stay where they are.
   const defaults = `<rsc_defaults><meta_attributes id="build-resource-defaults">${nv("build", { "resource-stickiness": "1" })}</meta_attributes></rsc_defaults>`;
-  await runOrThrow(
+  await outputOf(
     first,
     ["cibadmin", "--modify", "--allow-create", "--scope", "rsc_defaults", "--xml-pipe"],
     defaults,
   );
-  await runOrThrow(
+  await outputOf(
     first,
     ["cibadmin", "--replace", "--scope", "resources", "--xml-pipe"],
     resourcesOf(programs.trim()),
@@ -172,7 +162,7 @@ export async function clearBaselineFailures(): Promise<void> {
 
 /** Moves the group as `pcs resource move` does, then removes the location constraint. */
 export async function moveBaselineGroup(to: string): Promise<void> {
-  await runOrThrow(to, ["crm_resource", "--resource", "hand", "--move", "--node", to]);
+  await outputOf(to, ["crm_resource", "--resource", "hand", "--move", "--node", to]);
   await until("the group to move", async () => ((await baselineOwner()) === to ? true : null), 120_000);
-  await runOrThrow(to, ["crm_resource", "--resource", "hand", "--clear"]);
+  await outputOf(to, ["crm_resource", "--resource", "hand", "--clear"]);
 }

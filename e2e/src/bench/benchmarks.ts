@@ -1,82 +1,8 @@
 /** The benchmarks of `npm run bench:mscs` (docs/benchmarks.md). Unless noted, results are seconds of outage as seen by a client. */
-import type { Limit, Row, Statistic } from "@bulkhead/testkit/results/rows";
 import { agentCost } from "./agent-cost.ts";
-import {
-  type BenchPair,
-  baselinePair,
-  type Disruption,
-  killed,
-  ourQueue,
-  ourSql,
-  outageMs,
-  plannedMove,
-  powerLoss,
-} from "./pairs.ts";
+import { type MscsBenchmark, measureAlternating, median, ratio, rowOf } from "./measure.ts";
+import { baselinePair, killed, ourQueue, ourSql, plannedMove, powerLoss } from "./pairs.ts";
 import { tracking } from "./tracking.ts";
-
-interface BenchContext {
-  rounds: number;
-  hasQueue: boolean;
-  log(text: string): void;
-}
-
-export interface MscsBenchmark {
-  name: string;
-  title: string;
-  run(context: BenchContext): Promise<Row[]>;
-}
-
-/** Alternates between the pairs, so that background load affects both equally. Returns the outages in seconds. */
-async function measureAlternating(
-  pairs: readonly BenchPair[],
-  { rounds, log }: BenchContext,
-  disruption: Disruption,
-): Promise<number[][]> {
-  const outages: number[][] = pairs.map(() => []);
-  for (let round = 1; round <= rounds; round += 1) {
-    for (const [index, pair] of pairs.entries()) {
-      await pair.restore();
-      const [coordinator, before] = [await pair.coordinator(), await pair.owner()];
-      const seconds = (await outageMs(pair, disruption)) / 1000;
-      outages[index]?.push(seconds);
-      const where = coordinator === before ? "owner is the DC" : "owner is not the DC";
-      log(`round ${round}, ${pair.name}, ${where}: ${seconds.toFixed(2)} s`);
-    }
-  }
-  return outages;
-}
-
-interface RowLabel {
-  figure: string;
-  what: string;
-  note: string;
-}
-
-type RowCriteria = Pick<Row, "statistic" | "judged" | "goal" | "bound">;
-
-/** Absolute times depend on the machine, so they have a goal but no limit. */
-const median = (goal: Limit): RowCriteria => ({ statistic: "median", judged: "ours", goal, bound: null });
-/** The ratio to the baseline pair in the same rounds, which holds on slow and fast machines alike. */
-const ratio = (
-  { goal, limit }: { goal: number; limit: number },
-  statistic: Statistic = "median",
-): RowCriteria => ({
-  statistic,
-  judged: "ratio",
-  goal: { atMost: goal },
-  bound: { atMost: limit },
-});
-
-function rowOf(label: RowLabel, samples: number[][], judged: RowCriteria): Row {
-  const [ours = [], against] = samples;
-  return {
-    ...label,
-    ...judged,
-    unit: "s",
-    ours,
-    against: against === undefined ? null : { name: baselinePair.name, values: against },
-  };
-}
 
 const power: MscsBenchmark = {
   name: "power",
@@ -140,4 +66,5 @@ const trackingDelay: MscsBenchmark = {
   run: ({ rounds, log }) => tracking(rounds, log),
 };
 
-export const benchmarks: readonly MscsBenchmark[] = [power, application, move, cost, trackingDelay];
+/** They need a lab that was started with `--pairs by-hand`. */
+export const sharedDiskBenchmarks: readonly MscsBenchmark[] = [power, application, move, cost, trackingDelay];

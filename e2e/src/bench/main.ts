@@ -1,6 +1,6 @@
 /**
  * `npm run bench:mscs`: compares failover times with a manually configured pair on the same machine (docs/benchmarks.md).
- * Needs a lab that was started with `--pairs by-hand`, identified by BULKHEAD_DATA and BULKHEAD_URL.
+ * Needs a running lab, identified by BULKHEAD_DATA and BULKHEAD_URL.
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -12,7 +12,11 @@ import { tableText } from "@bulkhead/testkit/results/table";
 import { hasBroker } from "../fleet.ts";
 import { inNode } from "../system.ts";
 import { baselineNodes, setUpBaseline } from "./baseline-pair.ts";
-import { benchmarks, type MscsBenchmark } from "./benchmarks.ts";
+import { sharedDiskBenchmarks } from "./benchmarks.ts";
+import type { MscsBenchmark } from "./measure.ts";
+import { replicated } from "./replicated.ts";
+
+const benchmarks = [...sharedDiskBenchmarks, replicated];
 
 const { values } = parseArgs({
   options: {
@@ -28,7 +32,7 @@ const log = (text: string): void => void process.stderr.write(`${text}\n`);
 /** The benchmarks selected by `--only`. Throws on an unknown name. */
 function selectedBenchmarks(): MscsBenchmark[] {
   const known = benchmarks.map(({ name }) => name);
-  const names = values.only?.split(",") ?? known;
+  const names = values.only?.split(",") ?? sharedDiskBenchmarks.map(({ name }) => name);
   const unknown = names.filter((name) => !known.includes(name));
   if (unknown.length > 0)
     throw new Error(`Unknown benchmark "${unknown.join(", ")}". Choose from: ${known.join(", ")}.`);
@@ -64,7 +68,9 @@ async function main(): Promise<void> {
   if (!(rounds >= 1)) throw new Error(`--rounds must be at least 1, not "${values.rounds}".`);
   const facts = machineInfo();
   const selected = selectedBenchmarks();
-  if ((await inNode(baselineNodes[0], ["test", "-s", "/etc/corosync/corosync.conf"])).code !== 0) {
+  const hasBaseline =
+    (await inNode(baselineNodes[0], ["test", "-s", "/etc/corosync/corosync.conf"])).code === 0;
+  if (!hasBaseline && !selected.includes(replicated)) {
     log("\n  Setting up the baseline pair");
     await setUpBaseline();
   }

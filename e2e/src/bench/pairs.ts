@@ -12,8 +12,8 @@ import {
 
 export interface BenchPair {
   name: string;
-  /** The type and address of the service that clients use. */
-  service: { kind: "sql" | "mqtt"; address: string };
+  /** The type of the service that clients use, and its addresses, separated by commas. */
+  service: { kind: "sql" | "write" | "mqtt"; address: string };
   nodes: readonly [string, string];
   /** Clears all faults, then waits until both nodes are up and the group is online. */
   restore(): Promise<void>;
@@ -50,6 +50,7 @@ function ourPair(group: "sql" | "queue", service: BenchPair["service"]): BenchPa
 }
 
 export const ourSql = ourPair("sql", { kind: "sql", address: "10.77.0.50" });
+export const ourReplicated = ourPair("sql", { kind: "write", address: "10.77.0.50" });
 export const ourQueue = ourPair("queue", { kind: "mqtt", address: "10.77.0.51" });
 
 export const baselinePair: BenchPair = {

@@ -25,41 +25,53 @@ const read = (path: string): string => {
   }
 };
 
+/** Processes that are not PID 1 of a namespace, as of the last search. Reading all of them each time would take a whole core. */
+let ordinary = new Set<string>();
+
 /** The node's init process, in the host's PID namespace; null while the node is off. */
 function initProcess(node: string): number | null {
-  for (const name of readdirSync("/proc")) {
-    if (!/^\d+$/.test(name)) continue;
-    const environment = read(`/proc/${name}/environ`).split("\0");
-    // Its parent has the same environment, but is not PID 1 of a namespace.
-    const isFirst = /^NSpid:.*\t1$/m.test(read(`/proc/${name}/status`));
-    if (isFirst && environment.includes(`NODE=${node}`) && environment.includes(`DATA=${data}`))
-      return Number(name);
-  }
-  return null;
+  const all = readdirSync("/proc").filter((name) => /^\d+$/.test(name));
+  // Its parent has the same environment, but is not PID 1 of a namespace.
+  const isOrdinary = (name: string) =>
+    ordinary.has(name) || !/^NSpid:.*\t1$/m.test(read(`/proc/${name}/status`));
+  ordinary = new Set(all.filter(isOrdinary));
+  const found = all.find((name) => {
+    const environment = ordinary.has(name) ? [] : read(`/proc/${name}/environ`).split("\0");
+    return environment.includes(`NODE=${node}`) && environment.includes(`DATA=${data}`);
+  });
+  if (found === undefined) return null;
+  // Process IDs may be reused before the next search.
+  ordinary.clear();
+  return Number(found);
 }
 
-/** Servers daemonize, so they become children of the node's init process. */
-function serversOf(pid: number): string[] {
-  const children = read(`/proc/${pid}/task/${pid}/children`).trim().split(" ").filter(Boolean);
-  return children.map((child) => read(`/proc/${child}/comm`).trim());
-}
+const childrenOf = (pid: number | string): string[] =>
+  read(`/proc/${pid}/task/${pid}/children`).trim().split(" ").filter(Boolean);
+
+/** Only a primary has a WAL writer, so this needs no connection to the server. */
+const isPrimary = (server: string): boolean =>
+  childrenOf(server).some((child) => read(`/proc/${child}/cmdline`).includes(" walwriter"));
 
 function heldResources(pid: number): Set<WatchedResource> {
   const mounted = read(`/proc/${pid}/mounts`);
   const routes = read(`/proc/${pid}/net/fib_trie`);
-  const servers = serversOf(pid);
   const held = new Set<WatchedResource>();
   for (const [name, mount] of Object.entries(mounts))
     if (mounted.includes(` ${mount} `)) held.add(name as WatchedResource);
   for (const [name, address] of Object.entries(addresses))
     if (routes.includes(`-- ${address}\n`)) held.add(name as WatchedResource);
-  for (const server of ["postgres", "mosquitto"] as const) if (servers.includes(server)) held.add(server);
+  // Servers daemonize, so they become children of the node's init process.
+  for (const server of childrenOf(pid)) {
+    const name = read(`/proc/${server}/comm`).trim();
+    if (name === "postgres" || name === "mosquitto") held.add(name);
+    if (name === "postgres" && isPrimary(server)) held.add("primary");
+  }
   return held;
 }
 
 const nodes = names.split(",");
 const first = new Map<string, number | null>();
-/** Searching for a node that is off scans all processes on the host, so do it less often. */
+/** Searching for a node that is off lists all processes on the host, so do it less often. */
 const searchEveryMs = 100;
 const searchedAt = new Map<string, number>();
 const before = new Map<string, Set<WatchedResource>>();

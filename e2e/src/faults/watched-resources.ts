@@ -5,7 +5,13 @@ export const mounts = { "disk sql": "/srv/sql", "disk queue": "/srv/queue" } as 
 /** The groups' IP addresses. */
 export const addresses = { "address sql": "10.77.0.50", "address queue": "10.77.0.51" } as const;
 
-export type WatchedResource = keyof typeof mounts | keyof typeof addresses | "postgres" | "mosquitto";
+/** `primary` is a PostgreSQL server that accepts writes. */
+export type WatchedResource =
+  | keyof typeof mounts
+  | keyof typeof addresses
+  | "postgres"
+  | "primary"
+  | "mosquitto";
 
 export const watchedNames: readonly WatchedResource[] = [
   "disk sql",
@@ -13,6 +19,7 @@ export const watchedNames: readonly WatchedResource[] = [
   "address sql",
   "address queue",
   "postgres",
+  "primary",
   "mosquitto",
 ];
 

@@ -1,0 +1,81 @@
+/** Compares replicated PostgreSQL with Patroni, both synchronous. Needs a lab that was started with `--pairs replicated-and-by-hand`. */
+import type { Row } from "@bulkhead/testkit/results/rows";
+import { steadyTraffic } from "../fleet.ts";
+import { outputOf } from "../system.ts";
+import { type BenchContext, type MscsBenchmark, measureAlternating, ratio, rowOf } from "./measure.ts";
+import { type Disruption, ourReplicated, plannedMove, powerLoss } from "./pairs.ts";
+import { defaultPatroni, patroniAddress, setUpPatroni, tightestPatroni } from "./patroni.ts";
+
+const figure = "replicated";
+
+/** Only the comparison with the tightest settings has a goal. */
+async function outageRows(
+  context: BenchContext,
+  disruption: Disruption,
+  { what, ...limits }: { what: string; goal: number; limit: number },
+): Promise<Row[]> {
+  const pairs = [ourReplicated, tightestPatroni, defaultPatroni];
+  const [ours = [], tightest = [], defaults = []] = await measureAlternating(pairs, context, disruption);
+  const label = { figure, what, note: "" };
+  return [
+    rowOf({ ...label, baseline: tightestPatroni.name }, [ours, tightest], ratio(limits)),
+    rowOf({ ...label, baseline: defaultPatroni.name }, [ours, defaults], {
+      ...ratio(limits),
+      goal: null,
+      bound: null,
+    }),
+  ];
+}
+
+/** Each client updates its own row, so the table doesn't grow and no client waits for another. */
+const transaction = `INSERT INTO visits VALUES ('bench-' || :client_id, 1)
+  ON CONFLICT (host) DO UPDATE SET count = visits.count + 1;`;
+
+async function commitsPerSecond(address: string): Promise<number> {
+  const options = ["--no-vacuum", "--client=4", "--time=5", "--file=-", "-h", address, "-U", "shop", "shop"];
+  const output = await outputOf("client", ["pgbench", ...options], transaction);
+  const [, rate] = /^tps = ([\d.]+)/m.exec(output) ?? [];
+  if (rate === undefined) throw new Error(`pgbench reported no rate: ${output}`);
+  return Number(rate);
+}
+
+async function commitRow({ rounds, log }: BenchContext): Promise<Row> {
+  await ourReplicated.restore();
+  await tightestPatroni.restore();
+  const [ours, theirs]: [number[], number[]] = [[], []];
+  for (let round = 1; round <= rounds; round += 1) {
+    ours.push(await commitsPerSecond(ourReplicated.service.address));
+    theirs.push(await commitsPerSecond(await patroniAddress()));
+    log(
+      `round ${round}: ${ours.at(-1)?.toFixed(0)} commits per second, Patroni ${theirs.at(-1)?.toFixed(0)}`,
+    );
+  }
+  const label = {
+    figure,
+    what: "commits per second",
+    note: "pgbench, 4 clients",
+    baseline: tightestPatroni.name,
+  };
+  const criteria = {
+    statistic: "median",
+    judged: "ratio",
+    goal: { atLeast: 0.95 },
+    bound: { atLeast: 0.8 },
+  } as const;
+  return { ...rowOf(label, [ours, theirs], criteria), unit: "/s" };
+}
+
+export const replicated: MscsBenchmark = {
+  name: figure,
+  title: "replicated PostgreSQL against Patroni: power loss, switchover and commits per second",
+  async run(context) {
+    // The web application would load only Bulkhead's database.
+    await steadyTraffic("stop");
+    await setUpPatroni();
+    return [
+      await commitRow(context),
+      ...(await outageRows(context, plannedMove, { what: "switchover", goal: 0.5, limit: 1 })),
+      ...(await outageRows(context, powerLoss, { what: "primary loses power", goal: 0.25, limit: 0.5 })),
+    ];
+  },
+};

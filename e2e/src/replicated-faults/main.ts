@@ -1,0 +1,102 @@
+/**
+ * `npm run faults:mscs -- --replicated`: injects random faults into a running lab (BULKHEAD_DATA, BULKHEAD_URL) that was started
+ * with `--pairs replicated`. Saves the results as JSON along with the logs of runs that failed or needed help. Exits with 1 if any failed.
+ */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { parseArgs } from "node:util";
+import { randomFrom } from "@bulkhead/testkit/random";
+import { saveLogs } from "../faults/logs.ts";
+import { applyEdited, steadyTraffic, webHosts } from "../fleet.ts";
+import { lab } from "../system.ts";
+import { type Fault, faults, pairNodes } from "./faults.ts";
+import { type RunResult, runScenario } from "./run.ts";
+import { drawScenario } from "./scenario.ts";
+
+const { values } = parseArgs({
+  options: {
+    count: { type: "string", default: "200" },
+    seed: { type: "string", default: "1" },
+    only: { type: "string" },
+    json: { type: "string" },
+  },
+});
+
+/** The faults selected by `--only`. Throws on an unknown name. */
+function selectedFaults(): Fault[] {
+  const known = faults.map(({ name }) => name);
+  const names = values.only?.split(",") ?? known;
+  const unknown = names.filter((name) => !known.includes(name));
+  if (unknown.length > 0)
+    throw new Error(`Unknown fault "${unknown.join(", ")}". Choose from: ${known.join(", ")}.`);
+  return faults.filter(({ name }) => names.includes(name));
+}
+
+/** Raises the failover limit, which hundreds of faults would reach, and turns off the front tier, which takes no part. */
+async function prepareLab(): Promise<void> {
+  await applyEdited((yaml) => yaml.replace(/threshold: 100\b/, "threshold: 1000"));
+  await steadyTraffic("stop");
+  for (const node of webHosts) await lab({ verb: "kill", node });
+}
+
+async function saveResults(file: string, results: readonly RunResult[]): Promise<void> {
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, `${JSON.stringify({ seed: Number(values.seed), results }, null, 1)}\n`);
+  const last = results.at(-1);
+  if (last !== undefined && (last.problems.length > 0 || last.help !== null))
+    await saveLogs(join(dirname(file), `run-${last.at}`), pairNodes);
+}
+
+function describeRun({
+  at,
+  primary,
+  faults: names,
+  outageMs,
+  durationMs,
+  load,
+  help,
+  problems,
+}: RunResult): string {
+  const outage = outageMs === null ? "did not end" : `${(outageMs / 1000).toFixed(1)} s`;
+  const passed = help === null ? "passed" : `passed after following this: ${help}`;
+  const time = new Date(at).toISOString().slice(11, 19);
+  const facts = `primary ${primary}, outage ${outage}, run ${Math.round(durationMs / 1000)} s, load ${load}`;
+  return `${time} ${names.join(", then ")}: ${facts}: ${problems.join("; ") || passed}`;
+}
+
+function summary(results: readonly RunResult[]): string {
+  const sum = (of: (result: RunResult) => number) => results.reduce((total, result) => total + of(result), 0);
+  const runs = (test: (result: RunResult) => boolean) => results.filter(test).length;
+  const lost = results.some(({ lostRows }) => lostRows === null)
+    ? "unknown"
+    : sum((run) => run.lostRows ?? 0);
+  return [
+    `Seed: ${values.seed}`,
+    `Faults: ${sum((run) => run.faults.length)} in ${results.length} runs, ${runs((run) => run.faults.length > 1)} of them with two`,
+    `Acknowledged rows lost: ${lost} of ${sum((run) => run.rows)}`,
+    `Polls that found two primaries: ${sum((run) => run.twoPrimaries)} of ${sum((run) => run.polls)}`,
+    `Protected again without help: ${runs(({ help, stuck }) => help === null && stuck === null)}`,
+    `Protected again after a suggested command: ${runs(({ help, stuck }) => help !== null && stuck === null)}`,
+    `Failed runs: ${runs(({ problems }) => problems.length > 0)}`,
+  ].join("\n");
+}
+
+async function main(): Promise<number> {
+  const selected = selectedFaults();
+  const random = randomFrom(Number(values.seed));
+  await prepareLab();
+  const results: RunResult[] = [];
+  for (let left = Number(values.count); left > 0; ) {
+    const result = await runScenario(drawScenario(random, selected));
+    if (result.faults.length === 0) throw new Error("The lab could not inject a fault into a healthy pair.");
+    results.push(result);
+    left -= result.faults.length;
+    console.error(`  ${describeRun(result)}`);
+    if (values.json !== undefined) await saveResults(values.json, results);
+    if (result.stuck !== null) break;
+  }
+  console.log(`\n${summary(results)}`);
+  return results.some(({ problems }) => problems.length > 0) ? 1 : 0;
+}
+
+process.exitCode = await main();
