@@ -21,7 +21,7 @@ const tightestTimers: Timers = { ttl: 20, loop_wait: 1, retry_timeout: 3 };
 
 const etcdMembers = { ...nodeAddress, "witness-1": "10.77.0.20" };
 /** On the same kind of disk as Bulkhead's pair, so that commits cost the same. */
-const dataDirectory = "/srv/sql/patroni";
+const dataDirectory = "/var/lib/postgresql/patroni";
 
 const etcdSettings = (address: string): string => `ETCD_LISTEN_PEER_URLS=http://${address}:2380
 ETCD_INITIAL_ADVERTISE_PEER_URLS=http://${address}:2380

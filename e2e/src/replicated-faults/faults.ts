@@ -75,7 +75,7 @@ export const faults: readonly Fault[] = [
   {
     name: "disk-full",
     weight: 1,
-    inject: (node) => lab({ verb: "fill", node, path: "/srv/sql" }),
+    inject: (node) => lab({ verb: "fill", node, path: "/var/lib/postgresql" }),
     mayStopWrites: true,
   },
   {
