@@ -3,6 +3,7 @@ import { ConnectionReader, readForwardedPorts, readListeners, readUnaccepted } f
 import { runCommand } from "@bulkhead/runtime";
 import type { WlbsDependencies } from "./dependencies.ts";
 import { DriverThread } from "./driver/driver-thread.ts";
+import { createHookLauncher } from "./hooks/hook-launcher.ts";
 import { startMetricsServer } from "./metrics/metrics-server.ts";
 import { runCheck } from "./probes/run-check.ts";
 import { raiseThreadPriority } from "./process-priority.ts";
@@ -20,6 +21,7 @@ export function createDependencies(program: URL): WlbsDependencies {
     readUnaccepted,
     readForwardedPorts,
     runCheck,
+    hookLauncher: createHookLauncher(),
     startMetricsServer,
   };
 }

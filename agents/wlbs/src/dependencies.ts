@@ -10,6 +10,7 @@ import type {
 import type { CheckOutcome } from "@bulkhead/net";
 import type { Logger, MetricsAddress, ModuleContext } from "@bulkhead/runtime";
 import type { Driver, DriverListener } from "./driver/driver-types.ts";
+import type { HookLauncher } from "./hooks/hook-launcher.ts";
 import type { MetricsServer } from "./metrics/metrics-server.ts";
 
 interface DriverInputs {
@@ -42,6 +43,7 @@ export interface WlbsDependencies {
   readForwardedPorts(): Promise<PortRange[] | null>;
   /** Never rejects. */
   runCheck(check: ProbeCheck, endpoint: ProbeTarget): Promise<CheckOutcome>;
+  hookLauncher: HookLauncher;
   /** Never rejects. */
   startMetricsServer(
     endpoint: MetricsAddress,

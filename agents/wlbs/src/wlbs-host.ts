@@ -18,6 +18,8 @@ import { type Args, runCommand } from "./commands.ts";
 import type { SupervisedDriver, WlbsDependencies } from "./dependencies.ts";
 import type { DriverStatus, KernelSample, MainThreadEvent } from "./driver/driver-types.ts";
 import { findOwnHost } from "./find-own-host.ts";
+import { checkHooks } from "./hooks/check-hooks.ts";
+import { HookRunner } from "./hooks/hook-runner.ts";
 import { ListenerWatch } from "./probes/listener-watch.ts";
 import { ProbeRunner } from "./probes/probe-runner.ts";
 import { StateStore } from "./state-store.ts";
@@ -28,6 +30,8 @@ const samplePeriodMs = 1_000;
 /** The pause between connection counts, as a multiple of the last count's duration. No pause while draining. */
 const countPauseFactor = 1_000;
 const maxCountPauseMs = 5_000;
+/** For the handover and the last hooks. systemd kills the agent 15 s after asking it to stop. */
+const exitLimitMs = 12_000;
 
 const overridesShutdownDrain: ReadonlySet<string> = new Set([
   "wlbs.start",
@@ -42,6 +46,7 @@ export class WlbsHost {
   readonly #store: StateStore;
   readonly #driver: SupervisedDriver;
   readonly #probes: ProbeRunner;
+  readonly #hooks: HookRunner;
   readonly #listeners: ListenerWatch;
   readonly #traffic = new TrafficTotals();
   #policy: WlbsPolicy | null = null;
@@ -81,6 +86,7 @@ export class WlbsHost {
         },
       },
     );
+    this.#hooks = new HookRunner(context, dependencies.hookLauncher);
     this.#listeners = new ListenerWatch(dependencies, clock);
     this.#probes = new ProbeRunner({
       clock,
@@ -91,7 +97,12 @@ export class WlbsHost {
     });
   }
 
-  /** Only the probes get the values of `secrets`. The policy's digest is public, and could be used to test guesses. */
+  /** Rejects if this host could not carry out a new policy. */
+  check(policy: WlbsPolicy): Promise<void> {
+    return checkHooks(this.#dependencies.hookLauncher, policy, this.#policy);
+  }
+
+  /** Only probes and hooks get the values of `secrets`. The policy's digest is public, and could be used to test guesses. */
   async apply(
     policy: WlbsPolicy,
     keys: readonly HeartbeatKey[],
@@ -103,6 +114,7 @@ export class WlbsHost {
     this.#listeners.use(policy);
     const rules = resolveSecrets(policy.rules, secrets);
     this.#probes.use(rules, { dedicatedIp: me.dedicatedIp, vip: policy.vips[0]?.address ?? "" });
+    this.#hooks.use(policy, secrets);
     const { clock, log } = this.#context;
     const run = (): Promise<void> => this.#sample();
     this.#loop ??= startTaskLoop({ name: "wlbs-sample", clock, log, periodMs: samplePeriodMs, run });
@@ -115,6 +127,7 @@ export class WlbsHost {
     return {
       ...machine,
       ...this.#listeners.describe(machine),
+      findings: [...machine.findings, ...this.#hooks.problems()],
       lastError:
         this.#driver.problem ??
         machine.lastError ??
@@ -179,6 +192,8 @@ export class WlbsHost {
 
   /** Prepares for agent exit and leaves connections open. */
   async leave(): Promise<void> {
+    const { clock } = this.#context;
+    const deadline = clock.monotonicMs() + exitLimitMs;
     await this.#stopLoops();
     try {
       await this.#driver.leave();
@@ -186,15 +201,18 @@ export class WlbsHost {
       // The kernel lease expires automatically, so no further cleanup is needed.
       this.#context.log.warn({ problem: errorText(error) }, "could not hand over the buckets");
     }
+    await this.#hooks.leave(deadline - clock.monotonicMs());
   }
 
   async release(): Promise<void> {
     await this.#stopLoops();
     await this.#driver.release();
+    await this.#hooks.release(exitLimitMs);
     this.#store.remove();
   }
 
   async #stopLoops(): Promise<void> {
+    this.#hooks.freeze();
     this.#probes.stop();
     await this.#loop?.stop();
   }
@@ -202,6 +220,12 @@ export class WlbsHost {
   #onDriverStatus(status: DriverStatus): void {
     this.#driverStatus = status;
     this.#probes.dropRemoved(status.machine.rules);
+    this.#onChange();
+  }
+
+  #onChange(): void {
+    const status = this.#hooks.hasRules ? this.status() : null;
+    if (status) this.#hooks.observe(status);
     this.#context.onStatus();
   }
 
@@ -213,7 +237,7 @@ export class WlbsHost {
       this.#noteCountFailure(error);
     }
     if (this.#driverStatus) await this.#listeners.check(this.#driverStatus.machine);
-    this.#context.onStatus();
+    this.#onChange();
   }
 
   async #readKernel(): Promise<void> {

@@ -16,12 +16,13 @@ export function wlbsModule(context: ModuleContext, dependencies: WlbsDependencie
   };
   return {
     service: "wlbs",
-    async apply(policy, secrets) {
+    async apply(policy, secrets, options) {
       if (policy.service !== "wlbs")
         throw new Error(`A WLBS host cannot apply a policy for ${policy.service}`);
       const keys = secrets.heartbeatKeys ?? [];
       if (keys.length === 0)
         throw new Error("The bundle contains no heartbeat key. Apply the fleet file again.");
+      if (options?.isNew) await host.check(policy.wlbs);
       await host.apply(policy.wlbs, keys, secrets.named ?? {});
       await ensureMetricsServer(() => requireStatus(host));
     },

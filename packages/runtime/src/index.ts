@@ -1,4 +1,5 @@
 /** Building blocks for programs on a node: clock, logger, state file, loops, and the service module contract. */
+export * from "./accounts.ts";
 export * from "./boot.ts";
 export * from "./clock.ts";
 export * from "./health.ts";

@@ -53,3 +53,17 @@ test("reports why a script cannot be started", async () => {
     isUnasked: true,
   });
 });
+
+test.skipIf(process.getuid?.() !== 0)(
+  "a script runs as the given user and group, which must exist",
+  async () => {
+    const command = script('echo "$(id -un) $(id -Gn)"');
+    const as = async (user: string, group: string | null) =>
+      (await runScript({ command, args: [], timeoutMs: 20_000, environment: {}, user, group })).message;
+    expect([await as("root", null), await as("daemon", "root")]).toEqual(["root root", "daemon root"]);
+    expect([await as("no-such", null), await as("root", "no-such")]).toEqual([
+      "user no-such does not exist",
+      "group no-such does not exist",
+    ]);
+  },
+);

@@ -4,6 +4,12 @@
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { setPriority } from "node:os";
+import { type Account, findAccount } from "./accounts.ts";
+
+export const scriptEnvironment = {
+  PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+  LANG: "C",
+};
 
 export interface ScriptRun {
   /** Absolute path. */
@@ -12,6 +18,12 @@ export interface ScriptRun {
   timeoutMs: number;
   /** Added to PATH and LANG, which are the only other variables that the script gets. */
   environment: Record<string, string>;
+  /** The default is `nobody`. The script gets no supplementary groups. */
+  user?: string;
+  group?: string | null;
+  /** Kills the script with its children. */
+  signal?: AbortSignal;
+  onOutput?: (piece: string) => void;
 }
 
 export interface ScriptResult {
@@ -23,52 +35,49 @@ export interface ScriptResult {
   isUnasked?: true;
 }
 
-/** The ID of the `nobody` user and group on Linux. */
-const nobody = 65_534;
-const keptBytes = 4_096;
+const keptCharacters = 4_096;
 
-/** Never rejects. Runs as `nobody` if this process may switch users, and as the current user otherwise. */
+/** Never rejects. Only root can switch users, so any other process runs the script as itself. */
 export async function runScript(run: ScriptRun): Promise<ScriptResult> {
-  const isRoot = process.getuid?.() === 0;
-  const first = await runAs(run, isRoot ? { uid: nobody, gid: nobody } : {});
-  return first === "may-not" ? await runAsSelf(run) : first;
+  const { user = "nobody", group = null } = run;
+  const account: Partial<Account> | { problem: string } =
+    process.getuid?.() === 0 ? await findAccount(user, group) : {};
+  if ("problem" in account) return { exitCode: null, message: account.problem, isUnasked: true };
+  return runAs(run, account).catch((error: NodeJS.ErrnoException) => {
+    const known: Record<string, string> = {
+      ENOENT: "no such file",
+      EACCES: `not executable by user "${user}"`,
+      EPERM: `not permitted to switch to user "${user}"`,
+    };
+    return { exitCode: null, message: known[error.code ?? ""] ?? error.message, isUnasked: true };
+  });
 }
 
-async function runAsSelf(run: ScriptRun): Promise<ScriptResult> {
-  const end = await runAs(run, {});
-  return end === "may-not"
-    ? { exitCode: null, message: "not permitted to start the script", isUnasked: true }
-    : end;
-}
-
-function runAs(run: ScriptRun, user: { uid?: number; gid?: number }): Promise<ScriptResult | "may-not"> {
-  return new Promise((resolve) => {
+/** Rejects if the script cannot be started. */
+function runAs(run: ScriptRun, account: Partial<Account>): Promise<ScriptResult> {
+  return new Promise((resolve, reject) => {
     const child = spawn(run.command, [...run.args], {
-      ...user,
+      ...account,
       // Use a separate session, so that it can be killed with its children and does not share our priority.
       detached: true,
       cwd: "/",
-      env: {
-        PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
-        LANG: "C",
-        ...run.environment,
-      },
+      env: { ...scriptEnvironment, ...run.environment },
       stdio: ["ignore", "pipe", "pipe"],
+      ...(run.signal && { signal: run.signal, killSignal: "SIGKILL" }),
     });
     resetPriority(child);
     const limit = setTimeout(
       () => end({ exitCode: null, message: `timed out after ${run.timeoutMs} ms` }),
       run.timeoutMs,
     );
-    const end = (result: ScriptResult | "may-not"): void => {
+    const end = (result: ScriptResult | Error): void => {
       clearTimeout(limit);
       killGroup(child);
-      resolve(result);
+      if (result instanceof Error) reject(result);
+      else resolve(result);
     };
-    const written = captureLastLine(child);
-    child.on("error", (error: NodeJS.ErrnoException) =>
-      end(error.code === "EPERM" ? "may-not" : startFailure(error)),
-    );
+    const written = captureLastLine(child, run.onOutput);
+    child.on("error", end);
     child.on("exit", (exitCode, signal) => {
       const message = signal === null ? written() : `killed by ${signal}`;
       end({ exitCode, message: message || `exit code ${exitCode}` });
@@ -76,20 +85,13 @@ function runAs(run: ScriptRun, user: { uid?: number; gid?: number }): Promise<Sc
   });
 }
 
-function startFailure(error: NodeJS.ErrnoException): ScriptResult {
-  const known: Record<string, string> = {
-    ENOENT: "no such file",
-    EACCES: 'not executable by user "nobody"',
-  };
-  return { exitCode: null, message: known[error.code ?? ""] ?? error.message, isUnasked: true };
-}
-
 /** Keeps reading, so that a verbose script never blocks on output, and retains only the tail. */
-function captureLastLine(child: ChildProcess): () => string {
+function captureLastLine(child: ChildProcess, onOutput: ScriptRun["onOutput"]): () => string {
   let text = "";
   for (const stream of [child.stdout, child.stderr]) {
     stream?.setEncoding("utf8").on("data", (piece: string) => {
-      text = (text + piece).slice(-keptBytes);
+      text = (text + piece).slice(-keptCharacters);
+      onOutput?.(piece);
     });
   }
   return () => (text.trim().split("\n").at(-1) ?? "").slice(0, 200);

@@ -12,9 +12,10 @@ export interface ServiceModule {
   /**
    * Converges on the complete desired state. It is called again with a newer policy, or with the same one after a
    * restart, and then changes only what differs. If it rejects, the bundle is not recorded as applied and the error
-   * message is shown to the admin.
+   * message is shown to the admin. `isNew` is false for the last good policy, which must not be refused for
+   * something that has gone missing since it was accepted.
    */
-  apply(policy: NodePolicy, secrets: BundleSecrets): Promise<void>;
+  apply(policy: NodePolicy, secrets: BundleSecrets, options?: { isNew: boolean }): Promise<void>;
   /** Returns the latest known state immediately, without querying the system. */
   status(): StatusReport;
   /** Returns a result code for any verb: `bad-params` if this module does not support it. */

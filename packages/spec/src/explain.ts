@@ -210,6 +210,8 @@ function explainType(expected: string, node: unknown, name: string): ErrorText {
       };
     case "object":
     case "record":
+      if (name === "probe" && isSeq(node))
+        return { message: "probe takes one probe, not a list", cure: "Write probes instead of probe." };
       return {
         message: `${name === "" ? "a fleet file" : name} must be a map of fields, not ${text}`,
         cure: isSeq(node)

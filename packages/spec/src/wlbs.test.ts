@@ -30,6 +30,8 @@ wlbs:
         ports: 9000-9001
         probe: { http: { path: /, port: 9100, host: app.example.com, status: 204, contains: ok, timeoutMs: 50 } }
       admin: { ports: 8080-8090, mode: single, priorities: { web-1: 2, web-2: 1 }, probe: { script: { command: /bin/check, args: [--quick] } } }
+      proxy: { ports: 3128, probes: [{ unit: { name: squid } }, { process: { name: squid } }, { script: { command: /bin/check, user: root } }] }
+      smtp: { ports: 587, hooks: [{ command: /bin/notify, keepalivedArgs: true }, { when: serving, command: /bin/up, args: [a], group: adm }] }
       closed: { ports: 1-79, mode: disabled }
 `;
 
@@ -258,4 +260,24 @@ it.each(["docs/fleet-file.md", "apps/lab/fleet.yaml"])("%s contains a valid flee
   const text = readFileSync(new URL(`../../../${file}`, import.meta.url), "utf8");
   const yaml = /```yaml\n([\s\S]*?)```/.exec(text)?.[1] ?? text;
   expect(parseFleet(yaml)).toMatchObject({ ok: true, intent: { wlbs: { web: { mode: "multicast" } } } });
+});
+
+it.each([
+  ["probe: { tcp: {} }, probes: [{ tcp: {} }]", "cannot have both probe and probes"],
+  ["probe: [{ tcp: {} }, { unit: { name: a } }]", "probes"],
+  ["probe: { tcp: {}, unit: { name: a } }", "list them under probes"],
+  ["probes: []", "at least one probe"],
+  ["probes: [{ tcp: {} }, { unit: { name: a, whenAllFail: stop } }]", "the same whenAllFail"],
+  ["protocol: udp, probes: [{ unit: { name: a } }, { tcp: {} }]", "covers only UDP"],
+  ["probe: { process: { name: /usr/sbin/nginx } }", "without its path"],
+  ["probe: { unit: { name: --all } }", "the name of a unit"],
+  ["hooks: [{ command: notify.sh }]", "absolute"],
+  ["hooks: [{ command: /bin/notify --master }]", "args: [--master]"],
+  ["hooks: [{ command: /bin/notify, when: master }]", "serving"],
+  ["hooks: [{ command: /bin/notify, user: root root }]", "the name of a user"],
+])("a rule with %s is refused", (fields, hint) => {
+  const result = parseFleet(full.replace("mode: disabled", fields));
+  expect(result.ok ? [] : result.problems.map(({ message, cure }) => `${message} ${cure}`)).toEqual([
+    expect.stringContaining(hint),
+  ]);
 });

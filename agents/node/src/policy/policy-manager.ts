@@ -243,7 +243,9 @@ export class PolicyManager {
     this.#redactions = new Map([...this.#redactions, ...namedRedactions(named)]);
     this.#module ??= await this.#create(policy.service);
     try {
-      await this.#module.apply(read.value, secrets.value);
+      await this.#module.apply(read.value, secrets.value, {
+        isNew: bundle.digest !== this.#state.applied?.digest,
+      });
     } catch (error) {
       throw new Error(redact(errorText(error), this.#redactions));
     }

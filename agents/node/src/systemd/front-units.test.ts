@@ -36,6 +36,6 @@ test("removal deletes exactly our files, and does nothing if they are not instal
   expect(await removeFrontUnits(paths, systemctl)).toEqual([]);
   expect(systemd.verbs).toEqual([]);
   await installFrontUnits(paths, systemctl);
-  expect(await removeFrontUnits(paths, systemctl)).toHaveLength(6);
+  expect(await removeFrontUnits(paths, systemctl)).toHaveLength(7);
   expect(files()).toEqual(before);
 });

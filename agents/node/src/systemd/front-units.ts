@@ -82,6 +82,8 @@ function unitFiles(paths: Paths): Record<string, string> {
     [join("scope.d", dropIn)]: orderText,
     [join(`${drainUnit}.d`, dropIn)]:
       `${header}\n# Masks the drop-in for all services: a unit cannot be ordered before itself.\n`,
+    [join("bulkhead-hook-.service.d", dropIn)]:
+      `${header}\n# Masks the drop-in for all services: a hook must be able to start during the drain.\n`,
   };
 }
 

@@ -1,4 +1,4 @@
-/** Checks whether anything listens on a port rule that no proven probe covers. It is only evidence for the controller, and moves no clients. */
+/** Checks whether anything listens on a port rule that no proven probe connects to. It is only evidence for the controller, and moves no clients. */
 import {
   addressesOf,
   commonPorts,
@@ -7,6 +7,7 @@ import {
   type MachineStatus,
   type PendingRule,
   type PortRange,
+  probesOwnPort,
   type RuleTraffic,
   type RuleView,
   trafficKey,
@@ -39,6 +40,8 @@ export class ListenerWatch {
   #installed = new Map<string, Target>();
   /** The rules that the fleet file disables. */
   #disabled: string[] = [];
+  /** The rules whose probes connect to one of their ports. */
+  #connected: string[] = [];
   #hasDnat = false;
   /** By key, so that a result never outlives the ports that it is about. Null if the sockets could not be listed. */
   #results = new Map<string, RuleView["listener"] | null>();
@@ -57,6 +60,7 @@ export class ListenerWatch {
       policy.rules.map((rule) => [rule.name, targetOf(addressesOf(policy, rule), rule)]),
     );
     this.#disabled = policy.rules.filter(({ mode }) => mode === "disabled").map(({ name }) => name);
+    this.#connected = policy.rules.filter(probesOwnPort).map(({ name }) => name);
   }
 
   sampled({ sorting: { vips, rules }, hasDnat }: Pick<KernelSample, "sorting" | "hasDnat">): void {
@@ -93,7 +97,8 @@ export class ListenerWatch {
   }
 
   #isWatched({ name, health, isProbeOnTrial }: RuleView): boolean {
-    return (health === "none" || isProbeOnTrial === true) && !this.#disabled.includes(name);
+    const isUnproven = health === "none" || isProbeOnTrial === true || !this.#connected.includes(name);
+    return isUnproven && !this.#disabled.includes(name);
   }
 
   #inEffect(name: string, { pendingRules = [] }: Rules): Target | undefined {

@@ -25,6 +25,8 @@ function setUp() {
   const service = {
     outcome: { ok: true, text: "connection accepted", refused: false } as CheckOutcome,
     takesMs: 0,
+    /** Overrides `outcome` for a port. */
+    ports: new Map<number, CheckOutcome>(),
   };
   const asked: number[] = [];
   let atOnce = 0;
@@ -34,14 +36,14 @@ function setUp() {
     log: silentLogger,
     random: () => 0.5,
     onVerdict: (verdict) => seen.verdicts.push(verdict),
-    runCheck: async () => {
+    runCheck: async (check) => {
       asked.push(clock.monotonicMs());
       atOnce += 1;
       seen.mostAtOnce = Math.max(seen.mostAtOnce, atOnce);
       const { outcome, takesMs } = service;
       if (takesMs > 0) await new Promise<void>((resolve) => void clock.after(takesMs, resolve));
       atOnce -= 1;
-      return outcome;
+      return ("port" in check && service.ports.get(check.port)) || outcome;
     },
   });
   const fail = (text: string): void => void (service.outcome = { ok: false, text, refused: false });
@@ -199,4 +201,61 @@ test.each<[string, boolean, [PortRule, boolean][]]>([
     await clock.pass(2_500);
   }
   expect(seen.verdicts.at(-1)).toMatchObject({ health: "failing", isOnTrial });
+});
+
+const refused = { ok: false, text: "connection refused", refused: true };
+const withSecond = (change: Partial<Probe> = {}): PortRule => ({
+  ...ruleWith({}),
+  moreProbes: [{ ...probe, ...changed, ...change }],
+});
+
+test("of several probes all must pass, and the verdict names those that fail", async () => {
+  const { clock, service, seen, runner } = setUp();
+  runner.use([withSecond({ periodMs: 3_000 })], target);
+  await clock.pass(1_000);
+  expect(seen.verdicts).toEqual([]);
+  await clock.pass(1_000);
+  for (const port of [81, 80]) {
+    service.ports.set(port, refused);
+    await clock.pass(6_000);
+  }
+  expect(seen.verdicts.map(({ health, text }) => `${health}: ${text}`)).toEqual([
+    "healthy: TCP 80: connection accepted; TCP 81: connection accepted",
+    "failing: TCP 81: connection refused",
+    "failing: TCP 80: connection refused; TCP 81: connection refused",
+  ]);
+});
+
+test("an added probe is on trial unless a proven one fails too, and its removal counts at once", async () => {
+  const { clock, service, seen, runner } = setUp();
+  service.ports.set(81, refused);
+  runner.use([ruleWith({})], target);
+  await clock.pass(1_000);
+  runner.use([withSecond()], target);
+  await clock.pass(2_000);
+  service.ports.set(80, refused);
+  await clock.pass(2_000);
+  service.ports.delete(80);
+  await clock.pass(2_000);
+  runner.use([ruleWith({})], target);
+  expect(seen.verdicts.map(({ health, isOnTrial }) => [health, isOnTrial])).toEqual([
+    ["healthy", false],
+    ["failing", true],
+    ["failing", false],
+    ["failing", true],
+    ["healthy", false],
+  ]);
+});
+
+test("a probe that cannot run is named, and does not hide the failure of another", async () => {
+  const { clock, service, seen, runner, fail } = setUp();
+  service.ports.set(81, { ...refused, text: "no such file", isUnasked: true });
+  runner.use([withSecond()], target);
+  await clock.pass(1_000);
+  fail("connection refused");
+  await clock.pass(2_000);
+  expect(seen.verdicts).toMatchObject([
+    { health: "unknown", unasked: "TCP 81: no such file" },
+    { health: "failing", text: "TCP 80: connection refused", unasked: "TCP 81: no such file" },
+  ]);
 });

@@ -3,27 +3,26 @@
  * offset, so that thirty probes don't all fire at once. A probe never overlaps with its previous run.
  */
 
-import { errorText } from "@bulkhead/core/fleet";
+import { errorText, isSameJson } from "@bulkhead/core/fleet";
 import {
+  checkName,
   initialProbeState,
+  isProbed,
   nextProbeState,
   overlaps,
   type PortRule,
   type Probe,
   type ProbeOutcome,
   type ProbeState,
+  probesOf,
+  type RuleVerdict,
+  ruleVerdict,
 } from "@bulkhead/core/wlbs";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import type { ProbeTarget, WlbsDependencies } from "../dependencies.ts";
 
-export interface ProbeVerdict {
+export interface ProbeVerdict extends RuleVerdict {
   rule: string;
-  health: ProbeState["health"];
-  text: string | null;
-  /** Why the probe cannot run; null if it can. */
-  unasked: string | null;
-  /** See `RuleView.isProbeOnTrial`. */
-  isOnTrial: boolean;
 }
 
 export interface ProbeRunnerOptions {
@@ -37,7 +36,6 @@ export interface ProbeRunnerOptions {
 
 /** A probe's inputs. If they change, its verdict no longer applies. */
 interface ProbeConfig {
-  rule: string;
   probe: Probe;
   target: ProbeTarget;
 }
@@ -49,16 +47,16 @@ interface Trust {
   passed: string[];
 }
 
-interface RunningProbe {
-  config: ProbeConfig;
-  trust: Trust;
+interface RunningProbe extends ProbeConfig, Trust {
   state: ProbeState;
   cancel(): void;
 }
 
 export class ProbeRunner {
   readonly #options: ProbeRunnerOptions;
-  readonly #running = new Map<string, RunningProbe>();
+  /** By rule. */
+  readonly #running = new Map<string, RunningProbe[]>();
+  readonly #reported = new Map<string, RuleVerdict>();
   /** Rules whose first verdict the host is waiting for. */
   readonly #awaited = new Set<string>();
   #rules: readonly PortRule[] = [];
@@ -69,64 +67,77 @@ export class ProbeRunner {
 
   /** Replaces the rules. Unchanged probes keep running, and so do those of removed rules, until `dropRemoved`. */
   use(rules: readonly PortRule[], at: { dedicatedIp: string; vip: string }): void {
-    const changes = rules.flatMap((rule) => {
-      const config = toProbeConfig(rule, at);
-      if (JSON.stringify(config) === JSON.stringify(this.#running.get(rule.name)?.config ?? null)) return [];
-      return [{ name: rule.name, next: config && { config, trust: this.#trustOf(rule, config) } }];
+    const changes = rules.map((rule) => {
+      const unused = new Set(this.#running.get(rule.name));
+      const probes = configsOf(rule, at).map((config) => {
+        const same = [...unused].find(({ probe, target }) => isSameJson({ probe, target }, config));
+        if (same) unused.delete(same);
+        return same ?? { ...config, ...this.#trustOf(rule, config) };
+      });
+      return { name: rule.name, probes };
     });
     this.#rules = rules;
-    for (const { name, next } of changes) {
-      this.#stop(name);
-      if (next) this.#start(name, next);
-    }
+    for (const { name, probes } of changes)
+      this.#replace(
+        name,
+        probes.map((each) => ("state" in each ? each : this.#start(each))),
+      );
   }
 
   /** A removed or renamed rule has clients until all hosts have the new policy. `inEffect` are the rules that have clients now. */
   dropRemoved(inEffect: readonly { name: string }[]): void {
     const needed = new Set([...this.#rules, ...inEffect].map(({ name }) => name));
-    for (const name of this.#running.keys()) if (!needed.has(name)) this.#stop(name);
+    for (const name of this.#running.keys()) if (!needed.has(name)) this.#replace(name, []);
   }
 
   #trustOf(rule: PortRule, config: ProbeConfig): Trust {
     const replaced = this.#rules
       .filter((old) => old.mode !== "disabled" && (old.name === rule.name || overlaps(old, rule)))
-      .map(({ name }) => this.#running.get(name));
-    const passed = [...new Set(replaced.flatMap((old) => old?.trust.passed ?? []))];
-    const hadNoFault = replaced.some((old) => !old || old.state.health === "healthy" || old.trust.isOnTrial);
+      .map(({ name }) => this.#running.get(name) ?? []);
+    const passed = [...new Set(replaced.flat().flatMap((old) => old.passed))];
+    const hadNoFault = replaced.some((probes) =>
+      probes.every((old) => old.state.health === "healthy" || old.isOnTrial),
+    );
     return { isOnTrial: hadNoFault && !passed.includes(keyOf(config)), passed };
   }
 
-  /** Restarts these probes now, or as soon as `use` includes them. Their first result becomes their verdict. */
+  /** Restarts these rules' probes now, or as soon as `use` includes them. Their first result becomes their verdict. */
   probeNow(rules: readonly string[]): void {
     for (const name of rules) {
       this.#awaited.add(name);
-      const running = this.#running.get(name);
-      this.#stop(name);
-      if (running) this.#start(name, running);
+      this.#replace(
+        name,
+        (this.#running.get(name) ?? []).map((each) => this.#start(each)),
+      );
     }
   }
 
   /** The current verdicts, omitting those that are still unknown. */
   verdicts(): ProbeVerdict[] {
-    return [...this.#running.values()].filter(({ state }) => !hasNothingToReport(state)).map(verdictOf);
+    return [...this.#reported].map(([rule, verdict]) => ({ rule, ...verdict }));
   }
 
   stop(): void {
-    for (const name of this.#running.keys()) this.#stop(name);
+    for (const name of this.#running.keys()) this.#replace(name, []);
   }
 
-  #start(name: string, { config, trust }: Pick<RunningProbe, "config" | "trust">): void {
-    const { fall, periodMs } = config.probe;
-    const isAwaited = this.#awaited.has(name);
-    const state = isAwaited ? { ...initialProbeState, against: fall - 1 } : initialProbeState;
-    const running: RunningProbe = { config, trust, state, cancel: () => undefined };
-    this.#running.set(name, running);
-    this.#schedule(running, isAwaited ? 0 : this.#options.random() * periodMs);
+  #start({ probe, target, isOnTrial, passed }: ProbeConfig & Trust): RunningProbe {
+    const isAwaited = this.#awaited.has(target.rule);
+    const state = isAwaited ? { ...initialProbeState, against: probe.fall - 1 } : initialProbeState;
+    const running: RunningProbe = { probe, target, isOnTrial, passed, state, cancel: () => undefined };
+    this.#schedule(running, isAwaited ? 0 : this.#options.random() * probe.periodMs);
+    return running;
   }
 
-  #stop(name: string): void {
-    this.#running.get(name)?.cancel();
-    this.#running.delete(name);
+  #replace(rule: string, probes: RunningProbe[]): void {
+    const before = this.#running.get(rule) ?? [];
+    if (before.length === probes.length && before.every((each, index) => each === probes[index])) return;
+    for (const old of before) if (!probes.includes(old)) old.cancel();
+    this.#reported.delete(rule);
+    if (probes.length === 0) this.#running.delete(rule);
+    else this.#running.set(rule, probes);
+    // The remaining probes may already have a verdict.
+    this.#report(rule);
   }
 
   #schedule(running: RunningProbe, delayMs: number): void {
@@ -135,39 +146,44 @@ export class ProbeRunner {
 
   async #run(running: RunningProbe): Promise<void> {
     const { clock, log, runCheck } = this.#options;
-    const { rule, probe, target } = running.config;
+    const { probe, target } = running;
+    const isCurrent = (): boolean => this.#running.get(target.rule)?.includes(running) ?? false;
     const startedAt = clock.monotonicMs();
     try {
       const outcome = await runCheck(probe.check, target);
-      // The probe was replaced or stopped while the check was running.
-      if (this.#running.get(rule) !== running) return;
-      this.#record(running, outcome);
+      if (isCurrent()) this.#record(running, outcome);
     } catch (error) {
-      log.error({ rule, problem: errorText(error) }, "could not evaluate a health probe");
+      log.error({ rule: target.rule, problem: errorText(error) }, "could not evaluate a health probe");
     }
-    this.#schedule(running, Math.max(0, probe.periodMs - (clock.monotonicMs() - startedAt)));
+    if (isCurrent()) this.#schedule(running, Math.max(0, probe.periodMs - (clock.monotonicMs() - startedAt)));
   }
 
   #record(running: RunningProbe, outcome: ProbeOutcome): void {
-    const { rule, probe } = running.config;
-    const before = running.state;
-    this.#awaited.delete(rule);
+    const { log } = this.#options;
+    const {
+      probe,
+      target: { rule },
+      state: before,
+    } = running;
     running.state = nextProbeState(before, probe, outcome);
     const { health, text, unasked } = running.state;
-    if (health === "healthy" && before.health !== "healthy")
-      running.trust = { isOnTrial: false, passed: [keyOf(running.config)] };
-    if (unasked !== null && before.unasked === null)
-      this.#options.log.warn({ rule, word: unasked }, "cannot run the health probe");
-    if (hasNothingToReport(running.state) && hasNothingToReport(before)) return;
     if (health === before.health && text === before.text && unasked === before.unasked) return;
-    if (health !== before.health)
-      this.#options.log.info({ rule, word: text }, `health probe status: ${health}`);
-    this.#options.onVerdict(verdictOf(running));
+    if (health === "healthy") Object.assign(running, { isOnTrial: false, passed: [keyOf(running)] });
+    const fields = { rule, probe: checkName(probe.check) };
+    if (unasked !== null && before.unasked === null)
+      log.warn({ ...fields, word: unasked }, "cannot run the health probe");
+    if (health !== before.health) log.info({ ...fields, word: text }, `health probe status: ${health}`);
+    this.#report(rule);
   }
-}
 
-function verdictOf({ config, state: { health, text, unasked }, trust }: RunningProbe): ProbeVerdict {
-  return { rule: config.rule, health, text, unasked, isOnTrial: trust.isOnTrial };
+  #report(rule: string): void {
+    const probes = this.#running.get(rule);
+    const verdict = probes && ruleVerdict(probes);
+    if (!verdict || isSameJson(verdict, this.#reported.get(rule) ?? null)) return;
+    this.#awaited.delete(rule);
+    this.#reported.set(rule, verdict);
+    this.#options.onVerdict({ rule, ...verdict });
+  }
 }
 
 /** Equal for probes that check the same thing, whatever their rules are called. */
@@ -175,14 +191,9 @@ function keyOf({ probe, target }: ProbeConfig): string {
   return JSON.stringify([probe.check, probe.timeoutMs, target.dedicatedIp, target.vip]);
 }
 
-/** True if there is nothing to report: no verdict yet, and nothing preventing one. */
-function hasNothingToReport({ health, unasked }: ProbeState): boolean {
-  return health === "unknown" && unasked === null;
-}
-
-function toProbeConfig(rule: PortRule, at: { dedicatedIp: string; vip: string }): ProbeConfig | null {
-  if (rule.probe === null || rule.mode === "disabled") return null;
-  const { timeoutMs } = rule.probe;
-  const target = { rule: rule.name, dedicatedIp: at.dedicatedIp, vip: rule.vip ?? at.vip, timeoutMs };
-  return { rule: rule.name, probe: rule.probe, target };
+function configsOf(rule: PortRule, at: { dedicatedIp: string; vip: string }): ProbeConfig[] {
+  const place = { rule: rule.name, dedicatedIp: at.dedicatedIp, vip: rule.vip ?? at.vip };
+  return isProbed(rule)
+    ? probesOf(rule).map((probe) => ({ probe, target: { ...place, timeoutMs: probe.timeoutMs } }))
+    : [];
 }

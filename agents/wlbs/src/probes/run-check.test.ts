@@ -1,7 +1,12 @@
-/** Which address a check targets, with real sockets: 127.0.0.1 is the dedicated IP and 127.0.0.2 the virtual IP. */
+/** Checks against real sockets and processes. 127.0.0.1 is the dedicated IP and 127.0.0.2 the virtual IP. */
+import { spawn } from "node:child_process";
+import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { type AddressInfo, createServer, type Server } from "node:net";
-import { afterEach, expect, test } from "vitest";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, expect, onTestFinished, test } from "vitest";
 import { runCheck } from "./run-check.ts";
+import { checkUnit } from "./unit-check.ts";
 
 const servers: Server[] = [];
 afterEach(async () => {
@@ -36,4 +41,64 @@ test("a script receives its rule's name", async () => {
   };
   expect(await runCheck(script, target)).toEqual({ ok: false, text: "rule web", refused: false });
   expect(await runCheck({ ...script, args: ["-c", "true"] }, target)).toMatchObject({ ok: true });
+});
+
+/** A link to `sleep`, whose processes get the link's name. */
+function programNamed(name: string): string {
+  const directory = mkdtempSync(join(tmpdir(), "bh-process-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  symlinkSync("/bin/sleep", join(directory, name));
+  return join(directory, name);
+}
+
+function start(program: string, args: string[], argv0 = program) {
+  const child = spawn(program, args, { argv0 });
+  onTestFinished(() => void child.kill("SIGKILL"));
+  return child;
+}
+
+const expectProcess = (name: string, state: string) =>
+  expect
+    .poll(() => runCheck({ kind: "process", name }, target), { timeout: 20_000 })
+    .toMatchObject({ ok: state === "running", text: `process ${name} is ${state}` });
+
+test.each([`a) b${process.pid}`, `a-long-program-name-${process.pid}`])(
+  "a process probe follows %s",
+  async (name) => {
+    await expectProcess(name, "not running");
+    const child = start(programNamed(name), ["600"]);
+    await expectProcess(name, "running");
+    await expectProcess(name.slice(0, -1), "not running");
+    child.kill("SIGSTOP");
+    await expectProcess(name, "stopped by a signal");
+    child.kill("SIGKILL");
+    await expectProcess(name, "not running");
+  },
+);
+
+test("a process is also found by the name that it was started with", async () => {
+  start("/bin/sleep", ["600"], `/usr/sbin/alias${process.pid}`);
+  await expectProcess(`alias${process.pid}`, "running");
+});
+
+test("a zombie is not running", async () => {
+  const name = `zombie${process.pid}`;
+  // The second sleep never waits for the first.
+  const parent = start("/bin/sh", ["-c", '"$0" 600 & echo $!; exec sleep 600', programNamed(name)]);
+  const pid = await new Promise<number>((resolve) =>
+    parent.stdout.once("data", (line) => resolve(Number(line))),
+  );
+  await expectProcess(name, "running");
+  process.kill(pid, "SIGKILL");
+  await expectProcess(name, "not running");
+});
+
+test.each([
+  ["LoadState=loaded\nActiveState=reloading\n", { ok: true, text: "unit web is reloading" }],
+  ["LoadState=loaded\nActiveState=activating\n", { ok: false, text: "unit web is activating" }],
+  ["LoadState=loaded\nActiveState=failed\n", { ok: false, text: "unit web has failed" }],
+  ["LoadState=not-found\nActiveState=inactive\n", { ok: false, text: "unit web does not exist" }],
+  ["", { ok: false, text: "systemd does not respond", isUnasked: true }],
+])("a unit probe reads %j", async (stdout, outcome) => {
+  expect(await checkUnit("web", async () => ({ exitCode: 0, stdout, stderr: "" }))).toEqual(outcome);
 });

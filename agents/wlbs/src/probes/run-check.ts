@@ -7,11 +7,14 @@ import type { ProbeCheck } from "@bulkhead/core/wlbs";
 import { type CheckOutcome, type CheckTarget, checkHttp, checkTcp } from "@bulkhead/net";
 import { runScript } from "@bulkhead/runtime";
 import type { ProbeTarget } from "../dependencies.ts";
+import { checkProcess } from "./process-check.ts";
+import { checkUnit } from "./unit-check.ts";
 
 /** Never rejects. */
 export async function runCheck(check: ProbeCheck, target: ProbeTarget): Promise<CheckOutcome> {
   if (check.kind === "script") return runScriptCheck(check, target);
-  if (!("port" in check)) return { ok: false, text: "not supported", refused: false, isUnasked: true };
+  if (check.kind === "unit") return { ...(await checkUnit(check.name)), refused: false };
+  if (check.kind === "process") return { ...(await checkProcess(check.name)), refused: false };
   const { dedicatedIp, vip, timeoutMs } = target;
   const outcome = await checkAt({ address: dedicatedIp, port: check.port, timeoutMs }, check);
   if (!outcome.refused || isAbsentIpv6(vip)) return outcome;
@@ -31,12 +34,11 @@ function checkAt(target: CheckTarget, check: Extract<ProbeCheck, { port: number 
 }
 
 async function runScriptCheck(
-  { command, args }: Extract<ProbeCheck, { kind: "script" }>,
+  { kind: _kind, ...program }: Extract<ProbeCheck, { kind: "script" }>,
   { rule, timeoutMs }: ProbeTarget,
 ): Promise<CheckOutcome> {
   const { exitCode, message, isUnasked } = await runScript({
-    command,
-    args,
+    ...program,
     timeoutMs,
     environment: { BULKHEAD_RULE: rule },
   });

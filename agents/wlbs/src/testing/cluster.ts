@@ -5,6 +5,7 @@ import { join } from "node:path";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import {
   type Connection,
+  type HookRun,
   type Link,
   type ObservedHeartbeat,
   signalPort,
@@ -61,6 +62,8 @@ export interface TestHost {
   skew: { ms: number };
   /** The result of every health check on this host. */
   service: { outcome: CheckOutcome };
+  /** The hooks that have started. Each takes `takesMs`, prints `output`, and then fails with `failure` if that is set. */
+  hooks: { runs: HookRun[]; takesMs: number; output: string; failure: string | null; isRestarting: boolean };
   /** Freezes the process: no timers fire and nothing is sent or received. Its kernel keeps running. */
   freeze(): void;
   status(): WlbsStatus;
@@ -104,6 +107,7 @@ export class TestCluster {
     const warnings: string[] = [];
     const link: Link = { up: true, mac: "02:00:00:00:00:01" };
     const service = { outcome: { ok: true, text: "connection accepted", refused: false } as CheckOutcome };
+    const hooks: TestHost["hooks"] = { runs: [], takesMs: 10, output: "", failure: null, isRestarting: true };
     const skew = { ms: 0 };
     let isFrozen = false;
     const freeze = (): void => {
@@ -143,6 +147,16 @@ export class TestCluster {
         this.lastCheck = check;
         return service.outcome;
       },
+      hookLauncher: {
+        run: (run, { signal, onOutput }) =>
+          new Promise((resolve) => {
+            hooks.runs.push(run);
+            onOutput(hooks.output);
+            hostClock.after(hooks.takesMs, () => resolve(hooks.failure));
+            signal.addEventListener("abort", () => resolve("killed"));
+          }),
+        isRestarting: async () => hooks.isRestarting,
+      },
       startMetricsServer: async () => ({ port: null, close: async () => undefined }),
     };
     const stateDir = join(this.#directory, node);
@@ -152,7 +166,7 @@ export class TestCluster {
       if (report.service !== "wlbs") throw new Error("not a WLBS report");
       return report.wlbs;
     };
-    return { module, kernel, warnings, link, service, skew, status, freeze };
+    return { module, kernel, warnings, link, service, hooks, skew, status, freeze };
   }
 
   async started(node: string, bundleSecrets = secrets, policyToApply = nodePolicy): Promise<TestHost> {

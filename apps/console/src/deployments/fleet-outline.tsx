@@ -1,4 +1,5 @@
 /** The draft without YAML: every cluster and pair, with links to the forms. It includes objects that are not deployed yet. */
+
 import { formatList, isSameJson } from "@bulkhead/core/fleet";
 import { resourceTitle } from "@bulkhead/core/mscs";
 import { Notice } from "@bulkhead/ui/notice.tsx";
@@ -25,7 +26,7 @@ import {
   wlbsFormPath,
 } from "../paths.ts";
 import { TextLink } from "../text-link.tsx";
-import { rulesOf } from "../wlbs/forms/rule-values.ts";
+import { probesAt, rulesOf } from "../wlbs/forms/rule-values.ts";
 
 /** In a larger fleet, only the clusters and pairs that the draft changes are expanded. */
 const expandedMax = 4;
@@ -141,13 +142,16 @@ function ClusterParts({ name, now, old }: PartsProps) {
 
 function ruleSummary(rule: PlainMap): string {
   const protocol = textAt(rule, "protocol") || "both";
-  const [probe] = Object.keys(mapAt(rule, "probe"));
+  const probes = probesAt(rule)
+    .flatMap((probe) => Object.keys(probe))
+    .map((kind) => (/^(tcp|https?)$/.test(kind) ? kind.toUpperCase() : kind));
   const weights = Object.keys(mapAt(rule, "weights")).map(
     (host) => `${host} has weight ${textAt(rule, "weights", host)}`,
   );
   return [
     `${protocol === "both" ? "TCP and UDP" : protocol.toUpperCase()} ${listAt(rule, "ports").join(", ")}`,
-    probe ? `${probe === "script" ? probe : probe.toUpperCase()} probe` : "no probe",
+    probes.length > 1 ? `${formatList(probes)} probes` : `${probes[0] ?? "no"} probe`,
+    ...(Object.hasOwn(rule, "hooks") ? ["hooks"] : []),
     ...(weights.length > 0 ? [formatList(weights)] : []),
   ].join(" · ");
 }

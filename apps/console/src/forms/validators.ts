@@ -54,7 +54,9 @@ export function validateField(field: Field, text: string): ValidationResult {
 
 /** Runs the schema's checks that involve several fields of an object, such as a probe's timeout and period. */
 export function validateObject(shape: Shape, written: Plain | undefined): ValidationResult {
-  const { fields } = shape;
+  const { fields, item } = shape;
+  if (item && Array.isArray(written))
+    return written.map((each: Plain) => validateObject(item, each)).find((result) => result !== true) ?? true;
   if (!fields || !isPlainMap(written)) return true;
   const nested = fields
     .map((field) => validateObject(field, written[field.name]))

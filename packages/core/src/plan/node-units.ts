@@ -1,4 +1,5 @@
 /** The systemd units whose logs Bulkhead shows for a node. */
+import { probesOf } from "../wlbs/probe/rule-probes.ts";
 import type { NodePolicy } from "./types.ts";
 
 const agentUnits = ["bulkhead-agent", "bulkhead-agent-update", "bulkhead-agent-back", "bulkhead-patch"];
@@ -9,7 +10,11 @@ export function nodeUnits(policy: NodePolicy | null): string[] {
 }
 
 function serviceUnits(policy: NodePolicy | null): string[] {
-  if (policy?.service === "wlbs") return ["bulkhead-drain", "bulkhead-nonlocal-bind"];
+  if (policy?.service === "wlbs") {
+    const checks = policy.wlbs.rules.flatMap(probesOf).map(({ check }) => check);
+    const probed = checks.flatMap((check) => (check.kind === "unit" ? [check.name] : []));
+    return ["bulkhead-drain", "bulkhead-nonlocal-bind", ...probed];
+  }
   if (policy?.service === "witness") return ["corosync-qnetd"];
   if (policy?.service !== "mscs") return [];
   const { witness, groups } = policy.mscs;

@@ -1,8 +1,9 @@
-/** Rules with port lists, and separate rules that should be one: overlaps, older agents, warnings and plan changes. */
+/** Rules with lists of ports, probes or hooks, and separate rules that should be one: overlaps, older agents, warnings and plan changes. */
 import { expect, test } from "vitest";
 import { supportedFeatures } from "../agent-features.ts";
-import type { Probe } from "../wlbs/index.ts";
+import type { Hook, Probe } from "../wlbs/index.ts";
 import { wlbsChanges } from "./changes/wlbs-changes.ts";
+import { ruleChanges } from "./changes/wlbs-rule-changes.ts";
 import { sampleIntent, sampleRuleIntent } from "./testing/sample.ts";
 import { refusalsAfter } from "./testing/wlbs-change.ts";
 import type { RuleIntent } from "./types.ts";
@@ -70,4 +71,56 @@ test("the plan shows where the ports of a merged rule go", () => {
     "ftp: ports change from 21 to 21, 20000-20999",
   ]);
   expect(policyOf({ control }).rules[0]).not.toHaveProperty("morePorts");
+});
+
+const unit: Probe = { ...probe, check: { kind: "unit", name: "ftpd" } };
+const hook: Hook = {
+  when: "serving",
+  command: "/up",
+  args: ["a"],
+  user: "root",
+  group: null,
+  timeoutS: 30,
+  keepalivedArgs: false,
+};
+const probed = (...probes: Probe[]) => ({ ...control, probe: null, probes });
+const compiled = (ftp: RuleIntent) => {
+  const web = sampleIntent().wlbs["web"] ?? expect.fail("web");
+  return compileWlbs("web", { ...web, rules: { ftp } });
+};
+
+test.each<[string, RuleIntent]>([
+  ["several probes per rule", probed(probe, probe)],
+  ["health probes for a systemd unit", { ...control, probe: unit }],
+  ["health probes for a process", probed({ ...probe, check: { kind: "process", name: "ftpd" } })],
+  [
+    "a user for script probes",
+    probed({ ...probe, check: { kind: "script", command: "/x", args: [], user: "root" } }),
+  ],
+  ["hooks", { ...control, hooks: [hook] }],
+])("agents must support %s", (feature, ftp) => {
+  expect(refusals({ ftp })).toEqual([]);
+  expect(
+    refusals(
+      { ftp },
+      supportedFeatures.filter((each) => each !== feature),
+    ),
+  ).toMatchObject([{ rule: "B-agent" }]);
+});
+
+test("a list of one probe compiles to the same policy as probe", () => {
+  expect(compiled(probed(probe))).toStrictEqual(compiled(control));
+});
+
+test.each<[RuleIntent, RuleIntent, string]>([
+  [control, probed(unit, probe), "ftp: probe changes from none to unit ftpd every 1000 ms"],
+  [probed(unit, probe), probed(probe, unit), "ftp: the order of the probes changes"],
+  [
+    control,
+    { ...control, hooks: [hook] },
+    "ftp: hook changes from none to /up a as root when serving, within 30 s",
+  ],
+])("a plan names only the probe or hook that changes (%#)", (before, after, sentence) => {
+  const [old, next] = [compiled(before), compiled(after)];
+  expect(ruleChanges(old.rules[0]!, next.rules[0]!, next.hosts)).toEqual([expect.stringContaining(sentence)]);
 });

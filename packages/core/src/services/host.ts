@@ -1,4 +1,7 @@
 /** Decides whether one WLBS host serves one port rule. */
+import { runsIn } from "../wlbs/hooks/serving-state.ts";
+import { probesOf, probesOwnPort } from "../wlbs/probe/rule-probes.ts";
+import { checkName } from "../wlbs/rule-text.ts";
 import {
   BUCKET_COUNT,
   type PendingRule,
@@ -74,7 +77,7 @@ function findingOf(rule: PortRule, host: HostEvidence, view: View | undefined): 
   if (!status || !isFresh) return ["silent", "not reporting", Math.max(0, ageMs - samplingLagMs)];
   if (!view) return ["pending", awaiting.policy];
   if (isOwner && !status.leaseAlive) return ["fails", noLease, 1_000];
-  const finding = view.health === "none" ? listenerFinding(view) : probeFinding(rule, view);
+  const finding = view.health === "none" ? listenerFinding(rule, view) : probeFinding(rule, view);
   const isMember = status.members.some((member) => member.hostId === host.hostId && member.isMember);
   const isOutside = status.state === "converging" && !isOwner && !isMember;
   return isOutside && finding[0] !== "fails" ? ["pending", phrase(status.cause ?? "joining")] : finding;
@@ -88,24 +91,39 @@ function whyOffOn(rule: PortRule, { hostId, status }: HostEvidence, view: View |
   return view && view.state !== "enabled" ? `rule ${view.state}` : null;
 }
 
-function probeFinding({ probe }: PortRule, view: View): Finding {
-  // A recovery is dated from the first pass, because nothing shows that it was earlier.
-  if (view.health === "healthy") return ["works", null, probe ? (probe.rise - 1) * probe.periodMs : 0];
+function probeFinding(rule: PortRule, view: View): Finding {
+  if (view.health === "healthy") return passingFinding(rule, view);
   if (view.health !== "failing") return ["pending", awaiting.probe];
   const why = phrase(view.healthText ?? "the health check fails");
+  const probes = probesOf(rule);
+  const probe = probes.find(({ check }) => why.startsWith(checkName(check))) ?? probes[0];
   if (!view.isProbeOnTrial || view.listener === "none" || view.listener === "stalled")
     return ["fails", why, probe ? failureLagMs(probe, why) : 0];
   // The probe may be wrong. It still takes the host out of service, but doesn't show that any client has failed.
   return view.ownedCount > 0 ? ["unchecked", `${probeOnTrial} (${why})`] : ["fails", why];
 }
 
+/** A program can run without accepting clients, so its socket counts too. A forwarded port has none. */
+function passingFinding(rule: PortRule, view: View): Finding {
+  const needsSocket = !probesOwnPort(rule) && view.listener !== undefined && view.listener !== "forwarded";
+  if (needsSocket && view.listener !== "listening") return listenerFinding(rule, view);
+  // A recovery is dated from the first pass, because nothing shows that it was earlier.
+  const lags = probesOf(rule).map(({ rise, periodMs }) => (rise - 1) * periodMs);
+  return ["works", null, lags.length > 0 ? Math.min(...lags) : 0];
+}
+
 /** On average, the first of the failing attempts starts half a period after the fault. Attempts never overlap. */
 function failureLagMs({ fall, periodMs, timeoutMs }: Probe, why: string): number {
-  const attemptMs = why.startsWith("no response within") ? timeoutMs : 0;
+  const attemptMs = why.includes("no response within") ? timeoutMs : 0;
   return periodMs / 2 + (fall - 1) * Math.max(periodMs, attemptMs) + attemptMs;
 }
 
-function listenerFinding({ listener }: View): Finding {
+function listenerFinding({ hooks = [] }: PortRule, { listener, ownedCount }: View): Finding {
+  const hasHooks = (["serving", "standby"] as const).every((state) =>
+    hooks.some((hook) => runsIn(hook, state)),
+  );
+  if (listener === "none" && ownedCount === 0 && hasHooks)
+    return ["unchecked", "nothing listens yet, but a hook may start the server"];
   switch (listener) {
     case "listening":
       return ["works", null, samplingLagMs];

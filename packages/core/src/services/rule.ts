@@ -171,15 +171,16 @@ function allFailText({ rule, nodes }: Facts): string {
   return `no host passes the health check (${causes.length === 1 ? causes[0] : details(failing)})`;
 }
 
-function repairFix({ nodes }: Facts): string {
+function repairFix({ rule, nodes }: Facts): string {
   const failing = having(nodes, "fails");
   const where = names(failing);
   if (failing.every(({ detail }) => detail === noLease))
     return `Check the agent on ${where}: systemctl status bulkhead-agent.`;
   if (failing.every(({ detail }) => detail === stalled))
     return `Check whether the server on ${where} is hung or has reached its connection limit.`;
+  const probe = rule.probe ? "a probe that connects to the port" : "a probe on the rule";
   return failing.some(({ detail }) => detail === noListener)
-    ? `Start the server on ${where}. With a probe on the rule, hosts without a server get no clients.`
+    ? `Start the server on ${where}. With ${probe}, hosts without a server get no clients.`
     : `Start or repair the server on ${where}. If it is running, check the rule's probe.`;
 }
 

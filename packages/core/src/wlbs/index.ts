@@ -8,6 +8,7 @@
  * - `plane`: the desired state of the kernel
  * - `convergence`: how all members move from one bucket distribution to the next
  * - `query`: read-only status and diagnostics
+ * - `hooks`: which hook is due, given that status
  * - `machine`: the state machine that calls all of these. Feed events to `step`, run the effects in order, and call it again no
  *   later than `wakeAt`.
  */
@@ -17,13 +18,24 @@ export * from "./data-plane-backend.ts";
 export * from "./fields.ts";
 export { bucketOf, type Client } from "./hash/bucket.ts";
 export { type Hook, hookFields } from "./hook-fields.ts";
+export * from "./hooks/invocation.ts";
+export * from "./hooks/progress.ts";
+export { type ServingState, servingStates } from "./hooks/serving-state.ts";
 export { type Listener, listenersOf } from "./listeners.ts";
 export { IdleTracker } from "./machine/idle-tracker.ts";
 export { hangMessage, step } from "./machine/step.ts";
 export { isMissedByPeers } from "./missed-by-peers.ts";
 export * from "./mode-requirements.ts";
+export { isProbed } from "./policy.ts";
 export * from "./probe/rule-probes.ts";
-export { initialProbeState, nextProbeState, type ProbeOutcome, type ProbeState } from "./probe/verdict.ts";
+export {
+  initialProbeState,
+  nextProbeState,
+  type ProbeOutcome,
+  type ProbeState,
+  type RuleVerdict,
+  ruleVerdict,
+} from "./probe/verdict.ts";
 export { probeFields } from "./probe-fields.ts";
 export * from "./query/codes.ts";
 export { type ConnectionClassifier, classifierOf, classifyConnections } from "./query/connections.ts";
@@ -38,12 +50,12 @@ export { type Ip2Mac, ip2mac, renderIp2Mac } from "./query/ip2mac.ts";
 export { type FlowProtocol, ruleFor } from "./query/match.ts";
 export { renderDisplay, renderParams } from "./query/params.ts";
 export { noSuchPort, renderQueryPort } from "./query/queryport.ts";
-export { checkName, hookText } from "./query/rule-text.ts";
 export { type MachineStatus, statusOf } from "./query/status.ts";
 export * from "./query/target.ts";
 export { renderQuery } from "./query/text.ts";
 export * from "./rule-fields.ts";
 export * from "./rule-ports.ts";
+export { checkName, hookText, programText } from "./rule-text.ts";
 export * from "./rule-traffic.ts";
 export type {
   DesiredState,

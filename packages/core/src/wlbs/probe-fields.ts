@@ -18,7 +18,7 @@ import {
   userField,
   type WrittenCommand,
 } from "./program-fields.ts";
-import { probeText } from "./query/rule-text.ts";
+import { probeText } from "./rule-text.ts";
 
 /** The fields that all probe kinds share. */
 export const probeFields = [

@@ -43,7 +43,7 @@ const rule = z.object({
   /** The failing probe replaced a check that passed, and has never passed itself, so the fault may be in the probe. */
   isProbeOnTrial: z.boolean().exactOptional(),
   /**
-   * For a rule without a probe, or with one on trial: whether a socket listens on one of its ports. `stalled`: one does, but its
+   * For a rule without a probe on its own ports, or with one on trial: whether a socket listens on one of its ports. `stalled`: one does, but its
    * server accepts no connections. `forwarded`: none does, but the host may pass the port on with DNAT. `pending`: not checked since
    * the rule changed. Absent if the agent cannot tell.
    */
@@ -151,6 +151,8 @@ export const wlbsStatus = z.object({
   convergenceCount: count,
   /** When the current state began, in epoch milliseconds. */
   since: time,
+  /** When the host last joined the cluster, also after a stall. Absent while it is not a member. */
+  joinedAt: time.exactOptional(),
   members: z.array(member).max(64),
   /**
    * The distinct bucket tables as run-length text, for example "1x1365,2x1365,3x1366" (at most 4,096 runs). See `formatTable`. The

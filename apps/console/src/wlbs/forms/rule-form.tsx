@@ -10,7 +10,7 @@ import { useOpenedDraft } from "../../forms/form-page.tsx";
 import { NameField } from "../../forms/name-field.tsx";
 import { MoreSettings, SettingFields } from "../../forms/setting-field.tsx";
 import { addressOf } from "./cluster-edits.ts";
-import { LoadSection, PortFields, ProbeSection } from "./rule-sections.tsx";
+import { HookSection, LoadSection, PortFields, ProbeSection } from "./rule-sections.tsx";
 import {
   appliesInMode,
   checkRule,
@@ -97,6 +97,7 @@ export function RuleForm({ cluster, name }: { cluster: string; name: string | nu
       </FormSection>
       <LoadSection hosts={hosts} />
       {mode === "disabled" ? null : <ProbeSection />}
+      <HookSection />
     </FormLayout>
   );
 }

@@ -1,19 +1,25 @@
-/** The parts of a port rule's form: its ports, its probe, and each host's weight or priority. */
-import { type Field, onlyFields, required } from "@bulkhead/core/fleet";
+/** The parts of a port rule's form: its ports, its probes and hooks, and each host's weight or priority. */
+import { type Field, inSentence, onlyFields, required } from "@bulkhead/core/fleet";
 import { percent } from "@bulkhead/core/format";
-import { ruleFields } from "@bulkhead/core/wlbs";
-import { useFormContext } from "react-hook-form";
+import { hookFields, ruleFields } from "@bulkhead/core/wlbs";
+import { Button } from "@bulkhead/ui/button.tsx";
+import { Plus, Trash2 } from "lucide-react";
+import type { ReactNode } from "react";
+import { useFieldArray, useFormContext } from "react-hook-form";
 import type { PlainMap } from "../../fleet-file/plain-data.ts";
 import { FieldRow, FormSection, FormSelect, FormText } from "../../forms/fields.tsx";
 import { MoreSettings, SettingFields } from "../../forms/setting-field.tsx";
 import { type ValidationResult, validateField } from "../../forms/validators.ts";
-import { probeKinds, type RuleValues, validateOverlap } from "./rule-values.ts";
+import { hookEntry, probeEntry, probeKinds, type RuleValues, validateOverlap } from "./rule-values.ts";
 
-const [ports, weights, priorities] = onlyFields(ruleFields, "ports", "weights", "priorities") as Field[] as [
-  Field,
-  Field,
-  Field,
-];
+const [ports, weights, priorities, probes, hooks] = onlyFields(
+  ruleFields,
+  "ports",
+  "weights",
+  "priorities",
+  "probes",
+  "hooks",
+) as Field[] as [Field, Field, Field, Field, Field];
 
 /** @param others The cluster's other rules. */
 export function PortFields({ others }: { others: readonly [string, PlainMap][] }) {
@@ -36,35 +42,116 @@ export function PortFields({ others }: { others: readonly [string, PlainMap][] }
   );
 }
 
-const isEssential = ({ isRequired, name }: Field) => isRequired || name === "args";
+const isEssential = ({ isRequired, name }: Field) => isRequired || ["args", "user", "when"].includes(name);
+const hasRoom = (field: Field, count: number) => count < (field.length?.[1] ?? 0);
 
 export function ProbeSection() {
-  const chosen = useFormContext<RuleValues>().watch("probeKind");
-  const kind = probeKinds.find(({ name }) => name === chosen);
-  const fields = kind?.fields ?? [];
-  const part = `probes.${chosen}`;
+  const rows = useFieldArray<RuleValues, "probes">({ name: "probes" });
+  const entries = useFormContext<RuleValues>().watch("probes");
+  const isSingle = rows.fields.length === 1;
   return (
-    <FormSection title="Health probe" note="A host whose probe fails gets no new clients.">
+    <FormSection
+      title={isSingle ? "Health probe" : "Health probes"}
+      note={
+        isSingle
+          ? "A host whose probe fails gets no new clients."
+          : "A host gets new clients only while all probes pass."
+      }
+    >
+      {rows.fields.map(({ id }, index) =>
+        isSingle ? (
+          <ProbeFields key={id} index={index} mayBeNone />
+        ) : (
+          <ListEntry key={id} title={`Probe ${index + 1}`} onRemove={() => rows.remove(index)}>
+            <ProbeFields index={index} mayBeNone={false} />
+          </ListEntry>
+        ),
+      )}
+      {entries[0]?.kind !== "none" && hasRoom(probes, entries.length) ? (
+        <AddButton
+          label="Add probe"
+          onClick={() =>
+            rows.append(probeEntry({ process: {} }), { focusName: `probes.${entries.length}.kind` })
+          }
+        />
+      ) : null}
+    </FormSection>
+  );
+}
+
+function ProbeFields({ index, mayBeNone }: { index: number; mayBeNone: boolean }) {
+  const chosen = useFormContext<RuleValues>().watch(`probes.${index}.kind`);
+  const kind = probeKinds.find(({ name }) => name === chosen);
+  const fields = (kind?.fields ?? []).filter(({ name }) => index === 0 || name !== "whenAllFail");
+  const part = `probes.${index}.settings.${chosen}`;
+  return (
+    <>
       <FormSelect<RuleValues>
-        name="probeKind"
+        name={`probes.${index}.kind`}
         label="Probe"
         help={kind?.help ?? "A host keeps its clients even if its server stops."}
         options={[
           ...probeKinds.map(({ name, title }) => ({ value: name, text: title })),
-          { value: "none", text: "none" },
+          ...(mayBeNone ? [{ value: "none", text: "none" }] : []),
         ]}
       />
-      {kind ? (
-        <div key={part} className="grid gap-4">
-          <SettingFields fields={fields.filter(isEssential)} part={part} />
-          <MoreSettings
-            title="More probe settings"
-            fields={fields.filter((field) => !isEssential(field))}
-            part={part}
-          />
-        </div>
+      {kind ? <EntrySettings key={part} noun="probe" fields={fields} part={part} /> : null}
+    </>
+  );
+}
+
+export function HookSection() {
+  const rows = useFieldArray<RuleValues, "hooks">({ name: "hooks" });
+  const count = rows.fields.length;
+  return (
+    <FormSection title={hooks.title} note={hooks.help}>
+      {rows.fields.map(({ id }, index) => (
+        <ListEntry key={id} title={`Hook ${index + 1}`} onRemove={() => rows.remove(index)}>
+          <EntrySettings noun="hook" fields={hookFields} part={`hooks.${index}.settings`} />
+        </ListEntry>
+      ))}
+      {hasRoom(hooks, count) ? (
+        <AddButton
+          label="Add hook"
+          onClick={() => rows.append(hookEntry({}), { focusName: `hooks.${count}.settings.when` })}
+        />
       ) : null}
     </FormSection>
+  );
+}
+
+function EntrySettings({ noun, fields, part }: { noun: string; fields: readonly Field[]; part: string }) {
+  return (
+    <div className="grid gap-4">
+      <SettingFields fields={fields.filter(isEssential)} part={part} />
+      <MoreSettings
+        title={`More ${noun} settings`}
+        fields={fields.filter((field) => !isEssential(field))}
+        part={part}
+      />
+    </div>
+  );
+}
+
+function ListEntry({ title, onRemove, children }: { title: string; onRemove(): void; children: ReactNode }) {
+  return (
+    <fieldset aria-label={title} className="grid min-w-0 gap-4 rounded-md border p-3">
+      <div className="flex items-center justify-between">
+        <h3 className="text-dense font-semibold">{title}</h3>
+        <Button size="sm" aria-label={`Remove ${inSentence(title)}`} onClick={onRemove}>
+          <Trash2 aria-hidden /> Remove
+        </Button>
+      </div>
+      {children}
+    </fieldset>
+  );
+}
+
+function AddButton({ label, onClick }: { label: string; onClick(): void }) {
+  return (
+    <Button size="sm" className="justify-self-start" onClick={onClick}>
+      <Plus aria-hidden /> {label}
+    </Button>
   );
 }
 

@@ -1,25 +1,50 @@
-/** Converts a port rule, with its probe and weights, between the fleet file and form values. Defaults are not written. */
+/** Converts a port rule, with its probes, hooks and weights, between the fleet file and form values. Defaults are not written. */
 import { type Field, findName, onlyFields, policyFields, readFields } from "@bulkhead/core/fleet";
-import { clusterFields, commonPorts, overlaps, portText, ruleFields, ruleShape } from "@bulkhead/core/wlbs";
+import {
+  clusterFields,
+  commonPorts,
+  hookFields,
+  overlaps,
+  portText,
+  ruleFields,
+  ruleShape,
+} from "@bulkhead/core/wlbs";
 import {
   entriesAt,
   mapAt,
+  omitUndefined,
+  type Plain,
   type PlainMap,
   plainAt,
   textAt,
   unlessEmpty,
 } from "../../fleet-file/plain-data.ts";
+import { withOutput } from "../../forms/edit.ts";
 import { toFieldText } from "../../forms/field-text.ts";
 import { type Settings, toFileValues, toFormValues } from "../../forms/settings.ts";
 import { type ValidationResult, validateField, validateObject } from "../../forms/validators.ts";
 
+/** A probe or a hook. */
+interface Entry {
+  /** For a probe, the settings of each kind. */
+  settings: Settings;
+  /** The entry as the file has it, in JSON. */
+  written: string;
+}
+
+interface ProbeEntry extends Entry {
+  /** A kind of probe, or "none". */
+  kind: string;
+}
+
 export interface RuleValues {
   name: string;
   settings: Settings;
-  /** A kind of probe, or "none". */
-  probeKind: string;
-  /** The settings of each kind. */
-  probes: Settings;
+  /** At least one. */
+  probes: ProbeEntry[];
+  /** The file has `probes`, which stays a list even with one entry. */
+  hasProbeList: boolean;
+  hooks: Entry[];
   /** In the order of the hosts, because form paths cannot contain the dots of a host name. */
   weights: string[];
   priorities: string[];
@@ -39,6 +64,25 @@ export function rulesOf(cluster: PlainMap): PlainMap {
 /** Most services use TCP, and without a probe a broken server would keep its clients. */
 export const newRule: PlainMap = { protocol: "tcp", probe: { tcp: {} } };
 
+export function probeEntry(probe: PlainMap): ProbeEntry {
+  const kind = Object.keys(probe)[0] ?? "none";
+  return { kind, settings: toFormValues(probeKinds, probe), written: JSON.stringify(probe) };
+}
+
+export function hookEntry(hook: PlainMap): Entry {
+  return { settings: toFormValues(hookFields, hook), written: JSON.stringify(hook) };
+}
+
+function mapsAt(rule: PlainMap, field: string): PlainMap[] {
+  const list = plainAt(rule, field);
+  return Array.isArray(list) ? list.map((item: Plain) => mapAt(item)) : [];
+}
+
+export function probesAt(rule: PlainMap): PlainMap[] {
+  const listed = mapsAt(rule, "probes");
+  return listed.length > 0 ? listed : [mapAt(rule, "probe")];
+}
+
 export function ruleValues(name: string, rule: PlainMap, cluster: PlainMap): RuleValues {
   const hosts = entriesAt(cluster, "hosts");
   const listed = (field: string, host: string) =>
@@ -46,8 +90,9 @@ export function ruleValues(name: string, rule: PlainMap, cluster: PlainMap): Rul
   return {
     name,
     settings: toFormValues(ruleSettings, rule),
-    probeKind: Object.keys(mapAt(rule, "probe"))[0] ?? "none",
-    probes: toFormValues(probeKinds, mapAt(rule, "probe")),
+    probes: probesAt(rule).map(probeEntry),
+    hasProbeList: plainAt(rule, "probes") !== undefined,
+    hooks: mapsAt(rule, "hooks").map(hookEntry),
     weights: hosts.map(([host]) => listed("weights", host) || String(defaultWeight)),
     priorities: hosts.map(([host, values]) => listed("priorities", host) || textAt(values, "id")),
   };
@@ -66,13 +111,17 @@ export function appliesInMode({ name }: Field, mode: unknown): boolean {
 
 /** Converts form values to fleet file keys, with undefined for omitted keys. */
 export function ruleFile(values: RuleValues, cluster: PlainMap): PlainMap {
-  const { settings, probeKind } = values;
+  const { settings } = values;
   const { mode } = settings;
   const hosts = entriesAt(cluster, "hosts");
   const weights = hosts.map(([host], i) => [host, Number(values.weights[i])] as const);
   const priorities = hosts.map(([host], i) => [host, Number(values.priorities[i])] as const);
   const hasOwnPriorities = hosts.some(([, host], i) => Number(textAt(host, "id")) !== priorities[i]?.[1]);
-  const kinds = probeKinds.filter(({ name }) => name === probeKind);
+  const probes = mode === "disabled" ? [] : probesFile(values.probes);
+  const isList = probes.length > (values.hasProbeList ? 0 : 1);
+  const hooks = values.hooks.map((hook) =>
+    entryFile(hook, hookEntry, (each) => toFileValues(hookFields, each.settings)),
+  );
   return {
     ...toFileValues(
       ruleSettings.filter((field) => appliesInMode(field, mode)),
@@ -83,11 +132,33 @@ export function ruleFile(values: RuleValues, cluster: PlainMap): PlainMap {
         ? unlessEmpty(Object.fromEntries(weights.filter(([, weight]) => weight !== defaultWeight)))
         : undefined,
     priorities: mode === "single" && hasOwnPriorities ? Object.fromEntries(priorities) : undefined,
-    probe:
-      kinds.length === 0 || mode === "disabled"
-        ? undefined
-        : { [probeKind]: toFileValues(kinds, values.probes)[probeKind] ?? {} },
+    probe: isList ? undefined : probes[0],
+    probes: isList ? probes : undefined,
+    hooks: hooks.length > 0 ? hooks : undefined,
   };
+}
+
+/** A list is written as a whole, so this keeps what the form cannot express, such as an empty argument, unless it was edited. */
+function entryFile<E extends Entry>(
+  entry: E,
+  read: (written: PlainMap) => E,
+  write: (entry: E) => PlainMap,
+): PlainMap {
+  const written = JSON.parse(entry.written) as PlainMap;
+  const output = { before: write(read(written)), now: write(entry) };
+  return mapAt(omitUndefined(withOutput({ entry: written }, ["entry"], output)), "entry");
+}
+
+/** The form asks for `whenAllFail` only in the first probe, because all must have the same. */
+function probesFile(entries: readonly ProbeEntry[]): PlainMap[] {
+  const chosen = entries.filter(({ kind }) => kind !== "none");
+  const ownOf = ({ kind, settings }: ProbeEntry) => settings[kind] as Settings;
+  const whenAllFail = chosen[0] && ownOf(chosen[0])["whenAllFail"];
+  const write = ({ kind, settings }: ProbeEntry): PlainMap =>
+    kind === "none" ? {} : { [kind]: toFileValues(probeKinds, settings)[kind] ?? {} };
+  return chosen.map((entry) =>
+    entryFile({ ...entry, settings: { [entry.kind]: { ...ownOf(entry), whenAllFail } } }, probeEntry, write),
+  );
 }
 
 /** Throws the first error that involves several of the rule's fields. */

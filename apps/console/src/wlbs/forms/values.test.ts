@@ -30,6 +30,18 @@ test.each<PlainMap>([
   { ports: [21, "20000-20999"], sources: ["192.0.2.0/24"], affinityTimeoutMin: 5, probe: { tcp: {} } },
   { ports: "80-90", affinity: "none", probe: { https: { path: "/ok", status: 204, periodMs: 500 } } },
   { ports: 53, protocol: "udp", probe: { script: { command: "/bin/check", args: ["-n", "a b"] } } },
+  { ports: 80, probes: [{ unit: { name: "nginx" } }] },
+  {
+    ports: 80,
+    probes: [{ process: { name: "nginx", whenAllFail: "stop" } }, { tcp: { whenAllFail: "stop" } }],
+  },
+  {
+    ports: 80,
+    hooks: [
+      { command: "/a", args: ["", " b"], user: "root" },
+      { when: "serving", command: "/b", timeoutS: 5 },
+    ],
+  },
 ])("the rule form reads and writes %j", (rule) => {
   expect(omitUndefined(checkRule(ruleFile(ruleValues("rule", rule, cluster), cluster)))).toEqual(rule);
 });

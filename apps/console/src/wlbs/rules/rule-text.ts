@@ -2,7 +2,16 @@
 
 import { groupBy } from "@bulkhead/core/fleet";
 import { duration, plural } from "@bulkhead/core/format";
-import { formatRuleTarget, type PortRule, type ProbeCheck, rulesOf } from "@bulkhead/core/wlbs";
+import {
+  formatRuleTarget,
+  type Hook,
+  type PortRule,
+  type Probe,
+  type ProbeCheck,
+  probesOf,
+  programText,
+  rulesOf,
+} from "@bulkhead/core/wlbs";
 
 const affinityDescriptions: Record<PortRule["affinity"], string> = {
   none: "each connection is balanced separately",
@@ -69,19 +78,36 @@ export const modeText: Record<PortRule["mode"], string> = {
 function checkText(check: ProbeCheck): string {
   if (check.kind === "tcp") return `tcp ${check.port}`;
   if (check.kind === "http") return `http ${check.port}${check.path}`;
-  return check.kind === "script" ? [check.command, ...check.args].join(" ") : `${check.kind} ${check.name}`;
+  return check.kind === "script" ? programText(check) : `${check.kind} ${check.name}`;
 }
 
 /** For example, "http 80/healthz every 1 s". */
-export function probeText({ probe }: PortRule): string {
-  return probe ? `${checkText(probe.check)} every ${duration(probe.periodMs)}` : "none";
+export function probeLine({ check, periodMs }: Probe): string {
+  return `${checkText(check)} every ${duration(periodMs)}`;
 }
 
-/** Describes the rise and fall thresholds, and what happens if the probe fails on every host. */
-export function probeDetail({ probe }: PortRule): string | null {
+export function probeText(rule: PortRule): string {
+  const probes = probesOf(rule);
+  return (
+    (probes.length > 1 ? probes.map(({ check }) => checkText(check)) : probes.map(probeLine)).join(", ") ||
+    "none"
+  );
+}
+
+/** Describes the rise and fall thresholds, and the timeout. */
+export function probeDetail({ fall, rise, timeoutMs }: Probe): string {
+  return `Unhealthy after ${plural(fall, "consecutive failure")} and healthy again after ${plural(rise, "success", "successes")}. Each attempt times out after ${duration(timeoutMs)}.`;
+}
+
+export function allFailText({ probe, moreProbes }: PortRule): string | null {
   if (!probe) return null;
-  const all = probe.whenAllFail === "serve" ? "all hosts keep serving" : "no host accepts clients";
-  return `Unhealthy after ${plural(probe.fall, "consecutive failure")} and healthy again after ${plural(probe.rise, "success", "successes")}. Each attempt times out after ${duration(probe.timeoutMs)}. If the probe fails on every host, ${all}.`;
+  const effect = probe.whenAllFail === "serve" ? "all hosts keep serving" : "no host accepts clients";
+  return `${moreProbes ? "All probes must pass. If every host fails one" : "If the probe fails on every host"}, ${effect}.`;
+}
+
+export function hookDetail({ when, timeoutS, keepalivedArgs }: Hook): string {
+  const occasion = when === "changed" ? "on every change of state" : `when the state becomes ${when}`;
+  return `Runs ${occasion}, for up to ${duration(timeoutS * 1000)}${keepalivedArgs ? ", with keepalived's arguments" : ""}.`;
 }
 
 /** Returns the rule as a command target: "all:80", "192.0.2.1:80" or "[2001:db8::1]:80". */

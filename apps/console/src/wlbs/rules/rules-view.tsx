@@ -1,5 +1,6 @@
 /** A cluster's Port rules tab: all rules, then the selected rule's hosts and buckets. */
 import type { WlbsRule } from "@bulkhead/api/conditions";
+import { probesOf, programText } from "@bulkhead/core/wlbs";
 import { Section } from "@bulkhead/ui/page.tsx";
 import { Plus } from "lucide-react";
 import { ActionLink } from "../../actions/action-link.tsx";
@@ -11,7 +12,7 @@ import { useTables } from "../buckets/use-tables.ts";
 import type { ViewProps } from "../view-props.ts";
 import { RuleHosts } from "./rule-hosts.tsx";
 import { ruleText } from "./rule-ports.ts";
-import { affinityText, probeDetail, probeText } from "./rule-text.ts";
+import { affinityText, allFailText, hookDetail, probeDetail, probeLine } from "./rule-text.ts";
 import { RulesTable } from "./rules-table.tsx";
 
 export function RulesView(props: ViewProps) {
@@ -73,7 +74,8 @@ function RuleDetail({ rule, ...props }: ViewProps & { rule: WlbsRule }) {
 }
 
 function RuleSettings({ rule }: { rule: WlbsRule }) {
-  const detail = probeDetail(rule);
+  const probes = probesOf(rule).map((probe) => ({ line: probeLine(probe), detail: probeDetail(probe) }));
+  const hooks = (rule.hooks ?? []).map((hook) => ({ line: programText(hook), detail: hookDetail(hook) }));
   return (
     <dl className="grid gap-x-4 gap-y-1 text-dense sm:grid-cols-[90px_minmax(0,1fr)]">
       {rule.mode === "multiple" ? (
@@ -88,11 +90,29 @@ function RuleSettings({ rule }: { rule: WlbsRule }) {
           <dd className="font-mono text-[0.93em]">{rule.sources.join(", ")}</dd>
         </>
       ) : null}
-      <dt className="text-muted">Probe</dt>
-      <dd>
-        <span className="font-mono text-[0.93em] break-all">{probeText(rule)}</span>
-        {detail ? <span className="block text-muted">{detail}</span> : null}
+      <dt className="text-muted">{probes.length > 1 ? "Probes" : "Probe"}</dt>
+      <dd className="grid gap-1">
+        <Entries entries={probes} />
+        <span className="text-muted">{allFailText(rule) ?? "none"}</span>
       </dd>
+      {hooks.length > 0 ? (
+        <>
+          <dt className="text-muted">Hooks</dt>
+          <dd className="grid gap-1">
+            <Entries entries={hooks} />
+          </dd>
+        </>
+      ) : null}
     </dl>
   );
+}
+
+function Entries({ entries }: { entries: readonly { line: string; detail: string }[] }) {
+  return entries.map(({ line, detail }, index) => (
+    // biome-ignore lint/suspicious/noArrayIndexKey: entries have no identity, and can be equal
+    <div key={index}>
+      <span className="font-mono text-[0.93em] break-all">{line}</span>
+      <span className="block text-muted">{detail}</span>
+    </div>
+  ));
 }

@@ -7,7 +7,7 @@ import {
   sampleResourceView,
   sampleView,
 } from "@bulkhead/core/mscs/testing/sample";
-import type { PortRule, Probe, RuleView, WlbsStatus } from "@bulkhead/core/wlbs";
+import type { Hook, PortRule, Probe, RuleView, WlbsStatus } from "@bulkhead/core/wlbs";
 import { samplePolicy, sampleRule } from "@bulkhead/core/wlbs/testing/sample";
 import { describe, expect, it, vi } from "vitest";
 import { ChangeFeed } from "../../base/change-feed.ts";
@@ -47,7 +47,13 @@ function setUp(policy: object, newIds: string[] = []) {
   };
 }
 
-const probe = { periodMs: 1_000, rise: 2, fall: 2, whenAllFail: "serve" } as Probe;
+const probe = {
+  check: { kind: "tcp", port: 80 },
+  periodMs: 1_000,
+  rise: 2,
+  fall: 2,
+  whenAllFail: "serve",
+} as Probe;
 const webPolicy = (...rules: PortRule[]) => ({ service: "wlbs", wlbs: samplePolicy(2, { rules }) });
 /** Null: the host sends no report. */
 type Host = (Partial<RuleView> & { host?: Partial<WlbsStatus> }) | null;
@@ -81,6 +87,31 @@ const disabled = { ...none, state: "disabled" } as const;
 const alone = { ...all, host: { members: [memberView(1)] } };
 
 describe("a port rule", () => {
+  const checks: Probe["check"][] = [
+    { kind: "script", command: "/bin/true", args: [] },
+    { kind: "unit", name: "nginx" },
+    { kind: "process", name: "nginx" },
+    { kind: "tcp", port: 9000 },
+  ];
+
+  it.each(checks)("with a passing probe %o also needs a listener", (check) => {
+    const stateWith = (listener: NonNullable<RuleView["listener"]>) => {
+      const { run, service } = cluster({ probe: { ...probe, check } });
+      run(5, { ...healthy, listener }, { ...healthy, listener });
+      return service()?.state;
+    };
+    const listeners = ["none", "stalled", "listening", "forwarded"] as const;
+    expect(listeners.map(stateWith)).toEqual(["down", "down", "up", "up"]);
+  });
+
+  it("needs no listener on a standby whose hooks may start the server", () => {
+    const { run, service } = cluster({ hooks: [{ when: "changed" } as Hook] });
+    run(5, all, { ...none, listener: "none" });
+    expect(service()?.state).toBe("up");
+    run(5, { ...all, listener: "none" }, none);
+    expect(service()?.state).toBe("down");
+  });
+
   it.each<[string, string, Host, Host]>([
     ["up", "served by 2 hosts", {}, {}],
     ["down", "no host passes the health check (connection refused)", failing, failing],

@@ -23,6 +23,13 @@ export const findingCodes = {
     causes: "Something that the probe needs is missing on the host.",
     fix: "Install what the probe needs, or correct the probe in the fleet file.",
   },
+  "hook-failed": {
+    title: "A hook has failed",
+    severity: "warn",
+    impact: "Clients moved as usual, but what the hook should do on that host may not be done.",
+    causes: "The program exited with an error, reached its time limit, or could not be started.",
+    fix: "Read its output in the agent's log, and correct the program. `bulkhead wlbs reload` clears the problem, and runs the hook again if the host is still in that state.",
+  },
   "no-interface": {
     title: "A host's network interface is missing",
     severity: "warn",

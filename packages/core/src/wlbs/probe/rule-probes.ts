@@ -1,6 +1,6 @@
 /** The probes of a port rule, and what their results say about it. */
 import { hasPort, type RulePorts } from "../rule-ports.ts";
-import type { Probe } from "../types.ts";
+import type { Probe, Protocol } from "../types.ts";
 
 /** A rule of a policy, which has `moreProbes`, or of an intent, which has `probes`. */
 interface Probed {
@@ -14,8 +14,11 @@ export function probesOf({ probe, moreProbes = [], probes = [] }: Probed): Probe
 }
 
 /** Whether a passing probe shows that the rule's ports accept clients. A running program or another port does not. */
-export function probesOwnPort(rule: Probed & RulePorts): boolean {
-  return probesOf(rule).some(({ check }) => "port" in check && hasPort(rule, check.port));
+export function probesOwnPort(rule: Probed & RulePorts & { protocol: Protocol }): boolean {
+  return (
+    rule.protocol !== "udp" &&
+    probesOf(rule).some(({ check }) => "port" in check && hasPort(rule, check.port))
+  );
 }
 
 /** The longest time from a fault until the rule's probes report it. 0 without a probe. */

@@ -2,6 +2,7 @@
  * Turns individual probe results into a health state. A single result may be a fluke, so the state changes only after `fall` or `rise`
  * consecutive results. The agent runs the probes; this module only evaluates them.
  */
+import { checkName } from "../rule-text.ts";
 import type { Probe, RuleHealth } from "../types.ts";
 
 export interface ProbeOutcome {
@@ -45,4 +46,49 @@ export function nextProbeState(
   return against >= needed
     ? { health: observed, against: 0, text: outcome.text, unasked: null }
     : { ...state, against, unasked: null };
+}
+
+export interface RuleVerdict {
+  health: ProbeState["health"];
+  text: string | null;
+  /** Why a probe cannot run; null if all can. */
+  unasked: string | null;
+  /** See `RuleView.isProbeOnTrial`. */
+  isOnTrial: boolean;
+}
+
+interface JudgedProbe {
+  probe: Probe;
+  state: ProbeState;
+  isOnTrial: boolean;
+}
+
+/** A rule is healthy if all its probes are, and failing if one is. Null while that depends on a probe that has no result yet. */
+export function ruleVerdict(probes: readonly JudgedProbe[]): RuleVerdict | null {
+  const failing = probes.filter(({ state }) => state.health === "failing");
+  const unknown = probes.filter(({ state }) => state.health === "unknown");
+  if (failing.length === 0 && unknown.some(({ state }) => state.unasked === null)) return null;
+  const health = failing.length > 0 ? "failing" : unknown.length > 0 ? "unknown" : "healthy";
+  const joined = (some: readonly JudgedProbe[], part: "text" | "unasked"): string | null =>
+    some.flatMap((each) => named(each, each.state[part], probes)).join("; ") || null;
+  const deciding = probes.filter(({ state }) => state.health === health);
+  return {
+    health,
+    text: joined(deciding, "text"),
+    unasked: joined(probes, "unasked"),
+    isOnTrial: deciding.every(({ isOnTrial }) => isOnTrial),
+  };
+}
+
+/** Keeps the results of eight probes within the length of a report's sentence. */
+const namedTextMax = 400;
+
+/** One of several probes is named, and numbered if another has the same name. */
+function named(own: JudgedProbe, text: string | null, all: readonly JudgedProbe[]): string[] {
+  if (text === null) return [];
+  const name = checkName(own.probe.check);
+  if (all.length === 1) return [text];
+  const isAmbiguous = all.some((other) => other !== own && checkName(other.probe.check) === name);
+  const number = isAmbiguous ? ` (probe ${all.indexOf(own) + 1})` : "";
+  return [(text.startsWith(`${name} `) ? text : `${name}${number}: ${text}`).slice(0, namedTextMax)];
 }

@@ -6,8 +6,8 @@ import { clusterFields, hostFields } from "../fields.ts";
 import { probesOf } from "../probe/rule-probes.ts";
 import { ruleFields } from "../rule-fields.ts";
 import { portText } from "../rule-ports.ts";
+import { hookText, probeText } from "../rule-text.ts";
 import type { PortRule, WlbsPolicy, WlbsStatus } from "../types.ts";
-import { hookText, probeText } from "./rule-text.ts";
 import { renderQuery } from "./text.ts";
 
 function rows(pairs: readonly (readonly [string, string])[]): string[] {

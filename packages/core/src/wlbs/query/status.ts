@@ -179,6 +179,7 @@ export function statusOf(s: WlbsState, now: number): MachineStatus {
     epoch: standing.view ? epochText(standing.view.epoch) : null,
     convergenceCount: journal.convergenceCount,
     since: journal.shown.since,
+    ...(standing.stage === "member" && { joinedAt: standing.stageSince }),
     members: members(s, now),
     tables: standing.view ? distinctTables(s.tables.distribution.slots).map(textOf) : [],
     rules,

@@ -1,6 +1,6 @@
 /** Describes a port rule's probes and hooks. This text is part of the plan hash, so its wording must not change. */
-import type { Hook } from "../hook-fields.ts";
-import type { Probe } from "../types.ts";
+import type { Hook } from "./hook-fields.ts";
+import type { Probe } from "./types.ts";
 
 export function probeText({ check, periodMs, timeoutMs, rise, fall, whenAllFail }: Probe): string {
   const timing = `every ${periodMs} ms within ${timeoutMs} ms, up after ${rise}, down after ${fall}`;
@@ -34,7 +34,7 @@ interface Program {
   group?: string | null;
 }
 
-function programText({ command, args, user, group }: Program): string {
+export function programText({ command, args, user, group }: Program): string {
   const account = group ? `${user ?? "nobody"}:${group}` : user;
   return [command, ...(args ?? []), ...(account ? ["as", account] : [])].join(" ");
 }

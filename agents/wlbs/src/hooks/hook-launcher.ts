@@ -1,0 +1,139 @@
+/**
+ * Starts hooks. Under systemd each gets a transient unit, because the agent's sandbox hides home directories and /tmp and makes
+ * most of the file system read-only. The unit also enforces the time limit if the agent is gone.
+ */
+import { execFile } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { once } from "node:events";
+import { createServer } from "node:net";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { errorText } from "@bulkhead/core/fleet";
+import type { HookRun } from "@bulkhead/core/wlbs";
+import { findAccount, runCommand, runScript, scriptEnvironment } from "@bulkhead/runtime";
+
+export interface HookControl {
+  /** Kills the hook with its children. */
+  signal: AbortSignal;
+  onOutput(piece: string): void;
+}
+
+export interface HookLauncher {
+  /** Resolves with why the hook failed, or null. Never rejects. */
+  run(run: HookRun, control: HookControl): Promise<string | null>;
+  /** Whether the agent, which is exiting, will be started again. Never rejects. */
+  isRestarting(): Promise<boolean>;
+}
+
+export function createHookLauncher(): HookLauncher {
+  const { SYSTEMD_EXEC_PID, RUNTIME_DIRECTORY } = process.env;
+  if (SYSTEMD_EXEC_PID !== String(process.pid) || RUNTIME_DIRECTORY === undefined)
+    return { run: runAsChild, isRestarting: async () => false };
+  let cleanup: Promise<void> | null = null;
+  return {
+    async run(run, control) {
+      cleanup ??= killLeftovers();
+      await cleanup;
+      const account = await findAccount(run.user, run.group);
+      if ("problem" in account) return account.problem;
+      return runInUnit(run, control, RUNTIME_DIRECTORY).catch(errorText);
+    },
+    // Without a job, the agent got a plain signal, and systemd restarts it.
+    isRestarting: async () => !/\sstop\s/.test(await systemctl("list-jobs", "bulkhead-agent.service")),
+  };
+}
+
+const timedOut = ({ timeoutMs }: HookRun): string => `timed out after ${timeoutMs / 1000} s`;
+
+/** Without systemd there is no sandbox to leave. */
+async function runAsChild(run: HookRun, control: HookControl): Promise<string | null> {
+  const { exitCode, message } = await runScript({ ...run, ...control });
+  if (exitCode === null) return message.startsWith("timed out") ? timedOut(run) : message;
+  return exitCode === 0 ? null : `exit code ${exitCode}`;
+}
+
+const unitPrefix = "bulkhead-hook-";
+/** For systemd to start and clean up the unit. */
+const marginMs = 30_000;
+/** A program that a hook leaves running keeps its output open. */
+const lastOutputMs = 250;
+
+async function systemctl(...args: string[]): Promise<string> {
+  return (await runCommand("systemctl", ["--plain", "--no-legend", ...args])).stdout;
+}
+
+/** A hook of an earlier agent process must not finish after one that is more recent. */
+async function killLeftovers(): Promise<void> {
+  const listed = await systemctl("list-units", "--state=activating", `${unitPrefix}*`);
+  const units = listed.match(/^\S+/gm) ?? [];
+  if (units.length > 0) await systemctl("kill", "--signal=KILL", ...units);
+  await systemctl("reset-failed", `${unitPrefix}*`);
+}
+
+/** Output comes through a socket of our own, because `systemd-run --pipe` needs D-Bus, which may be gone at shutdown. */
+async function runInUnit(
+  run: HookRun,
+  { signal, onOutput }: HookControl,
+  directory: string,
+): Promise<string | null> {
+  const unit = `${unitPrefix}${randomBytes(6).toString("hex")}.service`;
+  const path = join(directory, `${unit}.sock`);
+  const server = createServer((socket) =>
+    socket
+      .setEncoding("utf8")
+      .on("data", onOutput)
+      .on("error", () => undefined),
+  );
+  await once(server.listen(path), "listening");
+  const kill = (): void => void systemctl("kill", "--signal=KILL", unit);
+  signal.addEventListener("abort", kill);
+  const startProblem = await new Promise<string | null>((resolve) => {
+    const options = { timeout: run.timeoutMs + marginMs };
+    // The error's own message would repeat the arguments, which may hold secrets.
+    execFile("systemd-run", unitArguments(run, unit, path), options, (error, _stdout, stderr) =>
+      resolve(error && (stderr.trim() || "no response")),
+    );
+  });
+  signal.removeEventListener("abort", kill);
+  await Promise.race([new Promise((resolve) => server.close(resolve)), sleep(lastOutputMs)]);
+  if (startProblem === null) return null;
+  const facts = await systemctl("show", "--property=Result,ExecMainStatus", unit);
+  await systemctl("reset-failed", unit);
+  const status = /^ExecMainStatus=(\d+)/m.exec(facts)?.[1];
+  if (facts.includes("Result=timeout")) return timedOut(run);
+  if (facts.includes("Result=exit-code")) return `exit code ${status}`;
+  if (/Result=(signal|core-dump)/.test(facts)) return `killed by signal ${status}`;
+  return `systemd could not run it: ${startProblem.slice(0, 200)}`;
+}
+
+function unitArguments(run: HookRun, unit: string, output: string): string[] {
+  const properties = [
+    // With this type, systemd-run waits for the result.
+    "Type=oneshot",
+    `User=${run.user}`,
+    ...(run.group === null ? [] : [`Group=${run.group}`]),
+    `StandardOutput=file:${output}`,
+    // Lets it start during a shutdown.
+    "DefaultDependencies=no",
+    `TimeoutStartSec=${run.timeoutMs}ms`,
+    "KillSignal=SIGKILL",
+    // A hook may start a daemon, so its children are killed only after a timeout.
+    "KillMode=process",
+    `ExecStopPost=+/bin/sh -c '[ "$$SERVICE_RESULT" != timeout ] || exec systemctl kill --signal=KILL ${unit}'`,
+  ];
+  // systemd-run would look for the program inside our sandbox. The shell only passes the words on.
+  const command = ["/bin/sh", "-c", 'exec "$0" "$@"', run.command, ...run.args];
+  return [
+    "--quiet",
+    `--unit=${unit}`,
+    // The default would put the arguments into the journal.
+    "--description=Bulkhead hook",
+    ...properties.map((property) => `--property=${property}`),
+    ...Object.entries({ ...scriptEnvironment, ...run.environment }).map(
+      ([name, value]) => `--setenv=${name}=${value}`,
+    ),
+    "--",
+    // systemd expands variables in a unit's command line.
+    ...command.map((word) => word.replaceAll("$", "$$$$")),
+  ];
+}
