@@ -10,6 +10,7 @@ export * from "./cib/inspect.ts";
 export * from "./cib/merge.ts";
 export * from "./cib/node-names.ts";
 export * from "./cib/read.ts";
+export * from "./cib/removals.ts";
 export * from "./cib/trials.ts";
 export * from "./cib/undone-changes.ts";
 export * from "./cib/upgrade.ts";

@@ -2,7 +2,13 @@
 import { access, constants, readFile } from "node:fs/promises";
 import { machine, release } from "node:os";
 import { extractVersion } from "@bulkhead/core/fleet";
-import type { CibModel, NodeFacts, ProgramFact, SystemFacts } from "@bulkhead/core/mscs";
+import {
+  type CibModel,
+  type NodeFacts,
+  type ProgramFact,
+  primitivesOf,
+  type SystemFacts,
+} from "@bulkhead/core/mscs";
 import { type Execute, missingPrograms } from "@bulkhead/pacemaker";
 
 export interface Inspector {
@@ -53,7 +59,7 @@ export async function versionOf(run: Execute, program: string): Promise<string> 
 
 /** Checks each distinct agent in the configuration. */
 export async function agentFacts(run: Execute, model: CibModel): Promise<NodeFacts["agents"]> {
-  const primitives = [...model.fencing, ...model.groups.flatMap((group) => group.members)];
+  const primitives = [...model.fencing, ...primitivesOf(model)];
   const names = new Set(
     primitives.map(({ agent }) =>
       [agent.class, agent.provider, agent.type].filter((part) => part !== null).join(":"),
@@ -68,6 +74,8 @@ async function isInstalled(run: Execute, agent: string): Promise<boolean> {
   const [kind = "", first = "", second = ""] = agent.split(":");
   if (kind === "ocf") return isExecutable(`/usr/lib/ocf/resource.d/${first}/${second}`);
   if (kind === "stonith") return isExecutable(`/usr/sbin/${first}`);
+  if (kind !== "systemd" && (await isExecutable(`/etc/init.d/${first}`))) return true;
+  if (kind === "lsb") return false;
   const done = await run("systemctl", ["cat", "--", first], { timeoutMs: 5_000 }).catch(() => null);
   return done?.code === 0;
 }

@@ -17,6 +17,7 @@ const packages: Readonly<Record<string, PackageNames>> = {
   fsck: forAllDistributions("util-linux"),
   setpriv: forAllDistributions("util-linux"),
   ip: { debian: "iproute2", redhat: "iproute", suse: "iproute2" },
+  ping: { debian: "iputils-ping", redhat: "iputils", suse: "iputils" },
   ipmitool: forAllDistributions("ipmitool"),
   amttool: forAllDistributions("amtterm"),
   sbd: forAllDistributions("sbd"),
@@ -57,7 +58,11 @@ export async function missingHelperPrograms(
   describe = (agent: string): Promise<FenceAgent | null> => describeFenceAgent(execute, agent),
 ): Promise<MissingPrerequisite[]> {
   const agent = policy.fencing === null ? null : await describe(policy.fencing.agent);
-  const calls = [...resourceCalls(policy), ...(agent === null ? [] : fenceCalls(policy, agent))];
+  const calls = [
+    ...resourceCalls(policy),
+    ...gatewayCalls(policy),
+    ...(agent === null ? [] : fenceCalls(policy, agent)),
+  ];
   const absent = await missing([...new Set(calls.map(({ path }) => path))]);
   const failing = calls.filter(({ path }) => absent.includes(path));
   const fix = `Run: ${installCommand(
@@ -72,6 +77,17 @@ export async function missingHelperPrograms(
   if (agent?.needsUnfencing && policy.engine === "made")
     missingItems.push({ group: null, text: unfencingText(agent.name), fix: powerFencingFix });
   return missingItems;
+}
+
+function gatewayCalls({ groups }: MscsPolicy): Call[] {
+  return groups
+    .filter(({ gateways }) => gateways !== undefined)
+    .map(({ name }) => ({
+      group: name,
+      caller: `The gateway check of group ${name}`,
+      program: "ping",
+      path: "ping",
+    }));
 }
 
 function resourceCalls({ groups }: MscsPolicy): Call[] {

@@ -1,10 +1,12 @@
 /** Each missing prerequisite is reported with its fix. */
 import { distributionOf } from "@bulkhead/core/fleet";
-import { sampleGroup } from "@bulkhead/core/mscs/testing/sample";
+import { sampleCommon, sampleGroup, samplePair } from "@bulkhead/core/mscs/testing/sample";
+import { missingPrograms } from "@bulkhead/pacemaker";
 import { expect, it } from "vitest";
 import { policy } from "../testing/harness.ts";
 import { missingHelperPrograms } from "./helper-programs.ts";
 import { checkPairNode, withPostgresPrograms } from "./preflight.ts";
+import { missingPromotion } from "./promotion.ts";
 
 it("names a missing fence agent, or the package to install first", async () => {
   const lacking = { ...policy, fencing: { agent: "fence_not_there", parameters: {}, nodes: {} } };
@@ -66,3 +68,22 @@ it("finds the programs of a fence agent in its metadata and its parameters", asy
 it("does not change a policy that has no PostgreSQL or sets binDir", async () => {
   expect(await withPostgresPrograms(policy)).toBe(policy);
 });
+
+it.skipIf((await missingPrograms(["/usr/lib/ocf/resource.d/pacemaker/Stateful"])).length > 0)(
+  "refuses to replicate a resource whose agent cannot promote",
+  async () => {
+    const resources = ["Stateful", "Dummy"].map((name) => ({
+      ...sampleCommon(name),
+      type: "ocf" as const,
+      agent: `ocf:pacemaker:${name}`,
+      parameters: {},
+      holdsSharedDisk: false,
+      runs: "replicated" as const,
+    }));
+    expect(await missingPromotion(samplePair({ groups: [sampleGroup({ resources })] }))).toMatchObject([
+      {
+        text: "Resource Dummy of group sql has runs: replicated, but ocf:pacemaker:Dummy has no promote action",
+      },
+    ]);
+  },
+);

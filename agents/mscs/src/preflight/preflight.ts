@@ -16,6 +16,7 @@ import { execute, MissingToolError, missingPrograms, thisDistribution } from "@b
 import { pairPrograms, programFacts } from "../inspect/machine.ts";
 import { missingHelperPrograms } from "./helper-programs.ts";
 import { installPackages } from "./packages.ts";
+import { missingPromotion } from "./promotion.ts";
 import { checkResources, throwIfMissing } from "./resource-preflight.ts";
 
 const ocfDirectory = "/usr/lib/ocf/resource.d";
@@ -48,6 +49,7 @@ export async function checkPairNode(
   if (program !== undefined) throw new MissingToolError(program);
   if (running === null && policy.engine === "made") await checkVersions();
   throwIfMissing(await missingAgents(policy, missing));
+  throwIfMissing(await missingPromotion(policy));
   await checkResources(policy);
   const machine = { missing, distribution: thisDistribution() };
   const known = running === null ? [] : await missingHelperPrograms(running, machine);

@@ -123,7 +123,7 @@ async function checkResource(
   resource: MscsResource,
   { group, engine, machine }: ResourceContext,
 ): Promise<Missing | null> {
-  if (resource.type === "genericService") return checkUnit(resource.unit, machine);
+  if (resource.type === "genericService") return checkService(resource, machine);
   if (resource.type === "smbShare") return checkSambaInclude(sambaIncludes[engine], machine);
   if (resource.type !== "genericApplication" && resource.type !== "genericScript") return null;
   if (!(await machine.hasUser(resource.user)))
@@ -153,6 +153,19 @@ function programOf(resource: MscsResource, { units }: Distribution): Program | n
   const { program, conflictingUnits: rivalUnits } = resourceType(resource.type);
   const needed = program?.(resource) ?? null;
   return needed && { ...needed, conflictingUnits: rivalUnits?.(resource, units) ?? [] };
+}
+
+async function checkService(
+  { unit, manager = "systemd" }: Extract<MscsResource, { type: "genericService" }>,
+  machine: Machine,
+): Promise<Missing | null> {
+  const script = `/etc/init.d/${unit}`;
+  if (manager !== "systemd" && (await machine.hasFile(script, true))) return null;
+  if (manager !== "lsb") return checkUnit(unit, machine);
+  return {
+    text: `runs ${script}, which is not an executable file on this node`,
+    fix: "Install the package that provides it on both nodes, or correct the fleet file",
+  };
 }
 
 async function checkUnit(unit: string, machine: Machine): Promise<Missing | null> {

@@ -43,7 +43,7 @@ export async function prerequisitesOf(resource: MscsResource, run: Execute): Pro
     case "genericScript":
       return { user: resource.user };
     case "genericService":
-      return unitPrerequisites(resource.unit, run);
+      return resource.manager === undefined ? unitPrerequisites(resource.unit, run) : {};
     case "timeService":
       return { files: optionalPath(resource.config) };
     case "networkName":

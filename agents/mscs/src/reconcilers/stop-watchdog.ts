@@ -50,7 +50,7 @@ export function createStopWatchdog(
     const now = clock.monotonicMs();
     for (const group of policy.groups)
       for (const resource of group.resources) {
-        if (resource.type !== "genericService") continue;
+        if (resource.type !== "genericService" || resource.manager !== undefined) continue;
         const id = resourceId(group.name, resource.name, policy.engine);
         const seen = groupViewOf(view, group.name)?.resources.find(({ name }) => name === resource.name);
         const at = dueAt.get(id) ?? now + graceMs;

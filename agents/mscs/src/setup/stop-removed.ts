@@ -8,10 +8,13 @@ import { resourceNameOf } from "@bulkhead/core/mscs";
 import {
   failedStops,
   isSetOffline,
+  linksToRemoved,
   memberIds,
   removedIds,
+  withItems,
   withOffline,
   withoutProbes,
+  type XmlElement,
 } from "@bulkhead/pacemaker";
 import { waitUntil } from "../wait.ts";
 import type { SetupTools } from "./bring-up.ts";
@@ -31,7 +34,14 @@ export async function stopRemovedResources(tools: SetupTools, model: CibModel): 
   const going = removedIds(cib, model);
   if (going.length === 0) return;
   log.info({ going }, "stopping resources that the new policy removes");
-  await runner.edit((cib) => going.reduce((changed, id) => withOffline(changed, id, true), cib));
+  const links = linksToRemoved(cib, model);
+  const isOther = (item: XmlElement) =>
+    !links.some(({ attributes }) => attributes["id"] === item.attributes["id"]);
+  const withLinks = (next: XmlElement, kept: XmlElement[]) =>
+    withItems(next, "constraints", (items) => [...items.filter(isOther), ...kept]);
+  await runner.edit((next) =>
+    going.reduce((changed, id) => withOffline(changed, id, true), withLinks(next, [])),
+  );
   let left = going;
   let failedSince: number | null = null;
   const isOver = async () => {
@@ -44,7 +54,9 @@ export async function stopRemovedResources(tools: SetupTools, model: CibModel): 
   await waitUntil(tools, limitMs, isOver);
   if (left.length === 0) return forgetFailedStops(tools, going);
   const ordered = going.filter((id) => !isSetOffline(cib, id));
-  await runner.edit((next) => ordered.reduce((changed, id) => withOffline(changed, id, false), next));
+  await runner.edit((next) =>
+    ordered.reduce((changed, id) => withOffline(changed, id, false), withLinks(next, links)),
+  );
   throw new Error(
     `Could not stop ${left.join(", ")}, which the new policy removes, so the policy was not written. Check "crm_mon -1rf" on either node, stop it manually, then apply again`,
   );
@@ -79,10 +91,12 @@ function resourcesWithId(view: ClusterView, id: string): ResourceView[] {
   );
 }
 
-function isRunning({ owner, state }: ResourceView): boolean {
+function isRunning({ owner, state, instances = [] }: ResourceView): boolean {
+  if (instances.some((instance) => instance.role !== undefined)) return true;
   return owner !== null || state === "pending" || state === "unknown";
 }
 
-function isFailed({ owner, state }: ResourceView): boolean {
+function isFailed({ owner, state, instances = [] }: ResourceView): boolean {
+  if (instances.some((instance) => instance.role !== undefined && instance.state === "failed")) return true;
   return owner !== null && state === "failed";
 }

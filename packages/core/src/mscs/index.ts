@@ -48,7 +48,7 @@ export * from "./resource-fields.ts";
 export * from "./resources/address-agents.ts";
 export * from "./resources/addresses.ts";
 export * from "./resources/dependencies.ts";
-export type { RequiredDependency, Runs } from "./resources/descriptor.ts";
+export type { RequiredDependency } from "./resources/descriptor.ts";
 export * from "./resources/runs.ts";
 export { sharesBeforeAddresses } from "./resources/share-order.ts";
 export * from "./resources/types.ts";

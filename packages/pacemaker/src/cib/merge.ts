@@ -3,7 +3,8 @@
  */
 import type { CibModel } from "@bulkhead/core/mscs";
 import { child, element, type XmlElement } from "../xml.ts";
-import { keepRuntimeState, withInitialState } from "./runtime-state.ts";
+import { groupNameOf, groupParts, isPromotable } from "./group-parts.ts";
+import { keepRuntimeState, withGroupState, withInitialState } from "./runtime-state.ts";
 import { type CibSections, cibSections, objectsProperty, propertySetId } from "./write.ts";
 
 /**
@@ -28,7 +29,7 @@ export function mergeCib(live: XmlElement, model: CibModel): XmlElement {
     ...alertsChange(live, sections, before),
   ].reduce((all, { section, change }) => withSection(all, section, change), configuration);
   return {
-    ...live,
+    ...withSchema(live, model),
     children: live.children.map((item) => (item.name === "configuration" ? complete : item)),
   };
 }
@@ -39,13 +40,40 @@ function alertsChange(live: XmlElement, { alerts }: CibSections, before: Readonl
   return [{ section: "alerts", change: withOwned(alerts, before) }];
 }
 
-/** Bulkhead's resources. Existing ones keep their runtime state, and new ones get their initial state. */
+/**
+ * Bulkhead's resources. Existing ones keep their runtime state, a new part of a group gets that of its other
+ * parts, and a new group gets its initial state.
+ */
 function resourcesFor(live: XmlElement, model: CibModel, sections: CibSections): XmlElement[] {
-  const there = new Map(sectionItems(live, "resources").map((item) => [item.attributes["id"], item]));
+  const there = sectionItems(live, "resources");
   return sections.resources.map((item) => {
-    const old = there.get(item.attributes["id"]);
-    return old === undefined ? withInitialState(model)(item) : keepRuntimeState(old, item);
+    const [id, primitive] = resourceIds(item);
+    const siblings = groupParts(live, groupNameOf(item));
+    // A clone keeps its state under a new ID. One whose `runs` changes was stopped only for this write.
+    const old =
+      item.name === "clone"
+        ? there.find(
+            (part) =>
+              part.name === "clone" &&
+              resourceIds(part)[1] === primitive &&
+              isPromotable(part) === isPromotable(item),
+          )
+        : there.find((part) => part.attributes["id"] === id);
+    if (old !== undefined) return keepRuntimeState(old, item);
+    return siblings.length === 0 ? withInitialState(model)(item) : withGroupState(siblings, item);
   });
+}
+
+/**
+ * The roles `Promoted` and `Unpromoted` and the attribute `influence` need schema 3.7, which an adopted pair may
+ * not use yet. Its Pacemaker knows that schema, and accepts the older configuration under it.
+ */
+function withSchema(cib: XmlElement, { clones, colocations, gates = [] }: CibModel): XmlElement {
+  const isOld = /^pacemaker-([12]\.|3\.[0-6]$)/.test(cib.attributes["validate-with"] ?? "");
+  const isNeeded = clones !== undefined || colocations.length + gates.length > 0;
+  return isOld && isNeeded
+    ? { ...cib, attributes: { ...cib.attributes, "validate-with": "pacemaker-3.7" } }
+    : cib;
 }
 
 /** Groups, members and fence devices that Bulkhead wrote earlier but that are no longer in the model. */

@@ -5,6 +5,7 @@
  */
 import type { CibModel } from "@bulkhead/core/mscs";
 import { element, type XmlElement } from "../xml.ts";
+import { metaOf } from "./group-parts.ts";
 
 /**
  * ID prefix of constraints created by commands, such as a pause. They are never reported as foreign or
@@ -28,15 +29,30 @@ export function withoutRuntimeState(item: XmlElement): XmlElement {
 
 /** Copies the runtime state of a live group or resource to its new definition. */
 export function keepRuntimeState(live: XmlElement, item: XmlElement): XmlElement {
-  const runtimePairs = live.children
-    .filter(({ name }) => name === "meta_attributes")
-    .flatMap(({ children }) => children.filter(isRuntimeAttribute));
   const members = new Map(live.children.map((part) => [part.attributes["id"], part]));
   const children = item.children.map((part) => {
     const old = members.get(part.attributes["id"]);
     return part.name === "primitive" && old !== undefined ? keepRuntimeState(old, part) : part;
   });
-  return withRuntimeSet({ ...item, children }, runtimePairs);
+  return withRuntimeSet({ ...item, children }, runtimePairsOf(live));
+}
+
+/** Gives a new part of a group the runtime state that all its other parts have, such as offline. */
+export function withGroupState([first, ...others]: readonly XmlElement[], item: XmlElement): XmlElement {
+  const set = setId(item.attributes["id"] ?? "");
+  const shared = (first ? runtimePairsOf(first) : [])
+    .map(({ attributes: { name = "", value = "" } }) => ({ id: `${set}-${name}`, name, value }))
+    .filter(({ name, value }) => others.every((other) => metaOf(other, name) === value));
+  return withRuntimeSet(
+    item,
+    shared.map((pair) => element("nvpair", pair)),
+  );
+}
+
+function runtimePairsOf(item: XmlElement): XmlElement[] {
+  return item.children
+    .filter(({ name }) => name === "meta_attributes")
+    .flatMap(({ children }) => children.filter(isRuntimeAttribute));
 }
 
 /** Sets new groups and clones to offline if they do not start automatically. */

@@ -4,7 +4,11 @@ import { sampleCommon, sampleGroup, samplePair, sampleRestart } from "@bulkhead/
 import { describe, expect, it } from "vitest";
 import { missingPrograms } from "../live/daemons.ts";
 import { type Simulation, simulate } from "../testing/simulate.ts";
-import { withOffline, withoutPins, withPin } from "./edit.ts";
+import { parseXml } from "../xml.ts";
+import { isSetOffline, removedIds, withOffline, withoutPins, withPin } from "./edit.ts";
+import { mergeCib } from "./merge.ts";
+import { linksToRemoved } from "./removals.ts";
+import { newCib } from "./write.ts";
 
 const hasScheduler = (await missingPrograms(["crm_simulate"])).length === 0;
 const isLong = hasScheduler && process.env["BULKHEAD_LONG"] === "1";
@@ -27,9 +31,11 @@ const group = (name: string, resources: MscsResource[], change: Partial<MscsGrou
   sampleGroup({ name, preferredOwners: ["db-1"], resources, ...change });
 const failback = { failback: { allow: true, windowHours: null } };
 
+const modelOf = (...groups: MscsGroup[]) => compileCib(samplePair({ groups }), latestRevision);
+
 /** Starts the pair with equal promotion scores for `g.db`. */
 function started(groups: MscsGroup[], use: (simulation: Simulation) => Promise<void>): Promise<void> {
-  return simulate(compileCib(samplePair({ groups }), latestRevision), async (simulation) => {
+  return simulate(modelOf(...groups), async (simulation) => {
     await simulation.setAttribute("master-g.db", [1000, 1000]);
     await simulation.step();
     await use(simulation);
@@ -177,6 +183,20 @@ describe.runIf(isLong)("links between groups", () => {
       expect(pair.actions()).toEqual(["h.a stop on db-1"]);
     }));
 
+  it("keeps a group in place when a new one that follows it fails", () => {
+    const policy = samplePair({
+      groups: [group("g", [ip]), other({ dependsOn: ["g"], resources: [app("a", [], once)] })],
+    });
+    return simulate(
+      compileCib(policy, latestRevision, { isolated: [], essential: ["h.a"] }),
+      async (pair) => {
+        await pair.step();
+        await pair.step("-i", "h.a_monitor_10000@db-1=1");
+        expect([pair.ownerOf("g.ip"), pair.ownerOf("h.a")]).toEqual(["db-1", null]);
+      },
+    );
+  });
+
   it("makes a group wait for another, but never restarts it", () =>
     started(
       [group("g", [db(), ip]), other({ startsAfter: ["g"], preferredOwners: ["db-2"] })],
@@ -224,4 +244,60 @@ describe.runIf(isLong)("links between groups", () => {
         },
       ),
   );
+});
+
+describe("writing a policy with clones", () => {
+  const cibOf = (...groups: MscsGroup[]) => parseXml(newCib(modelOf(...groups)), "cib");
+  const pool = app("pool", [], { runs: "both" });
+
+  it("keeps an offline group offline, including its new and renamed clones", () => {
+    const offline = withOffline(cibOf(group("g", [db()])), "g", true);
+    const merged = mergeCib(offline, modelOf(group("g", [{ ...db(), cloneId: "db-clone" }, pool, ip])));
+    expect(["db-clone", "g.pool.clone", "g"].map((id) => isSetOffline(merged, id))).toEqual([
+      true,
+      true,
+      true,
+    ]);
+  });
+
+  it("starts a new clone of a group that was brought online by a command", () => {
+    const manual = { priority: "noAutoStart" } as const;
+    const online = withOffline(cibOf(group("g", [ip], manual)), "g", false);
+    expect(isSetOffline(mergeCib(online, modelOf(group("g", [pool, ip], manual))), "g.pool.clone")).toBe(
+      false,
+    );
+  });
+
+  it.each(["one", "both"] as const)(
+    "stops a resource that changes to runs: %s, and starts it again",
+    (runs) => {
+      const [live, model] = [cibOf(group("g", [db(), ip])), modelOf(group("g", [{ ...db(), runs }, ip]))];
+      expect(removedIds(live, model)).toEqual(["g.db"]);
+      expect(linksToRemoved(live, model)).toEqual([]);
+      expect(isSetOffline(mergeCib(withOffline(live, "g.db", true), model), "g.db")).toBe(false);
+    },
+  );
+
+  it("unties what stays from what is removed", () => {
+    const live = cibOf(
+      group("g", [pool, app("a", ["pool"]), ip], { dependsOn: ["h"] }),
+      group("h", [app("b")]),
+    );
+    const model = modelOf(group("g", [ip]));
+    expect(removedIds(live, model)).toEqual(["g.pool", "g.a", "h"]);
+    expect(
+      linksToRemoved(live, model)
+        .map(({ attributes }) => attributes["id"])
+        .sort(),
+    ).toEqual(["g.after.h", "g.with.g.pool.clone", "g.with.h"]);
+  });
+
+  it("raises an old schema only if the policy needs it", () => {
+    const live = cibOf();
+    const old = { ...live, attributes: { ...live.attributes, "validate-with": "pacemaker-3.0" } };
+    const schemas = [app("a"), db()].map(
+      (item) => mergeCib(old, modelOf(group("g", [item]))).attributes["validate-with"],
+    );
+    expect(schemas).toEqual(["pacemaker-3.0", "pacemaker-3.7"]);
+  });
 });

@@ -12,7 +12,7 @@ export function modelToWrite(live: XmlElement, policy: MscsPolicy): CibModel {
   const current = modelFor(live, policy);
   if (inspectCib(live, current).isSamePolicy) return current;
   const trials = trialsAfter(policy, {
-    groups: readCib(live).model.groups,
+    model: readCib(live).model,
     trials: trialsOf(live),
     isOffline: (id) => isSetOffline(live, id),
   });

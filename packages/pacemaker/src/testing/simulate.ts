@@ -16,6 +16,7 @@ export interface Simulation {
    * scheduler error.
    */
   step(...events: string[]): Promise<string>;
+  cib(): Promise<XmlElement>;
   /** Changes the CIB for the next step. */
   edit(change: (cib: XmlElement) => XmlElement): Promise<void>;
   /** Sets an attribute on db-1 and db-2, as a resource agent would. Null removes it. */
@@ -56,11 +57,12 @@ export async function simulate(
   let last = "";
   try {
     await writeFile(file, withNodesUp(newCib(model), ["db-1", "db-2"]));
-    const edit: Simulation["edit"] = async (change) =>
-      writeFile(file, renderXml(change(parseXml(await readFile(file, "utf8"), "cib"))));
+    const read = async () => parseXml(await readFile(file, "utf8"), "cib");
+    const edit: Simulation["edit"] = async (change) => writeFile(file, renderXml(change(await read())));
     const inResult = (pattern: string) =>
       last.split("Revised Cluster Status:")[1]?.match(pattern)?.[1] ?? null;
     await use({
+      cib: read,
       edit,
       setAttribute: (name, values) =>
         edit((cib) =>

@@ -5,13 +5,18 @@ import {
   type MscsPolicy,
   type PairState,
   parsePacemakerDuration,
+  promotionScoreAttribute,
   resourceId,
+  runsOf,
   type WhatIfEvent,
 } from "@bulkhead/core/mscs";
-import { withBans, withItems, withNodeAttribute, withOffline } from "../cib/edit.ts";
+import { withBans, withNodeAttribute, withOffline, withPin } from "../cib/edit.ts";
+import { isPromotable } from "../cib/group-parts.ts";
 import { mergeCib, sectionItems } from "../cib/merge.ts";
 import { modelToWrite } from "../cib/trials.ts";
-import { child, childrenNamed, element, type XmlElement } from "../xml.ts";
+import { child, childrenNamed, type XmlElement } from "../xml.ts";
+
+const farFutureMs = Date.UTC(2100, 0);
 
 interface EventInput {
   policy: MscsPolicy;
@@ -58,7 +63,7 @@ function applyEventEdits(cib: XmlElement, { policy, state, event, running }: Eve
             policy.groups.map((group) => group.name).filter((name) => state.owners[name] !== event.node),
           );
     case "move":
-      return withPreference(cib, event.group, event.to);
+      return withPin(cib, { by: "what-if", group: event.group, to: event.to, untilMs: farFutureMs });
     case "policy":
       return withNewPolicy(cib, { before: policy, after: event.policy, state });
     case "resourceFailure":
@@ -80,7 +85,13 @@ function withNewPolicy(
   const added = without(after.groups, before.groups).map((group) => group.name);
   const merged = mergeCib(cib, modelToWrite(cib, { ...after, groups: [...after.groups, ...gone] }));
   const paused = state.nodes.filter((node) => node.state === "paused").map((node) => node.name);
-  const banned = paused.reduce((now, node) => withBans(now, node, added), merged);
+  const replicated = sectionItems(cib, "resources")
+    .filter(isPromotable)
+    .map((clone) => child(clone, "primitive")?.attributes["id"] ?? "");
+  const banned = paused.reduce(
+    (now, node) => withBans(now, node, added),
+    withPromotionScores(merged, after, replicated),
+  );
   return gone.reduce((now, group) => withOffline(now, group.name, true), banned);
 }
 
@@ -88,11 +99,21 @@ function without(groups: readonly MscsGroup[], others: readonly MscsGroup[]): Ms
   return groups.filter((group) => others.every((other) => other.name !== group.name));
 }
 
-/** Pins the group like a move does, but without an expiry time. */
-function withPreference(cib: XmlElement, group: string, to: string): XmlElement {
-  const id = `what-if-${group}`;
-  const constraint = element("rsc_location", { id, rsc: group, node: to, score: "INFINITY" });
-  return withItems(cib, "constraints", (items) => [...items, constraint]);
+/** The simulation runs no resource agents, so it assumes that either node of a new resource can be promoted. */
+export function withPromotionScores(
+  cib: XmlElement,
+  policy: MscsPolicy,
+  known: readonly string[] = [],
+): XmlElement {
+  const ids = policy.groups.flatMap(({ name, resources }) =>
+    resources
+      .filter((item) => runsOf(item) === "replicated")
+      .map((item) => resourceId(name, item.name, policy.engine)),
+  );
+  return ids
+    .filter((id) => !known.includes(id))
+    .flatMap((id) => policy.nodes.map(({ node }) => ({ node, name: promotionScoreAttribute(id) })))
+    .reduce((next, { node, name }) => withNodeAttribute(next, node, { name, value: "1000" }), cib);
 }
 
 /**

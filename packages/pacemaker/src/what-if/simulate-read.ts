@@ -57,24 +57,35 @@ function stepOf(
 ): Omit<PredictedStep, "order"> | null {
   const { operation, on_node: node = "" } = item.attributes;
   if (operation === "stonith") return { action: "fence", object: node, node };
-  if (item.name !== "rsc_op" || (operation !== "start" && operation !== "stop")) return null;
-  const object = nameOf(child(item, "primitive")?.attributes["id"] ?? "");
-  return object === null ? null : { action: operation, object, node };
+  const action = (["start", "stop", "promote", "demote"] as const).find((name) => name === operation);
+  if (item.name !== "rsc_op" || action === undefined) return null;
+  const object = nameOf(withoutInstance(child(item, "primitive")?.attributes["id"] ?? ""));
+  return object === null ? null : { action, object, node };
 }
 
-/** Maps each CIB ID to the node where the resource runs. Includes only healthy resources on online nodes. */
-export function runningFrom(status: XmlElement | undefined): Map<string, string> {
+/** Pacemaker numbers the instances of a clone that have not run yet. */
+const withoutInstance = (id: string): string => id.replace(/:\d+$/, "");
+
+/** Maps each CIB ID to the nodes where the resource serves: it is healthy, and not just a replica. */
+export function runningFrom(status: XmlElement | undefined): Map<string, string[]> {
   const alive = new Set(
     childrenNamed(child(status, "nodes"), "node")
       .filter(({ attributes }) => attributes["online"] === "true" && attributes["unclean"] !== "true")
       .map((node) => node.attributes["name"] ?? ""),
   );
-  const found = new Map<string, string>();
+  const found = new Map<string, string[]>();
   const visit = (item: XmlElement) => {
-    const { id = "", role, failed, blocked } = item.attributes;
+    const { role = "", failed, blocked } = item.attributes;
+    const id = withoutInstance(item.attributes["id"] ?? "");
     const node = child(item, "node")?.attributes["name"] ?? "";
     const isSound = failed !== "true" && blocked !== "true";
-    if (item.name === "resource" && role === "Started" && isSound && alive.has(node)) found.set(id, node);
+    if (
+      item.name === "resource" &&
+      ["Started", "Promoted", "Master"].includes(role) &&
+      isSound &&
+      alive.has(node)
+    )
+      found.set(id, [...(found.get(id) ?? []), node].sort());
     for (const inner of item.children) visit(inner);
   };
   for (const item of child(status, "resources")?.children ?? []) visit(item);

@@ -9,6 +9,7 @@ import { join } from "node:path";
 import {
   compileCib,
   type GroupOutcome,
+  hasOwner,
   latestRevision,
   type MscsGroup,
   type MscsPolicy,
@@ -23,7 +24,7 @@ import { newCib } from "../cib/write.ts";
 import { MissingToolError, PacemakerError } from "../errors.ts";
 import { type Execute, executeOk } from "../machine/execute.ts";
 import { child, element, parseXml, renderXml, type XmlElement } from "../xml.ts";
-import { simulationOf } from "./simulate-event.ts";
+import { simulationOf, withPromotionScores } from "./simulate-event.ts";
 import { runningFrom, stepsFromGraph } from "./simulate-read.ts";
 
 export interface SimulateInput {
@@ -43,7 +44,13 @@ export async function simulate(run: Execute, input: SimulateInput): Promise<Pred
   const membership = membershipAfter(policy, state, event);
   const start = await runCrmSimulate(run, live ?? newPair(policy), live === null ? nodesUp(policy) : []);
   const [cib, running] = live === null ? [start.cib, start.after] : [live, start.before];
-  const simulation = simulationOf(cib, { policy, state, event, membership, running });
+  const simulation = simulationOf(cib, {
+    policy,
+    state,
+    event,
+    membership,
+    running: servingNodes(policy, running),
+  });
   const { graph, after } = await runCrmSimulate(run, simulation.cib, simulation.args);
   const steps = stepsFromGraph(graph, nameIn(policy, event));
   return {
@@ -65,15 +72,37 @@ function newPair(policy: MscsPolicy): XmlElement {
   const nodes = policy.nodes.map(({ node, nodeId }) => element("node", { id: String(nodeId), uname: node }));
   const cib = withItems(parseXml(newCib(compileCib(policy, latestRevision)), "cib"), "nodes", () => nodes);
   const attributes = { ...cib.attributes, crm_feature_set: featureSet, "have-quorum": "1" };
-  return { ...cib, attributes };
+  return withPromotionScores({ ...cib, attributes }, policy);
 }
 
 function nodesUp({ nodes }: MscsPolicy): string[] {
   return nodes.map(({ node }) => `--node-up=${node}`);
 }
 
-/** Maps each CIB ID to the node where the resource runs. */
-type Running = ReadonlyMap<string, string>;
+/** Maps each CIB ID to the nodes where the resource serves. */
+type Running = ReadonlyMap<string, readonly string[]>;
+
+function ownerOf(
+  { name, resources }: MscsGroup,
+  engine: MscsPolicy["engine"],
+  running: Running,
+): string | null {
+  const single = resources.filter((resource) => hasOwner({ resources: [resource] }));
+  return single.flatMap((resource) => running.get(resourceId(name, resource.name, engine)) ?? [])[0] ?? null;
+}
+
+/** The node on which each resource would fail. For one that runs on both, that is its group's owner. */
+function servingNodes({ groups, engine }: MscsPolicy, running: Running): Map<string, string> {
+  const entries = groups.flatMap((group) =>
+    group.resources.flatMap(({ name }) => {
+      const id = resourceId(group.name, name, engine);
+      const nodes = running.get(id) ?? [];
+      const node = nodes.find((each) => each === ownerOf(group, engine, running)) ?? nodes[0];
+      return node === undefined ? [] : [[id, node] as const];
+    }),
+  );
+  return new Map(entries);
+}
 
 interface SimulationRun {
   before: Running;
@@ -145,14 +174,34 @@ interface SimulationOutcome {
 function outcomeOf(group: MscsGroup, { policy, steps, running, after }: SimulationOutcome): GroupOutcome {
   const idOf = (name: string) => resourceId(group.name, name, policy.engine);
   const names = group.resources.map(({ name }) => name);
-  const nodeIn = (where: Running) => names.map((name) => where.get(idOf(name))).find(Boolean) ?? null;
-  const [from, to] = [nodeIn(running), nodeIn(after)];
+  const [from, to] = [ownerOf(group, policy.engine, running), ownerOf(group, policy.engine, after)];
   const stopped = names.filter((name) => !after.has(idOf(name))).map((name) => `${group.name}/${name}`);
-  const isStarted = steps.some(
-    ({ action, object }) => action === "start" && object.startsWith(`${group.name}/`),
-  );
-  const verdict = verdictOf({ from, to, isPartial: stopped.length > 0, isStarted });
-  return { group: group.name, from, to, verdict, stopped: verdict === "partial" ? stopped : [], why: "" };
+  const startsOn = steps
+    .filter(
+      ({ action, object }) => ["start", "promote"].includes(action) && object.startsWith(`${group.name}/`),
+    )
+    .map(({ node }) => node);
+  const isPartial = stopped.length > 0;
+  const outcome = (verdict: GroupOutcome["verdict"]): GroupOutcome => ({
+    group: group.name,
+    from,
+    to,
+    verdict,
+    stopped: verdict === "partial" ? stopped : [],
+    why: "",
+  });
+  if (names.length === 0 || hasOwner(group))
+    return outcome(verdictOf({ from, to, isPartial, isStarted: startsOn.some((node) => node === to) }));
+  const nodesIn = (where: Running) =>
+    [...new Set(names.flatMap((name) => where.get(idOf(name)) ?? []))].sort();
+  const instances = { from: nodesIn(running), to: nodesIn(after) };
+  // Losing one of two instances is not a move, so only a node that runs the group afterward is compared.
+  const last = instances.to.find((node) => !instances.from.includes(node)) ?? instances.to[0] ?? null;
+  const first = last === null ? instances.from[0] : instances.from.find((node) => node === last);
+  return {
+    ...outcome(verdictOf({ from: first ?? null, to: last, isPartial, isStarted: startsOn.length > 0 })),
+    instances,
+  };
 }
 
 /** Summarizes a group's outcome in one word. */

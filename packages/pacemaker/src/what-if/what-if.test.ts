@@ -3,8 +3,10 @@
  * predicts, and core explains.
  */
 import {
+  compileCib,
   explain,
   type GroupOutcome,
+  latestRevision,
   type MscsGroup,
   type MscsPolicy,
   type PairState,
@@ -16,6 +18,7 @@ import { sampleCommon, sampleGroup, samplePair, sampleRestart } from "@bulkhead/
 import { expect, test } from "vitest";
 import { missingPrograms } from "../live/daemons.ts";
 import { execute } from "../machine/execute.ts";
+import { simulate as simulateCib } from "../testing/simulate.ts";
 import { simulate } from "./simulate.ts";
 
 const missing = await missingPrograms(["crm_simulate"]);
@@ -180,4 +183,48 @@ it("splits the pair when the last heartbeat network is gone", async () => {
   expect(race.warnings.join()).toContain("assumes that db-2 wins");
   const open = await outcome(pairWith({}, { witness: null, fencing: null }), cut);
   expect(open.warnings[0]).toMatch(/^Split-brain/);
+});
+
+const stateful = (name: string, runs: "both" | "replicated") => ({
+  ...sampleCommon(name),
+  type: "ocf" as const,
+  agent: "ocf:pacemaker:Stateful",
+  parameters: {},
+  holdsSharedDisk: false,
+  runs,
+});
+const replicated = samplePair({
+  groups: [
+    sampleGroup({ resources: [stateful("db", "replicated"), address("ip")] }),
+    sampleGroup({ name: "web", resources: [stateful("proxy", "both")] }),
+    sampleGroup({ name: "jobs", dependsOn: ["sql"], resources: [address("ip")] }),
+  ],
+});
+
+it("a move is a switchover, which takes dependent groups along", async () => {
+  const { groups, steps } = await outcome(replicated, { kind: "move", group: "sql", to: "db-2" });
+  expect(groups.map(({ why }) => why)).toEqual([
+    "sql moves to db-2.",
+    "web keeps running on db-1 and db-2.",
+    "jobs moves to db-2, because it runs on the same node as sql.",
+  ]);
+  expect(steps.filter(({ object }) => object === "sql/db")).toMatchObject([
+    { action: "demote", node: "db-1" },
+    { action: "promote", node: "db-2" },
+  ]);
+});
+
+it("a replica without a promotion score does not take over", async () => {
+  await simulateCib(compileCib(replicated, latestRevision), async (pair) => {
+    await pair.setAttribute("master-sql.db", [10, null]);
+    await pair.step();
+    const state = { ...plannedState(replicated), unpromotable: [{ node: "db-2", resource: "sql/db" }] };
+    const asked = { policy: replicated, state, event: lost };
+    const { groups } = explain(asked, await simulate(execute, { ...asked, live: await pair.cib() }));
+    expect(groups.map(({ verdict, why }) => [verdict, why])).toEqual([
+      ["stops", "sql goes offline: db-1 is lost, and the replica of sql/db on db-2 cannot be promoted."],
+      ["stays", "web stops on db-1, and runs on db-2."],
+      ["stops", "jobs goes offline: db-1 is lost, and it needs sql, which is offline."],
+    ]);
+  });
 });

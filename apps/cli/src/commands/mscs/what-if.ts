@@ -80,11 +80,11 @@ function parseTimes(text: string): number {
 
 function whatIfText({ prediction, tookLast }: WhatIfAnswer): string {
   const { hasQuorum, groups, warnings } = prediction;
-  const rows = groups.map(({ group, from, to, verdict, why }) => [
+  const rows = groups.map(({ group, from, to, instances, verdict, why }) => [
     group,
     verdict,
-    from ?? "-",
-    to ?? "-",
+    from ?? (instances?.from.join(", ") || "-"),
+    to ?? (instances?.to.join(", ") || "-"),
     pastDurationsText(tookLast[group] ?? []),
     why,
   ]);

@@ -1,4 +1,5 @@
 /** The form for the properties of an existing group. */
+import { onlyFields } from "@bulkhead/core/fleet";
 import { useForm } from "react-hook-form";
 import { listAt, mapAt, setAt } from "../../fleet-file/plain-data.ts";
 import { withOutput } from "../../forms/edit.ts";
@@ -40,12 +41,19 @@ export function GroupForm({ cluster, name }: { cluster: string; name: string }) 
       <SettingFields fields={sections} />
       <FailbackSection form={form} />
       <PlacementSection />
+      <FormSection title="Other groups" note="Separate the names of groups with commas.">
+        <SettingFields fields={links} />
+      </FormSection>
     </FormLayout>
   );
 }
 
+const links = onlyFields(groupSettings, "dependsOn", "startsAfter", "runsWith", "apartFrom");
 /** Preferred owners have their own control, which lists the pair's nodes. */
-const others = groupSettings.filter(({ kind, name }) => kind !== "object" && name !== "preferredOwners");
+const others = groupSettings.filter(
+  ({ kind, name }) =>
+    kind !== "object" && name !== "preferredOwners" && !links.some((link) => link.name === name),
+);
 const sections = groupSettings.filter(({ kind }) => kind === "object");
 
 function PlacementSection() {

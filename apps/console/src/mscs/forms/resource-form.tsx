@@ -20,7 +20,7 @@ import { useOpenedDraft } from "../../forms/form-page.tsx";
 import { fullAddress, machinesNamed } from "../../forms/machines.ts";
 import { NameField } from "../../forms/name-field.tsx";
 import { AddressField, InterfaceField } from "../../forms/network-fields.tsx";
-import { SettingField } from "../../forms/setting-field.tsx";
+import { MoreSettings, SettingField } from "../../forms/setting-field.tsx";
 import { OcfParameters } from "./ocf-parameters.tsx";
 import { ResourcePolicySection } from "./resource-policy-section.tsx";
 import {
@@ -29,6 +29,7 @@ import {
   type ResourceValues,
   resourceFile,
   resourceValues,
+  runsFields,
   typeOf,
   withoutResource,
 } from "./resource-values.ts";
@@ -59,6 +60,7 @@ export function ResourceForm({ cluster, group, name }: ResourceFormProps) {
       type: next,
       settings: newResource(next).settings,
       times: newResource(next).times,
+      nodes: newResource(next).nodes,
     });
   };
   const currentAddress = textAt(written, "address");
@@ -161,6 +163,8 @@ interface DependencySectionProps {
 
 function DependencySection({ form, type, others, nodes }: DependencySectionProps) {
   const missing = missingDependencies(type, form.watch("dependsOn"), others);
+  const fields = runsFields(type, form.watch("nodes.runs"));
+  const runs = fields.find(({ name }) => name === "runs");
   return (
     <FormSection title="Dependencies and owners">
       <FormCheckboxGroup<ResourceValues>
@@ -184,6 +188,8 @@ function DependencySection({ form, type, others, nodes }: DependencySectionProps
         empty="The pair has no nodes yet."
         options={nodes.map((node) => ({ value: node, text: node }))}
       />
+      {runs ? <SettingField key={type} field={runs} part="nodes" /> : null}
+      <MoreSettings title="Clone settings" fields={fields.filter((field) => field !== runs)} part="nodes" />
     </FormSection>
   );
 }

@@ -1,6 +1,7 @@
 /** Converts a resource between the fleet file and form values. Defaults are not written. */
-import { type Field, onlyFields, policyFields } from "@bulkhead/core/fleet";
+import { type Field, onlyFields } from "@bulkhead/core/fleet";
 import {
+  commonFieldsOf,
   type ResourceTypeName,
   resourceFields,
   resourceTitle,
@@ -27,15 +28,31 @@ export interface ResourceValues {
   possibleOwners: string[];
   failure: Settings;
   times: Settings;
+  nodes: Settings;
 }
 
 const failureFields = onlyFields(resourceFields, "restart", "retryAfterS");
 
+/** Those of the named common fields that the type has. */
+function commonFields(type: ResourceTypeName, ...names: string[]): Field[] {
+  return commonFieldsOf(resourceType(type)).filter(
+    ({ name, kind }) => names.includes(name) && kind !== "never",
+  );
+}
+
 /** Returns a type's timeout and interval fields. `isAliveS` is included only if it has a thorough check. */
 export function timingFields(type: ResourceTypeName): Field[] {
-  const { isAliveLevel } = resourceType(type);
-  return policyFields(resourceFields, "dependsOn", "possibleOwners", "restart", "retryAfterS").filter(
-    ({ name }) => name !== "isAliveS" || isAliveLevel !== null,
+  return commonFields(type, "pendingTimeoutS", "looksAliveS", "isAliveS");
+}
+
+/** The fields that say on which nodes the resource runs. Some apply only to certain values of `runs`. */
+export function runsFields(type: ResourceTypeName, chosen: unknown = "replicated"): Field[] {
+  const runs = resourceType(type).runs ?? chosen;
+  return commonFields(
+    type,
+    "runs",
+    ...(runs === "replicated" ? ["primaries"] : []),
+    ...(runs === "one" ? [] : ["cloneOptions", "cloneId"]),
   );
 }
 
@@ -55,6 +72,7 @@ export function resourceValues(name: string, file: PlainMap): ResourceValues {
     possibleOwners: listAt(file, "possibleOwners"),
     failure: toFormValues(failureFields, file),
     times: toFormValues(timingFields(type), file),
+    nodes: toFormValues(runsFields(type), file),
   };
 }
 
@@ -68,6 +86,8 @@ export function resourceFile(values: ResourceValues, nodes: readonly string[]): 
   return {
     type,
     ...toFileValues(resourceType(type).fields, values.settings),
+    ...toFileValues(runsFields(type), {}),
+    ...toFileValues(runsFields(type, values.nodes["runs"]), values.nodes),
     dependsOn: unlessEmpty(values.dependsOn),
     possibleOwners: isEverywhere ? undefined : unlessEmpty(possibleOwners),
     ...toFileValues(failureFields, values.failure),

@@ -1,7 +1,7 @@
 /** Builds the property rows for groups and resources, flagging default values. */
 
 import type { MscsCluster } from "@bulkhead/api/conditions";
-import { onlyFields, policyFields, properties } from "@bulkhead/core/fleet";
+import { type Field, hasDefault, onlyFields, policyFields, properties } from "@bulkhead/core/fleet";
 import {
   groupFields,
   type MscsResource,
@@ -10,6 +10,7 @@ import {
   resourceTitle,
   resourceType,
   restartFields,
+  runsOf,
 } from "@bulkhead/core/mscs";
 
 type Group = MscsCluster["groups"][number];
@@ -29,13 +30,16 @@ export function groupProperties(group: Group): Property[] {
 export function resourceProperties(resource: MscsResource): Property[] {
   const { restart, type } = resource;
   const typeDefaults = new Map(Object.entries(resourceType(type).defaults));
-  const common = properties(policyFields(resourceFields, "restart", "retryAfterS"), resource).map(
-    ({ name, term, text, isDefault }) => {
-      const ofType = isDefault ? typeDefaults.get(name) : undefined;
-      if (ofType === null) return { term, text: "not used by this type", isDefault };
-      return { term, text: ofType === undefined ? text : `${ofType} s`, isDefault };
-    },
+  // Settings for clones and adopted resources would only be noise for most resources.
+  const values = { ...resource, runs: runsOf(resource) };
+  const shown = policyFields(resourceFields, "restart", "retryAfterS").filter(
+    (field: Field) => !field.later || !hasDefault(field, values),
   );
+  const common = properties(shown, values).map(({ name, term, text, isDefault }) => {
+    const ofType = isDefault ? typeDefaults.get(name) : undefined;
+    if (ofType === null) return { term, text: "not used by this type", isDefault };
+    return { term, text: ofType === undefined ? text : `${ofType} s`, isDefault };
+  });
   return [
     { term: "Type", text: `${resourceTitle(type)}: ${resourceSummary(resource)}`, isDefault: false },
     ...common,

@@ -3,7 +3,7 @@ import type { GroupOutcome, Prediction } from "@bulkhead/core/mscs";
 import { cn } from "@bulkhead/ui/cn.ts";
 import { StateIcon } from "@bulkhead/ui/state.tsx";
 import { ArrowRight } from "lucide-react";
-import { isAffected, verdictLabels } from "./prediction-text.ts";
+import { isAffected, nodesOf, verdictLabels } from "./prediction-text.ts";
 
 interface BeforeAfterProps {
   nodes: readonly string[];
@@ -29,7 +29,7 @@ interface CapsuleProps {
 }
 
 function Capsule({ title, nodes, groups, side, fenced }: CapsuleProps) {
-  const unowned = groups.filter((group) => group[side] === null);
+  const unowned = groups.filter((group) => nodesOf(group, side).length === 0);
   return (
     <figure aria-label={title} className="grid gap-1">
       <figcaption className="text-[12px] text-muted">{title}</figcaption>
@@ -47,7 +47,7 @@ function Capsule({ title, nodes, groups, side, fenced }: CapsuleProps) {
               {node}
               {fenced.includes(node) ? <span className="font-normal text-bad">fenced</span> : null}
             </p>
-            <Chips groups={groups.filter((group) => group[side] === node)} side={side} />
+            <Chips groups={groups.filter((group) => nodesOf(group, side).includes(node))} side={side} />
           </div>
         ))}
       </div>

@@ -19,6 +19,12 @@ const unaffectedVerdicts: readonly GroupOutcome["verdict"][] = ["stays", "offlin
 /** Whether the event affects the group. */
 export const isAffected = ({ verdict }: GroupOutcome) => !unaffectedVerdicts.includes(verdict);
 
+/** The nodes that run the group before or after the event: its owner, or each node for a group without one. */
+export function nodesOf(outcome: GroupOutcome, side: "from" | "to"): string[] {
+  const owner = outcome[side];
+  return owner === null ? (outcome.instances?.[side] ?? []) : [owner];
+}
+
 /** Sorts groups by severity of impact, then by name. */
 export function worstFirst(groups: readonly GroupOutcome[]): GroupOutcome[] {
   const order = Object.keys(verdictLabels);
@@ -52,7 +58,7 @@ export interface Stage {
   steps: PredictedStep[];
 }
 
-const actions: readonly PredictedStep["action"][] = ["fence", "stop", "start"];
+const actions: readonly PredictedStep["action"][] = ["fence", "demote", "stop", "start", "promote"];
 
 /** Groups concurrent steps into stages, in execution order. */
 export function groupIntoStages(steps: readonly PredictedStep[]): Stage[] {

@@ -7,6 +7,7 @@ import type { Outputs } from "../../api/trpc.ts";
 import { BeforeAfter } from "./before-after.tsx";
 import {
   groupIntoStages,
+  nodesOf,
   pastDurationsText,
   predictionSummary,
   verdictLabels,
@@ -58,6 +59,9 @@ export function PredictionView({ title, answer, nodes }: PredictionViewProps) {
   );
 }
 
+const placeText = (outcome: GroupOutcome, side: "from" | "to") =>
+  nodesOf(outcome, side).join(", ") || "offline";
+
 function columnsFor({ tookLast }: Answer): Column<GroupOutcome>[] {
   return [
     {
@@ -72,10 +76,10 @@ function columnsFor({ tookLast }: Answer): Column<GroupOutcome>[] {
     },
     {
       header: "From → to",
-      value: ({ from, to }) => `${from ?? "offline"} to ${to ?? "offline"}`,
-      cell: ({ from, to }) => (
+      value: (outcome) => `${placeText(outcome, "from")} to ${placeText(outcome, "to")}`,
+      cell: (outcome) => (
         <span className="whitespace-nowrap">
-          {from ?? "offline"} <span className="text-muted">to</span> {to ?? "offline"}
+          {placeText(outcome, "from")} <span className="text-muted">to</span> {placeText(outcome, "to")}
         </span>
       ),
     },

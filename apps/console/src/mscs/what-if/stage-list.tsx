@@ -8,6 +8,8 @@ const actionLabels: Record<PredictedStep["action"], string> = {
   fence: "is fenced",
   stop: "goes offline",
   start: "comes online",
+  demote: "becomes a replica",
+  promote: "becomes the primary",
 };
 
 export function StageList({ stages }: { stages: readonly Stage[] }) {
@@ -45,6 +47,6 @@ export function StageList({ stages }: { stages: readonly Stage[] }) {
 
 function StepIcon({ action }: { action: PredictedStep["action"] }) {
   if (action === "fence") return <Power aria-hidden className="size-3.5 text-bad" />;
-  if (action === "stop") return <Square aria-hidden className="size-3 text-muted" />;
+  if (action === "stop" || action === "demote") return <Square aria-hidden className="size-3 text-muted" />;
   return <Play aria-hidden className="size-3 text-ok-text" />;
 }

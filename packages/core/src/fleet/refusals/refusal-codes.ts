@@ -53,6 +53,9 @@ const planCodes = {
     "No name is used twice in Pacemaker, and no two names differ only in case (a warning if both are already deployed). No host name equals another host's ID.",
   "B-network-name": "A network name that is registered in DNS specifies a server.",
   "B-weak-dependency": "Warning: a resource that triggers failover depends on one that does not.",
+  "B-runs": "The settings of a resource fit its `runs`, and a shared disk isn't used on both nodes.",
+  "B-group-link":
+    "Links between groups name other groups of the pair, form no cycle, and allow all of them to be online. Warning: groups on one node with different failback settings.",
   "B-trial": "Warning: a new resource cannot be tried without a risk to the running services.",
   "B-ignored": "Warning: a field that the rule's mode ignores.",
   "B-probe": "Warning: a TCP probe for a UDP rule.",

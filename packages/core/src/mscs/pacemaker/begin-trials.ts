@@ -4,7 +4,7 @@ import { withDependencies } from "../commands/objects.ts";
 import { isCloned } from "../resources/runs.ts";
 import { holdsSharedDisk, isServer } from "../resources/types.ts";
 import type { MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
-import { type CibGroup, resourceId } from "./cib-model.ts";
+import { type CibModel, primitivesOf, resourceId } from "./cib-model.ts";
 import { compileCib } from "./compile-cib.ts";
 import { startSequence } from "./compile-group.ts";
 import { latestRevision } from "./revision.ts";
@@ -12,7 +12,7 @@ import type { Trials } from "./trial.ts";
 
 /** The pair's configuration before a policy is written. */
 export interface FormerConfiguration {
-  groups: readonly CibGroup[];
+  model: CibModel;
   trials: Trials;
   /** True if a command took the group or resource with this CIB ID offline. */
   isOffline(id: string): boolean;
@@ -43,17 +43,17 @@ export function trialsAfter(policy: MscsPolicy, former: FormerConfiguration): Tr
   };
 }
 
-/** The resources that `policy` adds, and those that are still isolated. */
+/** The resources that `policy` adds, and those that are still isolated. Clones have no trial. */
 export function newResources(policy: MscsPolicy, former: FormerConfiguration): NewResource[] {
-  const compiled = compileCib(policy, latestRevision).groups;
+  const compiled = compileCib(policy, latestRevision);
   return policy.groups.flatMap((group) => {
     const idOf = (name: string) => resourceId(group.name, name, policy.engine);
-    const membersIn = (groups: readonly CibGroup[]) =>
-      groups.find(({ id }) => id === group.name)?.members ?? [];
-    const old = membersIn(former.groups).filter(({ id }) => !former.trials.isolated.includes(id));
+    const old = primitivesOf(former.model, group.name).filter(
+      ({ id }) => !former.trials.isolated.includes(id),
+    );
     const isOld = ({ name }: MscsResource) => old.some(({ id }) => id === idOf(name));
     const isRestarting = !old.every(({ id, agent, attributes }) =>
-      membersIn(compiled).some((next) =>
+      primitivesOf(compiled, group.name).some((next) =>
         isSameJson([next.id, next.agent, next.attributes], [id, agent, attributes]),
       ),
     );

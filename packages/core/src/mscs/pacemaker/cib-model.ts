@@ -38,7 +38,7 @@ export interface CibClone {
   primitive: CibPrimitive;
 }
 
-export type CibScore = number | "INFINITY" | "-INFINITY";
+type CibScore = number | "INFINITY" | "-INFINITY";
 
 /** A location constraint for the nodes that meet all (`and`) or any (`or`) of the conditions. */
 export interface CibRule {

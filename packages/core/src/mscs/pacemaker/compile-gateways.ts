@@ -40,6 +40,8 @@ export function compileGateways(group: MscsGroup, engine: MscsPolicy["engine"]):
       attributes: {
         name: attribute,
         host_list: gateways.join(" "),
+        // fping cannot mix IPv4 and IPv6, and may be installed on only one node.
+        use_fping: "0",
         attempts: "2",
         timeout: "1",
         // Longer than a round of checks, so that a gateway that fails for both nodes moves nothing.

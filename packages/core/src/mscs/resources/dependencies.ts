@@ -31,12 +31,18 @@ export function orderByDependency<R extends Dependent>(
   let waiting = [...resources];
   while (waiting.length > 0) {
     const next = waiting.find((resource) => resource.dependsOn.every((name) => started.has(name)));
-    if (next === undefined) return { ordered: [], refusals: [cycleRefusal(group, findCycle(waiting))] };
+    if (next === undefined) return { ordered: [], refusals: [cycleRefusal(group, cycleAmong(waiting))] };
     ordered.push(next);
     started.add(next.name);
     waiting = waiting.filter((resource) => resource !== next);
   }
   return { ordered, refusals: [] };
+}
+
+/** The names along one cycle, or none. Unknown names are ignored. */
+export function findCycle(items: readonly Dependent[]): string[] {
+  const waiting = items.filter(({ dependsOn }) => items.some(({ name }) => dependsOn.includes(name)));
+  return waiting.length === items.length ? cycleAmong(waiting) : findCycle(waiting);
 }
 
 function unknownDependencies(group: string, resources: readonly Dependent[]): Refusal[] {
@@ -52,7 +58,7 @@ function unknownDependencies(group: string, resources: readonly Dependent[]): Re
  * Every waiting resource depends on another waiting one, so following the first such edge must lead to a
  * cycle.
  */
-function findCycle(waiting: readonly Dependent[]): string[] {
+function cycleAmong(waiting: readonly Dependent[]): string[] {
   const byName = new Map(waiting.map((resource) => [resource.name, resource]));
   const path: string[] = [];
   let at = waiting[0]?.name;

@@ -4,14 +4,17 @@
  */
 import { type Obstacle, obstacleText } from "../readiness/obstacles.ts";
 import type { MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
-import type { GroupOutcome, PairState, PredictedStep, Prediction, WhatIfEvent } from "./prediction.ts";
+import { bothNodesText, replicaWarnings } from "./both-nodes.ts";
+import type { GroupOutcome, PairState, Prediction, WhatIfEvent } from "./prediction.ts";
 import {
+  companionsOf,
   failuresOn,
   isBlocked,
   isFailing,
   isFailure,
   isRestartedIndefinitely,
   type Scenario,
+  whyLinked,
   whyNot,
 } from "./reasons.ts";
 import { membershipAfter } from "./votes.ts";
@@ -29,21 +32,24 @@ export function explain(
   const { state, event } = asked;
   const policy = event.kind === "policy" ? event.policy : asked.policy;
   const scenario = { policy, state, event, membership: membershipAfter(asked.policy, state, event) };
-  const optimistic = prediction.groups.map((outcome) => explainGroup(scenario, outcome, prediction.steps));
+  const optimistic = prediction.groups.map((outcome) => explainGroup(scenario, outcome, prediction));
   const groups = optimistic.map((outcome) =>
     applyObstacles(scenario, outcome, { obstacles, fenced: prediction.fenced }),
   );
   const isUnsaid = (text: string): boolean => !groups.some(({ why }) => why.includes(text));
   const notes = obstacles.map((obstacle) => `${obstacleText(obstacle)}.`).filter(isUnsaid);
   const isOffline = (name: string | undefined) =>
-    groups.some(({ group, to }, index) => group === name && (to === null || to !== optimistic[index]?.to));
+    groups.some(
+      ({ group, to, instances }, index) =>
+        group === name && !instances && (to === null || to !== optimistic[index]?.to),
+    );
   return {
     ...prediction,
     groups,
     steps: prediction.steps.filter(
-      ({ action, object }) => action !== "start" || !isOffline(object.split("/")[0]),
+      ({ action, object }) => !["start", "promote"].includes(action) || !isOffline(object.split("/")[0]),
     ),
-    warnings: [...notes, ...warningsOf(scenario, groups)],
+    warnings: [...notes, ...warningsOf(scenario, groups), ...replicaWarnings(scenario, groups)],
   };
 }
 
@@ -78,12 +84,14 @@ interface GroupScenario extends Scenario {
   to: string | null;
   /** Names of the resources that are started. */
   started: string[];
+  /** Of all groups. */
+  outcomes: readonly GroupOutcome[];
 }
 
 function explainGroup(
   scenario: Scenario,
   outcome: GroupOutcome,
-  steps: readonly PredictedStep[],
+  { steps, groups: outcomes }: Prediction,
 ): GroupOutcome {
   const { from, to } = outcome;
   const group = scenario.policy.groups.find(({ name }) => name === outcome.group);
@@ -91,17 +99,18 @@ function explainGroup(
     const why = `${outcome.group} is no longer in the policy: it goes offline and is removed.`;
     return { ...outcome, why };
   }
+  if (outcome.instances) return { ...outcome, why: bothNodesText(outcome) };
   const { threshold, periodHours } = group.failover;
   const done = scenario.state.failovers[group.name] ?? 0;
   if (isFailure(scenario.event) && from !== null && to !== null && from !== to && done >= threshold) {
     const why = `${group.name} is left offline: it has failed over ${times(done)} within ${periodHours} h, and its limit is ${threshold}.`;
     return { ...outcome, to: null, verdict: "stops", stopped: [], why };
   }
-  const started = steps.flatMap(({ action, object }) => {
+  const started = steps.flatMap(({ action, object, node }) => {
     const [of, name = ""] = object.split("/");
-    return action === "start" && of === group.name ? [name] : [];
+    return action === "start" && of === group.name && node === to ? [name] : [];
   });
-  const groupScenario = { ...scenario, group, from, to, started };
+  const groupScenario = { ...scenario, group, from, to, started, outcomes };
   const stopped = outcome.stopped.map((object) => object.slice(group.name.length + 1));
   return { ...outcome, why: [whyText(groupScenario), ...stoppedText(groupScenario, stopped)].join(" ") };
 }
@@ -119,11 +128,22 @@ function whyText(groupScenario: GroupScenario): string {
   if (event.kind === "move" && event.group === name) return `${name} moves to ${to}.`;
   if (isBlocked(groupScenario, from))
     return `${name} only partially moves to ${to}: ${blockedReason}. Clear the failure first.`;
-  const because = whyNot(groupScenario, from);
+  const because = whyNot(groupScenario, from) ?? whyLeaves(groupScenario);
   if (because !== null) return `${name} moves to ${to}, because ${because}.`;
   return group.preferredOwners[0] === to
     ? `${name} fails back to ${to}, its preferred owner.`
     : `${name} moves to ${to}: failback is allowed, and it avoids the other groups in its anti-affinity class.`;
+}
+
+/** Why a group leaves a node that could run it. */
+function whyLeaves({ policy, state, group, from, outcomes }: GroupScenario): string | null {
+  if (state.withoutGateway?.some((item) => item.group === group.name && item.node === from))
+    return `${from} reaches none of its gateways`;
+  const moved = outcomes.filter((item) => item.group !== group.name && item.to !== item.from);
+  const rival = moved.find((item) => item.to === from && group.apartFrom?.includes(item.group));
+  if (rival) return `it never runs beside ${rival.group}`;
+  const companion = moved.find((item) => companionsOf(policy, group).includes(item.group));
+  return companion ? `it runs on the same node as ${companion.group}` : null;
 }
 
 const blockedReason =
@@ -145,7 +165,9 @@ function offlineText(groupScenario: GroupScenario): string {
       ? `${name} stays offline, because it was taken offline.`
       : `${name} is taken offline.`;
   }
-  const reasons = policy.nodes.flatMap(({ node }) => whyNot(groupScenario, node) ?? []);
+  const own = policy.nodes.flatMap(({ node }) => whyNot(groupScenario, node) ?? []);
+  const linked = own.length < policy.nodes.length ? whyLinked(group, groupScenario.outcomes) : null;
+  const reasons = linked === null ? own : [...own, linked];
   const because = reasons.length === 0 ? "" : `: ${reasons.join(", and ")}`;
   return `${name} ${from === null ? "stays" : "goes"} offline${because}.`;
 }

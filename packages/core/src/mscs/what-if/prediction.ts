@@ -36,6 +36,10 @@ export const pairState = z.strictObject({
   hardFailures: rows(
     z.strictObject({ node: name, resource: objectName, isEverywhere: z.boolean() }),
   ).exactOptional(),
+  /** Replicas that cannot be promoted now. This and `withoutGateway` are absent if empty, as older agents require. */
+  unpromotable: rows(z.strictObject({ node: name, resource: objectName })).exactOptional(),
+  /** Nodes that reach none of a group's gateways. */
+  withoutGateway: rows(z.strictObject({ node: name, group: name })).exactOptional(),
   /** Groups and resources that were taken offline by a command. */
   orderedOffline: rows(objectName),
   /** Networks (by name) that carry no heartbeats at the moment. */
@@ -57,6 +61,8 @@ const groupOutcome = z.object({
   group: name,
   from: name.nullable(),
   to: name.nullable(),
+  /** Only for a group whose resources all run on both nodes. It has no owner, so `from` and `to` are null. */
+  instances: z.object({ from: rows(name), to: rows(name) }).exactOptional(),
   verdict: z.enum(["stays", "moves", "restarts", "starts", "stops", "partial", "offline"]),
   /** Resources that stay stopped, as `group/resource`. Only set for `partial`. */
   stopped: rows(objectName),
@@ -68,7 +74,7 @@ export type GroupOutcome = z.infer<typeof groupOutcome>;
 /** Steps with the same `order` run in parallel. Lower values finish before higher ones start. */
 const predictedStep = z.object({
   order: count,
-  action: z.enum(["fence", "stop", "start"]),
+  action: z.enum(["fence", "stop", "start", "demote", "promote"]),
   /** `group/resource`, or the node name for `fence`. */
   object: objectName,
   node: name,

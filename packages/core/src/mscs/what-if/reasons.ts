@@ -2,8 +2,9 @@
  * Explains why a group cannot run on a node after an event: the node's state, possible owners, or failures.
  */
 import { startSequence } from "../pacemaker/compile-group.ts";
+import { isCloned } from "../resources/runs.ts";
 import type { MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
-import type { PairState, WhatIfEvent } from "./prediction.ts";
+import type { GroupOutcome, PairState, WhatIfEvent } from "./prediction.ts";
 import type { Membership } from "./votes.ts";
 
 /** A what-if scenario and the membership that results from it. */
@@ -43,7 +44,31 @@ export function whyNot(placed: PlacedGroup, node: string): string | null {
     (item) => item.restart.action === "failover" && failuresOn(placed, item, node) > item.restart.threshold,
   );
   if (exhausted !== undefined) return `${exhausted.name} has failed too often on ${node}`;
-  return isPaused(placed, node) ? `${node} is paused` : null;
+  if (isPaused(placed, node)) return `${node} is paused`;
+  const stale = placed.state.unpromotable?.find(
+    (item) => item.node === node && item.resource.startsWith(`${group.name}/`),
+  );
+  return stale ? `the replica of ${stale.resource} on ${node} cannot be promoted` : null;
+}
+
+/** A clause that explains how other groups keep this one offline, or null if they don't. */
+export function whyLinked(group: MscsGroup, outcomes: readonly GroupOutcome[]): string | null {
+  const isOnline = (name: string) =>
+    outcomes.some(
+      (item) => item.group === name && (item.to !== null || (item.instances?.to.length ?? 0) > 0),
+    );
+  const needed = [group.dependsOn, group.runsWith, group.startsAfter].flatMap((names) => names ?? []);
+  const offline = needed.find((name) => !isOnline(name));
+  if (offline !== undefined) return `it needs ${offline}, which is offline`;
+  const rival = group.apartFrom?.find(isOnline);
+  return rival === undefined ? null : `it never runs beside ${rival}`;
+}
+
+/** The groups that share a node with this one, because either follows the other. */
+export function companionsOf({ groups }: MscsPolicy, group: MscsGroup): string[] {
+  const follows = (a: MscsGroup, b: MscsGroup) =>
+    [a.dependsOn, a.runsWith].some((names) => names?.includes(b.name));
+  return groups.filter((other) => follows(group, other) || follows(other, group)).map(({ name }) => name);
 }
 
 export function isPaused({ state, event }: Scenario, node: string): boolean {
@@ -96,7 +121,8 @@ function isHardFailed({ state, group }: PlacedGroup, { name }: MscsResource, nod
  */
 export function isRestartedIndefinitely(group: MscsGroup, resource: MscsResource): boolean {
   if (resource.restart.action !== "restart") return false;
-  const line = startSequence(group);
+  if (isCloned(resource)) return true;
+  const line = startSequence(group).filter((item) => !isCloned(item));
   const index = line.findIndex((item) => item.name === resource.name);
   return index === 0 || line.slice(index + 1).some((item) => item.restart.action === "failover");
 }

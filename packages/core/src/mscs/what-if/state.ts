@@ -4,6 +4,7 @@
  */
 
 import type { ClusterView, GroupView, NodeView, ResourceView } from "../live/view.ts";
+import { hasOwner } from "../resources/runs.ts";
 import type { MscsGroup, MscsPolicy } from "../types.ts";
 import type { PairState } from "./prediction.ts";
 
@@ -22,6 +23,7 @@ export function stateOf(policy: MscsPolicy, view: ClusterView): PairState {
     owners: Object.fromEntries(policy.groups.map((group) => [group.name, ownerIn(groups, group.name)])),
     failCounts: groups.flatMap(failCountsOf),
     ...hardFailuresOf(groups),
+    ...unsuitableNodesOf(groups),
     orderedOffline: groups.flatMap(orderedOfflineIn),
     deadNetworks: view.networks
       .filter((network) => network.state === "down" || network.state === "partitioned")
@@ -54,9 +56,9 @@ export function plannedState(policy: MscsPolicy): PairState {
   };
 }
 
-function firstOwner({ nodes }: MscsPolicy, { priority, preferredOwners }: MscsGroup): string | null {
-  if (priority === "noAutoStart") return null;
-  return preferredOwners[0] ?? nodes[0].node;
+function firstOwner({ nodes }: MscsPolicy, group: MscsGroup): string | null {
+  if (group.priority === "noAutoStart" || (group.resources.length > 0 && !hasOwner(group))) return null;
+  return group.preferredOwners[0] ?? nodes[0].node;
 }
 
 function stateOfNode(node: NodeView | undefined): "up" | "paused" | "down" {
@@ -101,6 +103,23 @@ function hardFailuresOf(groups: readonly GroupView[]): Pick<PairState, "hardFail
     ),
   );
   return found.length === 0 ? {} : { hardFailures: found };
+}
+
+function unsuitableNodesOf(groups: readonly GroupView[]): Pick<PairState, "unpromotable" | "withoutGateway"> {
+  const unpromotable = groups.flatMap((group) =>
+    group.resources.flatMap(({ name, instances = [] }) =>
+      instances
+        .filter(({ canBePromoted }) => canBePromoted === false)
+        .map(({ node }) => ({ node, resource: `${group.name}/${name}` })),
+    ),
+  );
+  const withoutGateway = groups.flatMap(({ name, gateways = [] }) =>
+    gateways.filter(({ isReachable }) => isReachable === false).map(({ node }) => ({ node, group: name })),
+  );
+  return {
+    ...(unpromotable.length > 0 && { unpromotable }),
+    ...(withoutGateway.length > 0 && { withoutGateway }),
+  };
 }
 
 function orderedOfflineIn(group: GroupView): string[] {

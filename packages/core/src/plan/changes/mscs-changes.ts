@@ -18,6 +18,7 @@ import {
   resourceFields,
   resourceTitle,
   resourceType,
+  runsOf,
 } from "../../mscs/index.ts";
 
 /** Returns one sentence per difference: first for the pair, then for each group. */
@@ -105,12 +106,15 @@ function fencingChanges(before: MscsPolicy["fencing"], after: MscsPolicy["fencin
   ];
 }
 
+const runsTexts = { one: "", both: " on both nodes", replicated: " with a primary and a replica" };
+
 function groupChanges(before: MscsGroup, after: MscsGroup): string[] {
   const of = (what: string) => `group ${after.name}: ${what}`;
   return [
     ...fieldChanges(groupFields, { before, after }, of),
     ...diffByName(before.resources, after.resources, {
-      added: (resource) => of(`${resourceTitle(resource.type)} ${resource.name} is added`),
+      added: (resource) =>
+        of(`${resourceTitle(resource.type)} ${resource.name} is added${runsTexts[runsOf(resource)]}`),
       removed: (resource) => of(`${resourceTitle(resource.type)} ${resource.name} is removed and stops`),
       changed: (old, resource) => resourceChanges(of, old, resource),
     }),
@@ -135,6 +139,9 @@ function resourceChanges(of: (what: string) => string, before: MscsResource, aft
       { before, after },
       ofName,
     ),
+    ...(runsOf(before) === runsOf(after)
+      ? []
+      : [of(`${name} stops and starts again, which interrupts the group`)]),
     ...(before.type === "ipAddress" && after.type === "ipAddress"
       ? describeChange(ofName("prefix length"), before.prefixLength, after.prefixLength)
       : []),

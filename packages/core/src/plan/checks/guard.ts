@@ -8,6 +8,7 @@ import type { Intent, Inventory } from "../types.ts";
 import { checkAgents } from "./agent-checks.ts";
 import { checkGroupInterfaces, checkHostInterfaces } from "./interface-checks.ts";
 import { checkLimits, checkNames, checkR27, checkR28, checkR29 } from "./mscs-group-checks.ts";
+import { checkGroupLinks, checkLinkedFailback, checkRuns } from "./mscs-link-checks.ts";
 import { checkNetworks, checkR22, checkR23, checkR25 } from "./mscs-network-checks.ts";
 import { checkFencing, checkProtection, checkR21, checkR24, checkUnfencing } from "./mscs-pair-checks.ts";
 import {
@@ -91,6 +92,9 @@ const checks: readonly Check[] = [
   checkR27,
   checkR28,
   checkR29,
+  checkRuns,
+  checkGroupLinks,
+  checkLinkedFailback,
 ];
 
 /** Returns all refusals and warnings. An empty list means that the intent can be deployed. */

@@ -1,6 +1,6 @@
 /** Checks for the groups of a pair: owners (R27), failback (R28), retries (R29), limits and names. */
 import type { Refusal } from "../../fleet/index.ts";
-import { possibleOwnersOf } from "../../mscs/index.ts";
+import { cloneId, isCloned, possibleOwnersOf, resourceId } from "../../mscs/index.ts";
 import { refusal, warning } from "../refusals.ts";
 import type { Intent } from "../types.ts";
 import {
@@ -161,13 +161,19 @@ export function checkNames(intent: Intent): Refusal[] {
       pair.engine === "made"
         ? []
         : Object.values(pair.groups).flatMap(({ resources }) => resources.map(({ name }) => name));
-    const names = [...fences, ...inner, ...Object.keys(pair.groups)];
+    const clones = Object.entries(pair.groups).flatMap(([group, { resources }]) =>
+      resources.filter(isCloned).flatMap(({ name, cloneId: own }) => {
+        const id = resourceId(group, name, pair.engine);
+        return [own ?? cloneId(id), ...(pair.engine === "made" ? [id] : [])];
+      }),
+    );
+    const names = [...fences, ...inner, ...clones, ...Object.keys(pair.groups)];
     const twice = new Set(names.filter((name, index) => names.indexOf(name) !== index));
     return [...twice].map((name) =>
       refusal("B-name", [["mscs-cluster", cluster]], {
         message: `The name ${name} is used twice in ${cluster}`,
         reason:
-          "Groups, fence devices (fence-NODE) and, in an adopted pair, all resources share one namespace in Pacemaker.",
+          "Groups, clones, fence devices (fence-NODE) and, in an adopted pair, all resources share one namespace in Pacemaker.",
         cure: "Rename the one that you added. Renaming a deployed group or resource restarts it.",
       }),
     );

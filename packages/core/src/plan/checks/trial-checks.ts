@@ -2,24 +2,29 @@
 import { formatList, type Refusal } from "../../fleet/index.ts";
 import {
   compileCib,
+  isCloned,
   latestRevision,
   type MscsPolicy,
   type NewResource,
   newResources,
   noTrials,
+  runsOf,
 } from "../../mscs/index.ts";
 import type { Policies } from "../clusters.ts";
 import { withoutEmptyGroups } from "../empty-groups.ts";
-import { warning } from "../refusals.ts";
+import { type Objects, warning } from "../refusals.ts";
 import type { Inventory } from "../types.ts";
 
 export function checkTrials(before: Policies, after: Policies, inventory: Inventory): Refusal[] {
   const former = pairsOf(before);
   return [...pairsOf(after)].flatMap(([cluster, policy]) => {
     const old = former.get(cluster);
-    return old === undefined || !addsResources(old, policy)
-      ? []
-      : pairWarnings(withoutEmptyGroups(old), withoutEmptyGroups(policy), inventory);
+    if (old === undefined) return [];
+    const [was, is] = [withoutEmptyGroups(old), withoutEmptyGroups(policy)];
+    return [
+      ...(addsResources(old, policy) ? pairWarnings(was, is, inventory) : []),
+      ...cloneWarnings(was, is),
+    ];
   });
 }
 
@@ -39,15 +44,16 @@ function addsResources(before: MscsPolicy, after: MscsPolicy): boolean {
 }
 
 function pairWarnings(before: MscsPolicy, after: MscsPolicy, { nodes }: Inventory): Refusal[] {
-  const { groups } = compileCib(before, latestRevision);
-  const added = newResources(after, { groups, trials: noTrials, isOffline: () => false });
+  const model = compileCib(before, latestRevision);
+  const added = newResources(after, { model, trials: noTrials, isOffline: () => false });
   const outdated = nodes
     .filter(
       ({ name, agentVersion }) =>
         /^0\.[12]\./.test(agentVersion) && after.nodes.some(({ node }) => node === name),
     )
     .map(({ name }) => name);
-  if (outdated.length === 0) return added.flatMap((resource) => essentialWarning(after.cluster, resource));
+  if (outdated.length === 0 || added.length === 0)
+    return added.flatMap((resource) => essentialWarning(after.cluster, resource));
   return [
     warning("B-trial", [["mscs-cluster", after.cluster]], {
       message: `${formatList(added.map(({ group, name }) => `${group}/${name}`))} will get no trial, because ${formatList(outdated)} ${outdated.length === 1 ? "runs" : "run"} an agent older than 0.3`,
@@ -56,6 +62,42 @@ function pairWarnings(before: MscsPolicy, after: MscsPolicy, { nodes }: Inventor
       cure: "Update the agents first, or apply the plan when an interruption is acceptable.",
     }),
   ];
+}
+
+/** A group runs only where its clones do, and they have no trial. Nor does a group that it newly follows. */
+function cloneWarnings(before: MscsPolicy, after: MscsPolicy): Refusal[] {
+  return after.groups.flatMap((group) => {
+    const old = before.groups.find(({ name }) => name === group.name);
+    if (old === undefined) return [];
+    const objects: Objects = [
+      ["mscs-cluster", after.cluster],
+      ["group", group.name],
+    ];
+    const isNew = (item: { name: string }, among: readonly { name: string }[]) =>
+      !among.some(({ name }) => name === item.name);
+    const clones = group.resources
+      .filter((resource) => isCloned(resource) && isNew(resource, old.resources))
+      .map((resource) =>
+        warning("B-trial", [...objects, ["resource", resource.name]], {
+          message:
+            runsOf(resource) === "replicated"
+              ? `Group ${group.name} goes offline until the new resource ${resource.name} is promoted`
+              : `Group ${group.name} moves or goes offline if the new resource ${resource.name} doesn't start`,
+          reason: "A resource that runs on both nodes gets no trial, and its group runs only where it does.",
+          cure: "Apply the plan when an interruption is acceptable, or try the resource in a group of its own first.",
+        }),
+      );
+    const followed = [...new Set([...(group.dependsOn ?? []), ...(group.runsWith ?? [])])]
+      .filter((name) => isNew({ name }, before.groups))
+      .map((name) =>
+        warning("B-trial", objects, {
+          message: `Group ${group.name} may be interrupted, and stays offline if the new group ${name} doesn't start`,
+          reason: `${group.name} runs only where ${name} does, so ${name} cannot be tried first.`,
+          cure: `Add ${name} in a deployment of its own. Link ${group.name} to it once it is online.`,
+        }),
+      );
+    return [...clones, ...followed];
+  });
 }
 
 /** A new group has no clients to interrupt. */
