@@ -108,6 +108,33 @@ describe.skipIf(!tiers.includes("back"))("groups with clones", { timeout: 400_00
     await bulkhead("mscs", "show", "data").then(({ stdout }) => console.log(stdout));
   });
 
+  it("deploys and predicts changes to clones without stopping what stays", async () => {
+    const { owner, standby } = await places();
+    const prediction = await mscs("what-if", "data", "--node-loss", owner);
+    expect(prediction).toContain(`promote ledger/store on ${standby}`);
+    expect(prediction).toContain(`cache stops on ${owner}, and runs on ${standby}.`);
+
+    const deploy = async (from: string, to: string) =>
+      expect(await applyEdited((yaml) => yaml.replace(from, to))).toMatchObject({ state: "done" });
+    const helpers = () => onBoth("ls /run/Dummy-app.helper.state 2>/dev/null | wc -l");
+    const workerStart = () => sh(owner, "stat -c %y /run/Dummy-app.worker.state");
+    const worker = `          worker: { type: ocf, agent: "ocf:pacemaker:Dummy" }\n`;
+    const helper = (runs: string) =>
+      `          helper: { type: ocf, agent: "ocf:pacemaker:Dummy", runs: ${runs} }\n`;
+    const started = await workerStart();
+    await deploy(worker, worker + helper("both"));
+    await expect.poll(helpers, patiently).toEqual(["1", "1"]);
+    await deploy(helper("both"), "");
+    expect(await helpers()).toEqual(["0", "0"]);
+    expect(await workerStart()).toBe(started);
+
+    await deploy(worker, worker + helper("one"));
+    await expect.poll(helpers, patiently).toEqual(nodes.map((node) => (node === owner ? "1" : "0")));
+    await deploy(helper("one"), helper("both"));
+    await expect.poll(helpers, patiently).toEqual(["1", "1"]);
+    await deploy(helper("both"), "");
+  });
+
   it("is not protected by a replica without a score, and refuses to move or drain", async () => {
     const { owner, standby } = await places();
     await sh(standby, "attrd_updater -n master-ledger.store -D");
