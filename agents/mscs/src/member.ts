@@ -133,6 +133,7 @@ function createMemberTracker(parts: {
     onView: async (view) => {
       const active = member().model === null ? null : member().active.policy;
       void restoreQuorum(view);
+      void tools.watchdog.supervise(view);
       // While a new policy is being applied, the resources that it removes are stopping, so use the previous
       // policy.
       watchStops(active ?? member().lastApplied, view);

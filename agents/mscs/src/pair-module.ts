@@ -27,6 +27,8 @@ import { createReadinessWatch } from "./readiness/watch.ts";
 import type { SetupTools } from "./setup/bring-up.ts";
 import { CorosyncConf } from "./setup/corosync-conf.ts";
 import { type ClusterPaths, clusterPaths } from "./setup/files.ts";
+import { createSbdService } from "./watchdog/sbd-service.ts";
+import { WatchdogFencing } from "./watchdog/watchdog-fencing.ts";
 import { installWitnessKeys } from "./witness/witness-keys.ts";
 
 /** Dependencies that tests can override. */
@@ -84,7 +86,8 @@ export function createPairModule(context: ModuleContext, overrides: PairModuleOv
       ((policy, live) => refuseAddressConflicts({ run: execute, node: context.node, policy, live }));
     const common = { runner, paths, log, clock, isStopped: () => isStopped };
     const corosyncConf = new CorosyncConf({ ...common, node: context.node });
-    return { ...common, corosyncConf, installKeys, checkAddresses, answers, triggers };
+    const watchdog = new WatchdogFencing({ ...common, node: context.node, sbd: createSbdService(execute) });
+    return { ...common, corosyncConf, watchdog, installKeys, checkAddresses, answers, triggers };
   }
 
   return {

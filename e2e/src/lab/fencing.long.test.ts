@@ -212,3 +212,36 @@ describe.skipIf(!hasBoards)("a pair that is fenced over IPMI", () => {
     await waitForHealthyPair();
   }, 500_000);
 });
+
+describe.skipIf(!tiers.includes("back"))("a fallback fence device", () => {
+  const plugs = "nodes: { db-1: { plug: db-1 }, db-2: { plug: db-2 } }";
+  const withFallback = `    fencing:
+      agent: fence_bulkhead_lab
+      parameters: { pcmk_reboot_action: broken, pcmk_monitor_action: broken }
+      ${plugs}
+      fallbacks: [{ agent: fence_bulkhead_lab, ${plugs} }]
+`;
+
+  it("keeps the pair protected, and fences when the first device fails", async () => {
+    const { yaml } = await query<{ yaml: string }>("intent.current");
+    onTestFinished(async () => {
+      await applyEdited(() => yaml);
+      await mscs("clear", "data");
+      await waitForHealthyPair();
+    }, 300_000);
+    await applyEdited(() => yaml.replace(fencingBlock, withFallback));
+    await expect
+      .poll(async () => (await pair())?.protection, { timeout: 180_000, interval: 500 })
+      .toMatchObject({
+        isProtected: true,
+        why: expect.arrayContaining([expect.stringMatching(/fence-db-1 is not working.*by fence2-db-1/)]),
+      });
+    const first = await until("an owner", owner);
+    await lab({ verb: "freeze", node: first });
+    await until("a takeover", async () => ((await owner()) === peerOf(first) ? true : null), 180_000);
+    expect(await shell(peerOf(first), "cat /var/log/pacemaker/pacemaker.log")).toMatch(
+      new RegExp(`targeting ${first} using fence2-${first} returned 0`),
+    );
+    await waitForHealthyPair();
+  }, 700_000);
+});

@@ -7,6 +7,8 @@ import { slowMs } from "./vm.ts";
 export class Ledger {
   readonly #pool: pg.Pool;
   readonly #acknowledged: number[] = [];
+  /** When each of those rows was sent and acknowledged (`performance.now`). */
+  readonly #times: { sentAt: number; doneAt: number }[] = [];
 
   constructor(host: string) {
     this.#pool = new pg.Pool({
@@ -31,12 +33,25 @@ export class Ledger {
 
   async #write(): Promise<void> {
     for (let seq = 1; !this.#pool.ending; seq += 1) {
+      const sentAt = performance.now();
       await this.#pool.query("INSERT INTO ledger VALUES ($1)", [seq]).then(
-        () => this.#acknowledged.push(seq),
+        () => {
+          this.#acknowledged.push(seq);
+          this.#times.push({ sentAt, doneAt: performance.now() });
+        },
         () => undefined,
       );
       await pause(200);
     }
+  }
+
+  /** Resolves with the time at which the first row that was sent after `time` is acknowledged. */
+  firstCommitAfter(time: number): Promise<number> {
+    return until(
+      "a commit",
+      async () => this.#times.find(({ sentAt }) => sentAt > time)?.doneAt ?? null,
+      slowMs,
+    );
   }
 
   /** Waits for ten more commits, then resolves with the acknowledged rows that the database does not have. */

@@ -1,9 +1,7 @@
 /** A pair of VMs with a witness, IPMI fencing, and shared disks for PostgreSQL and NFS. The disks have no multiple mount protection. */
-import { mkdirSync, truncateSync, writeFileSync } from "node:fs";
-import { dirname } from "node:path";
 import type { Background } from "../machines/background.ts";
 import { bmcLogin, startBmc } from "./bmc.ts";
-import { sharedDiskFile, Vm } from "./vm.ts";
+import { createDisk, Vm } from "./vm.ts";
 
 export const db1 = new Vm("db-1", 11);
 export const db2 = new Vm("db-2", 12);
@@ -38,6 +36,12 @@ mscs:
           share: { type: nfsShare, directory: /srv/files/public, clients: 10.77.0.0/24, fsid: 1, looksAliveS: 60, dependsOn: [disk, ip] }
 `;
 
+export const createDatabase = `
+install -d -o postgres -m 700 /srv/sql/data
+cd /; runuser -u postgres -- /usr/lib/postgresql/*/bin/initdb --no-sync --auth=trust /srv/sql/data
+echo "listen_addresses = '*'" >> /srv/sql/data/postgresql.conf
+echo 'host all all 10.77.0.0/24 trust' >> /srv/sql/data/pg_hba.conf`;
+
 const fillDisks = `
 for disk in sql files; do
   mkfs.ext4 -q -O ^mmp /dev/disk/by-id/virtio-$disk
@@ -45,27 +49,20 @@ for disk in sql files; do
   mount /dev/disk/by-id/virtio-$disk /srv/$disk
 done
 install -d -m 777 /srv/files/public
-install -d -o postgres -m 700 /srv/sql/data
-cd /; runuser -u postgres -- /usr/lib/postgresql/*/bin/initdb --no-sync --auth=trust /srv/sql/data
-echo "listen_addresses = '*'" >> /srv/sql/data/postgresql.conf
-echo 'host all all 10.77.0.0/24 trust' >> /srv/sql/data/pg_hba.conf
+${createDatabase}
 umount /srv/sql /srv/files`;
 
 /** Boots the machines and prepares them as an admin would. Resolves with their BMCs. */
 export async function createMachines(): Promise<Background[]> {
   const disks = ["sql", "files"];
-  for (const file of disks.map(sharedDiskFile)) {
-    mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(file, "");
-    truncateSync(file, 2 ** 29);
-  }
+  for (const disk of disks) createDisk(disk, 2 ** 29);
   await Promise.all([createNode(db1, disks), createNode(db2, disks), witness.create("witness")]);
   await db1.sh(fillDisks);
   return [startBmc(db1, "10.77.0.211"), startBmc(db2, "10.77.0.212")];
 }
 
 async function createNode(vm: Vm, disks: string[]): Promise<void> {
-  await vm.create("pair", disks);
+  await vm.create("pair", { disks });
   await vm.write("/root/ipmi-password", `#!/bin/sh\necho ${bmcLogin.password}\n`);
   await vm.sh("chmod 700 /root/ipmi-password; sync");
 }

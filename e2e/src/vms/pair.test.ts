@@ -1,39 +1,18 @@
 /** A pair on Debian's kernel with shared disks, PostgreSQL, NFS and fence_ipmilan. A client commits rows throughout. */
+
 import { once } from "node:events";
 import { connect } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { groupOwner, waitForHealthyPair } from "../fleet.ts";
+import { waitForHealthyPair } from "../fleet.ts";
 import type { Background } from "../machines/background.ts";
 import { expectSuccess } from "../machines/steps.ts";
 import { bulkhead, query, runProgram, until } from "../system.ts";
 import { Ledger } from "./ledger.ts";
+import { move, onlineOn, ownerOf, peerOf } from "./owners.ts";
 import { createMachines, databaseAddress, db1, db2, fleetFile, shareAddress, witness } from "./pair-setup.ts";
 import { enroll, reboot, startEmptyController, withFleetFile } from "./steps.ts";
-import { sharedDiskFile, slowMs, type Vm } from "./vm.ts";
-
-const peerOf = (vm: Vm): Vm => (vm === db1 ? db2 : db1);
-
-async function ownerOf(group: string): Promise<Vm> {
-  return (await until(`${group} to be online`, () => groupOwner(group), slowMs)) === db1.name ? db1 : db2;
-}
-
-async function onlineOn(vm: Vm, group: string): Promise<void> {
-  const isThere = async () => ((await groupOwner(group)) === vm.name ? true : null);
-  await until(`${group} to be online on ${vm.name}`, isThere, slowMs);
-}
-
-/** Moves a group, and expects that neither node restarts for it. */
-async function move(group: string): Promise<void> {
-  const to = peerOf(await ownerOf(group));
-  const boots = () => Promise.all([db1.booted(), db2.booted()]);
-  const before = await boots();
-  const result = await expectSuccess(bulkhead("mscs", "move", `data:${group}`, "--to", to.name));
-  console.log(result);
-  expect(result).not.toContain("may have refused");
-  await onlineOn(to, group);
-  expect(await boots()).toEqual(before);
-}
+import { diskFile, slowMs, type Vm } from "./vm.ts";
 
 /** Connects to the database once a second during `action`. Resolves with the errors. */
 async function connectDuring(action: Promise<void>): Promise<string[]> {
@@ -207,7 +186,7 @@ describe("a pair on virtual machines", () => {
   it("leaves both file systems intact", async () => {
     for (const group of ["sql", "files"]) {
       await expectSuccess(bulkhead("mscs", "offline", `data:${group}`, "--yes"));
-      await expectSuccess(runProgram("e2fsck", ["-f", "-n", sharedDiskFile(group)]));
+      await expectSuccess(runProgram("e2fsck", ["-f", "-n", diskFile(group)]));
     }
   });
 });

@@ -10,7 +10,7 @@ import {
   tokenFromApi,
   waitUntilOnline,
 } from "../machines/steps.ts";
-import { bulkhead, data } from "../system.ts";
+import { bulkhead, data, type ProcessResult } from "../system.ts";
 import type { Vm } from "./vm.ts";
 
 /** A controller with an empty fleet, on the VMs' network. */
@@ -26,9 +26,13 @@ export async function enroll(vm: Vm): Promise<void> {
 
 /** Runs `bulkhead plan` or `bulkhead apply` on a fleet file, and resolves with the output. */
 export function withFleetFile(yaml: string, ...args: string[]): Promise<string> {
+  return expectSuccess(tryFleetFile(yaml, ...args));
+}
+
+export function tryFleetFile(yaml: string, ...args: string[]): Promise<ProcessResult> {
   const file = join(data, "fleet.yaml");
   writeFileSync(file, yaml);
-  return expectSuccess(bulkhead(...args, "-f", file));
+  return bulkhead(...args, "-f", file);
 }
 
 /** Resolves when the machine has booted again. */

@@ -1,7 +1,7 @@
 /** A virtual machine under QEMU emulation, with Debian's kernel. Needs the namespaces that `main.ts` creates. */
-import { mkdirSync, writeFileSync } from "node:fs";
-import { connect } from "node:net";
-import { join } from "node:path";
+import { mkdirSync, truncateSync, writeFileSync } from "node:fs";
+import { connect, type Socket } from "node:net";
+import { dirname, join } from "node:path";
 import type { Role } from "../machines/readme.ts";
 import { expectSuccess } from "../machines/steps.ts";
 import { data, runProgram, until } from "../system.ts";
@@ -18,7 +18,19 @@ const bridges = { 3: "service", 4: "service", 6: "control" };
 const kernelOptions =
   "root=/dev/vda ro console=ttyS0 quiet mitigations=off cryptomgr.notests norandmaps nowatchdog init_on_alloc=0 transparent_hugepage=never systemd.default_timeout_start_sec=600";
 
-export const sharedDiskFile = (name: string): string => join(data, "../vms", `${name}.raw`);
+export const diskFile = (name: string): string => join(data, "../vms", `${name}.raw`);
+
+export function createDisk(name: string, bytes: number): void {
+  mkdirSync(dirname(diskFile(name)), { recursive: true });
+  writeFileSync(diskFile(name), "");
+  truncateSync(diskFile(name), bytes);
+}
+
+interface Hardware {
+  /** Disks from `createDisk`, which VMs may share. The disk NAME appears as /dev/disk/by-id/virtio-NAME. */
+  disks?: string[];
+  hasWatchdog?: boolean;
+}
 
 export class Vm {
   readonly name: string;
@@ -37,8 +49,8 @@ export class Vm {
     this.#id = host.toString(16).padStart(2, "0");
   }
 
-  /** Boots a new VM and sets its host name and its address on ens3. A shared disk NAME appears as /dev/disk/by-id/virtio-NAME. */
-  async create(role: Role, sharedDisks: string[] = []): Promise<void> {
+  /** Boots a new VM and sets its host name and its address on ens3. */
+  async create(role: Role, { disks = [], hasWatchdog = false }: Hardware = {}): Promise<void> {
     const image = await imageFor(role);
     const disk = join(this.directory, "disk.qcow2");
     mkdirSync(this.directory, { recursive: true });
@@ -53,13 +65,14 @@ export class Vm {
       ["-chardev", `file,id=log,append=on,path=${this.directory}/console.log`, "-serial", "chardev:log"],
       ["-drive", `if=none,id=root,file=${disk}`, "-device", "virtio-blk-pci,drive=root,addr=8"],
       ["-device", "virtio-rng-pci,addr=7"],
+      hasWatchdog ? ["-device", "i6300esb,addr=9", "-watchdog-action", "reset"] : [],
       await this.#createNics(role === "front" ? "e1000" : "virtio-net-pci"),
     ].flat();
-    for (const name of sharedDisks) {
-      args.push("-drive", `if=none,id=${name},format=raw,file=${sharedDiskFile(name)}`);
+    for (const name of disks) {
+      args.push("-drive", `if=none,id=${name},format=raw,file=${diskFile(name)}`);
       args.push(
         "-device",
-        `virtio-blk-pci,drive=${name},addr=${10 + sharedDisks.indexOf(name)},share-rw=on,serial=${name}`,
+        `virtio-blk-pci,drive=${name},addr=${10 + disks.indexOf(name)},share-rw=on,serial=${name}`,
       );
     }
     writeFileSync(join(this.directory, "qemu-arguments"), args.join("\0"));
@@ -113,15 +126,38 @@ export class Vm {
     await this.sh(`base64 -d > ${file} <<< ${Buffer.from(content).toString("base64")}`);
   }
 
+  /** Unplugs or plugs in the cables to the clients, the peer and the witness. */
+  async setConnected(isConnected: boolean): Promise<void> {
+    for (const slot of [3, 4]) {
+      const bridge = isConnected ? ["master", "service"] : ["nomaster"];
+      await expectSuccess(runProgram("ip", ["link", "set", `${this.name}-${slot}`, ...bridge]));
+    }
+  }
+
+  /** Resolves once the VM has booted again, with the time (`performance.now`) at which the current boot last ran a program. */
+  lastSignOfLife(): Promise<number> {
+    return new Promise((resolve) => {
+      let seenAt = Number.NaN;
+      const socket = this.#connect();
+      socket.write("while echo; do read -t 0.25; done\n");
+      socket.on("data", () => {
+        seenAt = performance.now();
+      });
+      // The next boot resets the connection, or the keepalive times out.
+      socket.on("error", () => undefined);
+      socket.on("close", () => resolve(seenAt));
+    });
+  }
+
+  #connect(): Socket {
+    const host = `fe80::5054:ff:fe00:16${this.#id}%control`;
+    return connect({ host, port: 2222, keepAlive: true, keepAliveInitialDelay: 5000 });
+  }
+
   /** Runs a bash script as root and resolves with its output. Rejects if a command fails. */
   sh(script: string): Promise<string> {
     return new Promise((resolve, reject) => {
-      const socket = connect({
-        host: `fe80::5054:ff:fe00:16${this.#id}%control`,
-        port: 2222,
-        keepAlive: true,
-        keepAliveInitialDelay: 5000,
-      });
+      const socket = this.#connect();
       let output = "";
       socket.setEncoding("utf8");
       socket.write(`(set -e -o pipefail\n${script}\n) </dev/null; echo "exit code $?"; exit\n`);

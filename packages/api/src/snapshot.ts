@@ -246,8 +246,11 @@ export interface MscsSnapshot {
   engine?: MscsPolicy["engine"];
   /** The Corosync token timeout in the policy. */
   tokenMs?: number;
-  /** The fence agent and the nodes that it covers; null if the policy has no fencing. */
-  fencing?: { agent: string; nodes: string[] } | null;
+  /**
+   * The first fence agent (or `watchdog`) and the nodes that it covers; null if the policy has no fencing. `summary` lists
+   * everything that is tried, in order.
+   */
+  fencing?: { agent: string; nodes: string[]; summary?: string } | null;
   nodes: {
     name: string;
     address: string;

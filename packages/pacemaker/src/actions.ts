@@ -23,6 +23,7 @@ import {
 import { groupParts } from "./cib/group-parts.ts";
 import { simulatedFailureStatus } from "./cib/simulated-failure.ts";
 import { supportAttribute } from "./cib/upgrade.ts";
+import { watchdogAttribute } from "./cib/watchdog.ts";
 import { forceQuorum } from "./corosync/forced-quorum.ts";
 import { PacemakerError } from "./errors.ts";
 import { type Execute, executeOk } from "./machine/execute.ts";
@@ -86,6 +87,11 @@ export function createActions(tools: ActionTools) {
     /** Announces the latest CIB revision that this node's agent supports. */
     async announceRevision(revision: number) {
       await executeOk(run, ["attrd_updater", "--name", supportAttribute, "--update", String(revision)]);
+    },
+    /** Publishes that sbd runs on this node, or with null that it does not. */
+    async announceWatchdog(waitS: number | null) {
+      const change = waitS === null ? ["--delete"] : ["--update", String(waitS)];
+      await executeOk(run, ["attrd_updater", "--name", watchdogAttribute, ...change]);
     },
     /** Publishes that this node keeps retrying a resource. The attribute is dropped when the node leaves. */
     async markRetried(id: string, isRetried: boolean) {

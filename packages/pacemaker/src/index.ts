@@ -14,6 +14,7 @@ export * from "./cib/removals.ts";
 export * from "./cib/trials.ts";
 export * from "./cib/undone-changes.ts";
 export * from "./cib/upgrade.ts";
+export * from "./cib/watchdog.ts";
 export * from "./cib/write.ts";
 export * from "./corosync/cfgtool.ts";
 export * from "./corosync/nss.ts";

@@ -134,7 +134,7 @@ describe("a resource", () => {
     ],
     [
       "type: dhcp",
-      "Set type to one of ipAddress, networkName, filesystem, nfsShare, smbShare, printSpooler, genericService, genericApplication, genericScript, timeService, ocf, postgresql, replicatedPostgresql, messageQueue",
+      "Set type to one of ipAddress, networkName, filesystem, drbd, nfsShare, smbShare, printSpooler, genericService, genericApplication, genericScript, timeService, ocf, postgresql, replicatedPostgresql, messageQueue",
     ],
     ["type: ocf, agent: nginx", "Expected ocf:provider:type, for example ocf:heartbeat:nginx"],
     ["type: networkName, hostName: a_b, ip: ip", "Write a host name, for example www.example.com"],
@@ -153,5 +153,28 @@ describe("a resource", () => {
     expect(result.ok ? [] : result.problems).toMatchObject([
       { path: "mscs.data.groups.g.resources.r.restart.threshold", cure: "Write at most 1000." },
     ]);
+  });
+});
+
+describe("fencing", () => {
+  const withFencing = (text: string) => file(`    fencing: { ${text} }\n    groups: {}\n`);
+
+  it("keeps a fallback's parameters as typed, and survives an export", () => {
+    const fallback = "{ agent: fence_apc, nodes: { db-1: { plug: 1.10 } } }";
+    const text = withFencing(`agent: fence_ipmilan, fallbacks: [${fallback}], watchdog: true`);
+    expect(pairOf(text).fencing?.fallbacks?.[0]?.nodes).toEqual({ "db-1": { plug: "1.10" } });
+    for (const pair of [text, withFencing("watchdog: true")].map(pairOf))
+      expect(pairOf(formatFleet({ wlbs: {}, mscs: { data: pair } }))).toEqual(pair);
+  });
+
+  it.each([
+    ["", "agent is missing"],
+    ["watchdog: false", "agent is missing"],
+    ["watchdog: true, parameters: { ip: 192.0.2.1 }", "agent is missing"],
+    ["watchdog: true, fallbacks: [{ agent: fence_apc }]", "agent is missing"],
+    ["agent: fence_apc, watchdogDevice: /dev/watchdog1", "without watchdog: true"],
+    ["watchdog: true, watchdogDevice: /dev/null", "Expected /dev/watchdog"],
+  ])("refuses { %s }", (text, words) => {
+    expect(messages(withFencing(text))).toEqual(errorWith(words));
   });
 });

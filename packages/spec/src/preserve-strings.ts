@@ -24,5 +24,6 @@ export function preserveString(scalar: Scalar): boolean {
 /** Matches `parameters: {}` and per-node fence parameters, as in `fencing: { nodes: { db-1: {} } }`. */
 export function isParameter(path: readonly unknown[]): boolean {
   const keys = path.flatMap((step) => (isPair(step) && isScalar(step.key) ? [String(step.key.value)] : []));
-  return keys.at(-2) === "parameters" || (keys.at(-4) === "fencing" && keys.at(-3) === "nodes");
+  const isFenceDevice = keys.at(-4) === "fencing" || keys.at(-4) === "fallbacks";
+  return keys.at(-2) === "parameters" || (isFenceDevice && keys.at(-3) === "nodes");
 }

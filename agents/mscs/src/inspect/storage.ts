@@ -4,8 +4,11 @@
  */
 import {
   type DiskFact,
+  type FenceDevice,
   type FencingFact,
   fenceAgentError,
+  fenceDevicesOf,
+  fenceParameters,
   type MscsPolicy,
   statusInput,
 } from "@bulkhead/core/mscs";
@@ -94,27 +97,34 @@ const missingSecretText = (node: string) =>
  * nothing.
  */
 export async function fencingFacts(run: Execute, policy: MscsPolicy): Promise<FencingFact[] | null> {
-  const { fencing } = policy;
-  if (fencing === null) return null;
+  if (policy.fencing === null) return null;
+  const devices = fenceDevicesOf(policy.fencing);
   return Promise.all(
-    policy.nodes.map(async ({ node }) => {
-      const parameters = { ...fencing.parameters, ...fencing.nodes[node] };
-      // Logging in with the unresolved secret reference as the password could lock the device.
-      if (secretsUsedBy({ parameters }).length > 0)
-        return { target: node, works: null, said: missingSecretText(node) };
-      const done = await unsandboxed(run)(`/usr/sbin/${fencing.agent}`, [], {
-        stdin: statusInput(parameters, node),
-        timeoutMs: fenceMs,
-      }).catch((error: unknown) => ({ code: null, stdout: "", stderr: String(error) }));
-      // Fence agents exit with 0 for "on" and 2 for "off".
-      if (done.code === 0 || done.code === 2)
-        return { target: node, works: true, isOff: done.code === 2, said: done.code === 0 ? "on" : "off" };
-      const silent = done.code === null ? `no response within ${fenceMs / 1000} s` : `exit ${done.code}`;
-      return {
-        target: node,
-        works: false,
-        said: fenceAgentError(done.stderr) || fenceAgentError(done.stdout) || silent,
-      };
-    }),
+    devices.flatMap((device) =>
+      policy.nodes.map(async ({ node }) => {
+        const fact = await queryDevice(run, device, node);
+        return devices.length > 1 ? { ...fact, said: `${fact.said} (${device.agent})` } : fact;
+      }),
+    ),
   );
+}
+
+async function queryDevice(run: Execute, device: FenceDevice, node: string): Promise<FencingFact> {
+  const parameters = fenceParameters(device, node);
+  // Logging in with the unresolved secret reference as the password could lock the device.
+  if (secretsUsedBy({ parameters }).length > 0)
+    return { target: node, works: null, said: missingSecretText(node) };
+  const done = await unsandboxed(run)(`/usr/sbin/${device.agent}`, [], {
+    stdin: statusInput(parameters, node),
+    timeoutMs: fenceMs,
+  }).catch((error: unknown) => ({ code: null, stdout: "", stderr: String(error) }));
+  // Fence agents exit with 0 for "on" and 2 for "off".
+  if (done.code === 0 || done.code === 2)
+    return { target: node, works: true, isOff: done.code === 2, said: done.code === 0 ? "on" : "off" };
+  const silent = done.code === null ? `no response within ${fenceMs / 1000} s` : `exit ${done.code}`;
+  return {
+    target: node,
+    works: false,
+    said: fenceAgentError(done.stderr) || fenceAgentError(done.stdout) || silent,
+  };
 }

@@ -1,6 +1,9 @@
 /** The programs that resource and fence agents call. Distributions often only recommend their packages. */
 import { forAllDistributions, installCommand, type PackageNames } from "@bulkhead/core/fleet";
 import {
+  type FenceDevice,
+  fenceDevicesOf,
+  fenceParameters,
   type MissingPrerequisite,
   type MscsPolicy,
   type MscsResource,
@@ -57,12 +60,14 @@ export async function missingHelperPrograms(
   { missing, distribution }: Programs,
   describe = (agent: string): Promise<FenceAgent | null> => describeFenceAgent(execute, agent),
 ): Promise<MissingPrerequisite[]> {
-  const agent = policy.fencing === null ? null : await describe(policy.fencing.agent);
-  const calls = [
-    ...resourceCalls(policy),
-    ...gatewayCalls(policy),
-    ...(agent === null ? [] : fenceCalls(policy, agent)),
-  ];
+  const calls = [...resourceCalls(policy), ...gatewayCalls(policy)];
+  const agents: FenceAgent[] = [];
+  for (const device of fenceDevicesOf(policy.fencing)) {
+    const agent = await describe(device.agent);
+    if (agent === null) continue;
+    agents.push(agent);
+    calls.push(...fenceCalls(policy, device, agent));
+  }
   const absent = await missing([...new Set(calls.map(({ path }) => path))]);
   const failing = calls.filter(({ path }) => absent.includes(path));
   const fix = `Run: ${installCommand(
@@ -74,8 +79,8 @@ export async function missingHelperPrograms(
     text: `${caller} needs ${path}, which is not installed on this node`,
     fix,
   }));
-  if (agent?.needsUnfencing && policy.engine === "made")
-    missingItems.push({ group: null, text: unfencingText(agent.name), fix: powerFencingFix });
+  for (const { name, needsUnfencing } of policy.engine === "made" ? agents : [])
+    if (needsUnfencing) missingItems.push({ group: null, text: unfencingText(name), fix: powerFencingFix });
   return missingItems;
 }
 
@@ -109,8 +114,8 @@ function resourceCalls({ groups }: MscsPolicy): Call[] {
  * A fence agent has a `NAME_path` parameter for each program that it calls. It calls ssh only if that is
  * enabled.
  */
-function fenceCalls({ fencing, nodes }: MscsPolicy, { name, defaults }: FenceAgent): Call[] {
-  const devices = nodes.map(({ node }) => ({ ...defaults, ...fencing?.parameters, ...fencing?.nodes[node] }));
+function fenceCalls({ nodes }: MscsPolicy, device: FenceDevice, { name, defaults }: FenceAgent): Call[] {
+  const devices = nodes.map(({ node }) => ({ ...defaults, ...fenceParameters(device, node) }));
   const usesSsh = (values: Record<string, string>): boolean =>
     [values["ssh"], values["secure"]].some((value) => /^(1|yes|on|true)$/i.test(value ?? ""));
   return Object.keys(packages).flatMap((program) => {

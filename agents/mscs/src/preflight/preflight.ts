@@ -2,10 +2,12 @@
  * Checks for the required programs, agents and PostgreSQL server before any daemon is touched. Every error
  * says what to install or configure.
  */
+
 import { readdir } from "node:fs/promises";
 import { checkMinimumVersion, installCommand, type Requirement, tooOldFix } from "@bulkhead/core/fleet";
 import {
   compileCib,
+  fenceDevicesOf,
   type MissingPrerequisite,
   type MscsGroup,
   type MscsPolicy,
@@ -14,6 +16,8 @@ import {
 } from "@bulkhead/core/mscs";
 import { execute, MissingToolError, missingPrograms, thisDistribution } from "@bulkhead/pacemaker";
 import { pairPrograms, programFacts } from "../inspect/machine.ts";
+import { missingForWatchdog } from "../watchdog/device.ts";
+import { missingForDrbd } from "./drbd.ts";
 import { missingHelperPrograms } from "./helper-programs.ts";
 import { installPackages } from "./packages.ts";
 import { missingPromotion } from "./promotion.ts";
@@ -51,6 +55,10 @@ export async function checkPairNode(
   throwIfMissing(await missingAgents(policy, missing));
   throwIfMissing(await missingPromotion(policy));
   await checkResources(policy);
+  throwIfMissing([
+    ...(await missingForWatchdog(execute, policy)),
+    ...(await missingForDrbd(execute, policy)),
+  ]);
   const machine = { missing, distribution: thisDistribution() };
   const known = running === null ? [] : await missingHelperPrograms(running, machine);
   const missingItems = await missingHelperPrograms(policy, machine);
@@ -72,9 +80,14 @@ export async function missingAgents(
   for (const group of policy.groups) {
     const fix = `Run: ${installHint("resourceAgents")}; or correct the resource's type in the fleet file`;
     for (const agent of await missing(packagedAgents(policy, group)))
-      missingItems.push({ group: group.name, text: `${agent} is not installed`, fix });
+      missingItems.push({
+        group: group.name,
+        text: `${agent} is not installed`,
+        fix: agent.includes("/linbit/") ? drbdFix : fix,
+      });
   }
-  for (const agent of await missing(policy.fencing === null ? [] : [`/usr/sbin/${policy.fencing.agent}`]))
+  const fenceAgents = new Set(fenceDevicesOf(policy.fencing).map(({ agent }) => `/usr/sbin/${agent}`));
+  for (const agent of await missing([...fenceAgents]))
     missingItems.push({
       group: null,
       text: `The fence agent ${agent} is not installed on this node`,
@@ -82,6 +95,8 @@ export async function missingAgents(
     });
   return missingItems;
 }
+
+const drbdFix = "Install DRBD's tools with their Pacemaker agent (drbd-utils on Debian and Ubuntu)";
 
 const installHint = (need: Requirement) => installCommand(thisDistribution(), [need]);
 

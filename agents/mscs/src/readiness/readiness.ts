@@ -1,19 +1,24 @@
 /** Checks whether this node can start the groups of a policy and fence its peer. Read-only. */
+
 import { forAllDistributions, installCommand } from "@bulkhead/core/fleet";
 import {
+  fenceDevicesOf,
   type MissingPrerequisite,
   type MscsGroup,
   type MscsPolicy,
   type MscsResource,
   type Readiness,
   type ServiceFact,
+  watchdogOf,
   withDependencies,
 } from "@bulkhead/core/mscs";
 import { type Execute, execute } from "@bulkhead/pacemaker";
 import { firstOutputLine, versionOf } from "../inspect/machine.ts";
+import { missingForDrbd } from "../preflight/drbd.ts";
 import { missingHelperPrograms } from "../preflight/helper-programs.ts";
 import { missingAgents, withPostgresPrograms } from "../preflight/preflight.ts";
 import { missingForResources, thisMachine } from "../preflight/resource-preflight.ts";
+import { isSoftdog, missingForWatchdog } from "../watchdog/device.ts";
 import { type Prerequisites, prerequisitesOf } from "./prerequisites.ts";
 import { type Survey, survey } from "./survey.ts";
 
@@ -34,6 +39,7 @@ export async function readinessOf(given: MscsPolicy, run: Execute = execute): Pr
   );
   const disks = policy.groups.flatMap(disksOf);
   const secrets = secretFiles(policy);
+  const watchdog = watchdogOf(policy);
   const paths = [
     ...secrets,
     ...disks.flatMap(({ mount }) => [mount, `${mount}/..`]),
@@ -52,6 +58,8 @@ export async function readinessOf(given: MscsPolicy, run: Execute = execute): Pr
       ...(await missingAgents(policy)),
       ...(await missingForResources(policy, thisMachine)),
       ...(await missingHelperPrograms(policy, thisMachine)),
+      ...(await missingForWatchdog(run, policy)),
+      ...(await missingForDrbd(run, policy)),
       ...secrets
         .filter((path) => !found.paths.has(path))
         .map((path) => ({
@@ -64,6 +72,7 @@ export async function readinessOf(given: MscsPolicy, run: Execute = execute): Pr
     services: results.flatMap(({ services }) => services),
     mentions: results.flatMap(({ mentions }) => mentions),
     ...(await missingNft(policy)),
+    ...(watchdog !== null && (await isSoftdog(watchdog.device)) ? { hasSoftdog: true } : {}),
   };
 }
 
@@ -108,7 +117,10 @@ function localPrerequisites(subject: Subject): Subject {
 
 /** Password scripts and keys of the fence devices. */
 function secretFiles({ fencing }: MscsPolicy): string[] {
-  const sets = fencing === null ? [] : [fencing.parameters, ...Object.values(fencing.nodes)];
+  const sets = fenceDevicesOf(fencing).flatMap(({ parameters, nodes }) => [
+    parameters,
+    ...Object.values(nodes),
+  ]);
   const paths = sets
     .flatMap(Object.entries<string>)
     .flatMap(([name, value]) =>

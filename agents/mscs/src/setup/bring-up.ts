@@ -2,6 +2,7 @@
  * Sets up Corosync and Pacemaker on this node: writes their files, starts the daemons in order, and seeds the
  * first CIB. It is idempotent, so it changes nothing on a node that is already set up.
  */
+
 import { type CibModel, compileCib, type MscsPolicy } from "@bulkhead/core/mscs";
 import {
   corosyncConf,
@@ -20,6 +21,7 @@ import type { AddressProbe } from "../operations/running-peer.ts";
 import { restartQdevice } from "../reconcilers/qdevice.ts";
 import type { Triggers } from "../tracker/triggers.ts";
 import { type WaitContext, waitUntil } from "../wait.ts";
+import { type WatchdogFencing } from "../watchdog/watchdog-fencing.ts";
 import type { installWitnessKeys } from "../witness/witness-keys.ts";
 import type { CorosyncConf } from "./corosync-conf.ts";
 import {
@@ -41,6 +43,7 @@ const fenceDelayMs = 120_000;
 export interface SetupTools extends WaitContext {
   runner: PacemakerRunner;
   corosyncConf: CorosyncConf;
+  watchdog: WatchdogFencing;
   /** Installs the witness certificates. Returns true if they changed. */
   installKeys: typeof installWitnessKeys;
   /** Rejects if another machine is already using one of the pair's new addresses. */
@@ -73,20 +76,25 @@ export interface DesiredSetup {
 
 /** Rejects with a message for the admin if Pacemaker could not be started. */
 export async function bringUp(tools: SetupTools, wanted: DesiredSetup): Promise<CibModel> {
-  const { runner, paths } = tools;
+  const { runner, paths, watchdog } = tools;
   const model = compileCib(wanted.policy);
   await installOcfAgents(paths.ocfAgents);
   if (wanted.policy.engine === "adopted") return attachToAdopted(tools, model);
   await replaceExampleCluster(tools);
+  await watchdog.prepare(wanted.policy);
   const changed = await writeFiles(tools, wanted);
   const isFirst = !(await hasCib(paths));
   if (isFirst) await tools.checkAddresses(wanted.policy, () => Promise.resolve(null));
   if (isFirst) await seedCib(paths, newCib(model, [fenceDelay(tools.clock.nowMs() + fenceDelayMs)]));
   await startCorosync(tools);
   await startQdevice(tools, wanted.policy, changed);
+  await watchdog.start(wanted.policy);
   if (isFirst) await waitForPeer(tools, wanted);
   if (!(await runner.units.isActive("pacemaker"))) await runner.units.start("pacemaker");
   await waitForPacemaker(tools);
+  // A change of the watchdog settings had to wait if Pacemaker was not running yet.
+  await watchdog.prepare(wanted.policy);
+  await watchdog.start(wanted.policy);
   return model;
 }
 

@@ -24,6 +24,10 @@ export interface ClusterPaths {
   authkey: string;
   /** The options file for corosync-qnetd. */
   qnetdDefaults: string;
+  /** The options file for sbd, the drop-in for its unit, and the file that loads softdog at boot. */
+  sbdOptions: string;
+  sbdDropIn: string;
+  softdogModule: string;
   /** Where Corosync writes its log. */
   corosyncLogs: string;
   /** Where Corosync stores the last ring ID for each node ID. */
@@ -45,6 +49,9 @@ export function clusterPaths(stateDir: string, distribution = thisDistribution()
     corosyncConf: "/etc/corosync/corosync.conf",
     authkey: "/etc/corosync/authkey",
     qnetdDefaults: distribution.qnetdOptions,
+    sbdOptions: distribution.sbdOptions,
+    sbdDropIn: "/etc/systemd/system/sbd.service.d/bulkhead.conf",
+    softdogModule: "/etc/modules-load.d/bulkhead-softdog.conf",
     corosyncLogs: distribution.corosyncLogs,
     corosyncState: "/var/lib/corosync",
     qdeviceKeys: "/etc/corosync/qdevice/net/nssdb",

@@ -35,6 +35,7 @@ async function usesBulkheadAgents({ runner }: SetupTools): Promise<boolean> {
 async function removeCluster(tools: SetupTools): Promise<void> {
   const { paths } = tools;
   await stopCluster(tools);
+  await tools.watchdog.release();
   await removeCib(paths);
   await removeRingState(paths);
   await rm(paths.authkey, { force: true });

@@ -114,5 +114,11 @@ function Fencing({ cluster: { view } }: { cluster: MscsCluster }) {
   if (view === null || view.engineBlind !== null) return "unknown";
   if (!view.fencingEnabled) return <State role="bad" word="Off" />;
   const broken = view.fencing.filter(({ working }) => working === false);
-  return broken.length > 0 ? <State role="bad" word="Not working" /> : "on";
+  if (view.fencing.length === 0) return <State role="bad" word="Not active" />;
+  if (broken.length === 0) return "on";
+  const word =
+    broken.length === view.fencing.length
+      ? "Not working"
+      : `${broken.length} of ${view.fencing.length} devices not working`;
+  return <State role="bad" word={word} />;
 }

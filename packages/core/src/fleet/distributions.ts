@@ -26,6 +26,8 @@ export interface Distribution {
   units: { chrony: string; samba: string };
   /** The options file of the corosync-qnetd unit. */
   qnetdOptions: string;
+  /** The options file of the sbd unit, which Pacemaker reads too. */
+  sbdOptions: string;
   /** The log directory that the Corosync package creates and sets up rotation for. */
   corosyncLogs: string;
 }
@@ -45,6 +47,7 @@ const debian: Distribution = {
   },
   units: { chrony: "chrony", samba: "smbd" },
   qnetdOptions: "/etc/default/corosync-qnetd",
+  sbdOptions: "/etc/default/sbd",
   corosyncLogs: "/var/log/corosync",
 };
 
@@ -74,6 +77,7 @@ const redhat: Distribution = {
   },
   units: { chrony: "chronyd", samba: "smb" },
   qnetdOptions: "/etc/sysconfig/corosync-qnetd",
+  sbdOptions: "/etc/sysconfig/sbd",
   corosyncLogs: "/var/log/cluster",
 };
 

@@ -1,4 +1,5 @@
 /** The schema of a pair and its groups. */
+
 import {
   type Field,
   type FieldError,
@@ -10,6 +11,7 @@ import {
   required,
   type Shape,
 } from "../fleet/index.ts";
+import { checkFencingFields, fencingFields } from "./fencing/fields.ts";
 import { resourceShape } from "./resource-fields.ts";
 import type { MscsResource } from "./types.ts";
 
@@ -222,40 +224,6 @@ function checkSubnet(text: string): FieldError[] {
   return [{ message: "expected the network address, for example 10.77.0.0/24" }];
 }
 
-export const fencingFields = [
-  {
-    name: "agent",
-    title: "Fence agent",
-    help: "A program in /usr/sbin on both nodes, for example fence_ipmilan.",
-    kind: "text",
-    length: [1, 128],
-    pattern: {
-      source: "^fence_[a-z0-9_]+$",
-      says: "expected the name of a fence agent in /usr/sbin, for example fence_ipmilan",
-    },
-    values: "the name of a fence agent",
-    ...required,
-  },
-  {
-    name: "parameters",
-    title: "Parameters",
-    help: "The agent's parameters for both nodes.",
-    kind: "parameters",
-    ...optional,
-  },
-  {
-    name: "nodes",
-    title: "Parameters by node",
-    help: "The agent's parameters for fencing a specific node, such as the address of its BMC.",
-    kind: "map",
-    key: "node",
-    item: { kind: "parameters" },
-    fallback: {},
-    isRequired: false,
-    isAlwaysWritten: true,
-  },
-] as const satisfies readonly Field[];
-
 /** The minimum token timeout, which is also the default. */
 export const tokenMsMin = 1000;
 
@@ -303,9 +271,10 @@ export const pairFields = [
   {
     name: "fencing",
     title: "Fencing",
-    help: "The fence agent that powers off a lost node, with shared and per-node parameters. Without it the pair is not protected.",
+    help: "How a lost node is stopped: by fence devices that power it off, by its own watchdog, or both. Without it the pair is not protected.",
     kind: "object",
     fields: fencingFields,
+    check: checkFencingFields,
     isNullable: true,
     ...optional,
   },

@@ -1,5 +1,7 @@
 /** Name checks for the fleet file (see fleet/names.ts). Nodes are matched case-insensitively, and no two names may differ only in case. */
+
 import { duplicateNames, findName, mapValues, type Refusal } from "../fleet/index.ts";
+import { mapFenceNodes } from "../mscs/index.ts";
 import { refusal, warning } from "./refusals.ts";
 import type { Intent, Inventory, MscsIntent, RuleIntent, WlbsIntent } from "./types.ts";
 
@@ -31,7 +33,7 @@ function withMembers(pair: MscsIntent, named: NameResolver): MscsIntent {
     ...pair,
     nodes: pair.nodes.map(named),
     witness: witness === null ? null : named(witness),
-    fencing: fencing === null ? null : { ...fencing, nodes: mapKeys(fencing.nodes, named) },
+    fencing: fencing === null ? null : mapFenceNodes(fencing, (own) => mapKeys(own, named)),
     groups: mapValues(pair.groups, (group) => ({
       ...group,
       preferredOwners: group.preferredOwners.map(named),

@@ -11,7 +11,8 @@ export interface StringLocation {
 
 function kindAt(path: readonly string[]): StringLocation["kind"] {
   const [key, parent] = [path.at(-1), path.at(-2)];
-  if (parent === "parameters" || (path.at(-3) === "nodes" && path.at(-4) === "fencing")) return "parameter";
+  const isFenceDevice = path.at(-4) === "fencing" || path.at(-5) === "fallbacks";
+  if (parent === "parameters" || (path.at(-3) === "nodes" && isFenceDevice)) return "parameter";
   if (parent === "args") return "argument";
   if (key === "command" && parent !== "check" && path.at(-3) !== "hooks") return "command";
   return key === "options" || key === "path" || key === "command" ? "setting" : "other";

@@ -1,4 +1,5 @@
 /** Reads the data that the view needs from the live CIB because crm_mon does not report it. */
+
 import { canonicalAddress } from "@bulkhead/core/fleet";
 import type { CrmMonFailure, Trials } from "@bulkhead/core/mscs";
 import { child, childrenNamed, parseXml, type XmlElement } from "../xml.ts";
@@ -7,6 +8,7 @@ import { readFailedProbes } from "./failed-probes.ts";
 import { groupNameOf, hasTwoPrimaries, metaOf } from "./group-parts.ts";
 import { epochOf } from "./inspect.ts";
 import { isHeld, trialsOf } from "./upgrade.ts";
+import { reliesOnWatchdog } from "./watchdog.ts";
 
 /**
  * Meta attribute of a group that was halted by its failover limit. The value is the time in epoch seconds.
@@ -22,6 +24,8 @@ export interface CibFacts {
   pinned: string[];
   /** Maps each single-node fence device to the node that it fences. */
   fenceTargets: Record<string, string>;
+  /** Pacemaker assumes that a lost node resets itself. */
+  hasWatchdog?: true;
   /** The floating addresses of all resources, in canonical form. */
   floating: string[];
   /** Maps each clone to its group. Absent if there are none. */
@@ -72,6 +76,7 @@ export function readCibFacts(cib: XmlElement): CibFacts {
       .filter(({ attributes }) => attributes["id"]?.startsWith(movePrefix) === true)
       .map(({ attributes: { rsc = "" } }) => cloneGroups[rsc] ?? rsc),
     fenceTargets: Object.fromEntries(childrenNamed(resources, "primitive").flatMap(fenceTarget)),
+    ...(reliesOnWatchdog(cib) ? { hasWatchdog: true } : {}),
     floating: everyPrimitive(resources).flatMap(floatingAddress),
     ...(trials.isolated.length + trials.essential.length === 0 ? {} : { trials }),
     ...(clones.length === 0 ? {} : { cloneGroups, dualPrimaries }),

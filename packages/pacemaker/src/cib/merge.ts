@@ -21,23 +21,23 @@ export function mergeCib(live: XmlElement, model: CibModel): XmlElement {
     // A constraint on a removed resource would make the whole configuration invalid.
     (item) => !gone.some((id) => refersTo(item, id)),
   );
+  // Avoids creating an empty section, because an adopted pair may not have one.
+  const optional = (section: string, owned: XmlElement[]) =>
+    owned.length + sectionItems(live, section).length === 0
+      ? []
+      : [{ section, change: withOwned(owned, before) }];
   const complete = [
     { section: "crm_config", change: withOwned([sections.propertySet]) },
     { section: "rsc_defaults", change: withOwned(defaults) },
     { section: "resources", change: withOwned(resourcesFor(live, model, sections), before) },
     { section: "constraints", change: () => withOwned(sections.constraints, before)(kept) },
-    ...alertsChange(live, sections, before),
+    ...optional("fencing-topology", sections.fenceLevels),
+    ...optional("alerts", sections.alerts),
   ].reduce((all, { section, change }) => withSection(all, section, change), configuration);
   return {
     ...withSchema(live, model),
     children: live.children.map((item) => (item.name === "configuration" ? complete : item)),
   };
-}
-
-/** Avoids creating an empty section, because an adopted pair may not have one. */
-function alertsChange(live: XmlElement, { alerts }: CibSections, before: ReadonlySet<string>) {
-  if (alerts.length === 0 && sectionItems(live, "alerts").length === 0) return [];
-  return [{ section: "alerts", change: withOwned(alerts, before) }];
 }
 
 /**
@@ -118,6 +118,7 @@ export function ownedElements(sections: CibSections): { section: string; item: X
     ...(sections.defaultsSet === null ? [] : [{ section: "rsc_defaults", item: sections.defaultsSet }]),
     ...sections.resources.map((item) => ({ section: "resources", item })),
     ...sections.constraints.map((item) => ({ section: "constraints", item })),
+    ...sections.fenceLevels.map((item) => ({ section: "fencing-topology", item })),
     ...sections.alerts.map((item) => ({ section: "alerts", item })),
   ];
 }

@@ -39,11 +39,14 @@ export function modelFor(live: XmlElement, policy: MscsPolicy): CibModel {
 
 /** The latest revision that a node's agent has announced, or 0 if it has announced none. */
 export function supportedRevision(live: XmlElement, node: string): number {
+  return readRevision(transientAttribute(live, node, supportAttribute));
+}
+
+/** Undefined if it is not set, or if the node is offline. */
+export function transientAttribute(live: XmlElement, node: string, name: string): string | undefined {
   const state = onlineStates(live).find(({ attributes }) => attributes["uname"] === node);
   const pairs = (child(state, "transient_attributes")?.children ?? []).flatMap((set) => set.children);
-  return readRevision(
-    pairs.find(({ attributes }) => attributes["name"] === supportAttribute)?.attributes["value"],
-  );
+  return pairs.find(({ attributes }) => attributes["name"] === name)?.attributes["value"];
 }
 
 /** True if the revision changes the resource agent of any group member. */

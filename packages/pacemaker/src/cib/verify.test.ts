@@ -60,7 +60,9 @@ it.skipIf(!hasChecker)("accepts a sequence of every type, and every property", a
       resources: [ruled("a", {}), { ...ruled("b", { action: "restart" }), dependsOn: ["a"] }],
     }),
   ];
-  const model = compileCib(samplePair({ groups }));
+  const device = { agent: "fence_dummy", parameters: {}, nodes: {} };
+  const fencing = { ...device, fallbacks: [device], watchdog: true };
+  const model = compileCib(samplePair({ groups, fencing }));
   expect(await verify(newCib(model))).toMatchObject({ code: 0, stderr: "" });
   const merged = renderXml(mergeCib(parseXml(newCib(model), "cib"), model));
   expect(await verify(merged)).toMatchObject({ code: 0, stderr: "" });

@@ -36,6 +36,7 @@ export interface CibSections {
   defaultsSet: XmlElement | null;
   resources: XmlElement[];
   constraints: XmlElement[];
+  fenceLevels: XmlElement[];
   alerts: XmlElement[];
 }
 
@@ -63,6 +64,9 @@ export function cibSections(model: CibModel): CibSections {
       ...gates.flatMap(gateConstraints),
       ...failureBans.map(failureBan),
     ],
+    fenceLevels: (model.fenceLevels ?? []).map(({ id, target, index, device }) =>
+      element("fencing-level", { id, target, index: String(index), devices: device }),
+    ),
     alerts: model.alerts.map(alert),
   };
 }
@@ -89,6 +93,7 @@ export function newCib(model: CibModel, defaults: readonly XmlElement[] = []): s
       ...(sections.defaultsSet === null ? [] : [sections.defaultsSet]),
       ...defaults,
     ]),
+    ...(sections.fenceLevels.length === 0 ? [] : [element("fencing-topology", {}, sections.fenceLevels)]),
     ...(sections.alerts.length === 0 ? [] : [element("alerts", {}, sections.alerts)]),
   ]);
   return renderXml(

@@ -1,5 +1,5 @@
 /** Generates a pair's corosync.conf, which is identical on both nodes. */
-import { type Links, linksOf, type MscsPolicy, tokenMsMin } from "@bulkhead/core/mscs";
+import { type Links, linksOf, type MscsPolicy, tokenMsMin, witnessSyncMs } from "@bulkhead/core/mscs";
 
 /**
  * The first line of every generated file. It distinguishes Bulkhead's files from an admin's, so it must not
@@ -19,13 +19,6 @@ const consensusRatio = 0.5;
  * settle. crmsh also uses 10.
  */
 const tokenRetransmits = 10;
-/**
- * With the qdevice defaults (10 s / 30 s), a power loss causes an outage of 6 to 14 s, because ffsplit waits
- * for the witness to drop the dead peer. With one and three token timeouts it is about 3 s, and a node that
- * Corosync is still waiting for keeps its witness connection. The man page advises against changing these
- * values, hence this justification.
- */
-const witnessSyncTokens = 3;
 /** qnetd accepts no heartbeat interval above 120 s. */
 const witnessTimeoutMaxMs = 120_000;
 
@@ -110,7 +103,7 @@ function witnessLines(address: string, tokenMs: number): string[] {
     "model: net",
     "votes: 1",
     `timeout: ${timeoutMs}`,
-    `sync_timeout: ${timeoutMs * witnessSyncTokens}`,
+    `sync_timeout: ${witnessSyncMs(timeoutMs)}`,
     ...nested("net", [`host: ${address}`, "algorithm: ffsplit", "tls: required"]),
   ];
 }

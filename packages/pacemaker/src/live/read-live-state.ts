@@ -130,6 +130,7 @@ async function readView(
         cibEpoch: cib.epoch,
         halted: cib.halted,
         fenceTargets: cib.fenceTargets,
+        hasWatchdog: cib.hasWatchdog === true,
       },
     );
     return {

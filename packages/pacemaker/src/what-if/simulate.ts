@@ -19,7 +19,7 @@ import {
   resourceId,
   type WhatIfEvent,
 } from "@bulkhead/core/mscs";
-import { withItems } from "../cib/edit.ts";
+import { withItems, withProperty } from "../cib/edit.ts";
 import { newCib } from "../cib/write.ts";
 import { MissingToolError, PacemakerError } from "../errors.ts";
 import { type Execute, executeOk } from "../machine/execute.ts";
@@ -72,7 +72,9 @@ function newPair(policy: MscsPolicy): XmlElement {
   const nodes = policy.nodes.map(({ node, nodeId }) => element("node", { id: String(nodeId), uname: node }));
   const cib = withItems(parseXml(newCib(compileCib(policy, latestRevision)), "cib"), "nodes", () => nodes);
   const attributes = { ...cib.attributes, crm_feature_set: featureSet, "have-quorum": "1" };
-  return withPromotionScores({ ...cib, attributes }, policy);
+  const scored = withPromotionScores({ ...cib, attributes }, policy);
+  // Without a fence device or a watchdog, the scheduler manages no resources.
+  return withProperty(scored, "have-watchdog", policy.fencing?.watchdog ? "true" : null);
 }
 
 function nodesUp({ nodes }: MscsPolicy): string[] {

@@ -162,7 +162,14 @@ function quorumText({ witness, view }: MscsSnapshot): string {
     return `fencing ${device}: ${state}${why === null ? "" : ` (${why})`}`;
   });
   const isOff = view !== null && !view.fencingEnabled;
-  const fencing = view === null ? ["fencing: unknown"] : isOff ? ["fencing is OFF"] : devices;
+  const fencing =
+    view === null
+      ? ["fencing: unknown"]
+      : isOff
+        ? ["fencing is OFF"]
+        : devices.length === 0
+          ? ["fencing is NOT ACTIVE"]
+          : devices;
   return [
     `quorum: ${quorum}, ${witnessText}`,
     ...fencing,

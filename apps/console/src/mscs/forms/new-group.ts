@@ -28,7 +28,7 @@ const ownerFields = onlyFields(groupFields, "preferredOwners");
 export const diskFields = resourceType("filesystem").fields;
 
 export const serviceTypes = resourceTypes.filter(
-  ({ type }) => !["ipAddress", "filesystem", "networkName"].includes(type),
+  ({ type }) => !["ipAddress", "filesystem", "drbd", "networkName"].includes(type),
 );
 
 /** @param isAdopted An adopted pair uses only stock resource agents, which rules out quick mount. */

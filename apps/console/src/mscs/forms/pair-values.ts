@@ -1,12 +1,29 @@
 /** Converts a pair between the fleet file and form values. */
 import { policyFields, protectedField } from "@bulkhead/core/fleet";
 import { pairFields } from "@bulkhead/core/mscs";
-import { entriesAt, listAt, mapAt, type Plain, type PlainMap, textAt } from "../../fleet-file/plain-data.ts";
+import {
+  entriesAt,
+  isPlainMap,
+  listAt,
+  mapAt,
+  type Plain,
+  type PlainMap,
+  textAt,
+} from "../../fleet-file/plain-data.ts";
 import { parametersText, parseParameters } from "../../forms/field-text.ts";
 import { type Settings, toFileValues, toFormValues } from "../../forms/settings.ts";
 
 /** `engine` is set by adoption, and fencing has its own controls. */
 export const pairSettings = [...policyFields(pairFields, "engine", "fencing"), protectedField];
+
+interface FenceDeviceValues {
+  /** Empty for no device. */
+  agent: string;
+  /** NAME=VALUE lines for both nodes, the first node and the second node. */
+  all: string;
+  first: string;
+  second: string;
+}
 
 export interface PairValues {
   name: string;
@@ -15,18 +32,19 @@ export interface PairValues {
   /** Empty for no witness. */
   witness: string;
   networks: { name: string; subnet: string; role: string }[];
-  /** Empty for no fencing. */
-  fenceAgent: string;
-  /** NAME=VALUE lines for both nodes, the first node and the second node. */
-  fenceAll: string;
-  fenceFirst: string;
-  fenceSecond: string;
+  /** In the order in which they are tried. There is always at least one. */
+  fenceDevices: FenceDeviceValues[];
+  hasWatchdog: boolean;
+  /** Empty for the default. */
+  watchdogDevice: string;
   settings: Settings;
 }
 
 /** Converts a fleet file entry to form values. An empty object yields a new pair. */
 export function pairValues(name: string, file: PlainMap): PairValues {
   const [first = "", second = ""] = listAt(file, "nodes");
+  const fencing = mapAt(file, "fencing");
+  const fallbacks = Array.isArray(fencing["fallbacks"]) ? fencing["fallbacks"].filter(isPlainMap) : [];
   return {
     name,
     first,
@@ -37,10 +55,14 @@ export function pairValues(name: string, file: PlainMap): PairValues {
       subnet: textAt(values, "subnet"),
       role: textAt(values, "role") || "both",
     })),
-    fenceAgent: textAt(file, "fencing", "agent"),
-    fenceAll: parametersText(mapAt(file, "fencing", "parameters")),
-    fenceFirst: parametersText(mapAt(file, "fencing", "nodes", first)),
-    fenceSecond: parametersText(mapAt(file, "fencing", "nodes", second)),
+    fenceDevices: [fencing, ...fallbacks].map((device) => ({
+      agent: textAt(device, "agent"),
+      all: parametersText(mapAt(device, "parameters")),
+      first: parametersText(mapAt(device, "nodes", first)),
+      second: parametersText(mapAt(device, "nodes", second)),
+    })),
+    hasWatchdog: fencing["watchdog"] === true,
+    watchdogDevice: textAt(fencing, "watchdogDevice"),
     settings: toFormValues(pairSettings, file),
   };
 }
@@ -65,16 +87,25 @@ export function pairFile(values: PairValues): PlainMap {
 }
 
 function fencingFile(values: PairValues): Plain | undefined {
-  const agent = values.fenceAgent.trim();
-  if (agent === "") return undefined;
-  const all = parseParameters(values.fenceAll);
-  const each = {
-    [values.first]: parseParameters(values.fenceFirst),
-    [values.second]: parseParameters(values.fenceSecond),
+  const { fenceDevices, hasWatchdog, watchdogDevice } = values;
+  const [first, ...fallbacks] = fenceDevices
+    .filter(({ agent }) => agent.trim() !== "")
+    .map((device) => fenceDeviceFile(device, values));
+  if (first === undefined && !hasWatchdog) return undefined;
+  return {
+    ...first,
+    fallbacks: fallbacks.length > 0 ? fallbacks : undefined,
+    watchdog: hasWatchdog || undefined,
+    watchdogDevice: (hasWatchdog && watchdogDevice.trim()) || undefined,
   };
+}
+
+function fenceDeviceFile(device: FenceDeviceValues, { first, second }: PairValues): PlainMap {
+  const all = parseParameters(device.all);
+  const each = { [first]: parseParameters(device.first), [second]: parseParameters(device.second) };
   const withParameters = Object.entries(each).filter(([, parameters]) => Object.keys(parameters).length > 0);
   return {
-    agent,
+    agent: device.agent.trim(),
     parameters: Object.keys(all).length > 0 ? all : undefined,
     nodes: withParameters.length > 0 ? Object.fromEntries(withParameters) : undefined,
   };

@@ -61,7 +61,10 @@ test("fleet file values round-trip through the forms", () => {
     witness: "witness-1",
     fencing: { agent: "fence_ipmilan", parameters: { lanplus: "1" }, nodes: { "db-1": { ip: "192.0.2.1" } } },
   };
-  expect(cleaned(pairFile(pairValues("data", pair)))).toEqual(pair);
+  const fallbacks = [{ agent: "fence_apc_snmp", nodes: { "db-2": { plug: "2" } } }];
+  const watchdog = { watchdog: true, watchdogDevice: "/dev/watchdog1" };
+  for (const fencing of [pair.fencing, watchdog, { ...pair.fencing, fallbacks, ...watchdog }])
+    expect(cleaned(pairFile(pairValues("data", { ...pair, fencing })))).toEqual({ ...pair, fencing });
 });
 
 test("possible owners are omitted if they include every node", () => {

@@ -34,7 +34,7 @@ export function QuorumView({ cluster }: PairViewProps) {
       </Section>
       <Section
         title="Fencing"
-        note="An unresponsive node is powered off before its groups start on the other node."
+        note="An unresponsive node is powered off or reset before its groups start on the other node. Its devices are tried in this order."
         actions={edit}
       >
         <DataTable
@@ -45,7 +45,7 @@ export function QuorumView({ cluster }: PairViewProps) {
           empty={<NoDevices cluster={cluster} />}
         />
       </Section>
-      <Section title="Fence history" note="Nodes that were powered off.">
+      <Section title="Fence history" note="Nodes that were powered off or reset.">
         <DataTable
           label={`Fence history of ${cluster.name}`}
           columns={fenceColumns}
@@ -110,11 +110,14 @@ function NoDevices({ cluster }: { cluster: MscsCluster }) {
   const agent = cluster.fencing?.agent;
   if (cluster.view?.engineBlind)
     return <span>Pacemaker is not responding, so its fence devices are unknown.</span>;
+  if (agent === "watchdog")
+    return <span>Watchdog fencing is not active. It begins when sbd runs on both nodes.</span>;
   if (agent) return <span>{agent} is deployed, but Pacemaker has not reported a device yet.</span>;
   return (
     <span>
       No fence devices. Without fencing, an unresponsive node could keep writing while its groups run on the
-      other node, so shared disks are not allowed. Add a fence agent such as fence_ipmilan to the fleet file.
+      other node, so shared disks are not allowed. Add a fence agent such as fence_ipmilan, or watchdog
+      fencing, to the fleet file.
     </span>
   );
 }

@@ -85,7 +85,7 @@ function parameters(cluster: MscsCluster): { term: string; value: ReactNode }[] 
 function FencingPolicy({ fencing }: { fencing: NonNullable<MscsCluster["fencing"]> }) {
   return (
     <>
-      <span className="font-mono text-[0.93em]">{fencing.agent}</span>
+      <span className="font-mono text-[0.93em]">{fencing.summary ?? fencing.agent}</span>
       {fencing.nodes.length > 0 ? ` for ${fencing.nodes.join(" and ")}` : null}
     </>
   );

@@ -44,7 +44,7 @@ const planCodes = {
   "B-secret":
     "Every [named secret](secrets.md) is set for its cluster, and no fence password is in the file. Warning: another value that looks like a secret.",
   "B-fencing":
-    "Fencing lists only the pair's nodes, no two nodes share a fence target, and the agent does not require unfencing.",
+    "Fencing lists only the pair's nodes, no two nodes share a fence target, no agent requires unfencing, and watchdog fencing has a witness.",
   "B-protection": "A pair with a shared disk has a witness and fencing (a warning if the pair is adopted).",
   "B-card":
     "The interface of a group address exists on both nodes, or can be picked by subnet (a warning if the address is already deployed on that interface).",

@@ -2,7 +2,9 @@
  * Maps the node names of an adopted pair. Pacemaker often uses full host names, while the nodes are enrolled
  * under other names. The fleet file uses the enrolled names, and the names in Pacemaker are left unchanged.
  */
+
 import { canonicalAddress, findName, similarName } from "../../fleet/index.ts";
+import { mapFenceNodes } from "../fencing/devices.ts";
 import type { MscsPolicy } from "../types.ts";
 
 export interface EnrolledNode {
@@ -46,10 +48,11 @@ export function withNodeNames(policy: MscsPolicy, names: Readonly<Record<string,
       { ...first, node: named(first.node) },
       { ...second, node: named(second.node) },
     ],
-    fencing: fencing && {
-      ...fencing,
-      nodes: Object.fromEntries(Object.entries(fencing.nodes).map(([name, own]) => [named(name), own])),
-    },
+    fencing:
+      fencing &&
+      mapFenceNodes(fencing, (own) =>
+        Object.fromEntries(Object.entries(own).map(([name, set]) => [named(name), set])),
+      ),
     groups: policy.groups.map((group) => ({
       ...group,
       preferredOwners: group.preferredOwners.map(named),

@@ -2,6 +2,7 @@
  * Translates Pacemaker's live state to MSCS terms. A resource in an unknown state is never shown as running.
  * An UNCLEAN node may be alive or dead, so its resources are `unknown`.
  */
+import { watchdogId } from "../fencing/devices.ts";
 import { gatewayAttribute, gatewayCheckId, resourceNameOf } from "../pacemaker/cib-model.ts";
 import type { CrmMonData, CrmMonFailure, CrmMonNode, CrmMonResource } from "../pacemaker/crm-mon-data.ts";
 import { failureBanSuffix } from "../pacemaker/trial.ts";
@@ -31,6 +32,8 @@ export interface ViewExtras {
   halted?: readonly string[];
   /** Maps each fence device to the node that it fences. */
   fenceTargets?: Readonly<Record<string, string>>;
+  /** Pacemaker relies on watchdog fencing. The agents allow that only while sbd runs. */
+  hasWatchdog?: boolean;
 }
 
 /** Node attribute of a node that was paused and keeps its groups. */
@@ -54,7 +57,12 @@ export function toClusterView(data: CrmMonData, extras: ViewExtras): ClusterView
     witnessVotes: extras.witnessVotes,
     witness: extras.witness ?? { votes: extras.witnessVotes, isTls: null, why: null },
     fencingEnabled: data.stonithEnabled,
-    fencing: fencingView(data, extras.fenceTargets ?? {}),
+    fencing: [
+      ...fencingView(data, extras.fenceTargets ?? {}),
+      ...(extras.hasWatchdog && !data.fenceDevices.some(({ id }) => id === watchdogId)
+        ? [{ device: watchdogId, working: true, why: null }]
+        : []),
+    ],
     isMaintenance: data.isMaintenance,
     dc: data.dc,
     nodes: data.nodes.map(nodeView),

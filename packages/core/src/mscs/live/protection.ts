@@ -3,8 +3,8 @@
  * evidence for every requirement.
  */
 import { formatList, inSubnet, parseCidr } from "../../fleet/index.ts";
+import { fencingGaps } from "../fencing/protection.ts";
 import { possibleOwnersOf } from "../pacemaker/compile-group.ts";
-import { needsUnfencing, powerFencingFix, unfencingText } from "../pacemaker/fence-agents.ts";
 import { type NodeReadiness, obstaclesOf, obstacleText } from "../readiness/obstacles.ts";
 import type { MscsGroup, MscsPolicy } from "../types.ts";
 import { whyNot } from "../what-if/reasons.ts";
@@ -93,54 +93,6 @@ function pairGaps({ hasQuorum, isQuorumForced, isMaintenance }: ClusterView): Pr
     ...(isQuorumForced ? ["Quorum is forced: one node runs the groups without a second vote"] : []),
     ...(isMaintenance ? ["The pair is in maintenance: groups do not fail over until you turn it off"] : []),
   ].map((text) => consequence(fault("pair", text)));
-}
-
-function fencingGaps({ fencing, engine, nodes }: MscsPolicy, view: ClusterView | null): ProtectionGap[] {
-  if (fencing === null)
-    return [
-      fault(
-        gapKeys.noFencing,
-        "There is no fencing: if the nodes lose contact with each other, both may run the same group. Set up fencing for the pair",
-      ),
-    ];
-  if (engine === "made" && needsUnfencing(fencing.agent))
-    return [
-      fault(
-        "unfencing",
-        `Fencing cannot isolate a node: ${unfencingText(fencing.agent)}. ${powerFencingFix}`,
-      ),
-    ];
-  if (view === null) return [];
-  if (!view.fencingEnabled)
-    return [
-      fault(
-        gapKeys.fencingDisabled,
-        "Fencing is disabled in Pacemaker (stonith-enabled). Revert this change",
-      ),
-    ];
-  if (view.fencing.length < (engine === "made" ? nodes.length : 1))
-    return [
-      fault(
-        "fence-device missing",
-        "A node cannot be fenced: Pacemaker has no fence device for it. Revert this change",
-      ),
-    ];
-  return view.fencing.flatMap(({ device, working, why }) => {
-    if (working === true) return [];
-    return working === null
-      ? [
-          unknown(
-            `fence-device ${device}`,
-            `Fence device ${device} is not verified: ${why ?? "it has not been checked yet"}`,
-          ),
-        ]
-      : [
-          fault(
-            gapKeys.fenceDeviceFails(device),
-            `Fence device ${device} is not working: ${why ?? "its check failed"}. Repair it; if the problem is still shown a minute later, clear the pair's failures`,
-          ),
-        ];
-  });
 }
 
 function witnessGaps({ witness }: MscsPolicy, { view, witnessOnline }: ProtectionEvidence): ProtectionGap[] {

@@ -9,8 +9,10 @@ export interface CibModel {
   properties: Record<string, string>;
   /** `rsc_defaults`. */
   resourceDefaults: Record<string, string>;
-  /** Fence devices, one for each node of the pair. */
+  /** Fence devices. Each fences one node of the pair. */
   fencing: CibPrimitive[];
+  /** `fencing-topology`. Absent if each node has a single device. */
+  fenceLevels?: CibFenceLevel[];
   groups: CibGroup[];
   locations: CibLocation[];
   /** Ordering constraints for groups whose members do not start in a single sequence. */
@@ -54,6 +56,14 @@ export interface CibRule {
 export type CibCondition =
   | { attribute: string; operation: "defined" | "not_defined" | "eq" | "lt" | "gt"; value?: string | number }
   | { hours: string };
+
+/** `device` fences `target` if the devices with a lower `index` have failed. */
+export interface CibFenceLevel {
+  id: string;
+  target: string;
+  index: number;
+  device: string;
+}
 
 /** Bans a resource from each node where one of these fail counts has reached `from`. */
 export interface CibFailureBan {

@@ -14,7 +14,7 @@ import {
   resourceId,
 } from "./cib-model.ts";
 import { compileClones, hasMembers } from "./compile-clone.ts";
-import { fenceDevices, selfFencingBan } from "./compile-fencing.ts";
+import { fenceDevices, fenceLevels, fenceTimeoutS, selfFencingBans } from "./compile-fencing.ts";
 import { gateOrders, withGates } from "./compile-gates.ts";
 import { compileGateways } from "./compile-gateways.ts";
 import { antiAffinities, compileGroup, orderingConstraints } from "./compile-group.ts";
@@ -77,7 +77,6 @@ function compileModel(policy: MscsPolicy, revision: number, trials: Trials): Cib
     ...(revision === 0 ? {} : { [revisionProperty]: String(revision) }),
     ...trialProperties(trials),
   };
-  const nodes = policy.nodes.map((node) => node.node);
   const links = compileLinks(policy, trials);
   const gateways = policy.groups.flatMap((group) => compileGateways(group, policy.engine));
   const clones = [
@@ -104,18 +103,19 @@ function compileModel(policy: MscsPolicy, revision: number, trials: Trials): Cib
   // Bulkhead does not manage the cluster-wide settings of an adopted pair.
   if (policy.engine === "adopted")
     return { properties: noted, resourceDefaults: {}, fencing: [], ...groups, locations: owners, alerts: [] };
-  const fencing = fenceDevices(policy, revision);
+  const levels = fenceLevels(policy);
   return {
     properties: { ...clusterProperties(policy, revision), ...noted },
     resourceDefaults: { "resource-stickiness": String(stickiness) },
-    fencing,
+    fencing: fenceDevices(policy, revision),
+    ...(levels.length === 0 ? {} : { fenceLevels: levels }),
     ...groups,
-    locations: [...owners, ...(fencing.length === 0 ? [] : nodes).map(selfFencingBan)],
+    locations: [...owners, ...selfFencingBans(policy)],
     alerts: [alert],
   };
 }
 
-/** Sorted IDs of everything that Bulkhead writes to the `resources`, `constraints` and `alerts` sections. */
+/** Sorted IDs of everything that Bulkhead writes outside the attribute sets. */
 export function ownedIds(model: CibModel): string[] {
   const { fencing, groups, locations, orders, colocations, alerts, gates = [], failureBans = [] } = model;
   const gateIds = gates.flatMap((gate) => [
@@ -127,13 +127,13 @@ export function ownedIds(model: CibModel): string[] {
     .map((item) => item.id)
     .concat(
       gateIds,
-      [...(model.clones ?? []), ...(model.rules ?? [])].map(({ id }) => id),
+      [...(model.clones ?? []), ...(model.rules ?? []), ...(model.fenceLevels ?? [])].map(({ id }) => id),
     )
     .sort();
 }
 
 function clusterProperties(policy: MscsPolicy, revision: number): Record<string, string> {
-  const [enabled, timeout] = [String(policy.fencing !== null), "60s"];
+  const [enabled, timeout] = [String(policy.fencing !== null), `${fenceTimeoutS(policy)}s`];
   return {
     "stonith-enabled": enabled,
     "stonith-timeout": timeout,

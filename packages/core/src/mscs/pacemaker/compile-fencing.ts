@@ -1,6 +1,15 @@
-/** The fence devices of a pair: one for each node, run by the other node. */
+/** The fence devices of a pair: each is defined once per node, and run by the other node. */
+
+import {
+  type FenceDevice,
+  fenceDeviceId,
+  fenceDevicesOf,
+  fenceOrder,
+  fenceParameters,
+} from "../fencing/devices.ts";
+import { watchdogOf } from "../fencing/watchdog.ts";
 import type { MscsPolicy } from "../types.ts";
-import type { CibLocation, CibPrimitive } from "./cib-model.ts";
+import { type CibFenceLevel, type CibLocation, type CibPrimitive } from "./cib-model.ts";
 import { configuredHostArgument } from "./fence-agents.ts";
 
 /** Longer than a slow management board takes to cut the power. */
@@ -14,27 +23,25 @@ const delayParameters = ["pcmk_delay_base", "pcmk_delay_max", "delay"];
  */
 export function favoredNode({ engine, witness, fencing, nodes }: MscsPolicy): string | null {
   if (engine === "adopted" || witness !== null || fencing === null) return null;
-  const sets = [fencing.parameters, ...Object.values(fencing.nodes)];
+  const sets = fenceDevicesOf(fencing).flatMap((device) => [
+    device.parameters,
+    ...Object.values(device.nodes),
+  ]);
   return sets.some((set) => delayParameters.some((name) => name in set)) ? null : nodes[0].node;
 }
 
 export function fenceDevices(policy: MscsPolicy, revision: number): CibPrimitive[] {
-  const { fencing } = policy;
-  if (fencing === null) return [];
-  return policy.nodes.map(({ node }) => {
-    const device: CibPrimitive = {
-      id: fenceId(node),
-      agent: { class: "stonith", provider: null, type: fencing.agent },
-      attributes: {
-        pcmk_host_list: node,
-        pcmk_host_check: "static-list",
-        ...fencing.parameters,
-        ...fencing.nodes[node],
-      },
+  return eachDevice(policy).map(({ id, node, device }) => {
+    const primitive: CibPrimitive = {
+      id,
+      agent: { class: "stonith", provider: null, type: device.agent },
+      attributes: { pcmk_host_list: node, pcmk_host_check: "static-list", ...fenceParameters(device, node) },
       meta: {},
       operations: [{ name: "monitor", intervalS: 60, timeoutS: 30 }],
     };
-    return revision >= 1 ? withRevisionChanges(device, node === favoredNode(policy), policy.tokenMs) : device;
+    return revision >= 1
+      ? withRevisionChanges(primitive, node === favoredNode(policy), policy.tokenMs)
+      : primitive;
   });
 }
 
@@ -64,11 +71,39 @@ function withRevisionChanges(device: CibPrimitive, isFavored: boolean, tokenMs: 
   };
 }
 
-/** Prevents a node from running its own fence device. */
-export function selfFencingBan(node: string): CibLocation {
-  return { id: `${fenceId(node)}-not-on-${node}`, resource: fenceId(node), node, score: "-INFINITY" };
+/** Prevents a node from running its own fence devices. */
+export function selfFencingBans(policy: MscsPolicy): CibLocation[] {
+  return eachDevice(policy).map(({ id, node }) => ({
+    id: `${id}-not-on-${node}`,
+    resource: id,
+    node,
+    score: "-INFINITY",
+  }));
 }
 
-function fenceId(node: string): string {
-  return `fence-${node}`;
+/** Empty if there is only one way to fence a node. */
+export function fenceLevels({ fencing, nodes }: MscsPolicy): CibFenceLevel[] {
+  return nodes.flatMap(({ node }) => {
+    const order = fenceOrder(fencing, node);
+    return (order.length < 2 ? [] : order).map((device, at) => ({
+      id: `fence.level-${at + 1}.${node}`,
+      target: node,
+      index: at + 1,
+      device,
+    }));
+  });
+}
+
+/**
+ * The time that each device gets. Before 2.1.7, Pacemaker gives up after 1.2 times the devices' timeouts, so
+ * the wait for the watchdog must fit into the extra fifth.
+ */
+export function fenceTimeoutS(policy: MscsPolicy): number {
+  return Math.max(60, 6 * (watchdogOf(policy)?.waitS ?? 0));
+}
+
+function eachDevice({ fencing, nodes }: MscsPolicy): { id: string; node: string; device: FenceDevice }[] {
+  return fenceDevicesOf(fencing).flatMap((device, index) =>
+    nodes.map(({ node }) => ({ id: fenceDeviceId(node, index), node, device })),
+  );
 }

@@ -1,6 +1,8 @@
 /** Identifies the machine that a fence device controls, as far as its parameters show. */
+
 import { canonicalAddress } from "../../fleet/index.ts";
-import type { Fencing } from "../types.ts";
+import { type FenceDevice, fenceParameters } from "../fencing/devices.ts";
+
 import { mappedHost } from "./fence-agents.ts";
 
 export interface FenceTarget {
@@ -29,9 +31,9 @@ const services =
   /^fence_(vmware\w*|rhevm|pve|xenapi|virsh|vbox|docker|kubevirt|openstack|ironic|compute|skalar)$/;
 const standardPorts = ["22", "443", "623"];
 
-export function fenceTarget(fencing: Fencing, node: string): FenceTarget {
-  const all = { ...fencing.parameters, ...fencing.nodes[node] };
-  const kind = boards.test(fencing.agent) ? "board" : services.test(fencing.agent) ? "service" : "switch";
+export function fenceTarget(device: FenceDevice, node: string): FenceTarget {
+  const all = fenceParameters(device, node);
+  const kind = boards.test(device.agent) ? "board" : services.test(device.agent) ? "service" : "switch";
   const mapped = mappedHost(all["pcmk_host_map"] ?? "", node);
   const plug = all["plug"] ?? all["port"] ?? (mapped === node ? undefined : mapped);
   const ip = all["ip"] ?? all["ipaddr"];

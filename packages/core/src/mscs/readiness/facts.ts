@@ -35,5 +35,7 @@ export const readiness = z.object({
   mentions: rows(z.object({ group: name, resource: name, path: sentence, isPresent: z.boolean() })),
   /** The pair has addresses to hold during a move, but this node has no nft. The text is the fix. */
   nftFix: sentence.exactOptional(),
+  /** The pair uses watchdog fencing, and this node's watchdog is the kernel's own. */
+  hasSoftdog: z.boolean().exactOptional(),
 });
 export type Readiness = z.infer<typeof readiness>;

@@ -37,6 +37,7 @@ export function obstaclesOf(policy: MscsPolicy, nodes: readonly NodeReadiness[])
     ...policy.groups.flatMap((group) => serviceObstacles(group, nodes)),
     ...pathObstacles(nodes),
     ...nodes.flatMap(nftObstacles),
+    ...nodes.flatMap(softdogObstacles),
   ].filter(mayRun);
 }
 
@@ -52,6 +53,14 @@ function nftObstacles({ node, readiness }: NodeReadiness): Obstacle[] {
   const effect = "refuses new connections while a group moves";
   const text = "Holding connections needs nft, which is not installed on this node";
   return [{ node, group: null, isCertain: false, effect, text, fix: readiness.nftFix }];
+}
+
+function softdogObstacles({ node, readiness }: NodeReadiness): Obstacle[] {
+  if (!readiness?.hasSoftdog) return [];
+  const effect = "has weaker fencing";
+  const text = "Its watchdog is softdog, which runs in the kernel and may not fire if the kernel hangs";
+  const fix = "Use a hardware watchdog, or one that the hypervisor emulates";
+  return [{ node, group: null, isCertain: false, effect, text, fix }];
 }
 
 function serviceObstacles(group: MscsGroup, nodes: readonly NodeReadiness[]): Obstacle[] {

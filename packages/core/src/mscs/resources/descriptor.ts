@@ -32,8 +32,8 @@ interface AgentContext {
 
 /** Maps a type's fields to the parameters of an OCF agent. Empty and null fields are omitted. */
 export interface AgentMapping<Values> {
-  /** `heartbeat`: a stock agent from resource-agents. `bulkhead`: one of ours (agents/mscs/ocf). */
-  provider: "heartbeat" | "bulkhead";
+  /** `heartbeat`: a stock agent from resource-agents. `linbit`: DRBD's. `bulkhead`: one of ours (agents/mscs/ocf). */
+  provider: "heartbeat" | "linbit" | "bulkhead";
   type: string;
   /** Maps field names to parameter names. */
   parameters: Readonly<

@@ -3,6 +3,7 @@
 import type { Field } from "../../fleet/index.ts";
 import { addressAgent } from "./address-agents.ts";
 import type { Descriptor, Settings } from "./descriptor.ts";
+import { drbd } from "./drbd.ts";
 import { filesystem } from "./filesystem.ts";
 import { genericApplication } from "./generic-application.ts";
 import { genericScript } from "./generic-script.ts";
@@ -22,6 +23,7 @@ const all = [
   ipAddress,
   networkName,
   filesystem,
+  drbd,
   nfsShare,
   smbShare,
   printSpooler,

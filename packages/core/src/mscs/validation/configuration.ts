@@ -1,5 +1,6 @@
 /** Configuration tests of a pair's validation: quorum, fencing, and services that start outside Pacemaker. */
 
+import { fenceDevicesOf, fencingSummary } from "../fencing/devices.ts";
 import { tokenMsMin } from "../fields.ts";
 import { possibleOwnersOf } from "../pacemaker/compile-group.ts";
 import { needsUnfencing, powerFencingFix, unfencingText } from "../pacemaker/fence-agents.ts";
@@ -55,16 +56,19 @@ function hasFencing(policy: MscsPolicy): ValidationTest {
   if (policy.fencing === null)
     return missingProtection(policy, test, {
       found: "A lost node cannot be proven dead, so both nodes may run the same group.",
-      cure: "Add fencing to the pair in the fleet file (IPMI, the hypervisor, or a power switch).",
+      cure: "Add fencing to the pair in the fleet file (IPMI, the hypervisor, a power switch, or the watchdog).",
     });
-  const { agent, nodes: named, parameters } = policy.fencing;
-  if (policy.engine === "made" && needsUnfencing(agent))
-    return failed(test, `${unfencingText(agent)}.`, `${powerFencingFix}.`);
-  const lost = policy.nodes
-    .filter(({ node }) => !(node in named) && !("pcmk_host_map" in parameters))
-    .map(({ node }) => `${node} has no fence device.`);
+  const devices = fenceDevicesOf(policy.fencing);
+  const unusable = devices.find(({ agent }) => needsUnfencing(agent));
+  if (policy.engine === "made" && unusable !== undefined)
+    return failed(test, `${unfencingText(unusable.agent)}.`, `${powerFencingFix}.`);
+  const lost = devices.flatMap(({ agent, nodes: named, parameters }) =>
+    policy.nodes
+      .filter(({ node }) => !(node in named) && !("pcmk_host_map" in parameters))
+      .map(({ node }) => `${node} has no fence device${devices.length > 1 ? ` of type ${agent}` : ""}.`),
+  );
   return passOrFail(test, lost, {
-    fine: `${agent} for ${policy.nodes.map(({ node }) => node).join(" and ")}`,
+    fine: `${fencingSummary(policy.fencing)} for ${policy.nodes.map(({ node }) => node).join(" and ")}`,
     cure: "Set fencing parameters for both nodes.",
   });
 }
@@ -142,6 +146,7 @@ function witnessReachable(policy: MscsPolicy, { node, witness, runningPair }: No
 function fencingResponds({ policy, known }: Inspection, { node, fencing }: NodeFacts): ValidationTest {
   const test = subject("fencing-answers", "The fence devices respond", node);
   if (policy.fencing === null) return notApplicable(test, "The pair has no fencing.");
+  if (policy.fencing.agent === null) return notApplicable(test, "The pair is fenced only by its watchdogs.");
   const tried = (fencing ?? []).filter(({ works }) => works !== null);
   const untried = fencing?.find(({ works }) => works === null);
   if (tried.length === 0) return skipped(test, untried?.said || `${node} could not query them.`);
@@ -161,7 +166,7 @@ function fencingResponds({ policy, known }: Inspection, { node, fencing }: NodeF
   });
 }
 
-/** Informational only. A pair with network-based fencing does not need a watchdog. */
+/** Informational only. The test of the prerequisites reports what watchdog fencing lacks. */
 function watchdog({ node, watchdog: device }: NodeFacts): ValidationTest {
   const test = subject("watchdog", "Watchdog", node);
   return device === null ? notApplicable(test, "There is no watchdog device.") : passed(test, device);

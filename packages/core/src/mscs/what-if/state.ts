@@ -3,6 +3,7 @@
  * healthy.
  */
 
+import { fenceOrder, watchdogId } from "../fencing/devices.ts";
 import type { ClusterView, GroupView, NodeView, ResourceView } from "../live/view.ts";
 import { hasOwner } from "../resources/runs.ts";
 import type { MscsGroup, MscsPolicy } from "../types.ts";
@@ -34,9 +35,7 @@ export function stateOf(policy: MscsPolicy, view: ClusterView): PairState {
     ),
     isMaintenance: view.isMaintenance,
     coordinator: view.dc,
-    brokenFencing: policy.nodes
-      .map((node) => node.node)
-      .filter((node) => view.fencing.some((item) => item.working === false && fences(item.device, node))),
+    brokenFencing: policy.nodes.map((node) => node.node).filter((node) => cannotBeFenced(policy, view, node)),
   };
 }
 
@@ -129,7 +128,12 @@ function orderedOfflineIn(group: GroupView): string[] {
     .map((resource) => `${group.name}/${resource.name}`);
 }
 
-/** Fence devices are called `fence-NODE`. */
-function fences(device: string, node: string): boolean {
-  return device === `fence-${node}`;
+/** True if everything that fences the node has failed its check, or is not active. */
+function cannotBeFenced({ fencing, engine }: MscsPolicy, view: ClusterView, node: string): boolean {
+  const order = fenceOrder(fencing, node);
+  const isBroken = (id: string) => {
+    const seen = view.fencing.find(({ device }) => device === id);
+    return seen === undefined ? id === watchdogId && engine === "made" : seen.working === false;
+  };
+  return order.length > 0 && order.every(isBroken);
 }

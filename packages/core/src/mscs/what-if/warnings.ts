@@ -1,4 +1,5 @@
 /** Warnings that accompany a what-if outcome, such as lost protection and nearly exhausted limits. */
+import { watchdogOf } from "../fencing/watchdog.ts";
 import { failsBackImmediately } from "../pacemaker/compile-cib.ts";
 import type { GroupOutcome } from "./prediction.ts";
 import { isFailure, isPaused, type Scenario } from "./reasons.ts";
@@ -13,11 +14,13 @@ export function warningsOf(scenario: Scenario, outcomes: readonly GroupOutcome[]
   if (scenario.state.isMaintenance)
     return [
       "The pair is in maintenance: Pacemaker is not monitoring it. Turn maintenance off to restore protection.",
+      ...watchdogWarnings({ ...scenario, outcomes, membership: { ...scenario.membership, lost: [] } }),
     ];
   const input = { ...scenario, outcomes };
   return [
     ...splitWarnings(input),
     ...fencingWarnings(input),
+    ...watchdogWarnings(input),
     ...witnessWarnings(input),
     ...redundancyWarnings(input),
     ...linkWarnings(input),
@@ -49,12 +52,32 @@ function fencingWarnings({ policy, state, membership }: WarningsInput): string[]
         `The pair has no fencing: ${node} is only assumed to be dead. If it is still running, the same groups may run on both nodes.`,
     );
   }
+  const cause = (node: string) =>
+    policy.fencing?.agent === null
+      ? "Watchdog fencing is not active"
+      : `The fence device for ${node} failed its last check`;
   return membership.lost
     .filter((node) => state.brokenFencing.includes(node))
-    .map(
-      (node) =>
-        `The fence device for ${node} failed its last check. The groups on ${node} are not taken over until fencing succeeds.`,
-    );
+    .map((node) => `${cause(node)}. The groups on ${node} are not taken over until fencing succeeds.`);
+}
+
+function watchdogWarnings({ policy, state, membership }: WarningsInput): string[] {
+  const watchdog = watchdogOf(policy);
+  if (watchdog === null) return [];
+  const { members, cutOff, lost, hasQuorum } = membership;
+  const isUp = (node: string) => state.nodes.some((item) => item.name === node && item.state !== "down");
+  // A node that has had no quorum since it started only waits.
+  const hadQuorum = state.hasWitness || policy.nodes.every(({ node }) => isUp(node));
+  const resetting = [...(hasQuorum ? [] : members), ...cutOff].filter((node) => hadQuorum && isUp(node));
+  const waitedFor = hasQuorum && policy.fencing?.agent === null ? lost : [];
+  return [
+    ...resetting.map((node) => `${node} loses quorum, so its watchdog resets it.`),
+    ...waitedFor
+      .filter((node) => !state.brokenFencing.includes(node))
+      .map(
+        (node) => `The takeover waits ${watchdog.waitS} s, until the watchdog of ${node} must have reset it.`,
+      ),
+  ];
 }
 
 function witnessWarnings({ policy, membership, event }: WarningsInput): string[] {

@@ -1,4 +1,5 @@
 /** Describes what a plan changes on a pair. These sentences are part of the plan hash, so their wording must not change. */
+
 import {
   changedValue,
   fieldChanges,
@@ -8,7 +9,6 @@ import {
   valueText,
 } from "../../fleet/index.ts";
 import {
-  fencingFields,
   groupFields,
   type MscsGroup,
   type MscsPolicy,
@@ -20,6 +20,7 @@ import {
   resourceType,
   runsOf,
 } from "../../mscs/index.ts";
+import { fencingChanges } from "./fencing-changes.ts";
 
 /** Returns one sentence per difference: first for the pair, then for each group. */
 export function mscsChanges(before: MscsPolicy, after: MscsPolicy): string[] {
@@ -85,25 +86,6 @@ function networkChanges(before: MscsPolicy, after: MscsPolicy): string[] {
       ),
     ],
   });
-}
-
-function fencingChanges(before: MscsPolicy["fencing"], after: MscsPolicy["fencing"]): string[] {
-  if (after === null) return before === null ? [] : ["fencing is removed: the pair is not protected"];
-  if (before === null) return [`fencing by ${after.agent} is added`];
-  const parameters = (fencing: NonNullable<MscsPolicy["fencing"]>) =>
-    new Map<string, string>([
-      ...Object.entries(fencing.parameters),
-      ...Object.entries(fencing.nodes).flatMap(([node, own]) =>
-        Object.entries(own).map(([name, value]): [string, string] => [`${name} for ${node}`, value]),
-      ),
-    ]);
-  const [old, present] = [parameters(before), parameters(after)];
-  return [
-    ...fieldChanges(policyFields(fencingFields, "parameters", "nodes"), { before, after }),
-    ...[...new Set([...old.keys(), ...present.keys()])].flatMap((name) =>
-      describeChange(`value of fence parameter ${name}`, old.get(name) ?? null, present.get(name) ?? null),
-    ),
-  ];
 }
 
 const runsTexts = { one: "", both: " on both nodes", replicated: " with a primary and a replica" };

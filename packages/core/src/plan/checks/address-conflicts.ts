@@ -9,7 +9,13 @@ import {
   r4AddressIsVip,
   r5AddressTaken,
 } from "../../fleet/index.ts";
-import { type AddressAgent, addressAgent, type FenceTarget, fenceTarget } from "../../mscs/index.ts";
+import {
+  type AddressAgent,
+  addressAgent,
+  type FenceTarget,
+  fenceDevicesOf,
+  fenceTarget,
+} from "../../mscs/index.ts";
 import { dedicatedIps, floatingAddresses, nodeRoles, virtualIps } from "../intent-queries.ts";
 import { type Objects, refusal } from "../refusals.ts";
 import { isOwnAddress } from "../static-addresses.ts";
@@ -181,11 +187,13 @@ interface Device extends FenceTarget {
 /** Checks that no fence device has another machine's address, and that each fence target controls only one node. */
 function fenceConflicts({ intent, vips, groups, agents, heldAt }: AddressIndex): Refusal[] {
   const devices = Object.entries(intent.mscs).flatMap(([cluster, { nodes, fencing, engine }]) =>
-    nodes.flatMap((node) => {
-      const target = fencing && fenceTarget(fencing, node);
-      if (!target?.host || isLocal(target.host)) return [];
-      return [{ ...target, host: target.host, node, cluster, isAdopted: engine === "adopted" }];
-    }),
+    fenceDevicesOf(fencing).flatMap((device, level) =>
+      nodes.flatMap((node) => {
+        const target = fenceTarget(device, node);
+        if (!target.host || isLocal(target.host)) return [];
+        return [{ ...target, host: target.host, node, cluster, level, isAdopted: engine === "adopted" }];
+      }),
+    ),
   );
   const devicesAt = index(devices, ({ host }) => host);
   const devicesOf = index(devices, ({ cluster }) => cluster);
@@ -201,7 +209,9 @@ function fenceConflicts({ intent, vips, groups, agents, heldAt }: AddressIndex):
     // Without plugs, an unknown agent either controls a whole machine or looks up the node by name.
     const isAmbiguous = (one: Device) => one.kind === "switch" && one.plugs.length === 0 && one.port === port;
     const [first] = devicesAt(host);
-    const isPerNode = devicesOf(device.cluster).some((peer) => peer.host !== host);
+    const isPerNode = devicesOf(device.cluster).some(
+      (peer) => peer.level === device.level && peer.host !== host,
+    );
     if (first && first.cluster !== device.cluster && isPerNode && isAmbiguous(first) && isAmbiguous(device))
       return [asWarning(sharedTarget(device, first))];
     const [service] = servicesAt(host);

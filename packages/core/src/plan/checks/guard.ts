@@ -10,7 +10,15 @@ import { checkGroupInterfaces, checkHostInterfaces } from "./interface-checks.ts
 import { checkLimits, checkNames, checkR27, checkR28, checkR29 } from "./mscs-group-checks.ts";
 import { checkGroupLinks, checkLinkedFailback, checkRuns } from "./mscs-link-checks.ts";
 import { checkNetworks, checkR22, checkR23, checkR25 } from "./mscs-network-checks.ts";
-import { checkFencing, checkProtection, checkR21, checkR24, checkUnfencing } from "./mscs-pair-checks.ts";
+import {
+  checkFencing,
+  checkMirroredDisks,
+  checkProtection,
+  checkR21,
+  checkR24,
+  checkUnfencing,
+  checkWatchdog,
+} from "./mscs-pair-checks.ts";
 import {
   checkNames as checkNetworkNames,
   checkR26,
@@ -81,6 +89,8 @@ const checks: readonly Check[] = [
   checkGroupInterfaces,
   checkProtection,
   checkFencing,
+  checkWatchdog,
+  checkMirroredDisks,
   checkUnfencing,
   checkSecrets,
   checkLimits,

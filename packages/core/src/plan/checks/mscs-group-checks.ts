@@ -1,6 +1,6 @@
 /** Checks for the groups of a pair: owners (R27), failback (R28), retries (R29), limits and names. */
 import type { Refusal } from "../../fleet/index.ts";
-import { cloneId, isCloned, possibleOwnersOf, resourceId } from "../../mscs/index.ts";
+import { cloneId, fenceOrder, isCloned, possibleOwnersOf, resourceId } from "../../mscs/index.ts";
 import { refusal, warning } from "../refusals.ts";
 import type { Intent } from "../types.ts";
 import {
@@ -156,7 +156,10 @@ export function checkLimits(intent: Intent): Refusal[] {
 /** Names become IDs in the CIB, so they must be unique. */
 export function checkNames(intent: Intent): Refusal[] {
   return eachPair(intent, (cluster, pair) => {
-    const fences = pair.engine === "made" ? pair.nodes.map((node) => `fence-${node}`) : [];
+    const fences =
+      pair.engine === "made"
+        ? new Set(pair.nodes.flatMap((node) => [`fence-${node}`, ...fenceOrder(pair.fencing, node)]))
+        : [];
     const inner =
       pair.engine === "made"
         ? []

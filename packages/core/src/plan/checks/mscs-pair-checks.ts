@@ -1,6 +1,7 @@
 /** Checks for a pair as a whole: its nodes (R21), its witness (R24), its fencing, and the resources that require both. */
 import type { Refusal } from "../../fleet/index.ts";
 import {
+  fenceDevicesOf,
   holdsSharedDisk,
   isFabricAgent,
   needsUnfencing,
@@ -93,7 +94,7 @@ function missingProtection({ witness, fencing }: MscsIntent): ("witness" | "fenc
 /** Fencing may only list the pair's nodes. Otherwise the parameters of a misspelled node would be ignored silently. */
 export function checkFencing(intent: Intent): Refusal[] {
   return eachPair(intent, (cluster, { nodes, fencing }) =>
-    Object.keys(fencing?.nodes ?? {})
+    [...new Set(fenceDevicesOf(fencing).flatMap((device) => Object.keys(device.nodes)))]
       .filter((node) => !nodes.includes(node))
       .map((node) =>
         refusal(
@@ -112,26 +113,62 @@ export function checkFencing(intent: Intent): Refusal[] {
   );
 }
 
+/** Without a witness, both sides of a split pair keep quorum, so neither would reset itself. */
+export function checkWatchdog(intent: Intent): Refusal[] {
+  return eachPair(intent, (cluster, { engine, fencing, witness }) =>
+    engine === "made" && fencing?.watchdog && witness === null
+      ? [
+          refusal("B-fencing", [["mscs-cluster", cluster]], {
+            message: `Pair ${cluster} has watchdog fencing but no witness`,
+            reason:
+              "If the nodes lose contact, only the witness can decide which of them resets itself and which continues.",
+            cure: `Set witness under mscs.${cluster}.`,
+          }),
+        ]
+      : [],
+  );
+}
+
 /** Bulkhead never unfences a node, though an adopted pair may be configured to. */
 export function checkUnfencing(intent: Intent): Refusal[] {
-  return eachPair(intent, (cluster, { engine, fencing }) => {
-    if (engine === "adopted" || fencing === null) return [];
-    const { agent } = fencing;
-    const cure = `${powerFencingFix}.`;
-    if (needsUnfencing(agent))
-      return [
-        refusal("B-fencing", [["mscs-cluster", cluster]], {
-          message: `Pair ${cluster} cannot be fenced with ${agent}`,
-          reason: `${unfencingText(agent)}. A fenced node could keep writing to the disk.`,
-          cure,
-        }),
-      ];
-    if (!isFabricAgent(agent)) return [];
+  return eachPair(intent, (cluster, { engine, fencing }) =>
+    engine === "adopted"
+      ? []
+      : fenceDevicesOf(fencing).flatMap(({ agent }) => checkFenceAgent(cluster, agent)),
+  );
+}
+
+function checkFenceAgent(cluster: string, agent: string): Refusal[] {
+  const cure = `${powerFencingFix}.`;
+  if (needsUnfencing(agent))
     return [
-      warning("B-fencing", [["mscs-cluster", cluster]], {
-        message: `A node of ${cluster} that is fenced with ${agent} stays cut off until you enable its switch port`,
-        reason: "The agent disables a port instead of rebooting the node, and Bulkhead does not unfence.",
+      refusal("B-fencing", [["mscs-cluster", cluster]], {
+        message: `Pair ${cluster} cannot be fenced with ${agent}`,
+        reason: `${unfencingText(agent)}. A fenced node could keep writing to the disk.`,
         cure,
+      }),
+    ];
+  if (!isFabricAgent(agent)) return [];
+  return [
+    warning("B-fencing", [["mscs-cluster", cluster]], {
+      message: `A node of ${cluster} that is fenced with ${agent} stays cut off until you enable its switch port`,
+      reason: "The agent disables a port instead of rebooting the node, and Bulkhead does not unfence.",
+      cure,
+    }),
+  ];
+}
+
+/** A file system that does not wait for its mirror would be mounted before that is writable. */
+export function checkMirroredDisks(intent: Intent): Refusal[] {
+  return eachResource(intent, (resource, at) => {
+    if (resource.type !== "filesystem" || !resource.device.startsWith("/dev/drbd")) return [];
+    const mirrors = at.group.resources.filter(({ type }) => type === "drbd").map(({ name }) => name);
+    if (mirrors.length === 0 || resource.dependsOn.some((name) => mirrors.includes(name))) return [];
+    return [
+      refusal("R26", resourceObjects(at, resource.name), {
+        message: `Resource ${resource.name} of group ${at.name} is on ${resource.device}, but does not depend on a DRBD resource`,
+        reason: "A DRBD device can be mounted only after it has become the primary.",
+        cure: `Add ${mirrors.join(" or ")} to its dependsOn.`,
       }),
     ];
   });

@@ -1,6 +1,6 @@
 /** B-secret: checks that references to named secrets resolve, and flags secrets that are written directly into the file. */
 import { mapValues, type Refusal } from "../../fleet/index.ts";
-import { addressAgent, fenceTargetParameters } from "../../mscs/index.ts";
+import { addressAgent, fenceDeviceId, fenceDevicesOf, fenceTargetParameters } from "../../mscs/index.ts";
 import {
   forEachString,
   holdsLiteral,
@@ -53,18 +53,21 @@ function secretHolders({ wlbs, mscs }: Intent): SecretHolder[] {
   );
   const pairs = Object.entries(mscs).flatMap(([cluster, { fencing, groups }]): SecretHolder[] => {
     const pair: Objects = [["mscs-cluster", cluster]];
-    const device = (node: string | null, parameters: object): SecretHolder => ({
-      cluster,
-      objects: node === null ? pair : [...pair, ["node", node]],
-      title: node === null ? `the fencing of ${cluster}` : `the fencing of ${node} in ${cluster}`,
-      stem: `fence-${node ?? cluster}`,
-      part: { parameters },
-      addresses: fenceTargetParameters,
-      isFencing: true,
+    const devices = fenceDevicesOf(fencing).flatMap(({ parameters: shared, nodes }, index) => {
+      const what = index === 0 ? "the fencing" : `fallback ${index} of the fencing`;
+      const holder = (node: string | null, parameters: object): SecretHolder => ({
+        cluster,
+        objects: node === null ? pair : [...pair, ["node", node]],
+        title: node === null ? `${what} of ${cluster}` : `${what} of ${node} in ${cluster}`,
+        stem: fenceDeviceId(node ?? cluster, index),
+        part: { parameters },
+        addresses: fenceTargetParameters,
+        isFencing: true,
+      });
+      return [holder(null, shared), ...Object.entries(nodes).map(([node, own]) => holder(node, own))];
     });
     return [
-      device(null, fencing?.parameters ?? {}),
-      ...Object.entries(fencing?.nodes ?? {}).map(([node, parameters]) => device(node, parameters)),
+      ...devices,
       ...Object.entries(groups).flatMap(([group, { resources }]) =>
         resources.map(
           (resource): SecretHolder => ({

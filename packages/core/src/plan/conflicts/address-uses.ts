@@ -1,6 +1,6 @@
 /** The uses of each address, and how to undo the edit that added one. */
 import { groupBy, inSubnet, isIpv4, parseCidr, type Service } from "../../fleet/index.ts";
-import { fenceTarget } from "../../mscs/index.ts";
+import { fenceDevicesOf, fenceTarget } from "../../mscs/index.ts";
 import { agentClaims } from "../checks/address-conflicts.ts";
 import { hasSubnet } from "../checks/wlbs-host-checks.ts";
 import { bareAddress, dedicatedIps, nodeNamed, nodeRoles, virtualIps } from "../intent-queries.ts";
@@ -177,11 +177,18 @@ function resetResource(draft: Intent, deployed: Intent, at: ResourcePlace): stri
 function fenceUses({ mscs }: Intent): DeclaredUse[] {
   return Object.entries(mscs).flatMap(([cluster, { nodes, fencing }]) =>
     nodes.flatMap((node): DeclaredUse[] => {
-      const host = fencing && fenceTarget(fencing, node)?.host;
-      if (!host) return [];
+      const hosts = new Set(
+        fenceDevicesOf(fencing).flatMap((device) => fenceTarget(device, node).host ?? []),
+      );
       const role = `the fence address of ${node} in pair ${cluster}`;
       const path = ["mscs", cluster, "fencing"];
-      return [{ subject: host, tier: "mscs", role, path, objects: [["mscs-cluster", cluster]] }];
+      return [...hosts].map((subject) => ({
+        subject,
+        tier: "mscs",
+        role,
+        path,
+        objects: [["mscs-cluster", cluster]],
+      }));
     }),
   );
 }

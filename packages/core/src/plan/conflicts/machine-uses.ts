@@ -1,5 +1,7 @@
 /** The roles of each machine, and how to undo the edit that gave it one. */
+
 import { formatList, unusedPacemakerFix } from "../../fleet/index.ts";
+import { mapFenceNodes } from "../../mscs/index.ts";
 import { type NodeRole, nodeRoles } from "../intent-queries.ts";
 import type { Intent } from "../types.ts";
 import { compareUses, type DeclaredUse, type Fleet, type Use } from "./use.ts";
@@ -97,7 +99,7 @@ function removeMember(draft: Intent, deployed: Intent, { node, cluster }: NodeRo
   const former = isExtra ? null : (missing ?? null);
   const replaced = (names: string[]) => names.flatMap((name) => (name === node ? (former ?? []) : name));
   pair.nodes = replaced(pair.nodes);
-  if (pair.fencing) pair.fencing.nodes = withKey(pair.fencing.nodes, node, former);
+  if (pair.fencing) pair.fencing = mapFenceNodes(pair.fencing, (own) => withKey(own, node, former));
   for (const group of Object.values(pair.groups)) {
     group.preferredOwners = replaced(group.preferredOwners);
     for (const resource of group.resources) resource.possibleOwners = replaced(resource.possibleOwners);

@@ -1,6 +1,13 @@
 /** Builds one pair of the snapshot from its policy and the best view of Pacemaker that either node reports. */
 import type { MscsSnapshot } from "@bulkhead/api";
-import { type FailoverRecord, type MscsPolicy, protectionOf, withFullReasons } from "@bulkhead/core/mscs";
+import {
+  type FailoverRecord,
+  fencingSummary,
+  type MscsPolicy,
+  protectionOf,
+  watchdogId,
+  withFullReasons,
+} from "@bulkhead/core/mscs";
 import type { Problem } from "@bulkhead/core/problems";
 import type { Service } from "@bulkhead/core/services";
 import type { LiveFleet } from "../../../base/reports/live-fleet.ts";
@@ -41,7 +48,11 @@ export function mscsView({ policy, live, services, failovers, now }: MscsViewInp
     name: policy.cluster,
     engine: policy.engine,
     tokenMs: policy.tokenMs,
-    fencing: fencing === null ? null : { agent: fencing.agent, nodes: Object.keys(fencing.nodes) },
+    fencing: fencing && {
+      agent: fencing.agent ?? watchdogId,
+      nodes: Object.keys(fencing.nodes),
+      summary: fencingSummary(fencing),
+    },
     nodes: nodes.map((node) => nodeView(policy, node)),
     witness: witness === null ? null : { ...witness, online: isWitnessOnline },
     networks: policy.networks,

@@ -1,0 +1,162 @@
+/** Watchdog fencing and fallback devices, from the plan to the verdict on protection. */
+import { describe, expect, it } from "vitest";
+import { fencingChanges } from "../../plan/changes/fencing-changes.ts";
+import { planFleet } from "../../plan/index.ts";
+import { changedFleet, pairOf } from "../../plan/testing/mscs-change.ts";
+import { maskChange, resolveSecrets } from "../../secrets/index.ts";
+import type { ClusterView } from "../live/view.ts";
+import { compileCib } from "../pacemaker/compile-cib.ts";
+import { obstaclesOf } from "../readiness/obstacles.ts";
+import { samplePair, sampleView } from "../testing/sample.ts";
+import type { Fencing } from "../types.ts";
+import type { WhatIfEvent } from "../what-if/prediction.ts";
+import { plannedState, stateOf } from "../what-if/state.ts";
+import { membershipAfter } from "../what-if/votes.ts";
+import { warningsOf } from "../what-if/warnings.ts";
+import type { FenceDevice } from "./devices.ts";
+import { fencingGaps } from "./protection.ts";
+import { watchdogOf } from "./watchdog.ts";
+
+const ipmi: FenceDevice = {
+  agent: "fence_ipmilan",
+  parameters: {},
+  nodes: { "db-1": { ip: "192.0.2.1" }, "db-2": { ip: "192.0.2.2" } },
+};
+const pdu: FenceDevice = {
+  agent: "fence_apc",
+  parameters: { ip: "192.0.2.9" },
+  nodes: { "db-1": { plug: "1" }, "db-2": { plug: "2" } },
+};
+const watchdog: Fencing = { agent: null, parameters: {}, nodes: {}, watchdog: true };
+const twoDevices: Fencing = { ...ipmi, fallbacks: [pdu] };
+const everything: Fencing = { ...twoDevices, watchdog: true };
+
+describe("the CIB", () => {
+  it("tries the devices in order, and the watchdog last", () => {
+    const { fencing, fenceLevels = [], locations } = compileCib(samplePair({ fencing: everything }), 2);
+    expect(fenceLevels.filter(({ target }) => target === "db-2")).toMatchObject([
+      { index: 1, device: "fence-db-2" },
+      { index: 2, device: "fence2-db-2" },
+      { index: 3, device: "watchdog" },
+    ]);
+    expect(fencing.at(-1)).toMatchObject({
+      id: "fence2-db-2",
+      agent: { type: "fence_apc" },
+      attributes: { pcmk_host_list: "db-2", ip: "192.0.2.9", plug: "2" },
+    });
+    expect(locations).toContainEqual(expect.objectContaining({ resource: "fence2-db-2", node: "db-2" }));
+  });
+
+  it("never relies on the watchdog as compiled, and has no levels for a single device", () => {
+    const model = compileCib(samplePair({ fencing: watchdog }), 2);
+    expect(model.properties["stonith-enabled"]).toBe("true");
+    expect(JSON.stringify(model)).not.toContain("watchdog");
+    expect(compileCib(samplePair({ fencing: ipmi }), 2)).not.toHaveProperty("fenceLevels");
+  });
+});
+
+it("derives the watchdog's timers from the token timeout", () => {
+  const at = (tokenMs: number) => watchdogOf(samplePair({ fencing: watchdog, tokenMs }));
+  expect(at(1000)).toEqual({ device: "/dev/watchdog", timeoutS: 5, waitS: 15, bootDelayS: 22 });
+  expect(at(1100)).toMatchObject({ timeoutS: 6, waitS: 17 });
+  expect(at(30_000)).toMatchObject({ timeoutS: 92, waitS: 189 });
+  expect(watchdogOf(samplePair({ fencing: watchdog, engine: "adopted" }))).toBeNull();
+});
+
+/** A view with these devices, of which the `broken` ones have failed their check. */
+function viewWith(devices: string[], broken: string[] = []): ClusterView {
+  return sampleView({
+    fencing: devices.map((device) => ({ device, working: !broken.includes(device), why: null })),
+  });
+}
+
+describe("protection", () => {
+  const four = ["fence-db-1", "fence-db-2", "fence2-db-1", "fence2-db-2"];
+
+  it.each([
+    { fencing: watchdog, view: viewWith(["watchdog"]), levels: [], stuck: [] },
+    { fencing: watchdog, view: viewWith([]), levels: ["fault"], stuck: ["db-1", "db-2"] },
+    { fencing: everything, view: viewWith(four), levels: ["fault"], stuck: [] },
+    { fencing: twoDevices, view: viewWith(four, ["fence-db-1"]), levels: ["warning"], stuck: [] },
+    {
+      fencing: twoDevices,
+      view: viewWith(four, ["fence-db-1", "fence2-db-1"]),
+      levels: ["fault", "fault"],
+      stuck: ["db-1"],
+    },
+    { fencing: twoDevices, view: viewWith(four.slice(0, 2)), levels: ["fault"], stuck: [] },
+  ])("needs the watchdog if it is set, and one working device per node: case %#", (each) => {
+    const policy = samplePair({ fencing: each.fencing });
+    expect(fencingGaps(policy, each.view).map(({ level }) => level)).toEqual(each.levels);
+    expect(stateOf(policy, each.view).brokenFencing).toEqual(each.stuck);
+  });
+
+  it("names softdog as a weakness, not as a fault", () => {
+    const readiness = { lacks: [], services: [], mentions: [], hasSoftdog: true };
+    expect(obstaclesOf(samplePair(), [{ node: "db-1", readiness }])).toMatchObject([
+      { isCertain: false, text: expect.stringContaining("softdog") },
+    ]);
+  });
+});
+
+it("predicts the wait for the watchdog, and the reset of a lone node that loses the witness", () => {
+  const policy = samplePair({ fencing: watchdog, tokenMs: 1000 });
+  const both = plannedState(policy);
+  const lone = { ...both, nodes: both.nodes.with(1, { name: "db-2", state: "down" }) };
+  const warnings = (state: typeof both, event: WhatIfEvent) =>
+    warningsOf({ policy, state, event, membership: membershipAfter(policy, state, event) }, []).filter(
+      (text) => text.includes("watchdog"),
+    );
+  expect(warnings(both, { kind: "nodeLoss", node: "db-1" })).toEqual([
+    "The takeover waits 15 s, until the watchdog of db-1 must have reset it.",
+  ]);
+  expect(warnings(both, { kind: "witnessLoss" })).toEqual([]);
+  expect(warnings(lone, { kind: "witnessLoss" })).toEqual(["db-1 loses quorum, so its watchdog resets it."]);
+});
+
+describe("a plan", () => {
+  function refusals(fencing: Fencing, change: object = {}): string[] {
+    const fleet = changedFleet((intent) => void Object.assign(pairOf(intent), { fencing }, change));
+    return planFleet({ ...fleet, parent: null }).refusals.flatMap(({ severity, message }) =>
+      severity === "warn" ? [] : message,
+    );
+  }
+  const withPdu = (change: Partial<FenceDevice>) => refusals({ ...ipmi, fallbacks: [{ ...pdu, ...change }] });
+  const has = (text: string) => expect.arrayContaining([expect.stringContaining(text)]);
+
+  it("needs a witness and current agents for the watchdog", () => {
+    expect(refusals(watchdog, { witness: null })).toEqual(has("has watchdog fencing but no witness"));
+    expect(refusals(watchdog)).toEqual(has("not support watchdog fencing"));
+  });
+
+  it("checks a fallback like the first device", () => {
+    expect(withPdu({})).toEqual([expect.stringContaining("not support fallback fence devices")]);
+    expect(withPdu({ agent: "fence_scsi" })).toEqual(has("cannot be fenced with fence_scsi"));
+    expect(withPdu({ nodes: { "db-3": {} } })).toEqual(has("db-3, which is not a node"));
+    expect(withPdu({ parameters: { ip: "10.77.0.100" } })).toEqual(has("Fence address 10.77.0.100"));
+    expect(withPdu({ nodes: { "db-1": { ip: "192.0.2.2" } } })).toEqual(has("the same fence target"));
+    expect(withPdu({ nodes: { "db-1": { passwd: "hunter2" } } })).toEqual(has("passwd of fallback 1"));
+  });
+
+  it("describes the changes, and hides passwords", () => {
+    expect(fencingChanges(null, everything)).toEqual([
+      "fencing by fence_ipmilan, then fence_apc, then watchdog is added",
+    ]);
+    expect(fencingChanges(watchdog, ipmi)).toEqual([
+      "fence device fence_ipmilan is added",
+      "watchdog fencing is turned off",
+    ]);
+    const withPassword = (passwd: string) => ({ ...ipmi, fallbacks: [{ ...pdu, parameters: { passwd } }] });
+    const [line = ""] = fencingChanges(withPassword("hunter2"), withPassword("hunter3"));
+    expect(line).toMatch(/^fallback 1: value of fence parameter passwd/);
+    expect(maskChange(line)).not.toContain("hunter");
+  });
+
+  it("resolves secrets in a fallback's parameters", () => {
+    const nodes = { "db-1": { passwd: "${secret:pdu@1}" } };
+    const policy = samplePair({ fencing: { ...ipmi, fallbacks: [{ ...pdu, nodes }] } });
+    expect(resolveSecrets(policy, { "pdu@1": "hunter2" }).fencing?.fallbacks?.[0]?.nodes).toEqual({
+      "db-1": { passwd: "hunter2" },
+    });
+  });
+});
