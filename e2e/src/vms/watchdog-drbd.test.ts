@@ -101,11 +101,6 @@ describe("a pair with watchdog fencing and DRBD", () => {
     await expectRecovery();
   });
 
-  it("loses no row in a move", async () => {
-    await move("sql");
-    await expectRecovery();
-  });
-
   it("loses no row in a power loss, and copies the changes to the returning node", cutPowerOfOwner);
 
   it("takes over from a node whose cluster software hangs only after its watchdog has reset it", async () => {
@@ -116,6 +111,11 @@ describe("a pair with watchdog fencing and DRBD", () => {
   it("takes over from an isolated node only after it has reset itself", async () => {
     const former = await expectResetBeforeTakeover((owner) => owner.setConnected(false));
     await former.setConnected(true);
+    await expectRecovery();
+  });
+
+  it("loses no row in a move", async () => {
+    await move("sql");
     await expectRecovery();
   });
 
