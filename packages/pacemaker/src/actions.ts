@@ -98,6 +98,16 @@ export function createActions(tools: ActionTools) {
       const change = isRetried ? ["--update", "1"] : ["--delete"];
       await executeOk(run, ["attrd_updater", "--name", retryAttribute(id), ...change]);
     },
+    /** Leaves a request for the resource agent on a node, which removes it when it acts. Null withdraws it. */
+    async request(id: string, node: string, verb: string | null) {
+      const change = verb === null ? ["--delete"] : ["--update", verb];
+      const attribute = ["--private", "--node", node, "--name", `bulkhead-request-${id}`];
+      await executeOk(run, ["attrd_updater", ...attribute, ...change]);
+    },
+    async isRequested(id: string, node: string) {
+      const query = ["attrd_updater", "--query", "--node", node, "--name", `bulkhead-request-${id}`] as const;
+      return /value="[a-z]+"/.test(await executeOk(run, query).catch(() => ""));
+    },
     /** Moves all groups off the node and keeps new ones from starting there. */
     drain: (node: string) => edit((cib) => withNodeAttribute(cib, node, { name: standby, value: "on" })),
     /** Pauses the node without moving its groups. The groups in `away` are banned from it. */

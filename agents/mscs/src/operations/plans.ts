@@ -2,6 +2,8 @@
 import { formatList } from "@bulkhead/core/fleet";
 import {
   type ClusterView,
+  type ClusterView,
+  type CommandProgress,
   clearProgress,
   combinedProgress,
   dependentGroups,
@@ -26,6 +28,8 @@ import {
   type PairCommand,
   possibleOwnersOf,
   prerequisiteGroups,
+  promotionProgress,
+  recopyProgress,
   resourceId,
   resourceViewOf,
   resumeProgress,
@@ -48,6 +52,12 @@ const plans: Record<MscsVerb, (input: PlanInput) => OperationPlan> = {
   restart: restartPlan,
   fail: failPlan,
   clear: clearPlan,
+  promote: (input) =>
+    requestPlan(input, `Promoting ${input.command.to} by force`, (view) => promotionProgress(view, input.command)),
+  recopy: (input) =>
+    requestPlan(input, `Copying the primary to ${input.command.to}`, (view) =>
+      recopyProgress(input.before, view, input.command),
+    ),
   pause: pausePlan,
   resume: resumePlan,
   evict: ({ tools, command }) => tools.membership.evict(command.object.name),
@@ -239,6 +249,30 @@ function clearPlan({ tools, command }: PlanInput): OperationPlan {
         progress: (view) => clearProgress(view, command),
       },
     ],
+  };
+}
+
+/** The resource agent on the target node carries out the request, so failures must not keep it from running. */
+function requestPlan(
+  { tools, command, before }: PlanInput,
+  text: string,
+  progress: (view: ClusterView) => CommandProgress,
+): OperationPlan {
+  const [id, node] = [cibId({ tools, command }), command.to ?? ""];
+  const send: OperationStep = {
+    text: `Sending the request to ${node}`,
+    async begin() {
+      await tools.actions.request(id, node, command.verb);
+      if ((resourceViewOf(before, command)?.failCount ?? 0) > 0) await tools.actions.clearOn(id, node);
+    },
+    progress: async () =>
+      (await tools.actions.isRequested(id, node))
+        ? { state: "waiting", message: `${node} has not taken the request yet` }
+        : { state: "done", message: `${node} has taken the request` },
+  };
+  return {
+    steps: [send, { text, begin: () => Promise.resolve(), progress }],
+    cleanup: () => tools.actions.request(id, node, null),
   };
 }
 

@@ -12,7 +12,7 @@ const pairInput = z.strictObject({ cluster: nameInput });
 const commandInput = z.strictObject({
   verb: z.enum(mscsVerbs),
   object: objectInput,
-  /** The destination of a move; null means the other node. */
+  /** The destination of a move, or the node to promote; null means the other node, or the only candidate. */
   to: nameInput.nullable().default(null),
   /** For pause, resume and maintenance; null selects the default. */
   mode: z.enum(["keep", "drain", "none", "immediate", "policy", "on", "off"]).nullable().default(null),

@@ -24,6 +24,8 @@ const commands: Record<`wlbs.${WlbsActionVerb}` | `mscs.${MscsVerb}`, Phrase> = 
   "mscs.restart": ["restart", "restarted"],
   "mscs.fail": ["simulate a failure of", "simulated a failure of"],
   "mscs.clear": ["clear the failures of", "cleared the failures of"],
+  "mscs.promote": ["promote a replica of % by force", "promoted a replica of % by force"],
+  "mscs.recopy": ["copy the replica of % again", "copied the replica of % again"],
   "mscs.pause": ["pause", "paused"],
   "mscs.resume": ["resume", "resumed"],
   "mscs.evict": ["evict", "evicted"],

@@ -28,6 +28,7 @@ function addVerb(mscs: Command, session: Session, verb: MscsVerb): void {
   const command = mscs.command(name).description(help).argument(`<${syntax}>`, "", objectParser(kinds));
   if (verb === "maintenance") command.addArgument(new Argument("<on|off>").choices(["on", "off"]));
   if (verb === "move") command.option("--to <node>", "the target node");
+  if (verb === "promote") command.option("--to <node>", "the node to promote, if both have data");
   if (verb === "pause") command.option("--drain", "move the node's groups to the other node first");
   if (verb === "resume")
     command.addOption(

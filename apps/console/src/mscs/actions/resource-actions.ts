@@ -1,14 +1,17 @@
 /** Resource actions: when each is available, and the effects listed in its confirmation dialog. */
 
 import type { GroupView, MscsCluster, ResourceView } from "@bulkhead/api/conditions";
-import { failuresOnOwner, nodesRunning, pairCommandSpec } from "@bulkhead/core/mscs";
+import { failuresOnOwner, nodesRunning, onlyCandidate, type PairCommand, pairCommandSpec, replicaConsequence } from "@bulkhead/core/mscs";
 import { disruptive, disruptiveFirst, type Effect, formatList, harmless } from "../../actions/effect.ts";
 import { dependentsOf, groupPolicy } from "../groups/start-order.ts";
 import { guardBlockedBy, objectBlockedBy, type PairAction, pairAction } from "./pair-action.ts";
 
-export type ResourceVerb = "online" | "offline" | "restart" | "fail" | "clear";
+export type ResourceVerb = "online" | "offline" | "restart" | "fail" | "clear" | "promote" | "recopy";
 
-export const resourceVerbs: readonly ResourceVerb[] = ["online", "offline", "restart", "fail", "clear"];
+export function resourceVerbs({ type }: ResourceView): ResourceVerb[] {
+  const common: ResourceVerb[] = ["online", "offline", "restart", "fail", "clear"];
+  return type === "ocf:bulkhead:replicated-postgresql" ? [...common, "promote", "recopy"] : common;
+}
 
 export const resourceVerbLabels: Record<ResourceVerb, string> = {
   online: "Bring online",
@@ -16,6 +19,8 @@ export const resourceVerbLabels: Record<ResourceVerb, string> = {
   restart: "Restart",
   fail: "Simulate failure",
   clear: "Clear failures",
+  promote: "Promote by force",
+  recopy: "Copy replica again",
 };
 
 interface ResourceContext {
@@ -62,7 +67,10 @@ export function resourceAction(verb: ResourceVerb, context: ResourceContext): Pa
     button: label,
     lead: `Resource ${resource.name} in group ${group.name}${resource.runs ? ", on both nodes" : resource.owner ? `, on ${resource.owner}` : ""}.`,
     lines: disruptiveFirst(resourceEffects(verb, context)),
-    confirm: verb === "offline",
+    confirm: pairCommandSpec(verb).confirm !== undefined,
+    // The confirmation applies to the node that the dialog names.
+    to: resolvedCommand(verb, context).to,
+    typed: verb === "promote" ? resolvedCommand(verb, context).to : null,
     question: isFail
       ? {
           kind: "resourceFailure",
@@ -73,6 +81,14 @@ export function resourceAction(verb: ResourceVerb, context: ResourceContext): Pa
       : null,
     groups: isFail ? [group.name] : [],
   });
+}
+
+function resolvedCommand(verb: ResourceVerb, context: ResourceContext): PairCommand {
+  const object = { kind: "resource", name: fullName(context) } as const;
+  const command = { verb, object, to: null, mode: null, deadlineS: null };
+  const { view } = context.cluster;
+  const namesNode = view !== null && (verb === "promote" || verb === "recopy");
+  return namesNode ? { ...command, to: onlyCandidate(view, command) } : command;
 }
 
 function resourceEffects(verb: ResourceVerb, context: ResourceContext): Effect[] {
@@ -114,6 +130,15 @@ function resourceEffects(verb: ResourceVerb, context: ResourceContext): Effect[]
       ];
     case "fail":
       return [disruptive(failureEffectText(context)), harmless("This counts as a real failure.")];
+    case "promote": {
+      const command = resolvedCommand(verb, context);
+      return [
+        disruptive(replicaConsequence(cluster.view, command)),
+        harmless(`${command.to} becomes the primary.`),
+      ];
+    }
+    case "recopy":
+      return [disruptive(replicaConsequence(cluster.view, resolvedCommand(verb, context)))];
     case "clear":
       return [
         harmless(`Failures of ${name} are cleared on both nodes.`),

@@ -12,7 +12,7 @@ import { Button } from "@bulkhead/ui/button.tsx";
 import { cn } from "@bulkhead/ui/cn.ts";
 import { Menu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
-import { ArrowDown, Ellipsis, Eraser, Pencil, Play, RotateCw, Square, Zap } from "lucide-react";
+import { ArrowDown, ArrowUp, Copy, Ellipsis, Eraser, Pencil, Play, RotateCw, Square, Zap } from "lucide-react";
 import type { ReactNode } from "react";
 import { ActionItem } from "../../actions/action-item.tsx";
 import { goTo } from "../../navigation.ts";
@@ -136,6 +136,8 @@ const icons: Record<ResourceVerb, ReactNode> = {
   restart: <RotateCw aria-hidden />,
   fail: <Zap aria-hidden />,
   clear: <Eraser aria-hidden />,
+  promote: <ArrowUp aria-hidden />,
+  recopy: <Copy aria-hidden />,
 };
 
 function ResourceMenu({ cluster, group, resource, onAction }: ResourceProps) {
@@ -154,7 +156,7 @@ function ResourceMenu({ cluster, group, resource, onAction }: ResourceProps) {
         </Button>
       }
     >
-      {resourceVerbs.map((verb) => (
+      {resourceVerbs(resource).map((verb) => (
         <ActionItem
           needs="operate"
           key={verb}

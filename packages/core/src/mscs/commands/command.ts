@@ -7,7 +7,7 @@ export const pairCommandSchema = z.object({
   verb: z.enum(mscsVerbs),
   /** The name of a resource has the form `group/resource`. */
   object: z.object({ kind: z.enum(["group", "resource", "node", "pair"]), name: objectName }),
-  /** The destination of a move. Null means the other node. */
+  /** The destination of a move, or the node to promote. Null means the other node, or the only candidate. */
   to: name.nullable(),
   /** One of the verb's modes. Null means the first one. */
   mode: z.string().max(32).nullable(),

@@ -40,6 +40,8 @@ function defaultDeadlineS(model: CibModel, command: PairCommand, others: readonl
       return shortTimeoutS + pendingS(all);
     case "resume":
       return command.mode === "immediate" ? shortTimeoutS + pendingS(all) : shortTimeoutS;
+    case "recopy":
+      return maxDeadlineS;
     case "evict":
     case "rebuild":
       return rebuildS + pendingS(all);

@@ -10,6 +10,7 @@ import type { PairCommand } from "./command.ts";
 import { isOutvoted } from "./forced-quorum.ts";
 import { followingMoves, type GroupMove } from "./group-links.ts";
 import { groupPolicyOf, groupViewOf, namesOf, peerOf, resourceViewOf, wouldFailBack } from "./objects.ts";
+import { checkReplicaCommand } from "./replica-commands.ts";
 import { pairCommandSpec } from "./table.ts";
 import { checkLastCopy, checkTakeover } from "./takeover-guard.ts";
 
@@ -28,6 +29,7 @@ export function refusePairCommand(context: CommandContext): Refusal | null {
     checkPairState(context) ??
     checkMove(context) ??
     checkNodeCommand(context) ??
+    checkReplicaCommand(context.policy, context.view, context.order) ??
     checkLastCopy(context.policy, context.view, context.order);
   return refusal === null
     ? null

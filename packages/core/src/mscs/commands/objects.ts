@@ -46,9 +46,19 @@ export function resolvePairCommand(policy: MscsPolicy, view: ClusterView, comman
   const mode = command.mode ?? pairCommandSpec(command.verb).modes?.[0] ?? null;
   if (command.verb === "moveBack")
     return { ...command, mode, to: groupPolicyOf(policy, command.object.name)?.preferredOwners[0] ?? null };
+  if (command.verb === "promote" || command.verb === "recopy")
+    return { ...command, mode, to: command.to ?? onlyCandidate(view, command) };
   if (command.verb !== "move" || command.to !== null) return { ...command, mode };
   const owner = groupViewOf(view, command.object.name)?.owner ?? null;
   return { ...command, mode, to: owner === null ? null : peerOf(policy, owner) };
+}
+
+/** The one node that could be promoted by force, or copied again. */
+export function onlyCandidate(view: ClusterView, command: PairCommand): string | null {
+  const [first, ...others] = (resourceViewOf(view, command)?.instances ?? []).filter(({ loss, role }) =>
+    command.verb === "promote" ? loss !== undefined : role !== "primary",
+  );
+  return first === undefined || others.length > 0 ? null : first.node;
 }
 
 /** True if immediate failback would move the group straight back from `to`, causing two needless outages. */

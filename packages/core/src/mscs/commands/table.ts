@@ -71,6 +71,21 @@ const commandSpecs = {
     title: (name) => `Clear the failures of ${name}`,
     cause: "online-ordered",
   },
+  promote: {
+    kinds: ["resource"],
+    command: "promote",
+    help: "force a replica of PostgreSQL that may be behind to become the primary; commits may be lost",
+    title: (name) => `Promote a replica of ${name} by force`,
+    confirm: "confirm that the commits which the node lacks are lost",
+    cause: "online-ordered",
+  },
+  recopy: {
+    kinds: ["resource"],
+    command: "recopy",
+    help: "copy a replica of PostgreSQL from the primary again; its previous data is kept",
+    title: (name) => `Copy the replica of ${name} again`,
+    confirm: "confirm that the pair is not protected until the copy is complete",
+  },
   pause: {
     kinds: ["node"],
     command: "pause",

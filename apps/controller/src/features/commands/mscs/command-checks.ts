@@ -9,6 +9,7 @@ import {
   type MscsPolicy,
   namesOf,
   type PairCommand,
+  replicaConsequence,
   servingNodes,
 } from "@bulkhead/core/mscs";
 
@@ -80,6 +81,9 @@ function consequence(policy: MscsPolicy, view: ClusterView | null, order: PairCo
       return `Pacemaker and Corosync on ${object.name} are stopped and set up again. Until it has rejoined, ${peer} runs alone.`;
     case "confirmOff":
       return `${view && forcesQuorum(view, order) ? `${forcedQuorumText(peer, object.name)} ` : ""}${peer} then starts the groups that ${object.name} ran. If ${object.name} is still running, both nodes write to the same disks and destroy the data. Check that the machine is powered off.`;
+    case "promote":
+    case "recopy":
+      return replicaConsequence(view, order);
     case "pause":
       return drainWarning(view, order, peer);
     default:

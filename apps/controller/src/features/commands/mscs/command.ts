@@ -11,6 +11,7 @@ import {
   type MscsPolicy,
   type PairCommand,
   type PairOperation,
+  promotionLoss,
   refusePairCommand,
   resolvePairCommand,
 } from "@bulkhead/core/mscs";
@@ -69,6 +70,10 @@ function forcingArgs(
   order: PairCommand,
 ): Record<string, string> {
   const view = freshView(options, policy);
+  if (view && order.verb === "promote") {
+    const resolved = resolvePairCommand(policy, view, order);
+    return { ...(resolved.to === null ? {} : { to: resolved.to }), loss: promotionLoss(view, resolved) };
+  }
   return view && forcesQuorum(view, order) ? { quorum: "forced" } : {};
 }
 
@@ -81,7 +86,7 @@ function refusalOf(options: MscsServiceOptions, policy: MscsPolicy, input: Input
   return (
     refusal ??
     refuseIfStillOnline(policy, order, (node) => options.hub.isOnline(node)) ??
-    unconfirmed(policy, view, input)
+    unconfirmed(policy, view, { order, confirm: input.confirm })
   );
 }
 

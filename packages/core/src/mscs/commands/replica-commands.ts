@@ -1,0 +1,134 @@
+/** `promote` and `recopy`: the decisions about replicated PostgreSQL that only an admin can make. */
+import type { Refusal } from "../../fleet/index.ts";
+import { instanceOn } from "../live/instances.ts";
+import type { ClusterView, InstanceView } from "../live/view.ts";
+import type { MscsPolicy } from "../types.ts";
+import type { PairCommand } from "./command.ts";
+import { groupPolicyOf, namesOf, resourceViewOf } from "./objects.ts";
+import type { CommandProgress } from "./progress.ts";
+
+type RefusalText = Pick<Refusal, "message" | "reason" | "cure">;
+
+function targetOf(view: ClusterView, command: PairCommand): InstanceView | undefined {
+  const resource = resourceViewOf(view, command);
+  return resource && instanceOn(resource, command.to);
+}
+
+export function checkReplicaCommand(
+  policy: MscsPolicy,
+  view: ClusterView,
+  command: PairCommand,
+): RefusalText | null {
+  if (command.verb !== "promote" && command.verb !== "recopy") return null;
+  const { name } = command.object;
+  const { group, resource } = namesOf(command);
+  const type = groupPolicyOf(policy, group)?.resources.find((item) => item.name === resource)?.type;
+  if (type !== "replicatedPostgresql")
+    return {
+      message: `${command.verb} does not apply to ${name}`,
+      reason: "This command applies only to a resource of type replicatedPostgresql.",
+      cure: "Specify such a resource.",
+    };
+  const seen = resourceViewOf(view, command);
+  if (seen === undefined || seen.isOrderedOffline)
+    return {
+      message: `${name} is offline`,
+      reason: "Neither node runs it.",
+      cure: `Run bulkhead mscs online ${policy.cluster}:${group} first.`,
+    };
+  const primary = seen.instances?.find(({ role }) => role === "primary")?.node ?? null;
+  return command.verb === "promote"
+    ? checkPromotion(view, command, primary)
+    : checkRecopy(view, command, primary);
+}
+
+function checkPromotion(view: ClusterView, command: PairCommand, primary: string | null): RefusalText | null {
+  const { name } = command.object;
+  if (primary !== null)
+    return {
+      message: `${name} already has a primary, on ${primary}`,
+      reason: "A forced promotion is only for a database that has none.",
+      cure: `To switch over without losing data, run bulkhead mscs move ${view.cluster}:${namesOf(command).group}.`,
+    };
+  const lost = view.nodes.find(({ state }) => state === "unclean");
+  if (lost !== undefined)
+    return {
+      message: `${lost.name} has not been fenced`,
+      reason: "It may still be the primary.",
+      cure: `If it is powered off, run bulkhead mscs confirm-off ${view.cluster}:${lost.name}.`,
+    };
+  const target = targetOf(view, command);
+  if (target === undefined)
+    return {
+      message: `Cannot determine which node to promote for ${name}`,
+      reason: "Either both nodes or neither could be promoted by force.",
+      cure: "Specify the node with --to.",
+    };
+  if (target.loss !== undefined) return null;
+  return target.canBePromoted
+    ? {
+        message: `${target.node} has every commit of ${name}`,
+        reason: "It is promoted automatically as soon as the rest of the group can run there.",
+        cure: `See what prevents that: bulkhead mscs show ${view.cluster}.`,
+      }
+    : {
+        message: `${target.node} has no copy of ${name} that could be promoted`,
+        reason: target.needs ?? "The resource is not running there, or has only just started.",
+        cure: `See its state: bulkhead mscs show ${view.cluster}.`,
+      };
+}
+
+function checkRecopy(view: ClusterView, command: PairCommand, primary: string | null): RefusalText | null {
+  const { name } = command.object;
+  if (primary === null)
+    return {
+      message: `${name} has no primary to copy`,
+      reason: "A replica is copied from the running primary.",
+      cure: `See what it needs: bulkhead mscs show ${view.cluster}.`,
+    };
+  if (command.to === primary)
+    return {
+      message: `${primary} is the primary of ${name}`,
+      reason: "Only the replica can be copied again.",
+      cure: "Omit the node.",
+    };
+  const state = view.nodes.find((node) => node.name === command.to);
+  if (state?.state === "up" || state?.pause === "keep") return null;
+  return {
+    message: `${command.to} is ${state?.state ?? "unknown"}`,
+    reason: "The copy is made by that node.",
+    cure: `${state?.state === "paused" ? "Resume it" : "Bring it back"} first.`,
+  };
+}
+
+/** What the admin must confirm, as the node to be promoted has reported it. `command` must be resolved. */
+export function promotionLoss(view: ClusterView | null, command: PairCommand): string {
+  return (view && targetOf(view, command)?.loss) ?? "Commits that only the other node has are lost.";
+}
+
+/** The effect of `promote` or `recopy` on the data. `command` must be resolved. */
+export function replicaConsequence(view: ClusterView | null, command: PairCommand): string {
+  return command.verb === "promote"
+    ? `${promotionLoss(view, command)} The other node's data is kept in another directory when it rejoins.`
+    : `The data on ${command.to ?? "the replica"} is kept in another directory, and replaced by a copy of the primary. Until then, the pair is not protected.`;
+}
+
+export function promotionProgress(view: ClusterView, command: PairCommand): CommandProgress {
+  const { name } = command.object;
+  const seen = resourceViewOf(view, command);
+  if (seen?.state !== "online") return { state: "waiting", message: `${command.to} is being promoted` };
+  return seen.owner === command.to
+    ? { state: "done", message: `${command.to} is the primary of ${name}` }
+    : { state: "failed", message: `${seen.owner} became the primary of ${name} first` };
+}
+
+/** A finished copy changes the note that says where the previous data is. */
+export function recopyProgress(before: ClusterView, view: ClusterView, command: PairCommand): CommandProgress {
+  const [old, now] = [targetOf(before, command), targetOf(view, command)];
+  const isCurrent = now?.replication === "synchronous" || now?.replication === "asynchronous";
+  if (isCurrent && now.note !== undefined && now.note !== old?.note)
+    return { state: "done", message: `${command.to} is a replica again. ${now.note.replace(/\.$/, "")}` };
+  if (now?.needs !== undefined)
+    return { state: "failed", message: now.needs.replace(/\.$/, "") };
+  return { state: "waiting", message: `${command.to} is being copied from the primary` };
+}
