@@ -1,0 +1,270 @@
+/** Replicated PostgreSQL: failovers, nodes that return in the wrong order, a forced promotion, and bad input. */
+import { afterEach, describe, expect, it } from "vitest";
+import { applyEdited, owner, pair, snapshot } from "../fleet.ts";
+import { bulkhead, inNode, lab, query } from "../system.ts";
+import {
+  heal,
+  home,
+  instance,
+  keptData,
+  lose,
+  needs,
+  nextWrite,
+  nodes,
+  patience,
+  protectedPair,
+  sh,
+  sql,
+  whileWriting,
+} from "./pair.ts";
+
+async function mscs(...args: string[]): Promise<string> {
+  const { code, stdout, stderr } = await bulkhead("mscs", ...args);
+  expect(code, `mscs ${args.join(" ")}\n${stdout}${stderr}`).toBe(0);
+  return stdout;
+}
+
+async function refusal(...args: string[]): Promise<string> {
+  const { code, stdout, stderr } = await bulkhead("mscs", ...args);
+  expect(code, `mscs ${args.join(" ")}\n${stdout}${stderr}`).toBe(1);
+  return `${stdout}${stderr}`;
+}
+
+const problems = async () => (await snapshot()).problems.map(({ message, fix }) => `${message} ${fix}`).join("\n");
+const isReadOnly = (node: string) => sql(node, "SELECT pg_is_in_recovery()");
+const asPostgres = "setpriv --reuid postgres --regid postgres --init-groups";
+
+/** Stops the replica's resource while `change` runs on its node. */
+async function changeReplica(node: string, change: string): Promise<void> {
+  await mscs("pause", `data:${node}`, "--drain");
+  await expect.poll(() => sh(node, "pgrep -x postgres || true"), patience).toBe("");
+  await sh(node, `cd ${home}; programs=/usr/lib/postgresql/\${PWD##*/}/bin; ${change}`);
+  await mscs("resume", `data:${node}`);
+}
+
+/** Leaves the replica running alone, without a row that the lost primary has acknowledged. */
+async function strandReplica(visitor: string): Promise<{ primary: string; replica: string }> {
+  const { primary, replica } = await protectedPair();
+  await lose(replica);
+  expect(await sql(primary, `INSERT INTO visits VALUES ('${visitor}', 1)`)).toBe("");
+  await lose(primary);
+  await heal(replica);
+  await expect.poll(() => needs(replica), patience).toContain(`${primary} may have commits that ${replica} lacks`);
+  return { primary, replica };
+}
+
+const visits = (node: string, visitor: string) => sql(node, `SELECT count(*) FROM visits WHERE host = '${visitor}'`);
+
+afterEach(async () => {
+  for (const node of nodes) await heal(node);
+  await protectedPair();
+  for (const node of nodes) await sh(node, `rm -rf ${home}/main.old-*`);
+  await mscs("clear", "data");
+});
+
+describe("a new pair", () => {
+  it("keeps the empty cluster, and the password out of sight", async () => {
+    await protectedPair();
+    expect(await sh("db-2", `ls -d ${home}/main.empty-*/PG_VERSION`)).not.toBe("");
+    const secret = await sh("db-1", "cut -d: -f5 /run/resource-agents/bulkhead-sql.db.d/pgpass");
+    expect(secret).toHaveLength(64);
+    for (const node of nodes) {
+      const visible = "cibadmin --query; ps -eww -o args; journalctl; cat /var/log/postgresql/* /var/log/pacemaker/*.log";
+      const found = await inNode(node, ["sh", "-c", `read -r s; { ${visible}; } 2>&1 | grep -c "$s"`], `${secret}\n`);
+      expect(found.stdout).toBe("0\n");
+    }
+    const login = "psql -w -h 10.78.0.11 -U bulkhead_replication postgres -c 'SELECT 1' 2>&1 || true";
+    expect(await sh("db-2", login)).toContain("no password supplied");
+  });
+});
+
+describe("failover", () => {
+  it("switches over, and back after a power loss, without a new copy", async () => {
+    const { primary, replica } = await protectedPair();
+    await whileWriting(async () => {
+      await mscs("move", "data:sql");
+      expect(await protectedPair()).toEqual({ primary: replica, replica: primary });
+      await lab({ verb: "kill", node: replica });
+      await expect.poll(owner, patience).toBe(primary);
+      await protectedPair();
+    });
+    expect(await Promise.all(nodes.map(keptData))).toEqual(["", ""]);
+  });
+
+  it("rewinds a former primary that has a commit which it never acknowledged", async () => {
+    const { primary, replica } = await protectedPair();
+    // Maintenance suspends the checks, so that the primary keeps its replica promotable.
+    await mscs("maintenance", "data", "on");
+    await sh(primary, "pkill -STOP -f '^postgres: walsender'");
+    await sql(primary, "SET synchronous_commit = local; INSERT INTO visits VALUES ('rewound', 1)");
+    await lose(primary);
+    await mscs("maintenance", "data", "off");
+    await expect.poll(owner, patience).toBe(replica);
+    await heal(primary);
+    await protectedPair();
+    expect(await visits(primary, "rewound")).toBe("0");
+    expect(await sh(primary, "journalctl -b | grep -c 'rewound to the timeline'")).toBe("1");
+    expect(await keptData(primary)).toBe("");
+  });
+
+  it("continues without a hanging replica", async () => {
+    const { primary, replica } = await protectedPair();
+    await whileWriting(async () => {
+      await lab({ verb: "kill-process", node: replica, name: "postgres", signal: "SIGSTOP" });
+      await expect.poll(() => sql(primary, "SHOW synchronous_standby_names"), patience).toBe("");
+      await nextWrite();
+    });
+  });
+
+  it("replaces a replica that was promoted by hand", async () => {
+    const { primary, replica } = await protectedPair();
+    await sql(replica, "SELECT pg_promote(false)");
+    await expect.poll(() => keptData(replica), patience).not.toBe("");
+    expect((await protectedPair()).primary).toBe(primary);
+  });
+});
+
+describe("nodes that return in the wrong order", () => {
+  it("leaves an outdated replica read-only until the primary is back", async () => {
+    const { primary, replica } = await strandReplica("waited");
+    await expect.poll(problems, patience).toContain(`bulkhead mscs promote data:sql/db --to ${replica}`);
+    await expect.poll(() => isReadOnly(replica), patience).toBe("t");
+    await heal(primary);
+    expect((await protectedPair()).primary).toBe(primary);
+    expect(await visits(primary, "waited")).toBe("1");
+  });
+
+  it("does not start a former primary alone, but the node that took over", async () => {
+    const { primary, replica } = await protectedPair();
+    await lose(primary);
+    await expect.poll(() => isReadOnly(replica), patience).toBe("f");
+    expect(await sql(replica, "INSERT INTO visits VALUES ('took over', 1)")).toBe("");
+    await lose(replica);
+    await heal(primary);
+    await expect.poll(() => needs(primary), patience).toContain(`${replica} may have commits that ${primary} lacks`);
+    await lose(primary);
+    await heal(replica);
+    await expect.poll(() => isReadOnly(replica), patience).toBe("f");
+    expect(await visits(replica, "took over")).toBe("1");
+    // Fencing has powered on the isolated node. An admin who starts its server gets a read-only one.
+    const ownStart = `cd ${home}; pg_ctlcluster \${PWD##*/} main start || true; psql -XAt -U postgres -c 'SELECT pg_is_in_recovery()'`;
+    await expect.poll(() => sh(primary, ownStart).catch(String), patience).toBe("t");
+  });
+
+  it("promotes an outdated replica only on a confirmed command, and keeps the other's data", async () => {
+    const { primary, replica } = await strandReplica("sacrificed");
+    const loss = `Every commit that ${primary} acknowledged after it lost contact with ${replica} is lost`;
+    await expect.poll(async () => (await instance(replica))?.loss, patience).toContain(loss);
+    await expect.poll(() => refusal("promote", "data:sql/db"), patience).toContain(loss);
+    expect(await isReadOnly(replica)).toBe("t");
+    await mscs("promote", "data:sql/db", "--yes");
+    expect(await visits(replica, "sacrificed")).toBe("0");
+    expect(JSON.stringify(await query("audit.list", { action: "mscs.promote" }))).toContain(loss);
+    await heal(primary);
+    expect((await protectedPair()).primary).toBe(replica);
+    const kept = await keptData(primary);
+    expect(await sh(primary, `grep -rl sacrificed ${kept}/pg_wal`)).not.toBe("");
+    await expect.poll(problems, patience).toContain(kept);
+    expect(await refusal("promote", "data:sql/db", "--yes")).toContain("already has a primary");
+  });
+});
+
+describe("bad input", () => {
+  it("does not touch data that is already on the replica until it is told to", async () => {
+    const { replica } = await protectedPair();
+    await changeReplica(
+      replica,
+      `rm -r main; ${asPostgres} $programs/initdb --no-sync main; pg_ctlcluster \${PWD##*/} main start >/dev/null 2>&1
+       psql -U postgres -c 'CREATE DATABASE precious'`,
+    );
+    await expect.poll(problems, patience).toContain("already contains other data. Nothing was changed");
+    expect(await sh(replica, "psql -XAt -U postgres precious -c 'SELECT 1'")).toBe("1");
+    expect(await refusal("move", "data:sql")).toContain("bulkhead mscs recopy data:sql/db");
+    expect(await refusal("recopy", "data:sql/db")).toContain("must be confirmed");
+    expect(await mscs("recopy", "data:sql/db", "--yes")).toContain("is kept in");
+    expect(await sh(replica, `ls ${await keptData(replica)}/base | wc -l`)).toBe("4");
+  });
+
+  it("lets the admin choose if both nodes have data", async () => {
+    const { primary, replica } = await protectedPair();
+    await mscs("offline", "data:sql", "--yes");
+    for (const node of nodes) await sh(node, `cd ${home}/main; rm bulkhead.state standby.signal`);
+    await mscs("online", "data:sql", "--no-wait");
+    for (const node of nodes) await expect.poll(() => needs(node), patience).toContain("Both nodes have a database");
+    await expect.poll(() => refusal("promote", "data:sql/db", "--yes"), patience).toContain("with --to");
+    const choose = async () => (await bulkhead("mscs", "promote", "data:sql/db", "--to", primary, "--yes")).code;
+    // The command is refused until `online` has given up.
+    await expect.poll(choose, patience).toBe(0);
+    expect((await protectedPair()).primary).toBe(primary);
+    expect(await keptData(replica)).not.toBe("");
+  });
+
+  it("names both versions if they differ", async () => {
+    const { primary, replica } = await protectedPair();
+    await changeReplica(replica, "cp main/PG_VERSION version; echo 99 > main/PG_VERSION");
+    await expect.poll(() => needs(replica), patience).toContain(`PostgreSQL 99 is not installed on ${replica}`);
+    // Only one version is installed in the lab. The other merely has to name itself.
+    const other = "/usr/lib/postgresql/99/bin";
+    await sh(
+      replica,
+      `cd ${home}; mv main/bulkhead.state state; mkdir -p ${other}; cd ${other}
+       printf '#!/bin/sh\\necho "postgres (PostgreSQL) 99.1"\\n' > postgres; chmod +x postgres; cp postgres pg_ctl`,
+    );
+    await expect.poll(() => needs(replica), patience).toContain(`it has PostgreSQL 99 and ${primary} has`);
+    await changeReplica(
+      replica,
+      "rm -r /usr/lib/postgresql/99; cat version > main/PG_VERSION; rm version; mv state main/bulkhead.state",
+    );
+  });
+
+  it("continues if the replica's disk is full", async () => {
+    const { primary, replica } = await protectedPair();
+    await whileWriting(async () => {
+      await lab({ verb: "fill", node: replica, path: "/var/lib/postgresql" });
+      expect(await sql(primary, "CREATE TABLE filler AS SELECT generate_series(1, 200000); DROP TABLE filler")).toBe("");
+      await expect.poll(problems, patience).toContain(`on ${replica} is full`);
+      expect((await pair())?.protection.isProtected).toBe(false);
+    });
+  });
+
+  it("switches over if the primary's disk is full", async () => {
+    const { primary, replica } = await protectedPair();
+    await whileWriting(async () => {
+      await lab({ verb: "fill", node: primary, path: "/var/lib/postgresql" });
+      await expect.poll(owner, patience).toBe(replica);
+      await expect.poll(problems, patience).toContain(`on ${primary} is full`);
+    });
+  });
+
+  it("gives up a slot before it fills the disk, and copies the replica again", async () => {
+    const { primary, replica } = await protectedPair();
+    await mscs("pause", `data:${replica}`, "--drain");
+    const free = "$(stat -f -c '%a * %S' /var/lib/postgresql)";
+    await sh(primary, `fallocate -l $((${free} - 450 * 1048576)) /var/lib/postgresql/.bulkhead-lab-fill`);
+    const slotAfterMoreWal = async () => {
+      await sql(primary, "CREATE TABLE filler (); DROP TABLE filler; SELECT pg_switch_wal()");
+      return sql(primary, "SELECT wal_status FROM pg_replication_slots");
+    };
+    await expect.poll(slotAfterMoreWal, { ...patience, interval: 2000 }).toBe("lost");
+    await mscs("resume", `data:${replica}`);
+    expect((await protectedPair()).primary).toBe(primary);
+    expect(await keptData(replica)).not.toBe("");
+  });
+});
+
+describe("an asynchronous replica", () => {
+  it("takes over in a switchover, but not after a failure", async () => {
+    const setMode = (line: string) =>
+      applyEdited((yaml) => yaml.replace(/type: replicatedPostgresql(, synchronous: false)?/, line));
+    const { primary, replica } = await protectedPair();
+    await setMode("type: replicatedPostgresql, synchronous: false");
+    await expect.poll(() => instance(replica), patience).toMatchObject({ replication: "asynchronous" });
+    await whileWriting(async () => void (await mscs("move", "data:sql")));
+    await expect.poll(() => instance(primary), patience).toMatchObject({ replication: "asynchronous" });
+    await lose(replica);
+    await expect.poll(() => needs(primary), patience).toContain(`${replica} may have commits that ${primary} lacks`);
+    await heal(replica);
+    await expect.poll(() => instance(primary), patience).toMatchObject({ replication: "asynchronous" });
+    await setMode("type: replicatedPostgresql");
+  });
+});
