@@ -28,7 +28,7 @@ import { freePort, startProduct } from "./lib/temporary-system.ts";
 const usage = `Usage: npm test -- [options]
 
   --only LIST   parts to run, comma separated: static, unit, machines, lab, browser (default all),
-                upgrades, vms (default with --long)
+                replicated, upgrades, vms (default with --long)
   --long        also run the slow tests (over an hour more): full-size simulations and packet tests (32 hosts, 100,000
                 flows, 5,000 connections), fresh Debian 12 and 13 machines, the Debian and npm packages, upgrades from each
                 release, and a front cluster and a pair on virtual machines
@@ -38,7 +38,7 @@ const usage = `Usage: npm test -- [options]
 
 const bin = (name: string): string => path.join(root, "node_modules/.bin", name);
 const tally = new Tally();
-const longParts = ["upgrades", "vms"];
+const longParts = ["replicated", "upgrades", "vms"];
 const usualParts = ["static", "unit", "machines", "lab", "browser"];
 const knownParts = [...usualParts, ...longParts];
 const ipmiPrograms = { ipmi_sim: "openipmi", ipmitool: "ipmitool", fence_ipmilan: "fence-agents" };
@@ -77,6 +77,7 @@ async function main(): Promise<void> {
   if (long && parts.has("unit")) await installReceivers();
   if (long && parts.has("lab")) await installPrograms(ipmiPrograms, "fencing over IPMI");
   await runParts(parts, check, long);
+  if (parts.has("replicated")) await replicatedPair(check);
   if (parts.has("upgrades")) await upgrades(check);
   if (parts.has("vms")) await virtualMachines(check);
   if (!keep) fs.rmSync(work, { recursive: true, force: true });
@@ -324,6 +325,27 @@ async function onRunningSystem(parts: Set<string>, check: LabCheck): Promise<voi
     start.process.kill("SIGINT");
     await start.stop(60_000);
     if (parts.has("lab")) tally.record("stopping leaves no process behind", await leavesNothing(data));
+  }
+}
+
+/** The tests of replicated PostgreSQL need a lab of their own. */
+async function replicatedPair(check: LabCheck): Promise<void> {
+  const name = "Replicated PostgreSQL";
+  if (!check.tiers?.includes("back")) return tally.skip(name, whyNoPairs(check));
+  const directory = path.join(work, "replicated");
+  fs.mkdirSync(directory);
+  const { child, ready } = await startProduct(directory, ["--token-ms", "3000", "--pairs", "replicated"]);
+  system = child;
+  try {
+    const facts = await ready;
+    if (!facts?.lab) {
+      print(child.tail(40));
+      return tally.record(`${name}: npm start brings up the lab`, false);
+    }
+    const env = { BULKHEAD_DATA: path.join(directory, "data"), BULKHEAD_URL: facts.url };
+    await vitest(name, "e2e/src/replicated/vitest.config.ts", { env });
+  } finally {
+    await child.stop(60_000);
   }
 }
 

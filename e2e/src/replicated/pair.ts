@@ -1,8 +1,14 @@
 /** The lab's replicated pair, as its admin and its clients see it. */
-import type { InstanceView } from "@bulkhead/core/mscs";
 import { expect } from "vitest";
 import { owner, pairView, waitForHealthyPair } from "../fleet.ts";
 import { inClient, inNode, lab, until } from "../system.ts";
+
+interface InstanceView {
+  node: string;
+  replication?: string;
+  needs?: string;
+  loss?: string;
+}
 
 export const nodes = ["db-1", "db-2"];
 /** The directory that contains the data directory, as a shell pattern. */

@@ -259,6 +259,7 @@ describe("an asynchronous replica", () => {
     const { primary, replica } = await protectedPair();
     await setMode("type: replicatedPostgresql, synchronous: false");
     await expect.poll(() => instance(replica), patience).toMatchObject({ replication: "asynchronous" });
+    expect((await pair())?.protection.why.join()).toContain("does not fail over automatically");
     await whileWriting(async () => void (await mscs("move", "data:sql")));
     await expect.poll(() => instance(primary), patience).toMatchObject({ replication: "asynchronous" });
     await lose(replica);

@@ -204,6 +204,14 @@ function groupGaps(policy: MscsPolicy, view: ClusterView, group: MscsGroup): Pro
         `Group ${group.name} cannot fail over: possibleOwners allows ${possible.length === 0 ? "no node" : `only ${possible.join()}`}`,
       ),
     ];
+  const manual = group.resources.find((item) => item.type === "replicatedPostgresql" && !item.synchronous);
+  if (manual !== undefined)
+    return [
+      fault(
+        `asynchronous ${group.name}`,
+        `Group ${group.name} does not fail over automatically, because ${manual.name} is replicated asynchronously`,
+      ),
+    ];
   const seen = view.groups.find(({ name }) => name === group.name);
   if (seen === undefined) return [];
   const gaps = names
