@@ -30,7 +30,9 @@ export async function sql(node: string, statements: string): Promise<string> {
 
 export async function instance(node: string): Promise<InstanceView | undefined> {
   const resource = (await pairView())?.groups[0]?.resources.find(({ name }) => name === "db");
-  return (resource as { instances?: InstanceView[] } | undefined)?.instances?.find((item) => item.node === node);
+  return (resource as { instances?: InstanceView[] } | undefined)?.instances?.find(
+    (item) => item.node === node,
+  );
 }
 
 export const needs = async (node: string) => (await instance(node))?.needs;

@@ -30,7 +30,8 @@ async function refusal(...args: string[]): Promise<string> {
   return `${stdout}${stderr}`;
 }
 
-const problems = async () => (await snapshot()).problems.map(({ message, fix }) => `${message} ${fix}`).join("\n");
+const problems = async () =>
+  (await snapshot()).problems.map(({ message, fix }) => `${message} ${fix}`).join("\n");
 const isReadOnly = (node: string) => sql(node, "SELECT pg_is_in_recovery()");
 const asPostgres = "setpriv --reuid postgres --regid postgres --init-groups";
 
@@ -49,11 +50,14 @@ async function strandReplica(visitor: string): Promise<{ primary: string; replic
   expect(await sql(primary, `INSERT INTO visits VALUES ('${visitor}', 1)`)).toBe("");
   await lose(primary);
   await heal(replica);
-  await expect.poll(() => needs(replica), patience).toContain(`${primary} may have commits that ${replica} lacks`);
+  await expect
+    .poll(() => needs(replica), patience)
+    .toContain(`${primary} may have commits that ${replica} lacks`);
   return { primary, replica };
 }
 
-const visits = (node: string, visitor: string) => sql(node, `SELECT count(*) FROM visits WHERE host = '${visitor}'`);
+const visits = (node: string, visitor: string) =>
+  sql(node, `SELECT count(*) FROM visits WHERE host = '${visitor}'`);
 
 afterEach(async () => {
   for (const node of nodes) await heal(node);
@@ -66,11 +70,16 @@ describe("a new pair", () => {
   it("keeps the empty cluster, and the password out of sight", async () => {
     await protectedPair();
     expect(await sh("db-2", `ls -d ${home}/main.empty-*/PG_VERSION`)).not.toBe("");
-    const secret = await sh("db-1", "cut -d: -f5 /run/resource-agents/bulkhead-sql.db.d/pgpass");
+    const secret = await sh("db-2", "cut -d: -f5 /run/resource-agents/bulkhead-sql.db.d/pgpass");
     expect(secret).toHaveLength(64);
     for (const node of nodes) {
-      const visible = "cibadmin --query; ps -eww -o args; journalctl; cat /var/log/postgresql/* /var/log/pacemaker/*.log";
-      const found = await inNode(node, ["sh", "-c", `read -r s; { ${visible}; } 2>&1 | grep -c "$s"`], `${secret}\n`);
+      const visible =
+        "cibadmin --query; ps -eww -o args; journalctl; cat /var/log/postgresql/* /var/log/pacemaker/*.log";
+      const found = await inNode(
+        node,
+        ["sh", "-c", `read -r s; { ${visible}; } 2>&1 | grep -c "$s"`],
+        `${secret}\n`,
+      );
       expect(found.stdout).toBe("0\n");
     }
     const login = "psql -w -h 10.78.0.11 -U bulkhead_replication postgres -c 'SELECT 1' 2>&1 || true";
@@ -141,7 +150,9 @@ describe("nodes that return in the wrong order", () => {
     expect(await sql(replica, "INSERT INTO visits VALUES ('took over', 1)")).toBe("");
     await lose(replica);
     await heal(primary);
-    await expect.poll(() => needs(primary), patience).toContain(`${replica} may have commits that ${primary} lacks`);
+    await expect
+      .poll(() => needs(primary), patience)
+      .toContain(`${replica} may have commits that ${primary} lacks`);
     await lose(primary);
     await heal(replica);
     await expect.poll(() => isReadOnly(replica), patience).toBe("f");
@@ -190,19 +201,41 @@ describe("bad input", () => {
     await mscs("offline", "data:sql", "--yes");
     for (const node of nodes) await sh(node, `cd ${home}/main; rm bulkhead.state standby.signal`);
     await mscs("online", "data:sql", "--no-wait");
-    for (const node of nodes) await expect.poll(() => needs(node), patience).toContain("Both nodes have a database");
+    for (const node of nodes)
+      await expect.poll(() => needs(node), patience).toContain("Both nodes have a database");
     await expect.poll(() => refusal("promote", "data:sql/db", "--yes"), patience).toContain("with --to");
-    const choose = async () => (await bulkhead("mscs", "promote", "data:sql/db", "--to", primary, "--yes")).code;
+    const choose = async () =>
+      (await bulkhead("mscs", "promote", "data:sql/db", "--to", primary, "--yes")).code;
     // The command is refused until `online` has given up.
     await expect.poll(choose, patience).toBe(0);
     expect((await protectedPair()).primary).toBe(primary);
     expect(await keptData(replica)).not.toBe("");
   });
 
+  it("takes over replication that was set up by hand, without a new copy", async () => {
+    const { primary, replica } = await protectedPair();
+    await mscs("offline", "data:sql", "--yes");
+    await sh(primary, `cd ${home}/main; rm bulkhead.state standby.signal`);
+    await sh(replica, `cd ${home}/main; rm bulkhead.state; echo "primary_conninfo = 'host=/old'" >> postgresql.auto.conf`);
+    await mscs("online", "data:sql", "--no-wait");
+    expect((await protectedPair()).primary).toBe(primary);
+    expect(await keptData(replica)).toBe("");
+  });
+
+  it("is not protected while synchronous_commit is off", async () => {
+    const { primary, replica } = await protectedPair();
+    await sql(primary, "ALTER SYSTEM SET synchronous_commit = off; SELECT pg_reload_conf()");
+    await expect.poll(problems, patience).toContain("because synchronous_commit is off");
+    await expect.poll(() => instance(replica), patience).toMatchObject({ canBePromoted: false });
+    await sql(primary, "ALTER SYSTEM RESET synchronous_commit; SELECT pg_reload_conf()");
+  });
+
   it("names both versions if they differ", async () => {
     const { primary, replica } = await protectedPair();
     await changeReplica(replica, "cp main/PG_VERSION version; echo 99 > main/PG_VERSION");
-    await expect.poll(() => needs(replica), patience).toContain(`PostgreSQL 99 is not installed on ${replica}`);
+    await expect
+      .poll(() => needs(replica), patience)
+      .toContain(`PostgreSQL 99 is not installed on ${replica}`);
     // Only one version is installed in the lab. The other merely has to name itself.
     const other = "/usr/lib/postgresql/99/bin";
     await sh(
@@ -221,7 +254,9 @@ describe("bad input", () => {
     const { primary, replica } = await protectedPair();
     await whileWriting(async () => {
       await lab({ verb: "fill", node: replica, path: "/var/lib/postgresql" });
-      expect(await sql(primary, "CREATE TABLE filler AS SELECT generate_series(1, 200000); DROP TABLE filler")).toBe("");
+      expect(
+        await sql(primary, "CREATE TABLE filler AS SELECT generate_series(1, 200000); DROP TABLE filler"),
+      ).toBe("");
       await expect.poll(problems, patience).toContain(`on ${replica} is full`);
       expect((await pair())?.protection.isProtected).toBe(false);
     });
@@ -263,7 +298,9 @@ describe("an asynchronous replica", () => {
     await whileWriting(async () => void (await mscs("move", "data:sql")));
     await expect.poll(() => instance(primary), patience).toMatchObject({ replication: "asynchronous" });
     await lose(replica);
-    await expect.poll(() => needs(primary), patience).toContain(`${replica} may have commits that ${primary} lacks`);
+    await expect
+      .poll(() => needs(primary), patience)
+      .toContain(`${replica} may have commits that ${primary} lacks`);
     await heal(replica);
     await expect.poll(() => instance(primary), patience).toMatchObject({ replication: "asynchronous" });
     await setMode("type: replicatedPostgresql");

@@ -2,7 +2,6 @@
 import { formatList } from "@bulkhead/core/fleet";
 import {
   type ClusterView,
-  type ClusterView,
   type CommandProgress,
   clearProgress,
   combinedProgress,

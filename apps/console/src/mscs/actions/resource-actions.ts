@@ -1,7 +1,14 @@
 /** Resource actions: when each is available, and the effects listed in its confirmation dialog. */
 
 import type { GroupView, MscsCluster, ResourceView } from "@bulkhead/api/conditions";
-import { failuresOnOwner, nodesRunning, onlyCandidate, type PairCommand, pairCommandSpec, replicaConsequence } from "@bulkhead/core/mscs";
+import {
+  failuresOnOwner,
+  nodesRunning,
+  onlyCandidate,
+  type PairCommand,
+  pairCommandSpec,
+  replicaConsequence,
+} from "@bulkhead/core/mscs";
 import { disruptive, disruptiveFirst, type Effect, formatList, harmless } from "../../actions/effect.ts";
 import { dependentsOf, groupPolicy } from "../groups/start-order.ts";
 import { guardBlockedBy, objectBlockedBy, type PairAction, pairAction } from "./pair-action.ts";

@@ -12,7 +12,18 @@ import { Button } from "@bulkhead/ui/button.tsx";
 import { cn } from "@bulkhead/ui/cn.ts";
 import { Menu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
-import { ArrowDown, ArrowUp, Copy, Ellipsis, Eraser, Pencil, Play, RotateCw, Square, Zap } from "lucide-react";
+import {
+  ArrowDown,
+  ArrowUp,
+  Copy,
+  Ellipsis,
+  Eraser,
+  Pencil,
+  Play,
+  RotateCw,
+  Square,
+  Zap,
+} from "lucide-react";
 import type { ReactNode } from "react";
 import { ActionItem } from "../../actions/action-item.tsx";
 import { goTo } from "../../navigation.ts";

@@ -12,7 +12,8 @@ type Instance = Omit<InstanceView, "node">;
 
 const db = { ...sampleCommon("db"), type: "replicatedPostgresql", ...replicatedPostgresql.example } as const;
 const policy = samplePair({ groups: [sampleGroup({ resources: [db] })] });
-const viewOf = (first: Instance, second: Instance) => sampleView({ groups: [replicatedGroup(first, second)] });
+const viewOf = (first: Instance, second: Instance) =>
+  sampleView({ groups: [replicatedGroup(first, second)] });
 const behind: Instance = { ...staleReplica, loss: "Commits after 12:00 are lost." };
 const off: Instance = { state: "offline" };
 
@@ -31,7 +32,8 @@ it.each([
   ["recopy", null, primary, staleReplica, undefined],
   ["recopy", "db-1", primary, replica, "db-1 is the primary of sql/db"],
   ["recopy", null, off, behind, "sql/db has no primary to copy"],
-] as const)("checks %s to %s (%#)", (verb, to, first, second, message) => {
+] as const)("checks %s to %s (%#)", (...row) => {
+  const [verb, to, first, second, message] = row;
   const view = viewOf(first, second);
   expect(refusePairCommand({ policy, view, order: resolve(view, verb, to) })?.message).toBe(message);
 });
@@ -39,9 +41,15 @@ it.each([
 it("refuses a promotion while the other node may still be the primary, and for other types", () => {
   const view = viewOf(off, behind);
   const order = resolve(view, "promote");
-  const nodes = view.nodes.map((node) => (node.name === "db-1" ? { ...node, state: "unclean" as const } : node));
-  expect(refusePairCommand({ policy, view: { ...view, nodes }, order })?.message).toBe("db-1 has not been fenced");
-  expect(refusePairCommand({ policy: samplePair(), view, order })?.message).toBe("promote does not apply to sql/db");
+  const nodes = view.nodes.map((node) =>
+    node.name === "db-1" ? { ...node, state: "unclean" as const } : node,
+  );
+  expect(refusePairCommand({ policy, view: { ...view, nodes }, order })?.message).toBe(
+    "db-1 has not been fenced",
+  );
+  expect(refusePairCommand({ policy: samplePair(), view, order })?.message).toBe(
+    "promote does not apply to sql/db",
+  );
 });
 
 it("quotes the loss, and is done only if the chosen node is the primary", () => {

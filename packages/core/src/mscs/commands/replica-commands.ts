@@ -123,12 +123,15 @@ export function promotionProgress(view: ClusterView, command: PairCommand): Comm
 }
 
 /** A finished copy changes the note that says where the previous data is. */
-export function recopyProgress(before: ClusterView, view: ClusterView, command: PairCommand): CommandProgress {
+export function recopyProgress(
+  before: ClusterView,
+  view: ClusterView,
+  command: PairCommand,
+): CommandProgress {
   const [old, now] = [targetOf(before, command), targetOf(view, command)];
   const isCurrent = now?.replication === "synchronous" || now?.replication === "asynchronous";
   if (isCurrent && now.note !== undefined && now.note !== old?.note)
     return { state: "done", message: `${command.to} is a replica again. ${now.note.replace(/\.$/, "")}` };
-  if (now?.needs !== undefined)
-    return { state: "failed", message: now.needs.replace(/\.$/, "") };
+  if (now?.needs !== undefined) return { state: "failed", message: now.needs.replace(/\.$/, "") };
   return { state: "waiting", message: `${command.to} is being copied from the primary` };
 }
