@@ -216,7 +216,10 @@ describe("bad input", () => {
     const { primary, replica } = await protectedPair();
     await mscs("offline", "data:sql", "--yes");
     await sh(primary, `cd ${home}/main; rm bulkhead.state standby.signal`);
-    await sh(replica, `cd ${home}/main; rm bulkhead.state; echo "primary_conninfo = 'host=/old'" >> postgresql.auto.conf`);
+    await sh(
+      replica,
+      `cd ${home}/main; rm bulkhead.state; echo "primary_conninfo = 'host=/old'" >> postgresql.auto.conf`,
+    );
     await mscs("online", "data:sql", "--no-wait");
     expect((await protectedPair()).primary).toBe(primary);
     expect(await keptData(replica)).toBe("");

@@ -52,7 +52,9 @@ const plans: Record<MscsVerb, (input: PlanInput) => OperationPlan> = {
   fail: failPlan,
   clear: clearPlan,
   promote: (input) =>
-    requestPlan(input, `Promoting ${input.command.to} by force`, (view) => promotionProgress(view, input.command)),
+    requestPlan(input, `Promoting ${input.command.to} by force`, (view) =>
+      promotionProgress(view, input.command),
+    ),
   recopy: (input) =>
     requestPlan(input, `Copying the primary to ${input.command.to}`, (view) =>
       recopyProgress(input.before, view, input.command),
