@@ -21,6 +21,8 @@ export default defineConfig({
       ...(executablePath ? { executablePath } : {}),
       args: [
         "--disable-background-networking",
+        // Without a GPU, Chromium would emulate one, which costs more CPU time than drawing directly.
+        "--disable-gpu",
         ...(isRoot ? ["--no-sandbox", "--disable-dev-shm-usage"] : []),
       ],
     },
