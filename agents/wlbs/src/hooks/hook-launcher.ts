@@ -12,7 +12,7 @@ import { errorText } from "@bulkhead/core/fleet";
 import type { HookRun } from "@bulkhead/core/wlbs";
 import { findAccount, runCommand, runScript, scriptEnvironment } from "@bulkhead/runtime";
 
-export interface HookControl {
+interface HookControl {
   /** Kills the hook with its children. */
   signal: AbortSignal;
   onOutput(piece: string): void;

@@ -77,6 +77,7 @@ export class HookRunner {
       old.failures.clear();
       return rule.hooks ? [Object.assign(old, { rule, policy, secrets })] : [];
     });
+    for (const { failures } of removed) failures.clear();
     const isTakenOver = ({ rule }: HookedRule): boolean =>
       policy.rules.some((other) => overlaps(other, rule));
     this.#rules = [...kept, ...[...removed].filter((each) => !isTakenOver(each))];

@@ -301,10 +301,10 @@ interface Rule {
 /** The request fields that are copied into the policy unchanged. */
 export const plainRequestFields = policyFields(requestFields, "port", "status", "contains");
 
-function readProbe({ tcp, http, https, script, unit, process }: Kinds, { startPort }: Rule): Probe {
+function readProbe({ tcp, http, https, script, unit, process: named }: Kinds, { startPort }: Rule): Probe {
   if (tcp) return { ...valuesOf(probeFields, tcp), check: { kind: "tcp", port: tcp.port ?? startPort } };
   if (unit) return { ...valuesOf(probeFields, unit), check: { kind: "unit", name: unit.name } };
-  if (process) return { ...valuesOf(probeFields, process), check: { kind: "process", name: process.name } };
+  if (named) return { ...valuesOf(probeFields, named), check: { kind: "process", name: named.name } };
   if (script) {
     const check = { kind: "script", ...valuesOf(scriptFields, script), args: script.args ?? [] } as const;
     return { ...valuesOf(probeFields, script), check };
