@@ -4,6 +4,7 @@
  */
 
 export * from "./actions.ts";
+export * from "./cib/adopt-cib.ts";
 export * from "./cib/edit.ts";
 export * from "./cib/facts.ts";
 export * from "./cib/inspect.ts";
@@ -11,6 +12,7 @@ export * from "./cib/merge.ts";
 export * from "./cib/node-names.ts";
 export * from "./cib/read.ts";
 export * from "./cib/removals.ts";
+export * from "./cib/saved-cib.ts";
 export * from "./cib/trials.ts";
 export * from "./cib/undone-changes.ts";
 export * from "./cib/upgrade.ts";

@@ -66,7 +66,8 @@ function readOrdered(text: string): XmlElement[] {
     attributeNamePrefix: "",
     parseAttributeValue: false,
     parseTagValue: false,
-    trimValues: true,
+    // It would trim attributes too, and writing back a changed parameter restarts its resource.
+    trimValues: false,
     ignoreDeclaration: true,
     // `escapeXml` writes numeric references. The documents come from the local Pacemaker, but limit expansion
     // anyway.

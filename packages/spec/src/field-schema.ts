@@ -56,13 +56,13 @@ function typeSchema(shape: Shape): z.ZodType {
     case "node":
       return names.node;
     case "resource":
-      return names.object;
+      return names.pacemakerId;
     case "parameters":
       return parameters;
     case "nodes":
       return z.array(names.node);
     case "names":
-      return z.array(names.object);
+      return z.array(names[shape.key ?? "object"]);
     case "list":
       return length ? z.array(item).min(length[0], belowMin).max(length[1]) : z.array(item);
     case "pair":

@@ -1,17 +1,23 @@
 /** The small schemas that both tiers use: names, addresses, interfaces, paths. */
-import { type NameKind, nameProblem, nameRules, parseCidr } from "@bulkhead/core/fleet";
+import { type NameKind, nameProblem, nameRules, parseCidr, textPatterns } from "@bulkhead/core/fleet";
 import * as z from "zod";
 
 /** Names are keys, and appear in URLs, host names and CIB ids. */
-export const names = { cluster: nameOf("cluster"), node: nameOf("node"), object: nameOf("object") };
+export const names = {
+  cluster: nameOf("cluster"),
+  node: nameOf("node"),
+  object: nameOf("object"),
+  // A name that is no ID is a typing mistake in a new resource, so the error gives the rule for those.
+  pacemakerId: nameOf("pacemakerId", "object"),
+};
 
 /** Validates with `nameProblem`. The pattern is only for editors, which read the JSON Schema. */
-function nameOf(kind: NameKind) {
+function nameOf(kind: NameKind, explainedAs = kind) {
   const { pattern, lengthMax } = nameRules[kind];
   return z
     .string()
     .superRefine((text, context) => {
-      const problem = nameProblem(kind, text);
+      const problem = nameProblem(kind, text) && nameProblem(explainedAs, text);
       if (problem === null) return;
       context.addIssue({ code: "custom", message: problem.message, params: { cure: problem.cure } });
     })
@@ -25,8 +31,7 @@ export const cidr = z
 const interfaceHint =
   "write the name of a network interface, for example eth0, or omit interface to detect it automatically";
 
-/** Linux limits interface names to 15 characters (IFNAMSIZ). */
-export const networkInterface = z.string(interfaceHint).regex(/^[a-zA-Z0-9_.@-]{1,15}$/, interfaceHint);
+export const networkInterface = z.string(interfaceHint).regex(textPatterns.interface, interfaceHint);
 
 export const hostName = z
   .string()
@@ -37,7 +42,7 @@ export const hostName = z
 
 export const absolutePath = z
   .string()
-  .regex(/^\/[^\0\n"'`$\\]*$/, "write an absolute path without quotes")
+  .regex(textPatterns.path, "write an absolute path without quotes")
   .max(1024);
 
 /** Parameters of OCF and fence agents. Values are strings, but numbers and booleans may be written without quotes. */

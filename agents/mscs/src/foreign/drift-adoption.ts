@@ -1,8 +1,15 @@
 /** Converts manual CIB changes to fleet file changes, so that drift can be imported instead of reverted. */
-import { type AdoptionFindings, type AdoptionItem, type MscsPolicy, withDrift } from "@bulkhead/core/mscs";
+import {
+  type AdoptionFindings,
+  type AdoptionItem,
+  type CibModel,
+  type MscsPolicy,
+  withDrift,
+} from "@bulkhead/core/mscs";
 import {
   configurationDifferences,
   type Difference,
+  mergeCib,
   modelFor,
   readCib,
   undoneChanges,
@@ -11,7 +18,11 @@ import {
 
 /** `cib` is the live CIB of a pair that has `policy` applied. */
 export function driftAdoption(policy: MscsPolicy, cib: XmlElement): AdoptionFindings {
-  const taken = withDrift(policy, readCib(cib).model);
+  const taken = withDrift(
+    policy,
+    readCib(cib).model,
+    policy.keepSettings ? reverted(policy, cib) : undefined,
+  );
   const found = configurationDifferences(cib, modelFor(cib, policy));
   const left = undoneChanges(found, configurationDifferences(cib, modelFor(cib, taken)));
   const changes = found.filter((item) => !left.includes(item)).map(importedItem);
@@ -23,6 +34,11 @@ export function driftAdoption(policy: MscsPolicy, cib: XmlElement): AdoptionFind
     obstacles: obstaclesOf(policy.cluster, { found, changes }),
     policy: changes.length === 0 ? null : taken,
   };
+}
+
+/** The configuration as writing the policy again would leave it. */
+function reverted(policy: MscsPolicy, cib: XmlElement): CibModel {
+  return readCib(mergeCib(cib, modelFor(cib, policy))).model;
 }
 
 function importedItem({ object, wanted, found }: Difference): AdoptionItem {

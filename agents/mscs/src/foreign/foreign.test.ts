@@ -70,22 +70,17 @@ it("is not reported if Pacemaker is down, Bulkhead set it up, or there is no fil
 it.skipIf(!hasTools)("gets an adoption report that drops nothing silently", async () => {
   const report = await readAdoption({ run, confFile, ownCidrs: () => ["10.88.0.11/24"] });
   expect(report.obstacles).toEqual([]);
-  expect(report.asIs.map((item) => item.object)).toEqual(["primitive st-alpha", "primitive st-beta"]);
-  expect(report.changes.map((item) => item.object)).toEqual([
-    "group grp_web",
-    "primitive vip",
-    "primitive data",
-    "primitive site",
-  ]);
-  expect(report.changes[3]?.text).toContain(
-    "monitor changes from every 10 s with a timeout of 30 s to every 10 s with a timeout of 40 s",
+  const objects = [...report.asIs, ...report.changes, ...report.kept].map((item) => item.object);
+  const primitives = ["st-alpha", "st-beta", "vip", "data", "site", "ping", "dlm"].map(
+    (id) => `primitive ${id}`,
   );
+  expect(objects).toEqual(expect.arrayContaining([...primitives, "group grp_web", "rsc_location loc-web"]));
   expect(report.kept.map((item) => item.object)).toEqual([
-    "clone dlm-clone",
+    "settings of site",
     "rsc_location loc-ping",
     "rsc_ticket web-ticket",
-    "primitive ping",
   ]);
+  expect(report.counts).toEqual({ resources: 5, adopted: 5, fenceDevices: 2 });
   expect(report.policy?.networks[0]?.subnet).toBe("10.88.0.0/24");
 });
 

@@ -5,20 +5,15 @@
 import { readFile } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
 import { errorText, inSubnet, networkOf, parseCidr } from "@bulkhead/core/fleet";
+import { type AdoptionFindings, type ForeignPair, type MscsNetwork } from "@bulkhead/core/mscs";
 import {
-  type AdoptionFindings,
-  adoptionReport,
-  type ForeignPair,
-  type MscsNetwork,
-} from "@bulkhead/core/mscs";
-import {
+  adoptCib,
   type CorosyncSettings,
   createLiveReader,
   type Execute,
   execute,
   executeOk,
   parseXml,
-  readCib,
   readForeignCorosync,
   readTokenMs,
 } from "@bulkhead/pacemaker";
@@ -58,16 +53,13 @@ export async function readAdoption(options: ForeignOptions = {}): Promise<Adopti
     throw new Error("Nothing to adopt: this node is not running a pair that was set up outside Bulkhead.");
   }
   const run = options.run ?? execute;
-  const { model, loose, unread } = readCib(parseXml(await executeOk(run, ["cibadmin", "--query"]), "cib"));
+  const cib = parseXml(await executeOk(run, ["cibadmin", "--query"]), "cib");
   const { view } = (await readForeignPair(options)) ?? { view: null };
-  return adoptionReport({
+  return adoptCib(cib, {
     ...settings,
     tokenMs: (await runningTokenMs(run)) ?? settings.tokenMs,
     nodes: namedNodes(settings, view?.nodes.map((node) => node.name) ?? []),
     networks: networksOf(settings, (options.ownCidrs ?? localCidrs)()),
-    model,
-    loose,
-    unread,
     enrolledAs: options.enrolledAs ?? {},
   });
 }

@@ -7,8 +7,11 @@
  * resource. Commands use the forms CLUSTER:HOST and PAIR:GROUP/RESOURCE.
  */
 
-/** `node`: machines. `cluster`: clusters, pairs, port rules and networks. `object`: groups, resources and anti-affinity classes. */
-export type NameKind = "node" | "cluster" | "object";
+/**
+ * `node`: machines. `cluster`: clusters, pairs, port rules and networks. `object`: groups, resources and anti-affinity classes.
+ * `pacemakerId`: adopted resources, which cannot be renamed without a restart.
+ */
+export type NameKind = "node" | "cluster" | "object" | "pacemakerId";
 
 interface NameRule {
   pattern: string;
@@ -44,6 +47,13 @@ export const nameRules: Readonly<Record<NameKind, NameRule>> = {
     lengthMax: 63,
     allowed: "letters, digits, hyphens and underscores",
     invalidCharacter: /[^A-Za-z0-9_-]/,
+    example: "sql",
+  },
+  pacemakerId: {
+    pattern: "^(?!__proto__$)[A-Za-z_][A-Za-z0-9_.-]*$",
+    lengthMax: 128,
+    allowed: "letters, digits, dots, hyphens and underscores",
+    invalidCharacter: /[^A-Za-z0-9_.-]/,
     example: "sql",
   },
 };
@@ -93,7 +103,7 @@ function characterText(character: string): string {
 }
 
 /** The closest valid name, or null if there is no reasonable one. */
-function suggestName(kind: NameKind, name: string): string | null {
+export function suggestName(kind: NameKind, name: string): string | null {
   const { invalidCharacter: stranger, lengthMax } = nameRules[kind];
   // An IP address is not a misspelled name.
   if (kind === "node" && /^[0-9.]+$/.test(name)) return null;

@@ -11,6 +11,7 @@ import {
   required,
   type Shape,
 } from "../fleet/index.ts";
+import { checkAdoptedOnly } from "./adoption/adopted-only.ts";
 import { checkFencingFields, fencingFields } from "./fencing/fields.ts";
 import { resourceShape } from "./resource-fields.ts";
 import type { MscsResource } from "./types.ts";
@@ -179,7 +180,7 @@ export const groupFields = [
     title: "Resources",
     help: "The resources that run and move together.",
     kind: "map",
-    key: "object",
+    key: "pacemakerId",
     item: resourceShape,
     codec: {
       read: (byName: Record<string, object>): MscsResource[] =>
@@ -248,6 +249,15 @@ export const pairFields = [
     isRequired: false,
   },
   {
+    name: "keepSettings",
+    title: "Keep existing settings",
+    help: "For an adopted pair: Pacemaker settings that this file has no field for stay in effect, such as secret parameters and other operations. Without it they are removed, which can restart resources.",
+    kind: "flag",
+    fallback: false,
+    isRequired: false,
+    later: "adoption of whole clusters",
+  },
+  {
     name: "networks",
     title: "Networks",
     help: "Named networks, each with a subnet and a role. The first two that are not client-only carry heartbeats.",
@@ -304,4 +314,9 @@ export const pairFields = [
   },
 ] as const satisfies readonly Field[];
 
-export const pairShape = { kind: "object", plural: "pairs", fields: pairFields } as const satisfies Shape;
+export const pairShape = {
+  kind: "object",
+  plural: "pairs",
+  fields: pairFields,
+  check: checkAdoptedOnly,
+} as const satisfies Shape;

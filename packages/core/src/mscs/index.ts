@@ -2,6 +2,10 @@
 
 export * from "./adoption/adopt.ts";
 export * from "./adoption/drift.ts";
+export type * from "./adoption/existing.ts";
+export { newGroupMeta, newGroupName } from "./adoption/grouping.ts";
+export * from "./adoption/kept-constraints.ts";
+export * from "./adoption/kept-meta.ts";
 export * from "./adoption/names.ts";
 export type * from "./adoption/report.ts";
 export type * from "./commands/command.ts";
@@ -39,10 +43,14 @@ export * from "./pacemaker/compile-cib.ts";
 export { gateAgent } from "./pacemaker/compile-gates.ts";
 export * from "./pacemaker/crm-mon-data.ts";
 export * from "./pacemaker/decompile-cib.ts";
+export { isTrue } from "./pacemaker/decompile-clone.ts";
+export { parseScore } from "./pacemaker/decompile-kept.ts";
+export { timingOf, withinDay } from "./pacemaker/decompile-resource.ts";
 export * from "./pacemaker/duration.ts";
 export * from "./pacemaker/fence-agents.ts";
 export * from "./pacemaker/fence-targets.ts";
 export { unguardedName } from "./pacemaker/guarded-agents.ts";
+export { type CibConstraint, primitiveLookup, resourcesIn } from "./pacemaker/implications.ts";
 export * from "./pacemaker/links.ts";
 export * from "./pacemaker/revision.ts";
 export { noTrials, readTrials, type Trials } from "./pacemaker/trial.ts";

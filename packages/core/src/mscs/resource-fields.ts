@@ -82,6 +82,7 @@ export const resourceFields = [
     title: "Dependencies",
     help: "Resources of the group that must be online before this one starts.",
     kind: "names",
+    key: "pacemakerId",
     ...optional,
   },
   {

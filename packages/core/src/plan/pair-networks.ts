@@ -84,7 +84,9 @@ function implicitSubnet(intent: Intent, inventory: Inventory, cluster: string): 
   const pair = intent.mscs[cluster];
   if (pair === undefined) return null;
   const wanted = groupSubnets(pair);
-  const candidates = wanted.length > 0 ? wanted : staticSubnets(intent, inventory, pair.nodes[0] ?? "");
+  // An adopted pair already has its heartbeats, wherever its addresses are.
+  const isOpen = wanted.length === 0 || pair.engine === "adopted";
+  const candidates = [...wanted, ...(isOpen ? staticSubnets(intent, inventory, pair.nodes[0] ?? "") : [])];
   if (candidates.length < 2) return candidates[0] ?? null;
   const isShared = (subnet: string) =>
     pair.nodes.every((node) => addressIn(intent, inventory, { node, subnet }) !== null);

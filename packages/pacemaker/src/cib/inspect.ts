@@ -4,9 +4,10 @@
 import type { CibModel } from "@bulkhead/core/mscs";
 import type { XmlElement } from "../xml.ts";
 import { type Difference, flattenElement } from "./differences.ts";
+import { targetOf } from "./kept-settings.ts";
 import { ownedElements, recordedObjects, recordedProperty, sectionItems } from "./merge.ts";
 import { runtimePrefix, withoutRuntimeState } from "./runtime-state.ts";
-import { cibSections, digestProperty, modelDigest, objectsProperty } from "./write.ts";
+import { bookkeepingProperties, digestProperty, modelDigest } from "./write.ts";
 
 export type { Difference } from "./differences.ts";
 
@@ -48,7 +49,7 @@ export function isSameConfigurationEpoch(a: string, b: string): boolean {
 }
 
 function driftLines(live: XmlElement, model: CibModel): string[] {
-  return ownedElements(cibSections(model)).flatMap(({ section, item }) => {
+  return ownedElements(targetOf(live, model).sections).flatMap(({ section, item }) => {
     const id = item.attributes["id"] ?? "";
     const found = sectionItems(live, section).find((other) => other.attributes["id"] === id);
     if (found === undefined) return [`${item.name} ${id} is missing`];
@@ -58,18 +59,18 @@ function driftLines(live: XmlElement, model: CibModel): string[] {
 
 /** True if the element is unchanged since it was written, apart from changes made by commands. */
 export function isAsWritten(found: XmlElement, written: XmlElement): boolean {
-  return canonical(withoutRuntimeState(found)) === canonical(written);
+  return canonical(withoutRuntimeState(found)) === canonical(withoutRuntimeState(written));
 }
 
 /**
  * The differences between the live configuration and the model, regardless of which policy was written last.
  */
 export function configurationDifferences(live: XmlElement, model: CibModel): Difference[] {
-  return ownedElements(cibSections(model)).flatMap(({ section, item }) => {
+  return ownedElements(targetOf(live, model).sections).flatMap(({ section, item }) => {
     const found = sectionItems(live, section).find(
       ({ attributes }) => attributes["id"] === item.attributes["id"],
     );
-    const wanted = flattenElement(item);
+    const wanted = flattenElement(withoutRuntimeState(item));
     const present =
       found === undefined ? new Map<string, string>() : flattenElement(withoutRuntimeState(found));
     return [...new Set([...wanted.keys(), ...present.keys()])]
@@ -80,11 +81,13 @@ export function configurationDifferences(live: XmlElement, model: CibModel): Dif
 
 /** True for the bookkeeping properties that Bulkhead stores in its own property set. */
 function isBookkeeping(object: string): boolean {
-  return [digestProperty, objectsProperty].some((name) => object.includes(` ${name} (`));
+  return bookkeepingProperties.some((name) => object.includes(` ${name} (`));
 }
 
 function foreignLines(live: XmlElement, model: CibModel): string[] {
-  const ours = new Set(ownedElements(cibSections(model)).map(({ item }) => item.attributes["id"]));
+  const ours = new Set(
+    ownedElements(targetOf(live, model).sections).map(({ item }) => item.attributes["id"]),
+  );
   const before = recordedObjects(live);
   const isOurs = (id: string) => ours.has(id) || before.has(id) || id.startsWith(runtimePrefix);
   return ["resources", "constraints"].flatMap((section) =>
@@ -97,5 +100,8 @@ function foreignLines(live: XmlElement, model: CibModel): string[] {
 /** Attribute order is irrelevant in XML, but child order matters for the members of a group. */
 function canonical(item: XmlElement): string {
   const attributes = Object.entries(item.attributes).sort(([a], [b]) => (a < b ? -1 : 1));
-  return JSON.stringify([item.name, attributes, item.children.map(canonical)]);
+  const children = item.children.filter(
+    (part) => !bookkeepingProperties.includes(part.attributes["name"] ?? ""),
+  );
+  return JSON.stringify([item.name, attributes, children.map(canonical)]);
 }

@@ -2,42 +2,41 @@
  * Merges the compiled sections into a live CIB. Objects that an admin or another tool added are preserved.
  */
 import type { CibModel } from "@bulkhead/core/mscs";
-import { child, element, type XmlElement } from "../xml.ts";
+import type { XmlElement } from "../xml.ts";
 import { groupNameOf, groupParts, isPromotable } from "./group-parts.ts";
+import { inLiveOrder, targetOf } from "./kept-settings.ts";
 import { keepRuntimeState, withGroupState, withInitialState } from "./runtime-state.ts";
-import { type CibSections, cibSections, objectsProperty, propertySetId } from "./write.ts";
+import { descendants, recordedObjects, sectionItems, withSection } from "./sections.ts";
+import type { CibSections } from "./write.ts";
+
+export { recordedObjects, recordedProperty, sectionItems } from "./sections.ts";
 
 /**
- * Returns the merged CIB. It keeps the epoch of `live`, so Pacemaker rejects it if the CIB has changed in the
+ * Returns the merged CIB. It keeps the epoch of `found`, so Pacemaker rejects it if the CIB has changed in the
  * meantime. State set by commands (`runtime-state.ts`) is preserved.
  */
-export function mergeCib(live: XmlElement, model: CibModel): XmlElement {
-  const sections = cibSections(model);
+export function mergeCib(found: XmlElement, model: CibModel): XmlElement {
+  const { cib: live, sections } = targetOf(found, model);
   const before = recordedObjects(live);
   const defaults = sections.defaultsSet === null ? [] : [sections.defaultsSet];
   const gone = removedResources(live, sections, before);
-  const configuration = child(live, "configuration") ?? element("configuration", {});
-  const kept = sectionItems(live, "constraints").filter(
-    // A constraint on a removed resource would make the whole configuration invalid.
-    (item) => !gone.some((id) => refersTo(item, id)),
-  );
+  // A constraint on a removed resource would make the whole configuration invalid.
+  const kept = sectionItems(live, "constraints").flatMap((item) => withoutReferences(item, gone));
+  const resources = withOwned(resourcesFor(live, model, sections), before)(sectionItems(live, "resources"));
   // Avoids creating an empty section, because an adopted pair may not have one.
   const optional = (section: string, owned: XmlElement[]) =>
     owned.length + sectionItems(live, section).length === 0
       ? []
       : [{ section, change: withOwned(owned, before) }];
-  const complete = [
+  const merged = [
     { section: "crm_config", change: withOwned([sections.propertySet]) },
     { section: "rsc_defaults", change: withOwned(defaults) },
-    { section: "resources", change: withOwned(resourcesFor(live, model, sections), before) },
+    { section: "resources", change: () => (model.keepsSettings ? inLiveOrder(resources, live) : resources) },
     { section: "constraints", change: () => withOwned(sections.constraints, before)(kept) },
     ...optional("fencing-topology", sections.fenceLevels),
     ...optional("alerts", sections.alerts),
-  ].reduce((all, { section, change }) => withSection(all, section, change), configuration);
-  return {
-    ...withSchema(live, model),
-    children: live.children.map((item) => (item.name === "configuration" ? complete : item)),
-  };
+  ].reduce((all, { section, change }) => withSection(all, section, change), live);
+  return withSchema(merged);
 }
 
 /**
@@ -48,6 +47,8 @@ function resourcesFor(live: XmlElement, model: CibModel, sections: CibSections):
   const there = sectionItems(live, "resources");
   return sections.resources.map((item) => {
     const [id, primitive] = resourceIds(item);
+    // Kept resources are edited in place, so they still have their state.
+    if (model.keepsSettings && there.some((part) => part.attributes["id"] === id)) return item;
     const siblings = groupParts(live, groupNameOf(item));
     // A clone keeps its state under a new ID. One whose `runs` changes was stopped only for this write.
     const old =
@@ -68,10 +69,12 @@ function resourcesFor(live: XmlElement, model: CibModel, sections: CibSections):
  * The roles `Promoted` and `Unpromoted` and the attribute `influence` need schema 3.7, which an adopted pair may
  * not use yet. Its Pacemaker knows that schema, and accepts the older configuration under it.
  */
-function withSchema(cib: XmlElement, { clones, colocations, gates = [] }: CibModel): XmlElement {
+function withSchema(cib: XmlElement): XmlElement {
   const isOld = /^pacemaker-([12]\.|3\.[0-6]$)/.test(cib.attributes["validate-with"] ?? "");
-  const isNeeded = clones !== undefined || colocations.length + gates.length > 0;
-  return isOld && isNeeded
+  const isNew = ({ attributes }: XmlElement) =>
+    "influence" in attributes ||
+    ["role", "rsc-role", "with-rsc-role"].some((name) => /promoted$/i.test(attributes[name] ?? ""));
+  return isOld && descendants(cib).some(isNew)
     ? { ...cib, attributes: { ...cib.attributes, "validate-with": "pacemaker-3.7" } }
     : cib;
 }
@@ -90,25 +93,12 @@ function resourceIds(item: XmlElement): string[] {
   return [item, ...members].flatMap(({ attributes }) => attributes["id"] ?? []);
 }
 
-function refersTo({ attributes }: XmlElement, id: string): boolean {
-  return ["rsc", "with-rsc", "first", "then"].some((name) => attributes[name] === id);
-}
-
-/** The IDs that Bulkhead wrote earlier, as recorded in the CIB itself. */
-export function recordedObjects(live: XmlElement): Set<string> {
-  return new Set((recordedProperty(live, objectsProperty) ?? "").split(" ").filter((id) => id !== ""));
-}
-
-/** Reads a property from Bulkhead's own property set. Null if it is missing. */
-export function recordedProperty(live: XmlElement, name: string): string | null {
-  const set = sectionItems(live, "crm_config").find((item) => item.attributes["id"] === propertySetId);
-  const pair = set?.children.find((item) => item.attributes["name"] === name);
-  return pair?.attributes["value"] ?? null;
-}
-
-/** The elements of a configuration section. Empty if the section does not exist. */
-export function sectionItems(live: XmlElement, section: string): XmlElement[] {
-  return child(child(live, "configuration"), section)?.children ?? [];
+/** Removes resources from a constraint's sets. Returns nothing if it names one itself, or has no set left. */
+function withoutReferences(item: XmlElement, gone: readonly string[]): XmlElement[] {
+  const names = item.name === "resource_ref" ? ["id"] : ["rsc", "with-rsc", "first", "then"];
+  if (names.some((name) => gone.includes(item.attributes[name] ?? ""))) return [];
+  const children = item.children.flatMap((part) => withoutReferences(part, gone));
+  return children.length === 0 && item.children.length > 0 ? [] : [{ ...item, children }];
 }
 
 /** All elements that Bulkhead owns, as a flat list for comparison. */
@@ -121,21 +111,6 @@ export function ownedElements(sections: CibSections): { section: string; item: X
     ...sections.fenceLevels.map((item) => ({ section: "fencing-topology", item })),
     ...sections.alerts.map((item) => ({ section: "alerts", item })),
   ];
-}
-
-function withSection(
-  configuration: XmlElement,
-  section: string,
-  change: (items: XmlElement[]) => XmlElement[],
-): XmlElement {
-  const changed = element(section, {}, change(child(configuration, section)?.children ?? []));
-  const exists = configuration.children.some((item) => item.name === section);
-  const children = exists
-    ? configuration.children.map((item) =>
-        item.name === section ? { ...item, children: changed.children } : item,
-      )
-    : [...configuration.children, changed];
-  return { ...configuration, children };
 }
 
 /**

@@ -1,149 +1,129 @@
-/** Parses CIB resources: primitives with their operations, and groups with their failback window. */
+/** Parses CIB resources: primitives with their operations, clones, and groups with their failback window. */
 import {
+  type CibClone,
   type CibGroup,
   type CibOperation,
   type CibPrimitive,
+  cloneGroupMeta,
+  isTrue,
   parsePacemakerDuration,
 } from "@bulkhead/core/mscs";
 import { child, childrenNamed, type XmlElement } from "../xml.ts";
+import { valuesOf } from "./attribute-sets.ts";
 import { withoutRuntimeState } from "./runtime-state.ts";
+import { idOf } from "./sections.ts";
 
-/** A CIB object that the model cannot represent. */
-export interface UnsupportedObject {
-  /** For example `clone dlm-clone`. */
-  object: string;
-  /** The reason, as a lowercase clause. */
-  why: string;
-}
+/** Pacemaker's timeout for an operation without one, unless `op_defaults` sets another. */
+export const usualTimeoutS = 20;
 
-/** The names and values in an attribute set. References to other sets are not followed. */
-export function readSet(set: XmlElement): Record<string, string> {
-  const pairs = childrenNamed(set, "nvpair").map(({ attributes }) => [
-    attributes["name"] ?? "",
-    attributes["value"] ?? "",
-  ]);
-  return Object.fromEntries(pairs) as Record<string, string>;
-}
+export const isClone = ({ name }: XmlElement): boolean => name === "clone" || name === "master";
 
-export function readPrimitive(item: XmlElement): CibPrimitive {
+const metaOf = (item: XmlElement) => valuesOf(withoutRuntimeState(item), "meta_attributes");
+
+/** `timeoutS` is the cluster's default. Start and stop happen without a definition, so they are always listed. */
+export function readPrimitive(item: XmlElement, timeoutS: number): CibPrimitive {
   const { id = "", class: agentClass = "", provider, type = "" } = item.attributes;
+  const defined = operationElements(item).flatMap((op) => readOperation(op, timeoutS) ?? []);
+  const implicit = (["start", "stop"] as const)
+    .filter((name) => agentClass !== "stonith" && !defined.some((other) => other.name === name))
+    .map((name) => ({ name, intervalS: 0, timeoutS }));
   return {
     id,
-    agent: { class: agentClass as CibPrimitive["agent"]["class"], provider: provider ?? null, type },
-    attributes: setsOf(item, "instance_attributes"),
-    meta: setsOf(withoutRuntimeState(item), "meta_attributes"),
-    operations: childrenNamed(child(item, "operations"), "op").flatMap(readOperation),
-  };
-}
-
-export function readGroup(item: XmlElement): CibGroup {
-  const members = childrenNamed(item, "primitive").map(readPrimitive);
-  const isOffline = childrenNamed(item, "meta_attributes").some(
-    (set) => readSet(set)["target-role"] === "Stopped",
-  );
-  const meta = setsOf(withoutRuntimeState(item), "meta_attributes");
-  return {
-    id: item.attributes["id"] ?? "",
-    meta,
-    failbackHours: childrenNamed(item, "meta_attributes").flatMap(windowHours),
-    // Bulkhead uses priority 0 to mark groups that do not start automatically.
-    startsOffline: isOffline && meta["priority"] === "0",
-    members,
-  };
-}
-
-/**
- * The parts of a resource that the model cannot represent: other resource kinds, rules, templates and
- * unsupported operations.
- */
-export function unsupportedIn(item: XmlElement): UnsupportedObject[] {
-  const object = `${item.name} ${item.attributes["id"] ?? ""}`;
-  if (item.name === "group")
-    return [...setProblems(item), ...childrenNamed(item, "primitive").flatMap(unsupportedIn)];
-  if (item.name !== "primitive") return [{ object, why: `Bulkhead does not support ${kindText(item.name)}` }];
-  if (item.attributes["template"] !== undefined) return [{ object, why: "it is based on a template" }];
-  return [...setProblems(item), ...operationProblems(item)];
-}
-
-function setsOf(item: XmlElement, kind: string): Record<string, string> {
-  const plain = childrenNamed(item, kind).filter((set) => childrenNamed(set, "rule").length === 0);
-  return Object.assign({}, ...plain.map(readSet)) as Record<string, string>;
-}
-
-function readOperation(op: XmlElement): CibOperation[] {
-  const { name = "", interval = "0", timeout, "on-fail": onFail, "start-delay": delay } = op.attributes;
-  if (name !== "start" && name !== "stop" && name !== "monitor" && name !== "asyncmon") return [];
-  const level = childrenNamed(op, "instance_attributes").map(readSet)[0]?.["OCF_CHECK_LEVEL"];
-  const seconds = (text: string) => Math.ceil((parsePacemakerDuration(text) ?? 0) / 1000);
-  return [
-    {
-      name,
-      intervalS: seconds(interval),
-      // Pacemaker's default timeout is 20 s.
-      timeoutS: timeout === undefined ? 20 : seconds(timeout),
-      ...(level === undefined ? {} : { checkLevel: Number(level) }),
-      ...(onFail === "block" ? { onFail } : {}),
-      ...(delay === undefined ? {} : { startDelayMs: parsePacemakerDuration(delay) ?? 0 }),
+    agent: {
+      class: agentClass as CibPrimitive["agent"]["class"],
+      provider: agentClass === "ocf" ? (provider ?? null) : null,
+      type,
     },
-  ];
+    attributes: valuesOf(item, "instance_attributes"),
+    meta: metaOf(item),
+    operations: [...implicit, ...defined],
+  };
 }
 
-/** The hours during which this set disables stickiness. Empty if the set does anything else. */
+export function readGroup(item: XmlElement, timeoutS: number): CibGroup {
+  const { ordered, ...meta } = metaOf(item);
+  return {
+    id: idOf(item),
+    meta: ordered === undefined || isTrue(ordered) ? meta : { ...meta, ordered: "false" },
+    failbackHours: item.children.filter((set) => isFailbackWindow(set, item)).flatMap(windowHours),
+    startsOffline: startsOffline(item),
+    members: childrenNamed(item, "primitive").map((member) => readPrimitive(member, timeoutS)),
+  };
+}
+
+/** Null for a cloned group. */
+export function readClone(item: XmlElement, timeoutS: number): CibClone | null {
+  const primitive = child(item, "primitive");
+  if (primitive === undefined) return null;
+  const meta = { ...metaOf(item), ...(item.name === "master" && { promotable: "true" }) };
+  return {
+    id: idOf(item),
+    group: metaOf(item)[cloneGroupMeta] ?? null,
+    meta,
+    startsOffline: startsOffline(item),
+    primitive: readPrimitive(primitive, timeoutS),
+  };
+}
+
+/** Bulkhead uses priority 0 to mark what does not start automatically. */
+function startsOffline(item: XmlElement): boolean {
+  const meta = valuesOf(item, "meta_attributes");
+  return meta["target-role"] === "Stopped" && meta["priority"] === "0";
+}
+
+export function operationElements(primitive: XmlElement): XmlElement[] {
+  return childrenNamed(child(primitive, "operations"), "op");
+}
+
+/** An operation's options can be attributes, or values in its sets. */
+export function operationOptions(op: XmlElement): Record<string, string> {
+  return { ...valuesOf(op, "instance_attributes"), ...valuesOf(op, "meta_attributes"), ...op.attributes };
+}
+
+export const secondsOf = (text = ""): number => (parsePacemakerDuration(text) ?? 0) / 1000;
+
+/** Pacemaker 2.1 renamed Master and Slave. */
+export function roleOf(text = "Started"): string {
+  const roles = new Map([
+    ["master", "Promoted"],
+    ["slave", "Unpromoted"],
+    ["started", "Started"],
+  ]);
+  return roles.get(text.toLowerCase()) ?? text;
+}
+
+const operationNames = ["start", "stop", "monitor", "asyncmon", "promote", "demote", "notify"] as const;
+const failureActions = ["block", "ignore", "stop", "demote"] as const;
+
+/** Null for an operation that the model has no name for, that is disabled, or that checks a stopped resource. */
+export function readOperation(op: XmlElement, timeoutS: number): CibOperation | null {
+  const options = operationOptions(op);
+  const { interval, timeout, "start-delay": delay, enabled = "true" } = options;
+  const name = operationNames.find((known) => known === op.attributes["name"]);
+  const role = roleOf(options["role"]);
+  if (name === undefined || role === "Stopped" || !isTrue(enabled)) return null;
+  const onFail = failureActions.find((known) => known === options["on-fail"]);
+  const checkLevel = Number(options["OCF_CHECK_LEVEL"] ?? 0);
+  const meta = valuesOf(op, "meta_attributes");
+  return {
+    name,
+    intervalS: secondsOf(interval),
+    timeoutS: Math.ceil(secondsOf(timeout)) || timeoutS,
+    ...((role === "Promoted" || role === "Unpromoted") && { role }),
+    ...(checkLevel > 0 && { checkLevel }),
+    ...(onFail && { onFail }),
+    ...(delay !== undefined && { startDelayMs: parsePacemakerDuration(delay) ?? 0 }),
+    ...(Object.keys(meta).length > 0 && { meta }),
+  };
+}
+
+/** True for the set with which Bulkhead disables stickiness during the failback hours. */
+export function isFailbackWindow(set: XmlElement, group: XmlElement): boolean {
+  return set.name === "meta_attributes" && idOf(set) === `${idOf(group)}-failback`;
+}
+
 function windowHours(set: XmlElement): string[] {
-  const rules = childrenNamed(set, "rule");
-  const values = readSet(set);
-  const isLift =
-    rules.length === 1 && Object.keys(values).length === 1 && values["resource-stickiness"] === "0";
-  if (!isLift) return [];
-  const specs = childrenNamed(rules[0], "date_expression").map((expression) =>
-    child(expression, "date_spec"),
-  );
-  const hours = specs.flatMap((spec) => spec?.attributes["hours"] ?? []);
-  return hours.length === (rules[0]?.children.length ?? 0) ? hours : [];
-}
-
-function setProblems(item: XmlElement): UnsupportedObject[] {
-  const object = `${item.name} ${item.attributes["id"] ?? ""}`;
-  return item.children.flatMap((set) => {
-    const hasRule = childrenNamed(set, "rule").length > 0;
-    if (hasRule && windowHours(set).length === 0)
-      return [{ object, why: `its attribute set ${set.attributes["id"] ?? ""} has a rule` }];
-    return set.attributes["id-ref"] === undefined
-      ? []
-      : [{ object, why: "it references another resource's attribute set" }];
-  });
-}
-
-/**
- * Pacemaker's default `on-fail` for each operation. The default for `stop` assumes that fencing is enabled.
- */
-const defaultOnFail: Readonly<Record<string, string>> = {
-  start: "restart",
-  monitor: "restart",
-  asyncmon: "restart",
-  stop: "fence",
-};
-
-function operationProblems(item: XmlElement): UnsupportedObject[] {
-  const object = `${item.name} ${item.attributes["id"] ?? ""}`;
-  return childrenNamed(child(item, "operations"), "op").flatMap((op) => {
-    const { name = "", "on-fail": onFail, role, enabled } = op.attributes;
-    const usual = defaultOnFail[name];
-    const isKnown = usual !== undefined && [undefined, usual, "block"].includes(onFail);
-    return isKnown && role === undefined && enabled === undefined
-      ? []
-      : [
-          {
-            object,
-            why: `its operation ${op.attributes["id"] ?? name} has options that Bulkhead does not support`,
-          },
-        ];
-  });
-}
-
-function kindText(name: string): string {
-  return (
-    { clone: "clones", master: "clones", bundle: "bundles", template: "templates" }[name] ??
-    `${name} elements`
+  return childrenNamed(child(set, "rule"), "date_expression").flatMap(
+    (expression) => child(expression, "date_spec")?.attributes["hours"] ?? [],
   );
 }

@@ -1,18 +1,70 @@
 /** Round trips from policy to model to XML and back, and the parsing of foreign configurations. */
 import { readFile } from "node:fs/promises";
-import { compileCib, decompile, type MscsPolicy } from "@bulkhead/core/mscs";
+import {
+  compileCib,
+  decompile,
+  exampleSettings,
+  latestRevision,
+  type MscsGroup,
+  type MscsPolicy,
+  type MscsResource,
+  resourceType,
+  withDrift,
+} from "@bulkhead/core/mscs";
+import { sampleCommon, sampleGroup, samplePair } from "@bulkhead/core/mscs/testing/sample";
 import { expect, it } from "vitest";
 import { makePolicy } from "../testing/cases.ts";
 import { everyType } from "../testing/every-type.ts";
 import { parseXml } from "../xml.ts";
+import { inspectCib } from "./inspect.ts";
 import { readCib } from "./read.ts";
 import { newCib } from "./write.ts";
 
 const nodes = ["db-1", "db-2"];
 const read = (text: string) => readCib(parseXml(text, "cib"));
 const groupsOf = (policy: MscsPolicy) => decompile(compileCib(policy), { nodes, engine: policy.engine });
+
+function app(name: string, dependsOn: string[] = [], more: Partial<MscsResource> = {}): MscsResource {
+  const settings = { agent: "ocf:pacemaker:Stateful", parameters: {}, holdsSharedDisk: false };
+  return { ...sampleCommon(name, dependsOn), type: "ocf", ...settings, ...more } as MscsResource;
+}
+const group = (name: string, resources: MscsResource[], change: Partial<MscsGroup> = {}) =>
+  sampleGroup({ name, preferredOwners: [], resources, ...change });
+const nightly: MscsGroup["failback"] = { allow: true, windowHours: [22, 4] };
+
+/** Every way to run a resource, and every link between groups, with several ways to fence. */
+const linked = samplePair({
+  fencing: {
+    agent: "fence_ipmilan",
+    parameters: {},
+    nodes: {},
+    fallbacks: [{ agent: "fence_apc", parameters: {}, nodes: {} }],
+    watchdog: true,
+  },
+  groups: [
+    group("base", [
+      app("store", [], { runs: "replicated", primaries: 2, cloneOptions: { notify: "true" } }),
+      app("lock", ["store"], { runs: "both", cloneId: "lock-clone", possibleOwners: ["db-2"] }),
+    ]),
+    group("sql", [app("db", [], { runs: "replicated" }), app("pool", ["db"]), app("proxy", ["pool"])], {
+      preferredOwners: ["db-2"],
+      failback: nightly,
+      gateways: ["10.77.0.1", "fd77::1"],
+      antiAffinity: ["apart-1"],
+    }),
+    group("web", [app("cache", [], { runs: "both" }), app("site", ["cache"])], {
+      dependsOn: ["base"],
+      antiAffinity: ["apart-1"],
+    }),
+    group("reports", [app("job")], { startsAfter: ["web"], apartFrom: ["sql"], priority: "noAutoStart" }),
+    group("backup", [app("job", [], { possibleOwners: ["db-1"] })], { runsWith: ["sql"] }),
+    ...exampleSettings
+      .filter(({ type }) => resourceType(type).runs !== undefined)
+      .map((settings) => group(settings.type, [{ ...sampleCommon("copy"), ...settings }])),
+  ],
+});
 const generated = Array.from({ length: 200 }, (_, seed) => makePolicy(seed + 1));
-const policies = [everyType, ...generated, ...generated.map(adopted)];
+const policies = [everyType, linked, adopted(linked), ...generated, ...generated.map(adopted)];
 
 /** In an adopted pair, resource names are CIB IDs, so they must be unique across groups. */
 function adopted(policy: MscsPolicy): MscsPolicy {
@@ -49,6 +101,21 @@ it("reads back the groups that it compiled unchanged", () => {
   }
 });
 
+it("finds no drift in clones and links, and imports a change to them", () => {
+  const model = compileCib(linked, latestRevision);
+  const text = newCib(model);
+  expect(inspectCib(parseXml(text, "cib"), model).drift).toEqual([]);
+  expect(withDrift(linked, read(text).model)).toEqual(linked);
+  const changed = text
+    .replace('name="notify" value="true"', 'name="notify" value="false"')
+    .replace("10.77.0.1 fd77::1", "10.77.0.2")
+    .replace(/<rsc_colocation id="reports.never-with.sql".*/, "");
+  const [base, sql, , reports] = withDrift(linked, read(changed).model).groups;
+  expect(base?.resources[0]?.cloneOptions).toEqual({ notify: "false" });
+  expect(sql?.gateways).toEqual(["10.77.0.2"]);
+  expect([reports?.startsAfter, reports?.apartFrom]).toEqual([["web"], undefined]);
+});
+
 it("recognizes every resource type and property", () => {
   const [sql, files, queue, tools] = groupsOf(everyType).groups;
   const wanted = everyType.groups;
@@ -69,10 +136,7 @@ it("lists the unsupported objects in a foreign configuration", async () => {
   );
   expect(model.groups.map((group) => group.id)).toEqual(["grp_web"]);
   expect(model.fencing.map((item) => item.id)).toEqual(["st-alpha", "st-beta"]);
+  expect(model.clones?.map((item) => item.id)).toEqual(["dlm-clone"]);
   expect(loose.map((item) => item.id)).toEqual(["ping"]);
-  expect(unread.map((item) => item.object)).toEqual([
-    "clone dlm-clone",
-    "rsc_location loc-ping",
-    "rsc_ticket web-ticket",
-  ]);
+  expect(unread.map((item) => item.object)).toEqual(["rsc_location loc-ping", "rsc_ticket web-ticket"]);
 });

@@ -2,108 +2,67 @@
  * Parses CIB XML into the CIB model; the inverse of `write.ts`. It also reads configurations written by other
  * tools. Anything that the model cannot represent is listed rather than silently dropped.
  */
-import type {
-  CibAlert,
-  CibColocation,
-  CibLocation,
-  CibModel,
-  CibOrder,
-  CibPrimitive,
-} from "@bulkhead/core/mscs";
-import { childrenNamed, type XmlElement } from "../xml.ts";
-import { sectionItems } from "./merge.ts";
-import {
-  readGroup,
-  readPrimitive,
-  readSet,
-  type UnsupportedObject,
-  unsupportedIn,
-} from "./read-resources.ts";
-import { digestProperty, objectsProperty } from "./write.ts";
-
-export interface ParsedCib {
-  model: CibModel;
-  /** Resources that are not in any group. */
-  loose: CibPrimitive[];
-  /** CIB objects that the model cannot represent. */
-  unread: UnsupportedObject[];
-}
+import type { CibAlert, ParsedCib } from "@bulkhead/core/mscs";
+import { child, childrenNamed, element, type XmlElement } from "../xml.ts";
+import { valuesIn, valuesOf, withReferencesResolved } from "./attribute-sets.ts";
+import { readConstraint } from "./read-constraints.ts";
+import { isClone, readClone, readGroup, readPrimitive, secondsOf, usualTimeoutS } from "./read-resources.ts";
+import { descendants, idOf, sectionItems } from "./sections.ts";
+import { isFenceDevice, isFencing, unsupportedResources } from "./unsupported-resources.ts";
+import { bookkeepingProperties } from "./write.ts";
 
 /**
  * Reads the configuration section of a `<cib>`. The status section and runtime state (target-role) are not
  * part of the model.
  */
-export function readCib(cib: XmlElement): ParsedCib {
-  const resources = sectionItems(cib, "resources");
-  const primitives = resources.filter((item) => item.name === "primitive").map(readPrimitive);
-  const constraints = sectionItems(cib, "constraints");
-  const locations = readEach(constraints, readLocation);
-  const orders = readEach(constraints, readOrder);
-  const colocations = readEach(constraints, readColocation);
-  const known = new Set([...locations, ...orders, ...colocations].map((item) => item.id));
+export function readCib(live: XmlElement): ParsedCib {
+  const cib = element("cib", {}, [
+    withReferencesResolved(child(live, "configuration") ?? element("configuration", {})),
+  ]);
+  const timeoutS = defaultTimeoutS(cib);
+  const all = sectionItems(cib, "resources");
+  const resources = all.filter((item) => !isFencing(item));
+  const named = (kind: string) => resources.filter(({ name }) => name === kind);
+  const constraints = sectionItems(cib, "constraints").map((item) => ({ item, ...readConstraint(item) }));
+  const clones = resources.filter(isClone).flatMap((item) => readClone(item, timeoutS) ?? []);
+  const rules = constraints.flatMap((read) => read.rules ?? []);
+  const fenceLevels = sectionItems(cib, "fencing-topology").flatMap(({ attributes }) => {
+    const { id = "", target, index, devices: device = "" } = attributes;
+    return target === undefined ? [] : [{ id, target, index: Number(index), device }];
+  });
   return {
     model: {
       properties: readProperties(cib),
-      resourceDefaults: readDefaults(cib),
-      fencing: primitives.filter((item) => item.agent.class === "stonith"),
-      groups: resources.filter((item) => item.name === "group").map(readGroup),
-      locations,
-      orders,
-      colocations,
+      resourceDefaults: valuesIn(sectionItems(cib, "rsc_defaults")),
+      fencing: all
+        .flatMap(descendants)
+        .filter(isFenceDevice)
+        .map((item) => readPrimitive(item, timeoutS)),
+      groups: named("group").map((item) => readGroup(item, timeoutS)),
+      locations: constraints.flatMap((read) => read.locations ?? []),
+      orders: constraints.flatMap((read) => read.orders ?? []),
+      colocations: constraints.flatMap((read) => read.colocations ?? []),
       alerts: sectionItems(cib, "alerts").map(readAlert),
+      ...(fenceLevels.length > 0 && { fenceLevels }),
+      ...(clones.length > 0 && { clones }),
+      ...(rules.length > 0 && { rules }),
     },
-    loose: primitives.filter((item) => item.agent.class !== "stonith"),
+    loose: named("primitive").map((item) => readPrimitive(item, timeoutS)),
     unread: [
-      ...resources.flatMap(unsupportedIn),
-      ...constraints.filter((item) => !known.has(idOf(item))).map(unsupportedConstraint),
+      ...unsupportedResources(sectionItems(live, "resources")),
+      ...constraints.flatMap(({ item, why }) => (why ? [{ object: `${item.name} ${idOf(item)}`, why }] : [])),
     ],
   };
 }
 
+export function defaultTimeoutS(cib: XmlElement): number {
+  return Math.ceil(secondsOf(valuesIn(sectionItems(cib, "op_defaults"))["timeout"])) || usualTimeoutS;
+}
+
 /** Omits Bulkhead's bookkeeping properties. */
 function readProperties(cib: XmlElement): Record<string, string> {
-  const all = Object.assign({}, ...sectionItems(cib, "crm_config").map(readSet)) as Record<string, string>;
-  const { [digestProperty]: _, [objectsProperty]: __, ...properties } = all;
-  return properties;
-}
-
-function readDefaults(cib: XmlElement): Record<string, string> {
-  const plain = sectionItems(cib, "rsc_defaults").filter((set) => childrenNamed(set, "rule").length === 0);
-  return Object.assign({}, ...plain.map(readSet)) as Record<string, string>;
-}
-
-function readEach<T>(items: readonly XmlElement[], read: (item: XmlElement) => T | null): T[] {
-  return items.flatMap((item) => read(item) ?? []);
-}
-
-/** Only simple constraints are supported. The model cannot represent rules or other options. */
-function readLocation(item: XmlElement): CibLocation | null {
-  const { id = "", rsc, node, score = "0", ...others } = item.attributes;
-  const isPlain =
-    item.name === "rsc_location" && item.children.length === 0 && Object.keys(others).length === 0;
-  if (!isPlain || rsc === undefined || node === undefined) return null;
-  const value = score === "-INFINITY" ? score : Number(score);
-  return typeof value === "number" && !Number.isInteger(value)
-    ? null
-    : { id, resource: rsc, node, score: value };
-}
-
-function readOrder(item: XmlElement): CibOrder | null {
-  const { id = "", first, then: next, kind = "Mandatory", ...others } = item.attributes;
-  const isPlain = item.name === "rsc_order" && item.children.length === 0 && Object.keys(others).length === 0;
-  if (!isPlain || first === undefined || next === undefined || kind !== "Mandatory") return null;
-  return { id, first, next };
-}
-
-function readColocation(item: XmlElement): CibColocation | null {
-  // A negative score keeps resources apart regardless of `influence`.
-  const { id = "", rsc, "with-rsc": other, score = "", influence: _, ...others } = item.attributes;
-  const isPlain =
-    item.name === "rsc_colocation" && item.children.length === 0 && Object.keys(others).length === 0;
-  const value = Number(score);
-  if (!isPlain || rsc === undefined || other === undefined || !Number.isInteger(value) || score === "")
-    return null;
-  return { id, resource: rsc, with: other, score: value };
+  const all = Object.entries(valuesIn(sectionItems(cib, "crm_config")));
+  return Object.fromEntries(all.filter(([name]) => !bookkeepingProperties.includes(name)));
 }
 
 function readAlert(item: XmlElement): CibAlert {
@@ -111,20 +70,10 @@ function readAlert(item: XmlElement): CibAlert {
     id: attributes["id"] ?? "",
     value: attributes["value"] ?? "",
   }));
-  const meta = Object.assign({}, ...childrenNamed(item, "meta_attributes").map(readSet)) as Record<
-    string,
-    string
-  >;
-  return { id: idOf(item), path: item.attributes["path"] ?? "", meta, recipients };
-}
-
-function unsupportedConstraint(item: XmlElement): UnsupportedObject {
-  const rules = childrenNamed(item, "rule").length + childrenNamed(item, "resource_set").length;
-  const why =
-    rules > 0 ? "it has a rule or a resource set" : "it uses options that Bulkhead does not support";
-  return { object: `${item.name} ${idOf(item)}`, why };
-}
-
-function idOf(item: XmlElement): string {
-  return item.attributes["id"] ?? "";
+  return {
+    id: idOf(item),
+    path: item.attributes["path"] ?? "",
+    meta: valuesOf(item, "meta_attributes"),
+    recipients,
+  };
 }

@@ -15,9 +15,9 @@ import {
 import { child, childrenNamed, element, type XmlElement } from "../xml.ts";
 import { cibTime, withItems } from "./edit.ts";
 import { isAsWritten } from "./inspect.ts";
+import { targetOf } from "./kept-settings.ts";
 import { mergeCib, ownedElements, recordedObjects, recordedProperty, sectionItems } from "./merge.ts";
 import { runtimePrefix } from "./runtime-state.ts";
-import { cibSections } from "./write.ts";
 
 /** Transient node attribute: the latest revision that the node's agent supports. */
 export const supportAttribute = "bulkhead-supports";
@@ -67,7 +67,7 @@ export function withRevision(live: XmlElement, policy: MscsPolicy, revision: num
 
 /** Replaces the model that `live` contains. Manual changes are preserved and still count as drift. */
 export function withModel(live: XmlElement, before: CibModel, after: CibModel): XmlElement {
-  return ownedElements(cibSections(before)).reduce(
+  return ownedElements(targetOf(live, before).sections).reduce(
     (cib, { section, item: written }) => {
       const found = sectionItems(live, section).find(hasIdOf(written));
       if (found !== undefined && isAsWritten(found, written)) return cib;

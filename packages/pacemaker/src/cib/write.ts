@@ -28,6 +28,9 @@ const defaultsSetId = "bulkhead-rsc-defaults";
 /** Bookkeeping properties that record what Bulkhead wrote. Pacemaker stores but ignores them. */
 export const digestProperty = "bulkhead-digest";
 export const objectsProperty = "bulkhead-objects";
+/** In a pair with `keepSettings`: the primitives that Bulkhead created rather than adopted. */
+export const createdProperty = "bulkhead-created";
+export const bookkeepingProperties: readonly string[] = [digestProperty, objectsProperty, createdProperty];
 
 /** The owned elements by CIB section. */
 export interface CibSections {
@@ -132,7 +135,7 @@ function primitive(item: CibPrimitive): XmlElement {
   );
 }
 
-function operationElement(owner: string, operation: CibOperation): XmlElement {
+export function operationElement(owner: string, operation: CibOperation): XmlElement {
   const { intervalS } = operation;
   const id = `${owner}-${operation.name}-${intervalS}`;
   const attributes = {

@@ -1,5 +1,9 @@
 /** `bulkhead import cib`: the adoption report and fleet file for a saved Pacemaker configuration. */
+import { errorText, nameProblem } from "@bulkhead/core/fleet";
+import type { SavedCibFindings } from "@bulkhead/pacemaker";
 import type { Command } from "commander";
+import { Failure } from "../../failure.ts";
+import { displayName } from "../../fleet-file.ts";
 import type { Session } from "../../session.ts";
 import { printAdoption } from "../mscs/adopt.ts";
 import { readInput } from "./read-input.ts";
@@ -11,29 +15,27 @@ export function addImportCib(group: Command, session: Session): void {
     .command("cib")
     .description("show what would change if Bulkhead adopted the pair in a saved Pacemaker configuration")
     .argument("<file>", `output of cibadmin --query, up to ${maxBytes / 1e6} MB, or - for standard input`)
-    .option("-o, --output <file>", "write the pair's fleet file section to a new file")
+    .option("-o, --output <file>", "write the fleet file to a new file")
     .option("--name <name>", "name of the pair (default: the cluster's name in the file)")
     .action(async (file: string, { output, name }: { output?: string; name?: string }) => {
-      const text = await readInput(file, maxBytes);
-      const [{ adoptionReport }, { parseXml, readCib, sectionItems }, { formatPair }] = await Promise.all([
-        import("@bulkhead/core/mscs"),
-        import("@bulkhead/pacemaker"),
-        import("@bulkhead/spec"),
-      ]);
-      const cib = parseXml(text, "cib");
-      const parsed = readCib(cib);
-      const { policy, ...report } = adoptionReport({
-        ...parsed,
-        cluster: name ?? parsed.model.properties["cluster-name"] ?? "pair",
-        nodes: sectionItems(cib, "nodes").map(({ attributes }, index) => ({
-          name: attributes["uname"] ?? "",
-          nodeId: index + 1,
-          addresses: [],
-        })),
-        networks: [],
-        witness: null,
-        tokenMs: 3000,
-      });
-      printAdoption(session, { ...report, fleetFile: policy ? formatPair(policy) : "" }, output);
+      const problem = name === undefined ? null : nameProblem("cluster", name);
+      if (problem !== null) throw new Failure(`${problem.message}. ${problem.cure}`, { exitCode: 2 });
+      const { policy, ...report } = await findingsIn(file, name);
+      const { formatPair } = await import("@bulkhead/spec");
+      const marks = report.unknown.map(({ object, text }) => `#   ${object}: ${text}\n`).join("");
+      const fleetFile = policy
+        ? `# Not in a CIB, so check these:\n${marks}version: 1\n${formatPair(policy)}`
+        : "";
+      printAdoption(session, { ...report, fleetFile }, output);
     });
+}
+
+async function findingsIn(file: string, name: string | undefined): Promise<SavedCibFindings> {
+  const text = await readInput(file, maxBytes);
+  const { adoptSavedCib } = await import("@bulkhead/pacemaker");
+  try {
+    return adoptSavedCib(text, name);
+  } catch (error) {
+    throw new Failure(`Cannot import ${displayName(file)}: ${errorText(error)}`);
+  }
 }

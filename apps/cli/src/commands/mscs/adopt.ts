@@ -1,11 +1,15 @@
 /** `bulkhead mscs foreign|adopt`: lists unmanaged pairs and previews their adoption. */
 import fs from "node:fs";
 import type { ForeignPairRow } from "@bulkhead/api";
+import { plural } from "@bulkhead/core/format";
 import type { AdoptionItem, AdoptionReport } from "@bulkhead/core/mscs";
 import type { Command } from "commander";
 import { Failure } from "../../failure.ts";
 import { ago, print } from "../../output.ts";
 import type { Session } from "../../session.ts";
+
+/** A saved CIB also says what it leaves unknown. */
+type Report = AdoptionReport & { unknown?: AdoptionItem[] };
 
 export function addAdopt(mscs: Command, session: Session): void {
   mscs
@@ -25,7 +29,7 @@ export function addAdopt(mscs: Command, session: Session): void {
 }
 
 /** Writes the fleet file section to `output`, unless the pair cannot be adopted. */
-export function printAdoption(session: Session, report: AdoptionReport, output?: string): void {
+export function printAdoption(session: Session, report: Report, output?: string): void {
   if (report.obstacles.length > 0) process.exitCode = 1;
   else if (output !== undefined) writeNewFile(output, report.fleetFile);
   print(session.json(), report, (value) => adoptionText(value, output));
@@ -67,16 +71,23 @@ export function importText({ changes, kept, obstacles }: AdoptionReport, output:
   ].join("\n");
 }
 
-function adoptionText(report: AdoptionReport, output?: string): string {
-  const file = output === undefined ? ["", report.fleetFile.trimEnd()] : [`Written to ${output}.`];
-  return [
-    report.obstacles.length === 0
-      ? `${report.pair} can be adopted. Add the section below to the fleet file and apply it.`
-      : `${report.pair} cannot be adopted:`,
-    ...report.obstacles.map((line) => `  ${line}`),
-    ...section("managed as is", report.asIs),
+function adoptionText(report: Report, output?: string): string {
+  const { pair, obstacles, counts, unknown = [] } = report;
+  const lists = [
     ...section("rewritten", report.changes),
     ...section("left untouched", report.kept),
-    ...(report.obstacles.length === 0 ? file : []),
+    ...section("managed as is", report.asIs),
+  ];
+  if (obstacles.length > 0)
+    return [`${pair} cannot be adopted:`, ...obstacles.map((line) => `  ${line}`), ...lists].join("\n");
+  const share = counts
+    ? `: ${counts.adopted} of ${plural(counts.resources, "resource")}, without a restart`
+    : "";
+  const next = `Add the pair to your fleet file, enroll both nodes, then plan and apply it.`;
+  return [
+    `${pair} can be adopted${share}.`,
+    ...lists,
+    ...section("not in the CIB", unknown),
+    ...(output === undefined ? [next, "", report.fleetFile.trimEnd()] : [`Written to ${output}. ${next}`]),
   ].join("\n");
 }

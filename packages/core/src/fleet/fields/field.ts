@@ -68,7 +68,7 @@ export interface Shape {
   /** The pattern that a string must match, and the error message if it does not. */
   pattern?: { source: string; says: string };
   item?: Shape;
-  /** The kind of name that a map uses as keys. */
+  /** The kind of name that a map uses as keys, or that a list of names holds. */
   key?: NameKind;
   fields?: readonly Field[];
   /** The plural noun for this shape, such as "port rules". It is part of the feature names that agents report, so it never changes. */
@@ -118,6 +118,12 @@ export interface Field extends Shape {
   /** The text that is shown for null or an empty value. */
   empty?: string;
 }
+
+/** The strings that these kinds accept. Linux limits interface names to 15 characters (IFNAMSIZ). */
+export const textPatterns: { path: RegExp; interface: RegExp } & Partial<Record<FieldKind, RegExp>> = {
+  path: /^\/[^\0\n"'`$\\]*$/,
+  interface: /^[a-zA-Z0-9_.@-]{1,15}$/,
+};
 
 export const required = { fallback: null, isRequired: true } as const;
 export const optional = { fallback: null, isRequired: false } as const;

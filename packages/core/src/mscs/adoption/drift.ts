@@ -2,7 +2,7 @@
  * Imports manual CIB changes into a policy, so that the policy matches the live configuration. Only changed
  * values are taken from the CIB, because the CIB does not contain everything in a policy.
  */
-import type { CibModel } from "../pacemaker/cib-model.ts";
+import { type CibModel, primitivesOf } from "../pacemaker/cib-model.ts";
 import { compileCib, ownedIds } from "../pacemaker/compile-cib.ts";
 import { decompile } from "../pacemaker/decompile-cib.ts";
 import { modelRevision } from "../pacemaker/revision.ts";
@@ -11,18 +11,25 @@ import type { MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
 
 /**
  * `live` is the current Pacemaker configuration. Groups and constraints that Bulkhead did not write are
- * ignored.
+ * ignored. `written` is the configuration without the changes. A pair with `keepSettings` must pass it, because
+ * that is more than its policy compiles to.
  */
-export function withDrift(policy: MscsPolicy, live: CibModel): MscsPolicy {
-  const written = compileCib(
+export function withDrift(
+  policy: MscsPolicy,
+  live: CibModel,
+  written = compileCib(
     policy,
     modelRevision(live),
     readTrials((name) => live.properties[name]),
-  );
-  const origin = { nodes: policy.nodes.map(({ node }) => node), engine: policy.engine };
+  ),
+): MscsPolicy {
+  const origin = { ...policy, nodes: policy.nodes.map(({ node }) => node) };
+  const owned = new Set(ownedIds(written));
   const before = decompile(written, origin).groups;
-  const { groups: after, failed } = decompile(ownedObjects(live, new Set(ownedIds(written))), origin);
-  const isUnread = (group: string) => failed.some(({ object }) => primitivesOf(live, group).includes(object));
+  const { groups: after, failed } = decompile(ownedObjects(live, owned), origin);
+  // A group that can no longer be parsed was not deleted.
+  const isUnread = (group: string) =>
+    primitivesOf(live, group).some(({ id }) => failed.some(({ object }) => object === `primitive ${id}`));
   const groups = policy.groups.flatMap((group) => {
     const [was, is] = [groupNamed(before, group.name), groupNamed(after, group.name)];
     if (was === undefined || isUnread(group.name)) return [group];
@@ -40,15 +47,9 @@ function ownedObjects(live: CibModel, owned: ReadonlySet<string>): CibModel {
     locations: own(live.locations),
     orders: own(live.orders),
     colocations: own(live.colocations),
+    clones: own(live.clones ?? []),
+    rules: own(live.rules ?? []),
   };
-}
-
-/**
- * The group's primitives. Used to distinguish a group that can no longer be parsed from one that was deleted.
- */
-function primitivesOf(live: CibModel, group: string): string[] {
-  const members = live.groups.find(({ id }) => id === group)?.members ?? [];
-  return members.map(({ id }) => `primitive ${id}`);
 }
 
 function groupNamed(groups: readonly MscsGroup[], name: string): MscsGroup | undefined {

@@ -1,6 +1,6 @@
 /** Schema of the adoption report for a pair that was set up outside Bulkhead. */
 import * as z from "zod";
-import { name, rows, sentence } from "../../fleet/schema-parts.ts";
+import { count, name, rows, sentence } from "../../fleet/schema-parts.ts";
 import { mscsPolicy } from "../types.ts";
 
 /** A CIB object and the effect that adoption has on it. */
@@ -22,7 +22,17 @@ const adoption = z.object({
   kept: rows(adoptionItem),
   /** Reasons why the pair cannot be adopted. Empty if it can. */
   obstacles: rows(sentence),
+  /** `resources` excludes fence devices. Absent before agent 0.3, and for drift. */
+  counts: z.object({ resources: count, adopted: count, fenceDevices: count }).exactOptional(),
 });
+
+export type ItemLists = Pick<z.infer<typeof adoption>, "asIs" | "changes" | "kept">;
+
+/** Short enough for the text of an item. */
+export function listed(items: readonly string[]): string {
+  const shown = items.slice(0, 12).map((item) => item.slice(0, 150));
+  return shown.join(", ") + (items.length > shown.length ? ` and ${items.length - shown.length} more` : "");
+}
 
 export interface AdoptionReport extends z.infer<typeof adoption> {
   /**

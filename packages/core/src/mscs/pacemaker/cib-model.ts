@@ -27,6 +27,8 @@ export interface CibModel {
   /** This and `rules` are absent while they are empty, for the same reason. */
   clones?: CibClone[];
   rules?: CibRule[];
+  /** Existing resources and constraints are changed only where they differ from the model. */
+  keepsSettings?: true;
 }
 
 /** A resource with an instance on each node. With the meta attribute `promotable`, one of them is the primary. */
@@ -40,7 +42,7 @@ export interface CibClone {
   primitive: CibPrimitive;
 }
 
-type CibScore = number | "INFINITY" | "-INFINITY";
+export type CibScore = number | "INFINITY" | "-INFINITY";
 
 /** A location constraint for the nodes that meet all (`and`) or any (`or`) of the conditions. */
 export interface CibRule {

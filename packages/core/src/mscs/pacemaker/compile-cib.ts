@@ -102,7 +102,15 @@ function compileModel(policy: MscsPolicy, revision: number, trials: Trials): Cib
   const owners = policy.groups.flatMap((group) => groupLocations(group, policy, apart.includes(group.name)));
   // Bulkhead does not manage the cluster-wide settings of an adopted pair.
   if (policy.engine === "adopted")
-    return { properties: noted, resourceDefaults: {}, fencing: [], ...groups, locations: owners, alerts: [] };
+    return {
+      properties: noted,
+      resourceDefaults: {},
+      fencing: [],
+      ...groups,
+      locations: owners,
+      alerts: [],
+      ...(policy.keepSettings && { keepsSettings: true }),
+    };
   const levels = fenceLevels(policy);
   return {
     properties: { ...clusterProperties(policy, revision), ...noted },

@@ -10,13 +10,14 @@ import { antiAffinities } from "./compile-group.ts";
 import { type Trials, withoutResources } from "./trial.ts";
 
 type Engine = MscsPolicy["engine"];
+type Groups = Pick<MscsPolicy, "groups" | "engine">;
 
 interface Links {
   orders: CibOrder[];
   colocations: CibColocation[];
 }
 
-export function compileLinks(policy: MscsPolicy, trials: Trials): Links {
+export function compileLinks(policy: Groups, trials: Trials): Links {
   const all = policy.groups.flatMap((group) => [
     cloneDependencies(group, policy.engine, trials.isolated),
     { orders: [], colocations: sameOwner(group, policy.engine) },
@@ -108,7 +109,7 @@ function sameOwner(group: MscsGroup, engine: Engine): CibColocation[] {
   ];
 }
 
-function groupLinks(group: MscsGroup, { groups, engine }: MscsPolicy, trials: Trials): Links {
+function groupLinks(group: MscsGroup, { groups, engine }: Groups, trials: Trials): Links {
   const named = (names: readonly string[] = []) => groups.filter(({ name }) => names.includes(name));
   const own = groupParts(group, engine);
   const lead = leadPart(group, engine);
@@ -144,7 +145,7 @@ function groupLinks(group: MscsGroup, { groups, engine }: MscsPolicy, trials: Tr
   };
 }
 
-function antiAffinityLinks({ groups, engine }: MscsPolicy): CibColocation[] {
+function antiAffinityLinks({ groups, engine }: Groups): CibColocation[] {
   const leads = new Map(groups.map((group) => [group.name, leadPart(group, engine)]));
   return antiAffinities(groups).flatMap((item) => {
     const [lead, avoided] = [leads.get(item.resource), leads.get(item.with)];

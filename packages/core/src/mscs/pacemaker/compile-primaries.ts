@@ -14,7 +14,11 @@ const preferenceScore = 1;
 const failbackScore = 5000;
 
 /** `isApart` is true if the group shares an anti-affinity class with another group. */
-export function groupLocations(group: MscsGroup, policy: MscsPolicy, isApart: boolean): CibLocation[] {
+export function groupLocations(
+  group: MscsGroup,
+  policy: { engine: MscsPolicy["engine"]; nodes: readonly { node: string }[] },
+  isApart: boolean,
+): CibLocation[] {
   const nodes = policy.nodes.map(({ node }) => node);
   const lead = leadPart(group, policy.engine);
   const bans = clonedResources(group).flatMap((resource) => {

@@ -4,35 +4,74 @@
  * nothing is lost.
  */
 
-import { type Field, valuesOf } from "../../fleet/index.ts";
+import { type Cidr, type Field, parseCidr, textPatterns, valueIn, valuesOf } from "../../fleet/index.ts";
 import { resourceFields } from "../resource-fields.ts";
-import { type ResourceSettings, resourceTypes } from "../resources/types.ts";
+import type { Runs } from "../resources/descriptor.ts";
+import { type ResourceSettings, resourceType, resourceTypes } from "../resources/types.ts";
 import type { MscsGroup, MscsResource, ResourceCommon } from "../types.ts";
 import type { CibPrimitive } from "./cib-model.ts";
 import { type AgentContext, agentOf, groupLookups } from "./compile-agent.ts";
 import { agentName, unguardedAgent } from "./guarded-agents.ts";
 
+export interface SettingsContext extends AgentContext {
+  runs: Runs;
+  /** An admin wrote the primitive, so its group may lack what a type requires. */
+  isKept: boolean;
+}
+
 /**
- * Returns the settings that compile to this primitive, or null if its agent class is unsupported. `group`
- * contains the preceding resources.
+ * Returns the settings that compile to this primitive, or null if its agent is unsupported. `group` contains
+ * the preceding resources.
  */
 export function settingsOf(
   found: CibPrimitive,
   name: string,
-  context: AgentContext,
+  context: SettingsContext,
 ): ResourceSettings | null {
   const primitive = { ...found, agent: unguardedAgent(found.agent) };
+  const { agent, attributes } = primitive;
   const guess = guessSettings(primitive, context.group);
-  if (guess !== null && compilesTo(primitive, { ...placeholderFields, name, ...guess }, context))
-    return guess;
-  if (primitive.agent.class !== "ocf" || primitive.agent.provider === null) return null;
-  return {
+  const isUsable = guess !== null && fits(guess, context);
+  // Pacemaker passes no parameters to a service, so a kept one loses nothing.
+  if (isUsable && guess.type === "genericService" && context.isKept) return guess;
+  if (isUsable && compilesTo(primitive, { ...placeholderFields, name, ...guess }, context)) return guess;
+  const other: ResourceSettings = {
     type: "ocf",
-    agent: agentName(primitive.agent),
-    parameters: { ...primitive.attributes },
-    holdsSharedDisk: sharedDiskAgents.has(primitive.agent.type),
+    agent: agentName(agent),
+    parameters: { ...attributes },
+    holdsSharedDisk:
+      context.runs === "one" &&
+      sharedDiskAgents.has(agent.type) &&
+      !networkFileSystem.test(attributes["fstype"] ?? ""),
   };
+  return fits(other, context) ? other : null;
 }
+
+/** True if a fleet file accepts these settings. */
+function fits(settings: ResourceSettings, { runs, isKept }: SettingsContext): boolean {
+  const type = resourceType(settings.type);
+  const mayRun = type.runs === undefined ? ["one", ...(type.mayRun ?? [])] : [type.runs];
+  // These types restrict the order of a group, or come with their own operations and rules.
+  if (isKept && (type.requires.length > 0 || type.runs !== undefined)) return false;
+  return mayRun.includes(runs) && type.fields.every((field) => isValid(field, valueIn(field, settings)));
+}
+
+function isValid({ kind, choices = [], pattern, range, isRequired }: Field, value: unknown): boolean {
+  if (value === null) return !isRequired;
+  if (kind === "cidr") {
+    const { address, prefixLength } = value as Cidr;
+    return parseCidr(`${address}/${prefixLength}`)?.address === address;
+  }
+  if (typeof value === "number") {
+    const [min, max] = range ?? [1, 65_535];
+    return Number.isInteger(value) && value >= min && value <= max;
+  }
+  if (typeof value !== "string") return true;
+  if (kind === "choice") return choices.includes(value);
+  return (pattern ? new RegExp(pattern.source) : textPatterns[kind])?.test(value) ?? true;
+}
+
+const networkFileSystem = /^(nfs4?|cifs|smbfs|glusterfs|ceph|tmpfs)$/;
 
 /** Placeholder values. Of the common fields, only the name affects the agent and its parameters. */
 const placeholderFields: Omit<ResourceCommon, "name"> = valuesOf(resourceFields, { retryAfterS: null });
@@ -61,6 +100,8 @@ function compilesTo(
 
 function guessSettings({ agent, attributes }: CibPrimitive, group: MscsGroup): ResourceSettings | null {
   if (agent.class === "systemd") return { type: "genericService", unit: agent.type };
+  if (agent.class === "lsb" || agent.class === "service")
+    return { type: "genericService", unit: agent.type, manager: agent.class };
   for (const { type, fields, agent: usual, stockAgent, optionalAgent } of resourceTypes) {
     const mapping = [usual, stockAgent, optionalAgent].find(
       (each) => each?.provider === agent.provider && each?.type === agent.type,

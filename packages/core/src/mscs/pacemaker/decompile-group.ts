@@ -1,5 +1,5 @@
-/** Failback windows and anti-affinity classes, read back from a CIB. */
-import type { CibLocation, CibModel } from "./cib-model.ts";
+/** Preferences, failback windows and anti-affinity classes, read back from a CIB. */
+import type { CibGroup, CibLocation, CibModel } from "./cib-model.ts";
 import { baseId } from "./compile-group.ts";
 
 /**
@@ -16,27 +16,34 @@ export function hourWindow(spans: readonly string[]): [number, number] | null {
   return last === 23 && from === 0 && to !== undefined ? [start, to + 1] : null;
 }
 
-/** The group's node preferences, highest score first. Base scores are excluded. */
-export function preferencesOf(locations: readonly CibLocation[], group: string): CibLocation[] {
+/** A higher score is meant to hold the group on its node whatever else happens, which a preference doesn't. */
+const preferenceMax = 9999;
+
+/** The constraints that make a Pacemaker group or its members prefer a node. Base scores are excluded. */
+export function preferenceConstraints({ locations }: CibModel, { id, members }: CibGroup): CibLocation[] {
   return locations
-    .filter((item) => item.resource === group && item.id !== baseId(group, item.node))
-    .filter((item) => item.score !== "-INFINITY" && item.score > 0)
-    .sort((a, b) => Number(b.score) - Number(a.score));
+    .filter(({ resource }) => resource === id || members.some((member) => member.id === resource))
+    .filter((item) => item.id !== baseId(id, item.node) && item.role === undefined)
+    .filter(({ score }) => score !== "-INFINITY" && score > 0 && score <= preferenceMax);
+}
+
+/** The group's preferred nodes, highest score first. Equal scores on both nodes are no preference. */
+export function preferencesOf(model: CibModel, group: CibGroup): { node: string; score: number }[] {
+  const scores = new Map<string, number>();
+  for (const { node, score } of preferenceConstraints(model, group))
+    scores.set(node, (scores.get(node) ?? 0) + Number(score));
+  const ranked = [...scores].map(([node, score]) => ({ node, score })).sort((a, b) => b.score - a.score);
+  return ranked[0]?.score === ranked[1]?.score ? [] : ranked;
 }
 
 /**
  * Assigns anti-affinity classes so that two groups share a class exactly when the CIB keeps them apart.
  * Groups that all avoid each other share a single class.
  */
-export function classesOf(model: CibModel): Map<string, string[]> {
-  const names = model.groups.map((group) => group.id);
-  const isApart = (a: string, b: string) =>
-    model.colocations.some(
-      (item) =>
-        typeof item.score === "number" &&
-        item.score < 0 &&
-        ((item.resource === a && item.with === b) || (item.resource === b && item.with === a)),
-    );
+export function classesOf(
+  names: readonly string[],
+  isApart: (a: string, b: string) => boolean,
+): Map<string, string[]> {
   const classes: string[][] = [];
   for (const [index, name] of names.entries()) {
     for (const other of names.slice(0, index)) {

@@ -133,6 +133,8 @@ function networkProblem(at: GroupContext, { name, address }: { name: string; add
     return cidr !== null && inSubnet(address, cidr);
   });
   if (networks.length === 0 || (home !== undefined && home[1].role !== "internal")) return [];
+  // Adoption lists only the networks of Corosync's links.
+  if (home === undefined && at.pair.engine === "adopted") return [];
   return home === undefined
     ? [
         groupAddressRefusal(at, name, {
