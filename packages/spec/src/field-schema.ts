@@ -52,7 +52,7 @@ function typeSchema(shape: Shape): z.ZodType {
     case "flag":
       return z.boolean();
     case "choice":
-      return choices.length === 1 ? z.literal(choices) : z.enum([...choices]);
+      return choices.length === 1 ? z.literal(choices) : z.enum([...choices], error);
     case "node":
       return names.node;
     case "resource":

@@ -178,3 +178,25 @@ describe("fencing", () => {
     expect(messages(withFencing(text))).toEqual(errorWith(words));
   });
 });
+
+describe("resources on both nodes, and gateways", () => {
+  it.each([
+    ["type: genericService, unit: a, runs: replicated", "genericService cannot be promoted"],
+    ["type: ipAddress, address: 10.77.0.5/24, runs: both", "ipAddress runs on one node at a time"],
+    ["type: genericService, unit: a, runs: both, primaries: 2", "cannot have two primaries"],
+  ])("explains %s", (text, words) => {
+    expect(messages(withResource(text))).toEqual(errorWith(words));
+  });
+
+  it("takes only addresses as gateways, and omits an empty list", () => {
+    const withGateways = (list: string) =>
+      file(`    groups: { g: { gateways: [${list}], resources: {} } }\n`);
+    expect(pairOf(withGateways("10.77.0.1, fd77::1")).groups["g"]?.gateways).toEqual([
+      "10.77.0.1",
+      "fd77::1",
+    ]);
+    expect(pairOf(withGateways("")).groups["g"]).not.toHaveProperty("gateways");
+    for (const wrong of ["10.77.0.1/24", "router", '"10.77.0.1 -f"'])
+      expect(messages(withGateways(wrong))).toEqual(errorWith("Expected an IP address"));
+  });
+});
