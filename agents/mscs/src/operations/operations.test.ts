@@ -2,6 +2,7 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { PairCommand, PairOperation } from "@bulkhead/core/mscs";
+import { primary, replica, replicatedGroup, staleReplica } from "@bulkhead/core/mscs/testing/sample-replicas";
 import { renderXml } from "@bulkhead/pacemaker";
 import { expect, it, vi } from "vitest";
 import { readOrNull } from "../setup/files.ts";
@@ -63,6 +64,19 @@ it("restarts a group on its current node, not on its preferred one", async () =>
   expect(stopped.length).toBeGreaterThan(0);
   for (const cib of stopped) expect(cib).toMatch(/bulkhead-run-move-db-1-sql-node" [^>]*value="db-2"/);
   expect(cibOf(it)).not.toMatch(/bulkhead-run-move|target-role/);
+});
+
+it("completes a switchover whose former primary is slow to become a replica, and says so", async () => {
+  await using it = await createHarness();
+  await it.module.apply(nodePolicy(), secrets);
+  it.runner.view = { ...it.runner.view, groups: [replicatedGroup(primary, replica)] };
+  it.runner.onOrder = () => {
+    it.runner.view = { ...it.runner.view, groups: [replicatedGroup(staleReplica, primary)] };
+  };
+  expect(await give(it, { deadlineS: 2 })).toMatchObject({
+    code: "ok",
+    message: expect.stringContaining("Group sql is online on db-2. db-1 cannot take over yet"),
+  });
 });
 
 it("times out a move that never completes, and removes the pin", async () => {

@@ -38,6 +38,19 @@ describe("a healthy run", () => {
     expect(model.moves).toBe(moves);
   });
 
+  it("leaves the second node of a pair alone until the first one's replica has caught up", () => {
+    const began = model.now;
+    model.catchUpMs = 600_000;
+    expect(model.run("db-1").state).toBe("done");
+    expect(model.now - began).toBeGreaterThan(model.catchUpMs);
+    model.catchUpMs = never;
+    expect(model.run("db-2")).toMatchObject({
+      state: "failed",
+      message: expect.stringContaining("catching up"),
+    });
+    expect(model.run("db-1").state).toBe("refused");
+  });
+
   it.each([
     ["if-needed", "none", "No reboot was needed."],
     ["if-needed", "unknown", "Rebooted."],

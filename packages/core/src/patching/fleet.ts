@@ -9,6 +9,7 @@ import {
   obstaclesOf,
   obstacleText,
   type Protection,
+  servingNodes,
 } from "../mscs/index.ts";
 import { type HostEvidence, judgeHost, ruleIdentity, type Service } from "../services/index.ts";
 import type { HostState, WlbsPolicy } from "../wlbs/index.ts";
@@ -153,7 +154,7 @@ export function pairsOf({ pairs }: PatchFleet, { clusters }: Machine): PairState
 /** The groups that run on a node of a pair. */
 export function groupsOn(fleet: PatchFleet, machine: Machine): string[] {
   const groups = pairsOf(fleet, machine).flatMap(({ view }) => view?.groups ?? []);
-  return groups.filter(({ owner }) => owner === machine.name).map(({ name }) => name);
+  return groups.filter((group) => servingNodes(group).includes(machine.name)).map(({ name }) => name);
 }
 
 /** The command with which an admin returns a drained machine to service. */

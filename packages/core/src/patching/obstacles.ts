@@ -1,6 +1,6 @@
 /** Why a machine cannot be taken out of service now. The plan shows these, and the run checks them again before each machine. */
 import { formatList, type Refusal, sentence } from "../fleet/index.ts";
-import { possibleOwnersOf } from "../mscs/index.ts";
+import { groupsNeedingTwoNodes, possibleOwnersOf } from "../mscs/index.ts";
 import { type Service, serviceSentence } from "../services/index.ts";
 import { groupsOn, type Machine, type PairState, type PatchFleet, pairsOf, servicesOf } from "./fleet.ts";
 
@@ -118,7 +118,11 @@ function pairObstacles(fleet: PatchFleet, machine: Machine, pair: PairState): Ob
         cure: `Restore its protection first: bulkhead mscs show ${pair.name}`,
       },
     ];
-  return [...tiedGroups(pair, groupsOn(fleet, machine), name), ...movingGroups(servicesOf(fleet, machine))];
+  return [
+    ...tiedGroups(pair, groupsOn(fleet, machine), name),
+    ...separatedGroups(pair),
+    ...movingGroups(servicesOf(fleet, machine)),
+  ];
 }
 
 function tiedGroups({ name: pair, groups, nodes }: PairState, running: string[], node: string): Obstacle[] {
@@ -130,6 +134,14 @@ function tiedGroups({ name: pair, groups, nodes }: PairState, running: string[],
       reason: "Its possibleOwners exclude the other node, so a drain would stop it.",
       cure: `Allow both nodes, or take the group offline first: bulkhead mscs offline ${pair}:${name}`,
     }));
+}
+
+function separatedGroups(pair: PairState): Obstacle[] {
+  return groupsNeedingTwoNodes(pair, pair.view).map((name) => ({
+    message: `Group ${name} cannot run while ${pair.name} has only one node`,
+    reason: "It must stay apart from another group, so a drain would stop it.",
+    cure: `Use antiAffinity instead of apartFrom, or take the group offline first: bulkhead mscs offline ${pair.name}:${name}`,
+  }));
 }
 
 function movingGroups(services: readonly Service[]): Obstacle[] {

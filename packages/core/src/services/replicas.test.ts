@@ -1,7 +1,7 @@
 /** Protection, commands, service state, history and retries for groups with replicas, copies and links. */
 import { describe, expect, it } from "vitest";
 import type { PairCommand, PairOperation } from "../mscs/commands/command.ts";
-import { followingMoves } from "../mscs/commands/group-links.ts";
+import { followingMoves, groupsNeedingTwoNodes } from "../mscs/commands/group-links.ts";
 import { refusePairCommand } from "../mscs/commands/guard.ts";
 import { resolvePairCommand } from "../mscs/commands/objects.ts";
 import { drainProgress, moveProgress, offlineProgress, onlineProgress } from "../mscs/commands/progress.ts";
@@ -233,6 +233,11 @@ describe("linked groups", () => {
       "db-2",
       "db-2",
     ]);
+  });
+
+  it("need both nodes only while they must stay apart from a running group", () => {
+    expect(groupsNeedingTwoNodes(policy, viewOf(...others))).toEqual(["batch"]);
+    expect(groupsNeedingTwoNodes(policy, viewOf(plain("app", null), plain("batch", "db-2")))).toEqual([]);
   });
 
   it("don't move if one of them cannot", () => {

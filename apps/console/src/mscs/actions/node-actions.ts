@@ -1,7 +1,7 @@
 /** Node and pair actions: when each is available, and the effects listed in its confirmation dialog. */
 
 import type { MscsCluster } from "@bulkhead/api/conditions";
-import { forcedQuorumText, lacksQuorum } from "@bulkhead/core/mscs";
+import { forcedQuorumText, groupsNeedingTwoNodes, lacksQuorum } from "@bulkhead/core/mscs";
 import { disruptive, disruptiveFirst, type Effect, formatList, harmless } from "../../actions/effect.ts";
 import { guardBlockedBy, objectBlockedBy, type PairAction, pairAction } from "./pair-action.ts";
 
@@ -72,6 +72,7 @@ export function nodeAction(verb: NodeVerb, cluster: MscsCluster, node: string): 
   const groups = ownedGroups(cluster, node);
   const isPause = verb === "keep" || verb === "drain";
   const isLost = cluster.view?.nodes.some(({ name, state }) => name === node && state === "unclean");
+  const stopping = verb === "drain" ? groupsNeedingTwoNodes(cluster, cluster.view) : [];
   const runs = isLost
     ? "The state of its groups is unknown."
     : `It is running ${groups.length > 0 ? formatList(groups) : "no groups"}.`;
@@ -82,9 +83,13 @@ export function nodeAction(verb: NodeVerb, cluster: MscsCluster, node: string): 
     button: verb === "evict" ? `Evict ${node}` : (label.split(",")[0] ?? label),
     lead: `Node ${node} in ${cluster.name}. ${runs}`,
     mode: isPause ? verb : verb === "resume" ? "none" : null,
-    lines: disruptiveFirst(nodeEffects(verb, cluster, node)),
+    lines: disruptiveFirst([
+      ...stopping.map((name) => disruptive(`${name} stops, because it must stay apart from another group.`)),
+      ...nodeEffects(verb, cluster, node),
+    ]),
     typed: destructiveVerbs.has(verb) ? node : null,
-    confirm: destructiveVerbs.has(verb) || (verb === "drain" && !isPeerUp(cluster, node)),
+    confirm:
+      destructiveVerbs.has(verb) || (verb === "drain" && !isPeerUp(cluster, node)) || stopping.length > 0,
     question: whatIfEvent(verb, node),
     groups: verb === "drain" ? groups : [],
     hasFailback: verb === "resume",

@@ -160,6 +160,8 @@ function failureEffectText({ cluster, group, resource }: ResourceContext): strin
   if (!policy) return `${resource.name} fails. It is not in the fleet file, so the outcome is unknown.`;
   const { action, threshold } = policy.restart;
   if (action === "none") return `${resource.name} fails and is not restarted.`;
+  if (resource.runs === "replicated")
+    return `The primary of ${resource.name} fails. Pacemaker restarts it, and may promote the replica instead.`;
   const next = failuresOnOwner(resource) + 1;
   if (next <= threshold)
     return `${resource.name} fails and is restarted on ${resource.owner ?? "its node"} (failure ${next} on this node, restart limit ${threshold}).`;

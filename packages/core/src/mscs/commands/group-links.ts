@@ -85,3 +85,11 @@ export function affectedGroups(pair: Pair, view: ClusterView, group: string): st
     ]),
   ];
 }
+
+/** The running groups that stop when only one node is left, because they never run beside another running group. */
+export function groupsNeedingTwoNodes(pair: Pair, view: ClusterView | null): string[] {
+  const isRunning = (name: string) =>
+    view?.groups.some((group) => group.name === name && group.owner !== null) === true;
+  const apart = pair.groups.filter(({ name, apartFrom }) => isRunning(name) && apartFrom?.some(isRunning));
+  return [...new Set(apart.flatMap(({ name }) => [name, ...dependentGroups(pair, name)]))].filter(isRunning);
+}

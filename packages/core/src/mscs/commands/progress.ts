@@ -56,7 +56,7 @@ export function moveProgress(view: ClusterView, command: PairCommand, policy?: M
 /** A former primary needs a few seconds to become a current replica. Until then, the next move would be refused. */
 function withStandby(view: ClusterView, group: GroupView, message: string): CommandProgress {
   for (const { name, state, pause } of view.nodes) {
-    const isRunning = state === "up" || pause === "keep";
+    const isRunning = state === "up" || (state === "paused" && pause === "keep");
     const obstacle = instanceObstacle(view.cluster, group, name);
     if (!isRunning || obstacle === null || group.bans?.some(({ node }) => node === name)) continue;
     if (obstacle.outlook === "stuck")

@@ -40,7 +40,8 @@ export function checkLastCopy(policy: MscsPolicy, view: ClusterView, order: Pair
   const isDrain = verb === "evict" || verb === "rebuild" || (verb === "pause" && mode === "drain");
   const peer = view.nodes.find(({ name }) => name === peerOf(policy, object.name));
   if (!isDrain || peer?.state !== "up") return null;
-  for (const group of view.groups.filter((item) => servingNodes(item).includes(object.name))) {
+  const managed = policy.groups.flatMap(({ name }) => groupViewOf(view, name) ?? []);
+  for (const group of managed.filter((item) => servingNodes(item).includes(object.name))) {
     const obstacle = instanceObstacle(policy.cluster, group, peer.name);
     if (obstacle !== null)
       return {

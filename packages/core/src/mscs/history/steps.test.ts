@@ -1,7 +1,7 @@
 /** The step text for each Pacemaker event. */
 import { expect, it } from "vitest";
 import { readAlertLine } from "../pacemaker/alerts.ts";
-import { addAlertSteps } from "./steps.ts";
+import { addAlertSteps, addStep } from "./steps.ts";
 
 const resources = new Map([["sql.app", "app"]]);
 
@@ -27,4 +27,15 @@ it.each([
 it("ignores canceled operations and passing checks", () => {
   expect(told("monitor 1 1 Cancelled")).toEqual([]);
   expect(told("monitor 0 0 ok")).toEqual([]);
+});
+
+it("lists a change that a view shows late only once, but keeps one that happened twice", () => {
+  const timesOf = (...steps: [number, string][]) =>
+    steps
+      .map(([at, text]) => ({ at, node: "n1", text }))
+      .reduce(addStep, [])
+      .map(({ at }) => at);
+  expect(timesOf([1_000, "ip is online"], [9_000, "ip is online"])).toEqual([1_000]);
+  expect(timesOf([1_000, "ip is online"], [2_000, "ip is offline"], [9_000, "ip is online"])).toHaveLength(3);
+  expect(timesOf([1_000, "Fencing it failed"], [9_000, "Fencing it failed"])).toHaveLength(2);
 });

@@ -32,11 +32,22 @@ export function resourcesOf(group: GroupView): Map<string, string> {
 /** Inserts a step in chronological order. A duplicate keeps the earlier of the two times. */
 export function addStep(steps: readonly Step[], step: Step): Step[] {
   const isSame = (other: Step) =>
-    other.text === step.text && other.node === step.node && Math.abs(other.at - step.at) <= sameStepMs;
+    other.text === step.text &&
+    other.node === step.node &&
+    (Math.abs(other.at - step.at) <= sameStepMs || isSameChange(steps, step, other));
   const at = steps.find(isSame)?.at ?? step.at;
   const others = steps.filter((other) => !isSame(other));
   const all = [...others, { ...step, at: Math.min(at, step.at) }];
   return all.sort((a, b) => a.at - b.at).slice(0, maxSteps);
+}
+
+/** A view can show a change long after its alert, for example while an address is held until a promotion. */
+function isSameChange(steps: readonly Step[], a: Step, b: Step): boolean {
+  const [name = ""] = a.text.split(" ");
+  const { online, offline, promoted, demoted } = stepTexts;
+  const isBetween = ({ at, node, text }: Step) =>
+    node === a.node && text.startsWith(`${name} `) && (at - a.at) * (at - b.at) < 0;
+  return [online, offline, promoted, demoted].some((text) => text(name) === a.text) && !steps.some(isBetween);
 }
 
 interface AlertSubject {

@@ -28,6 +28,9 @@ const members = { web: ["web-1", "web-2", "web-3"], data: ["db-1", "db-2", "witn
 const pairNodes = ["db-1", "db-2"];
 
 export class ModelFleet {
+  /** How long the replicas on a resumed node need. */
+  catchUpMs = 0;
+  #caughtUpAt = 0;
   now = 0;
   owners: Record<string, string> = { sql: "db-1", queue: "db-2" };
   moves = 0;
@@ -142,6 +145,7 @@ export class ModelFleet {
     if (action === "patch.reboot") [node.boots, node.offUntil] = [node.boots + 1, this.now + this.rebootMs];
     if (action === "wlbs.drainstop" || action === "mscs.pause") node.standing = "draining";
     if (action === "wlbs.start" || action === "mscs.resume") node.standing = "serving";
+    if (action === "mscs.resume") this.#caughtUpAt = this.now + this.catchUpMs;
     if (action === "wlbs.resume") node.standing = "out";
     if (action === "wlbs.suspend") node.standing = "suspended";
     for (const group of action === "mscs.pause" ? this.#groupsOn(name) : []) {
@@ -200,6 +204,7 @@ export class ModelFleet {
     const votes = this.#health("witness-1") === "works";
     const why = [
       ...nodes.filter(({ state }) => state !== "up").map(({ name, state }) => `${name} is ${state}`),
+      ...(this.now < this.#caughtUpAt ? ["A replica is catching up"] : []),
       ...(votes ? [] : ["Witness witness-1 is not voting"]),
     ];
     const groups = Object.entries(this.owners).map(([name, owner]) => ({ name, owner, resources: [] }));

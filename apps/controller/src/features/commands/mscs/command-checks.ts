@@ -6,6 +6,7 @@ import {
   dependentGroups,
   forcedQuorumText,
   forcesQuorum,
+  groupsNeedingTwoNodes,
   type MscsPolicy,
   namesOf,
   type PairCommand,
@@ -85,7 +86,7 @@ function consequence(policy: MscsPolicy, view: ClusterView | null, order: PairCo
     case "recopy":
       return replicaConsequence(view, order);
     case "pause":
-      return drainWarning(view, order, peer);
+      return drainWarning(view, order, peer) ?? apartWarning(policy, view, order);
     default:
       return null;
   }
@@ -113,6 +114,13 @@ function drainWarning(view: ClusterView | null, order: PairCommand, peer: string
     .map(({ name }) => name);
   if (isUp || groups.length === 0) return null;
   return `${peer} is not up, so ${groups.join(", ")} would have nowhere to go and would stop.`;
+}
+
+function apartWarning(policy: MscsPolicy, view: ClusterView | null, { mode }: PairCommand): string | null {
+  const groups = mode === "drain" ? groupsNeedingTwoNodes(policy, view) : [];
+  return groups.length === 0
+    ? null
+    : `${formatList(groups)} would stop, because apartFrom leaves no node to run on.`;
 }
 
 /** Refuses `confirmOff` for a node whose agent is connected, which proves that it is on. */
