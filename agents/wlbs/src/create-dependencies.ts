@@ -1,9 +1,8 @@
 /** The production implementations of the WLBS module's dependencies. */
 import { ConnectionReader, readForwardedPorts, readListeners, readUnaccepted } from "@bulkhead/nft";
-import { runCommand } from "@bulkhead/runtime";
+import { createHookLauncher, runCommand } from "@bulkhead/runtime";
 import type { WlbsDependencies } from "./dependencies.ts";
 import { DriverThread } from "./driver/driver-thread.ts";
-import { createHookLauncher } from "./hooks/hook-launcher.ts";
 import { startMetricsServer } from "./metrics/metrics-server.ts";
 import { runCheck } from "./probes/run-check.ts";
 import { raiseThreadPriority } from "./process-priority.ts";

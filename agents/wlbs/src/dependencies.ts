@@ -8,9 +8,8 @@ import type {
   WlbsStatus,
 } from "@bulkhead/core/wlbs";
 import type { CheckOutcome } from "@bulkhead/net";
-import type { Logger, MetricsAddress, ModuleContext } from "@bulkhead/runtime";
+import type { HookLauncher, Logger, MetricsAddress, ModuleContext } from "@bulkhead/runtime";
 import type { Driver, DriverListener } from "./driver/driver-types.ts";
-import type { HookLauncher } from "./hooks/hook-launcher.ts";
 import type { MetricsServer } from "./metrics/metrics-server.ts";
 
 interface DriverInputs {

@@ -1,8 +1,8 @@
 /** Building blocks for programs on a node: clock, logger, state file, loops, and the service module contract. */
-export * from "./accounts.ts";
 export * from "./boot.ts";
 export * from "./clock.ts";
 export * from "./health.ts";
+export * from "./hook-launcher.ts";
 export * from "./local-socket.ts";
 export * from "./logger.ts";
 export * from "./queue.ts";

@@ -3,6 +3,7 @@
  * the 0600 socket, can connect, so there is no further authentication.
  */
 
+import { once } from "node:events";
 import { chmodSync, mkdirSync, rmSync } from "node:fs";
 import { connect, createServer, type Socket } from "node:net";
 import { dirname } from "node:path";
@@ -49,6 +50,18 @@ export async function startLocalServer(options: LocalServerOptions): Promise<Loc
         for (const socket of sockets) socket.destroy();
       }),
   };
+}
+
+/** Passes on whatever is written to a new socket. `close` resolves once the writers have closed it too. */
+export async function receiveText(path: string, onText: (piece: string) => void): Promise<LocalServer> {
+  const server = createServer((socket) =>
+    socket
+      .setEncoding("utf8")
+      .on("data", onText)
+      .on("error", () => undefined),
+  );
+  await once(server.listen(path), "listening");
+  return { close: () => new Promise((resolve) => server.close(() => resolve())) };
 }
 
 async function serveOne(socket: Socket, options: LocalServerOptions): Promise<void> {

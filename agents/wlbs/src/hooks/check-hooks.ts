@@ -1,6 +1,6 @@
 /** Finds a hook that this host could not run, so that the deployment fails instead of a later takeover. */
 import { hookKey, type WlbsPolicy } from "@bulkhead/core/wlbs";
-import type { HookLauncher } from "./hook-launcher.ts";
+import type { HookLauncher } from "@bulkhead/runtime";
 
 const [missing, notExecutable] = [3, 4];
 const test = `test -e "$0" || exit ${missing}; test -f "$0" && test -x "$0" || exit ${notExecutable}`;

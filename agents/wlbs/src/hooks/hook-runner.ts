@@ -20,8 +20,7 @@ import {
   type WlbsPolicy,
   type WlbsStatus,
 } from "@bulkhead/core/wlbs";
-import type { ModuleContext } from "@bulkhead/runtime";
-import type { HookLauncher } from "./hook-launcher.ts";
+import type { HookLauncher, ModuleContext } from "@bulkhead/runtime";
 import { HookOutput } from "./hook-output.ts";
 import { ProgressStore } from "./progress-store.ts";
 

@@ -2,10 +2,10 @@
 import { secretReference } from "@bulkhead/core/secrets";
 import { BUCKET_COUNT, type Hook, type PortRule } from "@bulkhead/core/wlbs";
 import { samplePolicy, sampleRule } from "@bulkhead/core/wlbs/testing/sample";
+import { createHookLauncher } from "@bulkhead/runtime";
 import { describe, expect, test } from "vitest";
 import { connectionTo, policyOf, secrets, TestCluster, type TestHost } from "../testing/cluster.ts";
 import { checkHooks } from "./check-hooks.ts";
-import { createHookLauncher } from "./hook-launcher.ts";
 import { HookOutput } from "./hook-output.ts";
 
 const hook = (change: Partial<Hook> = {}): Hook => ({

@@ -365,7 +365,7 @@ interface Names {
 function checkWhenAllFail(probes: Record<string, { whenAllFail?: string } | undefined>[]): FieldError[] {
   const values = probes.flatMap((probe) => Object.values(probe)).map((kind) => kind?.whenAllFail ?? "serve");
   if (new Set(values).size <= 1) return [];
-  const cure = "Set whenAllFail: stop in all probes of the rule, or in none.";
+  const cure = "Write the same whenAllFail in each probe. The default is serve.";
   return [{ message: "the probes of a rule must have the same whenAllFail", cure }];
 }
 

@@ -4,13 +4,14 @@
  */
 import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { once } from "node:events";
-import { createServer } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorText } from "@bulkhead/core/fleet";
 import type { HookRun } from "@bulkhead/core/wlbs";
-import { findAccount, runCommand, runScript, scriptEnvironment } from "@bulkhead/runtime";
+import { findAccount } from "./accounts.ts";
+import { receiveText } from "./local-socket.ts";
+import { runCommand } from "./run-command.ts";
+import { runScript, scriptEnvironment } from "./run-script.ts";
 
 interface HookControl {
   /** Kills the hook with its children. */
@@ -78,13 +79,7 @@ async function runInUnit(
 ): Promise<string | null> {
   const unit = `${unitPrefix}${randomBytes(6).toString("hex")}.service`;
   const path = join(directory, `${unit}.sock`);
-  const server = createServer((socket) =>
-    socket
-      .setEncoding("utf8")
-      .on("data", onOutput)
-      .on("error", () => undefined),
-  );
-  await once(server.listen(path), "listening");
+  const output = await receiveText(path, onOutput);
   const kill = (): void => void systemctl("kill", "--signal=KILL", unit);
   signal.addEventListener("abort", kill);
   const startProblem = await new Promise<string | null>((resolve) => {
@@ -95,7 +90,7 @@ async function runInUnit(
     );
   });
   signal.removeEventListener("abort", kill);
-  await Promise.race([new Promise((resolve) => server.close(resolve)), sleep(lastOutputMs)]);
+  await Promise.race([output.close(), sleep(lastOutputMs)]);
   if (startProblem === null) return null;
   const facts = await systemctl("show", "--property=Result,ExecMainStatus", unit);
   await systemctl("reset-failed", unit);
