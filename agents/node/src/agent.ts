@@ -3,6 +3,7 @@
  * controller, starting from the last good policy and reconnecting indefinitely.
  */
 import { hostname, networkInterfaces } from "node:os";
+import { needsGroup } from "@bulkhead/core/fields";
 import { errorText, refusalLine } from "@bulkhead/core/fleet";
 import { createLinkClient, type Environment, type LinkClient, type LinkClientOptions } from "@bulkhead/net";
 import {
@@ -100,6 +101,8 @@ export interface AgentFacts {
   linkProblem: string | null;
   service: string;
   cluster: string | null;
+  /** False on a front host whose cluster uses no multicast. */
+  needsIgmp: boolean;
   appliedGeneration: number;
   /** The service's current problem, phrased to follow the node's name; null if there is none. */
   problem: string | null;
@@ -162,6 +165,7 @@ export class Agent {
       log,
       health: this.#health,
       service: () => this.#policies.service,
+      needsIgmp: () => this.#needsIgmp(),
     });
     const { systemctl } = options;
     const isFrontHost = (): boolean => this.#policies.service === "wlbs";
@@ -201,10 +205,16 @@ export class Agent {
       linkProblem: this.#link.isReady ? null : this.#linkProblem,
       service: this.#policies.service,
       cluster: this.#policies.cluster,
+      needsIgmp: this.#needsIgmp(),
       appliedGeneration: this.#policies.appliedGeneration,
       problem: statusProblem(this.#policies.status(), this.#policies.service),
       warnings: this.#health.warnings(),
     };
+  }
+
+  #needsIgmp(): boolean {
+    const policy = this.#policies.frontPolicy;
+    return policy === null || needsGroup(policy);
   }
 
   /** Handles any verb and never rejects. */

@@ -1,18 +1,18 @@
 /**
  * Firewalls that drop every datagram, including replies: the host hears no peers, and only its NIC shows that they
- * exist. It must not serve alongside them. If all hosts are deaf, exactly one serves.
+ * exist. It must not serve alongside them. If all hosts are deaf, exactly one serves. Also: networks that drop multicast.
  */
 
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 import { samplePolicy } from "@bulkhead/core/wlbs/testing/sample";
-import { expect, test } from "vitest";
-import { policyOf, secrets, TestCluster } from "./testing/cluster.ts";
+import { describe, expect, test } from "vitest";
+import { policyOf, secrets, TestCluster, type TestHost } from "./testing/cluster.ts";
 import { wrong } from "./testing/owners.ts";
 
 /** The time for the set of serving hosts to change, at a detection time of half a second. */
 const settledMs = 2_500;
 
-type Row = { count: number } & Pick<WlbsPolicy, "mode" | "partition">;
+type Row = { count: number } & Pick<WlbsPolicy, "mode" | "partition" | "heartbeatTransport">;
 
 interface Scenario {
   /** The IDs of the hosts that accept new clients. */
@@ -21,9 +21,10 @@ interface Scenario {
   deafen(hostIds: readonly number[]): Promise<void>;
 }
 
-async function createScenario(cluster: TestCluster, { count, mode, partition }: Row): Promise<Scenario> {
+async function createScenario(cluster: TestCluster, { count, ...settings }: Row): Promise<Scenario> {
   // The fleet file's default heartbeat.
-  const sample = samplePolicy(count, { mode, partition, heartbeat: { periodMs: 125, tolerance: 4 } });
+  const sample = samplePolicy(count, { ...settings, heartbeat: { periodMs: 125, tolerance: 4 } });
+  cluster.segment.dropsMulticast = settings.heartbeatTransport === "unicast";
   const policy = { ...sample, clusterMac: sample.mode === "direct" ? null : sample.clusterMac };
   const given = policyOf(policy);
   const hosts = await Promise.all(policy.hosts.map(({ node }) => cluster.started(node, secrets, given)));
@@ -60,6 +61,7 @@ const serve = "serve" as const;
 const rows: Row[] = [
   ...modes.map((mode) => ({ count: 2, mode, partition: serve })),
   { count: 3, mode: "multicast", partition: serve },
+  { count: 3, mode: "direct", partition: serve, heartbeatTransport: "unicast" },
   { count: 2, mode: "multicast", partition: "majority" },
   { count: 3, mode: "multicast", partition: "majority" },
   { count: 5, mode: "multicast", partition: "majority" },
@@ -97,4 +99,83 @@ test.runIf(process.env["BULKHEAD_LONG"] === "1")("a full cluster", { timeout: 24
   expect(serving()).toEqual(all(32).slice(1));
   await deafen(all(32));
   expect(serving()).toEqual([1]);
+});
+
+describe("unicast heartbeats", () => {
+  const direct = { mode: "direct", clusterMac: null } as const;
+  const overMulticast = (count: number) => policyOf(samplePolicy(count, direct));
+  const overUnicast = (count: number) =>
+    policyOf(samplePolicy(count, { ...direct, heartbeatTransport: "unicast" }));
+  const problems = (hosts: readonly TestHost[]) =>
+    hosts.flatMap((host) => host.status().findings.map(({ kind }) => kind));
+
+  async function neverTwice(cluster: TestCluster, hosts: readonly TestHost[], ms: number): Promise<void> {
+    for (let passed = 0; passed < ms; passed += 100) {
+      await cluster.pass(100);
+      expect(wrong(hosts), `after ${passed} ms`).toEqual({ unowned: 0, twice: 0 });
+    }
+  }
+
+  test.each([true, false])(
+    "a running cluster changes its transport and back, multicast dropped: %s",
+    async (isDropped) => {
+      using cluster = new TestCluster();
+      cluster.segment.dropsMulticast = isDropped;
+      const hosts = await Promise.all(
+        ["web-1", "web-2"].map((node) => cluster.started(node, secrets, overMulticast(2))),
+      );
+      await cluster.pass(3_000);
+      for (const policy of [overUnicast(2), overMulticast(2), overUnicast(2)]) {
+        await hosts[0]?.module.apply(policy, secrets);
+        await neverTwice(cluster, hosts, 6_500);
+        expect(problems(hosts).filter((kind) => kind !== "policy-differs")).toEqual([]);
+        await hosts[1]?.module.apply(policy, secrets);
+        await neverTwice(cluster, hosts, 1_500);
+      }
+      expect(problems(hosts)).toEqual([]);
+      const multicastCount = cluster.segment.sent.length;
+      await cluster.pass(1_000);
+      expect([cluster.segment.sent.length, cluster.segment.probes]).toEqual([multicastCount, []]);
+    },
+  );
+
+  test("a new host that gets its policy first waits, and a removed one that misses its policy stays a member", async () => {
+    using cluster = new TestCluster();
+    cluster.segment.dropsMulticast = true;
+    const old = await Promise.all(
+      ["web-1", "web-2"].map((node) => cluster.started(node, secrets, overUnicast(2))),
+    );
+    await cluster.pass(3_000);
+    const hosts = [...old, await cluster.started("web-3", secrets, overUnicast(3))];
+    await neverTwice(cluster, hosts, 6_000);
+    for (const host of old) await host.module.apply(overUnicast(3), secrets);
+    await cluster.pass(2_000);
+    expect(hosts.map(({ kernel }) => kernel.owned.length)).toEqual([1366, 1365, 1365]);
+    for (const host of old) await host.module.apply(overUnicast(2), secrets);
+    await neverTwice(cluster, hosts, 6_000);
+  });
+});
+
+test("the failback delay applies after a crash, but not to a new host or to an agent that was restarted", async () => {
+  using cluster = new TestCluster();
+  const policy = policyOf({ failbackDelayS: 60 });
+  await cluster.started("web-1", secrets, policy);
+  await cluster.pass(2_000);
+  const shareAfterStart = async (): Promise<[TestHost, number]> => {
+    const host = await cluster.started("web-2", secrets, policy);
+    await cluster.pass(2_000);
+    return [host, host.kernel.owned.length];
+  };
+  const [added, whenNew] = await shareAfterStart();
+  await cluster.during(added.module.stop({ keepDataPlane: true }), 2_000);
+  const [restarted, afterRestart] = await shareAfterStart();
+  await cluster.during(restarted.module.stop({ keepDataPlane: true }), 2_000);
+  // An agent that starts and never stops in order.
+  cluster.host("web-2");
+  const [returned, afterCrash] = await shareAfterStart();
+  expect([whenNew, afterRestart, afterCrash]).toEqual([2048, 2048, 0]);
+  expect(returned.status()).toMatchObject({
+    state: "converged",
+    cause: expect.stringMatching(/^failback delay/),
+  });
 });

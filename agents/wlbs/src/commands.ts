@@ -141,11 +141,13 @@ async function buildFilterContext({ driver, status }: CommandContext): Promise<F
   };
 }
 
-/** The lowest host ID among members that are not draining; 0 if there is none. */
+/** The lowest host ID among members that are not draining, with waiting ones last; 0 if there is none. */
 function findDefaultHost({ members, isDefaultHost, hostId }: WlbsStatus): number {
   if (isDefaultHost) return hostId;
-  const eligible = members.filter(({ isMember, state }) => isMember && state !== "draining");
-  return eligible.map((member) => member.hostId).toSorted((a, b) => a - b)[0] ?? 0;
+  const eligible = members.filter(
+    (member) => member.hostId !== hostId && member.isMember && member.state !== "draining",
+  );
+  return (eligible.find(({ isWaiting }) => !isWaiting) ?? eligible[0])?.hostId ?? 0;
 }
 
 function toResult({ code, message }: CommandReply): CommandResult {

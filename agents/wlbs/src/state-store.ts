@@ -1,12 +1,12 @@
 /**
- * The two things that a host persists across restarts: the state that the admin last requested, and the last
- * incarnation number used. It learns everything else from the cluster.
+ * What a host persists across restarts: the state that the admin last requested, the last incarnation number used, and
+ * whether the agent stopped in order. It learns everything else from the cluster.
  */
 import { join } from "node:path";
 import { errorText } from "@bulkhead/core/fleet";
 import type { DesiredState } from "@bulkhead/core/wlbs";
 import { type Parsed, parsed, unreadable } from "@bulkhead/protocol";
-import { createStateFile, type StateFile } from "@bulkhead/runtime";
+import { createStateFile, type StateFile, thisBoot } from "@bulkhead/runtime";
 
 const runStates: readonly unknown[] = [
   "started",
@@ -19,6 +19,8 @@ interface SavedState {
   /** Null until the first command. */
   wanted: DesiredState | null;
   incarnation: number;
+  /** The boot in which the last agent handed over its clients and exited. */
+  leftInBoot?: string;
 }
 
 export class StateStore {
@@ -27,13 +29,21 @@ export class StateStore {
   #isSaved = true;
   /** Why the file could not be read, or why the latest state could not be written; null if there is no error. */
   problem: string | null;
+  /** Whether the host is back after a failure or a reboot, unlike a new host or an agent that was only restarted. */
+  readonly isReturning: boolean;
 
   constructor(stateDir: string) {
     this.#file = createStateFile(join(stateDir, "wlbs.json"), parseSavedState);
     const entry = this.#file.read();
     this.problem = entry.kind === "torn" ? entry.problem : null;
     const found = entry.kind === "good" ? entry.value : entry.kind === "torn" ? entry.lastGood : null;
-    this.#state = found ?? { wanted: null, incarnation: 0 };
+    this.#state = { wanted: found?.wanted ?? null, incarnation: found?.incarnation ?? 0 };
+    this.isReturning = Boolean(found) && found?.leftInBoot !== thisBoot().bootId;
+  }
+
+  /** Records that this agent exits on request. */
+  leave(): void {
+    this.#write({ ...this.#state, leftInBoot: thisBoot().bootId });
   }
 
   get wanted(): DesiredState | null {
@@ -77,10 +87,14 @@ export class StateStore {
 }
 
 function parseSavedState(value: unknown): Parsed<SavedState> {
-  const { wanted: found, incarnation } = toRecord(value);
+  const { wanted: found, incarnation, leftInBoot } = toRecord(value);
   const wanted = found === null ? null : parseDesiredState(found);
   if (wanted === undefined || !Number.isSafeInteger(incarnation)) return unreadable("unknown fields");
-  return parsed({ wanted, incarnation: incarnation as number });
+  return parsed({
+    wanted,
+    incarnation: incarnation as number,
+    ...(typeof leftInBoot === "string" && { leftInBoot }),
+  });
 }
 
 /** Returns undefined if invalid. Versions without port rule commands stored only the state, as a string. */

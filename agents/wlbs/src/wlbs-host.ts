@@ -109,7 +109,12 @@ export class WlbsHost {
     secrets: Record<string, string>,
   ): Promise<void> {
     const me = findOwnHost(policy, this.#context.node);
-    await this.#driver.apply({ policy, keys, resume: this.#store.wanted });
+    await this.#driver.apply({
+      policy,
+      keys,
+      resume: this.#store.wanted,
+      isReturning: this.#store.isReturning,
+    });
     this.#policy = policy;
     this.#listeners.use(policy);
     const rules = resolveSecrets(policy.rules, secrets);
@@ -195,6 +200,8 @@ export class WlbsHost {
     const { clock } = this.#context;
     const deadline = clock.monotonicMs() + exitLimitMs;
     await this.#stopLoops();
+    // A restart must not cut a failback delay short.
+    if (this.#driverStatus && this.#driverStatus.machine.failbackAt === undefined) this.#store.leave();
     try {
       await this.#driver.leave();
     } catch (error) {

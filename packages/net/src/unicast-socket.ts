@@ -11,8 +11,8 @@ export interface UnicastOptions {
 }
 
 export interface UnicastTransport {
-  /** Sends to the same port at the given address, best effort. */
-  send(bytes: Uint8Array, to: string): void;
+  /** Best effort. `toPort` defaults to our own port. */
+  send(bytes: Uint8Array, to: string, toPort?: number): void;
   close(): void;
 }
 
@@ -26,14 +26,31 @@ export const openUnicast: OpenUnicast = async ({ address, port, inlet, onDatagra
   // If this socket cannot be opened, we only lose the way around a closed firewall.
   const inletSocket = await openSocket({ address: inlet.group, port: inlet.port }).catch(() => null);
   inletSocket?.on("message", (bytes, peer) => onDatagram(bytes, senderOf(peer.port, address)));
+  // Datagrams for a dead peer wait for ARP, and count against their socket's buffer meanwhile. On a shared socket, a few dead
+  // peers would hold up the heartbeats to all others.
+  const senders = new Map<string, Socket>();
+  const senderFor = (to: string): Socket | undefined => {
+    const known = senders.get(to);
+    if (known) return known;
+    const sender = newSocket();
+    senders.set(to, sender);
+    // The kernel delivers to any one of the sockets that share the port.
+    sender.on("message", (bytes, peer) => onDatagram(bytes, peer.address));
+    sender.on("error", () => {
+      if (senders.get(to) === sender && senders.delete(to)) sender.close();
+    });
+    sender.bind({ port, address });
+    return senders.get(to);
+  };
   let isOpen = true;
   return {
     // Send errors are ignored: a peer being down is expected here.
-    send(bytes, to) {
-      if (isOpen) socket.send(bytes, port, to, () => undefined);
+    send(bytes, to, toPort = port) {
+      if (isOpen) senderFor(to)?.send(bytes, toPort, to, () => undefined);
     },
     close() {
-      if (isOpen) for (const each of [socket, inletSocket]) each?.close();
+      if (isOpen) for (const each of [socket, inletSocket, ...senders.values()]) each?.close();
+      senders.clear();
       isOpen = false;
     },
   };
@@ -44,9 +61,13 @@ function senderOf(port: number, own: string): string {
   return [...own.split(".").slice(0, 2), port >> 8, port & 0xff].join(".");
 }
 
-function openSocket({ address, port }: { address: string; port: number }): Promise<Socket> {
+function newSocket(): Socket {
   const lookup: SocketOptions["lookup"] = (name, _options, done) => done(null, name, 4);
-  const socket = createSocket({ type: "udp4", reuseAddr: true, lookup });
+  return createSocket({ type: "udp4", reuseAddr: true, lookup });
+}
+
+function openSocket({ address, port }: { address: string; port: number }): Promise<Socket> {
+  const socket = newSocket();
   return new Promise((resolve, reject) => {
     socket.once("error", (error) => {
       socket.close();

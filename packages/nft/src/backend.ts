@@ -13,7 +13,7 @@ import type {
 import { readConnections } from "./connections/sockets.ts";
 import { readExisting } from "./existing-rules.ts";
 import { readBridge } from "./interfaces/bridge-uplink.ts";
-import { readInterface } from "./interfaces/interface-reader.ts";
+import { readInterface, readRoutes } from "./interfaces/interface-reader.ts";
 import { addItem, closeConnections, removeItem } from "./interfaces/interface-tools.ts";
 import { NeighborRequester } from "./interfaces/neighbor-requester.ts";
 import { isPresent, noteOf, type PresenceItem, sameItem, wantedItems } from "./interfaces/presence.ts";
@@ -155,9 +155,8 @@ export class NftBackend implements DataPlaneBackend {
     this.#presence = change.noted;
     this.#applied = plane;
     await this.renew(how.leaseLeft);
-    if (hasMoved || change.added.some(({ kind }) => kind === "address") || hasAnswerChanged(plane, before)) {
-      this.#announce(plane);
-    }
+    const isNew = hasMoved || change.added.some(({ kind }) => kind === "address");
+    if (!plane.isQuiet && (isNew || hasAnswerChanged(plane, before))) this.#announce(plane);
     return isChanged || change.added.length > 0 || change.gone.length > 0;
   }
 
@@ -219,7 +218,8 @@ export class NftBackend implements DataPlaneBackend {
       ...this.#features,
       renewal: await this.#packets.endpoint(),
     };
-    return wanted.filter((item) => !isPresent(item, state));
+    const routes = wanted.some(({ kind }) => kind === "route") ? await readRoutes(plane.interface) : [];
+    return wanted.filter((item) => !isPresent(item, { ...state, routes }));
   }
 
   #factsOf({ dedicatedIp }: DataPlane): HostFacts {
@@ -297,12 +297,16 @@ function addressesOf(items: readonly PresenceItem[]): string[] {
 const isMulticast = (ipv4: string): boolean => Number(ipv4.split(".")[0]) >= 224;
 
 /** The MAC with which this host answers for the VIPs. In direct mode only the front host answers, with its own. */
-function answerOf({ clusterMac, isFront }: DataPlane): string {
+function answerOf({ clusterMac, isFront, isQuiet }: DataPlane): string {
+  if (isQuiet) return "none";
   return clusterMac ?? (isFront ? "own" : "none");
 }
 
 /** Without an announcement, clients would keep the old MAC for minutes, because replies keep confirming their entry. */
 function hasAnswerChanged(plane: DataPlane, before: DataPlane | null): boolean {
   const answer = answerOf(plane);
-  return answer !== "none" && (before === null || answer !== answerOf(before));
+  return (
+    answer !== "none" &&
+    (before === null || answer !== answerOf(before) || plane.announcement !== before.announcement)
+  );
 }

@@ -104,7 +104,14 @@ export class SimHost {
 
   givePolicy(policy: WlbsPolicy): void {
     this.policy = policy;
-    this.feed({ kind: "policy", now: 0, policy, node: this.node, resume: this.disk });
+    this.feed({
+      kind: "policy",
+      now: 0,
+      policy,
+      node: this.node,
+      resume: this.disk,
+      isReturning: this.#bootCount > 1,
+    });
     const before = this.#probed;
     this.#probed = policy.rules.flatMap(({ name, probe, mode }) =>
       probe && mode !== "disabled" ? [name] : [],

@@ -5,7 +5,7 @@
  */
 import { expect, test } from "vitest";
 import { runScenario, type ScenarioResult } from "./scenarios/run-scenario.ts";
-import { deafFrom, laterFrom, listsFrom } from "./scenarios/scenario.ts";
+import { deafFrom, directFrom, laterFrom, listsFrom } from "./scenarios/scenario.ts";
 import { ScenarioTally } from "./sim/tally.ts";
 import { runScenarios } from "./sim/worker-pool.ts";
 
@@ -42,6 +42,15 @@ test.each([
   await runScenarios({ from, scenarios: Math.ceil(SCENARIOS / 6), threads: 2, onResult });
   expect(broken.map(({ report }) => report).slice(0, 2)).toEqual([]);
 });
+
+test.runIf(process.env.BULKHEAD_LONG === "1").each([0, 1, 2, 3, 4, 5, 6, 7])(
+  "scenario %i with direct mode, unicast heartbeats and a failback delay violates no invariant",
+  { timeout: 120_000 },
+  (offset) => {
+    const { report, violations } = runScenario(directFrom + offset);
+    expect(violations, report).toEqual([]);
+  },
+);
 
 /** Regression seeds, each of which once violated an invariant. */
 const REGRESSION_SEEDS = [

@@ -64,7 +64,7 @@ export async function check({ root, socket }: NodePaths): Promise<Check> {
     link,
     ...(facts.service === "wlbs" ? [await awaitJoined(socket)] : []),
     ...missingPackages(facts.service, root),
-    ...(await firewallAdvice(facts.service)),
+    ...(await firewallAdvice(socket)),
   ];
   return { isLinked: facts.linked, lines };
 }

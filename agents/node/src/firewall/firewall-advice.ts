@@ -1,6 +1,6 @@
 /** Lists the ports that the local firewall blocks for Bulkhead, and the commands to open them. */
 
-import { adviceLines, type Tier } from "@bulkhead/core/firewall";
+import { adviceLines, type Tier, withoutIgmp } from "@bulkhead/core/firewall";
 import { requestLocalServer } from "@bulkhead/runtime";
 import type { Command } from "commander";
 import * as z from "zod";
@@ -11,9 +11,10 @@ import { readFirewall } from "./read-firewall.ts";
 const tiers: readonly Tier[] = ["wlbs", "mscs", "witness"];
 
 /** Returns lines to print, or none if nothing is blocked. A machine without a service is checked for all tiers. */
-export async function firewallAdvice(service: "none" | Tier): Promise<string[]> {
-  const firewall = await readFirewall();
-  return firewall ? adviceLines(firewall, service === "none" ? tiers : [service]) : [];
+export async function firewallAdvice(socketPath: string): Promise<string[]> {
+  const [firewall, { service, needsIgmp }] = await Promise.all([readFirewall(), roleOf(socketPath)]);
+  if (!firewall) return [];
+  return adviceLines(needsIgmp ? firewall : withoutIgmp(firewall), service === "none" ? tiers : [service]);
 }
 
 /** `bulkhead-agent firewall`: exits with code 1 if a required port is blocked. */
@@ -22,7 +23,7 @@ export function addFirewallCommand(program: Command, socketPath: string): void {
     .command("firewall")
     .description("list required ports that the local firewall blocks, and the commands to open them")
     .action(async () => {
-      const lines = await firewallAdvice(await serviceOf(socketPath));
+      const lines = await firewallAdvice(socketPath);
       if (lines.length > 0) process.exitCode = exitCodes.failed;
       const text =
         lines.length > 0
@@ -32,12 +33,15 @@ export function addFirewallCommand(program: Command, socketPath: string): void {
     });
 }
 
-const facts = z.object({ data: z.object({ service: z.enum(["none", "wlbs", "mscs", "witness"]) }) });
+const role = z.object({
+  service: z.enum(["none", "wlbs", "mscs", "witness"]),
+  needsIgmp: z.boolean().default(true),
+});
 
-/** Returns "none" if the agent does not respond, because the machine's tier is then unknown. */
-async function serviceOf(socketPath: string): Promise<"none" | Tier> {
+/** The service is "none" if the agent does not respond, because the machine's tier is then unknown. */
+async function roleOf(socketPath: string): Promise<z.infer<typeof role>> {
   const answer = await requestLocalServer(socketPath, { verb: "status" }, { timeoutMs: 5_000 }).catch(
     () => null,
   );
-  return facts.safeParse(answer).data?.data.service ?? "none";
+  return z.object({ data: role }).safeParse(answer).data?.data ?? { service: "none", needsIgmp: true };
 }

@@ -1,5 +1,5 @@
 /** Raises a warning while the local firewall blocks ports that the node's service needs. */
-import { blockedPortsWarning, type Tier } from "@bulkhead/core/firewall";
+import { blockedPortsWarning, type Tier, withoutIgmp } from "@bulkhead/core/firewall";
 import {
   type Clock,
   type Health,
@@ -23,22 +23,27 @@ export interface FirewallWatchOptions {
   log: Logger;
   health: Health;
   service(): "none" | Tier;
+  needsIgmp?(): boolean;
   /** Test override for reading the local firewall. */
   read?: typeof readFirewall;
 }
 
 export function watchFirewall(options: FirewallWatchOptions): TaskLoop {
-  const { clock, log, health, service, read = readFirewall } = options;
-  let seen: { tier: "none" | Tier; isClosed: boolean; atMs: number } | null = null;
+  const { clock, log, health, service, needsIgmp = () => true, read = readFirewall } = options;
+  let seen: { role: string; isClosed: boolean; atMs: number } | null = null;
   const run = async (): Promise<void> => {
     const tier = service();
     const atMs = clock.monotonicMs();
-    if (seen?.tier === tier && !seen.isClosed && atMs - seen.atMs < cleanIntervalMs) return;
+    const role = `${tier} ${needsIgmp()}`;
+    if (seen?.role === role && !seen.isClosed && atMs - seen.atMs < cleanIntervalMs) return;
     const firewall = tier === "none" ? null : await read(runWithLongTimeout, runOutsideSandbox);
-    const text = firewall && tier !== "none" ? blockedPortsWarning(firewall, tier) : null;
+    const text =
+      firewall && tier !== "none"
+        ? blockedPortsWarning(needsIgmp() ? firewall : withoutIgmp(firewall), tier)
+        : null;
     if (text === null) health.clear(warningName);
     else health.raise(warningName, text);
-    seen = { tier, isClosed: text !== null, atMs };
+    seen = { role, isClosed: text !== null, atMs };
   };
   return startTaskLoop({ name: "firewall", clock, log, periodMs, run });
 }

@@ -2,8 +2,10 @@
  * The only path by which a policy reaches this node: verify, check, record the attempt, apply, record the success.
  * Bundles from the link and from files share this path and are processed one at a time.
  */
+
 import { errorText, type OfferedPolicy, type Refusal, refuseBundle } from "@bulkhead/core/fleet";
 import { isSecretId, namedRedactions, type Redactions, redact, secretsUsedBy } from "@bulkhead/core/secrets";
+import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 import {
   type BundleEnvelope,
   type BundleSecrets,
@@ -96,6 +98,13 @@ export class PolicyManager {
 
   get cluster(): string | null {
     return latchOf(this.#state)?.cluster ?? null;
+  }
+
+  /** The applied policy of a front host; otherwise null. */
+  get frontPolicy(): WlbsPolicy | null {
+    const policy = this.#state.applied?.payload.policy;
+    // It passed the tier's parser before it was applied.
+    return policy?.service === "wlbs" ? (policy.wlbs as WlbsPolicy) : null;
   }
 
   get mustRestart(): boolean {

@@ -4,6 +4,8 @@
 export interface ReceivedDatagram {
   bytes: Uint8Array;
   from: string;
+  /** It arrived by unicast. */
+  isCopy: boolean;
   readAt: number;
 }
 

@@ -239,7 +239,7 @@ export class DriverThread implements Driver {
   async #reapply(config: DriverConfig): Promise<void> {
     const worker = this.#worker;
     try {
-      await this.#call("apply", { ...config, resume: this.#options.wanted() });
+      await this.#call("apply", { ...config, resume: this.#options.wanted(), isReturning: true });
       this.#options.onReplaced();
     } catch (error) {
       this.#options.log.error({ problem: errorText(error) }, "the new thread cannot apply the policy yet");

@@ -31,10 +31,12 @@ export interface DriverConfig {
   keys: readonly HeartbeatKey[];
   /** The desired state from before a restart. Used only with the first configuration. */
   resume: DesiredState | null;
+  /** Whether that restart followed a failure or a reboot. */
+  isReturning?: boolean;
 }
 
 /** A result from the main thread that the state machine needs. */
-export type MainThreadEvent = Extract<UntimedEvent, { kind: "health" | "countFailed" }>;
+export type MainThreadEvent = Extract<UntimedEvent, { kind: "health" | "countFailed" | "announce" }>;
 
 export interface DriverStatus {
   machine: MachineStatus;

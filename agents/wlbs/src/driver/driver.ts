@@ -119,14 +119,14 @@ export class WlbsDriver implements Driver {
     });
   }
 
-  async apply({ policy, keys, resume }: DriverConfig): Promise<void> {
+  async apply({ policy, keys, resume, isReturning = false }: DriverConfig): Promise<void> {
     this.#heartbeats.useKeys(keys);
     const me = findOwnHost(policy, this.#options.node);
     await this.#link.follow(me);
     await this.#heartbeats.moveTo(policy, me);
     this.#timing = policy.heartbeat;
     this.#handoverMs = Math.min(timingOf([policy]).refusedMs, maxHandoverMs);
-    this.#machine.dispatch({ kind: "policy", policy, node: this.#options.node, resume });
+    this.#machine.dispatch({ kind: "policy", policy, node: this.#options.node, resume, isReturning });
     if (this.#loops.length === 0) this.#startLoops();
     this.#statusScheduler.now();
   }
@@ -319,7 +319,7 @@ export class WlbsDriver implements Driver {
   }
 
   async #runProbes(): Promise<void> {
-    if (this.#kernel.plane) this.#heartbeats.probe();
+    if (this.#kernel.plane?.clusterMac) this.#heartbeats.probe();
     this.#reportRejected();
     await this.#reportBlocked();
   }

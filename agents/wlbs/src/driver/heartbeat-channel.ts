@@ -1,12 +1,14 @@
 /**
  * Sends and receives heartbeats on the policy's address, and reopens the socket when it fails or the address changes.
- * After a change the old socket stays in use for a while, because peers may not have switched yet.
+ * After a change the old socket stays in use for a while, because peers may not have switched yet. With the unicast
+ * transport, the multicast socket only listens and sends test frames.
  */
 
 import { errorText } from "@bulkhead/core/fleet";
 import {
   type ClusterHost,
   type HeartbeatSignal,
+  hasUnicastHeartbeats,
   type Link,
   type MemberId,
   probePort,
@@ -73,6 +75,7 @@ export class HeartbeatChannel {
   #pending: Omit<ReceivedDatagram, "readAt">[] = [];
   readonly #deferred = new DeferredHeartbeats();
   #closed = false;
+  #isUnicast = false;
   /** Index of the interface on which the socket joined the group. */
   #interfaceIndex: number | undefined;
   /** This host's ID; 0 until it is known. */
@@ -85,7 +88,8 @@ export class HeartbeatChannel {
     this.#wallClock = new SteadyWallClock(options.clock);
     this.rejections = new RejectionCounter(options.clock, options.log);
     const { openUnicast: open, clock, log } = options;
-    const onDatagram = (bytes: Uint8Array, from: string): void => this.#enqueue({ bytes, from });
+    const onDatagram = (bytes: Uint8Array, from: string): void =>
+      this.#enqueue({ bytes, from, isCopy: true });
     this.#unicast = open ? new UnicastHeartbeats({ open, clock, log, onDatagram }) : null;
   }
 
@@ -101,9 +105,13 @@ export class HeartbeatChannel {
     const endpoint = { group, port, address: me.dedicatedIp, cluster };
     this.#hostId = me.hostId;
     const isUnchanged = this.#transport && JSON.stringify(endpoint) === JSON.stringify(this.#endpoint);
-    if (isUnchanged) return this.#unicast?.moveTo(policy, me);
-    const transport = await this.#open(endpoint);
-    await this.#unicast?.moveTo(policy, me);
+    const transport = isUnchanged ? null : await this.#open(endpoint);
+    await this.#unicast?.moveTo(policy, me).catch(async (error: unknown) => {
+      await transport?.close();
+      throw error;
+    });
+    this.#isUnicast = hasUnicastHeartbeats(policy);
+    if (!transport) return;
     await this.#previous?.close();
     const previous = this.#transport;
     this.#previous = previous;
@@ -129,8 +137,8 @@ export class HeartbeatChannel {
   send(message: WlbsMessage): void {
     if (!this.#codec) return;
     const datagram = this.#codec.encode(message, this.#wallClock.nowMs());
-    this.#transport?.send(datagram);
-    this.#previous?.send(datagram);
+    if (!this.#isUnicast) this.#transport?.send(datagram);
+    if (!this.#isUnicast) this.#previous?.send(datagram);
     this.#unicast?.sent(datagram);
   }
 
@@ -146,7 +154,10 @@ export class HeartbeatChannel {
 
   /** Sends an unsigned signal for peers whose firewalls drop our heartbeats. */
   sendSignal(signal: HeartbeatSignal): void {
-    if (this.#endpoint) this.#transport?.probe(probePayload, signalPort(this.#endpoint.port, signal));
+    if (!this.#endpoint) return;
+    const port = signalPort(this.#endpoint.port, signal);
+    if (this.#isUnicast) this.#unicast?.signal(probePayload, port);
+    else this.#transport?.probe(probePayload, port);
   }
 
   /** Sends a frame that the data plane readdresses to the cluster MAC, so that peers can check that they get it. */
@@ -179,7 +190,7 @@ export class HeartbeatChannel {
       ...endpoint,
       onDatagram: (bytes, from) => {
         this.#unicast?.noteMulticast(from);
-        this.#enqueue({ bytes, from });
+        this.#enqueue({ bytes, from, isCopy: false });
       },
       onBroken: (reason) => this.#scheduleReopen(endpoint, reason),
     });
@@ -193,7 +204,7 @@ export class HeartbeatChannel {
 
   #read(): void {
     const readAt = this.#options.machine.now();
-    const arrivals = this.#pending.map(({ bytes, from }) => ({ bytes, from, readAt }));
+    const arrivals = this.#pending.map(({ bytes, from, isCopy }) => ({ bytes, from, isCopy, readAt }));
     this.#pending = [];
     if (this.#closed) return;
     if (this.#tryDefer(arrivals, readAt)) return this.#options.onDeferred();
@@ -221,7 +232,9 @@ export class HeartbeatChannel {
     const wallMs = this.#wallClock.nowMs();
     for (const arrival of arrivals) {
       const message = this.#decode(arrival, wallMs);
-      if (message) heard.push({ message, heardAt: arrival.readAt });
+      if (!message) continue;
+      if (arrival.isCopy) this.#unicast?.noteAuthentic(arrival.from);
+      heard.push({ message, heardAt: arrival.readAt });
     }
     return heard;
   }

@@ -1,12 +1,19 @@
 /**
- * Unicast fallback for a firewall or switch that drops multicast heartbeats. A host that misses a peer sends it a
- * request, and then gets a unicast copy of each heartbeat for a while. Most firewalls admit replies, and our rules
- * route them around the rest (`packages/nft/src/ruleset/heartbeats.ts`). Without this fallback, the host would assume
- * that it is the only one left and serve every other host's clients too.
+ * Unicast copies of heartbeats. With `heartbeatTransport: unicast`, every peer gets them. Otherwise they are the fallback
+ * for a firewall or switch that drops multicast: a host that misses a peer sends it a request, and then gets copies for
+ * a while. Without them, the host would assume that it is the only one left and serve every other host's clients too.
+ * Most firewalls admit replies, and our rules route them around the rest (`packages/nft/src/ruleset/heartbeats.ts`).
+ *
+ * Requests are sent under both transports, so hosts keep hearing each other while a policy changes the transport.
  */
 
 import { errorText } from "@bulkhead/core/fleet";
-import { type ClusterHost, loopbackEndpoint, type WlbsPolicy } from "@bulkhead/core/wlbs";
+import {
+  type ClusterHost,
+  hasUnicastHeartbeats,
+  loopbackEndpoint,
+  type WlbsPolicy,
+} from "@bulkhead/core/wlbs";
 import type { OpenUnicast, UnicastTransport } from "@bulkhead/net";
 import type { Clock, Logger } from "@bulkhead/runtime";
 
@@ -23,6 +30,9 @@ const missedPeriods = 1.2;
 /** Multicast silence shorter than this is treated as ordinary packet loss. */
 export const blockedMs = (periodMs: number): number => Math.max(5_000, 3 * periodMs);
 
+/** Room for a full cluster, and as many hosts again that the policy does not list. */
+const maxPeers = 64;
+
 const never = Number.NEGATIVE_INFINITY;
 
 export interface UnicastHeartbeatsOptions {
@@ -34,6 +44,10 @@ export interface UnicastHeartbeatsOptions {
 
 /** Monotonic timestamps in ms. */
 interface Peer {
+  /** False for a host that only an older or newer policy lists. It is a peer for as long as we hear it. */
+  isListed: boolean;
+  /** Since when its multicast heartbeats should have arrived. */
+  expectedSince: number;
   lastMulticastAt: number;
   lastUnicastAt: number;
   /** When we last asked the peer for copies, when it last asked us, and when we last sent it one. */
@@ -46,6 +60,8 @@ export class UnicastHeartbeats {
   readonly #options: UnicastHeartbeatsOptions;
   /** Keyed by dedicated IP. */
   #peers = new Map<string, Peer>();
+  /** Whether the policy's transport is unicast. */
+  #isOnlyPath = false;
   #periodMs = 0;
   #detectMs = 0;
   #endpoint = "";
@@ -57,13 +73,15 @@ export class UnicastHeartbeats {
     this.#options = options;
   }
 
-  /** Never rejects, because multicast heartbeats work without this fallback. */
-  async moveTo({ hosts, heartbeat, heartbeatPort: port }: WlbsPolicy, me: ClusterHost): Promise<void> {
+  /** Rejects only if the transport is unicast, because multicast heartbeats work without copies. */
+  async moveTo(policy: WlbsPolicy, me: ClusterHost): Promise<void> {
+    const { heartbeat, heartbeatPort: port } = policy;
     const now = this.#options.clock.monotonicMs();
-    const others = hosts.filter(({ hostId }) => hostId !== me.hostId);
-    this.#peers = new Map(
-      others.map(({ dedicatedIp }) => [dedicatedIp, this.#peers.get(dedicatedIp) ?? newPeer(now)]),
-    );
+    this.#listPeers(policy, me, now);
+    // Multicast was not expected until now, so its absence so far is no fault.
+    if (this.#isOnlyPath && !hasUnicastHeartbeats(policy))
+      for (const peer of this.#peers.values()) peer.expectedSince = now;
+    this.#isOnlyPath = hasUnicastHeartbeats(policy);
     this.#periodMs = heartbeat.periodMs;
     this.#detectMs = heartbeat.periodMs * heartbeat.tolerance;
     const endpoint = `${me.dedicatedIp}:${port}`;
@@ -81,6 +99,7 @@ export class UnicastHeartbeats {
       // A host that starts behind a firewall must never assume, even briefly, that it is the first.
       for (const [address, peer] of this.#peers) this.#requestCopies(address, peer, now);
     } catch (error) {
+      if (this.#isOnlyPath) throw new Error(`Cannot start heartbeats on ${endpoint}: ${errorText(error)}.`);
       log.warn(
         { problem: errorText(error) },
         "cannot send unicast heartbeats to hosts whose firewall drops multicast",
@@ -88,22 +107,52 @@ export class UnicastHeartbeats {
     }
   }
 
+  #listPeers({ hosts }: WlbsPolicy, me: ClusterHost, now: number): void {
+    for (const peer of this.#peers.values()) peer.isListed = false;
+    for (const { dedicatedIp } of hosts)
+      this.#peers.set(dedicatedIp, { ...(this.#peers.get(dedicatedIp) ?? newPeer(now)), isListed: true });
+    this.#peers.delete(me.dedicatedIp);
+  }
+
+  /**
+   * Call for each copy with a valid signature. A host that was added before we got the policy that lists it must hear us, or it
+   * would form a cluster of its own.
+   */
+  noteAuthentic(from: string): void {
+    if (this.#peers.has(from) || this.#peers.size >= maxPeers) return;
+    const now = this.#options.clock.monotonicMs();
+    const peer = { ...newPeer(now), lastUnicastAt: now, requestReceivedAt: now };
+    this.#peers.set(from, peer);
+    this.#copyTo(from, peer, now);
+  }
+
+  /** Sends a datagram to another port of every peer. */
+  signal(bytes: Uint8Array, port: number): void {
+    for (const address of this.#peers.keys()) this.#transport?.send(bytes, address, port);
+  }
+
   noteMulticast(from: string): void {
     const peer = this.#peers.get(from);
     if (peer) peer.lastMulticastAt = this.#options.clock.monotonicMs();
   }
 
-  /** Call with each datagram that was just multicast. */
+  /** Call with each datagram that this host sends. */
   sent(datagram: Uint8Array): void {
     const { clock } = this.#options;
     const now = clock.monotonicMs();
     this.#last = { datagram, at: now };
-    for (const [address, peer] of this.#peers)
-      if (now - peer.requestReceivedAt < this.#copyWindowMs) this.#copyTo(address, peer, now);
+    for (const [address, peer] of this.#peers) {
+      if (!peer.isListed && now - lastHeardAt(peer) > this.#copyWindowMs + this.#detectMs)
+        this.#peers.delete(address);
+      else if (this.#isOnlyPath || now - peer.requestReceivedAt < this.#copyWindowMs)
+        this.#copyTo(address, peer, now);
+    }
     this.#requestMissing();
     // If a peer will count as missing within half a period, check again then.
     const isAnyLate = [...this.#peers.values()].some(
-      ({ lastMulticastAt }) => now - lastMulticastAt >= (missedPeriods - 0.5) * this.#periodMs,
+      (peer) =>
+        now - (this.#isOnlyPath ? lastHeardAt(peer) : peer.lastMulticastAt) >=
+        (missedPeriods - 0.5) * this.#periodMs,
     );
     this.#cancelRecheck();
     if (isAnyLate) this.#cancelRecheck = clock.after(this.#periodMs / 2, () => this.#requestMissing());
@@ -127,29 +176,26 @@ export class UnicastHeartbeats {
   /** Whether this peer's heartbeats may arrive twice, by multicast and by unicast. */
   mayDuplicate(from: string): boolean {
     const peer = this.#peers.get(from);
-    return (
-      peer !== undefined && this.#options.clock.monotonicMs() - peer.requestSentAt < 2 * this.#copyWindowMs
-    );
+    const lastCopyAt = peer ? Math.max(peer.requestSentAt, peer.lastUnicastAt) : never;
+    return this.#options.clock.monotonicMs() - lastCopyAt < 2 * this.#copyWindowMs;
   }
 
-  /** Dedicated IPs of the peers that are heard only by unicast. */
+  /** Dedicated IPs of the peers that are heard only by unicast, although the transport is multicast. */
   blocked(): string[] {
+    if (this.#isOnlyPath) return [];
     const now = this.#options.clock.monotonicMs();
     return [...this.#peers]
       .filter(
         ([, peer]) =>
-          peer.lastUnicastAt - peer.lastMulticastAt > blockedMs(this.#periodMs) &&
-          now - peer.lastUnicastAt < this.#copyWindowMs,
+          peer.lastUnicastAt - Math.max(peer.lastMulticastAt, peer.expectedSince) >
+            blockedMs(this.#periodMs) && now - peer.lastUnicastAt < this.#copyWindowMs,
       )
       .map(([address]) => address);
   }
 
   /** When each peer was last heard, by dedicated IP. Initially, the time when we started listening for it. */
   heardAt(): ReadonlyMap<string, number> {
-    const times = [...this.#peers].map(
-      ([address, peer]) => [address, Math.max(peer.lastMulticastAt, peer.lastUnicastAt)] as const,
-    );
-    return new Map(times);
+    return new Map([...this.#peers].map(([address, peer]) => [address, lastHeardAt(peer)]));
   }
 
   close(): void {
@@ -161,15 +207,15 @@ export class UnicastHeartbeats {
 
   #receive(bytes: Uint8Array, from: string): void {
     const peer = this.#peers.get(from);
-    if (!peer) return;
     const now = this.#options.clock.monotonicMs();
     if (!copyRequest.equals(bytes)) {
-      peer.lastUnicastAt = now;
+      if (peer) peer.lastUnicastAt = now;
       return this.#options.onDatagram(bytes, from);
     }
+    if (!peer) return;
     peer.requestReceivedAt = now;
     // Reply at once, because the peer is about to declare this host dead, but rate-limit the replies.
-    if (now - peer.copiedAt >= this.#periodMs / 2) this.#copyTo(from, peer, now);
+    if (!this.#isOnlyPath && now - peer.copiedAt >= this.#periodMs / 2) this.#copyTo(from, peer, now);
   }
 
   #requestCopies(address: string, peer: Peer, now: number): void {
@@ -178,15 +224,22 @@ export class UnicastHeartbeats {
   }
 
   #copyTo(address: string, peer: Peer, now: number): void {
-    // A stopped host multicasts nothing. Copies of its farewell would look like heartbeats that a switch drops.
+    // A stopped host sends nothing. Copies of its farewell would look like heartbeats that a switch drops.
     if (this.#last === null || now - this.#last.at > 2 * this.#periodMs) return;
     peer.copiedAt = now;
     this.#transport?.send(this.#last.datagram, address);
   }
 }
 
+/** Requests count too: the NIC's record of heartbeats cannot tell them apart. */
+function lastHeardAt({ lastMulticastAt, lastUnicastAt, requestReceivedAt }: Peer): number {
+  return Math.max(lastMulticastAt, lastUnicastAt, requestReceivedAt);
+}
+
 function newPeer(now: number): Peer {
   return {
+    isListed: false,
+    expectedSince: now,
     lastMulticastAt: now,
     lastUnicastAt: never,
     requestSentAt: never,

@@ -6,6 +6,7 @@ import type { NodePolicy } from "@bulkhead/core/plan";
 import {
   type Connection,
   type HookRun,
+  type DataPlane,
   type Link,
   type ObservedHeartbeat,
   signalPort,
@@ -51,7 +52,7 @@ export const connectionTo = (localPort: number, port = 40_000): Connection => ({
 });
 
 const addressOf = (node: string): string =>
-  policy.hosts.find((host) => host.node === node)?.dedicatedIp ?? "";
+  samplePolicy(32).hosts.find((host) => host.node === node)?.dedicatedIp ?? "";
 
 export interface TestHost {
   module: ServiceModule;
@@ -75,21 +76,24 @@ export class TestCluster {
   readonly segment = createFakeSegment();
   readonly clock = new ManualClock();
   readonly #directory = mkdtempSync(join(tmpdir(), "bh-wlbs-"));
-  /** The arrival time of the last frame, by sender and port. */
+  /** The arrival time of the last frame, by "sender destination" and port. */
   readonly #frames = new Map<string, Map<number, number>>();
 
   constructor() {
-    this.segment.onFrame = (from, port) => {
-      const ports = this.#frames.get(from) ?? new Map<number, number>();
-      this.#frames.set(from, ports.set(port, this.clock.monotonicMs()));
+    this.segment.onFrame = (from, port, to) => {
+      const key = `${from} ${to ?? "group"}`;
+      const ports = this.#frames.get(key) ?? new Map<number, number>();
+      this.#frames.set(key, ports.set(port, this.clock.monotonicMs()));
     };
   }
 
   /** The heartbeats that a host's kernel has recorded, even if its firewall dropped them afterward. */
-  #beatsAt(address: string): ObservedHeartbeat[] {
+  #beatsAt(address: string, plane: DataPlane | null): ObservedHeartbeat[] {
     const now = this.clock.monotonicMs();
     const { heartbeatPort } = policy;
-    return [...this.#frames].flatMap(([from, ports]) => {
+    return [...this.#frames].flatMap(([key, ports]) => {
+      const [from = "", to] = key.split(" ");
+      if (to !== (plane?.hasUnicastHeartbeats ? address : "group")) return [];
       const beatAt = ports.get(heartbeatPort);
       if (from === address || beatAt === undefined || this.segment.cut.has(address)) return [];
       const word = (["deaf", "closed"] as const).find(
@@ -103,7 +107,7 @@ export class TestCluster {
   host(node: string): TestHost {
     const { clock, segment } = this;
     const kernel = new FakeBackend(() => clock.monotonicMs());
-    kernel.beats = () => this.#beatsAt(addressOf(node));
+    kernel.beats = () => this.#beatsAt(addressOf(node), kernel.current);
     const warnings: string[] = [];
     const link: Link = { up: true, mac: "02:00:00:00:00:01" };
     const service = { outcome: { ok: true, text: "connection accepted", refused: false } as CheckOutcome };

@@ -102,7 +102,7 @@ function hostCondition(cluster: WlbsCluster, host: WlbsHost, now: number): Condi
         why: `Converging${lasting}: ${status.cause ?? "agreeing with the other hosts"}.`,
       };
     case "converged":
-      return convergedHost(host, status);
+      return convergedHost(host, status, now);
   }
 }
 
@@ -183,7 +183,7 @@ function failingText(node: string, failing: WlbsHostStatus["rules"]): string {
     : `${node} takes no new clients of ${names}`;
 }
 
-function convergedHost(host: WlbsHost, status: WlbsHostStatus): Condition {
+function convergedHost(host: WlbsHost, status: WlbsHostStatus, now: number): Condition {
   if (!status.leaseAlive) {
     return {
       role: "bad",
@@ -206,6 +206,10 @@ function convergedHost(host: WlbsHost, status: WlbsHostStatus): Condition {
       ? `${host.node} is serving ${names}, but its probe has no result yet.`
       : `${host.node} takes no clients of ${names} until its first probe has passed.`;
     return { role: "active", word: "Probe pending", why };
+  }
+  if (status.failbackAt !== undefined) {
+    const why = `${host.node} is back, and takes only clients that no other host can for another ${duration(Math.max(1_000, status.failbackAt - now))}. Start it to end the wait.`;
+    return { role: "active", word: "Failback delay", why };
   }
   if (status.drainingCount > 0) {
     return {

@@ -30,3 +30,8 @@ export function blockedPortsWarning(firewall: Firewall, tier: Tier): string | nu
 function listText(closed: readonly RequiredPorts[]): string {
   return closed.map(formatRequiredPorts).join(" and ");
 }
+
+/** The same firewall, for a host whose cluster uses no multicast and so needs no IGMP. */
+export function withoutIgmp(firewall: Firewall): Firewall {
+  return { ...firewall, isOpen: (ports) => ports.protocol === "igmp" || firewall.isOpen(ports) };
+}

@@ -244,3 +244,15 @@ export const clusterShape = {
   plural: "WLBS clusters",
   fields: clusterFields,
 } as const satisfies Shape;
+
+type Cluster = IntentOf<typeof clusterFields>;
+
+/** Whether each host sends its heartbeats to every peer instead of the multicast group. */
+export function hasUnicastHeartbeats({ heartbeatTransport }: Pick<Cluster, "heartbeatTransport">): boolean {
+  return heartbeatTransport === "unicast";
+}
+
+/** Whether the hosts depend on their membership in the heartbeat group. */
+export function needsGroup(cluster: Pick<Cluster, "heartbeatTransport" | "mode">): boolean {
+  return !hasUnicastHeartbeats(cluster) || cluster.mode === "igmp";
+}

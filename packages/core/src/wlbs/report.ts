@@ -22,6 +22,8 @@ const member = z.object({
   lastHeardMsAgo: z.number().min(0),
   /** Whether it is a member of the reporting host's epoch. */
   isMember: z.boolean().default(true),
+  /** Set during its failback delay. */
+  isWaiting: z.boolean().exactOptional(),
   /** Whether it acknowledges the reporting host's heartbeats. */
   hearsMe: z.boolean().default(true),
   /** Heartbeat loss, and the mean deviation of arrivals from the period, over the last 100 heartbeats. */
@@ -165,6 +167,8 @@ export const wlbsStatus = z.object({
   /** Newest first, at most 32. */
   history: z.array(convergence).max(64).default([]),
   findings: rows(finding).default([]),
+  /** When the failback delay ends. Until then, the host takes only the clients that no other host can. Absent if it is not waiting. */
+  failbackAt: time.exactOptional(),
   drain: drain.nullable().default(null),
   /** Sums over all rules with a distribution. */
   ownedCount: count,

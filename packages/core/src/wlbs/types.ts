@@ -84,6 +84,14 @@ export interface DataPlane {
   /** The heartbeat group and port. Probe frames to the cluster MAC use the next port (see `probePort`). */
   heartbeatGroup: string;
   heartbeatPort: number;
+  /** Set if heartbeats are sent to the dedicated IP. */
+  hasUnicastHeartbeats?: true;
+  /** The IPv4 virtual IPs outside the dedicated IP's subnet. Absent if there are none. */
+  outsideVips?: Vip[];
+  /** Set while another machine still has the virtual IPs: this host neither answers ARP for them nor announces them. */
+  isQuiet?: true;
+  /** Changes whenever the virtual IPs must be announced again. */
+  announcement?: number;
   /** New flows are accepted only while the kernel lease is valid. The agent renews it every period. */
   leaseMs: number;
   /** The upper bound for any lease of this plane. */

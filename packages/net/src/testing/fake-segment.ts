@@ -19,8 +19,10 @@ export interface FakeSegment {
   readonly sent: { from: string; bytes: Uint8Array }[];
   /** The sender and destination port of each probe. */
   readonly probes: { from: string; port: number }[];
-  /** Called for every multicast frame that reaches the peers' NICs, regardless of their firewalls. */
-  onFrame: (from: string, port: number) => void;
+  /** Called for every frame that reaches a peer's NIC, regardless of its firewall. `to` is set for unicast. */
+  onFrame: (from: string, port: number, to?: string) => void;
+  /** Set this to drop all multicast. */
+  dropsMulticast: boolean;
 }
 
 /** Datagrams are delivered synchronously and in order. */
@@ -32,7 +34,7 @@ export function createFakeSegment(): FakeSegment {
   const probes: FakeSegment["probes"] = [];
   const deliver = (from: MulticastOptions, bytes: Uint8Array): void => {
     sent.push({ from: from.address, bytes });
-    if (cut.has(from.address)) return;
+    if (cut.has(from.address) || segment.dropsMulticast) return;
     segment.onFrame(from.address, from.port);
     for (const to of listeners) {
       const isPeer = to !== from && to.group === from.group && to.port === from.port;
@@ -48,7 +50,7 @@ export function createFakeSegment(): FakeSegment {
       },
       probe: (_bytes, port) => {
         probes.push({ from: options.address, port });
-        if (!cut.has(options.address)) segment.onFrame(options.address, port);
+        if (!cut.has(options.address) && !segment.dropsMulticast) segment.onFrame(options.address, port);
       },
       close: async () => {
         listeners.delete(options);
@@ -56,12 +58,25 @@ export function createFakeSegment(): FakeSegment {
     };
     return transport;
   };
-  const openUnicast = createFakeDirect({ cut, firewalls });
-  const segment: FakeSegment = { open, openUnicast, firewalls, cut, sent, probes, onFrame() {} };
+  const openUnicast = createFakeDirect({ cut, firewalls, onFrame: (...frame) => segment.onFrame(...frame) });
+  const segment: FakeSegment = {
+    open,
+    openUnicast,
+    firewalls,
+    cut,
+    sent,
+    probes,
+    onFrame() {},
+    dropsMulticast: false,
+  };
   return segment;
 }
 
-function createFakeDirect({ cut, firewalls }: Pick<FakeSegment, "cut" | "firewalls">): OpenUnicast {
+function createFakeDirect({
+  cut,
+  firewalls,
+  onFrame,
+}: Pick<FakeSegment, "cut" | "firewalls" | "onFrame">): OpenUnicast {
   const listeners = new Map<string, UnicastOptions>();
   /** Outgoing flows, as "from to". The firewall admits replies to them. */
   const opened = new Set<string>();
@@ -73,10 +88,11 @@ function createFakeDirect({ cut, firewalls }: Pick<FakeSegment, "cut" | "firewal
     const { address } = options;
     listeners.set(address, options);
     return {
-      send(bytes, to) {
+      send(bytes, to, port = options.port) {
         opened.add(`${address} ${to}`);
-        const isCut = cut.has(address) || cut.has(to);
-        if (!isCut && isLetIn(address, to)) listeners.get(to)?.onDatagram(bytes, address);
+        if (cut.has(address) || cut.has(to)) return;
+        onFrame(address, port, to);
+        if (port === options.port && isLetIn(address, to)) listeners.get(to)?.onDatagram(bytes, address);
       },
       close: () => void listeners.delete(address),
     };

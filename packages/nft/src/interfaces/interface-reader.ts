@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import { type NetworkInterfaceInfo, networkInterfaces } from "node:os";
 import { firstErrorLine, runTool } from "../tool.ts";
 import { records, rows, textOf } from "./ip-json.ts";
-import type { InterfaceState } from "./presence.ts";
+import { type InterfaceState, routeMetric } from "./presence.ts";
 
 /** The state of an interface. `linkLocal` is null if there is no such address yet or IPv6 is disabled. */
 export type InterfaceReading = InterfaceState & { linkLocal: string | null };
@@ -19,6 +19,21 @@ export async function readInterface(name: string, hasUnicast: boolean): Promise<
   if (!hasUnicast) return reading;
   const { stdout } = await runTool("bridge", ["-j", "fdb", "show", "dev", name]);
   return { ...reading, macs: [...reading.macs, ...macsOf(stdout)] };
+}
+
+/** The networks of the routes that we added to the interface. */
+export async function readRoutes(name: string): Promise<string[]> {
+  const { stdout } = await runTool("ip", [
+    "-j",
+    "-4",
+    "route",
+    "show",
+    "dev",
+    name,
+    "metric",
+    `${routeMetric}`,
+  ]);
+  return records(stdout).map((route) => textOf(route["dst"]));
 }
 
 /** Synchronous: the file is tiny, and thread pool threads started from here would inherit real-time priority. */

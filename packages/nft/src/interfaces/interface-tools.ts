@@ -3,7 +3,8 @@
 import { firstErrorLine, runTool } from "../tool.ts";
 import { addCalls, type PresenceItem, removeCalls, type ToolCall } from "./presence.ts";
 
-const alreadyExists = /File exists/;
+/** An interface that is down takes no route. The repair adds it once the interface is up. */
+const alreadyExists = /File exists|device is not up|Network is down/;
 const alreadyGone =
   /Cannot assign requested address|Cannot find device|No such (?:device|file|process)|not found/;
 /** Fixes for known error messages. */

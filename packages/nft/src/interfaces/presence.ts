@@ -1,14 +1,15 @@
 /**
- * The items that a cluster adds to an interface: the VIPs, and a way to receive the cluster MAC. Computes the desired
- * items and the `ip` and `bridge` commands that add or remove them. Pure.
+ * The items that a cluster adds to an interface: the VIPs, routes to their subnets, and a way to receive the cluster MAC.
+ * Computes the desired items and the `ip` and `bridge` commands that add or remove them. Pure.
  */
+import { networkOf } from "@bulkhead/core/fleet";
 import type { DataPlane } from "@bulkhead/core/wlbs";
 import { igmpGroup, isIpv6 } from "../ruleset/facts.ts";
 
 /** One item on an interface. Its note is the record of it that we store in the kernel. */
 export interface PresenceItem {
-  /** `address`: a VIP. `multicast` and `unicast`: an additional MAC for the NIC. `group`: an IGMP membership. */
-  kind: "address" | "multicast" | "unicast" | "group";
+  /** `address`: a VIP. `route`: its subnet. `multicast` and `unicast`: an additional MAC for the NIC. `group`: an IGMP membership. */
+  kind: "address" | "route" | "multicast" | "unicast" | "group";
   value: string;
   interface: string;
 }
@@ -19,7 +20,12 @@ export interface InterfaceState {
   addresses: { address: string; prefixLength: number }[];
   /** Additional MACs that the NIC receives, in lowercase. */
   macs: string[];
+  /** The networks of our routes. Read only if some are wanted. */
+  routes?: string[];
 }
+
+/** Marks our routes, and lets any route that the admin has configured win. */
+export const routeMetric = 2504;
 
 export function wantedItems(plane: DataPlane): PresenceItem[] {
   const item = (kind: PresenceItem["kind"], value: string): PresenceItem => ({
@@ -30,7 +36,16 @@ export function wantedItems(plane: DataPlane): PresenceItem[] {
   return [
     ...macItems(plane).map(({ kind, value }) => item(kind, value)),
     ...plane.vips.map((vip) => item("address", vip.address)),
+    ...outsideSubnets(plane).map((subnet) => item("route", subnet)),
   ];
+}
+
+/** A VIP is added as a /32, so replies to clients in its subnet need a route unless that is also the dedicated IP's subnet. */
+function outsideSubnets({ outsideVips = [] }: DataPlane): string[] {
+  const subnets = outsideVips
+    .filter(({ prefixLength }) => prefixLength > 0 && prefixLength < 32)
+    .map(networkOf);
+  return [...new Set(subnets.map(({ address, prefixLength }) => `${address}/${prefixLength}`))];
 }
 
 /** In IGMP mode, a MAC that maps to no multicast group is added like any other multicast MAC. */
@@ -45,7 +60,7 @@ export function isPresent(item: PresenceItem, state: InterfaceState): boolean {
   if (item.kind === "address" || item.kind === "group") {
     return state.addresses.some(({ address }) => address === item.value);
   }
-  return state.macs.includes(item.value);
+  return (item.kind === "route" ? (state.routes ?? []) : state.macs).includes(item.value);
 }
 
 export const sameItem = (a: PresenceItem, b: PresenceItem): boolean => noteOf(a) === noteOf(b);
@@ -56,7 +71,7 @@ export function noteOf({ kind, value, interface: name }: PresenceItem): string {
 
 /** Returns null if the note is not one of ours. */
 export function readNote(note: string): PresenceItem | null {
-  const match = /^(address|multicast|unicast|group) (\S+) (\S+)$/.exec(note);
+  const match = /^(address|route|multicast|unicast|group) (\S+) (\S+)$/.exec(note);
   const [, kind, value, name] = match ?? [];
   if (!kind || !value || !name) return null;
   return { kind: kind as PresenceItem["kind"], value, interface: name };
@@ -79,6 +94,8 @@ export function addCalls({ kind, value, interface: dev }: PresenceItem): ToolCal
       const [prefix = "", ...rest] = flags.split(" ");
       return [{ tool: "ip", line: ["addr add", `${value}${prefix}`, "dev", dev, ...rest].join(" ") }];
     }
+    case "route":
+      return [{ tool: "ip", line: `route add ${value} dev ${dev} metric ${routeMetric}` }];
     case "multicast":
       return [{ tool: "ip", line: `maddr add ${value} dev ${dev}` }];
     case "unicast":
@@ -96,6 +113,8 @@ export function removeCalls({ kind, value, interface: dev }: PresenceItem): Tool
   switch (kind) {
     case "address":
       return [{ tool: "ip", line: `addr del ${value}/${isIpv6(value) ? 128 : 32} dev ${dev}` }];
+    case "route":
+      return [{ tool: "ip", line: `route del ${value} dev ${dev} metric ${routeMetric}` }];
     case "multicast":
       return [{ tool: "ip", line: `maddr del ${value} dev ${dev}` }];
     case "unicast":

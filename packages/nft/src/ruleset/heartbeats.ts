@@ -1,5 +1,5 @@
 /**
- * Rules for heartbeats at the NIC, before the host's firewall can drop them. Multicast heartbeats are recorded, to
+ * Rules for heartbeats at the NIC, before the host's firewall can drop them. Heartbeats are recorded, to
  * distinguish a deaf host from the last survivor. Unicast heartbeats are redelivered past the firewall. Pure.
  */
 import { type DataPlane, type HeartbeatSignal, loopbackEndpoint, signalPort } from "@bulkhead/core/wlbs";
@@ -24,7 +24,8 @@ export function beatLines(context: RenderContext): string[] {
   const spec = `{ type ipv4_addr . inet_service; size 256; flags dynamic,timeout; timeout ${beatsKeptMs / 1000}s; }`;
   netdev.set({ kind: "set", name: beatsSet, spec, elements: null });
   const ports = [port, signalPort(port, "deaf"), signalPort(port, "closed")].join(", ");
-  const note = `ip daddr ${group} udp dport { ${ports} } update @${beatsSet} { ip saddr . udp dport }`;
+  const to = plane.hasUnicastHeartbeats ? `{ ${group}, ${plane.dedicatedIp} }` : group;
+  const note = `ip daddr ${to} udp dport { ${ports} } update @${beatsSet} { ip saddr . udp dport }`;
   return [note, ...firewallBypassLines(context)];
 }
 

@@ -8,7 +8,7 @@ import { fastPathLines } from "./fast-path.ts";
 import { acceptText, destinationCheckLines, dropText, flowChain, leaseText } from "./flow-chains.ts";
 import { fragmentChain } from "./fragments.ts";
 import { beatLines } from "./heartbeats.ts";
-import { neighborLines } from "./neighbors.ts";
+import { isAnswering, neighborLines } from "./neighbors.ts";
 import { controlRule, portChain } from "./ports.ts";
 import { probeLines } from "./probes.ts";
 
@@ -80,9 +80,8 @@ function restLinesV4(context: RenderContext, vip: Target): string[] {
 /** Extension headers may precede anything here; nft skips them. */
 function restLinesV6(context: RenderContext, vip: Target): string[] {
   const errors = "destination-unreachable, packet-too-big, time-exceeded, parameter-problem";
-  const isSilent = context.plane.mode === "direct" && !context.plane.isFront;
   return [
-    ...(isSilent ? ["icmpv6 type nd-neighbor-solicit drop"] : []),
+    ...(isAnswering(context) ? [] : ["icmpv6 type nd-neighbor-solicit drop"]),
     `icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } ${acceptText}`,
     `frag frag-off != 0 goto ${fragmentChain(context, vip)}`,
     `icmpv6 type { ${errors} } goto ${passChain(context)}`,

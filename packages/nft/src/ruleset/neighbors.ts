@@ -67,10 +67,8 @@ function claimLines(context: RenderContext): string[] {
   ];
 }
 
-/** In direct mode, only the front host replies. */
 function silenceLines(context: RenderContext): string[] {
-  const { mode, isFront } = context.plane;
-  if (mode !== "direct" || isFront) return [];
+  if (isAnswering(context)) return [];
   const ipv4 = addressesOf(context.plane, false);
   return [
     ...(ipv4.length > 0 ? [`arp operation request arp daddr ip ${anyOf(ipv4)} drop`] : []),
@@ -90,9 +88,9 @@ export function renderNeighbors(context: RenderContext): void {
   context.netdev.chain("out", sent, hook);
 }
 
-/** Whether this host replies for the VIPs. */
-function isAnswering({ plane }: RenderContext): boolean {
-  return plane.mode !== "direct" || plane.isFront;
+/** Whether this host replies for the VIPs. In direct mode, only the front host does. */
+export function isAnswering({ plane }: RenderContext): boolean {
+  return !plane.isQuiet && (plane.mode !== "direct" || plane.isFront);
 }
 
 function arpLines(context: RenderContext): string[] {
@@ -105,9 +103,12 @@ function arpLines(context: RenderContext): string[] {
       return [`arp operation request arp saddr ip ${vip} arp saddr ip set ${facts.ipv4 ?? "0.0.0.0"}`];
     }
     const announced = `oifname @${announcing} arp operation request arp daddr ip ${vip} arp saddr ip set ${vip}`;
-    return plane.clusterMac
-      ? [announced, `arp saddr ip ${vip} arp saddr ether set ${plane.clusterMac}`]
-      : [announced];
+    const masked = plane.clusterMac ? [`arp saddr ip ${vip} arp saddr ether set ${plane.clusterMac}`] : [];
+    // The kernel queries a VIP from another subnet from that VIP itself, and a conflicting machine would not reply.
+    const queried = plane.outsideVips?.some(({ address }) => address === vip)
+      ? [`arp operation request arp daddr ip ${vip} arp saddr ip set ${plane.dedicatedIp}`]
+      : [];
+    return [...queried, announced, ...masked];
   });
 }
 
@@ -125,11 +126,11 @@ function renderAdvertisements(context: RenderContext): void {
       ? [`icmpv6 type nd-neighbor-solicit ip6 saddr ${vip} ip6 saddr set ${facts.linkLocal}`]
       : [];
   const hook = "{ type filter hook output priority 0; policy accept; }";
-  if (plane.clusterMac) {
+  if (plane.clusterMac && isAnswering(context)) {
     const delta = checksumDelta(facts.mac, plane.clusterMac);
     inet.chain("masked", [`@th,208,48 set ${macNumber(plane.clusterMac)} @th,48,16 set ${delta}`]);
     inet.chain("out", ipv6.flatMap(masked), hook);
-  } else if (!plane.isFront && facts.linkLocal) {
+  } else if (!isAnswering(context) && facts.linkLocal) {
     inet.chain("out", ipv6.flatMap(quiet), hook);
   }
 }

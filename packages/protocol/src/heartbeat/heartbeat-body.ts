@@ -32,6 +32,8 @@ const FLAG = {
   electorate: 64,
   linkUp: 128,
 } as const;
+/** A ninth flag, in the byte of the stage. */
+const WAITING = 128;
 const MAC_BYTES = 6;
 /** Sizes of an acknowledgment: host ID and incarnation alone, and with the heartbeat's sequence number. */
 export const ACK_MEMBER_BYTES = 7;
@@ -64,7 +66,7 @@ function macText(bytes: Uint8Array): string {
 
 export function writeHeartbeat(beat: Heartbeat): Uint8Array {
   const out = new Writer().text(beat.cluster).text(beat.node);
-  out.u8(STAGES.indexOf(beat.stage)).u8(flagsOf(beat));
+  out.u8(STAGES.indexOf(beat.stage) | (beat.waiting ? WAITING : 0)).u8(flagsOf(beat));
   if (beat.mac) out.raw(macBytes(beat.mac));
   out.digest(beat.policyDigest).u8(beat.ruleCount).u32(beat.closed).u32(beat.failing).u32(beat.exceptions);
   if (beat.phase) out.u8(PHASES.indexOf(beat.phase));
@@ -125,7 +127,8 @@ export type HeartbeatContent = Omit<Heartbeat, "kind" | "acks" | keyof Sender>;
 /** Returns null if the content is invalid. Otherwise leaves the reader at the start of the acknowledgments. */
 export function readContent(input: Reader): HeartbeatContent | null {
   const [cluster, node] = [input.text(), input.text()];
-  const stage = STAGES[input.u8()];
+  const stageByte = input.u8();
+  const stage = STAGES[stageByte & ~WAITING];
   const flags = input.u8();
   const has = (name: keyof typeof FLAG): boolean => (flags & FLAG[name]) !== 0;
   const mac = has("mac") ? macText(input.raw(MAC_BYTES)) : null;
@@ -137,7 +140,7 @@ export function readContent(input: Reader): HeartbeatContent | null {
   const viewIsWhole = (view !== null) === has("view") && (view !== null) === (stage === "member");
   if (!stage || phase === undefined || !viewIsWhole) return null;
   const own = { draining: has("draining"), clear: has("clear"), ready: has("ready"), linkUp: has("linkUp") };
-  const states = { ...own, closed, failing };
+  const states = { ...own, closed, failing, ...(stageByte & WAITING ? { waiting: true as const } : {}) };
   return { cluster, node, mac, stage, ...states, policyDigest, ruleCount, view, phase, exceptions };
 }
 

@@ -18,6 +18,15 @@ export const laterFrom = 1_000_000;
 export const deafFrom = 2_000_000;
 /** Seeds from here on have port lists and slow probes, but no deaf hosts. */
 export const listsFrom = 3_000_000;
+/** Seeds from here on also have direct mode, unicast heartbeats and a failback delay. */
+export const directFrom = 4_000_000;
+/** The delay outlasts the coverage bound, so that a waiting host is caught if it leaves clients unserved. */
+const directSettings = {
+  mode: "direct",
+  clusterMac: null,
+  heartbeatTransport: "unicast",
+  failbackDelayS: 20,
+} as const;
 /** The time that a starting agent takes to reach its controller. */
 const CONTROLLER_MS = 1000;
 
@@ -43,7 +52,11 @@ export class Scenario {
     this.random = this.lab.random;
     const policy = makePolicy(hosts, this.random);
     const later = seed >= laterFrom ? withLaterRules(policy) : policy;
-    this.lab.usePolicy({ ...(seed >= listsFrom ? withPortLists(policy, this.random) : later), ...change });
+    this.lab.usePolicy({
+      ...(seed >= listsFrom ? withPortLists(policy, this.random) : later),
+      ...(seed >= directFrom && directSettings),
+      ...change,
+    });
     if (seed >= listsFrom) for (const host of this.lab.hosts) host.probeMs = this.random.between(1, 1000);
     for (const host of this.lab.hosts) this.model.set(host.node, initialExpectedState());
     this.traffic = new Traffic(this.lab, 60);
@@ -136,7 +149,9 @@ export class Scenario {
     reported.act();
     const answer = host.answers[before]?.code ?? "no answer";
     this.note(`${host.node} ${what}: ${answer}`);
-    if (answer !== code)
+    // The model does not know when a host is in its failback delay, which start ends.
+    const endsDelay = what === "start" && code === "already" && answer === "ok" && host.policy?.failbackDelayS;
+    if (answer !== code && !endsDelay)
       this.lab.fail("codes", `${host.node} answers ${what} with ${answer} instead of ${code}`);
   }
 

@@ -31,7 +31,11 @@ export function blockedBy(verb: HostVerb, host: WlbsHost): string | null {
   if (verb === "resume") return state === "suspended" ? null : `${node} is not suspended.`;
   if (state === "suspended")
     return verb === "suspend" ? `${node} is already suspended.` : `${node} is suspended. Resume it first.`;
-  if (verb === "start" && (state === "converged" || state === "converging"))
+  if (
+    verb === "start" &&
+    (state === "converged" || state === "converging") &&
+    status.failbackAt === undefined
+  )
     return `${node} is already started.`;
   if (verb === "stop" && state === "stopped") return `${node} is already stopped.`;
   if (verb === "drainstop" && state === "stopped") return `${node} is stopped, so there is nothing to drain.`;

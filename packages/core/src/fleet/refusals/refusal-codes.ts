@@ -65,6 +65,7 @@ const planCodes = {
   "B-split-clients": "Warning: two port rules belong to one service, but only one has a probe.",
   "B-udp-sessions": "Warning: UDP sessions that a drain would move.",
   "B-heartbeat-group": "Warning: two clusters share a heartbeat group.",
+  "B-multicast": "Warning: heartbeats are unicast, but the delivery mode needs multicast.",
   "B-cluster-move": "Warning: a change moves a whole cluster.",
 } as const;
 

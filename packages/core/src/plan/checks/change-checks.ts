@@ -1,7 +1,7 @@
 /** Checks that compare the new plan with the previous one: R32, and changes that affect a whole cluster. */
 
 import { changedValue, isSameJson, type Refusal } from "../../fleet/index.ts";
-import type { WlbsPolicy } from "../../wlbs/index.ts";
+import { hasUnicastHeartbeats, type WlbsPolicy } from "../../wlbs/index.ts";
 import { clustersOf, type Policies } from "../clusters.ts";
 import { refusal, warning } from "../refusals.ts";
 import type { Inventory } from "../types.ts";
@@ -36,7 +36,9 @@ function clusterWideWarnings(cluster: string, old: WlbsPolicy, policy: WlbsPolic
     ...changedValue("cluster MAC", old.clusterMac ?? "none", policy.clusterMac ?? "none"),
   ];
   const place = (from: WlbsPolicy) => `${from.heartbeatGroup} port ${from.heartbeatPort}`;
-  const group = changedValue("heartbeat group", place(old), place(policy));
+  const group = [old, policy].every(hasUnicastHeartbeats)
+    ? []
+    : changedValue("heartbeat group", place(old), place(policy));
   if (delivery.length === 0 && group.length === 0) return [];
   const reasons = [
     ...(delivery.length > 0

@@ -42,7 +42,14 @@ import {
   checkSplitClients,
   checkUdpSessions,
 } from "./wlbs-rule-checks.ts";
-import { checkHeartbeatGroups, checkR7, checkR9, checkVipSubnet, checkVips } from "./wlbs-vip-checks.ts";
+import {
+  checkHeartbeatGroups,
+  checkMulticastNeeds,
+  checkR7,
+  checkR9,
+  checkVipSubnet,
+  checkVips,
+} from "./wlbs-vip-checks.ts";
 
 type Check = (intent: Intent, inventory: Inventory) => Refusal[];
 
@@ -61,6 +68,7 @@ const checks: readonly Check[] = [
   checkVips,
   checkR7,
   checkHeartbeatGroups,
+  checkMulticastNeeds,
   checkR8,
   checkNumericNames,
   checkR9,

@@ -1,5 +1,6 @@
 /** Checks for the virtual IPs of a WLBS cluster and its delivery mode: R7, R9, and the virtual IP part of R15. */
 import { type Cidr, inSubnet, isIpv4, manualMacProblem, parseCidr, type Refusal } from "../../fleet/index.ts";
+import { hasUnicastHeartbeats, needsGroup } from "../../wlbs/index.ts";
 import { bareAddress, nodeNamed, virtualIps } from "../intent-queries.ts";
 import { refusal, warning } from "../refusals.ts";
 import type { Intent, Inventory, WlbsIntent } from "../types.ts";
@@ -165,13 +166,27 @@ export function checkHeartbeatGroups(intent: Intent): Refusal[] {
     const { heartbeatGroup } = deliveryOf(wlbs, primary.address);
     const other = owners.get(heartbeatGroup);
     owners.set(heartbeatGroup, other ?? cluster);
-    if (other === undefined) return [];
+    if (other === undefined || ![wlbs, intent.wlbs[other] ?? wlbs].some(needsGroup)) return [];
     return [
       warning("B-heartbeat-group", clusters([other, cluster]), {
         message: `WLBS clusters ${other} and ${cluster} have the same heartbeat group ${heartbeatGroup}`,
         reason:
           "The group is derived from the last two bytes of the primary virtual IP. On a shared segment, each host would receive and drop the other cluster's heartbeats, and in igmp mode its traffic too.",
         cure: "This does not matter on different segments. Otherwise give a new cluster a primary virtual IP that differs in the last two bytes.",
+      }),
+    ];
+  });
+}
+
+/** Unicast heartbeats are meant for networks without multicast, where two of the delivery modes cannot work either. */
+export function checkMulticastNeeds(intent: Intent): Refusal[] {
+  return eachCluster(intent, (cluster, wlbs) => {
+    if (!hasUnicastHeartbeats(wlbs) || (wlbs.mode !== "multicast" && wlbs.mode !== "igmp")) return [];
+    return [
+      warning("B-multicast", clusters([cluster]), {
+        message: `WLBS cluster ${cluster} has unicast heartbeats, but ${wlbs.mode} mode still needs multicast`,
+        reason: "If the network drops frames to a multicast MAC, clients reach no host.",
+        cure: "On a network without multicast, set mode: direct.",
       }),
     ];
   });

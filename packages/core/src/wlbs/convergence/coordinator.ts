@@ -25,6 +25,7 @@ import {
   type WlbsState,
 } from "../state/state.ts";
 import { isBalanced, nextDistribution } from "../table/distribution.ts";
+import { withoutWaiting } from "../table/shares.ts";
 import type { ConvergenceCause } from "../types.ts";
 import { hostsToDeferTo, isGoingDeaf } from "./deafness.ts";
 import { adoptEpoch, leaveEpoch } from "./follower.ts";
@@ -95,8 +96,9 @@ function desiredProposal(s: WlbsState, view: EpochView, now: number): Proposal |
   return { members: all.filter((c) => c.isMember || c.policyDigest === held.digest), held };
 }
 
-function defaultHostOf(members: readonly Candidate[]): number {
-  return members.find((member) => !member.draining)?.hostId ?? 0;
+function defaultHostOf({ standing }: WlbsState, members: readonly Candidate[]): number {
+  const open = members.filter(({ draining }) => !draining);
+  return withoutWaiting(open, (hostId) => hostId === standing.view?.defaultHost)[0]?.hostId ?? 0;
 }
 
 /** A member that entered the epoch and then reset owns nothing, and needs a new epoch to get its share back. */
@@ -134,7 +136,7 @@ function changeReason(s: WlbsState, view: EpochView, want: Proposal): Reason | n
     return { cause: rules ? "modified-rules" : "modified-parameters", initiator: 0 };
   }
   const isSame =
-    defaultHostOf(want.members) === view.defaultHost &&
+    defaultHostOf(s, want.members) === view.defaultHost &&
     isBalanced(s.tables.distribution, want.members, want.held.policy);
   if (isSame) return null;
   const { cause, hostId } = s.journal.lastChange ?? { cause: "drain" as const, hostId: 0 };
@@ -166,7 +168,7 @@ function propose(draft: Draft, want: Proposal, { cause, initiator }: Reason): vo
       coordinator: self(s).hostId,
     },
     members,
-    defaultHost: defaultHostOf(want.members),
+    defaultHost: defaultHostOf(s, want.members),
     tableDigest: distribution.digest,
     policyDigest: want.held.digest,
     order: "release",

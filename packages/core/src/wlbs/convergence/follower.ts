@@ -254,6 +254,7 @@ export function leaveEpoch(draft: Draft, why: string): void {
   recordDeparted(draft, []);
   standing.stage = "joining";
   standing.stageSince = now;
+  standing.isReturning = true;
   if (standing.view && standing.view.order !== "release") tables.committed = tables.distribution;
   standing.view = null;
   standing.phase = null;

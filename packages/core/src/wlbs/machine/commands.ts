@@ -4,6 +4,7 @@
  */
 
 import type { HostVerb } from "../commands.ts";
+import { isWaiting, stopWaiting } from "../membership/failback.ts";
 import { removeVoter } from "../membership/majority.ts";
 import { removePlane } from "../plane/plane.ts";
 import { forgetSessions } from "../plane/sessions.ts";
@@ -62,8 +63,10 @@ export function halt(draft: Draft, reason: string, run: "stopped" | "suspended" 
   intent.run = run;
   intent.drain = null;
   standing.stage = "leaving";
+  standing.isReturning = false;
   standing.stageSince = now;
   intent.stopReason = reason;
+  intent.isQuiet = false;
   standing.view = null;
   standing.phase = null;
   s.tables.incoming = [];
@@ -82,7 +85,12 @@ function start(draft: Draft): CommandResult {
   if (!s.identity.me)
     return ["bad-params", "This node has no WLBS policy. Apply a fleet file that lists it."];
   if (intent.run === "suspended") return SUSPENDED;
-  if (intent.run === "started") return ["already", "The host is already started."];
+  const wasWaiting = isWaiting(s);
+  stopWaiting(draft);
+  if (intent.run === "started")
+    return wasWaiting
+      ? ["ok", "The host takes clients without waiting for the failback delay."]
+      : ["already", "The host is already started."];
   if (intent.run === "draining") {
     intent.run = "started";
     intent.drain = null;

@@ -6,8 +6,10 @@ import { slotsDigest, wlbsPolicyDigest } from "../policy.ts";
 import type { DesiredState, WlbsEvent } from "../state/events.ts";
 import { type Draft, log, type WlbsState } from "../state/state.ts";
 import type { ClusterHost, WlbsPolicy } from "../types.ts";
-import { beginJoining, halt } from "./commands.ts";
+import { beginJoining, halt, persistState } from "./commands.ts";
 import { awaitNewProbes } from "./first-probe.ts";
+
+const awaitsSwitch = "waiting for the switch from keepalived";
 
 /** The number of older policies to keep in addition to the newest. */
 const EARLIER_MAX = 4;
@@ -40,6 +42,7 @@ export function acceptPolicy(draft: Draft, event: WlbsEvent & { kind: "policy" }
   if (!me && identity.me && s.intent.run !== "stopped" && s.intent.run !== "suspended") {
     halt(draft, `the policy of ${policy.cluster} does not list ${node}`);
   }
+  if (me && isNewReplacement(s, policy)) halt(draft, awaitsSwitch);
   identity.node = node;
   const previous = [policies.newest, policies.active].flatMap((held) => held?.policy.rules ?? []);
   keepEarlier(s);
@@ -54,7 +57,16 @@ export function acceptPolicy(draft: Draft, event: WlbsEvent & { kind: "policy" }
   dropStaleRuleStates(s);
   if (me) awaitNewProbes(s, previous);
   draft.urgent = true;
+  if (isFirst) s.standing.isReturning = event.isReturning === true;
   if (before.hostId === undefined) firstStart(draft, isFirst ? event.resume : null);
+  // The state must not depend on `replaces` at the next start: the field may be added to a serving cluster, or removed.
+  if (me && policy.replaces) persistState(draft);
+}
+
+/** Whether a started host is moved to a cluster whose virtual IPs keepalived still has. */
+function isNewReplacement({ policies, intent }: WlbsState, { replaces, vips }: WlbsPolicy): boolean {
+  if (!replaces || intent.run === "stopped" || intent.run === "suspended") return false;
+  return !vips.some((vip) => policies.newest?.policy.vips.some(({ address }) => address === vip.address));
 }
 
 /** Restores what the previous agent process persisted, except for the run state, which `firstStart` handles. */
@@ -71,6 +83,7 @@ function changeIdentity(draft: Draft): void {
   const { s } = draft;
   const { notices } = s;
   if (s.standing.stage === "member") leaveEpoch(draft, "its host ID or cluster changed");
+  s.standing.isReturning = false;
   s.votes.voters = [];
   s.others.peers = new Map();
   s.others.departed = new Map();
@@ -96,6 +109,7 @@ function firstStart(draft: Draft, resume: DesiredState | null): void {
   // Stopping removes any data plane that a previous agent process left behind.
   if (!s.identity.me)
     return halt(draft, `the policy of ${clusterOf(s.policies.newest?.policy)} does not list this host`);
+  if (!resume && s.policies.newest?.policy.replaces) return halt(draft, awaitsSwitch);
   const run = initialRunState(s.identity.me, resume);
   if (run === "started" || run === "draining") return beginJoining(draft, run);
   halt(draft, whyStopped(run), run);

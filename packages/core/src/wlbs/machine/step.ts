@@ -15,6 +15,7 @@ import {
   progress,
 } from "../convergence/follower.ts";
 import { distribute } from "../convergence/send-tables.ts";
+import { checkFailback } from "../membership/failback.ts";
 import { removeVoter } from "../membership/majority.ts";
 import { emitHeartbeat, isListening } from "../membership/own-heartbeat.ts";
 import { forgetSilent, recordArrival, recordHeartbeat } from "../membership/peer-tracking.ts";
@@ -129,6 +130,10 @@ function handleEvent(draft: Draft, event: WlbsEvent): void {
       return recordBlocked(draft, event);
     case "unheard":
       return recordUnheard(draft, event);
+    case "announce":
+      draft.s.intent.isQuiet = event.isQuiet;
+      draft.s.intent.announcement += 1;
+      return;
     case "wake":
       return;
   }
@@ -197,6 +202,7 @@ function reevaluate(draft: Draft): void {
   followNewest(draft);
   handleDeafness(draft);
   enforceMajority(draft);
+  checkFailback(draft);
   const { view } = standing;
   const wasAtRest = isIdle(s);
   progress(draft);

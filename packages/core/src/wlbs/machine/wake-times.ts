@@ -1,4 +1,5 @@
 /** Computes when the state machine must run again if no event arrives. */
+import { failbackAt } from "../membership/failback.ts";
 import { votesFreeAt } from "../membership/majority.ts";
 import { sessionUpdateAt } from "../plane/sticky.ts";
 import { timing, type WlbsState } from "../state/state.ts";
@@ -48,6 +49,7 @@ export function deadlineAfter(s: WlbsState, after: number): number {
     s.clients.stickyWaitUntil,
     s.clients.handover?.until,
     sessionUpdateAt(s),
+    failbackAt(s),
     standing.phase === "released" && standing.takingSince !== null
       ? standing.takingSince + 2 * detectMs
       : null,

@@ -7,6 +7,7 @@ import type { Peer } from "../state/peers.ts";
 import { type Draft, includes, memberKey, self, timing, type WlbsState } from "../state/state.ts";
 import type { MemberState } from "../table/shares.ts";
 import { isNewer } from "./epoch.ts";
+import { isWaiting } from "./failback.ts";
 import { hears, hearsUs, livePeers } from "./peer-tracking.ts";
 import { flagsOf, ownFlags } from "./rule-flags.ts";
 
@@ -82,6 +83,7 @@ function selfCandidate(s: WlbsState): Candidate {
     ...ownFlags(s),
     node: s.identity.node,
     draining,
+    waiting: isWaiting(s),
     policyDigest: digest,
     isMember: s.standing.view !== null,
     beat: null,
@@ -150,6 +152,7 @@ export function candidates(s: WlbsState, now: number): Candidate[] {
     node: beat.node,
     ...flagsOf(s, beat),
     draining: beat.draining,
+    waiting: beat.waiting === true,
     policyDigest: beat.policyDigest,
     isMember: s.standing.view !== null && includes(s.standing.view.members, beat),
     beat,

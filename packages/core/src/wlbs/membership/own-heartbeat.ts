@@ -2,6 +2,7 @@
 import { isSettled } from "../state/kernel.ts";
 import type { Ack, Heartbeat } from "../state/messages.ts";
 import { type Draft, self, type WlbsState } from "../state/state.ts";
+import { isWaiting } from "./failback.ts";
 import { acknowledges, livePeers } from "./peer-tracking.ts";
 import { ownMasks } from "./rule-flags.ts";
 
@@ -36,6 +37,7 @@ function buildHeartbeat(s: WlbsState, now: number): Omit<Heartbeat, "seq"> {
     mac: s.seen.link?.mac ?? null,
     stage: standing.stage,
     draining: s.intent.run === "draining",
+    ...(isWaiting(s) && { waiting: true }),
     clear: !kernel.present && kernel.confirmed === kernel.asked,
     ready: isReady(s),
     linkUp: s.seen.link?.up !== false,

@@ -43,6 +43,7 @@ export function acknowledges(s: WlbsState, beat: Heartbeat, now: number): boolea
 const COMPARED_FIELDS: readonly (keyof Heartbeat)[] = [
   "stage",
   "draining",
+  "waiting",
   "clear",
   "ready",
   "linkUp",
@@ -81,6 +82,7 @@ function claimedAt(known: Peer | undefined, beat: Heartbeat, leaseFrom: number):
 function recordChange(s: WlbsState, before: Heartbeat | undefined, beat: Heartbeat): void {
   if (!before) return;
   if (before.draining !== beat.draining) s.journal.lastChange = { hostId: beat.hostId, cause: "drain" };
+  if (before.waiting && !beat.waiting) s.journal.lastChange = { hostId: beat.hostId, cause: "new-member" };
   const sameSlots = before.view?.policyDigest === beat.view?.policyDigest;
   if (sameSlots && (before.closed !== beat.closed || before.failing !== beat.failing)) {
     s.journal.lastChange = { hostId: beat.hostId, cause: "rule-state" };

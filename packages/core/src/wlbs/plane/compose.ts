@@ -1,5 +1,7 @@
 /** Builds the complete data plane from the active policy and this host's state. */
 
+import { inSubnet, isIpv4 } from "../../fleet/index.ts";
+import { hasUnicastHeartbeats } from "../fields.ts";
 import { keepsSessions, planeRuleBase } from "../policy.ts";
 import { interfaceName, timing, type WlbsState } from "../state/state.ts";
 import type { OwnerTable } from "../table/distribution.ts";
@@ -93,6 +95,12 @@ function unruledOf(s: WlbsState): DataPlane["unruled"] {
   return s.standing.stage === "stopped" || s.standing.stage === "leaving" ? "foreign" : "draining";
 }
 
+function outsideVipsOf({ vips }: WlbsPolicy, me: ClusterHost): Pick<DataPlane, "outsideVips"> {
+  const subnet = { address: me.dedicatedIp, prefixLength: me.prefixLength };
+  const outsideVips = vips.filter(({ address }) => isIpv4(address) && !inSubnet(address, subnet));
+  return outsideVips.length > 0 ? { outsideVips } : {};
+}
+
 /** A fingerprint of everything in the plane except marks, owners and default host. A change triggers an install. */
 export function extrasOf(s: WlbsState): string {
   const keeping = (s.policies.active?.policy.rules ?? [])
@@ -102,7 +110,8 @@ export function extrasOf(s: WlbsState): string {
   const drains = isFront(s) ? [...s.notices.drains].map(([key, { whole }]) => [key, whole?.version]) : [];
   const peers = isFront(s) ? peersOf(s) : [];
   const place = [interfaceName(s), s.seen.link?.index, s.seen.link?.filteredPorts];
-  return JSON.stringify([place, answersEcho(s), peers, keeping, s.notices.elsewhere.version, drains]);
+  const answers = [answersEcho(s), s.intent.isQuiet, s.intent.announcement];
+  return JSON.stringify([place, answers, peers, keeping, s.notices.elsewhere.version, drains]);
 }
 
 export function planeOf(
@@ -144,6 +153,10 @@ export function planeOf(
     peers: peersOf(s),
     heartbeatGroup: active.heartbeatGroup,
     heartbeatPort: active.heartbeatPort,
+    ...(hasUnicastHeartbeats(active) && { hasUnicastHeartbeats: true }),
+    ...outsideVipsOf(active, me),
+    ...(s.intent.isQuiet && { isQuiet: true }),
+    ...(s.intent.announcement > 0 && { announcement: s.intent.announcement }),
     leaseMs: Math.max(0, s.kernel.leaseUntil - now),
     longestLeaseMs: timing(s).leaseMs,
   };

@@ -6,6 +6,7 @@
 import { coordinatorId } from "../convergence/coordinator.ts";
 import { hostsToDeferTo } from "../convergence/deafness.ts";
 import { duplicateOf, policyDifference, refusedNewcomers } from "../membership/candidates.ts";
+import { failbackAt } from "../membership/failback.ts";
 import { hearsUs, livePeers } from "../membership/peer-tracking.ts";
 import { missing } from "../membership/phases.ts";
 import { allLingering } from "../plane/sticky.ts";
@@ -95,6 +96,9 @@ function whyConverging(s: WlbsState, now: number): string {
 function remark(s: WlbsState, now: number): string | null {
   const refused = refusedNewcomers(s, now);
   if (refused.length > 0) return `not admitted: ${refused.join("; ")}`;
+  const waitsUntil = failbackAt(s);
+  if (waitsUntil !== null)
+    return `failback delay: for another ${Math.max(1, Math.ceil((waitsUntil - now) / 1000))} s, it takes only clients that no other host can`;
   if (s.policies.newest?.digest === s.standing.view?.policyDigest) return null;
   const behind = livePeers(s, now).filter(({ beat }) => beat.policyDigest !== s.policies.newest?.digest);
   return `the new policy takes effect once it reaches ${behind.map(({ beat }) => beat.node).join(", ")}`;

@@ -2,6 +2,7 @@
  * Diagnoses why a cluster is not working as expected. In the original WLBS, ten different causes had the single symptom "converges
  * only with itself". Here, every cause that leaves evidence gets its own diagnosis and fix.
  */
+import { hasUnicastHeartbeats } from "../fields.ts";
 import type { WlbsPolicy } from "../types.ts";
 import {
   type Diagnosis,
@@ -124,11 +125,16 @@ const alone: DiagnosticCheck = (e) => {
   if (e.deafTo.length > 0) return [];
   const names = others.map(({ node }) => node).join(", ");
   const { heartbeatGroup, heartbeatPort } = e.policy;
+  const isUnicast = hasUnicastHeartbeats(e.policy);
+  const multicast = isUnicast
+    ? ""
+    : ` that the switch forwards multicast to ${heartbeatGroup} (IGMP snooping needs a querier),`;
+  const to = isUnicast ? `port ${heartbeatPort}` : `${heartbeatGroup}:${heartbeatPort}`;
   return [
     warning("alone", {
       text: `${e.node} receives no heartbeats from any other host of ${e.policy.cluster}.`,
-      cure: `Start ${names}. If they are already running, check that all hosts are in the same VLAN, that the switch forwards multicast to ${heartbeatGroup} (IGMP snooping needs a querier), and that firewalls allow UDP port ${heartbeatPort}.`,
-      evidence: [`no heartbeat to ${heartbeatGroup}:${heartbeatPort} on ${interfaceOf(e)}`],
+      cure: `Start ${names}. If they are already running, check that all hosts are in the same VLAN,${multicast} and that firewalls allow UDP port ${heartbeatPort}.`,
+      evidence: [`no heartbeat to ${to} on ${interfaceOf(e)}`],
     }),
   ];
 };
@@ -239,10 +245,12 @@ const macBlocked: DiagnosticCheck = (e) => {
   );
 };
 
-function blockedNames({ blockedFrom, policy }: Evidence, isAtCard: boolean): string {
+function blockedNames({ blockedFrom, policy, policyDigest, heard }: Evidence, isAtCard: boolean): string {
   const from = blockedFrom.filter((host) => host.isAtCard === isAtCard).map(({ address }) => address);
   const senders = policy.hosts.filter(({ dedicatedIp }) => from.includes(dedicatedIp));
-  return senders.map(({ node }) => node).join(", ");
+  // Another policy may have the unicast transport.
+  const others = heard.filter((host) => host.policyDigest !== policyDigest).map(({ node }) => node);
+  return senders.flatMap(({ node }) => (others.includes(node) ? [] : [node])).join(", ");
 }
 
 const blockedByFirewall: DiagnosticCheck = (e) => {
@@ -264,7 +272,7 @@ const blockedByNetwork: DiagnosticCheck = (e) => {
   return [
     warning("beats-blocked", {
       text: `Multicast heartbeats from ${names} do not reach ${e.node}. It requests direct copies instead, so clients are not affected yet.`,
-      cure: `Make sure that the switch forwards multicast to ${heartbeatGroup} between ${e.node} and ${names}. IGMP snooping needs a querier.`,
+      cure: `Make sure that the switch forwards multicast to ${heartbeatGroup} between ${e.node} and ${names}. IGMP snooping needs a querier. If the network has no multicast, set heartbeatTransport: unicast.`,
       evidence: [`heartbeats from ${names} arrive directly, but not on ${heartbeatGroup}:${heartbeatPort}`],
     }),
   ];

@@ -1,8 +1,9 @@
 /**
  * The output of `wlbs params` and `wlbs display`: the active parameters, in fleet file terms. Scripts depend on its layout.
  */
+
 import { type Field, inSentence, policyFields, properties, summarizeFields } from "../../fleet/index.ts";
-import { clusterFields, hostFields } from "../fields.ts";
+import { clusterFields, hasUnicastHeartbeats, hostFields } from "../fields.ts";
 import { probesOf } from "../probe/rule-probes.ts";
 import { ruleFields } from "../rule-fields.ts";
 import { portText } from "../rule-ports.ts";
@@ -57,7 +58,7 @@ export function renderParams(policy: WlbsPolicy, hostId: number): string {
     ["cluster MAC", policy.clusterMac ?? "none (direct)"],
     [
       "heartbeat",
-      `every ${periodMs} ms, lost after ${tolerance} (${periodMs * tolerance} ms), to ${policy.heartbeatGroup}:${policy.heartbeatPort}`,
+      `every ${periodMs} ms, lost after ${tolerance} (${periodMs * tolerance} ms), to ${hasUnicastHeartbeats(policy) ? "each host, port " : `${policy.heartbeatGroup}:`}${policy.heartbeatPort}`,
     ],
     ...fieldRows(policyFields(clusterFields, "heartbeat"), policy),
   ]);

@@ -4,6 +4,7 @@
 
 import { arrivalStats } from "../membership/arrivals.ts";
 import { epochText } from "../membership/epoch.ts";
+import { failbackAt } from "../membership/failback.ts";
 import { hearsUs, livePeers } from "../membership/peer-tracking.ts";
 import { drainEstimate } from "../plane/drain-estimate.ts";
 import { lingering, stickyPolicy } from "../plane/sticky.ts";
@@ -50,6 +51,7 @@ function memberView(s: WlbsState, now: number, peer: Peer): MemberView {
     state: peerState(beat),
     lastHeardMsAgo: Math.round(Math.max(0, now - heardAt)),
     isMember: s.standing.view !== null && includes(s.standing.view.members, beat),
+    ...(beat.waiting && { isWaiting: true }),
     hearsMe: hearsUs(s, beat),
     ...arrivalStats(arrivals),
     probeHeard: probeHeard(s, beat.hostId),
@@ -169,6 +171,7 @@ function drainView(s: WlbsState): DrainView | null {
 export function statusOf(s: WlbsState, now: number): MachineStatus {
   const { standing, journal } = s;
   const rules = ruleViews(s);
+  const waitsUntil = failbackAt(s);
   return {
     cluster: s.policies.newest?.policy.cluster ?? "",
     hostId: s.identity.me?.hostId ?? 0,
@@ -186,6 +189,7 @@ export function statusOf(s: WlbsState, now: number): MachineStatus {
     ...pendingRules(s),
     history: journal.history,
     findings: journal.findings.list,
+    ...(waitsUntil !== null && { failbackAt: waitsUntil }),
     drain: drainView(s),
     ownedCount: rules.reduce((sum, { ownedCount }) => sum + ownedCount, 0),
     drainingCount: rules.reduce((sum, { drainingCount }) => sum + drainingCount, 0),

@@ -73,8 +73,20 @@ export interface RuleConnections {
 }
 
 export type WlbsEvent =
-  /** `resume` is the state from before a restart, or null to use the policy's initial state. It applies only to the first policy. */
-  | { kind: "policy"; now: number; policy: WlbsPolicy; node: string; resume: DesiredState | null }
+  /**
+   * `resume` is the state from before a restart, or null to use the policy's initial state. `isReturning` means that the restart
+   * followed a failure or a reboot. Both apply only to the first policy.
+   */
+  | {
+      kind: "policy";
+      now: number;
+      policy: WlbsPolicy;
+      node: string;
+      resume: DesiredState | null;
+      isReturning?: boolean;
+    }
+  /** With `isQuiet`, the host stops answering ARP for the virtual IPs until it is stopped. Without, it answers and announces them. */
+  | { kind: "announce"; now: number; isQuiet: boolean }
   /** Authenticated messages in arrival order. They are handled one at a time, as if each were a separate event. */
   | { kind: "messages"; now: number; messages: readonly ReceivedMessage[] }
   /** For drainstop, `deadlineMs` is the time until the remaining connections are dropped. Null waits for the last one. */

@@ -41,6 +41,9 @@ export interface Intent {
   drain: { since: number; deadline: number | null; samples: OpenSample[] } | null;
   /** Why the host is stopped, for the cause text. */
   stopReason: string;
+  /** See the fields of `DataPlane` with these names. */
+  isQuiet: boolean;
+  announcement: number;
 }
 
 export function initialPolicies(): Policies {
@@ -53,5 +56,7 @@ export function initialIntent(): Intent {
     ruleStates: {},
     drain: null,
     stopReason: "no policy has been received yet",
+    isQuiet: false,
+    announcement: 0,
   };
 }

@@ -14,7 +14,7 @@ export interface Journal {
   history: ConvergenceRecord[];
   convergenceCount: number;
   /** The last change to a host's drain or rule state, which becomes the cause of the next epoch. */
-  lastChange: { hostId: number; cause: "drain" | "rule-state" } | null;
+  lastChange: { hostId: number; cause: "drain" | "rule-state" | "new-member" } | null;
   /** The conflicting epochs seen in the last minute. */
   clashes: EpochConflict[];
   shown: { state: HostState; since: number };

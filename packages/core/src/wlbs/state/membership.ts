@@ -6,6 +6,8 @@ import type { Epoch, EpochView, MemberId, Phase } from "./messages.ts";
 export interface Membership {
   stage: "stopped" | "leaving" | "joining" | "member" | "failed";
   stageSince: number;
+  /** The host is back after a failure or a reboot, and has not yet been a member for the failback delay. */
+  isReturning: boolean;
   /** The epoch that this host is in, or null. */
   view: EpochView | null;
   viewSince: number;
@@ -50,6 +52,7 @@ export function initialMembership(): Membership {
   return {
     stage: "stopped",
     stageSince: 0,
+    isReturning: false,
     view: null,
     viewSince: 0,
     phase: null,

@@ -82,6 +82,8 @@ export interface Heartbeat extends Envelope {
   mac: string | null;
   stage: Stage;
   draining: boolean;
+  /** Set during the failback delay. Older agents reject it, but a cluster with a delay has none. */
+  waiting?: true;
   /** Whether this host's kernel owns no buckets, so that no peer has to wait for its lease to expire. */
   clear: boolean;
   /** Whether a plane is installed and confirmed. A new host is admitted only then, so that no peer waits for its kernel. */

@@ -94,8 +94,9 @@ function quotaKey(shares: readonly Share[]): string {
 function groupRules(present: Distribution, takers: readonly MemberState[], policy: WlbsPolicy): RuleGroup[] {
   const groups: RuleGroup[] = [];
   for (const [slot, rule] of policy.rules.entries()) {
-    const table = rule.failback === false ? tableOf(present, rule.name) : null;
-    const shares = sharesOf(rule, takers, table && uniformOwner(table))?.filter(({ weight }) => weight > 0);
+    const shares = sharesOf(rule, takers, tableOf(present, rule.name)?.counts)?.filter(
+      ({ weight }) => weight > 0,
+    );
     if (!shares) continue;
     const { affinity } = rule;
     const due = quotaKey(shares);

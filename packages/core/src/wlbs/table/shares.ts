@@ -1,8 +1,9 @@
 /**
  * Computes each member's share of a port rule: by weight in multiple mode, and all or nothing by handling priority in single mode.
- * A host gets no share if it is draining, has closed the rule, or fails its probe.
+ * A host gets no share if it is draining, has closed the rule, or fails its probe. During its failback delay it gets one only if
+ * no other host can take the rule.
  */
-import type { PortRule } from "../types.ts";
+import { BUCKET_COUNT, type PortRule } from "../types.ts";
 import type { Share } from "./quotas.ts";
 
 export type { Share };
@@ -11,6 +12,10 @@ export type { Share };
 export interface MemberState {
   hostId: number;
   draining: boolean;
+  /** The host is in its failback delay. */
+  waiting?: boolean;
+  /** False for a host that is joining. Buckets under its ID belong to its previous agent. */
+  isMember?: boolean;
   /** The rules that a command has disabled or drained on the host, or that are waiting for their first probe. */
   closed: ReadonlySet<string>;
   /** The rules whose probe fails on the host. */
@@ -33,23 +38,36 @@ function withoutFailing(rule: PortRule, open: MemberState[]): MemberState[] {
   return healthy.length === 0 && rule.probe.whenAllFail === "serve" ? open : healthy;
 }
 
+/** Excludes waiting hosts, unless there are no others. One that already serves stays, so that clients do not move back and forth. */
+export function withoutWaiting<Member extends MemberState>(
+  members: Member[],
+  isServing: (hostId: number) => boolean,
+): Member[] {
+  const ready = members.filter(
+    ({ waiting, isMember, hostId }) => !waiting || (isMember !== false && isServing(hostId)),
+  );
+  return ready.length > 0 ? ready : members;
+}
+
 function bestOf(rule: PortRule, hostIds: ReadonlySet<number>): number | undefined {
   return [...hostIds].sort((a, b) => priorityOf(rule, a) - priorityOf(rule, b) || a - b)[0];
 }
 
-/** One share per member, sorted by host ID, or null for a disabled rule. `present` is the rule's current sole owner, if any. */
+/** One share per member, sorted by host ID, or null for a disabled rule. `present` has the rule's current bucket counts, by host ID. */
 export function sharesOf(
   rule: PortRule,
   members: readonly MemberState[],
-  present: number | null = null,
+  present: readonly number[] = [],
 ): Share[] | null {
   if (rule.mode === "disabled") return null;
   const open = members.filter(
     ({ hostId, draining, closed }) => !draining && !closed.has(rule.name) && weightOf(rule, hostId) > 0,
   );
-  const taking = new Set(withoutFailing(rule, open).map(({ hostId }) => hostId));
-  const isStaying = rule.failback === false && present !== null && taking.has(present);
-  const best = rule.mode === "single" ? (isStaying ? present : bestOf(rule, taking)) : null;
+  const willing = withoutWaiting(withoutFailing(rule, open), (hostId) => (present[hostId] ?? 0) > 0);
+  const taking = new Set(willing.map(({ hostId }) => hostId));
+  const owner = present.indexOf(BUCKET_COUNT);
+  const isStaying = rule.failback === false && taking.has(owner);
+  const best = rule.mode === "single" ? (isStaying ? owner : bestOf(rule, taking)) : null;
   const takes = (hostId: number) => (rule.mode === "single" ? hostId === best : taking.has(hostId));
   return members
     .map(({ hostId }) => ({ hostId, weight: takes(hostId) ? weightOf(rule, hostId) : 0 }))

@@ -1,0 +1,35 @@
+/** Networks without multicast, and virtual IPs from other subnets, with real agents and real packets. */
+import { describe, expect, test } from "vitest";
+import { canRunScenarios, runScenario } from "./testing/run-scenario.ts";
+
+describe.skipIf(!canRunScenarios)("real packets", { timeout: 600_000 }, () => {
+  test("without multicast, a cluster converges and takes over as fast as with it", async () => {
+    const results = (await runScenario("faults/no-multicast-scenario.ts", { WLBS_MODE: "direct" })) as Record<
+      "multicast" | "unicast",
+      number[]
+    >;
+    expect(results).toMatchObject({
+      dropped: expect.stringMatching(/^Multicast heartbeats from .* do not reach host-1/),
+      change: { lost: 0 },
+      "cold start": expect.any(Number),
+      "absent peers": { lost: 0 },
+      answers: { twice: 0 },
+    });
+    // The fastest of five rounds is the least affected by a busy machine. The fault falls anywhere in a period of 125 ms.
+    expect(results.unicast[0]).toBeLessThan((results.multicast[0] ?? 0) + 250);
+  });
+
+  test.each(["unicast", "multicast", "igmp", "direct"])(
+    "%s mode serves virtual IPs from other subnets",
+    async (mode) => {
+      const both = ["host-1", "host-2"];
+      expect(
+        await runScenario("faults/outside-subnet-scenario.ts", { WLBS_MODE: mode, WLBS_HARD_HOSTS: "2" }),
+      ).toEqual({
+        served: { onLink: both, inSubnet: both, routed: both },
+        conflict: "Another machine claims the virtual IP 10.88.0.100: 02:00:00:00:00:fe.",
+        "routes after stop": ["", "10.89.0.0/24 dev eth0 scope link metric 2504"],
+      });
+    },
+  );
+});

@@ -1,0 +1,110 @@
+/**
+ * One cluster in direct mode: takeovers with multicast heartbeats, a change of the transport under traffic, and then a cold start
+ * and the same takeovers on a bridge that drops all multicast.
+ */
+import type { WlbsPolicy } from "@bulkhead/core/wlbs";
+import { monotonicNowMs, sh, start, timed, until } from "../namespaces.ts";
+import { statusOf } from "../reports.ts";
+import { scenarioPolicy, vip } from "../scenario-policy.ts";
+import { answers, takenOver } from "./clients.ts";
+import {
+  clientNamespace,
+  file,
+  first,
+  type Host,
+  hosts,
+  isBalanced,
+  isHealthy,
+  killAgent,
+  printResultsAndExit,
+  secrets,
+  section,
+  sources4,
+  startAgent,
+  toNodePolicy,
+  waitForProblem,
+} from "./fixture.ts";
+
+const settings = { mode: "direct", clusterMac: null, heartbeat: { periodMs: 125, tolerance: 4 } } as const;
+const overMulticast = scenarioPolicy(hosts.length, settings);
+const overUnicast: WlbsPolicy = { ...overMulticast, heartbeatTransport: "unicast" };
+const client = start(clientNamespace, [file("../client-program.ts"), vip, sources4.join(",")]);
+const pause = (ms: number): Promise<void> => new Promise((resolve) => void setTimeout(resolve, ms));
+const apply = ({ agent }: Host, policy: WlbsPolicy) =>
+  agent.ask({ verb: "apply", policy: toNodePolicy(policy), secrets });
+
+/** Opens new connections during `change`, and returns when those that got no answer were attempted. */
+async function lostDuring(change: () => Promise<unknown>): Promise<number[]> {
+  await client.ask({ verb: "probe", port: 80 });
+  await change();
+  const probes = (await client.ask({ verb: "stop-probing" }))["probes"] as {
+    at: number;
+    host: string | null;
+  }[];
+  return probes.filter(({ host }) => host === null).map(({ at }) => at);
+}
+
+/** Unplugs the front host five times. Returns the time until clients were served again, in ms and in ascending order. */
+async function takeovers(dropsMulticast: boolean): Promise<number[]> {
+  const times: number[] = [];
+  for (let round = 0; round < 5; round += 1) {
+    let since = 0;
+    const lost = await lostDuring(async () => {
+      sh(`ip link set ${first.name} nomaster`);
+      since = monotonicNowMs();
+      await takenOver(hosts.slice(1), since);
+      await pause(500);
+    });
+    times.push(Math.round(Math.max(since, ...lost) - since));
+    sh(`ip link set ${first.name} down; ip link set ${first.name} master br0`);
+    floodMulticast(!dropsMulticast);
+    sh(`ip link set ${first.name} up`);
+    await until("the host to return", isBalanced);
+    await pause(1_200);
+  }
+  return times.sort((a, b) => a - b);
+}
+
+/** Broadcasts, and so ARP, still pass. */
+function floodMulticast(isOn: boolean): void {
+  for (const { name } of [...hosts, clientNamespace])
+    sh(`bridge link set dev ${name} mcast_flood ${isOn ? "on" : "off"}`);
+}
+
+await section("multicast", async () => {
+  await Promise.all(hosts.map((host) => startAgent(host, { wlbs: overMulticast })));
+  await until("a healthy cluster", isHealthy);
+  return takeovers(false);
+});
+await section("dropped", async () => {
+  floodMulticast(false);
+  return (await waitForProblem(first, "beats-blocked")).text;
+});
+await section("change", async () => {
+  const lost = await lostDuring(async () => {
+    for (const host of hosts) {
+      await apply(host, overUnicast);
+      await pause(1_000);
+    }
+    await until("a healthy cluster", isHealthy);
+  });
+  return { lost: lost.length };
+});
+await section("cold start", async () => {
+  await Promise.all(hosts.map(killAgent));
+  await Promise.all(hosts.map((host) => startAgent(host, { wlbs: overUnicast })));
+  return timed("a healthy cluster", isHealthy);
+});
+await section("unicast", () => takeovers(true));
+// Datagrams that wait for ARP must not hold up those to the live hosts.
+await section("absent peers", async () => {
+  const full = scenarioPolicy(32, { ...settings, heartbeatTransport: "unicast" });
+  await Promise.all(hosts.map((host) => apply(host, full)));
+  await until("the policy", () => isBalanced() && hosts.every((host) => statusOf(host)?.cause === null));
+  for (const host of hosts) host.log = [];
+  const lost = await lostDuring(() => pause(8_000));
+  // A stall shows that the machine was overloaded, not the sockets.
+  return { lost: lost.length, stalls: hosts.flatMap(({ log }) => log).filter(({ message }) => message.includes("stalled")) };
+});
+await section("answers", async () => answers());
+printResultsAndExit();
