@@ -31,6 +31,10 @@ import type { Identity } from "./enrollment/identity.ts";
 import { watchFirewall } from "./firewall/firewall-watch.ts";
 import { type ForeignCluster, watchForeignCluster } from "./foreign-cluster.ts";
 import { identifyController } from "./identify-controller.ts";
+import { detectKeepalived } from "./keepalived/detect.ts";
+import { KeepalivedSwitch } from "./keepalived/keepalived-switch.ts";
+import { ipvsAddresses } from "./keepalived/network.ts";
+import { switchRecordFile } from "./keepalived/switch-record.ts";
 import { type LinkSession, openLinkSession } from "./link-session.ts";
 import { answerLocal } from "./local-requests.ts";
 import { readLogs } from "./logs/read-logs.ts";
@@ -40,7 +44,7 @@ import { type BundleOutcome, PolicyManager } from "./policy/policy-manager.ts";
 import { createPolicyStore } from "./policy/policy-store.ts";
 import { Reporter } from "./reporter.ts";
 import type { LoadModule, ModuleName, ReadPolicy } from "./service-modules.ts";
-import type { SystemReader } from "./system.ts";
+import { localAddresses, type SystemReader } from "./system.ts";
 import { watchFrontUnits } from "./systemd/front-units-watch.ts";
 import type { Systemctl } from "./systemd/systemctl.ts";
 import type { UpdateHandler } from "./update/update-handler.ts";
@@ -118,6 +122,7 @@ export class Agent {
   readonly #reporter: Reporter;
   readonly #link: LinkSession;
   readonly #foreign: ForeignCluster | null;
+  readonly #keepalived: KeepalivedSwitch;
   readonly #resumeLoop: TaskLoop;
   readonly #firewall: TaskLoop;
   readonly #frontUnits: TaskLoop | undefined;
@@ -171,6 +176,7 @@ export class Agent {
     const isFrontHost = (): boolean => this.#policies.service === "wlbs";
     this.#frontUnits =
       systemctl && watchFrontUnits({ paths, systemctl, clock, log, health: this.#health, isFrontHost });
+    this.#keepalived = this.#openSwitch();
     this.#link = this.#openLink();
     this.#reporter = new Reporter({
       clock,
@@ -179,7 +185,11 @@ export class Agent {
       inventoryPeriodMs: periods.inventoryMs,
       addresses: () => JSON.stringify(networkInterfaces()),
       readInventory: async () => {
-        const inventory = await system.inventory({ isRoutine: true, isFrontHost: isFrontHost() });
+        const keepalived = await this.#keepalived.facts();
+        const inventory = {
+          ...(await system.inventory({ isRoutine: true, isFrontHost: isFrontHost() })),
+          ...(keepalived && { keepalived }),
+        };
         return (await this.#foreign?.complete(inventory)) ?? inventory;
       },
       status: () => this.#policies.status(),
@@ -225,6 +235,10 @@ export class Agent {
       if (verb === "node.logs") return await readLogs(args.query ?? "");
       if (verb === "node.update") return await this.#update(args.order ?? "");
       if (verb.startsWith("patch.")) return (await this.#options.handlePatch?.(verb, args)) ?? cannotPatch;
+      if (verb === "keepalived.inspect") return await this.#keepalived.inspect(args);
+      if (verb === "keepalived.switch") return await this.#keepalived.step(args);
+      const whyNot = verb === "wlbs.start" ? await this.#keepalived.whyNotStart() : null;
+      if (whyNot !== null) return { code: "refused", message: whyNot };
       const foreignResult = await this.#foreign?.answer(verb, { ...args, node: this.#options.identity.node });
       if (foreignResult) return foreignResult;
       // The agent core owns the policy, so it handles the reload itself.
@@ -263,6 +277,7 @@ export class Agent {
 
   /** Stops the agent and leaves the data plane running. */
   async stop(): Promise<void> {
+    await this.#keepalived.stop();
     await Promise.all([
       this.#policies.stop(),
       this.#resumeLoop.stop(),
@@ -275,10 +290,36 @@ export class Agent {
   }
 
   /** Warnings raised before the reporter exists are reported at the end of the constructor. */
-  #reportWarning({ name, text }: Warning): void {
+  #reportWarning({ name, text }: Pick<Warning, "name" | "text">): void {
     if (this.#reporter === undefined) return;
     this.#options.log.warn({ warning: name }, text);
     this.#reporter.event("agent.warning", text, [{ kind: "node", name: this.#options.identity.node }]);
+  }
+
+  #openSwitch(): KeepalivedSwitch {
+    const { identity, paths, clock, log, systemctl } = this.#options;
+    return new KeepalivedSwitch({
+      node: identity.node,
+      clock,
+      log,
+      file: switchRecordFile(paths.keepalivedSwitch),
+      systemctl: systemctl ?? (() => Promise.reject(new Error("The agent does not run under systemd."))),
+      detect: () => detectKeepalived(paths.root),
+      addresses: localAddresses,
+      ipvsAddresses,
+      policy: () => this.#policies.frontPolicy,
+      host: (verb, args = {}) => this.#policies.command(verb as CommandVerb, args),
+      hostStatus: () => {
+        const status = this.#policies.status();
+        return status.service === "wlbs" ? status.wlbs : null;
+      },
+      onEnd: (undoneBecause) => {
+        this.#reporter.inventoryChanged();
+        if (undoneBecause === null) return;
+        const text = `The switch between keepalived and the cluster was undone here, because ${undoneBecause}.`;
+        this.#reportWarning({ name: "keepalived-switch", text });
+      },
+    });
   }
 
   #openLink(): LinkSession {

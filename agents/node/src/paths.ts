@@ -22,6 +22,8 @@ export interface NodePaths {
   failedUpdate: string;
   /** 0700: the records and output of recent updates in patch runs. */
   patches: string;
+  /** 0600: the last switch from or to keepalived. */
+  keepalivedSwitch: string;
   /** 0700: one directory per service module. */
   moduleState(service: string): string;
   socket: string;
@@ -40,6 +42,7 @@ export function nodePaths(root: string): NodePaths {
     units: join(root, "etc/systemd/system"),
     failedUpdate: join(root, "var/lib/bulkhead/failed-update.json"),
     patches: join(root, "var/lib/bulkhead/patches"),
+    keepalivedSwitch: join(root, "var/lib/bulkhead/keepalived-switch.json"),
     moduleState: (service) => join(root, "var/lib/bulkhead", service),
     socket: join(root, "run/bulkhead/agent.sock"),
     machineId: join(root, "etc/machine-id"),

@@ -77,6 +77,10 @@ export class Reporter {
     this.statusChanged();
   }
 
+  inventoryChanged(): void {
+    this.#inventoryLoop.nudge();
+  }
+
   statusChanged(): void {
     this.#cancelNudge ??= this.#options.clock.after(statusGapMs, () => {
       this.#cancelNudge = null;

@@ -8,6 +8,7 @@ import { resolveSecrets } from "@bulkhead/core/secrets";
 import {
   classifyConnections,
   type DesiredState,
+  type HostProblem,
   type MemberView,
   type WlbsPolicy,
   type WlbsStatus,
@@ -40,6 +41,8 @@ const overridesShutdownDrain: ReadonlySet<string> = new Set([
   "wlbs.suspend",
 ]);
 
+const isConflict = ({ kind }: HostProblem): boolean => kind === "duplicate-vip";
+
 export class WlbsHost {
   readonly #context: ModuleContext;
   readonly #dependencies: WlbsDependencies;
@@ -58,6 +61,8 @@ export class WlbsHost {
   /** The current drain is for a shutdown, so it must not outlast the next boot. */
   #isShutdownDrain = false;
   #lastDesired: DesiredState | null = null;
+  /** Set during a switch from or to keepalived: a restart returns to the state from before it. */
+  #isOnTrial = false;
 
   constructor(context: ModuleContext, dependencies: WlbsDependencies) {
     const { clock, log } = context;
@@ -132,7 +137,8 @@ export class WlbsHost {
     return {
       ...machine,
       ...this.#listeners.describe(machine),
-      findings: [...machine.findings, ...this.#hooks.problems()],
+      // Both sides answer for a moment during a switch, which checks for a lasting conflict itself.
+      findings: [...machine.findings.filter((one) => !this.#isOnTrial || !isConflict(one)), ...this.#hooks.problems()],
       lastError:
         this.#driver.problem ??
         machine.lastError ??
@@ -158,6 +164,7 @@ export class WlbsHost {
     const commandContext = { driver: this.#driver, status, policy: () => this.#policy };
     try {
       if (verb === "wlbs.shutdown") return await this.#drainForShutdown(status());
+      if (verb === "wlbs.trial") return { code: "ok", message: await this.#trial(args["action"]) };
       if (overridesShutdownDrain.has(verb)) this.#adoptShutdownDrain();
       // When idle, the count may be seconds old, and an admin who reads "0 open" will reboot.
       if (verb === "wlbs.drainstop" || verb === "wlbs.drain") await this.#countNow();
@@ -165,6 +172,16 @@ export class WlbsHost {
     } catch (error) {
       return { code: "failed", message: errorText(error) };
     }
+  }
+
+  /** This host's part of a switch from or to keepalived. Returns a message for `conflict`, if there is one. */
+  async #trial(action: string | undefined): Promise<string> {
+    if (action === "conflict") return this.#driverStatus?.machine.findings.find(isConflict)?.text ?? "";
+    if (action === "begin" || action === "end") this.#isOnTrial = action === "begin";
+    if (action === "end" && this.#lastDesired) this.#persist(this.#lastDesired);
+    // No host stays quiet after the end, not even a stopped one.
+    if (action !== "begin") await this.#driver.dispatch({ kind: "announce", isQuiet: action === "quiet" });
+    return "";
   }
 
   /** `ok` means that the host is draining and the shutdown should wait for it. */
@@ -192,6 +209,7 @@ export class WlbsHost {
 
   #persist(wanted: DesiredState): void {
     this.#lastDesired = wanted;
+    if (this.#isOnTrial) return;
     this.#store.save(this.#isShutdownDrain ? { ...wanted, run: "started" } : wanted);
   }
 
@@ -232,7 +250,9 @@ export class WlbsHost {
 
   #onChange(): void {
     const status = this.#hooks.hasRules ? this.status() : null;
-    if (status) this.#hooks.observe(status);
+    // keepalived is taking over, and a hook must not stop the server that it needs.
+    if (this.#isOnTrial && (status?.state === "draining" || status?.state === "stopped")) this.#hooks.forget();
+    else if (status) this.#hooks.observe(status);
     this.#context.onStatus();
   }
 

@@ -23,6 +23,7 @@ import type { AgentUpdatesContext, NodesContext } from "./context-nodes.ts";
 import type { PatchContext } from "./context-patch.ts";
 import type { PeopleContext } from "./context-people.ts";
 import type { SecretsContext } from "./context-secrets.ts";
+import type { SwitchContext } from "./context-switch.ts";
 import type { SupportContext } from "./context-support.ts";
 import type { FleetSnapshot, FleetUpdate, KeyRotation, WlbsTables } from "./snapshot.ts";
 
@@ -306,6 +307,7 @@ export interface ApiContext {
      */
     rotateKey(actor: Actor, cluster: string): Promise<KeyRotation | { refusals: Refusal[] } | Missing>;
   };
+  keepalivedSwitch: SwitchContext;
   mscs: MscsContext;
   intent: {
     current(): Promise<{ yaml: string; planHash: string | null }>;

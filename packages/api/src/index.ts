@@ -12,6 +12,7 @@ export * from "./context-patch.ts";
 export * from "./context-people.ts";
 export * from "./context-secrets.ts";
 export * from "./context-support.ts";
+export * from "./context-switch.ts";
 export { callOperation } from "./json/call.ts";
 export { jsonPrefix, operations } from "./json/operations.ts";
 export { isOwnIncident, ownFleet, scopeOf } from "./limits/fleet.ts";

@@ -24,8 +24,7 @@ import type {
   ModeRequirement,
   PortRule,
   Vip,
-  WlbsStatus,
-} from "@bulkhead/core/wlbs";
+  WlbsStatus, KeepalivedRole } from "@bulkhead/core/wlbs";
 
 type NodeRole = "wlbs" | "mscs" | "witness";
 
@@ -197,6 +196,15 @@ export interface WlbsSnapshot extends ValuesOf<typeof clusterFields> {
   history: ClusterConvergence[];
   /** The current or most recent key rotation; null if there has been none. */
   keyRotation: KeyRotation | null;
+  /** The enrolled machines with a keepalived for its virtual IPs. Absent if there are none. */
+  keepalived?: KeepalivedNode[];
+}
+
+export interface KeepalivedNode {
+  node: string;
+  role: KeepalivedRole;
+  /** A switch is in progress there. */
+  isSwitching: boolean;
 }
 
 /** The response of `wlbs.tables`: the newest epoch's bucket owners, run-length encoded (see `parseTable` in core/wlbs). */

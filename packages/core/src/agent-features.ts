@@ -12,6 +12,8 @@ export const namedSecrets = "named secrets";
 export const patchRuns = "patch runs";
 /** The command `node.logs`. */
 export const nodeLogs = "node logs";
+/** The `keepalived.*` commands. */
+export const keepalivedSwitch = "the switch from keepalived";
 
 /** All features of this version: those above, and everything that the schema marks as `later`. */
 export const supportedFeatures: readonly string[] = [
@@ -20,6 +22,7 @@ export const supportedFeatures: readonly string[] = [
     namedSecrets,
     patchRuns,
     nodeLogs,
+    keepalivedSwitch,
     ...featuresOf(clusterShape),
     ...featuresOf(pairShape),
   ]),

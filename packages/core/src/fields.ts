@@ -7,3 +7,4 @@ export * from "./wlbs/commands.ts";
 export * from "./wlbs/fields.ts";
 export * from "./wlbs/query/target.ts";
 export * from "./wlbs/rule-ports.ts";
+export { heldVips, keepalivedUse } from "./wlbs/keepalived.ts";

@@ -28,6 +28,8 @@ const patchVerbs = ["patch.check", "patch.start", "patch.status", "patch.reboot"
  * - `patch.*`: only for agents that understand `patchRuns`. `patch.check` and `patch.start` take `update` and
  *   optionally `script`. `patch.start` and `patch.status` take the update's `id`, and `patch.status` returns a
  *   `PatchReport`. `patch.reboot` takes the `bootId` of the boot to end.
+ * - `keepalived.*`: only for agents that understand `keepalivedSwitch`. `keepalived.inspect` takes `ask`, a list of addresses to
+ *   send ARP requests for, separated by spaces. `keepalived.switch` takes `step`. See `keepalived.ts`.
  * - `node.bundle`: returns the applied `BundleEnvelope`. Only for agents whose hello includes `appliedDigest`.
  * - `node.logs`: `query` is a `JournalQuery` as JSON. Returns a `JournalPage`. Only for agents that support `nodeLogs`.
  * - `node.update`: `order` is the signed update command as JSON. Only for agents whose inventory includes `release`.
@@ -37,6 +39,8 @@ export const commandVerbs = [
   ...wlbsVerbs.map((verb) => `wlbs.${verb}` as const),
   ...pairVerbs,
   ...patchVerbs,
+  "keepalived.inspect" as const,
+  "keepalived.switch" as const,
   "node.bundle" as const,
   "node.logs" as const,
   "node.update" as const,

@@ -25,3 +25,4 @@ export * from "./status-header.ts";
 export * from "./status-problem.ts";
 export * from "./token.ts";
 export * from "./update-command.ts";
+export * from "./keepalived.ts";

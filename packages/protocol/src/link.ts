@@ -22,6 +22,7 @@ import {
   wlbsStatus,
 } from "@bulkhead/core/schema";
 import * as z from "zod";
+import { keepalivedFacts } from "./keepalived.ts";
 import { commandVerbs } from "./command-verbs.ts";
 import { argumentLengthMax } from "./limits.ts";
 
@@ -67,6 +68,8 @@ const inventoryReport = z.object({
   /** The last update, if it was rolled back. */
   failedUpdate: z.object({ release: name, problem: sentence }).exactOptional(),
   servicesSeen: z.array(service).max(2),
+  /** Omitted unless keepalived runs, starts at boot, or was stopped by a switch. */
+  keepalived: keepalivedFacts.exactOptional(),
   /** A Pacemaker cluster on this node that Bulkhead did not set up, if any. Checked every few seconds. */
   foreignPair: foreignPair.nullable().exactOptional(),
 });

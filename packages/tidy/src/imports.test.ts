@@ -55,6 +55,7 @@ const allowed: Record<string, readonly string[]> = {
     "core/fields",
     "core/fleet",
     "core/firewall",
+    "core/keepalived",
     "core/patching/request",
     "core/secrets",
     "protocol",

@@ -2,9 +2,10 @@
  * Detects which services' daemons are present on this machine. R3 counts a daemon no matter who enabled or started
  * it. The process list is also read, because a manually started daemon has no unit and systemd may not respond.
  */
-import { lstatSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { lstatSync } from "node:fs";
 import type { Service } from "@bulkhead/core/fleet";
 import type { RunCommand } from "@bulkhead/runtime";
+import { orNull, processes } from "../machine/processes.ts";
 
 const mscsUnits = ["corosync", "pacemaker"];
 const mscsProcesses = new Set(["corosync", "pacemakerd"]);
@@ -72,40 +73,6 @@ export class ServiceDetector {
       hasLine(enabled.stdout, /^enabled(-runtime)?$/);
     this.#linksWhenOff = isOn ? null : links;
     return isOn;
-  }
-}
-
-interface ProcessView {
-  name: string;
-  /** True if the process is in another network namespace, such as a container, and cannot affect our addresses. */
-  isIsolated(): boolean;
-}
-
-function processes(procPath: string): ProcessView[] {
-  return readdirSync(procPath)
-    .filter((entry) => /^\d+$/.test(entry))
-    .map((pid) => ({
-      name: orNull(() => readFileSync(`${procPath}/${pid}/comm`, "utf8").trim()) ?? "",
-      isIsolated: () => isOtherNetwork(procPath, pid),
-    }));
-}
-
-/**
- * Compares inode numbers under /proc/PID/net, which differ per network namespace and are world-readable. Reading
- * ns/net needs privileges that the agent's unit lacks. If in doubt, returns false so that the guard fails safe.
- */
-function isOtherNetwork(procPath: string, pid: string): boolean {
-  const theirs = orNull(() => statSync(`${procPath}/${pid}/net/dev`).ino);
-  const ours = orNull(() => statSync(`${procPath}/self/net/dev`).ino);
-  return theirs !== null && ours !== null && theirs !== ours;
-}
-
-/** A process can exit while it is being read. */
-function orNull<T>(read: () => T): T | null {
-  try {
-    return read();
-  } catch {
-    return null;
   }
 }
 

@@ -105,6 +105,12 @@ export class HookRunner {
     this.#save();
   }
 
+  /** Continues like a host that has never started, so that stopping it runs no hook. */
+  forget(): void {
+    for (const each of this.#rules) each.progress = noHookProgress;
+    this.#save();
+  }
+
   problems(): HostProblem[] {
     return this.#rules.flatMap(({ failures }) => [...failures.values()]).slice(0, problemsMax);
   }

@@ -5,13 +5,14 @@ import { addControlCommands } from "./wlbs/control.ts";
 import { addQueryCommands } from "./wlbs/queries.ts";
 import { addRotateKey } from "./wlbs/rotate-key.ts";
 import { addStatusCommands } from "./wlbs/status.ts";
+import { addSwitchCommands } from "./wlbs/switch.ts";
 
 export function addWlbs(program: Command, session: Session): void {
   const wlbs = program
     .command("wlbs")
     .description("query and control WLBS clusters and their hosts and port rules")
     .addHelpText("after", help);
-  for (const add of [addStatusCommands, addQueryCommands, addControlCommands, addRotateKey])
+  for (const add of [addStatusCommands, addQueryCommands, addControlCommands, addRotateKey, addSwitchCommands])
     add(wlbs, session);
 }
 

@@ -1,7 +1,7 @@
 /** Builds the CLI equivalent of each console action. Only this file knows the `bulkhead` syntax. */
 import type { WhatIfQuestion } from "@bulkhead/api";
 import { type PairCommand, pairCommandSpec } from "@bulkhead/core/mscs";
-import type { WlbsActionVerb } from "@bulkhead/core/wlbs";
+import type { SwitchRequest, WlbsActionVerb } from "@bulkhead/core/wlbs";
 
 export interface WlbsCommandInput {
   verb: WlbsActionVerb;
@@ -40,6 +40,9 @@ export const wlbsFilterLine = (cluster: string, packet: { protocol: string; from
   `bulkhead wlbs filter ${cluster} --protocol ${packet.protocol} --from ${packet.from} --to ${packet.to}`;
 
 export const rotateKeyLine = (cluster: string) => `bulkhead wlbs rotate-key ${cluster}`;
+
+export const switchLine = (cluster: string, { to, force }: SwitchRequest) =>
+  `bulkhead wlbs ${to === "cluster" ? "switch" : "switch-back"} ${cluster}${force ? " --force" : ""}`;
 
 /** Builds the command for a pair action. */
 export function mscsCommandLine(cluster: string, order: PairCommand, confirm = false): string {

@@ -18,6 +18,7 @@ import { CountersView } from "./counters/counters-view.tsx";
 import { HeartbeatsView } from "./heartbeats/heartbeats-view.tsx";
 import { HistoryView } from "./history/history-view.tsx";
 import { HostsView } from "./hosts/hosts-view.tsx";
+import { KeepalivedNotice } from "./keepalived/keepalived-notice.tsx";
 import { LookupView } from "./queries/lookup-view.tsx";
 import type { Query } from "./queries/queries.ts";
 import { QueryDialog } from "./queries/query-dialog.tsx";
@@ -61,6 +62,7 @@ export function ClusterPage({ cluster, problems, now }: Props) {
       actions={<ClusterMenu cluster={cluster} onAction={setAction} onQuery={setQuery} />}
     >
       <PlaceProblems problems={problemsOf(problems, "wlbs", cluster.name)} />
+      <KeepalivedNotice cluster={cluster} />
       <ClusterSummary cluster={cluster} />
       <ViewNav cluster={cluster} view={view} />
       <View key={cluster.name} cluster={cluster} now={now} onAction={setAction} onQuery={setQuery} />

@@ -14,6 +14,7 @@ import { startHistory } from "./history/feature.ts";
 import { startHousekeeping } from "./housekeeping/feature.ts";
 import { startIncidents } from "./incidents/feature.ts";
 import { startJobs } from "./jobs/feature.ts";
+import { startKeepalivedSwitch } from "./keepalived-switch/feature.ts";
 import { startKeyRotation } from "./key-rotation/feature.ts";
 import { startMaintenance } from "./maintenance/feature.ts";
 import { startMetrics } from "./metrics/feature.ts";
@@ -69,6 +70,7 @@ export async function startFeatures(
     }),
   );
   const commands = all.add(await startCommands(base, { people, nodes, keyRotation, history }));
+  all.add(startKeepalivedSwitch(base, { nodes, jobs }));
   all.add(await startPatching(base, { secrets, nodes, jobs, maintenance, status, commands }));
   const audit = all.add(await startAudit(base, { people, status }));
   const incidents = all.add(

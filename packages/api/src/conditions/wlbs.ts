@@ -55,6 +55,12 @@ function clusterCondition({ state, why }: WlbsCluster, alerts: readonly Problem[
   }
 }
 
+/** Whether all hosts are stopped because keepalived has the virtual IPs. */
+export function awaitsSwitch({ replaces, keepalived = [], hosts }: Pick<WlbsCluster, "replaces" | "keepalived" | "hosts">): boolean {
+  const isTheirs = keepalived.length > 0 ? keepalived.some(({ role }) => role !== "replaced") : replaces !== undefined;
+  return isTheirs && hosts.every(({ status }) => status === null || status.state === "stopped");
+}
+
 /** `now` must be the controller's time (`snapshot.at`), not the browser's. */
 export function wlbsHostCondition(cluster: WlbsCluster, host: WlbsHost, now: number): Condition {
   return duringMaintenance(host.plannedWork, hostCondition(cluster, host, now));
@@ -85,7 +91,7 @@ function hostCondition(cluster: WlbsCluster, host: WlbsHost, now: number): Condi
       return {
         role: "off",
         word: "Stopped",
-        why: `Stopped${ago}. Start it when maintenance is done.`,
+        why: awaitsSwitch(cluster) ? "Waiting for the switch from keepalived." : `Stopped${ago}. Start it when maintenance is done.`,
       };
     case "suspended":
       return {

@@ -73,7 +73,26 @@ export const wlbs = router({
     .query(({ ctx, input }) => unwrap(ctx.wlbs.tables(input.cluster))),
 });
 
+const switchInput = z.object({
+  cluster: nameInput,
+  to: z.enum(["cluster", "keepalived"]).default("cluster"),
+  force: z.boolean().default(false),
+});
+
 export const clusters = router({
+  /** The steps of a switch from keepalived to a cluster or back, or why it is refused. It asks the machines, and changes nothing. */
+  planSwitch: needs("deploy", "fleet")
+    .input(switchInput)
+    .query(async ({ ctx, input }) => unwrap(await ctx.keepalivedSwitch.plan(input.cluster, input))),
+
+  /**
+   * Hands a cluster's virtual IPs over from keepalived, or back to it, and responds when that is done or undone. It needs `confirm`.
+   * `force` also stops a keepalived that has other addresses.
+   */
+  switch: needs("deploy", "fleet")
+    .input(switchInput.extend({ confirm: z.boolean().default(false) }))
+    .mutation(async ({ ctx, input }) => unwrap(await ctx.keepalivedSwitch.run(ctx.actor, input.cluster, input))),
+
   /** Rotates a cluster's heartbeat key in three steps, without interruption. Progress is in the snapshot. */
   rotateKey: needs("deploy", "cluster")
     .input(z.object({ cluster: nameInput }))

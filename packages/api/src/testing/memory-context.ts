@@ -133,6 +133,10 @@ function fleetParts(
         return { step: "add", ...rotation };
       },
     },
+    keepalivedSwitch: {
+      plan: async (cluster, { to }) => ({ cluster, to, steps: [], warnings: [], refusals: [], nodes: [], isServedMeanwhile: true }),
+      run: async () => ({ state: "switched", message: "The cluster has the virtual IPs.", warnings: [] }),
+    },
     mscs: memoryMscs({ note, refusal: () => context.refusal }),
   };
 }

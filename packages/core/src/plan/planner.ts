@@ -9,6 +9,7 @@ import { checkAddressConflicts } from "./checks/address-conflicts.ts";
 import { checkRenumbering } from "./checks/agent-checks.ts";
 import { checkClusterWideChanges, checkR32 } from "./checks/change-checks.ts";
 import { checkPlacement, isBlocking } from "./checks/guard.ts";
+import { checkKeepalived, withoutKeepalivedVips } from "./checks/keepalived-checks.ts";
 import { checkPolicySizes } from "./checks/policy-size.ts";
 import { checkProtected } from "./checks/protected.ts";
 import { checkControlCharacters } from "./checks/text-checks.ts";
@@ -34,8 +35,9 @@ export interface PlanInput {
 export function planFleet({ intent: written, inventory: reported, parent, only }: PlanInput): PlanReport {
   const before = parent?.plan.policies ?? {};
   const names = parent === null ? [] : namesIn(parent.plan.intent);
-  const inventory = { ...reported, inForce: { ...deployedAddresses(before), names } };
-  const intent = withInterfaces(withEnrolledNames(written, inventory), inventory);
+  const known = { ...reported, inForce: { ...deployedAddresses(before), names } };
+  const intent = withInterfaces(withEnrolledNames(written, known), known);
+  const inventory = withoutKeepalivedVips(known, intent);
   const deployed = parent?.plan.intent ?? null;
   const fleet = { intent, inventory, deployed: deployed ?? { wlbs: {}, mscs: {} } };
   const placement = [
@@ -45,6 +47,7 @@ export function planFleet({ intent: written, inventory: reported, parent, only }
       ...checkPlacement(checked, inventory),
       ...checkAddressConflicts(checked, inventory, deployed),
     ]),
+    ...checkKeepalived(intent, known, deployed),
   ];
   if (isBlocking(placement)) return refused(placement);
   const wall = wallOf(intent, inventory);

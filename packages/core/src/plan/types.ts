@@ -4,7 +4,7 @@
  */
 import type { IntentOf, ObjectRef, Refusal, Service, Wall, WitnessPolicy } from "../fleet/index.ts";
 import type { MscsPolicy, pairFields } from "../mscs/index.ts";
-import type { clusterFields, hostFields, ruleFields, WlbsPolicy } from "../wlbs/index.ts";
+import type { clusterFields, hostFields, KeepalivedFacts, ruleFields, WlbsPolicy } from "../wlbs/index.ts";
 import type { DeployedAddresses } from "./static-addresses.ts";
 
 /** The parsed fleet file with its defaults filled in. Keys are names. */
@@ -33,6 +33,7 @@ export interface InventoryNode {
   servicesSeen: Service[];
   /** The floating addresses in the node's Pacemaker configuration, whether or not Bulkhead wrote it. Absent if not reported. */
   floating?: string[];
+  keepalived?: KeepalivedFacts;
   agentVersion: string;
   /** The features that the agent supports (see `agent-features.ts`). Absent for agent 0.1. */
   understands?: string[];

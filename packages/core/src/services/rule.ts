@@ -24,7 +24,7 @@ import {
 } from "./service.ts";
 import { atRisk, down, off, partlyDown, unknown, up } from "./status.ts";
 
-type Cluster = Pick<WlbsPolicy, "cluster" | "heartbeat">;
+type Cluster = Pick<WlbsPolicy, "cluster" | "heartbeat" | "replaces">;
 
 /** A host that its peers have dropped is lost once it misses one report. If it keeps reporting, the cluster is split. */
 const missedReportMs = 1_500;
@@ -46,7 +46,7 @@ export function judgeRule(policy: Cluster, rule: PortRule, hosts: readonly HostE
   const isReporting = hosts.some(({ isFresh }) => isFresh);
   const owners = hosts.filter((_, index) => (judged[index]?.share ?? 0) > 0);
   const epochs = new Set(owners.map(({ status }) => status?.epoch)).size;
-  return { ...statusOf({ cluster: policy.cluster, rule, nodes, epochs }, isReporting), nodes };
+  return { ...statusOf({ cluster: policy.cluster, replaces: policy.replaces, rule, nodes, epochs }, isReporting), nodes };
 }
 
 /** Whether the host's list of members is current. */
@@ -89,6 +89,7 @@ function withSilentShares(nodes: NodeVerdict[]): NodeVerdict[] {
 
 interface Facts {
   cluster: string;
+  replaces: WlbsPolicy["replaces"];
   rule: PortRule;
   nodes: readonly NodeVerdict[];
   /** The number of different epochs among the hosts that own buckets. */
@@ -110,7 +111,7 @@ function statusOf(facts: Facts, isReporting: boolean): ServiceStatus {
 
 const agentFix = "Check the hosts' power and network, then their agents: systemctl status bulkhead-agent.";
 
-function offStatus({ cluster, rule, nodes }: Facts): ServiceStatus {
+function offStatus({ cluster, replaces, rule, nodes }: Facts): ServiceStatus {
   const target = formatRuleTarget({ vip: rule.vip, port: rule.startPort });
   const all = (...details: string[]): boolean => nodes.every(({ detail }) => details.includes(detail ?? ""));
   if (all("load weight 0"))
@@ -119,6 +120,8 @@ function offStatus({ cluster, rule, nodes }: Facts): ServiceStatus {
     const reason = all("rule disabled") ? "an admin disabled it on all hosts" : details(nodes);
     return off("stopped", reason, `To enable it, run bulkhead wlbs enable ${cluster} ${target}.`);
   }
+  if (replaces && all("stopped"))
+    return off("stopped", `all hosts are stopped, and leave it to ${replaces}`, `To take over, run bulkhead wlbs switch ${cluster}.`);
   const resume = nodes.some(({ detail }) => detail === "suspended")
     ? `bulkhead wlbs resume ${cluster}, then `
     : "";

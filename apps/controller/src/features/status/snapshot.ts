@@ -1,5 +1,5 @@
 /** Builds the API's snapshot from the desired state in the database and the agents' reports. */
-import type { AgentUpdateStatus, FleetSnapshot, KeyRotation, NodeSnapshot, StrayPolicy } from "@bulkhead/api";
+import type { AgentUpdateStatus, FleetSnapshot, KeyRotation, NodeSnapshot, StrayPolicy, KeepalivedNode } from "@bulkhead/api";
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { MaintenanceWindow } from "@bulkhead/core/incidents";
 import type { FailoverRecord } from "@bulkhead/core/mscs";
@@ -13,6 +13,7 @@ import type { Clock } from "@bulkhead/runtime";
 import type { ChangeFeed } from "../../base/change-feed.ts";
 import type { AppliedPlan, FleetCache } from "../../base/fleet-cache.ts";
 import { mscsPairs, wlbsClusters } from "../../base/plan-clusters.ts";
+import { keepalivedNodes } from "../../base/reports/keepalived-nodes.ts";
 import { lastInventory } from "../../base/reports/last-inventory.ts";
 import type { LiveFleet } from "../../base/reports/live-fleet.ts";
 import type { CloneTracker } from "../nodes/cloned-machines.ts";
@@ -57,6 +58,7 @@ export class SnapshotBuilder {
   readonly #options: SnapshotOptions;
   readonly #starts = new ProblemStarts();
   readonly #clusters = new Map<string, CachedCluster>();
+  readonly #keepalived = new WeakMap<WlbsPolicy, { stamp: string; nodes: KeepalivedNode[] }>();
   #breaches: { inventories: number; applied: AppliedPlan | null; found: Refusal[] } | null = null;
   #cached: { version: string; snapshot: FleetSnapshot } | null = null;
 
@@ -152,12 +154,23 @@ export class SnapshotBuilder {
     const changedAt = Math.max(...hosts.map((host) => host?.changedAt ?? 0));
     const cached = this.#clusters.get(policy.cluster);
     const fresh = hosts.map((host) => Number(live.isFresh(host, now))).join("");
-    const stamp = `${changedAt} ${fresh} ${JSON.stringify(keyRotation)}`;
+    const keepalived = this.#keepalivedOf(policy);
+    const stamp = `${changedAt} ${fresh} ${JSON.stringify([keyRotation, keepalived])}`;
     const known = cached?.policy === policy && cached.stamp === stamp ? cached.view : undefined;
     const storedLastSeenAt = (node: string) => fleetCache.node(node)?.lastSeenAt ?? null;
-    const view = wlbsView({ policy, live, keyRotation, storedLastSeenAt, known, now });
+    const view = wlbsView({ policy, live, keyRotation, keepalived, storedLastSeenAt, known, now });
     this.#clusters.set(policy.cluster, { policy, stamp, view });
     return view;
+  }
+
+  /** Cached, because it reads the inventory of every node. */
+  #keepalivedOf(policy: WlbsPolicy): KeepalivedNode[] {
+    const { fleetCache, live } = this.#options;
+    const stamp = `${live.inventories} ${fleetCache.nodes.length}`;
+    const cached = this.#keepalived.get(policy);
+    const nodes = cached?.stamp === stamp ? cached.nodes : keepalivedNodes(policy, this.#options);
+    this.#keepalived.set(policy, { stamp, nodes });
+    return nodes;
   }
 
   #violations(): Refusal[] {

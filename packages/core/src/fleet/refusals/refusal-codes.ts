@@ -40,6 +40,8 @@ const planCodes = {
     "The agents support the features that the file uses. Features added after 0.1 need a newer agent.",
   "B-address": "Virtual and dedicated IPs are valid host addresses.",
   "B-vip-count": "A cluster has 1 to 32 virtual IPs.",
+  "B-keepalived":
+    "A virtual IP that keepalived has needs a stopped cluster with `replaces: keepalived`. Warning: such a cluster waits for the [switch](keepalived-switch.md).",
   "B-dedicated-ipv4": "Dedicated IPs are IPv4.",
   "B-secret":
     "Every [named secret](secrets.md) is set for its cluster, and no fence password is in the file. Warning: another value that looks like a secret.",
@@ -80,6 +82,7 @@ const commandCodes = {
   "B-stopped": "A node that re-enrolls does not get a change whose rollout stopped before reaching it.",
   "B-secret-in-use": "A secret is removed only when no deployed policy uses it.",
   "B-only": "Every name passed to `--only` is in the file.",
+  "B-switch": "The [switch from keepalived](keepalived-switch.md) starts only if it can finish, and no host starts beside a running keepalived.",
   "B-confirm": "Any action that stops a service or removes its protection must be confirmed.",
   "B-busy": "A command cannot target an object that another command is still working on.",
   "B-order": "The command is valid for its object and for the current state of the pair.",

@@ -78,6 +78,13 @@ export const hostCodes = {
     causes: "An admin drained the rule.",
     fix: "Run `bulkhead wlbs enable CLUSTER:HOST PORT`.",
   },
+  "keepalived-active": {
+    title: "keepalived is active beside a started cluster",
+    severity: "warn",
+    impact: "Connections fail whenever keepalived and the cluster both answer for a virtual IP.",
+    causes: "keepalived was started or enabled again after the [switch](keepalived-switch.md), for example by configuration management.",
+    fix: "If the cluster serves the clients, run `systemctl disable --now keepalived` on that machine.",
+  },
   "host-stopped": {
     title: "A host is stopped",
     severity: "note",

@@ -1,11 +1,12 @@
 /** The `wlbs` part of the API context. Commands and queries go to hosts in parallel, and each command is audited per host. */
 import type { Actor, ApiContext, CommandOutcome, Missing, WlbsCommandRequest } from "@bulkhead/api";
-import { findName } from "@bulkhead/core/fleet";
-import { type WlbsPolicy, wlbsCommand } from "@bulkhead/core/wlbs";
+import { findName, formatList, type Refusal } from "@bulkhead/core/fleet";
+import { keepalivedLabel, switchRefusal, type WlbsPolicy, wlbsCommand } from "@bulkhead/core/wlbs";
 import type { CommandResult, CommandVerb } from "@bulkhead/protocol";
 import type { FleetCache } from "../../../base/fleet-cache.ts";
 import { wlbsClusters, wlbsPolicyOf } from "../../../base/plan-clusters.ts";
-import { hostReports } from "../../../base/reports/host-reports.ts";
+import { hostReports, isRunning } from "../../../base/reports/host-reports.ts";
+import { keepalivedNodes } from "../../../base/reports/keepalived-nodes.ts";
 import type { LiveFleet } from "../../../base/reports/live-fleet.ts";
 import type { KeyRotations } from "../../key-rotation/key-rotation.ts";
 import type { AgentHub } from "../../nodes/links/hub.ts";
@@ -77,7 +78,10 @@ async function command(options: WlbsServiceOptions, actor: Actor, order: WlbsCom
     return place;
   }
   const args = { cluster: order.cluster, ...commandArgs(order) };
-  const refusals = commandRefusals(order, place.nodes.length);
+  const refusals = [
+    ...commandRefusals(order, place.nodes.length),
+    ...(order.verb === "start" ? startRefusals(place.policy, options) : []),
+  ];
   if (refusals.length > 0) {
     const kind = order.host === null ? "wlbs-cluster" : "wlbs-host";
     await auditRefusals(options, actor, { action, kind, name, args, refusals });
@@ -91,6 +95,19 @@ async function command(options: WlbsServiceOptions, actor: Actor, order: WlbsCom
       return outcomeOf(node, result);
     }),
   );
+}
+
+/** An agent checks only its own machine. A cluster that already serves may start more hosts. */
+function startRefusals(policy: WlbsPolicy, options: WlbsServiceOptions): Refusal[] {
+  const running = keepalivedNodes(policy, options).filter(({ role }) => role === "master" || role === "backup");
+  if (running.length === 0 || hostReports(policy, options.live, options.clock.nowMs()).some(isRunning)) return [];
+  return [
+    switchRefusal(policy.cluster, {
+      message: `keepalived has the virtual IPs of ${policy.cluster}, on ${formatList(running.map(keepalivedLabel))}`,
+      reason: "A started host would answer for the same addresses, and connections would fail.",
+      cure: `To take over, run bulkhead wlbs switch ${policy.cluster}.`,
+    }),
+  ];
 }
 
 function askAll(
@@ -127,7 +144,7 @@ function resolveTargets(fleetCache: FleetCache, cluster: string, host: string | 
   return { missing: `host ${host} in WLBS cluster ${cluster}`, cure: `Its hosts are ${names.join(", ")}.` };
 }
 
-function noCluster(fleetCache: FleetCache, cluster: string): Missing {
+export function noCluster(fleetCache: FleetCache, cluster: string): Missing {
   const known = wlbsClusters(fleetCache.applied?.plan).map((one) => one.cluster);
   const cure =
     known.length > 0

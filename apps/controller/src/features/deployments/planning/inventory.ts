@@ -23,6 +23,7 @@ export function inventoryOf(
         ...(reported?.cards ? { cards: reported.cards } : {}),
         ...(reported?.understands ? { understands: reported.understands } : {}),
         ...floatingAddresses(live, entry, now),
+        ...(reported?.keepalived ? { keepalived: reported.keepalived } : {}),
         servicesSeen: reported?.servicesSeen ?? [],
         agentVersion: reported?.agentVersion ?? "",
         online: entry?.online ?? false,

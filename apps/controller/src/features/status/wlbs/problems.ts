@@ -1,6 +1,6 @@
 /** The problems of a WLBS cluster. There are none only if every host has a current report, is converged, and serves every port rule. */
 import type { ClusterFinding, WlbsHostSnapshot, WlbsSnapshot } from "@bulkhead/api";
-import { drainText, type WlbsHostStatus, type WlbsRule } from "@bulkhead/api/conditions";
+import { awaitsSwitch, drainText, type WlbsHostStatus, type WlbsRule } from "@bulkhead/api/conditions";
 import {
   createProblem,
   type HostCode,
@@ -82,6 +82,21 @@ export function hostProblem(
   return create("no-lease", "lease", { message, fix });
 }
 
+/** A keepalived that could take a virtual IP from a started cluster. */
+export function keepalivedProblems(cluster: Cluster): Problem[] {
+  const { keepalived = [], hosts } = cluster;
+  const isStarted = hosts.some(({ isFresh, status }) => isFresh && status?.state === "converged");
+  if (!isStarted || keepalived.some(({ isSwitching }) => isSwitching)) return [];
+  return keepalived
+    .filter(({ role }) => role !== "replaced")
+    .map(({ node, role }) =>
+      creatorFor(cluster, node)("keepalived-active", "keepalived", {
+        message: `Connections to ${cluster.name} ${role === "enabled" ? `will fail after ${node} reboots: keepalived starts at boot` : `may fail: keepalived runs on ${node}`} with the same virtual IP.`,
+        fix: `If the cluster serves the clients, run systemctl disable --now keepalived on ${node}.`,
+      }),
+    );
+}
+
 interface Host {
   node: string;
   status: WlbsHostStatus;
@@ -96,6 +111,11 @@ function stateDetails(
   const cause = status.cause ? ` Cause: ${status.cause}.` : "";
   switch (status.state) {
     case "stopped": {
+      if (awaitsSwitch(cluster))
+        return {
+          message: `${node} is stopped until ${cluster.name} takes over from keepalived.`,
+          fix: `To take over, run bulkhead wlbs switch ${cluster.name}.`,
+        };
       const isByCommand = status.cause === "drained" || status.cause === "stopped by command";
       const message = `${node} is ${status.cause === "drained" ? "drained and " : ""}stopped.${isByCommand ? "" : cause}`;
       return { message, fix: `To serve clients again, run ${start}.` };

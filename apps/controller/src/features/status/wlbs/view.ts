@@ -1,5 +1,5 @@
 /** Builds one WLBS cluster of the snapshot, and its problems, from its policy and its hosts' reports. */
-import type { ClusterFinding, KeyRotation, WlbsHostSnapshot, WlbsSnapshot } from "@bulkhead/api";
+import type { ClusterFinding, KeepalivedNode, KeyRotation, WlbsHostSnapshot, WlbsSnapshot } from "@bulkhead/api";
 import { valuesOf } from "@bulkhead/core/fleet";
 import type { Problem } from "@bulkhead/core/problems";
 import { clusterFields, hostFields, modeRequirements, type WlbsPolicy } from "@bulkhead/core/wlbs";
@@ -11,7 +11,7 @@ import { clusterFindings } from "./findings.ts";
 import { heartbeatCells } from "./heartbeats.ts";
 import { mergedHistory } from "./history.ts";
 import { withoutPlannedSilence } from "./lone-host.ts";
-import { findingProblem, hostProblem, ruleProblems } from "./problems.ts";
+import { findingProblem, hostProblem, keepalivedProblems, ruleProblems } from "./problems.ts";
 import { splitFinding, splitSummary } from "./split.ts";
 import { newestTables, ruleViews, tablesOf } from "./tables.ts";
 
@@ -20,6 +20,7 @@ export interface WlbsViewInput {
   policy: WlbsPolicy;
   live: LiveFleet;
   keyRotation: KeyRotation | null;
+  keepalived?: KeepalivedNode[];
   /** When a node was last connected, according to the database. */
   storedLastSeenAt?(node: string): number | null;
   /** An earlier view of the same policy and the same reports. Only what depends on the time is built again. */
@@ -55,7 +56,7 @@ export function wlbsView(input: WlbsViewInput): WlbsView {
   );
   return {
     cluster: { ...cluster, why: summaryOf(sentences) },
-    problems: [...found, ...ofHosts],
+    problems: [...found, ...keepalivedProblems(cluster), ...ofHosts],
   };
 }
 
@@ -68,7 +69,7 @@ export function hostSummary(input: WlbsViewInput, node: string): string | null {
 }
 
 function clusterView(
-  { policy, keyRotation }: WlbsViewInput,
+  { policy, keyRotation, keepalived = [] }: WlbsViewInput,
   hosts: readonly HostReport[],
   split: ClusterFinding | null,
 ): Omit<WlbsSnapshot, "why"> {
@@ -92,6 +93,7 @@ function clusterView(
     findings: clusterFindings(policy, hosts, split),
     history: mergedHistory(hosts),
     keyRotation,
+    ...(keepalived.length > 0 && { keepalived }),
   };
 }
 

@@ -1,0 +1,38 @@
+/** Lists the processes of this machine. */
+import { readdirSync, readFileSync, statSync } from "node:fs";
+
+interface ProcessView {
+  pid: string;
+  name: string;
+  /** True if the process is in another network namespace, such as a container, and cannot affect our addresses. */
+  isIsolated(): boolean;
+}
+
+export function processes(procPath: string): ProcessView[] {
+  return readdirSync(procPath)
+    .filter((entry) => /^\d+$/.test(entry))
+    .map((pid) => ({
+      pid,
+      name: orNull(() => readFileSync(`${procPath}/${pid}/comm`, "utf8").trim()) ?? "",
+      isIsolated: () => isOtherNetwork(procPath, pid),
+    }));
+}
+
+/**
+ * Compares inode numbers under /proc/PID/net, which differ per network namespace and are world-readable. Reading
+ * ns/net needs privileges that the agent's unit lacks. If in doubt, returns false so that the guard fails safe.
+ */
+function isOtherNetwork(procPath: string, pid: string): boolean {
+  const theirs = orNull(() => statSync(`${procPath}/${pid}/net/dev`).ino);
+  const ours = orNull(() => statSync(`${procPath}/self/net/dev`).ino);
+  return theirs !== null && ours !== null && theirs !== ours;
+}
+
+/** A process can exit while it is being read. */
+export function orNull<T>(read: () => T): T | null {
+  try {
+    return read();
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,196 @@
+/** Plans the handover of a cluster's virtual IPs from keepalived, or back to it. */
+import { formatList, type Refusal } from "../fleet/index.ts";
+import { type KeepalivedMachine, type KeepalivedUse, keepalivedUse } from "./keepalived.ts";
+import type { HostState, WlbsPolicy } from "./types.ts";
+
+export type SwitchTarget = "cluster" | "keepalived";
+
+/** A host of the cluster, or another node with a keepalived for its virtual IPs. */
+export interface SwitchMachine extends KeepalivedMachine {
+  node: string;
+  /** Why the machine cannot take part, as a sentence; null if it can. */
+  obstacle: string | null;
+  /** Null if it is not a host of the cluster. */
+  hostState: HostState | null;
+}
+
+export interface SwitchRequest {
+  to: SwitchTarget;
+  /** Stop keepalived even where it also has addresses that the cluster does not take over. */
+  force: boolean;
+}
+
+export interface SwitchPlan {
+  cluster: string;
+  to: SwitchTarget;
+  /** What will happen, in order. */
+  steps: string[];
+  /** What clients may notice. */
+  warnings: string[];
+  /** Empty if the switch can start. */
+  refusals: Refusal[];
+  /** The machines that take part. The first one changes sides before the others. */
+  nodes: string[];
+  /** Whether the old side keeps serving while the first machine changes sides. */
+  isServedMeanwhile: boolean;
+}
+
+export interface SwitchFacts {
+  policy: WlbsPolicy;
+  machines: readonly SwitchMachine[];
+  /** The virtual IPs for which a machine without an agent answers. */
+  strangers: readonly { vip: string; mac: string }[];
+}
+
+type Member = SwitchMachine & { use: KeepalivedUse | null };
+type Words = Pick<Refusal, "message" | "reason" | "cure">;
+type Part = Pick<SwitchPlan, "steps" | "warnings" | "isServedMeanwhile"> & { refusals: Words[]; first: Member | undefined };
+
+const names = (members: readonly Member[]): string => formatList(members.map(({ node }) => node));
+const isHost = ({ hostState }: Member): boolean => hostState !== null;
+const isStarted = ({ hostState }: Member): boolean => hostState !== null && hostState !== "stopped";
+const isRunning = ({ use }: Member): boolean => use?.role === "master" || use?.role === "backup";
+
+export function planSwitch(facts: SwitchFacts, request: SwitchRequest): SwitchPlan {
+  const { cluster, vips } = facts.policy;
+  const addresses = vips.map(({ address }) => address);
+  const members = facts.machines.map((machine) => ({ ...machine, use: keepalivedUse(machine, addresses) }));
+  const { first, ...part } = request.to === "cluster" ? toCluster(facts, members, request) : toKeepalived(facts, members);
+  const blocked = members.flatMap((member) => obstacleOf(cluster, member));
+  return {
+    cluster,
+    to: request.to,
+    ...part,
+    refusals: (blocked.length > 0 ? blocked : part.refusals).map((words) => switchRefusal(cluster, words)),
+    nodes: [...new Set([first ?? [], members].flat().map(({ node }) => node))],
+  };
+}
+
+export function switchRefusal(cluster: string, words: Words): Refusal {
+  return { rule: "B-switch", severity: "error", objects: [{ kind: "wlbs-cluster", name: cluster }], ...words };
+}
+
+function obstacleOf(cluster: string, { node, obstacle, hostState }: Member): Words[] {
+  const reason = "Every host and every keepalived must take part, or two machines could answer for a virtual IP.";
+  if (obstacle !== null) return [{ message: `${node} cannot take part in the switch`, reason, cure: obstacle }];
+  const cure = `Run bulkhead wlbs resume ${cluster}:${node}.`;
+  return hostState === "suspended" ? [{ message: `${node} is suspended`, reason, cure }] : [];
+}
+
+function toCluster({ policy, strangers }: SwitchFacts, members: readonly Member[], { force }: SwitchRequest): Part {
+  const { cluster } = policy;
+  const hosts = members.filter(isHost);
+  const live = members.filter(({ use }) => use !== null && use.role !== "replaced");
+  const lacksRules = ({ node }: Member): number => {
+    const id = policy.hosts.find((host) => host.node === node)?.hostId;
+    return policy.rules.filter(({ mode, weights }) => mode === "multiple" && weights.some((row) => row.hostId === id && row.weight === 0)).length;
+  };
+  const heldCount = ({ use }: Member): number => use?.held.length ?? 0;
+  const [first] = hosts.toSorted((a, b) => lacksRules(a) - lacksRules(b) || heldCount(a) - heldCount(b));
+  const rest = hosts.filter((host) => host !== first);
+  const others = live.filter((member) => member !== first && isRunning(member));
+  const steps = first && [
+    `Start ${first.node}${isRunning(first) ? " in place of its keepalived" : ""}, and check that it serves every port rule.`,
+    ...(others.length > 0
+      ? [`Move the clients to ${first.node}, and stop keepalived on ${names(others)}, backups first.`]
+      : []),
+    ...(rest.length > 0 ? [`Start ${names(rest)}.`] : []),
+    "Check that the cluster serves, and that no other machine answers for its virtual IPs.",
+    ...(live.length > 0 ? [`Disable keepalived on ${names(live)}, so that it stays stopped after a reboot.`] : []),
+  ];
+  const extras = live.flatMap((member) => otherDuties(policy, member));
+  const gap = first && heldCount(first) > 0 && `Clients of ${formatList(first.use?.held ?? [])} wait about a second ${
+    others.length > 0 ? `while keepalived moves away from ${first.node}` : `while ${first.node} starts, or longer with a slow heartbeat`}.`;
+  const started = hosts.filter(isStarted);
+  const refusals: Words[] = [
+    ...(started.length > 0 ? [alreadyStarted(cluster, started, live)] : strangers.map((one) => noAgent(cluster, one))),
+    ...live.flatMap((member) => (member.keepalived?.units.length === 0 ? [notAUnit(cluster, member)] : [])),
+    ...(force ? [] : extras),
+  ];
+  const warnings = [...(gap ? [gap] : []), ...(force ? extras.map(({ message, reason }) => `${message}. ${reason}`) : [])];
+  return { first, steps: steps ?? [], warnings, refusals, isServedMeanwhile: others.length > 0 };
+}
+
+function otherDuties({ cluster, vips }: WlbsPolicy, { node, keepalived }: Member): Words[] {
+  if (!keepalived) return [];
+  const reason = `The switch stops all of keepalived on ${node}.`;
+  if (keepalived.problem !== undefined) {
+    const message = `keepalived on ${node} may have other addresses: ${keepalived.problem}`;
+    return [{ message, reason, cure: "If it has none, switch with --force." }];
+  }
+  const all = new Set([...keepalived.vips, ...keepalived.otherAddresses]);
+  const extra = formatList([...all].filter((address) => !vips.some((vip) => vip.address === address)));
+  if (extra === "") return [];
+  const cure = `Add ${extra} to ${cluster}, or move that part of the configuration to another keepalived. If no client needs it, switch with --force.`;
+  return [{ message: `Clients would lose ${extra}, which keepalived on ${node} also serves`, reason, cure }];
+}
+
+function alreadyStarted(cluster: string, started: readonly Member[], live: readonly Member[]): Words {
+  const are = started.length === 1 ? "is" : "are";
+  return {
+    message: `${names(started)} of ${cluster} ${are} already started`,
+    reason: "A switch starts from a stopped cluster.",
+    cure:
+      live.length > 0
+        ? `If the cluster serves its clients, run systemctl disable --now keepalived on ${names(live)}. Otherwise stop the cluster and switch again.`
+        : `There is nothing to switch. To start the remaining hosts, run bulkhead wlbs start ${cluster}.`,
+  };
+}
+
+const byHand = (cluster: string): string =>
+  `stop it yourself, backups first, and run bulkhead wlbs switch ${cluster} --yes right afterward. Clients then wait a few seconds.`;
+
+function noAgent(cluster: string, { vip, mac }: SwitchFacts["strangers"][number]): Words {
+  return {
+    message: `${vip} is in use by ${mac}, which is not a keepalived on an enrolled machine`,
+    reason: "Bulkhead cannot stop it, so two machines would answer for the address.",
+    cure: `Enroll every machine that runs keepalived for it; they need no role in the fleet file. If you cannot, ${byHand(cluster)}`,
+  };
+}
+
+function notAUnit(cluster: string, { node }: Member): Words {
+  return {
+    message: `keepalived on ${node} does not run as a systemd unit`,
+    reason: "Bulkhead could not start it again if the switch fails.",
+    cure: `Run it as keepalived.service. If you cannot, ${byHand(cluster)}`,
+  };
+}
+
+function toKeepalived({ policy }: SwitchFacts, members: readonly Member[]): Part {
+  const { cluster, vips } = policy;
+  const replaced = members.filter(({ use }) => use?.role === "replaced");
+  const rank = ({ use, keepalived }: Member): number => 2 * (use?.vips.length ?? 0) + Number(keepalived?.wasMaster === true);
+  const [first] = replaced.toSorted((a, b) => rank(b) - rank(a));
+  const running = members.filter(isRunning);
+  if (!first || running.length > 0) return { first, steps: [], warnings: [], refusals: [noWayBack(cluster, running)], isServedMeanwhile: false };
+  const hosts = members.filter((member) => member !== first && isStarted(member));
+  const backups = replaced.filter((member) => member !== first);
+  const steps = [
+    `${isStarted(first) ? `Drain ${first.node} for up to 3 s, start` : "Start"} keepalived on ${first.node}, and wait until it has the virtual IPs.`,
+    ...(hosts.length > 0 ? [`Stop ${names(hosts)}.`] : []),
+    ...(backups.length > 0 ? [`Start keepalived on ${names(backups)}.`] : []),
+    `Let keepalived start at boot again on ${names(replaced)}, if it did before.`,
+  ];
+  const lost = vips.map(({ address }) => address).filter((vip) => !replaced.some(({ use }) => use?.vips.includes(vip)));
+  const warnings = [
+    "Open connections to the cluster are closed.",
+    ...(isStarted(first) && hosts.length === 0 ? ["Clients wait until keepalived becomes master, which takes about three of its advertisement intervals."] : []),
+    ...(lost.length > 0 ? [`Clients lose ${formatList(lost)}, which no keepalived is configured for.`] : []),
+  ];
+  return { first, steps, warnings, refusals: [], isServedMeanwhile: hosts.length > 0 };
+}
+
+function noWayBack(cluster: string, running: readonly Member[]): Words {
+  const stop = `bulkhead wlbs stop ${cluster} --yes`;
+  return running.length > 0
+    ? {
+        message: `keepalived is already running on ${names(running)}`,
+        reason: "There is nothing to switch back.",
+        cure: `If hosts of ${cluster} are still started, and keepalived serves the clients, run ${stop}.`,
+      }
+    : {
+        message: `No keepalived was stopped by a switch to ${cluster}`,
+        reason: "Bulkhead starts only a keepalived that it has stopped.",
+        cure: `If you stopped it yourself and want it back, run ${stop}, and start keepalived right afterward.`,
+      };
+}
