@@ -76,6 +76,8 @@ async function main(): Promise<void> {
   if (long && parts.has("unit")) await installPrograms({ zsh: "zsh", fish: "fish" }, "shell completion");
   if (long && parts.has("unit")) await installReceivers();
   if (long && parts.has("lab")) await installPrograms(ipmiPrograms, "fencing over IPMI");
+  if (long && parts.has("lab"))
+    await installPrograms({ keepalived: "keepalived", killall: "psmisc" }, "the switch from keepalived");
   await runParts(parts, check, long);
   if (parts.has("replicated")) await replicatedPair(check);
   if (parts.has("upgrades")) await upgrades(check);
