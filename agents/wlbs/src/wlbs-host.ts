@@ -138,7 +138,10 @@ export class WlbsHost {
       ...machine,
       ...this.#listeners.describe(machine),
       // Both sides answer for a moment during a switch, which checks for a lasting conflict itself.
-      findings: [...machine.findings.filter((one) => !this.#isOnTrial || !isConflict(one)), ...this.#hooks.problems()],
+      findings: [
+        ...machine.findings.filter((one) => !this.#isOnTrial || !isConflict(one)),
+        ...this.#hooks.problems(),
+      ],
       lastError:
         this.#driver.problem ??
         machine.lastError ??
@@ -177,6 +180,8 @@ export class WlbsHost {
   /** This host's part of a switch from or to keepalived. Returns a message for `conflict`, if there is one. */
   async #trial(action: string | undefined): Promise<string> {
     if (action === "conflict") return this.#driverStatus?.machine.findings.find(isConflict)?.text ?? "";
+    // The hooks of the final state run again, because a notify script of keepalived may have run after them.
+    if (action === "end" && this.#isOnTrial) this.#hooks.forget();
     if (action === "begin" || action === "end") this.#isOnTrial = action === "begin";
     if (action === "end" && this.#lastDesired) this.#persist(this.#lastDesired);
     // No host stays quiet after the end, not even a stopped one.
@@ -251,7 +256,8 @@ export class WlbsHost {
   #onChange(): void {
     const status = this.#hooks.hasRules ? this.status() : null;
     // keepalived is taking over, and a hook must not stop the server that it needs.
-    if (this.#isOnTrial && (status?.state === "draining" || status?.state === "stopped")) this.#hooks.forget();
+    if (this.#isOnTrial && (status?.state === "draining" || status?.state === "stopped"))
+      this.#hooks.forget();
     else if (status) this.#hooks.observe(status);
     this.#context.onStatus();
   }

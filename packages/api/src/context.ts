@@ -23,8 +23,8 @@ import type { AgentUpdatesContext, NodesContext } from "./context-nodes.ts";
 import type { PatchContext } from "./context-patch.ts";
 import type { PeopleContext } from "./context-people.ts";
 import type { SecretsContext } from "./context-secrets.ts";
-import type { SwitchContext } from "./context-switch.ts";
 import type { SupportContext } from "./context-support.ts";
+import type { SwitchContext } from "./context-switch.ts";
 import type { FleetSnapshot, FleetUpdate, KeyRotation, WlbsTables } from "./snapshot.ts";
 
 export interface Actor {

@@ -21,10 +21,12 @@ import type {
   clusterFields,
   HostProblem,
   hostFields,
+  KeepalivedRole,
   ModeRequirement,
   PortRule,
   Vip,
-  WlbsStatus, KeepalivedRole } from "@bulkhead/core/wlbs";
+  WlbsStatus,
+} from "@bulkhead/core/wlbs";
 
 type NodeRole = "wlbs" | "mscs" | "witness";
 

@@ -22,8 +22,8 @@ import {
   wlbsStatus,
 } from "@bulkhead/core/schema";
 import * as z from "zod";
-import { keepalivedFacts } from "./keepalived.ts";
 import { commandVerbs } from "./command-verbs.ts";
+import { keepalivedFacts } from "./keepalived.ts";
 import { argumentLengthMax } from "./limits.ts";
 
 /** An Ed25519-signed payload. `payload` is the signed bytes in base64, so both ends verify identical bytes. */

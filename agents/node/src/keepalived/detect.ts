@@ -14,7 +14,8 @@ const maxAddresses = 256;
 /** `root` is the file system root; `/` in production. Returns undefined if keepalived neither runs nor starts at boot. */
 export async function detectKeepalived(root: string): Promise<KeepalivedFacts | undefined> {
   const proc = join(root, "proc");
-  const read = (pid: string, file: string): string => orNull(() => readFileSync(join(proc, pid, file), "utf8")) ?? "";
+  const read = (pid: string, file: string): string =>
+    orNull(() => readFileSync(join(proc, pid, file), "utf8")) ?? "";
   const daemons = (orNull(() => processes(proc)) ?? [])
     .filter(({ name, isIsolated }) => name === "keepalived" && !isIsolated())
     // Any user can give a process that name, but only root can manage addresses.
@@ -24,8 +25,15 @@ export async function detectKeepalived(root: string): Promise<KeepalivedFacts | 
     .filter(({ args }) => args[0] !== "");
   if (daemons.length > 0) {
     const units = daemons.map(({ unit }) => unit);
-    const configs = await readConfigs(root, daemons.map(({ args }) => args));
-    return { state: "running", units: units.every((unit) => unit !== null) ? [...new Set(units)] : [], ...configs };
+    const configs = await readConfigs(
+      root,
+      daemons.map(({ args }) => args),
+    );
+    return {
+      state: "running",
+      units: units.every((unit) => unit !== null) ? [...new Set(units)] : [],
+      ...configs,
+    };
   }
   const link = join(root, "etc/systemd/system/multi-user.target.wants", defaultUnit);
   // Debian enables the unit on installation, but it does not start without a configuration.
@@ -70,7 +78,8 @@ async function readConfigs(
       problem = `its configuration cannot be read (${errorText(error).slice(0, 200)})`;
     }
   }
-  if (Math.max(found.vips.size, found.others.size) > maxAddresses) problem = `it has more than ${maxAddresses} addresses`;
+  if (Math.max(found.vips.size, found.others.size) > maxAddresses)
+    problem = `it has more than ${maxAddresses} addresses`;
   return {
     vips: [...found.vips].slice(0, maxAddresses),
     otherAddresses: [...found.others].slice(0, maxAddresses),

@@ -76,7 +76,9 @@ export class KeepalivedSwitch {
     const nic = hostStatus()?.interface ?? policy()?.hosts.find((host) => host.node === node)?.interface;
     const vips = ask.split(" ").flatMap((text) => canonicalAddress(text) ?? []);
     const keepalived = await this.facts();
-    const busy = this.#isPending ? "It is still busy with an earlier switch. Try again in half a minute." : null;
+    const busy = this.#isPending
+      ? "It is still busy with an earlier switch. Try again in half a minute."
+      : null;
     const data: KeepalivedInspection = {
       ...(keepalived && { keepalived }),
       addresses: addresses(),
@@ -90,7 +92,8 @@ export class KeepalivedSwitch {
   async step({ step: text = "" }: Record<string, string>): Promise<CommandResult> {
     const step = switchStep.parse(JSON.parse(text));
     // A check renews the lease while a slow step is running.
-    if (step.kind === "check") return { code: "ok", message: await this.#stepsOf(this.#renew(step)).trial("conflict") };
+    if (step.kind === "check")
+      return { code: "ok", message: await this.#stepsOf(this.#renew(step)).trial("conflict") };
     await this.#queue.run(() => this.#run(step));
     return { code: "ok", message: "" };
   }
@@ -142,7 +145,10 @@ export class KeepalivedSwitch {
       case "yield":
         return this.#save({ ...record, hasYielded: true });
       case "commit":
-        await steps.systemctl([record.to === "cluster" ? "disable" : "enable", "--no-reload"], record.enabledUnits);
+        await steps.systemctl(
+          [record.to === "cluster" ? "disable" : "enable", "--no-reload"],
+          record.enabledUnits,
+        );
         await steps.trial("end");
         return this.#end({ ...record, outcome: "committed" }, null);
       default:
@@ -167,7 +173,9 @@ export class KeepalivedSwitch {
 
   async #enabled(units: readonly string[]): Promise<string[]> {
     const states = units.map((unit) => this.#options.systemctl("is-enabled", "--", unit).catch(() => ""));
-    return (await Promise.all(states)).flatMap((state, at) => (state.trim() === "enabled" ? (units[at] ?? []) : []));
+    return (await Promise.all(states)).flatMap((state, at) =>
+      state.trim() === "enabled" ? (units[at] ?? []) : [],
+    );
   }
 
   async #undo(isFirst: boolean, because: string | null): Promise<void> {
@@ -176,7 +184,10 @@ export class KeepalivedSwitch {
     // If this fails halfway, the timer finishes it.
     this.#record = { ...record, outcome: "pending" };
     this.#isAbandoned = true;
-    this.#undoAfter(because === null ? switchLeaseMs : retryMs, because ?? "the controller could not undo it");
+    this.#undoAfter(
+      because === null ? switchLeaseMs : retryMs,
+      because ?? "the controller could not undo it",
+    );
     const steps = this.#stepsOf(record);
     await (record.to === "cluster" ? this.#restoreKeepalived(record, isFirst) : this.#restoreHost(record));
     await steps.trial("end");
@@ -189,11 +200,13 @@ export class KeepalivedSwitch {
     const isRunning = (await this.#options.detect())?.state === "running";
     // keepalived has no command that repeats its announcements.
     const mustRestart = hasYielded && isRunning && steps.held.length > 0;
-    // keepalived is started even if the host does not respond.
-    await steps.stopHost(isFirst).finally(async () => {
+    try {
+      await steps.stopHost(isFirst);
+    } finally {
+      // keepalived is started even if the host does not respond.
       if (keepalived?.state === "running") await steps.systemctl([mustRestart ? "restart" : "start"]);
       this.#record &&= { ...this.#record, hasYielded: false };
-    });
+    }
     if (keepalived?.state !== "replaced") await steps.systemctl(["enable", "--no-reload"], enabledUnits);
     // It may be a backup now, for example with nopreempt.
     if (isFirst && keepalived?.state === "running") await steps.awaitMaster().catch(() => undefined);
@@ -211,7 +224,8 @@ export class KeepalivedSwitch {
 
   #end(record: SwitchRecord, undoneBecause: string | null): void {
     // A machine that was already replaced stays so when a later switch to the cluster is undone.
-    const staysReplaced = record.outcome === "undone" && record.to === "cluster" && record.keepalived?.state === "replaced";
+    const staysReplaced =
+      record.outcome === "undone" && record.to === "cluster" && record.keepalived?.state === "replaced";
     this.#save(staysReplaced ? { ...record, to: "keepalived" } : record);
     this.#isAbandoned = false;
     this.#failedAttempts = 0;
@@ -233,12 +247,19 @@ export class KeepalivedSwitch {
       await this.#undo(false, because).catch(async (error: unknown) => {
         this.#failedAttempts += 1;
         if (this.#failedAttempts < maxAttempts) throw error;
-        await this.#stepsOf(record).trial("end").catch(() => undefined);
-        this.#end({ ...record, outcome: "undone" }, `${because}. Part of that failed: ${errorText(error).replace(/\.$/, "")}`);
+        await this.#stepsOf(record)
+          .trial("end")
+          .catch(() => undefined);
+        this.#end(
+          { ...record, outcome: "undone" },
+          `${because}. Part of that failed: ${errorText(error).replace(/\.$/, "")}`,
+        );
       });
     };
     await this.#queue
       .run(attempt)
-      .catch((error: unknown) => this.#options.log.warn({ problem: errorText(error) }, "cannot undo the switch yet"));
+      .catch((error: unknown) =>
+        this.#options.log.warn({ problem: errorText(error) }, "cannot undo the switch yet"),
+      );
   }
 }

@@ -35,32 +35,45 @@ describe("detection", () => {
     "proc/7/cgroup": `0::/system.slice/${unit}\n`,
   });
 
-  test.each(["-f /etc/k/a.conf", "-n -f/etc/k/a.conf", "-nf /etc/k/a.conf", "--use-file=/etc/k/a.conf"])("%s, with includes", async (args) => {
-    const main = "include parts/*.conf\nvirtual_server 192.0.2.7 80 {\n}\nstatic_ipaddress {\n 192.0.2.8/24\n}\n";
-    write({ ...daemon(args), "etc/k/a.conf": main, "etc/k/parts/web.conf": instance });
-    expect(await detectKeepalived(root)).toEqual({
-      state: "running",
-      units: ["keepalived.service"],
-      vips: [vip],
-      otherAddresses: ["192.0.2.8", "192.0.2.7"],
-    });
-  });
+  test.each(["-f /etc/k/a.conf", "-n -f/etc/k/a.conf", "-nf /etc/k/a.conf", "--use-file=/etc/k/a.conf"])(
+    "%s, with includes",
+    async (args) => {
+      const main =
+        "include parts/*.conf\nvirtual_server 192.0.2.7 80 {\n}\nstatic_ipaddress {\n 192.0.2.8/24\n}\n";
+      write({ ...daemon(args), "etc/k/a.conf": main, "etc/k/parts/web.conf": instance });
+      expect(await detectKeepalived(root)).toEqual({
+        state: "running",
+        units: ["keepalived.service"],
+        vips: [vip],
+        otherAddresses: ["192.0.2.8", "192.0.2.7"],
+      });
+    },
+  );
 
   test("another unit is never stopped, and a missing configuration is reported", async () => {
     write(daemon("-n", "cron.service"));
-    expect(await detectKeepalived(root)).toMatchObject({ units: [], vips: [], problem: expect.stringContaining("cannot be read") });
+    expect(await detectKeepalived(root)).toMatchObject({
+      units: [],
+      vips: [],
+      problem: expect.stringContaining("cannot be read"),
+    });
   });
 
   test("a process of another user does not count, but a unit that starts at boot does", async () => {
     const wants = "etc/systemd/system/multi-user.target.wants";
-    write({ ...daemon("-n", "keepalived.service", 1000), "etc/keepalived/keepalived.conf": instance, [`${wants}/other`]: "" });
+    write({
+      ...daemon("-n", "keepalived.service", 1000),
+      "etc/keepalived/keepalived.conf": instance,
+      [`${wants}/other`]: "",
+    });
     expect(await detectKeepalived(root)).toBeUndefined();
     symlinkSync("/nowhere", join(root, wants, "keepalived.service"));
     expect(await detectKeepalived(root)).toMatchObject({ state: "enabled", vips: [vip] });
   });
 
   test("virtual servers of IPVS", () => {
-    const text = "TCP  C0000264:0050 rr\n  -> C0000201:0050 Route 1 0 0\nUDP  [fd00:0000:0000:0000:0000:0000:0000:0100]:0035 rr\n";
+    const text =
+      "TCP  C0000264:0050 rr\n  -> C0000201:0050 Route 1 0 0\nUDP  [fd00:0000:0000:0000:0000:0000:0000:0100]:0035 rr\n";
     expect(ipvsAddresses(text)).toEqual([vip, "fd00::100"]);
   });
 });
@@ -76,11 +89,18 @@ describe("a master's part of a switch", () => {
         clock,
         log: silentLogger,
         file: switchRecordFile(join(root, "switch.json")),
-        detect: async () => (machine.isRunning ? { state: "running", units: ["keepalived.service"], vips: [vip], otherAddresses: [] } : undefined),
-        addresses: () => (machine.isRunning || machine.isStarted ? [{ interface: "eth0", address: vip, prefixLength: 24 }] : []),
+        detect: async () =>
+          machine.isRunning
+            ? { state: "running", units: ["keepalived.service"], vips: [vip], otherAddresses: [] }
+            : undefined,
+        addresses: () =>
+          machine.isRunning || machine.isStarted
+            ? [{ interface: "eth0", address: vip, prefixLength: 24 }]
+            : [],
         ipvsAddresses: () => [],
         policy: () => ({ cluster: "web", vips: [{ address: vip }] }) as WlbsPolicy,
-        hostStatus: () => ({ state: machine.isStarted ? "converged" : "stopped", members: [] }) as unknown as WlbsStatus,
+        hostStatus: () =>
+          ({ state: machine.isStarted ? "converged" : "stopped", members: [] }) as unknown as WlbsStatus,
         async systemctl(verb = "") {
           calls.push(verb);
           if (verb === "start" || verb === "stop") machine.isRunning = verb === "start";

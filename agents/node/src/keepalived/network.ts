@@ -10,9 +10,13 @@ import { orNull } from "../machine/processes.ts";
 const answerMs = 300;
 
 /** Asks the segment who has these addresses. */
-export async function whoAnswers(nic: string, vips: readonly string[]): Promise<KeepalivedInspection["answers"]> {
+export async function whoAnswers(
+  nic: string,
+  vips: readonly string[],
+): Promise<KeepalivedInspection["answers"]> {
   const answers = vips.map(async (vip) => {
-    const neighbor = (verb: string, ...rest: string[]) => runCommand("ip", ["neigh", verb, vip, "dev", nic, ...rest]);
+    const neighbor = (verb: string, ...rest: string[]) =>
+      runCommand("ip", ["neigh", verb, vip, "dev", nic, ...rest]);
     // An existing entry would answer from the cache.
     await neighbor("del");
     await neighbor("replace", "use");
@@ -26,7 +30,8 @@ export async function whoAnswers(nic: string, vips: readonly string[]): Promise<
 
 /** Real servers of LVS hide the virtual IP with arp_ignore. Value 1 only hides addresses of other interfaces, and is harmless. */
 export function arpObstacle(nic: string): string | null {
-  const valueOf = (name: string): number => Number(orNull(() => readFileSync(`/proc/sys/net/ipv4/conf/${name}/arp_ignore`, "utf8")));
+  const valueOf = (name: string): number =>
+    Number(orNull(() => readFileSync(`/proc/sys/net/ipv4/conf/${name}/arp_ignore`, "utf8")));
   const value = Math.max(valueOf("all"), valueOf(nic));
   if (value !== 2 && value !== 8) return null;
   return `With arp_ignore ${value}, it would not answer ARP for a virtual IP. Set arp_ignore to 1 for all and ${nic}.`;

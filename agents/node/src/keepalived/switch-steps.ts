@@ -44,7 +44,8 @@ export class SwitchSteps {
       await this.#until(
         () => this.held.length === 0,
         releaseLimitMs,
-        () => `keepalived did not remove ${formatList(this.held)}. Check whether it runs with --dont-release-vrrp.`,
+        () =>
+          `keepalived did not remove ${formatList(this.held)}. Check whether it runs with --dont-release-vrrp.`,
       );
     }
     if (isQuiet) await this.trial("quiet");
@@ -52,7 +53,9 @@ export class SwitchSteps {
     await this.systemctl(["stop"]);
     const left = this.#system.ipvsAddresses().filter((address) => this.#record.vips.includes(address));
     if (left.length > 0 && this.#record.wasStarted !== null)
-      throw new Error(`IPVS still forwards ${formatList(left)}. Check whether keepalived runs with --dont-release-ipvs.`);
+      throw new Error(
+        `IPVS still forwards ${formatList(left)}. Check whether keepalived runs with --dont-release-ipvs.`,
+      );
   }
 
   async stopHost(isFirst: boolean): Promise<void> {
@@ -70,11 +73,14 @@ export class SwitchSteps {
 
   async awaitMaster(): Promise<void> {
     const missing = (): string[] =>
-      this.#record.vips.filter((vip) => this.#record.keepalived?.vips.includes(vip) && !this.held.includes(vip));
+      this.#record.vips.filter(
+        (vip) => this.#record.keepalived?.vips.includes(vip) && !this.held.includes(vip),
+      );
     await this.#until(
       () => missing().length === 0,
       masterLimitMs,
-      () => `keepalived did not take ${formatList(missing())} within ${masterLimitMs / 1_000} s. See journalctl -u keepalived.`,
+      () =>
+        `keepalived did not take ${formatList(missing())} within ${masterLimitMs / 1_000} s. See journalctl -u keepalived.`,
     );
   }
 
@@ -90,7 +96,9 @@ export class SwitchSteps {
   async systemctl(args: string[], units = this.#record.keepalived?.units ?? []): Promise<void> {
     if (units.length === 0) return;
     await this.#system.systemctl(...args, "--", ...units).catch((error: unknown) => {
-      throw new Error(`systemctl ${args[0]} ${units.join(" ")} failed: ${errorText(error).trim().split("\n").slice(1).join(" ")}`);
+      throw new Error(
+        `systemctl ${args[0]} ${units.join(" ")} failed: ${errorText(error).trim().split("\n").slice(1).join(" ")}`,
+      );
     });
   }
 
@@ -102,7 +110,8 @@ export class SwitchSteps {
   async #command(verb: "start" | "stop" | "drainstop", args: Record<string, string> = {}): Promise<void> {
     if (this.#record.wasStarted === null) return;
     const { code, message } = await this.#system.host(`wlbs.${verb}`, args);
-    const isDone = ["ok", "already", "drain-stop"].includes(code) || (code === "suspended" && verb === "stop");
+    const isDone =
+      ["ok", "already", "drain-stop"].includes(code) || (code === "suspended" && verb === "stop");
     if (!isDone) throw new Error(message);
   }
 

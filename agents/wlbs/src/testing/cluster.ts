@@ -5,8 +5,8 @@ import { join } from "node:path";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import {
   type Connection,
-  type HookRun,
   type DataPlane,
+  type HookRun,
   type Link,
   type ObservedHeartbeat,
   signalPort,

@@ -12,7 +12,13 @@ export function addWlbs(program: Command, session: Session): void {
     .command("wlbs")
     .description("query and control WLBS clusters and their hosts and port rules")
     .addHelpText("after", help);
-  for (const add of [addStatusCommands, addQueryCommands, addControlCommands, addRotateKey, addSwitchCommands])
+  for (const add of [
+    addStatusCommands,
+    addQueryCommands,
+    addControlCommands,
+    addRotateKey,
+    addSwitchCommands,
+  ])
     add(wlbs, session);
 }
 

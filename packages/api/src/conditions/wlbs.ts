@@ -56,8 +56,13 @@ function clusterCondition({ state, why }: WlbsCluster, alerts: readonly Problem[
 }
 
 /** Whether all hosts are stopped because keepalived has the virtual IPs. */
-export function awaitsSwitch({ replaces, keepalived = [], hosts }: Pick<WlbsCluster, "replaces" | "keepalived" | "hosts">): boolean {
-  const isTheirs = keepalived.length > 0 ? keepalived.some(({ role }) => role !== "replaced") : replaces !== undefined;
+export function awaitsSwitch({
+  replaces,
+  keepalived = [],
+  hosts,
+}: Pick<WlbsCluster, "replaces" | "keepalived" | "hosts">): boolean {
+  const isTheirs =
+    keepalived.length > 0 ? keepalived.some(({ role }) => role !== "replaced") : replaces !== undefined;
   return isTheirs && hosts.every(({ status }) => status === null || status.state === "stopped");
 }
 
@@ -91,7 +96,9 @@ function hostCondition(cluster: WlbsCluster, host: WlbsHost, now: number): Condi
       return {
         role: "off",
         word: "Stopped",
-        why: awaitsSwitch(cluster) ? "Waiting for the switch from keepalived." : `Stopped${ago}. Start it when maintenance is done.`,
+        why: awaitsSwitch(cluster)
+          ? "Waiting for the switch from keepalived."
+          : `Stopped${ago}. Start it when maintenance is done.`,
       };
     case "suspended":
       return {

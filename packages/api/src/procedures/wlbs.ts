@@ -83,7 +83,11 @@ export const clusters = router({
   /** The steps of a switch from keepalived to a cluster or back, or why it is refused. It asks the machines, and changes nothing. */
   planSwitch: needs("deploy", "fleet")
     .input(switchInput)
-    .query(async ({ ctx, input }) => unwrap(await ctx.keepalivedSwitch.plan(input.cluster, input))),
+    .query(async ({ ctx, input }) => {
+      const plan = await ctx.keepalivedSwitch.plan(input.cluster, input);
+      // The plan's refusals are part of the result.
+      return "missing" in plan ? unwrap<never>(plan) : plan;
+    }),
 
   /**
    * Hands a cluster's virtual IPs over from keepalived, or back to it, and responds when that is done or undone. It needs `confirm`.
@@ -91,7 +95,9 @@ export const clusters = router({
    */
   switch: needs("deploy", "fleet")
     .input(switchInput.extend({ confirm: z.boolean().default(false) }))
-    .mutation(async ({ ctx, input }) => unwrap(await ctx.keepalivedSwitch.run(ctx.actor, input.cluster, input))),
+    .mutation(async ({ ctx, input }) =>
+      unwrap(await ctx.keepalivedSwitch.run(ctx.actor, input.cluster, input)),
+    ),
 
   /** Rotates a cluster's heartbeat key in three steps, without interruption. Progress is in the snapshot. */
   rotateKey: needs("deploy", "cluster")

@@ -58,7 +58,7 @@ export function memoryContext(actor: Caller | null): MemoryContext {
 function fleetParts(
   context: MemoryContext,
   note: Note,
-): Pick<ApiContext, "fleet" | "history" | "nodes" | "wlbs" | "mscs"> {
+): Pick<ApiContext, "fleet" | "history" | "nodes" | "wlbs" | "keepalivedSwitch" | "mscs"> {
   return {
     history: {
       availability: async () => [],
@@ -134,7 +134,15 @@ function fleetParts(
       },
     },
     keepalivedSwitch: {
-      plan: async (cluster, { to }) => ({ cluster, to, steps: [], warnings: [], refusals: [], nodes: [], isServedMeanwhile: true }),
+      plan: async (cluster, { to }) => ({
+        cluster,
+        to,
+        steps: [],
+        warnings: [],
+        refusals: [],
+        nodes: [],
+        isServedMeanwhile: true,
+      }),
       run: async () => ({ state: "switched", message: "The cluster has the virtual IPs.", warnings: [] }),
     },
     mscs: memoryMscs({ note, refusal: () => context.refusal }),

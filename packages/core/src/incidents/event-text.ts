@@ -45,9 +45,15 @@ const phrases = new Map<string, Phrase>(
     "node.update": ["update the agent on", "updated the agent on"],
     "clusters.rotate-key": ["rotate the heartbeat key of", "advanced the heartbeat key rotation of"],
     "clusters.switch": ["switch from keepalived to", "switched from keepalived to"],
-    "clusters.switch-requested": ["start the switch from keepalived to", "started the switch from keepalived to"],
+    "clusters.switch-requested": [
+      "start the switch from keepalived to",
+      "started the switch from keepalived to",
+    ],
     "clusters.switch-back": ["switch % back to keepalived", "switched % back to keepalived"],
-    "clusters.switch-back-requested": ["start switching % back to keepalived", "started switching % back to keepalived"],
+    "clusters.switch-back-requested": [
+      "start switching % back to keepalived",
+      "started switching % back to keepalived",
+    ],
     "deployment.apply": ["apply plan", "started deployment"],
     "job.cancel": ["cancel job", "canceled job"],
     "patch.start": ["start job", "started job"],

@@ -2,7 +2,7 @@
 
 export { convertKeepalived } from "./convert/convert.ts";
 export type * from "./convert/types.ts";
+export { otherAddresses } from "./parser/other-addresses.ts";
 export { includeFrom } from "./parser/paths.ts";
 export { type ConfigFile, ImportError, type IncludeFiles, importLimits } from "./parser/source.ts";
 export { configuredVips } from "./parser/virtual-ips.ts";
-export { otherAddresses } from "./parser/other-addresses.ts";

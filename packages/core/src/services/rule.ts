@@ -46,7 +46,10 @@ export function judgeRule(policy: Cluster, rule: PortRule, hosts: readonly HostE
   const isReporting = hosts.some(({ isFresh }) => isFresh);
   const owners = hosts.filter((_, index) => (judged[index]?.share ?? 0) > 0);
   const epochs = new Set(owners.map(({ status }) => status?.epoch)).size;
-  return { ...statusOf({ cluster: policy.cluster, replaces: policy.replaces, rule, nodes, epochs }, isReporting), nodes };
+  return {
+    ...statusOf({ cluster: policy.cluster, replaces: policy.replaces, rule, nodes, epochs }, isReporting),
+    nodes,
+  };
 }
 
 /** Whether the host's list of members is current. */
@@ -121,7 +124,11 @@ function offStatus({ cluster, replaces, rule, nodes }: Facts): ServiceStatus {
     return off("stopped", reason, `To enable it, run bulkhead wlbs enable ${cluster} ${target}.`);
   }
   if (replaces && all("stopped"))
-    return off("stopped", `all hosts are stopped, and leave it to ${replaces}`, `To take over, run bulkhead wlbs switch ${cluster}.`);
+    return off(
+      "stopped",
+      `all hosts are stopped, and leave it to ${replaces}`,
+      `To take over, run bulkhead wlbs switch ${cluster}.`,
+    );
   const resume = nodes.some(({ detail }) => detail === "suspended")
     ? `bulkhead wlbs resume ${cluster}, then `
     : "";

@@ -44,7 +44,10 @@ export interface SwitchFacts {
 
 type Member = SwitchMachine & { use: KeepalivedUse | null };
 type Words = Pick<Refusal, "message" | "reason" | "cure">;
-type Part = Pick<SwitchPlan, "steps" | "warnings" | "isServedMeanwhile"> & { refusals: Words[]; first: Member | undefined };
+type Part = Pick<SwitchPlan, "steps" | "warnings" | "isServedMeanwhile"> & {
+  refusals: Words[];
+  first: Member | undefined;
+};
 
 const names = (members: readonly Member[]): string => formatList(members.map(({ node }) => node));
 const isHost = ({ hostState }: Member): boolean => hostState !== null;
@@ -55,7 +58,8 @@ export function planSwitch(facts: SwitchFacts, request: SwitchRequest): SwitchPl
   const { cluster, vips } = facts.policy;
   const addresses = vips.map(({ address }) => address);
   const members = facts.machines.map((machine) => ({ ...machine, use: keepalivedUse(machine, addresses) }));
-  const { first, ...part } = request.to === "cluster" ? toCluster(facts, members, request) : toKeepalived(facts, members);
+  const { first, ...part } =
+    request.to === "cluster" ? toCluster(facts, members, request) : toKeepalived(facts, members);
   const blocked = members.flatMap((member) => obstacleOf(cluster, member));
   return {
     cluster,
@@ -67,23 +71,37 @@ export function planSwitch(facts: SwitchFacts, request: SwitchRequest): SwitchPl
 }
 
 export function switchRefusal(cluster: string, words: Words): Refusal {
-  return { rule: "B-switch", severity: "error", objects: [{ kind: "wlbs-cluster", name: cluster }], ...words };
+  return {
+    rule: "B-switch",
+    severity: "error",
+    objects: [{ kind: "wlbs-cluster", name: cluster }],
+    ...words,
+  };
 }
 
 function obstacleOf(cluster: string, { node, obstacle, hostState }: Member): Words[] {
-  const reason = "Every host and every keepalived must take part, or two machines could answer for a virtual IP.";
-  if (obstacle !== null) return [{ message: `${node} cannot take part in the switch`, reason, cure: obstacle }];
+  const reason =
+    "Every host and every keepalived must take part, or two machines could answer for a virtual IP.";
+  if (obstacle !== null)
+    return [{ message: `${node} cannot take part in the switch`, reason, cure: obstacle }];
   const cure = `Run bulkhead wlbs resume ${cluster}:${node}.`;
   return hostState === "suspended" ? [{ message: `${node} is suspended`, reason, cure }] : [];
 }
 
-function toCluster({ policy, strangers }: SwitchFacts, members: readonly Member[], { force }: SwitchRequest): Part {
+function toCluster(
+  { policy, strangers }: SwitchFacts,
+  members: readonly Member[],
+  { force }: SwitchRequest,
+): Part {
   const { cluster } = policy;
   const hosts = members.filter(isHost);
   const live = members.filter(({ use }) => use !== null && use.role !== "replaced");
   const lacksRules = ({ node }: Member): number => {
     const id = policy.hosts.find((host) => host.node === node)?.hostId;
-    return policy.rules.filter(({ mode, weights }) => mode === "multiple" && weights.some((row) => row.hostId === id && row.weight === 0)).length;
+    return policy.rules.filter(
+      ({ mode, weights }) =>
+        mode === "multiple" && weights.some((row) => row.hostId === id && row.weight === 0),
+    ).length;
   };
   const heldCount = ({ use }: Member): number => use?.held.length ?? 0;
   const [first] = hosts.toSorted((a, b) => lacksRules(a) - lacksRules(b) || heldCount(a) - heldCount(b));
@@ -96,18 +114,31 @@ function toCluster({ policy, strangers }: SwitchFacts, members: readonly Member[
       : []),
     ...(rest.length > 0 ? [`Start ${names(rest)}.`] : []),
     "Check that the cluster serves, and that no other machine answers for its virtual IPs.",
-    ...(live.length > 0 ? [`Disable keepalived on ${names(live)}, so that it stays stopped after a reboot.`] : []),
+    ...(live.length > 0
+      ? [`Disable keepalived on ${names(live)}, so that it stays stopped after a reboot.`]
+      : []),
   ];
   const extras = live.flatMap((member) => otherDuties(policy, member));
-  const gap = first && heldCount(first) > 0 && `Clients of ${formatList(first.use?.held ?? [])} wait about a second ${
-    others.length > 0 ? `while keepalived moves away from ${first.node}` : `while ${first.node} starts, or longer with a slow heartbeat`}.`;
+  const gap =
+    first &&
+    heldCount(first) > 0 &&
+    `Clients of ${formatList(first.use?.held ?? [])} wait about a second ${
+      others.length > 0
+        ? `while keepalived moves away from ${first.node}`
+        : `while ${first.node} starts, or longer with a slow heartbeat`
+    }.`;
   const started = hosts.filter(isStarted);
   const refusals: Words[] = [
-    ...(started.length > 0 ? [alreadyStarted(cluster, started, live)] : strangers.map((one) => noAgent(cluster, one))),
+    ...(started.length > 0
+      ? [alreadyStarted(cluster, started, live)]
+      : strangers.map((one) => noAgent(cluster, one))),
     ...live.flatMap((member) => (member.keepalived?.units.length === 0 ? [notAUnit(cluster, member)] : [])),
     ...(force ? [] : extras),
   ];
-  const warnings = [...(gap ? [gap] : []), ...(force ? extras.map(({ message, reason }) => `${message}. ${reason}`) : [])];
+  const warnings = [
+    ...(gap ? [gap] : []),
+    ...(force ? extras.map(({ message, reason }) => `${message}. ${reason}`) : []),
+  ];
   return { first, steps: steps ?? [], warnings, refusals, isServedMeanwhile: others.length > 0 };
 }
 
@@ -159,10 +190,18 @@ function notAUnit(cluster: string, { node }: Member): Words {
 function toKeepalived({ policy }: SwitchFacts, members: readonly Member[]): Part {
   const { cluster, vips } = policy;
   const replaced = members.filter(({ use }) => use?.role === "replaced");
-  const rank = ({ use, keepalived }: Member): number => 2 * (use?.vips.length ?? 0) + Number(keepalived?.wasMaster === true);
+  const rank = ({ use, keepalived }: Member): number =>
+    2 * (use?.vips.length ?? 0) + Number(keepalived?.wasMaster === true);
   const [first] = replaced.toSorted((a, b) => rank(b) - rank(a));
   const running = members.filter(isRunning);
-  if (!first || running.length > 0) return { first, steps: [], warnings: [], refusals: [noWayBack(cluster, running)], isServedMeanwhile: false };
+  if (!first || running.length > 0)
+    return {
+      first,
+      steps: [],
+      warnings: [],
+      refusals: [noWayBack(cluster, running)],
+      isServedMeanwhile: false,
+    };
   const hosts = members.filter((member) => member !== first && isStarted(member));
   const backups = replaced.filter((member) => member !== first);
   const steps = [
@@ -171,10 +210,16 @@ function toKeepalived({ policy }: SwitchFacts, members: readonly Member[]): Part
     ...(backups.length > 0 ? [`Start keepalived on ${names(backups)}.`] : []),
     `Let keepalived start at boot again on ${names(replaced)}, if it did before.`,
   ];
-  const lost = vips.map(({ address }) => address).filter((vip) => !replaced.some(({ use }) => use?.vips.includes(vip)));
+  const lost = vips
+    .map(({ address }) => address)
+    .filter((vip) => !replaced.some(({ use }) => use?.vips.includes(vip)));
   const warnings = [
     "Open connections to the cluster are closed.",
-    ...(isStarted(first) && hosts.length === 0 ? ["Clients wait until keepalived becomes master, which takes about three of its advertisement intervals."] : []),
+    ...(isStarted(first) && hosts.length === 0
+      ? [
+          "Clients wait until keepalived becomes master, which takes about three of its advertisement intervals.",
+        ]
+      : []),
     ...(lost.length > 0 ? [`Clients lose ${formatList(lost)}, which no keepalived is configured for.`] : []),
   ];
   return { first, steps, warnings, refusals: [], isServedMeanwhile: hosts.length > 0 };

@@ -150,7 +150,8 @@ export class Scenario {
     const answer = host.answers[before]?.code ?? "no answer";
     this.note(`${host.node} ${what}: ${answer}`);
     // The model does not know when a host is in its failback delay, which start ends.
-    const endsDelay = what === "start" && code === "already" && answer === "ok" && host.policy?.failbackDelayS;
+    const endsDelay =
+      what === "start" && code === "already" && answer === "ok" && host.policy?.failbackDelayS;
     if (answer !== code && !endsDelay)
       this.lab.fail("codes", `${host.node} answers ${what} with ${answer} instead of ${code}`);
   }

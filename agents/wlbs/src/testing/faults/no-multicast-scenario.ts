@@ -104,7 +104,10 @@ await section("absent peers", async () => {
   for (const host of hosts) host.log = [];
   const lost = await lostDuring(() => pause(8_000));
   // A stall shows that the machine was overloaded, not the sockets.
-  return { lost: lost.length, stalls: hosts.flatMap(({ log }) => log).filter(({ message }) => message.includes("stalled")) };
+  return {
+    lost: lost.length,
+    stalls: hosts.flatMap(({ log }) => log).filter(({ message }) => message.includes("stalled")),
+  };
 });
 await section("answers", async () => answers());
 printResultsAndExit();

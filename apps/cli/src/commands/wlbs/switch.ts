@@ -38,11 +38,14 @@ async function runSwitch(
   if (plan.refusals.length > 0) process.exitCode = 1;
   if (plan.refusals.length > 0 || dryRun) return print(session.json(), plan, planText);
   if (!session.json()) writeLine(`${planText(plan)}\n`);
-  if (!yes && !isInteractive()) throw new Failure("Nothing was changed. To switch without being asked, add --yes.");
+  if (!yes && !isInteractive())
+    throw new Failure("Nothing was changed. To switch without being asked, add --yes.");
   if (!yes && !(await confirmYes('Switch? Type "yes":'))) throw new Failure("Nothing was changed.");
   if (!session.json()) writeLine("Switching. This takes up to a minute, and continues if you press Ctrl-C.");
   const result = await clusters.switch.mutate({ ...target, force, confirm: true });
-  print(session.json(), result, ({ message, warnings }) => [message, ...warnings].map(escapeControls).join("\n"));
+  print(session.json(), result, ({ message, warnings }) =>
+    [message, ...warnings].map((line) => escapeControls(line)).join("\n"),
+  );
   if (result.state !== "switched") process.exitCode = 1;
 }
 
@@ -54,5 +57,5 @@ function planText({ cluster, to, steps, warnings, refusals }: SwitchPlan): strin
     "If a step fails, the switch is undone.",
     ...warnings.map((warning) => `Warning: ${warning}`),
   ];
-  return lines.map(escapeControls).join("\n");
+  return lines.map((line) => escapeControls(line)).join("\n");
 }

@@ -28,7 +28,11 @@ function CurrentSide({ cluster, onSwitch }: { cluster: WlbsCluster; onSwitch: (t
     return <Notice role="active" title={`A switch between keepalived and ${name} is in progress.`} />;
   if (awaitsSwitch(cluster))
     return (
-      <Notice role="off" title={`${name} is waiting to take over from keepalived.`} action={button("cluster", "Switch from keepalived")}>
+      <Notice
+        role="off"
+        title={`${name} is waiting to take over from keepalived.`}
+        action={button("cluster", "Switch from keepalived")}
+      >
         {keepalived.length > 0
           ? `keepalived has the virtual IPs, on ${formatList(keepalived.map(keepalivedLabel))}.`
           : "No enrolled machine runs keepalived for its virtual IPs. Enroll the machines that do, so that the switch can stop it."}

@@ -19,7 +19,8 @@ interface Props {
 
 export function SwitchDialog(props: Props) {
   const { cluster, to, onClose } = props;
-  const title = to === "cluster" ? `Switch from keepalived to ${cluster}` : `Switch ${cluster} back to keepalived`;
+  const title =
+    to === "cluster" ? `Switch from keepalived to ${cluster}` : `Switch ${cluster} back to keepalived`;
   return (
     <Dialog open onOpenChange={(isOpen) => !isOpen && onClose()} title={title}>
       <SwitchForm {...props} />
@@ -31,7 +32,9 @@ function SwitchForm({ cluster, to, onClose }: Props) {
   const trpc = useTRPC();
   const run = useMutation(trpc.clusters.switch.mutationOptions());
   // During the switch, a new plan would only report that the machines are busy.
-  const plan = useQuery(trpc.clusters.planSwitch.queryOptions({ cluster, to }, { gcTime: 0, enabled: run.isIdle }));
+  const plan = useQuery(
+    trpc.clusters.planSwitch.queryOptions({ cluster, to }, { gcTime: 0, enabled: run.isIdle }),
+  );
   if (run.data)
     return (
       <Closable onClose={onClose}>
@@ -42,7 +45,12 @@ function SwitchForm({ cluster, to, onClose }: Props) {
         </Notice>
       </Closable>
     );
-  if (plan.isPending) return <p role="status" className="text-muted">Asking the machines…</p>;
+  if (plan.isPending)
+    return (
+      <p role="status" className="text-muted">
+        Asking the machines…
+      </p>
+    );
   if (!plan.data || plan.data.refusals.length > 0)
     return (
       <Closable onClose={onClose}>
@@ -58,7 +66,11 @@ function SwitchForm({ cluster, to, onClose }: Props) {
   const { steps, warnings } = plan.data;
   return (
     <ActionForm
-      lines={[...steps.map(harmless), harmless("If a step fails, the switch is undone."), ...warnings.map(disruptive)]}
+      lines={[
+        ...steps.map(harmless),
+        harmless("If a step fails, the switch is undone."),
+        ...warnings.map(disruptive),
+      ]}
       typed={null}
       shell={switchLine(cluster, { to, force: false })}
       button={to === "cluster" ? "Switch" : "Switch back"}

@@ -13,6 +13,8 @@ export function keepalivedNodes(
   return fleetCache.nodes.flatMap((row) => {
     const inventory = lastInventory(row, live);
     const use = inventory && keepalivedUse(inventory, vips);
-    return use ? [{ node: row.name, role: use.role, isSwitching: inventory.keepalived?.isSwitching === true }] : [];
+    return use
+      ? [{ node: row.name, role: use.role, isSwitching: inventory.keepalived?.isSwitching === true }]
+      : [];
   });
 }

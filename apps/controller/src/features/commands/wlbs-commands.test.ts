@@ -1,7 +1,10 @@
 /** Commands and queries to WLBS hosts, and their audit events. */
-import type { FilterVerdict } from "@bulkhead/core/wlbs";
+import { keepalivedSwitch } from "@bulkhead/core/fields";
+import type { FilterVerdict, KeepalivedFacts } from "@bulkhead/core/wlbs";
 import { beforeAll, describe, expect, it } from "vitest";
+import { commandLine } from "../../testing/command-line.ts";
 import { must, type Outputs } from "../../testing/rig.ts";
+import { wlbsStatus } from "../../testing/statuses.ts";
 import { eventually, startStory } from "../../testing/story.ts";
 
 type Outcomes = Outputs["wlbs"]["command"];
@@ -160,5 +163,58 @@ describe("questions", () => {
       "None of the responding hosts accepts it; web-2 did not answer. the kernel does not answer",
     );
     expect((await ask({ from: "somewhere" })).refusals[0]?.rule).toBe("B-packet");
+  });
+});
+
+describe("the switch from keepalived", () => {
+  const hosts = ["web-1", "web-2", "web-3"];
+  const vip = "10.77.0.100";
+  const steps: string[] = [];
+
+  /** web-1 is or was the master, and web-2 its backup. `failing` names a step that fails. */
+  async function setUp(state: KeepalivedFacts["state"], failing = ""): Promise<void> {
+    steps.length = 0;
+    for (const [index, node] of hosts.entries()) {
+      const agent = story.agent(node);
+      const facts = { state, units: ["keepalived.service"], vips: [vip], otherAddresses: [], wasMaster: index === 0 };
+      const held = index === 0 ? [{ interface: "eth0", address: vip, prefixLength: 32 }] : [];
+      const machine = { addresses: held, ...(index < 2 && { keepalived: facts }) };
+      agent.machine = { ...machine, understands: [keepalivedSwitch] };
+      agent.status = wlbsStatus({ hostId: index + 1, state: state === "running" ? "stopped" : "converged" });
+      agent.answer = ({ verb, args }) => {
+        if (verb === "keepalived.inspect") return { code: "ok", message: "", data: { ...machine, obstacle: null, answers: [] } };
+        const { kind } = JSON.parse(args["step"] ?? "{}") as { kind: string };
+        if (kind !== "check") steps.push(`${kind} ${node}`);
+        return kind === failing ? { code: "failed", message: "It failed." } : { code: "ok", message: "" };
+      };
+      agent.reportInventory();
+    }
+    const to = state === "running" ? "cluster" : "keepalived";
+    await eventually(async () => {
+      const { data } = await story.rig.query("clusters.planSwitch", { cluster: "web", to });
+      expect(data).toMatchObject({ refusals: [] });
+      const [cluster] = (await story.snapshot()).wlbs;
+      expect(cluster?.keepalived?.map(({ role }) => role)).toEqual(state === "running" ? ["master", "backup"] : ["replaced", "replaced"]);
+      expect(cluster?.hosts.map(({ status }) => status?.state)).toEqual(hosts.map(() => (to === "cluster" ? "stopped" : "converged")));
+    });
+  }
+
+  it("needs a confirmation, keeps hosts from starting, and is undone if the first host fails", async () => {
+    await setUp("running", "start-host");
+    expect((await command({ verb: "start" })).refusals[0]).toMatchObject({ rule: "B-switch" });
+    expect((await story.rig.mutate("clusters.switch", { cluster: "web" })).refusals[0]).toMatchObject({ rule: "B-confirm" });
+    const { data } = await story.rig.mutate("clusters.switch", { cluster: "web", confirm: true });
+    expect(data).toMatchObject({ state: "undone", message: expect.stringContaining("web-2: It failed.") });
+    expect(steps.filter((step) => !/^(begin|quiet)/.test(step)).sort()).toEqual(["start-host web-2", ...hosts.map((node) => `undo ${node}`)]);
+    expect((await story.auditOf("clusters.switch")).map(({ outcome }) => outcome)).toContain("failed");
+  });
+
+  it("goes back from the command line, with the former master first", { timeout: 60_000 }, async () => {
+    await setUp("replaced");
+    const { code, out } = await commandLine(story)(["wlbs", "switch-back", "web", "--yes"]);
+    expect(out).toContain("1. Drain web-1 for up to 3 s");
+    expect(out).toContain(`keepalived now has ${vip}`);
+    expect([code, steps[hosts.length]]).toEqual([0, "start-keepalived web-1"]);
+    expect((await story.auditOf("clusters.switch-back"))[0]).toMatchObject({ outcome: "done" });
   });
 });

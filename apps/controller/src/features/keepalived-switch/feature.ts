@@ -2,7 +2,13 @@
 import type { Actor, SwitchContext, SwitchResult } from "@bulkhead/api";
 import { requestedSuffix } from "@bulkhead/core/audit";
 import type { Refusal } from "@bulkhead/core/fleet";
-import { planSwitch, type SwitchPlan, type SwitchRequest, switchRefusal, type WlbsPolicy } from "@bulkhead/core/wlbs";
+import {
+  planSwitch,
+  type SwitchPlan,
+  type SwitchRequest,
+  switchRefusal,
+  type WlbsPolicy,
+} from "@bulkhead/core/wlbs";
 import { eventBy, refusalDetail } from "../../base/audit-events.ts";
 import type { Base, Feature } from "../../base/feature.ts";
 import { wlbsPolicyOf } from "../../base/plan-clusters.ts";
@@ -13,7 +19,10 @@ import type { NodesFeature } from "../nodes/feature.ts";
 import { inspectMachines } from "./inspect.ts";
 import { SwitchRun } from "./switch-run.ts";
 
-export function startKeepalivedSwitch(base: Base, { nodes: { hub }, jobs }: { nodes: NodesFeature; jobs: JobsFeature }): Feature {
+export function startKeepalivedSwitch(
+  base: Base,
+  { nodes: { hub }, jobs }: { nodes: NodesFeature; jobs: JobsFeature },
+): Feature {
   const { db, clock, fleetCache, backlog } = base;
   const stop = new AbortController();
   const running = new Set<string>();
@@ -41,8 +50,16 @@ export function startKeepalivedSwitch(base: Base, { nodes: { hub }, jobs }: { no
       if (made.refusals.length > 0) return await refuse(made.refusals);
       const detail = { nodes: made.nodes, force: request.force, message: made.steps.join(" ") };
       await db.audit.append(event({ action: action + requestedSuffix, outcome: "done", detail }));
-      const result: SwitchResult = await new SwitchRun({ ...base, hub, stop: stop.signal }, policy, made).run();
-      const ended = event({ action, outcome: result.state === "switched" ? "done" : "failed", detail: { ...result } });
+      const result: SwitchResult = await new SwitchRun(
+        { ...base, hub, stop: stop.signal },
+        policy,
+        made,
+      ).run();
+      const ended = event({
+        action,
+        outcome: result.state === "switched" ? "done" : "failed",
+        detail: { ...result },
+      });
       await db.audit.append(ended).catch(() => backlog.add(ended));
       return result;
     } finally {

@@ -1,6 +1,12 @@
 /** Asks the machines of a switch for their current state, because an inventory can be seconds old. */
 import { keepalivedSwitch } from "@bulkhead/core/fields";
-import { keepalivedUse, type SwitchFacts, type SwitchMachine, type SwitchTarget, type WlbsPolicy } from "@bulkhead/core/wlbs";
+import {
+  keepalivedUse,
+  type SwitchFacts,
+  type SwitchMachine,
+  type SwitchTarget,
+  type WlbsPolicy,
+} from "@bulkhead/core/wlbs";
 import { type KeepalivedInspection, keepalivedInspection } from "@bulkhead/protocol";
 import type { Base } from "../../base/feature.ts";
 import { hostReports } from "../../base/reports/host-reports.ts";
@@ -9,14 +15,21 @@ import type { AgentHub } from "../nodes/links/hub.ts";
 
 export type SwitchServices = Pick<Base, "clock" | "live" | "fleetCache"> & { hub: Pick<AgentHub, "command"> };
 
-export async function inspectMachines(services: SwitchServices, policy: WlbsPolicy, to: SwitchTarget): Promise<SwitchFacts> {
+export async function inspectMachines(
+  services: SwitchServices,
+  policy: WlbsPolicy,
+  to: SwitchTarget,
+): Promise<SwitchFacts> {
   const hosts = hostReports(policy, services.live, services.clock.nowMs());
   const nodes = new Set([...policy.hosts, ...keepalivedNodes(policy, services)].map(({ node }) => node));
   const machines = await Promise.all(
     [...nodes].map(async (node): Promise<SwitchMachine> => {
       const { answers: _, obstacle, ...found } = await inspect(services, node, []);
       const report = hosts.find(({ host }) => host.node === node);
-      const silent = report && !report.fresh ? "It does not report on the cluster. Check its agent and its last deployment." : null;
+      const silent =
+        report && !report.fresh
+          ? "It does not report on the cluster. Check its agent and its last deployment."
+          : null;
       return { ...found, node, obstacle: obstacle ?? silent, hostState: report?.fresh?.state ?? null };
     }),
   );
@@ -29,12 +42,25 @@ export async function inspectMachines(services: SwitchServices, policy: WlbsPoli
   return { policy, machines, strangers: strangers?.answers ?? [] };
 }
 
-async function inspect({ hub, live }: SwitchServices, node: string, ask: readonly string[]): Promise<KeepalivedInspection> {
+async function inspect(
+  { hub, live }: SwitchServices,
+  node: string,
+  ask: readonly string[],
+): Promise<KeepalivedInspection> {
   const failure = (obstacle: string): KeepalivedInspection => ({ addresses: [], answers: [], obstacle });
   const entry = live.get(node);
   if (!entry?.online) return failure("It is not connected. Bring it back, or remove it from the fleet.");
-  if (!entry.inventory?.understands?.includes(keepalivedSwitch)) return failure("Its agent is too old. Update it.");
+  if (!entry.inventory?.understands?.includes(keepalivedSwitch))
+    return failure("Its agent is too old. Update it.");
   const args = { ask: ask.join(" ") };
-  const { code, message, data } = await hub.command({ node, verb: "keepalived.inspect", args, timeoutMs: 10_000 });
-  return keepalivedInspection.safeParse(data).data ?? failure(code === "ok" ? "Its response is invalid. Update its agent." : message);
+  const { code, message, data } = await hub.command({
+    node,
+    verb: "keepalived.inspect",
+    args,
+    timeoutMs: 10_000,
+  });
+  return (
+    keepalivedInspection.safeParse(data).data ??
+    failure(code === "ok" ? "Its response is invalid. Update its agent." : message)
+  );
 }

@@ -53,7 +53,11 @@ export class SwitchRun {
       await (to === "cluster" ? this.#toCluster() : this.#toKeepalived());
       await this.#send(nodes, { kind: "commit" });
       const owner = to === "cluster" ? cluster : "keepalived";
-      return { state: "switched", message: `${owner} now has ${formatList(vips)}.`, warnings: this.#warnings() };
+      return {
+        state: "switched",
+        message: `${owner} now has ${formatList(vips)}.`,
+        warnings: this.#warnings(),
+      };
     } catch (error) {
       return await this.#undo(errorText(error));
     } finally {
@@ -88,7 +92,9 @@ export class SwitchRun {
   async #undo(cause: string): Promise<SwitchResult> {
     const { cluster, to, nodes } = this.#plan;
     const [first = ""] = nodes;
-    const master = this.#haveClientsMoved ? nodes.find((node) => this.#roles.get(node) === "master") : undefined;
+    const master = this.#haveClientsMoved
+      ? nodes.find((node) => this.#roles.get(node) === "master")
+      : undefined;
     // The side that gets the clients back goes first, while the other one still serves them.
     const leader = to === "keepalived" ? first : master;
     const rest = nodes.filter((node) => node !== leader);
@@ -97,8 +103,17 @@ export class SwitchRun {
     failures.push(...(await this.#try(rest, { kind: "undo", isFirst: false })));
     const why = cause.replace(/\.?$/, ".");
     if (failures.length === 0) {
-      const owner = to === "keepalived" ? `${cluster} keeps` : this.#roles.size > 0 ? "keepalived keeps" : "No machine has";
-      return { state: "undone", message: `The switch was undone. ${owner} the virtual IPs. Cause: ${why}`, warnings: [] };
+      const owner =
+        to === "keepalived"
+          ? `${cluster} keeps`
+          : this.#roles.size > 0
+            ? "keepalived keeps"
+            : "No machine has";
+      return {
+        state: "undone",
+        message: `The switch was undone. ${owner} the virtual IPs. Cause: ${why}`,
+        warnings: [],
+      };
     }
     const message = `The switch failed, and not every machine has confirmed that it is undone. An agent undoes its part when it restarts, or after ${switchLeaseMs / 1_000} s without the controller. Cause: ${why}`;
     return { state: "incomplete", message, warnings: failures };
@@ -113,7 +128,12 @@ export class SwitchRun {
     const args = { step: JSON.stringify({ ...step, id: this.#id }) };
     const timeoutMs = step.kind === "check" || step.kind === "quiet" ? switchLeaseMs / 4 : stepLimitMs;
     const results = nodes.map(async (node) => {
-      const { code, message } = await this.#services.hub.command({ node, verb: "keepalived.switch", args, timeoutMs });
+      const { code, message } = await this.#services.hub.command({
+        node,
+        verb: "keepalived.switch",
+        args,
+        timeoutMs,
+      });
       if (step.kind === "check" && code === "ok") this.#conflicts.set(node, message);
       return code === "ok" ? [] : [`${node}: ${message}`];
     });
@@ -170,12 +190,15 @@ export class SwitchRun {
   #fault(hosts: readonly string[]): string | null {
     const policy = this.#policy;
     const evidence = this.#evidence().filter(({ node }) => hosts.includes(node));
-    const outside = evidence.find(({ isFresh, status }) => !isFresh || status?.state !== "converged" || status.lastError);
+    const outside = evidence.find(
+      ({ isFresh, status }) => !isFresh || status?.state !== "converged" || status.lastError,
+    );
     if (outside) {
       const { node, isFresh, status } = outside;
       return `${node} did not join the cluster: ${(isFresh && (status?.lastError ?? status?.cause)) || "it is not reporting"}`;
     }
-    if (new Set(evidence.map(({ status }) => status?.epoch)).size > 1) return "The hosts do not hear each other's heartbeats";
+    if (new Set(evidence.map(({ status }) => status?.epoch)).size > 1)
+      return "The hosts do not hear each other's heartbeats";
     for (const rule of policy.rules.filter(({ mode }) => mode !== "disabled")) {
       const { nodes, reason } = judgeRule(policy, rule, evidence);
       const served = nodes.filter(({ health }) => health === "works" || health === "unchecked");
@@ -197,9 +220,13 @@ export class SwitchRun {
     const defects = this.#evidence().flatMap((host) =>
       this.#policy.rules.flatMap((rule) => {
         const [verdict] = judgeRule(this.#policy, rule, [host]).nodes;
-        return verdict?.health === "fails" ? [`${host.node} does not serve ${ruleIdentity(this.#policy, rule).title}: ${verdict.detail}.`] : [];
+        return verdict?.health === "fails"
+          ? [`${host.node} does not serve ${ruleIdentity(this.#policy, rule).title}: ${verdict.detail}.`]
+          : [];
       }),
     );
-    return defects.length > 0 ? [...defects, "If a notify script of keepalived stopped the server, start it again."] : [];
+    return defects.length > 0
+      ? [...defects, "If a notify script of keepalived stopped the server, start it again."]
+      : [];
   }
 }

@@ -1,5 +1,12 @@
 /** Builds the API's snapshot from the desired state in the database and the agents' reports. */
-import type { AgentUpdateStatus, FleetSnapshot, KeyRotation, NodeSnapshot, StrayPolicy, KeepalivedNode } from "@bulkhead/api";
+import type {
+  AgentUpdateStatus,
+  FleetSnapshot,
+  KeepalivedNode,
+  KeyRotation,
+  NodeSnapshot,
+  StrayPolicy,
+} from "@bulkhead/api";
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { MaintenanceWindow } from "@bulkhead/core/incidents";
 import type { FailoverRecord } from "@bulkhead/core/mscs";

@@ -82,7 +82,8 @@ const commandCodes = {
   "B-stopped": "A node that re-enrolls does not get a change whose rollout stopped before reaching it.",
   "B-secret-in-use": "A secret is removed only when no deployed policy uses it.",
   "B-only": "Every name passed to `--only` is in the file.",
-  "B-switch": "The [switch from keepalived](keepalived-switch.md) starts only if it can finish, and no host starts beside a running keepalived.",
+  "B-switch":
+    "The [switch from keepalived](keepalived-switch.md) starts only if it can finish, and no host starts beside a running keepalived.",
   "B-confirm": "Any action that stops a service or removes its protection must be confirmed.",
   "B-busy": "A command cannot target an object that another command is still working on.",
   "B-order": "The command is valid for its object and for the current state of the pair.",

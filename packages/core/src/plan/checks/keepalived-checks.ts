@@ -11,7 +11,9 @@ export function withoutKeepalivedVips(inventory: Inventory, intent: Intent): Inv
   const backTier = new Set(nodeRoles(intent).flatMap(({ node, role }) => (role === "wlbs" ? [] : [node])));
   const nodes = inventory.nodes.map((node) => {
     const held = backTier.has(node.name) ? undefined : keepalivedUse(node, vips)?.held;
-    return held ? { ...node, addresses: node.addresses.filter(({ address }) => !held.includes(address)) } : node;
+    return held
+      ? { ...node, addresses: node.addresses.filter(({ address }) => !held.includes(address)) }
+      : node;
   });
   return { ...inventory, nodes };
 }
@@ -39,13 +41,16 @@ function checkCluster({ cluster, wlbs, before }: Cluster, inventory: Inventory):
   if (users.length === 0) return wlbs.replaces ? checkStoppedHosts({ cluster, wlbs, before }) : [];
   const vips = [...new Set(users.flatMap((user) => user.vips))];
   const message = `keepalived has ${formatList(vips)} of ${cluster}, on ${formatList(users.map(keepalivedLabel))}`;
-  const isStarted = Object.keys(before?.hosts ?? {}).some((node) => nodeNamed(inventory, node)?.servicesSeen.includes("wlbs"));
+  const isStarted = Object.keys(before?.hosts ?? {}).some((node) =>
+    nodeNamed(inventory, node)?.servicesSeen.includes("wlbs"),
+  );
   if (wlbs.replaces && !isStarted) {
     const reason = "keepalived keeps serving the clients, and the hosts stay stopped.";
     const cure = `After this deployment, hand the addresses over with: bulkhead wlbs switch ${cluster}`;
     return [warning("B-keepalived", objects, { message, reason, cure })];
   }
-  const reason = "keepalived and the cluster would both answer for the same address, and connections would fail.";
+  const reason =
+    "keepalived and the cluster would both answer for the same address, and connections would fail.";
   const isDeployed = isStarted && vips.every((vip) => before?.vips.map(bareAddress).includes(vip));
   if (isDeployed) {
     const cure = `If the cluster serves the clients, run systemctl disable --now keepalived on ${formatList(users.map(({ node }) => node))}.`;

@@ -1,6 +1,11 @@
 /** What a plan and a switch say about a keepalived that has a cluster's virtual IP. */
 import { describe, expect, test } from "vitest";
-import { type KeepalivedFacts, planSwitch, type SwitchMachine, type SwitchRequest } from "../../wlbs/index.ts";
+import {
+  type KeepalivedFacts,
+  planSwitch,
+  type SwitchMachine,
+  type SwitchRequest,
+} from "../../wlbs/index.ts";
 import { samplePolicy } from "../../wlbs/testing/sample.ts";
 import { planFleet } from "../planner.ts";
 import { sampleIntent, sampleInventory } from "../testing/sample.ts";
@@ -16,20 +21,40 @@ const keepalivedFor = (vip: string, change: Partial<KeepalivedFacts> = {}): Keep
 
 describe("a plan", () => {
   const vip = "10.77.0.100";
-  function plan(web: Partial<WlbsIntent>, nodes: Record<string, Partial<InventoryNode>>, parent: Plan | null = null) {
+  function plan(
+    web: Partial<WlbsIntent>,
+    nodes: Record<string, Partial<InventoryNode>>,
+    parent: Plan | null = null,
+  ) {
     const [intent, inventory] = [sampleIntent(), sampleInventory()];
     Object.assign(intent.wlbs["web"] ?? {}, web);
     for (const [name, { addresses = [], ...change }] of Object.entries(nodes)) {
       const node = inventory.nodes.find((each) => each.name === name);
       if (node) Object.assign(node, change, { addresses: [...node.addresses, ...addresses] });
-      else inventory.nodes.push({ name, machineId: name, addresses, servicesSeen: [], agentVersion: "0.3.0", online: true, ...change });
+      else
+        inventory.nodes.push({
+          name,
+          machineId: name,
+          addresses,
+          servicesSeen: [],
+          agentVersion: "0.3.0",
+          online: true,
+          ...change,
+        });
     }
     for (const node of inventory.nodes) node.understands = ["the field replaces of WLBS clusters"];
     const report = planFleet({ intent, inventory, parent: parent && { hash: "0", plan: parent } });
     const about = report.refusals.filter(({ rule }) => ["B-keepalived", "R4", "R5", "R18"].includes(rule));
-    return { plan: report.plan, found: about.map(({ severity, rule }) => `${severity} ${rule}`), text: about[0]?.message };
+    return {
+      plan: report.plan,
+      found: about.map(({ severity, rule }) => `${severity} ${rule}`),
+      text: about[0]?.message,
+    };
   }
-  const master = (nic: string) => ({ keepalived: keepalivedFor(vip), addresses: [{ interface: nic, address: vip, prefixLength: 24 }] });
+  const master = (nic: string) => ({
+    keepalived: keepalivedFor(vip),
+    addresses: [{ interface: nic, address: vip, prefixLength: 24 }],
+  });
   const replaces = { replaces: "keepalived" } as const;
 
   test.each([
@@ -37,15 +62,26 @@ describe("a plan", () => {
     ["a master with a virtual MAC", { "web-1": master("vrrp.51") }, "web-1 (master)"],
     ["a director that is not a host", { "lb-1": master("eth0") }, "lb-1 (master)"],
     ["a backup", { "web-2": { keepalived: keepalivedFor(vip) } }, "web-2 (backup)"],
-    ["one that starts at boot", { "web-2": { keepalived: keepalivedFor(vip, { state: "enabled" }) } }, "web-2 (starts at boot)"],
+    [
+      "one that starts at boot",
+      { "web-2": { keepalived: keepalivedFor(vip, { state: "enabled" }) } },
+      "web-2 (starts at boot)",
+    ],
   ])("%s is refused without replaces, and a warning with it", (_what, nodes, where) => {
     const text = `keepalived has ${vip} of web, on ${where}`;
     expect(plan({}, nodes)).toEqual({ plan: null, found: ["error B-keepalived"], text });
-    expect(plan(replaces, nodes)).toMatchObject({ plan: expect.anything(), found: ["warn B-keepalived"], text });
+    expect(plan(replaces, nodes)).toMatchObject({
+      plan: expect.anything(),
+      found: ["warn B-keepalived"],
+      text,
+    });
   });
 
   test("a keepalived with other addresses, or a replaced one, is no concern", () => {
-    const nodes = { "web-1": { keepalived: keepalivedFor("10.77.0.99") }, "web-2": { keepalived: keepalivedFor(vip, { state: "replaced" }) } };
+    const nodes = {
+      "web-1": { keepalived: keepalivedFor("10.77.0.99") },
+      "web-2": { keepalived: keepalivedFor(vip, { state: "replaced" }) },
+    };
     expect(plan({}, nodes).found).toEqual([]);
   });
 
@@ -71,14 +107,28 @@ describe("a switch", () => {
     machine("web-1", { keepalived: keepalivedFor(vip, change), addresses: held }),
     machine("web-2", { keepalived: keepalivedFor(vip), ...backup }),
   ];
-  const plan = (machines: SwitchMachine[], request: Partial<SwitchRequest> = {}, strangers: { vip: string; mac: string }[] = []) =>
-    planSwitch({ policy, machines, strangers }, { to: "cluster", force: false, ...request });
+  const plan = (
+    machines: SwitchMachine[],
+    request: Partial<SwitchRequest> = {},
+    strangers: { vip: string; mac: string }[] = [],
+  ) => planSwitch({ policy, machines, strangers }, { to: "cluster", force: false, ...request });
 
   test("starts with a backup, or with a real server that has the address only on lo", () => {
-    expect(plan(pair())).toMatchObject({ nodes: ["web-2", "web-1"], refusals: [], warnings: [], isServedMeanwhile: true });
-    const servers = ["web-1", "web-2"].map((node) => machine(node, { addresses: [{ interface: "lo", address: vip }] }));
+    expect(plan(pair())).toMatchObject({
+      nodes: ["web-2", "web-1"],
+      refusals: [],
+      warnings: [],
+      isServedMeanwhile: true,
+    });
+    const servers = ["web-1", "web-2"].map((node) =>
+      machine(node, { addresses: [{ interface: "lo", address: vip }] }),
+    );
     const director = machine("lb-1", { keepalived: keepalivedFor(vip), addresses: held });
-    expect(plan([...servers, director])).toMatchObject({ nodes: ["web-1", "web-2", "lb-1"], refusals: [], isServedMeanwhile: true });
+    expect(plan([...servers, director])).toMatchObject({
+      nodes: ["web-1", "web-2", "lb-1"],
+      refusals: [],
+      isServedMeanwhile: true,
+    });
   });
 
   test.each([
@@ -95,15 +145,26 @@ describe("a switch", () => {
 
   test("is refused while a machine without an agent has the address", () => {
     const hosts = [machine("web-1"), machine("web-2")];
-    expect(plan(hosts, {}, [{ vip, mac: "02:00:00:00:00:09" }]).refusals[0]?.message).toContain("in use by 02:00:00:00:00:09");
+    expect(plan(hosts, {}, [{ vip, mac: "02:00:00:00:00:09" }]).refusals[0]?.message).toContain(
+      "in use by 02:00:00:00:00:09",
+    );
     expect(plan(hosts)).toMatchObject({ refusals: [], isServedMeanwhile: false });
   });
 
   test("goes back to the former master first, and only to a keepalived that it stopped", () => {
     const replaced = (node: string, wasMaster: boolean) =>
-      machine(node, { hostState: "converged", addresses: held, keepalived: keepalivedFor(vip, { state: "replaced", wasMaster }) });
-    expect(plan([replaced("web-1", false), replaced("web-2", true)], { to: "keepalived" })).toMatchObject({ nodes: ["web-2", "web-1"], refusals: [] });
+      machine(node, {
+        hostState: "converged",
+        addresses: held,
+        keepalived: keepalivedFor(vip, { state: "replaced", wasMaster }),
+      });
+    expect(plan([replaced("web-1", false), replaced("web-2", true)], { to: "keepalived" })).toMatchObject({
+      nodes: ["web-2", "web-1"],
+      refusals: [],
+    });
     expect(plan(pair(), { to: "keepalived" }).refusals[0]?.message).toContain("already running");
-    expect(plan([machine("web-1")], { to: "keepalived" }).refusals[0]?.message).toContain("No keepalived was stopped");
+    expect(plan([machine("web-1")], { to: "keepalived" }).refusals[0]?.message).toContain(
+      "No keepalived was stopped",
+    );
   });
 });

@@ -99,8 +99,11 @@ async function command(options: WlbsServiceOptions, actor: Actor, order: WlbsCom
 
 /** An agent checks only its own machine. A cluster that already serves may start more hosts. */
 function startRefusals(policy: WlbsPolicy, options: WlbsServiceOptions): Refusal[] {
-  const running = keepalivedNodes(policy, options).filter(({ role }) => role === "master" || role === "backup");
-  if (running.length === 0 || hostReports(policy, options.live, options.clock.nowMs()).some(isRunning)) return [];
+  const running = keepalivedNodes(policy, options).filter(
+    ({ role }) => role === "master" || role === "backup",
+  );
+  if (running.length === 0 || hostReports(policy, options.live, options.clock.nowMs()).some(isRunning))
+    return [];
   return [
     switchRefusal(policy.cluster, {
       message: `keepalived has the virtual IPs of ${policy.cluster}, on ${formatList(running.map(keepalivedLabel))}`,

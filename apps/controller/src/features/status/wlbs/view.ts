@@ -1,5 +1,11 @@
 /** Builds one WLBS cluster of the snapshot, and its problems, from its policy and its hosts' reports. */
-import type { ClusterFinding, KeepalivedNode, KeyRotation, WlbsHostSnapshot, WlbsSnapshot } from "@bulkhead/api";
+import type {
+  ClusterFinding,
+  KeepalivedNode,
+  KeyRotation,
+  WlbsHostSnapshot,
+  WlbsSnapshot,
+} from "@bulkhead/api";
 import { valuesOf } from "@bulkhead/core/fleet";
 import type { Problem } from "@bulkhead/core/problems";
 import { clusterFields, hostFields, modeRequirements, type WlbsPolicy } from "@bulkhead/core/wlbs";
