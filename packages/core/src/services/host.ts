@@ -63,6 +63,8 @@ export function judgeChange(
 type View = PendingRule & Pick<RuleView, "state" | "ownedCount" | "isProbeOnTrial">;
 
 function verdictOf(rule: PortRule, host: HostEvidence, view: View | undefined): NodeVerdict {
+  // Its buckets get no clients yet.
+  if (host.status?.isQuiet) return { node: host.node, health: "off", share: 0, detail: "stopped", lagMs: 0 };
   const share = host.isFresh ? (view?.ownedCount ?? 0) / BUCKET_COUNT : 0;
   const [health, detail, lagMs = 0] = findingOf(rule, host, view);
   return { node: host.node, health, share, detail, lagMs };

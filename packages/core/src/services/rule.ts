@@ -126,7 +126,7 @@ function offStatus({ cluster, replaces, rule, nodes }: Facts): ServiceStatus {
   if (replaces && all("stopped"))
     return off(
       "stopped",
-      `all hosts are stopped, and leave it to ${replaces}`,
+      `the hosts are waiting to take over from ${replaces}`,
       `To take over, run bulkhead wlbs switch ${cluster}.`,
     );
   const resume = nodes.some(({ detail }) => detail === "suspended")

@@ -169,6 +169,8 @@ export const wlbsStatus = z.object({
   findings: rows(finding).default([]),
   /** When the failback delay ends. Until then, the host takes only the clients that no other host can. Absent if it is not waiting. */
   failbackAt: time.exactOptional(),
+  /** Set during a switch, while keepalived has the clients and this host does not answer ARP for the virtual IPs. */
+  isQuiet: z.boolean().exactOptional(),
   drain: drain.nullable().default(null),
   /** Sums over all rules with a distribution. */
   ownedCount: count,

@@ -110,7 +110,7 @@ function toCluster(
   const steps = first && [
     `Start ${first.node}${isRunning(first) ? " in place of its keepalived" : ""}, and check that it serves every port rule.`,
     ...(others.length > 0
-      ? [`Move the clients to ${first.node}, and stop keepalived on ${names(others)}, backups first.`]
+      ? [`If it does, move the clients to it, and stop keepalived on ${names(others)}, backups first.`]
       : []),
     ...(rest.length > 0 ? [`Start ${names(rest)}.`] : []),
     "Check that the cluster serves, and that no other machine answers for its virtual IPs.",
@@ -169,13 +169,13 @@ function alreadyStarted(cluster: string, started: readonly Member[], live: reado
 }
 
 const byHand = (cluster: string): string =>
-  `stop it yourself, backups first, and run bulkhead wlbs switch ${cluster} --yes right afterward. Clients then wait a few seconds.`;
+  `If you cannot, stop it yourself, backups first, and run bulkhead wlbs switch ${cluster} --yes right afterward. Clients then wait a few seconds.`;
 
 function noAgent(cluster: string, { vip, mac }: SwitchFacts["strangers"][number]): Words {
   return {
     message: `${vip} is in use by ${mac}, which is not a keepalived on an enrolled machine`,
     reason: "Bulkhead cannot stop it, so two machines would answer for the address.",
-    cure: `Enroll every machine that runs keepalived for it; they need no role in the fleet file. If you cannot, ${byHand(cluster)}`,
+    cure: `Enroll every machine that runs keepalived for it; they need no role in the fleet file. ${byHand(cluster)}`,
   };
 }
 
@@ -183,7 +183,7 @@ function notAUnit(cluster: string, { node }: Member): Words {
   return {
     message: `keepalived on ${node} does not run as a systemd unit`,
     reason: "Bulkhead could not start it again if the switch fails.",
-    cure: `Run it as keepalived.service. If you cannot, ${byHand(cluster)}`,
+    cure: `Run it as keepalived.service. ${byHand(cluster)}`,
   };
 }
 

@@ -4,7 +4,7 @@ import type { FilterVerdict, KeepalivedFacts } from "@bulkhead/core/wlbs";
 import { beforeAll, describe, expect, it } from "vitest";
 import { commandLine } from "../../testing/command-line.ts";
 import { must, type Outputs } from "../../testing/rig.ts";
-import { wlbsStatus } from "../../testing/statuses.ts";
+import { ruleView, wlbsStatus } from "../../testing/statuses.ts";
 import { eventually, startStory } from "../../testing/story.ts";
 
 type Outcomes = Outputs["wlbs"]["command"];
@@ -176,13 +176,20 @@ describe("the switch from keepalived", () => {
     steps.length = 0;
     for (const [index, node] of hosts.entries()) {
       const agent = story.agent(node);
-      const facts = { state, units: ["keepalived.service"], vips: [vip], otherAddresses: [], wasMaster: index === 0 };
+      const facts = {
+        state,
+        units: ["keepalived.service"],
+        vips: [vip],
+        otherAddresses: [],
+        wasMaster: index === 0,
+      };
       const held = index === 0 ? [{ interface: "eth0", address: vip, prefixLength: 32 }] : [];
       const machine = { addresses: held, ...(index < 2 && { keepalived: facts }) };
       agent.machine = { ...machine, understands: [keepalivedSwitch] };
       agent.status = wlbsStatus({ hostId: index + 1, state: state === "running" ? "stopped" : "converged" });
       agent.answer = ({ verb, args }) => {
-        if (verb === "keepalived.inspect") return { code: "ok", message: "", data: { ...machine, obstacle: null, answers: [] } };
+        if (verb === "keepalived.inspect")
+          return { code: "ok", message: "", data: { ...machine, obstacle: null, answers: [] } };
         const { kind } = JSON.parse(args["step"] ?? "{}") as { kind: string };
         if (kind !== "check") steps.push(`${kind} ${node}`);
         return kind === failing ? { code: "failed", message: "It failed." } : { code: "ok", message: "" };
@@ -194,19 +201,39 @@ describe("the switch from keepalived", () => {
       const { data } = await story.rig.query("clusters.planSwitch", { cluster: "web", to });
       expect(data).toMatchObject({ refusals: [] });
       const [cluster] = (await story.snapshot()).wlbs;
-      expect(cluster?.keepalived?.map(({ role }) => role)).toEqual(state === "running" ? ["master", "backup"] : ["replaced", "replaced"]);
-      expect(cluster?.hosts.map(({ status }) => status?.state)).toEqual(hosts.map(() => (to === "cluster" ? "stopped" : "converged")));
+      expect(cluster?.keepalived?.map(({ role }) => role)).toEqual(
+        state === "running" ? ["master", "backup"] : ["replaced", "replaced"],
+      );
+      expect(cluster?.hosts.map(({ status }) => status?.state)).toEqual(
+        hosts.map(() => (to === "cluster" ? "stopped" : "converged")),
+      );
     });
   }
 
   it("needs a confirmation, keeps hosts from starting, and is undone if the first host fails", async () => {
     await setUp("running", "start-host");
     expect((await command({ verb: "start" })).refusals[0]).toMatchObject({ rule: "B-switch" });
-    expect((await story.rig.mutate("clusters.switch", { cluster: "web" })).refusals[0]).toMatchObject({ rule: "B-confirm" });
+    expect((await story.rig.mutate("clusters.switch", { cluster: "web" })).refusals[0]).toMatchObject({
+      rule: "B-confirm",
+    });
     const { data } = await story.rig.mutate("clusters.switch", { cluster: "web", confirm: true });
     expect(data).toMatchObject({ state: "undone", message: expect.stringContaining("web-2: It failed.") });
-    expect(steps.filter((step) => !/^(begin|quiet)/.test(step)).sort()).toEqual(["start-host web-2", ...hosts.map((node) => `undo ${node}`)]);
+    expect(steps.filter((step) => !/^(begin|quiet)/.test(step)).sort()).toEqual([
+      "start-host web-2",
+      ...hosts.map((node) => `undo ${node}`),
+    ]);
     expect((await story.auditOf("clusters.switch")).map(({ outcome }) => outcome)).toContain("failed");
+  });
+
+  it("reports no outage while a host that has no clients yet fails its check", async () => {
+    await setUp("running");
+    const rules = [ruleView({ health: "failing", healthText: "connection refused" })];
+    story.agent("web-2").status = wlbsStatus({ hostId: 2, isQuiet: true, rules });
+    await eventually(async () => {
+      const { wlbs, services } = await story.snapshot();
+      expect(wlbs[0]?.hosts[1]?.status?.isQuiet).toBe(true);
+      expect(services.find(({ id }) => id === "web/http")?.state).toBe("off");
+    });
   });
 
   it("goes back from the command line, with the former master first", { timeout: 60_000 }, async () => {

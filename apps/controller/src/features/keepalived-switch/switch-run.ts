@@ -175,12 +175,13 @@ export class SwitchRun {
     }
   }
 
+  /** A quiet host is judged as if it had the clients. */
   #evidence(): HostEvidence[] {
     const { live, clock } = this.#services;
     return hostReports(this.#policy, live, clock.nowMs()).map(({ host: { node, hostId }, last, fresh }) => ({
       node,
       hostId,
-      status: last,
+      status: last && { ...last, isQuiet: false },
       isFresh: fresh !== null,
       ageMs: 0,
     }));

@@ -188,7 +188,9 @@ export function statusOf(s: WlbsState, now: number): MachineStatus {
     rules,
     ...pendingRules(s),
     history: journal.history,
-    findings: journal.findings.list,
+    // Nothing that is wrong with a quiet host affects a client.
+    findings: s.intent.isQuiet ? [] : journal.findings.list,
+    ...(s.intent.isQuiet && { isQuiet: true }),
     ...(waitsUntil !== null && { failbackAt: waitsUntil }),
     drain: drainView(s),
     ownedCount: rules.reduce((sum, { ownedCount }) => sum + ownedCount, 0),
