@@ -36,6 +36,8 @@ export const wlbsFormPath = (
   what: "vip" | "host" | "remove-host" | "rule" | "weights",
   name: string | null = null,
 ) => `/load-balancing/edit?${new URLSearchParams({ what, cluster, ...(name === null ? {} : { name }) })}`;
+/** Converts keepalived's configuration to a cluster in the draft. */
+export const importKeepalivedPath = "/load-balancing/import";
 /** The page for an MSCS pair. */
 export const mscsPath = (cluster: string) => `/failover?cluster=${encodeURIComponent(cluster)}`;
 /** The tabs of a pair's page. The first is the default. */

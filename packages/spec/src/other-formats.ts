@@ -1,8 +1,12 @@
 /** Recognizes files that are not fleet files, so that the author gets one error instead of one per line. */
 import type { ErrorText } from "./lookalike-characters.ts";
 
-const knownFormats: readonly [sign: RegExp, title: string][] = [
-  [/^\s*(vrrp_instance|virtual_server|global_defs)\b/m, "a Keepalived configuration"],
+const knownFormats: readonly [sign: RegExp, title: string, cure?: string][] = [
+  [
+    /^\s*(vrrp_instance|virtual_server|global_defs)\b/m,
+    "a Keepalived configuration",
+    "Convert it with bulkhead import keepalived, or in the console under Load balancing.",
+  ],
   [/^\s*(frontend|backend|listen)\s+\S+\s*$/m, "an HAProxy configuration"],
   [/^\s*(upstream\s+\S+|server|http)\s*\{/m, "an nginx configuration"],
   [/^\s*(totem|nodelist|quorum)\s*\{/m, "a Corosync configuration"],
@@ -14,10 +18,10 @@ const knownFormats: readonly [sign: RegExp, title: string][] = [
 export function detectOtherFormat(text: string): ErrorText | null {
   if (!/^[^\S\n]*[^\s#]/m.test(text)) return emptyFile;
   if (/^[\s{"'\ufeff\u00a0]*(version|wlbs|mscs)\b/m.test(text)) return null;
-  const title = knownFormats.find(([sign]) => sign.test(text))?.[1];
+  const [, title, cure] = knownFormats.find(([sign]) => sign.test(text)) ?? [];
   return {
     message: title === undefined ? "this is not a fleet file" : `this is ${title}, not a fleet file`,
-    cure: "A fleet file starts with version: 1. See docs/fleet-file.md for an example.",
+    cure: cure ?? "A fleet file starts with version: 1. See docs/fleet-file.md for an example.",
   };
 }
 

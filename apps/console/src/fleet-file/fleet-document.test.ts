@@ -1,6 +1,13 @@
 /** Edits change only their target and preserve the rest of the file exactly. */
 import { expect, test } from "vitest";
-import { mergePairs, readFleetData, valueAt, withFleetData, yamlSnippetAt } from "./fleet-document.ts";
+import {
+  addClusters,
+  mergePairs,
+  readFleetData,
+  valueAt,
+  withFleetData,
+  yamlSnippetAt,
+} from "./fleet-document.ts";
 import { isPlainMap, type Path, type Plain, setAt } from "./plain-data.ts";
 
 const file = `version: 1
@@ -127,4 +134,20 @@ test("preserves scalars as typed instead of normalizing them", () => {
 test("rejects invalid YAML and explains what to do", () => {
   for (const text of ["a: [", "- a list"])
     expect(() => readFleetData(text)).toThrow("Fix it in the editor first");
+});
+
+test("imported clusters keep their comments, and everything else in the file stays", () => {
+  const cluster = "  lb:\n    vips: [10.0.0.9/24] # imported\n";
+  const part = `# header\nversion: 1\nwlbs:\n${cluster}`;
+  expect(addClusters(file, part)).toBe(file.replace("mscs:\n", `${cluster}mscs:\n`));
+  expect(addClusters("version: 1\nwlbs: {}\nmscs: {}", part)).toBe(`version: 1\nwlbs:\n${cluster}mscs: {}\n`);
+  expect(addClusters("version: 1\n", part)).toBe(`version: 1\nwlbs:\n${cluster}`);
+  for (const other of [
+    "version: 1\nwlbs: { web: { mode: direct } }\n",
+    "version: 1\r\nwlbs:\r\n    web:\r\n        mode: direct\r\n",
+  ])
+    expect(readFleetData(addClusters(other, part))).toEqual({
+      version: 1,
+      wlbs: { web: { mode: "direct" }, lb: { vips: ["10.0.0.9/24"] } },
+    });
 });

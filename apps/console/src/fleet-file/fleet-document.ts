@@ -72,6 +72,20 @@ export function mergePairs(text: string, part: string): string {
   return withFleetData(text, setAt(data, ["mscs"], { ...mapAt(data, "mscs"), ...pairs }));
 }
 
+/** Adds the clusters of an import to the fleet file, with their comments if the file's layout allows it. */
+export function addClusters(text: string, part: string): string {
+  const data = readFleetData(text);
+  const wlbs = { ...mapAt(data, "wlbs"), ...mapAt(readFleetData(part), "wlbs") };
+  const wanted = setAt({ version: 1, ...data }, ["wlbs"], wlbs);
+  const lines = part.slice(part.search(/^wlbs:\n/m) + "wlbs:\n".length);
+  const open = text.replace(/^wlbs: \{\}$/m, "wlbs:").replace(/(?<=[^\n])$/, "\n");
+  const spliced = /^wlbs:/m.test(open)
+    ? open.replace(/^wlbs:.*\n(\n*[ #].*\n)*/m, (section) => section + lines)
+    : `${open}wlbs:\n${lines}`;
+  const isSpliced = isSameJson(plainAt(tryReadFleetData(spliced) ?? {}, "wlbs"), wlbs);
+  return withFleetData(isSpliced ? spliced : text, wanted);
+}
+
 function parse(text: string): Parsed {
   const document = parseDocument(text, { merge: true });
   const [problem] = document.errors;

@@ -9,6 +9,7 @@ import { goTo } from "../navigation.ts";
 import {
   adoptPath,
   clusterFormPath,
+  importKeepalivedPath,
   navPages,
   newDeploymentPath,
   pairFormPath,
@@ -23,6 +24,7 @@ import { manualPath, pageIcon } from "./sidebar.tsx";
 const actions = {
   "New deployment": newDeploymentPath,
   "New cluster": clusterFormPath(null),
+  "Import from keepalived": importKeepalivedPath,
   "New pair": pairFormPath(null),
   "Adopt a pair": adoptPath(),
   "Enroll a node": "/nodes?enrol",

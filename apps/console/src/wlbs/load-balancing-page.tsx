@@ -12,7 +12,7 @@ import { ActionLink } from "../actions/action-link.tsx";
 import { Link } from "../link.tsx";
 import { useFleet } from "../live/live-provider.tsx";
 import { useSearchParams } from "../navigation.ts";
-import { clusterFormPath, wlbsPath } from "../paths.ts";
+import { clusterFormPath, importKeepalivedPath, wlbsPath } from "../paths.ts";
 import { ConditionView } from "../states/condition-view.tsx";
 import { TextLink } from "../text-link.tsx";
 import { ClusterPage } from "./cluster-page.tsx";
@@ -109,9 +109,14 @@ function ClusterList({
 }) {
   const columns = useMemo(() => columnsFor(problems), [problems]);
   const add = (
-    <ActionLink needs="deploy" href={clusterFormPath(null)} variant="primary">
-      <Plus aria-hidden /> New cluster
-    </ActionLink>
+    <div className="flex flex-wrap gap-2">
+      <ActionLink needs="deploy" href={clusterFormPath(null)} variant="primary">
+        <Plus aria-hidden /> New cluster
+      </ActionLink>
+      <ActionLink needs="deploy" href={importKeepalivedPath}>
+        Import from keepalived
+      </ActionLink>
+    </div>
   );
   return (
     <Page

@@ -1,7 +1,7 @@
 /** Reads keepalived's configuration, and converts it to front clusters. */
 
 export { convertKeepalived } from "./convert/convert.ts";
-export type * from "./convert/types.ts";
+export * from "./convert/types.ts";
 export { otherAddresses } from "./parser/other-addresses.ts";
 export { includeFrom } from "./parser/paths.ts";
 export { type ConfigFile, ImportError, type IncludeFiles, importLimits } from "./parser/source.ts";

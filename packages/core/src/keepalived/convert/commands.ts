@@ -76,18 +76,17 @@ export function toCommand(script: Script, options: CommandOptions, report: Repor
       statement,
       `What looks like a password or token is replaced with the named secret ${names.join(", ")}.`,
     );
-  report.taken(
-    statement,
-    options.account.length > 0
-      ? ""
-      : "It runs as root. If the hosts have the user keepalived_script, keepalived used that one.",
-  );
   return {
     command,
     args: args.length > 0 || /\s/.test(command) ? args : undefined,
     user: user === "nobody" ? undefined : user,
     group,
   };
+}
+
+/** Who runs the command, for the report. */
+export function userText({ user = "nobody" }: Command, { account }: CommandOptions): string {
+  return account.length > 0 ? user : "root (keepalived used keepalived_script, if that user exists)";
 }
 
 function argvOf(script: Script, { appended = [] }: CommandOptions, report: Report): string[] {

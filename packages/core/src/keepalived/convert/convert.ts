@@ -2,13 +2,14 @@
 import { type Cidr, formatList, inSubnet, isIpv4, nameProblem } from "../../fleet/index.ts";
 import { secretsUsedBy } from "../../secrets/index.ts";
 import { ImportError } from "../parser/source.ts";
-import { findAll, findLast, type Statement } from "../parser/statements.ts";
+import { entriesOf, findAll, findLast, type Statement } from "../parser/statements.ts";
 import { distinct, groupByShared } from "./groups.ts";
 import { type HostConfig, isSameHost, readHostConfigs } from "./host-configs.ts";
 import { hostEntries, isSubnet, matchRemaining, ownAddresses } from "./host-entries.ts";
 import { type Host, Hosts } from "./hosts.ts";
-import { readUnits, type Unit, type Vip } from "./instances.ts";
+import { readInstances, toUnits, type Unit, type Vip } from "./instances.ts";
 import { commonStem, toName, uniqueName } from "./names.ts";
+import { findOwnServers } from "./own-servers.ts";
 import { Report } from "./report.ts";
 import {
   dropDirector,
@@ -50,8 +51,14 @@ export function convertKeepalived(request: ImportRequest): Conversion {
   checkNames(request);
   const configs = readHostConfigs(request.files);
   const report = new Report(configs);
-  const units = readUnits(configs, report);
-  const servers = withoutOverlaps(readVirtualServers(configs, addressesOf(units), report), report);
+  const instances = configs.flatMap((config) => readInstances(config, report));
+  findOwnServers(instances, report);
+  const servers = withoutOverlaps(readVirtualServers(configs, instances, report), report);
+  const units = toUnits(
+    instances,
+    new Set(servers.flatMap(({ targets }) => targets.map(({ vip }) => vip))),
+    report,
+  );
   const machines = request.machines ?? [];
   const hosts = new Hosts(configs, units, machines);
   const groups = groupServices({ units, servers, hosts }, report);
@@ -133,6 +140,11 @@ function groupServices(
       const own = { ...unit, vips };
       return [{ vrrp: [{ unit: own, members }], servers: [], hosts: members, vips: addressesOf([own]) }];
     }
+    if (unit.instances[0])
+      report.warn(
+        unit.instances[0].statement,
+        "The directors are not hosts of the cluster, so the switch does not stop their keepalived. Stop it yourself when you switch.",
+      );
     dropDirector(unit, "It ran on the directors, which are no longer needed.", report);
     for (const { statement } of unit.instances) {
       report.differs(statement, "The real servers hold the address, so the directors are no longer needed.");
@@ -161,13 +173,15 @@ function toCluster(
   wanted: string | undefined,
   context: Context,
 ): ImportedCluster {
-  const { hosts, named, report, usedTrackers } = context;
+  const { hosts, report, usedTrackers } = context;
+  // Real servers are found by their addresses. A machine that the user names besides them is a director.
+  const named = vrrp.length > 0 || context.request.machines === null ? context.named : [];
   const vips = vipsOf({ vrrp, servers }, context.units);
   // With multicast, a file does not list its peers.
   const open = known.filter(({ name }) => name === null).length;
   const missing = Math.max(
     known.length === 1 && servers.length === 0 ? 1 : 0,
-    known.length > 0 ? named.length - open : 0,
+    vrrp.length > 0 ? named.length - open : 0,
   );
   const added = Array.from({ length: missing }, () => hosts.add({}));
   const all = [...known, ...added];
@@ -265,6 +279,14 @@ function reportRest({ root, globals }: HostConfig, { usedTrackers, report }: Con
   for (const definition of findAll(root, "vrrp_script", "vrrp_track_process"))
     if (!usedTrackers.has(definition)) report.drop(definition, "No imported instance uses it.");
   report.taken(findLast(globals, "script_user"), "The user of script probes and hooks.");
+  const trackers = findAll(root, "vrrp_instance", "vrrp_sync_group").flatMap((block) =>
+    entriesOf(block, "track_file", "track_bfd"),
+  );
+  for (const entry of trackers)
+    report.warn(
+      entry,
+      "This check is left out. A probe cannot follow a track file or BFD, unless you write a script for it.",
+    );
   const routes = findAll(root, "vrrp_instance").flatMap((instance) =>
     findAll(instance, "virtual_routes", "virtual_rules"),
   );

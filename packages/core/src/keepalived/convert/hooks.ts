@@ -1,6 +1,6 @@
 /** Converts notify scripts to hooks. */
 import { findLast, type Statement } from "../parser/statements.ts";
-import { readScript, toCommand } from "./commands.ts";
+import { readScript, toCommand, userText } from "./commands.ts";
 import { accountOf } from "./host-configs.ts";
 import { blocksOf, byHost, type Instance, type Unit } from "./instances.ts";
 import { toName } from "./names.ts";
@@ -46,16 +46,13 @@ function hooksOf(instances: readonly Instance[], report: Report): Candidate<Writ
       }
       const instance = instances.find((each) => each.statement === block);
       const appended = when ? [] : [instance ? "INSTANCE" : "GROUP", nameOf(block)];
-      const stem = script.argv[0]?.match(/([\w-]+)(\.\w+)?$/)?.[1] ?? keyword;
-      const command = toCommand(
-        script,
-        { account: accountOf(config, rest), stem: /=/.test(script.argv[0] ?? "") ? keyword : stem, appended },
-        report,
-      );
+      const stem = /^[\w./-]*\/([\w-]+)(\.\w+)?$/.exec(script.argv[0] ?? "")?.[1] ?? keyword;
+      const options = { account: accountOf(config, rest), stem, appended };
+      const command = toCommand(script, options, report);
       if (command === null) return [];
       report.differs(
         statement,
-        `A hook. It runs as ${command.user ?? "nobody"} ${timing}, and is killed after 30 s (timeoutS).`,
+        `A hook. It runs as ${userText(command, options)} ${timing}, and is killed after 30 s (timeoutS).`,
       );
       return {
         key: `${keyword} ${instance ? (instance.vips[0]?.address ?? nameOf(block)) : "group"}`,

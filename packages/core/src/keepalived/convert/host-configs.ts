@@ -20,7 +20,10 @@ export function readHostConfigs(files: readonly HostFile[]): HostConfig[] {
   if (files.length > importLimits.hosts) throw tooMany;
   const parsed = files.map((file) => configFor(file, file.host));
   const included = new Set(parsed.flatMap((config) => config.files.slice(1)));
-  const mains = parsed.filter(({ file }) => !included.has(file.path));
+  // Each host may have a copy of one file with @host lines.
+  const isCopy = ({ file, hostIds }: HostConfig, at: number) =>
+    hostIds.size > 0 && file.host === null && files.slice(0, at).some(({ text }) => text === file.text);
+  const mains = parsed.filter((config, at) => !included.has(config.file.path) && !isCopy(config, at));
   const configs = new Map<string, HostConfig>();
   for (const config of mains.length > 0 ? mains : parsed.slice(0, 1)) {
     const { file, hostIds, hasNegation } = config;
@@ -43,7 +46,13 @@ export function readHostConfigs(files: readonly HostFile[]): HostConfig[] {
     const own = ownId === undefined ? config : { ...configFor(file, ownId), name: file.host };
     for (const each of [...(isItself ? [own] : []), ...others.map((id) => configFor(file, id))]) {
       const key = each.name?.toLowerCase() ?? `/${file.path}`;
-      if (!configs.has(key)) configs.set(key, each);
+      const earlier = configs.get(key)?.file.path;
+      if (earlier !== undefined && earlier !== file.path)
+        throw new ImportError(
+          null,
+          `${earlier} and ${file.path} both describe ${each.name}. Name the host of each file.`,
+        );
+      configs.set(key, each);
     }
     if (configs.size > importLimits.hosts) throw tooMany;
   }
@@ -64,6 +73,8 @@ export const isSameHost = (a: string, b: string | null): boolean =>
 function configFor(file: HostFile, name: string | null): HostConfig {
   const config = parseConfig(file, { hostId: name, include: file.include });
   const root = { children: config.statements };
+  if (findAll(root, "virtual_server").length > importLimits.addresses)
+    throw new ImportError(file.path, `it has more than ${importLimits.addresses} virtual servers.`);
   const globals = { children: findAll(root, "global_defs").flatMap(({ children }) => children) };
   return { ...config, file, name, root, globals };
 }

@@ -5,6 +5,7 @@ import { settingOf } from "../parser/statements.ts";
 import { distinct } from "./groups.ts";
 import { type HostConfig, isSameHost } from "./host-configs.ts";
 import type { Instance, Unit } from "./instances.ts";
+import { isLoopback } from "./own-servers.ts";
 import type { Machine } from "./types.ts";
 
 export interface Host {
@@ -38,6 +39,7 @@ export class Hosts {
     for (const [at, config] of configs.entries())
       this.add({ config, addresses: unique(addresses, at), hints: unique(hints, at) });
     for (const host of this.all) if (host.config?.name) this.name(host, host.config.name);
+    for (const host of this.all) this.#checkNamed(host);
     for (const host of this.all) this.#matchByAddress(host);
     for (const host of this.all) this.#matchByHints(host);
     for (const unit of units) for (const instance of unit.instances) this.#addPeers(instance, unit);
@@ -91,6 +93,18 @@ export class Hosts {
 
   #find(address: string): Host | undefined {
     return this.all.find((host) => host.addresses.includes(address) || hasAddress(host.machine, address));
+  }
+
+  /** Swapped files would swap the hosts' priorities. */
+  #checkNamed({ config, machine, addresses }: Host): void {
+    if (config === null || machine === null || addresses.some((address) => hasAddress(machine, address)))
+      return;
+    const owner = this.#machines.find((each) => addresses.some((address) => hasAddress(each, address)));
+    if (owner)
+      throw new ImportError(
+        config.file.path,
+        `its addresses are those of ${owner.name}, not ${machine.name}. Correct the host of this file.`,
+      );
   }
 
   #matchByAddress(host: Host): void {
@@ -161,7 +175,10 @@ function ownAddresses(config: HostConfig, units: readonly Unit[]): string[] {
   const addresses = units.flatMap(({ instances }) =>
     instances.flatMap((own) => {
       if (own.config !== config) return [];
-      if (own.source !== null) return [own.source];
+      const known = [own.source, ...own.ownServers.map(({ address }) => address)].flatMap((address) =>
+        address === null || isLoopback(address) ? [] : address,
+      );
+      if (known.length > 0) return known;
       const twins = instances.filter(
         (other) => other.config !== config && other.vips[0]?.address === own.vips[0]?.address,
       );
@@ -176,7 +193,7 @@ function ownAddresses(config: HostConfig, units: readonly Unit[]): string[] {
 
 function hintsOf({ file, globals }: HostConfig): string[] {
   const [name = "", ...folders] = file.path.split("/").reverse();
-  const stem = name.replace(/keepalived[-_.]?|\.conf\b/g, "").replace(/^[-_.]+|[-_.]+$/g, "");
+  const stem = name.replace(/keepalived[-_.]?|\.conf\b/gi, "").replace(/^[-_.]+|[-_.]+$/g, "");
   const folder = folders.find((each) => !/^(etc|keepalived)$/.test(each));
   return distinct(
     [file.hint, settingOf(globals, "router_id", "lvs_id"), stem, folder].flatMap((hint) => hint || []),

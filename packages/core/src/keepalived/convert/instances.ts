@@ -21,6 +21,14 @@ export interface Vip extends Cidr {
   interface: string | undefined;
 }
 
+/** A real server that is the host itself. */
+export interface OwnServer {
+  virtualServer: Statement;
+  statement: Statement;
+  address: string;
+  port: number;
+}
+
 export interface Instance {
   config: HostConfig;
   statement: Statement;
@@ -31,6 +39,7 @@ export interface Instance {
   /** The address that it sends from. */
   source: string | null;
   peers: string[];
+  ownServers: OwnServer[];
 }
 
 /** The instances of all hosts that share virtual IPs or a sync group. */
@@ -40,8 +49,15 @@ export interface Unit {
   vips: Vip[];
 }
 
-export function readUnits(configs: readonly HostConfig[], report: Report): Unit[] {
-  const all = configs.flatMap((config) => onOneInterface(readInstances(config, report), report));
+/** @param balanced the virtual IPs that go to real servers, whatever the directors' interface */
+export function toUnits(
+  instances: readonly Instance[],
+  balanced: ReadonlySet<string>,
+  report: Report,
+): Unit[] {
+  const all = groupByShared(instances, ({ config }) => [config]).flatMap((own) =>
+    onOneInterface(own, balanced, report),
+  );
   const keysOf = ({ vips, syncGroup, statement }: Instance) => [
     syncGroup ?? statement,
     ...vips.map(({ address }) => address),
@@ -64,7 +80,7 @@ export function readUnits(configs: readonly HostConfig[], report: Report): Unit[
   });
 }
 
-function readInstances(config: HostConfig, report: Report): Instance[] {
+export function readInstances(config: HostConfig, report: Report): Instance[] {
   const statements = findAll(config.root, "vrrp_instance");
   if (statements.length + statements.flatMap(vipEntriesOf).length > importLimits.addresses)
     throw new ImportError(
@@ -90,6 +106,7 @@ function readInstances(config: HostConfig, report: Report): Instance[] {
       priority: priority >= 1 && priority <= 255 ? priority : 100,
       isMaster: settingOf(statement, "state") === "MASTER",
       source: source ? hostAddress(source, source.values[0], report) : null,
+      ownServers: [],
       peers: distinct(
         entriesOf(statement, "unicast_peer").flatMap(
           (entry) => hostAddress(entry, entry.keyword, report) ?? [],
@@ -146,8 +163,10 @@ function readVips(instance: Statement, report: Report): Vip[] {
 }
 
 /** A host serves on one interface. Keeps the virtual IPs of the one that has the most. */
-function onOneInterface(instances: Instance[], report: Report): Instance[] {
-  const named = instances.flatMap(({ vips }) => vips).filter((vip) => vip.interface !== undefined);
+function onOneInterface(instances: Instance[], balanced: ReadonlySet<string>, report: Report): Instance[] {
+  const named = instances
+    .flatMap(({ vips }) => vips)
+    .filter((vip) => vip.interface !== undefined && !balanced.has(vip.address));
   const [, ...others] = groupByShared(named, (vip) => [vip.interface]).sort((a, b) => b.length - a.length);
   for (const vips of others) {
     for (const { statement } of vips)

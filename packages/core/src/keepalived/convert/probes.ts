@@ -1,6 +1,6 @@
 /** Builds probes: recognizes common check commands, and fits keepalived's timing into a probe's limits. */
 import type { Statement } from "../parser/statements.ts";
-import { type CommandOptions, type Script, toCommand } from "./commands.ts";
+import { type CommandOptions, type Script, toCommand, userText } from "./commands.ts";
 import type { Report } from "./report.ts";
 import type { Written } from "./types.ts";
 
@@ -60,7 +60,7 @@ export function scriptCheck(script: Script, options: CommandOptions, report: Rep
   if (command === null) return null;
   report.differs(
     statement,
-    `It runs as ${command.user ?? "nobody"}, without access to home folders and the host's /tmp. Only its exit status counts: stopping keepalived no longer moves the address.`,
+    `It runs as ${userText(command, options)}, without access to home folders and the host's /tmp. Only its exit status counts: stopping keepalived no longer moves the address.`,
   );
   if (/(^|\s)\/(home|root|tmp)\//.test(script.line))
     report.warn(

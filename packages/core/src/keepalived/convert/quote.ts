@@ -17,7 +17,7 @@ export function quote(statement: Statement, parent: Statement | null, secrets: R
       ? keyword + (/^(PASS|AH)$/.test(values.join()) ? ` ${values.join()}` : rest)
       : mask;
   if (kind === "unknown" && !isAddress(keyword))
-    return (/^auth_?pass|^[a-z_-]+(?=$|[=:])/i.exec(keyword)?.[0] ?? "(text)") + rest;
+    return (/^auth_?pass|^[a-z_-]+(?=$|[=:])/i.exec(keyword)?.[0] ?? "(not shown)") + rest;
   if (kind === "entry" && !isAddress(keyword) && values[0] !== "weight")
     return (/^auth_?pass/i.exec(keyword)?.[0] ?? keyword) + rest;
   if (scriptKeyword.test(keyword) && values.length > 0) {

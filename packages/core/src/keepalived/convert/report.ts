@@ -133,6 +133,8 @@ export class Report {
 }
 
 function unknownNote({ keyword, expected }: Statement): string {
+  if (keyword === "nb_get_retry")
+    return "keepalived knows it only in HTTP checks, and ignores it here. Did you mean retry?";
   const hint = keyword.length > 40 ? null : didYouMean(closestNames([...(expected?.keys() ?? [])], keyword));
   return `keepalived does not know this keyword here, and ignores it.${hint ? ` ${hint}` : ""}`;
 }

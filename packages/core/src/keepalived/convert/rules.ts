@@ -5,6 +5,7 @@ import { hooksMax, notifyHooks } from "./hooks.ts";
 import { type Host, type Hosts, hasAddress } from "./hosts.ts";
 import { byHost, type Instance, type Unit } from "./instances.ts";
 import { toName, uniqueName } from "./names.ts";
+import { isLoopback } from "./own-servers.ts";
 import type { Report } from "./report.ts";
 import { trackerProbes } from "./trackers.ts";
 import type { ImportedRule, Written } from "./types.ts";
@@ -80,6 +81,13 @@ export function vrrpDrafts(
     if (members.length < names.size)
       report.differs(statement, "The cluster's other hosts can now take over too.");
   }
+  const words = new Set(JSON.stringify([fields, hooks]).split(/[^\d.]+/));
+  const named = members.flatMap(({ addresses }) => addresses).find((address) => words.has(address));
+  if (named !== undefined && instances[0])
+    report.warn(
+      instances[0].statement,
+      `A script has the address ${named} of one host in its arguments, and all hosts run it with the same arguments. Check that this is right on each host.`,
+    );
   const failback = hasFailback(instances, isGuessed, report) ? undefined : false;
   const common = { mode: "single", priorities: prioritiesOf(order, context), failback, ...fields };
   const drafts = distinct(unit.vips.map(({ address }) => address)).flatMap((vip) => {
@@ -180,7 +188,7 @@ function otherPorts(ports: readonly (number | null)[]): (number | string)[] {
 }
 
 export const hostOfServer = (address: string, { config }: VirtualServer, hosts: Hosts): Host =>
-  /^127\.|^::1$/.test(address) ? hosts.of(config) : hosts.at(address);
+  isLoopback(address) ? hosts.of(config) : hosts.at(address);
 
 export function lvsDrafts(server: VirtualServer, context: RuleContext): Draft[] {
   const { names, hosts, report } = context;

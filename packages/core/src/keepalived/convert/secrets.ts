@@ -21,13 +21,20 @@ export function declaredSecrets({ statements, parameters }: Config): string[] {
 /** Whether a word has the mix of characters that generated tokens and most passwords have. */
 export function looksRandom(word: string): boolean {
   if (!/\d/.test(word) || !/[a-z]/i.test(word)) return false;
+  // A capitalized word with a number, such as Oracle19, is more likely a name.
+  if (/(^|[-_.])[A-Z][a-z]+\d\d?$/.test(word) && word.length < 20 && !/pass|secret/i.test(word)) return false;
   const longest = Math.max(...word.split(/[-_.]/).map(({ length }) => length));
   return longest >= 20 || (longest >= 8 && /[a-z]/.test(word) && /[A-Z]/.test(word));
 }
 
 /** Masks secrets in a shell command or a URL. */
-export const maskLine = (text: string, declared: ReadonlySet<string>): string =>
-  maskUnnamed(maskText(text), declared);
+export function maskLine(text: string, declared: ReadonlySet<string>): string {
+  // After a user, -p is a password unless it is a port or a path.
+  const masked = / (-u|--user)/.test(text)
+    ? text.replace(/( -p ?)(?![-/ ]|\d{1,5}\b)('[^']*'|"[^"]*"|\S+)/g, `$1${mask}`)
+    : text;
+  return maskUnnamed(maskText(masked), declared);
+}
 
 /** Masks the words that no option marks as a secret. File names are left alone. */
 function maskUnnamed(text: string, declared: ReadonlySet<string>): string {

@@ -11,10 +11,11 @@ import {
 import { readScript } from "./commands.ts";
 import { accountOf, type HostConfig } from "./host-configs.ts";
 import { blocksOf, byHost, type Instance, type Unit } from "./instances.ts";
+import { serverProbes } from "./lvs-checks.ts";
 import { type Candidate, mergeHosts } from "./per-host.ts";
 import { type Probe, probeFields, type Setting, scriptCheck, timingOf } from "./probes.ts";
 import type { Report } from "./report.ts";
-import { maskLine } from "./secrets.ts";
+import { maskArguments } from "./secrets.ts";
 import type { Written } from "./types.ts";
 
 interface Tracker extends Candidate<Probe> {
@@ -72,6 +73,13 @@ function trackersOf(instances: readonly Instance[], report: Report): Tracker[] {
         definedTracker(entry, { config, block, keyword, isUnweighted }, report),
       );
     return [
+      ...(instance?.ownServers ?? []).flatMap((server) =>
+        serverProbes({ ...server, config, rulePort: null }, report).map((probe) => ({
+          ...probe,
+          key: `${server.port} ${probe.key}`,
+          weight: 0,
+        })),
+      ),
       ...tracked("track_script", "vrrp_script"),
       ...tracked("track_process", "vrrp_track_process"),
       ...entriesOf(block, "track_interface").flatMap((entry) => interfaceTracker(entry, served, report)),
@@ -164,7 +172,7 @@ function scriptProbe(definition: Statement, config: HostConfig, report: Report):
 
 function processProbe(definition: Statement, report: Report): Probe | null {
   const statement = findLast(definition, "process");
-  const [name = "", ...args] = statement?.values ?? [];
+  const [name = "", ...args] = statement?.values.join(" ").split(" ") ?? [];
   if (!/^[ -~]{1,255}$/.test(name)) return null;
   for (const delay of findAll(definition, "delay", "fork_delay", "terminate_delay"))
     report.differs(
@@ -178,12 +186,12 @@ function processProbe(definition: Statement, report: Report): Probe | null {
     report.taken(statement, "A process probe, which runs once a second.");
     return { kind: "process", fields: { name }, timing: {} };
   }
-  const safe = args.filter((_, at) => args.slice(0, at + 1).every((arg) => /^[\w./-]+$/.test(arg)));
-  const line = [name, ...safe].join(" ");
-  const pattern = (maskLine(line, report.secrets) === line && line.length < 500 ? line : name).replace(
-    /[^\w /-]/g,
-    "\\$&",
-  );
+  // Arguments are matched up to the first that may be a secret.
+  const masked = maskArguments([name, ...args], report.secrets).slice(1);
+  const end = masked.findIndex((arg, at) => at >= 8 || !/^[\w./=-]{1,60}$/.test(arg));
+  const pattern = [name, ...args.slice(0, end < 0 ? args.length : end)]
+    .join(" ")
+    .replace(/[^\w /=-]/g, "\\$&");
   report.differs(
     statement,
     "A script probe matches the start of the command line with pgrep. Check its pattern in the fleet file.",

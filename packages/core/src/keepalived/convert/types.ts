@@ -29,6 +29,12 @@ export interface ImportRequest {
 
 export type Verdict = "taken-over" | "behaves-differently" | "no-equivalent";
 
+export const verdictTitles: Record<Verdict, string> = {
+  "taken-over": "Taken over",
+  "behaves-differently": "Behaves differently",
+  "no-equivalent": "No equivalent",
+};
+
 export interface ReportItem extends Position {
   /** Without passwords and script arguments. */
   statement: string;

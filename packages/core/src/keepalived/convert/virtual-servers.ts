@@ -6,6 +6,7 @@ import { findAll, findLast, numberOf, type Statement, settingOf } from "../parse
 import { noDispatcher } from "./default-notes.ts";
 import { distinct } from "./groups.ts";
 import type { HostConfig } from "./host-configs.ts";
+import type { Instance } from "./instances.ts";
 import { serverProbes } from "./lvs-checks.ts";
 import { mergeHosts } from "./per-host.ts";
 import { isPort, probeFields } from "./probes.ts";
@@ -31,16 +32,15 @@ export interface VirtualServer {
   probes: Written;
 }
 
-/** @param vrrpVips the addresses that a virtual server for a firewall mark may apply to */
 export function readVirtualServers(
   configs: readonly HostConfig[],
-  vrrpVips: readonly string[],
+  instances: readonly Instance[],
   report: Report,
 ): VirtualServer[] {
   const accepted: VirtualServer[] = [];
   const byTarget = new Map<string, VirtualServer>();
   for (const config of configs) {
-    for (const server of virtualServersOf(config, vrrpVips, report)) {
+    for (const server of virtualServersOf(config, instances, report)) {
       const keys = server.targets.flatMap(({ vip, port }) =>
         (server.protocol === "both" ? ["tcp", "udp"] : [server.protocol]).map(
           (protocol) => `${vip} ${protocol} ${port ?? server.statement.values.join()}`,
@@ -50,11 +50,11 @@ export function readVirtualServers(
       if (earlier === undefined) {
         accepted.push(server);
         for (const key of keys) byTarget.set(key, server);
-      } else if (summaryOf(earlier) !== summaryOf(server))
-        report.drop(
-          server.statement,
-          `It differs from ${placeOf(earlier.statement)} for the same address and port, which is used instead.`,
-        );
+      } else if (summaryOf(earlier) !== summaryOf(server)) {
+        const why = `It differs from ${placeOf(earlier.statement)} for the same address and port, which is used instead.`;
+        report.drop(server.statement, why);
+        report.warn(server.statement, `This virtual server is left out. ${why}`);
+      }
     }
     if (byTarget.size > 2 * importLimits.addresses) throw tooMany(config.file.path);
   }
@@ -74,11 +74,20 @@ const summaryOf = ({ targets, protocol, servers, isFailover, affinity, probes }:
     servers.toSorted((a, b) => (a.address < b.address ? -1 : 1)),
   ]);
 
-function virtualServersOf(config: HostConfig, vrrpVips: readonly string[], report: Report): VirtualServer[] {
+function virtualServersOf(
+  config: HostConfig,
+  instances: readonly Instance[],
+  report: Report,
+): VirtualServer[] {
+  const vrrpVips = distinct(instances.flatMap(({ vips }) => vips.map(({ address }) => address)));
+  const own = new Set(
+    instances.flatMap(({ ownServers }) => ownServers.map(({ virtualServer }) => virtualServer)),
+  );
   const usedGroups = new Set<Statement | undefined>();
   const groups = findAll(config.root, "virtual_server_group");
   let count = 0;
   const direct = findAll(config.root, "virtual_server").flatMap((statement) => {
+    if (own.has(statement)) return [];
     const [first = "", ...rest] = statement.values;
     const group = first === "group" ? groups.find(({ values }) => values[0] === rest[0]) : undefined;
     const lines =

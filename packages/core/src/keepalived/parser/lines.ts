@@ -47,6 +47,7 @@ export function preprocess(file: ConfigFile, options: ReadOptions): Preprocessed
 const nestingMax = 32;
 /** Bounds the work on input that expands without producing statements. */
 const stepsMax = 10 * importLimits.statements;
+const expandedMax = 4 * importLimits.characters;
 
 class Preprocessor {
   readonly result: Preprocessed = {
@@ -67,6 +68,7 @@ class Preprocessor {
   #characters = 0;
   #includes = 0;
   #steps = 0;
+  #expanded = 0;
   /** The multi-line parameter that the next line continues. */
   #continued: string | null = null;
 
@@ -83,7 +85,7 @@ class Preprocessor {
     this.#openFiles.push(path);
     // Text that is copied from a web page has invisible characters and no-break spaces.
     const plain = text.replace(/[\ufeff\u200b]/g, "").replace(/[\u00a0\u202f\u3000]/g, " ");
-    for (const [index, raw] of plain.split(/\r*\n|\r/).entries())
+    for (const [index, raw] of plain.split(/\r?\r?\n|\r/).entries())
       this.#readLine(raw, { file: path, line: index + 1 });
     this.#openFiles.pop();
   }
@@ -110,6 +112,9 @@ class Preprocessor {
 
   #expand(text: string, at: Position, depth: number): void {
     this.#checkSize(at);
+    this.#expanded += text.length;
+    if (this.#expanded > expandedMax)
+      throw new ImportError(at, "the configuration expands to more than 4 MB.");
     if (depth > nestingMax)
       throw new ImportError(at, `parameters or loops are nested more than ${nestingMax} levels deep.`);
     if (text === "") return;
@@ -147,7 +152,8 @@ class Preprocessor {
   #continueParameter(name: string, text: string, at: Position): void {
     this.#continued = text.endsWith("\\") ? name : null;
     const line = text.replace(/\\$/, "").trim();
-    this.#parameters.set(name, [this.#parameters.get(name), line].filter(Boolean).join("\n"));
+    const earlier = this.#parameters.get(name) ?? "";
+    this.#parameters.set(name, earlier && line ? `${earlier}\n${line}` : earlier + line);
     this.result.parameters.push([name, line]);
     this.#consume("parameter", `$${name}=...`, at);
   }
