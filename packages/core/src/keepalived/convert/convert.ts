@@ -143,7 +143,7 @@ function groupServices(
     if (unit.instances[0])
       report.warn(
         unit.instances[0].statement,
-        "The directors are not hosts of the cluster, so the switch does not stop their keepalived. Stop it yourself when you switch.",
+        "The directors are not hosts of the cluster. Enroll them anyway, so that the switch can stop their keepalived.",
       );
     dropDirector(unit, "It ran on the directors, which are no longer needed.", report);
     for (const { statement } of unit.instances) {
@@ -245,7 +245,7 @@ function toCluster(
       );
   if (servers.length > 0)
     report.warnings.add(
-      `The real servers (${formatList(entries.map(({ name }) => name))}) become the hosts, so they need the agent. Afterwards, remove the virtual IP from their loopback interface.`,
+      `The real servers (${formatList(entries.map(({ name }) => name))}) become the hosts, so they need the agent. Remove any arptables rules that hide the virtual IP on them (docs/keepalived-switch.md).`,
     );
   return cluster;
 }
