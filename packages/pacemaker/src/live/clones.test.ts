@@ -1,6 +1,6 @@
 /** Views and commands for groups with clones, with Pacemaker's own scheduler and crm_mon working on a file. */
 import { readFile, writeFile } from "node:fs/promises";
-import { type ClusterView, toClusterView } from "@bulkhead/core/mscs";
+import { type ClusterView, drainProgress, toClusterView } from "@bulkhead/core/mscs";
 import { describe, expect, it } from "vitest";
 import {
   withBans,
@@ -172,3 +172,22 @@ it.each([
   const { groups } = toClusterView(readCrmMon(text), { cluster: "c", witnessVotes: null, cibEpoch: null });
   expect(groups).toMatchObject([{ name: "ms", state, owner: "a", resources: [{ name: "db" }] }]);
 });
+
+it.each([
+  ["demote", "Demoting", "primary"],
+  ["stop", "Stopping", "replica"],
+])(
+  "keeps an instance on its node during its %s, although crm_mon lists it without one",
+  (task, shown, role) => {
+    const text = `<pacemaker-result><summary><current_dc present="true" name="a" with_quorum="true"/></summary>
+    <nodes><node name="a" online="true"/></nodes><resources><clone id="ms" multi_state="true">
+    <resource id="db" resource_agent="ocf:x:y" role="${shown}" active="false"/></clone></resources>
+    <node_history><node name="a"><resource_history id="db"><operation_history call="-1" task="${task}" rc="193"/>
+    </resource_history></node></node_history></pacemaker-result>`;
+    const view = toClusterView(readCrmMon(text), { cluster: "c", witnessVotes: null, cibEpoch: null });
+    expect(view.groups[0]?.resources).toMatchObject([
+      { state: "pending", instances: [{ state: "pending", role }] },
+    ]);
+    expect(drainProgress(view, "a").state).toBe("waiting");
+  },
+);

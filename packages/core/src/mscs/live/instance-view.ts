@@ -21,11 +21,14 @@ export function isOwnBan(id: string): boolean {
 /** One instance per node. `hasGivenUp` tells whether failures keep the resource off a node. */
 export function instancesOf(
   data: CrmMonData,
-  { id, targetRole, clone }: CrmMonResource & { clone: Clone },
+  resource: CrmMonResource & { clone: Clone },
   hasGivenUp: (node: string) => boolean,
 ): InstanceView[] {
+  const { id, targetRole, clone } = resource;
   return data.nodes.map((node) => {
-    const running = clone.instances.find(({ nodes }) => nodes.includes(node.name));
+    const running =
+      clone.instances.find(({ nodes }) => nodes.includes(node.name)) ??
+      leavingInstance(data, resource, node.name);
     const isWanted = targetRole?.toLowerCase() !== "stopped";
     const state = running
       ? runningState(running, node)
@@ -43,6 +46,33 @@ export function instancesOf(
     const canBePromoted = state === "online" && !isBanned && hasScore(node, id) && isCurrent(instance);
     return { ...instance, ...(running && { role: "replica" }), canBePromoted };
   });
+}
+
+/** The result code of an operation that has not finished. */
+const unfinished = 193;
+
+/** Once its checks are canceled, crm_mon lists an instance that is being demoted or stopped without its node. */
+function leavingInstance(
+  { operations }: CrmMonData,
+  resource: CrmMonResource,
+  node: string,
+): CrmMonResource | undefined {
+  const { task } =
+    operations.find(
+      (item) =>
+        item.node === node &&
+        item.resource === resource.id &&
+        item.rc === unfinished &&
+        ["demote", "stop"].includes(item.task),
+    ) ?? {};
+  if (task === undefined) return undefined;
+  return {
+    ...resource,
+    role: task === "demote" ? "Demoting" : "Stopping",
+    pending: null,
+    failed: false,
+    blocked: false,
+  };
 }
 
 function runningState(instance: CrmMonResource, node: CrmMonNode): ResourceState {
