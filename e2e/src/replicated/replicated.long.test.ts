@@ -68,16 +68,16 @@ afterEach(async () => {
 
 describe("a new pair", () => {
   it("keeps the empty cluster, and the password out of sight", async () => {
-    await protectedPair();
+    const { replica } = await protectedPair();
     expect(await sh("db-2", `ls -d ${home}/main.empty-*/PG_VERSION`)).not.toBe("");
-    const secret = await sh("db-2", "cut -d: -f5 /run/resource-agents/bulkhead-sql.db.d/pgpass");
+    const secret = await sh(replica, "cut -d: -f5 /run/resource-agents/bulkhead-sql.db.d/pgpass");
     expect(secret).toHaveLength(64);
     for (const node of nodes) {
       const visible =
         "cibadmin --query; ps -eww -o args; journalctl; cat /var/log/postgresql/* /var/log/pacemaker/*.log";
       const found = await inNode(
         node,
-        ["sh", "-c", `read -r s; { ${visible}; } 2>&1 | grep -c "$s"`],
+        ["sh", "-c", `cat >/tmp/secret; { ${visible}; } 2>&1 | grep -cFf /tmp/secret`],
         `${secret}\n`,
       );
       expect(found.stdout).toBe("0\n");
