@@ -186,7 +186,8 @@ describe("the switch from keepalived", () => {
       const held = index === 0 ? [{ interface: "eth0", address: vip, prefixLength: 32 }] : [];
       const machine = { addresses: held, ...(index < 2 && { keepalived: facts }) };
       agent.machine = { ...machine, understands: [keepalivedSwitch] };
-      agent.status = wlbsStatus({ hostId: index + 1, state: state === "running" ? "stopped" : "converged" });
+      const stopped = { state: "stopped" as const, rules: [ruleView({ ownedCount: 0 })] };
+      agent.status = wlbsStatus({ hostId: index + 1, ...(state === "running" && stopped) });
       agent.answer = ({ verb, args }) => {
         if (verb === "keepalived.inspect")
           return { code: "ok", message: "", data: { ...machine, obstacle: null, answers: [] } };

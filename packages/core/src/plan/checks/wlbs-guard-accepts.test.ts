@@ -1,5 +1,6 @@
 /** WLBS configurations that are accepted, with or without a warning. */
 import { describe, expect, it } from "vitest";
+import { supportedFeatures } from "../../agent-features.ts";
 import type { Probe } from "../../wlbs/index.ts";
 import { isBlocking } from "../index.ts";
 import { sampleIntent, sampleRuleIntent } from "../testing/sample.ts";
@@ -47,7 +48,14 @@ describe("a WLBS cluster passes with a warning about", () => {
       "R15",
       (web) => (host(web, "web-2").dedicatedIp = "10.77.0.2/16"),
     ],
-    ["unicast heartbeats in multicast mode", "B-multicast", (web) => (web.heartbeatTransport = "unicast")],
+    [
+      "unicast heartbeats in multicast mode",
+      "B-multicast",
+      (web, { nodes }) => {
+        web.heartbeatTransport = "unicast";
+        for (const node of nodes) node.understands = [...supportedFeatures];
+      },
+    ],
     ["a VIP from another subnet", "R15", (web) => web.vips.push("10.78.0.100/24")],
     ["a /32 VIP from another subnet", "R15", (web) => web.vips.push("10.78.0.0/32")],
     ["an IPv6 VIP on hosts without that subnet", "R15", (web) => web.vips.push("fd77::100/64")],
