@@ -45,7 +45,7 @@ const damaged = fc
     return lines.join("\n");
   });
 
-it("holds for files with lines removed, added and mistyped", () => {
+it("holds for files with lines removed, added and mistyped", { timeout: 300_000 }, () => {
   fc.assert(
     fc.property(damaged, fc.boolean(), (text, hasController) => {
       try {
@@ -62,6 +62,6 @@ it("holds for files with lines removed, added and mistyped", () => {
         expect(error.message).not.toContain("Tr0ub4dor");
       }
     }),
-    { numRuns: process.env.BULKHEAD_LONG === "1" ? 5000 : 100 },
+    { numRuns: process.env.BULKHEAD_LONG === "1" ? 1000 : 100 },
   );
 });

@@ -166,6 +166,7 @@ function Result({ result, blockedBy }: { result: KeepalivedImport; blockedBy: st
           <div className="grid grid-cols-[minmax(0,1fr)] gap-3">
             <CopyBlock
               label="Imported fleet file"
+              className="[&_pre]:whitespace-pre"
               text={fleetFile.slice(fleetFile.search(/^wlbs:/m)).trimEnd()}
             />
             {problem ? <Notice role="bad" title={problem} live /> : null}

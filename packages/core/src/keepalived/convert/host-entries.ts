@@ -60,7 +60,7 @@ export function matchRemaining(
   for (const host of open) host.isGuess = host.machine !== null;
 }
 
-export interface HostContext {
+interface HostContext {
   vips: readonly Vip[];
   hasController: boolean;
   /** The lowercase names that a placeholder must not have. */

@@ -22,7 +22,7 @@ export interface Vip extends Cidr {
 }
 
 /** A real server that is the host itself. */
-export interface OwnServer {
+interface OwnServer {
   virtualServer: Statement;
   statement: Statement;
   address: string;

@@ -9,7 +9,7 @@ import { type Check, isPort, type Probe, type Setting, scriptCheck, timingOf } f
 import type { Report } from "./report.ts";
 import { maskLine } from "./secrets.ts";
 
-export interface CheckedServer {
+interface CheckedServer {
   config: HostConfig;
   virtualServer: Statement;
   statement: Statement;

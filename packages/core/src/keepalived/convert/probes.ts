@@ -28,7 +28,7 @@ const knownCommands: readonly [kind: Check["kind"], pattern: RegExp, difference?
   [
     "process",
     new RegExp(`^(?:pgrep|pkill -0) ${processName}$`),
-    "The name must now match the whole name of the process.",
+    "The name must now match the whole process name.",
   ],
   ["unit", new RegExp(`^systemctl (?:is-active|status) ${unitName}$`)],
   ["unit", new RegExp(`^service ${unitName} status$`)],

@@ -11,7 +11,7 @@ import { trackerProbes } from "./trackers.ts";
 import type { ImportedRule, Written } from "./types.ts";
 import type { VirtualServer } from "./virtual-servers.ts";
 
-export interface RuleContext {
+interface RuleContext {
   hosts: Hosts;
   /** The cluster's hosts and their names, in the order of their IDs. */
   names: ReadonlyMap<Host, string>;
@@ -21,7 +21,7 @@ export interface RuleContext {
 }
 
 /** A rule for any number of virtual IPs. */
-export interface Draft {
+interface Draft {
   name: string;
   comment: string;
   vips: string[];

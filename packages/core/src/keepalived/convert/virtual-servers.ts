@@ -14,7 +14,7 @@ import { placeOf, type Report } from "./report.ts";
 import { probesMax } from "./trackers.ts";
 import type { Written } from "./types.ts";
 
-export interface Target {
+interface Target {
   vip: string;
   /** 0 is all ports. Null is unknown. */
   port: number | null;

@@ -1,7 +1,7 @@
 /** The keywords of keepalived 1.2 to 2.4, by block. keepalived needs them to find the end of a block, and so does the parser. */
 
 /** `setting`: one line. `list`: a block of values, one entry per line. Otherwise a block with keywords of its own. */
-export type Keyword = "setting" | "list" | Grammar;
+type Keyword = "setting" | "list" | Grammar;
 export type Grammar = ReadonlyMap<string, Keyword>;
 
 function block(settings: string, lists = "", blocks: Record<string, Grammar> = {}): Grammar {

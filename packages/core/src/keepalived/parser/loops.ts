@@ -1,6 +1,6 @@
 /** Parses keepalived's loops, `~SEQ(NAME, FROM, STEP, TO) TEXT` and `~LST(NAME, A, B) TEXT`. */
 
-export interface Loop {
+interface Loop {
   count: number;
   /** The parameters of one round. */
   round: (index: number) => [name: string, value: string][];
