@@ -3,7 +3,7 @@ import { parseScore } from "@bulkhead/core/mscs";
 import { child, childrenNamed, element, type XmlElement } from "../xml.ts";
 import { descendants, idOf } from "./sections.ts";
 
-export type SetKind = "instance_attributes" | "meta_attributes";
+type SetKind = "instance_attributes" | "meta_attributes";
 
 export const hasRule = (set: XmlElement): boolean => child(set, "rule") !== undefined;
 

@@ -6,7 +6,7 @@ import { idOf } from "./sections.ts";
 import { operationElement } from "./write.ts";
 
 /** A primitive as it is in the CIB, and as its policy compiles. */
-export interface PrimitiveChange {
+interface PrimitiveChange {
   found: CibPrimitive;
   wanted: CibPrimitive;
 }

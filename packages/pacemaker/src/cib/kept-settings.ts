@@ -31,7 +31,7 @@ import { primitivesIn } from "./unsupported-resources.ts";
 import { type CibSections, cibSections, createdProperty, objectsProperty } from "./write.ts";
 
 /** The live CIB, in the layout of the model, and the elements that the model owns in it. */
-export interface CibTarget {
+interface CibTarget {
   cib: XmlElement;
   sections: CibSections;
 }

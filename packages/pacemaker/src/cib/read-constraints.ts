@@ -13,7 +13,7 @@ import { child, childrenNamed, type XmlElement } from "../xml.ts";
 import { roleOf } from "./read-resources.ts";
 import { descendants, idOf } from "./sections.ts";
 
-export interface ParsedConstraint {
+interface ParsedConstraint {
   locations?: CibLocation[];
   orders?: CibOrder[];
   colocations?: CibColocation[];

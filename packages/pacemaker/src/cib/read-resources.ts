@@ -96,7 +96,7 @@ const operationNames = ["start", "stop", "monitor", "asyncmon", "promote", "demo
 const failureActions = ["block", "ignore", "stop", "demote"] as const;
 
 /** Null for an operation that the model has no name for, that is disabled, or that checks a stopped resource. */
-export function readOperation(op: XmlElement, timeoutS: number): CibOperation | null {
+function readOperation(op: XmlElement, timeoutS: number): CibOperation | null {
   const options = operationOptions(op);
   const { interval, timeout, "start-delay": delay, enabled = "true" } = options;
   const name = operationNames.find((known) => known === op.attributes["name"]);

@@ -55,7 +55,7 @@ export function readCib(live: XmlElement): ParsedCib {
   };
 }
 
-export function defaultTimeoutS(cib: XmlElement): number {
+function defaultTimeoutS(cib: XmlElement): number {
   return Math.ceil(secondsOf(valuesIn(sectionItems(cib, "op_defaults"))["timeout"])) || usualTimeoutS;
 }
 

@@ -112,7 +112,7 @@ function Body({ report }: { report: AdoptionReport }) {
       <AddToDraft report={report} />
       <Items title="Rewritten by Bulkhead" items={changes} empty="None." />
       <Items title="Managed without changes" items={asIs} empty="None." />
-      <Items title="Unsupported, left unchanged" items={kept} empty="None." />
+      <Items title="Left unchanged, and not in the fleet file" items={kept} empty="None." />
       <Section title="Fleet file for this pair">
         <CopyBlock label="Fleet file" text={fleetFile} />
       </Section>

@@ -15,7 +15,7 @@ import {
   resourcesIn,
 } from "../pacemaker/implications.ts";
 
-export interface KeptConstraints {
+interface KeptConstraints {
   /** IDs of live constraints that stay as they are, in place of compiled ones. */
   standIns: string[];
   /** IDs of live constraints that a Pacemaker group makes redundant. */
@@ -24,7 +24,7 @@ export interface KeptConstraints {
   omitted: string[];
 }
 
-export interface KeptSource {
+interface KeptSource {
   live: CibModel;
   /** True if Bulkhead owns this live constraint, or is taking over a resource that it names. */
   mayOwn(constraint: CibConstraint): boolean;

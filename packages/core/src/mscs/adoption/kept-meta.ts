@@ -69,7 +69,7 @@ export function keptCloneMeta(found: CibClone, wanted: CibClone): Changes {
   return { ...changes, ...priorityChange(found.meta, wanted.meta) };
 }
 
-export interface GroupContext {
+interface GroupContext {
   /** With the preferences that apply after the write. */
   live: CibModel;
   hasStickinessRule: boolean;

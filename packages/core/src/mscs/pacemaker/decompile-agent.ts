@@ -13,7 +13,7 @@ import type { CibPrimitive } from "./cib-model.ts";
 import { type AgentContext, agentOf, groupLookups } from "./compile-agent.ts";
 import { agentName, unguardedAgent } from "./guarded-agents.ts";
 
-export interface SettingsContext extends AgentContext {
+interface SettingsContext extends AgentContext {
   runs: Runs;
   /** An admin wrote the primitive, so its group may lack what a type requires. */
   isKept: boolean;

@@ -50,7 +50,7 @@ interface GroupElements {
 }
 
 /** The CIB does not store the failover limit, so the default is used. */
-export const defaultFailover = { threshold: 10, periodHours: 6 };
+const defaultFailover = { threshold: 10, periodHours: 6 };
 
 export function decompile(model: CibModel, origin: Origin): Decompiled {
   const source = linkSource(model, origin);

@@ -21,7 +21,7 @@ export function effectiveMeta({ meta }: CibPrimitive, parent: Meta, { resourceDe
   return { ...resourceDefaults, ...parent, ...meta };
 }
 
-export interface FailureHandling extends Pick<Restart, "threshold"> {
+interface FailureHandling extends Pick<Restart, "threshold"> {
   /** Null if failures never expire. */
   periodS: number | null;
   isCritical: boolean;

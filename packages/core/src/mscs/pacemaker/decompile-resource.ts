@@ -8,7 +8,7 @@ import { defaultLooksAliveS } from "./compile-resource.ts";
 import { failureHandling, keptRestart } from "./decompile-kept.ts";
 import { parsePacemakerDuration } from "./duration.ts";
 
-export interface ResourceOrigin {
+interface ResourceOrigin {
   name: string;
   type: ResourceTypeName;
   engine: MscsPolicy["engine"];
@@ -18,7 +18,7 @@ export interface ResourceOrigin {
 }
 
 /** The operations and limits that a fleet file has fields for. Values are cut to the fields' ranges. */
-export interface Timing {
+interface Timing {
   pendingTimeoutS: number | undefined;
   delayMs: number;
   looksAlive: CibOperation | undefined;

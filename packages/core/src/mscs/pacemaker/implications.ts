@@ -7,7 +7,7 @@ import type { CibColocation, CibLocation, CibModel, CibOrder } from "./cib-model
 export type CibConstraint = CibOrder | CibColocation | CibLocation;
 
 /** The groups and clones that constraints can name. */
-export type CibLayout = Pick<CibModel, "groups" | "clones">;
+type CibLayout = Pick<CibModel, "groups" | "clones">;
 
 /** A relation between two primitives, or between a primitive and a node. */
 interface Relation {
