@@ -24,7 +24,8 @@ export function withLayoutOf(live: XmlElement, model: CibModel): XmlElement {
     const former = resources.find(
       (item) => item.name === "group" && isFree(item) && item.children.some(isMember),
     );
-    if (former && !resources.some((item) => idOf(item) === id || isMember(item))) cib = withGroupRenamed(cib, idOf(former), id);
+    if (former && !resources.some((item) => idOf(item) === id || isMember(item)))
+      cib = withGroupRenamed(cib, idOf(former), id);
     cib = withMembers(cib, id, resources.filter(isMember));
   }
   return cib;
