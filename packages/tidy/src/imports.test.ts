@@ -47,6 +47,8 @@ const allowed: Record<string, readonly string[]> = {
     "core/secrets",
     "core/services",
     "core/history",
+    // `bulkhead import cib`, loaded when it is asked for.
+    "pacemaker",
     "spec",
     "types:core",
   ],
@@ -91,10 +93,14 @@ const allowed: Record<string, readonly string[]> = {
 
 /** Tests may also use the test kit, and sockets; the core's own tests of wire formats do not exist. */
 const forTests = ["testkit", "net"];
+/** The test of `import cib` plans the fleet file that it produces. */
+const forTestsIn: Record<string, readonly string[]> = { "apps/cli": ["core/mscs", "core/plan"] };
 
 function mayImport(file: SourceFile, { target, isType }: Import): boolean {
   const wanted = target.replace("@bulkhead/", "");
-  const rules = [...(allowed[folderOf(file.name)] ?? []), ...(isTest(file.name) ? forTests : [])];
+  const folder = folderOf(file.name);
+  const inTests = [...forTests, ...(forTestsIn[folder] ?? [])];
+  const rules = [...(allowed[folder] ?? []), ...(isTest(file.name) ? inTests : [])];
   return rules.some((rule) => {
     const isTypeRule = rule.startsWith("types:");
     if (isTypeRule && !isType) return false;
@@ -167,7 +173,7 @@ it("inside core, wlbs and mscs never meet, and only plan sees both", () => {
   const inside: Record<string, readonly string[]> = {
     fleet: [],
     wlbs: ["fleet"],
-    mscs: ["fleet", "format"],
+    mscs: ["fleet", "format", "secrets"],
     secrets: ["fleet"],
     plan: ["fleet", "wlbs", "mscs", "secrets", "agent-features.ts"],
     services: ["fleet", "format", "mscs", "wlbs"],
