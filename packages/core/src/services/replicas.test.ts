@@ -323,6 +323,14 @@ describe("the history", () => {
     });
   });
 
+  it("names the reason why a primary stepped down", () => {
+    const full = { ...staleReplica, needs: "The disk is full." };
+    const [before, after] = [replicatedGroup(primary, replica), replicatedGroup(full, primary)];
+    expect(recordsOf(seen(10_000, viewOf(before)), seen(11_000, viewOf(after)))).toMatchObject([
+      { cause: "resource-failed", detail: "The disk is full" },
+    ]);
+  });
+
   it("names a lost gateway", () => {
     const on = (node: string) => viewOf({ ...plain("sql", node), ...gateways(false, true) });
     expect(recordsOf(seen(10_000, on("db-1")), seen(11_000, on("db-2")))).toMatchObject([

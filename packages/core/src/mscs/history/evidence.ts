@@ -6,6 +6,7 @@
 import type { PairOperation } from "../commands/command.ts";
 import { neededGroups, tiedGroups } from "../commands/group-links.ts";
 import { namesOf } from "../commands/objects.ts";
+import { instanceOn } from "../live/instances.ts";
 import { reachesGateway } from "../live/takeover.ts";
 import type { ClusterView, GroupView } from "../live/view.ts";
 import type { AlertEvent } from "../pacemaker/alerts.ts";
@@ -272,7 +273,13 @@ function failureSeen({ last, group, settled }: EvidenceInput): string | null {
     const old = before?.resources.find((resource) => resource.name === name);
     return old !== undefined && failCount > old.failCount;
   });
-  return risen === undefined ? null : `${risen.name}: ${risen.lastFailure ?? "it failed"}`;
+  if (risen !== undefined) return `${risen.name}: ${risen.lastFailure ?? "it failed"}`;
+  // A primary can step down without a failure, for example on a full disk.
+  const [needs] = group.resources.flatMap((resource) => {
+    const former = instanceOn(resource, settled.owner);
+    return resource.owner !== null && former?.role === "replica" ? (former.needs ?? []) : [];
+  });
+  return needs?.replace(/\.$/, "") ?? null;
 }
 
 function linkedFailure(input: EvidenceInput): string | null {
