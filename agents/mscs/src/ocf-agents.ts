@@ -18,7 +18,7 @@ target=$1
 shift
 mkdir -p -- "$target"
 for file; do
-  name=$(basename "$file")
+  name=\${file##*/}
   cp -- "$file" "$target/.$name.new"
   chmod 755 "$target/.$name.new"
   mv -f -- "$target/.$name.new" "$target/$name"
@@ -29,7 +29,9 @@ export async function installOcfAgents(target: string, source = shipped): Promis
   const names = await agentNames(source);
   const isSame = await Promise.all(names.map((name) => isInstalled(join(source, name), join(target, name))));
   const files = names.filter((_, index) => isSame[index] !== true).map((name) => join(source, name));
-  if (files.length > 0) await executeOk(unsandboxed(execute), ["sh", "-c", script, "sh", target, ...files]);
+  if (files.length === 0) return;
+  // It starts three programs per file, which takes long on a busy machine.
+  await executeOk(unsandboxed(execute), ["sh", "-c", script, "sh", target, ...files], { timeoutMs: 90_000 });
 }
 
 async function isInstalled(file: string, target: string): Promise<boolean> {

@@ -19,7 +19,7 @@ function block(text: string): string {
 
 /** The page's fleet file, with timers that allow for emulation. */
 export const drbdFleetFile = block("type: drbd")
-  .replace(/^ +witness: .*/m, "$&\n    tokenMs: 5000")
+  .replace(/^ +witness: .*/m, "$&\n    tokenMs: 10000")
   .replaceAll(/type: \w+,/g, "$& looksAliveS: 10,");
 
 export async function createDrbdMachines(): Promise<void> {

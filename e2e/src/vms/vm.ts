@@ -111,7 +111,7 @@ export class Vm {
   /** Resolves with the ID of the current boot once it has finished and is not `earlier`. */
   booted(earlier = ""): Promise<string> {
     const script =
-      "systemctl is-system-running --wait | grep -qE 'running|degraded'; cat /proc/sys/kernel/random/boot_id";
+      "[[ $(systemctl is-system-running --wait) =~ running|degraded ]] && cat /proc/sys/kernel/random/boot_id";
     return until(
       `${this.name} to boot`,
       async () => {

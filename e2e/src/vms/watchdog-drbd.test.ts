@@ -82,11 +82,9 @@ describe("a pair with watchdog fencing and DRBD", () => {
     await db1.sh("rmmod i6300esb");
     await db2.sh(`${setSystemdWatchdog(600e6)}; sed -i 's/protocol C/protocol A/' /etc/drbd.d/sql.res`);
     const { code, stdout, stderr } = await tryFleetFile(drbdFleetFile, "apply", "--yes");
-    console.log(stdout, stderr);
     expect(code).not.toBe(0);
-    const errors = () => expectSuccess(bulkhead("nodes", "--json"));
     for (const text of ["/dev/watchdog, which does not exist", "which systemd is using", "protocol C"])
-      await expect.poll(errors, { timeout: slowMs, interval: 3000 }).toContain(text);
+      expect(stdout + stderr).toContain(text);
     for (const vm of [db1, db2])
       expect(await vm.sh("cat /etc/default/sbd /etc/corosync/corosync.conf")).not.toContain("bulkhead");
     await db1.sh("modprobe i6300esb");
@@ -104,7 +102,9 @@ describe("a pair with watchdog fencing and DRBD", () => {
   it("loses no row in a power loss, and copies the changes to the returning node", cutPowerOfOwner);
 
   it("takes over from a node whose cluster software hangs only after its watchdog has reset it", async () => {
-    await expectResetBeforeTakeover((owner) => owner.sh("pkill -STOP '^(sbd|corosync|pacemaker)'"));
+    await expectResetBeforeTakeover((owner) =>
+      owner.sh("for name in sbd corosync pacemaker; do pkill -STOP $name; done"),
+    );
     await expectRecovery();
   });
 
@@ -156,8 +156,8 @@ describe("a pair with watchdog fencing and DRBD", () => {
     const both = drbdFleetFile.replace("watchdog: true", `${ipmi}, $&`);
     const steps = [
       { file: both.replace(", watchdog: true", ""), watchdog: /^inactive/ },
-      { file: both, watchdog: /^active 17$/ },
-      { file: both.replace("tokenMs: 5000", "tokenMs: 6000"), watchdog: /^active 20$/ },
+      { file: both, watchdog: /^active 32$/ },
+      { file: both.replace("tokenMs: 10000", "tokenMs: 11000"), watchdog: /^active 35$/ },
     ];
     const server = async () => (await ownerOf("sql")).sh("head -n 1 /srv/sql/data/postmaster.pid");
     const before = await server();
@@ -183,7 +183,7 @@ describe("a pair with watchdog fencing and DRBD", () => {
     const standby = peerOf(await ownerOf("sql"));
     await expectNoRestart(async () => {
       // Longer than the watchdog's timeout.
-      await standby.sh("systemctl stop pacemaker; sleep 30; systemctl start pacemaker");
+      await standby.sh("systemctl stop pacemaker; sleep 50; systemctl start pacemaker");
       await standby.sh("systemctl restart bulkhead-agent");
       await expectRecovery();
       await expectSuccess(bulkhead("mscs", "evict", `data:${standby.name}`, "--yes"));

@@ -40,7 +40,9 @@ async function faultsOf(run: Execute, name: string, nodes: string[]): Promise<Fa
         fix: "Change the host name, here and in the DRBD configuration",
       },
     ];
-  const { code, stdout, stderr } = await unsandboxed(run)("sh", ["-c", dump, "sh", name]);
+  const { code, stdout, stderr } = await unsandboxed(run)("sh", ["-c", dump, "sh", name], {
+    timeoutMs: 60_000,
+  });
   if (code === 0) return drbdSettingFaults(name, stdout);
   if (code === 3) return [];
   if (code === 4)

@@ -92,9 +92,6 @@ export async function bringUp(tools: SetupTools, wanted: DesiredSetup): Promise<
   if (isFirst) await waitForPeer(tools, wanted);
   if (!(await runner.units.isActive("pacemaker"))) await runner.units.start("pacemaker");
   await waitForPacemaker(tools);
-  // A change of the watchdog settings had to wait if Pacemaker was not running yet.
-  await watchdog.prepare(wanted.policy);
-  await watchdog.start(wanted.policy);
   return model;
 }
 

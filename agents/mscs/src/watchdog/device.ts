@@ -63,7 +63,7 @@ async function watchdogFacts(run: Execute, device: string): Promise<WatchdogFact
   const names = [numbered(device), numbered(device).replace(/dog0$/, "dog")];
   const { code, stdout } = (await isWatching(device))
     ? { code: 0, stdout: "sbd" }
-    : await unsandboxed(run)("sh", ["-c", findHolder, "sh", device, ...names]);
+    : await unsandboxed(run)("sh", ["-c", findHolder, "sh", device, ...names], { timeoutMs: 60_000 });
   return {
     isSbdInstalled: (await missingPrograms(["sbd"])).length === 0,
     hasSbdDisks: usesDisks(await readTextOrEmpty(thisDistribution().sbdOptions)),

@@ -3,7 +3,7 @@
  * Pacemaker relies on the watchdog only while both do. A node ends that reliance before it stops its sbd.
  */
 import { rm, rmdir } from "node:fs/promises";
-import { dirname } from "node:path";
+import { dirname, join } from "node:path";
 import { errorText } from "@bulkhead/core/fleet";
 import {
   type ClusterView,
@@ -15,6 +15,7 @@ import {
 import {
   corosyncConfHeader,
   type PacemakerRunner,
+  parseXml,
   reliesOnWatchdog,
   transientAttribute,
   watchdogAttribute,
@@ -73,9 +74,8 @@ export class WatchdogFencing {
       const isOurs = present.startsWith(corosyncConfHeader);
       if (settings === null && !isOurs) return this.#disableUnused(present);
       if (settings !== null && present === sbdOptions(settings, node)) return sbd.setEnabled(true);
+      if (isOurs) await this.#startIfReliedOn();
       const isPacemakerUp = await runner.units.isActive("pacemaker");
-      // The stored CIB may rely on the current settings, and Pacemaker would not start with others.
-      if (isOurs && !isPacemakerUp) return;
       if (isPacemakerUp) await this.#requireQuorum();
       this.#active = null;
       if (isPacemakerUp) await this.#withdraw();
@@ -84,12 +84,11 @@ export class WatchdogFencing {
     });
   }
 
-  /** Starts sbd if it is set up. Corosync must be running with the policy's settings. */
+  /** Starts sbd if the policy uses it. Corosync must be running with the policy's settings. */
   start(policy: MscsPolicy): Promise<void> {
     return this.#queue.run(async () => {
       const settings = watchdogOf(policy);
-      if (settings === null || (await this.#readOptions()) !== sbdOptions(settings, this.#options.node))
-        return;
+      if (settings === null) return;
       this.#active = { settings, nodes: policy.nodes.map(({ node }) => node) };
       this.#idleAt = "";
       await this.#start(settings);
@@ -141,6 +140,19 @@ export class WatchdogFencing {
       nodes.every((name) => isReady(live, name)) ? withWatchdogWait(live, settings.waitS) : live,
     );
     this.#idleAt = state;
+  }
+
+  /**
+   * A stored CIB that relies on the watchdog keeps Pacemaker from starting with other settings. Only a running
+   * Pacemaker can change that, so it starts with the current ones.
+   */
+  async #startIfReliedOn(): Promise<void> {
+    const { runner, paths } = this.#options;
+    if (await runner.units.isActive("pacemaker")) return;
+    const stored = await readOrNull(join(paths.cibDirectory, "cib.xml"));
+    if (stored === null || !reliesOnWatchdog(parseXml(stored.toString("utf8"), "cib"))) return;
+    for (const unit of ["corosync", "corosync-qdevice", "pacemaker"] as const) await runner.units.start(unit);
+    await waitUntil(this.#options, limitMs, async () => (await runner.read()).hasQuorum);
   }
 
   /** Without quorum, the other node may be running the pair, and would not see the change. */

@@ -2,7 +2,7 @@
 import { readFile, writeFile } from "node:fs/promises";
 import type { Fencing, MscsPolicy } from "@bulkhead/core/mscs";
 import { samplePair } from "@bulkhead/core/mscs/testing/sample";
-import { element, reliesOnWatchdog, watchdogAttribute } from "@bulkhead/pacemaker";
+import { element, reliesOnWatchdog, renderXml, watchdogAttribute } from "@bulkhead/pacemaker";
 import { silentLogger } from "@bulkhead/runtime";
 import { describe, expect, it } from "vitest";
 import { drbdSettingFaults } from "../preflight/drbd.ts";
@@ -87,6 +87,21 @@ describe("watchdog fencing", () => {
     expect(pair.sbd).toMatchObject({ isRunning: false, isEnabled: false, reliedOnAtStop: [false, false] });
     expect(await readFile(pair.paths.sbdOptions, "utf8")).toBe("SBD_OPTS=\n");
   });
+
+  it.each([false, true])(
+    "stops sbd for other timers while Pacemaker is down (the stored CIB relies on it: %s)",
+    async (isReliedOn) => {
+      await using pair = await runningPair();
+      pair.announce("db-2", isReliedOn ? 15 : null);
+      await pair.apply(policy);
+      await writeFile(`${pair.paths.cibDirectory}/cib.xml`, renderXml(pair.runner.live));
+      pair.runner.running.delete("pacemaker");
+      await pair.apply({ ...policy, tokenMs: 10_000 });
+      expect(pair.sbd.reliedOnAtStop).toEqual([false]);
+      expect(pair.runner.running.has("pacemaker")).toBe(isReliedOn);
+      expect(await readFile(pair.paths.sbdOptions, "utf8")).toContain("TIMEOUT=32");
+    },
+  );
 
   it("ends when sbd exits", async () => {
     await using pair = await runningPair();

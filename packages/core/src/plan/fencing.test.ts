@@ -1,21 +1,21 @@
 /** Watchdog fencing and fallback devices, from the plan to the verdict on protection. */
 import { describe, expect, it } from "vitest";
-import { fencingChanges } from "../../plan/changes/fencing-changes.ts";
-import { planFleet } from "../../plan/index.ts";
-import { changedFleet, pairOf } from "../../plan/testing/mscs-change.ts";
-import { maskChange, resolveSecrets } from "../../secrets/index.ts";
-import type { ClusterView } from "../live/view.ts";
-import { compileCib } from "../pacemaker/compile-cib.ts";
-import { obstaclesOf } from "../readiness/obstacles.ts";
-import { samplePair, sampleView } from "../testing/sample.ts";
-import type { Fencing } from "../types.ts";
-import type { WhatIfEvent } from "../what-if/prediction.ts";
-import { plannedState, stateOf } from "../what-if/state.ts";
-import { membershipAfter } from "../what-if/votes.ts";
-import { warningsOf } from "../what-if/warnings.ts";
-import type { FenceDevice } from "./devices.ts";
-import { fencingGaps } from "./protection.ts";
-import { watchdogOf } from "./watchdog.ts";
+import type { FenceDevice } from "../mscs/fencing/devices.ts";
+import { fencingGaps } from "../mscs/fencing/protection.ts";
+import { watchdogOf } from "../mscs/fencing/watchdog.ts";
+import type { ClusterView } from "../mscs/live/view.ts";
+import { compileCib } from "../mscs/pacemaker/compile-cib.ts";
+import { obstaclesOf } from "../mscs/readiness/obstacles.ts";
+import { samplePair, sampleView } from "../mscs/testing/sample.ts";
+import type { Fencing } from "../mscs/types.ts";
+import type { WhatIfEvent } from "../mscs/what-if/prediction.ts";
+import { plannedState, stateOf } from "../mscs/what-if/state.ts";
+import { membershipAfter } from "../mscs/what-if/votes.ts";
+import { warningsOf } from "../mscs/what-if/warnings.ts";
+import { maskChange, resolveSecrets } from "../secrets/index.ts";
+import { fencingChanges } from "./changes/fencing-changes.ts";
+import { planFleet } from "./index.ts";
+import { changedFleet, pairOf } from "./testing/mscs-change.ts";
 
 const ipmi: FenceDevice = {
   agent: "fence_ipmilan",
