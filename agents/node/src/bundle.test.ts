@@ -52,10 +52,12 @@ function sourcesOf(file: string): string[] {
 
 /** Field and command tables are plain data that every agent needs, for its feature list and its command line. */
 const isTable = (source: string) =>
-  /core\/src\/(wlbs|mscs)\/(([a-z]+-)?fields\.ts|resources\/|commands(\.ts|\/table\.ts))/.test(source);
-/** The schema's fields refer to their codecs and formatters. */
+  /core\/src\/(wlbs|mscs)\/(([a-z]+[-/])?fields\.ts|resources\/|commands(\.ts|\/table\.ts))/.test(source);
+/** The schema's fields refer to their codecs, checks and formatters. */
 const isCodec = (source: string) =>
-  /core\/src\/wlbs\/(port-list|rule-ports|query\/rule-text)\.ts/.test(source);
+  /core\/src\/(wlbs\/(port-list|rule-ports|rule-text)|mscs\/adoption\/adopted-only)\.ts/.test(source);
+/** A machine without a service module, such as an LVS director, takes part in a switch from keepalived. */
+const isSwitch = (source: string) => source.endsWith("core/src/wlbs/keepalived.ts");
 /** The agent core forwards the service module's reports, and the link has one schema for all of them. */
 const isReport = (source: string) =>
   /core\/src\/(wlbs\/(report|causes)|mscs\/(live\/view|history\/failovers|commands\/command|readiness\/facts))\.ts/.test(
@@ -79,7 +81,7 @@ describe("the bundle", () => {
     const sources = sourcesOf(file);
     expect(sources.length).toBeGreaterThan(5);
     const isKnown = (source: string) =>
-      isTable(source) || (file === "agent.mjs" && (isReport(source) || isCodec(source)));
+      isTable(source) || (file === "agent.mjs" && (isReport(source) || isCodec(source) || isSwitch(source)));
     expect(sources.filter((source) => form.test(source) && !isKnown(source))).toEqual([]);
   });
 

@@ -5,6 +5,6 @@ export * from "./mscs/fields.ts";
 export * from "./mscs/resources/types.ts";
 export * from "./wlbs/commands.ts";
 export * from "./wlbs/fields.ts";
-export { heldVips, keepalivedUse } from "./wlbs/keepalived.ts";
+export * from "./wlbs/keepalived.ts";
 export * from "./wlbs/query/target.ts";
 export * from "./wlbs/rule-ports.ts";

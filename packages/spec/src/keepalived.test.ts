@@ -1,6 +1,7 @@
 /** The import of keepalived's configuration, from its text to an accepted plan. */
 import { supportedFeatures } from "@bulkhead/core/fields";
-import { configuredVips, type Machine } from "@bulkhead/core/keepalived";
+import type { Machine } from "@bulkhead/core/keepalived";
+import { configuredVips } from "@bulkhead/core/keepalived/parser";
 import { planFleet } from "@bulkhead/core/plan";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";

@@ -57,7 +57,7 @@ async function readConfigs(
   root: string,
   commandLines: readonly string[][],
 ): Promise<Pick<KeepalivedFacts, "vips" | "otherAddresses" | "problem">> {
-  const { configuredVips, otherAddresses } = await import("@bulkhead/core/keepalived");
+  const { configuredVips, otherAddresses } = await import("@bulkhead/core/keepalived/parser");
   const fileAt = (path: string) => ({ path, text: readFileSync(join(root, path), "utf8") });
   const include = (pattern: string) =>
     globSync(join(root, pattern), { withFileTypes: true })

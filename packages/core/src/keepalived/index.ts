@@ -2,7 +2,5 @@
 
 export { convertKeepalived } from "./convert/convert.ts";
 export * from "./convert/types.ts";
-export { otherAddresses } from "./parser/other-addresses.ts";
 export { includeFrom } from "./parser/paths.ts";
 export { type ConfigFile, ImportError, importLimits } from "./parser/source.ts";
-export { configuredVips } from "./parser/virtual-ips.ts";

@@ -1,7 +1,7 @@
 import fs from "node:fs";
 import os from "node:os";
 import path from "node:path";
-import { configuredVips } from "@bulkhead/core/keepalived";
+import { configuredVips } from "@bulkhead/core/keepalived/parser";
 import { expect, it, onTestFinished } from "vitest";
 import { readHostFiles } from "./keepalived-files.ts";
 
