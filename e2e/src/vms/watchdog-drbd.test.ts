@@ -77,8 +77,13 @@ describe("a pair with watchdog fencing and DRBD", () => {
     await Promise.all(running.map((background) => background.stop()));
   });
 
-  it("refuses a missing watchdog, one that is in use, and asynchronous DRBD", async () => {
+  it("passes validation on fresh machines", async () => {
     await Promise.all([db1, db2, witness].map(enroll));
+    const { id } = JSON.parse(await withFleetFile(drbdFleetFile, "plan", "--json")) as { id: string };
+    await expectSuccess(bulkhead("mscs", "validate", "data", "--plan", id));
+  });
+
+  it("refuses a missing watchdog, one that is in use, and asynchronous DRBD", async () => {
     await db1.sh("rmmod i6300esb");
     await db2.sh(`${setSystemdWatchdog(600e6)}; sed -i 's/protocol C/protocol A/' /etc/drbd.d/sql.res`);
     const { code, stdout, stderr } = await tryFleetFile(drbdFleetFile, "apply", "--yes");
@@ -92,8 +97,6 @@ describe("a pair with watchdog fencing and DRBD", () => {
   });
 
   it("forms a protected pair", async () => {
-    const { id } = JSON.parse(await withFleetFile(drbdFleetFile, "plan", "--json")) as { id: string };
-    await expectSuccess(bulkhead("mscs", "validate", "data", "--plan", id));
     await withFleetFile(drbdFleetFile, "apply", "--yes");
     await ledger.start();
     await expectRecovery();
