@@ -28,7 +28,7 @@ import { freePort, startProduct } from "./lib/temporary-system.ts";
 const usage = `Usage: npm test -- [options]
 
   --only LIST   parts to run, comma separated: static, unit, machines, lab, browser (default all),
-                replicated, upgrades, vms (default with --long)
+                replicated, adoption, upgrades, vms (default with --long)
   --long        also run the slow tests (over an hour more): full-size simulations and packet tests (32 hosts, 100,000
                 flows, 5,000 connections), fresh Debian 12 and 13 machines, the Debian and npm packages, upgrades from each
                 release, and a front cluster and a pair on virtual machines
@@ -38,7 +38,7 @@ const usage = `Usage: npm test -- [options]
 
 const bin = (name: string): string => path.join(root, "node_modules/.bin", name);
 const tally = new Tally();
-const longParts = ["replicated", "upgrades", "vms"];
+const longParts = ["replicated", "adoption", "upgrades", "vms"];
 const usualParts = ["static", "unit", "machines", "lab", "browser"];
 const knownParts = [...usualParts, ...longParts];
 const ipmiPrograms = { ipmi_sim: "openipmi", ipmitool: "ipmitool", fence_ipmilan: "fence-agents" };
@@ -79,7 +79,8 @@ async function main(): Promise<void> {
   if (long && parts.has("lab"))
     await installPrograms({ keepalived: "keepalived", killall: "psmisc" }, "the switch from keepalived");
   await runParts(parts, check, long);
-  if (parts.has("replicated")) await replicatedPair(check);
+  if (parts.has("replicated")) await onOwnLab("replicated", "replicated", check);
+  if (parts.has("adoption")) await onOwnLab("adoption", "by-hand", check);
   if (parts.has("upgrades")) await upgrades(check);
   if (parts.has("vms")) await virtualMachines(check);
   if (!keep) fs.rmSync(work, { recursive: true, force: true });
@@ -273,6 +274,8 @@ const suites = {
   crash: "Controller killed during a rollback",
   installed: "Controller from the Debian package",
   packaged: "npm package from git",
+  replicated: "Replicated PostgreSQL",
+  adoption: "Adoption of a running cluster",
   upgrade: "Upgrade from release",
   vms: "Virtual machines",
 };
@@ -330,13 +333,13 @@ async function onRunningSystem(parts: Set<string>, check: LabCheck): Promise<voi
   }
 }
 
-/** The tests of replicated PostgreSQL need a lab of their own. */
-async function replicatedPair(check: LabCheck): Promise<void> {
-  const name = "Replicated PostgreSQL";
+/** Runs a suite in a lab of its own, with this value of `--pairs`. */
+async function onOwnLab(suite: keyof typeof suites, pairs: string, check: LabCheck): Promise<void> {
+  const name = suites[suite];
   if (!check.tiers?.includes("back")) return tally.skip(name, whyNoPairs(check));
-  const directory = path.join(work, "replicated");
+  const directory = path.join(work, suite);
   fs.mkdirSync(directory);
-  const { child, ready } = await startProduct(directory, ["--token-ms", "3000", "--pairs", "replicated"]);
+  const { child, ready } = await startProduct(directory, ["--token-ms", "3000", "--pairs", pairs]);
   system = child;
   try {
     const facts = await ready;
@@ -345,7 +348,7 @@ async function replicatedPair(check: LabCheck): Promise<void> {
       return tally.record(`${name}: npm start brings up the lab`, false);
     }
     const env = { BULKHEAD_DATA: path.join(directory, "data"), BULKHEAD_URL: facts.url };
-    await vitest(name, "e2e/src/replicated/vitest.config.ts", { env });
+    await vitest(name, `e2e/src/${suite}/vitest.config.ts`, { env });
   } finally {
     await child.stop(60_000);
   }

@@ -1,4 +1,4 @@
-/** A running, hand-written cluster is adopted without a restart. Needs a lab that was started with `--pairs by-hand`. */
+/** A running, hand-written cluster is adopted without a restart. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
@@ -60,12 +60,7 @@ async function enroll(name: string): Promise<void> {
   await sh(name, "curl -fsSL http://10.77.9.1:7700/install.sh | BULKHEAD_TOKEN_FILE=/run/bulkhead-token sh");
 }
 
-const hasSparePair = await inNode(first, ["test", "!", "-e", "/opt/bulkhead"]).then(
-  ({ code }) => code === 0,
-  () => false,
-);
-
-describe.skipIf(!hasSparePair)("a hand-written cluster", { timeout: 600_000 }, () => {
+describe("a hand-written cluster", { timeout: 600_000 }, () => {
   let before: string[] = [];
   let fleetFile = "";
 
