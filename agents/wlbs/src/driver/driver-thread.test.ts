@@ -75,7 +75,10 @@ test.each([
     await expect(driver.command(verb, null)).rejects.toThrow(`The heartbeat thread exited: ${why}.`);
     expect(driver.problem).toContain("It is being restarted");
     await until(() => replaced() === 1);
-    expect(applied.at(-1)).toEqual({ incarnation: 2, config: { ...config, resume: wanted, isReturning: true } });
+    expect(applied.at(-1)).toEqual({
+      incarnation: 2,
+      config: { ...config, resume: wanted, isReturning: true },
+    });
     expect(await driver.command("start", null)).toMatchObject({ code: "ok" });
     expect(errors).toEqual([why]);
   },
