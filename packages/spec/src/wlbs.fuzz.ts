@@ -89,6 +89,6 @@ it("parses its own output", () => {
       const result = parseFleet(text);
       expect(result, text).toEqual({ ok: true, intent: structuredClone(intent) });
     }),
-    { numRuns: 500 },
+    { numRuns: process.env["BULKHEAD_LONG"] === "1" ? 2000 : 200 },
   );
 });

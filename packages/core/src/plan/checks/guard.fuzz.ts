@@ -36,7 +36,7 @@ it("never produces a plan that violates the wall", () => {
       planned++;
       expectWall(plan, intent, inventory);
     }),
-    { numRuns: 3000 },
+    { numRuns: process.env["BULKHEAD_LONG"] === "1" ? 10_000 : 1000 },
   );
   expect(planned).toBeGreaterThan(0);
 });

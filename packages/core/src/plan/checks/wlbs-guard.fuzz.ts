@@ -73,7 +73,7 @@ it("accepts exactly the valid rule sets, and lists every host in every rule", ()
         expect(item.priorities.map(({ hostId }) => hostId)).toEqual([1, 2, 3]);
       }
     }),
-    { numRuns: 2000 },
+    { numRuns: process.env["BULKHEAD_LONG"] === "1" ? 10_000 : 700 },
   );
   expect(Math.min(seen.planned, seen.refused)).toBeGreaterThan(100);
 });
