@@ -13,6 +13,8 @@ describe.skipIf(!canRunScenarios)("real packets", { timeout: 600_000 }, () => {
       change: { lost: 0 },
       "cold start": expect.any(Number),
       "absent peers": { lost: 0 },
+      "front drains": { lost: 0, held: { alive: 600, same: 600 } },
+      returns: { lost: 0 },
       answers: { twice: 0 },
     });
     // The fastest of five rounds is the least affected by a busy machine. The fault falls anywhere in a period of 125 ms.

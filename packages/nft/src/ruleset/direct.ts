@@ -63,12 +63,14 @@ export function hasDrainers(context: RenderContext, flow: Flow): boolean {
   return flow.rule ? drainersOf(context, flow).length > 0 : true;
 }
 
+export const toAllPeersLine = `${isNoSyn} ether saddr != @peers jump dup_all`;
+
 /**
  * Copies established streams to the hosts that may have them. Traffic that matches no rule goes to all hosts,
  * because any of them may have been the default host.
  */
 export function toDrainersLine(context: RenderContext, flow: Flow): string {
-  if (!flow.rule) return `${isNoSyn} ether saddr != @peers jump dup_all`;
+  if (!flow.rule) return toAllPeersLine;
   const name = `copy_${flow.id}`;
   context.netdev.chain(
     name,

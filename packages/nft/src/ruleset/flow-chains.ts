@@ -16,7 +16,7 @@ import {
   type RenderContext,
   stickyName,
 } from "./context.ts";
-import { forwardLines, hasDrainers, toDrainersLine } from "./direct.ts";
+import { forwardLines, hasDrainers, toAllPeersLine, toDrainersLine } from "./direct.ts";
 import { declareTable, type TableShape } from "./marks.ts";
 import { leaseKey, leaseSet } from "./renewals.ts";
 
@@ -160,6 +160,8 @@ function drainingChain(context: RenderContext, flow: Flow): string {
     ...rememberedLines(context, flow),
     `meta l4proto != tcp ${moves}`,
     `${isSyn} ${moves}`,
+    // The connection may instead be a new one, whose SYN went to the bucket's owner.
+    ...(context.plane.isFront ? [toAllPeersLine] : []),
     `goto ${establishedChain(context, flow)}`,
   ]);
   return name;

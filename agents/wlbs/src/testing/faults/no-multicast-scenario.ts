@@ -44,6 +44,8 @@ async function lostDuring(change: () => Promise<unknown>): Promise<number[]> {
   return probes.filter(({ host }) => host === null).map(({ at }) => at);
 }
 
+let lostAfterReturn = 0;
+
 /** Unplugs the front host five times. Returns the time until clients were served again, in ms and in ascending order. */
 async function takeovers(dropsMulticast: boolean): Promise<number[]> {
   const times: number[] = [];
@@ -61,6 +63,8 @@ async function takeovers(dropsMulticast: boolean): Promise<number[]> {
     sh(`ip link set ${first.name} up`);
     await until("the host to return", isBalanced);
     await pause(1_200);
+    // The front host is still draining the buckets that it took while it was alone.
+    lostAfterReturn += (await lostDuring(() => pause(500))).length;
   }
   return times.sort((a, b) => a - b);
 }
@@ -109,5 +113,19 @@ await section("absent peers", async () => {
     stalls: hosts.flatMap(({ log }) => log).filter(({ message }) => message.includes("stalled")),
   };
 });
+// The front host keeps its open connections in buckets that it has given away, whose new connections go to their owners.
+await section("front drains", async () => {
+  const others = hosts.slice(1);
+  await Promise.all(others.map(killAgent));
+  await until("the front host to serve alone", () => statusOf(first)?.members.length === 1);
+  await pause(1_000);
+  await client.ask({ verb: "hold", name: "front", port: 80, count: 600 });
+  const full = scenarioPolicy(32, { ...settings, heartbeatTransport: "unicast" });
+  await Promise.all(others.map((host) => startAgent(host, { wlbs: full })));
+  await until("the others to join", isBalanced);
+  const lost = await lostDuring(() => pause(3_000));
+  return { lost: lost.length, held: await client.ask({ verb: "check", name: "front" }) };
+});
+await section("returns", async () => ({ lost: lostAfterReturn }));
 await section("answers", async () => answers());
 printResultsAndExit();
