@@ -1,5 +1,5 @@
 /**
- * What a host persists across restarts: the state that the admin last requested, the last incarnation number used, and
+ * A host's persistent data: the state that the admin last requested, the last incarnation number used, and
  * whether the agent stopped in order. It learns everything else from the cluster.
  */
 import { join } from "node:path";

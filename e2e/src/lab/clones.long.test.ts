@@ -32,7 +32,7 @@ async function sh(node: string, script: string): Promise<string> {
 }
 const onBoth = (script: string) => Promise.all(nodes.map((node) => sh(node, script)));
 
-/** What the nodes really run, whatever Bulkhead reports. */
+/** The nodes' actual state, independent of Bulkhead's reports. */
 const roles = () => onBoth("cat /run/Stateful-ledger.store.state 2>/dev/null || echo Stopped");
 const rolesWith = (primary: string, other = "Unpromoted") =>
   nodes.map((node) => (node === primary ? "Promoted" : other));

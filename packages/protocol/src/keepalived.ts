@@ -1,4 +1,4 @@
-/** What agents report about keepalived, and the `keepalived.*` commands. */
+/** Schemas for the agents' reports on keepalived, and the `keepalived.*` commands. */
 import { address, name, prefixLength, rows, sentence } from "@bulkhead/core/schema";
 import * as z from "zod";
 

@@ -1,2 +1,2 @@
-/** What a current agent says that it supports, for end-to-end tests that enroll machines without an agent. */
+/** The features of a current agent, for end-to-end tests that enroll machines without an agent. */
 export { supportedFeatures } from "@bulkhead/core/fields";

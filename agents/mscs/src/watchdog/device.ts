@@ -73,7 +73,7 @@ async function watchdogFacts(run: Execute, device: string): Promise<WatchdogFact
   };
 }
 
-/** What keeps this node from fencing itself. Empty if the policy does not ask for that. */
+/** The reasons why this node cannot fence itself. Empty if the policy does not ask for that. */
 export async function missingForWatchdog(run: Execute, policy: MscsPolicy): Promise<MissingPrerequisite[]> {
   const settings = watchdogOf(policy);
   return settings === null ? [] : watchdogObstacles(settings, await watchdogFacts(run, settings.device));

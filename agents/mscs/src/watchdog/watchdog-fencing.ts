@@ -51,7 +51,7 @@ export interface WatchdogOptions extends WaitContext {
 export class WatchdogFencing {
   readonly #options: WatchdogOptions;
   readonly #queue = createSerialQueue();
-  /** What sbd was started with, or null while it is not supposed to run. */
+  /** The settings that sbd was started with, or null while it is not supposed to run. */
   #active: { settings: WatchdogSettings; nodes: string[] } | null = null;
   /** The state in which there was nothing to do. */
   #idleAt = "";

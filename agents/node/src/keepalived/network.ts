@@ -1,4 +1,4 @@
-/** What the kernel and the network show about a virtual IP during a switch. */
+/** Checks a virtual IP's state in the kernel and on the network during a switch. */
 import { readFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { canonicalAddress } from "@bulkhead/core/fleet";

@@ -1,4 +1,4 @@
-/** What a machine remembers about a switch, across restarts of its agent and reboots. */
+/** A machine's record of a switch, which survives agent restarts and reboots. */
 import { keepalivedFacts, parsed, unreadable } from "@bulkhead/protocol";
 import { createStateFile, type StateFile } from "@bulkhead/runtime";
 import * as z from "zod";

@@ -41,7 +41,7 @@ export function planned(fleetFile: string): { policy: MscsPolicy | null; refusal
   return { policy, refusals: refusals.filter(({ severity }) => severity === "error") };
 }
 
-/** What the agent writes. */
+/** The CIB after the agent's write. */
 export function written(cib: XmlElement, policy: MscsPolicy): XmlElement {
   return mergeCib(cib, modelToWrite(cib, policy));
 }

@@ -1,4 +1,4 @@
-/** What an agent reports about keepalived on its machine, and what that means for a cluster's virtual IPs. */
+/** An agent's report on its keepalived, and that keepalived's role for a cluster's virtual IPs. */
 
 export interface KeepalivedFacts {
   /** `enabled`: not running, but it starts at boot. `replaced`: a switch has stopped and disabled it. */

@@ -23,9 +23,9 @@ export interface SwitchRequest {
 export interface SwitchPlan {
   cluster: string;
   to: SwitchTarget;
-  /** What will happen, in order. */
+  /** The steps, in order. */
   steps: string[];
-  /** What clients may notice. */
+  /** Possible effects on clients. */
   warnings: string[];
   /** Empty if the switch can start. */
   refusals: Refusal[];

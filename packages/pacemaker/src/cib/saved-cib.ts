@@ -14,7 +14,7 @@ const howToExport =
 const usualTokenMs = 3000;
 
 export interface SavedCibFindings extends AdoptionFindings {
-  /** What the file doesn't say, and what the fleet file has instead. */
+  /** The values that the file lacks, and their substitutes in the fleet file. */
   unknown: AdoptionItem[];
 }
 

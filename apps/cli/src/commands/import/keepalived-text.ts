@@ -6,7 +6,7 @@ import type { KeepalivedImport } from "@bulkhead/spec/keepalived";
 const section = (title: string, lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : [`${title}:`, ...lines.map((line) => `  ${escapeControls(line)}`), ""];
 
-/** What needs attention comes last, where a terminal shows it. */
+/** Warnings come last, so that they stay visible in a terminal. */
 export function importText(
   { clusters, fleetFile, missing, warnings, items }: KeepalivedImport,
   output?: string,

@@ -163,7 +163,7 @@ function switchover(resources: GroupView["resources"], single: string, replicate
     .join(", then ");
 }
 
-/** What happens to the groups that are tied to this one. */
+/** The effects on linked groups. */
 function linkEffects(verb: GroupVerb, { cluster, group, to }: GroupContext): Effect[] {
   const { view } = cluster;
   const among = (names: string[]) => (view?.groups ?? []).filter(({ name }) => names.includes(name));

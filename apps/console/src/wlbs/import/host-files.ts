@@ -1,4 +1,4 @@
-/** What the user has pasted or uploaded for each host, and the import's input that it becomes. */
+/** Each host's pasted or uploaded files, and their conversion to the import's input. */
 import { decodeText } from "@bulkhead/core/fleet";
 import { type ConfigFile, type HostFile, importLimits, includeFrom } from "@bulkhead/core/keepalived";
 

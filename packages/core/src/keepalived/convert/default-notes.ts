@@ -1,4 +1,4 @@
-/** What the report says about lines whose value makes no difference to the conversion. */
+/** Report notes for lines whose value makes no difference to the conversion. */
 import type { Directive } from "../parser/lines.ts";
 import type { Verdict } from "./types.ts";
 

@@ -33,7 +33,7 @@ export class Hosts {
     this.#machines = machines;
     const addresses = configs.map((config) => ownAddresses(config, units));
     const hints = configs.map(hintsOf);
-    // What several files have in common identifies none of them.
+    // A value that several files share identifies none of them.
     const unique = (lists: string[][], at: number) =>
       (lists[at] ?? []).filter((value) => lists.filter((list) => list.includes(value)).length === 1);
     for (const [at, config] of configs.entries())

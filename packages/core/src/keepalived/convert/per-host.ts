@@ -6,7 +6,7 @@ import { placeOf, type Report } from "./report.ts";
 export interface Candidate<T> {
   /** Pairs it with the same check or hook of the other hosts. */
   key: string;
-  /** What it does, apart from timing. */
+  /** Its behavior, apart from timing. */
   action: unknown;
   value: T;
   statement: Statement;

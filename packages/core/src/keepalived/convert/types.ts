@@ -49,7 +49,7 @@ export type Written = Record<string, unknown>;
 export interface ImportedHost {
   name: string;
   dedicatedIp: string | null;
-  /** What the user has to fill in or check. */
+  /** A value that the user has to fill in or check. */
   todo: string | null;
 }
 
@@ -70,9 +70,9 @@ export interface ImportedCluster {
 
 export interface Conversion {
   clusters: ImportedCluster[];
-  /** What a plan needs, and the files don't say. */
+  /** Values that a plan needs and the files lack. */
   missing: string[];
-  /** What would surprise the user after the switch. */
+  /** Differences that the user should check before the switch. */
   warnings: string[];
   items: ReportItem[];
 }

@@ -4,7 +4,7 @@ import { folderOf, hasWildcard, isSimplePattern, resolvePath } from "./paths.ts"
 import { type ConfigFile, ImportError, type IncludeFiles, importLimits, type Position } from "./source.ts";
 
 export interface ReadOptions {
-  /** What `@host` lines are compared with: the short host name, unless keepalived runs with `--config-id`. */
+  /** The name that `@host` lines must match: the short host name, unless keepalived runs with `--config-id`. */
   hostId: string | null;
   include: IncludeFiles;
 }

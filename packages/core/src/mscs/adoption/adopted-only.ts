@@ -1,4 +1,4 @@
-/** What a fleet file allows only in an adopted pair. */
+/** Checks for settings that are allowed only in an adopted pair. */
 import { type FieldError, nameProblem } from "../../fleet/index.ts";
 
 /** The parts of a pair as written that the check needs. */

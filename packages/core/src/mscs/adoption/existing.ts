@@ -1,4 +1,4 @@
-/** What adoption needs to know about a cluster that was set up outside Bulkhead. */
+/** The description of a cluster that was set up outside Bulkhead. */
 import type { CibModel, CibPrimitive } from "../pacemaker/cib-model.ts";
 import type { MscsNetwork } from "../types.ts";
 

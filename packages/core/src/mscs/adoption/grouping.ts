@@ -121,7 +121,7 @@ function leaderLookup(model: CibModel): (id: string) => string[] {
   };
 }
 
-/** What the IDs have in common, or else the last one, which is usually the service. Adds the name to `taken`. */
+/** The common part of the IDs, or else the last one, which is usually the service. Adds the name to `taken`. */
 export function newGroupName(ids: readonly string[], taken: Set<string>): string {
   const words = ids.map((id) => id.replace(/^(p|r|prm|pri|prim|res|rsc)[_-]/i, "").split(/(?=[._-])/));
   const last = words.at(-1) ?? [];

@@ -1,5 +1,5 @@
 /**
- * What a write changes in resources that an admin wrote (`keepSettings`). Each function returns nothing for a value
+ * The changes to resources that an admin wrote (`keepSettings`). Each function returns nothing for a value
  * that already means what the fleet file says, however it is spelled or inherited. Null removes a value.
  */
 import type { CibClone, CibGroup, CibModel, CibPrimitive } from "../pacemaker/cib-model.ts";

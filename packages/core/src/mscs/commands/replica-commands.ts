@@ -101,7 +101,7 @@ function checkRecopy(view: ClusterView, command: PairCommand, primary: string | 
   };
 }
 
-/** What the admin must confirm, as the node to be promoted has reported it. `command` must be resolved. */
+/** The consequence that the admin must confirm, as the node to be promoted has reported it. `command` must be resolved. */
 export function promotionLoss(view: ClusterView | null, command: PairCommand): string {
   return (view && targetOf(view, command)?.loss) ?? "Commits that only the other node has are lost.";
 }

@@ -90,7 +90,7 @@ export function gatewayObstacle(group: GroupView, node: string): TakeoverObstacl
 /** A replicated resource whose replicas are running, although none can be promoted. */
 export interface MissingPrimary {
   resource: string;
-  /** What its resource agent asks of the admin, without the final period. */
+  /** Its resource agent's request to the admin, without the final period. */
   needs: string | null;
 }
 

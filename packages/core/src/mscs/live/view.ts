@@ -18,7 +18,7 @@ export const replicationStates = [
   "disconnected",
 ] as const;
 
-/** What one node runs of a resource that runs on both. */
+/** One node's instance of a resource that runs on both. */
 const instanceView = z.object({
   node: name,
   state: resourceState,
@@ -31,9 +31,9 @@ const instanceView = z.object({
   /** How far the replica is behind its primary. */
   lagBytes: count.exactOptional(),
   lagS: count.exactOptional(),
-  /** What an admin must do before it can continue, and why. */
+  /** The step that an admin must take before it can continue, and why. */
   needs: sentence.exactOptional(),
-  /** What promoting it anyway would lose. Only while there is no primary. */
+  /** The data that a forced promotion would lose. Only while there is no primary. */
   loss: sentence.exactOptional(),
   /** A warning that doesn't affect its service. */
   note: sentence.exactOptional(),

@@ -42,7 +42,7 @@ export interface Origin extends Pick<MscsPolicy, "engine" | "keepSettings"> {
   nodes: readonly string[];
 }
 
-/** What a group consists of. Without members, it has no Pacemaker group. */
+/** The parts of a group. Without members, it has no Pacemaker group. */
 interface GroupElements {
   name: string;
   clones: CibClone[];

@@ -72,7 +72,7 @@ export interface Descriptor<Name extends string, Fields extends readonly Field[]
   monitorTimeoutS: number;
   /** Every resource of the type runs this way, and has no field `runs`. */
   runs?: Exclude<Runs, "one">;
-  /** What the field `runs` may be set to. Without this or `runs`, the type runs on one node. */
+  /** The allowed values of the field `runs`. Without this or `runs`, the type runs on one node. */
   mayRun?: readonly Exclude<Runs, "one">[];
   /** Meta attributes that the resource agent needs on its clone, such as `notify`. */
   cloneMeta?: Parameters;

@@ -1,4 +1,4 @@
-/** What a plan and a switch say about a keepalived that has a cluster's virtual IP. */
+/** Plans and switches while keepalived has a cluster's virtual IP. */
 import { describe, expect, test } from "vitest";
 import {
   type KeepalivedFacts,

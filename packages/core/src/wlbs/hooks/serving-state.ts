@@ -1,4 +1,4 @@
-/** What a host does for one port rule, in the terms that hooks use. */
+/** A host's state for one port rule, as hooks see it. */
 import type { Hook } from "../hook-fields.ts";
 import { probesOf } from "../probe/rule-probes.ts";
 import type { PortRule, RuleView, WlbsPolicy, WlbsStatus } from "../types.ts";

@@ -167,7 +167,7 @@ function groupProblems(policy: MscsPolicy, { name, state, resources, isOrderedOf
   return [{ code: "group-not-online", subject, message, fix }];
 }
 
-/** What keeps a replica from taking over is reported as a gap in the pair's protection. */
+/** A replica that cannot take over is reported as a gap in the pair's protection. */
 function resourceProblems(
   group: string,
   { name, warning, instances = [] }: Group["resources"][number],
