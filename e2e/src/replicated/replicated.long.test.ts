@@ -125,6 +125,21 @@ describe("failover", () => {
     });
   });
 
+  it("is protected again after Pacemaker's controller has restarted on the replica", async () => {
+    const { replica } = await protectedPair();
+    const before = await sh(replica, "pidof pacemaker-controld");
+    await lab({ verb: "kill-process", node: replica, name: "pacemaker-controld" });
+    await expect.poll(() => sh(replica, "pidof pacemaker-controld"), patience).not.toBe(before);
+    await sh(
+      replica,
+      "for i in $(seq 100); do crmadmin -S $(uname -n) | grep -qE 'S_NOT_DC|S_IDLE' && break; sleep 0.5; done",
+    );
+    await sh(replica, "crm_resource --wait --timeout 120");
+    const score = "cibadmin --query --scope status | grep -c 'name=.master-sql.db.' || true";
+    await expect.poll(() => sh(replica, score), patience).toBe("2");
+    await protectedPair();
+  });
+
   it("replaces a replica that was promoted by hand", async () => {
     const { primary, replica } = await protectedPair();
     await sql(replica, "SELECT pg_promote(false)");
