@@ -21,6 +21,15 @@ describe.skipIf(!canRunScenarios)("real packets", { timeout: 600_000 }, () => {
     expect(results.unicast[0]).toBeLessThan((results.multicast[0] ?? 0) + 250);
   });
 
+  test("in direct mode, the front host forwards clients of rules that it does not serve", async () => {
+    expect(await runScenario("faults/forwarding-scenario.ts", { WLBS_MODE: "direct" })).toMatchObject({
+      "a rule moves between other hosts": { lost: 0, servers: ["host-3"] },
+      "disabled on the front host": { lost: 0, servers: ["host-2", "host-3"], held: { same: 60 } },
+      "remembered by another host": { lost: 0, servers: ["host-2"] },
+      answers: { twice: 0, refused: 0 },
+    });
+  });
+
   test.each(["unicast", "multicast", "igmp", "direct"])(
     "%s mode serves virtual IPs from other subnets",
     async (mode) => {

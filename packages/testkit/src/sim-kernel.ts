@@ -34,7 +34,7 @@ function clientKey(affinity: Affinity, client: number): number {
 }
 
 /** A flow's bucket: the only code that this model shares with the hosts. Core tests it against real kernels. */
-function simBucket(affinity: Affinity, flow: Flow, seed: number): number {
+export function bucketOfFlow(affinity: Affinity, flow: Flow, seed: number): number {
   return bucketOf(affinity, { address: dotted(flow.client), port: flow.clientPort }, seed);
 }
 
@@ -71,7 +71,7 @@ export class SimKernel {
 
   markOf(rule: PlaneRule, flow: Flow): number {
     const table = rule.table === null ? undefined : this.plane?.tables[rule.table];
-    return table?.marks[simBucket(rule.affinity, flow, this.plane?.hashSeed ?? 0)] ?? 0;
+    return table?.marks[bucketOfFlow(rule.affinity, flow, this.plane?.hashSeed ?? 0)] ?? 0;
   }
 
   /** Whether this kernel would accept the flow's SYN now. */
@@ -150,12 +150,12 @@ export class SimKernel {
     const rules = (this.plane?.rules ?? []).map((rule) => {
       const flows = [...this.flows.values()].filter((flow) => this.ruleOf(flow) === rule);
       const seed = this.plane?.hashSeed ?? 0;
-      const buckets = [...new Set(flows.map((flow) => simBucket(rule.affinity, flow, seed)))];
+      const buckets = [...new Set(flows.map((flow) => bucketOfFlow(rule.affinity, flow, seed)))];
       const moved = (rule.morePorts ? flows : [])
         .filter((flow) => this.markOf(rule, flow) !== OWNED)
         .map((flow) => ({
           client: clientText(rule, flow),
-          bucket: simBucket(rule.affinity, flow, seed),
+          bucket: bucketOfFlow(rule.affinity, flow, seed),
           id: `${flow.id}`,
         }));
       return { name: rule.name, open: flows.length, buckets: buckets.sort((a, b) => a - b), moved };

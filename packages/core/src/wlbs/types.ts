@@ -46,7 +46,8 @@ export interface PlaneRule extends RulePorts {
   sticky: { timeoutMin: number; elsewhere: string[] } | null;
   /**
    * Clients whose open connections keep them on a host that no longer owns their bucket: on this host (`here`), or on another one
-   * (`elsewhere`). Addresses have the same form as in `sticky`. Absent if there are none.
+   * (`elsewhere`). Addresses have the same form as in `sticky`. Absent if there are none. On a front host without `sticky`,
+   * `elsewhere` also has the clients that other hosts keep through extended affinity.
    */
   sessions?: { here: string[]; elsewhere: string[] };
 }

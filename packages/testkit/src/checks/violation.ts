@@ -28,6 +28,8 @@ export type CheckName =
   | "sessions"
   /** A deaf host accepts no new clients while others can. If all hosts are deaf, exactly one serves. */
   | "deaf"
+  /** Direct mode: the front host forwards each packet to the host that serves it. */
+  | "forwarding"
   /** The state machine never throws, and eventually settles. */
   | "alive";
 

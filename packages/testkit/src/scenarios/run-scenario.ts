@@ -2,6 +2,11 @@
  * Runs one seeded scenario: several rounds of faults, each followed by a quiet period in which the cluster must settle
  * within the time bound and then stay stable.
  */
+import {
+  whyBucketUnreachable,
+  whyClientUnreachable,
+  whyConnectionUnreachable,
+} from "../checks/forwarding.ts";
 import type { Violation } from "../checks/violation.ts";
 import { cutsOf } from "../shapes.ts";
 import type { SimHost } from "../wlbs-host.ts";
@@ -144,13 +149,17 @@ function settle(scenario: Scenario): number {
   return took;
 }
 
-/** In steady state, each sticky client must reach the host that knows it, and none may wait on a closed session. */
+/** In steady state, each connection and sticky client must reach its host, and none may wait on a closed session. */
 function watchClients(scenario: Scenario, during: () => void): void {
   const { lab, traffic } = scenario;
   lab.run(STICKY_SETTLE_MS);
+  const cut = whyConnectionUnreachable(scenario.expected());
+  if (cut) lab.fail("forwarding", cut);
   traffic.onAccept = (host, flow) => {
     const why = whyStrayClient(scenario, host, flow);
     if (why) lab.fail("sticky", why);
+    const lost = whyClientUnreachable(scenario.expected(), host, flow);
+    if (lost) lab.fail("forwarding", lost);
   };
   traffic.onRepeatLost = (flow) => {
     const why = whyRefusedClient(scenario, flow);
@@ -170,6 +179,8 @@ function waitFor(scenario: Scenario, hosts: () => SimHost[]): number | null {
   while (lab.violations.length === 0) {
     const took = lab.clock.now() - start;
     const why = whyNotSettled(scenario, hosts());
+    const lost = why === null ? whyBucketUnreachable(hosts()) : null;
+    if (lost) lab.fail("forwarding", lost);
     // A host that went silent during the faults may only now be detected as missing.
     if (why === null && took >= scenario.detectMs) return took;
     const uncovered: string | null = isCovered || took < bound - HANDOVER_MS ? null : whyUncovered(scenario);

@@ -2,10 +2,10 @@
 
 import { inSubnet, isIpv4 } from "../../fleet/index.ts";
 import { hasUnicastHeartbeats } from "../fields.ts";
-import { keepsSessions, planeRuleBase } from "../policy.ts";
+import { isSticky, keepsSessions, planeRuleBase } from "../policy.ts";
 import { interfaceName, timing, type WlbsState } from "../state/state.ts";
 import type { OwnerTable } from "../table/distribution.ts";
-import type { Marks } from "../table/marks.ts";
+import { ALL_FOREIGN, type Marks } from "../table/marks.ts";
 import {
   type ClusterHost,
   type DataPlane,
@@ -19,7 +19,7 @@ import { sessionClients } from "./sessions.ts";
 import { keepsSticky } from "./sticky.ts";
 
 /** Direct mode: whether this host receives all frames and forwards them. */
-function isFront(s: WlbsState): boolean {
+export function isFront(s: WlbsState): boolean {
   return s.policies.active?.policy.mode === "direct" && s.kernel.isDefaultHost;
 }
 
@@ -45,7 +45,9 @@ function stickyOf(s: WlbsState, rule: PortRule, slot: number): PlaneRule["sticky
 }
 
 function sessionsOf(s: WlbsState, rule: PortRule, slot: number): Pick<PlaneRule, "sessions"> {
-  if (!keepsSessions(rule)) return {};
+  // A front host that remembers no clients itself must still forward those that other hosts remember.
+  const forwardsOnly = isFront(s) && isSticky(rule) && !keepsSticky(s, rule);
+  if (!keepsSessions(rule) && !forwardsOnly) return {};
   const here = sessionClients(s, rule);
   const elsewhere = s.notices.elsewhere.bySlot[slot] ?? [];
   return here.length + elsewhere.length === 0 ? {} : { sessions: { here, elsewhere } };
@@ -77,10 +79,17 @@ interface TableGroup {
   slots: number[];
 }
 
+/** Null if the rule is blocked. A front host on which only a command disabled it still forwards the other hosts' clients. */
+function marksOf(s: WlbsState, slot: number): Marks | null {
+  const isForwarded = isFront(s) && s.policies.active?.policy.rules[slot]?.mode !== "disabled";
+  return s.kernel.slots[slot] ?? (isForwarded ? ALL_FOREIGN : null);
+}
+
 /** Slots share a table if they have the same marks and, on the front host, the same owners. */
 function groupSlots(s: WlbsState): TableGroup[] {
   const groups: TableGroup[] = [];
-  for (const [slot, marks] of s.kernel.slots.entries()) {
+  for (const slot of s.kernel.slots.keys()) {
+    const marks = marksOf(s, slot);
     if (!marks) continue;
     const owners = isFront(s) ? (s.kernel.owners?.slots[slot] ?? null) : null;
     const group = groups.find((other) => other.marks === marks && other.owners === owners);

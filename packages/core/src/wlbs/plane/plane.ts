@@ -8,7 +8,7 @@ import { type Draft, log, self, type WlbsState } from "../state/state.ts";
 import type { Distribution, OwnerTable } from "../table/distribution.ts";
 import { ALL_DRAINING, ALL_FOREIGN, type Marks, mapMarks } from "../table/marks.ts";
 import { MARK, type PortRule, type WlbsPolicy } from "../types.ts";
-import { extrasOf, planeOf } from "./compose.ts";
+import { extrasOf, isFront, planeOf } from "./compose.ts";
 import { leaseUntil } from "./lease.ts";
 
 /** The maximum backoff after a failed install. It starts at 1 s and doubles. */
@@ -123,6 +123,8 @@ export function take(draft: Draft, distribution: Distribution, isDefault: boolea
     },
   );
   setSlots(draft, slots, isDefault);
+  // The front host forwards by these tables, so it installs them even if its own buckets are unchanged.
+  if (isFront(s) && kernel.owners !== distribution) kernel.dirty = true;
   kernel.owners = distribution;
   kernel.taken = distribution;
 }
