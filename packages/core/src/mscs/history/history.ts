@@ -29,6 +29,8 @@ const offlineIdleMs = 2_000;
  * The same delay while a restart is in progress. Its pin may have been left behind by an agent that crashed.
  */
 const pinnedIdleMs = 60_000;
+/** The same delay while an instance is about to be promoted or restarted, which takes several transitions. */
+const promotionIdleMs = 60_000;
 /** Alert scripts run concurrently, so alerts can arrive this far out of order. */
 const alertReorderMs = 1_000;
 /** How long alerts are kept, in case a later view shows the failover that they belong to. */
@@ -297,9 +299,17 @@ function isIdleState(group: GroupView): boolean {
   return group.state === "offline" || group.state === "failed" || group.state === "partial";
 }
 
-function hasEnded(open: OpenFailover, { at }: ViewEvent, group: GroupView): boolean {
+function awaitsPromotion({ state, isOrderedOffline, failovers, resources }: GroupView): boolean {
+  if (state === "partial" || isOrderedOffline || failovers?.isHalted === true) return false;
+  return resources.some(({ instances }) =>
+    instances?.some(({ role, canBePromoted }) => role === "primary" || canBePromoted === true),
+  );
+}
+
+function hasEnded(open: OpenFailover, { at, view }: ViewEvent, group: GroupView): boolean {
   if (open.rest === null) return false;
   const restedMs = at - open.rest.since;
+  if (view.hasQuorum && awaitsPromotion(group)) return restedMs >= promotionIdleMs;
   if (group.state !== "offline") return restedMs >= idleMs;
   if (group.isPinned === true) return restedMs >= pinnedIdleMs;
   if (group.failovers?.isHalted === true || open.evidence.act?.leaves === true) return true;

@@ -59,3 +59,26 @@ it("prefers the record of the node that stayed up", () => {
   const peers = reported(seen(2000, null, { first: { state: "unclean" } }), seen(4000, "db-2"));
   expect(mergeFailovers(own, peers)).toMatchObject([{ cause: "node-lost" }]);
 });
+
+/** Nothing of the group is online, and db-2 has a replica. */
+function withoutPrimary(at: number, canBePromoted: boolean): HistoryEvent {
+  const instances = [{ node: "db-2", state: "online", role: "replica", canBePromoted } as const];
+  const resources = [sampleResourceView({ state: "offline", owner: null, runs: "replicated", instances })];
+  const view = sampleView({
+    nodes: [
+      { name: "db-1", state: "down", pause: null },
+      { name: "db-2", state: "up", pause: null },
+    ],
+    groups: [sampleGroupView({ state: "offline", owner: null, resources })],
+  });
+  return { kind: "view", at, view, policy: null, acts: [] };
+}
+
+it("records a slow promotion as one failover, and an impossible one as an outage", () => {
+  const waiting = (canBePromoted: boolean) => [2000, 20_000].map((at) => withoutPrimary(at, canBePromoted));
+  expect(reported(...waiting(true), seen(25_000, "db-2"))).toMatchObject([
+    { cause: "node-lost", from: "db-1", to: "db-2" },
+  ]);
+  expect(reported(...waiting(false))).toMatchObject([{ cause: "node-lost", outcome: "offline" }]);
+  expect(reported(...waiting(true), withoutPrimary(70_000, true))).toMatchObject([{ outcome: "offline" }]);
+});
