@@ -1,5 +1,5 @@
 /** The files, programs and user that a resource needs on a node besides its agent. */
-import type { MscsResource } from "@bulkhead/core/mscs";
+import { isDrbdDevice, type MscsResource } from "@bulkhead/core/mscs";
 import type { Execute } from "@bulkhead/pacemaker";
 
 export interface Prerequisites {
@@ -18,8 +18,10 @@ export interface Prerequisites {
 export async function prerequisitesOf(resource: MscsResource, run: Execute): Promise<Prerequisites> {
   switch (resource.type) {
     case "filesystem":
-      // In an adopted pair, the device may be a label or an NFS export.
-      return { files: resource.device.startsWith("/") ? [resource.device] : [] };
+      // In an adopted pair, the device may be a label or an NFS export. A DRBD device exists only while its resource runs.
+      return {
+        files: resource.device.startsWith("/") && !isDrbdDevice(resource.device) ? [resource.device] : [],
+      };
     case "ipAddress":
       return { files: resource.interface === null ? [] : [`/sys/class/net/${resource.interface}`] };
     case "postgresql":

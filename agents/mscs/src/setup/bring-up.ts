@@ -3,7 +3,7 @@
  * first CIB. It is idempotent, so it changes nothing on a node that is already set up.
  */
 
-import { type CibModel, compileCib, type MscsPolicy } from "@bulkhead/core/mscs";
+import { type CibModel, compileCib, type MscsPolicy, scaledToToken } from "@bulkhead/core/mscs";
 import {
   corosyncConf,
   corosyncConfHeader,
@@ -79,7 +79,11 @@ export async function bringUp(tools: SetupTools, wanted: DesiredSetup): Promise<
   const { runner, paths, watchdog } = tools;
   const model = compileCib(wanted.policy);
   await installOcfAgents(paths.ocfAgents);
-  if (wanted.policy.engine === "adopted") return attachToAdopted(tools, model);
+  if (wanted.policy.engine === "adopted") {
+    // An adopted cluster must already be running. Bulkhead changes only the groups in its CIB.
+    await waitForPacemaker(tools, wanted.policy);
+    return model;
+  }
   await replaceExampleCluster(tools);
   await watchdog.prepare(wanted.policy);
   const changed = await writeFiles(tools, wanted);
@@ -91,7 +95,7 @@ export async function bringUp(tools: SetupTools, wanted: DesiredSetup): Promise<
   await watchdog.start(wanted.policy);
   if (isFirst) await waitForPeer(tools, wanted);
   if (!(await runner.units.isActive("pacemaker"))) await runner.units.start("pacemaker");
-  await waitForPacemaker(tools);
+  await waitForPacemaker(tools, wanted.policy);
   return model;
 }
 
@@ -100,12 +104,6 @@ export async function rewriteCorosync(tools: SetupTools, wanted: DesiredSetup): 
   const changed = await writeFiles(tools, wanted);
   await startCorosync(tools);
   await startQdevice(tools, wanted.policy, changed);
-}
-
-/** An adopted cluster must already be running. Bulkhead changes only the groups in its CIB. */
-async function attachToAdopted(tools: SetupTools, model: CibModel): Promise<CibModel> {
-  await waitForPacemaker(tools);
-  return model;
 }
 
 /**
@@ -183,19 +181,21 @@ async function waitForPeer(tools: SetupTools, { policy, evicted }: DesiredSetup)
     const members = (await tools.runner.quorum())?.members ?? [];
     return policy.nodes.every(({ node, nodeId }) => node === evicted || members.includes(nodeId));
   };
-  if (await waitUntil(tools, firstPeerWaitMs, isComplete)) return;
-  tools.log.warn({ waitedMs: firstPeerWaitMs }, "the other node did not appear; continuing without it");
+  const waitedMs = scaledToToken(firstPeerWaitMs, policy.tokenMs);
+  if (await waitUntil(tools, waitedMs, isComplete)) return;
+  tools.log.warn({ waitedMs }, "the other node did not appear; continuing without it");
 }
 
-async function waitForPacemaker(tools: SetupTools): Promise<void> {
+async function waitForPacemaker(tools: SetupTools, { tokenMs }: MscsPolicy): Promise<void> {
+  const limitMs = scaledToToken(pacemakerWaitMs, tokenMs);
   let why: string | null = null;
   const answers = async () => {
     const view = await tools.runner.read();
     why = view.engineBlind;
     return why === null && view.dc !== null;
   };
-  if (await waitUntil(tools, pacemakerWaitMs, answers)) return;
+  if (await waitUntil(tools, limitMs, answers)) return;
   throw new Error(
-    `Pacemaker did not start within ${pacemakerWaitMs / 1000} s: ${why ?? "no coordinator was elected"}. See /var/log/pacemaker/pacemaker.log on this node`,
+    `Pacemaker did not start within ${Math.round(limitMs / 1000)} s: ${why ?? "no coordinator was elected"}. See /var/log/pacemaker/pacemaker.log on this node`,
   );
 }

@@ -4,6 +4,7 @@
  * of each of its pairs. It gets its bundle once, and all of those lanes wait for it.
  */
 import { compareNames } from "@bulkhead/core/fleet";
+import { scaledToToken } from "@bulkhead/core/mscs";
 import { clustersOfNode, type NodePolicy, type Plan } from "@bulkhead/core/plan";
 
 export interface Wave {
@@ -117,15 +118,11 @@ function wave(service: NodePolicy["service"], nodes: string[], needsAllOnline = 
   return { nodes, service, ...limits[service], needsAllOnline };
 }
 
-/** A longer token indicates slow machines, so the pair's timeouts grow in proportion. */
-const defaultTokenMs = 3_000;
-
 function scaleTimeouts(usual: Wave, tokenMs: number): Wave {
-  const longer = (ms: number): number => Math.round(ms * Math.max(1, tokenMs / defaultTokenMs));
   return {
     ...usual,
-    acceptWithinMs: longer(usual.acceptWithinMs),
-    healthyWithinMs: longer(usual.healthyWithinMs),
+    acceptWithinMs: scaledToToken(usual.acceptWithinMs, tokenMs),
+    healthyWithinMs: scaledToToken(usual.healthyWithinMs, tokenMs),
   };
 }
 

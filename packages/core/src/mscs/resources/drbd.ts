@@ -5,6 +5,9 @@ import { defineResourceType } from "./descriptor.ts";
 /** For a disk that is only consistent, not up to date, up to date without its peer, and up to date with it. */
 const promotionScores = "0 0 1000 10000";
 
+/** Whether the path names a DRBD device, which can be read only on its primary. */
+export const isDrbdDevice = (device: string): boolean => device.startsWith("/dev/drbd");
+
 export const drbd = defineResourceType({
   type: "drbd",
   later: true,

@@ -2,6 +2,7 @@
  * Storage tests of a pair's validation: both nodes see the same shared disks, and nothing else mounts them.
  */
 
+import { isDrbdDevice } from "../resources/drbd.ts";
 import {
   type Inspection,
   notApplicable,
@@ -60,6 +61,8 @@ function present(disk: Disk, facts: NodeFacts): ValidationTest {
   if (isRemote(disk)) return notApplicable(test, `${disk.device} is a network file system.`);
   const found = diskOf(facts, disk);
   if (!found) return skipped(test, notInspected(disk, facts));
+  if (!found.isPresent && isDrbdDevice(disk.device))
+    return skipped(test, "DRBD creates the device when its resource starts.");
   const size = found.sizeBytes === null ? "unknown size" : `${(found.sizeBytes / 2 ** 30).toFixed(1)} GiB`;
   return passOrFail(test, found.isPresent ? [] : [`${facts.node} does not see ${disk.device}.`], {
     fine: `${size}, ${found.id ?? "no ID"}`,
@@ -74,6 +77,8 @@ function fileSystem(disk: Disk, facts: NodeFacts): ValidationTest {
   if (!found) return skipped(test, notInspected(disk, facts));
   if (!found.isPresent) return skipped(test, "The disk is not attached.");
   if (found.fs === disk.fs) return passed(test, disk.fs);
+  if (found.fs === null && isDrbdDevice(disk.device))
+    return skipped(test, "A DRBD device can be read only while it is the primary.");
   const cure =
     found.fs === null
       ? `Check that this is the right device (lsblk -f). Only if the disk is new and has no partitions, run mkfs -t ${disk.fs} ${disk.device} on one node. This erases the disk.`
@@ -95,6 +100,7 @@ function notAtBoot(disk: Disk, facts: NodeFacts): ValidationTest {
 function sameDisk(disk: Disk, { known }: Inspection): ValidationTest {
   const test = subject(`same.${disk.full}`, `Both nodes see the same ${disk.device}`);
   if (isRemote(disk)) return notApplicable(test, `${disk.device} is a network file system.`);
+  if (isDrbdDevice(disk.device)) return notApplicable(test, "DRBD keeps a copy on each node.");
   const [a, b] = known.flatMap((facts) => {
     const found = diskOf(facts, disk);
     return found?.isPresent ? [{ node: facts.node, ...found }] : [];

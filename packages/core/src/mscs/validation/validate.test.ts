@@ -188,6 +188,22 @@ it.each(faults)("finds %s", (...[, change, id, expected]) => {
   expect(worstResult(tests)).not.toBe("pass");
 });
 
+it.each([true, false])(
+  "does not take a DRBD secondary for an empty disk (device exists: %s)",
+  (isPresent) => {
+    const device = "/dev/drbd0";
+    const groups = twoNetworks.groups.map((group) => ({
+      ...group,
+      resources: group.resources.map((item) => (item.type === "filesystem" ? { ...item, device } : item)),
+    }));
+    const secondary = { disks: [{ ...disk, device, isPresent, id: null, fs: null }] };
+    const primary = { disks: [{ ...disk, device }] };
+    const tests = validatePair({ ...twoNetworks, groups }, found(secondary, primary));
+    expect(results(tests, "storage.fs.sql/disk")).toEqual(["db-1 skipped", "db-2 pass"]);
+    expect(tests.filter(({ result }) => result === "fail" || result === "warning")).toEqual([]);
+  },
+);
+
 describe("a running pair", () => {
   const running = {
     runningPair: "data",

@@ -3,6 +3,7 @@ import type { Refusal } from "../../fleet/index.ts";
 import {
   fenceDevicesOf,
   holdsSharedDisk,
+  isDrbdDevice,
   isFabricAgent,
   needsUnfencing,
   powerFencingFix,
@@ -161,7 +162,7 @@ function checkFenceAgent(cluster: string, agent: string): Refusal[] {
 /** A file system that does not wait for its mirror would be mounted before that is writable. */
 export function checkMirroredDisks(intent: Intent): Refusal[] {
   return eachResource(intent, (resource, at) => {
-    if (resource.type !== "filesystem" || !resource.device.startsWith("/dev/drbd")) return [];
+    if (resource.type !== "filesystem" || !isDrbdDevice(resource.device)) return [];
     const mirrors = at.group.resources.filter(({ type }) => type === "drbd").map(({ name }) => name);
     if (mirrors.length === 0 || resource.dependsOn.some((name) => mirrors.includes(name))) return [];
     return [

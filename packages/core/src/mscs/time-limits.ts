@@ -1,0 +1,6 @@
+const ordinaryTokenMs = 3_000;
+
+/** A long token timeout indicates slow machines, so a pair's time limits grow in proportion. */
+export function scaledToToken(limitMs: number, tokenMs: number): number {
+  return Math.round(limitMs * Math.max(1, tokenMs / ordinaryTokenMs));
+}
