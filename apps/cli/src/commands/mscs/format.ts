@@ -24,7 +24,7 @@ export function showText(pair: MscsSnapshot, at: number): string {
     ...ageLine(pair, at),
     protectionText(pair),
     ...protection.why.map((line) => `  ${line}`),
-    ...conditionLines(pair),
+    ...conditionLines(pair, protection.why),
     "",
     groupTable(pair),
     ...linkLines(pair),
@@ -62,8 +62,10 @@ function nodeState(view: MscsSnapshot["view"], node: string): string {
   return seen.pause === null ? seen.state : `${seen.state} (${seen.pause})`;
 }
 
-function conditionLines(pair: MscsSnapshot): string[] {
-  const fixes = new Set(pair.causes.flatMap(({ cure }) => cure ?? []));
+/** Leaves out the fixes that end one of the lines in `shown`. */
+function conditionLines(pair: MscsSnapshot, shown: readonly string[] = []): string[] {
+  const isListed = (fix: string) => shown.some((line) => `${line}.`.endsWith(fix));
+  const fixes = new Set(pair.causes.flatMap(({ cure }) => cure ?? []).filter((fix) => !isListed(fix)));
   const condition = mscsClusterCondition(pair);
   // The lines above already list why a pair is not protected.
   const lines = condition.word === "Not protected" ? [] : conditionLine(condition);
