@@ -9,6 +9,7 @@ import { type CommandRunner, createCommandRunner } from "./operations/command-ru
 import { createMembership, type LocalCluster } from "./operations/membership.ts";
 import { createOperationStore, type OperationStore } from "./operations/operation-store.ts";
 import { createCibUpgrader } from "./reconcilers/cib-upgrade.ts";
+import { createAttributeRestorer } from "./reconcilers/node-attributes.ts";
 import { enforcePause } from "./reconcilers/pause.ts";
 import { superviseQdevice } from "./reconcilers/qdevice.ts";
 import { createQuorumRestorer } from "./reconcilers/quorum.ts";
@@ -121,6 +122,7 @@ function createMemberTracker(parts: {
   const watchTrials = createTrialWatcher({ node, clock, log, runner });
   const watchStops = createStopWatchdog({ node, clock, log, ocfAgents: tools.paths.ocfAgents });
   const restoreQuorum = createQuorumRestorer(tools);
+  const attributes = createAttributeRestorer({ node, clock, log, actions: runner.actions });
   return createTracker({
     context,
     cluster,
@@ -130,9 +132,11 @@ function createMemberTracker(parts: {
     operations: () => board.acts(),
     pendingLinks: () => (member().model === null ? null : tools.corosyncConf.pendingLinks),
     onConfiguration: () => refreshDrift(member()),
+    onNewController: () => attributes.schedule(),
     onView: async (view) => {
       const active = member().model === null ? null : member().active.policy;
       void restoreQuorum(view);
+      void attributes.restore(view);
       void tools.watchdog.supervise(view);
       // While a new policy is being applied, the resources that it removes are stopping, so use the previous
       // policy.

@@ -93,6 +93,10 @@ export function createActions(tools: ActionTools) {
       const change = waitS === null ? ["--delete"] : ["--update", String(waitS)];
       await executeOk(run, ["attrd_updater", "--name", watchdogAttribute, ...change]);
     },
+    /** Writes all node attributes to the CIB, including the unchanged ones. */
+    async rewriteAttributes() {
+      await executeOk(run, ["attrd_updater", "--refresh"]);
+    },
     /** Publishes that this node keeps retrying a resource. The attribute is dropped when the node leaves. */
     async markRetried(id: string, isRetried: boolean) {
       const change = isRetried ? ["--update", "1"] : ["--delete"];

@@ -74,7 +74,7 @@ async function bench(options: { node?: string; stateDir?: string; view?: Cluster
     edits += 1;
     return Promise.resolve();
   };
-  let listener: TriggerListener = { onPacemaker() {}, onLinks() {} };
+  let listener: TriggerListener = { onPacemaker() {}, onLinks() {}, onNewController() {} };
   const outside: { beat: PeriodicCheck; alerts: AlertEvent[]; isHearing: boolean } = {
     beat: { daemons: [], isChanged: false },
     alerts: [],

@@ -73,6 +73,8 @@ export interface TrackerOptions {
   pendingLinks?: () => string | null;
   /** Called on every new view, and about once a second in between. */
   onView?: (view: ClusterView) => Promise<void>;
+  /** Called when pacemaker-controld is first seen, and after each of its restarts. */
+  onNewController?: () => void;
   /** Defaults to Pacemaker's subscriptions and alerts. */
   triggers?: Triggers;
 }
@@ -149,6 +151,7 @@ class PairTracker implements Tracker {
     this.#triggers.start({
       onPacemaker: () => this.#pollSoon("pacemaker"),
       onLinks: () => this.#pollSoon("all"),
+      onNewController: () => this.#options.onNewController?.(),
     });
     void this.#tick();
   }

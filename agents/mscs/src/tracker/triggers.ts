@@ -62,6 +62,8 @@ export interface TriggerListener {
   onPacemaker(): void;
   /** Called when Corosync's links have changed. */
   onLinks(): void;
+  /** Called when pacemaker-controld is first seen, and after each of its restarts. */
+  onNewController: () => void;
 }
 
 export interface TriggerOptions {
@@ -73,10 +75,12 @@ export interface TriggerOptions {
 
 export function createTriggers({ clock, log, policy, paths = alertPaths }: TriggerOptions): Triggers {
   const spool = createAlertSpool(paths.spool, () => clock.monotonicMs());
-  const check = createPeriodicCheck(
-    createDaemonWatch(() => clock.monotonicMs()),
-    policy,
+  let onNewController = (): void => {};
+  const daemons = createDaemonWatch(
+    () => clock.monotonicMs(),
+    (name) => name === "pacemaker-controld" && onNewController(),
   );
+  const check = createPeriodicCheck(daemons, policy);
   const after = (delayMs: number, wake: () => void) => clock.after(delayMs, wake);
   let subscription: Subscription | null = null;
   let stops: (() => void)[] = [];
@@ -99,7 +103,8 @@ export function createTriggers({ clock, log, policy, paths = alertPaths }: Trigg
   }
 
   return {
-    start({ onPacemaker, onLinks }) {
+    start({ onPacemaker, onLinks, ...listener }) {
+      onNewController = listener.onNewController;
       subscription = subscribe({ command: cibChanges, onChange: onPacemaker, after });
       stops = [() => subscription?.stop()];
       watchDirectory(corosyncLog, onLinks);

@@ -15,8 +15,8 @@ export type DaemonCheck = (names: readonly string[]) => Promise<DaemonState[]>;
 /** Minimum time between scans for missing daemons. On a large machine, a scan reads thousands of files. */
 const scanIntervalMs = 3_000;
 
-/** `nowMs` must be monotonic. */
-export function createDaemonWatch(nowMs: () => number): DaemonCheck {
+/** `nowMs` must be monotonic. `onFound` is called once for each process, so it also reveals a restart between two checks. */
+export function createDaemonWatch(nowMs: () => number, onFound?: (name: string) => void): DaemonCheck {
   const pids = new Map<string, string>();
   let searchedAt = Number.NEGATIVE_INFINITY;
 
@@ -28,7 +28,10 @@ export function createDaemonWatch(nowMs: () => number): DaemonCheck {
     const missing = names.filter((name) => !pids.has(name));
     if (missing.length > 0 && nowMs() - searchedAt >= scanIntervalMs) {
       searchedAt = nowMs();
-      for (const [name, pid] of await processesNamed(missing)) pids.set(name, pid);
+      for (const [name, pid] of await processesNamed(missing)) {
+        pids.set(name, pid);
+        onFound?.(name);
+      }
     }
     return names.map((name) => ({ name, running: pids.has(name) }));
   };
