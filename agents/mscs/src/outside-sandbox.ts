@@ -8,15 +8,14 @@ import type { Execute } from "@bulkhead/pacemaker";
 /** The same default timeout as `execute`. */
 const defaultTimeoutMs = 15_000;
 
+/** True if systemd started this process directly. Otherwise there is no sandbox. */
+export const runsAsService = (): boolean => process.env["SYSTEMD_EXEC_PID"] === `${process.pid}`;
+
 /**
  * Wraps `run` to execute outside the sandbox. Stdin is passed as a socket, so a program can read it but
- * cannot open /dev/stdin. `isService` is true if systemd started this process directly; otherwise there is no
- * sandbox.
+ * cannot open /dev/stdin.
  */
-export function unsandboxed(
-  run: Execute,
-  isService = process.env["SYSTEMD_EXEC_PID"] === `${process.pid}`,
-): Execute {
+export function unsandboxed(run: Execute, isService = runsAsService()): Execute {
   if (!isService) return run;
   return (program, args, options = {}) => {
     const limitMs = options.timeoutMs ?? defaultTimeoutMs;
@@ -26,6 +25,8 @@ export function unsandboxed(
       "--collect",
       "--quiet",
       "--service-type=exec",
+      // The default is the command line, and a line break in it would corrupt the unit file.
+      "--description=Bulkhead agent helper",
       // A unit outlives the process that waits for it, and gets systemd's environment instead of ours.
       `--property=RuntimeMaxSec=${limitMs}ms`,
       "--setenv=LC_ALL=C",

@@ -17,6 +17,7 @@ import {
 } from "@bulkhead/pacemaker";
 import type { ModuleContext, ServiceModule } from "@bulkhead/runtime";
 import { handleMemberCommand } from "./commands.ts";
+import { setCpuWeight } from "./cpu-weight.ts";
 import { type ActivePolicy, createMember, type Member, releaseMember } from "./member.ts";
 import { respondsOnNetwork } from "./operations/running-peer.ts";
 import { refuseAddressConflicts } from "./preflight/address-conflicts.ts";
@@ -27,6 +28,7 @@ import { createReadinessWatch } from "./readiness/watch.ts";
 import type { SetupTools } from "./setup/bring-up.ts";
 import { CorosyncConf } from "./setup/corosync-conf.ts";
 import { type ClusterPaths, clusterPaths } from "./setup/files.ts";
+import { createFencer } from "./watchdog/fencer.ts";
 import { createSbdService } from "./watchdog/sbd-service.ts";
 import { WatchdogFencing } from "./watchdog/watchdog-fencing.ts";
 import { installWitnessKeys } from "./witness/witness-keys.ts";
@@ -86,7 +88,8 @@ export function createPairModule(context: ModuleContext, overrides: PairModuleOv
       ((policy, live) => refuseAddressConflicts({ run: execute, node: context.node, policy, live }));
     const common = { runner, paths, log, clock, isStopped: () => isStopped };
     const corosyncConf = new CorosyncConf({ ...common, node: context.node });
-    const watchdog = new WatchdogFencing({ ...common, node: context.node, sbd: createSbdService(execute) });
+    const services = { sbd: createSbdService(execute), fencer: createFencer(execute) };
+    const watchdog = new WatchdogFencing({ ...common, node: context.node, ...services });
     return { ...common, corosyncConf, watchdog, installKeys, checkAddresses, answers, triggers };
   }
 
@@ -97,6 +100,7 @@ export function createPairModule(context: ModuleContext, overrides: PairModuleOv
       if (policy.service !== "mscs")
         throw new Error(`A node of a pair cannot apply a policy for ${policy.service}`);
       checkMembership(policy.mscs, context.node);
+      if (member === null) await setCpuWeight("belowPacemaker", context.log);
       const resolved = await (overrides.preflight ?? preflight(context))(policy.mscs);
       await readiness.watch(resolved);
       const entered = enter({ policy: resolveSecrets(resolved, secrets.named ?? {}), secrets });
@@ -129,7 +133,10 @@ export function createPairModule(context: ModuleContext, overrides: PairModuleOv
       readiness.stop();
       member?.tracker.stop();
       const tools = member?.tools ?? toolsOf(runnerOf(""));
-      if (!keepDataPlane) await releaseMember(context.stateDir, tools);
+      if (!keepDataPlane) {
+        await releaseMember(context.stateDir, tools);
+        await setCpuWeight("installed", context.log);
+      }
       member = null;
     },
   };

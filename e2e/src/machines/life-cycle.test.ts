@@ -125,6 +125,12 @@ describe(`fresh machines ${suite}`.trim(), () => {
     expect((await inNode("client", ["curl", "-fsS", "http://10.77.0.50/"])).code).toBe(0);
   });
 
+  it("lets the agent outrank other services on a front host, but not Pacemaker", async () => {
+    const show = ["systemctl", "show", "--value", "--property=CPUWeight", "bulkhead-agent"];
+    expect((await inNode("web-1", show)).stdout.trim()).toBe("1000");
+    expect((await inNode("db-1", show)).stdout.trim()).toBe("50");
+  });
+
   it("installs the optional rules that an agent omits if nft rejects them", async () => {
     const { stdout } = await inNode("web-1", ["nft", "list", "chain", "netdev", "bulkhead", "in"]);
     expect(stdout, "heartbeat copies").toContain('dup to "lo"');

@@ -14,6 +14,7 @@ import { enroll, reboot, startEmptyController, tryFleetFile, withFleetFile } fro
 import { slowMs, type Vm } from "./vm.ts";
 
 const ledger = new Ledger(databaseAddress);
+const patience = { timeout: slowMs, interval: 3000 };
 
 const ipmi = `agent: fence_ipmilan, nodes: { db-1: { ip: 10.77.0.211 }, db-2: { ip: 10.77.0.212 } },
       parameters: { lanplus: true, cipher: 3, username: ${bmcLogin.username}, passwd_script: /root/ipmi-password }`;
@@ -146,6 +147,15 @@ describe("a pair with watchdog fencing and DRBD", () => {
       await expectUnprotected(/Watchdog fencing is not active/);
       expect(await db1.sh("cibadmin --query --scope crm_config")).not.toContain("watchdog-timeout");
       await db2.sh("umount --lazy /usr/sbin/sbd");
+      await expectRecovery();
+    });
+  });
+
+  it("restarts a fencer that has not loaded the watchdog", async () => {
+    await expectNoRestart(async () => {
+      const before = await db2.sh("pidof pacemaker-fenced; stonith_admin --deregister watchdog");
+      await expect.poll(() => db2.sh("pidof pacemaker-fenced"), patience).not.toBe(before);
+      await expect.poll(() => db2.sh("stonith_admin --list-registered"), patience).toContain("watchdog");
       await expectRecovery();
     });
   });

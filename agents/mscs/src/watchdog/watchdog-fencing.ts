@@ -33,6 +33,7 @@ import {
 } from "../setup/files.ts";
 import { type WaitContext, waitUntil } from "../wait.ts";
 import { usesDisks } from "./device.ts";
+import { createFencerCheck, type Fencer } from "./fencer.ts";
 import { sbdDropIn, sbdOptions } from "./sbd-files.ts";
 import type { SbdService } from "./sbd-service.ts";
 
@@ -44,6 +45,7 @@ export interface WatchdogOptions extends WaitContext {
   node: string;
   runner: PacemakerRunner;
   sbd: SbdService;
+  fencer: Fencer;
   paths: ClusterPaths;
   log: Logger;
 }
@@ -51,6 +53,7 @@ export interface WatchdogOptions extends WaitContext {
 export class WatchdogFencing {
   readonly #options: WatchdogOptions;
   readonly #queue = createSerialQueue();
+  readonly #checkFencer: () => Promise<void>;
   /** The settings that sbd was started with, or null while it is not supposed to run. */
   #active: { settings: WatchdogSettings; nodes: string[] } | null = null;
   /** The state in which there was nothing to do. */
@@ -60,6 +63,7 @@ export class WatchdogFencing {
 
   constructor(options: WatchdogOptions) {
     this.#options = options;
+    this.#checkFencer = createFencerCheck(options.fencer, options.clock, options.log);
   }
 
   /**
@@ -129,8 +133,9 @@ export class WatchdogFencing {
       await sbd.setEnabled(true);
       return sbd.start();
     }
-    // Once it is active, only a change of the configuration matters, not one of the status.
     const isActive = fencing.some(({ device }) => device === watchdogId);
+    if (isActive) await this.#checkFencer();
+    // Once it is active, only a change of the configuration matters, not one of the status.
     const state = (isActive ? cibEpoch?.replace(/\.\d+$/, "") : cibEpoch) ?? "";
     if (state === this.#idleAt) return;
     const isReady = (live: XmlElement, name: string) =>

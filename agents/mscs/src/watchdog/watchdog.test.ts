@@ -3,11 +3,12 @@ import { readFile, writeFile } from "node:fs/promises";
 import type { Fencing, MscsPolicy } from "@bulkhead/core/mscs";
 import { samplePair } from "@bulkhead/core/mscs/testing/sample";
 import { element, reliesOnWatchdog, renderXml, watchdogAttribute } from "@bulkhead/pacemaker";
-import { silentLogger } from "@bulkhead/runtime";
+import { type Clock, silentLogger } from "@bulkhead/runtime";
 import { describe, expect, it } from "vitest";
 import { drbdSettingFaults } from "../preflight/drbd.ts";
 import { createHarness } from "../testing/harness.ts";
 import { type WatchdogFacts, watchdogObstacles } from "./device.ts";
+import { createFencerCheck } from "./fencer.ts";
 import type { SbdService } from "./sbd-service.ts";
 import { WatchdogFencing } from "./watchdog-fencing.ts";
 
@@ -47,7 +48,8 @@ async function runningPair() {
     async reloadUnits() {},
     async resetFailed() {},
   };
-  const options = { node: "db-1", runner, sbd: service, paths, clock, log: silentLogger };
+  const fencer = { lacksWatchdog: async () => false, restart: async () => {} };
+  const options = { node: "db-1", runner, sbd: service, fencer, paths, clock, log: silentLogger };
   const watchdog = new WatchdogFencing({ ...options, isStopped: () => false });
   let updates = 0;
   /** Resolves with whether Pacemaker relies on the watchdog afterward. */
@@ -130,6 +132,18 @@ describe("watchdog fencing", () => {
     await pair.apply(samplePair());
     expect(pair.sbd.isEnabled).toBe(isEnabled);
   });
+});
+
+it("restarts a fencer that keeps lacking the watchdog, but not one that is only late", async () => {
+  let now = 0;
+  const restarts: number[] = [];
+  const fencer = {
+    lacksWatchdog: async () => now < 5000 || (now > 100_000 && restarts.length === 0),
+    restart: async () => void restarts.push(now),
+  };
+  const check = createFencerCheck(fencer, { monotonicMs: () => now } as Clock, silentLogger);
+  for (; now < 600_000; now += 1000) await check();
+  expect(restarts).toEqual([140_000]);
 });
 
 it.each<[Partial<WatchdogFacts>, string[]]>([
