@@ -1,3 +1,4 @@
+/** Time limits that depend on how slow the machines of a pair are. */
 const ordinaryTokenMs = 3_000;
 
 /** A long token timeout indicates slow machines, so a pair's time limits grow in proportion. */

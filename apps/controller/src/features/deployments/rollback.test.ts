@@ -67,11 +67,12 @@ describe("a wrong probe path", () => {
       "0.100/24]",
       "0.100/24, 10.77.0.101/24]",
     );
-    const { code, out } = await commandLine(story)(["apply", "-f", "-", "-m", "New check"], yaml);
+    const { code, out, err } = await commandLine(story)(["apply", "-f", "-", "-m", "New check"], yaml);
     const [rollback, failed] = (await story.rig.query<DeploymentView[]>("deployments.list", { limit: 2 }))
       .data;
     const [id, rollbackId] = [failed?.id.slice(0, 8), rollback?.id.slice(0, 8)];
-    expect({ code, out }).toEqual({
+    // The test report shortens values, but not a message.
+    expect({ code, out }, `${err}\n${out.slice(out.search(/^deployment /m))}`).toEqual({
       code: 1,
       out: expect.stringContaining(
         `deployment ${id}: rolled back\nWLBS cluster web: port rule http stopped working on web-1: `,
