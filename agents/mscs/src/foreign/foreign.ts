@@ -17,9 +17,8 @@ import {
   readForeignCorosync,
   readTokenMs,
 } from "@bulkhead/pacemaker";
-import { type CommandResult, type CommandVerb, parseMscsPolicy } from "@bulkhead/protocol";
+import { type CommandResult, type CommandVerb } from "@bulkhead/protocol";
 import { handleAgents, handleInspect } from "../inspect/handlers.ts";
-import { inspectWitness } from "../inspect/index.ts";
 import { firstOutputLine } from "../inspect/machine.ts";
 import { handleWhatIf } from "../what-if.ts";
 
@@ -99,20 +98,6 @@ function localCidrs(): string[] {
   return Object.values(networkInterfaces()).flatMap((rows) => (rows ?? []).flatMap(({ cidr }) => cidr ?? []));
 }
 
-/** Inspects a machine that is not in a pair yet. `args.node` is its name. */
-async function inspectUnpairedNode(args: Record<string, string>): Promise<CommandResult> {
-  const node = args["node"] ?? "";
-  const nowMs = () => Date.now();
-  const policy = parseMscsPolicy(args["policy"] ?? "");
-  if (policy.ok && policy.value.witness?.node === node)
-    return {
-      code: "ok",
-      message: `Inspection results for ${node}`,
-      data: await inspectWitness({ run: execute, nowMs }, node),
-    };
-  return handleInspect({ node, nowMs, witness: { isTls: null, why: null } }, args);
-}
-
 /** Parses a JSON object of strings. Empty if the controller did not send one. */
 function readNames(text: string | undefined): Record<string, string> {
   const value: unknown = text === undefined ? {} : JSON.parse(text);
@@ -129,7 +114,8 @@ export async function handleUnpairedCommand(
 ): Promise<CommandResult> {
   try {
     if (verb === "mscs.whatIf") return await handleWhatIf(null, args);
-    if (verb === "mscs.inspect") return await inspectUnpairedNode(args);
+    if (verb === "mscs.inspect")
+      return await handleInspect({ node: args["node"] ?? "", nowMs: Date.now }, args);
     if (verb === "mscs.agents") return await handleAgents(args);
     if (verb !== "mscs.adoption")
       return { code: "bad-params", message: `${verb} is not supported on a node without a service` };

@@ -5,14 +5,15 @@ import { describeAgent, type Execute, execute, installedAgents } from "@bulkhead
 import { type CommandResult, parseMscsPolicy } from "@bulkhead/protocol";
 import { unsandboxed } from "../outside-sandbox.ts";
 import { readinessOf } from "../readiness/readiness.ts";
-import { type InspectOptions, inspectNode } from "./index.ts";
+import { type InspectOptions, inspectNode, inspectWitness } from "./index.ts";
 
 type Args = Record<string, string>;
 
 export interface InspectContext {
   node: string;
   nowMs(): number;
-  witness: InspectOptions["witness"];
+  /** Omitted on a machine that is not a node of a pair. */
+  witness?: InspectOptions["witness"];
   /** The named secrets that this node has, by ID. */
   secrets?: Record<string, string>;
   /** Defaults to running the real programs. */
@@ -20,19 +21,22 @@ export interface InspectContext {
 }
 
 /**
- * `args.policy` is the `MscsPolicy` as JSON. Returns `NodeFacts`, or only their readiness part if `args.only`
- * is "readiness".
+ * `args.policy` is the `MscsPolicy` as JSON. Returns `WitnessFacts` on its witness. A node returns `NodeFacts`, or
+ * only their readiness part if `args.only` is "readiness".
  */
 export async function handleInspect(context: InspectContext, args: Args): Promise<CommandResult> {
   const policy = parseMscsPolicy(args["policy"] ?? "");
   if (!policy.ok) return { code: "bad-params", message: policy.problem };
-  const { node, nowMs, witness, secrets = {}, run = execute } = context;
+  const { node, nowMs, witness = { isTls: null, why: null }, secrets = {}, run = execute } = context;
+  const result = { code: "ok", message: `Inspection results for ${node}` } as const;
+  if (policy.value.witness?.node === node)
+    return { ...result, data: await inspectWitness({ run, nowMs }, { node, policy: policy.value }) };
   const resolved = resolveSecrets(policy.value, secrets);
   const data =
     args["only"] === "readiness"
       ? await readinessOf(resolved, run)
       : await inspectNode({ run, nowMs }, { node, policy: resolved, witness });
-  return { code: "ok", message: `Inspection results for ${node}`, data };
+  return { ...result, data };
 }
 
 /** Lists the installed resource agents, or describes the parameters of `args.agent`. */

@@ -52,13 +52,13 @@ export async function inspectNode(inspector: Inspector, options: InspectOptions)
   // Run this first, because the port tests briefly bind the ports.
   const ports = await portFacts(run, policy);
   const names = [...policy.nodes.map((item) => item.node), ...(policy.witness ? [policy.witness.node] : [])];
+  // These have short time limits, which the load of the other tests would exceed on a slow machine.
+  const [peers, witness] = await Promise.all([
+    peerFacts(run, { policy, node, interfaces }),
+    witnessFact(policy, options.witness),
+  ]);
   const [network, machine, storage] = await Promise.all([
-    Promise.all([
-      peerFacts(run, { policy, node, interfaces }),
-      addressFacts(run, policy, interfaces),
-      nameFacts(names),
-      witnessFact(policy, options.witness),
-    ]),
+    Promise.all([addressFacts(run, policy, interfaces), nameFacts(names)]),
     Promise.all([
       programFacts(run, pairPrograms),
       agentFacts(run, compileCib(policy)),
@@ -68,7 +68,7 @@ export async function inspectNode(inspector: Inspector, options: InspectOptions)
     ]),
     Promise.all([diskFacts(run, policy), fencingFacts(run, policy), watchdog(run)]),
   ]);
-  const [peers, groupAddresses, resolved, witness] = network;
+  const [groupAddresses, resolved] = network;
   const [programs, agents, postgres, units, pair] = machine;
   const [disks, fencing, watchdogDevice] = storage;
   return {
@@ -93,7 +93,10 @@ export async function inspectNode(inspector: Inspector, options: InspectOptions)
   };
 }
 
-export async function inspectWitness(inspector: Inspector, node: string): Promise<WitnessFacts> {
+export async function inspectWitness(
+  inspector: Inspector,
+  { node, policy }: Pick<InspectOptions, "node" | "policy">,
+): Promise<WitnessFacts> {
   const { run } = inspector;
   const [programs, port, daemons, line] = await Promise.all([
     programFacts(run, ["corosync-qnetd"]),
@@ -103,7 +106,7 @@ export async function inspectWitness(inspector: Inspector, node: string): Promis
   ]);
   const status = line === "" ? "" : await run("corosync-qnetd-tool", ["-s"]).then(({ stdout }) => stdout);
   // Listen on the port, because the pair's nodes are testing their connection to it at the same time.
-  if (port.heldBy === null) await holdTcpPort(qnetdPort, portTestMs);
+  if (port.heldBy === null) await holdTcpPort(qnetdPort, portTestMs(policy));
   const tls = /^TLS:\s+(.*)$/m.exec(status)?.[1];
   return {
     node,

@@ -6,7 +6,6 @@ import { type Execute, execute } from "@bulkhead/pacemaker";
 import { readNodeFacts, readWitnessFacts } from "@bulkhead/protocol";
 import { expect, it } from "vitest";
 import { handleAgents, handleInspect } from "./handlers.ts";
-import { inspectWitness } from "./index.ts";
 import { findMac, interfaceFacts, peerFacts } from "./network.ts";
 import { diskFacts, fencingFacts, isInFstab } from "./storage.ts";
 
@@ -25,9 +24,8 @@ it("returns facts that the controller can parse, even if tools are missing", asy
 });
 
 it("inspects a witness", async () => {
-  expect(readWitnessFacts(await inspectWitness({ run: execute, nowMs }, "witness-1"))).toMatchObject({
-    ok: true,
-  });
+  const answer = await handleInspect({ node: "witness-1", nowMs }, { policy: JSON.stringify(samplePair()) });
+  expect(readWitnessFacts(answer.data)).toMatchObject({ ok: true });
 });
 
 it("rejects an invalid policy", async () => {

@@ -13,6 +13,7 @@ import {
   type NodeFacts,
   type PeerFact,
   type PortFact,
+  scaledToToken,
   type WitnessReachFact,
   withLocalInterfaces,
 } from "@bulkhead/core/mscs";
@@ -23,10 +24,11 @@ import { unsandboxed } from "../outside-sandbox.ts";
 import { firstOutputLine, readTextOrEmpty } from "./machine.ts";
 
 const responseTimeoutMs = 1_000;
-/** How long the machines wait for each other during the port tests, which they run at the same time. */
-export const portTestMs = 6_000;
 const qnetdPort = 5403;
 const corosyncPort = 5405;
+
+/** How long the machines wait for each other during the port tests, which they run at the same time. */
+export const portTestMs = ({ tokenMs }: MscsPolicy): number => scaledToToken(6_000, tokenMs);
 
 /** An entry in the output of `ip -json address`. */
 interface IpRow {
@@ -73,7 +75,7 @@ export async function peerFacts(
   });
   return Promise.all(
     tries.map(async ({ network, address, from, port }) => {
-      const testing = testUdpPort({ address: from, port }, { address, port }, portTestMs);
+      const testing = testUdpPort({ address: from, port }, { address, port }, portTestMs(policy));
       const roundTripMs = await connectTime(address, port);
       const mtu = interfaces.find((item) => item.addresses.some((own) => own.address === from))?.mtu ?? null;
       const isFullSizeHeard = mtu === null ? null : await passesFullMtu(run, address, mtu);
@@ -195,7 +197,7 @@ export async function witnessFact(
 ): Promise<WitnessReachFact | null> {
   if (policy.witness === null) return null;
   const { address } = policy.witness;
-  const until = performance.now() + portTestMs;
+  const until = performance.now() + portTestMs(policy);
   let outcome = await tryConnect({ address, port: qnetdPort }, responseTimeoutMs);
   // Before the pair is formed, the witness's agent listens in place of qnetd, and it may start slightly
   // later.

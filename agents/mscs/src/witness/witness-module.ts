@@ -15,7 +15,7 @@ import {
 } from "@bulkhead/pacemaker";
 import type { BundleSecrets, CommandResult, StatusReport } from "@bulkhead/protocol";
 import type { ModuleContext, ServiceModule } from "@bulkhead/runtime";
-import { inspectWitness } from "../inspect/index.ts";
+import { handleInspect } from "../inspect/handlers.ts";
 import { installPackages } from "../preflight/packages.ts";
 import {
   backUpOriginal,
@@ -101,12 +101,10 @@ export function createQnetdModule(
       }
     },
     status: () => ({ service: "witness", witness: status }),
-    async command(verb): Promise<CommandResult> {
+    async command(verb, args): Promise<CommandResult> {
       if (verb !== "mscs.inspect")
         return { code: "bad-params", message: `${verb} is not supported on a witness` };
-      const inspector = { run: execute, nowMs: () => context.clock.nowMs() };
-      const data = await inspectWitness(inspector, context.node);
-      return { code: "ok", message: `Inspection results for ${context.node}`, data };
+      return await handleInspect({ node: context.node, nowMs: () => context.clock.nowMs() }, args);
     },
     async stop({ keepDataPlane }) {
       isStopped = true;

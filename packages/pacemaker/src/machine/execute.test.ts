@@ -13,6 +13,19 @@ it("kills a program that times out", async () => {
   expect(await execute("sleep", ["60"], { timeoutMs: 50 })).toMatchObject({ code: null });
 });
 
+it("lets other work run between the starts of many programs", async () => {
+  const order: string[] = [];
+  const noteStart = (name: string) => ({
+    get timeoutMs() {
+      order.push(name);
+      setImmediate(() => order.push("other"));
+      return 15_000;
+    },
+  });
+  await Promise.all(["a", "b"].map((name) => execute("true", [], noteStart(name))));
+  expect(order.slice(0, 3)).toEqual(["a", "other", "b"]);
+});
+
 it("names the packages of a missing program", async () => {
   await expect(execute("crm_not_there", [])).rejects.toThrow(
     "apt-get install --no-install-recommends pacemaker",

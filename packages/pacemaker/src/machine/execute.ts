@@ -3,6 +3,7 @@
  * XML is always passed on stdin, never in arguments.
  */
 import { spawn } from "node:child_process";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { MissingToolError, PacemakerError } from "../errors.ts";
 
 export interface Execution {
@@ -42,7 +43,18 @@ export const searchPath: readonly string[] = [
 ];
 const environment = { PATH: searchPath.join(":"), LC_ALL: "C" };
 
-export const execute: Execute = (command, args, options = {}) =>
+let turn: Promise<void> = Promise.resolve();
+
+/**
+ * Starting a program blocks the event loop, so only one starts per turn. On a slow machine, dozens in a row would
+ * make the controller drop the link.
+ */
+export const execute: Execute = async (command, args, options) => {
+  await (turn = turn.then(() => nextTurn()));
+  return await start(command, args, options);
+};
+
+const start: Execute = (command, args, options = {}) =>
   new Promise((resolve, reject) => {
     const child = spawn(command, args, {
       env: options.timeZone === undefined ? environment : { ...environment, TZ: options.timeZone },

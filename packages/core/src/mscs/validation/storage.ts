@@ -78,7 +78,7 @@ function fileSystem(disk: Disk, facts: NodeFacts): ValidationTest {
   if (!found.isPresent) return skipped(test, "The disk is not attached.");
   if (found.fs === disk.fs) return passed(test, disk.fs);
   if (found.fs === null && isDrbdDevice(disk.device))
-    return skipped(test, "A DRBD device can be read only while it is the primary.");
+    return notApplicable(test, "A DRBD device can be read only while it is the primary.");
   const cure =
     found.fs === null
       ? `Check that this is the right device (lsblk -f). Only if the disk is new and has no partitions, run mkfs -t ${disk.fs} ${disk.device} on one node. This erases the disk.`

@@ -6,6 +6,7 @@ import {
   type Inspected,
   type MscsPolicy,
   type NodeFacts,
+  scaledToToken,
   type ValidationReport,
   validatePair,
   type WitnessFacts,
@@ -82,14 +83,16 @@ async function subjectOf(options: MscsServiceOptions, { cluster, planId }: Input
 async function inspect(options: MscsServiceOptions, policy: MscsPolicy) {
   const [first, second] = policy.nodes;
   const args = { policy: JSON.stringify(policy) };
-  const node = (name: string) => inspectOne<NodeFacts>(options, name, { args, read: readNodeFacts });
+  const timeoutMs = scaledToToken(inspectTimeoutMs, policy.tokenMs);
+  const node = (name: string) =>
+    inspectOne<NodeFacts>(options, name, { args, timeoutMs, read: readNodeFacts });
   const { witness } = policy;
   const [a, b, third] = await Promise.all([
     node(first.node),
     node(second.node),
     witness === null
       ? null
-      : inspectOne<WitnessFacts>(options, witness.node, { args, read: readWitnessFacts }),
+      : inspectOne<WitnessFacts>(options, witness.node, { args, timeoutMs, read: readWitnessFacts }),
   ]);
   return { nodes: [a, b], witness: third };
 }
@@ -97,10 +100,10 @@ async function inspect(options: MscsServiceOptions, policy: MscsPolicy) {
 async function inspectOne<T extends NodeFacts | WitnessFacts>(
   options: MscsServiceOptions,
   node: string,
-  question: { args: Record<string, string>; read(data: unknown): Parsed<T> },
+  question: { args: Record<string, string>; timeoutMs: number; read(data: unknown): Parsed<T> },
 ): Promise<Inspected<T>> {
   const verb = "mscs.inspect" as const;
-  const answer = await askNode(options, node, { verb, ...question, timeoutMs: inspectTimeoutMs });
+  const answer = await askNode(options, node, { verb, ...question });
   if ("refusal" in answer) {
     const { message, reason } = answer.refusal;
     return { node, facts: null, why: `${message}. ${reason}`, clockAheadMs: null, clockSlackMs };
