@@ -152,10 +152,14 @@ describe("a pair with watchdog fencing and DRBD", () => {
   });
 
   it("restarts a fencer that has not loaded the watchdog", async () => {
+    const fencer = "/usr/lib/pacemaker/pacemaker-fenced";
+    const devices = () => db2.sh("stonith_admin --list-registered 2>&1 || true");
+    // Only the next start is without the CIB.
+    await db2.write("/root/fencer", `#!/bin/sh\numount --lazy ${fencer}\nCIB_file=/none exec ${fencer}\n`);
     await expectNoRestart(async () => {
-      const before = await db2.sh("pidof pacemaker-fenced; stonith_admin --deregister watchdog");
-      await expect.poll(() => db2.sh("pidof pacemaker-fenced"), patience).not.toBe(before);
-      await expect.poll(() => db2.sh("stonith_admin --list-registered"), patience).toContain("watchdog");
+      await db2.sh(`chmod +x /root/fencer; mount --bind /root/fencer ${fencer}; pkill pacemaker-fence`);
+      await expect.poll(devices, patience).toContain("0 fence devices");
+      await expect.poll(devices, patience).toContain("watchdog");
       await expectRecovery();
     });
   });
