@@ -35,6 +35,8 @@ it("names the packages of a missing program", async () => {
 
 it("uses the tool's last output lines as the error", async () => {
   await expect(executeOk(execute, ["sh", "-c", "echo cause >&2; exit 7"])).rejects.toThrow("cause (exit 7)");
+  const slow = executeOk(execute, ["sh", "-c", "echo 81ed; exec sleep 60"], { timeoutMs: 300 });
+  await expect(slow).rejects.toThrow("sh -c: no message (timed out or killed)");
   const xml = "<errors>\n<error>no plan</error>\n</errors>\n</status>";
   await expect(executeOk(execute, ["sh", "-c", `echo "${xml}"; exit 1`])).rejects.toThrow("no plan (exit 1)");
 });
