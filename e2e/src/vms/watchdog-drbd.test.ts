@@ -164,38 +164,6 @@ describe("a pair with watchdog fencing and DRBD", () => {
     });
   });
 
-  it("resets no node when the watchdog is turned off, or on with other timers", async () => {
-    running.push(startBmc(db1, "10.77.0.211"), startBmc(db2, "10.77.0.212"));
-    for (const vm of [db1, db2]) {
-      await vm.write("/root/ipmi-password", `#!/bin/sh\necho ${bmcLogin.password}\n`);
-      await vm.sh("chmod 700 /root/ipmi-password; sync");
-    }
-    const both = drbdFleetFile.replace("watchdog: true", `${ipmi}, $&`);
-    const steps = [
-      { file: both.replace(", watchdog: true", ""), watchdog: /^inactive/ },
-      { file: both, watchdog: /^active 32$/ },
-      { file: both.replace("tokenMs: 10000", "tokenMs: 11000"), watchdog: /^active 35$/ },
-    ];
-    const server = async () => (await ownerOf("sql")).sh("head -n 1 /srv/sql/data/postmaster.pid");
-    const before = await server();
-    await expectNoRestart(async () => {
-      for (const { file, watchdog } of steps) {
-        console.log(await withFleetFile(file, "apply", "--yes"));
-        await expectRecovery();
-        for (const vm of [db1, db2])
-          expect(await vm.sh("cd /sys/class/watchdog/watchdog0; echo $(cat state timeout)")).toMatch(
-            watchdog,
-          );
-      }
-    });
-    expect(await server()).toBe(before);
-  });
-
-  it("falls back to the watchdog if the BMC has lost power too", async () => {
-    await Promise.all(running.splice(-2).map((bmc) => bmc.stop()));
-    await cutPowerOfOwner();
-  });
-
   it("resets no node when the cluster software stops, or a node is evicted and rebuilt", async () => {
     const standby = peerOf(await ownerOf("sql"));
     await expectNoRestart(async () => {
@@ -226,5 +194,38 @@ describe("a pair with watchdog fencing and DRBD", () => {
     await owner.booted(boot);
     await Promise.all([peerOf(owner), witness].map((vm) => vm.setConnected(true)));
     await expectRecovery();
+  });
+
+  // These come last, because the checks of an IPMI device take most of an emulated CPU.
+  it("resets no node when the watchdog is turned off, or on with other timers", async () => {
+    running.push(startBmc(db1, "10.77.0.211"), startBmc(db2, "10.77.0.212"));
+    for (const vm of [db1, db2]) {
+      await vm.write("/root/ipmi-password", `#!/bin/sh\necho ${bmcLogin.password}\n`);
+      await vm.sh("chmod 700 /root/ipmi-password; sync");
+    }
+    const both = drbdFleetFile.replace("watchdog: true", `${ipmi}, $&`);
+    const steps = [
+      { file: both.replace(", watchdog: true", ""), watchdog: /^inactive/ },
+      { file: both, watchdog: /^active 32$/ },
+      { file: both.replace("tokenMs: 10000", "tokenMs: 11000"), watchdog: /^active 35$/ },
+    ];
+    const server = async () => (await ownerOf("sql")).sh("head -n 1 /srv/sql/data/postmaster.pid");
+    const before = await server();
+    await expectNoRestart(async () => {
+      for (const { file, watchdog } of steps) {
+        console.log(await withFleetFile(file, "apply", "--yes"));
+        await expectRecovery();
+        for (const vm of [db1, db2])
+          expect(await vm.sh("cd /sys/class/watchdog/watchdog0; echo $(cat state timeout)")).toMatch(
+            watchdog,
+          );
+      }
+    });
+    expect(await server()).toBe(before);
+  });
+
+  it("falls back to the watchdog if the BMC has lost power too", async () => {
+    await Promise.all(running.splice(-2).map((bmc) => bmc.stop()));
+    await cutPowerOfOwner();
   });
 });
