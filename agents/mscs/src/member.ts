@@ -71,7 +71,6 @@ export function createMember(context: ModuleContext, tools: SetupTools, active: 
       revert: () => revert(member),
     }),
   });
-  let isRecovered = false;
   const member: Member = {
     node: context.node,
     tracker,
@@ -82,9 +81,7 @@ export function createMember(context: ModuleContext, tools: SetupTools, active: 
     lastApplied: null,
     async apply() {
       await applyPolicy(context.node, member, records);
-      if (isRecovered || member.model === null) return;
-      await commandRunner.recover();
-      isRecovered = true;
+      if (member.model !== null) await commandRunner.recover();
     },
   };
   return member;

@@ -72,8 +72,35 @@ export function createCommandRunner(options: CommandRunnerOptions) {
     return ended;
   }
 
+  /** The operations that were running when the agent last stopped. */
+  let interrupted: PairOperation[] | null = null;
+  let recovery: Promise<void> | null = null;
+
+  async function cleanUp(): Promise<void> {
+    interrupted ??= (await store.load()).filter(({ state }) => state === "running");
+    const tools = options.tools();
+    for (const operation of interrupted.filter(({ id }) => store.find(id)?.state === "running")) {
+      const { order, deadlineAt } = operation;
+      await buildPlan({ tools, command: order, before: await runner.read(), deadlineAt }).cleanup?.();
+      const message =
+        "The agent restarted during the operation. Pacemaker will finish any actions it had started";
+      await store.put({ ...operation, state: "failed", endedAt: clock.nowMs(), message });
+    }
+    await tools.actions.unpin(tools.node, null);
+  }
+
+  /** Cleans up interrupted operations, once. Needs Pacemaker. If it rejects, the next call tries again. */
+  function recover(): Promise<void> {
+    return (recovery ??= cleanUp().catch((error: unknown) => {
+      recovery = null;
+      throw error;
+    }));
+  }
+
   return {
     async submit(request: CommandRequest) {
+      // A later cleanup would undo this command. Some commands must also work without Pacemaker.
+      await recover().catch(() => undefined);
       const known = store.find(request.id);
       if (known !== undefined) return { operation: known, refusal: null, finished: Promise.resolve(known) };
       const tools = options.tools();
@@ -103,21 +130,7 @@ export function createCommandRunner(options: CommandRunnerOptions) {
       };
     },
 
-    /**
-     * Cleans up interrupted operations. Call it once, when Pacemaker first responds. Rejects if the cleanup
-     * fails.
-     */
-    async recover() {
-      const tools = options.tools();
-      for (const operation of (await store.load()).filter(({ state }) => state === "running")) {
-        const { order, deadlineAt } = operation;
-        await buildPlan({ tools, command: order, before: await runner.read(), deadlineAt }).cleanup?.();
-        const message =
-          "The agent restarted during the operation. Pacemaker will finish any actions it had started";
-        await store.put({ ...operation, state: "failed", endedAt: clock.nowMs(), message });
-      }
-      await tools.actions.unpin(tools.node, null);
-    },
+    recover,
   };
 }
 

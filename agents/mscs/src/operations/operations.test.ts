@@ -160,6 +160,19 @@ it("cleans up after an agent that crashed during an operation", async () => {
   await next.stop({ keepDataPlane: true });
 });
 
+it("does not take a command that arrives during its startup for an interrupted one", async () => {
+  await using it = await createHarness();
+  // This is the last step of applying the first policy.
+  it.runner.actions.detectColdStart = async () => {
+    await give(it, { deadlineS: 360_000 }, "");
+    await vi.waitFor(() => expect(cibOf(it)).toContain("bulkhead-run-move-db-1-sql"));
+    return false;
+  };
+  await it.module.apply(nodePolicy(), secrets);
+  expect(actsOf(it)).toMatchObject([{ state: "running" }]);
+  expect(cibOf(it)).toContain("bulkhead-run-move-db-1-sql");
+});
+
 it("pauses a node so that it keeps its groups but accepts no new ones, and resumes it", async () => {
   await using it = await createHarness();
   await it.module.apply(nodePolicy(), secrets);

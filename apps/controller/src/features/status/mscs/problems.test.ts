@@ -165,6 +165,22 @@ describe("why", () => {
     expect(look().causes).toMatchObject([{ code: "order", severity: "note" }]);
   });
 
+  it("does not show the result of an evicted node while the other node is silent", () => {
+    const { report, look, live } = setUp();
+    report();
+    const order = { verb: "evict", object: { kind: "node", name: "db-1" } };
+    const act = { id: "a", order, by: "me", startedAt: 0, deadlineAt: 9, steps: [], message: "" };
+    const ends = { "db-1": { state: "done", endedAt: 1 }, "db-2": { state: "running", endedAt: null } };
+    for (const [node, end] of Object.entries(ends)) {
+      const status = samplePairStatus(node, sampleView());
+      const acts = [{ ...act, ...end }] as unknown as typeof status.acts;
+      live.status(node, { service: "mscs", mscs: { ...status, acts } });
+    }
+    expect(look().acts).toMatchObject([{ node: "db-2", state: "running" }]);
+    live.offline("db-2");
+    expect(look().acts).toEqual([]);
+  });
+
   it("does not report a single heartbeat network as a lack of protection", () => {
     const { report, look } = setUp();
     report({

@@ -4,6 +4,7 @@ import {
   type FailoverRecord,
   fencingSummary,
   type MscsPolicy,
+  type PairOperation,
   protectionOf,
   watchdogId,
   withFullReasons,
@@ -91,16 +92,16 @@ function nodeView(
  * otherwise. If both nodes take part (evict, rebuild), the outcome comes from the node that is not the target.
  */
 function operationsOf(nodes: readonly NodeReport[], best: ReportedView | null): MscsSnapshot["acts"] {
-  const all = nodes
+  const isSecondary = ({ id, order }: PairOperation, node: string) =>
+    order.object.name === node &&
+    nodes.some((other) => other.node !== node && other.status?.acts.some((act) => act.id === id));
+  return nodes
     .flatMap(({ node, status, isFresh }) =>
       status === null || best === null
         ? []
         : status.acts
-            .filter((act) => act.endedAt !== null || isFresh)
+            .filter((act) => (act.endedAt !== null || isFresh) && !isSecondary(act, node))
             .map((act) => ({ ...act, node, message: withFullReasons(act.message, status.view, best.view) })),
     )
     .sort((a, b) => b.startedAt - a.startedAt);
-  const isSecondary = ({ id, node, order }: (typeof all)[number]) =>
-    order.object.name === node && all.some((other) => other.id === id && other.node !== node);
-  return all.filter((act) => !isSecondary(act));
 }
