@@ -82,7 +82,9 @@ export async function executeOk(
   const done = await run(command, args, options);
   if (done.code === 0) return done.stdout;
   // The output of a killed program is an incomplete result, not an error message.
-  const output = errorLines(done.code === null ? { ...done, stdout: "" } : done).join("; ").slice(0, 500);
+  const output = errorLines(done.code === null ? { ...done, stdout: "" } : done)
+    .join("; ")
+    .slice(0, 500);
   throw new PacemakerError(
     `${command} ${args[0] ?? ""}: ${output || "no message"} (${done.code === null ? "timed out or killed" : `exit ${done.code}`})`,
     done.code,
