@@ -68,9 +68,9 @@ function declareFlow(context: RenderContext, flow: Flow): void {
   netdev.chain(flow.id, []);
   netdev.chain(flow.id, [
     ...sourceLines(context, flow),
-    ...(hasDrainers(context, flow) ? [toDrainersLine(context, flow)] : []),
-    // The front host checks this first, because such a client must not be forwarded to the bucket's owner.
+    // The front host checks this first: such a client must not go to the bucket's owner, or twice to a host that drains it.
     ...(context.plane.isFront ? elsewhereLines(context, flow) : []),
+    ...(hasDrainers(context, flow) ? [toDrainersLine(context, flow)] : []),
     ...foreignLines(context, flow, shape),
     ...(shape.kept === "none" ? [] : keptLines(context, flow, shape)),
   ]);
