@@ -36,11 +36,14 @@ export interface Member {
   readonly commandRunner: CommandRunner;
   readonly tools: SetupTools;
   active: ActivePolicy;
-  /** The model written to Pacemaker, or null until `inForce` has been applied. */
+  /**
+   * The model written to Pacemaker. Null until `active` has been applied, and from when the node begins to leave, so
+   * that no reconciler starts a daemon that was just stopped.
+   */
   model: CibModel | null;
   /** The last policy that was applied since the agent started. It is kept if a newer one is refused. */
   lastApplied: MscsPolicy | null;
-  /** Applies `inForce`. Rejects with a message for the admin. */
+  /** Applies `active`. Rejects with a message for the admin. */
   apply(): Promise<void>;
 }
 
@@ -207,11 +210,12 @@ function localCluster(node: string, member: Member, records: StateFiles): LocalC
     actions: tools.runner.actions,
     async leave() {
       await writeEvicted(records.evicted, node);
-      await releaseNode(tools, [records.policy]);
       member.model = null;
+      await releaseNode(tools, [records.policy]);
       member.tracker.setError(evictedText(node, member.active.policy));
     },
     async rejoin() {
+      member.model = null;
       await stopCluster(tools);
       await removeCib(tools.paths);
       await writeEvicted(records.evicted, null);

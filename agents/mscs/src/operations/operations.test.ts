@@ -361,6 +361,24 @@ it("stops Pacemaker when evicted, and stays out across restarts until it is rebu
   expect([...it.runner.running]).toEqual(["corosync", "corosync-qdevice", "pacemaker"]);
 });
 
+it.each(["evict", "rebuild"] as const)("pauses its reconcilers while %s stops the daemons", async (verb) => {
+  await using it = await createHarness("db-2");
+  await it.module.apply(nodePolicy(), secrets);
+  const { stop } = it.runner.units;
+  const reported: unknown[] = [];
+  it.runner.units.stop = async (unit) => {
+    await stop(unit);
+    // The drift check pauses along with the reconcilers, and needs no real daemon.
+    it.runner.drift = ["group sql is missing"];
+    it.runner.view = { ...it.runner.view, cibEpoch: `0.${reported.length + 2}.0` };
+    await it.module.command("mscs.groups", {});
+    const status = it.module.status();
+    reported.push(status.service === "mscs" && status.mscs.drift);
+  };
+  expect(await give(it, { verb, object: db2 })).toMatchObject({ code: "ok" });
+  expect(reported).toEqual([[], [], []]);
+});
+
 it("does not restart qdevice on a lone node, which would lose quorum", async () => {
   await using it = await createHarness();
   await it.module.apply(nodePolicy(), secrets);
