@@ -21,11 +21,15 @@ SBD_OPTS="-n ${node}"
 `;
 }
 
-/** Unlike `SBD_DELAY_START`, this delays only a start right after a boot. */
-export function sbdDropIn({ bootDelayS }: WatchdogSettings): string {
+/**
+ * Unlike `SBD_DELAY_START`, this delays only a start right after a boot. udev may still be loading the watchdog's driver by
+ * then, and Pacemaker would not start if sbd failed.
+ */
+export function sbdDropIn({ bootDelayS, device }: WatchdogSettings): string {
   return `${corosyncConfHeader}
 [Service]
 ExecStartPre=/bin/sh -c 'while [ $$(cut -d . -f 1 /proc/uptime) -lt ${bootDelayS} ]; do sleep 1; done'
+ExecStartPre=-udevadm settle --timeout=60 --exit-if-exists=${device}
 TimeoutStartSec=${bootDelayS + 90}
 `;
 }
