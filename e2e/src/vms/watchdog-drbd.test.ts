@@ -103,6 +103,46 @@ describe("a pair with watchdog fencing and DRBD", () => {
     await expectRecovery();
   });
 
+  it("resets no node when the cluster software stops, or a node is evicted and rebuilt", async () => {
+    const standby = peerOf(await ownerOf("sql"));
+    await expectNoRestart(async () => {
+      // Longer than the watchdog's timeout.
+      await standby.sh("systemctl stop pacemaker; sleep 50; systemctl start pacemaker");
+      await standby.sh("systemctl restart bulkhead-agent");
+      await expectRecovery();
+      await expectSuccess(bulkhead("mscs", "evict", `data:${standby.name}`, "--yes"));
+      expect(await standby.sh("cat /sys/class/watchdog/watchdog0/state")).toBe("inactive");
+      await expectSuccess(bulkhead("mscs", "rebuild", `data:${standby.name}`, "--yes"));
+      await expectRecovery();
+    });
+  });
+
+  it("shuts down cleanly in a reboot, and waits for a watchdog driver that loads late", async () => {
+    const owner = await ownerOf("sql");
+    // sbd's boot delay is 121 s.
+    const wait = "while [ $(cut -d . -f 1 /proc/uptime) -lt 145 ]; do sleep 1; done";
+    await owner.write(
+      "/etc/modprobe.d/late.conf",
+      `install i6300esb ${wait}; modprobe --ignore-install i6300esb\n`,
+    );
+    await reboot(owner);
+    await owner.sh("rm /etc/modprobe.d/late.conf; sync");
+    expect(await owner.sh("journalctl --boot -1 --lines 50")).toContain("reboot.target");
+    await expectRecovery();
+    expect(await owner.sh("journalctl --boot --unit sbd")).not.toContain("Failed to start");
+  });
+
+  it("resets a lone node that loses the witness, and starts again once both are back", async () => {
+    const owner = await ownerOf("sql");
+    const boot = await owner.booted();
+    await peerOf(owner).setConnected(false);
+    await expectUnprotected(/is (down|lost)/);
+    await witness.setConnected(false);
+    await owner.booted(boot);
+    await Promise.all([peerOf(owner), witness].map((vm) => vm.setConnected(true)));
+    await expectRecovery();
+  });
+
   it("loses no row in a power loss, and copies the changes to the returning node", cutPowerOfOwner);
 
   it("takes over from a node whose cluster software hangs only after its watchdog has reset it", async () => {
@@ -164,39 +204,7 @@ describe("a pair with watchdog fencing and DRBD", () => {
     });
   });
 
-  it("resets no node when the cluster software stops, or a node is evicted and rebuilt", async () => {
-    const standby = peerOf(await ownerOf("sql"));
-    await expectNoRestart(async () => {
-      // Longer than the watchdog's timeout.
-      await standby.sh("systemctl stop pacemaker; sleep 50; systemctl start pacemaker");
-      await standby.sh("systemctl restart bulkhead-agent");
-      await expectRecovery();
-      await expectSuccess(bulkhead("mscs", "evict", `data:${standby.name}`, "--yes"));
-      expect(await standby.sh("cat /sys/class/watchdog/watchdog0/state")).toBe("inactive");
-      await expectSuccess(bulkhead("mscs", "rebuild", `data:${standby.name}`, "--yes"));
-      await expectRecovery();
-    });
-  });
-
-  it("shuts down cleanly in a reboot", async () => {
-    const owner = await ownerOf("sql");
-    await reboot(owner);
-    expect(await owner.sh("journalctl --boot -1 --lines 50")).toContain("reboot.target");
-    await expectRecovery();
-  });
-
-  it("resets a lone node that loses the witness, and starts again once both are back", async () => {
-    const owner = await ownerOf("sql");
-    const boot = await owner.booted();
-    await peerOf(owner).setConnected(false);
-    await expectUnprotected(/is (down|lost)/);
-    await witness.setConnected(false);
-    await owner.booted(boot);
-    await Promise.all([peerOf(owner), witness].map((vm) => vm.setConnected(true)));
-    await expectRecovery();
-  });
-
-  // These come last, because the checks of an IPMI device take most of an emulated CPU.
+  // These come late, because the checks of an IPMI device take most of an emulated CPU.
   it("resets no node when the watchdog is turned off, or on with other timers", async () => {
     running.push(startBmc(db1, "10.77.0.211"), startBmc(db2, "10.77.0.212"));
     for (const vm of [db1, db2]) {
@@ -227,5 +235,15 @@ describe("a pair with watchdog fencing and DRBD", () => {
   it("falls back to the watchdog if the BMC has lost power too", async () => {
     await Promise.all(running.splice(-2).map((bmc) => bmc.stop()));
     await cutPowerOfOwner();
+  });
+
+  it("resets no node when the agent is uninstalled", async () => {
+    const standby = peerOf(await ownerOf("sql"));
+    await expectNoRestart(async () => {
+      await standby.sh("bulkhead-agent uninstall --force");
+      expect(await standby.sh("sleep 60; cat /sys/class/watchdog/watchdog0/state")).toBe("inactive");
+      await expectUnprotected(/is down/);
+      expect(await ledger.lostRows()).toEqual([]);
+    });
   });
 });
