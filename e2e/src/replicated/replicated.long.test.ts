@@ -148,6 +148,23 @@ describe("failover", () => {
   });
 });
 
+describe("an evicted primary", () => {
+  it("hands over, runs nothing, and is the replica after a rebuild", async () => {
+    const { primary, replica } = await protectedPair();
+    await whileWriting(async () => {
+      await mscs("evict", `data:${primary}`, "--yes");
+      await nextWrite();
+      expect(await owner()).toBe(replica);
+      expect(await sh(primary, "pgrep -l '^(corosync|pacemaker|postgres)' || true")).toBe("");
+      const units = "systemctl is-enabled corosync corosync-qdevice pacemaker || true";
+      expect(await sh(primary, units)).toBe("disabled\ndisabled\ndisabled");
+      await mscs("rebuild", `data:${primary}`, "--yes");
+      expect(await protectedPair()).toEqual({ primary: replica, replica: primary });
+    });
+    expect(await keptData(primary)).toBe("");
+  });
+});
+
 describe("nodes that return in the wrong order", () => {
   it("leaves an outdated replica read-only until the primary is back", async () => {
     const { primary, replica } = await strandReplica("waited");
