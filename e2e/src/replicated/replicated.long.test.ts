@@ -107,6 +107,10 @@ describe("failover", () => {
     await sh(primary, "pkill -STOP -f '^postgres: walsender'");
     await sql(primary, "SET synchronous_commit = local; INSERT INTO visits VALUES ('rewound', 1)");
     await lose(primary);
+    // Until the controller notices the loss, it may send the command to the lost node.
+    await expect
+      .poll(async () => (await snapshot()).nodes.find(({ name }) => name === primary)?.online, patience)
+      .toBe(false);
     await mscs("maintenance", "data", "off");
     await expect.poll(owner, patience).toBe(replica);
     await heal(primary);
