@@ -76,6 +76,14 @@ export async function hosts(): Promise<HostSnapshot[]> {
   return (await snapshot()).wlbs[0]?.hosts ?? [];
 }
 
+/** Waits until the controller has noticed that the node is gone. */
+export async function waitUntilOffline(node: string): Promise<void> {
+  await until(`${node} to go down`, async () => {
+    const seen = (await snapshot()).nodes.find(({ name }) => name === node);
+    return seen?.online === false ? true : null;
+  });
+}
+
 /** The lab's pair, or null if it is not deployed. */
 export async function pair() {
   return (await snapshot()).mscs.find(({ name }) => name === "data") ?? null;

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { applyEdited, snapshot } from "../fleet.ts";
+import { applyEdited, snapshot, waitUntilOffline } from "../fleet.ts";
 import { data, inClient, inNode, mutate, type ProcessResult, runProgram, until, url } from "../system.ts";
 import { Background } from "./background.ts";
 import { checkout, command, installCommandFor, type Role } from "./readme.ts";
@@ -124,10 +124,7 @@ export async function apply(yaml: string): Promise<void> {
 /** Reboots the node from its shell, and resolves once its agent has reconnected. */
 export async function reboot(node: string): Promise<void> {
   await expectSuccess(inNode(node, ["systemctl", "reboot"]));
-  await until(`${node} to go down`, async () => {
-    const seen = (await snapshot()).nodes.find(({ name }) => name === node);
-    return seen?.online === false ? true : null;
-  });
+  await waitUntilOffline(node);
   await waitUntilOnline([node]);
 }
 
