@@ -13,10 +13,11 @@ import { runOnTemporarySystem } from "./lib/temporary-system.ts";
 const usage = `Usage: npm run faults:mscs -- [options]
 
   --rounds N     how many times to inject each fault (default 5)
-  --replicated   inject random faults into replicated PostgreSQL instead, some of them two in a row
-  --count N      with --replicated: how many faults to inject (default 200)
+  --replicated   mix random faults and admin actions on replicated PostgreSQL instead
+  --count N      with --replicated: how many faults and admin actions in total (default 200)
   --seed N       with --replicated: repeat the faults of the run that printed this seed (default random)
-  --only LIST    faults to inject, comma separated (default all)
+  --only LIST    faults and admin actions to use, comma separated (default all)
+  --token-ms N   Corosync token timeout, 1000 to 30000 (default 1000); raise it on a busy machine
   --json FILE    where to write the results (default .bulkhead/faults/results.json in the checkout); the Pacemaker and
                  Corosync logs of failed or slow rounds are saved next to it
   --help         show this help
@@ -30,22 +31,31 @@ async function main(): Promise<number> {
     replicated: { type: "boolean", default: false },
     count: { type: "string", default: "200" },
     seed: { type: "string", default: String(randomInt(1, 1_000_000)) },
+    "token-ms": { type: "string", default: "1000" },
     only: { type: "string" },
     json: { type: "string", default: path.join(root, ".bulkhead/faults/results.json") },
   } as const;
-  const { rounds, replicated, count, seed, only, json } = parseArgumentsOrHelp(options, usage);
-  requireNumbers({ rounds, count, seed });
+  const {
+    rounds,
+    replicated,
+    count,
+    seed,
+    only,
+    json,
+    "token-ms": tokenMs,
+  } = parseArgumentsOrHelp(options, usage);
+  requireNumbers({ rounds, count, seed, "token-ms": tokenMs });
   const common = ["--json", userPath(json), ...(only ? ["--only", only] : [])];
   if (!replicated)
     return runOnTemporarySystem({
       program: "e2e/src/faults/main.ts",
       args: ["--rounds", rounds, ...common],
-      startArguments: [],
+      startArguments: ["--token-ms", tokenMs],
     });
   return runOnTemporarySystem({
     program: "e2e/src/replicated-faults/main.ts",
     args: ["--count", count, "--seed", seed, ...common],
-    startArguments: ["--pairs", "replicated"],
+    startArguments: ["--pairs", "replicated", "--token-ms", tokenMs],
   });
 }
 

@@ -31,6 +31,7 @@ export interface ServiceSnapshot {
   name: string;
   state: string;
   reason: string | null;
+  affectsClients: boolean;
 }
 
 export interface Snapshot {

@@ -8,10 +8,14 @@ const logs = ["/var/log/pacemaker/pacemaker.log", "/var/log/corosync/corosync.lo
 const keptBytes = 2_000_000;
 
 /** Writes files named NODE-LOG to `directory`. They are empty for an unreachable node. */
-export async function saveLogs(directory: string, nodes: readonly string[]): Promise<void> {
+export async function saveLogs(
+  directory: string,
+  nodes: readonly string[],
+  moreLogs: readonly string[] = [],
+): Promise<void> {
   mkdirSync(directory, { recursive: true });
   for (const node of nodes) {
-    for (const log of logs) {
+    for (const log of [...logs, ...moreLogs]) {
       const { stdout } = await inNode(node, ["tail", "-c", `${keptBytes}`, log]).catch(() => ({
         stdout: "",
       }));

@@ -1,7 +1,7 @@
 /** Runs the watcher and the writers during a test of the pair, and collects their reports. */
 import { spawn } from "node:child_process";
 import { join } from "node:path";
-import { data, inClient, inNode, until } from "../system.ts";
+import { data, inClient, inNode, outputOf, until } from "../system.ts";
 import { addresses, type WatchReport } from "./watched-resources.ts";
 
 /** The report that a writer prints on exit. */
@@ -12,6 +12,11 @@ export interface WriterReport {
   unknown: number;
   /** Writes that were acknowledged but lost; null = the server did not respond to the final read. */
   missing: { seq: number; at: number }[] | null;
+}
+
+interface LedgerReport extends WriterReport {
+  /** The times of the acknowledgments, and of a primary's answers while the writer was idle. */
+  answeredAt: number[];
 }
 
 export interface Watcher {
@@ -42,11 +47,16 @@ export async function startWatcher(nodes: readonly [string, string]): Promise<Wa
   };
 }
 
-export interface Writer {
-  /** Resolves when the next write is acknowledged. Rejects after a minute without one. */
-  acknowledged(): Promise<unknown>;
+export interface Writer<Report = WriterReport> {
+  /** Resolves when the next write is acknowledged. Rejects after the timeout, by default a minute. */
+  acknowledged(timeoutMs?: number): Promise<unknown>;
   /** Stops writing and reads back all acknowledged writes. */
-  end(): Promise<WriterReport>;
+  end(): Promise<Report>;
+}
+
+export interface PooledWriter extends Writer<LedgerReport> {
+  /** An idle writer commits nothing, and `acknowledged` waits for an answer from a primary. */
+  setIdle(isIdle: boolean): Promise<unknown>;
 }
 
 const writers = {
@@ -54,18 +64,39 @@ const writers = {
   queue: { program: "queue-writer.mjs", host: addresses["address queue"], everyMs: 20 },
 } as const;
 
+/** The name is unique because a writer from an interrupted run may still be running. */
+const stopFileFor = (group: string): string => `/tmp/stop-writer-${group}-${Date.now()}`;
+
 /** Resolves once the first write has been acknowledged. */
-export async function startWriter(group: keyof typeof writers): Promise<Writer> {
+export const startWriter = (group: keyof typeof writers): Promise<Writer> =>
+  launchWriter(group, stopFileFor(group));
+
+/** A writer to PostgreSQL that also keeps one connection open, as an application's pool does. */
+export async function startPooledWriter(): Promise<PooledWriter> {
+  const stop = stopFileFor("sql");
+  return {
+    ...(await launchWriter<LedgerReport>("sql", stop, "pooled")),
+    setIdle: (isIdle) => outputOf("client", [...(isIdle ? ["touch"] : ["rm", "-f"]), `${stop}.idle`]),
+  };
+}
+
+async function launchWriter<Report>(
+  group: keyof typeof writers,
+  stop: string,
+  ...options: string[]
+): Promise<Writer<Report>> {
   const { program, host, everyMs } = writers[group];
-  // The name is unique because a writer from an interrupted run may still be running.
-  const stop = `/tmp/stop-writer-${group}-${Date.now()}`;
-  const running = inClient<WriterReport>(program, host, stop, String(everyMs));
+  const running = inClient<Report>(program, host, stop, String(everyMs), ...options);
   // `end` returns this promise. Until then, a failure must not crash this process.
   running.catch(() => undefined);
-  const acknowledged = async () => {
+  const acknowledged = async (timeoutMs?: number) => {
     const since = Date.now();
     const last = async () => Number((await inNode("client", ["cat", `${stop}.running`])).stdout);
-    await until(`a write to ${group} to be acknowledged`, async () => ((await last()) > since ? true : null));
+    await until(
+      `a write to ${group} to be acknowledged`,
+      async () => ((await last()) > since ? true : null),
+      timeoutMs,
+    );
   };
   await acknowledged();
   return {

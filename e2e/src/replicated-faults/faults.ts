@@ -4,6 +4,8 @@ import { bulkhead, inNode, lab, outputOf } from "../system.ts";
 export const pairNodes = ["db-1", "db-2"] as const;
 export const witness = "witness-1";
 
+export type Role = "primary" | "replica";
+
 export interface Fault {
   name: string;
   /** How often it is drawn, relative to the others. */
@@ -14,6 +16,10 @@ export interface Fault {
   clear?(node: string): Promise<unknown>;
   /** Writes may stop until the fault is cleared. */
   mayStopWrites?: true;
+  /** If it hits the primary, the replica must take over. */
+  needsTakeover?: true;
+  /** Writes must resume even if the pair is not protected. */
+  sparesServer?: true;
 }
 
 export const peerOf = (node: string): string => (node === "db-1" ? "db-2" : "db-1");
@@ -41,20 +47,26 @@ const replicationFilter = `table inet lab_fault {
 }`;
 
 export const faults: readonly Fault[] = [
-  { name: "power", weight: 5, inject: (node) => lab({ verb: "kill", node }) },
+  { name: "power", weight: 5, inject: (node) => lab({ verb: "kill", node }), needsTakeover: true },
   {
     name: "power-both",
     weight: 2,
     inject: (node) => Promise.all([node, peerOf(node)].map((one) => lab({ verb: "kill", node: one }))),
     mayStopWrites: true,
   },
-  { name: "freeze", weight: 2, inject: (node) => lab({ verb: "freeze", node }) },
-  { name: "reboot", weight: 2, inject: (node) => outputOf(node, ["systemctl", "reboot", "--no-block"]) },
-  cut("all", 2),
-  cut("eth0", 2),
-  cut("hb0", 1),
+  { name: "freeze", weight: 2, inject: (node) => lab({ verb: "freeze", node }), needsTakeover: true },
+  {
+    name: "reboot",
+    weight: 2,
+    inject: (node) => outputOf(node, ["systemctl", "reboot", "--no-block"]),
+    needsTakeover: true,
+  },
+  { ...cut("all", 2), needsTakeover: true },
+  { ...cut("eth0", 2), needsTakeover: true },
+  { ...cut("hb0", 1), sparesServer: true },
   {
     name: "cut-replication",
+    sparesServer: true,
     weight: 2,
     inject: (node) => outputOf(node, ["nft", "-f", "-"], replicationFilter),
     clear: (node) => inNode(node, ["nft", "delete", "table", "inet", "lab_fault"]),
@@ -70,8 +82,8 @@ export const faults: readonly Fault[] = [
   killed("pacemaker-based", 1),
   killed("pacemaker-controld", 1),
   killed("pacemaker-attrd", 1),
-  killed("bulkhead-agent", 1),
-  { name: "witness", weight: 1, inject: () => lab({ verb: "kill", node: witness }) },
+  { ...killed("bulkhead-agent", 1), sparesServer: true },
+  { name: "witness", weight: 1, inject: () => lab({ verb: "kill", node: witness }), sparesServer: true },
   {
     name: "disk-full",
     weight: 1,
@@ -80,6 +92,7 @@ export const faults: readonly Fault[] = [
   },
   {
     name: "move",
+    sparesServer: true,
     weight: 2,
     // Not awaited, so that a second fault can hit the switchover. A refusal is a valid result.
     inject: () => Promise.resolve(void bulkhead("mscs", "move", "data:sql")),

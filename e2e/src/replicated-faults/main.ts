@@ -9,9 +9,10 @@ import { randomFrom } from "@bulkhead/testkit/random";
 import { saveLogs } from "../faults/logs.ts";
 import { applyEdited, steadyTraffic, webHosts } from "../fleet.ts";
 import { lab } from "../system.ts";
-import { type Fault, faults, pairNodes } from "./faults.ts";
-import { type RunResult, runScenario } from "./run.ts";
-import { drawScenario } from "./scenario.ts";
+import { adminActions, enableArchiving } from "./admin-actions.ts";
+import { faults, pairNodes } from "./faults.ts";
+import { hiddenWaitLimitMs, type RunResult, runScenario } from "./run.ts";
+import { type Choices, drawScenario } from "./scenario.ts";
 
 const { values } = parseArgs({
   options: {
@@ -22,14 +23,15 @@ const { values } = parseArgs({
   },
 });
 
-/** The faults selected by `--only`. Throws on an unknown name. */
-function selectedFaults(): Fault[] {
-  const known = faults.map(({ name }) => name);
+/** The faults and admin actions selected by `--only`. Throws on an unknown name. */
+function selectedChoices(): Choices {
+  const known = [...faults, ...adminActions].map(({ name }) => name);
   const names = values.only?.split(",") ?? known;
   const unknown = names.filter((name) => !known.includes(name));
   if (unknown.length > 0)
     throw new Error(`Unknown fault "${unknown.join(", ")}". Choose from: ${known.join(", ")}.`);
-  return faults.filter(({ name }) => names.includes(name));
+  const isSelected = ({ name }: { name: string }): boolean => names.includes(name);
+  return { faults: faults.filter(isSelected), actions: adminActions.filter(isSelected) };
 }
 
 /** Raises the failover limit, which hundreds of faults would reach, and turns off the front tier, which takes no part. */
@@ -37,6 +39,7 @@ async function prepareLab(): Promise<void> {
   await applyEdited((yaml) => yaml.replace(/threshold: 100\b/, "threshold: 1000"));
   await steadyTraffic("stop");
   for (const node of webHosts) await lab({ verb: "kill", node });
+  await enableArchiving();
 }
 
 async function saveResults(file: string, results: readonly RunResult[]): Promise<void> {
@@ -44,23 +47,26 @@ async function saveResults(file: string, results: readonly RunResult[]): Promise
   writeFileSync(file, `${JSON.stringify({ seed: Number(values.seed), results }, null, 1)}\n`);
   const last = results.at(-1);
   if (last !== undefined && (last.problems.length > 0 || last.help !== null))
-    await saveLogs(join(dirname(file), `run-${last.at}`), pairNodes);
+    await saveLogs(join(dirname(file), `run-${last.at}`), pairNodes, ["/var/log/postgresql/sql.db.log"]);
 }
 
-function describeRun({
-  at,
-  primary,
-  faults: names,
-  outageMs,
-  durationMs,
-  load,
-  help,
-  problems,
-}: RunResult): string {
-  const outage = outageMs === null ? "did not end" : `${(outageMs / 1000).toFixed(1)} s`;
+const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
+
+function describeRun(result: RunResult): string {
+  const { at, primary, adminAction, takeover, outageMs, durationMs, load, help, problems } = result;
+  const names = [...(adminAction === null ? [] : [adminAction]), ...result.faults];
+  const outage = outageMs === null ? "did not end" : seconds(outageMs);
   const passed = help === null ? "passed" : `passed after following this: ${help}`;
   const time = new Date(at).toISOString().slice(11, 19);
-  const facts = `primary ${primary}, outage ${outage}, run ${Math.round(durationMs / 1000)} s, load ${load}`;
+  const facts = [
+    result.isIdle ? "idle" : "busy",
+    `primary ${primary}`,
+    result.unprotected === null ? "protected" : "not protected",
+    ...(takeover === null ? [] : [`takeover ${takeover}`]),
+    `outage ${outage} (${seconds(result.hiddenWaitMs)} shown as up)`,
+    `run ${Math.round(durationMs / 1000)} s`,
+    `load ${load}`,
+  ].join(", ");
   return `${time} ${names.join(", then ")}: ${facts}: ${problems.join("; ") || passed}`;
 }
 
@@ -70,9 +76,19 @@ function summary(results: readonly RunResult[]): string {
   const lost = results.some(({ lostRows }) => lostRows === null)
     ? "unknown"
     : sum((run) => run.lostRows ?? 0);
+  const failedTakeovers = (wasProtected: boolean): string => {
+    const due = results.filter((run) => run.takeover !== null && (run.unprotected === null) === wasProtected);
+    return `${due.filter((run) => run.takeover === "failed").length} of ${due.length}`;
+  };
+  const longestWait = seconds(Math.max(0, ...results.map((run) => run.hiddenWaitMs)));
   return [
     `Seed: ${values.seed}`,
     `Faults: ${sum((run) => run.faults.length)} in ${results.length} runs, ${runs((run) => run.faults.length > 1)} of them with two`,
+    `Admin actions: ${runs((run) => run.adminAction !== null)}`,
+    `Runs on an idle database: ${runs((run) => run.isIdle)}`,
+    `Runs with a wait of over ${hiddenWaitLimitMs / 1000} s while shown as up: ${runs((run) => run.hiddenWaitMs > hiddenWaitLimitMs)} (longest ${longestWait})`,
+    `Failed takeovers after "protected": ${failedTakeovers(true)}`,
+    `Failed takeovers after "not protected": ${failedTakeovers(false)}`,
     `Acknowledged rows lost: ${lost} of ${sum((run) => run.rows)}`,
     `Polls that found two primaries: ${sum((run) => run.twoPrimaries)} of ${sum((run) => run.polls)}`,
     `Protected again without help: ${runs(({ help, stuck }) => help === null && stuck === null)}`,
@@ -82,15 +98,16 @@ function summary(results: readonly RunResult[]): string {
 }
 
 async function main(): Promise<number> {
-  const selected = selectedFaults();
+  const selected = selectedChoices();
   const random = randomFrom(Number(values.seed));
   await prepareLab();
   const results: RunResult[] = [];
   for (let left = Number(values.count); left > 0; ) {
     const result = await runScenario(drawScenario(random, selected));
-    if (result.faults.length === 0) throw new Error("The lab could not inject a fault into a healthy pair.");
+    const count = result.faults.length + (result.adminAction === null ? 0 : 1);
+    if (count === 0) throw new Error("The lab could not inject a fault into a healthy pair.");
     results.push(result);
-    left -= result.faults.length;
+    left -= count;
     console.error(`  ${describeRun(result)}`);
     if (values.json !== undefined) await saveResults(values.json, results);
     if (result.stuck !== null) break;
