@@ -107,6 +107,7 @@ export interface AgentFacts {
   cluster: string | null;
   /** False on a front host whose cluster uses no multicast. */
   needsIgmp: boolean;
+  replicationPorts: number[];
   appliedGeneration: number;
   /** The service's current problem, phrased to follow the node's name; null if there is none. */
   problem: string | null;
@@ -171,6 +172,7 @@ export class Agent {
       health: this.#health,
       service: () => this.#policies.service,
       needsIgmp: () => this.#needsIgmp(),
+      replicationPorts: () => this.#policies.replicationPorts,
     });
     const { systemctl } = options;
     const isFrontHost = (): boolean => this.#policies.service === "wlbs";
@@ -216,6 +218,7 @@ export class Agent {
       service: this.#policies.service,
       cluster: this.#policies.cluster,
       needsIgmp: this.#needsIgmp(),
+      replicationPorts: this.#policies.replicationPorts,
       appliedGeneration: this.#policies.appliedGeneration,
       problem: statusProblem(this.#policies.status(), this.#policies.service),
       warnings: this.#health.warnings(),

@@ -12,9 +12,16 @@ const tiers: readonly Tier[] = ["wlbs", "mscs", "witness"];
 
 /** Returns lines to print, or none if nothing is blocked. A machine without a service is checked for all tiers. */
 export async function firewallAdvice(socketPath: string): Promise<string[]> {
-  const [firewall, { service, needsIgmp }] = await Promise.all([readFirewall(), roleOf(socketPath)]);
+  const [firewall, { service, needsIgmp, replicationPorts }] = await Promise.all([
+    readFirewall(),
+    roleOf(socketPath),
+  ]);
   if (!firewall) return [];
-  return adviceLines(needsIgmp ? firewall : withoutIgmp(firewall), service === "none" ? tiers : [service]);
+  return adviceLines(
+    needsIgmp ? firewall : withoutIgmp(firewall),
+    service === "none" ? tiers : [service],
+    replicationPorts,
+  );
 }
 
 /** `bulkhead-agent firewall`: exits with code 1 if a required port is blocked. */
@@ -36,6 +43,7 @@ export function addFirewallCommand(program: Command, socketPath: string): void {
 const role = z.object({
   service: z.enum(["none", "wlbs", "mscs", "witness"]),
   needsIgmp: z.boolean().default(true),
+  replicationPorts: z.array(z.number()).default([]),
 });
 
 /** The service is "none" if the agent does not respond, because the machine's tier is then unknown. */
@@ -43,5 +51,5 @@ async function roleOf(socketPath: string): Promise<z.infer<typeof role>> {
   const answer = await requestLocalServer(socketPath, { verb: "status" }, { timeoutMs: 5_000 }).catch(
     () => null,
   );
-  return z.object({ data: role }).safeParse(answer).data?.data ?? { service: "none", needsIgmp: true };
+  return z.object({ data: role }).safeParse(answer).data?.data ?? role.parse({ service: "none" });
 }

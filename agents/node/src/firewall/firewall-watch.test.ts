@@ -7,16 +7,24 @@ test("warns with the fix while a required port is blocked, and checks less often
   let nowMs = 0;
   let service: "none" | Tier = "none";
   let isOpen = false;
+  let ports: number[] = [];
   const firewall: Firewall = {
     name: "ufw",
-    isOpen: () => isOpen,
+    isOpen: ({ first }) => isOpen && first !== 5433,
     commandsFor: (closed) => closed.map(({ first }) => `open ${first}`),
   };
   const read = vi.fn(() => Promise.resolve(firewall));
   const clock: Clock = { nowMs: () => nowMs, monotonicMs: () => nowMs, after: () => () => undefined };
   const health = createHealth({ nowMs: () => nowMs, onChange: () => undefined });
   const log = createLogger({ name: "test", level: "silent" });
-  const watch = watchFirewall({ clock, log, health, service: () => service, read });
+  const watch = watchFirewall({
+    clock,
+    log,
+    health,
+    service: () => service,
+    replicationPorts: () => ports,
+    read,
+  });
   const warningsAfter = async (passedMs: number): Promise<string[]> => {
     nowMs += passedMs;
     watch.nudge();
@@ -37,5 +45,13 @@ test("warns with the fix while a required port is blocked, and checks less often
   expect(read).toHaveBeenCalledTimes(2);
   isOpen = false;
   expect(await warningsAfter(10 * 60_000)).toHaveLength(1);
+
+  service = "mscs";
+  isOpen = true;
+  expect(await warningsAfter(30_000)).toEqual([]);
+  ports = [5432, 5433];
+  expect(await warningsAfter(30_000)).toEqual([
+    "This machine's firewall, ufw, blocks TCP 5433, which a pair node needs. Run as root: open 5433",
+  ]);
   await watch.stop();
 });

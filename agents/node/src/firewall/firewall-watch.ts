@@ -24,6 +24,7 @@ export interface FirewallWatchOptions {
   health: Health;
   service(): "none" | Tier;
   needsIgmp?(): boolean;
+  replicationPorts?(): number[];
   /** Test override for reading the local firewall. */
   read?: typeof readFirewall;
 }
@@ -34,12 +35,13 @@ export function watchFirewall(options: FirewallWatchOptions): TaskLoop {
   const run = async (): Promise<void> => {
     const tier = service();
     const atMs = clock.monotonicMs();
-    const role = `${tier} ${needsIgmp()}`;
+    const ports = options.replicationPorts?.() ?? [];
+    const role = `${tier} ${needsIgmp()} ${ports.join()}`;
     if (seen?.role === role && !seen.isClosed && atMs - seen.atMs < cleanIntervalMs) return;
     const firewall = tier === "none" ? null : await read(runWithLongTimeout, runOutsideSandbox);
     const text =
       firewall && tier !== "none"
-        ? blockedPortsWarning(needsIgmp() ? firewall : withoutIgmp(firewall), tier)
+        ? blockedPortsWarning(needsIgmp() ? firewall : withoutIgmp(firewall), tier, ports)
         : null;
     if (text === null) health.clear(warningName);
     else health.raise(warningName, text);

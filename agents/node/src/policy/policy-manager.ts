@@ -3,7 +3,9 @@
  * Bundles from the link and from files share this path and are processed one at a time.
  */
 
+import { replicationPortsOf } from "@bulkhead/core/firewall";
 import { errorText, type OfferedPolicy, type Refusal, refuseBundle } from "@bulkhead/core/fleet";
+import type { MscsPolicy } from "@bulkhead/core/mscs";
 import { isSecretId, namedRedactions, type Redactions, redact, secretsUsedBy } from "@bulkhead/core/secrets";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 import {
@@ -105,6 +107,11 @@ export class PolicyManager {
     const policy = this.#state.applied?.payload.policy;
     // It passed the tier's parser before it was applied.
     return policy?.service === "wlbs" ? (policy.wlbs as WlbsPolicy) : null;
+  }
+
+  get replicationPorts(): number[] {
+    const policy = this.#state.applied?.payload.policy;
+    return policy?.service === "mscs" ? replicationPortsOf(policy.mscs as MscsPolicy) : [];
   }
 
   get mustRestart(): boolean {

@@ -2,14 +2,24 @@
 import type { Firewall } from "./firewall.ts";
 import { formatRequiredPorts, type RequiredPorts, requiredPorts, type Tier, tierNames } from "./ports.ts";
 
-export function blockedPorts(firewall: Firewall, tier: Tier): RequiredPorts[] {
-  return requiredPorts[tier].filter((opening) => !firewall.isOpen(opening));
+/** `tcpPorts` are those that the machine's policy needs in addition to the tier's. */
+export function blockedPorts(
+  firewall: Firewall,
+  tier: Tier,
+  tcpPorts: readonly number[] = [],
+): RequiredPorts[] {
+  const added = tcpPorts.map((port): RequiredPorts => ({ protocol: "tcp", first: port, last: port }));
+  return [...requiredPorts[tier], ...added].filter((opening) => !firewall.isOpen(opening));
 }
 
 /** The lines to print, with commands indented. Pass several tiers if the machine's role is not known yet. Empty if nothing is blocked. */
-export function adviceLines(firewall: Firewall, tiers: readonly Tier[]): string[] {
+export function adviceLines(
+  firewall: Firewall,
+  tiers: readonly Tier[],
+  tcpPorts: readonly number[] = [],
+): string[] {
   const parts = tiers.flatMap((tier) => {
-    const closed = blockedPorts(firewall, tier);
+    const closed = blockedPorts(firewall, tier, tcpPorts);
     if (closed.length === 0) return [];
     const commands = firewall.commandsFor(closed).map((command) => `  ${command}`);
     return [`For a ${tierNames[tier]}, open ${listText(closed)}:`, ...commands];
@@ -20,8 +30,12 @@ export function adviceLines(firewall: Firewall, tiers: readonly Tier[]): string[
 }
 
 /** A one-line warning with the commands for a machine in this tier, or null if nothing is blocked. */
-export function blockedPortsWarning(firewall: Firewall, tier: Tier): string | null {
-  const closed = blockedPorts(firewall, tier);
+export function blockedPortsWarning(
+  firewall: Firewall,
+  tier: Tier,
+  tcpPorts: readonly number[] = [],
+): string | null {
+  const closed = blockedPorts(firewall, tier, tcpPorts);
   if (closed.length === 0) return null;
   const commands = firewall.commandsFor(closed).join(" && ");
   return `This machine's firewall, ${firewall.name}, blocks ${listText(closed)}, which a ${tierNames[tier]} needs. Run as root: ${commands}`;
