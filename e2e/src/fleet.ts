@@ -31,11 +31,10 @@ export interface ServiceSnapshot {
   name: string;
   state: string;
   reason: string | null;
-  affectsClients: boolean;
 }
 
 export interface Snapshot {
-  services: ServiceSnapshot[];
+  services: (ServiceSnapshot & { affectsClients: boolean })[];
   problems: { place: { kind: string }; message: string; fix: string | null }[];
   nodes: {
     name: string;
