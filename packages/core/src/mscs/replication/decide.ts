@@ -1,0 +1,45 @@
+/** Evaluates the rules of replicated PostgreSQL. */
+import type { Facts, Observations, Rule } from "./facts.ts";
+import { peerGrant, right } from "./promotion.ts";
+import { type Outcome, type Step, stepTables } from "./steps.ts";
+
+export const rules = { peerGrant, right, ...stepTables };
+export type Rules = typeof rules;
+export type Call = keyof typeof stepTables;
+
+interface Condition {
+  fact: keyof Facts;
+  values: string[];
+}
+
+export function conditionsOf({ when, onlyIf }: Rule<string>): Condition[] {
+  return Object.entries({ ...when, ...onlyIf }).map(([name, values]) => ({
+    fact: name as keyof Facts,
+    values: [values].flat(),
+  }));
+}
+
+type Conclusions = Partial<Omit<Facts, keyof Observations>>;
+
+function matcher<Result extends string>(
+  table: readonly Rule<Result>[],
+): (observed: Partial<Facts>, concluded: Conclusions) => Result {
+  const rows = table.map((rule) => ({ conditions: conditionsOf(rule), result: rule.result }));
+  return (observed, concluded: Partial<Facts>) => {
+    const holds = ({ fact, values }: Condition): boolean =>
+      values.includes(observed[fact] ?? concluded[fact] ?? "");
+    const row = rows.find(({ conditions }) => conditions.every(holds));
+    if (row === undefined) throw new Error("A table must end with a rule without conditions.");
+    return row.result;
+  };
+}
+
+export type Decide = (observed: Observations) => Step | Outcome;
+
+export function decider(call: Call, given: Rules = rules): Decide {
+  const [grantOf, rightOf, stepOf] = [matcher(given.peerGrant), matcher(given.right), matcher(given[call])];
+  return (observed) => {
+    const grant = grantOf(observed, {});
+    return stepOf(observed, { peerGrant: grant, right: rightOf(observed, { peerGrant: grant }) });
+  };
+}

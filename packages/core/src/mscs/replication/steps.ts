@@ -1,0 +1,251 @@
+/**
+ * The next step of a node of replicated PostgreSQL, with one table for each call from Pacemaker. The resource agent carries
+ * out the step, observes its effect and decides again, until it gets an outcome.
+ */
+import { alone, type Conditions, follower, holder, type Rule } from "./facts.ts";
+
+/** Each is a function of the resource agent. */
+export const steps = [
+  "publish",
+  "note_interruption",
+  "note_continuity",
+  "begin_session",
+  "end_session",
+  "take_grant",
+  "hold_commits",
+  "find_barrier",
+  "release_commits",
+  "offer_barrier",
+  "offer_wal_end",
+  "revoke_offer",
+  "mark_sole",
+  "mark_forced",
+  "mark_shared",
+  "mark_replica",
+  "mark_stale",
+  "start_standby",
+  "start_primary",
+  "promote_server",
+  "stop_server",
+  "become_primary",
+  "become_standby",
+  "become_stopped",
+  "rewind",
+  "copy",
+  "wait_a_moment",
+] as const;
+export type Step = (typeof steps)[number];
+
+/** `eligible` gives the node a promotion score. */
+export type Outcome = "done" | "eligible" | "failed" | "refused";
+type Table = readonly Rule<Step | Outcome>[];
+
+const running = ["hung", "recovering", "readonly", "writable"] as const;
+const voidGrant = ["released", "lapsed"] as const;
+const newReplica: Conditions = { standing: alone, peer: "replica", peerSession: "new", lineage: "same" };
+
+const publish: Table = [{ when: { record: ["outdated", "missing"] }, result: "publish" }];
+
+const afterRestart: Table = [
+  // The peer has seen this node leave, and may have continued alone.
+  { when: { record: "missing", session: "yes" }, isSafeguard: true, result: "end_session" },
+  {
+    when: { record: "missing", role: "primary", membership: "continuous" },
+    isSafeguard: true,
+    result: "note_interruption",
+  },
+];
+
+const endSession: Table = [
+  { when: { peerOffer: "revoked" }, result: "end_session" },
+  { when: { session: "yes", standing: ["none", ...holder, "stale", "damaged"] }, result: "end_session" },
+];
+
+const takeGrant: Table = [
+  // Replay proves that the WAL continues this node's data.
+  { when: { standing: "replica", grant: "none" }, onlyIf: { peerOffer: "replayed" }, result: "take_grant" },
+  // In a switchover, it also needs the commits that did not wait.
+  { when: { grant: "valid", peerOffer: "ahead" }, result: "take_grant" },
+];
+
+/** Once the replica has given up its grant, a former primary no longer needs it to start. */
+const reclaim: Table = [
+  { when: { standing: "shared" }, onlyIf: { peerGrant: "released" }, result: "mark_sole" },
+];
+
+/** Runs before the server is queried, because commits may be waiting for this answer. */
+const answer: Table = [
+  ...afterRestart,
+  ...endSession,
+  { when: { standing: "replica", session: "no", record: ["current", "outdated"] }, result: "begin_session" },
+  ...publish,
+  { when: {}, result: "done" },
+];
+
+const reasonsToContinueAlone: readonly Conditions[] = [
+  { awaited: "gone" },
+  { awaited: "peer", stream: "stalled" },
+  { awaited: "peer", steering: "ignored" },
+  { awaited: "peer", barrier: "failed" },
+];
+
+const primary: Table = [
+  { when: { server: ["stopped", "exited", "foreign", "hung", "readonly"] }, result: "failed" },
+  { when: { standing: ["none", ...follower] }, result: "failed" },
+  { when: { standing: "shared", peer: alone }, result: "refused" },
+  ...afterRestart,
+  ...publish,
+  { when: { peer: "unknown" }, result: "eligible" },
+  { when: { membership: "interrupted" }, onlyIf: { standing: alone }, result: "note_continuity" },
+
+  // Commits continue without the replica only once it can no longer be promoted.
+  {
+    when: { offer: "revoked", awaited: ["peer", "gone"] },
+    onlyIf: { peerGrant: voidGrant },
+    result: "release_commits",
+  },
+  { when: { offer: "revoked" }, onlyIf: { peerGrant: voidGrant }, result: "mark_sole" },
+  { when: { offer: "revoked", waited: "briefly" }, result: "wait_a_moment" },
+  { when: { offer: "revoked" }, result: "eligible" },
+  { when: { standing: "shared", awaited: "nobody" }, result: "revoke_offer" },
+  { when: { standing: "shared", membership: "interrupted" }, result: "revoke_offer" },
+  ...reasonsToContinueAlone.flatMap(
+    (reason): Table => [
+      { when: { ...reason, standing: "shared" }, result: "revoke_offer" },
+      { when: { ...reason, standing: alone }, result: "release_commits" },
+    ],
+  ),
+
+  // The replica is offered a position only after commits are known to wait for it.
+  {
+    when: { ...newReplica, mode: "synchronous", awaited: "nobody", stream: "current", steering: "confirmed" },
+    result: "hold_commits",
+  },
+  { when: { barrier: "none", awaited: "peer" }, onlyIf: { steering: "confirmed" }, result: "find_barrier" },
+  { when: { ...newReplica, barrier: "found" }, result: "mark_shared" },
+  { when: { standing: "shared", offer: "none", barrier: "found" }, result: "offer_barrier" },
+  { when: {}, result: "eligible" },
+];
+
+const canStart: Conditions = { server: "stopped", startable: "yes" };
+const passedOver: Conditions = { waited: ["long", "very_long"], walEnd: "known" };
+
+const standby: Table = [
+  // Another program has promoted it.
+  { when: { server: "writable", standing: "replica" }, result: "mark_stale" },
+  { when: { server: ["writable", "exited", "hung"] }, result: "failed" },
+  ...answer.slice(0, -1),
+  ...reclaim,
+  ...takeGrant,
+  // A restore can take longer than Pacemaker allows for a promotion.
+  { when: { request: "restore", right: "yes", startable: "yes" }, result: "mark_forced" },
+
+  { when: { launch: "outdated", startable: "yes" }, result: "stop_server" },
+  { when: { server: "foreign", standing: [...holder, "replica", "stale"] }, result: "stop_server" },
+  { when: { ...canStart, standing: "replica" }, result: "start_standby" },
+  { when: { ...canStart, standing: "stale", peerRole: ["stopped", "standby"] }, result: "start_standby" },
+  // Recovery empties unlogged tables, so a clean server stays stopped while it may be promoted again.
+  { when: { ...canStart, standing: holder, clean: "no" }, result: "start_standby" },
+  { when: { ...canStart, standing: holder, peerRole: "primary" }, result: "start_standby" },
+
+  // If Pacemaker does not promote this node, for example because its address fails here, the peer can take over.
+  { when: { ...passedOver, ...newReplica }, result: "mark_shared" },
+  { when: { ...passedOver, peerSession: "shared", offer: "none" }, result: "offer_wal_end" },
+  {
+    when: { ...canStart, waited: "very_long", peerSession: "shared", peerReady: "no" },
+    result: "start_standby",
+  },
+
+  { when: { startable: "no" }, result: "done" },
+  // A server that is still recovering leaves the promotion to a peer that is ready.
+  { when: { standing: holder, server: "recovering" }, result: "done" },
+  { when: { right: ["yes", "after_revoking"] }, result: "eligible" },
+  { when: { standing: "replica", grant: "valid" }, result: "eligible" },
+  { when: {}, result: "done" },
+];
+
+/** Pacemaker promotes by a score that may be out of date, so everything is checked again. */
+const promote: Table = [
+  ...afterRestart,
+  ...endSession,
+  { when: { role: "primary", record: ["outdated", "missing"] }, result: "publish" },
+  { when: { role: "primary" }, result: "done" },
+  { when: { server: "writable", standing: alone }, result: "become_primary" },
+  { when: { server: ["writable", "exited"] }, result: "failed" },
+  { when: { startable: "no" }, result: "refused" },
+
+  ...takeGrant,
+  { when: { right: "after_revoking", offer: ["none", "open", "final"] }, result: "revoke_offer" },
+  { when: { right: "after_revoking", record: ["outdated", "missing"] }, result: "publish" },
+  { when: { right: ["after_revoking", "not_now", "no"], waited: "briefly" }, result: "wait_a_moment" },
+  { when: { right: ["after_revoking", "not_now", "no", "diverged"] }, isSafeguard: true, result: "refused" },
+
+  // A promotion would discard the WAL after a recovery target.
+  { when: { launch: "outdated" }, isSafeguard: true, result: "stop_server" },
+  { when: { server: ["foreign", "hung"] }, result: "stop_server" },
+  { when: { server: "stopped", standing: "replica" }, result: "start_standby" },
+  // The standing is on disk before the first write.
+  { when: { request: ["promote", "restore"] }, result: "mark_forced" },
+  { when: { standing: ["none", "shared", "replica"] }, isSafeguard: true, result: "mark_sole" },
+  { when: { server: "stopped", clean: "yes" }, result: "start_primary" },
+  { when: { server: "stopped" }, result: "start_standby" },
+  { when: { server: "readonly" }, result: "promote_server" },
+  { when: {}, result: "wait_a_moment" },
+];
+
+const demote: Table = [
+  ...afterRestart,
+  // After a failed promotion, the server can still become writable.
+  {
+    when: { standing: holder, server: [...running, "exited", "foreign"] },
+    isSafeguard: true,
+    result: "stop_server",
+  },
+  { when: { ...newReplica, clean: "yes" }, result: "mark_shared" },
+  { when: { peerSession: "shared", offer: ["none", "open"], clean: "yes" }, result: "offer_wal_end" },
+  { when: { role: "primary", server: running }, result: "stop_server" },
+  { when: { role: "primary" }, result: "become_standby" },
+  ...publish,
+  { when: {}, result: "done" },
+];
+
+const stop: Table = [
+  ...afterRestart,
+  // A replica first lets its peer continue alone, so that no commit waits. Without a peer to see that, it keeps its grant.
+  { when: { session: "yes", peer: ["none", ...holder, ...follower] }, result: "end_session" },
+  ...publish,
+  {
+    when: { standing: "replica", peer: "shared", peerRole: ["primary", "standby"], waited: "briefly" },
+    result: "wait_a_moment",
+  },
+  // A server that the pair has not taken over is left alone.
+  { when: { server: "foreign", standing: [...holder, ...follower] }, result: "stop_server" },
+  { when: { server: [...running, "exited"] }, isSafeguard: true, result: "stop_server" },
+  { when: { role: ["standby", "primary"] }, result: "become_stopped" },
+  ...reclaim,
+  { when: {}, result: "done" },
+];
+
+/** The background job that makes a standby a replica of the running primary. */
+const rejoin: Table = [
+  { when: { peerRole: ["stopped", "standby"] }, isSafeguard: true, result: "done" },
+  // That primary kept running without Pacemaker, and has missed this node's promotion.
+  { when: { standing: holder, peer: "shared" }, isSafeguard: true, result: "done" },
+  { when: { standing: [...holder, "replica"], lineage: "superseded" }, result: "mark_stale" },
+  { when: { request: "recopy" }, result: "copy" },
+  { when: { lineage: "superseded" }, result: "copy" },
+  { when: { standing: ["stale", "damaged"] }, result: "copy" },
+  { when: { content: ["missing", "empty"] }, result: "copy" },
+  { when: { content: ["data", "unknown"] }, result: "refused" },
+  { when: { history: "foreign" }, result: "refused" },
+  { when: { content: "standby" }, result: "mark_replica" },
+  // It may have acknowledged commits that the primary lacks. A copy keeps them in the previous directory.
+  { when: { standing: alone }, result: "mark_stale" },
+  { when: { history: "broken" }, result: "mark_stale" },
+  { when: { standing: "shared", history: "follows" }, result: "mark_replica" },
+  // Whatever it has beyond the point of the promotion was never acknowledged.
+  { when: { standing: "shared", history: "diverged", startable: "yes" }, result: "rewind" },
+  { when: {}, result: "done" },
+];
+
+export const stepTables = { answer, primary, standby, promote, demote, stop, rejoin };

@@ -1,0 +1,108 @@
+/** What connects two simulated nodes: records, WAL, commits and membership. */
+import type { Rules } from "@bulkhead/core/mscs/replication";
+import { nodeEvents, type Surroundings } from "./events.ts";
+import { isRunning, type NodeRecord, poweredOff, type SimNode } from "./node.ts";
+import { type CachedNode, cached, nodeCache } from "./node-cache.ts";
+
+export interface SimPair {
+  node: CachedNode;
+  peer: CachedNode;
+}
+
+/** `return`: a lost node comes back. */
+export type EventKind = "usual" | "return" | "fault";
+export type Visit = (name: string, kind: EventKind, next: SimPair) => void;
+
+export const isMember = ({ status }: SimNode): boolean => status === "member";
+
+function streams(node: SimNode, peer: SimNode): boolean {
+  const isReceiving = peer.session !== 0 && isRunning(peer) && peer.server !== "writable";
+  return isReceiving && isRunning(node) && (node.standing === "sole" || node.standing === "shared");
+}
+
+export function canCommit(node: SimNode, peer: SimNode): boolean {
+  return (
+    node.server === "writable" &&
+    (node.inForce === 0 || (node.inForce === peer.session && streams(node, peer)))
+  );
+}
+
+const reached = <Other extends string>(position: Other): Other | "reached" =>
+  position === "ahead" ? "reached" : position;
+const withReached = (record: NodeRecord | null): NodeRecord | null =>
+  record && { ...record, offer: reached(record.offer) };
+
+export interface PairSimulation {
+  /** A new pair, in which one node has the data. */
+  first: SimPair;
+  /** Visits every event of `pair.node`. */
+  events(pair: SimPair, visit: Visit): void;
+}
+
+export function pairSimulation(rules: Rules): PairSimulation {
+  const cache = nodeCache();
+  const eventsOf = nodeEvents(rules);
+  const changed = (node: CachedNode, change: Partial<SimNode>): CachedNode =>
+    cache.store({ ...node.state, ...change });
+  const edit = (change: (state: SimNode) => Partial<SimNode>): ((node: CachedNode) => CachedNode) => {
+    const apply = cached(Number, (node) => changed(node, change(node.state)));
+    return (node) => apply(node, 0);
+  };
+  const ownEvents = cached(
+    (around: Surroundings) =>
+      +around.isPeerMember * 8 +
+      +around.isPeerPromoted * 4 +
+      +around.isPeerWritable * 2 +
+      +around.peerHasAllCommits,
+    (node, around) =>
+      eventsOf(node.state, around)
+        .map(({ name, isFault, change }) => ({ name, isFault, next: changed(node, change) }))
+        .sort((a, b) => +a.isFault - +b.isFault)
+        .filter(({ next }, index, all) => all.findIndex((other) => other.next === next) === index),
+  );
+  const informed = cached(
+    (peer: CachedNode) => peer.publishedId,
+    (node, peer) => changed(node, { seen: peer.state.published }),
+  );
+  const returned = edit(() => ({ status: "member" }));
+  const outdated = edit(() => ({ hasAllCommits: false }));
+  const complete = edit(() => ({ hasAllCommits: true }));
+  const sent = edit(({ barrier, offer, published }) => ({
+    barrier: reached(barrier),
+    offer: reached(offer),
+    published: withReached(published),
+  }));
+  const received = edit(({ grant, seen }) => ({ grant: reached(grant), seen: withReached(seen) }));
+  const fresh = (hasAllCommits: boolean): CachedNode =>
+    cache.store(poweredOff({ standing: "none", sharedWith: 0, hasAllCommits, server: "clean" }));
+
+  /** The worst case: a client commits at once whenever the peer's commits don't wait. */
+  function settled(node: CachedNode, peer: CachedNode): CachedNode {
+    const { server, inForce } = peer.state;
+    return cache.simplify(server === "writable" && inForce === 0 ? outdated(node) : node, peer);
+  }
+
+  function events({ node, peer }: SimPair, visit: Visit): void {
+    const [own, other] = [node.state, peer.state];
+    const emit = (name: string, kind: EventKind, first: CachedNode, second = peer): void => {
+      if (first === node && second === peer) return;
+      const next = { node: settled(first, second), peer: settled(second, first) };
+      if (next.node !== node || next.peer !== peer) visit(name, kind, next);
+    };
+    const around: Surroundings = {
+      isPeerMember: isMember(other),
+      isPeerPromoted: isMember(other) && other.isPromoted,
+      isPeerWritable: other.server === "writable",
+      peerHasAllCommits: other.hasAllCommits,
+    };
+    for (const { name, isFault, next } of ownEvents(node, around))
+      emit(name, isFault ? "fault" : "usual", next);
+    if (streams(own, other))
+      emit("sends its WAL", "usual", sent(node), received(own.hasAllCommits ? complete(peer) : peer));
+    if (isMember(own)) emit("gets the peer's record", "usual", informed(node, peer));
+    // Pacemaker removes a node's record before it lets the node join again.
+    else if (other.seen === null) emit("returns", "return", returned(node));
+  }
+
+  return { first: { node: fresh(true), peer: fresh(false) }, events };
+}
