@@ -80,6 +80,14 @@ function pack(outDir) {
   execFileSync("tar", [...fixed, "-C", outDir, "-I", "gzip -n", "-cf", join(outDir, "agent.tgz"), ...names]);
 }
 
+/** Pacemaker runs this agent every second, so an upgrade must replace all its parts at once. */
+function joinReplicatedAgent(directory) {
+  const read = (name) => readFileSync(join(directory, name), "utf8");
+  const joined = (name) => read(name).replace(/^\. "\$\{0%\/\*\}\/(.+)"$/gm, (_, part) => joined(part));
+  writeFileSync(join(directory, "replicated-postgresql"), joined("replicated-postgresql"));
+  rmSync(join(directory, "replicated"), { recursive: true });
+}
+
 async function main() {
   const { values } = parseArgs({ options: { out: { type: "string" } } });
   const outDir = resolve(values.out ?? join(here, "dist"));
@@ -88,6 +96,7 @@ async function main() {
   const { version } = await bundleAgent(outDir);
   // Shipped next to the MSCS module, which installs them in Pacemaker's resource agent directory.
   cpSync(join(checkout, "agents/mscs/ocf"), join(outDir, "ocf"), { recursive: true });
+  joinReplicatedAgent(join(outDir, "ocf"));
   pack(outDir);
   const archive = join(outDir, "agent.tgz");
   chmodSync(archive, 0o644);

@@ -1,13 +1,14 @@
 /** The lab's replicated pair, as its admin and its clients see it. */
 import { expect } from "vitest";
-import { owner, pairView, waitForHealthyPair } from "../fleet.ts";
-import { inClient, inNode, lab, until } from "../system.ts";
+import { owner, pairView, snapshot, waitForHealthyPair } from "../fleet.ts";
+import { bulkhead, inClient, inNode, lab, until } from "../system.ts";
 
 interface InstanceView {
   node: string;
   replication?: string;
   needs?: string;
   loss?: string;
+  risk?: string;
 }
 
 export const nodes = ["db-1", "db-2"];
@@ -27,6 +28,23 @@ export async function sql(node: string, statements: string): Promise<string> {
   const { stdout, stderr } = await inNode(node, ["psql", "-XqAt", "-U", "postgres", "shop"], statements);
   return `${stdout}${stderr}`.trim();
 }
+
+export async function mscs(...args: string[]): Promise<string> {
+  const { code, stdout, stderr } = await bulkhead("mscs", ...args);
+  expect(code, `mscs ${args.join(" ")}\n${stdout}${stderr}`).toBe(0);
+  return stdout;
+}
+
+export async function refusal(...args: string[]): Promise<string> {
+  const { code, stdout, stderr } = await bulkhead("mscs", ...args);
+  expect(code, `mscs ${args.join(" ")}\n${stdout}${stderr}`).toBe(1);
+  return `${stdout}${stderr}`;
+}
+
+export const problems = async (): Promise<string> =>
+  (await snapshot()).problems.map(({ message, fix }) => `${message} ${fix}`).join("\n");
+export const isReadOnly = (node: string): Promise<string> => sql(node, "SELECT pg_is_in_recovery()");
+export const asPostgres = "setpriv --reuid postgres --regid postgres --init-groups";
 
 export async function instance(node: string): Promise<InstanceView | undefined> {
   const resource = (await pairView())?.groups[0]?.resources.find(({ name }) => name === "db");

@@ -1,39 +1,27 @@
 /** Replicated PostgreSQL: failovers, nodes that return in the wrong order, a forced promotion, and bad input. */
 import { afterEach, describe, expect, it } from "vitest";
-import { applyEdited, owner, pair, snapshot, waitUntilOffline } from "../fleet.ts";
+import { applyEdited, owner, pair, waitUntilOffline } from "../fleet.ts";
 import { bulkhead, inNode, lab, query } from "../system.ts";
 import {
+  asPostgres,
   heal,
   home,
   instance,
+  isReadOnly,
   keptData,
   lose,
+  mscs,
   needs,
   nextWrite,
   nodes,
   patience,
+  problems,
   protectedPair,
+  refusal,
   sh,
   sql,
   whileWriting,
 } from "./pair.ts";
-
-async function mscs(...args: string[]): Promise<string> {
-  const { code, stdout, stderr } = await bulkhead("mscs", ...args);
-  expect(code, `mscs ${args.join(" ")}\n${stdout}${stderr}`).toBe(0);
-  return stdout;
-}
-
-async function refusal(...args: string[]): Promise<string> {
-  const { code, stdout, stderr } = await bulkhead("mscs", ...args);
-  expect(code, `mscs ${args.join(" ")}\n${stdout}${stderr}`).toBe(1);
-  return `${stdout}${stderr}`;
-}
-
-const problems = async () =>
-  (await snapshot()).problems.map(({ message, fix }) => `${message} ${fix}`).join("\n");
-const isReadOnly = (node: string) => sql(node, "SELECT pg_is_in_recovery()");
-const asPostgres = "setpriv --reuid postgres --regid postgres --init-groups";
 
 /** Stops the replica's resource while `change` runs on its node. */
 async function changeReplica(node: string, change: string): Promise<void> {

@@ -108,10 +108,8 @@ export function createActions(tools: ActionTools) {
       const attribute = ["--private", "--node", node, "--name", `bulkhead-request-${id}`];
       await executeOk(run, ["attrd_updater", ...attribute, ...change]);
     },
-    async isRequested(id: string, node: string) {
-      const query = ["attrd_updater", "--query", "--node", node, "--name", `bulkhead-request-${id}`] as const;
-      return /value="[a-z]+"/.test(await executeOk(run, query).catch(() => ""));
-    },
+    isRequested: async (id: string, node: string) => (await reported(run, { id, node }, "request")) !== "",
+    reported: (id: string, node: string, kind: string) => reported(run, { id, node }, kind),
     /** Moves all groups off the node and keeps new ones from starting there. */
     drain: (node: string) => edit((cib) => withNodeAttribute(cib, node, { name: standby, value: "on" })),
     /** Pauses the node without moving its groups. The groups in `away` are banned from it. */
@@ -234,4 +232,15 @@ async function banFromPaused(
 function withResumed(cib: XmlElement, node: string): XmlElement {
   const active = withNodeAttribute(cib, node, { name: standby, value: null });
   return withoutBans(withNodeAttribute(active, node, { name: pauseAttribute, value: null }), node);
+}
+
+/** The attribute `bulkhead-KIND-ID`, or an empty string. Unlike the CIB, this is never behind the resource agent. */
+async function reported(
+  run: Execute,
+  { id, node }: { id: string; node: string },
+  kind: string,
+): Promise<string> {
+  const query = ["attrd_updater", "--query", "--node", node, "--name", `bulkhead-${kind}-${id}`] as const;
+  const value = / value="(.*)"/.exec(await executeOk(run, query).catch(() => ""))?.[1] ?? "";
+  return value === "(null)" ? "" : value;
 }

@@ -25,6 +25,7 @@ import {
   offProgress,
   onlineProgress,
   type PairCommand,
+  peerOf,
   possibleOwnersOf,
   prerequisiteGroups,
   promotionProgress,
@@ -38,6 +39,7 @@ import {
   withDependencies,
 } from "@bulkhead/core/mscs";
 import type { OperationPlan, OperationStep, OperationTools, PlanInput } from "./plan.ts";
+import { restartChecks, takeoverChecks } from "./replica-checks.ts";
 
 export function buildPlan(input: PlanInput): OperationPlan {
   return plans[input.command.verb](input);
@@ -92,7 +94,12 @@ function movePlan(input: PlanInput, commands: readonly PairCommand[]): Operation
   const { tools, before } = input;
   const groups = commands.map(({ object }) => object.name);
   return {
-    steps: commands.map(({ object, to }) => moveStep(input, { group: object.name, to: to ?? "" })),
+    steps: commands
+      .map(({ object, to }) => ({ group: object.name, to: to ?? "" }))
+      .flatMap((move) => [
+        ...takeoverChecks(input, [move, ...followingMoves(tools.policy, before, move)]),
+        moveStep(input, move),
+      ]),
     async cleanup() {
       for (const group of groups.flatMap((name) => [name, ...tiedGroups(tools.policy, before, name)]))
         await tools.actions.unpin(tools.node, group);
@@ -216,7 +223,7 @@ function restartPlan(input: PlanInput): OperationPlan {
     progress: (view) => allOnline(view, command, runningDependents(input)),
   };
   return {
-    steps: [pinnedOfflineStep, online],
+    steps: [...restartChecks(input), pinnedOfflineStep, online],
     async cleanup() {
       await clearOffline();
       await tools.actions.unpin(tools.node, group);
@@ -277,11 +284,14 @@ function requestPlan(
   };
 }
 
-function pausePlan({ tools, command, before }: PlanInput): OperationPlan {
+function pausePlan(input: PlanInput): OperationPlan {
+  const { tools, command, before } = input;
   const node = command.object.name;
+  const moves = before.groups.map(({ name }) => ({ group: name, to: peerOf(tools.policy, node) ?? "" }));
   if (command.mode === "drain")
     return {
       steps: [
+        ...takeoverChecks(input, moves),
         {
           text: `Moving groups off ${node}`,
           begin: () => tools.actions.drain(node),

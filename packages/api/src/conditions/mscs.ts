@@ -4,12 +4,14 @@ import { formatList } from "@bulkhead/core/fleet";
 import {
   type GroupState,
   type InstanceView,
+  instanceMessages,
   isLagging,
   lagText,
   type MscsVerb,
   missingPrimary,
   missingPrimaryText,
   type NodeState,
+  outageOf,
   type PairCommand,
   prerequisiteGroups,
   type ResourceState,
@@ -137,6 +139,8 @@ function commandedBy(cluster: MscsCluster, verb: MscsVerb, object: PairCommand["
   return act?.by ?? null;
 }
 
+const stalled: Condition = { role: "bad", word: "Stalled", why: null };
+
 /** A group that an admin took offline is gray. A group that is offline for any other reason is a warning or an error. */
 export function groupCondition(cluster: MscsCluster, group: GroupView): Condition {
   if (cluster.view?.engineBlind) return groupConditions.unknown;
@@ -153,6 +157,8 @@ export function groupCondition(cluster: MscsCluster, group: GroupView): Conditio
       word: "No primary",
       why: `${missingPrimaryText(missing)}.`,
     };
+  const [outage] = group.resources.flatMap((resource) => outageOf(resource) ?? []);
+  if (outage !== undefined) return { ...stalled, why: outage };
   if (group.state === "offline") return offlineCondition(cluster, group);
   if (group.state === "unknown") return unknownCondition(cluster, group);
   if (group.state === "partial") return partialCondition(cluster, group);
@@ -246,6 +252,7 @@ export function resourceCondition(cluster: MscsCluster, resource: ResourceView):
   if (resource.state === "unknown") return { ...base, word: "Unknown" };
   const missing = missingPrimary({ resources: [resource] });
   if (missing) return { role: missing.needs ? "bad" : "warn", word: "No primary", why: null };
+  if (outageOf(resource) !== undefined) return stalled;
   if (resource.state === "offline" && isLeftFailed(resource))
     return { ...base, role: "warn", why: resource.lastFailure };
   if (resource.state === "failed") return { ...base, why: resource.lastFailure };
@@ -280,8 +287,9 @@ export function isAllOnline({ state, instances = [] }: Pick<ResourceView, "state
 
 /** One node's instance of a resource that runs on both. A replica that could not take over is a warning. */
 export function instanceCondition(instance: InstanceView): Condition {
-  const { state, canBePromoted, needs, loss, note } = instance;
-  const why = [needs, loss, note].flatMap((text) => (text ? withPeriod(text) : [])).join(" ") || null;
+  const { state, canBePromoted, outage } = instance;
+  const why = instanceMessages(instance).map(withPeriod).join(" ") || null;
+  if (state === "online" && outage !== undefined) return { ...stalled, why };
   const isWeak = state === "online" && (canBePromoted === false || isLagging(instance) || why !== null);
   return { ...resourceConditions[state], ...(isWeak && { role: "warn" }), why };
 }

@@ -2,7 +2,7 @@
 import { formatList } from "../fleet/index.ts";
 import { prerequisiteGroups } from "../mscs/commands/group-links.ts";
 import type { FailoverCause, FailoverRecord } from "../mscs/history/failovers.ts";
-import { placeOf, servingNodes } from "../mscs/live/instances.ts";
+import { causeAndFix, outageOf, placeOf, servingNodes } from "../mscs/live/instances.ts";
 import { missingPrimary, missingPrimaryText, takeoverObstacle } from "../mscs/live/takeover.ts";
 import { trialFix } from "../mscs/live/trials.ts";
 import type { ClusterView, GroupView, NodeView, ResourceView } from "../mscs/live/view.ts";
@@ -167,10 +167,22 @@ function statusOf(facts: Facts, seen: GroupView | undefined): ServiceStatus {
       isPlanned: true,
     };
   }
+  const stalled = stalledStatus(seen);
+  if (stalled) return stalled;
   const missing = established(seen).filter(({ state }) => state !== "online");
   if (missing.length === 0 && (seen.state === "online" || established(seen).length > 0))
     return servingStatus(facts, seen);
   return partialStatus(facts, seen, missing) ?? outageStatus(facts, { view, seen, missing });
+}
+
+function stalledStatus({ resources }: GroupView): ServiceStatus | null {
+  for (const resource of resources) {
+    const outage = outageOf(resource);
+    if (outage === undefined) continue;
+    const { cause, fix } = causeAndFix(outage);
+    return down("stalled", `${resource.name} has stalled. ${cause}`, fix && `${fix}.`);
+  }
+  return null;
 }
 
 /** Null unless a server is still running, and the missing resources are ones whose failure never moves the group. */

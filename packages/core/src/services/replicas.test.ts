@@ -73,6 +73,21 @@ function service(view: ClusterView, name = "sql") {
   return judgeGroup(policy, group, { view, nodes, failovers: [], isOperationRunning: false });
 }
 
+describe("a running primary", () => {
+  it("is down while its commits wait", () => {
+    const view = viewOf(replicatedGroup({ ...primary, outage: "Commits are waiting. Check db-2." }, replica));
+    expect(service(view)).toMatchObject({ state: "down", cause: "stalled", fix: "Check db-2." });
+    expect(protection(view).isProtected).toBe(false);
+  });
+
+  it.each(["risk", "startError"])("with a %s is not protected, but can hand over", (kind) => {
+    const view = viewOf(replicatedGroup({ ...primary, [kind]: "It has a fault. Fix it." }, replica));
+    expect(protection(view).isProtected).toBe(false);
+    expect(protection(view).why[0]).toBe("sql/db: It has a fault. Fix it");
+    expect([service(view).state, refusal(view)]).toEqual(["up", null]);
+  });
+});
+
 describe("a replica", () => {
   it.each([
     [stopped, "is not running"],
@@ -83,6 +98,11 @@ describe("a replica", () => {
     [{ ...staleReplica, replication: "disconnected" }, "is not connected to the primary"],
     [{ ...staleReplica, replication: "catching-up" }, "is catching up"],
     [{ ...replica, replication: "asynchronous", lagS: 30 }, "is 30 s behind"],
+    [{ ...replica, risk: "Replay is paused. Resume it." }, "is not ready. Replay is paused"],
+    [
+      { ...replica, startError: "pg_hba.conf is invalid. Correct it." },
+      "is not ready. pg_hba.conf is invalid",
+    ],
   ] as const)("like %j protects nothing, and takes no move or drain", (instance, predicate) => {
     const view = viewOf(replicatedGroup(primary, instance));
     const cause = `the replica of db on db-2 ${predicate}`;

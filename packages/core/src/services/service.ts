@@ -18,6 +18,8 @@ export type ServiceCause =
   | "failover-limit"
   /** A replicated resource has no replica that can be promoted. */
   | "no-primary"
+  /** A primary is running, but its commits wait or it does not respond. */
+  | "stalled"
   /** A group that it needs is not online. */
   | "dependency"
   /** A group is stopping, starting or moving. */

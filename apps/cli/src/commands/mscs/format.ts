@@ -3,6 +3,7 @@ import type { DriftAnswer, MscsSnapshot } from "@bulkhead/api";
 import {
   groupCondition,
   groupLinkTexts,
+  instanceCondition,
   isAllOnline,
   mscsClusterCondition,
   placeOf,
@@ -102,7 +103,7 @@ function resourceRows(resource: ResourceView): string[][] {
       "",
       `  ${instance.state}`,
       `  ${instance.node}`,
-      [roleText(instance), instance.needs, instance.loss, instance.note].filter(Boolean).join("; "),
+      [roleText(instance), instanceCondition(instance).why].filter(Boolean).join("; "),
     ]),
   ];
 }

@@ -58,6 +58,7 @@ const planCodes = {
   "B-runs": "The settings of a resource fit its `runs`, and a shared disk isn't used on both nodes.",
   "B-group-link":
     "Links between groups name other groups of the pair, form no cycle, and allow all of them to be online. Warning: groups on one node with different failback settings.",
+  "B-replication": "`strict` needs `synchronous`, and `tlsName` needs `tlsCaFile`.",
   "B-trial": "Warning: a new resource cannot be tried without a risk to the running services.",
   "B-ignored": "Warning: a field that the rule's mode ignores.",
   "B-probe": "Warning: a TCP probe for a UDP rule.",

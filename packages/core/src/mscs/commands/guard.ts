@@ -12,7 +12,7 @@ import { followingMoves, type GroupMove } from "./group-links.ts";
 import { groupPolicyOf, groupViewOf, namesOf, peerOf, resourceViewOf, wouldFailBack } from "./objects.ts";
 import { checkReplicaCommand } from "./replica-commands.ts";
 import { pairCommandSpec } from "./table.ts";
-import { checkLastCopy, checkTakeover } from "./takeover-guard.ts";
+import { checkLastCopy, checkStrictDrain, checkTakeover } from "./takeover-guard.ts";
 
 type RefusalText = Pick<Refusal, "message" | "reason" | "cure">;
 interface CommandContext {
@@ -30,6 +30,7 @@ export function refusePairCommand(context: CommandContext): Refusal | null {
     checkMove(context) ??
     checkNodeCommand(context) ??
     checkReplicaCommand(context.policy, context.view, context.order) ??
+    checkStrictDrain(context.policy, context.view, context.order) ??
     checkLastCopy(context.policy, context.view, context.order);
   return refusal === null
     ? null

@@ -31,6 +31,30 @@ export function checkTakeover(
   };
 }
 
+/** A strict database needs both nodes, so draining either one is an outage. */
+export function checkStrictDrain(
+  policy: MscsPolicy,
+  view: ClusterView,
+  order: PairCommand,
+): RefusalText | null {
+  if (order.verb !== "pause" || order.mode !== "drain") return null;
+  const group = policy.groups.find(({ name, resources }) =>
+    groupViewOf(view, name)?.resources.some(
+      (seen) =>
+        seen.instances?.every(({ state, outage }) => state === "online" && outage === undefined) &&
+        resources.some(
+          (item) => item.name === seen.name && item.type === "replicatedPostgresql" && item.strict,
+        ),
+    ),
+  );
+  if (group === undefined) return null;
+  return {
+    message: `Commits to ${group.name} would wait for as long as ${order.object.name} is drained`,
+    reason: "In strict mode, every commit needs both nodes.",
+    cure: `Remove strict from the fleet file, or take the group offline first: bulkhead mscs offline ${policy.cluster}:${group.name}.`,
+  };
+}
+
 /**
  * The other node looks ready while it is up, so a drain would stop the only working copy unexpectedly. If it is not
  * up, the admin knows that the groups stop and has confirmed it.

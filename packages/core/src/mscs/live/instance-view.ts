@@ -96,7 +96,7 @@ function isCurrent({ replication }: Pick<InstanceView, "replication">): boolean 
   return replication === undefined || replication === "synchronous" || replication === "asynchronous";
 }
 
-type Reported = Pick<InstanceView, "replication" | "lagBytes" | "lagS" | "needs" | "loss" | "note">;
+type Reported = Omit<InstanceView, "node" | "state" | "role" | "canBePromoted">;
 
 /** The node attributes that any resource agent may set (docs/pair-internals.md). Invalid values are ignored. */
 function reportedBy({ attributes }: CrmMonNode, id: string): Reported {
@@ -109,6 +109,9 @@ function reportedBy({ attributes }: CrmMonNode, id: string): Reported {
     ...(lagBytes !== null && { lagBytes }),
     ...(lagS !== null && { lagS }),
     ...(needs !== "" && { needs }),
+    ...(text("risk") !== "" && { risk: text("risk") }),
+    ...(text("start-error") !== "" && { startError: text("start-error") }),
+    ...(text("outage") !== "" && { outage: text("outage") }),
     ...(text("loss") !== "" && { loss: text("loss") }),
     ...(note !== "" && { note }),
   };

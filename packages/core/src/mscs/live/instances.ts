@@ -42,6 +42,27 @@ export function lagText({ lagBytes = 0, lagS = 0 }: InstanceView): string | null
   return lagS === 0 ? bytes(lagBytes) : `${bytes(lagBytes)} (${time})`;
 }
 
+/** Why the instance ends its pair's protection, with the fix. */
+export function riskOf({ risk, startError }: InstanceView): string | undefined {
+  return [risk, startError].filter(Boolean).join(" ") || undefined;
+}
+
+/** Why the resource does not serve its clients, although its primary is online. */
+export function outageOf({ state, instances }: ResourceView): string | undefined {
+  return state === "online" ? instances?.find(({ role }) => role === "primary")?.outage : undefined;
+}
+
+/** Everything that the resource agent has to say about the instance, worst first. */
+export function instanceMessages({ outage, needs, risk, startError, loss, note }: InstanceView): string[] {
+  return [...new Set([outage, needs, risk, startError, loss, note].flatMap((text) => text ?? []))];
+}
+
+/** Splits a resource agent's message after its first sentence. Neither part has its final period. */
+export function causeAndFix(message: string): { cause: string; fix: string | null } {
+  const [cause = "", ...rest] = message.replace(/\.$/, "").split(". ");
+  return { cause, fix: rest.join(". ") || null };
+}
+
 /** A replica may be this far behind under normal load. */
 const normalLag = { bytes: 16 * 2 ** 20, seconds: 10 };
 

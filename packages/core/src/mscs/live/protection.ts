@@ -10,6 +10,7 @@ import type { MscsGroup, MscsPolicy } from "../types.ts";
 import { whyNot } from "../what-if/reasons.ts";
 import { stateOf } from "../what-if/state.ts";
 import { membershipAfter } from "../what-if/votes.ts";
+import { riskOf } from "./instances.ts";
 import { gapKeys } from "./protection-keys.ts";
 import { reachesGateway, type TakeoverObstacle, takeoverObstacle } from "./takeover.ts";
 import { withoutTrials } from "./trials.ts";
@@ -235,11 +236,23 @@ function groupGaps(policy: MscsPolicy, view: ClusterView, group: MscsGroup): Pro
           ]
         : [];
     });
-  return [...(seen.state === "online" ? gaps : gaps.map(consequence)), ...designWarnings(group, seen)];
+  const all = [...primaryGaps(seen), ...gaps];
+  return [...(seen.state === "online" ? all : all.map(consequence)), ...designWarnings(group, seen)];
+}
+
+function primaryGaps({ name: group, resources }: GroupView): ProtectionGap[] {
+  return resources.flatMap(({ name, instances = [] }) => {
+    const primary = instances.find(({ role }) => role === "primary");
+    const risk = primary && riskOf(primary);
+    const gap = (text: string) =>
+      fault(`primary ${group} ${name}`, `${group}/${name}: ${text.replace(/\.$/, "")}`);
+    return [...(risk ? [gap(risk)] : []), ...(primary?.outage ? [consequence(gap(primary.outage))] : [])];
+  });
 }
 
 /** Losses that the fleet file accepts. */
-function designWarnings({ name, apartFrom = [] }: MscsGroup, { resources }: GroupView): ProtectionGap[] {
+function designWarnings(group: MscsGroup, { resources }: GroupView): ProtectionGap[] {
+  const { name, apartFrom = [] } = group;
   const asynchronous = resources.filter(({ instances }) =>
     instances?.some(({ replication }) => replication === "asynchronous"),
   );
@@ -247,6 +260,9 @@ function designWarnings({ name, apartFrom = [] }: MscsGroup, { resources }: Grou
     ...asynchronous.map(
       (item) => `${name}/${item.name} is replicated asynchronously: a failover can lose its last writes`,
     ),
+    ...group.resources
+      .filter((item) => item.type === "replicatedPostgresql" && item.strict)
+      .map((item) => `${name}/${item.name} is strict: commits wait for as long as either node is down`),
     ...(apartFrom.length === 0
       ? []
       : [

@@ -1,5 +1,5 @@
 /** Why a node could not serve a group now: the state of its instances, and of its path to the gateways. */
-import { instanceOn, isLagging, lagText } from "./instances.ts";
+import { causeAndFix, instanceOn, isLagging, lagText, riskOf } from "./instances.ts";
 import type { GroupView, InstanceView, ResourceView } from "./view.ts";
 
 export interface TakeoverObstacle {
@@ -29,6 +29,7 @@ export function instanceObstacle(pair: string, group: GroupView, node: string): 
 function isReady({ runs }: ResourceView, instance: InstanceView): boolean {
   if (runs === "both") return instance.state === "online";
   if (instance.role === "primary") return true;
+  if (riskOf(instance) !== undefined) return false;
   return instance.canBePromoted === true && (instance.replication === "synchronous" || !isLagging(instance));
 }
 
@@ -57,6 +58,11 @@ function obstacleOf(target: string, resource: ResourceView, instance: InstanceVi
   if (state === "pending") return obstacle("is starting or stopping", "passing", wait);
   if (state !== "online")
     return obstacle(state === "offline" ? "is not running" : "is unreachable", "unclear");
+  const risk = riskOf(instance);
+  if (risk !== undefined) {
+    const { cause, fix } = causeAndFix(risk);
+    return { cause: `${subject} is not ready. ${cause}`, fix: fix ?? inspect, outlook: "stuck" };
+  }
   if (replication === "disconnected") return obstacle("is not connected to the primary", "unclear");
   const lag = lagText(instance);
   if (replication === "catching-up" || instance.canBePromoted)

@@ -33,6 +33,12 @@ const instanceView = z.object({
   lagS: count.exactOptional(),
   /** The step that an admin must take before it can continue, and why. */
   needs: sentence.exactOptional(),
+  /** Why a takeover cannot be relied on, although the instance is running. This and the next two end with the fix. */
+  risk: sentence.exactOptional(),
+  /** Why it could not start again. */
+  startError: sentence.exactOptional(),
+  /** Why a running primary does not serve its clients. */
+  outage: sentence.exactOptional(),
   /** The data that a forced promotion would lose. Only while there is no primary. */
   loss: sentence.exactOptional(),
   /** A warning that doesn't affect its service. */

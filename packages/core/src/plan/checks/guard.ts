@@ -16,6 +16,7 @@ import {
   checkProtection,
   checkR21,
   checkR24,
+  checkReplication,
   checkUnfencing,
   checkWatchdog,
 } from "./mscs-pair-checks.ts";
@@ -96,6 +97,7 @@ const checks: readonly Check[] = [
   checkR25,
   checkGroupInterfaces,
   checkProtection,
+  checkReplication,
   checkFencing,
   checkWatchdog,
   checkMirroredDisks,

@@ -84,6 +84,27 @@ export function checkProtection(intent: Intent): Refusal[] {
   });
 }
 
+/** A guarantee that the other settings would silently cancel. */
+export function checkReplication(intent: Intent): Refusal[] {
+  return eachResource(intent, (resource, at) => {
+    if (resource.type !== "replicatedPostgresql") return [];
+    const lacks = (field: string, needed: string, reason: string): Refusal =>
+      refusal("B-replication", resourceObjects(at, resource.name), {
+        message: `Resource ${resource.name} of group ${at.name} has ${field} without ${needed}`,
+        reason,
+        cure: `Set ${needed}, or omit ${field}.`,
+      });
+    return [
+      ...(resource.strict && !resource.synchronous
+        ? [lacks("strict", "synchronous", "Only a synchronous replica puts every commit on a second disk.")]
+        : []),
+      ...(resource.tlsName && !resource.tlsCaFile
+        ? [lacks("tlsName", "tlsCaFile", "Without a CA certificate, the primary is not verified.")]
+        : []),
+    ];
+  });
+}
+
 /** Returns the names of the missing fleet file fields. */
 function missingProtection({ witness, fencing }: MscsIntent): ("witness" | "fencing")[] {
   return [

@@ -1,0 +1,41 @@
+# Closes the gap in the WAL archive that a former primary leaves if its archiving was behind.
+
+# A standby would recycle these segments, and the new primary counts them as archived.
+keep_unarchived_wal() {
+  for mark in "$data"/pg_wal/archive_status/*.ready; do
+    segment=${mark##*/}
+    segment=$data/pg_wal/${segment%.ready}
+    [ -e "$segment" ] || continue
+    [ "${archive_mode:=$(setting archive_mode)}" = on ] || return 0
+    install -d -m 700 -o "$OCF_RESKEY_user" "$data.unarchived" && as_user mkdir -p "$data.unarchived/archive_status" &&
+      as_user cp --reflink=auto "$segment" "$data.unarchived/" && sync -f "$data.unarchived" &&
+      as_user cp "$mark" "$data.unarchived/archive_status/" && mv "$mark" "${mark%.ready}.done" ||
+      give_up "$me has WAL that was never archived, and cannot save it in $data.unarchived. Free up space or enlarge the disk."
+  done
+}
+
+retry_archiving() {
+  [ -d "$data.unarchived" ] && ! is_job_running && is_due archive 500 || return 0
+  in_background archive_kept_wal 8>"$state/archive.lock"
+}
+
+archive_kept_wal() {
+  flock -n 8 && cd "$data" || return
+  archiver=$(setting archive_command)
+  case "$archiver" in '' | '(disabled)') return ;; esac
+  archiver=$(printf '%s\n' "$archiver" | expand_placeholders)
+  for mark in "$data.unarchived"/archive_status/*.ready; do
+    [ -e "$mark" ] || continue
+    segment=${mark##*/}
+    segment=${segment%.ready}
+    (as_server timeout 600 sh -c "$archiver" sh "$segment" "$data.unarchived/$segment") 8>&- || return
+    as_user rm -f "$mark" "$data.unarchived/$segment"
+    log_event "archived $segment"
+  done
+  rmdir "$data.unarchived/archive_status" "$data.unarchived"
+}
+
+# Turns archive_command or restore_command into a script whose arguments are %f, %p and %r.
+expand_placeholders() {
+  printf 'eval "%s"\n' "$(sed 's/[\\"$`]/\\&/g; s/%%/\x01/g; s/%f/${1}/g; s/%p/${2}/g; s/%r/${3}/g; s/\x01/%/g')"
+}

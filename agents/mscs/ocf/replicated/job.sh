@@ -1,0 +1,42 @@
+# Starts and stops the rejoin job.
+
+rejoin_in_background() {
+  ! is_job_running || return 0
+  # A replica usually reconnects on its own.
+  [ "$standing" != replica ] || [ "$fact_lineage" = superseded ] || has_lasted detached 500 || return 0
+  if [ -e "$state/since-retry" ]; then has_lasted retry 500 || return 0; fi
+  forget since-retry
+  start_job
+  is_holder || return 0
+  # After a switchover, the job only has to compare two WAL positions.
+  for _ in 1 2 3 4 5 6 7 8 9 10; do ! is_job_running || sleep 0.05; done
+  ! is_job_running || return 0
+  read_standing
+  carry_out_rules answer
+  write_settings
+}
+
+# The job has its own session, because Pacemaker kills the process group of an action that times out. It and
+# its programs inherit a lock, so there is never a second one.
+start_job() {
+  forget copying
+  {
+    flock -n 9 || return
+    setsid "$0" rejoin </dev/null >/dev/null 2>&1 &
+    echo $! >"$state/job"
+  } 9>"$state/job.lock"
+}
+
+is_job_running() {
+  recall job job && ! flock -n "$state/job.lock" true && return
+  forget job
+  return 1
+}
+
+stop_job() {
+  while is_job_running; do
+    kill -KILL "-$job" "$job" $(descendants_of "$job") 2>/dev/null
+    sleep 0.02
+  done
+  forget copying recopy
+}

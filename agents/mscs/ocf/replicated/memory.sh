@@ -1,0 +1,47 @@
+# What the agent remembers between calls. All of it is lost in a reboot, which the protocol relies on.
+
+# Sets $now to hundredths of a second since boot.
+read_clock() {
+  read -r now _ </proc/uptime
+  now=$((${now%.*} * 100 + 1${now#*.} - 100))
+}
+
+# has_lasted NAME HUNDREDTHS: starts the timer NAME if necessary, and succeeds once it has run that long.
+has_lasted() {
+  read_clock
+  recall since "since-$1" || { since=$now; echo "$now" >"$state/since-$1"; }
+  [ $((now - since)) -ge "$2" ]
+}
+
+# recall VARIABLE FILE: reads a line from the state directory.
+recall() {
+  eval "$1="
+  [ -s "$state/$2" ] && read -r "${1?}" <"$state/$2"
+}
+
+forget() {
+  for forgotten; do
+    shift
+    [ ! -e "$state/$forgotten" ] || set -- "$@" "$state/$forgotten"
+  done
+  [ $# = 0 ] || rm -f "$@"
+}
+
+# lasts NAME HUNDREDTHS VALUE: succeeds once every check has had this value for that long. An empty one never lasts.
+lasts() {
+  recall previous "value-$1"
+  [ "$previous" = "$3" ] || { forget "since-$1"; printf '%s\n' "$3" >"$state/value-$1"; }
+  [ -n "$3" ] && has_lasted "$1" "$2"
+}
+
+# is_due NAME HUNDREDTHS: succeeds at once, and then at that interval.
+is_due() {
+  [ ! -e "$state/since-$1" ] || has_lasted "$1" "$2" || return 1
+  read_clock
+  echo "$now" >"$state/since-$1"
+}
+
+new_token() {
+  read -r uuid </proc/sys/kernel/random/uuid
+  echo "${uuid%%-*}${uuid##*-}"
+}

@@ -1,0 +1,156 @@
+# The check of the primary, and the steps that make its commits wait for the replica.
+
+# Commits begin to wait for a replica that is at most this far behind.
+max_catch_up=16777216
+# They stop waiting for one that has made no progress for this long, in hundredths of a second.
+max_stall=180
+
+check_primary() {
+  if [ "$server" = writable ]; then
+    ! is_due request 250 || take_request
+    inspect_primary
+    check_settings
+    ready=no
+    [ -n "$silence" ] || ! admit_replica || ready=yes
+  fi
+  carry_out_rules primary
+  case "$decision" in
+    refused)
+      show master ""
+      reason "$peer was promoted while Pacemaker was not running here"
+      return "$failed_promoted"
+      ;;
+    failed)
+      # If only a step has failed, clients are still served.
+      risk=${failure:+"$failure on $me. Check its disk."}
+      if [ -z "$risk" ]; then
+        explain_failure
+        [ -z "$is_full" ] || show master ""
+        return "$failed_promoted"
+      fi
+      ;;
+  esac
+  # The state that this node's copy has at the moment of a demotion.
+  replication=catching-up eligible=yes
+  if [ -n "$is_full" ]; then
+    need=$(full_disk)
+    [ "$standing:$peer_ready" != shared:yes ] || eligible=
+  fi
+  limit_slot
+  write_settings
+  [ "$has_our_setting" != f ] || { remove_overrides; disable_broken_override; reload_server; }
+  retry_archiving
+  explain_commits
+  report
+  return "$promoted"
+}
+
+# Sets $steering and $stream. Waiting commits show in the process titles, even if the server refuses the check.
+inspect_primary() {
+  steering=unknown stream=behind stuck_at=''
+  if read_primary_status; then
+    forget since-silent
+    [ "$in_recovery" = f ] || server=readonly
+    case "$has_our_setting:$commit_level" in t:on | t:remote_apply) steering=confirmed ;; *) steering=ignored ;; esac
+    [ "$sender" != streaming ] || [ $((flushed - replica_at)) -gt "$max_catch_up" ] || stream=current
+    [ "$replica_at" -ge "$flushed" ] || stuck_at=$replica_at
+  else
+    note_silence $?
+  fi
+  waiting=$(titles 'waiting for [0-9A-F]+/[0-9A-F]+')
+  recall waiter value-waiter
+  case "$waiting" in *"${waiter:-none}"*) ;; *) waiter=${waiting%%"
+"*} ;; esac
+  lasts waiter "$max_stall" "$waiter" && is_waiting=yes || is_waiting=''
+  # If this server does not respond, the replica is not to blame, and keeps its grant.
+  [ -z "$silence" ] || [ -n "$is_mute" ] || [ -z "$is_waiting" ] || stream=stalled
+  ! lasts stalled "$max_stall" "${stuck_at:+$peer_session:$stuck_at}" || stream=stalled
+}
+
+# WAL positions are byte counts. $replica_at is the one that commits wait for.
+read_primary_status() {
+  flushed=
+  name_awaited
+  query 2 "SELECT pg_is_in_recovery(), own - '0/0', current_setting('synchronous_standby_names') = '$awaited_name', level,
+      coalesce(state, '-'), coalesce(CASE level WHEN 'remote_apply' THEN replay_lsn ELSE flush_lsn END - '0/0', 0),
+      coalesce(own - replay_lsn, own - restart_lsn, 0), coalesce(extract(epoch FROM replay_lag)::int, 0),
+      coalesce(own - restart_lsn, 0)
+    FROM (SELECT CASE WHEN pg_is_in_recovery() THEN '0/0' ELSE pg_current_wal_flush_lsn() END,
+      current_setting('synchronous_commit')) AS wal (own, level)
+    LEFT JOIN pg_stat_replication ON application_name = 'bulkhead_$peer_session' AND usename = '$replication_user'
+    LEFT JOIN pg_replication_slots ON slot_name = '$slot'
+    ORDER BY backend_start DESC LIMIT 1" || return
+  read -r in_recovery flushed has_our_setting commit_level sender replica_at behind behind_seconds retained <<END
+$said
+END
+  # With remote_apply, commits would wait again and again for a replica whose replay is held up.
+  [ "$commit_level:$peer_replay" != remote_apply:held ] || sender=held
+  round_down "$behind" 4194304
+  replica_lag=$rounded
+  round_down "$behind_seconds" 2
+  replica_lag_seconds=$rounded
+}
+
+# round_down NUMBER SMALLEST: sets $rounded to a power of two or 0, so that it rarely changes.
+round_down() {
+  rounded=0 power=$2
+  while [ "$power" -le "$1" ]; do rounded=$power power=$((power * 2)); done
+}
+
+hold_commits() {
+  rm -f "$state"/barrier*
+  echo "$peer_session" >"$state/sync"
+  write_settings || return
+  sleep 0.02
+  inspect_primary
+}
+
+release_commits() {
+  forget sync
+  # The next check confirms the change.
+  steering=unknown
+  write_settings
+}
+
+find_barrier() {
+  read_clock
+  echo "barrier-$now" >"$state/barrier"
+  in_background write_barrier "$state/barrier-$now"
+  for _ in 1 2 3 4 5 6 7 8 9 10; do [ -s "$state/barrier-$now" ] || sleep 0.05; done
+}
+
+# Writes the WAL position after which every commit waits for the replica. It is the checkpointer that puts the
+# setting into force, and the first checkpoint may have begun just before it was signaled.
+write_barrier() {
+  query 3600 "SELECT 1 / (current_setting('synchronous_standby_names') = 'bulkhead_$sync')::int" CHECKPOINT CHECKPOINT \
+    "SELECT pg_current_wal_flush_lsn() - '0/0'" && echo "${said##*[!0-9]}" >"$1" || echo failed >"$1"
+}
+
+# Sets $outage if commits wait, or would wait if there were any.
+explain_commits() {
+  case "$fact_mode:$commit_level" in synchronous:off | synchronous:local | synchronous:remote_write)
+    need="Commits don't wait for $peer, because synchronous_commit is $commit_level on $me. Set it to on or remote_apply." ;;
+  esac
+  if [ -n "$is_mute" ]; then
+    outage="PostgreSQL on $me does not respond. Check the node's load and its disk."
+  elif [ "$fact_offer" = revoked ]; then
+    outage="Commits are waiting, because $peer does not respond and has not been fenced. If it is powered off, run: bulkhead mscs confirm-off $pair:$peer"
+  elif [ "$OCF_RESKEY_strict:$fact_awaited" = yes:nobody ]; then
+    outage="Commits are waiting, because strict mode needs the replica on $peer. Bring it back, or remove strict from the fleet file."
+  elif [ -n "$is_waiting" ]; then
+    outage="Commits on $me are waiting for a replica. ${start_error:-Check the logs of PostgreSQL on both nodes.}"
+  fi
+  lasts outage 400 "${outage:+yes}" || outage=''
+}
+
+# Slots may keep half of the space that would be free without them. PostgreSQL enforces that at checkpoints.
+limit_slot() {
+  [ -n "$flushed" ] || return 0
+  round_down $(((free_mb + retained / 1048576) / 2)) 64
+  allowed=$((rounded > 0 ? rounded : 64))
+  recall slot_limit slot-limit
+  [ "$slot_limit" = "$allowed" ] || echo "$allowed" >"$state/slot-limit"
+  [ $((retained / 1048576)) -gt "$allowed" ] && has_lasted overfull 500 || return 0
+  forget since-overfull
+  in_background query 3600 CHECKPOINT
+}

@@ -1,0 +1,146 @@
+# The background job that makes a node a replica of the running primary: it follows
+# the new timeline, is rewound, or is copied. The next check starts the server.
+
+# Ends the job. It is started again after a few seconds, so the message stays until its cause is gone.
+give_up() {
+  printf '%s\n' "$(printf %s "$*" | tr '\n' ' ')" >"$state/need"
+  retry_later
+}
+
+retry_later() {
+  has_lasted retry 0
+  exit
+}
+
+ask_primary() {
+  said=$(as_user timeout --foreground 60 "$programs/psql" -XqAtw -F ' ' -v ON_ERROR_STOP=1 -d "$connection" -c "$1" 2>&1)
+}
+
+rejoin() {
+  observe
+  [ "$peer_role" = primary ] || exit
+  [ "$peer_major" = "$major" ] ||
+    give_up "$me cannot be a replica, because it has PostgreSQL $major and $peer has $peer_major. Install version $peer_major on $me. If it then has several, set dataDir in the fleet file."
+  name_connection
+  ask_primary "SELECT system_identifier, ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int, timeline_id,
+      coalesce((SELECT wal_status FROM pg_replication_slots WHERE slot_name = '$slot'), 'missing'),
+      (SELECT min(substr(file, 9) COLLATE \"C\") FROM pg_ls_dir('pg_wal', true, false) AS file WHERE file ~ '^[0-9A-F]{24}\$')
+    FROM pg_control_system(), pg_control_checkpoint()" ||
+    give_up "$me cannot connect to the primary on $peer: $(words). Allow TCP port $OCF_RESKEY_port between the nodes' heartbeat addresses${OCF_RESKEY_tls_ca_file:+, and check the certificate of $peer}."
+  read -r system timeline checkpoint_timeline slot_status oldest_segment <<END
+$said
+END
+  ! is_holder || keep_unarchived_wal
+  compare_history
+  carry_out_rules rejoin
+  case "$decision" in
+    refused) give_up "$me cannot be a replica, because $data already contains other data. Nothing was changed. To keep that data in another directory and copy the primary, run: bulkhead mscs recopy $target" ;;
+    failed) give_up "$failure" ;;
+  esac
+  [ -n "$is_detached" ] || { forget need; exit; }
+  has_lasted detached 2000 || retry_later
+  give_up "$me receives no WAL from $peer: $(last_error). If that cannot be fixed, copy it again with: bulkhead mscs recopy $target"
+}
+
+# Sets $history, unless it is too early to tell.
+compare_history() {
+  read_control
+  if [ "$system" != "$own_system" ]; then
+    history=foreign
+  elif [ "$standing" = shared ]; then
+    compare_timelines
+  elif [ "$standing" = replica ]; then
+    is_detached=yes
+    find_missing_wal
+  fi
+}
+
+compare_timelines() {
+  is_our_server && read_standby_status && [ "$is_settled" = t ] || return
+  query 5 "SELECT greatest(timeline_id, min_recovery_end_timeline) FROM pg_control_checkpoint(), pg_control_recovery()" || return
+  # It can have followed the new timeline through a WAL archive.
+  [ "$said" != "$timeline" ] || { history=follows; return; }
+  ask_primary "SELECT split_part(line, E'\t', 2)::pg_lsn - '0/0'
+    FROM regexp_split_to_table(encode(pg_read_binary_file('pg_wal/$(printf %08X "$timeline").history'), 'escape'), E'\n') AS line
+    WHERE split_part(line, E'\t', 1) = '$said'" || retry_later
+  if [ -z "$said" ]; then
+    history=broken
+  elif [ "$replayed" -le "$said" ]; then
+    history=follows
+  elif [ "$checkpoint_timeline" = "$timeline" ]; then
+    history=diverged
+  fi
+}
+
+# A replica that does not reconnect is copied again only if the WAL that it needs is gone.
+find_missing_wal() {
+  [ "$slot_status" != missing ] || ask_primary "$create_slot"
+  [ "$slot_status" != lost ] || history=broken
+  is_our_server || return
+  needed=$(titles 'startup .*[0-9A-F]{24}' | grep -oE '[0-9A-F]{24}' | cut -c 9-)
+  [ -z "$needed" ] || [ $((0x$needed)) -ge $((0x$oldest_segment)) ] || history=broken
+}
+
+rewind() {
+  stop_server
+  mkdir "$data.rewinding" && sync "${data%/*}/" || retry_later
+  if ! said=$(as_user "$programs/pg_rewind" --no-ensure-shutdown -D "$data" --source-server="$connection" 2>&1); then
+    log_event "pg_rewind failed: $(words)"
+    exit
+  fi
+  make_standby && write_standing replica && rmdir "$data.rewinding" && sync "${data%/*}/"
+  log_event "rewound to the timeline of $peer"
+}
+
+# Version 0.3.0 left recovery.signal on a restored primary, which would make this copy look like a backup.
+make_standby() {
+  rm -f "$data/recovery.signal" && create_file standby.signal
+}
+
+check_room_for_copy() {
+  ask_primary "SELECT (sum(pg_database_size(oid)) / 1048576)::bigint + 2 * $min_free_mb FROM pg_database" || retry_later
+  free_mb=$(($(stat -f -c '%a * %S / 1048576' "${data%/*}/")))
+  [ "$free_mb" -ge "$said" ] ||
+    give_up "$me needs a new copy of the database, which takes $said MB, but ${data%/*} has only $free_mb MB free. Free up space or enlarge the disk."
+  ask_primary "SELECT pg_tablespace_location(oid) FROM pg_tablespace" || retry_later
+  while read -r location; do
+    [ -z "$(ls -A "$location" 2>/dev/null)" ] ||
+      give_up "$me needs a new copy of the database, but its tablespace directory $location is not empty. Move its contents to another directory."
+  done <<END
+$said
+END
+}
+
+# Copies the primary into a new directory. The old one is renamed once the copy is complete, and never removed.
+copy() {
+  fresh=$data.bulkhead-copy
+  [ "$content" = empty ] && kept=$data.empty || kept=$data.old
+  rm -rf "$fresh"
+  check_room_for_copy
+  case "$standing" in none | damaged) ;; *) mark_stale || retry_later ;; esac
+  end_session
+  : >"$state/copying"
+  forget need
+  stop_server
+  ask_primary "SELECT pg_terminate_backend(active_pid), pg_sleep(0.2) FROM pg_replication_slots WHERE slot_name = '$slot' AND active;
+    SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = '$slot'; $create_slot" || retry_later
+  mkdir -m 700 "$fresh" && chown -h "$OCF_RESKEY_user:" "$fresh" || give_up "Cannot create $fresh on $me."
+  if ! said=$(as_user "$programs/pg_basebackup" -w -D "$fresh" -d "$connection" --checkpoint=fast --slot="$slot" --no-manifest 2>&1); then
+    rm -rf "$fresh"
+    give_up "Copying the database from $peer to $me failed: $(echo "$said" | grep -m 1 .)"
+  fi
+  [ "$peer_standing" = forced ] && descent=$peer_token || descent=-
+  (data=$fresh standing_file=$fresh/bulkhead.state && make_standby && write_standing replica "$descent") || retry_later
+  # A server that was started in the meantime must not keep running in the renamed directory.
+  stop_server
+  kept=$kept-$(date -u +%Y%m%d-%H%M%S)
+  if [ -e "$data" ] && ! rmdir "$data" 2>/dev/null; then
+    mv -T "$data" "$kept" || give_up "Cannot rename $data on $me."
+    log_event "kept the previous data directory as $kept"
+  fi
+  mv -T "$fresh" "$data" && sync "${data%/*}/" || retry_later
+  [ ! -d "$data.rewinding" ] || rmdir "$data.rewinding"
+  forget recopy since-detached
+  log_event "copied the database from $peer"
+  exit
+}

@@ -1,0 +1,111 @@
+# Tells Pacemaker, and through it the admin, what a check has found (docs/pair-internals.md). It decides nothing.
+
+log_event() {
+  logger -t "replicated-postgresql($instance)" -- "$*" 2>/dev/null
+}
+
+# show NAME VALUE: sets a node attribute, or removes it. Every change makes Pacemaker plan again.
+show() {
+  recall shown "shown-$1" && [ "$shown" = "=$2" ] && return
+  if [ -n "$2" ]; then
+    timeout 5 attrd_updater --name "$1-$instance" --update "$(printf '%.700s' "$2" | tr -c '[:print:]' '?')"
+  else
+    timeout 5 attrd_updater --name "$1-$instance" --delete
+  fi >/dev/null 2>&1 && printf '=%s\n' "$2" >"$state/shown-$1"
+}
+
+fail() {
+  failure=$*
+  return 1
+}
+
+# Publishes the result of a check. After a change of roles, it lets Pacemaker finish starting the group first.
+report() {
+  publish
+  if [ -e "$state/since-role" ]; then has_lasted role 150 || return 0; fi
+  forget since-role
+  [ -z "$silence" ] || [ "$server" = recovering ] || ! has_lasted silent "$tolerance" ||
+    risk="PostgreSQL on $me cannot be checked: $silence. The user postgres needs a free connection, and a local entry in pg_hba.conf without a password."
+  # Both nodes use the same score, so that only Pacemaker's own preferences move the primary.
+  show master "${eligible:+1000}"
+  show bulkhead-outage "$outage"
+  show bulkhead-risk "$risk"
+  show bulkhead-start-error "$start_error"
+  show bulkhead-replication "$replication"
+  show bulkhead-lag "$lag"
+  show bulkhead-lag-seconds "$lag_seconds"
+  show bulkhead-needs "$need"
+  show bulkhead-loss "$loss"
+  note='' older=''
+  for kept in "$data".old-*; do
+    [ -d "$kept" ] || continue
+    [ -z "$note" ] || older=", and older data beside it"
+    note="The previous data of $me is kept in $kept$older. It may contain commits that the primary lacks. Remove it when you no longer need it."
+  done
+  [ ! -d "$data.unarchived" ] ||
+    note="The WAL archive has a gap, because archiving failed when $me was the primary. The segments are in $data.unarchived, and archive_command is retried for them. $note"
+  show bulkhead-note "${note% }"
+  [ "$request" != check ] || remove_request
+}
+
+explain_failure() {
+  case "${failure:+step}:$role:$server" in
+    step:*) reason "$failure" ;;
+    *:hung) reason "PostgreSQL runs but does not answer" ;;
+    :standby:writable) reason "PostgreSQL was promoted outside the pair" ;;
+    :primary:readonly) reason "PostgreSQL is read-only" ;;
+    :primary:writable) reason "$standing_file cannot be read" ;;
+    *) report_exit ;;
+  esac
+}
+
+explain_unstartable() {
+  if [ -n "$unusable" ]; then need=$unusable; elif [ -n "$is_full" ]; then need=$(full_disk); else need=$start_error; fi
+}
+
+# Sets $need if only an admin can give this node the right to be promoted.
+explain_wait() {
+  force="bulkhead mscs promote $target --to"
+  case "$fact_right:$standing:$peer_standing" in
+    diverged:*) need="Both nodes have accepted commits that the other lacks. Choose one with: $force NODE. The other's data is kept." ;;
+    no:none:none) explain_first_start ;;
+    no:*) explain_missing_data ;;
+  esac
+}
+
+explain_first_start() {
+  case "$content:$peer_content" in
+    data:data | standby:standby | standby:empty | standby:missing)
+      need="Both nodes have a database, so neither was changed. Choose the one to use with: $force NODE. The other's data is kept."
+      [ "$content" = data ] || need="$data on $me is a standby or a backup, so it may be incomplete. To use it anyway, run: $force $me"
+      ;;
+    missing:missing) need="Neither node has a database in $data. Create one with initdb on one of them." ;;
+    unknown:*) need="$data on $me is not empty, but holds no database. Correct dataDir in the fleet file, or move the files away." ;;
+  esac
+}
+
+explain_missing_data() {
+  case "$peer_standing:$standing:$content" in
+    sole:* | forced:* | shared:replica:* | shared:stale:* | shared:damaged:*) ;;
+    absent:none:*) need="$me waits for $peer, to see which of them has the database. Start $peer." ;;
+    *:damaged:* | *:none:missing | *:none:empty | *:none:unknown)
+      need="$me has no usable copy of the database. If its disk is not mounted, mount it. Otherwise it needs $peer." ;;
+    *:none:*) need="$data on $me was replaced, for example by a backup. To use it instead of the data on $peer, run: $force $me" ;;
+    absent:*) need="$peer may have commits that $me lacks, so $me waits for it. Start $peer. If its data is lost for good, run: $force $me" ;;
+    *) need="$peer had the newest data, but no longer has it. If its disk is not mounted, mount it. If that data is lost for good, run: $force $me" ;;
+  esac
+}
+
+# Says what a forced promotion would lose. Nothing is set if this node has no data to promote.
+describe_loss() {
+  [ -z "$unusable" ] || return 0
+  case "$standing:$content" in
+    none:data | none:standby) loss="The database on $peer is replaced by a copy of the one on $me." ;;
+    none:* | damaged:*) ;;
+    replica:* | stale:*)
+      loss="Every commit that $peer acknowledged after it lost contact with $me is lost."
+      [ -z "$last_commit" ] || loss="$loss The last commit on $me is from $last_commit UTC."
+      ;;
+    *) loss="If $peer has been the primary without $me, every commit that it acknowledged in that time is lost." ;;
+  esac
+}

@@ -1,0 +1,37 @@
+# Takes the requests of `bulkhead mscs promote`, `recopy`, `move` and `restart`.
+
+# A fault is reported once it has lasted this long, in hundredths of a second.
+tolerance=200
+
+take_request() {
+  # A choice that Pacemaker has not acted on must not surprise anyone later.
+  [ ! -e "$state/chosen" ] || ! has_lasted chosen 15000 || forget chosen
+  request=$(timeout 5 attrd_updater --query --node "$me" --name "bulkhead-request-$instance" 2>/dev/null)
+  request=${request##*value=\"}
+  request=${request%\"}
+  case "$role:$request" in
+    # This one is removed once its result has been reported.
+    *:check) tolerance=0; forget since-settings; return ;;
+    standby:promote | standby:recopy) ;;
+    *) return ;;
+  esac
+  remove_request
+  log_event "an admin has requested: $request"
+  stop_job
+  read_standing
+  case "$request:$peer_role" in
+    recopy:primary) : >"$state/recopy"; forget need since-retry; start_job ;;
+    recopy:* | promote:primary) ;;
+    promote:*)
+      carry_out_rules answer
+      case "$fact_right" in no | diverged) describe_loss ;; esac
+      [ -z "$loss" ] || : >"$state/chosen"
+      loss=''
+      forget since-chosen
+      ;;
+  esac
+}
+
+remove_request() {
+  timeout 5 attrd_updater --private --name "bulkhead-request-$instance" --delete >/dev/null 2>&1
+}

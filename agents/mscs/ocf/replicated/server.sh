@@ -1,0 +1,204 @@
+# Starts, promotes, stops and queries the local server.
+
+is_our_server() {
+  recall launched launched && find_postmaster && [ "$postmaster" = "$launched" ]
+}
+
+# Sets $server from the processes and files alone. $wal_end: the position after a clean shutdown.
+observe_server() {
+  is_clean=no wal_end=''
+  if is_our_server; then
+    { for _ in 1 2 3 4 5 6 7 8; do read -r server_status; done; } 2>/dev/null <"$data/postmaster.pid"
+    [ "$server_status" = ready ] && server=readonly || server=recovering
+    [ "$role" != primary ] || { server=writable; return; }
+    # Only a promotion removes this file.
+    [ ! -e "$data/standby.signal" ] || return 0
+    read_control
+    [ "$server_status:$cluster_state" = "ready:in production" ] && server=writable || server=recovering
+  elif [ -e "$state/launched" ]; then
+    server=exited
+  elif find_postmaster; then
+    server=foreign
+  else
+    server=stopped
+    read_control
+    [ "$cluster_state" = "shut down" ] && [ ! -e "$data/backup_label" ] || return 0
+    is_clean=yes wal_end=$(((0x${last_checkpoint%/*} << 32) + 0x${last_checkpoint#*/} + 1))
+  fi
+}
+
+# $wal_limits: the last primary's values of $limit_names.
+read_control() {
+  cluster_state='' own_system='' wal_limits=''
+  while IFS=: read -r key value; do
+    value=${value#"${value%%[! ]*}"}
+    case "$key" in
+      'Database cluster state') cluster_state=$value ;;
+      'Database system identifier') own_system=$value ;;
+      'Latest checkpoint location') last_checkpoint=$value ;;
+      max_*' setting') wal_limits="$wal_limits $value" ;;
+    esac
+  done <<END
+$(as_user "$programs/pg_controldata" "$data" 2>/dev/null)
+END
+}
+
+start_primary() {
+  rm -f "$data/standby.signal" "$data/recovery.signal"
+  launch_server
+}
+
+# The command line overrides every settings file.
+start_standby() {
+  create_file standby.signal && write_settings || return
+  read_control
+  case "$cluster_state" in 'in production' | 'shut down') [ -e "$data/backup_label" ] || end_restore ;; esac
+  for limit in $limit_names; do setting "$limit"; done | paste -sd ' ' >"$state/own-limits"
+  find_raised_limits
+  echo "$raised" >"$state/raised"
+  for limit in $raised; do set -- "$@" "--$limit"; done
+  if is_restoring; then
+    set -- "$@" --recovery_target_action=pause
+  else
+    # A promotion discards the WAL after a recovery target.
+    for kind in '' _time _xid _name _lsn; do set -- "$@" "--recovery_target$kind="; done
+    set -- "$@" --recovery_target_timeline=latest
+    # A replica with a grant has all the WAL, so its promotion must not wait for an archive.
+    restore=$(setting restore_command)
+    (umask 077; printf '%s\n' "$restore" | expand_placeholders >"$state/restore"; chown "$OCF_RESKEY_user" "$state/restore")
+    [ -z "$restore" ] || set -- "$@" "--restore_command=test ! -e $state/no-archive && sh $state/restore %f %p %r"
+  fi
+  launch_server "$@"
+}
+
+# Starts the server with these options. It may still be recovering afterward.
+launch_server() {
+  remove_overrides
+  forget written since-silent since-detached since-settings
+  write_settings || return
+  prepare_start
+  [ ! -e "$data/postmaster.pid" ] || rm -f "$data/postmaster.pid"
+  [ "$major" -lt 14 ] || set -- "$@" --recovery_init_sync_method=syncfs
+  [ "$OCF_RESKEY_strict" != yes ] || [ "$(setting synchronous_commit)" = remote_apply ] || set -- "$@" --synchronous_commit=on
+  as_server setsid sh -c 'umask 077; exec "$@" >>"$0" 2>&1' "$log" "$programs/postgres" -D "$data" \
+    "--config_file=$state/postgresql.conf" "--data_directory=$data" -p "$OCF_RESKEY_port" -k "$OCF_RESKEY_socket_directory" \
+    --hot_standby=on --wal_log_hints=on --restart_after_crash=off --update_process_title=on "$@" </dev/null >/dev/null 2>&1 &
+  child=$!
+  echo "$child" >"$state/launched"
+  echo "$child" >"$state/no-target"
+  printf '%s\n' "$data" "$config" "$programs" "$major" >"$state/layout"
+  start_timer
+  while [ -e "/proc/$child/cwd" ]; do
+    observe_server
+    read_timer
+    case "$server" in readonly | writable) break ;; recovering) [ "$elapsed" -lt "${patience:-2}" ] || break ;; esac
+    sleep 0.02
+  done
+  inspect_standby
+  [ "$server" != exited ] || { said=''; fail "PostgreSQL does not start: $(why_not_started)"; save_failed_start; return 1; }
+  rm -f "$starting"
+}
+
+# It needs no connection. Without a recovery target, PostgreSQL first replays all its WAL, even if replay is paused or
+# delayed. This step is repeated until the server is writable.
+promote_server() {
+  read_children
+  # shellcheck disable=SC2086
+  kill -CONT "$postmaster" $children 2>/dev/null
+  # The slot keeps the WAL that the former primary needs to rejoin.
+  query 2 "$create_slot" "SELECT pg_promote(false)" || as_user "$programs/pg_ctl" -s -W -D "$data" promote
+  read_clock
+  deadline=$((now + 30))
+  while [ "$now" -lt "$deadline" ]; do
+    sleep 0.005
+    observe_server
+    [ "$server" != writable ] || return 0
+    read_clock
+  done
+  [ "$server" != readonly ] || end_read_only_sessions
+  inspect_standby
+}
+
+# Their queries can hold up replay for as long as max_standby_streaming_delay allows.
+end_read_only_sessions() {
+  titles '(\[local\]|\([0-9]+\)) ' | while IFS=/ read -r _ _ backend _; do kill -TERM "$backend" 2>/dev/null; done
+}
+
+stop_server() {
+  if [ "$role" = primary ]; then
+    [ "$server" != writable ] || [ -e "$state/since-silent" ] || checkpoint 2>/dev/null
+    for address in $own_addresses; do hold_if_closed "$address"; done
+  fi
+  forget launched layout raised
+  if find_postmaster; then
+    pid=$postmaster
+    read_children
+    # A stopped process handles no signals until it is continued.
+    # shellcheck disable=SC2086
+    kill -CONT "$pid" $children 2>/dev/null
+    [ "$server" != foreign ] || service=$(grep -so -m 1 'postgresql[^/]*\.service$' "/proc/$pid/cgroup")
+    shut_down
+    # systemd now runs the unit's stop command, which must not hit the next server.
+    [ -z "$service" ] || timeout 20 systemctl stop "$service"
+  fi
+  # The postmaster removes this file only after its last child has exited.
+  [ ! -e "$data/postmaster.pid" ] && [ "$server" != exited ] || end_orphans
+  launch=current replayed='' is_streaming=''
+  observe_server
+}
+
+end_restore() {
+  [ -e "$data/bulkhead.restoring" ] || return 0
+  rm -f "$data/bulkhead.restoring" "$data/recovery.signal"
+  sync "$data"
+  remove_overrides
+}
+
+read_children() {
+  children=
+  { read -r children <"/proc/$postmaster/task/$postmaster/children"; } 2>/dev/null
+  [ -n "$children" ] || children=$(descendants_of "$postmaster")
+}
+
+# titles PATTERN: prints "/proc/PID/cmdline:MATCH" for each of the server's processes whose title matches.
+titles() {
+  read_children
+  for process in $children; do set -- "$@" "/proc/$process/cmdline"; done
+  grep -saoHE "$@" /dev/null
+}
+
+# query SECONDS STATEMENT...: runs the statements on the local server, and stores their output in $said.
+query() {
+  query_seconds=$1
+  shift
+  for statement; do shift; set -- "$@" -c "$statement"; done
+  said=$(as_user PGOPTIONS="$session_options" timeout "$query_seconds" "$programs/psql" -XqAt -F ' ' -v ON_ERROR_STOP=1 \
+    -h "$(place)" -p "$OCF_RESKEY_port" -U "$OCF_RESKEY_user" -d postgres "$@" 2>&1)
+}
+# The checks stay out of the admin's statement log.
+session_options="-c statement_timeout=0 -c log_statement=none -c log_min_duration_statement=-1"
+session_options="$session_options -c client_min_messages=error -c default_transaction_read_only=off -c search_path=pg_catalog -c jit=off"
+
+# note_silence CODE: after a failed query. A server that refuses queries, for example during recovery, is alive.
+note_silence() {
+  if [ "$1" = 124 ]; then silence="it does not respond" is_mute=yes; else silence=$(words); fi
+  has_lasted silent 1500 || return 0
+  look 5
+  [ $? -lt 2 ] || server=hung
+}
+
+last_error() {
+  log_file
+  last_words "$(($(stat -c %s "$log" 2>/dev/null || echo 0) > 8192 ? $(stat -c %s "$log") - 8192 : 0))"
+}
+
+# Pacemaker shows this part of the log with the failure.
+report_exit() {
+  log_file
+  tail -n 20 "$log" 2>/dev/null | save_log
+  if find_postmaster; then
+    reason "PostgreSQL was restarted outside the pair"
+  else
+    reason "PostgreSQL has exited$(tail -n 20 "$log" 2>/dev/null | sed -n 's/.*PANIC: */: /p' | tail -n 1)"
+  fi
+}

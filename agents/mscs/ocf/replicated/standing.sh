@@ -1,0 +1,73 @@
+# The node's standing, in bulkhead.state in its data directory.
+
+# Sets $standing and $token: the session of `shared`, or the forced promotion that the data descends from.
+read_standing() {
+  standing_file=$data/bulkhead.state owner=
+  [ ! -r "$standing_file" ] || read -r owner standing token _ <"$standing_file"
+  # A backup or a copy from the other node has that node's file.
+  [ "$owner" = "$me" ] || standing=none token=-
+  # The file in a restored backup describes data that is gone.
+  if [ -e "$data/backup_label" ] && [ "$role" != primary ] && ! is_restoring; then
+    if is_holder || [ -e "$data/recovery.signal" ]; then standing=none token=-; fi
+  fi
+  [ ! -d "$data.rewinding" ] || standing=damaged
+  content=-
+  [ "$standing" != none ] || read_content
+  recall session session
+}
+
+# write_standing STANDING [TOKEN]: overwrites one block in place, which works on a full disk.
+write_standing() {
+  [ -e "$standing_file" ] && is_new= || is_new=yes
+  forget offer
+  printf '%-511s\n' "$me $1 ${2:--}" | as_user dd of="$standing_file" bs=512 iflag=fullblock conv=notrunc,fsync status=none ||
+    fail "Cannot write $standing_file" || return
+  [ -z "$is_new" ] || sync "${standing_file%/*}" || return
+  [ "$standing" = "$1" ] || log_event "standing: $1"
+  standing=$1 token=${2:--} content=-
+}
+
+# True if this node was the last primary that it knows of.
+is_holder() {
+  case "$standing" in sole | forced | shared) ;; *) return 1 ;; esac
+}
+
+# Sets $content for a directory that the pair has not used yet. initdb creates three databases, and
+# only OIDs below 16384.
+read_content() {
+  if [ -n "$unusable" ]; then
+    content=unknown
+  elif [ ! -e "$data/PG_VERSION" ]; then
+    [ -z "$(ls -A "$data" 2>/dev/null)" ] && content=missing || content=unknown
+  elif [ -e "$data/standby.signal" ]; then
+    content=standby
+  elif find "$data/base" "$data/pg_tblspc" -mindepth 1 -maxdepth 2 -printf '%y %f\n' |
+    awk '$2 + 0 >= 16384 || ($1 == "d" && $2 + 0 > 0 && ++databases > 3) { exit 1 }'; then
+    content=empty
+  else
+    content=data
+  fi
+}
+
+mark_sole() { mark_alone sole; }
+mark_shared() { write_standing shared "$peer_session"; }
+mark_replica() { write_standing replica; }
+mark_stale() { write_standing stale; }
+
+mark_forced() {
+  mark_alone forced "$(new_token)" && echo claimed >"$state/chosen"
+}
+
+mark_alone() {
+  [ "$role" = primary ] || [ ! -e "$data/backup_label" ] || create_file bulkhead.restoring || return
+  write_standing "$@"
+}
+
+# A backup that the pair has taken over is replayed to its recovery target, until its first promotion.
+is_restoring() {
+  [ -e "$data/bulkhead.restoring" ] && is_holder
+}
+
+create_file() {
+  [ -e "$data/$1" ] || as_user dd if=/dev/null of="$data/$1" conv=fsync status=none || fail "Cannot create $data/$1"
+}

@@ -1,0 +1,90 @@
+# Finds out whether the server could start with the admin's files as they are saved now.
+
+# Sets $start_error. PostgreSQL ignores a reload while a file is broken, so the last good settings then stand in.
+check_settings() {
+  own_file=${config:-$data/postgresql.conf}
+  [ -z "$unusable" ] && [ -e "$data/PG_VERSION" ] || { start_error=''; forget start-error; return; }
+  [ -z "$start_error" ] && ! have_files_changed || forget since-settings
+  is_due settings 3000 || return 0
+  [ "$standing" = none ] || remove_overrides
+  printf '%s\n' "$own_file" "${own_file%/*}/conf.d" "$data/postgresql.auto.conf" >"$state/watched"
+  if said=$(setting port "$own_file" 2>&1); then
+    save_good_settings true
+    forget fallback
+    cause=$(find_start_error 2>/dev/null | head -n 1)
+  else
+    cause=$(printf '%s\n' "$said" | sed -E 's/^.*(LOG|FATAL): +//; /^.*(HINT|DETAIL): /d' | sed -n '1h; 1!{$H}; ${g; s/\n/; /; p}')
+    [ -s "$state/last-good.conf" ] || save_good_settings "error IS NULL"
+    if setting port "$state/last-good.conf" >/dev/null 2>&1; then : >"$state/fallback"; else forget fallback; fi
+  fi
+  start_error=${cause:+"PostgreSQL cannot start with the saved settings of $me: $cause. Correct them."}
+  printf '%s\n' "$start_error" >"$state/start-error"
+}
+
+have_files_changed() {
+  [ -e "$state/watched" ] || return 0
+  while read -r file; do
+    [ ! "$file" -nt "$state/since-settings" ] || return 0
+  done <"$state/watched"
+  return 1
+}
+
+# save_good_settings CONDITION
+save_good_settings() {
+  is_our_server && [ -z "$silence" ] && [ ! -e "$state/fallback" ] || return 0
+  query 2 "SELECT format(E'%s = \\'%s\\'\\n#%s', name, regexp_replace(setting, E'[\\\\\\\\\\']', E'\\\\&\\\\&', 'g'), sourcefile)
+    FROM pg_file_settings WHERE name IS NOT NULL AND $1
+      AND sourcefile <> current_setting('config_file') AND sourcefile NOT LIKE '%/postgresql.auto.conf' ORDER BY seqno" || return 0
+  (umask 077; printf '%s\n' "$said" >"$state/last-good.new")
+  chown "$OCF_RESKEY_user" "$state/last-good.new"
+  sed -n 's/^#//p' "$state/last-good.new" | uniq >>"$state/watched"
+  # The admin can have saved a file in between.
+  ! setting port "$state/last-good.new" >/dev/null 2>&1 || mv "$state/last-good.new" "$state/last-good.conf"
+}
+
+saved() { setting "$1" "$own_file"; }
+
+# Prints the mistakes that PostgreSQL notices only when it starts.
+find_start_error() {
+  cd "$data" || return
+  [ "$(saved wal_level)" != minimal ] || echo "wal_level is minimal, but replication needs replica or logical"
+  [ "$(saved max_wal_senders)" != 0 ] || echo "max_wal_senders is 0, but replication needs at least 2"
+  [ "$(saved max_replication_slots)" != 0 ] || echo "max_replication_slots is 0, but replication needs 1"
+  reserved=$(($(saved superuser_reserved_connections) + $(saved reserved_connections || echo 0)))
+  [ "$(saved max_connections)" -gt "$reserved" ] || echo "max_connections must be more than the $reserved reserved connections"
+  [ "$(saved ssl)" != on ] || find_tls_error
+  is_our_server && [ -z "$silence" ] || return 0
+  query 2 "SHOW hba_file" "SELECT setting FROM pg_config WHERE name = 'PKGLIBDIR'" \
+    "SELECT min(line_number) FROM pg_hba_file_rules WHERE error IS NOT NULL AND type IS NULL" || return 0
+  printf '%s\n' "$said" | {
+    read -r hba; read -r library_directory; read -r line
+    printf '%s\n' "$hba" >>"$state/watched"
+    # The error itself can quote a password.
+    [ -z "$line" ] || echo "line $line of $hba is invalid"
+    find_missing_library
+  }
+}
+
+find_tls_error() {
+  for kind in cert key ca; do
+    file=$(saved "ssl_${kind}_file")
+    [ -z "$file" ] || as_user test -r "$file" || echo "ssl_${kind}_file $file cannot be read by $OCF_RESKEY_user"
+  done
+  file=$(saved ssl_key_file)
+  case "$(stat -L -c %U:%a "$file")" in
+    "$OCF_RESKEY_user":?00 | root:?[04]0) ;;
+    *) echo "ssl_key_file $file must belong to $OCF_RESKEY_user with mode 0600, or to root with mode 0640" ;;
+  esac
+}
+
+find_missing_library() {
+  saved shared_preload_libraries | tr -d '"' | tr , '\n' | while read -r library; do
+    case "$library" in
+      '') continue ;;
+      \$libdir/*) file=$library_directory/${library#*/} ;;
+      */*) file=$library ;;
+      *) [ "$(saved dynamic_library_path)" = "\$libdir" ] || continue; file=$library_directory/$library ;;
+    esac
+    [ -f "$file" ] || [ -f "$file.so" ] || echo "$library in shared_preload_libraries is not installed"
+  done
+}
