@@ -9,15 +9,8 @@ import type { BenchPair } from "./pairs.ts";
 
 type PatroniNode = (typeof baselineNodes)[number];
 
-interface Timers {
-  ttl: number;
-  loop_wait: number;
-  retry_timeout: number;
-}
-
-const defaultTimers: Timers = { ttl: 30, loop_wait: 10, retry_timeout: 10 };
 /** The documented minimum of each. */
-const tightestTimers: Timers = { ttl: 20, loop_wait: 1, retry_timeout: 3 };
+const tightestTimers = { ttl: 20, loop_wait: 1, retry_timeout: 3 };
 
 const etcdMembers = { ...nodeAddress, "witness-1": "10.77.0.20" };
 /** On the same kind of disk as Bulkhead's pair, so that commits cost the same. */
@@ -110,41 +103,23 @@ async function protectedLeader(): Promise<PatroniNode | null> {
   return /"sync_state": "sync"/.test((await request(primary, "/primary")) ?? "") ? primary : null;
 }
 
-/** Each node saves the settings when it applies them, which takes up to one loop. */
-async function applyTimers(primary: PatroniNode, timers: Timers): Promise<void> {
-  if ((await request(primary, "/config", ["-X", "PATCH", "-d", JSON.stringify(timers)])) === null)
-    throw new Error("Patroni refused its new timers.");
-  for (const node of baselineNodes)
-    await until(`${node} to apply Patroni's timers`, async () => {
-      const saved = await outputOf(node, ["cat", `${dataDirectory}/patroni.dynamic.json`]);
-      return (JSON.parse(saved) as Timers).ttl === timers.ttl ? true : null;
-    });
-}
-
-function patroniPair(name: string, timers: Timers): BenchPair {
-  const waitForProtection = () => until("Patroni to have a synchronous replica", protectedLeader, 180_000);
-  return {
-    name,
-    service: { kind: "write", address: Object.values(nodeAddress).join(",") },
-    nodes: baselineNodes,
-    async restore() {
-      await healAll();
-      await applyTimers(await waitForProtection(), timers);
-      await waitForProtection();
-    },
-    owner: leader,
-    coordinator: () => Promise.resolve(null),
-    async move(to) {
-      const from = await until("Patroni to have a leader", leader);
-      const body = JSON.stringify({ leader: from, candidate: to });
-      if ((await request(from, "/switchover", ["-d", body])) === null)
-        throw new Error("Patroni refused the switchover.");
-    },
-  };
-}
-
-export const tightestPatroni = patroniPair("Patroni, ttl 20", tightestTimers);
-export const defaultPatroni = patroniPair("Patroni, defaults", defaultTimers);
+export const tightestPatroni: BenchPair = {
+  name: "Patroni, ttl 20",
+  service: { kind: "write", address: Object.values(nodeAddress).join(",") },
+  nodes: baselineNodes,
+  async restore() {
+    await healAll();
+    await until("Patroni to have a synchronous replica", protectedLeader, 180_000);
+  },
+  owner: leader,
+  coordinator: () => Promise.resolve(null),
+  async move(to) {
+    const from = await until("Patroni to have a leader", leader);
+    const body = JSON.stringify({ leader: from, candidate: to });
+    if ((await request(from, "/switchover", ["-d", body])) === null)
+      throw new Error("Patroni refused the switchover.");
+  },
+};
 
 /** The address of Patroni's primary. */
 export async function patroniAddress(): Promise<string> {

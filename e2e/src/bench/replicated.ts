@@ -4,27 +4,17 @@ import { steadyTraffic } from "../fleet.ts";
 import { outputOf } from "../system.ts";
 import { type BenchContext, type MscsBenchmark, measureAlternating, ratio, rowOf } from "./measure.ts";
 import { type Disruption, ourReplicated, plannedMove, powerLoss } from "./pairs.ts";
-import { defaultPatroni, patroniAddress, setUpPatroni, tightestPatroni } from "./patroni.ts";
+import { patroniAddress, setUpPatroni, tightestPatroni } from "./patroni.ts";
 
 const figure = "replicated";
 
-/** Only the comparison with the tightest settings has a goal. */
-async function outageRows(
+async function outageRow(
   context: BenchContext,
   disruption: Disruption,
   { what, ...limits }: { what: string; goal: number; limit: number },
-): Promise<Row[]> {
-  const pairs = [ourReplicated, tightestPatroni, defaultPatroni];
-  const [ours = [], tightest = [], defaults = []] = await measureAlternating(pairs, context, disruption);
-  const label = { figure, what, note: "" };
-  return [
-    rowOf({ ...label, baseline: tightestPatroni.name }, [ours, tightest], ratio(limits)),
-    rowOf({ ...label, baseline: defaultPatroni.name }, [ours, defaults], {
-      ...ratio(limits),
-      goal: null,
-      bound: null,
-    }),
-  ];
+): Promise<Row> {
+  const samples = await measureAlternating([ourReplicated, tightestPatroni], context, disruption);
+  return rowOf({ figure, what, note: "", baseline: tightestPatroni.name }, samples, ratio(limits));
 }
 
 /** Each client updates its own row, so the table doesn't grow and no client waits for another. */
@@ -32,7 +22,7 @@ const transaction = `INSERT INTO visits VALUES ('bench-' || :client_id, 1)
   ON CONFLICT (host) DO UPDATE SET count = visits.count + 1;`;
 
 async function commitsPerSecond(address: string): Promise<number> {
-  const options = ["--no-vacuum", "--client=4", "--time=5", "--file=-", "-h", address, "-U", "shop", "shop"];
+  const options = ["--no-vacuum", "--client=4", "--time=2", "--file=-", "-h", address, "-U", "shop", "shop"];
   const output = await outputOf("client", ["pgbench", ...options], transaction);
   const [, rate] = /^tps = ([\d.]+)/m.exec(output) ?? [];
   if (rate === undefined) throw new Error(`pgbench reported no rate: ${output}`);
@@ -43,9 +33,14 @@ async function commitRow({ rounds, log }: BenchContext): Promise<Row> {
   await ourReplicated.restore();
   await tightestPatroni.restore();
   const [ours, theirs]: [number[], number[]] = [[], []];
+  const [own, other] = [ourReplicated.service.address, await patroniAddress()];
+  // The first commits also create WAL segments and fill caches.
+  for (const address of [own, other]) await commitsPerSecond(address);
   for (let round = 1; round <= rounds; round += 1) {
-    ours.push(await commitsPerSecond(ourReplicated.service.address));
-    theirs.push(await commitsPerSecond(await patroniAddress()));
+    // In this order, a machine that speeds up or slows down favors neither.
+    const first = await commitsPerSecond(own);
+    theirs.push(((await commitsPerSecond(other)) + (await commitsPerSecond(other))) / 2);
+    ours.push((first + (await commitsPerSecond(own))) / 2);
     log(
       `round ${round}: ${ours.at(-1)?.toFixed(0)} commits per second, Patroni ${theirs.at(-1)?.toFixed(0)}`,
     );
@@ -59,7 +54,7 @@ async function commitRow({ rounds, log }: BenchContext): Promise<Row> {
   const criteria = {
     statistic: "median",
     judged: "ratio",
-    goal: { atLeast: 0.95 },
+    goal: { atLeast: 0.97 },
     bound: { atLeast: 0.8 },
   } as const;
   return { ...rowOf(label, [ours, theirs], criteria), unit: "/s" };
@@ -74,8 +69,8 @@ export const replicated: MscsBenchmark = {
     await setUpPatroni();
     return [
       await commitRow(context),
-      ...(await outageRows(context, plannedMove, { what: "switchover", goal: 0.5, limit: 1 })),
-      ...(await outageRows(context, powerLoss, { what: "primary loses power", goal: 0.25, limit: 0.5 })),
+      await outageRow(context, plannedMove, { what: "switchover", goal: 0.4, limit: 1 }),
+      await outageRow(context, powerLoss, { what: "primary loses power", goal: 0.15, limit: 0.5 }),
     ];
   },
 };
