@@ -58,6 +58,7 @@ create_user() {
     timeout 10 setsid -w "$programs/psql" -XqAt -v ON_ERROR_STOP=1 -h "$(place)" -p "$OCF_RESKEY_port" -U "$OCF_RESKEY_user" -d postgres \
     -c "DO \$\$ BEGIN CREATE ROLE $replication_user; EXCEPTION WHEN duplicate_object THEN END \$\$;
       ALTER ROLE $replication_user LOGIN REPLICATION;
+      ALTER ROLE $replication_user SET statement_timeout = 0;
       GRANT pg_read_all_stats TO $replication_user;
       GRANT CONNECT ON DATABASE postgres TO $replication_user;
       GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text),

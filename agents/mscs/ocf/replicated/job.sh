@@ -35,6 +35,7 @@ is_job_running() {
 
 stop_job() {
   while is_job_running; do
+    # shellcheck disable=SC2046
     kill -KILL "-$job" "$job" $(descendants_of "$job") 2>/dev/null
     sleep 0.02
   done

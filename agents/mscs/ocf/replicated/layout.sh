@@ -110,6 +110,7 @@ read_members() {
 # Sets $free_mb for the data and the WAL, and fails if there is too little.
 has_space() {
   [ -d "$data/pg_wal" ] && set -- "$data" "$data/pg_wal/" || set -- "${data%/*}/"
+  # shellcheck disable=SC2046
   set -- $(stat -f -c '%a:%S' "$@" 2>/dev/null)
   free_mb=
   for space; do

@@ -50,7 +50,7 @@ inspect_primary() {
   steering=unknown stream=behind stuck_at=''
   if read_primary_status; then
     forget since-silent
-    [ "$in_recovery" = f ] || server=readonly
+    [ "$in_recovery" = f ] || server='readonly'
     case "$has_our_setting:$commit_level" in t:on | t:remote_apply) steering=confirmed ;; *) steering=ignored ;; esac
     [ "$sender" != streaming ] || [ $((flushed - replica_at)) -gt "$max_catch_up" ] || stream=current
     [ "$replica_at" -ge "$flushed" ] || stuck_at=$replica_at

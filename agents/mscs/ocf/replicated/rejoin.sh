@@ -58,7 +58,7 @@ compare_history() {
 compare_timelines() {
   is_our_server && read_standby_status && [ "$is_settled" = t ] || return
   query 5 "SELECT greatest(timeline_id, min_recovery_end_timeline) FROM pg_control_checkpoint(), pg_control_recovery()" || return
-  # It can have followed the new timeline through a WAL archive.
+  # Under version 0.3.0, it can have followed the new timeline through a WAL archive.
   [ "$said" != "$timeline" ] || { history=follows; return; }
   ask_primary "SELECT split_part(line, E'\t', 2)::pg_lsn - '0/0'
     FROM regexp_split_to_table(encode(pg_read_binary_file('pg_wal/$(printf %08X "$timeline").history'), 'escape'), E'\n') AS line
@@ -97,6 +97,11 @@ make_standby() {
   rm -f "$data/recovery.signal" && create_file standby.signal
 }
 
+mark_copy() {
+  data=$1 standing_file=$1/bulkhead.state
+  make_standby && write_standing replica "$2"
+}
+
 check_room_for_copy() {
   ask_primary "SELECT (sum(pg_database_size(oid)) / 1048576)::bigint + 2 * $min_free_mb FROM pg_database" || retry_later
   free_mb=$(($(stat -f -c '%a * %S / 1048576' "${data%/*}/")))
@@ -130,7 +135,7 @@ copy() {
     give_up "Copying the database from $peer to $me failed: $(echo "$said" | grep -m 1 .)"
   fi
   [ "$peer_standing" = forced ] && descent=$peer_token || descent=-
-  (data=$fresh standing_file=$fresh/bulkhead.state && make_standby && write_standing replica "$descent") || retry_later
+  (mark_copy "$fresh" "$descent") || retry_later
   # A server that was started in the meantime must not keep running in the renamed directory.
   stop_server
   kept=$kept-$(date -u +%Y%m%d-%H%M%S)

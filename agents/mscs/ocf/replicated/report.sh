@@ -1,7 +1,7 @@
 # Tells Pacemaker, and through it the admin, what a check has found (docs/pair-internals.md). It decides nothing.
 
 log_event() {
-  logger -t "replicated-postgresql($instance)" -- "$*" 2>/dev/null
+  logger -t "replicated-postgresql($instance)" -- "$*" 2>/dev/null || :
 }
 
 # show NAME VALUE: sets a node attribute, or removes it. Every change makes Pacemaker plan again.

@@ -120,7 +120,8 @@ rules_promote() {
   case "$fact_server" in foreign | hung) decision='stop_server'; return ;; esac
   case "$fact_server:$fact_standing" in stopped:replica) decision='start_standby'; return ;; esac
   case "$fact_request" in promote | restore) decision='mark_forced'; return ;; esac
-  case "$fact_standing" in none | shared | replica) decision='mark_sole'; return ;; esac
+  case "$fact_standing" in none) decision='mark_sole'; return ;; esac
+  case "$fact_standing" in shared | replica) decision='mark_sole'; return ;; esac
   case "$fact_server:$fact_clean" in stopped:yes) decision='start_primary'; return ;; esac
   case "$fact_server" in stopped) decision='start_standby'; return ;; esac
   case "$fact_server" in readonly) decision='promote_server'; return ;; esac
@@ -130,10 +131,10 @@ rules_promote() {
 rules_demote() {
   case "$fact_record:$fact_session" in missing:yes) decision='end_session'; return ;; esac
   case "$fact_record:$fact_role:$fact_membership" in missing:primary:continuous) decision='note_interruption'; return ;; esac
-  case "$fact_standing:$fact_server" in sole:hung | sole:recovering | sole:readonly | sole:writable | sole:exited | sole:foreign | forced:hung | forced:recovering | forced:readonly | forced:writable | forced:exited | forced:foreign | shared:hung | shared:recovering | shared:readonly | shared:writable | shared:exited | shared:foreign) decision='stop_server'; return ;; esac
+  case "$fact_server:$fact_standing" in foreign:sole | foreign:forced | foreign:shared | foreign:replica | foreign:stale | foreign:damaged) decision='stop_server'; return ;; esac
+  case "$fact_server" in exited | hung | recovering | readonly | writable) decision='stop_server'; return ;; esac
   case "$fact_standing:$fact_peer:$fact_peer_session:$fact_lineage:$fact_clean" in sole:replica:new:same:yes | forced:replica:new:same:yes) decision='mark_shared'; return ;; esac
   case "$fact_peer_session:$fact_offer:$fact_clean" in shared:none:yes | shared:open:yes) decision='offer_wal_end'; return ;; esac
-  case "$fact_role:$fact_server" in primary:hung | primary:recovering | primary:readonly | primary:writable) decision='stop_server'; return ;; esac
   case "$fact_role" in primary) decision='become_standby'; return ;; esac
   case "$fact_record" in outdated | missing) decision='publish'; return ;; esac
   decision='done'
@@ -146,7 +147,7 @@ rules_stop() {
   case "$fact_record" in outdated | missing) decision='publish'; return ;; esac
   case "$fact_standing:$fact_peer:$fact_peer_role:$fact_waited" in replica:shared:primary:briefly | replica:shared:standby:briefly) decision='wait_a_moment'; return ;; esac
   case "$fact_server:$fact_standing" in foreign:sole | foreign:forced | foreign:shared | foreign:replica | foreign:stale | foreign:damaged) decision='stop_server'; return ;; esac
-  case "$fact_server" in hung | recovering | readonly | writable | exited) decision='stop_server'; return ;; esac
+  case "$fact_server" in exited | hung | recovering | readonly | writable) decision='stop_server'; return ;; esac
   case "$fact_role" in standby | primary) decision='become_stopped'; return ;; esac
   case "$fact_standing:$fact_peer_grant" in shared:released) decision='mark_sole'; return ;; esac
   decision='done'

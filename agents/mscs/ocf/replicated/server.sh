@@ -9,7 +9,7 @@ observe_server() {
   is_clean=no wal_end=''
   if is_our_server; then
     { for _ in 1 2 3 4 5 6 7 8; do read -r server_status; done; } 2>/dev/null <"$data/postmaster.pid"
-    [ "$server_status" = ready ] && server=readonly || server=recovering
+    [ "$server_status" = ready ] && server='readonly' || server=recovering
     [ "$role" != primary ] || { server=writable; return; }
     # Only a promotion removes this file.
     [ ! -e "$data/standby.signal" ] || return 0
@@ -63,7 +63,9 @@ start_standby() {
     # A promotion discards the WAL after a recovery target.
     for kind in '' _time _xid _name _lsn; do set -- "$@" "--recovery_target$kind="; done
     set -- "$@" --recovery_target_timeline=latest
-    # A replica with a grant has all the WAL, so its promotion must not wait for an archive.
+    # A former primary has all the WAL, like a replica with a grant. It must not wait for an archive, or follow a
+    # newer timeline from there before it is rewound.
+    ! is_holder || { : >"$state/no-archive"; set -- "$@" --recovery_min_apply_delay=0; }
     restore=$(setting restore_command)
     (umask 077; printf '%s\n' "$restore" | expand_placeholders >"$state/restore"; chown "$OCF_RESKEY_user" "$state/restore")
     [ -z "$restore" ] || set -- "$@" "--restore_command=test ! -e $state/no-archive && sh $state/restore %f %p %r"

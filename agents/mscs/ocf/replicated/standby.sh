@@ -21,7 +21,7 @@ check_standby() {
   [ "$decision" != failed ] || { explain_failure; return "$error"; }
   [ "$decision" != eligible ] || eligible=yes
   ! is_our_server || write_settings
-  [ "$fact_grant" != none ] || forget no-archive
+  is_holder || [ "$fact_grant" != none ] || forget no-archive
   if [ "$peer_role" = primary ]; then follow_primary; else await_primary; fi
   [ "$fact_startable" = yes ] || { eligible=''; explain_unstartable; }
   ! is_holder || replication=catching-up

@@ -52,7 +52,7 @@ read_content() {
 mark_sole() { mark_alone sole; }
 mark_shared() { write_standing shared "$peer_session"; }
 mark_replica() { write_standing replica; }
-mark_stale() { write_standing stale; }
+mark_stale() { write_standing stale && observe_server; }
 
 mark_forced() {
   mark_alone forced "$(new_token)" && echo claimed >"$state/chosen"

@@ -4,13 +4,14 @@
 check_settings() {
   own_file=${config:-$data/postgresql.conf}
   [ -z "$unusable" ] && [ -e "$data/PG_VERSION" ] || { start_error=''; forget start-error; return; }
-  [ -z "$start_error" ] && ! have_files_changed || forget since-settings
-  is_due settings 3000 || return 0
+  ! have_files_changed || forget since-settings
+  if [ -n "$start_error" ]; then is_due settings 300; else is_due settings 3000; fi || return 0
   [ "$standing" = none ] || remove_overrides
-  printf '%s\n' "$own_file" "${own_file%/*}/conf.d" "$data/postgresql.auto.conf" >"$state/watched"
+  printf '%s\n' "$own_file" "${own_file%/*}/pg_hba.conf" "${own_file%/*}/conf.d" "$data/postgresql.auto.conf" >"$state/watched"
   if said=$(setting port "$own_file" 2>&1); then
-    save_good_settings true
     forget fallback
+    ! is_our_server || write_settings
+    save_good_settings true
     cause=$(find_start_error 2>/dev/null | head -n 1)
   else
     cause=$(printf '%s\n' "$said" | sed -E 's/^.*(LOG|FATAL): +//; /^.*(HINT|DETAIL): /d' | sed -n '1h; 1!{$H}; ${g; s/\n/; /; p}')
@@ -39,30 +40,37 @@ save_good_settings() {
   chown "$OCF_RESKEY_user" "$state/last-good.new"
   sed -n 's/^#//p' "$state/last-good.new" | uniq >>"$state/watched"
   # The admin can have saved a file in between.
-  ! setting port "$state/last-good.new" >/dev/null 2>&1 || mv "$state/last-good.new" "$state/last-good.conf"
+  cmp -s "$state/last-good.new" "$state/last-good.conf" || ! setting port "$state/last-good.new" >/dev/null 2>&1 ||
+    mv "$state/last-good.new" "$state/last-good.conf"
 }
 
-saved() { setting "$1" "$own_file"; }
+# saved NAME: prints a value from find_start_error's query.
+saved() {
+  value=${said#*"<$1>"}
+  printf '%s\n' "${value%%"</$1>"*}"
+}
 
-# Prints the mistakes that PostgreSQL notices only when it starts.
+# Prints the mistakes that PostgreSQL notices only when it starts. Without a running server, a start risks nothing.
 find_start_error() {
-  cd "$data" || return
+  cd "$data" && find_postmaster && [ -z "$silence" ] || return 0
+  query 2 "SELECT format('<%s>%s</%1\$s>', name, value) FROM (
+      SELECT * FROM (SELECT DISTINCT ON (s.name) s.name, CASE vartype WHEN 'string' THEN text ELSE lower(text) END
+        FROM pg_settings s LEFT JOIN pg_file_settings f ON lower(f.name) = s.name, coalesce(f.setting, boot_val) AS text
+        WHERE s.name ~ '^(max_.*|wal_level|.*reserved_connections|ssl|ssl_.*_file|.*_librar.*)\$' ORDER BY s.name, seqno DESC) AS saved
+      UNION ALL VALUES ('reserved_connections', '0'), ('hba_file', current_setting('hba_file')),
+        ('libdir', (SELECT setting FROM pg_config WHERE name = 'PKGLIBDIR')),
+        ('hba_line', (SELECT min(line_number)::text FROM pg_hba_file_rules WHERE error IS NOT NULL AND type IS NULL))
+    ) AS result (name, value)" || return 0
   [ "$(saved wal_level)" != minimal ] || echo "wal_level is minimal, but replication needs replica or logical"
   [ "$(saved max_wal_senders)" != 0 ] || echo "max_wal_senders is 0, but replication needs at least 2"
   [ "$(saved max_replication_slots)" != 0 ] || echo "max_replication_slots is 0, but replication needs 1"
-  reserved=$(($(saved superuser_reserved_connections) + $(saved reserved_connections || echo 0)))
+  reserved=$(($(saved superuser_reserved_connections) + $(saved reserved_connections)))
   [ "$(saved max_connections)" -gt "$reserved" ] || echo "max_connections must be more than the $reserved reserved connections"
-  [ "$(saved ssl)" != on ] || find_tls_error
-  is_our_server && [ -z "$silence" ] || return 0
-  query 2 "SHOW hba_file" "SELECT setting FROM pg_config WHERE name = 'PKGLIBDIR'" \
-    "SELECT min(line_number) FROM pg_hba_file_rules WHERE error IS NOT NULL AND type IS NULL" || return 0
-  printf '%s\n' "$said" | {
-    read -r hba; read -r library_directory; read -r line
-    printf '%s\n' "$hba" >>"$state/watched"
-    # The error itself can quote a password.
-    [ -z "$line" ] || echo "line $line of $hba is invalid"
-    find_missing_library
-  }
+  case "$(saved ssl)" in on | t* | y* | 1) find_tls_error ;; esac
+  saved hba_file >>"$state/watched"
+  # The error itself can quote a password.
+  [ -z "$(saved hba_line)" ] || echo "line $(saved hba_line) of $(saved hba_file) is invalid"
+  find_missing_library
 }
 
 find_tls_error() {
@@ -81,9 +89,9 @@ find_missing_library() {
   saved shared_preload_libraries | tr -d '"' | tr , '\n' | while read -r library; do
     case "$library" in
       '') continue ;;
-      \$libdir/*) file=$library_directory/${library#*/} ;;
+      \$libdir/*) file=$(saved libdir)/${library#*/} ;;
       */*) file=$library ;;
-      *) [ "$(saved dynamic_library_path)" = "\$libdir" ] || continue; file=$library_directory/$library ;;
+      *) [ "$(saved dynamic_library_path)" = "\$libdir" ] || continue; file=$(saved libdir)/$library ;;
     esac
     [ -f "$file" ] || [ -f "$file.so" ] || echo "$library in shared_preload_libraries is not installed"
   done

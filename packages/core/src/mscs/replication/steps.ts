@@ -40,7 +40,6 @@ export type Step = (typeof steps)[number];
 export type Outcome = "done" | "eligible" | "failed" | "refused";
 type Table = readonly Rule<Step | Outcome>[];
 
-const running = ["hung", "recovering", "readonly", "writable"] as const;
 const voidGrant = ["released", "lapsed"] as const;
 const newReplica: Conditions = { standing: alone, peer: "replica", peerSession: "new", lineage: "same" };
 
@@ -186,24 +185,30 @@ const promote: Table = [
   { when: { server: "stopped", standing: "replica" }, result: "start_standby" },
   // The standing is on disk before the first write.
   { when: { request: ["promote", "restore"] }, result: "mark_forced" },
-  { when: { standing: ["none", "shared", "replica"] }, isSafeguard: true, result: "mark_sole" },
+  { when: { standing: "none" }, result: "mark_sole" },
+  { when: { standing: ["shared", "replica"] }, isSafeguard: true, result: "mark_sole" },
   { when: { server: "stopped", clean: "yes" }, result: "start_primary" },
   { when: { server: "stopped" }, result: "start_standby" },
   { when: { server: "readonly" }, result: "promote_server" },
   { when: {}, result: "wait_a_moment" },
 ];
 
-const demote: Table = [
-  ...afterRestart,
-  // After a failed promotion, the server can still become writable.
+const stopServer: Table = [
+  // A server that the pair has not taken over is left alone.
+  { when: { server: "foreign", standing: [...holder, ...follower] }, result: "stop_server" },
+  // In any role: after a failed promotion, the server can still become writable.
   {
-    when: { standing: holder, server: [...running, "exited", "foreign"] },
+    when: { server: ["exited", "hung", "recovering", "readonly", "writable"] },
     isSafeguard: true,
     result: "stop_server",
   },
+];
+
+const demote: Table = [
+  ...afterRestart,
+  ...stopServer,
   { when: { ...newReplica, clean: "yes" }, result: "mark_shared" },
   { when: { peerSession: "shared", offer: ["none", "open"], clean: "yes" }, result: "offer_wal_end" },
-  { when: { role: "primary", server: running }, result: "stop_server" },
   { when: { role: "primary" }, result: "become_standby" },
   ...publish,
   { when: {}, result: "done" },
@@ -218,9 +223,7 @@ const stop: Table = [
     when: { standing: "replica", peer: "shared", peerRole: ["primary", "standby"], waited: "briefly" },
     result: "wait_a_moment",
   },
-  // A server that the pair has not taken over is left alone.
-  { when: { server: "foreign", standing: [...holder, ...follower] }, result: "stop_server" },
-  { when: { server: [...running, "exited"] }, isSafeguard: true, result: "stop_server" },
+  ...stopServer,
   { when: { role: ["standby", "primary"] }, result: "become_stopped" },
   ...reclaim,
   { when: {}, result: "done" },

@@ -1,0 +1,111 @@
+/** Two nodes of replicated PostgreSQL in namespaces, with real servers. The test makes Pacemaker's calls, and files hold its attributes. */
+import { execFile } from "node:child_process";
+import { existsSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { shellProgram } from "./ocf-agent.ts";
+
+const versions = "/usr/lib/postgresql";
+const [version] = existsSync(versions) ? readdirSync(versions) : [];
+const programs = `${versions}/${version}/bin`;
+const agent = join(import.meta.dirname, "../../ocf/replicated-postgresql");
+
+export const canRunNodes: boolean =
+  process.getuid?.() === 0 && version !== undefined && existsSync("/etc/corosync");
+
+interface Result {
+  code: number;
+  output: string;
+}
+
+export interface ReplicatedNode {
+  call(action: string, env?: Record<string, string>): Promise<Result>;
+  /** Runs a script as postgres in the node's directory, and resolves with its output. */
+  admin(script: string): Promise<string>;
+  attribute(name: string): string;
+}
+
+export interface ReplicatedNodes {
+  first: ReplicatedNode;
+  second: ReplicatedNode;
+  end(): Promise<void>;
+}
+
+function sh(script: string, env: Record<string, string> = {}): Promise<Result> {
+  return new Promise((resolve) => {
+    const options = { cwd: "/", env: { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", ...env } };
+    const child = execFile("sh", ["-ec", script], options, (_, stdout, stderr) =>
+      resolve({ code: child.exitCode ?? -1, output: `${stdout}${stderr}`.trim() }),
+    );
+  });
+}
+
+const attributeProgram = `cd "$ATTRIBUTES"
+for word; do
+  case $last in --name) name=$word ;; --update) echo "$word" >"$NODE"; mv "$NODE" "$name@$NODE" ;; esac
+  last=$word
+done
+case "$*" in
+  *--delete*) rm -f "$name@$NODE" ;;
+  *--query*) for file in "$name"@*; do [ ! -e "$file" ] || echo "host=\\"\${file#*@}\\" value=\\"$(cat "$file")\\""; done ;;
+esac`;
+
+function nodeIn(home: string, number: number): ReplicatedNode {
+  const [name, directory] = [`db-${number}`, `${home}/${number}`];
+  const enter = `ip netns exec ${basename(home)}-${number}`;
+  const env = {
+    PATH: `${home}/bin:${programs}:/usr/sbin:/usr/bin:/sbin:/bin`,
+    NODE: name,
+    AGENT: agent,
+    ATTRIBUTES: `${home}/attributes`,
+    HA_RSCTMP: `${directory}/run`,
+    OCF_RESOURCE_INSTANCE: "sql.db",
+    OCF_RESKEY_CRM_meta_on_node: name,
+    OCF_RESKEY_CRM_meta_interval: "1000",
+    OCF_RESKEY_CRM_meta_timeout: "120000",
+    OCF_RESKEY_data_directory: `${directory}/data`,
+    OCF_RESKEY_program_directory: programs,
+    OCF_RESKEY_socket_directory: directory,
+    PGHOST: directory,
+  };
+  const mounts = `mount --bind ${home}/corosync /etc/corosync; mount --bind ${directory} /var/log`;
+  return {
+    call: (action, more = {}) =>
+      sh(`${enter} sh -ec '${mounts}; exec "$AGENT" ${action}'`, { ...env, ...more }),
+    async admin(script) {
+      const user = "setpriv --reuid postgres --regid postgres --init-groups";
+      return (await sh(`cd ${directory}; ${enter} ${user} sh -ec "$SCRIPT"`, { ...env, SCRIPT: script }))
+        .output;
+    },
+    attribute(kind) {
+      const file = `${env.ATTRIBUTES}/bulkhead-${kind}-sql.db@${name}`;
+      return existsSync(file) ? readFileSync(file, "utf8").trim() : "";
+    },
+  };
+}
+
+export async function replicatedNodes(): Promise<ReplicatedNodes> {
+  const home = mkdtempSync("/var/tmp/bulkhead-pg-");
+  const space = basename(home);
+  await shellProgram(home, "bin/attrd_updater", attributeProgram);
+  for (const name of ["crm_mon", "logger"]) await shellProgram(home, `bin/${name}`, "");
+  const { code, output } =
+    await sh(`cd ${home}; chmod 755 .; mkdir attributes corosync; echo ${space} >corosync/authkey
+    for n in 1 2; do ip netns add ${space}-$n; done
+    ip -n ${space}-1 link add eth0 type veth peer name eth0 netns ${space}-2
+    for n in 1 2; do
+      install -d -o postgres $n $n/postgresql
+      printf 'node {\\nname: db-%s\\nring0_addr: 10.0.0.%s\\n}\\n' $n $n >>corosync/corosync.conf
+      printf '%s\\n' "addr add 10.0.0.$n/24 dev eth0" "link set eth0 up" "link set lo up" | ip -n ${space}-$n -batch -
+    done`);
+  if (code !== 0) throw new Error(output);
+  return {
+    first: nodeIn(home, 1),
+    second: nodeIn(home, 2),
+    async end() {
+      for (const number of [1, 2]) await nodeIn(home, number).admin("pg_ctl -D data -m immediate stop");
+      await sh(
+        `for n in 1 2; do kill -KILL $(ip netns pids ${space}-$n) || true; ip netns del ${space}-$n; done; rm -rf ${home}`,
+      );
+    },
+  };
+}
