@@ -11,6 +11,7 @@ import { checkClusterWideChanges, checkR32 } from "./checks/change-checks.ts";
 import { checkPlacement, isBlocking } from "./checks/guard.ts";
 import { checkKeepalived, withoutKeepalivedVips } from "./checks/keepalived-checks.ts";
 import { checkPolicySizes } from "./checks/policy-size.ts";
+import { checkPostgresClashes } from "./checks/postgres-clashes.ts";
 import { checkProtected } from "./checks/protected.ts";
 import { checkControlCharacters } from "./checks/text-checks.ts";
 import { checkTrials } from "./checks/trial-checks.ts";
@@ -48,6 +49,7 @@ export function planFleet({ intent: written, inventory: reported, parent, only }
       ...checkAddressConflicts(checked, inventory, deployed),
     ]),
     ...checkKeepalived(intent, known, deployed),
+    ...checkPostgresClashes(intent, deployed),
   ];
   if (isBlocking(placement)) return refused(placement);
   const wall = wallOf(intent, inventory);

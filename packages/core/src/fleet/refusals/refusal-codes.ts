@@ -56,6 +56,8 @@ const planCodes = {
   "B-network-name": "A network name that is registered in DNS specifies a server.",
   "B-weak-dependency": "Warning: a resource that triggers failover depends on one that does not.",
   "B-runs": "The settings of a resource fit its `runs`, and a shared disk isn't used on both nodes.",
+  "B-postgresql-clash":
+    "A replicated PostgreSQL server shares neither its port nor its data directory with another resource of its pair (a warning if that is already deployed).",
   "B-group-link":
     "Links between groups name other groups of the pair, form no cycle, and allow all of them to be online. Warning: groups on one node with different failback settings.",
   "B-replication": "`strict` needs `synchronous`, and `tlsName` needs `tlsCaFile`.",

@@ -1,0 +1,107 @@
+/**
+ * A replicated PostgreSQL server runs on both nodes and listens on every address, so no other resource of its pair can
+ * have its port or its data directory. A clash that is already deployed is only a warning, so that it blocks no other change.
+ */
+import type { Refusal } from "../../fleet/index.ts";
+import type { MscsResource } from "../../mscs/index.ts";
+import { refusal, warning } from "../refusals.ts";
+import type { Intent } from "../types.ts";
+import { type GroupContext, resourceObjects } from "./mscs-iteration.ts";
+
+interface Server {
+  at: GroupContext;
+  label: string;
+  resource: Extract<MscsResource, { type: "replicatedPostgresql" | "postgresql" | "messageQueue" }>;
+}
+
+interface Clash {
+  /** Completes "A and B ...", and is the same in either order. */
+  text: string;
+  field: "port" | "dataDir";
+  isCertain: boolean;
+}
+
+const reasons = {
+  port: "A replicated PostgreSQL server listens on every address of both nodes, so one of the two could not start.",
+  dataDir: "Each would stop the other's server, or replace its data.",
+};
+
+/** `deployed` is null before the first deployment. */
+export function checkPostgresClashes(intent: Intent, deployed: Intent | null): Refusal[] {
+  const before = deployed === null ? [] : serversOf(deployed);
+  const earlier = ({ at, label }: Server) =>
+    before.find((old) => old.at.cluster === at.cluster && old.label === label);
+  const servers = serversOf(intent);
+  return servers.flatMap((a, index) =>
+    servers.slice(index + 1).flatMap((b) =>
+      clashesOf(a, b).map(({ text, field, isCertain }) => {
+        const [oldA, oldB] = [earlier(a), earlier(b)];
+        const isDeployed = oldA && oldB && clashesOf(oldA, oldB).some((old) => old.text === text);
+        const [kept, changed] = oldB && oldA?.resource[field] !== a.resource[field] ? [b, a] : [a, b];
+        const report = isCertain && !isDeployed ? refusal : warning;
+        return report("B-postgresql-clash", resourceObjects(changed.at, changed.resource.name), {
+          message: `${changed.label} and ${kept.label} of ${a.at.cluster} ${text}`,
+          reason: reasons[field],
+          cure: isCertain
+            ? `Set another ${field} for ${changed.label}.`
+            : "Set dataDir for both, each to the directory that has its data.",
+        });
+      }),
+    ),
+  );
+}
+
+function serversOf(intent: Intent): Server[] {
+  return Object.entries(intent.mscs).flatMap(([cluster, pair]) =>
+    Object.entries(pair.groups).flatMap(([name, group]) =>
+      group.resources.flatMap((resource) =>
+        resource.type === "replicatedPostgresql" ||
+        resource.type === "postgresql" ||
+        resource.type === "messageQueue"
+          ? [{ at: { cluster, pair, name, group }, label: `${name}/${resource.name}`, resource }]
+          : [],
+      ),
+    ),
+  );
+}
+
+function clashesOf({ at, resource: a }: Server, { at: other, resource: b }: Server): Clash[] {
+  if (at.cluster !== other.cluster || ![a.type, b.type].includes("replicatedPostgresql")) return [];
+  const directory = directoryClash(a, b);
+  return [
+    ...(a.port === b.port
+      ? [{ text: `both use port ${a.port}`, field: "port", isCertain: true } as const]
+      : []),
+    ...(directory === null ? [] : [{ ...directory, field: "dataDir" } as const]),
+  ];
+}
+
+function directoryClash(a: Server["resource"], b: Server["resource"]): Omit<Clash, "field"> | null {
+  if (a.dataDir !== null && b.dataDir !== null) {
+    const [outer = "", inner = ""] = [normalized(a.dataDir), normalized(b.dataDir)].sort();
+    if (outer === inner) return { text: `both use the data directory ${outer}`, isCertain: true };
+    return inner.startsWith(`${outer}/`)
+      ? { text: `have nested data directories: ${inner} is inside ${outer}`, isCertain: true }
+      : null;
+  }
+  // Without dataDir, each node takes the directory from the settings file, or looks for a cluster.
+  if (a.dataDir === b.dataDir && settingsFile(a) === settingsFile(b))
+    return { text: "both use the default data directory", isCertain: true };
+  const isSearched = [a, b].some((item) => item.dataDir === null && settingsFile(item) === null);
+  return isSearched && a.type === b.type
+    ? { text: "may use the same data directory, because one has the default", isCertain: false }
+    : null;
+}
+
+function settingsFile(resource: Server["resource"]): string | null {
+  return "configFile" in resource && resource.configFile ? normalized(resource.configFile) : null;
+}
+
+function normalized(path: string): string {
+  const parts: string[] = [];
+  for (const part of path.split("/")) {
+    if (part === "..") parts.pop();
+    else if (part !== "" && part !== ".") parts.push(part);
+  }
+  return `/${parts.join("/")}`;
+}
