@@ -5,6 +5,7 @@
 import { errorText } from "@bulkhead/core/fleet";
 import type { MscsPolicy, MscsStatus, Readiness } from "@bulkhead/core/mscs";
 import type { ModuleContext } from "@bulkhead/runtime";
+import { createPostgresWatch } from "./postgres/watch.ts";
 
 const periodMs = 30_000;
 
@@ -18,9 +19,10 @@ export interface ReadinessWatch {
 }
 
 export function createReadinessWatch(
-  { clock, log }: Pick<ModuleContext, "clock" | "log">,
+  { clock, log, node }: Pick<ModuleContext, "clock" | "log" | "node">,
   check: (policy: MscsPolicy) => Promise<Readiness>,
 ): ReadinessWatch {
+  const postgres = createPostgresWatch({ clock, node });
   let watched: MscsPolicy | null = null;
   let status: Status = {};
   let cancel = (): void => {};
@@ -42,11 +44,20 @@ export function createReadinessWatch(
   return {
     watch(policy) {
       watched = policy;
+      postgres.watch(policy);
       return refresh(policy);
     },
-    status: () => status,
+    status() {
+      const { facts, error } = postgres.status();
+      return {
+        ...(error !== null && { readinessError: error }),
+        ...status,
+        ...(status.readiness && facts.length > 0 && { readiness: { ...status.readiness, postgres: facts } }),
+      };
+    },
     stop() {
       watched = null;
+      postgres.watch(null);
       cancel();
     },
   };

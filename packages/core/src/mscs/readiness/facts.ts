@@ -14,6 +14,14 @@ const missingPrerequisite = z.object({
 });
 export type MissingPrerequisite = z.infer<typeof missingPrerequisite>;
 
+export interface Obstacle extends MissingPrerequisite {
+  node: string;
+  /** False if the nodes differ but the start may still succeed. */
+  isCertain: boolean;
+  /** The consequence, if it is not a failure to start or fence. */
+  effect?: string;
+}
+
 /** A resource that runs as its own user on a shared disk. */
 const service = z.object({
   group: name,
@@ -28,6 +36,43 @@ const service = z.object({
 });
 export type ServiceFact = z.infer<typeof service>;
 
+/** Each rule's file and line, and a digest of it without its passwords. Null if the node cannot see the file. */
+const accessRules = rows(z.object({ at: name, digest: name })).nullable();
+
+/** A node's side of a PostgreSQL resource. It contains no password, and nothing that is derived from one. */
+const postgres = z.object({
+  group: name,
+  resource: name,
+  /** On a shared disk: the server runs on this node. */
+  isPrimary: z.boolean(),
+  /** Of the server, and of the collation libraries that its databases use. */
+  versions: z.record(name, name),
+  /** The results of `reportedSetting`. */
+  settings: z.record(name, sentence),
+  /** The settings that come from a shared disk, and so apply on either node. */
+  sharedSettings: rows(name),
+  rules: z.object({ hba: accessRules, replication: accessRules, ident: accessRules }),
+  /** `authorities` has the issuers in its chain, each as `NAME_DIGEST:KEY_ID`. The key ID may be empty. */
+  certificate: z.object({ issuer: sentence, authorities: rows(name), isSelfSigned: z.boolean() }).nullable(),
+  /** The CAs in ssl_ca_file, or null if they are not compared. */
+  clientAuthorities: rows(name).nullable(),
+  requirements: rows(
+    z.object({ kind: z.enum(["library", "locale", "tablespace"]), name: sentence, isPresent: z.boolean() }),
+  ),
+  /** Errors in this node's files, regardless of the other node. */
+  faults: rows(z.object({ text: sentence, fix: sentence })),
+  /** The databases that cannot be queried. */
+  unchecked: rows(name),
+  /** The databases that have unlogged tables. */
+  unloggedIn: rows(name),
+  /** Permanent slots other than Bulkhead's. */
+  slots: rows(z.object({ name, isActive: z.boolean(), isFailover: z.boolean(), isSynced: z.boolean() })),
+  /** The values of synchronous_commit for roles and databases. */
+  commitModes: rows(z.object({ scope: sentence, value: sentence })),
+  isArchivingFailing: z.boolean(),
+});
+export type PostgresFacts = z.infer<typeof postgres>;
+
 export const readiness = z.object({
   lacks: rows(missingPrerequisite),
   services: rows(service),
@@ -37,5 +82,7 @@ export const readiness = z.object({
   nftFix: sentence.exactOptional(),
   /** The pair uses watchdog fencing, and this node's watchdog is the kernel's own. */
   hasSoftdog: z.boolean().exactOptional(),
+  /** Only in status reports, and never from released agents. */
+  postgres: rows(postgres).exactOptional(),
 });
 export type Readiness = z.infer<typeof readiness>;

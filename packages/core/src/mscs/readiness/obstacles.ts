@@ -4,15 +4,8 @@
  */
 import { possibleOwnersOf } from "../pacemaker/compile-group.ts";
 import type { MscsGroup, MscsPolicy } from "../types.ts";
-import type { MissingPrerequisite, Readiness, ServiceFact } from "./facts.ts";
-
-export interface Obstacle extends MissingPrerequisite {
-  node: string;
-  /** False if the nodes differ but the start may still succeed. */
-  isCertain: boolean;
-  /** The consequence, if it is not a failure to start or fence. */
-  effect?: string;
-}
+import type { Obstacle, Readiness, ServiceFact } from "./facts.ts";
+import { postgresObstacles } from "./postgres-differences.ts";
 
 export interface NodeReadiness {
   node: string;
@@ -36,6 +29,7 @@ export function obstaclesOf(policy: MscsPolicy, nodes: readonly NodeReadiness[])
     ...lacks,
     ...policy.groups.flatMap((group) => serviceObstacles(group, nodes)),
     ...pathObstacles(nodes),
+    ...postgresObstacles(policy, nodes),
     ...nodes.flatMap(nftObstacles),
     ...nodes.flatMap(softdogObstacles),
   ].filter(mayRun);

@@ -1,6 +1,6 @@
 /** The explanations for the scheduler's placements. The scheduler itself is tested in packages/pacemaker. */
 import { expect, it } from "vitest";
-import type { Obstacle } from "../readiness/obstacles.ts";
+import type { Obstacle } from "../readiness/facts.ts";
 import {
   sampleGroup,
   sampleGroupView,

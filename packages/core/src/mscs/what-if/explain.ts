@@ -2,7 +2,8 @@
  * Pacemaker's scheduler predicts where each group goes and in what order. This module adds the reasons in
  * MSCS terms, and applies the failover limit, which Pacemaker does not know about.
  */
-import { type Obstacle, obstacleText } from "../readiness/obstacles.ts";
+import type { Obstacle } from "../readiness/facts.ts";
+import { obstacleText } from "../readiness/obstacles.ts";
 import type { MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
 import { bothNodesText, replicaWarnings } from "./both-nodes.ts";
 import type { GroupOutcome, PairState, Prediction, WhatIfEvent } from "./prediction.ts";
@@ -65,6 +66,7 @@ function applyObstacles(
   const obstacle = obstacles.find(
     (item) =>
       item.isCertain &&
+      item.effect === undefined &&
       item.node === to &&
       (item.group === null ? fenced.length > 0 : item.group === group.name),
   );

@@ -110,6 +110,49 @@ export const pairCodes = {
     incident: "delayed",
     sideEffectOf: "services",
   },
+  "archiving-failing": {
+    title: "PostgreSQL cannot archive its WAL",
+    severity: "warn",
+    impact:
+      "Backups lack the latest changes, and WAL fills the disk. If a replica takes over now, the archive keeps a gap.",
+    causes:
+      "The last attempt to archive a segment failed, or segments have waited for a minute without progress.",
+    fix: "Look for the archiver's error in PostgreSQL's log. If a replica has taken over meanwhile, take a new base backup.",
+    incident: "delayed",
+  },
+  "replication-slot": {
+    title: "A replication slot keeps WAL, or would stay behind",
+    severity: "warn",
+    impact: "WAL fills the disk, or the slot's client loses its position when the replica takes over.",
+    causes:
+      "A replicated server has a slot that is not a synchronized failover slot, or a slot on a shared disk has no client.",
+    fix: "Use a [failover slot](run-a-pair.md#postgresql-on-the-standby). If no client needs the slot, drop it.",
+    incident: "delayed",
+  },
+  "unlogged-tables": {
+    title: "A takeover empties unlogged tables",
+    severity: "warn",
+    impact: "Their rows are lost in a failover, and with replication also in a move.",
+    causes: "PostgreSQL writes no WAL for an unlogged table.",
+    fix: "If the rows must survive, run `ALTER TABLE ... SET LOGGED`.",
+    incident: "never",
+  },
+  "commits-not-durable": {
+    title: "Some commits are acknowledged before they are safe",
+    severity: "warn",
+    impact: "A failover can lose the latest commits of those clients.",
+    causes: "`synchronous_commit` is lowered for a role, a database, or a server on a shared disk.",
+    fix: "Unless that is intended, reset the setting.",
+    incident: "never",
+  },
+  "replica-limit-lower": {
+    title: "A replica is configured with a lower limit than its primary",
+    severity: "warn",
+    impact: "The replica runs with the primary's value. Its own applies once it is restarted as the primary.",
+    causes: "A limit such as `max_connections` was changed on one node only.",
+    fix: "Set the same value on both nodes.",
+    incident: "never",
+  },
   "replica-lagging": {
     title: "A synchronous replica is slow to apply changes",
     severity: "warn",

@@ -64,7 +64,8 @@ async function currentObstacles(options: MscsServiceOptions, policy: MscsPolicy)
       const reported = { node, readiness: status?.readiness };
       if (!isOnline || reported.readiness === undefined) return reported;
       const answer = await askNode(options, node, { verb: "mscs.inspect", args, read: readReadiness });
-      return "value" in answer ? { node, readiness: answer.value } : reported;
+      const { postgres = [] } = reported.readiness;
+      return "value" in answer ? { node, readiness: { ...answer.value, postgres } } : reported;
     },
   );
   return obstaclesOf(policy, await Promise.all(nodes));

@@ -8,9 +8,11 @@ import {
   isLagging,
   lagText,
   type MscsPolicy,
+  type NodeReadiness,
   type ProtectionGap,
   peerOf,
   pendingLinksFix,
+  postgresProblems,
 } from "@bulkhead/core/mscs";
 import {
   createProblem,
@@ -32,6 +34,7 @@ export interface PairFacts {
   live: LiveFleet;
   best: ReportedView | null;
   gaps: readonly ProtectionGap[];
+  reports: readonly NodeReadiness[];
   drift: readonly string[];
   services: readonly Service[];
 }
@@ -73,6 +76,7 @@ function drafts(facts: PairFacts): Draft[] {
     ...quorumProblems(facts, best),
     ...viewProblems(facts, view),
     ...facts.gaps.flatMap((gap) => protectionProblems(gap, facts, best)),
+    ...postgresProblems(policy, facts.reports),
     ...view.networks.flatMap(networkProblems),
     ...linkProblems(facts),
     ...wrongClocks(policy, live).map(clockProblem),

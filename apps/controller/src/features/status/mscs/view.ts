@@ -20,7 +20,7 @@ import {
 } from "../../../base/reports/pair-reports.ts";
 import { maskedPolicy } from "../masked-policy.ts";
 import { pairProblems } from "./problems.ts";
-import { gapsOfPair } from "./protection.ts";
+import { gapsOfPair, quorateReports } from "./protection.ts";
 
 export interface MscsViewInput {
   policy: MscsPolicy;
@@ -68,7 +68,18 @@ export function mscsView({ policy, live, services, failovers, now }: MscsViewInp
     causes: [],
     why: null,
   };
-  return { pair, problems: pairProblems({ policy, live, best, gaps, drift, services: own }) };
+  return {
+    pair,
+    problems: pairProblems({
+      policy,
+      live,
+      best,
+      gaps,
+      reports: quorateReports(nodes),
+      drift,
+      services: own,
+    }),
+  };
 }
 
 function nodeView(

@@ -1,0 +1,156 @@
+/** Collects this node's facts about one PostgreSQL resource. A poll that finds nothing changed and nothing due runs only `stat`. */
+import { isRaisedOnReplica, type PostgresFacts, reportedSetting } from "@bulkhead/core/mscs";
+import type { Execute } from "@bulkhead/pacemaker";
+import type { Clock } from "@bulkhead/runtime";
+import { runsAsService } from "../../outside-sandbox.ts";
+import { asPostgres, createReader, shell } from "./access.ts";
+import { Databases } from "./databases.ts";
+import { examineInstallation, type Installation } from "./installation.ts";
+import { type Exchange, type Needs, noNeeds } from "./needs.ts";
+import { type Layout, queryServer, type ServerState } from "./queries.ts";
+
+/** For the changes that leave no trace in a file. */
+const roundMs = 10_000;
+/** A certificate expires without a change to its file. */
+const rereadMs = 300_000;
+const hiddenBySandbox = ["/home", "/root", "/tmp", "/var/tmp"];
+
+interface CollectorOptions {
+  run: Execute;
+  clock: Pick<Clock, "nowMs" | "monotonicMs">;
+  exchange: Exchange;
+}
+
+type Stamps = Map<string, string>;
+
+export class Collector {
+  readonly #options: CollectorOptions;
+  readonly #databases: Databases;
+  #server: ServerState | null = null;
+  #serverStamp = "";
+  #isSettling = false;
+  #roundAtMs = Number.NEGATIVE_INFINITY;
+  #peerNeeds: Needs | null = null;
+  #examined: (Installation & { key: string; atMs: number; paths: string[] }) | null = null;
+
+  constructor(options: CollectorOptions) {
+    this.#options = options;
+    this.#databases = new Databases(asPostgres(options.run));
+  }
+
+  /** `mounts` are the directories that move with a group. Returns null while there is nothing to compare. */
+  async poll(
+    layout: Layout,
+    mounts: readonly string[],
+  ): Promise<Omit<PostgresFacts, "group" | "resource"> | null> {
+    const { clock, exchange } = this.#options;
+    const atMs = clock.monotonicMs();
+    const isRound = atMs - this.#roundAtMs >= roundMs;
+    if (isRound) this.#roundAtMs = atMs;
+    const stamps = await this.#stamps(layout);
+    await this.#refreshServer(layout, stamps, isRound);
+    const server = this.#server;
+    const isPrimary = layout.replicated ? server?.isPrimary : stamps.has(pidFile(layout));
+    if (isPrimary === undefined) return null;
+    const databases = (isPrimary && server?.databases) || [];
+    if (isPrimary) {
+      if (isRound) await this.#databases.scanCatalogs(layout, databases, atMs);
+      const directories = [...stamps].filter(([path]) => path.startsWith(layout.data) && /\/\d+$/.test(path));
+      await this.#databases.scanDirectories(new Map(directories), atMs);
+    } else if (isRound) this.#peerNeeds = (await exchange(null)) ?? this.#peerNeeds;
+    const needs = isPrimary
+      ? { ...noNeeds, ...this.#databases.needs(databases), tablespaces: server?.tablespaces ?? [] }
+      : (this.#peerNeeds ?? (layout.replicated && noNeeds));
+    const installation = needs && (await this.#examine({ layout, mounts, needs, isPrimary }, stamps));
+    if (!needs || !installation) return null;
+    if (isPrimary) {
+      // After a move, these apply until the new primary has published its own.
+      this.#peerNeeds = { ...needs, ...installation.shared };
+      if (isRound) await exchange(this.#peerNeeds);
+    }
+    const line = layout.replicated ? null : server?.invalidHbaLine;
+    const hbaFaults = line
+      ? [
+          {
+            text: `PostgreSQL would not start, because of an error in line ${line} of pg_hba.conf`,
+            fix: "Correct it. The view pg_hba_file_rules has the details",
+          },
+        ]
+      : [];
+    return {
+      ...installation.facts,
+      ...this.#databases.facts(databases),
+      isPrimary,
+      faults: [...installation.facts.faults, ...hbaFaults],
+      slots: server?.slots ?? [],
+      commitModes: (server?.commitModes ?? []).map(({ scope, value }) => ({
+        scope,
+        value: reportedSetting("synchronous_commit", value) ?? "on",
+      })),
+      isArchivingFailing: server?.isArchivingFailing ?? false,
+    };
+  }
+
+  /** Runs as root, because a process of postgres on an idle standby would make usermod fail. */
+  async #stamps(layout: Layout): Promise<Stamps> {
+    const script = `data=$1; shift; stat -L -c '%s %i %z|%n' -- "$@" "$data"/base/[0-9]* "$data"/pg_tblspc/*/*/[0-9]*`;
+    const text = await shell(this.#options.run, script, [
+      layout.data,
+      ...serverPaths(layout),
+      ...(this.#examined?.paths ?? []),
+    ]);
+    return new Map([...text.matchAll(/^(.*?)\|(.*)$/gm)].map(([, stamp = "", path = ""]) => [path, stamp]));
+  }
+
+  /** The resource agent reports a server that cannot be queried, so the last answer is kept. */
+  async #refreshServer(layout: Layout, stamps: Stamps, isRound: boolean): Promise<void> {
+    const stamp = serverPaths(layout)
+      .map((path) => stamps.get(path))
+      .join();
+    const isChanged = stamp !== this.#serverStamp;
+    if (!stamps.has(pidFile(layout))) this.#server = null;
+    else if (isRound || isChanged || this.#isSettling)
+      this.#server = (await queryServer(asPostgres(this.#options.run), layout)) ?? this.#server;
+    this.#serverStamp = stamp;
+    // A file changes before the result is visible in the server, so the next poll asks again.
+    this.#isSettling = isChanged;
+  }
+
+  async #examine(
+    input: { layout: Layout; mounts: readonly string[]; needs: Needs; isPrimary: boolean },
+    stamps: Stamps,
+  ): Promise<Installation | null> {
+    const { clock } = this.#options;
+    const run = asPostgres(this.#options.run);
+    const { layout, mounts, needs, isPrimary } = input;
+    // A promotion keeps the running server, whereas a takeover of a shared disk starts a new one from the files.
+    const running = Object.entries((layout.replicated && this.#server?.fixed) ?? {});
+    const fixed = Object.fromEntries(running.filter(([name]) => !isRaisedOnReplica(name)));
+    const last = this.#examined;
+    const key = JSON.stringify([input, fixed, last?.paths.map((path) => stamps.get(path))]);
+    const atMs = clock.monotonicMs();
+    if (last?.key === key && atMs - last.atMs < rereadMs) return last;
+    const shared = layout.replicated ? [] : [layout.data, ...mounts];
+    const hidden = [...(isPrimary ? [] : shared), ...(runsAsService() ? hiddenBySandbox : [])];
+    const reader = createReader(run, { shared, hidden });
+    const found = await examineInstallation({ run, reader, layout, needs, fixed, nowMs: clock.nowMs() });
+    // If the server has stopped meanwhile, its disk may have been unmounted during the reading.
+    if (stamps.has(pidFile(layout)) && !(await this.#stamps(layout)).has(pidFile(layout))) return null;
+    this.#examined = { ...found, key, atMs, paths: [...reader.paths].sort() };
+    return found;
+  }
+}
+
+function pidFile({ data }: Layout): string {
+  return `${data}/postmaster.pid`;
+}
+
+/** These change with a start, a promotion, a new database or slot, and each segment that is ready to be archived. */
+function serverPaths(layout: Layout): string[] {
+  return [
+    pidFile(layout),
+    ...["standby.signal", "base", "pg_replslot", "pg_wal/archive_status"].map(
+      (name) => `${layout.data}/${name}`,
+    ),
+  ];
+}

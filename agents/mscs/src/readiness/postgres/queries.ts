@@ -1,0 +1,121 @@
+/** The queries for PostgreSQL 13 to 18. Columns that only some versions have are read through `to_jsonb`. */
+import { type PostgresFacts, postgresSettings } from "@bulkhead/core/mscs";
+import type { Execute } from "@bulkhead/pacemaker";
+import type { CatalogNeeds } from "./needs.ts";
+
+export interface Layout {
+  data: string;
+  /** The admin's postgresql.conf. */
+  config: string;
+  programs: string;
+  port: number;
+  socketDirectory: string;
+  /** Null on a shared disk. */
+  replicated: { major: string } | null;
+}
+
+export interface Database {
+  oid: string;
+  name: string;
+  isOpen: boolean;
+  /** Changes with every row that is inserted or deleted, including those of the catalogs. */
+  writes: number;
+  locales: string[];
+  usesIcu: boolean | null;
+}
+
+export interface ServerState
+  extends Pick<PostgresFacts, "isPrimary" | "slots" | "commitModes" | "isArchivingFailing"> {
+  /** The settings that a reload of the admin's files would not change. */
+  fixed: Record<string, string>;
+  databases: Database[];
+  tablespaces: string[];
+  invalidHbaLine: number | null;
+}
+
+/** The settings that decide which files a server opens. */
+export const fileSettings =
+  /^(ssl|ssl_\w+_file|hba_file|ident_file|dynamic_library_path|\w+_preload_libraries|lc_(messages|monetary|numeric|time))$/;
+
+// pg_stat_archiver does not count a command that hangs or is not found, so a minute without progress is a failure too.
+const serverQuery = `SELECT json_build_object(
+  'isPrimary', NOT pg_is_in_recovery(),
+  'fixed', (SELECT json_object_agg(name, setting) FROM pg_settings
+    WHERE (name = ANY ('{${[...postgresSettings.keys()].join()}}') OR name ~ '${fileSettings.source}')
+      AND (context = 'postmaster' OR source = 'command line' OR sourcefile = current_setting('config_file'))),
+  'databases', ARRAY(SELECT json_build_object('oid', oid::text, 'name', datname, 'isOpen', datallowconn AND datconnlimit <> -2,
+      'writes', pg_stat_get_db_tuples_inserted(oid) + pg_stat_get_db_tuples_deleted(oid),
+      'locales', ARRAY[datcollate, datctype], 'usesIcu', to_jsonb(d) ->> 'datlocprovider' = 'i')
+    FROM pg_database d ORDER BY datname),
+  'tablespaces', ARRAY(SELECT path FROM pg_tablespace, pg_tablespace_location(oid) path WHERE path LIKE '/%' ORDER BY 1),
+  'slots', ARRAY(SELECT json_build_object('name', slot_name, 'isActive', active, 'isFailover', j @> '{"failover": true}',
+      'isSynced', j @> '{"synced": true, "invalidation_reason": null}')
+    FROM pg_replication_slots s, to_jsonb(s) j WHERE NOT temporary AND slot_name <> 'bulkhead' ORDER BY slot_name LIMIT 100),
+  'commitModes', ARRAY(SELECT json_build_object('value', split_part(item, '=', 2),
+      'scope', coalesce(nullif(concat_ws(' in ', 'role ' || rolname, 'database ' || datname), ''), 'all roles'))
+    FROM pg_db_role_setting LEFT JOIN pg_roles r ON r.oid = setrole LEFT JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) item
+    WHERE item LIKE 'synchronous_commit=%' AND rolname IS DISTINCT FROM 'bulkhead_replication' ORDER BY rolname, datname LIMIT 100),
+  'isArchivingFailing', CASE WHEN current_setting('archive_mode') = 'always' OR current_setting('archive_mode') = 'on' AND NOT pg_is_in_recovery()
+    THEN EXISTS (SELECT FROM pg_stat_archiver, pg_ls_archive_statusdir() WHERE name LIKE '%.ready'
+      AND (last_failed_time > coalesce(last_archived_time, '-infinity')
+        OR greatest(modification, last_archived_time, pg_postmaster_start_time()) < now() - interval '1 min'))
+    ELSE false END,
+  'invalidHbaLine', (SELECT min(line_number) FROM pg_hba_file_rules WHERE type IS NULL))`;
+
+// OIDs below 16384 belong to PostgreSQL itself, and language 13 is C.
+const catalogQuery = `WITH used AS (SELECT * FROM pg_collation
+  WHERE oid IN (SELECT refobjid FROM pg_depend WHERE refclassid = 'pg_collation'::regclass AND objid >= 16384))
+SELECT json_build_object(
+  'libraries', ARRAY(SELECT DISTINCT probin FROM pg_proc WHERE oid >= 16384 AND prolang = 13),
+  'locales', ARRAY(SELECT DISTINCT unnest(ARRAY[collcollate, collctype]) FROM used WHERE collprovider = 'c'),
+  'usesIcu', EXISTS (SELECT FROM used WHERE collprovider = 'i'))`;
+
+/** DROP DATABASE and CREATE DATABASE wait 5 s for other sessions, so ours must end sooner. */
+const sessionOptions = [
+  "statement_timeout=2s",
+  "lock_timeout=200ms",
+  "search_path=pg_catalog",
+  // A database's owner can set a role for it.
+  "role=none",
+  "standard_conforming_strings=on",
+  "default_transaction_isolation=read\\ committed",
+  "jit=off",
+  "log_statement=none",
+  "log_min_duration_statement=-1",
+];
+
+async function query<Row>(
+  run: Execute,
+  layout: Layout,
+  [database, sql]: [string, string],
+): Promise<Row | null> {
+  const { code, stdout } = await run(
+    "env",
+    [
+      // Unlike -d, this is never read as a connection string.
+      `PGDATABASE=${database}`,
+      "PGAPPNAME=bulkhead-agent",
+      `PGOPTIONS=${sessionOptions.map((option) => `-c ${option}`).join(" ")}`,
+      `${layout.programs}/psql`,
+      "-XqAtw",
+      "-h",
+      layout.socketDirectory,
+      "-p",
+      `${layout.port}`,
+      "-U",
+      "postgres",
+      "-c",
+      sql,
+    ],
+    { timeoutMs: 4000 },
+  );
+  return code === 0 ? (JSON.parse(stdout) as Row) : null;
+}
+
+export function queryServer(run: Execute, layout: Layout): Promise<ServerState | null> {
+  return query(run, layout, ["postgres", serverQuery]);
+}
+
+export function queryCatalog(run: Execute, layout: Layout, database: string): Promise<CatalogNeeds | null> {
+  return query(run, layout, [database, catalogQuery]);
+}

@@ -1,0 +1,50 @@
+/** Joins each PostgreSQL resource of a pair with what its nodes report about it. */
+import type { MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
+import type { PostgresFacts, Readiness } from "./facts.ts";
+import { postgresSettings } from "./postgres-settings.ts";
+
+export type PostgresResource = Extract<MscsResource, { type: "postgresql" | "replicatedPostgresql" }>;
+export type NodeServer = PostgresFacts & { node: string };
+export type Reports = readonly { node: string; readiness?: Readiness | undefined }[];
+
+export interface Servers {
+  group: MscsGroup;
+  resource: PostgresResource;
+  isReplicated: boolean;
+  all: NodeServer[];
+  /** Undefined unless exactly one node reports that role. The reports can disagree during a move. */
+  primary: NodeServer | undefined;
+  standby: NodeServer | undefined;
+}
+
+export function postgresResources({ groups }: MscsPolicy): Pick<Servers, "group" | "resource">[] {
+  return groups.flatMap((group) =>
+    group.resources
+      .filter((resource) => resource.type === "postgresql" || resource.type === "replicatedPostgresql")
+      .map((resource) => ({ group, resource })),
+  );
+}
+
+export function serversOf(policy: MscsPolicy, reports: Reports): Servers[] {
+  return postgresResources(policy).map(({ group, resource }) => {
+    const all = reports.flatMap(({ node, readiness }) =>
+      (readiness?.postgres ?? [])
+        .filter((facts) => facts.group === group.name && facts.resource === resource.name)
+        .map((facts) => ({ ...facts, node })),
+    );
+    const [primary, standby] = [true, false].map((wanted) => {
+      const found = all.filter(({ isPrimary }) => isPrimary === wanted);
+      return found.length === 1 ? found[0] : undefined;
+    });
+    return { group, resource, isReplicated: resource.type === "replicatedPostgresql", all, primary, standby };
+  });
+}
+
+export function settingOf({ settings }: PostgresFacts, name: string): string {
+  return settings[name] ?? postgresSettings.get(name)?.fallback ?? "";
+}
+
+/** A replica cannot run with less than its primary has of these, so its resource agent raises them. */
+export function isRaisedOnReplica(name: string): boolean {
+  return postgresSettings.get(name)?.rule === "limit" && name !== "max_replication_slots";
+}

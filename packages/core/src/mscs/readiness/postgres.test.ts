@@ -1,0 +1,145 @@
+import { describe, expect, it } from "vitest";
+import { sampleCommon, sampleGroup, samplePair } from "../testing/sample.ts";
+import type { MscsResource } from "../types.ts";
+import type { PostgresFacts } from "./facts.ts";
+import { obstaclesOf, obstacleText } from "./obstacles.ts";
+import { postgresProblems } from "./postgres-problems.ts";
+import { reportedSetting } from "./postgres-settings.ts";
+
+type Change = Partial<PostgresFacts>;
+type Case = [primary: Change, standby: Change | null, expected: RegExp];
+
+const plain: PostgresFacts = {
+  group: "sql",
+  resource: "db",
+  isPrimary: false,
+  versions: {},
+  settings: {},
+  sharedSettings: [],
+  rules: { hba: [], replication: [], ident: [] },
+  certificate: null,
+  clientAuthorities: null,
+  requirements: [],
+  faults: [],
+  unchecked: [],
+  unloggedIn: [],
+  slots: [],
+  commitModes: [],
+  isArchivingFailing: false,
+};
+
+/** A standby of null has a released agent. */
+function judge(type: string, primary: Change, standby: Change | null): string {
+  const resources = [
+    { ...sampleCommon("ip"), type: "ipAddress", address: "10.0.0.50" },
+    { ...sampleCommon("db"), type, synchronous: true },
+  ] as MscsResource[];
+  const policy = samplePair({ groups: [sampleGroup({ resources })] });
+  const reports = [{ isPrimary: true, ...primary }, standby].map((change, index) => ({
+    node: `db-${index + 1}`,
+    readiness: {
+      lacks: [],
+      services: [],
+      mentions: [],
+      ...(change && { postgres: [{ ...plain, ...change }] }),
+    },
+  }));
+  return [
+    ...obstaclesOf(policy, reports).map(
+      (item) => `${item.isCertain ? "fault" : "warning"}: ${obstacleText(item)}`,
+    ),
+    ...postgresProblems(policy, reports).map(({ code, message, fix }) => `${code}: ${message} ${fix}`),
+  ].join("\n");
+}
+
+const set = (written: Record<string, string>): Change => ({
+  settings: Object.fromEntries(
+    Object.entries(written)
+      .map(([name, value]) => [name, reportedSetting(name, value)])
+      .filter(([, value]) => value !== null),
+  ),
+});
+const rules = (kind: string, ...digests: string[]): Change => ({
+  rules: { ...plain.rules, [kind]: digests.map((digest, index) => ({ digest, at: `f:${index + 1}` })) },
+});
+const issued = (id: string, isSelfSigned = false): Change => ({
+  certificate: { issuer: id, authorities: [id], isSelfSigned },
+});
+const citext = (isPresent: boolean): Change => ({
+  requirements: [{ kind: "library", name: "citext", isPresent }],
+});
+const slot = (more = {}): Change => ({
+  slots: [{ name: "cdc", isActive: true, isFailover: false, isSynced: false, ...more }],
+});
+const syncing = set({ sync_replication_slots: "on", hot_standby_feedback: "on" });
+const nothing = /^$/;
+
+describe.each(["postgresql", "replicatedPostgresql"])("%s", (type) => {
+  it.each<Case>([
+    [set({ shared_buffers: "8GB", log_statement: "all", "auto_explain.log_analyze": "on" }), {}, nothing],
+    [set({ timezone: "Etc/UTC", datestyle: "ISO, MDY", fsync: "true", lc_time: "C.UTF-8" }), {}, nothing],
+    [set({ lock_timeout: "1min" }), set({ lock_timeout: "60000" }), nothing],
+    [{}, set({ max_connections: "200", ssl: "on", wal_level: "logical" }), nothing],
+    [set({ ssl: "on" }), null, nothing],
+    [set({ ssl: "on" }), { isPrimary: true }, nothing],
+    [set({ ssl: "yes" }), {}, /^fault: db-2 .*ssl is 'off' on db-2, but 'on' on db-1/],
+    [set({ timezone: "Europe/Oslo" }), {}, /^fault.*timezone/],
+    [{}, set({ statement_timeout: "5s" }), /^fault.*statement_timeout/],
+    [set({ wal_level: "logical" }), {}, /^fault.*wal_level/],
+    [
+      set({ shared_preload_libraries: "a, b, auto_explain" }),
+      set({ shared_preload_libraries: "$libdir/b.so,a" }),
+      nothing,
+    ],
+    [set({ shared_preload_libraries: "pg_cron" }), {}, /^fault.*pg_cron/],
+    [
+      set({ archive_mode: "on", archive_command: "x" }),
+      set({ archive_mode: "on" }),
+      /^fault.*empty on db-2, but set on/,
+    ],
+    [set({ "app.key": "x" }), {}, /^fault.*app.key is set only on db-1/],
+    [set({ fsync: "0" }), null, /^fault: db-1 can lose commits.*fsync is off/],
+    [rules("hba", "a", "b"), rules("hba", "a"), /^fault.*pg_hba.*only db-1 has the rule at f:2/],
+    [rules("hba", "a", "b"), rules("hba", "b", "a"), /^fault.*order/],
+    [{}, rules("ident", "a"), /^fault.*pg_ident.*only db-2/],
+    [rules("replication", "a"), {}, /^warning/],
+    [issued("a:1"), issued("a:"), nothing],
+    [issued("a:1"), issued("a:2"), /^fault.*another CA/],
+    [issued("a:1", true), issued("b:2", true), /^warning/],
+    [{ clientAuthorities: ["a"] }, { clientAuthorities: [] }, /^fault.*ssl_ca_file/],
+    [citext(true), citext(false), /^fault.*citext is missing on db-2/],
+    [citext(false), citext(false), nothing],
+    [{ versions: { glibc: "2.36" } }, { versions: { glibc: "2.41" } }, /^fault.*collation/],
+    [{ unloggedIn: ["shop"] }, null, /^unlogged-tables.*shop/],
+    [{ isArchivingFailing: true }, {}, /^archiving-failing/],
+    [{ commitModes: [{ scope: "role a", value: "off" }] }, {}, /^commits-not-durable.*role a/],
+  ])("judges %j and %j", (a, b, expected) => expect(judge(type, a, b)).toMatch(expected));
+});
+
+it.each<Case>([
+  [set({ max_connections: "200" }), {}, /^replica-limit-lower.*100 on db-2/],
+  [{}, set({ synchronous_commit: "local" }), /^fault: db-2 can lose commits/],
+  [slot(), {}, /^replication-slot.*stays behind/],
+  [{}, slot(), /^replication-slot.*db-2 keeps WAL/],
+  [slot({ isFailover: true }), {}, /Turn on sync_replication_slots and hot_standby_feedback/],
+  [slot({ isFailover: true }), syncing, /not synchronized to db-2/],
+  [slot({ isFailover: true }), { ...syncing, ...slot({ isSynced: true }) }, nothing],
+  [
+    slot({ isFailover: true }),
+    { ...syncing, ...slot({ isFailover: true }) },
+    /^.*that name.*drop it on db-2.*$/,
+  ],
+])("judges %j and the replica %j", (a, b, expected) =>
+  expect(judge("replicatedPostgresql", a, b)).toMatch(expected),
+);
+
+it.each<Case>([
+  [set({ max_connections: "200" }), {}, /^fault.*max_connections/],
+  [{ ...set({ max_connections: "200" }), sharedSettings: ["max_connections"] }, {}, nothing],
+  [set({ listen_addresses: "*" }), {}, /^fault.*listen_addresses/],
+  [set({ listen_addresses: "*" }), set({ listen_addresses: "10.0.0.2, 10.0.0.50" }), nothing],
+  [slot(), {}, nothing],
+  [slot({ isActive: false }), {}, /^replication-slot.*keeps WAL/],
+])("judges %j and %j on a shared disk", (a, b, expected) =>
+  expect(judge("postgresql", a, b)).toMatch(expected),
+);
