@@ -119,11 +119,14 @@ describe("a restore to a point in time", () => {
 
 describe("commits continue without the replica", () => {
   it("while postgresql.conf has a typo, which is reported before any reload", async () => {
+    const settings = `SELECT name, setting, pending_restart FROM pg_settings
+      WHERE name NOT IN ('synchronous_standby_names', 'max_slot_wal_keep_size')`;
+    const before = await sql(primary, settings);
     await configure([primary], "work_mme = 8MB");
     await expectUnprotected("work_mme");
     await lose(replica);
     expect(await commits(unique())).toBe(true);
-    expect(await sql(primary, "SELECT count(*) FROM pg_settings WHERE pending_restart")).toBe("0");
+    expect(await sql(primary, settings)).toBe(before);
   });
 
   it("while postgresql.auto.conf has a typo", async () => {
