@@ -128,8 +128,8 @@ is_replay_stopped() {
 follow_primary() {
   forget chosen since-standby since-waiting
   if [ "$standing:$is_streaming:$fact_lineage" = replica:t:same ]; then
-    # The reason for a refused copy stays until the command has shown it.
-    [ -e "$state/recopy" ] && { is_job_running || ! has_lasted retry 1500; } || forget since-detached need recopy
+    # The reason for a refused copy stays for a minute.
+    [ -e "$state/recopy" ] && { is_job_running || ! has_lasted retry 6000; } || forget since-detached need recopy
     replication=catching-up
   elif [ "$peer_ready" = yes ] && [ -z "$unusable" ]; then
     rejoin_in_background

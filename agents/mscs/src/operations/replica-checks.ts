@@ -76,10 +76,8 @@ function checkSteps(
           };
         for (const kind of kinds) {
           const cause = await actions.reported(id, node, kind);
-          if (cause !== "")
-            throw new Error(
-              `Nothing was stopped, because ${subject} cannot ${ability}. ${cause.replace(/\.$/, "")}`,
-            );
+          const message = `Nothing was stopped, because ${subject} cannot ${ability}. ${cause.replace(/\.$/, "")}`;
+          if (cause !== "") return { state: "failed", message, isFinal: true };
         }
         return { state: "done", message: `${subject} can ${ability}` };
       },

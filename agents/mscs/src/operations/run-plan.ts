@@ -58,14 +58,14 @@ async function runStep(context: RunContext, running: RunningStep): Promise<Outco
     await step.begin();
     if (step.progress === undefined) return { state: "done", message: step.done ?? step.text };
     for (let view = await context.runner.read(); ; view = await nextView(context)) {
-      const { state, message, isAcceptable } = await step.progress(view);
+      const { state, message, isAcceptable, isFinal } = await step.progress(view);
       const now = context.clock.monotonicMs();
       acceptAt = isAcceptable ? (acceptAt ?? Math.min(endsAt, now + standbyWaitMs)) : null;
       const waitingFor = view.engineBlind ?? message;
       if (state === "done" || (acceptAt !== null && now >= acceptAt)) return { state: "done", message };
       if (state === "failed") failedPolls += 1;
       else if (!isRetrying(view)) failedPolls = 0;
-      if (failedPolls >= maxFailedPolls) return { state: "failed", message };
+      if (isFinal || failedPolls >= maxFailedPolls) return { state: "failed", message };
       if (context.isStopped()) return { state: "failed", message };
       if (now >= endsAt) return timedOut(running, waitingFor);
       context.store.setMessage(operation.id, waitingFor);

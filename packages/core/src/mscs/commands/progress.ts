@@ -18,6 +18,8 @@ export interface CommandProgress {
   message: string;
   /** The command has had its effect, and waits only a short while for the standby. It is done either way. */
   isAcceptable?: true;
+  /** Nothing retries this failure. */
+  isFinal?: true;
 }
 
 /**

@@ -132,6 +132,9 @@ export function recopyProgress(
   const isCurrent = now?.replication === "synchronous" || now?.replication === "asynchronous";
   if (isCurrent && now.note !== undefined && now.note !== old?.note)
     return { state: "done", message: `${command.to} is a replica again. ${now.note.replace(/\.$/, "")}` };
-  if (now?.needs !== undefined) return { state: "failed", message: now.needs.replace(/\.$/, "") };
+  // A replica that keeps streaming has refused the copy.
+  const isFinal = isCurrent && now.needs !== old?.needs;
+  if (now?.needs !== undefined)
+    return { state: "failed", message: now.needs.replace(/\.$/, ""), ...(isFinal && { isFinal }) };
   return { state: "waiting", message: `${command.to} is being copied from the primary` };
 }
