@@ -25,3 +25,7 @@ mscs:
         resources:
           ip: { type: ipAddress, address: 192.0.2.50/24 } # moves with the service
           server: { type: genericService, unit: nginx, dependsOn: [ip] } # installed and disabled on both nodes
+      sql:
+        resources:
+          ip: { type: ipAddress, address: 192.0.2.51/24 } # always on the primary
+          db: { type: replicatedPostgresql, dependsOn: [ip] } # each node keeps a copy on its own disk

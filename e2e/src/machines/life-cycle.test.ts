@@ -1,25 +1,27 @@
 /** The life cycle of fresh machines, from installation to uninstall, using only the README's commands. */
-import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { groupOwner, servedBy, steadyTraffic, waitForHealthyPair } from "../fleet.ts";
-import { data, inNode, lab, labData, until, url, vip } from "../system.ts";
-import { Background } from "./background.ts";
+import { data, inNode, lab, until, url, vip } from "../system.ts";
+import type { Background } from "./background.ts";
 import { bareSystem } from "./bare-system.ts";
 import { captureState, differences, type MachineState } from "./machine-state.ts";
-import { checkout, installCommandFor, roles, unusedCommands } from "./readme.ts";
+import { command, databaseCommands, installCommandFor, roles, unusedCommands } from "./readme.ts";
 import { firstRelease, hasRelease, startRelease } from "./released.ts";
 import {
   apply,
   applyFirstFleet,
   enroll,
+  expectSuccess,
   install,
   installPackages,
   isControllerUp,
   publicUrl,
   reboot,
+  runInTerminal,
   setUpWebServer,
   startController,
+  startMachines,
   startRequests,
   tokenFromApi,
   tokenFromCli,
@@ -56,12 +58,8 @@ describe(`fresh machines ${suite}`.trim(), () => {
   let controller: Background | null = null;
 
   beforeAll(async () => {
-    // The machines reach the controller through the lab's management network.
-    mkdirSync(labData, { recursive: true });
-    symlinkSync(join(data, "controller.sock"), join(labData, "controller.sock"));
     if (suite !== "") system = await bareSystem(suite);
-    const args = ["up", "--data", labData, "--no-fleet", "--lifeline", "--system", system];
-    machines = new Background(process.execPath, [join(checkout, "apps/lab/src/main.ts"), ...args]);
+    machines = startMachines("--system", system);
     const release = {
       release: firstRelease,
       directory: join(data, "released"),
@@ -117,7 +115,8 @@ describe(`fresh machines ${suite}`.trim(), () => {
     const others = hasRelease ? back : all;
     await Promise.all(others.map(async (node) => enroll(node, await tokenFromCli(node))));
     await waitUntilOnline(all);
-    await applyFirstFleet();
+    await applyFirstFleet({ without: ["sql"] });
+    await expectSuccess(runInTerminal("web-1", command(/^bulkhead-agent firewall/)));
     await until("both hosts to serve", () => servedBy(front));
     await waitForHealthyPair();
     expect(await groupOwner("intranet")).toBe("db-1");
@@ -181,6 +180,6 @@ describe(`fresh machines ${suite}`.trim(), () => {
     expect(left.flat()).toEqual([]);
     // This machine's system has the packages already, so their commands are only looked up.
     if (suite === "") for (const role of roles) installCommandFor(role, suite);
-    expect(unusedCommands()).toEqual([]);
+    expect(unusedCommands().filter((line) => !databaseCommands.test(line))).toEqual([]);
   });
 });

@@ -12,14 +12,23 @@ export interface Placeholders {
 }
 
 /** The programs that start a command. Other code spans are names or files. */
-const programs = /^(npm|npx|cp|curl|apt-get|systemctl|bulkhead|bulkhead-agent) /;
+const programs = /^(npm|npx|cp|curl|apt-get|systemctl|echo|runuser|psql|bulkhead|bulkhead-agent) /;
 
 const section = /^## Enroll a real machine\n(.*?)^## /ms;
 
+const sectionText = (): string => section.exec(readFileSync(join(checkout, "README.md"), "utf8"))?.[1] ?? "";
+
+/** The ports in the section's table row for a kind of machine, such as "TCP 5403". */
+export function documentedPorts(machine: string): string[] {
+  const row = sectionText()
+    .split("\n")
+    .find((line) => line.includes(`| ${machine} |`));
+  return row?.match(/(TCP|UDP) [\d-]+/g) ?? [];
+}
+
 /** All commands in the section, from code blocks and inline code. */
-function commands(text: string = readFileSync(join(checkout, "README.md"), "utf8")): string[] {
-  const found = section.exec(text)?.[1] ?? "";
-  const code = [...found.matchAll(/^ *```sh\n(.*?)^ *```$|`([^`]+)`/gms)];
+function commands(): string[] {
+  const code = [...sectionText().matchAll(/^ *```sh\n(.*?)^ *```$|`([^`]+)`/gms)];
   return code
     .flatMap(([, block, span]) => (block ?? span ?? "").split("\n"))
     .map((line) => line.trim().replace(/\s+#.*$/, ""))
@@ -30,6 +39,9 @@ const executed = new Set<string>();
 
 /** Commands that install the controller. The test in `src/installed` covers them. */
 const controllerInstallation = /^(npm run package|apt-get install .*\.\/|bulkhead server )/;
+
+/** Commands for the replicated database. `database.long.test.ts` covers them. */
+export const databaseCommands = /postgres|^psql | mscs show /;
 
 /** The section's commands that have not been run. A test that follows the whole section leaves none. */
 export const unusedCommands = (): string[] =>

@@ -25,10 +25,17 @@ const parts = [
 export const hasRelease =
   (await runProgram("git", ["-C", checkout, "cat-file", "-e", `${firstRelease}^{commit}`])).code === 0;
 
-async function succeed(running: Promise<ProcessResult>): Promise<void> {
-  const { code, stderr } = await running;
+async function succeed(running: Promise<ProcessResult>): Promise<string> {
+  const { code, stdout, stderr } = await running;
   if (code !== 0) throw new Error(stderr);
+  return stdout;
 }
+
+export const hasFile = async (release: string, path: string): Promise<boolean> =>
+  (await runProgram("git", ["-C", checkout, "cat-file", "-e", `${release}:${path}`])).code === 0;
+
+export const releasedFile = (release: string, path: string): Promise<string> =>
+  succeed(runProgram("git", ["-C", checkout, "show", `${release}:${path}`]));
 
 /** Extracts the release into `directory` and builds it. */
 async function extractRelease(release: string, directory: string): Promise<void> {

@@ -1,9 +1,20 @@
 /** The steps that an admin takes from bare machines to a running fleet, with their expected results. */
-import { readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { applyEdited, snapshot, waitUntilOffline } from "../fleet.ts";
-import { data, inClient, inNode, mutate, type ProcessResult, runProgram, until, url } from "../system.ts";
+import { applyEdited, snapshot, steadyTraffic, waitUntilOffline, webHosts } from "../fleet.ts";
+import {
+  data,
+  inClient,
+  inNode,
+  lab,
+  labData,
+  mutate,
+  type ProcessResult,
+  runProgram,
+  until,
+  url,
+} from "../system.ts";
 import { Background } from "./background.ts";
 import { checkout, command, installCommandFor, type Role } from "./readme.ts";
 
@@ -32,6 +43,25 @@ export async function startController(options = ""): Promise<Background> {
   return controller;
 }
 
+/** Starts the lab's machines without agents. */
+export function startMachines(...options: string[]): Background {
+  // The machines reach the controller through the lab's management network.
+  mkdirSync(labData, { recursive: true });
+  symlinkSync(join(data, "controller.sock"), join(labData, "controller.sock"));
+  const args = ["up", "--data", labData, "--no-fleet", "--lifeline", ...options];
+  return new Background(process.execPath, [join(checkout, "apps/lab/src/main.ts"), ...args]);
+}
+
+/** Waits for these back-tier nodes to boot, and turns off the front tier and its traffic. */
+export async function bootOnly(machines: Background, nodes: readonly string[]): Promise<void> {
+  await machines.waitForLine('"ready":true');
+  for (const node of webHosts) await lab({ verb: "kill", node });
+  await Promise.all(
+    [...nodes, "client"].map((node) => inNode(node, ["systemctl", "is-system-running", "--wait"])),
+  );
+  await steadyTraffic("stop");
+}
+
 /** Asserts that a command succeeds, and returns its standard output. */
 export async function expectSuccess(running: Promise<ProcessResult>): Promise<string> {
   const { code, stdout, stderr } = await running;
@@ -42,6 +72,9 @@ export async function expectSuccess(running: Promise<ProcessResult>): Promise<st
 /** The transcript of a node's terminal. */
 const screen = "/run/screen";
 
+/** Installing packages takes minutes on a busy machine. */
+const terminalLimitMs = 480_000;
+
 /** Runs a command line as root in a terminal on the node. Types `answer` when prompted for a token. */
 export function runInTerminal(node: string, line: string, answer = ""): Promise<ProcessResult> {
   // Root can omit `sudo` on a machine that does not have it.
@@ -50,10 +83,17 @@ export function runInTerminal(node: string, line: string, answer = ""): Promise<
   const person = `read -r answer; [ -z "$answer" ] || { ${waits}; echo "$answer"; }`;
   const terminal = `script --quiet --flush --return --command "$1" ${screen}`;
   const script = `{ ${person}; } | ${terminal}; code=$?; rm -f ${screen}; exit $code`;
-  return inNode(node, ["sh", "-c", script, "-", `bash --norc -c '${asRoot}'`], `${answer}\n`);
+  return inNode(
+    node,
+    ["sh", "-c", script, "-", `bash --norc -c '${asRoot}'`],
+    `${answer}\n`,
+    terminalLimitMs,
+  );
 }
 
 export async function installPackages(node: string, role: Role, suite: string): Promise<void> {
+  // All nodes share one disk, on which syncing each unpacked file is slow.
+  await expectSuccess(inNode(node, ["tee", "/etc/dpkg/dpkg.cfg.d/lab"], "force-unsafe-io\n"));
   await expectSuccess(runInTerminal(node, installCommandFor(role, suite)));
   // The fleet file needs a unit that is installed but disabled.
   if (role === "pair") await expectSuccess(inNode(node, ["systemctl", "disable", "--now", "nginx"]));
@@ -75,7 +115,7 @@ export async function tokenFromApi(name: string): Promise<string> {
 }
 
 /** Runs a command on the controller's machine, using this checkout instead of the package. */
-function runLocally(line: string): Promise<string> {
+export function runLocally(line: string): Promise<string> {
   const typedHere = line
     .replace(/^bulkhead /, `npx bulkhead --data ${data} `)
     .replace("/usr/share/doc/bulkhead/", "docs/");
@@ -88,11 +128,19 @@ export async function tokenFromCli(node: string): Promise<string> {
   return /^ *(bh1\.\S+)$/m.exec(output)?.[1] ?? "";
 }
 
+interface FleetEdits {
+  /** The keys to delete, with everything below them. */
+  without: readonly string[];
+  tokenMs?: number;
+}
+
 /** Adapts the example fleet file to these machines' addresses and fencing, and deploys it with the documented commands. */
-export async function applyFirstFleet(): Promise<void> {
+export async function applyFirstFleet({ without, tokenMs }: FleetEdits): Promise<void> {
   const fleetFile = join(data, "my-fleet.yaml");
   await runLocally(command(/^cp /, { fleetFile }));
   const text = readFileSync(fleetFile, "utf8")
+    .replaceAll(new RegExp(`^( *)(?:${without.join("|")}):.*\\n(?:\\1 .*\\n)*`, "gm"), "")
+    .replace(/^( +)witness: .*$/m, tokenMs === undefined ? "$&" : `$&\n$1tokenMs: ${tokenMs}`)
     .replaceAll("192.0.2.", "10.77.0.")
     .replace(/^ +fencing:.*?(?=^ +groups:)/ms, `${fencing}\n`);
   writeFileSync(fleetFile, text);

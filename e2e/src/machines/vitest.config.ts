@@ -1,13 +1,7 @@
 /** Tests the whole life cycle on fresh machines, from enrollment to uninstall. Run by `npm test`. */
-import { defineConfig } from "vitest/config";
+import { sequenceConfig } from "./sequence-config.ts";
 
-export default defineConfig({
-  test: {
-    root: import.meta.dirname,
-    include: ["*.test.ts"],
-    // Each test depends on the previous one.
-    bail: 1,
-    testTimeout: 600_000,
-    hookTimeout: 600_000,
-  },
-});
+// Only `--long` builds bare systems.
+const onBareSystem = process.env["BULKHEAD_SUITE"] ? ["database.long.test.ts"] : [];
+
+export default sequenceConfig(import.meta.dirname, ["life-cycle.test.ts", ...onBareSystem]);
