@@ -87,8 +87,13 @@ export interface ProcessResult {
 }
 
 /** Runs a command on a node. */
-export async function inNode(node: string, argv: string[], input = ""): Promise<ProcessResult> {
-  return (await lab({ verb: "exec", node, argv, input, timeoutMs: 120_000 })) as unknown as ProcessResult;
+export async function inNode(
+  node: string,
+  argv: string[],
+  input = "",
+  timeoutMs = 120_000,
+): Promise<ProcessResult> {
+  return (await lab({ verb: "exec", node, argv, input, timeoutMs })) as unknown as ProcessResult;
 }
 
 /** The output of a command on a node. Rejects if the command fails. */

@@ -1,12 +1,10 @@
 /** Upgrades a fleet from a released version, node by node, while clients use the front tier and write to the database. */
-import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { groupOwner, servedBy, waitForHealthyPair, webHosts } from "../fleet.ts";
-import { Background } from "../machines/background.ts";
-import { checkout } from "../machines/readme.ts";
-import { firstRelease, hasRelease, startRelease } from "../machines/released.ts";
+import type { Background } from "../machines/background.ts";
+import { firstRelease, hasRelease, releasedFile, startRelease } from "../machines/released.ts";
 import {
   apply,
   enroll,
@@ -15,11 +13,12 @@ import {
   isControllerUp,
   publicUrl,
   startController,
+  startMachines,
   startRequests,
   tokenFromApi,
   waitUntilOnline,
 } from "../machines/steps.ts";
-import { bulkhead, data, inClient, inNode, labData, runProgram, until, url } from "../system.ts";
+import { bulkhead, data, inClient, inNode, until, url } from "../system.ts";
 
 const release = process.env["BULKHEAD_RELEASE"] ?? firstRelease;
 const pair = ["db-1", "db-2"];
@@ -27,9 +26,7 @@ const all = [...webHosts, ...pair, "witness-1"];
 
 /** That release's lab fleet, with the distribution's disk agent in one group and an IPv6 address in the other. */
 async function releasedFleet(): Promise<string> {
-  const yaml = await expectSuccess(
-    runProgram("git", ["-C", checkout, "show", `${release}:apps/lab/fleet.yaml`]),
-  );
+  const yaml = await releasedFile(release, "apps/lab/fleet.yaml");
   return yaml
     .replace(", quickMount: true", "")
     .replace(
@@ -112,10 +109,7 @@ describe.skipIf(!hasRelease)(`an upgrade from ${release}${skipReason}`, () => {
   }
 
   beforeAll(async () => {
-    mkdirSync(labData, { recursive: true });
-    symlinkSync(join(data, "controller.sock"), join(labData, "controller.sock"));
-    const args = ["up", "--data", labData, "--no-fleet", "--lifeline"];
-    machines = new Background(process.execPath, [join(checkout, "apps/lab/src/main.ts"), ...args]);
+    machines = startMachines();
     const directory = join(data, "released");
     controller = await startRelease({ release, directory, data, port: new URL(url).port, publicUrl });
     await machines.waitForLine('"ready":true');

@@ -1,13 +1,11 @@
 /** Tests the upgrade from a released version. Run by `npm test -- --long`. */
-import { defineConfig } from "vitest/config";
+import { hasFile } from "../machines/released.ts";
+import { sequenceConfig } from "../machines/sequence-config.ts";
 
-export default defineConfig({
-  test: {
-    root: import.meta.dirname,
-    include: ["*.test.ts"],
-    // Each test depends on the previous one.
-    bail: 1,
-    testTimeout: 600_000,
-    hookTimeout: 600_000,
-  },
-});
+const release = process.env["BULKHEAD_RELEASE"];
+const canReplicate = release !== undefined && (await hasFile(release, "apps/lab/fleet-replicated.yaml"));
+
+export default sequenceConfig(import.meta.dirname, [
+  "upgrade.test.ts",
+  ...(canReplicate ? ["replicated.test.ts"] : []),
+]);
