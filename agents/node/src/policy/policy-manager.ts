@@ -3,7 +3,6 @@
  * Bundles from the link and from files share this path and are processed one at a time.
  */
 
-import { replicationPortsOf } from "@bulkhead/core/firewall";
 import { errorText, type OfferedPolicy, type Refusal, refuseBundle } from "@bulkhead/core/fleet";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import { isSecretId, namedRedactions, type Redactions, redact, secretsUsedBy } from "@bulkhead/core/secrets";
@@ -109,9 +108,13 @@ export class PolicyManager {
     return policy?.service === "wlbs" ? (policy.wlbs as WlbsPolicy) : null;
   }
 
+  /** The TCP ports on which the nodes of a pair replicate PostgreSQL. */
   get replicationPorts(): number[] {
     const policy = this.#state.applied?.payload.policy;
-    return policy?.service === "mscs" ? replicationPortsOf(policy.mscs as MscsPolicy) : [];
+    if (policy?.service !== "mscs") return [];
+    return (policy.mscs as MscsPolicy).groups
+      .flatMap(({ resources }) => resources)
+      .flatMap((resource) => (resource.type === "replicatedPostgresql" ? [resource.port] : []));
   }
 
   get mustRestart(): boolean {

@@ -1,5 +1,4 @@
 /** The incoming ports that Bulkhead's own traffic needs, by tier. */
-import type { MscsPolicy } from "../mscs/types.ts";
 
 export type Tier = "wlbs" | "mscs" | "witness";
 
@@ -20,13 +19,6 @@ export const requiredPorts: Record<Tier, readonly RequiredPorts[]> = {
   // Corosync's qnetd.
   witness: [{ protocol: "tcp", first: 5403, last: 5403 }],
 };
-
-/** The TCP ports on which the nodes of a pair replicate PostgreSQL. */
-export function replicationPortsOf({ groups }: Pick<MscsPolicy, "groups">): number[] {
-  return groups
-    .flatMap(({ resources }) => resources)
-    .flatMap((resource) => (resource.type === "replicatedPostgresql" ? [resource.port] : []));
-}
 
 export const tierNames: Record<Tier, string> = {
   wlbs: "front-tier host",
