@@ -48,6 +48,9 @@ const releases = ["e8d0f62", "a9e8127b"];
 const bareSystems = ["bookworm", "trixie"];
 /** Turns on the long variants of tests, such as `agents/wlbs/src/high-load.lab.test.ts`. */
 const longEnv = { BULKHEAD_LONG: "1" };
+/** The shell files that are new or rewritten since 0.3.0. */
+const lintedShell = ["agents/mscs/ocf/replicated-postgresql", "agents/mscs/ocf/replicated/*.sh"];
+let hasShellCheck = false;
 let work = "";
 /** The product under test, while it runs. */
 let system: Child | null = null;
@@ -71,6 +74,7 @@ async function main(): Promise<void> {
   const onlyStatic = parts.size === 1 && parts.has("static");
   if (!onlyStatic) await setUpPostgres();
   const check = onlyStatic ? { possible: false } : await prepareLab({ assumeYes: true });
+  if (parts.has("static")) hasShellCheck = await installPrograms({ shellcheck: "shellcheck" }, "shell lint");
   if (long) Object.assign(process.env, longEnv);
   if (parts.has("unit")) await installPrograms({ curl: "curl", jq: "jq" }, "the API's examples");
   if (long && parts.has("unit")) await installPrograms({ zsh: "zsh", fish: "fish" }, "shell completion");
@@ -156,6 +160,8 @@ async function staticChecks(): Promise<void> {
   await tool("Format", bin("biome"), ["ci", "--reporter=summary", "."]);
   const knip = path.join(root, "node_modules/knip/bin/knip.js");
   await tool("Unused code", runtimeNode(), [knip, "--no-progress", "--no-config-hints"]);
+  if (!hasShellCheck) return tally.skip("Shell", "ShellCheck is missing");
+  await tool("Shell", "shellcheck", ["--shell=sh", "--format=gcc", ...fs.globSync(lintedShell)]);
 }
 
 async function tool(name: string, file: string, args: string[]): Promise<void> {
