@@ -53,7 +53,11 @@ inspect_recovery() {
     inspect_restore
   elif ! recall checked no-target || [ "$checked" != "$postmaster" ]; then
     # Version 0.3.0 has started this server.
-    [ "$has_target" != f ] || echo "$postmaster" >"$state/no-target"
+    if [ "$has_target" = f ] &&
+      query 2 "SELECT string_agg(current_setting(name), ' ') FROM regexp_split_to_table('$limit_names', ' ') AS name"; then
+      echo "$said" >"$state/own-limits"
+      echo "$postmaster" >"$state/no-target"
+    fi
     case "$has_target:$action" in t:* | :promote) launch=outdated ;; esac
   fi
   # Replay pauses when the primary has raised a limit.
