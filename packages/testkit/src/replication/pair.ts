@@ -11,7 +11,7 @@ export interface SimPair {
 
 /** `return`: a lost node comes back. */
 export type EventKind = "usual" | "return" | "fault";
-export type Visit = (name: string, kind: EventKind, next: SimPair) => void;
+type Visit = (name: string, kind: EventKind, next: SimPair) => void;
 
 export const isMember = ({ status }: SimNode): boolean => status === "member";
 

@@ -21,7 +21,8 @@ const failuresTolerated = 2;
 interface PostgresWatch {
   /** Null stops it. */
   watch(policy: MscsPolicy | null): void;
-  status(): { facts: PostgresFacts[]; error: string | null };
+  /** `facts` is null if the pair has no PostgreSQL. */
+  status(): { facts: PostgresFacts[] | null; error: string | null };
 }
 
 export function createPostgresWatch({ clock, node }: Pick<ModuleContext, "clock" | "node">): PostgresWatch {
@@ -76,7 +77,7 @@ export function createPostgresWatch({ clock, node }: Pick<ModuleContext, "clock"
     },
     status: () =>
       watched === null
-        ? { facts: [], error: null }
+        ? { facts: null, error: null }
         : { facts, error: failure.count > failuresTolerated ? failure.text : null },
   };
 }

@@ -6,6 +6,7 @@ import { formatList, inSubnet, parseCidr } from "../../fleet/index.ts";
 import { fencingGaps } from "../fencing/protection.ts";
 import { possibleOwnersOf } from "../pacemaker/compile-group.ts";
 import { type NodeReadiness, obstaclesOf, obstacleText } from "../readiness/obstacles.ts";
+import { uncomparedServers } from "../readiness/postgres-servers.ts";
 import type { MscsGroup, MscsPolicy } from "../types.ts";
 import { whyNot } from "../what-if/reasons.ts";
 import { stateOf } from "../what-if/state.ts";
@@ -162,6 +163,19 @@ function standbyGaps(
         ? []
         : [unknown(`readiness ${node}`, `${node} cannot check the prerequisites of its groups: ${error}`)],
     ),
+    ...uncomparedServers(policy, reports)
+      .filter(({ group, resource }) =>
+        view.groups
+          .find(({ name }) => name === group.name)
+          ?.resources.some(
+            ({ name, instances }) =>
+              name === resource.name && instances?.every(({ state }) => state === "online"),
+          ),
+      )
+      .map(({ group, resource }) => `${group.name}/${resource.name}`)
+      .map((name) =>
+        unknown(`comparison ${name}`, `The nodes' settings for ${name} have not been compared yet`),
+      ),
     // Only the node itself knows whether it can reach the witness and start the groups.
     ...policy.nodes
       .filter(({ node }) => !reports.some((report) => report.node === node))

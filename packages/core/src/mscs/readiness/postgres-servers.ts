@@ -40,6 +40,14 @@ export function serversOf(policy: MscsPolicy, reports: Reports): Servers[] {
   });
 }
 
+/** The replicated servers whose comparison still lacks a node's facts. Agents up to 0.3.0 never send any. */
+export function uncomparedServers(policy: MscsPolicy, reports: Reports): Servers[] {
+  if (reports.filter(({ readiness }) => readiness?.postgres !== undefined).length < 2) return [];
+  return serversOf(policy, reports).filter(
+    ({ isReplicated, primary, standby }) => isReplicated && !(primary && standby),
+  );
+}
+
 export function settingOf({ settings }: PostgresFacts, name: string): string {
   return settings[name] ?? postgresSettings.get(name)?.fallback ?? "";
 }

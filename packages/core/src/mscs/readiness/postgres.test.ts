@@ -4,6 +4,7 @@ import type { MscsResource } from "../types.ts";
 import type { PostgresFacts } from "./facts.ts";
 import { obstaclesOf, obstacleText } from "./obstacles.ts";
 import { postgresProblems } from "./postgres-problems.ts";
+import { uncomparedServers } from "./postgres-servers.ts";
 import { reportedSetting } from "./postgres-settings.ts";
 
 type Change = Partial<PostgresFacts>;
@@ -143,3 +144,19 @@ it.each<Case>([
 ])("judges %j and %j on a shared disk", (a, b, expected) =>
   expect(judge("postgresql", a, b)).toMatch(expected),
 );
+
+it.each([
+  ["has no facts yet", { postgres: [] }, 1],
+  ["still reports its former role", { postgres: [{ ...plain, isPrimary: true }] }, 1],
+  ["has reported", { postgres: [plain] }, 0],
+  ["has a released agent", {}, 0],
+])("counts a comparison as missing or not if the replica %s", (_, standby, missing) => {
+  const resources = [{ ...sampleCommon("db"), type: "replicatedPostgresql" }] as MscsResource[];
+  const reports = [{ postgres: [{ ...plain, isPrimary: true }] }, standby].map((facts, index) => ({
+    node: `db-${index + 1}`,
+    readiness: { lacks: [], services: [], mentions: [], ...facts },
+  }));
+  expect(uncomparedServers(samplePair({ groups: [sampleGroup({ resources })] }), reports)).toHaveLength(
+    missing,
+  );
+});

@@ -114,10 +114,10 @@ export const pairCodes = {
     title: "PostgreSQL cannot archive its WAL",
     severity: "warn",
     impact:
-      "Backups lack the latest changes, and WAL fills the disk. If a replica takes over now, the archive keeps a gap.",
+      "Backups lack the latest changes, and WAL fills the disk. If a replica takes over now, the archive has a gap until the former primary fills it.",
     causes:
       "The last attempt to archive a segment failed, or segments have waited for a minute without progress.",
-    fix: "Look for the archiver's error in PostgreSQL's log. If a replica has taken over meanwhile, take a new base backup.",
+    fix: "Look for the archiver's error in PostgreSQL's log. If the former primary is lost for good, take a new base backup.",
     incident: "delayed",
   },
   "replication-slot": {
