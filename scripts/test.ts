@@ -28,7 +28,7 @@ import { freePort, startProduct } from "./lib/temporary-system.ts";
 const usage = `Usage: npm test -- [options]
 
   --only LIST   parts to run, comma separated: static, unit, machines, lab, browser (default all),
-                replicated, adoption, upgrades, vms (default with --long)
+                replicated, postgresql, adoption, upgrades, vms (default with --long)
   --long        also run the slow tests (over an hour more): full-size simulations and packet tests (32 hosts, 100,000
                 flows, 5,000 connections), fresh Debian 12 and 13 machines, the Debian and npm packages, upgrades from each
                 release, and a front cluster and a pair on virtual machines
@@ -38,12 +38,12 @@ const usage = `Usage: npm test -- [options]
 
 const bin = (name: string): string => path.join(root, "node_modules/.bin", name);
 const tally = new Tally();
-const longParts = ["replicated", "adoption", "upgrades", "vms"];
+const longParts = ["replicated", "postgresql", "adoption", "upgrades", "vms"];
 const usualParts = ["static", "unit", "machines", "lab", "browser"];
 const knownParts = [...usualParts, ...longParts];
 const ipmiPrograms = { ipmi_sim: "openipmi", ipmitool: "ipmitool", fence_ipmilan: "fence-agents" };
 /** The released commits. Their agents must update in place. */
-const releases = ["e8d0f62", "a9e8127b"];
+const releases = ["e8d0f62", "a9e8127b", "12d7d249"];
 /** The Debian releases from which `--long` builds bare machines. */
 const bareSystems = ["bookworm", "trixie"];
 /** Turns on the long variants of tests, such as `agents/wlbs/src/high-load.lab.test.ts`. */
@@ -84,6 +84,7 @@ async function main(): Promise<void> {
     await installPrograms({ keepalived: "keepalived", killall: "psmisc" }, "the switch from keepalived");
   await runParts(parts, check, long);
   if (parts.has("replicated")) await onOwnLab("replicated", "replicated", check);
+  if (parts.has("postgresql")) await postgresql(check);
   if (parts.has("adoption")) await onOwnLab("adoption", "by-hand", check);
   if (parts.has("upgrades")) await upgrades(check);
   if (parts.has("vms")) await virtualMachines(check);
@@ -241,6 +242,12 @@ async function machines(check: LabCheck, long: boolean): Promise<void> {
   }
 }
 
+async function postgresql(check: LabCheck): Promise<void> {
+  if (!check.tiers?.includes("back")) return tally.skip(suites.postgresql, whyNoPairs(check));
+  await installPrograms({ pgbackrest: "pgbackrest" }, "the backup guide");
+  await onOwnLab("postgresql", "replicated", check);
+}
+
 async function upgrades(check: LabCheck): Promise<void> {
   if (!check.tiers?.includes("back")) return tally.skip(suites.upgrade, whyNoPairs(check));
   await setUpConsole();
@@ -281,6 +288,7 @@ const suites = {
   installed: "Controller from the Debian package",
   packaged: "npm package from git",
   replicated: "Replicated PostgreSQL",
+  postgresql: "PostgreSQL versions and guides",
   adoption: "Adoption of a running cluster",
   upgrade: "Upgrade from release",
   vms: "Virtual machines",

@@ -25,6 +25,7 @@ const services = [
   "etcd",
   "mosquitto",
   "openipmi",
+  "pgbackrest",
   "rsyslog",
   "webhook",
   "prometheus",
