@@ -87,11 +87,14 @@ export interface ProcessResult {
 }
 
 /** Runs a command on a node. */
-export async function inNode(
+export function inNode(node: string, argv: string[], input = ""): Promise<ProcessResult> {
+  return inNodeWith(node, argv, { input, timeoutMs: 120_000 });
+}
+
+export async function inNodeWith(
   node: string,
   argv: string[],
-  input = "",
-  timeoutMs = 120_000,
+  { input, timeoutMs }: { input: string; timeoutMs: number },
 ): Promise<ProcessResult> {
   return (await lab({ verb: "exec", node, argv, input, timeoutMs })) as unknown as ProcessResult;
 }

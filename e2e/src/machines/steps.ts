@@ -7,6 +7,7 @@ import {
   data,
   inClient,
   inNode,
+  inNodeWith,
   lab,
   labData,
   mutate,
@@ -83,12 +84,8 @@ export function runInTerminal(node: string, line: string, answer = ""): Promise<
   const person = `read -r answer; [ -z "$answer" ] || { ${waits}; echo "$answer"; }`;
   const terminal = `script --quiet --flush --return --command "$1" ${screen}`;
   const script = `{ ${person}; } | ${terminal}; code=$?; rm -f ${screen}; exit $code`;
-  return inNode(
-    node,
-    ["sh", "-c", script, "-", `bash --norc -c '${asRoot}'`],
-    `${answer}\n`,
-    terminalLimitMs,
-  );
+  const argv = ["sh", "-c", script, "-", `bash --norc -c '${asRoot}'`];
+  return inNodeWith(node, argv, { input: `${answer}\n`, timeoutMs: terminalLimitMs });
 }
 
 export async function installPackages(node: string, role: Role, suite: string): Promise<void> {
