@@ -53,6 +53,7 @@ max_slot_wal_keep_size = ${slot_limit:-1024}MB
 wal_retrieve_retry_interval = 500ms
 include $(quoted "$included")
 listen_addresses = '*'
+unix_socket_directories = '$OCF_RESKEY_socket_directory'
 synchronous_standby_names = '$awaited_name'
 primary_slot_name = '$slot'
 primary_conninfo = $(quoted "$upstream")

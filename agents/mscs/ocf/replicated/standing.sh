@@ -20,7 +20,7 @@ read_standing() {
 write_standing() {
   [ -e "$standing_file" ] && is_new= || is_new=yes
   forget offer
-  printf '%-511s\n' "$me $1 ${2:--}" | as_user dd of="$standing_file" bs=512 iflag=fullblock conv=notrunc,fsync status=none ||
+  printf '%-511s\n' "$me $1 ${2:--}" | as_user dd of="$standing_file" bs=512 iflag=fullblock conv=notrunc,fdatasync status=none ||
     fail "Cannot write $standing_file" || return
   [ -z "$is_new" ] || sync "${standing_file%/*}" || return
   [ "$standing" = "$1" ] || log_event "standing: $1"
