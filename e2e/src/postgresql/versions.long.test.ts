@@ -103,18 +103,16 @@ describe.for(layouts)("PostgreSQL $version in the layout of $family", (layout) =
       primary,
       "SELECT FROM pg_create_logical_replication_slot('feed', 'test_decoding', failover => true)",
     );
-    const isSynchronized = async () => {
+    const isSynchronized = async (from: string, to: string) => {
       // The copy stays temporary until the consumer has passed the position at which it was created.
-      await consume(primary);
-      return sql(
-        replica,
-        "SELECT synced AND NOT temporary FROM pg_replication_slots WHERE slot_name = 'feed'",
-      );
+      await consume(from);
+      return sql(to, "SELECT synced AND NOT temporary FROM pg_replication_slots WHERE slot_name = 'feed'");
     };
-    await expect.poll(isSynchronized, patience).toBe("t");
+    await expect.poll(() => isSynchronized(primary, replica), patience).toBe("t");
     await execute(primary, "INSERT INTO ledger VALUES (2)");
     await move(layout);
     expect(await consume(replica)).toContain("seq[bigint]:2\n");
+    await expect.poll(() => isSynchronized(replica, primary), patience).toBe("t");
   });
 
   it("does not stall a logical consumer while the primary runs alone", async () => {

@@ -37,9 +37,18 @@ END
     refused) give_up "$me cannot be a replica, because $data already contains other data. Nothing was changed. To keep that data in another directory and copy the primary, run: bulkhead mscs recopy $target" ;;
     failed) give_up "$failure" ;;
   esac
+  drop_moved_slots
   [ -n "$is_detached" ] || { forget need; exit; }
   has_lasted detached 2000 || retry_later
   give_up "$me receives no WAL from $peer: $(last_error). If that cannot be fixed, copy it again with: bulkhead mscs recopy $target"
+}
+
+# A former primary's own failover slot would keep it from synchronizing the one that has moved to the new primary.
+drop_moved_slots() {
+  [ "$major" -ge 17 ] && [ "$standing" = replica ] && is_our_server &&
+    ask_primary "SELECT array(SELECT slot_name FROM pg_replication_slots WHERE failover)" || return 0
+  query 5 "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots
+    WHERE failover AND NOT synced AND NOT active AND slot_name = ANY ('$said')"
 }
 
 # Sets $history, unless it is too early to tell.
