@@ -46,6 +46,11 @@ const replicationFilter = `table inet lab_fault {
   }
 }`;
 
+const runningMoves: Promise<unknown>[] = [];
+
+/** Until then, Bulkhead refuses other commands for the group. */
+export const movesEnded = (): Promise<unknown> => Promise.all(runningMoves.splice(0));
+
 export const faults: readonly Fault[] = [
   { name: "power", weight: 5, inject: (node) => lab({ verb: "kill", node }), needsTakeover: true },
   {
@@ -95,6 +100,6 @@ export const faults: readonly Fault[] = [
     sparesServer: true,
     weight: 2,
     // Not awaited, so that a second fault can hit the switchover. A refusal is a valid result.
-    inject: () => Promise.resolve(void bulkhead("mscs", "move", "data:sql")),
+    inject: () => Promise.resolve(void runningMoves.push(bulkhead("mscs", "move", "data:sql"))),
   },
 ];

@@ -11,7 +11,7 @@ import {
 import type { WatchReport } from "../faults/watched-resources.ts";
 import { groupOwner, pair, pairView } from "../fleet.ts";
 import { bulkhead, lab, until } from "../system.ts";
-import { type Fault, pairNodes, peerOf, type Role, witness } from "./faults.ts";
+import { type Fault, movesEnded, pairNodes, peerOf, type Role, witness } from "./faults.ts";
 import { isProtected, type Recovery, recover } from "./recovery.ts";
 import type { Scenario } from "./scenario.ts";
 import { longestHiddenWait, recordShownAsUp } from "./shown.ts";
@@ -209,6 +209,7 @@ async function undoAndRecover(
   await until("the admin action to be undone", async () =>
     admin?.action.undo?.(nodeOf(admin.target, primary)),
   );
+  await movesEnded();
   let recovery = await recover();
   if (recovery.stuck === null && admin?.action.undoAfterRecovery) {
     await admin.action.undoAfterRecovery().catch(note("undoing the admin action"));
