@@ -100,4 +100,16 @@ describe.skipIf(!canRunNodes)("ocf:bulkhead:replicated-postgresql", { timeout: 3
     await call(first, "start");
     expect((await first.call("promote")).output).toContain("It may lack acknowledged commits");
   });
+
+  it("hands over to a replica that refuses every check", async () => {
+    await call(second, "start", "promote");
+    await afterChecks(() => first.attribute("replication")).toBe("synchronous");
+    await first.admin("sed -i '1i local postgres all reject' data/pg_hba.conf; pg_ctl -D data reload");
+    await afterChecks(() => first.attribute("risk")).toContain("cannot be checked");
+    expect(await sql(second, "INSERT INTO ledger VALUES (4)")).toBe("");
+    await call(second, "demote");
+    await call(first, "promote");
+    const check = "SELECT sum(n), pg_is_in_recovery() FROM ledger";
+    expect(await first.admin(`psql -XAt -h 127.0.0.1 -c '${check}'`)).toBe("10|f");
+  });
 });

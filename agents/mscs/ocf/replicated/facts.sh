@@ -85,6 +85,7 @@ derive_replica_facts() {
   elif [ "$offered" = revoked ]; then fact_peer_offer=revoked
   elif [ "${replayed:-0}" -ge "$offered" ]; then fact_peer_offer=replayed
   elif [ "$position" -ge "$offered" ]; then fact_peer_offer=received
+  elif [ -z "$replayed" ]; then fact_peer_offer=unknown
   else fact_peer_offer=ahead
   fi
   fact_grant=none

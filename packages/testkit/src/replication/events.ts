@@ -52,6 +52,7 @@ function passingFaults({
     { barrier: barrier === "found" ? "failed" : barrier },
     { server: server === "readonly" ? "recovering" : server },
     { server: isFollower(standing) && server === "readonly" ? "stopped" : server },
+    { peerOffer: peerOffer === "ahead" ? "unknown" : peerOffer },
     // Replay has stalled, or has stopped at a recovery target.
     { peerOffer: peerOffer === "replayed" ? "received" : peerOffer, walEnd: "unknown" },
     { launch: server === "readonly" ? "outdated" : "current" },

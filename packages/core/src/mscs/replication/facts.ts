@@ -53,8 +53,8 @@ export interface Observations {
 
   /** A replica's session is a random name that lasts until the node or Pacemaker restarts. */
   session: YesOrNo;
-  /** How far the replica has come toward the WAL position that its session was offered. */
-  peerOffer: "none" | "revoked" | "ahead" | "received" | "replayed";
+  /** How far the replica has come toward the WAL position that its session was offered. `unknown`: it cannot be queried. */
+  peerOffer: "none" | "revoked" | "unknown" | "ahead" | "received" | "replayed";
   /** An offer that it has taken. `pending`: it lacks the WAL. */
   grant: "none" | "pending" | "valid";
 
