@@ -85,9 +85,7 @@ export function explore(rules: Rules): Exploration {
   /** A pair and its mirror image are the same state. */
   function enter(
     { node, peer }: SimPair,
-    parent: Visited | null,
-    event: string,
-    isMirrored: boolean,
+    { parent, event, isMirrored }: Pick<Visited, "parent" | "event" | "isMirrored">,
   ): Visited {
     const [row, key] = [Math.max(node.id, peer.id), Math.min(node.id, peer.id)];
     while (known.length <= row) known.push(new Map());
@@ -100,14 +98,14 @@ export function explore(rules: Rules): Exploration {
   }
 
   // States that need few faults come first, so that a violation is found early.
-  const queue = new Set([enter(simulation.first, null, "", false)]);
+  const queue = new Set([enter(simulation.first, { parent: null, event: "", isMirrored: false })]);
   let [visited, queuedUpTo] = [0, 0];
   for (const state of queue) {
     const broken = forbidden.find(([, test]) => holdsForEither(state, test));
     if (broken) return { states: all.length, violation: broken[0], trace: traceOf(state) };
     for (const side of [state, { node: state.peer, peer: state.node }])
       simulation.events(side, (event, kind, pair) => {
-        const next = enter(pair, state, event, side !== state);
+        const next = enter(pair, { parent: state, event, isMirrored: side !== state });
         if (kind === "fault") return;
         next[kind].push(state);
         queue.add(next);

@@ -84,7 +84,7 @@ export function pairSimulation(rules: Rules): PairSimulation {
 
   function events({ node, peer }: SimPair, visit: Visit): void {
     const [own, other] = [node.state, peer.state];
-    const emit = (name: string, kind: EventKind, first: CachedNode, second = peer): void => {
+    const emit = (name: string, kind: EventKind, [first, second]: [CachedNode, CachedNode]): void => {
       if (first === node && second === peer) return;
       const next = { node: settled(first, second), peer: settled(second, first) };
       if (next.node !== node || next.peer !== peer) visit(name, kind, next);
@@ -96,12 +96,12 @@ export function pairSimulation(rules: Rules): PairSimulation {
       peerHasAllCommits: other.hasAllCommits,
     };
     for (const { name, isFault, next } of ownEvents(node, around))
-      emit(name, isFault ? "fault" : "usual", next);
+      emit(name, isFault ? "fault" : "usual", [next, peer]);
     if (streams(own, other))
-      emit("sends its WAL", "usual", sent(node), received(own.hasAllCommits ? complete(peer) : peer));
-    if (isMember(own)) emit("gets the peer's record", "usual", informed(node, peer));
+      emit("sends its WAL", "usual", [sent(node), received(own.hasAllCommits ? complete(peer) : peer)]);
+    if (isMember(own)) emit("gets the peer's record", "usual", [informed(node, peer), peer]);
     // Pacemaker removes a node's record before it lets the node join again.
-    else if (other.seen === null) emit("returns", "return", returned(node));
+    else if (other.seen === null) emit("returns", "return", [returned(node), peer]);
   }
 
   return { first: { node: fresh(true), peer: fresh(false) }, events };

@@ -52,7 +52,7 @@ const serving = {
 } as const;
 const besidePrimary = { peer: "sole", peerRole: "primary" } as const;
 
-it.each<[string, Call, Partial<Observations>, string]>([
+it.for<[string, Call, Partial<Observations>, string]>([
   ["a clean server waits for its promotion", "standby", {}, "eligible"],
   ["a clean server starts without recovery", "promote", {}, "start_primary"],
   ["a crashed server recovers first", "standby", { clean: "no" }, "start_standby"],
@@ -74,6 +74,6 @@ it.each<[string, Call, Partial<Observations>, string]>([
     "mark_stale",
   ],
   ["other data is left alone", "rejoin", { ...firstStart, ...besidePrimary }, "refused"],
-])("%s", (_, call, facts, decision) => {
+])("%s", ([, call, facts, decision]) => {
   expect(decider(call)({ ...usual, ...facts })).toBe(decision);
 });
