@@ -120,10 +120,10 @@ function guessSettings({ agent, attributes }: CibPrimitive, group: MscsGroup): R
 
 /** `field` is undefined for the prefix length of an address. */
 function valueOf(field: Field | undefined, text: string | undefined): unknown {
+  if (text === undefined && field?.later) return undefined;
   if (field?.kind === "flag") return text === "yes";
   if (field === undefined || field.kind === "port" || field.kind === "number")
     return Number(text ?? Number.NaN);
   if (text !== undefined) return text;
-  if (field.later) return undefined;
   return field.fallback === null ? null : "";
 }
