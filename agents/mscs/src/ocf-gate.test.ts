@@ -30,7 +30,8 @@ table inet filter {
 
 /** Nothing listens on the port, so a connection is refused unless it is held. */
 function connectFrom(space: string, address: string, seconds = "20"): string {
-  const command = ["timeout", seconds, "bash", "-c", `: < /dev/tcp/${address}/9`];
+  // With a socket as its input, bash would first run the user's .bashrc.
+  const command = ["timeout", seconds, "bash", "--norc", "-c", `: < /dev/tcp/${address}/9`];
   const { status, stderr } = spawnSync("ip", ["netns", "exec", space, ...command], { encoding: "utf8" });
   return status === 124 ? "waits" : /refused/.test(stderr) ? "refused" : stderr;
 }
