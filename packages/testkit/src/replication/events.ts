@@ -17,7 +17,7 @@ export interface NodeEvent {
   change: Partial<SimNode>;
 }
 
-/** What the node's events depend on, besides its own state. */
+/** The facts about the peer that the node's events depend on. */
 export interface Surroundings {
   isPeerMember: boolean;
   isPeerPromoted: boolean;
@@ -62,7 +62,7 @@ function passingFaults({
   ];
 }
 
-/** What time alone brings about. */
+/** The same observations after every timer has expired. */
 function later(facts: Observations): Observations {
   return { ...facts, waited: "very_long", offer: facts.offer === "open" ? "final" : facts.offer };
 }

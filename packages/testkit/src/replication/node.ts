@@ -74,7 +74,7 @@ function recordOf({ standing, role, session, offer, sharedWith }: SimNode): Node
   return { standing, role, session, offer, offeredTo: offer === "none" ? 0 : sharedWith };
 }
 
-/** What a healthy node observes of itself and in the records. */
+/** The observations of a healthy node. */
 export function observe(node: SimNode): Observations {
   const { seen, published, standing, server } = node;
   const peerSession = seen?.session ?? 0;

@@ -1,4 +1,4 @@
-/** What connects two simulated nodes: records, WAL, commits and membership. */
+/** The interactions of two simulated nodes: records, WAL, commits and membership. */
 import type { Rules } from "@bulkhead/core/mscs/replication";
 import { nodeEvents, type Surroundings } from "./events.ts";
 import { isRunning, type NodeRecord, poweredOff, type SimNode } from "./node.ts";

@@ -20,7 +20,7 @@ export interface Installation {
     | "versions"
     | "faults"
   >;
-  /** What the standby cannot read, because it is on the shared disk. */
+  /** The parts that the standby cannot read, because they are on the shared disk. */
   shared: Pick<Needs, "settings" | "includes">;
 }
 

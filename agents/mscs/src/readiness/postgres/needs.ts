@@ -1,5 +1,5 @@
 /**
- * What a database needs from a node. Only the primary can read that, so it passes it to the standby in a private node
+ * A database's requirements. Only the primary can read them, so it passes them to the standby in a private node
  * attribute. Pacemaker keeps those out of the CIB, so they never start a transition.
  */
 import type { Execute } from "@bulkhead/pacemaker";

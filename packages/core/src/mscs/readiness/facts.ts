@@ -45,7 +45,7 @@ const postgres = z.object({
   resource: name,
   /** On a shared disk: the server runs on this node. */
   isPrimary: z.boolean(),
-  /** Of the server, and of the collation libraries that its databases use. */
+  /** The versions of the server and of the collation libraries that its databases use. */
   versions: z.record(name, name),
   /** The results of `reportedSetting`. */
   settings: z.record(name, sentence),

@@ -1,4 +1,4 @@
-/** What a takeover of PostgreSQL leaves behind, and what keeps its WAL. The pair is protected in spite of these. */
+/** PostgreSQL problems that leave the pair protected: retained WAL, and objects that a takeover leaves behind. */
 import { formatList } from "../../fleet/index.ts";
 import type { MscsPolicy } from "../types.ts";
 import {

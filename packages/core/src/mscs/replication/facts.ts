@@ -1,7 +1,7 @@
 /** Everything that a node of replicated PostgreSQL knows when it decides (docs/decisions/0021). */
 
 /**
- * What a node's data is worth. It is stored in the data directory.
+ * The state of a node's copy of the data. It is stored in the data directory.
  * - `none`: the pair has not used this directory yet.
  * - `sole`: it has every acknowledged commit, and the peer cannot be promoted.
  * - `forced`: the same, by an admin's command. The peer may have commits of its own.
@@ -12,7 +12,7 @@
  */
 export type Standing = "none" | "sole" | "forced" | "shared" | "replica" | "stale" | "damaged";
 export type Role = "stopped" | "standby" | "primary";
-/** What is in a directory that the pair has not used yet. */
+/** The contents of a directory that the pair has not used yet. */
 type Content = "-" | "data" | "empty" | "missing" | "standby" | "unknown";
 type YesOrNo = "yes" | "no";
 
@@ -36,7 +36,7 @@ export interface Observations {
   peerContent: Content;
   /** The peer accepts its replica, or could take over. */
   peerReady: YesOrNo;
-  /** Of an absent peer. `off`: it is fenced or has shut down. */
+  /** The state of an absent peer. `off`: it is fenced or has shut down. */
   peerNode: "online" | "off" | "lost";
   /** Whether one node's data is from before a forced promotion of the other. */
   lineage: "same" | "superseded" | "supersedes";
