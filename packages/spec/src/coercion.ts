@@ -1,6 +1,6 @@
 /**
  * Coerces values that the schema rejected but whose meaning is unambiguous: a single value instead of a list, an empty section, a
- * quoted number, a keyword in the wrong case, and a string that YAML parses as a number.
+ * quoted number or boolean, a keyword in the wrong case, and a string that YAML parses as a number.
  */
 import { resourceTypes } from "@bulkhead/core/mscs";
 import { type Document, isCollection, isMap, isScalar, type Scalar } from "yaml";
@@ -42,6 +42,8 @@ function coerceValue(document: Document, issue: Issue, leftOut: OmittedFields): 
       if (/[\s,]/.test(String(node.value))) return false;
       document.setIn(path, withRangeOf(document.createNode([node]), node));
       return true;
+    case "boolean":
+      return coerceCase(node, [true, false]);
     case "number":
     case "int":
       return coerceNumber(node);

@@ -238,6 +238,7 @@ function textOf(node: unknown): string {
   if (isSeq(node)) return "a list";
   if (isMap(node)) return "a map";
   const text = isScalar(node) ? (node.source ?? String(node.value)) : String(node);
+  if (text === "") return "empty";
   return text.length > 60 ? `${text.slice(0, 60)}...` : text;
 }
 

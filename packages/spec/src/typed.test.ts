@@ -59,6 +59,7 @@ describe("unambiguous input is accepted:", () => {
   it.each([
     ["[10.77.0.100/24]", "10.77.0.100/24"],
     ["id: 1", 'id: "1"'],
+    ["allow: false", 'allow: "false"'],
     ["version: 1", 'version: "1"'],
     ["protocol: tcp", "protocol: TCP"],
     ["type: filesystem", "type: Filesystem"],
@@ -106,6 +107,7 @@ const refused: [string | RegExp, string, number, RegExp, string | RegExp][] = [
   ["noatime", "noatime,nodev,ro", 20, /comma ends the value of options/, /options: "noatime,nodev,ro"/],
   ["plug: 1.1 ", "plug: 1,2 ", 15, /comma ends the value of plug/, 'Write plug: "1,2" in quotes.'],
   ["allow: false", "allow: yes", 18, /true or false, not yes/, "Write true."],
+  ["mount: /srv/sql", 'mount: ""', 20, /mount cannot be empty/, /absolute path/],
   ["Min: 20", "Min: 5m", 10, /number of minutes, not 5m/, "Write 5."],
   ["Min: 20", "Min: 1h", 10, /number of minutes, not 1h/, "Write 60."],
   ["witness: witness-1", "witness: [w]", 14, /takes one value, not a list/, "Write witness: w."],
