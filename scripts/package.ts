@@ -1,9 +1,10 @@
-/** `npm run package`: builds the npm and Debian packages from the working tree into `dist/`. */
+/** `npm run package`: builds the npm and Debian packages from the working tree into `dist/`, with their checksums. */
 import fs from "node:fs";
 import path from "node:path";
 import { root } from "./bootstrap.mjs";
 import { parseArgumentsOrHelp, userPath } from "./lib/arguments.ts";
 import { stopOnSignals } from "./lib/interrupt.ts";
+import { writeChecksums } from "./lib/package/checksums.ts";
 import { attempt } from "./lib/run.ts";
 import { setUpConsole, setUpControllerBuilds, setUpPackages } from "./lib/setup.ts";
 import { print, reportError, step } from "./lib/steps.ts";
@@ -34,7 +35,7 @@ async function main(): Promise<void> {
   else print("  No Debian package: dpkg-deb is not installed.");
   fs.rmSync(content, { recursive: true, force: true });
   for (const file of files) print(`\n  ${file}  ${(fs.statSync(file).size / 1e6).toFixed(1)} MB`);
-  print("");
+  print(`\n  ${writeChecksums(files, target)}\n`);
 }
 
 main().then(
