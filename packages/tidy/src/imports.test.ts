@@ -93,8 +93,11 @@ const allowed: Record<string, readonly string[]> = {
 
 /** Tests may also use the test kit, and sockets; the core's own tests of wire formats do not exist. */
 const forTests = ["testkit", "net"];
-/** The test of `import cib` plans the fleet file that it produces. */
-const forTestsIn: Record<string, readonly string[]> = { "apps/cli": ["core/mscs", "core/plan"] };
+/** These tests plan fleet files: the output of `import cib`, and the examples of each release. */
+const forTestsIn: Record<string, readonly string[]> = {
+  "apps/cli": ["core/mscs", "core/plan"],
+  scripts: ["core/fields", "core/plan"],
+};
 
 function mayImport(file: SourceFile, { target, isType }: Import): boolean {
   const wanted = target.replace("@bulkhead/", "");
