@@ -46,7 +46,8 @@ export function readRouterTypes(operations: readonly Operation[]): RouterTypes {
       }
     });
     const error = schemas.of(checker.getDeclaredTypeOfSymbol(exported("../json/call.ts", "ApiError")));
-    return { procedures, error, components: schemas.components };
+    const sorted = Object.entries(schemas.components).sort(([a], [b]) => (a < b ? -1 : 1));
+    return { procedures, error, components: Object.fromEntries(sorted) };
   } finally {
     compiler.close();
   }

@@ -84,7 +84,10 @@ export class TypeSchemas {
       else if (sibling.type === "boolean") delete sibling.enum;
       else sibling.enum?.push(...(schema.enum ?? []));
     }
-    const distinct = [...new Map(options.map((schema) => [JSON.stringify(schema), schema])).values()];
+    // Sorted, because the compiler's order of object types differs from run to run.
+    const distinct = [...new Map(options.map((schema) => [JSON.stringify(schema), schema]))]
+      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .map(([, schema]) => schema);
     return distinct.length > 1 ? { anyOf: distinct } : (distinct[0] ?? { not: {} });
   }
 
