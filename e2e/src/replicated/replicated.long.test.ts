@@ -1,6 +1,6 @@
 /** Replicated PostgreSQL: failovers, nodes that return in the wrong order, a forced promotion, and bad input. */
 import { afterEach, describe, expect, it } from "vitest";
-import { applyEdited, owner, pair, waitUntilOffline } from "../fleet.ts";
+import { applyEdited, owner, pair } from "../fleet.ts";
 import { bulkhead, inNode, lab, query } from "../system.ts";
 import {
   asPostgres,
@@ -95,8 +95,6 @@ describe("failover", () => {
     await sh(primary, "pkill -STOP -f '^postgres: walsender'");
     await sql(primary, "SET synchronous_commit = local; INSERT INTO visits VALUES ('rewound', 1)");
     await lose(primary);
-    // Until the controller notices the loss, it may send the command to the lost node.
-    await waitUntilOffline(primary);
     await mscs("maintenance", "data", "off");
     await expect.poll(owner, patience).toBe(replica);
     await heal(primary);

@@ -87,6 +87,24 @@ function closeWithin(limitMs: number): (socket: WebSocket) => Promise<void> {
     });
 }
 
+/** Pings are numbered, because the answer to an earlier one does not show that the peer is still there. */
+function pinger(socket: WebSocket): LinkConnection["ping"] {
+  const waiting = new Map<number, (isAnswered: boolean) => void>();
+  let sent = 0;
+  const settle = (upTo: number, isAnswered: boolean) => {
+    for (const [number, resolve] of waiting)
+      if (number <= upTo && waiting.delete(number)) resolve(isAnswered);
+  };
+  socket.on("pong", (data) => settle(Number(data.toString()), true));
+  socket.on("close", () => settle(sent, false));
+  return () =>
+    new Promise((resolve) => {
+      if (socket.readyState !== WebSocket.OPEN) return resolve(false);
+      waiting.set(++sent, resolve);
+      socket.ping(String(sent));
+    });
+}
+
 function connectionOf(socket: WebSocket, remoteAddress: string): LinkConnection {
   const connection: LinkConnection = {
     remoteAddress: remoteAddress.replace(/^::ffff:/, ""),
@@ -104,6 +122,7 @@ function connectionOf(socket: WebSocket, remoteAddress: string): LinkConnection 
       socket.send(text);
       return true;
     },
+    ping: pinger(socket),
     close(code, reason) {
       socket.close(code, closeReason(reason));
     },

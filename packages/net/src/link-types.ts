@@ -90,6 +90,8 @@ export interface LinkConnection {
   onClose: (code: number, reason: string) => void;
   /** Returns false if the link is closed, or if the peer is not reading, in which case the link is terminated. */
   send(text: string): boolean;
+  /** Resolves to true when the peer answers a WebSocket ping, and to false if the link closes first. */
+  ping(): Promise<boolean>;
   close(code: number, reason: string): void;
 }
 

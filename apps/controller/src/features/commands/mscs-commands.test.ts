@@ -3,6 +3,7 @@ import type { MscsStatus, PairCommand, PairOperation } from "@bulkhead/core/mscs
 import { samplePairStatus, sampleView } from "@bulkhead/core/mscs/testing/sample";
 import { beforeAll, beforeEach, describe, expect, it } from "vitest";
 import type { Command, FakeAgent } from "../../testing/fake-agent.ts";
+import { losePower } from "../../testing/power-loss.ts";
 import { must, type Outputs } from "../../testing/rig.ts";
 import { eventually, startStory } from "../../testing/story.ts";
 
@@ -292,3 +293,33 @@ async function pair() {
   if (!found) throw new Error("no pair in the picture");
   return found;
 }
+
+describe("when the coordinator loses power", () => {
+  const restart = () => order({ verb: "restart" });
+
+  it("the next command goes to the survivor", async () => {
+    await losePower(story.agent("db-1"));
+    const before = ordersOf("db-2");
+    expect((await restart()).data).toMatchObject({ node: "db-2", state: "running" });
+    expect(ordersOf("db-2")).toBe(before + 1);
+  });
+
+  it("the survivor alone answers a query for both nodes", async () => {
+    await losePower(story.agent("db-1"));
+    story.agent("db-2").answer = () => ({ code: "ok", message: "", data: [] });
+    expect(await story.rig.query("mscs.agents", { cluster: "data" })).toMatchObject({
+      status: 200,
+      data: [],
+    });
+  });
+
+  it("a command that it may have run is not repeated", async () => {
+    const [coordinator, before] = [story.agent("db-1"), ordersOf("db-2")];
+    coordinator.answer = () => {
+      void coordinator.disconnect();
+      return null;
+    };
+    expect((await restart()).data).toMatchObject({ node: "db-1", state: "failed" });
+    expect(ordersOf("db-2")).toBe(before);
+  });
+});

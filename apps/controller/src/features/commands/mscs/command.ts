@@ -20,7 +20,7 @@ import { eventBy } from "../../../base/audit-events.ts";
 import { bestView, nodeReports } from "../../../base/reports/pair-reports.ts";
 import { auditCommand, auditRefusals } from "../outcomes.ts";
 import { missingObject, refuseIfStillOnline, unconfirmed } from "./command-checks.ts";
-import { type MscsServiceOptions, nodesToAsk, pairOf, pairUnreachable } from "./pairs.ts";
+import { type MscsServiceOptions, nodesToAsk, pairOf, pairUnreachable, respondingNodes } from "./pairs.ts";
 
 /** The node responds once the operation has started, which can require a Pacemaker query. */
 const beginTimeoutMs = 20_000;
@@ -100,7 +100,7 @@ interface CheckedCommand {
 async function begin(options: MscsServiceOptions, actor: Actor, begun: CheckedCommand): Promise<Answer> {
   const { db, clock, acts } = options;
   const { policy, order, entry, isAwaited } = begun;
-  const { all, counts } = recipients(options, policy, order);
+  const { all, counts } = await recipients(options, policy, order);
   const at = clock.nowMs();
   const act = newOperation({ id: randomUUID(), order, by: actor.name, at });
   const { kind, id, name } = actor;
@@ -132,16 +132,16 @@ const noAnswer: CommandResult = { code: "failed", message: "The command was not 
  * Evict and rebuild go to both nodes: first the target, which stops and wipes Pacemaker, then its peer. The peer's result counts,
  * because it changes the membership.
  */
-function recipients(
+async function recipients(
   options: MscsServiceOptions,
   policy: MscsPolicy,
   { verb, object }: PairCommand,
-): { all: string[]; counts: string } {
-  const asked = nodesToAsk(options, policy);
-  const [first = ""] = asked;
-  if (verb !== "evict" && verb !== "rebuild") return { all: [first], counts: first };
-  const all = asked.toSorted((a, b) => Number(b === object.name) - Number(a === object.name));
-  return { all, counts: all.at(-1) ?? first };
+): Promise<{ all: string[]; counts: string }> {
+  const all =
+    verb === "evict" || verb === "rebuild"
+      ? nodesToAsk(options, policy).toSorted((a, b) => Number(b === object.name) - Number(a === object.name))
+      : (await respondingNodes(options, policy)).slice(0, 1);
+  return { all, counts: all.at(-1) ?? "" };
 }
 
 function newOperation(what: { id: string; order: PairCommand; by: string; at: number }): PairOperation {

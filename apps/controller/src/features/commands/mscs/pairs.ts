@@ -18,13 +18,15 @@ export interface MscsServiceOptions extends OutcomeLog {
   db: Pick<Db, "audit" | "change" | "mscs" | "plans">;
   fleetCache: FleetCache;
   live: LiveFleet;
-  hub: Pick<AgentHub, "command" | "isOnline">;
+  hub: Pick<AgentHub, "command" | "isOnline" | "ping">;
   acts: Pick<OperationLog, "ended">;
   book: Pick<FailoverHistory, "recent">;
 }
 
 /** Agents answer a query from memory or with one run of a Pacemaker tool. */
 const askTimeoutMs = 15_000;
+/** How much later than its peer a node may answer a ping. */
+const pingGraceMs = 2_000;
 
 export function pairOf(fleetCache: FleetCache, cluster: string): MscsPolicy | Missing {
   const pairs = mscsPairs(fleetCache.applied?.plan);
@@ -49,6 +51,31 @@ export function nodesToAsk(
   return inOrder.filter((name) => names.includes(name) && hub.isOnline(name));
 }
 
+/**
+ * Those of `nodesToAsk` that answer a ping, or all of them if none does. A node that has lost power looks connected until its link
+ * times out. A command that was sent to it could not be sent to its peer too, because it might have run.
+ */
+export async function respondingNodes(
+  options: Pick<MscsServiceOptions, "live" | "hub" | "clock">,
+  policy: MscsPolicy,
+): Promise<string[]> {
+  const { hub, clock } = options;
+  const nodes = nodesToAsk(options, policy);
+  if (nodes.length < 2) return nodes;
+  const answered = new Set<string>();
+  const timers: (() => void)[] = [];
+  await new Promise<unknown>((resolve) => {
+    const giveUpAfter = (ms: number) => timers.push(clock.after(ms, () => resolve(null)));
+    giveUpAfter(askTimeoutMs);
+    const pings = nodes.map(async (node) => {
+      if ((await hub.ping(node)) && answered.add(node).size === 1) giveUpAfter(pingGraceMs);
+    });
+    void Promise.all(pings).then(resolve);
+  });
+  for (const cancel of timers) cancel();
+  return answered.size === 0 ? nodes : nodes.filter((node) => answered.has(node));
+}
+
 /** Queries the nodes in turn until one returns a valid response. */
 export async function askPair<T>(
   options: Pick<MscsServiceOptions, "live" | "hub" | "clock">,
@@ -56,7 +83,7 @@ export async function askPair<T>(
   question: { verb: CommandVerb; args: Record<string, string>; read(data: unknown): Parsed<T> },
 ): Promise<{ value: T; from: string } | { refusals: Refusal[] }> {
   const refusals: Refusal[] = [];
-  for (const node of nodesToAsk(options, policy)) {
+  for (const node of await respondingNodes(options, policy)) {
     const answer = await askNode(options, node, question);
     if ("value" in answer) return { ...answer, from: node };
     refusals.push(answer.refusal);

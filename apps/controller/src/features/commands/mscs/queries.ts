@@ -1,11 +1,18 @@
 /** Read-only queries about pairs: history, drift, unmanaged pairs, adoption and resource agents. */
 import type { ApiContext, ForeignPairRow, InstalledAgent } from "@bulkhead/api";
 import { findName, type Refusal } from "@bulkhead/core/fleet";
-import { enrolledNames } from "@bulkhead/core/mscs";
+import { enrolledNames, type MscsPolicy } from "@bulkhead/core/mscs";
 import { readAdoption, readAgentForm, readDrift, readInstalledAgents } from "@bulkhead/protocol";
 import { formatPair } from "@bulkhead/spec";
 import { lastInventory } from "../../../base/reports/last-inventory.ts";
-import { askNode, askPair, type MscsServiceOptions, nodesToAsk, pairOf, pairUnreachable } from "./pairs.ts";
+import {
+  askNode,
+  askPair,
+  type MscsServiceOptions,
+  pairOf,
+  pairUnreachable,
+  respondingNodes,
+} from "./pairs.ts";
 
 type PairQueries = Pick<
   ApiContext["mscs"],
@@ -89,12 +96,12 @@ function foreignPairs({ fleetCache, live }: MscsServiceOptions): ForeignPairRow[
   return [...rows.values()];
 }
 
-/** Lists the agents that every connected node has, because a resource must be able to run on either node. */
+/** Lists the agents that every responding node has, because a resource must be able to run on either node. */
 async function installedOnAll(
   options: MscsServiceOptions,
-  policy: Parameters<typeof nodesToAsk>[1],
+  policy: MscsPolicy,
 ): Promise<InstalledAgent[] | { refusals: Refusal[] }> {
-  const nodes = nodesToAsk(options, policy);
+  const nodes = await respondingNodes(options, policy);
   if (nodes.length === 0) return { refusals: [pairUnreachable(policy.cluster)] };
   const question = {
     verb: "mscs.agents" as const,

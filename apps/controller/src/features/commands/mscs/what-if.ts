@@ -14,7 +14,7 @@ import {
 } from "@bulkhead/core/mscs";
 import { readPrediction, readReadiness } from "@bulkhead/protocol";
 import { bestView, nodeReports } from "../../../base/reports/pair-reports.ts";
-import { askNode, askPair, type MscsServiceOptions, pairOf } from "./pairs.ts";
+import { askNode, askPair, type MscsServiceOptions, pairOf, respondingNodes } from "./pairs.ts";
 import { plannedPair } from "./plan-policy.ts";
 
 /** The number of failovers reported per group, and the number of history rows searched for them. */
@@ -59,15 +59,14 @@ export async function whatIf(options: MscsServiceOptions, input: Input): Promise
 /** Asks the nodes again, since their reports may be a minute old. Released agents would answer with a whole inspection. */
 async function currentObstacles(options: MscsServiceOptions, policy: MscsPolicy): Promise<Obstacle[]> {
   const args = { policy: JSON.stringify(policy), only: "readiness" };
-  const nodes = nodeReports(policy, options.live, options.clock.nowMs()).map(
-    async ({ node, status, isOnline }) => {
-      const reported = { node, readiness: status?.readiness };
-      if (!isOnline || reported.readiness === undefined) return reported;
-      const answer = await askNode(options, node, { verb: "mscs.inspect", args, read: readReadiness });
-      const { postgres = [] } = reported.readiness;
-      return "value" in answer ? { node, readiness: { ...answer.value, postgres } } : reported;
-    },
-  );
+  const responding = await respondingNodes(options, policy);
+  const nodes = nodeReports(policy, options.live, options.clock.nowMs()).map(async ({ node, status }) => {
+    const reported = { node, readiness: status?.readiness };
+    if (!responding.includes(node) || reported.readiness === undefined) return reported;
+    const answer = await askNode(options, node, { verb: "mscs.inspect", args, read: readReadiness });
+    const { postgres = [] } = reported.readiness;
+    return "value" in answer ? { node, readiness: { ...answer.value, postgres } } : reported;
+  });
   return obstaclesOf(policy, await Promise.all(nodes));
 }
 

@@ -127,6 +127,11 @@ export class AgentHub {
     return this.#seats.of(node) !== null;
   }
 
+  /** Whether the node's agent answers. After a power loss, this stays pending until the link times out. */
+  async ping(node: string): Promise<boolean> {
+    return (await this.#seats.of(node)?.ping()) ?? false;
+  }
+
   /** The instance ID of the connected agent process; null if the node is offline or runs agent 0.1. */
   instanceOf(node: string): string | null {
     return this.#seats.of(node)?.speaker?.instance ?? null;

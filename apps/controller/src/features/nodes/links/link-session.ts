@@ -130,6 +130,10 @@ export class LinkSession {
     return this.#options.connection.send(JSON.stringify(this.#sign(frame)));
   }
 
+  ping(): Promise<boolean> {
+    return this.#options.connection.ping();
+  }
+
   close(reason: string, code: number = closeCodes.policy): void {
     this.#closeReason ||= reason;
     this.#options.connection.close(code, reason);
