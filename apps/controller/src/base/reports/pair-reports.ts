@@ -47,20 +47,51 @@ function polledAt(entry: LiveNode | null, { seenAt }: MscsStatus): number | null
     : statusAt - Math.max(0, statusSentAt - seenAt);
 }
 
-/** Ranks views by freshness, then access to Pacemaker, then quorum, because an isolated node's view is wrong. Null without reports. */
+/** The node's view, if it is recent and comes from the part of the pair that has quorum. */
+function quorateView({ status, isFresh }: NodeReport): ClusterView | null {
+  return isFresh && status?.view.hasQuorum && status.view.engineBlind === null ? status.view : null;
+}
+
+/**
+ * Omits the report of a node that claims quorum although its peer has quorum without it. That is the node's last report before it
+ * was lost, even if it arrived later than the peer's.
+ */
+export function withoutLost(nodes: readonly NodeReport[]): NodeReport[] {
+  const hasLost = (observer: NodeReport, { node }: NodeReport) =>
+    quorateView(observer)?.nodes.some(
+      ({ name, state }) => name === node && (state === "down" || state === "unclean"),
+    );
+  return nodes.filter(
+    (own) => !quorateView(own) || !nodes.some((peer) => hasLost(peer, own) && !hasLost(own, peer)),
+  );
+}
+
+/** Compares CIB epochs (`admin_epoch.epoch.num_updates`). Negative if `a` is older. An unknown epoch is the oldest. */
+export function compareEpochs(a: string | null, b: string | null): number {
+  const [left = [], right = []] = [a, b].map((epoch) => (epoch ?? "0.0.0").split(".").map(Number));
+  return left.map((part, index) => part - (right[index] ?? 0)).find(Boolean) ?? 0;
+}
+
+/**
+ * Ranks views by freshness, then access to Pacemaker, then quorum, because an isolated node's view is wrong. Nodes with quorum share
+ * one CIB, so its epoch orders their views better than the time of arrival. Null without reports.
+ */
 export function bestView(nodes: readonly NodeReport[]): ReportedView | null {
-  const views = nodes.flatMap(({ node, status, at, isFresh }): ReportedView[] =>
+  const views = withoutLost(nodes).flatMap(({ node, status, at, isFresh }): ReportedView[] =>
     status === null || at === null ? [] : [{ view: status.view, status, at, from: node, isFresh }],
   );
   const rank = ({ view, isFresh }: ReportedView) =>
     (isFresh ? 4 : 0) + (view.engineBlind === null ? 2 : 0) + (view.hasQuorum ? 1 : 0);
-  return views.toSorted((a, b) => rank(b) - rank(a) || b.at - a.at)[0] ?? null;
+  const epoch = ({ view, isFresh }: ReportedView) => (isFresh && view.hasQuorum ? view.cibEpoch : null);
+  return (
+    views.toSorted((a, b) => rank(b) - rank(a) || compareEpochs(epoch(b), epoch(a)) || b.at - a.at)[0] ?? null
+  );
 }
 
 /** The best view with the other node's merged in, because some facts are only known to the node they concern. */
 export function mergedView(nodes: readonly NodeReport[]): ReportedView | null {
   const best = bestView(nodes);
-  const other = nodes.find(({ node, isFresh }) => node !== best?.from && isFresh);
+  const other = withoutLost(nodes).find(({ node, isFresh }) => node !== best?.from && isFresh);
   if (!best || !other?.status) return best;
   const { from: node, view } = best;
   return { ...best, view: mergeViews({ node, view }, { node: other.node, view: other.status.view }) };

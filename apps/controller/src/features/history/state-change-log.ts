@@ -9,6 +9,7 @@ import type { StatusReport } from "@bulkhead/protocol";
 import type { Clock } from "@bulkhead/runtime";
 import { AttemptLimit } from "../../base/attempt-limit.ts";
 import type { AuditBacklog } from "../../base/audit-backlog.ts";
+import { compareEpochs } from "../../base/reports/pair-reports.ts";
 
 export interface StateChangeLogOptions {
   audit: Pick<AuditBacklog, "add">;
@@ -56,7 +57,8 @@ export class StateChangeLog {
   #isOutdated(cluster: string, { cibEpoch }: ClusterView): boolean {
     const now = this.#options.clock.monotonicMs();
     const newest = this.#epochs.get(cluster);
-    if (newest && now - newest.seenMs < epochMemoryMs && isOlder(cibEpoch, newest.epoch)) return true;
+    if (newest && now - newest.seenMs < epochMemoryMs && compareEpochs(cibEpoch, newest.epoch) < 0)
+      return true;
     this.#epochs.set(cluster, { epoch: cibEpoch, seenMs: now });
     return false;
   }
@@ -107,11 +109,4 @@ export class StateChangeLog {
     const { audit, clock } = this.#options;
     audit.add({ ...entry, at: clock.nowMs(), actor: { kind: "node", id: node, name: node } });
   }
-}
-
-/** CIB epochs `admin_epoch.epoch.num_updates`, compared number by number. */
-function isOlder(epoch: string | null, than: string | null): boolean {
-  const [a, b] = [epoch, than].map((text) => (text ?? "").split(".").map(Number));
-  const at = (a ?? []).findIndex((part, index) => part !== b?.[index]);
-  return at >= 0 && (a?.[at] ?? 0) < (b?.[at] ?? 0);
 }

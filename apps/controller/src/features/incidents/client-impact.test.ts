@@ -172,10 +172,6 @@ it("only an operator of that cluster can respond, with valid input", async () =>
 
 it("a clean failover is reported with its interruption, even if no report showed the outage", async () => {
   await story.agent("db-1").disconnect();
-  // The controller can receive the peer's report before it sees the link close.
-  await eventually(async () =>
-    expect((await story.snapshot()).nodes.find(({ name }) => name === "db-1")?.online).toBe(false),
-  );
   const failovers = [failover(Date.now() - 3_300)];
   reportPair({ owner: "db-2", db1: { state: "down" }, failovers });
   const title = "db-1 failed. sql now runs on db-2 (3 s interruption). No standby until db-1 is back.";

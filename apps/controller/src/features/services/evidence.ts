@@ -4,7 +4,7 @@ import { type HostEvidence, type PairEvidence, withPeersTimes } from "@bulkhead/
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 import { hostReports } from "../../base/reports/host-reports.ts";
 import type { LiveFleet, LiveNode } from "../../base/reports/live-fleet.ts";
-import { mergedView, type NodeReport, nodeReports } from "../../base/reports/pair-reports.ts";
+import { mergedView, type NodeReport, nodeReports, withoutLost } from "../../base/reports/pair-reports.ts";
 
 /** In the order of the policy. `now`: epoch milliseconds. */
 export function hostEvidence(policy: WlbsPolicy, live: LiveFleet, now: number): HostEvidence[] {
@@ -29,7 +29,7 @@ export function pairEvidence(policy: MscsPolicy, live: LiveFleet, now: number): 
       ageMs: now - (reportedAt ?? now),
     })),
     failovers: best ? newestFailovers(reports, best.from, live) : [],
-    isOperationRunning: reports.some(
+    isOperationRunning: withoutLost(reports).some(
       ({ isFresh, status }) => isFresh && status?.acts.some(({ endedAt }) => endedAt === null),
     ),
   };
