@@ -259,6 +259,17 @@ test("a planned exit hands over first, so the peer owns everything while the age
   expect(again.status().state).toBe("converged");
 });
 
+test("a planned exit waits for a peer that is rejoining, and hands over to it", async () => {
+  using cluster = new TestCluster();
+  const [first, second] = await pair(cluster);
+  await cluster.during(first.module.stop({ keepDataPlane: true }), 300);
+  const again = await cluster.started("web-1");
+  await cluster.pass(250);
+  expect(again.status().state).toBe("converging");
+  const ownedAtExit = second.module.stop({ keepDataPlane: true }).then(() => again.kernel.owned.length);
+  expect(await cluster.during(ownedAtExit, 2_000)).toBe(BUCKET_COUNT);
+});
+
 test("a release removes everything, even without a prior policy", async () => {
   using cluster = new TestCluster();
   const fresh = cluster.host("web-1");

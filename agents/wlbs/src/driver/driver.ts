@@ -7,6 +7,7 @@ import { errorText } from "@bulkhead/core/fleet";
 import type {
   DataPlane,
   DesiredState,
+  HostState,
   HostVerb,
   Observation,
   RuleTarget,
@@ -165,9 +166,12 @@ export class WlbsDriver implements Driver {
 
   async leave(): Promise<void> {
     this.#isStopping = true;
+    const { clock } = this.#options;
+    const deadline = clock.monotonicMs() + this.#handoverMs;
+    await this.#waitUntil(this.#handoverMs, () => this.#hasSuccessor() || !this.#expectsSuccessor());
     if (this.#hasSuccessor()) {
       await this.command("drainstop", null);
-      await this.#waitUntil(this.#handoverMs, () => this.#isHandedOver());
+      await this.#waitUntil(deadline - clock.monotonicMs(), () => this.#isHandedOver());
     }
     await this.#shutDown();
     this.#options.backend.close();
@@ -214,6 +218,17 @@ export class WlbsDriver implements Driver {
     const { state, hostId, members } = this.#machine.status();
     if (state !== "converged") return false;
     return members.some((member) => member.hostId !== hostId && member.state === "converged");
+  }
+
+  /** A peer can take this host's clients once the cluster has converged, for example after that peer's own restart. */
+  #expectsSuccessor(): boolean {
+    const { state, hostId, members, ownedCount } = this.#machine.status();
+    const isStarted = (each: HostState): boolean => each === "converging" || each === "converged";
+    return (
+      ownedCount > 0 &&
+      isStarted(state) &&
+      members.some((peer) => peer.hostId !== hostId && isStarted(peer.state))
+    );
   }
 
   /** True once peers own our buckets and no longer need this host to finish the epoch. */
