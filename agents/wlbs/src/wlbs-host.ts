@@ -134,9 +134,13 @@ export class WlbsHost {
   status(): WlbsStatus | null {
     if (!this.#driverStatus) return null;
     const { machine, kernelError, leaseAlive, rejectedBeats } = this.#driverStatus;
+    const pendingProbes = this.#probes.pending();
+    const probeFailures = this.#probes.failures();
     return {
       ...machine,
       ...this.#listeners.describe(machine),
+      ...(pendingProbes.length > 0 && { pendingProbes }),
+      ...(probeFailures.length > 0 && { probeFailures }),
       // Both sides answer for a moment during a switch, which checks for a lasting conflict itself.
       findings: [
         ...machine.findings.filter((one) => !this.#isOnTrial || !isConflict(one)),

@@ -242,6 +242,10 @@ describe("health probes", () => {
     second.service.outcome = { ok: true, text: "connection accepted", refused: false };
     await cluster.pass(4_000);
     expect(ruleOf(second, "web")).toMatchObject({ health: "healthy", ownedCount: BUCKET_COUNT / 2 });
+    // The failure stays in the report until the next policy.
+    expect(second.status().probeFailures).toContainEqual({ rule: "web", text: "connection refused" });
+    await second.module.apply(probed, secrets);
+    expect(second.status().probeFailures).toBeUndefined();
   });
 });
 

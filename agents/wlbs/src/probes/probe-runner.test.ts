@@ -58,6 +58,16 @@ test("probes periodically after a random initial delay", async () => {
   expect(asked.map((at) => at - startedAt)).toEqual([500, 1_500, 2_500, 3_500]);
 });
 
+test("a changed probe is pending until it has a verdict", async () => {
+  const { clock, runner } = setUp();
+  for (const port of [80, 81]) {
+    runner.use([ruleWith({ check: { kind: "tcp", port } })], target);
+    expect(runner.pending()).toEqual(["web"]);
+    await clock.pass(2_000);
+    expect(runner.pending()).toEqual([]);
+  }
+});
+
 test.each([
   ["before", true],
   ["after", false],

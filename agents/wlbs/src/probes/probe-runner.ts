@@ -59,6 +59,7 @@ export class ProbeRunner {
   readonly #reported = new Map<string, RuleVerdict>();
   /** Rules whose first verdict the host is waiting for. */
   readonly #awaited = new Set<string>();
+  readonly #firstFailures = new Map<string, string>();
   #rules: readonly PortRule[] = [];
 
   constructor(options: ProbeRunnerOptions) {
@@ -77,6 +78,7 @@ export class ProbeRunner {
       return { name: rule.name, probes };
     });
     this.#rules = rules;
+    this.#firstFailures.clear();
     for (const { name, probes } of changes)
       this.#replace(
         name,
@@ -115,6 +117,21 @@ export class ProbeRunner {
   /** The current verdicts, omitting those that are still unknown. */
   verdicts(): ProbeVerdict[] {
     return [...this.#reported].map(([rule, verdict]) => ({ rule, ...verdict }));
+  }
+
+  /** The rules whose probes have no verdict yet. */
+  pending(): string[] {
+    return this.#rules
+      .map(({ name }) => name)
+      .filter((name) => this.#running.has(name) && !this.#reported.has(name));
+  }
+
+  /** Each rule's first failing verdict since `use`. A deployment must learn of it even if no report was sent while it lasted. */
+  failures(): { rule: string; text: string }[] {
+    return this.#rules.flatMap(({ name: rule }) => {
+      const text = this.#firstFailures.get(rule);
+      return text === undefined ? [] : [{ rule, text }];
+    });
   }
 
   stop(): void {
@@ -182,6 +199,8 @@ export class ProbeRunner {
     if (!verdict || isSameJson(verdict, this.#reported.get(rule) ?? null)) return;
     this.#awaited.delete(rule);
     this.#reported.set(rule, verdict);
+    if (verdict.health === "failing" && !this.#firstFailures.has(rule))
+      this.#firstFailures.set(rule, verdict.text ?? "the health check failed");
     this.#options.onVerdict({ rule, ...verdict });
   }
 }

@@ -15,6 +15,10 @@ export interface Observation {
   reason: string | null;
   /** For a port rule, if the host reports it. */
   listener?: RuleView["listener"];
+  /** The host says that `state` is still the verdict of the previous probe. */
+  isLeftOver?: boolean;
+  /** Why a port rule's probe has failed under the new policy, even if it passes now. */
+  earlierFailure?: string | undefined;
   /** Empty for a port rule. */
   resources: readonly ResourceView[];
 }
@@ -83,7 +87,10 @@ export const wasServing = (before: Baseline | null): boolean =>
 const falteringMs = 3_000;
 
 function judgeRule({ watch, before, now, waitedMs, steadyMs, isRestoring }: Comparison): Verdict | "wait" {
-  // The report may still have the verdict of the previous probe.
+  if (now.state === "works" && now.earlierFailure !== undefined && wasServing(before) && !isRestoring)
+    return verdict("harmed", now.earlierFailure, true);
+  if (now.state === "works" && now.isLeftOver && waitedMs < watch.timeoutMs) return "wait";
+  // Agents up to 0.3 don't say whether the report still has the verdict of the previous probe.
   const mayBeLeftOver = before !== null && watch.settleMs > 0 && steadyMs < watch.settleMs;
   if (now.state === "works") return mayBeLeftOver && before.state !== "fails" ? "wait" : verdict("working");
   if (now.state === "unchecked")

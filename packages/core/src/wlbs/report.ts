@@ -164,6 +164,13 @@ export const wlbsStatus = z.object({
   rules: z.array(rule).max(64).default([]),
   /** Absent if there are none. A policy takes effect only when all hosts have it. */
   pendingRules: z.array(pendingRule).max(64).exactOptional(),
+  /** The rules whose new probes have no verdict yet, so `health` is still the old one's. Absent like `probeFailures`. */
+  pendingProbes: z.array(name).max(64).exactOptional(),
+  /** Each rule's first failing verdict since the host applied its policy. Absent if there are none, and from agents up to 0.3. */
+  probeFailures: z
+    .array(z.object({ rule: name, text: sentence }))
+    .max(64)
+    .exactOptional(),
   /** Newest first, at most 32. */
   history: z.array(convergence).max(64).default([]),
   findings: rows(finding).default([]),

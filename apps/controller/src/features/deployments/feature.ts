@@ -44,6 +44,7 @@ export async function startDeployments(
   const applier: Applier = { ...fleet, rollouts, clusterSecrets, namedSecrets, signingKey, bundleMutex };
   const reissuer = new Reissuer({ ...base, applier, runner });
   hub.onBundleResult.add((result) => rollouts.onBundleResult(result));
+  hub.onStatus.add((node) => rollouts.onStatus(node));
   hub.onOutdatedBundle.add((node) => reissuer.reissue(node));
   const outdated = base.fleetCache.applied?.outdated ?? [];
   if (outdated.length > 0)

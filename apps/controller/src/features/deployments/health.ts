@@ -2,6 +2,7 @@
 import type { NodePolicy } from "@bulkhead/core/plan";
 import { statusProblem } from "@bulkhead/protocol";
 import type { LiveFleet } from "../../base/reports/live-fleet.ts";
+import { bestView, nodeReports } from "../../base/reports/pair-reports.ts";
 
 interface ReportSource {
   live: LiveFleet;
@@ -16,15 +17,10 @@ export function runsPacemaker(node: string, { live, now }: ReportSource): boolea
   );
 }
 
-/** The DC of a pair, as one of its nodes reports it. */
-export function coordinatorOf(nodes: readonly string[], { live, now }: ReportSource): string | null {
-  const [dc = null] = nodes.flatMap((node) => {
-    const entry = live.get(node);
-    return live.isFresh(entry, now) && entry.status.service === "mscs"
-      ? (entry.status.mscs.view.dc ?? [])
-      : [];
-  });
-  return dc;
+/** The DC of the pair that `policy` belongs to. */
+export function coordinatorOf(policy: NodePolicy | undefined, { live, now }: ReportSource): string | null {
+  const best = policy?.service === "mscs" ? bestView(nodeReports(policy.mscs, live, now)) : null;
+  return best?.isFresh ? best.view.dc : null;
 }
 
 /** Describes the problem, including the node name. Null if the node is healthy. */

@@ -8,6 +8,7 @@ import { shortHash } from "@bulkhead/core/format";
 import { pendingLinksFix } from "@bulkhead/core/mscs";
 import { isInClusters } from "@bulkhead/core/plan";
 import type { DeploymentRow } from "@bulkhead/db";
+import { staleAfterMs } from "../../base/reports/live-fleet.ts";
 import type { ControllerRegistry } from "../controllers/registry.ts";
 import type { Job } from "../jobs/job-kind.ts";
 import type { AgentHub } from "../nodes/links/hub.ts";
@@ -96,6 +97,19 @@ export class LaneRun {
     };
   }
 
+  /** Judges a host's report as it arrives, because the next one may replace it before the lane wakes up. Pairs count their failures. */
+  onStatus(node: string): void {
+    const row = this.#rows.get(node);
+    if (row && this.#options.plan.policies[node]?.service === "wlbs" && this.#isApplied(row))
+      this.#watch.update([node]);
+  }
+
+  /** True as soon as the node has accepted the bundle, whereas its response counts only once it is stored. */
+  #isApplied({ node, generation }: BundleRow): boolean {
+    const { reportedGeneration, fleetCache } = this.#options;
+    return reportedGeneration(node) === generation && fleetCache.unknownPolicyOf(node) === null;
+  }
+
   /** Resolves to null if nothing but the services' verdicts could make the lane fail. */
   async #rollOut(): Promise<Halt | null> {
     const { plan, hub, connectMs, overtakenBy } = this.#options;
@@ -108,6 +122,8 @@ export class LaneRun {
       if (row.state === "waiting" && !(await hasPreviousBundle(this.#options, row))) behind.add(row.node);
     const nodes = this.#nodesToSend(behind);
     if (!Array.isArray(nodes)) return nodes;
+    // Harm shows only against a report from before the change. There may be none yet after a restart or a stall of the controller.
+    await this.#waitFor(() => this.#unreported(nodes), "to report", staleAfterMs);
     const waves = await this.#waves(nodes, behind);
     const isUnhealthy = (node: string) =>
       this.#problems([node], plan.policies[node]?.service ?? "none").length > 0;
@@ -151,7 +167,10 @@ export class LaneRun {
 
   /** Every verdict has a deadline. The timer covers nodes that have stopped reporting, because nothing else wakes the job then. */
   async #watchServices(): Promise<void> {
-    while (!(await this.#waitFor(() => this.#watch.undecided(), "to be checked", 1_000)));
+    while (
+      !(await this.#waitFor(() => this.#watch.undecided(), "to be checked", 1_000)) &&
+      !this.#watch.harm
+    );
   }
 
   #hasServiceFailed(): boolean {
@@ -170,9 +189,11 @@ export class LaneRun {
     const { job, delivery } = this.#options;
     return job.until(
       () => {
-        const accepted = [...this.#rows.values()].filter((row) => delivery.response(row)?.accepted);
+        const rows = [...this.#rows.values()];
+        const accepted = rows.filter((row) => delivery.response(row)?.accepted);
         this.#watch.update(accepted.map(({ node }) => node));
-        if (this.#watch.harm) return true;
+        // The result and the rollback depend on the stored responses.
+        if (this.#watch.harm) return rows.every((row) => delivery.response(row) || !this.#isApplied(row));
         const nodes = pending();
         if (nodes.length > 0) this.status = `Waiting for ${formatList(nodes)} ${goal}.`;
         return nodes.length === 0;
@@ -183,6 +204,15 @@ export class LaneRun {
 
   #offline(nodes: readonly string[]): string[] {
     return nodes.filter((node) => !this.#options.hub.isOnline(node));
+  }
+
+  /** The connected nodes without a current report. */
+  #unreported(nodes: readonly string[]): string[] {
+    const { live, clock } = this.#options;
+    return nodes.filter((node) => {
+      const entry = live.get(node);
+      return entry?.online && (entry.isStatusOutdated || !live.isFresh(entry, clock.nowMs()));
+    });
   }
 
   /** Leaves out follow-ups that would carry a stopped change to the node, and bundles that a later deployment has overtaken. */
@@ -234,7 +264,7 @@ export class LaneRun {
         formed,
         behind,
         begun: new Set(begun.map(({ node }) => node)),
-        coordinator: coordinatorOf(members, { live, now: clock.nowMs() }),
+        coordinator: coordinatorOf(plan.policies[members[0] ?? ""], { live, now: clock.nowMs() }),
         skipsCanary: this.#skipsCanary(behind),
       },
     );

@@ -4,7 +4,7 @@ import type { MscsPolicy } from "@bulkhead/core/mscs";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import { awaiting, judgeChange, judgeGroup, noLease, type Verdict } from "@bulkhead/core/services";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
-import type { LiveFleet } from "../../base/reports/live-fleet.ts";
+import type { LiveFleet, LiveNode } from "../../base/reports/live-fleet.ts";
 import { bestView, nodeReports } from "../../base/reports/pair-reports.ts";
 import { hostEvidence, pairEvidence } from "../services/evidence.ts";
 
@@ -43,13 +43,22 @@ function observeRule(
   const [host] = hostEvidence({ ...policy, hosts }, live, now);
   if (!rule || !host) return null;
   const { health, detail, listener, isInEffect } = judgeChange(rule, host);
-  const seen = { reason: detail, listener, resources: [], at: now - host.ageMs };
+  const seen = { reason: detail, listener, resources: [], at: now - host.ageMs - delayMs(live.get(node)) };
   if (health === "silent" || health === "lost") return { ...seen, state: "silent", at: now };
   if (live.get(node)?.isStatusOutdated) return { ...seen, state: "pending", reason: "no report yet" };
   if (detail === noLease) return { ...seen, state: "faltering" };
   // A host whose cluster has not switched to its newest policy says so in `cause`.
   if (detail === awaiting.policy) return { ...seen, state: host.status?.cause ? "deferred" : "unchecked" };
-  return { ...seen, state: health, isEarly: !isInEffect };
+  const isLeftOver = host.status?.pendingProbes?.includes(name) ?? false;
+  const earlierFailure = host.status?.probeFailures?.find((each) => each.rule === name)?.text;
+  return { ...seen, state: health, isEarly: !isInEffect, isLeftOver, earlierFailure };
+}
+
+/** How much longer than usual the node's last report took to be read, because the network or the controller was slow. */
+function delayMs(entry: LiveNode | null): number {
+  const aheadMs = entry?.clockSkew.aheadMs() ?? null;
+  if (!entry || aheadMs === null || entry.statusAt === null || entry.statusSentAt === null) return 0;
+  return entry.statusAt - (entry.statusSentAt - aheadMs);
 }
 
 function observeGroup({ live, now }: Source, policy: MscsPolicy, name: string): Timed | null {
@@ -59,7 +68,8 @@ function observeGroup({ live, now }: Source, policy: MscsPolicy, name: string): 
   const verdict = judgeGroup(policy, group, evidence);
   const resources = evidence.view?.groups.find((each) => each.name === name)?.resources;
   const state = groupState(verdict, resources?.length);
-  const at = state === "silent" ? now : (bestView(nodeReports(policy, live, now))?.at ?? now);
+  const best = state === "silent" ? null : bestView(nodeReports(policy, live, now));
+  const at = best ? best.at - delayMs(live.get(best.from)) : now;
   return { state, reason: state === "works" ? null : verdict.reason, resources: resources ?? [], at };
 }
 

@@ -3,19 +3,23 @@ import type { DeploymentView, PlanView } from "@bulkhead/api";
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { ResourceView } from "@bulkhead/core/mscs";
 import { sampleGroupView, sampleResourceView } from "@bulkhead/core/mscs/testing/sample";
-import { afterEach, beforeAll, describe, expect, it } from "vitest";
+import { afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 import { commandLine } from "../../testing/command-line.ts";
 import { fleetYaml } from "../../testing/fleet-file.ts";
-import { mscsStatus } from "../../testing/statuses.ts";
+import { mscsStatus, ruleView, wlbsStatus } from "../../testing/statuses.ts";
 import { eventually, startStory } from "../../testing/story.ts";
+import { useTimeTravel } from "../../testing/time-travel.ts";
 import { Visitor } from "../../testing/visitor.ts";
 import { type ProbingHost, probingHosts, withProbe } from "./testing/probing-hosts.ts";
 
+const travel = useTimeTravel();
 const story = startStory();
 const long = it.runIf(process.env["BULKHEAD_LONG"]);
 const good = withProbe("/ok");
 const refusal: Refusal = { rule: "R3", severity: "error", objects: [], message: "m", reason: "r", cure: "c" };
 let hosts: ReturnType<typeof probingHosts>;
+/** Turn it off in a test that holds reports back, or their deadlines would pass too soon. */
+let isClockFast = true;
 
 const file = async () => (await story.rig.query<{ yaml: string }>("intent.current")).data.yaml;
 const view = async (id: string) => (await story.rig.query<DeploymentView>("deployments.get", { id })).data;
@@ -45,9 +49,17 @@ beforeAll(async () => {
   hosts = probingHosts(story);
   expect((await story.rig.deploy(good)).state).toBe("done");
   for (const host of hosts) host.probe();
+  // Runs the clock about six times as fast, in steps that are too short for a report to count as missed.
+  const ticker = setInterval(() => {
+    if (!isClockFast) return;
+    travel(250 / 60_000);
+    for (const agent of story.agents.values()) agent.report();
+  }, 50);
+  return () => clearInterval(ticker);
 }, 60_000);
 
 afterEach(async () => {
+  isClockFast = true;
   for (const host of hosts) {
     Object.assign(host, { passes: (path: string) => path.startsWith("/ok"), onAccepted: () => {} });
     host.agent.refuseWith = null;
@@ -119,6 +131,57 @@ describe("a wrong probe path", () => {
   });
 });
 
+describe("a deployment is rolled back", () => {
+  const harmed = { why: expect.stringContaining("on web-1: status 404"), rollbacks: [{ state: "done" }] };
+  const onceAccepted = (act: (host: ProbingHost) => void) => {
+    hosts[0].onAccepted = () => {
+      hosts[0].onAccepted = () => {};
+      act(hosts[0]);
+    };
+  };
+
+  it("if the controller reads a failure and the recovery together", async () => {
+    onceAccepted((host) => {
+      for (const isUp of [false, true]) Object.assign(host, { passes: () => isUp }).probe();
+    });
+    expect(await story.rig.deploy(withProbe("/ok-flap"))).toMatchObject(harmed);
+    expect(got("/ok-flap")).toEqual(["web-1"]);
+  });
+
+  it("at the first host, if that stalls before its new probe has a verdict", async () => {
+    onceAccepted(({ agent }) => {
+      const leftOver = wlbsStatus({ rules: [ruleView({ health: "healthy" })], pendingProbes: ["http"] });
+      let reports = 0;
+      const stall = vi.spyOn(agent, "report").mockImplementation(() => {
+        agent.status = leftOver;
+        if (++reports === 12) stall.mockRestore();
+      });
+    });
+    expect(await story.rig.deploy(withProbe("/late"))).toMatchObject(harmed);
+    expect(got("/late")).toEqual(["web-1"]);
+  });
+
+  it("if only the agent saw the failure", async () => {
+    onceAccepted(({ agent }) => {
+      const probeFailures = [{ rule: "http", text: "status 404" }];
+      agent.status = wlbsStatus({ rules: [ruleView({ health: "healthy" })], probeFailures });
+    });
+    expect(await story.rig.deploy(withProbe("/ok-unseen"))).toMatchObject(harmed);
+  });
+
+  it("if there were no current reports when it started", async () => {
+    for (const { agent } of hosts) agent.isWelcome = false;
+    await story.snapshot();
+    travel(5 / 60);
+    const id = await start(withProbe("/stalled"));
+    await eventually(async () =>
+      expect(JSON.stringify((await story.rig.query("jobs.get", { id })).data)).toContain("Waiting for"),
+    );
+    for (const { agent } of hosts) agent.isWelcome = true;
+    expect(await story.rig.ended(id)).toMatchObject(harmed);
+  });
+});
+
 describe("is no reason to roll back:", () => {
   it("a new rule without a server, or its removal", async () => {
     const rule = "      api: { ports: 81, protocol: tcp, probe: { http: { path: /new, periodMs: 100 } } }\n";
@@ -151,6 +214,7 @@ describe("is no reason to roll back:", () => {
 
 describe("a rollback", () => {
   it("replaces a deployment that is queued behind the harmful one, and survives a restart", async () => {
+    isClockFast = false;
     // The probe fails only once both deployments exist.
     hosts[0].passes = () => true;
     const send = hosts[0].agent.send;
@@ -197,11 +261,9 @@ describe("a rollback", () => {
     const count = await deploymentCount();
     let flapping: NodeJS.Timeout | undefined;
     let isUp = true;
-    const flap = () => Object.assign(hosts[0], { passes: () => (isUp = !isUp) }).probe();
-    // The first failure lasts until the rollback, so that a slow controller cannot miss it.
     hosts[0].onAccepted = () => {
-      hosts[0].passes = () => false;
-      hosts[0].onAccepted = () => (flapping ??= setInterval(flap, 250));
+      hosts[0].passes = () => (isUp = !isUp);
+      flapping ??= setInterval(() => hosts[0].probe(), 250);
     };
     const { state, rollbacks } = await story.rig.deploy(withProbe("/ok-4"));
     clearInterval(flapping);

@@ -53,6 +53,7 @@ export class Rollouts implements JobKind {
   /** By job ID. */
   readonly #rollouts = new Map<string, Rollout>();
   readonly #lanes = new WeakMap<JobStepRow, LaneRun>();
+  readonly #runningLanes = new Set<LaneRun>();
   #deliveries = 0;
   #deliveredMs = Number.NEGATIVE_INFINITY;
 
@@ -117,7 +118,12 @@ export class Rollouts implements JobKind {
         laneOf(step),
       );
       this.#lanes.set(step, lane);
-      const { lastGoodPlanId: planId, services, ...result } = await lane.run();
+      this.#runningLanes.add(lane);
+      const {
+        lastGoodPlanId: planId,
+        services,
+        ...result
+      } = await lane.run().finally(() => this.#runningLanes.delete(lane));
       const data = { ...laneDataOf(step), services };
       if (planId === undefined || !inputOf(job.row).rollback) return { ...result, data };
       const rollback = { id: randomUUID(), planId, attempts: 0, problem: null };
@@ -176,6 +182,11 @@ export class Rollouts implements JobKind {
   /** Called by the hub whenever a node accepts or refuses a bundle. */
   onBundleResult(result: BundleResult): Promise<void> {
     return this.#delivery.onResponse(result);
+  }
+
+  /** Called by the hub with every report that shows a change. */
+  onStatus(node: string): void {
+    for (const lane of this.#runningLanes) lane.onStatus(node);
   }
 
   /** Increases whenever the state of a deployment or of one of its nodes may have changed. */

@@ -17,18 +17,24 @@ export class ProbingHost {
   /** Called after it has accepted a bundle. */
   onAccepted: () => void = () => {};
   readonly agent: FakeAgent;
-  #timer: NodeJS.Timeout | undefined;
+  /** When the newest probe has its verdict. It follows the clock, so that no later report can overtake it. */
+  #verdictAt = Number.POSITIVE_INFINITY;
 
   constructor(agent: FakeAgent) {
     this.agent = agent;
+    const report = agent.report.bind(agent);
+    agent.report = () => {
+      if (Date.now() < this.#verdictAt) return report();
+      this.#verdictAt = Number.POSITIVE_INFINITY;
+      this.probe();
+    };
     const send = agent.send.bind(agent);
     agent.send = (frame) => {
       send(frame);
       if (frame.type !== "bundleResult" || !frame.accepted) return;
       // Until then, it keeps reporting the verdict of the previous probe.
       this.#announceRules();
-      clearTimeout(this.#timer);
-      this.#timer = setTimeout(() => this.probe(), 300);
+      this.#verdictAt = Date.now() + 300;
       this.onAccepted();
     };
   }

@@ -1,6 +1,6 @@
 import { ReportShortener } from "@bulkhead/protocol";
 import { expect, it } from "vitest";
-import { wlbsStatus } from "../../../testing/statuses.ts";
+import { ruleView, wlbsStatus } from "../../../testing/statuses.ts";
 import { ReportGate } from "./report-gate.ts";
 
 type Change = Parameters<typeof wlbsStatus>[0];
@@ -18,6 +18,12 @@ it("lets a report through when it says something new, and not when only figures 
   expect(gate.sameSince(frame(5, { state: "draining" }), 1_300)).toBe(5);
   expect(gate.sameSince(frame(6, { state: "draining" }), 2_200)).toBeNull();
   expect(gate.sameSince(JSON.stringify({ type: "event" }), 2_300)).toBeNull();
+});
+
+it("lets every change of a probe's verdict through", () => {
+  const gate = new ReportGate();
+  for (const [at, health] of (["healthy", "failing", "healthy"] as const).entries())
+    expect(gate.sameSince(frame(at, { rules: [ruleView({ health })] }), at)).toBeNull();
 });
 
 it("keeps the last report whole, whether it is longer or shorter than the one before", () => {

@@ -3,6 +3,8 @@ import { expandReport, isStatus, maskNumbers, readShortReport, readStatusHeader 
 
 /** While a host's state is unchanged, the text fields of its reports are compared once a second. */
 const compareEveryMs = 900;
+/** Compared in every report, because a deployment takes an unparsed report as proof that the last verdict still holds. */
+const probeVerdicts = /"health":"\w+"/g;
 /** Spare buffer space, because counters gain digits. */
 const spareBytes = 512;
 
@@ -44,13 +46,14 @@ export class ReportGate {
   sameSince(text: string, now: number): number | null {
     const pulse = readStatusHeader(text);
     if (!pulse) return null;
+    const standing = `${pulse.standing}${text.match(probeVerdicts)?.join() ?? ""}`;
     const isDue = now - this.#comparedMs >= compareEveryMs;
-    if (pulse.standing === this.#standing && !isDue) return pulse.sentAt;
+    if (standing === this.#standing && !isDue) return pulse.sentAt;
     const words = maskNumbers(text);
     this.#comparedMs = now;
-    if (pulse.standing === this.#standing && words === this.#words) return pulse.sentAt;
+    if (standing === this.#standing && words === this.#words) return pulse.sentAt;
     // A slice would keep the whole report alive.
-    this.#standing = structuredClone(pulse.standing);
+    this.#standing = structuredClone(standing);
     this.#words = words;
     return null;
   }
