@@ -5,12 +5,12 @@ import type { Execution } from "./machine/execute.ts";
 
 const well: Execution = { code: 0, stdout: "", stderr: "" };
 
-function withTool(cleanup: Execution) {
+function withTool(result: Execution) {
   const commands: string[] = [];
   const actions = createActions({
     run: (command, args) => {
       commands.push([command, ...args].join(" "));
-      return Promise.resolve(command === "crm_resource" ? cleanup : well);
+      return Promise.resolve(command === "crm_resource" || args[0] === "--query" ? result : well);
     },
     cib: () => Promise.reject(new Error("not asked")),
     edit: () => Promise.resolve(),
@@ -51,4 +51,22 @@ it.each([
 it("does not mistake an unreachable Pacemaker for an idle one", async () => {
   const { actions } = withTool({ code: 102, stdout: "", stderr: "Not connected" });
   await expect(actions.pendingActions()).rejects.toThrow("Not connected");
+});
+
+it.each([
+  [78, "", ""],
+  [105, "", ""],
+  [0, 'name="n" host="db-1" value="(null)"', ""],
+  [0, 'name="n" host="db-1" value="in "a.conf""', 'in "a.conf"'],
+  [0, 'name="n" host="db-1" value="in \\"a.conf\\""', 'in "a.conf"'],
+])("reads an attribute (%i, %j)", async (code, stdout, value) => {
+  const { actions } = withTool({ code, stdout, stderr: "" });
+  expect(await actions.reported("sql.db", "db-1", "risk")).toBe(value);
+});
+
+it.each([102, 1, null])("does not read a failed query as an absent attribute (%s)", async (code) => {
+  const { actions } = withTool({ code, stdout: "", stderr: "not connected" });
+  await expect(actions.reported("sql.db", "db-1", "risk")).rejects.toThrow("not connected");
+  await expect(actions.isRequested("sql.db", "db-1")).rejects.toThrow("not connected");
+  await expect(actions.detectColdStart()).rejects.toThrow("not connected");
 });

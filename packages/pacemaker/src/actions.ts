@@ -156,10 +156,7 @@ function withMembersOnline(cib: XmlElement, group: string, online: readonly stri
 
 async function detectColdStart(run: Execute): Promise<boolean> {
   const name = ["--name", "bulkhead-formed"] as const;
-  // The query fails if the attribute is missing. It also fails if Pacemaker is down, but then so does the
-  // update.
-  const { stdout } = await run("attrd_updater", ["--query", ...name, "--all"]);
-  if (stdout.includes('value="1"')) return false;
+  if ((await queryAttribute(run, [...name, "--all"])).includes('value="1"')) return false;
   await executeOk(run, ["attrd_updater", ...name, "--update", "1"]);
   return true;
 }
@@ -240,7 +237,19 @@ async function reported(
   { id, node }: { id: string; node: string },
   kind: string,
 ): Promise<string> {
-  const query = ["attrd_updater", "--query", "--node", node, "--name", `bulkhead-${kind}-${id}`] as const;
-  const value = / value="(.*)"/.exec(await executeOk(run, query).catch(() => ""))?.[1] ?? "";
-  return value === "(null)" ? "" : value;
+  const output = await queryAttribute(run, ["--node", node, "--name", `bulkhead-${kind}-${id}`]);
+  const value = / value="(.*)"/.exec(output)?.[1] ?? "";
+  // Pacemaker 3 escapes quotes.
+  return value === "(null)" ? "" : value.replaceAll('\\"', '"');
+}
+
+/** attrd_updater's exit code if no node has the attribute: 105 in early releases of Pacemaker 2.1, and 78 in 2.1.5 and 3. */
+const absentExits = new Set<number | null>([78, 105]);
+
+/** An absent attribute has no output. Any other failure rejects, because it says nothing about the value. */
+function queryAttribute(run: Execute, args: readonly string[]): Promise<string> {
+  return executeOk(run, ["attrd_updater", "--query", ...args]).catch((error: unknown) => {
+    if (error instanceof PacemakerError && absentExits.has(error.code)) return "";
+    throw error;
+  });
 }

@@ -16,8 +16,8 @@ record_of() {
 read_records() {
   # With the first variable set, Pacemaker 2.1 ignores --all.
   records=$(unset OCF_RESKEY_CRM_meta_on_node OCF_RESKEY_CRM_meta_physical_host; exec timeout 5 attrd_updater --query --all --name "$record_attribute" 2>/dev/null)
-  # 105: no node has the attribute.
-  case $? in 0 | 105) missing=absent ;; *) missing=unknown ;; esac
+  # 78 or 105, depending on Pacemaker's version: no node has the attribute.
+  case $? in 0 | 78 | 105) missing=absent ;; *) missing=unknown ;; esac
   record_of "$peer"
   read -r peer_standing peer_token peer_session peer_offer peer_role peer_ready peer_content peer_major peer_lag peer_lag_seconds _ peer_replay _ <<END
 ${record:-$missing}
