@@ -52,7 +52,7 @@ export function createReadinessWatch(
       return {
         ...(error !== null && { readinessError: error }),
         ...status,
-        ...(status.readiness && facts && { readiness: { ...status.readiness, postgres: facts } }),
+        ...(status.readiness && facts && { readiness: { ...status.readiness, ...facts } }),
       };
     },
     stop() {

@@ -3,6 +3,11 @@
  * root read anything. Child processes do the reading, so the agent never holds a shared disk or waits on a dead one.
  */
 import { type Execute, executeOk } from "@bulkhead/pacemaker";
+import { runsAsService } from "../../outside-sandbox.ts";
+
+export function hiddenBySandbox(): string[] {
+  return runsAsService() ? ["/home", "/root", "/tmp", "/var/tmp"] : [];
+}
 
 export function asPostgres(run: Execute): Execute {
   const user = ["--reuid", "postgres", "--regid", "postgres", "--init-groups"];

@@ -2,8 +2,7 @@
 import { isRaisedOnReplica, type PostgresFacts, reportedSetting } from "@bulkhead/core/mscs";
 import type { Execute } from "@bulkhead/pacemaker";
 import type { Clock } from "@bulkhead/runtime";
-import { runsAsService } from "../../outside-sandbox.ts";
-import { asPostgres, createReader, shell } from "./access.ts";
+import { asPostgres, createReader, hiddenBySandbox, shell } from "./access.ts";
 import { Databases } from "./databases.ts";
 import { examineInstallation, type Installation } from "./installation.ts";
 import { type Exchange, type Needs, noNeeds } from "./needs.ts";
@@ -13,7 +12,6 @@ import { type Layout, queryServer, type ServerState } from "./queries.ts";
 const roundMs = 10_000;
 /** A certificate expires without a change to its file. */
 const rereadMs = 300_000;
-const hiddenBySandbox = ["/home", "/root", "/tmp", "/var/tmp"];
 
 interface CollectorOptions {
   run: Execute;
@@ -29,6 +27,7 @@ export class Collector {
   #server: ServerState | null = null;
   #serverStamp = "";
   #isSettling = false;
+  #wasServing = false;
   #roundAtMs = Number.NEGATIVE_INFINITY;
   #peerNeeds: Needs | null = null;
   #examined: (Installation & { key: string; atMs: number; paths: string[] }) | null = null;
@@ -53,11 +52,15 @@ export class Collector {
     const isPrimary = layout.replicated ? server?.isPrimary : stamps.has(pidFile(layout));
     if (isPrimary === undefined) return null;
     const databases = (isPrimary && server?.databases) || [];
+    // The first comparison waits for the needs of a new primary.
+    const isServing = databases.length > 0;
+    const isDue = isRound || isServing !== this.#wasServing;
+    this.#wasServing = isServing;
     if (isPrimary) {
-      if (isRound) await this.#databases.scanCatalogs(layout, databases, atMs);
+      if (isDue) await this.#databases.scanCatalogs(layout, databases, atMs);
       const directories = [...stamps].filter(([path]) => path.startsWith(layout.data) && /\/\d+$/.test(path));
       await this.#databases.scanDirectories(new Map(directories), atMs);
-    } else if (isRound) this.#peerNeeds = (await exchange(null)) ?? this.#peerNeeds;
+    } else if (isDue || this.#peerNeeds === null) this.#peerNeeds = (await exchange(null)) ?? this.#peerNeeds;
     const needs = isPrimary
       ? { ...noNeeds, ...this.#databases.needs(databases), tablespaces: server?.tablespaces ?? [] }
       : (this.#peerNeeds ?? (layout.replicated && noNeeds));
@@ -66,7 +69,7 @@ export class Collector {
     if (isPrimary) {
       // After a move, these apply until the new primary has published its own.
       this.#peerNeeds = { ...needs, ...installation.shared };
-      if (isRound) await exchange(this.#peerNeeds);
+      if (isDue) await exchange(this.#peerNeeds);
     }
     const line = layout.replicated ? null : server?.invalidHbaLine;
     const hbaFaults = line
@@ -131,7 +134,7 @@ export class Collector {
     const atMs = clock.monotonicMs();
     if (last?.key === key && atMs - last.atMs < rereadMs) return last;
     const shared = layout.replicated ? [] : [layout.data, ...mounts];
-    const hidden = [...(isPrimary ? [] : shared), ...(runsAsService() ? hiddenBySandbox : [])];
+    const hidden = [...(isPrimary ? [] : shared), ...hiddenBySandbox()];
     const reader = createReader(run, { shared, hidden });
     const found = await examineInstallation({ run, reader, layout, needs, fixed, nowMs: clock.nowMs() });
     // If the server has stopped meanwhile, its disk may have been unmounted during the reading.

@@ -3,13 +3,15 @@ import { readFile } from "node:fs/promises";
 import { errorText } from "@bulkhead/core/fleet";
 import {
   type MscsPolicy,
-  type PostgresFacts,
   type PostgresResource,
+  possibleOwnersOf,
   postgresResources,
+  type Readiness,
   resourceId,
 } from "@bulkhead/core/mscs";
-import { execute } from "@bulkhead/pacemaker";
+import { type Execute, execute } from "@bulkhead/pacemaker";
 import type { ModuleContext } from "@bulkhead/runtime";
+import { hiddenBySandbox, shell } from "./access.ts";
 import { Collector } from "./collector.ts";
 import { attributeExchange } from "./needs.ts";
 import type { Layout } from "./queries.ts";
@@ -18,36 +20,47 @@ const periodMs = 3000;
 /** A single poll can fail because a move kills whatever reads the shared disk. */
 const failuresTolerated = 2;
 
+type Facts = Required<Pick<Readiness, "postgres">> & Pick<Readiness, "hiddenPostgres">;
+
 interface PostgresWatch {
   /** Null stops it. */
   watch(policy: MscsPolicy | null): void;
   /** `facts` is null if the pair has no PostgreSQL. */
-  status(): { facts: PostgresFacts[] | null; error: string | null };
+  status(): { facts: Facts | null; error: string | null };
 }
 
-export function createPostgresWatch({ clock, node }: Pick<ModuleContext, "clock" | "node">): PostgresWatch {
+export function createPostgresWatch(
+  { clock, node }: Pick<ModuleContext, "clock" | "node">,
+  run: Execute = execute,
+): PostgresWatch {
   const collectors = new Map<string, Collector>();
   let watched: MscsPolicy | null = null;
-  let facts: PostgresFacts[] = [];
+  let facts: Facts = { postgres: [] };
   let failure = { count: 0, text: "" };
   let isPolling = false;
   let cancel = (): void => {};
 
-  async function collect(policy: MscsPolicy): Promise<PostgresFacts[]> {
-    const found: PostgresFacts[] = [];
+  async function collect(policy: MscsPolicy): Promise<Facts> {
+    const found: Facts = { postgres: [] };
     for (const { group, resource } of postgresResources(policy)) {
+      // Such a node need not have the user postgres.
+      if (possibleOwnersOf(group, [node]).length === 0) continue;
       const id = resourceId(group.name, resource.name, policy.engine);
       const collector =
         collectors.get(id) ??
         new Collector({
-          run: execute,
+          run,
           clock,
-          exchange: attributeExchange(execute, { node, id }),
+          exchange: attributeExchange(run, { node, id }),
         });
       collectors.set(id, collector);
       const layout = await layoutOf(resource, id);
-      const polled = layout && (await collector.poll(layout, mountsOf(policy)));
-      if (polled) found.push({ ...polled, group: group.name, resource: resource.name });
+      if (layout === null) continue;
+      const names = { group: group.name, resource: resource.name };
+      const polled = await collector.poll(layout, mountsOf(policy));
+      if (polled) found.postgres.push({ ...polled, ...names });
+      const path = polled ? undefined : await hiddenPath(run, layout);
+      if (path) (found.hiddenPostgres ??= []).push({ ...names, path });
     }
     return found;
   }
@@ -80,6 +93,13 @@ export function createPostgresWatch({ clock, node }: Pick<ModuleContext, "clock"
         ? { facts: null, error: null }
         : { facts, error: failure.count > failuresTolerated ? failure.text : null },
   };
+}
+
+async function hiddenPath(run: Execute, { data, programs }: Layout): Promise<string | undefined> {
+  const hidden = hiddenBySandbox();
+  if (hidden.length === 0) return undefined;
+  const targets = await shell(run, 'readlink -m -- "$@"', [data, programs]);
+  return targets.split("\n").find((path) => hidden.some((directory) => path.startsWith(`${directory}/`)));
 }
 
 function mountsOf({ groups }: MscsPolicy): string[] {

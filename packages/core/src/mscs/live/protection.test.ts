@@ -124,3 +124,27 @@ it("only warns of a single heartbeat network, and of a group that is tied to one
 it("trusts Corosync's vote more than the witness's agent", () => {
   expect(of({}, { witnessOnline: false }).isProtected).toBe(true);
 });
+
+const hiddenPostgres = [{ group: "sql", resource: "db", path: "/home/sql" }];
+
+it.each([
+  [
+    "has not been compared",
+    { postgres: [] },
+    false,
+    /^The nodes' settings for sql.db have not been compared/,
+  ],
+  ["has a released agent", {}, true, /^$/],
+  ["is hidden from the agent", { postgres: [], hiddenPostgres }, true, /^db-2 .*sandbox hides .home.sql/],
+])("judges PostgreSQL on a shared disk that %s", (...[, second, isProtected, why]) => {
+  const reports = [{ postgres: [] }, second].map((facts, index) => ({
+    node: `db-${index + 1}`,
+    readiness: { lacks: [], services: [], mentions: [], ...facts },
+  }));
+  const found = of(
+    { groups: [sampleGroupView({ resources: [sampleResourceView({ name: "db" })] })] },
+    { reports },
+  );
+  expect(found.isProtected).toBe(isProtected);
+  expect(found.why.join()).toMatch(why);
+});

@@ -168,8 +168,9 @@ function standbyGaps(
         view.groups
           .find(({ name }) => name === group.name)
           ?.resources.some(
-            ({ name, instances }) =>
-              name === resource.name && instances?.every(({ state }) => state === "online"),
+            (seen) =>
+              seen.name === resource.name &&
+              (seen.instances ?? [seen]).every(({ state }) => state === "online"),
           ),
       )
       .map(({ group, resource }) => `${group.name}/${resource.name}`)

@@ -84,5 +84,7 @@ export const readiness = z.object({
   hasSoftdog: z.boolean().exactOptional(),
   /** Only in status reports, and never from released agents. */
   postgres: rows(postgres).exactOptional(),
+  /** The PostgreSQL resources without facts, because the agent's sandbox hides this path. */
+  hiddenPostgres: rows(z.object({ group: name, resource: name, path: sentence })).exactOptional(),
 });
 export type Readiness = z.infer<typeof readiness>;

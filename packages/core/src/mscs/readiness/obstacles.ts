@@ -30,6 +30,7 @@ export function obstaclesOf(policy: MscsPolicy, nodes: readonly NodeReadiness[])
     ...policy.groups.flatMap((group) => serviceObstacles(group, nodes)),
     ...pathObstacles(nodes),
     ...postgresObstacles(policy, nodes),
+    ...nodes.flatMap(sandboxObstacles),
     ...nodes.flatMap(nftObstacles),
     ...nodes.flatMap(softdogObstacles),
   ].filter(mayRun);
@@ -40,6 +41,17 @@ export function obstacleText({ node, group, text, fix, isCertain, effect }: Obst
   if (effect !== undefined) return `${node} ${effect}: ${text}. ${fix}`;
   const what = group === null ? "fence its peer" : `start ${group}`;
   return `${node} ${isCertain ? "cannot" : "may fail to"} ${what}: ${text}. ${fix}`;
+}
+
+function sandboxObstacles({ node, readiness }: NodeReadiness): Obstacle[] {
+  return (readiness?.hiddenPostgres ?? []).map(({ group, resource, path }) => ({
+    node,
+    group,
+    isCertain: false,
+    effect: `cannot check the settings of ${group}/${resource}`,
+    text: `The agent's sandbox hides ${path}`,
+    fix: "Compare the nodes yourself, or use a directory under /srv or /var/lib",
+  }));
 }
 
 function nftObstacles({ node, readiness }: NodeReadiness): Obstacle[] {

@@ -1,4 +1,5 @@
 /** Joins each PostgreSQL resource of a pair with what its nodes report about it. */
+import { possibleOwnersOf } from "../pacemaker/compile-group.ts";
 import type { MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
 import type { PostgresFacts, Readiness } from "./facts.ts";
 import { postgresSettings } from "./postgres-settings.ts";
@@ -40,11 +41,16 @@ export function serversOf(policy: MscsPolicy, reports: Reports): Servers[] {
   });
 }
 
-/** The replicated servers whose comparison still lacks a node's facts. Agents up to 0.3.0 never send any. */
+/** The servers whose comparison still lacks a node's facts. Agents up to 0.3.0 never send any. */
 export function uncomparedServers(policy: MscsPolicy, reports: Reports): Servers[] {
-  if (reports.filter(({ readiness }) => readiness?.postgres !== undefined).length < 2) return [];
+  const comparing = reports.filter(({ readiness }) => readiness?.postgres).map(({ node }) => node);
+  const hidden = reports.flatMap(({ readiness }) => readiness?.hiddenPostgres ?? []);
   return serversOf(policy, reports).filter(
-    ({ isReplicated, primary, standby }) => isReplicated && !(primary && standby),
+    ({ group, resource, isReplicated, all, primary, standby }) =>
+      possibleOwnersOf(group, comparing).length === 2 &&
+      !hidden.some((item) => item.group === group.name && item.resource === resource.name) &&
+      // The standby of a shared disk has facts only once it has checked what a primary needs.
+      (isReplicated ? !(primary && standby) : all.length < 2),
   );
 }
 
