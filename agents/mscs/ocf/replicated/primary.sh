@@ -74,15 +74,18 @@ read_primary_status() {
   query 2 "SELECT pg_is_in_recovery(), own - '0/0', current_setting('synchronous_standby_names') = '$awaited_name', level,
       coalesce(state, '-'), coalesce(CASE level WHEN 'remote_apply' THEN replay_lsn ELSE flush_lsn END - '0/0', 0),
       coalesce(own - replay_lsn, own - restart_lsn, 0), coalesce(extract(epoch FROM replay_lag)::int, 0),
-      coalesce(own - restart_lsn, 0)
+      coalesce(own - restart_lsn, 0),
+      has_function_privilege(to_regrole('$replication_user')::oid, 'pg_read_binary_file(text)', 'EXECUTE')
     FROM (SELECT CASE WHEN pg_is_in_recovery() THEN '0/0' ELSE pg_current_wal_flush_lsn() END,
       current_setting('synchronous_commit')) AS wal (own, level)
     LEFT JOIN pg_stat_replication ON application_name = 'bulkhead_$peer_session' AND usename = '$replication_user'
     LEFT JOIN pg_replication_slots ON slot_name = '$slot'
     ORDER BY backend_start DESC LIMIT 1" || return
-  read -r in_recovery flushed has_our_setting commit_level sender replica_at behind behind_seconds retained <<END
+  read -r in_recovery flushed has_our_setting commit_level sender replica_at behind behind_seconds retained has_privileges <<END
 $said
 END
+  # They are lost if the database postgres is created again, for example from a dump.
+  [ "$has_privileges" = t ] || forget prepared
   # With remote_apply, commits would wait again and again for a replica whose replay is held up.
   [ "$commit_level:$peer_replay" != remote_apply:held ] || sender=held
   round_down "$behind" 4194304

@@ -90,10 +90,37 @@ find_missing_wal() {
   [ -z "$needed" ] || [ $((0x$needed)) -ge $((0x$oldest_segment)) ] || history=broken
 }
 
+# One unreadable file, such as root's backup of postgresql.conf, fails a rewind or a copy halfway.
+check_primary_files() {
+  ask_primary "SELECT count(CASE WHEN isdir THEN (SELECT count(*) FROM pg_ls_dir(file, true, false))
+      WHEN size > 0 THEN length(pg_read_binary_file(file, 0, 1, true)) END)
+    FROM pg_ls_dir('.', true, false) AS file, pg_stat_file(file, true)" ||
+    give_up "$me cannot read the data directory of $peer: $(words). Make everything in it readable by $OCF_RESKEY_user."
+}
+
+# pg_rewind has no timeout. It is killed if it has not run at all for three times the timeout of a check.
+run_rewind() {
+  as_user "$programs/pg_rewind" --no-ensure-shutdown -D "$data" --source-server="$connection" &
+  rewinder=$! last_activity=''
+  while [ -e "/proc/$rewinder/cwd" ]; do
+    sleep 0.1
+    is_due rewind $((seconds * 300)) || continue
+    processes="$rewinder $(descendants_of "$rewinder")"
+    activity=$(for process in $processes; do grep -s ctxt_switches "/proc/$process/status"; done)
+    # shellcheck disable=SC2086
+    [ "$activity" != "$last_activity" ] || { kill -KILL $processes; echo "$peer stopped responding"; return 1; }
+    last_activity=$activity
+  done
+  wait "$rewinder"
+}
+
 rewind() {
+  check_primary_files
   stop_server
+  # pg_rewind fails at a read-only file, such as a TLS key.
+  as_user find "$data" -maxdepth 1 -type f ! -perm -u+w -exec chmod u+w {} +
   mkdir "$data.rewinding" && sync "${data%/*}/" || retry_later
-  if ! said=$(as_user "$programs/pg_rewind" --no-ensure-shutdown -D "$data" --source-server="$connection" 2>&1); then
+  if ! said=$(run_rewind 2>&1); then
     log_event "pg_rewind failed: $(words)"
     exit
   fi
@@ -111,26 +138,42 @@ mark_copy() {
   make_standby && write_standing replica "$2"
 }
 
-check_room_for_copy() {
-  ask_primary "SELECT (sum(pg_database_size(oid)) / 1048576)::bigint + 2 * $min_free_mb FROM pg_database" || retry_later
-  free_mb=$(($(stat -f -c '%a * %S / 1048576' "${data%/*}/")))
-  [ "$free_mb" -ge "$said" ] ||
-    give_up "$me needs a new copy of the database, which takes $said MB, but ${data%/*} has only $free_mb MB free. Free up space or enlarge the disk."
-  ask_primary "SELECT pg_tablespace_location(oid) FROM pg_tablespace" || retry_later
-  while read -r location; do
-    [ -z "$(ls -A "$location" 2>/dev/null)" ] ||
-      give_up "$me needs a new copy of the database, but its tablespace directory $location is not empty. Move its contents to another directory."
-  done <<END
-$said
-END
+# reserve_room DIRECTORY MB: adds to what the copy needs on the disk of that directory.
+reserve_room() {
+  disk=needed_on_$(stat -L -c %d "$1/")
+  # shellcheck disable=SC2004
+  needed=$(($disk += $2))
+  needed=$((needed + 2 * min_free_mb)) free_mb=$(($(stat -f -c '%a * %S / 1048576' "$1/")))
+  [ "$free_mb" -ge "$needed" ] ||
+    give_up "$me needs a new copy of the database, which takes $needed MB, but $1 has only $free_mb MB free. Free up space or enlarge the disk."
+}
+
+check_copy() {
+  read_tablespaces || retry_later
+  discard_copy
+  ask_primary "SELECT (sum(pg_tablespace_size(oid)) / 1048576)::bigint FROM pg_tablespace
+    WHERE pg_tablespace_location(oid) NOT LIKE '/%'" || retry_later
+  reserve_room "${data%/*}" "$said"
+  each_tablespace check_tablespace
+  # Only a working replica has something to lose by trying.
+  [ "$standing" != replica ] || check_primary_files
+}
+
+discard_copy() {
+  rm -rf "$fresh" "$fresh"-[0-9]*
+  each_tablespace discard_tablespace
+}
+
+run_base_backup() {
+  each_tablespace stage_tablespace >"$state/mappings" &&
+    as_user xargs -d '\n' "$programs/pg_basebackup" -w -D "$fresh" -d "$connection" --checkpoint=fast --slot="$slot" --no-manifest <"$state/mappings"
 }
 
 # Copies the primary into a new directory. The old one is renamed once the copy is complete, and never removed.
 copy() {
   fresh=$data.bulkhead-copy
   [ "$content" = empty ] && kept=$data.empty || kept=$data.old
-  rm -rf "$fresh"
-  check_room_for_copy
+  check_copy
   case "$standing" in none | damaged) ;; *) mark_stale || retry_later ;; esac
   end_session
   : >"$state/copying"
@@ -139,9 +182,9 @@ copy() {
   ask_primary "SELECT pg_terminate_backend(active_pid), pg_sleep(0.2) FROM pg_replication_slots WHERE slot_name = '$slot' AND active;
     SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = '$slot'; $create_slot" || retry_later
   mkdir -m 700 "$fresh" && chown -h "$OCF_RESKEY_user:" "$fresh" || give_up "Cannot create $fresh on $me."
-  if ! said=$(as_user "$programs/pg_basebackup" -w -D "$fresh" -d "$connection" --checkpoint=fast --slot="$slot" --no-manifest 2>&1); then
-    rm -rf "$fresh"
-    give_up "Copying the database from $peer to $me failed: $(echo "$said" | grep -m 1 .)"
+  if ! said=$(run_base_backup 2>&1); then
+    discard_copy
+    give_up "Copying the database from $peer to $me failed: $(echo "$said" | grep -m 1 'error: ' || words)"
   fi
   [ "$peer_standing" = forced ] && descent=$peer_token || descent=-
   (mark_copy "$fresh" "$descent") || retry_later
@@ -152,6 +195,7 @@ copy() {
     mv -T "$data" "$kept" || give_up "Cannot rename $data on $me."
     log_event "kept the previous data directory as $kept"
   fi
+  said=$(each_tablespace install_tablespace 2>&1) || give_up "Cannot move a new tablespace into place on $me: $(words)"
   mv -T "$fresh" "$data" && sync "${data%/*}/" || retry_later
   [ ! -d "$data.rewinding" ] || rmdir "$data.rewinding"
   forget recopy since-detached

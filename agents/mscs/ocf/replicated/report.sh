@@ -11,7 +11,7 @@ show() {
     timeout 5 attrd_updater --name "$1-$instance" --update "$(printf '%.700s' "$2" | tr -c '[:print:]' '?')"
   else
     timeout 5 attrd_updater --name "$1-$instance" --delete
-  fi >/dev/null 2>&1 && printf '=%s\n' "$2" >"$state/shown-$1"
+  fi >/dev/null 2>&1 && printf '=%s\n' "$2" >"$state/shown-$1" || is_unreported=yes
 }
 
 fail() {
@@ -24,8 +24,7 @@ report() {
   publish
   if [ -e "$state/since-role" ]; then has_lasted role 150 || return 0; fi
   forget since-role
-  [ -z "$silence" ] || [ "$server" = recovering ] || ! has_lasted silent "$tolerance" ||
-    risk="PostgreSQL on $me cannot be checked: $silence. The user postgres needs a free connection, and a local entry in pg_hba.conf without a password."
+  [ -z "$silence" ] || [ "$server" = recovering ] || ! has_lasted silent "$tolerance" || explain_silence
   # Both nodes use the same score, so that only Pacemaker's own preferences move the primary.
   show master "${eligible:+1000}"
   show bulkhead-outage "$outage"
@@ -45,7 +44,15 @@ report() {
   [ ! -d "$data.unarchived" ] ||
     note="The WAL archive has a gap, because archiving failed when $me was the primary. The segments are in $data.unarchived, and archive_command is retried for them. $note"
   show bulkhead-note "${note% }"
-  [ "$request" != check ] || remove_request
+  [ "$request" != check ] || [ -n "$is_unreported" ] || remove_request
+}
+
+explain_silence() {
+  risk="PostgreSQL on $me cannot be checked: $silence."
+  case "$silence" in
+    *'database "postgres" does not exist'*) risk="$risk Run this as postgres on the primary: createdb -p $OCF_RESKEY_port postgres" ;;
+    *) risk="$risk The user postgres needs a free connection, and a local entry in pg_hba.conf without a password." ;;
+  esac
 }
 
 explain_failure() {

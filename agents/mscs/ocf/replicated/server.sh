@@ -67,10 +67,16 @@ start_standby() {
     # newer timeline from there before it is rewound.
     ! is_holder || { : >"$state/no-archive"; set -- "$@" --recovery_min_apply_delay=0; }
     restore=$(setting restore_command)
-    (umask 077; printf '%s\n' "$restore" | expand_placeholders >"$state/restore"; chown "$OCF_RESKEY_user" "$state/restore")
+    (umask 077; restore_script >"$state/restore"; chown "$OCF_RESKEY_user" "$state/restore")
     [ -z "$restore" ] || set -- "$@" "--restore_command=test ! -e $state/no-archive && sh $state/restore %f %p %r"
   fi
   launch_server "$@"
+}
+
+# The archive can have the timeline of a restored copy, so only a forced promotion looks for timelines there.
+restore_script() {
+  echo "case \$1 in *.history) [ -e $state/chosen ] || exit 1 ;; esac"
+  printf '%s\n' "$restore" | expand_placeholders
 }
 
 # Starts the server with these options. It may still be recovering afterward.
@@ -123,7 +129,7 @@ promote_server() {
 
 # Their queries can hold up replay for as long as max_standby_streaming_delay allows.
 end_read_only_sessions() {
-  titles '(\[local\]|\([0-9]+\)) ' | while IFS=/ read -r _ _ backend _; do kill -TERM "$backend" 2>/dev/null; done
+  titles '(\[local\]|\([0-9]+\)) ' | end_processes
 }
 
 stop_server() {
@@ -139,7 +145,7 @@ stop_server() {
     # shellcheck disable=SC2086
     kill -CONT "$pid" $children 2>/dev/null
     [ "$server" != foreign ] || service=$(grep -so -m 1 'postgresql[^/]*\.service$' "/proc/$pid/cgroup")
-    shut_down
+    shut_down end_other_streams
     # systemd now runs the unit's stop command, which must not hit the next server.
     [ -z "$service" ] || timeout 20 systemctl stop "$service"
   fi
@@ -147,6 +153,16 @@ stop_server() {
   [ ! -e "$data/postmaster.pid" ] && [ "$server" != exited ] || end_orphans
   launch=current replayed='' is_streaming=''
   observe_server
+}
+
+# A subscriber that never confirms its position would prevent the shutdown checkpoint.
+end_other_streams() {
+  titles ': walsender [^ ]+' | grep -v " $replication_user\$" | end_processes
+}
+
+# Reads the output of `titles`.
+end_processes() {
+  while IFS=/ read -r _ _ backend _; do kill -TERM "$backend" 2>/dev/null; done
 }
 
 end_restore() {

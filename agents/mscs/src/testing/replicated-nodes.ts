@@ -1,6 +1,6 @@
 /** Two nodes of replicated PostgreSQL in namespaces, with real servers. The test makes Pacemaker's calls, and files hold its attributes. */
 import { execFile } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { shellProgram } from "./ocf-agent.ts";
 
@@ -22,6 +22,8 @@ export interface ReplicatedNode {
   /** Runs a script as postgres in the node's directory, and resolves with its output. */
   admin(script: string): Promise<string>;
   attribute(name: string): string;
+  /** Leaves the request of an admin's command for the next check. */
+  request(verb: string): void;
 }
 
 export interface ReplicatedNodes {
@@ -41,17 +43,18 @@ function sh(script: string, env: Record<string, string> = {}): Promise<Result> {
 
 const attributeProgram = `cd "$ATTRIBUTES"
 for word; do
-  case $last in --name) name=$word ;; --update) echo "$word" >"$NODE"; mv "$NODE" "$name@$NODE" ;; esac
+  case $last in --name) name=$word ;; --node) only=$word ;; --update) echo "$word" >"$NODE"; mv "$NODE" "$name@$NODE" ;; esac
   last=$word
 done
 case "$*" in
   *--delete*) rm -f "$name@$NODE" ;;
-  *--query*) for file in "$name"@*; do [ ! -e "$file" ] || echo "host=\\"\${file#*@}\\" value=\\"$(cat "$file")\\""; done ;;
+  *--query*) for file in "$name"@\${only:-*}; do [ -e "$file" ] || exit 78; echo "host=\\"\${file#*@}\\" value=\\"$(cat "$file")\\""; done ;;
 esac`;
 
 function nodeIn(home: string, number: number): ReplicatedNode {
   const [name, directory] = [`db-${number}`, `${home}/${number}`];
-  const enter = `ip netns exec ${basename(home)}-${number}`;
+  // Both nodes see their own directory at the same path, which tablespaces need.
+  const enter = `ip netns exec ${basename(home)}-${number} sh -ec 'mount --bind ${directory} $0; cd $0; exec "$@"' ${home}/node`;
   const env = {
     PATH: `${home}/bin:${programs}:/usr/sbin:/usr/bin:/sbin:/bin`,
     NODE: name,
@@ -62,7 +65,7 @@ function nodeIn(home: string, number: number): ReplicatedNode {
     OCF_RESKEY_CRM_meta_on_node: name,
     OCF_RESKEY_CRM_meta_interval: "1000",
     OCF_RESKEY_CRM_meta_timeout: "120000",
-    OCF_RESKEY_data_directory: `${directory}/data`,
+    OCF_RESKEY_data_directory: `${home}/node/data`,
     OCF_RESKEY_program_directory: programs,
     OCF_RESKEY_socket_directory: directory,
     PGHOST: directory,
@@ -73,9 +76,9 @@ function nodeIn(home: string, number: number): ReplicatedNode {
       sh(`${enter} sh -ec '${mounts}; exec "$AGENT" ${action}'`, { ...env, ...more }),
     async admin(script) {
       const user = "setpriv --reuid postgres --regid postgres --init-groups";
-      return (await sh(`cd ${directory}; ${enter} ${user} sh -ec "$SCRIPT"`, { ...env, SCRIPT: script }))
-        .output;
+      return (await sh(`${enter} ${user} sh -ec "$SCRIPT"`, { ...env, SCRIPT: script })).output;
     },
+    request: (verb) => writeFileSync(`${env.ATTRIBUTES}/bulkhead-request-sql.db@${name}`, verb),
     attribute(kind) {
       const file = `${env.ATTRIBUTES}/bulkhead-${kind}-sql.db@${name}`;
       return existsSync(file) ? readFileSync(file, "utf8").trim() : "";
@@ -89,7 +92,7 @@ export async function replicatedNodes(): Promise<ReplicatedNodes> {
   await shellProgram(home, "bin/attrd_updater", attributeProgram);
   for (const name of ["crm_mon", "logger"]) await shellProgram(home, `bin/${name}`, "");
   const { code, output } =
-    await sh(`cd ${home}; chmod 755 .; mkdir attributes corosync; echo ${space} >corosync/authkey
+    await sh(`cd ${home}; chmod 755 .; mkdir attributes corosync node; echo ${space} >corosync/authkey
     for n in 1 2; do ip netns add ${space}-$n; done
     ip -n ${space}-1 link add eth0 type veth peer name eth0 netns ${space}-2
     for n in 1 2; do
