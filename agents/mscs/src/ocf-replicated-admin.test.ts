@@ -77,7 +77,9 @@ describe.skipIf(!canRunNodes)("replicated PostgreSQL and its admin", { timeout: 
     await call(primary, "start", "promote");
     await run(primary, "createdb shop");
   }, 300_000);
-  beforeEach(async () => void (await synchronous()));
+  beforeEach(async () => {
+    await synchronous();
+  });
   afterAll(() => nodes.end());
 
   it("keeps serving when ssl is turned on, and names a missing certificate", async () => {
