@@ -1,32 +1,60 @@
+import { globSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { defineConfig } from "vitest/config";
+import { defineConfig, type TestProjectConfiguration } from "vitest/config";
+
+const root = import.meta.dirname;
+const all = ["{agents,apps,packages}/*/src/**/*.{test,fuzz}.ts", "scripts/**/*.test.ts"];
+const long = process.env["BULKHEAD_LONG"] === "1" ? [] : ["**/*.long.test.ts"];
+const never = ["**/node_modules/**", "**/out/**", "**/dist/**", ...long];
+
+/** Tests that start whole programs, resource agents or namespaces. CI runs them after the quick check. */
+const integration = [
+  "{agents,packages}/*/src/**/*.{lab,lab.long}.test.ts",
+  "agents/mscs/src/ocf-!(replicated-rules).test.ts",
+  "agents/mscs/src/readiness/postgres/collector.test.ts",
+  "agents/node/src/{await-drained,bundle,install,local-commands}.test.ts",
+  "apps/controller/src/**/{backup,prometheus,rsyslog}.test.ts",
+  "apps/lab/src/lab.test.ts",
+  "packages/db/src/connection/psql.test.ts",
+  "packages/pacemaker/src/cib/schedule-clones.test.ts",
+  "scripts/{bootstrap,package,start}.test.ts",
+  ...globSync("apps/controller/src/**/*.test.ts", { cwd: root }).filter((file) =>
+    /\/(command-line|controller-process)\.ts"/.test(readFileSync(`${root}/${file}`, "utf8")),
+  ),
+];
+
+/** These only compute, so CPU speed cannot affect their results. They run at low priority beside the lab. */
+const simulation = [
+  "packages/testkit/src/**/*.test.ts",
+  "packages/{core,spec}/src/**/*.fuzz.ts",
+  "packages/core/src/wlbs/cases/cases.test.ts",
+  "agents/wlbs/src/{blocked-heartbeats,deaf-hosts}.test.ts",
+];
 
 /** Tests that need a fresh process, because they change its state or leave a lot of garbage behind. */
 const alone = [
   "{agents,packages}/*/src/**/*.{lab,db,lab.long}.test.ts",
   "apps/{cli,lab}/src/**/*.test.ts",
-  "agents/node/src/await-drained.test.ts",
-  // It mostly waits, for nearly a minute, so it must start early.
-  "apps/controller/src/features/incidents/incidents.test.ts",
   "packages/net/src/proxy.test.ts",
   "scripts/**/*.test.ts",
 ];
-const long = process.env["BULKHEAD_LONG"] === "1" ? [] : ["**/*.long.test.ts"];
-const never = ["**/node_modules/**", "**/out/**", "**/dist/**", ...long];
-
-/** Node runs the source itself, as it does in the product. The console's JSX needs Vite. */
-const experimental = { viteModuleRunner: false, nodeLoader: false };
 const withJsx = ["apps/console/**/*.test.ts"];
-/** These tests only compute, so CPU speed cannot affect their results. `npm test` runs them at low priority during the lab tests. */
-const pure = [
-  "packages/{api,core,protocol,spec,testkit,tidy,ui}/src/**/*.{test,fuzz}.ts",
-  "agents/wlbs/src/{blocked-heartbeats,deaf-hosts}.test.ts",
+
+/** Node runs the source itself, as it does in the product. Only the console's JSX needs Vite. */
+const experimental = { viteModuleRunner: false, nodeLoader: false };
+
+/** A file belongs to the first project that includes it. Files that share a process load their imports only once. */
+const projects = [
+  { name: "integration", include: integration, experimental },
+  { name: "simulation", include: simulation, experimental, isolate: false, testTimeout: 600_000 },
+  { name: "unit alone", include: alone, experimental },
+  { name: "unit with JSX", include: withJsx, isolate: false },
+  { name: "unit", include: all, experimental, isolate: false },
 ];
-const lowPriority = { isolate: false, testTimeout: 600_000 };
 
 export default defineConfig({
   test: {
-    // Four files at once, even on two cores: tests with a lab, a database or a cluster spend more than half their time waiting.
+    // Four files at once, even on two cores: tests with a database spend half their time waiting.
     maxWorkers: Math.max(4, availableParallelism() - 1),
     // The workers already use every core, so parallel garbage collection only adds overhead. Saves about 15 % of CPU time.
     execArgv: ["--single-threaded-gc", "--min-semi-space-size=32", "--max-semi-space-size=32"],
@@ -34,24 +62,10 @@ export default defineConfig({
     testTimeout: 60_000,
     hookTimeout: 120_000,
     setupFiles: ["scripts/lib/seeded.ts", "scripts/lib/keep-compiled.ts"],
-    // Files that share a process load their imports only once. Vitest runs the projects in alphabetical order.
-    projects: [
-      { extends: true, test: { name: "alone", include: alone, exclude: never, experimental } },
-      { extends: true, test: { name: "pure with JSX", include: withJsx, exclude: never, ...lowPriority } },
-      {
-        extends: true,
-        test: { name: "pure", include: pure, exclude: [...never, ...alone], experimental, ...lowPriority },
-      },
-      {
-        extends: true,
-        test: {
-          name: "together",
-          include: ["{agents,apps,packages}/*/src/**/*.{test,fuzz}.ts"],
-          exclude: [...never, ...alone, ...withJsx, ...pure],
-          experimental,
-          isolate: false,
-        },
-      },
-    ],
+    tags: [{ name: "long", description: "Runs only with `npm test -- --long`." }],
+    projects: projects.map((test, index): TestProjectConfiguration => {
+      const earlier = projects.slice(0, index).flatMap(({ include }) => include);
+      return { extends: true, test: { ...test, exclude: [...never, ...earlier] } };
+    }),
   },
 });

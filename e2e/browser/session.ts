@@ -2,7 +2,7 @@
 import { type Browser, expect, type Page } from "@playwright/test";
 
 const url = new URL(process.env.BULKHEAD_URL ?? "http://127.0.0.1:7700");
-/** False if the machine cannot create namespaces (see `scripts/test.ts`). Tests that need the lab are then skipped. */
+/** False if the machine cannot create namespaces. Tests that need the lab are then skipped. */
 export const hasLab = process.env.BULKHEAD_LAB === "1";
 export const account = { name: "Ada Admin", email: "ada@example.org", password: "two rooms and a wall" };
 

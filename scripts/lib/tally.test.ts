@@ -13,15 +13,24 @@ const reports = {
         name: "example.test.ts",
         status: "failed",
         assertionResults: [
-          { status: "passed", fullName: "good" },
+          { status: "passed", fullName: "good", tags: [] },
+          { status: "skipped", fullName: "slow", tags: ["long"] },
+          { status: "skipped", fullName: "needs root", tags: [] },
           {
             status: "failed",
             fullName: "bad",
+            tags: [],
             failureMessages: ["Error: \u001b[31mTimed out\u001b[39m\n    at file.ts:1\n"],
           },
         ],
       },
       { name: "other.test.ts", status: "failed", message: "no such module\nmore", assertionResults: [] },
+      {
+        name: "hook.test.ts",
+        status: "failed",
+        message: "",
+        assertionResults: [{ status: "passed", fullName: "good", tags: [] }],
+      },
     ],
   },
   playwright: {
@@ -47,12 +56,14 @@ function writeReport(report: object): string {
 
 test("lists each failure with its reason on one line", () => {
   const tally = new Tally();
-  assert.ok(tally.vitest(writeReport(reports.vitest)));
+  assert.ok(tally.vitest(writeReport(reports.vitest), "long"));
   assert.ok(tally.playwright(writeReport(reports.playwright)));
-  assert.equal(tally.passed, 1);
+  assert.equal(tally.passed, 2);
+  assert.deepEqual(tally.skipped, ["example.test.ts > needs root"]);
   assert.deepEqual(tally.failed, [
     "example.test.ts > bad: Error: Timed out",
     "other.test.ts: no such module",
+    "hook.test.ts: a hook failed",
     "page.spec.ts > opens: timed out",
   ]);
 });

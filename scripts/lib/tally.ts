@@ -17,18 +17,26 @@ export class Tally {
     else this.failed.push(name);
   }
 
+  fail(name: string, message: string): void {
+    this.failed.push(`${name}: ${reason(message)}`);
+  }
+
   skip(name: string, reason: string): void {
     this.skipped.push(`${name}: ${reason}`);
   }
 
-  /** Counts a Vitest JSON report. Returns false if there is none, which means that the run itself failed. */
-  vitest(file: string): boolean {
+  /**
+   * Counts a Vitest JSON report, except for the tests whose tag the run left out. Returns false if there is none, which means
+   * that the run itself failed.
+   */
+  vitest(file: string, omittedTag: string | null = null): boolean {
     const report = readJson(file) as Partial<JsonTestResults> | null;
     if (report === null) return false;
     for (const suite of report.testResults ?? []) {
-      if (suite.status === "failed" && suite.assertionResults.length === 0)
-        this.failed.push(`${short(suite.name)}: ${firstLine(suite.message)}`);
-      for (const test of suite.assertionResults)
+      // A file also fails if it cannot be loaded, or in a hook.
+      if (suite.status === "failed" && suite.assertionResults.every(({ status }) => status !== "failed"))
+        this.failed.push(`${short(suite.name)}: ${firstLine(suite.message) || "a hook failed"}`);
+      for (const test of suite.assertionResults.filter(({ tags }) => !tags.includes(omittedTag ?? "")))
         this.#count(
           test.status,
           `${short(suite.name)} > ${test.fullName}`,

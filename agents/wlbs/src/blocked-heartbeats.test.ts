@@ -88,7 +88,7 @@ test.each(rows)(
   },
 );
 
-test.runIf(process.env["BULKHEAD_LONG"] === "1")("a full cluster", { timeout: 240_000 }, async () => {
+test("a full cluster", { tags: "long", timeout: 240_000 }, async () => {
   using cluster = new TestCluster();
   const { serving, deafen } = await createScenario(cluster, {
     count: 32,

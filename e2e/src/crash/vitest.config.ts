@@ -1,4 +1,4 @@
-/** Kills the controller, which `npm start` would not survive, so it has a lab of its own. Run by `npm test -- --long`. */
+/** Kills the controller, which `npm start` would not survive, so it has a lab of its own. Run by `npm test -- --only machines`. */
 import { defineConfig } from "vitest/config";
 
 export default defineConfig({

@@ -1,4 +1,4 @@
-/** Tests a controller installed from its Debian package. Run by `npm test -- --long`. */
+/** Tests a controller installed from its Debian package. Run by `npm test -- --only package`. */
 import { defineConfig } from "vitest/config";
 
 export default defineConfig({

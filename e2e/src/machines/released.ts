@@ -1,6 +1,6 @@
 /**
- * Extracts a released version from the git history into a separate directory, including its controller, install script and agent.
- * It uses this checkout's npm packages.
+ * Extracts a released version from the git history into a separate directory, including its controller, command line, install script and
+ * agent. It uses this checkout's npm packages.
  */
 import { cpSync, existsSync, mkdirSync, readdirSync, readlinkSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
@@ -11,6 +11,7 @@ import { checkout } from "./readme.ts";
 export const firstRelease = "e8d0f62";
 
 const parts = [
+  "apps/cli",
   "apps/controller",
   "agents",
   "packages",

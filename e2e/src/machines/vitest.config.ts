@@ -1,4 +1,4 @@
-/** Tests the whole life cycle on fresh machines, from enrollment to uninstall. Run by `npm test`. */
+/** Tests the whole life cycle on fresh machines, from enrollment to uninstall. Run by `npm test -- --only machines`. */
 import { sequenceConfig } from "./sequence-config.ts";
 
 // Only `--long` builds bare systems.

@@ -1,4 +1,4 @@
-/** Tests the package that npm installs from the git repository. Run by `npm test -- --long`. */
+/** Tests the package that npm installs from the git repository. Run by `npm test -- --long --only package`. */
 import { defineConfig } from "vitest/config";
 
 export default defineConfig({

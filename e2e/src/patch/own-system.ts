@@ -4,7 +4,7 @@
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { openSync, rmSync } from "node:fs";
+import { mkdirSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { data, query, until, url } from "../system.ts";
@@ -16,6 +16,7 @@ export class OwnSystem {
   #lab: ChildProcess | null = null;
 
   async start(): Promise<void> {
+    mkdirSync(data, { recursive: true });
     await this.startController();
     const lab = run("apps/lab/src/main.ts", ["up", "--token-ms", "3000"]);
     this.#lab = lab;
@@ -39,7 +40,6 @@ export class OwnSystem {
 
   async stop(): Promise<void> {
     for (const child of [this.#lab, this.#controller]) await end(child, ({ stdin }) => stdin?.end());
-    if (process.env["BULKHEAD_KEEP"] !== "1") rmSync(data, { recursive: true, force: true });
   }
 }
 

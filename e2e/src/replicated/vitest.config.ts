@@ -1,12 +1,4 @@
 /** Needs a lab that was started with `--pairs replicated`. Run by `npm test -- --only replicated`. */
-import { defineConfig } from "vitest/config";
+import { labConfig } from "../lab-config.ts";
 
-export default defineConfig({
-  test: {
-    root: import.meta.dirname,
-    include: ["*.test.ts"],
-    fileParallelism: false,
-    testTimeout: 900_000,
-    hookTimeout: 600_000,
-  },
-});
+export default labConfig(import.meta.dirname, 900_000);

@@ -1,4 +1,5 @@
 /** Upgrades a fleet from a released version, node by node, while clients use the front tier and write to the database. */
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -18,11 +19,18 @@ import {
   tokenFromApi,
   waitUntilOnline,
 } from "../machines/steps.ts";
-import { bulkhead, data, inClient, inNode, until, url } from "../system.ts";
+import { bulkhead, data, inClient, inNode, runProgram, until, url } from "../system.ts";
 
 const release = process.env["BULKHEAD_RELEASE"] ?? firstRelease;
 const pair = ["db-1", "db-2"];
 const all = [...webHosts, ...pair, "witness-1"];
+const directory = join(data, "released");
+
+/** Runs that release's command line, and returns its output. */
+function releasedCli(...args: string[]): Promise<string> {
+  const program = join(directory, "apps/cli/bin/bulkhead.mjs");
+  return expectSuccess(runProgram(process.execPath, [program, "--data", data, ...args]));
+}
 
 /** That release's lab fleet, with the distribution's disk agent in one group and an IPv6 address in the other. */
 async function releasedFleet(): Promise<string> {
@@ -110,7 +118,6 @@ describe.skipIf(!hasRelease)(`an upgrade from ${release}${skipReason}`, () => {
 
   beforeAll(async () => {
     machines = startMachines();
-    const directory = join(data, "released");
     controller = await startRelease({ release, directory, data, port: new URL(url).port, publicUrl });
     await machines.waitForLine('"ready":true');
     await until("the released controller to respond", isControllerUp, 120_000);
@@ -135,16 +142,29 @@ describe.skipIf(!hasRelease)(`an upgrade from ${release}${skipReason}`, () => {
       await update("web-1", "db-1");
     }));
 
+  it("serves the released command line, which plans the released fleet file and verifies the old audit log", async () => {
+    expect(await releasedCli("nodes")).toContain("witness-1");
+    expect(await releasedCli("wlbs", "query", "web")).toContain("web-3");
+    expect(await releasedCli("mscs", "show", "data")).toContain("sql");
+    const [fleet, log] = [join(data, "fleet.yaml"), join(data, "audit.ndjson")];
+    const yaml = await releasedCli("export");
+    expect(yaml).toBe(await releasedFleet());
+    writeFileSync(fleet, yaml);
+    await releasedCli("plan", "-f", fleet);
+    await releasedCli("audit", "export", "-o", log);
+    expect(JSON.parse(await releasedCli("--json", "audit", "verify", log))).toMatchObject({ ok: true });
+  });
+
   it("moves groups and clients between released and new agents", async () => {
     for (const to of ["db-2", "db-1"]) {
-      await expectSuccess(bulkhead("mscs", "move", "data:sql", "--to", to));
+      await releasedCli("mscs", "move", "data:sql", "--to", to);
       await until(`sql to be online on ${to}`, async () => ((await groupOwner("sql")) === to ? true : null));
     }
     const visited = await startRequests();
     for (const host of ["web-1", "web-2"]) {
       await expectSuccess(bulkhead("wlbs", "drainstop", `web:${host}`, "--wait"));
       await until("the other hosts to serve", () => servedBy(webHosts.filter((name) => name !== host)));
-      await expectSuccess(bulkhead("wlbs", "start", `web:${host}`));
+      await releasedCli("wlbs", "start", `web:${host}`);
       await until("all hosts to serve", () => servedBy(webHosts));
     }
     expect(await visited()).toMatch(/^0 of /);

@@ -138,44 +138,40 @@ describe.skipIf(!canBuildSegments())("two hosts", () => {
     await client.ask("drop");
   });
 
-  // Waits several seconds for replies that must not come.
-  test.runIf(process.env["BULKHEAD_LONG"] === "1")(
-    "a rule with allowed sources serves only those, and a removed source loses its connections",
-    async () => {
-      const allow = (sources: string[]): Promise<void> =>
-        put((host) => ({
-          rules: [
-            planeRule({ sources }),
-            planeRule({ name: "dns", protocol: "udp", startPort: 53, endPort: 53, sources }),
-          ],
-          tables: [host === 2 ? tables.all : tables.none],
-        }));
-      const blocked = async (): Promise<number[]> =>
-        (await counters()).map(({ traffic }) => traffic.blockedPackets);
-      const datagram = { protocol: 17, payload: "9c41003500080000" };
-      const takenDatagrams = (): Promise<number[]> =>
-        accepted(hosts, "udp sport 40001", () => sendRaw(client, vip4, datagram));
+  test("a rule with allowed sources serves only those, and a removed source loses its connections", async () => {
+    const allow = (sources: string[]): Promise<void> =>
+      put((host) => ({
+        rules: [
+          planeRule({ sources }),
+          planeRule({ name: "dns", protocol: "udp", startPort: 53, endPort: 53, sources }),
+        ],
+        tables: [host === 2 ? tables.all : tables.none],
+      }));
+    const blocked = async (): Promise<number[]> =>
+      (await counters()).map(({ traffic }) => traffic.blockedPackets);
+    const datagram = { protocol: 17, payload: "9c41003500080000" };
+    const takenDatagrams = (): Promise<number[]> =>
+      accepted(hosts, "udp sport 40001", () => sendRaw(client, vip4, datagram));
 
-      const many = Array.from({ length: 251 }, (_, index) => `172.16.${index}.0/${24 + (index % 2)}`);
-      await allow([...many, "192.0.2.0/24", "10.9.0.0/16", `${client.ipv4}/32`, "10.9.0.0/16", "::/0"]);
-      expect([await dial(vip4, 80), await dial(vip6, 80)]).toEqual([{ two: 6 }, { two: 6 }]);
-      expect(await takenDatagrams()).toEqual([0, 1]);
-      expect(await client.ask("hold", vip4, 80, 3)).toEqual({ two: 3 });
+    const many = Array.from({ length: 251 }, (_, index) => `172.16.${index}.0/${24 + (index % 2)}`);
+    await allow([...many, "192.0.2.0/24", "10.9.0.0/16", `${client.ipv4}/32`, "10.9.0.0/16", "::/0"]);
+    expect([await dial(vip4, 80), await dial(vip6, 80)]).toEqual([{ two: 6 }, { two: 6 }]);
+    expect(await takenDatagrams()).toEqual([0, 1]);
+    expect(await client.ask("hold", vip4, 80, 3)).toEqual({ two: 3 });
 
-      // No IPv6 network is listed, so no IPv6 client is allowed.
-      await allow([`${client.ipv4}/32`]);
-      expect(await client.ask("heldAlive")).toBe(3);
-      expect(await dial(vip6, 80, 2)).toEqual({ "no answer": 2 });
+    // No IPv6 network is listed, so no IPv6 client is allowed.
+    await allow([`${client.ipv4}/32`]);
+    expect(await client.ask("heldAlive")).toBe(3);
+    expect(await dial(vip6, 80, 2)).toEqual({ "no answer": 2 });
 
-      const before = await blocked();
-      await allow(["192.0.2.0/24", "10.9.1.0/24", `${client.ipv6}/128`]);
-      expect(await client.ask("heldAlive")).toBe(0);
-      expect([await dial(vip4, 80, 2), await dial(vip6, 80)]).toEqual([{ "no answer": 2 }, { two: 6 }]);
-      expect(await takenDatagrams()).toEqual([0, 0]);
-      expect((await blocked()).map((count, index) => count > before[index]!)).toEqual([true, true]);
-      await client.ask("drop");
-    },
-  );
+    const before = await blocked();
+    await allow(["192.0.2.0/24", "10.9.1.0/24", `${client.ipv6}/128`]);
+    expect(await client.ask("heldAlive")).toBe(0);
+    expect([await dial(vip4, 80, 2), await dial(vip6, 80)]).toEqual([{ "no answer": 2 }, { two: 6 }]);
+    expect(await takenDatagrams()).toEqual([0, 0]);
+    expect((await blocked()).map((count, index) => count > before[index]!)).toEqual([true, true]);
+    await client.ask("drop");
+  });
 
   test("unmatched traffic goes to the default host, and existing connections survive a change", async () => {
     await put(() => ({ rules: [planeRule({ startPort: 443, endPort: 443 })], tables: [tables.all] }));

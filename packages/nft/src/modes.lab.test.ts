@@ -82,10 +82,7 @@ const sum = (tally: Record<string, number>): number =>
 
 const modes = ["multicast", "unicast", "igmp", "direct"] as const;
 
-/** By default, the other modes are covered only by the mode changes below. */
-const testedModes = modes.filter((mode) => mode === "direct" || process.env["BULKHEAD_LONG"] === "1");
-
-describe.skipIf(!canBuildSegments()).each(testedModes)("%s", (mode) => {
+describe.skipIf(!canBuildSegments()).each(modes)("%s", (mode) => {
   let segment: Segment;
   let hosts: Machine[];
   let client: Machine;

@@ -43,7 +43,7 @@ test.each([
   expect(broken.map(({ report }) => report).slice(0, 2)).toEqual([]);
 });
 
-test.runIf(process.env.BULKHEAD_LONG === "1").each([0, 1, 2, 3, 4, 5, 6, 7])(
+test.each(process.env.BULKHEAD_LONG === "1" ? [0, 1, 2, 3, 4, 5, 6, 7] : [0])(
   "scenario %i with direct mode, unicast heartbeats and a failback delay violates no invariant",
   { timeout: 120_000 },
   (offset) => {

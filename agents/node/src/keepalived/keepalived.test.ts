@@ -1,4 +1,4 @@
-/** Finding keepalived, and undoing a switch without the controller. `e2e/src/lab/keepalived.long.test.ts` uses the real program. */
+/** Finding keepalived, and undoing a switch without the controller. `e2e/src/lab/keepalived.test.ts` uses the real program. */
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";

@@ -1,4 +1,4 @@
-/** How database URLs are read. `psql.long.test.ts` compares real connections with those of psql. */
+/** How database URLs are read. `psql.test.ts` compares real connections with those of psql. */
 import { expect, it } from "vitest";
 import { readSettings, withUser } from "./settings.ts";
 

@@ -11,7 +11,6 @@ import { linksToRemoved } from "./removals.ts";
 import { newCib } from "./write.ts";
 
 const hasScheduler = (await missingPrograms(["crm_simulate"])).length === 0;
-const isLong = hasScheduler && process.env["BULKHEAD_LONG"] === "1";
 
 function app(name: string, dependsOn: string[] = [], more: Partial<MscsResource> = {}): MscsResource {
   const settings = { agent: "ocf:pacemaker:Stateful", parameters: {}, holdsSharedDisk: false };
@@ -88,7 +87,7 @@ describe.skipIf(!hasScheduler)("a group with a primary", () => {
   );
 });
 
-describe.runIf(isLong)("the placement of a primary", () => {
+describe.runIf(hasScheduler)("the placement of a primary", () => {
   it.each([
     { score: 1, primary: "db-2" },
     { score: null, primary: "db-1" },
@@ -141,7 +140,7 @@ describe.runIf(isLong)("the placement of a primary", () => {
     }));
 });
 
-describe.runIf(isLong)("a resource on both nodes", () => {
+describe.runIf(hasScheduler)("a resource on both nodes", () => {
   it("restarts its dependents only when it fails on their node", () =>
     started(
       [group("g", [app("web", [], { runs: "both" }), app("a", ["web"]), ip])],
@@ -162,7 +161,7 @@ describe.runIf(isLong)("a resource on both nodes", () => {
   });
 });
 
-describe.runIf(isLong)("links between groups", () => {
+describe.runIf(hasScheduler)("links between groups", () => {
   const other = (change: Partial<MscsGroup>) => group("h", [app("a")], { preferredOwners: [], ...change });
 
   it("moves a dependent group with the primary, after it", () =>

@@ -1,4 +1,4 @@
-/** The parts of the fault scenarios' output that `faults.lab.long.test.ts` asserts on. */
+/** The parts of the fault scenarios' output that `faults.lab.test.ts` asserts on. */
 
 type AcceptCounts = Record<string, number>;
 

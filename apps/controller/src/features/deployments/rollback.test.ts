@@ -14,7 +14,6 @@ import { type ProbingHost, probingHosts, withProbe } from "./testing/probing-hos
 
 const travel = useTimeTravel();
 const story = startStory();
-const long = it.runIf(process.env["BULKHEAD_LONG"]);
 const good = withProbe("/ok");
 const refusal: Refusal = { rule: "R3", severity: "error", objects: [], message: "m", reason: "r", cure: "c" };
 let hosts: ReturnType<typeof probingHosts>;
@@ -107,7 +106,7 @@ describe("a wrong probe path", () => {
     expect(story.agent("db-1").bundles.at(-1)?.policy.wall.vips).toHaveLength(1);
   });
 
-  long("is tried on a second host if the first was already down", async () => {
+  it("is tried on a second host if the first was already down", async () => {
     hosts[0].passes = () => false;
     hosts[0].probe();
     await untilHealth("fails", "works", "works");
@@ -116,7 +115,7 @@ describe("a wrong probe path", () => {
     expect(why).toContain("stopped working on web-2");
   });
 
-  long("is kept without rollback, and reaches the other hosts only if it is applied again", async () => {
+  it("is kept without rollback, and reaches the other hosts only if it is applied again", async () => {
     const kept = await story.rig.ended(await start(withProbe("/kept"), { rollback: false }));
     expect(kept).toMatchObject({ state: "failed", rollbacks: [], why: expect.stringContaining("was kept") });
     expect([await file(), ...running()]).toEqual([withProbe("/kept"), "/kept", "/ok", "/ok"]);
@@ -124,7 +123,7 @@ describe("a wrong probe path", () => {
     expect(running()).toEqual(["/kept", "/kept", "/kept"]);
   });
 
-  long("that an earlier deployment left in the file is rolled back to what last worked", async () => {
+  it("that an earlier deployment left in the file is rolled back to what last worked", async () => {
     await story.rig.ended(await start(withProbe("/left"), { rollback: false }));
     expect((await story.rig.deploy(withProbe("/left"))).rollbacks).toMatchObject([{ state: "done" }]);
     expect([await file(), got("/left")]).toEqual([good, ["web-1", "web-2"]]);
@@ -193,7 +192,7 @@ describe("is no reason to roll back:", () => {
     expect(await story.rig.deploy(good)).toMatchObject({ state: "done", why: null, services: [] });
   });
 
-  long("a service that was already broken", async () => {
+  it("a service that was already broken", async () => {
     for (const host of hosts) Object.assign(host, { passes: () => false }).probe();
     await untilHealth("fails", "fails", "fails");
     expect(await story.rig.deploy(withProbe("/ok-2"))).toMatchObject({
@@ -202,7 +201,7 @@ describe("is no reason to roll back:", () => {
     });
   });
 
-  long("a host that goes offline during the watch, but the deployment stops", async () => {
+  it("a host that goes offline during the watch, but the deployment stops", async () => {
     hosts[0].onAccepted = () => void hosts[0].agent.disconnect().then(() => hosts[0].probe());
     const id = await start(withProbe("/ok-3"));
     await eventually(async () => expect((await view(id)).nodes[0]?.state).toBe("accepted"));
@@ -257,7 +256,7 @@ describe("a rollback", () => {
     expect([await file(), await deploymentCount()]).toEqual([good, count + 2]);
   });
 
-  long("happens once if the probe flaps", async () => {
+  it("happens once if the probe flaps", async () => {
     const count = await deploymentCount();
     let flapping: NodeJS.Timeout | undefined;
     let isUp = true;
@@ -271,7 +270,7 @@ describe("a rollback", () => {
     expect([await file(), got("/ok-4")]).toEqual([good, ["web-1"]]);
   });
 
-  long("says so if the service does not recover", async () => {
+  it("says so if the service does not recover", async () => {
     hosts[0].onAccepted = () => (hosts[0].passes = () => false);
     expect(await story.rig.deploy(withProbe("/ok-5"))).toMatchObject({
       why: expect.stringContaining("still doesn't work on web-1"),
@@ -279,7 +278,7 @@ describe("a rollback", () => {
     });
   });
 
-  long("restores the earlier value of a secret", async () => {
+  it("restores the earlier value of a secret", async () => {
     const yaml = good.replace(
       /http: \{ path.*?\}/,
       "script: { command: /bin/check, args: ['${secret:key}'], periodMs: 100 }",
@@ -309,7 +308,7 @@ describe("on a pair", () => {
   const sentTo = (name: string) => story.agent(name).bundles.length;
   afterEach(() => ["db-1", "db-2"].forEach((name) => (story.agent(name).status = mscsStatus(name))));
 
-  long("a resource that stops working is rolled back, at the coordinator first", async () => {
+  it("a resource that stops working is rolled back, at the coordinator first", async () => {
     report("online", online);
     const [first, second] = [sentTo("db-2"), sentTo("db-1")];
     const id = await start(good.replace("/srv/sql/data", "/srv/sql/typo"));
@@ -325,7 +324,7 @@ describe("on a pair", () => {
     expect(await file()).toBe(good);
   });
 
-  long("a new resource that cannot start fails the deployment with its log, and is kept", async () => {
+  it("a new resource that cannot start fails the deployment with its log, and is kept", async () => {
     report("online", online);
     const yaml = `${good}          exporter: { type: genericService, unit: exporter.service }\n`;
     const sent = sentTo("db-2");

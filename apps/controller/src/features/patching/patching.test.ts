@@ -1,4 +1,4 @@
-/** Patch runs on a real controller with simulated agents. Core tests the decisions, and e2e/src/lab/patch.long.test.ts real machines. */
+/** Patch runs on a real controller with simulated agents. Core tests the decisions, and e2e/src/patch real machines. */
 import type { JobView } from "@bulkhead/api";
 import { patchRuns } from "@bulkhead/core/fields";
 import type { PatchPlan } from "@bulkhead/core/patching";

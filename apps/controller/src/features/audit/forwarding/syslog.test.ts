@@ -1,4 +1,4 @@
-/** A syslog batch counts as delivered only after an orderly close that we began. The real rsyslog is in rsyslog.long.test.ts. */
+/** A syslog batch counts as delivered only after an orderly close that we began. The real rsyslog is in rsyslog.test.ts. */
 import "reflect-metadata";
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";

@@ -1,6 +1,6 @@
-/** Installs the servers that receive alerts, metrics and the audit log in `npm test -- --long`. */
-import { installSystemPackages } from "./apt.ts";
-import { attempt } from "./run.ts";
+/** Installs the servers that receive alerts, metrics and the audit log in the integration tests. */
+import { installSystemPackages } from "../apt.ts";
+import { attempt } from "../run.ts";
 
 const receiverPackages = [
   "rsyslog",

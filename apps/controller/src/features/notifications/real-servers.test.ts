@@ -1,6 +1,6 @@
 /**
  * Runs a controller against Debian's servers for mail, webhooks, syslog and alerts. They all hang when an incident opens. When it ends, they
- * are first down and then full, and the controller restarts. Nothing may be lost or sent twice. Part of `npm test -- --long`.
+ * are first down and then full, and the controller restarts. Nothing may be lost or sent twice.
  */
 import "reflect-metadata";
 import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";

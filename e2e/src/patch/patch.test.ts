@@ -6,24 +6,10 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hosts, servedBy, snapshot, steadyTraffic, waitForHealthyPair, webHosts } from "../fleet.ts";
-import { OwnSystem } from "../patch/own-system.ts";
 import { bulkhead, inClient, inNode, mutate, query, until } from "../system.ts";
-
-// Runs before the imports, which read these variables.
-await vi.hoisted(async () => {
-  if (process.getuid?.() !== 0) return;
-  const [fs, os, net] = await Promise.all([import("node:fs"), import("node:os"), import("node:net")]);
-  const server = net.createServer();
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const data = fs.mkdtempSync(`${os.tmpdir()}/bulkhead-patch-`);
-  fs.chmodSync(data, 0o755);
-  process.env["BULKHEAD_URL"] = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  process.env["BULKHEAD_DATA"] = data;
-  process.env["BULKHEAD_LAB_DATA"] = data;
-  server.close();
-});
+import { OwnSystem } from "./own-system.ts";
 
 const machines = [...webHosts, "db-1", "db-2", "witness-1"];
 const system = new OwnSystem();
@@ -45,7 +31,7 @@ async function sh(node: string, script: string, input = ""): Promise<string> {
   return stdout.trim();
 }
 
-const repository = readFileSync(join(import.meta.dirname, "../patch/apt-repository.sh"), "utf8");
+const repository = readFileSync(join(import.meta.dirname, "apt-repository.sh"), "utf8");
 const publish = (node: string, version: number) =>
   sh(node, `cat > /tmp/repository.sh; sh /tmp/repository.sh ${version}`, repository);
 const addScript = (node: string, name: string, body: string) =>
@@ -114,7 +100,7 @@ async function withClients(action: () => Promise<void>) {
   return { front, database };
 }
 
-describe.skipIf(process.getuid?.() !== 0)("patching", { timeout: 1_200_000 }, () => {
+describe("patching", () => {
   beforeAll(async () => {
     await system.start();
     await steadyTraffic("stop");
@@ -132,7 +118,7 @@ describe.skipIf(process.getuid?.() !== 0)("patching", { timeout: 1_200_000 }, ()
     await once(webhook.listen(0, "127.0.0.1"), "listening");
     const to = `http://127.0.0.1:${(webhook.address() as AddressInfo).port}/`;
     await mutate("alerts.setContact", { name: "duty", kind: "webhook", least: "warn", settings: { to } });
-  }, 900_000);
+  });
   afterAll(async () => {
     webhook.close();
     await system.stop();
@@ -165,6 +151,7 @@ describe.skipIf(process.getuid?.() !== 0)("patching", { timeout: 1_200_000 }, ()
 
   it.each(["db-1", "witness-1"])(
     "lets the admin reboot %s during maintenance, without a notification",
+    { tags: "long" },
     async (node) => {
       expect(await cli(0, "maintain", node, "--yes")).toContain("ready for your work");
       expect(await cli(1, "patch", "db-2", "--yes")).toContain(`db-2 must wait for ${node}`);
@@ -177,7 +164,9 @@ describe.skipIf(process.getuid?.() !== 0)("patching", { timeout: 1_200_000 }, ()
     },
   );
 
-  it("leaves stopped and suspended hosts as they were, and refuses the last host", async () => {
+  it("leaves stopped and suspended hosts as they were, and refuses the last host", {
+    tags: "long",
+  }, async () => {
     await cli(0, "wlbs", "drainstop", "web:web-2", "--wait");
     await cli(0, "wlbs", "suspend", "web:web-3");
     await expect.poll(hostStates, slowly).toEqual(["converged", "stopped", "suspended"]);
@@ -193,7 +182,9 @@ describe.skipIf(process.getuid?.() !== 0)("patching", { timeout: 1_200_000 }, ()
     expect(notifications).toEqual([]);
   });
 
-  it("halts at a package that insists on an answer, and shows its output as text", async () => {
+  it("halts at a package that insists on an answer, and shows its output as text", {
+    tags: "long",
+  }, async () => {
     await publish("web-1", 3);
     const output = await cli(1, "patch", "web", "--yes");
     expect(output).toContain("apt-get exited with code 100. It seems to have asked a question");
@@ -206,7 +197,7 @@ describe.skipIf(process.getuid?.() !== 0)("patching", { timeout: 1_200_000 }, ()
     await startAgain("web-1");
   });
 
-  it("halts at an update that hangs, and leaves it to the admin to stop", async () => {
+  it("halts at an update that hangs, and leaves it to the admin to stop", { tags: "long" }, async () => {
     await publish("web-3", 4);
     await sh("web-3", "touch /srv/hold-update; rm -f /srv/updates");
     const output = await cli(1, "patch", "web-3", "--update-timeout", "3s", "--yes");
@@ -235,7 +226,7 @@ describe.skipIf(process.getuid?.() !== 0)("patching", { timeout: 1_200_000 }, ()
     await startAgain("web-2");
   });
 
-  it("halts at a machine that does not come back", async () => {
+  it("halts at a machine that does not come back", { tags: "long" }, async () => {
     for (const node of webHosts) await addScript(node, "strand", "systemctl disable bulkhead-agent");
     const options = ["--script", "strand", "--reboot", "always", "--health-timeout", "60s", "--yes"];
     expect(await cli(1, "patch", "web", ...options)).toContain("web-1 did not come back within 60 s");

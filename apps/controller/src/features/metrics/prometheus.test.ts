@@ -1,4 +1,4 @@
-/** Runs Debian's Prometheus with the manual's configuration, alert rules and dashboard queries. Part of `npm test -- --long`. */
+/** Runs Debian's Prometheus with the manual's configuration, alert rules and dashboard queries. */
 import { execFileSync } from "node:child_process";
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

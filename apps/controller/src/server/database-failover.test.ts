@@ -1,4 +1,4 @@
-/** A controller process on a real primary and standby. Part of `npm test -- --long`. */
+/** A controller process on a real primary and standby. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

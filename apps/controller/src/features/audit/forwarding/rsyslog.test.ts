@@ -1,6 +1,6 @@
 /**
  * Debian's rsyslog with each TLS driver and authentication mode: it stores every event that counts as delivered, and a refused client is
- * reported. Part of `npm test -- --long`.
+ * reported.
  */
 import "reflect-metadata";
 import { execFileSync } from "node:child_process";
