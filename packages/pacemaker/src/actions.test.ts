@@ -70,3 +70,31 @@ it.each([102, 1, null])("does not read a failed query as an absent attribute (%s
   await expect(actions.isRequested("sql.db", "db-1")).rejects.toThrow("not connected");
   await expect(actions.detectColdStart()).rejects.toThrow("not connected");
 });
+
+it.each([false, true])(
+  "sends a request before it counts as taken (taken at once: %s)",
+  async (isTakenAtOnce) => {
+    const attributes = new Map<string, string>();
+    const underway: [name: string, value: string][] = [];
+    const delivered: string[] = [];
+    let queries = 0;
+    const actions = createActions({
+      run: async (_command, args) => {
+        const name = args[args.indexOf("--name") + 1] ?? "";
+        if (args.includes("--update")) underway.push([name, args.at(-1) ?? ""]);
+        // Like Pacemaker, this applies updates in order, but some time after the call has returned.
+        else if (++queries % 3 === 0)
+          for (const [key, value] of underway.splice(0, 1)) {
+            delivered.push(value);
+            if (!(isTakenAtOnce && value === "check")) attributes.set(key, value);
+          }
+        return { ...well, stdout: ` value="${attributes.get(name) ?? "(null)"}"` };
+      },
+      cib: () => Promise.reject(new Error("not asked")),
+      edit: () => Promise.resolve(),
+    });
+    await actions.request("sql.db", "db-1", "check");
+    expect(delivered).toContain("check");
+    expect(await actions.isRequested("sql.db", "db-1")).toBe(!isTakenAtOnce);
+  },
+);

@@ -4,6 +4,7 @@
  */
 
 import { retryAttribute } from "@bulkhead/core/mscs";
+import { queryAttribute, reported, request } from "./attributes.ts";
 import {
   hasNodeAttribute,
   isBanned,
@@ -103,11 +104,7 @@ export function createActions(tools: ActionTools) {
       await executeOk(run, ["attrd_updater", "--name", retryAttribute(id), ...change]);
     },
     /** Leaves a request for the resource agent on a node, which removes it when it acts. Null withdraws it. */
-    async request(id: string, node: string, verb: string | null) {
-      const change = verb === null ? ["--delete"] : ["--update", verb];
-      const attribute = ["--private", "--node", node, "--name", `bulkhead-request-${id}`];
-      await executeOk(run, ["attrd_updater", ...attribute, ...change]);
-    },
+    request: (id: string, node: string, verb: string | null) => request(run, { id, node }, verb),
     isRequested: async (id: string, node: string) => (await reported(run, { id, node }, "request")) !== "",
     reported: (id: string, node: string, kind: string) => reported(run, { id, node }, kind),
     /** Moves all groups off the node and keeps new ones from starting there. */
@@ -229,27 +226,4 @@ async function banFromPaused(
 function withResumed(cib: XmlElement, node: string): XmlElement {
   const active = withNodeAttribute(cib, node, { name: standby, value: null });
   return withoutBans(withNodeAttribute(active, node, { name: pauseAttribute, value: null }), node);
-}
-
-/** The attribute `bulkhead-KIND-ID`, or an empty string. Unlike the CIB, this is never behind the resource agent. */
-async function reported(
-  run: Execute,
-  { id, node }: { id: string; node: string },
-  kind: string,
-): Promise<string> {
-  const output = await queryAttribute(run, ["--node", node, "--name", `bulkhead-${kind}-${id}`]);
-  const value = / value="(.*)"/.exec(output)?.[1] ?? "";
-  // Pacemaker 3 escapes quotes.
-  return value === "(null)" ? "" : value.replaceAll('\\"', '"');
-}
-
-/** attrd_updater's exit code if no node has the attribute: 105 in early releases of Pacemaker 2.1, and 78 in 2.1.5 and 3. */
-const absentExits = new Set<number | null>([78, 105]);
-
-/** An absent attribute has no output. Any other failure rejects, because it says nothing about the value. */
-function queryAttribute(run: Execute, args: readonly string[]): Promise<string> {
-  return executeOk(run, ["attrd_updater", "--query", ...args]).catch((error: unknown) => {
-    if (error instanceof PacemakerError && absentExits.has(error.code)) return "";
-    throw error;
-  });
 }
