@@ -60,6 +60,18 @@ async function diverge() {
   await switchOver();
 }
 
+/** Runs `work` while clients have all of the primary's connections but the three for superusers. */
+async function withoutFreeConnections(work: () => Promise<void>) {
+  await run(
+    primary,
+    `printf '%s\\n' '\\sleep 600 s' >idle.sql; clients=$(($(psql -XAt shop -c 'SHOW max_connections') - 3))
+    pgbench -n -c $clients -f idle.sql shop >/dev/null 2>&1 & echo $! >clients`,
+  );
+  const free = `SELECT current_setting('max_connections')::int - count(*) FROM pg_stat_activity WHERE application_name = 'pgbench'`;
+  await expect.poll(() => sql(primary, free), { timeout: 60_000 }).toBe("3");
+  await work().finally(() => run(primary, "kill $(cat clients)"));
+}
+
 async function recopy() {
   const before = await copies();
   replica.request("recopy");
@@ -118,6 +130,32 @@ describe.skipIf(!canRunNodes)("replicated PostgreSQL and its admin", { timeout: 
     expect(await sql(replica, "TABLE unacknowledged")).toContain("does not exist");
     expect(await copies()).toBe(before);
     await configure("statement_timeout = 0");
+  });
+
+  describe("while clients have every connection", () => {
+    it("rejoins after a switchover", async () => {
+      await switchOver();
+      await withoutFreeConnections(synchronous);
+    });
+
+    it("waits for a connection to rewind, and says so", async () => {
+      await diverge();
+      const before = await copies();
+      await withoutFreeConnections(async () => {
+        await afterChecks(replicaState).toContain("has a free connection");
+      });
+      await synchronous();
+      expect(await copies()).toBe(before);
+    });
+
+    it("copies instead in strict mode, where their commits wait for the replica", async () => {
+      await diverge();
+      const before = await copies();
+      replica.configure("strict", "yes");
+      await withoutFreeConnections(synchronous);
+      replica.configure("strict", "no");
+      expect(await copies()).toBe(before + 1);
+    });
   });
 
   it("ignores the timeline that a restored copy has archived", async () => {

@@ -12,8 +12,19 @@ retry_later() {
   exit
 }
 
+# Clients can have every connection, for good if their commits wait for this node. WAL senders have their own, and run
+# simple queries too. Sets $refusal to the reason if it needed one.
 ask_primary() {
-  said=$(as_user timeout --foreground 60 "$programs/psql" -XqAtw -F ' ' -v ON_ERROR_STOP=1 -d "$connection" -c "$1" 2>&1)
+  refusal=''
+  ask_through "$connection" "$1" && return
+  # 2: no connection
+  [ $? = 2 ] || return 1
+  refusal=$(words)
+  ask_through "$connection replication=database" "$1"
+}
+
+ask_through() {
+  said=$(as_user timeout --foreground 60 "$programs/psql" -XqAtw -F ' ' -v ON_ERROR_STOP=1 -d "$1" -c "$2" 2>&1)
 }
 
 rejoin() {
@@ -76,8 +87,13 @@ compare_timelines() {
     history=broken
   elif [ "$replayed" -le "$said" ]; then
     history=follows
-  elif [ "$checkpoint_timeline" = "$timeline" ]; then
-    history=diverged
+  elif [ -z "$refusal" ]; then
+    [ "$checkpoint_timeline" != "$timeline" ] || history=diverged
+  elif [ "$OCF_RESKEY_strict" = yes ]; then
+    # pg_rewind needs an ordinary connection, and none becomes free before this node is a replica.
+    history=broken
+  else
+    give_up "$me cannot be rewound until the primary on $peer has a free connection: $refusal"
   fi
 }
 

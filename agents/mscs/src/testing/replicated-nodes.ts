@@ -22,6 +22,8 @@ export interface ReplicatedNode {
   /** Runs a script as postgres in the node's directory, and resolves with its output. */
   admin(script: string): Promise<string>;
   attribute(name: string): string;
+  /** Sets a parameter of the resource for all later calls. */
+  configure(name: string, value: string): void;
   /** Leaves the request of an admin's command for the next check. */
   request(verb: string): void;
 }
@@ -78,6 +80,7 @@ function nodeIn(home: string, number: number): ReplicatedNode {
       const user = "setpriv --reuid postgres --regid postgres --init-groups";
       return (await sh(`${enter} ${user} sh -ec "$SCRIPT"`, { ...env, SCRIPT: script })).output;
     },
+    configure: (parameter, value) => void Object.assign(env, { [`OCF_RESKEY_${parameter}`]: value }),
     request: (verb) => writeFileSync(`${env.ATTRIBUTES}/bulkhead-request-sql.db@${name}`, verb),
     attribute(kind) {
       const file = `${env.ATTRIBUTES}/bulkhead-${kind}-sql.db@${name}`;
