@@ -23,6 +23,7 @@ const usage = `Usage: npm test -- [options]
   --ci          run the parts that CI adds to the quick check
   --long        run all parts with their long tests, at full size and with every version (several hours)
   --only LIST   run these parts, comma separated
+  --grep REGEX  run only the tests with a matching name (static checks and browser tests are not filtered)
   --keep        keep the data directories and logs
   --help        show this help
 
@@ -38,14 +39,21 @@ ${partsOf("long")}
 
 interface Options {
   selected: readonly Part[];
+  grep: string;
   keep: boolean;
   long: boolean;
 }
 
 function readOptions(): Options {
   const flag = { type: "boolean", default: false } as const;
-  const options = { only: { type: "string" }, ci: flag, long: flag, keep: flag } as const;
-  const { only, ci, long, keep } = parseArgumentsOrHelp(options, usage);
+  const options = {
+    only: { type: "string" },
+    grep: { type: "string", default: "" },
+    ci: flag,
+    long: flag,
+    keep: flag,
+  } as const;
+  const { only, grep, ci, long, keep } = parseArgumentsOrHelp(options, usage);
   const known = parts.map(({ name }) => name);
   const unknown = only?.split(",").filter((name) => !known.includes(name)) ?? [];
   if (unknown.length > 0)
@@ -56,7 +64,7 @@ function readOptions(): Options {
     );
   const isSelected = ({ name, level }: Part) =>
     only?.split(",").includes(name) ?? (long || level === (ci ? "ci" : "quick"));
-  return { selected: parts.filter(isSelected), keep, long };
+  return { selected: parts.filter(isSelected), grep, keep, long };
 }
 
 /** A part that throws has failed, and the next one still runs. Resolves with its line in the summary. */
@@ -76,8 +84,8 @@ async function runPart(run: TestRun, part: Part): Promise<string> {
 }
 
 async function main(): Promise<number> {
-  const { selected, keep, long } = readOptions();
-  const run = new TestRun(long);
+  const { selected, grep, keep, long } = readOptions();
+  const run = new TestRun({ isLong: long, grep });
   const cleanUp = async () => {
     await run.system?.stop(60_000);
     if (keep) print(`\n  Data and logs are in ${run.work}.`);

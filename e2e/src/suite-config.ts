@@ -1,15 +1,24 @@
-/** The Vitest configuration of test files that share one lab. They run one at a time, because they cut cables and power. */
+/** The Vitest configuration of a folder of end-to-end tests. Its files run one at a time, because they cut cables and power. */
 import { defineConfig, type ViteUserConfig } from "vitest/config";
 
-/** Every wait has its own timeout with a specific message. `timeoutMs` only catches anything else that hangs. */
-export function labConfig(root: string, timeoutMs: number): ViteUserConfig {
+export const tags = [{ name: "long", description: "Runs only with `npm test -- --long`." }];
+
+interface SuiteOptions {
+  /** Every wait has its own timeout with a specific message. This one only catches anything else that hangs. */
+  timeoutMs: number;
+  /** Each test depends on the previous one, so the first failure ends the run. */
+  isSequence?: boolean;
+}
+
+export function suiteConfig(root: string, { timeoutMs, isSequence = false }: SuiteOptions): ViteUserConfig {
   return defineConfig({
     test: {
       root,
       include: ["*.test.ts"],
       exclude: process.env["BULKHEAD_LONG"] === "1" ? [] : ["*.long.test.ts"],
-      tags: [{ name: "long", description: "Runs only with `npm test -- --long`." }],
+      tags,
       fileParallelism: false,
+      bail: isSequence ? 1 : 0,
       testTimeout: timeoutMs,
       hookTimeout: timeoutMs,
     },

@@ -56,7 +56,7 @@ function writeReport(report: object): string {
 
 test("lists each failure with its reason on one line", () => {
   const tally = new Tally();
-  assert.ok(tally.vitest(writeReport(reports.vitest), "long"));
+  assert.ok(tally.vitest(writeReport(reports.vitest), ({ tags }) => !tags.includes("long")));
   assert.ok(tally.playwright(writeReport(reports.playwright)));
   assert.equal(tally.passed, 2);
   assert.deepEqual(tally.skipped, ["example.test.ts > needs root"]);

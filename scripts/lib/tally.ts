@@ -2,7 +2,7 @@
 import fs from "node:fs";
 import { stripVTControlCharacters } from "node:util";
 import type { JSONReport, JSONReportSuite } from "@playwright/test/reporter";
-import type { JsonTestResults } from "vitest/reporters";
+import type { JsonAssertionResult, JsonTestResults } from "vitest/reporters";
 
 const playwrightStatus = { expected: "passed", flaky: "passed", skipped: "skipped", unexpected: "failed" };
 
@@ -26,17 +26,17 @@ export class Tally {
   }
 
   /**
-   * Counts a Vitest JSON report, except for the tests whose tag the run left out. Returns false if there is none, which means
-   * that the run itself failed.
+   * Counts a Vitest JSON report. Returns false if there is none, which means that the run itself failed. Vitest also reports
+   * the tests that were not selected as skipped.
    */
-  vitest(file: string, omittedTag: string | null = null): boolean {
+  vitest(file: string, isSelected: (test: JsonAssertionResult) => boolean = () => true): boolean {
     const report = readJson(file) as Partial<JsonTestResults> | null;
     if (report === null) return false;
     for (const suite of report.testResults ?? []) {
       // A file also fails if it cannot be loaded, or in a hook.
       if (suite.status === "failed" && suite.assertionResults.every(({ status }) => status !== "failed"))
         this.failed.push(`${short(suite.name)}: ${firstLine(suite.message) || "a hook failed"}`);
-      for (const test of suite.assertionResults.filter(({ tags }) => !tags.includes(omittedTag ?? "")))
+      for (const test of suite.assertionResults.filter((one) => one.status !== "skipped" || isSelected(one)))
         this.#count(
           test.status,
           `${short(suite.name)} > ${test.fullName}`,

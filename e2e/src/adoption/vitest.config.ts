@@ -1,6 +1,4 @@
 /** Needs a lab that was started with `--pairs by-hand`. Run by `npm test -- --only adoption`. */
-import { defineConfig } from "vitest/config";
+import { suiteConfig } from "../suite-config.ts";
 
-export default defineConfig({
-  test: { root: import.meta.dirname, include: ["*.test.ts"], testTimeout: 900_000, hookTimeout: 600_000 },
-});
+export default suiteConfig(import.meta.dirname, { timeoutMs: 900_000 });

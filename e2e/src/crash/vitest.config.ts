@@ -1,6 +1,4 @@
 /** Kills the controller, which `npm start` would not survive, so it has a lab of its own. Run by `npm test -- --only machines`. */
-import { defineConfig } from "vitest/config";
+import { suiteConfig } from "../suite-config.ts";
 
-export default defineConfig({
-  test: { root: import.meta.dirname, include: ["*.test.ts"], testTimeout: 300_000, hookTimeout: 600_000 },
-});
+export default suiteConfig(import.meta.dirname, { timeoutMs: 600_000 });

@@ -9,7 +9,13 @@ import { Background } from "../machines/background.ts";
 import { bareSystem } from "../machines/bare-system.ts";
 import { nextRelease } from "../machines/next-release.ts";
 import { checkout, command, nginxSite } from "../machines/readme.ts";
-import { expectSuccess, runInTerminal, setUpWebServer, startRequests } from "../machines/steps.ts";
+import {
+  expectSuccess,
+  installPackages,
+  runInTerminal,
+  setUpWebServer,
+  startRequests,
+} from "../machines/steps.ts";
 import { inNode, lab, labData, type ProcessResult, runProgram, until, vip } from "../system.ts";
 
 const suite = process.env["BULKHEAD_SUITE"] ?? "trixie";
@@ -81,7 +87,7 @@ describe(`an installed controller on ${suite}`, () => {
     await machines.waitForLine('"ready":true');
     const all = [first, second, standby, ...hosts];
     await Promise.all(all.map((node) => inNode(node, ["systemctl", "is-system-running", "--wait"])));
-    await Promise.all(hosts.map((node) => runOn(node, `${command(/^apt-get install .*nftables/)} --yes`)));
+    await Promise.all(hosts.map((node) => installPackages(node, "front", suite)));
     await Promise.all(hosts.map(setUpWebServer));
   });
   afterAll(() => machines.stop());

@@ -1,5 +1,5 @@
 /**
- * Runs two faults of the matrix (docs/lab.md). No resource may be active on both nodes, no acknowledged write may be lost, and the
+ * Runs three faults of the matrix (docs/lab.md). No resource may be active on both nodes, no acknowledged write may be lost, and the
  * groups must recover. `npm run faults:mscs` runs all faults, several times each.
  */
 import { afterAll, describe, expect, it } from "vitest";
@@ -11,7 +11,7 @@ import { tiers } from "../system.ts";
 describe.skipIf(!tiers.includes("back"))("pair faults", () => {
   afterAll(restoreLab);
 
-  it.each(["postgres", "cut-all"])("%s", async (name) => {
+  it.each(["postgres", "cut-all", "freeze"])("%s", async (name) => {
     const fault = faults.find((item) => item.name === name);
     if (fault === undefined) throw new Error(`Unknown fault '${name}'.`);
     const result = await runRound(fault, { round: 1, hasQueue: await hasBroker() });

@@ -1,5 +1,6 @@
 /** The Vitest configuration of test files that each start a controller and machines of their own. */
 import { defineConfig, type ViteUserConfig } from "vitest/config";
+import { tags } from "../suite-config.ts";
 
 /** Runs the files one after the other, each in new data directories. */
 export function sequenceConfig(root: string, files: readonly string[]): ViteUserConfig {
@@ -17,9 +18,10 @@ export function sequenceConfig(root: string, files: readonly string[]): ViteUser
       env: directories(index),
       sequence: { groupOrder: index + 1 },
       bail,
+      tags,
       testTimeout: 600_000,
       hookTimeout: 600_000,
     },
   }));
-  return defineConfig({ test: { root, bail, projects } });
+  return defineConfig({ test: { root, bail, tags, projects } });
 }

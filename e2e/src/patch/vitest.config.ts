@@ -1,4 +1,4 @@
 /** Kills the controller, so it starts a lab of its own. Run by `npm test -- --only patch`. */
-import { labConfig } from "../lab-config.ts";
+import { suiteConfig } from "../suite-config.ts";
 
-export default labConfig(import.meta.dirname, 1_200_000);
+export default suiteConfig(import.meta.dirname, { timeoutMs: 1_200_000 });

@@ -1,4 +1,4 @@
 /** Needs a lab that was started with `--pairs replicated`, and erases its database. Run by `npm test -- --only postgresql`. */
-import { labConfig } from "../lab-config.ts";
+import { suiteConfig } from "../suite-config.ts";
 
-export default labConfig(import.meta.dirname, 900_000);
+export default suiteConfig(import.meta.dirname, { timeoutMs: 900_000 });

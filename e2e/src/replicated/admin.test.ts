@@ -70,6 +70,8 @@ describe("a replica whose replay", () => {
   };
 
   it.each(Object.entries(holdUp))("%s takes no move, but takes over with every row", async (cause, begin) => {
+    // A former primary ignores the delay until its server restarts.
+    if (cause === "is delayed") await restart();
     const started = await startTime(primary);
     await begin();
     expect(await refusal("move", "data:sql")).toContain(cause);
@@ -78,7 +80,7 @@ describe("a replica whose replay", () => {
     await expectTakeover({ primary, replica });
   });
 
-  it("hangs is named, and takes over with every row", async () => {
+  it("hangs is named, and takes over with every row", { tags: "long" }, async () => {
     await sh(replica, "pkill -STOP -f '^postgres: .*startup'");
     expect(await commits(unique())).toBe(true);
     await expectUnprotected("makes no progress");
@@ -129,7 +131,7 @@ describe("commits continue without the replica", () => {
     expect(await sql(primary, settings)).toBe(before);
   });
 
-  it("while postgresql.auto.conf has a typo", async () => {
+  it("while postgresql.auto.conf has a typo", { tags: "long" }, async () => {
     await asAdmin(primary, "echo 'work_mem = 8 MB' >>$data/postgresql.auto.conf");
     await expectUnprotected("postgresql.auto.conf");
     await lose(replica);
@@ -165,7 +167,7 @@ describe("commits continue without the replica", () => {
   });
 });
 
-it("names a replica that refuses the check, and promotes it without a login", async () => {
+it("names a replica that refuses the check, and promotes it without a login", { tags: "long" }, async () => {
   await askForPassword(replica);
   await expectUnprotected("no password supplied");
   await expectTakeover({ primary, replica });
@@ -182,7 +184,7 @@ describe("a restart", () => {
     for (const node of nodes) await expect.poll(() => sql(node, "SHOW max_connections"), patience).toBe("40");
   });
 
-  it("raises the replica's limits if only the primary has higher ones", async () => {
+  it("raises the replica's limits if only the primary has higher ones", { tags: "long" }, async () => {
     await configure([primary], "max_connections = 90\nmax_prepared_transactions = 5");
     await mscs("restart", "data:sql/db");
     await expect.poll(() => instance(replica), patience).toMatchObject({ replication: "synchronous" });
@@ -205,7 +207,7 @@ describe("a restart", () => {
     expect(await startTime(primary)).toBe(started);
   });
 
-  it("with pg_ctl on either node loses nothing", async () => {
+  it("with pg_ctl on either node loses nothing", { tags: "long" }, async () => {
     await whileWriting(async () => {
       for (const node of [replica, primary]) {
         await asAdmin(node, "pg_ctl -s -W -l /dev/null -D $data restart || true");
@@ -216,7 +218,7 @@ describe("a restart", () => {
   });
 });
 
-it("closes the gap in the archive that a move leaves while archiving fails", async () => {
+it("closes the gap in the archive that a move leaves while archiving fails", { tags: "long" }, async () => {
   for (const node of nodes)
     await asAdmin(node, `echo "ARCHIVE = '${scratch}/the archive' # a comment" >$etc/environment`);
   await configure(nodes, `archive_mode = on\narchive_command = 'gzip -1 <%p >"$ARCHIVE/%f"'`);
@@ -233,14 +235,14 @@ it("closes the gap in the archive that a move leaves while archiving fails", asy
   await mscs("restart", "data:sql/db");
 });
 
-it("does not wait for an unreachable archive in a takeover", async () => {
+it("does not wait for an unreachable archive in a takeover", { tags: "long" }, async () => {
   await configure(nodes, `restore_command = 'while [ -e ${scratch}/hangs ]; do sleep 1; done; false'`);
   await restart();
   await sh(replica, `touch ${scratch}/hangs`);
   await expectTakeover({ primary, replica });
 });
 
-it("keeps a working replica if there is no room for a new copy", async () => {
+it("keeps a working replica if there is no room for a new copy", { tags: "long" }, async () => {
   const started = await startTime(replica);
   await sh(replica, `fallocate -l $(($(stat -f -c '%a * %S' ${scratch}) - 70 * 1048576)) ${scratch}/filler`);
   expect(await refusal("recopy", "data:sql/db", "--yes")).toContain("MB free");
@@ -264,13 +266,18 @@ describe("options", () => {
     await expect.poll(owner, patience).toBe(replica);
     await expect.poll(serviceStatus, patience).toMatch(/down.*strict mode needs the replica/s);
     expect(await commits(unique(), 5)).toBe(false);
+    // Clients that give up and try again leave their waiting commits behind.
+    const insert = "timeout 2 psql -h 10.77.0.50 -U shop -c 'INSERT INTO visits VALUES (random(), 1)'";
+    await expect
+      .poll(() => sh("client", `for i in $(seq 20); do ${insert} 2>&1 & done; wait`), patience)
+      .toContain("connection slots");
     await heal(primary);
     await protectedPair();
     expect(await commits(unique())).toBe(true);
     await setOptions("");
   });
 
-  it("tlsCaFile accepts only the primary's certificate", async () => {
+  it("tlsCaFile accepts only the primary's certificate", { tags: "long" }, async () => {
     const certificate = (name: string) =>
       asAdmin(
         primary,

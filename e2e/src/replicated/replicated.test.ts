@@ -104,7 +104,7 @@ describe("failover", () => {
     expect(await keptData(primary)).toBe("");
   });
 
-  it("continues without a hanging replica", async () => {
+  it("continues without a hanging replica", { tags: "long" }, async () => {
     const { primary, replica } = await protectedPair();
     await whileWriting(async () => {
       await lab({ verb: "kill-process", node: replica, name: "postgres", signal: "SIGSTOP" });
@@ -113,7 +113,9 @@ describe("failover", () => {
     });
   });
 
-  it("is protected again after Pacemaker's controller has restarted on the replica", async () => {
+  it("is protected again after Pacemaker's controller has restarted on the replica", {
+    tags: "long",
+  }, async () => {
     const { replica } = await protectedPair();
     const before = await sh(replica, "pidof pacemaker-controld");
     await lab({ verb: "kill-process", node: replica, name: "pacemaker-controld" });
@@ -128,7 +130,7 @@ describe("failover", () => {
     await protectedPair();
   });
 
-  it("replaces a replica that was promoted by hand", async () => {
+  it("replaces a replica that was promoted by hand", { tags: "long" }, async () => {
     const { primary, replica } = await protectedPair();
     await sql(replica, "SELECT pg_promote(false)");
     await expect.poll(() => keptData(replica), patience).not.toBe("");
@@ -136,7 +138,7 @@ describe("failover", () => {
   });
 });
 
-describe("an evicted primary", () => {
+describe("an evicted primary", { tags: "long" }, () => {
   it("hands over, runs nothing, and is the replica after a rebuild", async () => {
     const { primary, replica } = await protectedPair();
     await whileWriting(async () => {
@@ -182,7 +184,9 @@ describe("nodes that return in the wrong order", () => {
     await expect.poll(() => sh(primary, ownStart).catch(String), patience).toBe("t");
   });
 
-  it("promotes an outdated replica only on a confirmed command, and keeps the other's data", async () => {
+  it("promotes an outdated replica only on a confirmed command, and keeps the other's data", {
+    tags: "long",
+  }, async () => {
     const { primary, replica } = await strandReplica("sacrificed");
     const loss = `Every commit that ${primary} acknowledged after it lost contact with ${replica} is lost`;
     await expect.poll(async () => (await instance(replica))?.loss, patience).toContain(loss);
@@ -200,7 +204,7 @@ describe("nodes that return in the wrong order", () => {
   });
 });
 
-describe("bad input", () => {
+describe("bad input", { tags: "long" }, () => {
   it("does not touch data that is already on the replica until it is told to", async () => {
     const { replica } = await protectedPair();
     await changeReplica(
@@ -310,7 +314,7 @@ describe("bad input", () => {
   });
 });
 
-describe("an asynchronous replica", () => {
+describe("an asynchronous replica", { tags: "long" }, () => {
   it("takes over in a switchover, but not after a failure", async () => {
     const setMode = (line: string) =>
       applyEdited((yaml) => yaml.replace(/type: replicatedPostgresql(, synchronous: false)?/, line));

@@ -1,4 +1,4 @@
 /** The real pass of the quick check. Needs the default lab. */
-import { labConfig } from "../lab-config.ts";
+import { suiteConfig } from "../suite-config.ts";
 
-export default labConfig(import.meta.dirname, 300_000);
+export default suiteConfig(import.meta.dirname, { timeoutMs: 300_000 });

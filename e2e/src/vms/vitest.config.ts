@@ -1,14 +1,4 @@
 /** Tests on virtual machines. Run by `npm test -- --long` through `main.ts`. */
-import { defineConfig } from "vitest/config";
+import { suiteConfig } from "../suite-config.ts";
 
-export default defineConfig({
-  test: {
-    root: import.meta.dirname,
-    include: ["*.test.ts"],
-    fileParallelism: false,
-    // Each test depends on the previous one.
-    bail: 1,
-    testTimeout: 1_800_000,
-    hookTimeout: 1_800_000,
-  },
-});
+export default suiteConfig(import.meta.dirname, { timeoutMs: 1_800_000, isSequence: true });

@@ -37,7 +37,7 @@ export function runSuite(run: TestRun, folder: string, options: VitestOptions): 
 }
 
 async function vitest(
-  { tally, work, isLong }: TestRun,
+  { tally, work, isLong, grep }: TestRun,
   { name, args, env = {}, wrapper = [], inBackground = false }: VitestCall,
 ): Promise<void> {
   const file = path.join(fs.mkdtempSync(path.join(work, "vitest-")), "report.json");
@@ -49,6 +49,7 @@ async function vitest(
     "--reporter=json",
     `--outputFile.json=${file}`,
     ...(isLong ? [] : ["--tags-filter=!long"]),
+    ...(grep === "" ? [] : [`--testNamePattern=${grep}`]),
   ];
   const options = { cwd: root, inherit: !inBackground, env };
   const { code, output } = await (inBackground
@@ -56,7 +57,10 @@ async function vitest(
     : attempt(runtimeNode(), argv, options));
   if (inBackground && code !== 0) print(output);
   const failedBefore = tally.failed.length;
-  const hasReport = tally.vitest(file, isLong ? null : "long");
+  const hasReport = tally.vitest(
+    file,
+    ({ tags, fullName }) => (isLong || !tags.includes("long")) && new RegExp(grep).test(fullName),
+  );
   if (!hasReport || (code !== 0 && tally.failed.length === failedBefore))
     tally.fail(name, `Vitest exited with ${code}`);
 }

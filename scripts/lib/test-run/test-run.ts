@@ -11,13 +11,16 @@ export class TestRun {
   readonly tally = new Tally();
   /** Whether the tests run at full size, and include the long ones. */
   readonly isLong: boolean;
+  /** A regular expression for the names of the Vitest tests to run; empty = all. */
+  readonly grep: string;
   /** A temporary directory. */
   readonly work: string;
   /** The product under test, while it runs. */
   system: Child | null = null;
   #machine: Promise<LabCheck> | undefined;
 
-  constructor(isLong: boolean) {
+  constructor({ isLong, grep }: Pick<TestRun, "isLong" | "grep">) {
+    this.grep = grep;
     this.isLong = isLong;
     const temporary = fs.existsSync("/var/tmp") ? "/var/tmp" : os.tmpdir();
     this.work = fs.mkdtempSync(path.join(temporary, "bulkhead-test-"));
