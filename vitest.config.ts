@@ -7,20 +7,22 @@ const all = ["{agents,apps,packages}/*/src/**/*.{test,fuzz}.ts", "scripts/**/*.t
 const long = process.env["BULKHEAD_LONG"] === "1" ? [] : ["**/*.long.test.ts"];
 const never = ["**/node_modules/**", "**/out/**", "**/dist/**", ...long];
 
-/** Tests that start whole programs, resource agents or namespaces. CI runs them after the quick check. */
+/** Tests that start a whole controller, other programs or resource agents. CI runs them after the quick check. */
 const integration = [
-  "{agents,packages}/*/src/**/*.{lab,lab.long}.test.ts",
+  ...globSync("apps/controller/src/**/*.test.ts", { cwd: root }).filter((file) =>
+    /\/(rig|story|controller-process)\.ts"/.test(readFileSync(`${root}/${file}`, "utf8")),
+  ),
   "agents/mscs/src/ocf-!(replicated-rules).test.ts",
-  "agents/mscs/src/readiness/postgres/collector.test.ts",
+  "agents/mscs/src/{operations/operations,readiness/postgres/collector}.test.ts",
   "agents/node/src/{await-drained,bundle,install,local-commands}.test.ts",
-  "apps/controller/src/**/{backup,prometheus,rsyslog}.test.ts",
-  "apps/lab/src/lab.test.ts",
   "packages/db/src/connection/psql.test.ts",
   "packages/pacemaker/src/cib/schedule-clones.test.ts",
+];
+/** Integration tests that need a fresh process. Most of them create namespaces. */
+const integrationAlone = [
+  "{agents,packages}/*/src/**/*.{lab,lab.long}.test.ts",
+  "apps/lab/src/lab.test.ts",
   "scripts/{bootstrap,package,start}.test.ts",
-  ...globSync("apps/controller/src/**/*.test.ts", { cwd: root }).filter((file) =>
-    /\/(command-line|controller-process)\.ts"/.test(readFileSync(`${root}/${file}`, "utf8")),
-  ),
 ];
 
 /** These only compute, so CPU speed cannot affect their results. They run at low priority beside the lab. */
@@ -33,7 +35,7 @@ const simulation = [
 
 /** Tests that need a fresh process, because they change its state or leave a lot of garbage behind. */
 const alone = [
-  "{agents,packages}/*/src/**/*.{lab,db,lab.long}.test.ts",
+  "packages/db/src/**/*.db.test.ts",
   "apps/{cli,lab}/src/**/*.test.ts",
   "packages/net/src/proxy.test.ts",
   "scripts/**/*.test.ts",
@@ -45,7 +47,8 @@ const experimental = { viteModuleRunner: false, nodeLoader: false };
 
 /** A file belongs to the first project that includes it. Files that share a process load their imports only once. */
 const projects = [
-  { name: "integration", include: integration, experimental },
+  { name: "integration alone", include: integrationAlone, experimental },
+  { name: "integration", include: integration, experimental, isolate: false },
   { name: "simulation", include: simulation, experimental, isolate: false, testTimeout: 600_000 },
   { name: "unit alone", include: alone, experimental },
   { name: "unit with JSX", include: withJsx, isolate: false },

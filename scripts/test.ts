@@ -105,7 +105,8 @@ async function main(): Promise<number> {
     for (const part of selected) {
       throwIfInterrupted();
       started.push(runPart(run, part));
-      if (!part.inBackground) await Promise.all(started);
+      // The long tests need the whole machine.
+      if (long || !part.isBesideNext) await Promise.all(started);
     }
   } catch (error) {
     if (interrupted()) throw error;

@@ -224,19 +224,20 @@ describe.skipIf(!canBuildSegments()).each(modes)("%s", (mode) => {
     await client.ask("drop");
   });
 
-  test.runIf(mode === "direct")("a new front host announces itself", async () => {
-    segment.sw("ip link set one down");
-    await hosts[1]!.ask(
-      "set",
-      { ...planeOf(mode, hosts, { index: 1, front: 1 }), tables: [allOwned()] },
-      60_000,
-    );
-    await until("the client to know the new front host", () =>
-      [vip4, vip6].every((vip) => neighbor(vip) === hosts[1]!.mac),
-    );
-    expect(await client.ask("dial", vip6, 80, { count: 5 })).toEqual({ two: 5 });
-    segment.sw("ip link set one up");
-  });
+  if (mode === "direct")
+    test("a new front host announces itself", async () => {
+      segment.sw("ip link set one down");
+      await hosts[1]!.ask(
+        "set",
+        { ...planeOf(mode, hosts, { index: 1, front: 1 }), tables: [allOwned()] },
+        60_000,
+      );
+      await until("the client to know the new front host", () =>
+        [vip4, vip6].every((vip) => neighbor(vip) === hosts[1]!.mac),
+      );
+      expect(await client.ask("dial", vip6, 80, { count: 5 })).toEqual({ two: 5 });
+      segment.sw("ip link set one up");
+    });
 
   test.each(modes.filter((other) => other !== mode))(
     "a client with confirmed entries follows a change to %s and back",

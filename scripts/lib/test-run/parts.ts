@@ -17,8 +17,8 @@ export interface Part {
   level: Level;
   /** What the machine must be able to run, or the part is skipped. */
   needs?: "front" | "back";
-  /** It only computes, so it runs beside the next part, which mostly waits. */
-  inBackground?: true;
+  /** It runs at the same time as the next part, because at least one of them mostly waits. */
+  isBesideNext?: true;
   run(run: TestRun): Promise<void>;
 }
 
@@ -32,11 +32,19 @@ export const parts: readonly Part[] = [
     name: "simulation",
     title: "Simulations and fuzzers",
     level: "quick",
-    inBackground: true,
+    isBesideNext: true,
     run: (run) => runProjects(run, "simulation", { inBackground: true }),
   },
   { name: "smoke", title: "The browser, the wall, packets and a failover", level: "quick", run: smoke },
   { name: "integration", title: "Programs, resource agents and namespaces", level: "ci", run: integration },
+  {
+    name: "upgrades",
+    title: "Upgrades from releases",
+    level: "ci",
+    needs: "back",
+    isBesideNext: true,
+    run: upgrades,
+  },
   {
     name: "replicated",
     title: "Replicated PostgreSQL",
@@ -45,6 +53,14 @@ export const parts: readonly Part[] = [
     run: (run) => inLab(run, "replicated", "replicated"),
   },
   { name: "lab", title: "Commands, faults and rollbacks in the lab", level: "ci", needs: "front", run: lab },
+  {
+    name: "machines",
+    title: "The README on fresh machines",
+    level: "ci",
+    needs: "back",
+    isBesideNext: true,
+    run: machines,
+  },
   { name: "browser", title: "The console", level: "ci", run: (run) => withConsole(run, runBrowser) },
   {
     name: "patch",
@@ -53,9 +69,7 @@ export const parts: readonly Part[] = [
     needs: "back",
     run: (run) => onOwnMachines(run, "patch", { sharesData: true }),
   },
-  { name: "machines", title: "The README on fresh machines", level: "ci", needs: "back", run: machines },
   { name: "package", title: "Packages, backups and a standby", level: "ci", needs: "back", run: packages },
-  { name: "upgrades", title: "Upgrades from releases", level: "ci", needs: "back", run: upgrades },
   {
     name: "postgresql",
     title: "PostgreSQL versions and guides",

@@ -55,6 +55,8 @@ it("brings back nodes, plan, keys, secrets and an unbroken audit log", async () 
   const nodes = await withFile("wx", (descriptor) => backUp(optionsOf(dataDir), { descriptor, passphrase }));
   expect(nodes).toBe(story.agents.size);
   const before = (await story.rig.query<Outputs["nodes"]["list"]>("nodes.list")).data;
+  // Deriving a key blocks this process, so a controller in it could not renew its database lock.
+  await story.rig.controller.stop();
 
   const other = join(directory, "other");
   const head = await withFile("r", (descriptor) => restore(optionsOf(other), { descriptor, passphrase }));

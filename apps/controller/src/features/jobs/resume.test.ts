@@ -144,9 +144,9 @@ it("an upgraded controller finishes the work that version 0.2 stored in a table,
       return { node, state: index === 0 ? "updating" : "open", at: startedAt, why: null };
     });
     await admin.query(`
-      drop table "JobStep", "Job";
+      drop table "JobOutput", "JobStep", "Job";
       alter table "Deployment" add column "halts" jsonb not null default '[]';
-      delete from _prisma_migrations where migration_name like '%_jobs';
+      delete from _prisma_migrations where migration_name like '%_jobs' or migration_name like '%_job_output';
       insert into "Setting" values ('agent-update', '${JSON.stringify({ release: newRelease(), nodes })}')`);
     const file = join(rig.dataDir, "secrets/cluster-secrets.json");
     const secrets = JSON.parse(await readFile(file, "utf8"));
