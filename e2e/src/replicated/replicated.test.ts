@@ -289,6 +289,16 @@ describe("bad input", { tags: "long" }, () => {
     });
   });
 
+  it("has its space back after the lab has healed it, even if it then loses power", async () => {
+    const { replica } = await protectedPair();
+    await lab({ verb: "fill", node: replica, path: "/var/lib/postgresql" });
+    await sh(replica, "sync -f /var/lib/postgresql");
+    await heal(replica);
+    await lab({ verb: "kill", node: replica });
+    // Fencing powers it on again, which unlike healing frees no space.
+    await protectedPair();
+  });
+
   it("switches over if the primary's disk is full", async () => {
     const { primary, replica } = await protectedPair();
     await whileWriting(async () => {

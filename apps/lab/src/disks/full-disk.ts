@@ -29,6 +29,9 @@ export async function fillDisk(exec: Exec, path: string): Promise<number> {
 
 /** Releases the allocated space on every file system that the node has mounted. */
 export async function emptyDisks(exec: Exec): Promise<void> {
-  const script = `for at in / /srv/* /tmp /run /var /var/lib/postgresql; do rm -f "$at/${fileName}"; done`;
+  // Without the sync, a power loss in the next seconds would bring the file back.
+  const script = `for at in / /srv/* /tmp /run /var /var/lib/postgresql; do
+    if rm "$at/${fileName}" 2>/dev/null; then sync -f "$at"; fi
+  done`;
   await exec(["sh", "-c", script]);
 }
