@@ -69,7 +69,11 @@ async function withoutFreeConnections(work: () => Promise<void>) {
   );
   const free = `SELECT current_setting('max_connections')::int - count(*) FROM pg_stat_activity WHERE application_name = 'pgbench'`;
   await expect.poll(() => sql(primary, free), { timeout: 60_000 }).toBe("3");
-  await work().finally(() => run(primary, "kill $(cat clients)"));
+  try {
+    await work();
+  } finally {
+    await run(primary, "kill $(cat clients)");
+  }
 }
 
 async function recopy() {

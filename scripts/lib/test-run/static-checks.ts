@@ -19,8 +19,12 @@ const turbo = (task: string, ...projects: string[]): Command => [
   task,
   ...projects.map((name) => `--filter=${name}`),
   "--output-logs=errors-only",
+  "--log-prefix=none",
   "--no-update-notifier",
 ];
+
+/** Empty lines, and what Turbo and npm print around a tool's output. */
+const noise = /^\s*($|•|> |cache miss|Tasks:|Cached:|Time:)/;
 
 export async function staticChecks(run: TestRun): Promise<void> {
   const hasShellCheck = await installPrograms({ shellcheck: "shellcheck" }, "shell lint");
@@ -59,7 +63,8 @@ async function check({ tally }: TestRun, name: string, commands: Command[]): Pro
     await step(name, async () => {
       for (const [file, ...args] of commands) {
         const { code, output } = await attempt(file, args, { cwd: root, env });
-        if (code !== 0) throw new UserError(output.trim().split("\n").slice(-60).join("\n"));
+        const lines = output.split("\n").filter((line) => !noise.test(line));
+        if (code !== 0) throw new UserError(lines.slice(0, 60).join("\n"));
       }
     });
     tally.record(name, true);
