@@ -15,7 +15,7 @@ export interface Part {
   name: string;
   title: string;
   level: Level;
-  /** What the machine must be able to run, or the part is skipped. */
+  /** The lab tier that it requires. Without that tier, the part is skipped. */
   needs?: "front" | "back";
   /** It runs at the same time as the next part, because at least one of them mostly waits. */
   isBesideNext?: true;

@@ -1,4 +1,4 @@
-/** What the parts of one `npm test` share. */
+/** The shared state of one `npm test` run. */
 import fs from "node:fs";
 import os from "node:os";
 import path from "node:path";
