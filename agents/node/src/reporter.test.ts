@@ -41,6 +41,28 @@ it("reports a state change promptly, and metrics once a second however often the
   await reporter.stop();
 });
 
+it.each([100, 500, 750])("keeps its period if a metric changes %i ms after a report", async (changeMs) => {
+  const clock = new ManualClock();
+  const start = clock.nowMs();
+  const sentAt: number[] = [];
+  const reporter = new Reporter({
+    clock,
+    log: silentLogger,
+    send: () => sentAt.push(clock.nowMs() - start) > 0,
+    inventoryPeriodMs: 1_000_000,
+    readInventory: () => Promise.reject(new Error("unused in this test")),
+    addresses: () => "",
+    status: () => ({ service: "witness", witness: { running: true, lastError: `${clock.nowMs()} votes` } }),
+  });
+  for (let ms = 0; ms < 2_000; ms += 50) {
+    await settle();
+    if (ms === changeMs) reporter.statusChanged();
+    clock.turn(50);
+  }
+  expect(sentAt).toEqual([0, 1_000, 2_000]);
+  await reporter.stop();
+});
+
 it("reports a new address within a second, and reads the inventory only then", async () => {
   const clock = new ManualClock();
   const read: string[] = [];

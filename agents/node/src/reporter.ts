@@ -26,6 +26,8 @@ export interface ReporterOptions {
   status(): StatusReport;
 }
 
+const summaryOf = (status: StatusReport): string => maskNumbers(JSON.stringify(status));
+
 export class Reporter {
   readonly #options: ReporterOptions;
   readonly #statusLoop: TaskLoop;
@@ -33,9 +35,8 @@ export class Reporter {
   #events: ToController[] = [];
   #sentInventory = "";
   #addresses: string | null = null;
-  /** The last status sent, without its metrics, and when it was sent. */
+  /** The last status sent, without its metrics. */
   #sentSummary = "";
-  #sentStatusMs = Number.NEGATIVE_INFINITY;
   #cancelNudge: (() => void) | null = null;
 
   constructor(options: ReporterOptions) {
@@ -63,7 +64,6 @@ export class Reporter {
   /** Resends everything, because the controller has no state for a new connection. */
   linkReady(): void {
     this.#sentInventory = "";
-    this.#sentSummary = "";
     this.#inventoryLoop.nudge();
     this.#statusLoop.nudge();
     const events = this.#events;
@@ -84,7 +84,8 @@ export class Reporter {
   statusChanged(): void {
     this.#cancelNudge ??= this.#options.clock.after(statusGapMs, () => {
       this.#cancelNudge = null;
-      this.#statusLoop.nudge();
+      // A nudge restarts the period, so one that sent nothing would delay the regular report.
+      if (summaryOf(this.#options.status()) !== this.#sentSummary) this.#statusLoop.nudge();
     });
   }
 
@@ -100,12 +101,7 @@ export class Reporter {
   #sendStatus(): void {
     const { clock, send } = this.#options;
     const status = this.#options.status();
-    const words = maskNumbers(JSON.stringify(status));
-    const now = clock.monotonicMs();
-    if (words === this.#sentSummary && now - this.#sentStatusMs < statusPeriodMs - statusGapMs) return;
-    if (!send({ type: "status", at: clock.nowMs(), status })) return;
-    this.#sentSummary = words;
-    this.#sentStatusMs = now;
+    if (send({ type: "status", at: clock.nowMs(), status })) this.#sentSummary = summaryOf(status);
   }
 
   /** An admin who just configured an address is about to plan with it, and must not see it reported as missing. */

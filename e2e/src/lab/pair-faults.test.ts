@@ -8,7 +8,10 @@ import { runRound } from "../faults/round.ts";
 import { hasBroker, restoreLab } from "../fleet.ts";
 import { tiers } from "../system.ts";
 
-describe.skipIf(!tiers.includes("back"))("pair faults", () => {
+/** Longer than all waits of a round together, so that a failed round lists its problems. */
+const timeout = 720_000;
+
+describe.skipIf(!tiers.includes("back"))("pair faults", { timeout }, () => {
   afterAll(restoreLab);
 
   it.each(["postgres", "cut-all", "freeze"])("%s", async (name) => {

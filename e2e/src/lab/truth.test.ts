@@ -25,7 +25,7 @@ describe.skipIf(!tiers.includes("front"))("reports against a client's record", (
     const recording = await runRound(scenario, randomFrom(1), contacts);
     const verdict = judge(recording);
     console.log(roundText(recording, verdict));
-    expect(verdict.misses).toEqual([]);
+    expect(verdict.misses.map(({ text }) => text).join("; ")).toBe("");
     return { ...recording, ...verdict };
   }
 

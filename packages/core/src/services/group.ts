@@ -46,7 +46,7 @@ const plannedCauses: readonly FailoverCause[] = [
 const supportTypes: readonly MscsResource["type"][] = ["ipAddress", "networkName", "filesystem"];
 
 /** An owner that has missed two reports may be dead, although its peer still shows the group online. */
-const missedReportsMs = 2_500;
+export const missedReportsMs = 2_200;
 const notReporting: [NodeHealth, string] = ["silent", "is not reporting"];
 
 export function groupIdentity(

@@ -379,6 +379,15 @@ describe("a group", () => {
     expect(changes.slice(2)).toEqual(["10500 unknown", "15000 up"]);
   });
 
+  it("is unknown as soon as its owner has missed two reports, also between two ticks", () => {
+    const { run, clock, changes } = pair();
+    run(10, group("online"));
+    run(2, group("online"), { nodes: ["db-2"] });
+    expect(changes.slice(2)).toEqual([]);
+    clock.turn(250);
+    expect(changes.slice(2)).toEqual(["10500 unknown"]);
+  });
+
   it("records a move between two reports once", () => {
     const { run, changes, start } = pair();
     run(5, group("online"));

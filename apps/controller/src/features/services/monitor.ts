@@ -5,6 +5,7 @@ import {
   groupIdentity,
   judgeGroup,
   judgeRule,
+  missedReportsMs,
   ruleIdentity,
   type Service,
   type ServiceChange,
@@ -32,7 +33,8 @@ interface Place {
 }
 
 /** A host that has missed a report may be dead, and its peers may already say so. */
-const lateMs = 1_500;
+const lateHostMs = 1_500;
+const tickMs = 1_000;
 
 export class ServiceMonitor {
   /** The first change of each service fires on the first tick or report, when all features have started. */
@@ -45,6 +47,7 @@ export class ServiceMonitor {
   #unannounced: ServiceChange[] = [];
   readonly #reporting = new Set<string>();
   #cancelJudging: (() => void) | null = null;
+  #cancelDeadlines: (() => void)[] = [];
 
   /** `newIds` are the services that had never worked when the previous controller stopped. */
   constructor(options: Options, newIds: readonly string[] = []) {
@@ -73,14 +76,20 @@ export class ServiceMonitor {
     this.#reporting.add(node);
     this.#cancelJudging ??= this.#options.clock.after(0, () => {
       this.#cancelJudging = null;
-      this.#refresh(new Set([...this.#reporting].flatMap((name) => this.#homes.get(name) ?? [])));
+      const nodes = [...this.#reporting];
       this.#reporting.clear();
-      this.#announce();
+      this.#judgeAt(nodes);
     });
+  }
+
+  #judgeAt(nodes: readonly string[]): void {
+    this.#refresh(new Set(nodes.flatMap((name) => this.#homes.get(name) ?? [])));
+    this.#announce();
   }
 
   stop(): void {
     this.#cancelJudging?.();
+    for (const cancel of this.#cancelDeadlines) cancel();
   }
 
   tick(): void {
@@ -93,6 +102,20 @@ export class ServiceMonitor {
     }
     this.#refresh(this.#places.values());
     this.#announce();
+    this.#setDeadlines();
+  }
+
+  /** Judges a pair the moment that a node has missed two reports, if that comes before the next tick. */
+  #setDeadlines(): void {
+    const { live, clock } = this.#options;
+    for (const cancel of this.#cancelDeadlines) cancel();
+    const pairs = [...this.#places.values()].filter(({ policy }) => "groups" in policy);
+    this.#cancelDeadlines = pairs
+      .flatMap(({ nodes }) => nodes)
+      .flatMap((node) => {
+        const leftMs = (live.get(node)?.statusAt ?? 0) + missedReportsMs - clock.nowMs();
+        return leftMs >= 0 && leftMs < tickMs ? [clock.after(leftMs + 1, () => this.#judgeAt([node]))] : [];
+      });
   }
 
   /** Never called by a reader, so that a listener can read the snapshot. */
@@ -106,8 +129,9 @@ export class ServiceMonitor {
     for (const place of places) if (place.stamp !== this.#stampOf(place, now)) this.#judge(place, now);
   }
 
-  #stampOf({ nodes }: Place, now: number): string {
+  #stampOf({ nodes, policy }: Place, now: number): string {
     const { live } = this.#options;
+    const lateMs = "rules" in policy ? lateHostMs : missedReportsMs;
     let [changedAt, fresh, late] = [0, 0, 0];
     for (const name of nodes) {
       const node = live.get(name);
