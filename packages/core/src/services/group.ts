@@ -2,7 +2,7 @@
 import { formatList } from "../fleet/index.ts";
 import { prerequisiteGroups } from "../mscs/commands/group-links.ts";
 import type { FailoverCause, FailoverRecord } from "../mscs/history/failovers.ts";
-import { causeAndFix, outageOf, placeOf, servingNodes } from "../mscs/live/instances.ts";
+import { causeAndFix, isOutOfConnections, outageOf, placeOf, servingNodes } from "../mscs/live/instances.ts";
 import { missingPrimary, missingPrimaryText, takeoverObstacle } from "../mscs/live/takeover.ts";
 import { trialFix } from "../mscs/live/trials.ts";
 import type { ClusterView, GroupView, NodeView, ResourceView } from "../mscs/live/view.ts";
@@ -228,6 +228,15 @@ function servingStatus({ pair, nodes }: Facts, seen: GroupView): ServiceStatus {
       "neither node runs all of its resources",
       `Run bulkhead mscs show ${pair} for details.`,
     );
+  const full = established(seen).find(isOutOfConnections);
+  if (full) {
+    const reason = `new clients are refused, because ${full.name} on ${place} has no free connection`;
+    return partlyDown(
+      "no-connections",
+      reason,
+      "Close the sessions that hold them, or raise max_connections.",
+    );
+  }
   const running = `running on ${place}`;
   const failed = seen.resources.filter(({ state }) => state === "failed");
   if (failed[0]) {

@@ -80,6 +80,17 @@ describe("a running primary", () => {
     expect(protection(view).isProtected).toBe(false);
   });
 
+  it("without a free connection fails new clients, on a shared disk too, unlike a replica", () => {
+    const refused = "FATAL: sorry, too many clients already";
+    const shared = sampleGroupView({ resources: [sampleResourceView({ warning: refused })] });
+    const full = { state: "degraded", cause: "no-connections", affectsClients: true };
+    expect(service(viewOf(replicatedGroup({ ...primary, risk: refused }, replica)))).toMatchObject(full);
+    expect(service(viewOf(shared))).toMatchObject(full);
+    expect(service(viewOf(replicatedGroup(primary, { ...replica, risk: refused }))).affectsClients).toBe(
+      false,
+    );
+  });
+
   it.each(["risk", "startError"])("with a %s is not protected, but can hand over", (kind) => {
     const view = viewOf(replicatedGroup({ ...primary, [kind]: "It has a fault. Fix it." }, replica));
     expect(protection(view).isProtected).toBe(false);

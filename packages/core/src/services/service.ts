@@ -20,6 +20,8 @@ export type ServiceCause =
   | "no-primary"
   /** A primary is running, but its commits wait or it does not respond. */
   | "stalled"
+  /** A database serves its open connections, but refuses new ones. */
+  | "no-connections"
   /** A group that it needs is not online. */
   | "dependency"
   /** A group is stopping, starting or moving. */

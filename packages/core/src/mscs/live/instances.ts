@@ -52,6 +52,12 @@ export function outageOf({ state, instances }: ResourceView): string | undefined
   return state === "online" ? instances?.find(({ role }) => role === "primary")?.outage : undefined;
 }
 
+/** Whether the PostgreSQL server that clients use has refused its own check for lack of connections. */
+export function isOutOfConnections({ warning, instances }: ResourceView): boolean {
+  const message = instances ? instances.find(({ role }) => role === "primary")?.risk : warning;
+  return /too many clients|connection slots/.test(message ?? "");
+}
+
 /** Everything that the resource agent has to say about the instance, worst first. */
 export function instanceMessages({ outage, needs, risk, startError, loss, note }: InstanceView): string[] {
   return [...new Set([outage, needs, risk, startError, loss, note].flatMap((text) => text ?? []))];
