@@ -142,6 +142,20 @@ describe.skipIf(!canRunNodes)("replicated PostgreSQL and its admin", { timeout: 
       await withoutFreeConnections(synchronous);
     });
 
+    it("reports a full replica at its first check, because a takeover would serve nobody", async () => {
+      await run(
+        replica,
+        `printf '%s\\n' '\\sleep 600 s' >idle.sql; clients=$(psql -XAt shop -c 'SHOW max_connections')
+        pgbench -n -P 1 -T 600 -c $clients -f idle.sql shop >progress 2>&1 & echo $! >clients`,
+      );
+      await expect.poll(() => replica.admin("cat progress"), { timeout: 60_000 }).toContain("progress:");
+      await call(replica, "monitor");
+      const risk = replica.attribute("risk");
+      await run(replica, "kill $(cat clients)");
+      expect(risk).toContain("too many clients");
+      await afterChecks(() => replica.attribute("risk")).toBe("");
+    });
+
     it("waits for a connection to rewind, and says so", async () => {
       await diverge();
       const before = await copies();

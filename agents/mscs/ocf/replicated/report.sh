@@ -24,6 +24,8 @@ report() {
   publish
   if [ -e "$state/since-role" ]; then has_lasted role 150 || return 0; fi
   forget since-role
+  # A server that is full has answered, so waiting would prove nothing more.
+  case "$silence" in *'too many clients'*) tolerance=0 ;; esac
   [ -z "$silence" ] || [ "$server" = recovering ] || ! has_lasted silent "$tolerance" || explain_silence
   # Both nodes use the same score, so that only Pacemaker's own preferences move the primary.
   show master "${eligible:+1000}"
