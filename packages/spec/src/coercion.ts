@@ -8,6 +8,7 @@ import type { ZodError } from "zod";
 import type { Path } from "./positions.ts";
 import { preserveString } from "./preserve-strings.ts";
 import { fieldsAt } from "./schema-fields.ts";
+import { innermostIssues } from "./unions.ts";
 
 type Issue = ZodError["issues"][number];
 
@@ -16,7 +17,9 @@ export type OmittedFields = Map<string, number>;
 
 /** Returns true if a value was coerced, in which case the document must be validated again. */
 export function coerceValues(document: Document, error: ZodError, leftOut: OmittedFields): boolean {
-  return error.issues.map((issue) => coerceValue(document, issue, leftOut)).includes(true);
+  return innermostIssues(error.issues)
+    .map((issue) => coerceValue(document, issue, leftOut))
+    .includes(true);
 }
 
 function coerceValue(document: Document, issue: Issue, leftOut: OmittedFields): boolean {

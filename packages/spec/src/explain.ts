@@ -9,6 +9,7 @@ import { keyOffset, offsetOf, type Path, positionOf } from "./positions.ts";
 import type { Problem } from "./problem.ts";
 import { suggestField } from "./schema-fields.ts";
 import { missingSpaceError } from "./syntax-errors.ts";
+import { innermostIssues } from "./unions.ts";
 
 /** A longer list is not useful. The remaining errors appear on the next attempt. */
 export const problemsMax = 100;
@@ -22,7 +23,7 @@ export interface ParseContext {
 }
 
 export function explain(error: ZodError, read: ParseContext): Problem[] {
-  const issues = error.issues.map((issue) =>
+  const issues = innermostIssues(error.issues).map((issue) =>
     issue.code === "unrecognized_keys" ? { ...issue, keys: issue.keys.slice(0, problemsMax) } : issue,
   );
   // An unknown key is reported after the missing fields of its object, so look beyond the issues that are shown.
