@@ -44,6 +44,15 @@ const countersOnly = {
   },
 };
 
+/** The PostgreSQL client's bindings for libpq and Cloudflare are optional, and not installed. */
+const plainPg = {
+  name: "plain-pg",
+  setup(plugins) {
+    plugins.onResolve({ filter: /^pg-(native|cloudflare)$/ }, ({ path }) => ({ path, namespace: "absent" }));
+    plugins.onLoad({ filter: /./, namespace: "absent" }, () => ({ contents: "" }));
+  },
+};
+
 /** Bundles into `outDir` and returns esbuild's metafile, which tests use to check the contents of each file. */
 export async function bundleAgent(outDir) {
   const { version } = JSON.parse(readFileSync(join(here, "package.json"), "utf8"));
@@ -66,7 +75,7 @@ export async function bundleAgent(outDir) {
       "process.env.WS_NO_UTF_8_VALIDATE": '"1"',
     },
     legalComments: "none",
-    plugins: [modulesOnlyDefine, countersOnly],
+    plugins: [modulesOnlyDefine, countersOnly, plainPg],
     metafile: true,
     logLevel: "warning",
   });

@@ -38,6 +38,7 @@ import { switchRecordFile } from "./keepalived/switch-record.ts";
 import { type LinkSession, openLinkSession } from "./link-session.ts";
 import { answerLocal } from "./local-requests.ts";
 import { readLogs } from "./logs/read-logs.ts";
+import { runOutsideChecks } from "./outside-checks.ts";
 import type { PatchHandler } from "./patch/patch-handler.ts";
 import type { NodePaths } from "./paths.ts";
 import { type BundleOutcome, PolicyManager } from "./policy/policy-manager.ts";
@@ -236,6 +237,7 @@ export class Agent {
       if (verb === "node.bundle")
         return { code: "ok", message: "", data: this.#policies.applied?.envelope ?? null };
       if (verb === "node.logs") return await readLogs(args.query ?? "");
+      if (verb === "outside.check") return await this.#checkFromOutside(args.checks ?? "");
       if (verb === "node.update") return await this.#update(args.order ?? "");
       if (verb.startsWith("patch.")) return (await this.#options.handlePatch?.(verb, args)) ?? cannotPatch;
       if (verb === "keepalived.inspect") return await this.#keepalived.inspect(args);
@@ -250,8 +252,18 @@ export class Agent {
       this.#options.log.error({ verb, problem: errorText(error) }, "command failed");
       return { code: "failed", message: errorText(error) };
     } finally {
-      this.#reporter.statusChanged();
+      if (verb !== "outside.check") this.#reporter.statusChanged();
     }
+  }
+
+  #checkFromOutside(checks: string): Promise<CommandResult> {
+    const { paths, clock } = this.#options;
+    const monotonicMs = (): number => clock.monotonicMs();
+    return runOutsideChecks(checks, {
+      wall: this.#policies.wall,
+      passwordDirectory: paths.passwords,
+      monotonicMs,
+    });
   }
 
   async #update(order: string): Promise<CommandResult> {

@@ -10,6 +10,8 @@ export interface NodePaths {
   config: string;
   /** 0600: environment variables for the service, including proxy settings. */
   environment: string;
+  /** The admin's password files for outside checks. */
+  passwords: string;
   /** 0600: private keys and the controller's key. */
   identity: string;
   /** 0600: last good bundle. */
@@ -36,6 +38,7 @@ export function nodePaths(root: string): NodePaths {
     root,
     config: join(root, "etc/bulkhead/agent.json"),
     environment: join(root, "etc/bulkhead/agent.env"),
+    passwords: join(root, "etc/bulkhead/passwords"),
     identity: join(root, "var/lib/bulkhead/identity.json"),
     policy: join(root, "var/lib/bulkhead/policy.json"),
     newRelease: join(root, "var/lib/bulkhead/agent.tgz"),

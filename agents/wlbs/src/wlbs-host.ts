@@ -10,6 +10,7 @@ import {
   type DesiredState,
   type HostProblem,
   type MemberView,
+  type RuleView,
   type WlbsPolicy,
   type WlbsStatus,
 } from "@bulkhead/core/wlbs";
@@ -21,6 +22,7 @@ import type { DriverStatus, KernelSample, MainThreadEvent } from "./driver/drive
 import { findOwnHost } from "./find-own-host.ts";
 import { checkHooks } from "./hooks/check-hooks.ts";
 import { HookRunner } from "./hooks/hook-runner.ts";
+import { ClientWatch } from "./probes/client-watch.ts";
 import { ListenerWatch } from "./probes/listener-watch.ts";
 import { ProbeRunner } from "./probes/probe-runner.ts";
 import { StateStore } from "./state-store.ts";
@@ -51,6 +53,7 @@ export class WlbsHost {
   readonly #probes: ProbeRunner;
   readonly #hooks: HookRunner;
   readonly #listeners: ListenerWatch;
+  readonly #clients: ClientWatch;
   readonly #traffic = new TrafficTotals();
   #policy: WlbsPolicy | null = null;
   #driverStatus: DriverStatus | null = null;
@@ -93,6 +96,7 @@ export class WlbsHost {
     );
     this.#hooks = new HookRunner(context, dependencies.hookLauncher);
     this.#listeners = new ListenerWatch(dependencies, clock);
+    this.#clients = new ClientWatch(clock);
     this.#probes = new ProbeRunner({
       clock,
       log,
@@ -121,7 +125,7 @@ export class WlbsHost {
       isReturning: this.#store.isReturning,
     });
     this.#policy = policy;
-    this.#listeners.use(policy);
+    this.#listeners.use(policy, me.dedicatedIp);
     const rules = resolveSecrets(policy.rules, secrets);
     this.#probes.use(rules, { dedicatedIp: me.dedicatedIp, vip: policy.vips[0]?.address ?? "" });
     this.#hooks.use(policy, secrets);
@@ -136,9 +140,11 @@ export class WlbsHost {
     const { machine, kernelError, leaseAlive, rejectedBeats } = this.#driverStatus;
     const pendingProbes = this.#probes.pending();
     const probeFailures = this.#probes.failures();
+    const described = this.#listeners.describe(machine, (rule) => this.#clients.wasUsed(rule));
     return {
       ...machine,
-      ...this.#listeners.describe(machine),
+      ...described,
+      rules: described.rules.map((view) => this.#withClientEvidence(view)),
       ...(pendingProbes.length > 0 && { pendingProbes }),
       ...(probeFailures.length > 0 && { probeFailures }),
       // Both sides answer for a moment during a switch, which checks for a lasting conflict itself.
@@ -159,6 +165,17 @@ export class WlbsHost {
       leaseAlive: leaseAlive && this.#driver.isRunning,
       rejectedBeats,
       traffic: this.#traffic.total,
+    };
+  }
+
+  #withClientEvidence(view: RuleView): RuleView {
+    const rule = this.#policy?.rules.find(({ name }) => name === view.name);
+    if (!rule) return view;
+    const certificate = this.#probes.certificate(rule);
+    return {
+      ...view,
+      ...this.#clients.describe(rule, this.#listeners.hasSocket(rule.name)),
+      ...(certificate && { certificate }),
     };
   }
 
@@ -286,6 +303,7 @@ export class WlbsHost {
     }
     this.#traffic.update(sample.traffic);
     this.#listeners.sampled(sample);
+    this.#clients.sampled(sample);
     const { clock } = this.#context;
     const startedAt = clock.monotonicMs();
     if (startedAt < this.#nextCountAt && !this.#isDraining) return;

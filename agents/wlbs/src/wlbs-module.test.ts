@@ -72,6 +72,7 @@ test("the status includes traffic, connections, probe frames and address conflic
   first.kernel.open = [connectionTo(80), connectionTo(443), connectionTo(443, 40_001), connectionTo(9)];
   first.kernel.traffic = { ...first.kernel.traffic, acceptedPackets: 7 };
   first.kernel.seen = {
+    clients: {},
     probesHeardFrom: ["192.0.2.2"],
     claims: [{ vip: "192.0.2.100", mac: "02:00:00:00:00:99" }],
     sticky: [],

@@ -53,11 +53,28 @@ export interface HistoryMarker {
   text: string;
 }
 
+/** An observer's latest outside checks of one target that had the same result. Failures come first. */
+export interface OutsideAttempt {
+  observer: string;
+  /** For example "10.0.0.100:80". */
+  target: string;
+  /** The nodes that the connections went to, if that is known. */
+  nodes: string[];
+  /** Epoch milliseconds. */
+  at: number;
+  /** `skipped`: the observer could not make the check. */
+  outcome: "passed" | "failed" | "refused" | "skipped";
+  text: string;
+  /** The longest response time. */
+  ms: number;
+}
+
 /** Services outside the reader's clusters are omitted, or reported as missing. */
 export interface HistoryContext {
   availability(reader: Caller): Promise<ServiceAvailability[]>;
   periods(reader: Caller, query: ServiceQuery): Promise<ServicePeriods | Missing>;
   metrics(reader: Caller, query: ServiceQuery): Promise<ServiceMetrics | Missing>;
+  outsideChecks(reader: Caller, query: Pick<ServiceQuery, "service">): Promise<OutsideAttempt[] | Missing>;
   /** Oldest first. */
   markers(reader: Caller, query: ServiceQuery): Promise<HistoryMarker[] | Missing>;
 }

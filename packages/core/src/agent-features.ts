@@ -14,6 +14,8 @@ export const patchRuns = "patch runs";
 export const nodeLogs = "node logs";
 /** The `keepalived.*` commands. */
 export const keepalivedSwitch = "the switch from keepalived";
+/** The command `outside.check`. */
+export const outsideChecks = "outside checks";
 
 /** All features of this version: those above, and everything that the schema marks as `later`. */
 export const supportedFeatures: readonly string[] = [
@@ -23,6 +25,7 @@ export const supportedFeatures: readonly string[] = [
     patchRuns,
     nodeLogs,
     keepalivedSwitch,
+    outsideChecks,
     ...featuresOf(clusterShape),
     ...featuresOf(pairShape),
   ]),

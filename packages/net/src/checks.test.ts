@@ -7,8 +7,9 @@ import { type AddressInfo, createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TLSSocket } from "node:tls";
+import type { HttpExpectation } from "@bulkhead/core/fleet";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { checkHttp, checkTcp, type HttpExpectation } from "./checks.ts";
+import { checkHttp, checkTcp } from "./checks.ts";
 import { startTextServer } from "./text-server.ts";
 
 const servers: Server[] = [];

@@ -1,20 +1,28 @@
 /**
- * TCP and HTTP health checks against a local service. Neither ever rejects: any error is returned as a failed
+ * TCP and HTTP checks of a service. Neither ever rejects: any error is returned as a failed
  * check.
  */
 
 import { readFile } from "node:fs/promises";
 import { type IncomingMessage, request } from "node:http";
 import { type RequestOptions, request as requestTls } from "node:https";
-import { connect } from "node:net";
-import { createSecureContext, getCACertificates, type SecureContext } from "node:tls";
-import { errorText } from "@bulkhead/core/fleet";
+import { connect, type Socket } from "node:net";
+import { createSecureContext, getCACertificates, type SecureContext, TLSSocket } from "node:tls";
+import {
+  type ExpiringCertificate,
+  errorText,
+  expiringCertificate,
+  type HttpExpectation,
+} from "@bulkhead/core/fleet";
 
 export interface CheckTarget {
   address: string;
   port: number;
   /** Source address. With it, a check of a nonlocal address fails instead of reaching another machine. */
   localAddress?: string;
+  localPort?: number;
+  /** Gets each socket that the check opens. */
+  onSocket?(socket: Socket): void;
   /** Timeout for the whole check, 50 to 60000. */
   timeoutMs: number;
 }
@@ -27,34 +35,23 @@ export interface CheckOutcome {
   refused: boolean;
   /** The check could not run, for example because its CA file is missing. The service may still be healthy. */
   isUnasked?: true;
+  /** The server's certificate, if the check passed and it expires soon. */
+  certificate?: ExpiringCertificate;
 }
 
-export interface HttpExpectation {
-  path: string;
-  /** The Host header; null uses the address. */
-  host: string | null;
-  statusMin: number;
-  statusMax: number;
-  /** Searched for in the first 64 KiB of the body. */
-  bodyContains: string | null;
-  /** Omit for plain HTTP. */
-  tls?: TlsExpectation;
-}
-
-interface TlsExpectation {
-  /** Sent as SNI and verified against the certificate; null does neither. */
-  serverName: string | null;
-  /** Which CAs to trust: any, the system store, or those in a file. */
-  authority: "any" | "system" | { file: string };
-}
+type TlsExpectation = NonNullable<HttpExpectation["tls"]>;
 
 const bodyBytesMax = 64 * 1024;
+
+export function connectOptions({ address: host, port, localAddress, localPort }: CheckTarget) {
+  return { host, port, ...(localAddress !== undefined && { localAddress }), ...(localPort && { localPort }) };
+}
 
 /** Checks that a TCP connection is accepted, then closes it. */
 export function checkTcp(target: CheckTarget): Promise<CheckOutcome> {
   return new Promise((resolve) => {
-    const { address: host, port, localAddress, timeoutMs } = target;
-    const socket = connect({ host, port, ...(localAddress === undefined ? {} : { localAddress }) });
+    const { timeoutMs } = target;
+    const socket = connect(connectOptions(target));
     const done = (outcome: CheckOutcome): void => {
       clearTimeout(limit);
       socket.destroy();
@@ -78,15 +75,26 @@ export async function checkHttp(target: CheckTarget, expected: HttpExpectation):
       response.destroy();
       return failed(`status ${status}, expected ${expected.statusMin}-${expected.statusMax}`);
     }
+    const certificate = certificateOf(response.socket);
     const isFound = await contains(response, expected.bodyContains);
     return isFound
-      ? { ok: true, text: `status ${status}`, refused: false }
+      ? { ok: true, text: `status ${status}`, refused: false, ...(certificate && { certificate }) }
       : failed(`status ${status}, but the response does not contain "${expected.bodyContains}"`);
   } catch (error) {
     if (signal.aborted) return failed(`no response within ${target.timeoutMs} ms`);
     const mistake = schemeMismatch(error, expected.tls !== undefined);
     return mistake === null ? failureOf(error, target.timeoutMs) : failed(mistake);
   }
+}
+
+function certificateOf(socket: Socket): ExpiringCertificate | null {
+  const certificate = socket instanceof TLSSocket ? socket.getPeerX509Certificate() : undefined;
+  if (!certificate) return null;
+  const { validTo, issuer, subject } = certificate;
+  return expiringCertificate(
+    { expiresAt: Date.parse(validTo), isSelfSigned: issuer === subject },
+    Date.now(),
+  );
 }
 
 type Authority = { ca: string };
@@ -118,19 +126,25 @@ function get(
   expected: HttpExpectation,
   { signal, authority }: RequestContext,
 ): Promise<IncomingMessage> {
-  const { address: host, port, localAddress } = target;
+  const { address: host, port } = target;
   const headers = {
     host: expected.host ?? (host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`),
     connection: "close",
     "user-agent": "bulkhead-probe",
   };
   return new Promise((resolve, reject) => {
-    const from = localAddress === undefined ? {} : { localAddress };
-    const options = { host, port, path: expected.path, headers, signal, agent: false as const, ...from };
+    const options = {
+      ...connectOptions(target),
+      path: expected.path,
+      headers,
+      signal,
+      agent: false as const,
+    };
     const asked =
       expected.tls === undefined
         ? request(options)
         : requestTls({ ...options, ...tlsOf(expected.tls, authority) });
+    asked.on("socket", (socket) => target.onSocket?.(socket));
     asked.on("response", resolve).on("error", reject).end();
   });
 }
@@ -163,13 +177,15 @@ async function contains(response: IncomingMessage, wanted: string | null): Promi
   return wanted === null || text.includes(wanted);
 }
 
-function failed(text: string): CheckOutcome {
+export function failed(text: string): CheckOutcome {
   return { ok: false, text, refused: false };
 }
 
 const errorMessages: Record<string, string> = {
   ECONNREFUSED: "connection refused",
   ECONNRESET: "connection reset",
+  EHOSTUNREACH: "host unreachable",
+  ENETUNREACH: "network unreachable",
   EADDRNOTAVAIL: "the address is not configured on this host",
   CERT_HAS_EXPIRED: "its certificate has expired",
   DEPTH_ZERO_SELF_SIGNED_CERT: "its certificate is self-signed and not trusted by the probe",
@@ -178,7 +194,7 @@ const errorMessages: Record<string, string> = {
   UNABLE_TO_GET_ISSUER_CERT_LOCALLY: "its certificate is signed by a CA that the probe does not trust",
 };
 
-function failureOf(error: unknown, timeoutMs: number): CheckOutcome {
+export function failureOf(error: unknown, timeoutMs: number): CheckOutcome {
   const code = codeOf(error);
   if (code === "ETIMEDOUT") return failed(`no response within ${timeoutMs} ms`);
   const text = errorMessages[code] ?? errorText(error);

@@ -1,12 +1,14 @@
 /** Parses the output of `nft -i`: counters, the lease, and the sets that the kernel fills. Pure. */
 import {
   addFlows,
+  type ClientCounts,
   type DataPlane,
   type FlowCount,
   noFlow,
   type ObservedHeartbeat,
   type TrafficCounters,
 } from "@bulkhead/core/wlbs";
+import { clientCounter } from "./ruleset/client-counters.ts";
 import {
   addressesOf,
   bucketGroupCount,
@@ -72,6 +74,27 @@ export function trafficOf(
     }),
     bucketGroups: Array.from({ length: bucketGroupCount }, (_, group) => packets(`group${group}`)),
   };
+}
+
+export function clientCountsOf(
+  { rules }: DataPlane,
+  counts: ReadonlyMap<string, Count>,
+): Record<string, ClientCounts> {
+  return Object.fromEntries(
+    rules.map((rule) => {
+      const of = (kind: keyof ClientCounts): number => counts.get(clientCounter(kind, rule))?.packets ?? 0;
+      const tcp = {
+        attempts: of("attempts"),
+        accepts: of("accepts"),
+        refusals: of("refusals"),
+        closes: of("closes"),
+      };
+      return [
+        rule.name,
+        { ...tcp, requests: of("requests"), replies: of("replies"), misaddressed: of("misaddressed") },
+      ];
+    }),
+  );
 }
 
 function flowCount(counts: ReadonlyMap<string, Count>, nameOf: (kind: CountKind) => string): FlowCount {

@@ -11,7 +11,14 @@ import {
 import { CounterListing } from "./counter-listing.ts";
 import type { NeighborRequester } from "./interfaces/neighbor-requester.ts";
 import { listLease } from "./lease.ts";
-import { readBeats, readCounters, readKeys, readLeaseLeftMs, trafficOf } from "./nft-output.ts";
+import {
+  clientCountsOf,
+  readBeats,
+  readCounters,
+  readKeys,
+  readLeaseLeftMs,
+  trafficOf,
+} from "./nft-output.ts";
 import type { NftShell } from "./nft-shell.ts";
 import { addressesOf, stickyName, targetsOf } from "./ruleset/context.ts";
 import type { HostFacts } from "./ruleset/facts.ts";
@@ -59,6 +66,7 @@ export class Observer {
     const counts = readCounters(counters);
     return {
       traffic: { ...trafficOf(installed.plane, counts), leaseRenewals },
+      clients: clientCountsOf(installed.plane, counts),
       hasDnat: (counts.get(dnatCounter)?.packets ?? 0) > 0,
       leaseAlive: readLeaseLeftMs(text) > 0,
       probesHeardFrom: canProbe(installed) ? keys("reached").map(([address = ""]) => address) : null,
@@ -103,7 +111,14 @@ function listingOf(installed: Installation): string[] {
   return [listLease, ...sets.map((set) => `list set netdev ${tableName} ${set}`)];
 }
 
-const emptyObservation = { leaseAlive: false, hasDnat: false, probesHeardFrom: null, claims: [], sticky: [] };
+const emptyObservation = {
+  clients: {},
+  leaseAlive: false,
+  hasDnat: false,
+  probesHeardFrom: null,
+  claims: [],
+  sticky: [],
+};
 
 /** Raw fields are printed as numbers, without leading zeros. */
 function addressText(key: string): string {

@@ -34,6 +34,8 @@ const patchVerbs = ["patch.check", "patch.start", "patch.status", "patch.reboot"
  * - `node.logs`: `query` is a `JournalQuery` as JSON. Returns a `JournalPage`. Only for agents that support `nodeLogs`.
  * - `node.update`: `order` is the signed update command as JSON. Only for agents whose inventory includes `release`.
  *   The response confirms that the update has started, and the next inventory has the outcome.
+ * - `outside.check`: `checks` is a list of `OutsideCheck` as JSON. Returns a `CheckResult` for each. Only for agents that
+ *   understand `outsideChecks`.
  */
 export const commandVerbs = [
   ...wlbsVerbs.map((verb) => `wlbs.${verb}` as const),
@@ -44,6 +46,7 @@ export const commandVerbs = [
   "node.bundle" as const,
   "node.logs" as const,
   "node.update" as const,
+  "outside.check" as const,
 ];
 
 export type CommandVerb = (typeof commandVerbs)[number];

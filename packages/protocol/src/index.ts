@@ -17,6 +17,7 @@ export * from "./mscs-responses.ts";
 export * from "./mscs-what-if.ts";
 export * from "./node-logs.ts";
 export * from "./outgoing.ts";
+export * from "./outside-checks.ts";
 export * from "./parse.ts";
 export * from "./parsed.ts";
 export * from "./patch-report.ts";

@@ -190,8 +190,9 @@ it("inside core, wlbs and mscs never meet, and only plan sees both", () => {
     contacts: ["fleet", "format", "incidents"],
     "fields.ts": ["wlbs", "mscs", "agent-features.ts"],
     "agent-features.ts": ["fleet", "wlbs", "mscs"],
-    "schema.ts": ["fleet", "wlbs", "mscs"],
-    deployments: ["fleet", "mscs", "plan", "wlbs"],
+    "schema.ts": ["fleet", "wlbs", "mscs", "outside"],
+    deployments: ["fleet", "mscs", "plan", "services", "wlbs"],
+    outside: ["fleet", "mscs", "plan", "services", "wlbs", "agent-features.ts"],
   };
   const wrong = files
     .filter(({ name }) => name.startsWith("packages/core/src/"))

@@ -3,7 +3,7 @@
  * Bundles from the link and from files share this path and are processed one at a time.
  */
 
-import { errorText, type OfferedPolicy, type Refusal, refuseBundle } from "@bulkhead/core/fleet";
+import { errorText, type OfferedPolicy, type Refusal, refuseBundle, type Wall } from "@bulkhead/core/fleet";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import { isSecretId, namedRedactions, type Redactions, redact, secretsUsedBy } from "@bulkhead/core/secrets";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
@@ -99,6 +99,10 @@ export class PolicyManager {
 
   get cluster(): string | null {
     return latchOf(this.#state)?.cluster ?? null;
+  }
+
+  get wall(): Wall | null {
+    return wallOf(this.#state);
   }
 
   /** The applied policy of a front host; otherwise null. */

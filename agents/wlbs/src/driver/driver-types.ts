@@ -51,6 +51,7 @@ export interface KernelSample {
   traffic: TrafficCounters;
   sorting: ConnectionClassifier;
   /** See `Observation`. */
+  clients: Observation["clients"];
   hasDnat: boolean;
 }
 

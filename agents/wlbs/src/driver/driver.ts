@@ -149,7 +149,8 @@ export class WlbsDriver implements Driver {
     if (!plane) return null;
     const observation = await this.#options.backend.counters();
     this.#forwardObservation(observation);
-    return { traffic: observation.traffic, sorting: classifierOf(plane), hasDnat: observation.hasDnat };
+    const { traffic, clients, hasDnat } = observation;
+    return { traffic, clients, sorting: classifierOf(plane), hasDnat };
   }
 
   async plane(): Promise<DataPlane | null> {

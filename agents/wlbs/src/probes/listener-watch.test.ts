@@ -28,17 +28,20 @@ function setUp(change: Partial<PortRule> = {}) {
       vip: null,
       probe: null,
     } as const;
-    watch.use({
-      ...policy,
-      vips,
-      rules: policy.rules.slice(0, 1).map((old) => ({ ...old, ...base, ...rule })),
-    });
+    watch.use(
+      {
+        ...policy,
+        vips,
+        rules: policy.rules.slice(0, 1).map((old) => ({ ...old, ...base, ...rule })),
+      },
+      "10.9.0.1",
+    );
   };
   use(change);
   const installed = { name: "http", vip: null, protocol: "tcp", startPort: 80, endPort: 80 };
   const sorting = { vips: ["10.9.0.100"], rules: [installed] } as ConnectionClassifier;
   const status = { rules: [{ name: "http", health: "none" } as RuleView] };
-  const reported = () => watch.describe(status).rules[0]?.listener;
+  const reported = () => watch.describe(status, () => false).rules[0]?.listener;
   const check = (hasDnat = false) => {
     watch.sampled({ sorting, hasDnat });
     return watch.check(status).then(reported);
@@ -117,7 +120,7 @@ it("checks both the ports in effect and those that a rule will move to", async (
   const view = { name: "http", health: "failing", isProbeOnTrial: true } as RuleView;
   const status = { rules: [view], pendingRules: [view] };
   await watch.check(status);
-  expect(watch.describe(status)).toMatchObject({
+  expect(watch.describe(status, () => false)).toMatchObject({
     rules: [{ listener: "listening" }],
     pendingRules: [{ listener: "none" }],
   });
@@ -131,4 +134,30 @@ it("reports nothing about ports that it has not checked", async () => {
   expect(reported()).toBe("pending");
   host.sockets = null;
   expect(await check()).toBeUndefined();
+});
+
+it.each([
+  ["10.9.0.1", true],
+  ["0.0.0.0", undefined],
+  ["10.9.0.100", undefined],
+])("with a passing probe and a socket on %s, reports a wrong address: %s", async (address, expected) => {
+  const { host, watch } = setUp({ probe: { check: { kind: "tcp", port: 80 } } as PortRule["probe"] });
+  const status = { rules: [{ name: "http", health: "healthy" } as RuleView] };
+  host.sockets = [socket({ address })];
+  await watch.check(status);
+  expect(watch.describe(status, () => false).rules[0]?.isBoundToDedicatedIp).toBe(expected);
+});
+
+it.each<[string, number[][], string | undefined]>([
+  ["has never had a socket", [[]], "idle"],
+  ["has had sockets on changing ports", [[20_001], [], [20_500], []], "idle"],
+  ["has lost its only server", [[20_000], [20_000], []], undefined],
+])("knows whether a wide range that %s opens on demand", async (_, listings, expected) => {
+  const { host, watch, check } = setUp({ startPort: 20_000, endPort: 20_999 });
+  for (const ports of listings) {
+    host.sockets = ports.map((port) => socket({ port }));
+    await check();
+  }
+  const status = { rules: [{ name: "http", health: "none" } as RuleView] };
+  expect(watch.describe(status, () => false).rules[0]?.onDemand).toBe(expected);
 });

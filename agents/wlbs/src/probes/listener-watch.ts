@@ -1,15 +1,19 @@
-/** Checks whether anything listens on a port rule that no proven probe connects to. It is only evidence for the controller, and moves no clients. */
+/** Checks whether anything listens on the virtual IPs of a port rule, which a probe may not show. It is only evidence for the controller, and moves no clients. */
 import {
   addressesOf,
   commonPorts,
   type Listener,
   listenersOf,
   type MachineStatus,
+  nextSeenPorts,
+  opensOnDemand,
   type PendingRule,
   type PortRange,
+  type PortRule,
   probesOwnPort,
   type RuleTraffic,
   type RuleView,
+  type SeenPorts,
   trafficKey,
   type WlbsPolicy,
 } from "@bulkhead/core/wlbs";
@@ -30,6 +34,8 @@ interface Target {
 
 /** Firewall rules rarely change, and listing them costs more than listing sockets. */
 const forwardingMaxAgeMs = 5_000;
+/** For rules whose probe connects to their port. Only the server's address is in doubt, and that rarely changes. */
+const probedPeriodMs = 5_000;
 
 export class ListenerWatch {
   readonly #sources: Sources;
@@ -47,6 +53,12 @@ export class ListenerWatch {
   #results = new Map<string, RuleView["listener"] | null>();
   /** The targets that a local socket has served. */
   readonly #hadSocket = new Set<string>();
+  /** The targets that have a socket on the dedicated IP. */
+  #onDedicatedIp = new Set<string>();
+  #seenPorts = new Map<string, SeenPorts>();
+  #rules: readonly PortRule[] = [];
+  #dedicatedIp = "";
+  #listedAt = Number.NEGATIVE_INFINITY;
   #forwarding: { ports: PortRange[] | null; at: number } | null = null;
 
   constructor(sources: Sources, clock: Clock) {
@@ -55,7 +67,10 @@ export class ListenerWatch {
     this.#stalls = new StallWatch(sources);
   }
 
-  use(policy: WlbsPolicy): void {
+  use(policy: WlbsPolicy, dedicatedIp: string): void {
+    this.#rules = policy.rules;
+    this.#dedicatedIp = dedicatedIp;
+    this.#listedAt = Number.NEGATIVE_INFINITY;
     this.#newest = new Map(
       policy.rules.map((rule) => [rule.name, targetOf(addressesOf(policy, rule), rule)]),
     );
@@ -70,30 +85,72 @@ export class ListenerWatch {
 
   /** Never rejects. */
   async check(status: Rules): Promise<void> {
-    const targets = [
-      ...status.rules.filter((view) => this.#isWatched(view)).map(({ name }) => this.#inEffect(name, status)),
-      ...(status.pendingRules ?? []).map(({ name }) => this.#newest.get(name)),
-    ].filter((target) => target !== undefined);
+    const targetsOf = (views: readonly RuleView[]) =>
+      views.flatMap(({ name }) => this.#inEffect(name, status) ?? []);
+    const watched = [
+      ...targetsOf(status.rules.filter((view) => this.#isWatched(view))),
+      ...(status.pendingRules ?? []).flatMap(({ name }) => this.#newest.get(name) ?? []),
+    ];
+    const probed = targetsOf(
+      status.rules.filter((view) => !this.#isWatched(view) && view.health === "healthy"),
+    );
+    const at = this.#clock.monotonicMs();
+    const isDoubted = ({ key }: Target) => !this.#results.has(key) || this.#isMisbound(key);
+    if (watched.length === 0 && at - this.#listedAt < probedPeriodMs && !probed.some(isDoubted)) return;
+    this.#listedAt = at;
+    const targets = [...watched, ...probed];
     const listeners = targets.length > 0 ? await this.#sources.readListeners() : null;
     const socketsOf = ({ addresses, rule }: Target) => listenersOf(addresses, rule, listeners ?? []);
-    await this.#stalls.check(new Set(targets.flatMap(socketsOf)));
+    await this.#stalls.check(new Set(watched.flatMap(socketsOf)));
     const results = new Map<string, RuleView["listener"] | null>();
     for (const target of targets)
       results.set(target.key, listeners && (await this.#resultOf(target, socketsOf(target))));
     this.#results = results;
+    const dedicated = listeners?.filter(({ address }) => address === this.#dedicatedIp) ?? [];
+    this.#onDedicatedIp = new Set(
+      targets
+        .filter(({ rule }) => listenersOf([this.#dedicatedIp], rule, dedicated).length > 0)
+        .map(({ key }) => key),
+    );
+    this.#seenPorts = new Map(
+      watched.map((target) => [
+        target.key,
+        nextSeenPorts(
+          this.#seenPorts.get(target.key),
+          socketsOf(target).map(({ port }) => port),
+        ),
+      ]),
+    );
   }
 
-  /** Adds the results to a report's rules. */
-  describe(status: Rules): Rules {
+  /** Adds the results to a report's rules. `wasUsed` says whether a server has answered a client of the rule. */
+  describe(status: Rules, wasUsed: (rule: string) => boolean): Rules {
     const { rules, pendingRules } = status;
     return {
-      rules: rules.map((view) =>
-        this.#isWatched(view) ? this.#withResult(view, this.#inEffect(view.name, status)) : view,
-      ),
+      rules: rules.map((view) => {
+        const target = this.#inEffect(view.name, status);
+        return this.#isWatched(view)
+          ? this.#withResult(view, target, wasUsed)
+          : this.#withBinding(view, target);
+      }),
       ...(pendingRules && {
-        pendingRules: pendingRules.map((view) => this.#withResult(view, this.#newest.get(view.name))),
+        pendingRules: pendingRules.map((view) =>
+          this.#withResult(view, this.#newest.get(view.name), wasUsed),
+        ),
       }),
     };
+  }
+
+  hasSocket(rule: string): boolean {
+    return this.#results.get(this.#installed.get(rule)?.key ?? "") === "listening";
+  }
+
+  #isMisbound(key: string): boolean {
+    return this.#results.get(key) === "none" && this.#onDedicatedIp.has(key);
+  }
+
+  #withBinding<View extends PendingRule>(view: View, target: Target | undefined): View {
+    return target && this.#isMisbound(target.key) ? { ...view, isBoundToDedicatedIp: true } : view;
   }
 
   #isWatched({ name, health, isProbeOnTrial }: RuleView): boolean {
@@ -106,9 +163,21 @@ export class ListenerWatch {
     return (isChanging ? undefined : this.#newest.get(name)) ?? this.#installed.get(name);
   }
 
-  #withResult<View extends PendingRule>(view: View, target: Target | undefined): View {
+  #withResult<View extends PendingRule>(
+    view: View,
+    target: Target | undefined,
+    wasUsed: (rule: string) => boolean,
+  ): View {
     const result = target && this.#results.get(target.key);
-    return result === null ? view : { ...view, listener: result ?? "pending" };
+    if (result === null) return view;
+    const rule = this.#rules.find(({ name }) => name === view.name);
+    const isOnDemand =
+      result === "none" && rule && opensOnDemand(rule, this.#rules, this.#seenPorts.get(target?.key ?? ""));
+    return {
+      ...this.#withBinding(view, target),
+      listener: result ?? "pending",
+      ...(isOnDemand && { onDemand: wasUsed(view.name) ? "used" : "idle" }),
+    };
   }
 
   /** One socket is enough: servers open the ports of a range on demand, and few use every protocol and virtual IP of a rule. */

@@ -3,9 +3,10 @@
  * offset, so that thirty probes don't all fire at once. A probe never overlaps with its previous run.
  */
 
-import { errorText, isSameJson } from "@bulkhead/core/fleet";
+import { type ExpiringCertificate, errorText, isSameJson } from "@bulkhead/core/fleet";
 import {
   checkName,
+  hasPort,
   initialProbeState,
   isProbed,
   nextProbeState,
@@ -49,6 +50,8 @@ interface Trust {
 
 interface RunningProbe extends ProbeConfig, Trust {
   state: ProbeState;
+  /** From the last attempt that got a response. */
+  certificate?: ExpiringCertificate | undefined;
   cancel(): void;
 }
 
@@ -134,6 +137,15 @@ export class ProbeRunner {
     });
   }
 
+  /** The first certificate to expire on the rule's own ports, if that is soon. */
+  certificate(rule: PortRule): ExpiringCertificate | undefined {
+    return this.#running
+      .get(rule.name)
+      ?.filter(({ probe: { check } }) => "port" in check && hasPort(rule, check.port))
+      .flatMap(({ certificate }) => certificate ?? [])
+      .sort((a, b) => a.expiresAt - b.expiresAt)[0];
+  }
+
   stop(): void {
     for (const name of this.#running.keys()) this.#replace(name, []);
   }
@@ -168,6 +180,7 @@ export class ProbeRunner {
     const startedAt = clock.monotonicMs();
     try {
       const outcome = await runCheck(probe.check, target);
+      if (outcome.ok) running.certificate = outcome.certificate;
       if (isCurrent()) this.#record(running, outcome);
     } catch (error) {
       log.error({ rule: target.rule, problem: errorText(error) }, "could not evaluate a health probe");

@@ -27,6 +27,7 @@ export class FakeBackend implements DataPlaneBackend {
   /** Returns the heartbeats that reached the NIC. */
   beats: () => ObservedHeartbeat[] = () => [];
   seen: Omit<Observation, "traffic" | "leaseAlive" | "hasDnat"> = {
+    clients: {},
     probesHeardFrom: [],
     claims: [],
     sticky: [],

@@ -1,8 +1,15 @@
 /** `bulkhead status`: shows whether clients are served. */
-import { escapeControls, findName, howToFix } from "@bulkhead/core/fleet";
-import { duration, plural } from "@bulkhead/core/format";
+import type { OutsideAttempt } from "@bulkhead/api";
+import { escapeControls, findName, formatList, howToFix } from "@bulkhead/core/fleet";
+import { ago, duration, plural } from "@bulkhead/core/format";
 import { isAlert } from "@bulkhead/core/problems";
-import { type Service, type ServiceState, serviceStates, worstState } from "@bulkhead/core/services";
+import {
+  coverageText,
+  type Service,
+  type ServiceState,
+  worstServicesFirst,
+  worstState,
+} from "@bulkhead/core/services";
 import type { Command } from "commander";
 import { Failure } from "../failure.ts";
 import { print, table } from "../output.ts";
@@ -20,11 +27,13 @@ export function addStatus(program: Command, session: Session): void {
     )
     .action(async (name: string | undefined) => {
       const fleet = await session.api().fleet.snapshot.query();
-      const services = select(fleet.services, name).toSorted(
-        (a, b) => serviceStates.indexOf(a.state) - serviceStates.indexOf(b.state),
-      );
+      const services = worstServicesFirst(select(fleet.services, name));
       const alerts = name === undefined ? fleet.problems.filter(isAlert).length : 0;
-      print(session.json(), services, (list) => statusText(list, { at: fleet.at, alerts }));
+      // A released controller has no outside checks.
+      const [one] = name?.includes("/") && !session.json() ? services.filter(({ outside }) => outside) : [];
+      const attempts = one ? await session.api().history.outsideChecks.query({ service: one.id }) : [];
+      const checks = attempts.length > 0 ? `\n\n${checksText(attempts, fleet.at)}` : "";
+      print(session.json(), services, (list) => `${statusText(list, { at: fleet.at, alerts })}${checks}`);
       process.exitCode = exitCodes[worstState(services) ?? "up"];
     });
 }
@@ -38,21 +47,47 @@ function select(services: readonly Service[] | undefined, name: string | undefin
   throw new Failure(`No service matches "${escapeControls(name)}". To list them, run bulkhead status.`);
 }
 
+/** Services with the same hint share a line. */
+function hintsOf(services: readonly Service[]): string[] {
+  const byHint = new Map<string, string[]>();
+  for (const service of services) {
+    const hint = coverageText(service) && service.outside?.hint;
+    if (hint) byHint.set(hint, [...(byHint.get(hint) ?? []), service.id]);
+  }
+  return [...byHint].map(([hint, ids]) => `${formatList(ids)}: Outside checks: ${escapeControls(hint)}`);
+}
+
+function checksText(attempts: readonly OutsideAttempt[], now: number): string {
+  const rows = attempts.map(({ observer, target, nodes, at, outcome, text, ms }) => [
+    observer,
+    target,
+    outcome === "passed" && nodes.length > 4 ? plural(nodes.length, "host") : nodes.join(", "),
+    ago(at, now),
+    outcome === "passed" ? `${ms} ms` : "",
+    escapeControls(text),
+  ]);
+  return table(["OBSERVER", "TARGET", "NODES", "CHECKED", "TIME", "RESULT"], rows);
+}
+
 function statusText(services: readonly Service[], { at, alerts }: { at: number; alerts: number }): string {
   if (services.length === 0) return "No services. Deploy a fleet file with a port rule or a group.";
-  const rows = services.map(({ id, title, tier, state, since, reason }) => [
-    tier === "wlbs" ? `${id} (${title.slice(title.indexOf(" ") + 1).replace(/ \(.*/, "")})` : id,
-    state,
-    duration(at - since),
-    escapeControls(reason),
-  ]);
+  const rows = services.map((service) => {
+    const { id, title, tier, state, since, reason } = service;
+    const coverage = coverageText(service);
+    return [
+      tier === "wlbs" ? `${id} (${title.slice(title.indexOf(" ") + 1).replace(/ \(.*/, "")})` : id,
+      state,
+      duration(at - since),
+      escapeControls(coverage === null ? reason : `${reason}; ${coverage}`),
+    ];
+  });
   const fixes = services.flatMap(({ id, fix, log = [] }) => [
     ...log.map((line) => `${id}: log: ${escapeControls(line)}`),
     ...(fix === null ? [] : [`${id}: ${howToFix} ${fix}`]),
   ]);
   return [
     table(["SERVICE", "STATE", "FOR", "DETAILS"], rows),
-    fixes.join("\n"),
+    [...fixes, ...hintsOf(services)].join("\n"),
     alerts > 0 ? `The fleet has ${plural(alerts, "problem")}. See bulkhead problems.` : "",
   ]
     .filter((part) => part !== "")

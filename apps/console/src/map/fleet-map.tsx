@@ -14,6 +14,7 @@ import { openConnections, packetsPerS } from "../wlbs/hosts/totals.ts";
 import { BreachLines } from "./breach-lines.tsx";
 import { FoldedClusters, type MapCluster } from "./folded-clusters.tsx";
 import { PairCapsule } from "./pair-capsule.tsx";
+import { ServiceLinks } from "./service-links.tsx";
 import { VipBlock } from "./vip-block.tsx";
 import { Wall } from "./wall.tsx";
 
@@ -42,6 +43,7 @@ export function FleetMap({ fleet }: { fleet: FleetSnapshot }) {
         >
           {fleet.wlbs.length === 0 ? <EmptyTier of="WLBS cluster" form={clusterFormPath(null)} /> : null}
           {draw(frontClusters(fleet), "/load-balancing")}
+          <ServiceLinks services={fleet.services} />
         </Tier>
         <Wall breaches={breaches} />
         <Tier

@@ -2,10 +2,10 @@
 import type { FleetSnapshot } from "@bulkhead/api";
 import { plural } from "@bulkhead/core/format";
 import { type Problem, placeId, worstFirst } from "@bulkhead/core/problems";
-import type { Service } from "@bulkhead/core/services";
+import { type Service, worstServicesFirst } from "@bulkhead/core/services";
 import { type StateRole, worstRole } from "@bulkhead/ui/state.tsx";
 import { problemRole } from "../alerts/problem-display.ts";
-import { stateLabels, worstServicesFirst } from "../services/service-states.ts";
+import { stateLabels } from "../services/service-states.ts";
 
 interface Status {
   role: StateRole;

@@ -2,7 +2,7 @@
 import type { ServiceAvailability } from "@bulkhead/api";
 import { duration, plural } from "@bulkhead/core/format";
 import { type Availability, availabilityText } from "@bulkhead/core/history";
-import type { Service } from "@bulkhead/core/services";
+import { type Service, worstServicesFirst } from "@bulkhead/core/services";
 import { buttonVariants } from "@bulkhead/ui/button-variants.ts";
 import { Section } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
@@ -12,7 +12,7 @@ import { useState } from "react";
 import { useTRPC } from "../api/trpc.ts";
 import { servicePath } from "../paths.ts";
 import { TextLink } from "../text-link.tsx";
-import { stateLabels, worstServicesFirst } from "./service-states.ts";
+import { reasonOf, stateLabels } from "./service-states.ts";
 import { Since } from "./since.tsx";
 
 const refreshMs = 15_000;
@@ -78,7 +78,7 @@ function ServiceRow({ service, past }: { service: Service; past: ServiceAvailabi
           <Since at={service.since} />
         </p>
       </td>
-      <td className="wrap-anywhere max-md:col-span-2 max-md:empty:hidden">{service.reason}</td>
+      <td className="wrap-anywhere max-md:col-span-2 max-md:empty:hidden">{reasonOf(service)}</td>
       <AvailabilityCell label="24 hours" availability={past?.day} />
       <AvailabilityCell label="30 days" availability={past?.month} />
     </tr>

@@ -13,7 +13,8 @@ import { ViewTabs } from "../shell/view-tabs.tsx";
 import { TextLink } from "../text-link.tsx";
 import { EventTable } from "./event-table.tsx";
 import { HostCharts } from "./host-charts.tsx";
-import { stateLabels } from "./service-states.ts";
+import { OutsideChecks } from "./outside-checks.tsx";
+import { reasonOf, stateLabels } from "./service-states.ts";
 import { Since } from "./since.tsx";
 import { StateTimeline } from "./state-timeline.tsx";
 import { useServiceHistory } from "./use-service-history.ts";
@@ -53,20 +54,25 @@ export function ServicePage() {
       title={service.title}
       breadcrumb={overviewLink}
       state={<State {...state} />}
-      lead={<Lead service={service} />}
+      lead={<Lead service={service} services={fleet.services} />}
     >
+      <OutsideChecks service={service} now={fleet.at} />
       <ViewTabs label="Time range" tabs={tabs} here={range} />
       <History key={service.id} fleet={fleet} service={service} rangeMs={historyRanges[range]} />
     </Page>
   );
 }
 
-function Lead({ service: { tier, cluster, name, state, reason, fix, since } }: { service: Service }) {
+function Lead({ service, services }: { service: Service; services: readonly Service[] }) {
+  const { id, tier, cluster, name, state, fix, since, uses = [], rootCause } = service;
+  const users = services.filter((other) => other.uses?.includes(id)).map((other) => other.id);
   return (
     <>
       <span className="block text-text wrap-anywhere">
-        {stateLabels[state].word} <Since at={since} />: {reason}. {fix}
+        {stateLabels[state].word} <Since at={since} />: {reasonOf(service)}. {rootCause ? null : fix}
       </span>
+      <LinkedServices label="Uses" ids={uses} />
+      <LinkedServices label="Used by" ids={users} />
       {tier === "wlbs" ? (
         <TextLink href={wlbsViewPath(cluster, "rules", name)}>
           Port rule {name} of {cluster}
@@ -77,6 +83,20 @@ function Lead({ service: { tier, cluster, name, state, reason, fix, since } }: {
         </TextLink>
       )}
     </>
+  );
+}
+
+function LinkedServices({ label, ids }: { label: string; ids: readonly string[] }) {
+  if (ids.length === 0) return null;
+  return (
+    <span className="flex flex-wrap gap-x-2">
+      {label}:
+      {ids.map((id) => (
+        <TextLink key={id} href={servicePath(id)}>
+          {id}
+        </TextLink>
+      ))}
+    </span>
   );
 }
 

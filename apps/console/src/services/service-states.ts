@@ -1,6 +1,6 @@
 /** The label and color role of each service state. */
 import type { Condition } from "@bulkhead/api/conditions";
-import { type Service, serviceSentence, serviceStates } from "@bulkhead/core/services";
+import { coverageText, type Service, serviceSentence, worstServicesFirst } from "@bulkhead/core/services";
 import type { StateRole } from "@bulkhead/ui/state.tsx";
 
 export const stateLabels: Record<Service["state"], { role: StateRole; word: string }> = {
@@ -18,11 +18,8 @@ export function stateLabel({ state, affectsClients }: Pick<Service, "state" | "a
     : stateLabels[state];
 }
 
-/** Services in the same state keep their order. */
-export function worstServicesFirst(services: readonly Service[]): Service[] {
-  const rank = ({ state, affectsClients }: Service) =>
-    serviceStates.indexOf(state) * 2 + (affectsClients ? 0 : 1);
-  return services.toSorted((a, b) => rank(a) - rank(b));
+export function reasonOf(service: Service): string {
+  return [service.reason, coverageText(service)].filter(Boolean).join("; ");
 }
 
 /** Replaces the status of a cluster or pair while its clients fail, because healthy machines would look green. */

@@ -51,7 +51,7 @@ export async function startFeatures(
   const controllers = all.add(startControllers(base, { nodes, roster }));
   all.add(startHousekeeping(base));
   const jobs = all.add(startJobs(base));
-  const deployments = all.add(await startDeployments(base, { secrets, nodes, controllers, jobs }));
+  const deployments = all.add(await startDeployments(base, { secrets, nodes, services, controllers, jobs }));
   const keyRotation = all.add(await startKeyRotation(base, { nodes, jobs, deployments }));
   const agentUpdates = all.add(await startAgentUpdates(base, { nodes, jobs }));
   const history = all.add(await startHistory(base, { nodes }));
@@ -69,7 +69,7 @@ export async function startFeatures(
       problems,
     }),
   );
-  const commands = all.add(await startCommands(base, { people, nodes, keyRotation, history }));
+  const commands = all.add(await startCommands(base, { people, nodes, services, keyRotation, history }));
   all.add(startKeepalivedSwitch(base, { nodes, jobs }));
   all.add(await startPatching(base, { secrets, nodes, jobs, maintenance, status, commands }));
   const audit = all.add(await startAudit(base, { people, status }));

@@ -4,9 +4,10 @@ import { needs, router } from "../trpc.ts";
 import { unwrap } from "./http-errors.ts";
 
 const time = z.number().int().min(0).max(8.64e15);
+const service = z.string().min(1).max(300);
 
 const serviceQuery = z
-  .strictObject({ service: z.string().min(1).max(300), from: time, to: time.nullable().default(null) })
+  .strictObject({ service, from: time, to: time.nullable().default(null) })
   .refine(({ from, to }) => to === null || from <= to, "The range ends before it begins.");
 
 const aboutService = needs("see", "filtered").input(serviceQuery);
@@ -20,6 +21,11 @@ export const history = router({
 
   /** Connections, traffic and share per host. */
   metrics: aboutService.query(async ({ ctx, input }) => unwrap(await ctx.history.metrics(ctx.actor, input))),
+
+  /** The latest outside checks of a service: which node checked what and when, and the response time. */
+  outsideChecks: needs("see", "filtered")
+    .input(z.strictObject({ service }))
+    .query(async ({ ctx, input }) => unwrap(await ctx.history.outsideChecks(ctx.actor, input))),
 
   /** The deployments and incidents of the service's cluster. */
   markers: aboutService.query(async ({ ctx, input }) => unwrap(await ctx.history.markers(ctx.actor, input))),

@@ -64,6 +64,7 @@ function fleetParts(
       availability: async () => [],
       periods: async (_reader, { service }) => ({ missing: service, cure: "There is none." }),
       metrics: async (_reader, { service }) => ({ missing: service, cure: "There is none." }),
+      outsideChecks: async () => [],
       markers: async (_reader, { service }) => ({ missing: service, cure: "There is none." }),
     },
     fleet: {

@@ -1,6 +1,7 @@
 /** Compares a service before and after a change. Whether it works at either time is decided in `services`. */
 import { formatList, sentence } from "../fleet/index.ts";
 import type { ResourceView } from "../mscs/index.ts";
+import { failsFromOutside, type Service } from "../services/index.ts";
 import type { RuleView } from "../wlbs/index.ts";
 import type { ServiceResult } from "./outcome.ts";
 import { missingEvidenceMs, type Watch } from "./watches.ts";
@@ -29,6 +30,8 @@ export interface Baseline {
   /** The resources that were online. */
   online: string[];
   failCounts: Record<string, number>;
+  /** Clients failed although the node passed its own checks. */
+  failsFromOutside?: true;
 }
 
 export function baselineOf({ state, resources }: Observation): Baseline {
@@ -78,6 +81,21 @@ export function judge(comparison: Comparison): Verdict | "wait" | null {
 
 function verdict(result: Verdict["result"], reason: string | null = null, isFailure = false): Verdict {
   return { result, reason, isFailure, log: [] };
+}
+
+/** The verdict on a service whose clients fail although `node` passes its own checks. Null if the change is not to blame. */
+export function judgeFromOutside(
+  service: Service,
+  { node, before, isRestoring }: Pick<Comparison, "before" | "isRestoring"> & { node: string | null },
+): Verdict | null {
+  if (!failsFromOutside(service)) return null;
+  const failing = service.nodes.filter(({ health }) => health === "fails").map((each) => each.node);
+  if (node !== null && failing.length > 0 && !failing.includes(node)) return null;
+  if (isRestoring) return verdict("already-broken", service.reason, true);
+  if (before === null) return verdict("never-worked", service.reason);
+  return wasServing(before) && !before.failsFromOutside
+    ? verdict("harmed", service.reason, true)
+    : verdict("already-broken", service.reason);
 }
 
 /** A host without evidence was serving the rule's clients, so a change that makes it stop is harm too. */

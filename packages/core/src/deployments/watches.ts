@@ -21,6 +21,8 @@ export interface Watch {
   previous: string | null;
   /** The rule gets a part of the ports of `previous`, and other rules get the rest. */
   isSplit?: true;
+  /** The change limits the rule to other clients. */
+  hasNewSources?: true;
   /** Until then, a good report may still describe the old configuration. */
   settleMs: number;
   /** When to stop waiting for a verdict. */
@@ -82,6 +84,7 @@ function ruleWatches(before: WlbsPolicy | null, after: WlbsPolicy, isServing: Is
       settleMs,
       timeoutMs,
       resources: {},
+      ...(old && rule.sources && !isSameJson(old.sources ?? null, rule.sources) && { hasNewSources: true }),
     };
     const isSplit = old && !isCovered(old, [rule], after.vips) && isCovered(old, served, after.vips);
     return [isSplit ? { ...watch, isSplit } : watch];

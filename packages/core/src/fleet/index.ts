@@ -2,11 +2,14 @@
 
 export * from "./bundle-guard.ts";
 export * from "./canonical.ts";
+export * from "./certificate.ts";
 export * from "./distributions.ts";
 export * from "./fields/features.ts";
 export * from "./fields/field.ts";
 export * from "./fields/formatting.ts";
+export * from "./fields/http-request.ts";
 export * from "./fields/protected.ts";
+export * from "./fields/service-fields.ts";
 export * from "./fields/values.ts";
 export * from "./fnv1a.ts";
 export * from "./names.ts";
@@ -20,6 +23,7 @@ export * from "./refusals/refusal-codes.ts";
 export * from "./refusals/refusal-text.ts";
 export * from "./refusals/rules.ts";
 export type * from "./service.ts";
+export * from "./service-users.ts";
 export * from "./text/changed-value.ts";
 export * from "./text/closest-names.ts";
 export * from "./text/control-characters.ts";

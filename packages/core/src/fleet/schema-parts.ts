@@ -32,6 +32,8 @@ export const signature = z
   .max(128)
   .regex(/^[A-Za-z0-9+/]+={0,2}$/);
 
+export const expiringCertificate = z.object({ expiresAt: count, isRejected: z.boolean() });
+
 /** An array with the standard length limit. */
 export function rows<T extends z.ZodType>(row: T): z.ZodArray<T> {
   return z.array(row).max(4096);

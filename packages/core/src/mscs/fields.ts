@@ -10,6 +10,7 @@ import {
   protectedField,
   required,
   type Shape,
+  serviceFields,
 } from "../fleet/index.ts";
 import { checkAdoptedOnly } from "./adoption/adopted-only.ts";
 import { checkFencingFields, fencingFields } from "./fencing/fields.ts";
@@ -175,6 +176,7 @@ export const groupFields = [
     isRequired: false,
     isAlwaysWritten: true,
   },
+  ...serviceFields,
   {
     name: "resources",
     title: "Resources",

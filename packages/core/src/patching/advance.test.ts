@@ -250,3 +250,34 @@ it("maintenance waits for the admin, and then for the machine", () => {
   expect(model.run("db-1", { update: "manual" })).toMatchObject({ state: "done", message });
   expect(actions()).toEqual(["mscs.pause", "mscs.resume"]);
 });
+
+describe("an update that firewalls a host", () => {
+  it.each([0, 7_000, 40_000])(
+    "halts the run and takes the host out again, if the observers need %i ms",
+    (ms) => {
+      model.outsideMs = ms;
+      const result = model.run(
+        "web-1",
+        {},
+        during("update", () => (model.node("web-1").isFirewalled = true)),
+      );
+      expect(result).toMatchObject({
+        state: "failed",
+        message: expect.stringContaining("web/http is degraded"),
+      });
+      expect(actions().slice(-2)).toEqual(["wlbs.start", "wlbs.drainstop"]);
+      expect(model.node("web-1").standing).not.toBe("serving");
+    },
+  );
+
+  it("takes it out although the controller restarts at every turn of that phase", () => {
+    const firewall = during("update", () => (model.node("web-1").isFirewalled = true));
+    let restarts = 0;
+    const each = (progress: ModelFleet["progress"]) => {
+      firewall(progress);
+      return progress?.phase === "withdraw" && restarts++ < 3;
+    };
+    expect(model.run("web-1", {}, each).state).toBe("failed");
+    expect(model.node("web-1").standing).not.toBe("serving");
+  });
+});

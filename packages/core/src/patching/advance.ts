@@ -1,6 +1,6 @@
 /** Decides the next thing that a patch run does with one machine. The controller calls it repeatedly, and carries out the decision. */
 import { serviceSentence } from "../services/index.ts";
-import { giveBack, recover, verify } from "./bring-back.ts";
+import { giveBack, noteFailingClients, recover, verify, withdraw } from "./bring-back.ts";
 import { type Decision, emptyWatch, type Phase, type Progress, type Watch } from "./progress.ts";
 import { check, drain } from "./take-out.ts";
 import { Turn, type TurnInput } from "./turn.ts";
@@ -14,6 +14,7 @@ const phases: Record<Phase, (turn: Turn, progress: Progress) => Decision> = {
   recover,
   return: giveBack,
   verify,
+  withdraw,
 };
 
 /** The two nodes of a pair can report a planned move in either order. */
@@ -23,7 +24,9 @@ const outageMs = 2_000;
 export function advance(progress: Progress | null, input: TurnInput): { decision: Decision; watch: Watch } {
   const turn = new Turn(input);
   const decision = progress
-    ? (noteOutage(turn, progress) ?? phases[progress.phase](turn, progress))
+    ? (noteFailingClients(turn, progress) ??
+      noteOutage(turn, progress) ??
+      phases[progress.phase](turn, progress))
     : check(turn);
   const isNewPhase = decision.kind === "store" && decision.progress.phase !== progress?.phase;
   return { decision, watch: isNewPhase ? emptyWatch : { ...input.watch, streaks: turn.streaks } };

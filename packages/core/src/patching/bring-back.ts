@@ -1,6 +1,7 @@
 /** The last phases of a machine in a patch run: wait until it is healthy, return it, and check that nothing is worse than before. */
 import { formatList } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
+import { failsFromOutside, serviceSentence } from "../services/index.ts";
 import { unprotectedText } from "./faults.ts";
 import { canDrain, type Machine, pairsOf, servicesOf } from "./fleet.ts";
 import type { Action, Decision, Progress } from "./progress.ts";
@@ -68,6 +69,26 @@ export function verify(turn: Turn, progress: Progress): Decision {
   if (!turn.isOverdue(progress, limitMs)) return waiting(`Returning it. ${missing}`);
   const late = `${machine.name} is not healthy ${duration(limitMs)} after its return. ${missing}`;
   return turn.leave(progress, halt === null ? late : `${halt} ${late}`);
+}
+
+/** A host that passes its own checks keeps its clients even if they fail, so the run must take it out again. */
+export function noteFailingClients(turn: Turn, progress: Progress): Decision | null {
+  const { fleet, machine } = turn.input;
+  if (progress.phase !== "verify" || machine.role !== "wlbs") return null;
+  const service = servicesOf(fleet, machine).find(
+    (each) =>
+      failsFromOutside(each) &&
+      progress.worked.includes(each.id) &&
+      each.nodes.some(({ node, health }) => node === machine.name && health === "fails") &&
+      each.nodes.some(({ health }) => health === "works"),
+  );
+  return service ? turn.enter(progress, "withdraw", { halt: serviceSentence(service) }) : null;
+}
+
+export function withdraw(turn: Turn, progress: Progress): Decision {
+  const isOver = turn.input.machine.standing !== "serving" || turn.isOverdue(progress, reconnectMs);
+  if (isOver) return turn.leave(progress, `${progress.halt}${turn.lastFailure}`);
+  return turn.send("wlbs.drainstop") ?? waiting("Its clients fail. Taking it out of service.");
 }
 
 /** What the machine did before and does not do yet. */

@@ -1,8 +1,8 @@
 /** The state of one machine in a patch run, and what the run can do next. `advance.ts` has the transitions. */
 import type { Standing } from "./fleet.ts";
 
-/** `manual` replaces `update` and `reboot` in maintenance. `recover` waits for health before the return, and `verify` after it. */
-export type Phase = "drain" | "update" | "reboot" | "manual" | "recover" | "return" | "verify";
+/** `manual` replaces `update` and `reboot` in maintenance. `recover` waits for health before the return, and `verify` after it. `withdraw` takes a host out again whose clients fail. */
+export type Phase = "drain" | "update" | "reboot" | "manual" | "recover" | "return" | "verify" | "withdraw";
 
 /** Stored as JSON before it takes effect. A machine that has not been taken has none. */
 export interface Progress {

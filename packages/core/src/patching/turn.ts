@@ -85,10 +85,12 @@ export class Turn {
       .map((fault) => (clusters.includes(fault.cluster) ? fault : { ...fault, text: elsewhere }));
   }
 
-  /** A service that served its clients before and does not now, for whatever reason. */
+  /** A service that served its clients before, and is not known to do so now. */
   unserved({ served }: Progress): string | null {
-    const service = this.input.fleet.services.find((each) => served.includes(each.id) && !isServed(each));
-    if (!service) return null;
+    const services = this.input.fleet.services.filter(({ id }) => served.includes(id));
+    const service = services.find((each) => !isServed(each));
+    const unchecked = services.find(({ outside }) => outside?.state === "pending");
+    if (!service) return unchecked ? `Checking ${unchecked.title} from outside.` : null;
     const isMoving = service.cause === "transition" && service.isPlanned;
     return isMoving ? `${service.title} is moving.` : serviceSentence(service);
   }

@@ -8,12 +8,13 @@ export {
   type SideEffect,
 } from "./changes/side-effects.ts";
 export { checkPlacement, isBlocking } from "./checks/guard.ts";
-export { clustersOfNode, isInClusters } from "./clusters.ts";
+export { clustersOf, clustersOfNode, isInClusters, pairsOf } from "./clusters.ts";
 export { withoutEmptyGroups } from "./empty-groups.ts";
 export { fleetFields } from "./fleet-fields.ts";
 export * from "./node-units.ts";
 export { planText } from "./plan-json.ts";
 export { planFleet } from "./planner.ts";
+export { type DeclaredService, linksIn, observersOf, servicesIn } from "./services.ts";
 export { mergeIntents, revertedChanges, type Versions } from "./three-way-merge.ts";
 export * from "./types.ts";
 export * from "./update-order.ts";

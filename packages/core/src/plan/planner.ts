@@ -2,7 +2,7 @@
  * Computes the next plan and its report from intent, inventory and the previous plan. The result is deterministic, so the hash
  * that the admin reviewed is the hash that is applied.
  */
-import { isSameJson, type Refusal, type Wall } from "../fleet/index.ts";
+import { findName, isSameJson, type Refusal, type Wall } from "../fleet/index.ts";
 import { changesBetween, hasSameService } from "./changes/changes.ts";
 import { removalsBetween } from "./changes/removals.ts";
 import { checkAddressConflicts } from "./checks/address-conflicts.ts";
@@ -13,6 +13,7 @@ import { checkKeepalived, withoutKeepalivedVips } from "./checks/keepalived-chec
 import { checkPolicySizes } from "./checks/policy-size.ts";
 import { checkPostgresClashes } from "./checks/postgres-clashes.ts";
 import { checkProtected } from "./checks/protected.ts";
+import { checkAffectedUsers } from "./checks/service-checks.ts";
 import { checkControlCharacters } from "./checks/text-checks.ts";
 import { checkTrials } from "./checks/trial-checks.ts";
 import { isInClusters, type Policies } from "./clusters.ts";
@@ -20,6 +21,7 @@ import { withConflictsExplained } from "./conflicts/explain.ts";
 import { withInterfaces } from "./interfaces.ts";
 import { namesIn, withEnrolledNames } from "./names.ts";
 import { compilePolicies, wallOf } from "./policies.ts";
+import { observersOf, servicesIn } from "./services.ts";
 import { deployedAddresses } from "./static-addresses.ts";
 import type { Intent, Inventory, NodeChange, NodePolicy, Plan, PlanReport } from "./types.ts";
 
@@ -55,7 +57,11 @@ export function planFleet({ intent: written, inventory: reported, parent, only }
   const wall = wallOf(intent, inventory);
   const compiled = withLegacyWall(compilePolicies(intent, inventory), { before, wall });
   const all = { ...releasePolicies(before, inventory, wall), ...compiled };
-  const policies = only ? withOthersKept(all, before, only) : all;
+  const observers = newObservers({ intent, inventory, only }, all);
+  const policies = {
+    ...(only ? withOthersKept(all, before, only) : all),
+    ...Object.fromEntries(observers.map((node) => [node, { service: "none", wall } as const])),
+  };
   const refusals = [
     ...placement,
     ...checkR32(before, policies, inventory),
@@ -63,13 +69,40 @@ export function planFleet({ intent: written, inventory: reported, parent, only }
     ...checkPolicySizes(compiled),
     ...checkRenumbering(before, policies, inventory),
     ...checkTrials(before, policies, inventory),
+    ...checkAffectedUsers(deployed, intent),
   ];
   if (isBlocking(refusals)) return refused(refusals);
-  const changes = withStrays(changesBetween(before, policies), { before, policies, inventory });
+  const described = changesBetween(before, policies).map((change) =>
+    observers.includes(change.node) ? { ...change, lines: [observerText] } : change,
+  );
+  const changes = withStrays(described, { before, policies, inventory });
   const plan: Plan = { parent: parent?.hash ?? null, intent, policies: sorted(policies), changes };
   const endings = removalsBetween(before, policies);
-  const summary = summarize(changes.length, Object.keys(policies).length);
+  const summary =
+    changes.length === 0 && deployed && !hasSameServiceSettings(deployed, intent)
+      ? "No node changes, but uses or outsideCheck does"
+      : summarize(changes.length, Object.keys(policies).length);
   return { refusals, plan, endings, summary, ...(only ? { only } : {}) };
+}
+
+const observerText = "gets the addresses of the services, to check them from outside";
+
+/** The named observers that have no policy yet. They need one, because it lists the addresses that they may connect to. */
+function newObservers(
+  { intent, inventory, only }: Pick<PlanInput, "intent" | "inventory" | "only">,
+  policies: Policies,
+): string[] {
+  const enrolled = inventory.nodes.map(({ name }) => name);
+  const named = servicesIn(intent)
+    .filter(({ cluster }) => !only || findName(only, cluster) !== null)
+    .flatMap(observersOf)
+    .flatMap((name) => findName(enrolled, name) ?? []);
+  return [...new Set(named)].filter((node) => !Object.hasOwn(policies, node));
+}
+
+function hasSameServiceSettings(before: Intent, after: Intent): boolean {
+  const byId = (intent: Intent) => Object.fromEntries(servicesIn(intent).map((each) => [each.id, each]));
+  return isSameJson(byId(before), byId(after));
 }
 
 /**

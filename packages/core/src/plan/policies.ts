@@ -1,6 +1,6 @@
 /** Compiles a validated intent into one policy per node. Policies are complete, so nodes make no decisions. */
 import { markShared, type ServedPair, valuesOf, type Wall, type WitnessPolicy } from "../fleet/index.ts";
-import { type MscsPolicy, orderByDependency, pairFields } from "../mscs/index.ts";
+import { groupFields, type MscsPolicy, orderByDependency, pairFields } from "../mscs/index.ts";
 import { withPinnedSecrets } from "./checks/secret-checks.ts";
 import { floatingAddresses, virtualIps } from "./intent-queries.ts";
 import { linkAddress, pairNetworks, witnessAddress } from "./pair-networks.ts";
@@ -86,7 +86,7 @@ function mscsPolicy(
     witness: witnessPolicy(cluster, mscs.witness, { intent, inventory }),
     groups: Object.entries(mscs.groups).map(([name, group]) => ({
       name,
-      ...group,
+      ...valuesOf(groupFields, group),
       resources: orderByDependency(name, group.resources).ordered,
     })),
   };

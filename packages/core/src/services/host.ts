@@ -31,6 +31,8 @@ export const noListener = "nothing listens on the port";
 export const stalled = "the server accepts no connections";
 /** An agent reports a stall at its third check. */
 const stallLagMs = 2_000 + samplingLagMs;
+export const notOnVirtualIp = "the server listens on the dedicated IP, but not on the virtual IP";
+export const idleOnDemand = "its ports may open on demand, and no client has used one yet";
 export const noLease = "its lease has expired";
 export const forwarded = "the port may be forwarded, and there is no health check";
 export const probeOnTrial = "the changed health check has never passed";
@@ -107,6 +109,7 @@ function probeFinding(rule: PortRule, view: View): Finding {
 
 /** A program can run without accepting clients, so its socket counts too. A forwarded port has none. */
 function passingFinding(rule: PortRule, view: View): Finding {
+  if (view.isBoundToDedicatedIp && !isHookedStandby(rule, view)) return ["fails", notOnVirtualIp];
   const needsSocket = !probesOwnPort(rule) && view.listener !== undefined && view.listener !== "forwarded";
   if (needsSocket && view.listener !== "listening") return listenerFinding(rule, view);
   // A recovery is dated from the first pass, because nothing shows that it was earlier.
@@ -120,11 +123,17 @@ function failureLagMs({ fall, periodMs, timeoutMs }: Probe, why: string): number
   return periodMs / 2 + (fall - 1) * Math.max(periodMs, attemptMs) + attemptMs;
 }
 
-function listenerFinding({ hooks = [] }: PortRule, { listener, ownedCount }: View): Finding {
-  const hasHooks = (["serving", "standby"] as const).every((state) =>
-    hooks.some((hook) => runsIn(hook, state)),
-  );
-  if (listener === "none" && ownedCount === 0 && hasHooks)
+/** Whether hooks may start the server when the host gets clients. */
+function isHookedStandby({ hooks = [] }: PortRule, { ownedCount }: View): boolean {
+  const states = ["serving", "standby"] as const;
+  return ownedCount === 0 && states.every((state) => hooks.some((hook) => runsIn(hook, state)));
+}
+
+function listenerFinding(rule: PortRule, view: View): Finding {
+  const { listener, onDemand } = view;
+  if (listener === "none" && onDemand)
+    return onDemand === "used" ? ["works", null] : ["unchecked", idleOnDemand];
+  if (listener === "none" && isHookedStandby(rule, view))
     return ["unchecked", "nothing listens yet, but a hook may start the server"];
   switch (listener) {
     case "listening":

@@ -1,10 +1,21 @@
 /**
- * Services: what clients connect to. `judgeRule` and `judgeGroup` decide a service's state from evidence, and `track` turns their
- * verdicts into changes with times. Nothing else decides whether a service works.
+ * Services: what clients connect to. `judgeRule` and `judgeGroup` turn the nodes' reports into a verdict, `withOutside` and `withUses`
+ * add what the nodes cannot see, and `track` turns verdicts into changes with times. Nothing else decides whether a service works.
  */
 export { withPeersTimes } from "./failover-times.ts";
 export { groupIdentity, judgeGroup, missedReportsMs, type PairEvidence } from "./group.ts";
 export { awaiting, type HostEvidence, judgeChange, judgeHost, noLease } from "./host.ts";
+export { failedMoves, movesGroups, type Placement, placementsOf, undoText } from "./moves.ts";
+export {
+  coverageText,
+  failsFromOutside,
+  nodesToCheck,
+  type OutsideEvidence,
+  type OutsideFailure,
+  outsideVerdictMaxMs,
+  withOutside,
+} from "./outside.ts";
 export { judgeRule, ruleIdentity } from "./rule.ts";
 export * from "./service.ts";
 export { type TrackedService, track } from "./track.ts";
+export { linksOf, withUses } from "./uses.ts";

@@ -1,21 +1,23 @@
 /** Decides the state of a port rule from the reports of its cluster's hosts. */
-import { formatList } from "../fleet/index.ts";
 import { plural } from "../format/format.ts";
 import { formatRuleTarget } from "../wlbs/query/target.ts";
 import { portText } from "../wlbs/rule-ports.ts";
 import type { PortRule, WlbsPolicy } from "../wlbs/types.ts";
+import { withClientEvidence } from "./clients.ts";
 import {
   awaiting,
   forwarded,
   type HostEvidence,
+  idleOnDemand,
   judgeHost,
   noLease,
   noListener,
+  notOnVirtualIp,
   probeOnTrial,
   stalled,
 } from "./host.ts";
+import { details, having, names, percent, shareOf } from "./nodes.ts";
 import {
-  type NodeHealth,
   type NodeVerdict,
   type ServiceIdentity,
   type ServiceStatus,
@@ -24,11 +26,10 @@ import {
 } from "./service.ts";
 import { atRisk, down, off, partlyDown, unknown, up } from "./status.ts";
 
-type Cluster = Pick<WlbsPolicy, "cluster" | "heartbeat" | "replaces">;
+type Cluster = Pick<WlbsPolicy, "cluster" | "heartbeat" | "replaces" | "vips">;
 
 /** A host that its peers have dropped is lost once it misses one report. If it keeps reporting, the cluster is split. */
 const missedReportMs = 1_500;
-const namesMax = 3;
 
 export function ruleIdentity(policy: Pick<WlbsPolicy, "cluster" | "rules">, rule: PortRule): ServiceIdentity {
   const { cluster } = policy;
@@ -42,14 +43,23 @@ export function ruleIdentity(policy: Pick<WlbsPolicy, "cluster" | "rules">, rule
 export function judgeRule(policy: Cluster, rule: PortRule, hosts: readonly HostEvidence[]): Verdict {
   const witnesses = hosts.filter(isWitness);
   const judged = hosts.map((host) => withPeerEvidence(judgeHost(rule, host), { policy, host, witnesses }));
-  const nodes = withSilentShares(judged);
+  const nodes = withSilentShares(withOnDemandEvidence(judged));
   const isReporting = hosts.some(({ isFresh }) => isFresh);
   const owners = hosts.filter((_, index) => (judged[index]?.share ?? 0) > 0);
   const epochs = new Set(owners.map(({ status }) => status?.epoch)).size;
-  return {
-    ...statusOf({ cluster: policy.cluster, replaces: policy.replaces, rule, nodes, epochs }, isReporting),
-    nodes,
-  };
+  const status = statusOf(
+    { cluster: policy.cluster, replaces: policy.replaces, rule, nodes, epochs },
+    isReporting,
+  );
+  return withClientEvidence({ ...status, nodes }, { policy, rule, hosts });
+}
+
+/** With affinity, a host may go without a client for long, so one host that has served shows how the ports are used. */
+function withOnDemandEvidence(nodes: NodeVerdict[]): NodeVerdict[] {
+  if (having(nodes, "works").length === 0) return nodes;
+  return nodes.map((node) =>
+    node.detail === idleOnDemand ? { ...node, health: "works", detail: null } : node,
+  );
 }
 
 /** Whether the host's list of members is current. */
@@ -174,7 +184,7 @@ function allFailText({ rule, nodes }: Facts): string {
   const failing = having(nodes, "fails");
   const isEverywhere = having(nodes, "works", "unchecked", "pending").length === 0;
   const causes = [...new Set(failing.map(({ detail }) => detail))];
-  if (!isEverywhere || causes.includes(noLease) || causes.includes(stalled))
+  if (!isEverywhere || [noLease, stalled, notOnVirtualIp].some((cause) => causes.includes(cause)))
     return `all new clients fail (${details(failing)})`;
   if (causes.includes(noListener))
     return `nothing listens on ${rule.protocol === "both" ? "the" : `the ${rule.protocol.toUpperCase()}`} port on any host`;
@@ -188,6 +198,8 @@ function repairFix({ rule, nodes }: Facts): string {
     return `Check the agent on ${where}: systemctl status bulkhead-agent.`;
   if (failing.every(({ detail }) => detail === stalled))
     return `Check whether the server on ${where} is hung or has reached its connection limit.`;
+  if (failing.every(({ detail }) => detail === notOnVirtualIp))
+    return `Make the server on ${where} listen on the virtual IP, or on all addresses.`;
   const probe = rule.probe ? "a probe that connects to the port" : "a probe on the rule";
   return failing.some(({ detail }) => detail === noListener)
     ? `Start the server on ${where}. With ${probe}, hosts without a server get no clients.`
@@ -211,7 +223,7 @@ function unknownStatus({ nodes }: Facts): ServiceStatus | null {
     return unknown("probe-on-trial", `${onTrial[0]?.detail} on ${names(onTrial)}`, fix);
   }
   if (unchecked.length > 0) {
-    const update = unchecked.every(({ detail }) => detail === forwarded)
+    const update = unchecked.every(({ detail }) => detail === forwarded || detail === idleOnDemand)
       ? ""
       : `, or update the agent on ${names(unchecked)}`;
     return unknown("unchecked", unchecked[0]?.detail ?? "", `Add a probe to the rule${update}.`);
@@ -243,30 +255,4 @@ function servingStatus(facts: Facts): ServiceStatus {
 /** Distinguishes a host that only waits for its policy or first result from one that cannot join the cluster. */
 function awaitsVerdict(detail: string | null): boolean {
   return Object.values<string | null>(awaiting).includes(detail);
-}
-
-function having(nodes: readonly NodeVerdict[], ...healths: NodeHealth[]): NodeVerdict[] {
-  return nodes.filter(({ health }) => healths.includes(health));
-}
-
-function shareOf(nodes: readonly NodeVerdict[]): number {
-  return nodes.reduce((sum, { share }) => sum + share, 0);
-}
-
-function percent(share: number): string {
-  return `${Math.min(99, Math.max(1, Math.round(share * 100)))} %`;
-}
-
-function names(nodes: readonly NodeVerdict[]): string {
-  const all = nodes.map(({ node }) => node);
-  const rest = all.length - namesMax;
-  return formatList(rest > 1 ? [...all.slice(0, namesMax), `${rest} more hosts`] : all);
-}
-
-/** For example "web-1 and web-2: connection refused; web-3: stopped". */
-function details(nodes: readonly NodeVerdict[]): string {
-  return [...new Set(nodes.map(({ detail }) => detail))]
-    .slice(0, namesMax)
-    .map((detail) => `${names(nodes.filter((node) => node.detail === detail))}: ${detail}`)
-    .join("; ");
 }

@@ -22,8 +22,19 @@ export type ServiceCause =
   | "stalled"
   /** A database serves its open connections, but refuses new ones. */
   | "no-connections"
-  /** A group that it needs is not online. */
+  /** A service that it uses is not served, or a group that it needs is not online. */
   | "dependency"
+  /** The nodes pass their own checks, but the observers fail. */
+  | "outside-check"
+  /** Only one observer can check the service, and it fails. */
+  | "unconfirmed"
+  /** Real clients reach a host, but get no usable reply. */
+  | "no-replies"
+  /** The rule's allowed sources exclude all former clients. */
+  | "sources"
+  | "certificate"
+  /** Another machine has a virtual IP. */
+  | "address-conflict"
   /** A group is stopping, starting or moving. */
   | "transition"
   /** All clients are served, but a node that could take over is missing. */
@@ -94,17 +105,37 @@ export interface Interruption {
   reason: string;
 }
 
-/** What the evidence says at one moment. Unlike a `Service`, it also shows the brief gaps of a normal convergence. */
-export interface Verdict extends ServiceStatus {
-  nodes: NodeVerdict[];
-  interruption?: Interruption;
-  /** By its latest record: when a group that is off began to stop, or when one that runs came online. */
-  recordedAt?: number;
+export interface OutsideSummary {
+  /** `pending`: the observers are about to give a verdict. `off`: the fleet file turns the checks off. */
+  state: "passing" | "failing" | "pending" | "unchecked" | "off";
+  /** The hosts that take clients, but that no observer reaches. */
+  uncovered: string[];
+  /** Why the service or some hosts are not checked, and how to change that. */
+  hint: string | null;
+}
+
+/** What a service and its verdict have in common, beside the status and the nodes. */
+interface ServiceDetails {
+  outside?: OutsideSummary;
+  /** The IDs of the services that it uses. */
+  uses?: string[];
+  /** The ID of the service whose state explains this one's. */
+  rootCause?: string;
+  /** The certificates that expire soon or have expired, with the earliest date. */
+  certificate?: { expiresAt: number; nodes: string[] };
   /** The last lines of a failed program's log. */
   log?: string[];
 }
 
-export interface Service extends ServiceIdentity, ServiceStatus {
+/** What the evidence says at one moment. Unlike a `Service`, it also shows the brief gaps of a normal convergence. */
+export interface Verdict extends ServiceStatus, ServiceDetails {
+  nodes: NodeVerdict[];
+  interruption?: Interruption;
+  /** By its latest record: when a group that is off began to stop, or when one that runs came online. */
+  recordedAt?: number;
+}
+
+export interface Service extends ServiceIdentity, ServiceStatus, ServiceDetails {
   /** When `state` or `affectsClients` last changed, or when this controller started. Epoch milliseconds. */
   since: number;
   /** A deployment added the service, and it has not served a client yet. */
@@ -112,11 +143,10 @@ export interface Service extends ServiceIdentity, ServiceStatus {
   /** The last time that the service was down and came back. Absent if this controller has not seen one. */
   lastOutage?: { startedAt: number; endedAt: number };
   nodes: ServiceNode[];
-  log?: string[];
 }
 
 /**
- * A change of `state`, `affectsClients`, `isPlanned` or `isNew`. `at` is when clients saw it, which can be seconds ago. It is never before the
+ * A change of `state`, `affectsClients`, `isPlanned`, `isNew` or `rootCause`. `at` is when clients saw it, which can be seconds ago. It is never before the
  * previous change of that service. If the two are equal, this change replaces that one. If the service is down, its `since` can be
  * earlier than `at`, and then the outage also replaces the states since then.
  */
@@ -131,6 +161,13 @@ export interface ServiceChange {
 
 export function serviceId(cluster: string, name: string): string {
   return `${cluster}/${name}`;
+}
+
+/** A root cause comes before the services that fail because of it. Otherwise, those in the same state keep their order. */
+export function worstServicesFirst(services: readonly Service[]): Service[] {
+  const rank = ({ state, affectsClients, rootCause }: Service): number =>
+    serviceStates.indexOf(state) * 4 + (affectsClients ? 0 : 2) + (rootCause === undefined ? 0 : 1);
+  return services.toSorted((a, b) => rank(a) - rank(b));
 }
 
 /** Null if there are no services. */

@@ -97,7 +97,11 @@ function enter(result: Result, observation: Observation, { status, estimate }: S
   const hasRecovered = previous.state === "down" && !previous.isNew && servesAny(status);
   const lastOutage = hasRecovered ? { startedAt: previous.since, endedAt: at } : previous.lastOutage;
   if (lastOutage) service.lastOutage = lastOutage;
-  const isChange = !isSame || previous.isPlanned !== status.isPlanned || previous.isNew !== service.isNew;
+  const isChange =
+    !isSame ||
+    previous.rootCause !== service.rootCause ||
+    previous.isPlanned !== status.isPlanned ||
+    previous.isNew !== service.isNew;
   if (isChange) result.changes.push({ id: service.id, at, service, previous });
   result.tracked = { service, changedAt: isChange ? at : changedAt, servedSince, heldSince: null };
 }
@@ -127,6 +131,10 @@ function serviceOf(
     isNew: isNew && !hasServed,
     nodes: verdict.nodes.map(({ node, health, share, detail }) => ({ node, health, share, detail })),
     ...(verdict.log && { log: verdict.log }),
+    ...(verdict.outside && { outside: verdict.outside }),
+    ...(verdict.uses && { uses: verdict.uses }),
+    ...(verdict.rootCause !== undefined && { rootCause: verdict.rootCause }),
+    ...(verdict.certificate && { certificate: verdict.certificate }),
   };
 }
 

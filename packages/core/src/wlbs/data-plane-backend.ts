@@ -2,6 +2,7 @@
  * The agent's interface to the data plane. An implementation (currently nftables) applies a `DataPlane` on this machine; the
  * interface does not specify how.
  */
+import type { ClientCounts } from "./client-evidence.ts";
 import type { ClusterHost, DataPlane, HeartbeatSignal, TrafficCounters } from "./types.ts";
 
 /**
@@ -22,6 +23,8 @@ export interface Connection {
 /** A snapshot of what the data plane has observed since it was installed. */
 export interface Observation {
   traffic: TrafficCounters;
+  /** By rule. */
+  clients: Record<string, ClientCounts>;
   /** As reported by the kernel, not as tracked by the agent. */
   leaseAlive: boolean;
   /** DNAT has redirected TCP packets for a virtual IP, so the sockets don't show every connection. */

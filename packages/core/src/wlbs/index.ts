@@ -13,6 +13,8 @@
  *   later than `wakeAt`.
  */
 
+export { checkPorts } from "./check-ports.ts";
+export * from "./client-evidence.ts";
 export * from "./commands.ts";
 export * from "./data-plane-backend.ts";
 export * from "./fields.ts";
@@ -27,6 +29,7 @@ export { IdleTracker } from "./machine/idle-tracker.ts";
 export { hangMessage, step } from "./machine/step.ts";
 export { isMissedByPeers } from "./missed-by-peers.ts";
 export * from "./mode-requirements.ts";
+export * from "./on-demand.ts";
 export { isProbed } from "./policy.ts";
 export * from "./probe/rule-probes.ts";
 export {

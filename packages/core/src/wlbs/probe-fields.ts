@@ -1,12 +1,18 @@
 /** The schema of a port rule's health probes, and the codec between their written form and the policy's. */
 import {
+  checkServerName,
   type Field,
   type FieldError,
+  httpExpectationOf,
+  httpFields,
   type IntentOf,
   optional,
   policyFields,
   required,
   type Shape,
+  serverNameOf,
+  type TlsNames,
+  tlsFields,
   valuesOf,
 } from "../fleet/index.ts";
 import type { Probe } from "./policy-schema.ts";
@@ -81,83 +87,9 @@ const port = {
   empty: "the first port of the rule",
 } as const satisfies Field;
 
+const [pathField, ...responseFields] = httpFields;
 /** The fields of HTTP and HTTPS probes. */
-const requestFields = [
-  {
-    name: "path",
-    title: "Path",
-    help: "The path of the GET request.",
-    kind: "text",
-    length: [1, 1024],
-    pattern: { source: "^\\/[\\x21-\\x7e]*$", says: "write the path of the request, for example /healthz" },
-    values: "a path such as `/healthz`",
-    ...required,
-  },
-  port,
-  {
-    name: "host",
-    title: "Host header",
-    help: "The value of the request's Host header.",
-    kind: "text",
-    length: [1, 253],
-    pattern: {
-      source: "^[A-Za-z0-9._:[\\]-]+$",
-      says: "write a host name or an address for the Host header",
-    },
-    values: "a name or an address, with or without a port",
-    ...optional,
-  },
-  {
-    name: "status",
-    title: "Status codes",
-    help: "The status codes that count as healthy.",
-    kind: "either",
-    options: [{ kind: "number" }, { kind: "text" }],
-    check: checkStatus,
-    values: "a code from 100 to 599, or a range of codes",
-    fallback: "200-399",
-    isRequired: false,
-  },
-  {
-    name: "contains",
-    title: "Expected text",
-    help: "The response body must contain this string.",
-    kind: "text",
-    length: [1, 1024],
-    ...optional,
-  },
-] as const satisfies readonly Field[];
-
-const tlsFields = [
-  {
-    name: "serverName",
-    title: "Server name",
-    help: "The name sent as SNI. The certificate must match it, unless authority is any.",
-    kind: "text",
-    length: [1, 253],
-    pattern: {
-      source: "^(?=.*[A-Za-z])[A-Za-z0-9_]([A-Za-z0-9._-]*[A-Za-z0-9])?$",
-      says: "write the name on the certificate, for example shop.example.com",
-    },
-    values: "a host name",
-    ...optional,
-    empty: "the name in `host`",
-  },
-  {
-    name: "authority",
-    title: "Certificate authority",
-    help: "any: the certificate is not verified. system: it is verified against the host's trust store. A path: it is verified against that CA file on the host.",
-    kind: "text",
-    length: [1, 1024],
-    pattern: {
-      source: "^(any|system|\\/[^\\0\\n\"'`$\\\\]*)$",
-      says: "write any (no verification), system (the host's trust store), or the path to your CA certificate",
-    },
-    values: "`any`, `system` or an absolute path",
-    fallback: "any",
-    isRequired: false,
-  },
-] as const satisfies readonly Field[];
+const requestFields = [pathField, port, ...responseFields] as const satisfies readonly Field[];
 
 const scriptUser = "a user for script probes";
 
@@ -218,7 +150,10 @@ const kindFields = [
     help: "Healthy if a GET request over TLS gets the expected response.",
     kind: "object",
     fields: [...requestFields, ...tlsFields, ...probeFields],
-    check: (written: Timing & Names): FieldError[] => [...checkTimeout(written), ...checkServerName(written)],
+    check: (written: Timing & TlsNames): FieldError[] => [
+      ...checkTimeout(written),
+      ...checkServerName(written),
+    ],
     ...optional,
     later: "health probes over HTTPS",
   },
@@ -310,22 +245,9 @@ function readProbe({ tcp, http, https, script, unit, process: named }: Kinds, { 
     return { ...valuesOf(probeFields, script), check };
   }
   const request = http ?? https;
-  const range = request && statusRange(request.status);
-  if (!request || !range) throw new Error("The probe was not validated");
-  const check = {
-    kind: "http",
-    ...valuesOf(plainRequestFields, request),
-    port: request.port ?? startPort,
-    ...range,
-    bodyContains: request.contains,
-  } as const;
-  if (!https) return { ...valuesOf(probeFields, request), check };
-  const { serverName, host, authority } = https;
-  const tls = {
-    serverName: serverNameOf(serverName ?? null, host),
-    authority: authority === "any" || authority === "system" ? authority : { file: authority },
-  } as const;
-  return { ...valuesOf(probeFields, https), check: { ...check, tls } };
+  if (!request) throw new Error("The probe was not validated");
+  const check = { kind: "http", port: request.port ?? startPort, ...httpExpectationOf(request) } as const;
+  return { ...valuesOf(probeFields, request), check };
 }
 
 function writeProbe({ check, ...timing }: Probe, rule: Rule): Partial<Kinds> {
@@ -355,12 +277,6 @@ interface Timing {
   timeoutMs?: number;
 }
 
-interface Names {
-  authority: string;
-  serverName?: string;
-  host?: string;
-}
-
 /** The hosts tell each other only whether a rule is healthy, not which of its probes fails. */
 function checkWhenAllFail(probes: Record<string, { whenAllFail?: string } | undefined>[]): FieldError[] {
   const values = probes.flatMap((probe) => Object.values(probe)).map((kind) => kind?.whenAllFail ?? "serve");
@@ -380,29 +296,4 @@ function checkTimeout({ periodMs, timeoutMs = periodMs }: Timing): FieldError[] 
   if (timeoutMs <= periodMs) return [];
   const cure = "Set timeoutMs to periodMs or less.";
   return [{ path: ["timeoutMs"], message: "the probe's timeout is longer than its period", cure }];
-}
-
-function checkStatus(status: string | number): FieldError[] {
-  if (statusRange(status) !== null) return [];
-  const cure = "Write one code from 100 to 599, or a range such as 200-399.";
-  return [{ message: "status is not an HTTP status code or range", cure }];
-}
-
-function checkServerName({ authority, serverName, host }: Names): FieldError[] {
-  if (authority === "any" || serverNameOf(serverName ?? null, host ?? null) !== null) return [];
-  const cure = "Set serverName to the name on the certificate.";
-  return [{ path: ["serverName"], message: "a server name is required to verify the certificate", cure }];
-}
-
-/** The first and last status code, or null if the value is not a range within 100-599. */
-function statusRange(status: string | number): { statusMin: number; statusMax: number } | null {
-  const [, first = "", last = first] = /^(\d{3})(?:-(\d{3}))?$/.exec(String(status)) ?? [];
-  const [statusMin, statusMax] = [Number(first), Number(last)];
-  return statusMin >= 100 && statusMin <= statusMax && statusMax <= 599 ? { statusMin, statusMax } : null;
-}
-
-/** Defaults to the name in the Host header. An address is not a name. */
-function serverNameOf(serverName: string | null, host: string | null): string | null {
-  const name = serverName ?? host?.replace(/:\d+$/, "") ?? "";
-  return /^[A-Za-z0-9_.-]*[A-Za-z][A-Za-z0-9_.-]*$/.test(name) ? name : null;
 }

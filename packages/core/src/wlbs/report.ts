@@ -3,7 +3,7 @@
  * can be updated one node at a time: unknown fields are dropped, and missing ones get neutral defaults.
  */
 import * as z from "zod";
-import { address, count, hostId, name, rows, sentence } from "../fleet/schema-parts.ts";
+import { address, count, expiringCertificate, hostId, name, rows, sentence } from "../fleet/schema-parts.ts";
 import { convergenceCauses } from "./causes.ts";
 
 /** The host states that `query` shows. */
@@ -50,6 +50,19 @@ const rule = z.object({
    * the rule changed. Absent if the agent cannot tell.
    */
   listener: z.enum(["listening", "stalled", "none", "forwarded", "pending"]).exactOptional(),
+  /** Nothing listens, but the rule's ports may open on demand. `used`: a client has had an answer on one since the agent started. */
+  onDemand: z.enum(["idle", "used"]).exactOptional(),
+  /** The probed port has a socket on the dedicated IP, but none that the virtual IPs reach. */
+  isBoundToDedicatedIp: z.boolean().exactOptional(),
+  /** The certificate that an HTTPS probe gets, if it expires soon or has expired. */
+  certificate: expiringCertificate.exactOptional(),
+  /**
+   * What the kernel's counters show about real clients. `unanswered`: they try to connect, and get no reply. `misaddressed`: UDP replies
+   * come from the dedicated IP. `shut-out`: since `sources` changed, the host drops packets and has had no client.
+   */
+  clientTrouble: z.enum(["unanswered", "misaddressed", "shut-out"]).exactOptional(),
+  /** How long ago a real client completed a TCP connection, at most a minute. Absent from agents up to 0.3. */
+  servedMsAgo: count.exactOptional(),
   ownedCount: count,
   drainingCount: count,
   /** TCP connections of this host that the rule covers. */
@@ -64,7 +77,14 @@ export type RuleState = RuleView["state"];
 export type RuleHealth = RuleView["health"];
 
 /** The checks of a rule that the host has received, but that is not in effect under this name and for these ports yet. */
-const pendingRule = rule.pick({ name: true, health: true, healthText: true, listener: true });
+const pendingRule = rule.pick({
+  name: true,
+  health: true,
+  healthText: true,
+  listener: true,
+  onDemand: true,
+  isBoundToDedicatedIp: true,
+});
 export type PendingRule = z.infer<typeof pendingRule>;
 
 /** One convergence as this host saw it. */

@@ -10,6 +10,7 @@ import {
   parseCidr,
   required,
   type Shape,
+  serviceFields,
 } from "../fleet/index.ts";
 import { hooksField } from "./hook-fields.ts";
 import { readPorts, type WrittenPorts, writePorts } from "./port-list.ts";
@@ -146,6 +147,7 @@ export const ruleFields = [
   probeField,
   probesField,
   hooksField,
+  ...serviceFields,
 ] as const satisfies readonly Field[];
 
 export const ruleShape = {

@@ -24,6 +24,11 @@ export function portsOf({ startPort, endPort, morePorts = [] }: RulePorts): Rule
   return { startPort, endPort, ...(morePorts.length > 0 ? { morePorts } : {}) };
 }
 
+/** The ports that the rule lists one by one. Unlike those of a range, each is meant to have a server. */
+export function singlePortsOf(rule: RulePorts): number[] {
+  return rangesOf(rule).flatMap(({ startPort, endPort }) => (startPort === endPort ? [startPort] : []));
+}
+
 export function hasPort(rule: RulePorts, port: number): boolean {
   const contains = ({ startPort, endPort }: PortRange): boolean => startPort <= port && port <= endPort;
   return contains(rule) || (rule.morePorts?.some(contains) ?? false);

@@ -3,6 +3,7 @@
  * because that would kill the connection. Conntrack sees them as `new`, so prerouting drops "new, but not SYN".
  * Under `notrack`, only the TCP stack can recognize a stray, so its RST is dropped instead. Pure.
  */
+import { answerLines, arrivalLines, misaddressedLines } from "./client-counters.ts";
 import {
   anyOf,
   countText,
@@ -36,6 +37,7 @@ export function renderRouting(context: RenderContext): void {
       `${isNoSyn} ct state new,invalid tcp dport != @${untrackedPorts} goto stray_t${vip.index}`,
       `ct status dnat meta l4proto tcp ${inet.counter(dnatCounter)}`,
       `meta mark & ${drainingMark} != 0 meta mark set meta mark & 0xbfffffff`,
+      ...arrivalLines(context, vip),
     ]);
   }
   inet.chain(
@@ -50,7 +52,8 @@ export function renderRouting(context: RenderContext): void {
   renderReplies(context);
 }
 
-function renderReplies({ inet, plane }: RenderContext): void {
+function renderReplies(context: RenderContext): void {
+  const { inet, plane } = context;
   const spec = "{ type inet_service; size 65536; flags dynamic; }";
   inet.set({ kind: "set", name: untrackedPorts, spec, elements: null });
   const drop = `${inet.counter("stray")} drop`;
@@ -58,12 +61,17 @@ function renderReplies({ inet, plane }: RenderContext): void {
     `ct state untracked add @${untrackedPorts} { tcp sport }`,
     `${isStrayReset} tcp sport @${untrackedPorts} ${drop}`,
     `${isStrayReset} ct state invalid ${drop}`,
+    ...answerLines(context),
   ]);
   inet.chain(
     "replies",
-    targetsOf(plane).map(
-      ({ addresses, isIpv6 }) => `${isIpv6 ? "ip6" : "ip"} saddr ${anyOf(addresses)} oif != "lo" goto reply`,
-    ),
+    [
+      ...targetsOf(plane).map(
+        ({ addresses, isIpv6 }) =>
+          `${isIpv6 ? "ip6" : "ip"} saddr ${anyOf(addresses)} oif != "lo" goto reply`,
+      ),
+      ...misaddressedLines(context),
+    ],
     "{ type filter hook output priority mangle; policy accept; }",
   );
 }

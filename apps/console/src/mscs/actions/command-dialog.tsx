@@ -1,6 +1,8 @@
 /** The dialog for a pair command: its effects and past durations, then its progress and result. */
 import type { MscsCluster } from "@bulkhead/api/conditions";
+import { affectedUsersText } from "@bulkhead/core/fleet";
 import type { PairOperation } from "@bulkhead/core/mscs";
+import { linksOf, serviceId } from "@bulkhead/core/services";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { SelectField } from "@bulkhead/ui/field.tsx";
 import { useMutation } from "@tanstack/react-query";
@@ -8,7 +10,9 @@ import { useState } from "react";
 import { ActionFooter } from "../../actions/action-footer.tsx";
 import { ActionForm } from "../../actions/action-form.tsx";
 import { DeadlineField } from "../../actions/deadline-field.tsx";
+import { disruptive } from "../../actions/effect.ts";
 import { useTRPC } from "../../api/trpc.ts";
+import { useFleet } from "../../live/live-provider.tsx";
 import { mscsCommandLine } from "../../states/cli.ts";
 import { pastDurationsText } from "../what-if/prediction-text.ts";
 import { failoverDurations } from "./failover-durations.ts";
@@ -44,10 +48,17 @@ function CommandForm({ cluster, action, onClose }: CommandDialogProps & { action
   const [deadlineS, setDeadlineS] = useState<number | null>(null);
   const [failback, setFailback] = useState<FailbackMode>("none");
   const order = { ...action.order, deadlineS, mode: action.hasFailback ? failback : action.order.mode };
+  const services = useFleet()?.services ?? [];
+  // The forecast names the users itself.
+  const interrupted = action.question || order.verb === "online" ? [] : action.groups;
+  const users = affectedUsersText(
+    linksOf(services),
+    interrupted.map((group) => serviceId(action.cluster, group)),
+  );
   if (command.data) return <RunningOperation cluster={cluster} started={command.data} onClose={onClose} />;
   return (
     <ActionForm
-      lines={action.lines}
+      lines={[...users.map(disruptive), ...action.lines]}
       typed={action.typed}
       shell={mscsCommandLine(action.cluster, order, action.confirm)}
       button={action.button}

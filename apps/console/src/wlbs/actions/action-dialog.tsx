@@ -1,6 +1,9 @@
 /** The dialog for a host or rule command: its effects, then each host's response and status code. */
 import type { WlbsCluster } from "@bulkhead/api/conditions";
+import { affectedUsersText } from "@bulkhead/core/fleet";
 import { duration } from "@bulkhead/core/format";
+import { linksOf, serviceId } from "@bulkhead/core/services";
+import { commandedRules } from "@bulkhead/core/wlbs";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { useMutation } from "@tanstack/react-query";
 import { useState } from "react";
@@ -8,6 +11,7 @@ import { ActionForm } from "../../actions/action-form.tsx";
 import { DeadlineField } from "../../actions/deadline-field.tsx";
 import { disruptive, type Effect } from "../../actions/effect.ts";
 import { useTRPC } from "../../api/trpc.ts";
+import { useFleet } from "../../live/live-provider.tsx";
 import { wlbsCommandLine } from "../../states/cli.ts";
 import type { Action } from "./action.ts";
 import { Outcomes } from "./outcomes.tsx";
@@ -47,11 +51,18 @@ function ActionBody({
   const command = useMutation(trpc.wlbs.command.mutationOptions());
   const [deadlineS, setDeadlineS] = useState<number | null>(null);
   const order = action.hasDeadline ? { ...action.order, deadlineS } : action.order;
+  const services = useFleet()?.services ?? [];
+  const stopped = action.typed === null ? [] : commandedRules(cluster.rules, order.target ?? null);
+  const users = affectedUsersText(
+    linksOf(services),
+    stopped.map((rule) => serviceId(cluster.name, rule)),
+  );
+  const lines = [...users.map(disruptive), ...action.lines];
   if (command.data)
     return <Outcomes action={action} cluster={cluster} outcomes={command.data} onClose={onClose} />;
   return (
     <ActionForm
-      lines={deadlineS === null ? action.lines : [deadlineEffect(deadlineS), ...action.lines]}
+      lines={deadlineS === null ? lines : [deadlineEffect(deadlineS), ...lines]}
       typed={action.typed}
       shell={wlbsCommandLine(order)}
       button={action.button}

@@ -5,6 +5,7 @@ import type { HistoryFeature } from "../history/feature.ts";
 import type { KeyRotationFeature } from "../key-rotation/feature.ts";
 import type { NodesFeature } from "../nodes/feature.ts";
 import type { PeopleFeature } from "../people/feature.ts";
+import type { ServicesFeature } from "../services/feature.ts";
 import { mscsService } from "./mscs/service.ts";
 import { registerValidation } from "./mscs/validation-route.ts";
 import { closeOpenRequests } from "./wlbs/command-audit.ts";
@@ -15,22 +16,26 @@ export type CommandsFeature = Feature & Pick<Services, "wlbs" | "mscs">;
 interface Uses {
   people: PeopleFeature;
   nodes: NodesFeature;
+  services: ServicesFeature;
   keyRotation: KeyRotationFeature;
   history: HistoryFeature;
 }
 
 export async function startCommands(
   base: Base,
-  { people, nodes: { hub }, keyRotation, history }: Uses,
+  { people, nodes: { hub }, services: { verifier, observers }, keyRotation, history }: Uses,
 ): Promise<CommandsFeature> {
   await closeOpenRequests(base.db, base.clock);
+  const stop = new AbortController();
+  const { operations: acts, failovers: book, reviews } = history;
   const services = {
     wlbs: wlbsService({ ...base, hub, rotations: keyRotation.rotations }),
-    mscs: mscsService({ ...base, hub, acts: history.operations, book: history.failovers }),
+    mscs: mscsService({ ...base, hub, acts, book, reviews, verifier, observers, stopping: stop.signal }),
   };
   return {
     ...services,
     services: () => services,
+    stop: async () => stop.abort(),
     routes: (app) => registerValidation(app, { db: base.db, actorOf: people.actorOf }),
   };
 }

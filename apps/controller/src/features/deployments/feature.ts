@@ -5,6 +5,7 @@ import type { ControllersFeature } from "../controllers/feature.ts";
 import type { JobsFeature } from "../jobs/feature.ts";
 import type { NodesFeature } from "../nodes/feature.ts";
 import type { SecretsFeature } from "../secrets/feature.ts";
+import type { ServicesFeature } from "../services/feature.ts";
 import type { Applier } from "./apply.ts";
 import { Reissuer } from "./reissue.ts";
 import { startRollback } from "./rollback.ts";
@@ -20,6 +21,7 @@ export interface DeploymentsFeature extends Feature {
 interface Uses {
   secrets: SecretsFeature;
   nodes: NodesFeature;
+  services: ServicesFeature;
   controllers: ControllersFeature;
   jobs: JobsFeature;
 }
@@ -28,7 +30,7 @@ let jsonSchema: object | undefined;
 
 export async function startDeployments(
   base: Base,
-  { secrets, nodes, controllers, jobs: { runner } }: Uses,
+  { secrets, nodes, services: { verifier }, controllers, jobs: { runner } }: Uses,
 ): Promise<DeploymentsFeature> {
   const { hub, bundles } = nodes;
   const { clusterSecrets, namedSecrets, bundleMutex } = secrets;
@@ -37,6 +39,7 @@ export async function startDeployments(
     ...fleet,
     runner,
     hub,
+    verifier,
     roster: controllers.roster,
     startRollback: (job, step) => startRollback(applier, job, step),
   });

@@ -7,6 +7,8 @@ import { formatList, type Refusal, refusalLine } from "@bulkhead/core/fleet";
 import { shortHash } from "@bulkhead/core/format";
 import { pendingLinksFix } from "@bulkhead/core/mscs";
 import { isInClusters } from "@bulkhead/core/plan";
+import { outsideVerdictMaxMs, serviceId } from "@bulkhead/core/services";
+import { sourcesVerdictMs } from "@bulkhead/core/wlbs";
 import type { DeploymentRow } from "@bulkhead/db";
 import { staleAfterMs } from "../../base/reports/live-fleet.ts";
 import type { ControllerRegistry } from "../controllers/registry.ts";
@@ -26,6 +28,8 @@ const connectWithinMs = 600_000;
 export const reconnectWithinMs = 15_000;
 /** Moving to other heartbeat networks takes up to three steps, each about as long as the token timeout. */
 const linksWithinMs = 60_000;
+/** For all hosts to install a policy that they have accepted. */
+const switchMs = 1_000;
 
 interface Halt {
   state: "refused" | "failed";
@@ -133,10 +137,32 @@ export class LaneRun {
     const halt = await this.#runWaves(waves, behind);
     if (halt || this.#hasServiceFailed()) return halt;
     const [first] = waves;
-    if (first?.service !== "wlbs") return await this.#linksHalt(waves);
     // All hosts have the policy now, so the canary must finish converging.
-    const online = first.nodes.filter((node) => hub.isOnline(node));
-    return await this.#healthHalt(online, first, false);
+    const lastHalt = await (first?.service === "wlbs"
+      ? this.#healthHalt(
+          first.nodes.filter((node) => hub.isOnline(node)),
+          first,
+          false,
+        )
+      : this.#linksHalt(waves));
+    if (!lastHalt) await this.#watchFromOutside();
+    return lastHalt;
+  }
+
+  /** A front cluster switches to a policy only when all hosts have it, so clients cannot judge a canary. */
+  async #watchFromOutside(): Promise<void> {
+    const { verifier } = this.#options;
+    const watches = this.#watch.observable();
+    if (watches.length === 0) return;
+    const goal = "to be checked from outside";
+    const settleMs = watches.some(({ hasNewSources }) => hasNewSources) ? sourcesVerdictMs : switchMs;
+    const all = () => {
+      this.#watch.updateFromOutside();
+      return watches.map(({ name }) => name);
+    };
+    await this.#waitFor(all, goal, settleMs);
+    for (const { cluster, name } of watches) verifier.recheck(serviceId(cluster, name));
+    await this.#waitFor(() => this.#watch.updateFromOutside(), goal, outsideVerdictMaxMs);
   }
 
   async #runWaves(waves: readonly Wave[], behind: ReadonlySet<string>): Promise<Halt | null> {
@@ -195,6 +221,7 @@ export class LaneRun {
         // The result and the rollback depend on the stored responses.
         if (this.#watch.harm) return rows.every((row) => delivery.response(row) || !this.#isApplied(row));
         const nodes = pending();
+        if (this.#watch.harm) return true;
         if (nodes.length > 0) this.status = `Waiting for ${formatList(nodes)} ${goal}.`;
         return nodes.length === 0;
       },

@@ -23,6 +23,7 @@ import {
 import type { JobRunner } from "../jobs/job-runner.ts";
 import type { AgentHub, BundleResult } from "../nodes/links/hub.ts";
 import type { NewestBundles } from "../nodes/newest-bundles.ts";
+import type { ServiceVerifier } from "../services/feature.ts";
 import { Delivery } from "./delivery.ts";
 import { LaneRun, reconnectWithinMs } from "./lane-run.ts";
 import type { ProgressSources } from "./node-progress.ts";
@@ -37,6 +38,7 @@ export interface RolloutOptions extends ProgressSources {
   hub: Pick<AgentHub, "pushBundle" | "isOnline">;
   roster: Pick<ControllerRegistry, "isRegrouping">;
   live: LiveFleet;
+  verifier: ServiceVerifier;
   feed: ChangeFeed;
   clock: Clock;
   /** Starts the rollback that is stored in the step. */

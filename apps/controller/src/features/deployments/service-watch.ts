@@ -4,6 +4,7 @@ import {
   baselineOf,
   combineVerdicts,
   judge,
+  judgeFromOutside,
   type Observation,
   type Verdict,
   type Watch,
@@ -12,11 +13,12 @@ import {
   watchesFor,
 } from "@bulkhead/core/deployments";
 import type { NodePolicy, Plan } from "@bulkhead/core/plan";
-import { awaiting } from "@bulkhead/core/services";
+import { awaiting, failsFromOutside, type Service, serviceId } from "@bulkhead/core/services";
 import type { JobStepRow } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
 import type { LiveFleet } from "../../base/reports/live-fleet.ts";
 import type { Job } from "../jobs/job-kind.ts";
+import type { ServiceVerifier } from "../services/feature.ts";
 import type { BundleRow } from "./delivery.ts";
 import { appliedGeneration, issuedPolicy, type ProgressSources } from "./node-progress.ts";
 import { observe } from "./observations.ts";
@@ -28,6 +30,7 @@ export interface WatchOptions extends ProgressSources {
   job: Pick<Job, "row" | "updateStep">;
   step: JobStepRow;
   live: LiveFleet;
+  verifier: ServiceVerifier;
   clock: Clock;
 }
 
@@ -40,6 +43,8 @@ interface Subject {
   acceptedAt: number | null;
   activity: { text: string; since: number } | null;
   verdict: Verdict | "wait" | null;
+  /** It overrides `verdict`, which is about the node's own checks. */
+  outsideVerdict: Verdict | null;
   /** A cluster switches to a new policy only when all hosts have it. Before that, agents up to 0.2 don't report a renamed rule. */
   isDeferred: boolean;
   /** The verdict is about a rule that is not in effect yet. */
@@ -80,9 +85,11 @@ export class ServiceWatch {
           : null;
       const watches = watchesFor(old, policy, (name) => wasServing(baseline(name)));
       if (watches.length === 0) continue;
-      const services = watches.flatMap(({ name, previous }) => {
-        const found = baseline(previous);
-        return found ? [[name, found] as const] : [];
+      const services = watches.flatMap((watch) => {
+        const found = baseline(watch.previous);
+        const service = this.#serviceOf(watch);
+        const outside = service && failsFromOutside(service) && { failsFromOutside: true as const };
+        return found ? [[watch.name, { ...found, ...outside }] as const] : [];
       });
       this.#before[node] = stored?.[node] ?? { generation, services: Object.fromEntries(services) };
       for (const watch of watches)
@@ -93,6 +100,7 @@ export class ServiceWatch {
           acceptedAt: null,
           activity: null,
           verdict: null,
+          outsideVerdict: null,
           isDeferred: false,
           isEarly: false,
           judgedAt: null,
@@ -111,9 +119,8 @@ export class ServiceWatch {
 
   /** Judges the services on the nodes that have accepted the policy. Harm is final, even if the service recovers. */
   update(accepted: readonly string[]): void {
-    const { job, plan, live, clock } = this.#options;
+    const { plan, live, clock } = this.#options;
     const now = clock.nowMs();
-    const restored = inputOf(job.row).restores?.services ?? [];
     const isPairChanged = accepted.some((node) => plan.policies[node]?.service === "mscs");
     for (const subject of this.#subjects) {
       const { watch, node, policy } = subject;
@@ -141,11 +148,47 @@ export class ServiceWatch {
         now: observation,
         waitedMs: now - acceptedAt,
         steadyMs: at - subject.activity.since,
-        isRestoring: restored.some(
-          ({ name, nodes }) => name === watch.name && (watch.tier === "mscs" || nodes.includes(node)),
-        ),
+        isRestoring: this.#isRestoring(subject),
       });
     }
+  }
+
+  #isRestoring({ watch, node }: Subject): boolean {
+    const restored = inputOf(this.#options.job.row).restores?.services ?? [];
+    return restored.some(
+      ({ name, nodes }) => name === watch.name && (watch.tier === "mscs" || nodes.includes(node)),
+    );
+  }
+
+  #serviceOf({ cluster, name }: Watch): Service | undefined {
+    return this.#options.verifier.of(cluster).find((service) => service.name === name);
+  }
+
+  /** The watches for which observers or real clients can give evidence. */
+  observable(): Watch[] {
+    const watches = new Map(this.#subjects.map(({ watch }) => [watch.name, watch]));
+    return [...watches.values()].filter(
+      ({ cluster, name, hasNewSources }) =>
+        hasNewSources || this.#options.verifier.hasWorked(serviceId(cluster, name)),
+    );
+  }
+
+  /** Judges the services as their clients see them. Returns those without a verdict. */
+  updateFromOutside(): string[] {
+    const undecided = new Set<string>();
+    for (const subject of this.#subjects) {
+      const { watch, node } = subject;
+      const service = this.#serviceOf(watch);
+      if (!service || subject.outsideVerdict?.result === "harmed") continue;
+      subject.outsideVerdict = judgeFromOutside(service, {
+        node: watch.tier === "wlbs" ? node : null,
+        before: this.#baseline(subject),
+        isRestoring: this.#isRestoring(subject),
+      });
+      const isRecovering = subject.outsideVerdict !== null && this.#isRestoring(subject);
+      if (isRecovering || service.outside?.state === "pending") undecided.add(watch.name);
+    }
+    return [...undecided];
   }
 
   /** The node on which a service has stopped working, and the generation under which it worked. */
@@ -198,4 +241,5 @@ export class ServiceWatch {
   }
 }
 
-const verdictOf = ({ verdict }: Subject): Verdict | null => (verdict === "wait" ? null : verdict);
+const verdictOf = ({ verdict, outsideVerdict }: Subject): Verdict | null =>
+  outsideVerdict ?? (verdict === "wait" ? null : verdict);

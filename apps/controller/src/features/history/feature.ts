@@ -4,17 +4,20 @@ import { mscsPairs } from "../../base/plan-clusters.ts";
 import type { NodesFeature } from "../nodes/feature.ts";
 import { FailoverHistory } from "./failover-history.ts";
 import { OperationLog } from "./operation-log.ts";
+import { OperationReviews } from "./operation-reviews.ts";
 import { StateChangeLog } from "./state-change-log.ts";
 
 export interface HistoryFeature extends Feature {
   failovers: FailoverHistory;
   operations: OperationLog;
+  reviews: OperationReviews;
 }
 
 export async function startHistory(base: Base, { nodes }: { nodes: NodesFeature }): Promise<HistoryFeature> {
   const states = new StateChangeLog({ audit: base.backlog, clock: base.clock });
   const failovers = new FailoverHistory(base);
-  const operations = new OperationLog(base);
+  const reviews = new OperationReviews(base);
+  const operations = new OperationLog({ ...base, reviews });
   await failovers.open(mscsPairs(base.fleetCache.applied?.plan).map(({ cluster }) => cluster));
   nodes.hub.onStatus.add((node, status) => {
     states.seen(node, status);
@@ -25,6 +28,7 @@ export async function startHistory(base: Base, { nodes }: { nodes: NodesFeature 
   return {
     failovers,
     operations,
+    reviews,
     async flush() {
       await failovers.settled();
       await operations.settled();

@@ -8,10 +8,12 @@ import type { Db } from "@bulkhead/db";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import { AttemptLimit } from "../../base/attempt-limit.ts";
 import { Mutex } from "../../base/mutex.ts";
+import type { OperationReviews } from "./operation-reviews.ts";
 import { recordOnce } from "./record-once.ts";
 
 export interface OperationLogOptions {
   db: Pick<Db, "mscs" | "change">;
+  reviews: Pick<OperationReviews, "settle" | "shown">;
   clock: Clock;
   log: Logger;
 }
@@ -49,12 +51,16 @@ export class OperationLog {
     if (act.state === "running" || this.#told.has(key) || !this.#limit.allows(node)) return;
     this.#told.add(key);
     if (this.#told.size > auditedMax) this.#told.delete([...this.#told][0] ?? "");
-    this.#mutex
-      .run(() => this.#tell(row, outcomes[act.state as keyof typeof outcomes]))
-      .catch((error: unknown) => {
-        this.#told.delete(key);
-        this.#options.log.error({ node, err: error }, "could not audit the result of a command");
+    const { reviews } = this.#options;
+    const tell = () =>
+      this.#mutex.run(() => {
+        const shown = reviews.shown(act);
+        return this.#tell({ ...row, act: shown }, outcomes[shown.state as keyof typeof outcomes]);
       });
+    (reviews.settle(act)?.then(tell) ?? tell()).catch((error: unknown) => {
+      this.#told.delete(key);
+      this.#options.log.error({ node, err: error }, "could not audit the result of a command");
+    });
   }
 
   /** Waits for pending writes. */

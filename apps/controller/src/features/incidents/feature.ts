@@ -70,6 +70,7 @@ export async function startIncidents(
   return { watch, summaries, onChange, tick: () => watch.check(), flush: () => watch.settled() };
 }
 
+/** An outage that another service causes belongs to that one's incident. */
 function isUnplannedOutage(service: Service | null): boolean {
-  return service?.state === "down" && !service.isPlanned && !service.isNew;
+  return service?.state === "down" && !service.isPlanned && !service.isNew && service.rootCause === undefined;
 }

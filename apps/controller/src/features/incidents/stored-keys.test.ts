@@ -9,6 +9,7 @@ import { ChangeFeed } from "../../base/change-feed.ts";
 import type { FleetCache } from "../../base/fleet-cache.ts";
 import { LiveFleet } from "../../base/reports/live-fleet.ts";
 import { ManualClock } from "../../testing/manual-clock.ts";
+import { noObservers } from "../../testing/no-observers.ts";
 import { memberView, mscsStatus, ruleView, wlbsStatus } from "../../testing/statuses.ts";
 import { CloneTracker } from "../nodes/cloned-machines.ts";
 import { ServiceMonitor } from "../services/monitor.ts";
@@ -48,14 +49,20 @@ function keysOf({ host, view, pair, offline = [], refusal }: Fault): string[] {
   const spare = { name: "spare", lastRefusal: refusal, appliedGeneration: 1, desiredGeneration: 2 };
   const none = () => null;
   const fleetCache = {
-    applied: { plan: { policies } },
+    applied: { plan: { intent: { wlbs: {}, mscs: {} }, policies } },
     nodes: refusal ? [spare] : [],
     policyOf: none,
     unknownPolicyOf: none,
   };
   const picture = new SnapshotBuilder({
     services: () =>
-      new ServiceMonitor({ fleetCache: fleetCache as unknown as FleetCache, live, feed, clock }).list(),
+      new ServiceMonitor({
+        fleetCache: fleetCache as unknown as FleetCache,
+        live,
+        feed,
+        clock,
+        outside: noObservers,
+      }).list(),
     fleetCache,
     live,
     feed,
@@ -65,6 +72,7 @@ function keysOf({ host, view, pair, offline = [], refusal }: Fault): string[] {
     keyRotationOf: none,
     agentNewsOf: none,
     failoversOf: () => [],
+    shownOperation: <T>(act: T) => act,
     windows: () => [],
     otherProblems: () => [],
   } as unknown as SnapshotOptions);

@@ -1,6 +1,7 @@
 /** Collects the facts from which core writes an incident's title and summary. */
 import type { FleetSnapshot } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
+import { usersOf } from "@bulkhead/core/fleet";
 import {
   type Incident,
   type IncidentFacts,
@@ -9,7 +10,7 @@ import {
   worstFact,
 } from "@bulkhead/core/incidents";
 import { problemsOf } from "@bulkhead/core/problems";
-import type { Service } from "@bulkhead/core/services";
+import { linksOf, type Service } from "@bulkhead/core/services";
 import type { Base } from "../../base/feature.ts";
 import type { FailoverHistory } from "../history/failover-history.ts";
 import type { PeriodLog } from "../service-history/period-log.ts";
@@ -33,8 +34,13 @@ export class Summaries {
     const { db, snapshot } = this.#options;
     const { kind, name } = incident.place;
     const fleet = snapshot();
-    const services = fleet.services.filter(({ tier, cluster }) => tier === kind && cluster === name);
-    const facts = await this.#facts(incident, services);
+    const own = fleet.services.filter(({ tier, cluster }) => tier === kind && cluster === name);
+    const failed = incident.troubles.flatMap(({ service }) => service?.id ?? []);
+    const users = usersOf(linksOf(fleet.services), failed);
+    const facts = await this.#facts(incident, [
+      ...own,
+      ...fleet.services.filter(({ id }) => users.includes(id)),
+    ]);
     const summary = summarize(incident, {
       ...facts,
       events: events ?? (await auditEventsOf(db, incident, facts.now)),

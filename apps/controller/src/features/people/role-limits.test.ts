@@ -164,6 +164,7 @@ const requests = (): Record<string, [input: unknown, other: number, own?: number
   "history.availability": [{}, 200],
   "history.periods": [{ service: "web/http", from: 0 }, 404],
   "history.metrics": [{ service: "web/http", from: 0 }, 404],
+  "history.outsideChecks": [{ service: "web/http" }, 404],
   "history.markers": [{ service: "web/http", from: 0 }, 404],
   "intent.current": [{}, 200],
   "plans.create": [{ yaml: twoPairsYaml().split("  mail:")[0] }, 403],

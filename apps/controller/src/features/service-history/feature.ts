@@ -11,12 +11,17 @@ export interface ServiceHistoryFeature extends Feature {
 
 export function startServiceHistory(
   base: Base,
-  { services: { monitor } }: { services: ServicesFeature },
+  { services: { monitor, outside } }: { services: ServicesFeature },
 ): ServiceHistoryFeature {
   const periods = new PeriodLog(base);
   const sampler = new Sampler(base);
   monitor.onChange.add((change) => periods.changed(change));
-  const history = historyService({ ...base, periods, list: () => monitor.list() });
+  const history = historyService({
+    ...base,
+    periods,
+    list: () => monitor.list(),
+    attempts: (id) => outside.attempts(id),
+  });
   return {
     periods,
     services: () => ({ history }),

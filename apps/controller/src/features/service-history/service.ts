@@ -1,5 +1,12 @@
 /** The `history` part of the API context. */
-import type { HistoryContext, HistoryMarker, HostSeries, Missing, ServiceQuery } from "@bulkhead/api";
+import type {
+  HistoryContext,
+  HistoryMarker,
+  HostSeries,
+  Missing,
+  OutsideAttempt,
+  ServiceQuery,
+} from "@bulkhead/api";
 import { compareNames, isSameName } from "@bulkhead/core/fleet";
 import {
   availabilityOf,
@@ -10,7 +17,9 @@ import {
   type TimeRange,
 } from "@bulkhead/core/history";
 import { titleOf } from "@bulkhead/core/incidents";
+import { type Attempt, endpointText } from "@bulkhead/core/outside";
 import { coversCluster, type Grant } from "@bulkhead/core/people";
+import { clustersOfNode } from "@bulkhead/core/plan";
 import type { Service } from "@bulkhead/core/services";
 import type { Base } from "../../base/feature.ts";
 import { mscsPairs, wlbsClusters } from "../../base/plan-clusters.ts";
@@ -19,6 +28,7 @@ import type { PeriodLog } from "./period-log.ts";
 interface HistoryServiceOptions extends Pick<Base, "db" | "clock" | "fleetCache"> {
   periods: PeriodLog;
   list(): readonly Service[];
+  attempts(service: string): Attempt[];
 }
 
 type Reader = Pick<Grant, "clusters">;
@@ -56,8 +66,40 @@ export function historyService(options: HistoryServiceOptions): HistoryContext {
       return { service: id, ...range, periods: found, outages: outagesOf(found), availability };
     }),
     metrics: aboutService((service, range) => readMetrics(options, service, range)),
+    outsideChecks: (reader, { service }) =>
+      aboutService(async ({ id }) => attemptViews(seenBy(reader, options, options.attempts(id))))(reader, {
+        service,
+        from: 0,
+        to: null,
+      }),
     markers: aboutService((service, range) => readMarkers(options, service, range)),
   };
+}
+
+/** Numbers the observers that are outside the reader's clusters. */
+function seenBy(reader: Reader, { fleetCache }: HistoryServiceOptions, attempts: Attempt[]): Attempt[] {
+  if (reader.clusters === null) return attempts;
+  const policies = fleetCache.applied?.plan.policies ?? {};
+  const isVisible = (node: string) =>
+    clustersOfNode(policies[node]).some((name) => coversCluster(reader, name));
+  const observers = [...new Set(attempts.map(({ observer }) => observer))].sort();
+  return attempts.map((one) =>
+    isVisible(one.observer) ? one : { ...one, observer: `observer ${observers.indexOf(one.observer) + 1}` },
+  );
+}
+
+/** An observer's connections with the same result share a row, because a cluster can have 32 hosts. */
+function attemptViews(attempts: readonly Attempt[]): OutsideAttempt[] {
+  const rows = new Map<string, OutsideAttempt>();
+  for (const { observer, node, at, result, ...endpoint } of attempts) {
+    const { outcome, text, ms } = result;
+    const target = endpointText(endpoint);
+    const key = `${Number(outcome === "passed")} ${target} ${observer} ${text}`;
+    const row = rows.get(key);
+    const nodes = [...(row?.nodes ?? []), ...(node === null ? [] : [node])].sort(compareNames);
+    rows.set(key, { observer, target, nodes, at, outcome, text, ms: Math.max(ms, row?.ms ?? 0) });
+  }
+  return [...rows].sort(([a], [b]) => compareNames(a, b)).map(([, row]) => row);
 }
 
 async function readMetrics({ db, clock }: HistoryServiceOptions, { id }: Service, range: TimeRange) {

@@ -1,17 +1,52 @@
-/** The state of every service, decided by core from the nodes' reports. */
+/** The state of every service, decided by core from the nodes' reports and the outside checks. */
 import type { Base, Feature } from "../../base/feature.ts";
 import type { NodesFeature } from "../nodes/feature.ts";
+import { KnownPaths } from "./known-paths.ts";
 import { ServiceMonitor } from "./monitor.ts";
+import { Observers } from "./observers.ts";
+import { OutsideWatch } from "./outside-watch.ts";
 
 export interface ServicesFeature extends Feature {
   monitor: ServiceMonitor;
+  outside: OutsideWatch;
+  observers: Observers;
+  verifier: ServiceVerifier;
 }
+
+/** For work that must not report success before the observers agree. */
+export interface ServiceVerifier
+  extends Pick<OutsideWatch, "hasWorked" | "recheck">,
+    Pick<ServiceMonitor, "of"> {}
 
 export async function startServices(
   base: Base,
-  { nodes }: { nodes: NodesFeature },
+  { nodes: { hub } }: { nodes: NodesFeature },
 ): Promise<ServicesFeature> {
-  const monitor = new ServiceMonitor(base, await base.db.serviceHistory.newServices());
-  nodes.hub.onStatus.add((node) => monitor.reported(node));
-  return { monitor, tick: () => monitor.tick(), stop: async () => monitor.stop() };
+  const paths = new KnownPaths(base);
+  await paths.load();
+  const observers = new Observers({ ...base, hub });
+  const outside = new OutsideWatch({ ...base, observers, paths });
+  const monitor = new ServiceMonitor({ ...base, outside }, await base.db.serviceHistory.newServices());
+  hub.onStatus.add((node) => monitor.reported(node));
+  outside.onChange.add((service) => monitor.checked(service));
+  return {
+    monitor,
+    outside,
+    observers,
+    verifier: {
+      of: (cluster) => monitor.of(cluster),
+      hasWorked: (service) => outside.hasWorked(service),
+      recheck: (service) => outside.recheck(service),
+    },
+    tick() {
+      monitor.tick();
+      outside.tick();
+      void paths.save();
+    },
+    async stop() {
+      monitor.stop();
+      outside.stop();
+    },
+    flush: () => paths.save(),
+  };
 }

@@ -14,17 +14,19 @@ import { ChangeFeed } from "../../base/change-feed.ts";
 import type { FleetCache } from "../../base/fleet-cache.ts";
 import { LiveFleet } from "../../base/reports/live-fleet.ts";
 import { ManualClock } from "../../testing/manual-clock.ts";
+import { noObservers } from "../../testing/no-observers.ts";
 import { memberView, ruleView, wlbsStatus } from "../../testing/statuses.ts";
+import { withServiceProblems } from "../status/service-problems.ts";
 import { ServiceMonitor } from "./monitor.ts";
 
 function setUp(policy: object, newIds: string[] = []) {
   const clock = new ManualClock();
   const feed = new ChangeFeed(clock);
   const live = new LiveFleet(clock, feed);
-  const planOf = (one: object) => ({ plan: { policies: { node: one } } });
+  const planOf = (one: object) => ({ plan: { intent: { wlbs: {}, mscs: {} }, policies: { node: one } } });
   const fleetCache = { applied: planOf(policy) };
   const monitor = new ServiceMonitor(
-    { clock, feed, live, fleetCache: fleetCache as unknown as FleetCache },
+    { clock, feed, live, outside: noObservers, fleetCache: fleetCache as unknown as FleetCache },
     newIds,
   );
   const start = clock.nowMs();
@@ -40,6 +42,7 @@ function setUp(policy: object, newIds: string[] = []) {
     clock,
     live,
     monitor,
+    fleetCache,
     start,
     changes,
     service: () => monitor.list().at(-1),
@@ -325,6 +328,96 @@ function group(state: GroupView["state"] & ResourceView["state"], change: Partia
 function db1(state: ClusterView["nodes"][number]["state"]): Partial<ClusterView> {
   return { nodes: sampleView().nodes.map((node) => (node.name === "db-1" ? { ...node, state } : node)) };
 }
+
+describe("a port rule's real clients", () => {
+  const serving = { servedMsAgo: 100 };
+  const unanswered = { clientTrouble: "unanswered" } as const;
+  const shutOut = { clientTrouble: "shut-out" } as const;
+  const certificate = (isRejected: boolean) => ({ certificate: { expiresAt: 5, isRejected } });
+  const idle = { listener: "none", onDemand: "idle" } as const;
+
+  it.each<[string, string, Host, Host]>([
+    ["degraded", "no-replies", serving, unanswered],
+    ["up", "serving", {}, unanswered],
+    ["down", "no-replies", { clientTrouble: "misaddressed" }, { clientTrouble: "misaddressed" }],
+    ["down", "sources", shutOut, {}],
+    ["up", "serving", shutOut, serving],
+    ["degraded", "certificate", {}, certificate(true)],
+    ["up", "serving", {}, certificate(false)],
+    ["up", "serving", idle, { ...idle, onDemand: "used" }],
+    ["unknown", "unchecked", idle, idle],
+  ])("make it %s (%s) with %j and %j", (state, cause, ...hosts) => {
+    const { run, service } = cluster();
+    run(5, ...hosts);
+    expect(service()).toMatchObject({ state, cause });
+  });
+});
+
+describe("a port rule that uses a group", () => {
+  function site() {
+    const rig = pair();
+    const intent = {
+      wlbs: { web: { rules: { http: { uses: ["data/sql"] } } } },
+      mscs: { data: { groups: { sql: {} } } },
+    };
+    const policies = { "web-1": webPolicy(sampleRule(2)), "db-1": { service: "mscs", mscs: samplePair() } };
+    rig.fleetCache.applied = { plan: { intent, policies } } as never;
+    const run = (seconds: number, view: Partial<ClusterView>, host: Partial<RuleView> = {}) => {
+      for (let second = 0; second < seconds; second++) {
+        for (const hostId of [1, 2]) {
+          const status = {
+            hostId,
+            members: [memberView(1), memberView(2)],
+            rules: [ruleView({ ownedCount: 2048, ...host })],
+          };
+          rig.live.online(`web-${hostId}`);
+          rig.live.status(`web-${hostId}`, wlbsStatus(status));
+        }
+        rig.run(1, view);
+      }
+      return rig.monitor.list();
+    };
+    run(5, group("online"));
+    return run;
+  }
+
+  it("is down because of it, for exactly as long", () => {
+    const run = site();
+    expect(run(5, group("failed"))[0]).toMatchObject({
+      state: "down",
+      reason: "clients fail because data/sql is down",
+      rootCause: "data/sql",
+    });
+    const [rule, sql] = run(5, group("online"));
+    expect([rule?.state, rule?.rootCause]).toEqual(["up", undefined]);
+    expect(rule?.lastOutage).toEqual({
+      startedAt: expect.any(Number),
+      endedAt: expect.any(Number),
+      ...sql?.lastOutage,
+    });
+  });
+
+  it("has a note, while the group has the only alert and names it", () => {
+    const services = site()(5, group("failed"), { listener: "none" });
+    expect(withServiceProblems([], services, 0)).toMatchObject([
+      { code: "service-dependency", severity: "note" },
+      { place: { name: "data" }, message: expect.stringContaining("Clients of web port 80 fail too.") },
+    ]);
+  });
+
+  it("is off while an admin keeps the group offline", () => {
+    const [rule] = site()(5, group("offline", { owner: null, isOrderedOffline: true }));
+    expect(rule).toMatchObject({ state: "off", rootCause: "data/sql" });
+  });
+
+  it("has an outage of its own if it does not recover with the group", () => {
+    const run = site();
+    run(5, group("failed"), { listener: "none" });
+    expect(run(2, group("online"), { listener: "none" })[0]?.rootCause).toBe("data/sql");
+    const [rule] = run(8, group("online"), { listener: "none" });
+    expect([rule?.state, rule?.rootCause]).toEqual(["down", undefined]);
+  });
+});
 
 describe("a group", () => {
   const failedOn = [{ node: "db-1", count: 1, hard: null, isAtStart: true }];

@@ -1,11 +1,12 @@
 /** Keeps the state of every service current, and announces its changes. A cluster is only judged when its hosts' reports change. */
 import type { MscsPolicy } from "@bulkhead/core/mscs";
-import { isCovered } from "@bulkhead/core/plan";
+import { isCovered, linksIn } from "@bulkhead/core/plan";
 import {
   groupIdentity,
   judgeGroup,
   judgeRule,
   missedReportsMs,
+  nodesToCheck,
   ruleIdentity,
   type Service,
   type ServiceChange,
@@ -13,6 +14,8 @@ import {
   type TrackedService,
   track,
   type Verdict,
+  withOutside,
+  withUses,
 } from "@bulkhead/core/services";
 import { overlaps, type WlbsPolicy } from "@bulkhead/core/wlbs";
 import type { Base } from "../../base/feature.ts";
@@ -20,8 +23,24 @@ import type { AppliedPlan } from "../../base/fleet-cache.ts";
 import { Hook } from "../../base/hook.ts";
 import { mscsPairs, wlbsClusters } from "../../base/plan-clusters.ts";
 import { hostEvidence, pairEvidence } from "./evidence.ts";
+import type { OutsideWatch } from "./outside-watch.ts";
 
-type Options = Pick<Base, "fleetCache" | "live" | "feed" | "clock">;
+interface Options extends Pick<Base, "fleetCache" | "live" | "feed" | "clock"> {
+  outside: Pick<OutsideWatch, "usePlan" | "evidence">;
+}
+
+interface Entry extends TrackedService {
+  /** The verdict without the services that it uses. */
+  own: Verdict;
+}
+
+interface Judgment {
+  identity: ServiceIdentity;
+  own: Verdict;
+  used: readonly Service[];
+  now: number;
+  isNew: boolean;
+}
 
 /** A cluster or pair. */
 interface Place {
@@ -29,7 +48,7 @@ interface Place {
   nodes: string[];
   /** The state of the nodes' reports when the place was last judged. */
   stamp: string;
-  services: TrackedService[];
+  services: Entry[];
 }
 
 /** A host that has missed a report may be dead, and its peers may already say so. */
@@ -43,6 +62,9 @@ export class ServiceMonitor {
   #applied: AppliedPlan | null;
   #places = new Map<string, Place>();
   #homes = new Map<string, Place>();
+  /** By service ID: the services that it uses, and those that use it. */
+  #uses = new Map<string, string[]>();
+  #users = new Map<string, string[]>();
   #list: Service[] | null = null;
   #unannounced: ServiceChange[] = [];
   readonly #reporting = new Set<string>();
@@ -82,6 +104,14 @@ export class ServiceMonitor {
     });
   }
 
+  /** Call it when the outside checks have new evidence about a service. */
+  checked(id: string): void {
+    const place = this.#placeOf(id);
+    if (!place) return;
+    place.stamp = "";
+    this.reported(place.nodes[0] ?? "");
+  }
+
   #judgeAt(nodes: readonly string[]): void {
     this.#refresh(new Set(nodes.flatMap((name) => this.#homes.get(name) ?? [])));
     this.#announce();
@@ -95,7 +125,7 @@ export class ServiceMonitor {
   tick(): void {
     this.#followPlan();
     for (const place of this.#places.values()) {
-      if ("rules" in place.policy && place.services.every(({ heldSince }) => heldSince === null)) continue;
+      if ("rules" in place.policy && !this.#isUnsettled(place)) continue;
       // These verdicts depend on the time, and a gap in the shares only counts if current bucket counts confirm it.
       this.#options.live.parseMetrics(place.nodes);
       place.stamp = "";
@@ -103,6 +133,17 @@ export class ServiceMonitor {
     this.#refresh(this.#places.values());
     this.#announce();
     this.#setDeadlines();
+  }
+
+  #isUnsettled({ services, nodes }: Place): boolean {
+    const hasClientTrouble = (node: string): boolean => {
+      const status = this.#options.live.get(node)?.status;
+      return status?.service === "wlbs" && status.wlbs.rules.some(({ clientTrouble }) => clientTrouble);
+    };
+    return (
+      services.some(({ heldSince, service }) => heldSince !== null || service.rootCause !== undefined) ||
+      nodes.some(hasClientTrouble)
+    );
   }
 
   /** Judges a pair the moment that a node has missed two reports, if that comes before the next tick. */
@@ -158,13 +199,20 @@ export class ServiceMonitor {
     const before = this.#places;
     this.#places = new Map();
     this.#homes = new Map();
+    this.#options.outside.usePlan(plan);
+    this.#uses = plan ? linksIn(plan.intent) : new Map();
+    this.#users = new Map();
+    for (const [user, uses] of this.#uses)
+      for (const used of uses) this.#users.set(used, [...(this.#users.get(used) ?? []), user]);
     for (const policy of [...wlbsClusters(plan), ...mscsPairs(plan)]) {
       const nodes = ("rules" in policy ? policy.hosts : policy.nodes).map(({ node }) => node);
-      const old = before.get(policy.cluster);
-      const place = { policy, nodes, stamp: "", services: old?.services ?? [] };
+      const place = { policy, nodes, stamp: "", services: [...(before.get(policy.cluster)?.services ?? [])] };
       this.#places.set(policy.cluster, place);
       for (const node of nodes) this.#homes.set(node, place);
-      const established = old ? establishedUnderNewNames(old, policy) : [];
+    }
+    for (const place of this.#places.values()) {
+      const old = before.get(place.policy.cluster);
+      const established = old ? establishedUnderNewNames(old, place.policy) : [];
       this.#judge(place, now, ({ id, name }) => mayBeNew(id) && !established.includes(name));
     }
     const kept = new Set([...this.#places.values()].flatMap(servicesOf).map(({ id }) => id));
@@ -175,24 +223,65 @@ export class ServiceMonitor {
   }
 
   #judge(place: Place, now: number, isNew?: (service: ServiceIdentity) => boolean): void {
-    const known = new Map(place.services.map((tracked) => [tracked.service.id, tracked]));
     place.stamp = this.#stampOf(place, now);
-    place.services = this.#verdicts(place, now).map(([identity, verdict]) => {
-      const before = known.get(identity.id) ?? null;
-      const { tracked, changes } = track(before, {
-        identity,
-        verdict,
-        now,
-        isNew: isNew?.(identity) ?? false,
-      });
-      this.#unannounced.push(...changes);
-      // `track` always builds its keys in the same order, and sorting them would cost five times as much as judging.
-      if (before && JSON.stringify(before.service) === JSON.stringify(tracked.service))
-        return { ...tracked, service: before.service };
+    const verdicts = this.#verdicts(place, now);
+    for (const [identity, inside] of verdicts) {
+      const used = this.#usedBy(identity.id);
+      // While a used service fails, so would a request, and for longer than the outage.
+      const isBlocked = used.some(({ state, affectsClients }) => affectsClients || state === "off");
+      const evidence = this.#options.outside.evidence(identity.id, isBlocked ? [] : nodesToCheck(inside));
+      const own = evidence ? withOutside(inside, evidence, now) : inside;
+      this.#track(place, { identity, own, used, now, isNew: isNew?.(identity) ?? false });
+    }
+    const entries = new Map(place.services.map((entry) => [entry.service.id, entry]));
+    place.services = verdicts.flatMap(([{ id }]) => entries.get(id) ?? []);
+  }
+
+  #track(place: Place, { own, used, ...observation }: Judgment): void {
+    const index = place.services.findIndex(({ service }) => service.id === observation.identity.id);
+    const before = place.services[index] ?? null;
+    const { tracked, changes } = track(before, {
+      ...observation,
+      verdict: withUses(own, used, observation.now),
+    });
+    // `track` always builds its keys in the same order, and sorting them would cost five times as much as judging.
+    const isSame = before && JSON.stringify(before.service) === JSON.stringify(tracked.service);
+    const entry = { ...tracked, own, service: isSame ? before.service : tracked.service };
+    place.services[before ? index : place.services.length] = entry;
+    if (!isSame) {
       this.#list = null;
       this.#options.feed.notify();
-      return tracked;
-    });
+    }
+    for (const change of changes) {
+      this.#unannounced.push(change);
+      if (change.service) this.#passOn(change.service, change.at);
+    }
+  }
+
+  /** Users follow each change at its own time, so that their outage is as long as its cause. */
+  #passOn(changed: Service, at: number): void {
+    for (const id of this.#users.get(changed.id) ?? []) {
+      const place = this.#placeOf(id);
+      const entry = this.#entryOf(id);
+      if (!place || !entry) continue;
+      const { tier, cluster, name, title } = entry.service;
+      const used = this.#usedBy(id).map((service) => (service.id === changed.id ? changed : service));
+      const identity = { id, tier, cluster, name, title };
+      this.#track(place, { identity, own: entry.own, used, now: at, isNew: false });
+      place.stamp = "";
+    }
+  }
+
+  #usedBy(id: string): Service[] {
+    return this.#uses.get(id)?.flatMap((used) => this.#entryOf(used)?.service ?? []) ?? [];
+  }
+
+  #placeOf(id: string): Place | undefined {
+    return this.#places.get(id.slice(0, id.indexOf("/")));
+  }
+
+  #entryOf(id: string): Entry | undefined {
+    return this.#placeOf(id)?.services.find(({ service }) => service.id === id);
   }
 
   #verdicts({ policy }: Place, now: number): [ServiceIdentity, Verdict][] {

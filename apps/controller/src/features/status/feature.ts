@@ -40,6 +40,7 @@ export function startStatus(base: Base, uses: Uses): StatusFeature {
     services: () => uses.services.monitor.list(),
     keyRotationOf: (cluster) => keyRotation.rotations.view(cluster),
     failoversOf: (pair) => history.failovers.recent(pair),
+    shownOperation: (act) => history.reviews.shown(act),
     windows: () => maintenance.windows(),
     agentNewsOf: (row) => agentUpdates.updates.view(row),
     otherProblems: () => [...base.health.problems, ...uses.problems()],

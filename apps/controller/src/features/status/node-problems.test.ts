@@ -49,6 +49,7 @@ function snapshot() {
     addresses: { urls: [], view: none },
     agentNewsOf: none,
     failoversOf: () => [],
+    shownOperation: <T>(act: T) => act,
     windows: () => [],
     otherProblems: () => [],
   } as unknown as SnapshotOptions).now();

@@ -1,4 +1,5 @@
 /** Turns the state of each service into a problem. No other problem says that a service is down. */
+import { formatList } from "@bulkhead/core/fleet";
 import {
   createProblem,
   incidentDelayMs,
@@ -16,11 +17,22 @@ export function withServiceProblems(
   now: number,
 ): Problem[] {
   const troubled = services.filter(({ state }) => state !== "up");
+  const victims = new Map<string, Service[]>();
+  for (const service of troubled)
+    if (service.rootCause)
+      victims.set(service.rootCause, [...(victims.get(service.rootCause) ?? []), service]);
   const problems = troubled.flatMap((service) => {
-    const code = service.tier === "wlbs" ? ruleCode(service, others, now) : groupCode(service);
-    return code === null ? [] : problemOf(service, code);
+    const code = codeOf(service, others, now);
+    return code === null ? [] : problemOf(service, code, victims.get(service.id));
   });
-  return [...problems, ...others.filter((problem) => !isRedundant(problem, troubled))];
+  const certificates = services.flatMap((service) => certificateProblems(service, now));
+  return [...problems, ...certificates, ...others.filter((problem) => !isRedundant(problem, troubled))];
+}
+
+function codeOf(service: Service, others: readonly Problem[], now: number): ProblemCode | null {
+  if (service.rootCause !== undefined) return service.state === "unknown" ? null : "service-dependency";
+  if (service.cause === "unconfirmed") return "service-unconfirmed";
+  return service.tier === "wlbs" ? ruleCode(service, others, now) : groupCode(service);
 }
 
 function ruleCode(service: Service, others: readonly Problem[], now: number): ProblemCode | null {
@@ -56,12 +68,15 @@ function missingNodes({ nodes }: Service): string[] {
   return nodes.filter(({ health }) => health !== "works" && health !== "off").map(({ node }) => node);
 }
 
-function problemOf(service: Service, code: ProblemCode): Problem {
+/** `victims` are the services whose clients fail because of this one. */
+function problemOf(service: Service, code: ProblemCode, victims: readonly Service[] = []): Problem {
   const { tier, cluster, name, state, fix, since, nodes, log = [] } = service;
   const isRule = tier === "wlbs";
   // The keys of groups are stored in the incidents of earlier versions.
   const topic = problemCodes[code].severity === "note" ? "order" : "group";
   const never = code === "service-never-up" ? " It has not worked since it was deployed." : "";
+  const also =
+    victims.length > 0 ? ` Clients of ${formatList(victims.map(({ title }) => title))} fail too.` : "";
   const ruleNodes = state === "degraded" ? missingNodes(service) : nodes.map(({ node }) => node);
   return createProblem(
     code,
@@ -70,12 +85,35 @@ function problemOf(service: Service, code: ProblemCode): Problem {
       key: isRule ? `service ${name}` : `${cluster} ${topic} group ${name}`,
       subject: { kind: isRule ? "rule" : "group", name },
       nodes: isRule ? ruleNodes : [],
-      message: `${serviceSentence(service)}${never}`,
+      message: `${serviceSentence(service)}${never}${also}`,
       fix,
       evidence: log,
       since,
     },
   );
+}
+
+/** One that clients reject already makes the service fail. */
+function certificateProblems(
+  { tier, cluster, name, title, cause, certificate }: Service,
+  now: number,
+): Problem[] {
+  if (!certificate || cause === "certificate") return [];
+  const { expiresAt, nodes } = certificate;
+  const date = new Date(expiresAt).toISOString().slice(0, 10);
+  return [
+    createProblem(
+      "certificate-expiring",
+      { kind: tier, name: cluster },
+      {
+        key: `certificate ${name}`,
+        subject: { kind: tier === "wlbs" ? "rule" : "group", name },
+        nodes,
+        message: `The certificate of ${title} on ${formatList(nodes)} ${expiresAt < now ? "expired" : "expires"} on ${date}.`,
+        fix: "Renew it, and reload the server.",
+      },
+    ),
+  ];
 }
 
 function isRedundant({ code, key, place, nodes }: Problem, troubled: readonly Service[]): boolean {

@@ -51,6 +51,7 @@ function setUp() {
     fleetName: "fleet",
     keyRotationOf: () => null,
     failoversOf: () => [],
+    shownOperation: (act) => act,
     windows: () => [],
     agentNewsOf: () => null,
     otherProblems: () => [],

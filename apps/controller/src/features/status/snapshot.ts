@@ -4,6 +4,7 @@ import type {
   FleetSnapshot,
   KeepalivedNode,
   KeyRotation,
+  MscsSnapshot,
   NodeSnapshot,
   StrayPolicy,
 } from "@bulkhead/api";
@@ -47,6 +48,7 @@ export interface SnapshotOptions {
   keyRotationOf(cluster: string): KeyRotation | null;
   /** Newest first, at most 32. */
   failoversOf(pair: string): readonly FailoverRecord[];
+  shownOperation: (act: MscsSnapshot["acts"][number]) => MscsSnapshot["acts"][number];
   windows(): readonly MaintenanceWindow[];
   agentNewsOf(row: NodeRow): AgentUpdateStatus | null;
   /** Problems of the controller itself and of its other features. */
@@ -136,7 +138,7 @@ export class SnapshotBuilder {
       }),
       services,
       wlbs: clusters.map(({ cluster }) => cluster),
-      mscs: pairs.map(({ pair }) => pair),
+      mscs: pairs.map(({ pair }) => ({ ...pair, acts: pair.acts.map(this.#options.shownOperation) })),
     };
     return {
       ...fleet,

@@ -60,6 +60,10 @@ const planCodes = {
     "A replicated PostgreSQL server shares neither its port nor its data directory with another resource of its pair (a warning if that is already deployed).",
   "B-group-link":
     "Links between groups name other groups of the pair, form no cycle, and allow all of them to be online. Warning: groups on one node with different failback settings.",
+  "B-uses":
+    "`uses` names other services of the fleet, and forms no cycle. Warning: the plan changes a service that others use.",
+  "B-outside-check":
+    "An observer is a spare node or belongs to the other tier, and the port of an outside check belongs to its rule.",
   "B-replication": "`strict` needs `synchronous`, and `tlsName` needs `tlsCaFile`.",
   "B-trial": "Warning: a new resource cannot be tried without a risk to the running services.",
   "B-ignored": "Warning: a field that the rule's mode ignores.",

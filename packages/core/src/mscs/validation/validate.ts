@@ -7,12 +7,17 @@ import { networkTests } from "./network.ts";
 import type { ValidationReport, ValidationTest } from "./report.ts";
 import { storageTests } from "./storage.ts";
 
-/** Runs every test that the collected facts allow, ordered by category. */
-export function validatePair(policy: MscsPolicy, found: PairInspection): ValidationTest[] {
+/** Runs every test that the collected facts allow, ordered by category. `pathTests` are those that front hosts have run. */
+export function validatePair(
+  policy: MscsPolicy,
+  found: PairInspection,
+  pathTests: readonly ValidationTest[] = [],
+): ValidationTest[] {
   const inspection = inspectionOf(policy, found);
   return [
     ...inventoryTests(inspection),
     ...networkTests(inspection),
+    ...pathTests,
     ...storageTests(inspection),
     ...configurationTests(inspection),
   ];

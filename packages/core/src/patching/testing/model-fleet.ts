@@ -19,6 +19,8 @@ interface ModelNode {
   /** Offline until this time. */
   offUntil: number;
   isBroken: boolean;
+  /** Its own checks pass, but its clients fail. */
+  isFirewalled: boolean;
   boots: number;
   updateEndsAt: number | null;
   connections: number;
@@ -31,6 +33,8 @@ export class ModelFleet {
   /** How long the replicas on a resumed node need. */
   catchUpMs = 0;
   #caughtUpAt = 0;
+  outsideMs = 0;
+  #checkedAt = 0;
   now = 0;
   owners: Record<string, string> = { sql: "db-1", queue: "db-2" };
   moves = 0;
@@ -51,6 +55,7 @@ export class ModelFleet {
       standing: "serving",
       offUntil: 0,
       isBroken: false,
+      isFirewalled: false,
       boots: 0,
       updateEndsAt: null,
     } as const;
@@ -145,6 +150,7 @@ export class ModelFleet {
     if (action === "patch.reboot") [node.boots, node.offUntil] = [node.boots + 1, this.now + this.rebootMs];
     if (action === "wlbs.drainstop" || action === "mscs.pause") node.standing = "draining";
     if (action === "wlbs.start" || action === "mscs.resume") node.standing = "serving";
+    if (action === "wlbs.start") this.#checkedAt = this.now + this.outsideMs;
     if (action === "mscs.resume") this.#caughtUpAt = this.now + this.catchUpMs;
     if (action === "wlbs.resume") node.standing = "out";
     if (action === "wlbs.suspend") node.standing = "suspended";
@@ -189,7 +195,26 @@ export class ModelFleet {
     const identity = { id, cluster, name, title: id, tier: cluster === "web" ? "wlbs" : "mscs" } as const;
     const state = isUp ? "up" : isOff ? "off" : "down";
     const status = { state, cause: "serving", reason: "as modeled", fix: null, isPlanned: isOff } as const;
-    return { ...identity, ...status, affectsClients: state === "down", since: 0, isNew: false, nodes };
+    const service = {
+      ...identity,
+      ...status,
+      affectsClients: state === "down",
+      since: 0,
+      isNew: false,
+      nodes,
+    };
+    return this.#withFirewalls(service);
+  }
+
+  /** The observers need `outsideMs` for a verdict on a node that has begun to serve. */
+  #withFirewalls(service: Service): Service {
+    if (this.now < this.#checkedAt)
+      return { ...service, outside: { state: "pending", uncovered: [], hint: null } };
+    const nodes = service.nodes.map((one) =>
+      one.share > 0 && this.node(one.node).isFirewalled ? { ...one, health: "fails" as const } : one,
+    );
+    if (nodes.every((one, index) => one === service.nodes[index])) return service;
+    return { ...service, nodes, state: "degraded", cause: "outside-check", affectsClients: true };
   }
 
   #pair(): PairState {

@@ -28,6 +28,7 @@ import {
 } from "./mscs-resource-checks.ts";
 import { checkEnrolled, checkSingleCluster } from "./node-checks.ts";
 import { checkSecrets } from "./secret-checks.ts";
+import { checkOutsideChecks, checkUses } from "./service-checks.ts";
 import { checkR1, checkR2, checkR3, checkR4, checkR5 } from "./wall-checks.ts";
 import { checkDedicatedIps, checkR6, checkR8, checkR15, checkR16, checkR18 } from "./wlbs-host-checks.ts";
 import {
@@ -115,6 +116,8 @@ const checks: readonly Check[] = [
   checkRuns,
   checkGroupLinks,
   checkLinkedFailback,
+  checkUses,
+  checkOutsideChecks,
 ];
 
 /** Returns all refusals and warnings. An empty list means that the intent can be deployed. */

@@ -47,6 +47,28 @@ export const serviceCodes = {
     causes: "The rule has no probe, and its port is forwarded or the agents are older than 0.3.",
     fix: "Add a probe to the rule, or update the agents.",
   },
+  "service-dependency": {
+    title: "A service fails because of one that it uses",
+    severity: "note",
+    impact: "Its clients fail. The problem of the used service alerts, and names this one.",
+    causes: "A service in its `uses` is down, degraded or off.",
+    fix: "Repair the service that the message names.",
+  },
+  "service-unconfirmed": {
+    title: "The only observer of a service cannot reach it",
+    severity: "warn",
+    impact: "Unknown. Either the service or the observer's network has failed.",
+    causes: "An outside check that used to pass fails, and no other observer checks the same path.",
+    fix: "Try the service as a client. Name a second node in `outsideCheck.observers`.",
+    incident: "never",
+  },
+  "certificate-expiring": {
+    title: "A server's certificate expires soon",
+    severity: "warn",
+    impact: "None yet. Once it has expired, clients that verify it fail.",
+    causes: "An HTTPS probe or outside check got a certificate that is valid for at most 21 more days.",
+    fix: "Renew the certificate on the nodes that the message names, and reload the server.",
+  },
   "service-off": {
     title: "A port rule is off",
     severity: "note",

@@ -61,3 +61,9 @@ export function rulesOf<Rule extends RulePorts & Pick<PortRule, "vip">>(
     return hasVip && hasPort(rule, port);
   });
 }
+
+/** The names of the rules that a command applies to. A host command has no target, and applies to all. */
+export function commandedRules(rules: readonly PortRule[], text: string | null): string[] {
+  const target = parseRuleTarget(text ?? "all");
+  return target ? rulesOf(rules, target).map(({ name }) => name) : [];
+}

@@ -6,6 +6,7 @@ import {
   dependentGroups,
   forcedQuorumText,
   forcesQuorum,
+  type GroupView,
   groupsNeedingTwoNodes,
   type MscsPolicy,
   namesOf,
@@ -53,10 +54,11 @@ function missing(what: string, known: readonly string[]): Missing {
 export function unconfirmed(
   policy: MscsPolicy,
   view: ClusterView | null,
-  { order, confirm }: { order: PairCommand; confirm: boolean },
+  { order, confirm, usersOf }: { order: PairCommand; confirm: boolean; usersOf(groups: string[]): string[] },
 ): Refusal | null {
-  const reason = confirm ? null : consequence(policy, view, order);
-  if (reason === null) return null;
+  const effect = confirm ? null : consequence(policy, view, order);
+  if (effect === null) return null;
+  const reason = [effect, ...usersOf(stoppedGroups(policy, view, order))].join(" ");
   return {
     rule: "B-confirm",
     severity: "error",
@@ -90,6 +92,13 @@ function consequence(policy: MscsPolicy, view: ClusterView | null, order: PairCo
     default:
       return null;
   }
+}
+
+function stoppedGroups(policy: MscsPolicy, view: ClusterView | null, order: PairCommand): string[] {
+  const { group } = namesOf(order);
+  if (order.verb === "offline") return [group, ...dependentGroups(policy, group)];
+  const isOnNode = (one: GroupView) => servingNodes(one).join() === order.object.name;
+  return order.object.kind === "node" ? (view?.groups ?? []).filter(isOnNode).map(({ name }) => name) : [];
 }
 
 function offlineWarning(policy: MscsPolicy, order: PairCommand): string {

@@ -4,7 +4,7 @@
  */
 import { randomUUID } from "node:crypto";
 import type { Actor, ApiContext } from "@bulkhead/api";
-import type { Refusal } from "@bulkhead/core/fleet";
+import { type Refusal, refusalLine } from "@bulkhead/core/fleet";
 import {
   type ClusterView,
   forcesQuorum,
@@ -18,8 +18,11 @@ import {
 import { type CommandResult, readPairOperation } from "@bulkhead/protocol";
 import { eventBy } from "../../../base/audit-events.ts";
 import { bestView, nodeReports } from "../../../base/reports/pair-reports.ts";
+import { controllerActor } from "../../deployments/apply.ts";
+import { affectedUsers } from "../affected-users.ts";
 import { auditCommand, auditRefusals } from "../outcomes.ts";
 import { missingObject, refuseIfStillOnline, unconfirmed } from "./command-checks.ts";
+import { reviewOf } from "./move-review.ts";
 import { type MscsServiceOptions, nodesToAsk, pairOf, pairUnreachable, respondingNodes } from "./pairs.ts";
 
 /** The node responds once the operation has started, which can require a Pacemaker query. */
@@ -29,11 +32,11 @@ const endTimeoutMs = 60_000;
 /** Used until the node reports the actual deadline. */
 const defaultDeadlineMs = 600_000;
 
-type Input = Parameters<ApiContext["mscs"]["command"]>[1] & { isAwaited?: boolean };
+type Input = Parameters<ApiContext["mscs"]["command"]>[1] & { isAwaited?: boolean; isUndo?: boolean };
 type Answer = Awaited<ReturnType<ApiContext["mscs"]["command"]>>;
 
 export async function command(options: MscsServiceOptions, actor: Actor, input: Input): Promise<Answer> {
-  const { cluster, order, isAwaited = false } = input;
+  const { cluster, order, isAwaited = false, isUndo = false } = input;
   const policy = pairOf(options.fleetCache, cluster);
   const entry = {
     action: `mscs.${order.verb}`,
@@ -56,7 +59,7 @@ export async function command(options: MscsServiceOptions, actor: Actor, input: 
     await auditRefusals(options, actor, { ...entry, refusals: [refusal] });
     return { refusals: [refusal] };
   }
-  return await begin(options, actor, { policy, order, entry, isAwaited });
+  return await begin(options, actor, { policy, order, entry, isAwaited, isUndo });
 }
 
 function freshView({ live, clock }: MscsServiceOptions, policy: MscsPolicy): ClusterView | null {
@@ -86,7 +89,11 @@ function refusalOf(options: MscsServiceOptions, policy: MscsPolicy, input: Input
   return (
     refusal ??
     refuseIfStillOnline(policy, order, (node) => options.hub.isOnline(node)) ??
-    unconfirmed(policy, view, { order, confirm: input.confirm })
+    unconfirmed(policy, view, {
+      order,
+      confirm: input.confirm,
+      usersOf: (groups) => affectedUsers(options.fleetCache, policy.cluster, groups),
+    })
   );
 }
 
@@ -95,11 +102,12 @@ interface CheckedCommand {
   order: PairCommand;
   entry: { action: string; kind: string; name: string; args: Record<string, string> };
   isAwaited: boolean;
+  isUndo: boolean;
 }
 
 async function begin(options: MscsServiceOptions, actor: Actor, begun: CheckedCommand): Promise<Answer> {
-  const { db, clock, acts } = options;
-  const { policy, order, entry, isAwaited } = begun;
+  const { db, clock, acts, reviews } = options;
+  const { policy, order, entry, isAwaited, isUndo } = begun;
   const { all, counts } = await recipients(options, policy, order);
   const at = clock.nowMs();
   const act = newOperation({ id: randomUUID(), order, by: actor.name, at });
@@ -111,6 +119,9 @@ async function begin(options: MscsServiceOptions, actor: Actor, begun: CheckedCo
     const object = { kind: entry.kind, name: entry.name };
     tx.audit.append(eventBy(actor, { at, action: entry.action, object, outcome: "done", detail }));
   });
+  const run = (undo: PairCommand) => runUndo(options, policy.cluster, undo);
+  const review = isUndo ? null : reviewOf(options, { policy, id: act.id, order, run });
+  if (review) reviews.add(act.id, review);
   const args = { order: JSON.stringify(order), by: actor.name, id: act.id, wait: String(isAwaited) };
   const timeoutMs = isAwaited ? endTimeoutMs : beginTimeoutMs;
   const results = await Promise.all(
@@ -123,7 +134,20 @@ async function begin(options: MscsServiceOptions, actor: Actor, begun: CheckedCo
   const answered = operationFromResult(act, result ?? noAnswer, clock.nowMs());
   acts.ended({ pair: policy.cluster, node: counts, act: answered });
   if (result?.refusal) return { refusals: [result.refusal] };
-  return { ...answered, node: counts };
+  if (isAwaited) await reviews.settle(answered);
+  return { ...reviews.shown(answered), node: counts };
+}
+
+async function runUndo(
+  options: MscsServiceOptions,
+  cluster: string,
+  order: PairCommand,
+): Promise<string | null> {
+  const input = { cluster, order, confirm: true, isAwaited: true, isUndo: true };
+  const answer = await command(options, controllerActor("undo of a move"), input as Input);
+  if ("missing" in answer) return `${answer.missing} does not exist.`;
+  if ("refusals" in answer) return answer.refusals.map(refusalLine).join(" ");
+  return answer.state === "done" ? null : answer.message;
 }
 
 const noAnswer: CommandResult = { code: "failed", message: "The command was not sent to any node." };

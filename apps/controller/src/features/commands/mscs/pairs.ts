@@ -5,21 +5,30 @@ import type { MscsPolicy } from "@bulkhead/core/mscs";
 import { withoutEmptyGroups } from "@bulkhead/core/plan";
 import type { Db } from "@bulkhead/db";
 import { argumentLengthMax, type CommandResult, type CommandVerb, type Parsed } from "@bulkhead/protocol";
+import type { Base } from "../../../base/feature.ts";
 import type { FleetCache } from "../../../base/fleet-cache.ts";
 import { mscsPairs } from "../../../base/plan-clusters.ts";
 import type { LiveFleet } from "../../../base/reports/live-fleet.ts";
 import { bestView, nodeReports } from "../../../base/reports/pair-reports.ts";
 import type { FailoverHistory } from "../../history/failover-history.ts";
 import type { OperationLog } from "../../history/operation-log.ts";
+import type { OperationReviews } from "../../history/operation-reviews.ts";
 import type { AgentHub } from "../../nodes/links/hub.ts";
+import type { ServiceVerifier } from "../../services/feature.ts";
+import type { Observers } from "../../services/observers.ts";
 import type { OutcomeLog } from "../outcomes.ts";
 
-export interface MscsServiceOptions extends OutcomeLog {
+export interface MscsServiceOptions extends OutcomeLog, Pick<Base, "feed" | "log"> {
   db: Pick<Db, "audit" | "change" | "mscs" | "plans">;
   fleetCache: FleetCache;
   live: LiveFleet;
   hub: Pick<AgentHub, "command" | "isOnline" | "ping">;
   acts: Pick<OperationLog, "ended">;
+  reviews: OperationReviews;
+  verifier: ServiceVerifier;
+  observers: Pick<Observers, "check">;
+  /** Aborted when the controller stops. */
+  stopping: AbortSignal;
   book: Pick<FailoverHistory, "recent">;
 }
 

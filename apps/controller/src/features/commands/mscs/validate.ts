@@ -8,10 +8,13 @@ import {
   type NodeFacts,
   scaledToToken,
   type ValidationReport,
+  type ValidationTest,
   validatePair,
   type WitnessFacts,
   worstResult,
 } from "@bulkhead/core/mscs";
+import { pairPaths, pairPathTests } from "@bulkhead/core/outside";
+import type { Plan } from "@bulkhead/core/plan";
 import { literalRedactions, literalsIn, redact } from "@bulkhead/core/secrets";
 import { type Parsed, readNodeFacts, readWitnessFacts } from "@bulkhead/protocol";
 import { eventBy } from "../../../base/audit-events.ts";
@@ -44,7 +47,8 @@ export async function validate(options: MscsServiceOptions, actor: Actor, input:
     }),
   );
   const literals = literalRedactions(literalsIn(policy));
-  const tests = redact(validatePair(policy, await inspect(options, policy)), literals);
+  const [inspection, paths] = await Promise.all([inspect(options, policy), testPaths(options, subject)]);
+  const tests = redact(validatePair(policy, inspection, paths), literals);
   const report: ValidationReport = {
     id,
     pair: policy.cluster,
@@ -74,10 +78,24 @@ function failedTests({ tests }: ValidationReport): string[] {
 async function subjectOf(options: MscsServiceOptions, { cluster, planId }: Input) {
   if (planId === null) {
     const policy = pairOf(options.fleetCache, cluster);
-    return "missing" in policy ? policy : { policy, planHash: null };
+    return "missing" in policy ? policy : { policy, planHash: null, plan: options.fleetCache.applied?.plan };
   }
   const planned = await plannedPair(options, cluster, planId);
-  return "policy" in planned ? { policy: planned.policy, planHash: planned.row.hash } : planned;
+  return "policy" in planned
+    ? { policy: planned.policy, planHash: planned.row.hash, plan: planned.row.report.plan }
+    : planned;
+}
+
+/** Front hosts connect only to addresses in their policy, so a pair must be deployed first. */
+async function testPaths(
+  { fleetCache, observers }: MscsServiceOptions,
+  { policy, plan }: { policy: MscsPolicy; plan: Plan | null | undefined },
+): Promise<ValidationTest[]> {
+  const paths = plan && !("missing" in pairOf(fleetCache, policy.cluster)) ? pairPaths(plan, policy) : [];
+  const results = paths.map(
+    async ({ observer, check }) => (await observers.check(observer, [check]))?.[0] ?? null,
+  );
+  return pairPathTests(paths, await Promise.all(results));
 }
 
 async function inspect(options: MscsServiceOptions, policy: MscsPolicy) {

@@ -14,6 +14,7 @@ import {
 } from "@bulkhead/core/mscs";
 import { readPrediction, readReadiness } from "@bulkhead/protocol";
 import { bestView, nodeReports } from "../../../base/reports/pair-reports.ts";
+import { affectedUsers } from "../affected-users.ts";
 import { askNode, askPair, type MscsServiceOptions, pairOf, respondingNodes } from "./pairs.ts";
 import { plannedPair } from "./plan-policy.ts";
 
@@ -40,7 +41,14 @@ export async function whatIf(options: MscsServiceOptions, input: Input): Promise
     currentObstacles(options, event.kind === "policy" ? event.policy : policy),
   ]);
   if ("refusals" in answer) return answer;
-  const prediction = explain({ policy, state, event }, answer.value, obstacles);
+  const explained = explain({ policy, state, event }, answer.value, obstacles);
+  const interrupted = explained.groups.filter(({ verdict }) => verdict !== "stays" && verdict !== "starts");
+  const users = affectedUsers(
+    options.fleetCache,
+    policy.cluster,
+    interrupted.map(({ group }) => group),
+  );
+  const prediction = { ...explained, warnings: [...users, ...explained.warnings] };
   const rows = await options.db.mscs.failovers({
     pair: policy.cluster,
     group: null,

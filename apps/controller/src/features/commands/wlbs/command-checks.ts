@@ -10,12 +10,12 @@ export function commandArgs({ target, deadlineS }: WlbsCommandRequest): Record<s
   };
 }
 
-/** Returns no refusals if the command may be sent. */
-export function commandRefusals(order: WlbsCommandRequest, hostCount: number): Refusal[] {
+/** Returns no refusals if the command may be sent. `users` are sentences about the services that use its rules. */
+export function commandRefusals(order: WlbsCommandRequest, hostCount: number, users: string[]): Refusal[] {
   const { verb, target, deadlineS } = order;
   const aboutTarget =
     wlbsCommand(verb).about === "rule" ? targetRefusal(verb, target) : unexpectedTarget(verb, target);
-  const checks = [aboutTarget, unexpectedDeadline(verb, deadlineS), unconfirmed(order, hostCount)];
+  const checks = [aboutTarget, unexpectedDeadline(verb, deadlineS), unconfirmed(order, hostCount, users)];
   return checks.filter((refusal) => refusal !== null);
 }
 
@@ -61,6 +61,7 @@ function unexpectedDeadline(verb: string, deadlineS: number | null): Refusal | n
 function unconfirmed(
   { cluster, host, verb, confirm }: WlbsCommandRequest,
   hostCount: number,
+  users: string[],
 ): Refusal | null {
   const { leavesNobody } = wlbsCommand(verb);
   if (leavesNobody === undefined || confirm || host !== null) return null;
@@ -68,7 +69,7 @@ function unconfirmed(
   return {
     ...refusal("B-confirm", cluster),
     message: `${verb} on ${cluster} affects ${hosts} at once`,
-    reason: leavesNobody,
+    reason: [leavesNobody, ...users].join(" "),
     cure: "Name one host, or confirm that you mean all of them.",
   };
 }

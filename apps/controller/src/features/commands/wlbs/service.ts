@@ -1,7 +1,13 @@
 /** The `wlbs` part of the API context. Commands and queries go to hosts in parallel, and each command is audited per host. */
 import type { Actor, ApiContext, CommandOutcome, Missing, WlbsCommandRequest } from "@bulkhead/api";
 import { findName, formatList, type Refusal } from "@bulkhead/core/fleet";
-import { keepalivedLabel, switchRefusal, type WlbsPolicy, wlbsCommand } from "@bulkhead/core/wlbs";
+import {
+  commandedRules,
+  keepalivedLabel,
+  switchRefusal,
+  type WlbsPolicy,
+  wlbsCommand,
+} from "@bulkhead/core/wlbs";
 import type { CommandResult, CommandVerb } from "@bulkhead/protocol";
 import type { FleetCache } from "../../../base/fleet-cache.ts";
 import { wlbsClusters, wlbsPolicyOf } from "../../../base/plan-clusters.ts";
@@ -12,6 +18,7 @@ import type { KeyRotations } from "../../key-rotation/key-rotation.ts";
 import type { AgentHub } from "../../nodes/links/hub.ts";
 import { newestTables, tablesOf } from "../../status/wlbs/tables.ts";
 import { hostSummary } from "../../status/wlbs/view.ts";
+import { affectedUsers } from "../affected-users.ts";
 import { auditCommand, auditRefusals, type OutcomeLog, outcomeOf } from "../outcomes.ts";
 import { logRequest, type WlbsAuditOptions } from "./command-audit.ts";
 import { commandArgs, commandRefusals, packetRefusal, targetRefusal } from "./command-checks.ts";
@@ -78,8 +85,13 @@ async function command(options: WlbsServiceOptions, actor: Actor, order: WlbsCom
     return place;
   }
   const args = { cluster: order.cluster, ...commandArgs(order) };
+  const users = affectedUsers(
+    options.fleetCache,
+    place.policy.cluster,
+    commandedRules(place.policy.rules, order.target),
+  );
   const refusals = [
-    ...commandRefusals(order, place.nodes.length),
+    ...commandRefusals(order, place.nodes.length, users),
     ...(order.verb === "start" ? startRefusals(place.policy, options) : []),
   ];
   if (refusals.length > 0) {

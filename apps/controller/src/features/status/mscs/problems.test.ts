@@ -14,6 +14,7 @@ import { ChangeFeed } from "../../../base/change-feed.ts";
 import type { FleetCache } from "../../../base/fleet-cache.ts";
 import { LiveFleet } from "../../../base/reports/live-fleet.ts";
 import { ManualClock } from "../../../testing/manual-clock.ts";
+import { noObservers } from "../../../testing/no-observers.ts";
 import { ServiceMonitor } from "../../services/monitor.ts";
 import { withServiceProblems } from "../service-problems.ts";
 import { withCauses } from "./causes.ts";
@@ -28,8 +29,18 @@ function setUp() {
   const feed = new ChangeFeed(clock);
   const live = new LiveFleet(clock, feed);
   const policy = samplePair();
-  const fleetCache = { applied: { plan: { policies: { "db-1": { service: "mscs", mscs: policy } } } } };
-  const monitor = new ServiceMonitor({ clock, feed, live, fleetCache: fleetCache as unknown as FleetCache });
+  const fleetCache = {
+    applied: {
+      plan: { intent: { wlbs: {}, mscs: {} }, policies: { "db-1": { service: "mscs", mscs: policy } } },
+    },
+  };
+  const monitor = new ServiceMonitor({
+    clock,
+    feed,
+    live,
+    outside: noObservers,
+    fleetCache: fleetCache as unknown as FleetCache,
+  });
   const witness: StatusReport = { service: "witness", witness: { running: true, lastError: null } };
   const report = (change: Partial<ClusterView> = {}) => {
     for (const node of ["db-1", "db-2"]) {

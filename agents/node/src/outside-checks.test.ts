@@ -1,0 +1,101 @@
+/** Outside checks against real servers on loopback. */
+import { once } from "node:events";
+import { createServer as createHttpServer } from "node:http";
+import { type AddressInfo, createServer, type Server } from "node:net";
+import type { Wall } from "@bulkhead/core/fleet";
+import type { CheckResult } from "@bulkhead/core/outside";
+import { expect, it, onTestFinished } from "vitest";
+import { runOutsideChecks } from "./outside-checks.ts";
+
+const wallOf = (address: string) => ({ vips: [{ address }], mscsAddresses: [] }) as unknown as Wall;
+const observer = {
+  wall: wallOf("127.0.0.1"),
+  passwordDirectory: "/nonexistent",
+  monotonicMs: () => performance.now(),
+};
+const http = { kind: "http", path: "/", host: null, statusMin: 200, statusMax: 399, bodyContains: null };
+
+async function listen(server: Server): Promise<number> {
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  return (server.address() as AddressInfo).port;
+}
+
+function send(change: object, as: Partial<Parameters<typeof runOutsideChecks>[1]> = {}) {
+  const check = {
+    address: "127.0.0.1",
+    sourcePort: 0,
+    timeoutMs: 10_000,
+    request: { kind: "tcp" },
+    ...change,
+  };
+  return runOutsideChecks(JSON.stringify([check]), { ...observer, ...as });
+}
+const check = async (...args: Parameters<typeof send>) => ((await send(...args)).data as CheckResult[])[0];
+
+it("closes its connection without a reset, and notices a greeting", async () => {
+  const endings: Promise<unknown>[] = [];
+  const port = await listen(
+    createServer((socket) => endings.push(once(socket.end("220 ready\r\n").resume(), "close"))),
+  );
+  expect(await check({ port })).toMatchObject({ outcome: "passed", source: "127.0.0.1", isGreeted: true });
+  expect(await Promise.all(endings)).toEqual([[false]]);
+});
+
+it("tells a server's wrong answer from a closed port", async () => {
+  const server = createHttpServer((_, response) => response.writeHead(503).end());
+  const port = await listen(server);
+  expect(await check({ port, request: http })).toMatchObject({
+    outcome: "failed",
+    text: "status 503, expected 200-399",
+    isConnected: true,
+  });
+  await once(server.close(), "close");
+  expect(await check({ port, request: http })).toMatchObject({ outcome: "refused", isConnected: false });
+});
+
+it.each([null, wallOf("127.0.0.2")])("connects to no address outside its policy", async (wall) => {
+  let connections = 0;
+  const port = await listen(createServer(() => (connections += 1)));
+  expect(await check({ port }, { wall })).toMatchObject({
+    outcome: "skipped",
+    text: "the address is not in this node's policy",
+  });
+  expect(connections).toBe(0);
+});
+
+it("does not blame the service for its own trouble", async () => {
+  const port = await listen(createServer());
+  const login = { kind: "postgresql", user: "shop", database: "shop", passwordFile: "shop" };
+  expect(await check({ port, sourcePort: port })).toMatchObject({
+    outcome: "skipped",
+    text: expect.stringContaining("EADDRINUSE"),
+  });
+  expect(await check({ port, request: login })).toMatchObject({
+    outcome: "skipped",
+    text: expect.stringContaining("cannot read the password"),
+  });
+  const silent = await listen(createServer((socket) => socket.on("error", () => {}).resume()));
+  let now = 0;
+  const stalled = { monotonicMs: () => (now += 5_000) };
+  expect(await check({ port: silent, request: http, timeoutMs: 50 }, stalled)).toMatchObject({
+    outcome: "skipped",
+  });
+});
+
+it("gives up on a login that gets no answer", async () => {
+  const port = await listen(createServer((socket) => socket.on("error", () => {}).resume()));
+  const request = { kind: "postgresql", user: "shop", database: "shop", passwordFile: null };
+  expect(await check({ port, request, timeoutMs: 100 }, { monotonicMs: () => 0 })).toMatchObject({
+    outcome: "failed",
+    text: "no response within 100 ms",
+  });
+});
+
+it.each(["../agent.env", "/etc/hostname", ".hidden"])(
+  "refuses the password file %s",
+  async (passwordFile) => {
+    const request = { kind: "postgresql", user: "shop", database: "shop", passwordFile };
+    expect(await send({ port: 1, request })).toMatchObject({ code: "bad-params" });
+  },
+);

@@ -1,0 +1,105 @@
+/** Connects to the other tier's services as a client, when the controller asks. */
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { errorText, type Wall } from "@bulkhead/core/fleet";
+import type { CheckResult, OutsideCheck } from "@bulkhead/core/outside";
+import { type CheckOutcome, type CheckTarget, checkHttp } from "@bulkhead/net";
+import { checkQuietly, sourceAddressFor } from "@bulkhead/net/client-checks";
+import { type CommandResult, parseOutsideChecks } from "@bulkhead/protocol";
+
+export interface Observer {
+  /** From the node's signed policy. No other address is ever connected to. */
+  wall: Wall | null;
+  passwordDirectory: string;
+  monotonicMs(): number;
+}
+
+/** Errors of this machine, which say nothing about the service. */
+const localErrors: readonly string[] = [
+  "EADDRINUSE",
+  "EADDRNOTAVAIL",
+  "EMFILE",
+  "ENFILE",
+  "ENOBUFS",
+  "ENOMEM",
+  "EPERM",
+  "EACCES",
+];
+
+export async function runOutsideChecks(text: string, observer: Observer): Promise<CommandResult> {
+  const checks = parseOutsideChecks(text);
+  if (!checks.ok) return { code: "bad-params", message: checks.problem };
+  const { vips = [], mscsAddresses = [] } = observer.wall ?? {};
+  const allowed = new Set([...vips, ...mscsAddresses].map(({ address }) => address));
+  const sources = new Map<string, Promise<string | null>>();
+  const results = checks.value.map(async (check): Promise<CheckResult> => {
+    const { address } = check;
+    if (!allowed.has(address)) return skipped("the address is not in this node's policy");
+    if (!sources.has(address)) sources.set(address, sourceAddressFor(address));
+    const source = await sources.get(address);
+    return source ? await run(check, source, observer) : skipped("no route to the address");
+  });
+  return { code: "ok", message: "", data: await Promise.all(results) };
+}
+
+function skipped(text: string): CheckResult {
+  return { outcome: "skipped", text, source: null, ms: 0, isConnected: false };
+}
+
+async function run(check: OutsideCheck, source: string, observer: Observer): Promise<CheckResult> {
+  const { address, port, sourcePort: localPort, timeoutMs, request } = check;
+  const startedAt = observer.monotonicMs();
+  const seen = { connectedAt: null as number | null, localError: null as string | null };
+  const target: CheckTarget = {
+    address,
+    port,
+    localAddress: source,
+    localPort,
+    timeoutMs,
+    onSocket(socket) {
+      socket.once("connect", () => (seen.connectedAt = observer.monotonicMs()));
+      socket.once("error", ({ code = "" }: NodeJS.ErrnoException) => {
+        if (localErrors.includes(code)) seen.localError = code;
+      });
+    },
+  };
+  const { ok, text, refused, isUnasked, ...more } = await send(target, request, observer);
+  const endedAt = observer.monotonicMs();
+  if (isUnasked || seen.localError)
+    return skipped(isUnasked ? text : `cannot open a connection (${seen.localError})`);
+  // On a stalled machine, the timer can fire before the response is read.
+  if (!ok && endedAt - startedAt > timeoutMs + 500) return skipped("the observer was too busy");
+  const ms = (request.kind === "tcp" ? (seen.connectedAt ?? endedAt) : endedAt) - startedAt;
+  return {
+    outcome: ok ? "passed" : refused ? "refused" : "failed",
+    text: text.slice(0, 300),
+    source,
+    ms: Math.round(ms * 10) / 10,
+    isConnected: seen.connectedAt !== null,
+    ...more,
+  };
+}
+
+async function send(
+  target: CheckTarget,
+  request: OutsideCheck["request"],
+  { passwordDirectory }: Observer,
+): Promise<CheckOutcome> {
+  if (request.kind === "tcp") return checkQuietly(target);
+  if (request.kind === "http") return checkHttp(target, request);
+  const { user, database, passwordFile } = request;
+  try {
+    const text = passwordFile === null ? "" : await readFile(join(passwordDirectory, passwordFile), "utf8");
+    const [password = ""] = text.replace(/^\uFEFF/, "").split(/\r?\n/);
+    // Few nodes need the client library.
+    const { checkPostgresql } = await import("@bulkhead/net/postgresql-check");
+    return await checkPostgresql(target, { user, database, password });
+  } catch (error) {
+    return {
+      ok: false,
+      text: `cannot read the password: ${errorText(error)}`,
+      refused: false,
+      isUnasked: true,
+    };
+  }
+}

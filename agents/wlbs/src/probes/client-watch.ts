@@ -1,0 +1,52 @@
+/** Follows the kernel's counters of each port rule's real clients. It is only evidence for the controller, and moves no clients. */
+import {
+  type ClientHistory,
+  clientTrouble,
+  nextClientHistory,
+  type PortRule,
+  type RuleView,
+} from "@bulkhead/core/wlbs";
+import type { Clock } from "@bulkhead/runtime";
+import type { KernelSample } from "../driver/driver-types.ts";
+
+const servedMsAgoMax = 60_000;
+
+export class ClientWatch {
+  readonly #clock: Clock;
+  #histories = new Map<string, ClientHistory>();
+  #hasDnat = false;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  sampled({ clients, sorting, traffic, hasDnat }: KernelSample): void {
+    const common = { at: this.#clock.monotonicMs(), blocked: traffic.blockedPackets };
+    this.#hasDnat = hasDnat;
+    this.#histories = new Map(
+      sorting.rules.flatMap(({ name, sources = null }) => {
+        const counts = clients[name];
+        return counts
+          ? [[name, nextClientHistory(this.#histories.get(name), { ...counts, ...common }, sources)]]
+          : [];
+      }),
+    );
+  }
+
+  wasUsed(rule: string): boolean {
+    return this.#histories.get(rule)?.wasUsed ?? false;
+  }
+
+  /** The counters miss the replies of a forwarded port, which has no socket or passes through DNAT. */
+  describe(rule: PortRule, hasSocket: boolean): Pick<RuleView, "clientTrouble" | "servedMsAgo"> {
+    const history = this.#histories.get(rule.name);
+    if (!history) return {};
+    const found = clientTrouble(rule, history);
+    const isProven = found === "shut-out" || (hasSocket && !this.#hasDnat);
+    const agoMs = this.#clock.monotonicMs() - (history.servedAt ?? Number.NEGATIVE_INFINITY);
+    return {
+      ...(found && isProven && { clientTrouble: found }),
+      servedMsAgo: Math.round(Math.min(agoMs, servedMsAgoMax)),
+    };
+  }
+}

@@ -1,0 +1,11 @@
+/** Names the services whose clients fail when a command interrupts one that they use. */
+import { affectedUsersText } from "@bulkhead/core/fleet";
+import { linksIn } from "@bulkhead/core/plan";
+import { serviceId } from "@bulkhead/core/services";
+import type { FleetCache } from "../../base/fleet-cache.ts";
+
+/** One sentence for each of these port rules or groups that has users. */
+export function affectedUsers({ applied }: FleetCache, cluster: string, names: readonly string[]): string[] {
+  const ids = names.map((name) => serviceId(cluster, name));
+  return applied ? affectedUsersText(linksIn(applied.plan.intent), ids) : [];
+}

@@ -1,0 +1,91 @@
+/** Checks from outside that clients can reach the groups that a command has moved, and moves them back otherwise. */
+import { errorText } from "@bulkhead/core/fleet";
+import type { MscsPolicy, PairCommand } from "@bulkhead/core/mscs";
+import {
+  failedMoves,
+  movesGroups,
+  outsideVerdictMaxMs,
+  type Placement,
+  placementsOf,
+  undoText,
+} from "@bulkhead/core/services";
+import { nodeReports } from "../../../base/reports/pair-reports.ts";
+import type { Review } from "../../history/operation-reviews.ts";
+import type { MscsServiceOptions } from "./pairs.ts";
+
+interface Move {
+  policy: MscsPolicy;
+  id: string;
+  order: PairCommand;
+  /** Runs a command to its end, without a review. Resolves to its error, or to null. */
+  run(order: PairCommand): Promise<string | null>;
+}
+
+/** Call it before the command is sent. Null if no observer could tell whether it does harm. */
+export function reviewOf(options: MscsServiceOptions, move: Move): Review | null {
+  const { verifier, log } = options;
+  if (!movesGroups(move.order)) return null;
+  const before = placementsOf(verifier.of(move.policy.cluster).filter(({ id }) => verifier.hasWorked(id)));
+  if (before.length === 0) return null;
+  return () =>
+    review(options, move, before).catch((error: unknown) => {
+      log.error({ err: error }, "could not review a move");
+      return `The move could not be verified: ${errorText(error)}`;
+    });
+}
+
+async function review(
+  options: MscsServiceOptions,
+  move: Move,
+  before: readonly Placement[],
+): Promise<string | null> {
+  const { verifier, live, clock } = options;
+  const { policy, id, order } = move;
+  // The node's response can arrive before the report that shows the move.
+  const isReported = () =>
+    nodeReports(policy, live, clock.nowMs()).some(({ status }) =>
+      status?.acts.some((act) => act.id === id && act.endedAt !== null),
+    );
+  const failed = await firstOf(options, () =>
+    isReported() ? failedMoves(before, verifier.of(policy.cluster)) : null,
+  );
+  const [first] = failed ?? [];
+  if (!failed || !first) return null;
+  const services = verifier
+    .of(policy.cluster)
+    .filter(({ name }) => failed.some(({ group }) => group === name));
+  const plain = { to: null, mode: null, deadlineS: null };
+  const undo: PairCommand[] = [
+    ...(order.verb === "pause"
+      ? [{ ...plain, verb: "resume", object: order.object, mode: "none" } as const]
+      : []),
+    ...failed.map(
+      ({ group, from }) =>
+        ({ ...plain, verb: "move", object: { kind: "group", name: group }, to: from }) as const,
+    ),
+  ];
+  const errors: string[] = [];
+  for (const command of undo) {
+    const error = await move.run(command);
+    if (error !== null) errors.push(error);
+  }
+  return undoText(services, first.from, errors);
+}
+
+/** The first result other than null. Null after the time limit, or when the controller stops. */
+async function firstOf<T>(
+  { feed, clock, stopping }: MscsServiceOptions,
+  read: () => T | null,
+): Promise<T | null> {
+  const limit = new AbortController();
+  const cancel = clock.after(outsideVerdictMaxMs, () => limit.abort());
+  try {
+    for await (const _ of feed.ticks(AbortSignal.any([limit.signal, stopping]), 20)) {
+      const result = read();
+      if (result !== null) return result;
+    }
+    return null;
+  } finally {
+    cancel();
+  }
+}

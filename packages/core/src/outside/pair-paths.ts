@@ -1,0 +1,103 @@
+/** Validates the paths from the front hosts that use a pair to both of its nodes, before a failover needs them. */
+import { formatList, inSubnet, parseCidr, usersOf } from "../fleet/index.ts";
+import type { MscsPolicy, ValidationTest } from "../mscs/index.ts";
+import { clustersOf, linksIn, type Plan } from "../plan/index.ts";
+import type { CheckResult, OutsideCheck } from "./check.ts";
+import { endpointText, outsideTargets } from "./targets.ts";
+
+export interface PairPath {
+  service: string;
+  /** The front host. */
+  observer: string;
+  node: string;
+  check: OutsideCheck;
+}
+
+export function pairPaths(plan: Plan, pair: MscsPolicy): PairPath[] {
+  const links = linksIn(plan.intent);
+  const clusters = clustersOf(plan.policies);
+  const targets = outsideTargets(plan).filter(({ service }) => service.startsWith(`${pair.cluster}/`));
+  return targets.flatMap(({ service, endpoints }) => {
+    const users = new Set(usersOf(links, [service]).map((id) => id.split("/")[0] ?? ""));
+    const hosts = [...users].flatMap((cluster) => clusters.get(cluster)?.hosts ?? []);
+    const checks = new Map(
+      endpoints.flatMap(({ address, port }) =>
+        nodeAddresses(pair, address).map(([node, own]) => [`${own} ${port}`, { node, address: own, port }]),
+      ),
+    );
+    return hosts.flatMap(({ node: observer }) =>
+      [...checks.values()].map(({ node, ...endpoint }) => ({
+        service,
+        observer,
+        node,
+        check: { ...endpoint, sourcePort: 0, timeoutMs: 3_000, request: { kind: "tcp" as const } },
+      })),
+    );
+  });
+}
+
+/** The nodes' own addresses in the network of a group's address. */
+function nodeAddresses({ networks, nodes }: MscsPolicy, groupAddress: string): [string, string][] {
+  const subnet = networks
+    .flatMap((network) => parseCidr(network.subnet) ?? [])
+    .find((one) => inSubnet(groupAddress, one));
+  return nodes.flatMap(({ node, address, secondAddress }) =>
+    [address, secondAddress].flatMap((own): [string, string][] =>
+      own && subnet && inSubnet(own, subnet) ? [[node, own]] : [],
+    ),
+  );
+}
+
+/** `results` are in the order of `paths`, with null where the host could not be asked. */
+export function pairPathTests(
+  paths: readonly PairPath[],
+  results: readonly (CheckResult | null)[],
+): ValidationTest[] {
+  const tried = paths.flatMap((path, index) => {
+    const result = results[index];
+    return result && result.outcome !== "skipped" ? [{ ...path, result }] : [];
+  });
+  // Nothing listens on the standby, so a refusal shows that the packet arrived.
+  const blocked = tried.filter(({ result }) => result.outcome === "failed");
+  const nodes = [...new Set(paths.map(({ node }) => node))];
+  return nodes.map((node): ValidationTest => {
+    const test = {
+      id: "network.client-paths",
+      category: "network",
+      title: "The front hosts reach the node",
+      node,
+    } as const;
+    const own = blocked.filter((path) => path.node === node);
+    const hosts = (list: readonly PairPath[]) => [
+      ...new Set(list.filter((path) => path.node === node).map(({ observer }) => observer)),
+    ];
+    const untried = hosts(paths).filter((host) => !hosts(tried).includes(host));
+    if (own.length === 0 && untried.length === 0)
+      return { ...test, result: "pass", found: `from ${formatList(hosts(tried))}`, cure: null };
+    if (own.length === 0)
+      return {
+        ...test,
+        result: "skipped",
+        found: `${formatList(untried)} could not try.`,
+        cure: "Connect and update their agents, and run the validation again.",
+      };
+    // A firewall may allow only the groups' addresses. That is unlikely if the same host reaches the other node.
+    const isOneSided = own.some(({ observer, check }) =>
+      tried.some(
+        (other) => other.observer === observer && other.check.port === check.port && !blocked.includes(other),
+      ),
+    );
+    return {
+      ...test,
+      result: isOneSided ? "fail" : "warning",
+      found: own
+        .slice(0, 32)
+        .map(
+          ({ observer, check, service, result }) =>
+            `${observer} cannot reach ${endpointText(check)} for ${service}: ${result.text}.`,
+        )
+        .join("\n"),
+      cure: `Open the port on ${node}, and in any firewall between the tiers. Otherwise clients fail when the group runs on ${node}.`,
+    };
+  });
+}

@@ -1,0 +1,322 @@
+/** Decides when and how one service is checked from outside, and what the results prove. The controller sends the checks. */
+import { inSubnet, parseCidr } from "../fleet/index.ts";
+import type { OutsideEvidence, OutsideFailure, OutsideSummary } from "../services/index.ts";
+import type { BucketTable } from "../wlbs/index.ts";
+import type { CheckResult, OutsideCheck } from "./check.ts";
+import { checkPort, SourcePorts } from "./source-ports.ts";
+import { type Endpoint, endpointText, type OutsideTarget, pathKey, pathsOf } from "./targets.ts";
+import { type Attempt, type Suspicion, suspicionKey, suspicionsOf, type Vote } from "./votes.ts";
+
+const checkPeriodMs = 4_000;
+const suspectPeriodMs = 1_000;
+const failingPeriodMs = 2_000;
+/** A shorter failure may be a restart, or a fault that the hosts are about to handle themselves. */
+const confirmMs = 3_000;
+/** A failure stays this long after its observers have gone. */
+const unwatchedMs = 15_000;
+/** A path that has never worked is tried this rarely after its first rounds, because it may log a failed login each time. */
+const unprovenPeriodMs = 30_000;
+const eagerRounds = 3;
+const defaultObservers = 3;
+/** FTP, SSH, mail and MySQL. Their servers log, and may ban, a client that connects without logging in. */
+const loggingPorts: readonly number[] = [21, 22, 25, 110, 143, 465, 587, 990, 993, 995, 3306];
+
+/** The paths on which a check has ever passed, by `pathKey`. */
+type KnownPaths = Pick<Set<string>, "has"> & { add(key: string): unknown };
+
+export interface Round {
+  at: number;
+  /** Null for a group. */
+  table: BucketTable | null;
+  checks: Map<string, OutsideCheck[]>;
+}
+
+export interface RoundEnd {
+  now: number;
+  /** By observer, in the order of its checks. An observer that did not answer is missing. */
+  results: ReadonlyMap<string, readonly CheckResult[]>;
+  /** When a real client last completed a connection on the node; 0 if unknown. */
+  servedAt(node: string): number;
+}
+
+interface Streak extends Suspicion {
+  since: number;
+  seenAt: number;
+  /** It has lasted for two rounds and `confirmMs`. */
+  isLasting: boolean;
+  /** Real clients connect all the same, so only the observers are blocked. */
+  isDisproved: boolean;
+}
+
+export class ServiceChecker {
+  readonly target: OutsideTarget;
+  readonly #paths: KnownPaths;
+  #nodes: readonly string[] = [];
+  #rounds = 0;
+  /** The rounds that have ended since the nodes changed, or since a check was asked for. */
+  #roundsSinceChange = 0;
+  #lastRoundAt = 0;
+  #unprovenAt = 0;
+  #hasNewSource = false;
+  #isGreeted = false;
+  /** By observer and destination. */
+  readonly #sources = new Map<string, { address: string; ports: SourcePorts | null }>();
+  /** The latest of each observer and endpoint, by `pathKey`. */
+  #attempts = new Map<string, Attempt[]>();
+  #streaks = new Map<string, Streak>();
+  #observers: readonly string[] | null = null;
+  #evidence: OutsideEvidence | null = null;
+
+  constructor(target: OutsideTarget, paths: KnownPaths, previous?: ServiceChecker) {
+    this.target = target;
+    this.#paths = paths;
+    if (!previous || target.isOff || previous.target.request.kind !== target.request.kind) return;
+    // A deployment must not make an outage disappear.
+    const endpoints = target.endpoints.map(endpointText);
+    this.#streaks = new Map(
+      [...previous.#streaks].filter(([, one]) => endpoints.includes(endpointText(one))),
+    );
+  }
+
+  /** Sets the nodes that take clients and pass their own checks. Returns true if they have changed. */
+  follow(nodes: readonly string[]): boolean {
+    if (nodes.join() === this.#nodes.join()) return false;
+    this.#nodes = nodes;
+    this.#streaks = new Map([...this.#streaks].filter(([, { node }]) => nodes.includes(node)));
+    this.recheck();
+    return true;
+  }
+
+  /** Makes a round due, and the verdict pending until that round has ended. */
+  recheck(): void {
+    this.#roundsSinceChange = 0;
+    this.#evidence = null;
+  }
+
+  /** When the next round should begin. Infinity if there is nothing to check. */
+  get dueAt(): number {
+    const { isOff, obstacle } = this.target;
+    if (isOff || obstacle !== null || this.#nodes.length === 0) return Number.POSITIVE_INFINITY;
+    if (this.#roundsSinceChange === 0 || this.#hasNewSource) return 0;
+    const streaks = [...this.#streaks.values()].filter(({ isDisproved }) => !isDisproved);
+    if (streaks.some(({ isLasting }) => !isLasting)) return this.#lastRoundAt + suspectPeriodMs;
+    if (streaks.length > 0) return this.#lastRoundAt + failingPeriodMs;
+    const isIdle = this.#isOnChangeOnly && this.#observers?.length !== 0;
+    return isIdle ? Number.POSITIVE_INFINITY : this.#lastRoundAt + checkPeriodMs;
+  }
+
+  get #isOnChangeOnly(): boolean {
+    const { isConfigured, endpoints } = this.target;
+    return !isConfigured && (this.#isGreeted || endpoints.every(({ port }) => loggingPorts.includes(port)));
+  }
+
+  begin(now: number, table: BucketTable | null, isAvailable: (node: string) => boolean): Round {
+    const { candidates, hasNamedObservers, endpoints } = this.target;
+    const observers = candidates
+      .filter(isAvailable)
+      .slice(0, hasNamedObservers ? undefined : defaultObservers);
+    const isFirst = this.#roundsSinceChange === 0 || this.#hasNewSource;
+    const triesUnproven = this.#roundsSinceChange < eagerRounds || now - this.#unprovenAt >= unprovenPeriodMs;
+    const failing = new Set([...this.#streaks.values()].map(endpointText));
+    const isWanted = (observer: string, endpoint: Endpoint): boolean => {
+      if (!this.#isAllowed(observer, endpoint)) return false;
+      const isLogging = !this.target.isConfigured && loggingPorts.includes(endpoint.port);
+      if (isLogging && !isFirst && !failing.has(endpointText(endpoint))) return false;
+      return triesUnproven || this.#paths.has(pathKey(this.target, observer, endpoint));
+    };
+    const checks = observers.map((observer): [string, OutsideCheck[]] => [
+      observer,
+      endpoints
+        .filter((endpoint) => isWanted(observer, endpoint))
+        .flatMap((endpoint) => this.#checksOf(observer, endpoint, table)),
+    ]);
+    if (triesUnproven) this.#unprovenAt = now;
+    this.#observers = observers;
+    this.#hasNewSource = false;
+    this.#lastRoundAt = now;
+    this.#rounds += 1;
+    return { at: now, table, checks: new Map(checks.filter(([, list]) => list.length > 0)) };
+  }
+
+  /** False if the rule's `sources` exclude the observer, which is then no client. */
+  #isAllowed(observer: string, { address }: Endpoint): boolean {
+    const source = this.#sources.get(`${observer} ${address}`)?.address;
+    const networks = this.target.front?.rule.sources?.flatMap((text) => parseCidr(text) ?? []);
+    return source === undefined || (networks?.some((network) => inSubnet(source, network)) ?? true);
+  }
+
+  #checksOf(observer: string, endpoint: Endpoint, table: BucketTable | null): OutsideCheck[] {
+    const { front, request, timeoutMs } = this.target;
+    const hostIds = front?.policy.hosts
+      .filter(({ node }) => this.#nodes.includes(node))
+      .map(({ hostId }) => hostId);
+    const known = this.#sources.get(`${observer} ${endpoint.address}`)?.ports;
+    const chosen = table && known?.choose(table, new Set(hostIds), this.#rounds);
+    const sourcePorts = chosen ?? [front ? checkPort(this.#rounds) : 0];
+    return sourcePorts.map((sourcePort) => ({ ...endpoint, sourcePort, timeoutMs, request }));
+  }
+
+  /** Call it only if neither the nodes nor the table have changed during the round. */
+  end(round: Round, { now, results, servedAt }: RoundEnd): void {
+    const attempts = [...round.checks].flatMap(([observer, checks]) =>
+      checks.flatMap((check, index) => {
+        const result = results.get(observer)?.[index];
+        return result ? [this.#attemptOf(round, { observer, check, result })] : [];
+      }),
+    );
+    const byPath = new Map<string, Attempt[]>();
+    for (const attempt of attempts) {
+      const key = pathKey(this.target, attempt.observer, attempt);
+      byPath.set(key, [...(byPath.get(key) ?? []), attempt]);
+      if (attempt.result.outcome === "passed") this.#paths.add(key);
+      if (attempt.result.isGreeted && !loggingPorts.includes(attempt.port)) this.#isGreeted = true;
+    }
+    const isCurrent = ([one]: Attempt[]) =>
+      one &&
+      this.#observers?.includes(one.observer) &&
+      (!round.checks.has(one.observer) || results.has(one.observer));
+    this.#attempts = new Map([...[...this.#attempts].filter(([, list]) => isCurrent(list)), ...byPath]);
+    this.#updateStreaks(this.#votesOf(attempts), { at: round.at, now, servedAt });
+    // The first result of an observer only shows its address, so it has not covered every host yet.
+    if (!this.#hasNewSource) this.#roundsSinceChange += 1;
+    this.#evidence = null;
+  }
+
+  #attemptOf(
+    { at, table }: Round,
+    { observer, check, result }: { observer: string; check: OutsideCheck; result: CheckResult },
+  ): Attempt {
+    const { address, port, sourcePort } = check;
+    const { front } = this.target;
+    const attempt = { observer, address, port, at, result };
+    if (result.source === null) return { ...attempt, node: null };
+    if (!front) return { ...attempt, node: this.#nodes[0] ?? null };
+    const key = `${observer} ${address}`;
+    if (this.#sources.get(key)?.address !== result.source) {
+      const affinity = front.rule.mode === "multiple" ? front.rule.affinity : "single";
+      const ports = new SourcePorts(result.source, { affinity, seed: front.policy.hashSeed });
+      // An address that keeps changing must not cause one round after another.
+      this.#hasNewSource ||= !this.#sources.has(key);
+      this.#sources.set(key, { address: result.source, ports });
+    }
+    const hostId = table && this.#sources.get(key)?.ports?.hostOf(table, sourcePort);
+    return { ...attempt, node: front.policy.hosts.find((host) => host.hostId === hostId)?.node ?? null };
+  }
+
+  #votesOf(attempts: readonly Attempt[]): Vote[] {
+    return attempts.filter(
+      (one): one is Vote =>
+        one.node !== null &&
+        one.result.outcome !== "skipped" &&
+        this.#nodes.includes(one.node) &&
+        this.#isAllowed(one.observer, one) &&
+        this.#paths.has(pathKey(this.target, one.observer, one)),
+    );
+  }
+
+  #updateStreaks(
+    votes: readonly Vote[],
+    { at, now, servedAt }: Pick<RoundEnd, "now" | "servedAt"> & { at: number },
+  ): void {
+    const { hasNamedObservers } = this.target;
+    const voted = new Set(votes.map(suspicionKey));
+    const unwatched = [...this.#streaks].filter(
+      ([key, { isLasting, seenAt }]) => !voted.has(key) && isLasting && now - seenAt < unwatchedMs,
+    );
+    const current = suspicionsOf(votes).map((suspicion): [string, Streak] => {
+      const key = suspicionKey(suspicion);
+      const before = this.#streaks.get(key);
+      const since = before?.since ?? at;
+      const mayBeFirewalled = !hasNamedObservers && suspicion.isUnconnected && !suspicion.isPartial;
+      // A host reports once a second, so its last client can seem a little later than the first failure.
+      const isDisproved = mayBeFirewalled && servedAt(suspicion.node) > since + 1_500;
+      const isLasting = before !== undefined && now - since >= confirmMs;
+      return [key, { ...suspicion, since, seenAt: now, isLasting, isDisproved }];
+    });
+    this.#streaks = new Map([...unwatched, ...current]);
+  }
+
+  /** Whether any check has ever passed, so that a failure would count. */
+  get hasWorked(): boolean {
+    return pathsOf(this.target).some((key) => this.#paths.has(key));
+  }
+
+  /** The latest results, for display. */
+  get attempts(): Attempt[] {
+    return [...this.#attempts.values()].flat();
+  }
+
+  /** The same object until a round ends or the nodes change. */
+  get evidence(): OutsideEvidence {
+    this.#evidence ??= this.#collect();
+    return this.#evidence;
+  }
+
+  #collect(): OutsideEvidence {
+    const failures = [...this.#streaks.values()]
+      .filter(({ isLasting, isDisproved }) => isLasting && !isDisproved)
+      .map(
+        ({ node, text, since, isConfirmed, isPartial, ...endpoint }): OutsideFailure => ({
+          node,
+          detail: `${endpointText(endpoint)}: ${text}`,
+          // On average, the fault began half a period before the first round that saw it.
+          since: since - checkPeriodMs / 2,
+          isConfirmed,
+          isPartial,
+        }),
+      );
+    const votes = this.#votesOf(this.attempts);
+    const certificates = votes.flatMap(({ node, result: { certificate } }) =>
+      certificate ? [{ node, ...certificate }] : [],
+    );
+    return { summary: this.#summary(votes, failures), failures, certificates };
+  }
+
+  #summary(votes: readonly Vote[], failures: readonly OutsideFailure[]): OutsideSummary {
+    const { isOff, obstacle } = this.target;
+    const summary = (
+      state: OutsideSummary["state"],
+      hint: string | null = null,
+      uncovered: string[] = [],
+    ) => ({ state, hint, uncovered });
+    if (isOff) return summary("off");
+    if (obstacle !== null || this.#nodes.length === 0) return summary("unchecked", obstacle);
+    if (failures.length > 0) return summary("failing");
+    const isUndecided =
+      this.#roundsSinceChange === 0 ||
+      [...this.#streaks.values()].some((one) => !one.isLasting && !one.isDisproved);
+    if (isUndecided && this.hasWorked) return summary("pending");
+    const covered = new Set(
+      votes.filter(({ result }) => result.outcome === "passed").map(({ node }) => node),
+    );
+    if (covered.size === 0) return summary("unchecked", this.#whyUnchecked());
+    if (this.#isOnChangeOnly)
+      return summary(
+        "unchecked",
+        "Its server logs every connection, so it is checked only after a change. To check it regularly, set outsideCheck.port.",
+      );
+    const uncovered = this.target.front ? this.#nodes.filter((node) => !covered.has(node)) : [];
+    return summary("passing", uncovered.length > 0 ? this.#whyUncovered() : null, uncovered);
+  }
+
+  #whyUncovered(): string {
+    return this.target.front?.rule.affinity === "none"
+      ? "No observer reaches these hosts."
+      : "With this affinity, each observer reaches only one host. To cover more hosts, name more nodes in outsideCheck.observers.";
+  }
+
+  #whyUnchecked(): string | null {
+    if (this.#observers === null || this.#roundsSinceChange === 0) return null;
+    if (this.#observers.length === 0)
+      return "No observer is connected with an agent that supports outside checks. Update the agents of the other tier and of spare nodes.";
+    const [first] = this.attempts.toSorted((a, b) => Number(a.node === null) - Number(b.node === null));
+    if (!first) return "No observer has answered.";
+    if (this.attempts.every((one) => !this.#isAllowed(one.observer, one)))
+      return "The rule's sources exclude the observers. Add their addresses, or name other nodes in outsideCheck.observers.";
+    const fix =
+      first.result.isConnected || first.result.outcome === "skipped"
+        ? "Correct outsideCheck, or what it needs on the observers."
+        : "Allow these connections, or name other nodes in outsideCheck.observers. If clients fail too, check the network and the firewall.";
+    return `The observers' checks fail (${endpointText(first)}: ${first.result.text}). ${fix}`;
+  }
+}

@@ -1,0 +1,175 @@
+/** Derives from a plan how each service is checked from outside: its endpoints, its request and its observers. */
+import { findName, fnv1a, httpExpectationOf, type OutsideSettings, usersOf } from "../fleet/index.ts";
+import { groupAddresses, type MscsGroup, type MscsResource } from "../mscs/index.ts";
+import {
+  clustersOf,
+  clustersOfNode,
+  type DeclaredService,
+  linksIn,
+  observersOf,
+  type Plan,
+  pairsOf,
+  servicesIn,
+} from "../plan/index.ts";
+import {
+  addressesOf,
+  hasPort,
+  type PortRule,
+  probesOf,
+  singlePortsOf,
+  type WlbsPolicy,
+} from "../wlbs/index.ts";
+import type { OutsideRequest } from "./check.ts";
+
+export interface Endpoint {
+  address: string;
+  port: number;
+}
+
+export interface OutsideTarget {
+  service: string;
+  /** Null for a group. */
+  front: { policy: WlbsPolicy; rule: PortRule } | null;
+  endpoints: Endpoint[];
+  request: OutsideRequest;
+  timeoutMs: number;
+  /** In order of preference. */
+  candidates: string[];
+  /** The admin chose the observers, so all of them check, and real clients elsewhere do not disprove them. */
+  hasNamedObservers: boolean;
+  /** The admin set a port or a request, and so accepts regular connections to any server. */
+  isConfigured: boolean;
+  isOff: boolean;
+  /** Why it cannot be checked, as sentences. */
+  obstacle: string | null;
+}
+
+/** The most connections that one observer makes to one service in a round. */
+const connectionsMax = 64;
+const candidatesMax = 8;
+
+export function outsideTargets(plan: Plan): OutsideTarget[] {
+  const [clusters, pairs] = [clustersOf(plan.policies), pairsOf(plan.policies)];
+  const candidatesOf = candidateFinder(plan);
+  return servicesIn(plan.intent).flatMap((service): OutsideTarget[] => {
+    const { id, tier, cluster, name, outsideCheck } = service;
+    const settings = outsideCheck || null;
+    const policy = tier === "wlbs" ? clusters.get(cluster) : undefined;
+    const rule = policy?.rules.find((each) => each.name === name);
+    const group = pairs.get(cluster)?.groups.find((each) => each.name === name);
+    const front = policy && rule ? { policy, rule } : null;
+    const reach = front ? ruleReach(front, settings) : group && groupReach(group, settings);
+    if (!reach) return [];
+    const request = requestOf(settings);
+    const candidates = candidatesOf(service);
+    return [
+      {
+        service: id,
+        front,
+        endpoints: typeof reach === "string" ? [] : reach,
+        request,
+        timeoutMs: settings?.timeoutMs ?? (request.kind === "tcp" ? 2_000 : 3_000),
+        candidates,
+        hasNamedObservers: observersOf(service).length > 0,
+        isConfigured: request.kind !== "tcp" || typeof settings?.port === "number",
+        isOff: outsideCheck === false,
+        obstacle: typeof reach === "string" ? reach : candidates.length === 0 ? noObserver : null,
+      },
+    ];
+  });
+}
+
+const noObserver =
+  "The fleet has no node of the other tier. Enroll a spare node, and name it in outsideCheck.observers.";
+const noPort = "Its port is unknown. Set outsideCheck.port.";
+
+/** The endpoints, or why there are none. */
+type Reach = Endpoint[] | string;
+
+function ruleReach(
+  { policy, rule }: NonNullable<OutsideTarget["front"]>,
+  settings: OutsideSettings | null,
+): Reach {
+  if (rule.protocol === "udp") return "Outside checks use TCP.";
+  if (rule.mode === "multiple" && rule.affinityTimeoutMin > 0)
+    return "With extended affinity, the checks would keep a drain from finishing.";
+  const probed = probesOf(rule).flatMap(({ check }) =>
+    "port" in check && hasPort(rule, check.port) ? [check.port] : [],
+  );
+  const ports = portsFor([...singlePortsOf(rule), ...probed], settings);
+  const hostsReached = rule.mode === "multiple" && rule.affinity === "none" ? policy.hosts.length : 1;
+  const endpoints = endpointsOf(addressesOf(policy, rule), ports);
+  return ports.length === 0 ? noPort : endpoints.slice(0, Math.floor(connectionsMax / hostsReached));
+}
+
+function groupReach(group: MscsGroup, settings: OutsideSettings | null): Reach {
+  const addresses = groupAddresses([group]);
+  if (addresses.length === 0) return "The group has no IP address.";
+  const isLogin = ({ type }: MscsResource) => type === "postgresql" || type === "replicatedPostgresql";
+  const servers = settings?.postgresql ? group.resources.filter(isLogin) : group.resources;
+  const ports = portsFor(servers.flatMap(clientPortsOf), settings);
+  return ports.length === 0 ? noPort : endpointsOf(addresses, ports).slice(0, connectionsMax);
+}
+
+function clientPortsOf(resource: MscsResource): number[] {
+  if (resource.type === "nfsShare") return [2049];
+  if (resource.type === "smbShare") return [445];
+  return "port" in resource ? [resource.port] : [];
+}
+
+/** A request goes to one port, because the others may speak another protocol. */
+function portsFor(known: readonly number[], settings: OutsideSettings | null): number[] {
+  if (typeof settings?.port === "number") return [settings.port];
+  if (requestOf(settings).kind === "tcp") return [...new Set(known)];
+  const usual = settings?.https ? 443 : 80;
+  return known.includes(usual) ? [usual] : known.slice(0, 1);
+}
+
+function endpointsOf(addresses: readonly string[], ports: readonly number[]): Endpoint[] {
+  return addresses.flatMap((address) => ports.map((port) => ({ address, port })));
+}
+
+function requestOf(settings: OutsideSettings | null): OutsideRequest {
+  const { http, https, postgresql } = settings ?? {};
+  const web = http ?? https;
+  if (web) return { kind: "http", ...httpExpectationOf(web) };
+  if (!postgresql) return { kind: "tcp" };
+  return { kind: "postgresql", ...postgresql, database: postgresql.database ?? postgresql.user };
+}
+
+/** Linked clusters come first, because a firewall lets them through. A hash spreads the others over the fleet. */
+function candidateFinder({ intent, policies }: Plan): (service: DeclaredService) => string[] {
+  const nodes = Object.keys(policies);
+  const among = (...roles: string[]) => nodes.filter((node) => roles.includes(policies[node]?.service ?? ""));
+  const others = { wlbs: among("mscs", "witness"), mscs: among("wlbs") };
+  const links = linksIn(intent);
+  return (service) => {
+    const named = observersOf(service).flatMap((name) => findName(nodes, name) ?? []);
+    if (observersOf(service).length > 0) return [...new Set(named)];
+    const linked = new Set(
+      [...usersOf(links, [service.id]), ...(links.get(service.id) ?? [])].map((id) => id.split("/")[0]),
+    );
+    const isLinked = (node: string) => clustersOfNode(policies[node]).some((cluster) => linked.has(cluster));
+    return others[service.tier]
+      .map((node) => ({ node, rank: (isLinked(node) ? 0 : 2 ** 32) + fnv1a(`${node} ${service.cluster}`) }))
+      .sort((a, b) => a.rank - b.rank)
+      .slice(0, candidatesMax)
+      .map(({ node }) => node);
+  };
+}
+
+/** Identifies the path from an observer to an endpoint, with the request. It is stored, so its format must not change. */
+export function pathKey({ request }: OutsideTarget, observer: string, { address, port }: Endpoint): string {
+  return `${observer} ${address} ${port} ${request.kind === "tcp" ? "tcp" : fnv1a(JSON.stringify(request))}`;
+}
+
+export function pathsOf(target: OutsideTarget): string[] {
+  const { isOff, candidates, endpoints } = target;
+  return isOff
+    ? []
+    : candidates.flatMap((observer) => endpoints.map((endpoint) => pathKey(target, observer, endpoint)));
+}
+
+export function endpointText({ address, port }: Endpoint): string {
+  return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
+}

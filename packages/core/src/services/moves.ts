@@ -1,0 +1,53 @@
+/** Decides whether a planned move has left the clients of its groups served. */
+import { formatList } from "../fleet/index.ts";
+import type { PairCommand } from "../mscs/index.ts";
+import { failsFromOutside } from "./outside.ts";
+import { isServed, type Service, serviceSentence } from "./service.ts";
+
+export function movesGroups({ verb, mode }: PairCommand): boolean {
+  if (verb === "pause") return mode === "drain";
+  return verb === "resume"
+    ? mode === "immediate" || mode === "policy"
+    : verb === "move" || verb === "moveBack";
+}
+
+/** A group whose clients were served on `from`. */
+export interface Placement {
+  group: string;
+  from: string;
+}
+
+function ownerOf({ nodes }: Service): string | null {
+  const [owner, second] = nodes.filter(({ share }) => share > 0);
+  return owner && !second ? owner.node : null;
+}
+
+export function placementsOf(services: readonly Service[]): Placement[] {
+  return services.filter(isServed).flatMap((service) => {
+    const from = ownerOf(service);
+    return from === null ? [] : [{ group: service.name, from }];
+  });
+}
+
+/** The moved groups whose clients fail. Null while a verdict is due. */
+export function failedMoves(before: readonly Placement[], services: readonly Service[]): Placement[] | null {
+  const moved = before.flatMap((placement) => {
+    const service = services.find(({ name }) => name === placement.group);
+    return service && ownerOf(service) !== placement.from ? [{ placement, service }] : [];
+  });
+  const isDue = ({ cause, outside }: Service) => cause === "transition" || outside?.state === "pending";
+  if (moved.some(({ service }) => isDue(service))) return null;
+  return moved.filter(({ service }) => failsFromOutside(service)).map(({ placement }) => placement);
+}
+
+/** `errors` are those of the commands that were meant to undo the move. */
+export function undoText(failed: readonly Service[], from: string, errors: readonly string[]): string {
+  const names = formatList(failed.map(({ name }) => name));
+  const undone =
+    errors.length === 0
+      ? `Moved ${names} back to ${from}.`
+      : `The move back to ${from} failed: ${errors.join(" ")}`;
+  const owners = formatList([...new Set(failed.flatMap((service) => ownerOf(service) ?? []))]);
+  const symptoms = failed.map((service) => serviceSentence(service).replace(" is ", " was "));
+  return [...symptoms, undone, `Check the firewall and the server's settings on ${owners}.`].join(" ");
+}

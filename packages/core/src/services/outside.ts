@@ -1,0 +1,68 @@
+/** Adds the evidence of outside checks to a verdict. Its texts name no observer, because a reader may be limited to one cluster. */
+import { type ExpiringCertificate, formatList } from "../fleet/index.ts";
+import { withExpiringCertificates } from "./clients.ts";
+import { withFailingNodes } from "./failing-nodes.ts";
+import { names, servingNodesOf } from "./nodes.ts";
+import { isServed, type OutsideSummary, type Service, type ServiceCause, type Verdict } from "./service.ts";
+import { unknown } from "./status.ts";
+
+export interface OutsideFailure {
+  node: string;
+  /** For example "10.0.0.100:80: connection refused". */
+  detail: string;
+  since: number;
+  /** False if the observer's own network may be at fault. */
+  isConfirmed: boolean;
+  isPartial: boolean;
+}
+
+export interface OutsideEvidence {
+  summary: OutsideSummary;
+  failures: OutsideFailure[];
+  certificates: (ExpiringCertificate & { node: string })[];
+}
+
+/** The nodes to check. A node that fails its own checks needs no second opinion. */
+export function nodesToCheck(verdict: Verdict): string[] {
+  if (verdict.state === "down" || verdict.state === "off" || verdict.cause === "pending") return [];
+  return servingNodesOf(verdict.nodes).map(({ node }) => node);
+}
+
+export function withOutside(inside: Verdict, evidence: OutsideEvidence, now: number): Verdict {
+  const { summary, failures, certificates } = evidence;
+  const confirmed = failures.filter(({ isConfirmed }) => isConfirmed);
+  const verdict = withFailingNodes(
+    withExpiringCertificates({ ...inside, outside: summary }, certificates),
+    confirmed.map((failure) => ({ ...failure, lagMs: now - failure.since })),
+    {
+      cause: "outside-check",
+      how: ", as seen from outside",
+      fix: (failing) =>
+        `The checks on ${names(failing)} pass, so look at the firewall, the routes and the server's log there. If the observers are blocked on purpose, change outsideCheck.`,
+    },
+  );
+  const [doubt] = failures;
+  if (!doubt || !isServed(verdict)) return verdict;
+  const reason = `one observer's check fails (${doubt.detail}), and no other can confirm that`;
+  const fix =
+    "Try the service as a client, and check the observer's network. A second observer would tell the two apart.";
+  return { ...verdict, ...unknown("unconfirmed", reason, fix) };
+}
+
+const outsideCauses: readonly ServiceCause[] = ["outside-check", "no-replies", "sources"];
+
+/** Clients fail although the nodes pass their own checks, so the nodes don't move them. */
+export function failsFromOutside({ cause }: Pick<Service, "cause">): boolean {
+  return outsideCauses.includes(cause);
+}
+
+/** What a served service's state does not cover, for example "not checked from outside". */
+export function coverageText(service: Pick<Service, "state" | "affectsClients" | "outside">): string | null {
+  if (!isServed(service)) return null;
+  const { state, uncovered = [] } = service.outside ?? {};
+  if (state === "unchecked" || state === "off") return "not checked from outside";
+  return uncovered.length > 0 ? `${formatList(uncovered)} not checked from outside` : null;
+}
+
+/** Two rounds with the longest timeout. Work that waits for a verdict gives up after this. */
+export const outsideVerdictMaxMs = 65_000;

@@ -1,0 +1,92 @@
+/** Decides from a host's packet counters whether the real clients of a port rule get answers. */
+import { isSameJson } from "../fleet/index.ts";
+import type { RuleView } from "./report.ts";
+import { rangesOf, singlePortsOf } from "./rule-ports.ts";
+import type { PortRule } from "./types.ts";
+
+/** One rule's packets since the data plane was installed. Outside checks are not counted. */
+export interface ClientCounts {
+  /** TCP clients that try to connect. With affinity, an address counts once in 5 s. */
+  attempts: number;
+  /** SYN-ACKs. */
+  accepts: number;
+  /** Resets. */
+  refusals: number;
+  /** Clients' FINs, which follow a completed handshake. */
+  closes: number;
+  /** UDP datagrams: from clients, from a virtual IP, and from the dedicated IP. */
+  requests: number;
+  replies: number;
+  misaddressed: number;
+}
+
+export interface ClientSample extends ClientCounts {
+  /** Monotonic milliseconds. */
+  at: number;
+  /** The packets that this host has dropped for any rule's `sources`. */
+  blocked: number;
+}
+
+export interface ClientHistory {
+  /** Oldest first, at most `windowMs` apart. */
+  samples: readonly ClientSample[];
+  /** When a real client last completed a connection. */
+  servedAt: number | null;
+  /** A server has answered since the agent started. */
+  wasUsed: boolean;
+  sources: readonly string[] | null;
+  /** The sample at which `sources` changed, if the rule had clients before and has had none since. */
+  shutOut: ClientSample | null;
+}
+
+const windowMs = 6_000;
+/** Fewer packets prove nothing. */
+const packetsMin = 6;
+/** How long after a change of `sources` a host can report that it shuts out its clients. */
+export const sourcesVerdictMs = 6_000;
+const shutOutMs = 2_500;
+
+const arrivals = ({ attempts, requests }: ClientCounts): number => attempts + requests;
+
+/** `sources` are those that the kernel enforces. */
+export function nextClientHistory(
+  before: ClientHistory | undefined,
+  sample: ClientSample,
+  sources: readonly string[] | null,
+): ClientHistory {
+  const kept = before?.samples.filter(({ at }) => sample.at - at <= windowMs) ?? [];
+  const [first = sample, last = sample] = [kept[0], kept.at(-1)];
+  const isReset = arrivals(sample) < arrivals(last) || sample.accepts < last.accepts;
+  const [accepts, closes] = [sample.accepts - last.accepts, sample.closes - last.closes];
+  const servedAt = accepts > 0 && closes * 4 >= accepts ? sample.at : (before?.servedAt ?? null);
+  const isRecent = servedAt !== null && sample.at - servedAt <= windowMs;
+  const hadClients = isRecent || sample.replies > first.replies || Boolean(before?.shutOut);
+  const isChanged = before !== undefined && !isSameJson(before.sources, sources);
+  const earlier = before?.shutOut && arrivals(sample) === arrivals(before.shutOut) ? before.shutOut : null;
+  return {
+    samples: isReset ? [sample] : [...kept, sample],
+    servedAt,
+    wasUsed: (before?.wasUsed ?? false) || sample.accepts + sample.replies > 0,
+    sources,
+    shutOut: isChanged ? (sources && hadClients ? sample : null) : earlier,
+  };
+}
+
+/** Undefined unless the counters show that clients fail. */
+export function clientTrouble(
+  rule: PortRule,
+  { samples, shutOut }: ClientHistory,
+): RuleView["clientTrouble"] {
+  const [first, last] = [samples[0], samples.at(-1)];
+  if (!first || !last) return undefined;
+  const gained = (name: keyof ClientSample): number => last[name] - first[name];
+  if (shutOut && last.at - shutOut.at >= shutOutMs && gained("blocked") > 0) return "shut-out";
+  // A scan of a range hits ports that a firewall drops on purpose.
+  const hasOnlyServers = singlePortsOf(rule).length === rangesOf(rule).length;
+  if (!hasOnlyServers || gained("at") < windowMs - 1_500) return undefined;
+  if (gained("attempts") >= packetsMin && gained("accepts") + gained("refusals") === 0) return "unanswered";
+  const isMisaddressed = gained("misaddressed") >= Math.max(packetsMin, gained("requests") / 2);
+  return isMisaddressed && gained("requests") >= packetsMin && gained("replies") === 0
+    ? "misaddressed"
+    : undefined;
+}
