@@ -189,7 +189,7 @@ async function benchTruth(rest: string[]): Promise<number> {
   // Reject an unknown name before the lab starts.
   if (only !== undefined && (await runProgram([benchProgram, "--list", ...selection])) !== 0) return 2;
   const args = ["--seed", seed, "--json", userPath(json), ...selection, ...(count ? ["--count", count] : [])];
-  return runOnTemporarySystem({ program: benchProgram, args, startArguments: [] });
+  return runOnTemporarySystem({ program: benchProgram, args, startArguments: ["--router"] });
 }
 
 function readWlbsOptions(tier: string | undefined, rest: string[]) {

@@ -62,7 +62,12 @@ test("the overview leads with services, and each has a history", async () => {
   test.skip(!hasLab, "needs the lab");
   const sql = page.getByRole("table", { name: "Services" }).getByRole("row").filter({ hasText: "data/sql" });
   await expect(sql).toContainText(/Up.*\d %/);
+  await expect(page.getByRole("list", { name: "Links between services" })).toHaveText(
+    /web\/http.*uses.*data\/sql/,
+  );
   await page.getByRole("link", { name: "web port 80", exact: true }).press("Enter");
+  const checks = page.getByRole("table", { name: "Outside checks" });
+  await expect(checks).toContainText(/db-1.*10.77.0.100:80.*web-1, web-2, web-3.*connection accepted.*\d ms/);
   await page.getByRole("link", { name: "Hour" }).click();
   await expect(page).toHaveURL(/\/service\?id=web%2Fhttp&range=hour/);
   await expect(page.getByRole("img", { name: /^State over time/ })).toBeVisible();
@@ -152,7 +157,7 @@ test("a draft survives leaving the page", async () => {
 test("a plan that removes a pair warns about it and requires typing its name", async () => {
   test.skip(!hasLab, "nothing is deployed without the lab");
   const [withoutPairs = ""] = (await editorText(page)).split("mscs:");
-  await setEditorText(page, withoutPairs);
+  await setEditorText(page, withoutPairs.replace(/(, |\n +)uses: \[data\/sql\]/, ""));
   await page.getByRole("button", { name: "Plan", exact: true }).click();
   await expect(page.getByRole("region", { name: "Removals" })).toContainText("pair data");
   await page.getByRole("button", { name: /^Apply/ }).click();

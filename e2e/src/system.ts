@@ -110,11 +110,15 @@ export async function outputOf(node: string, argv: string[], input = ""): Promis
 const clientLimitMs = 580_000;
 
 /** Runs a script from `src/client` on the client node, and parses its output as JSON. */
-export async function inClient<T>(program: string, ...args: string[]): Promise<T> {
+export function inClient<T>(program: string, ...args: string[]): Promise<T> {
+  return runScriptOn("client", program, args);
+}
+
+export async function runScriptOn<T>(node: string, program: string, args: string[]): Promise<T> {
   const source = readFileSync(join(import.meta.dirname, "client", program), "utf8");
   const { code, stdout, stderr } = (await lab({
     verb: "exec",
-    node: "client",
+    node,
     argv: ["/run/lab/node", "--input-type=module", "-", ...args],
     input: source,
     timeoutMs: clientLimitMs,

@@ -87,9 +87,9 @@ export async function startLab(options: StartOptions, instance: Instance): Promi
   return { isUp: false, problems: [], why };
 }
 
-function labOptions({ data, pairs, tokenMs }: StartOptions): string[] {
+function labOptions({ data, pairs, router, tokenMs }: StartOptions): string[] {
   const token = tokenMs === null ? [] : ["--token-ms", String(tokenMs)];
-  return ["--data", data, "--pairs", pairs, "--lifeline", ...token];
+  return ["--data", data, "--pairs", pairs, "--lifeline", ...token, ...(router ? ["--router"] : [])];
 }
 
 function parseLine(line: string): LabEvent | null {

@@ -19,6 +19,7 @@ const usage = `Usage: ${startCommand} [options]
   --no-lab               start only the controller and console
   --pairs HOW            pairs in the lab: one (default), two, replicated (PostgreSQL without a shared disk),
                          by-hand (a second pair for you to set up manually), or replicated-and-by-hand
+  --router               add a router to the lab, with a client and two observers behind it
   --token-ms N           Corosync token timeout of the lab's pairs, 1000 to 30000 (default 1000)
   --reset                first delete the data directory's contents: fleet, users and audit log
   --yes                  install system packages and reset without asking
@@ -39,6 +40,7 @@ export interface StartOptions {
   databaseUrl: string | undefined;
   withLab: boolean;
   pairs: string;
+  router: boolean;
   tokenMs: number | null;
   reset: boolean;
   yes: boolean;
@@ -61,6 +63,7 @@ export function readOptions(): StartOptions {
     "database-url": { type: "string" },
     "no-lab": { type: "boolean", default: false },
     pairs: { type: "string", default: "one" },
+    router: { type: "boolean", default: false },
     "token-ms": { type: "string" },
     reset: { type: "boolean", default: false },
     yes: { type: "boolean", default: false },
@@ -83,6 +86,7 @@ export function readOptions(): StartOptions {
     isUsualData: values["usual-data"],
     withLab: !values["no-lab"],
     pairs: readPairs(values.pairs),
+    router: values.router,
     tokenMs: readToken(values["token-ms"]),
   };
 }

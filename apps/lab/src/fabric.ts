@@ -15,13 +15,14 @@ import { progress } from "./progress.ts";
 import { ensureSeed, prepareShare } from "./provision.ts";
 import { startRelay } from "./relay.ts";
 import { run } from "./run.ts";
-import { type NodeSpec, network, nodeSpecs, type PairChoice, type Tier } from "./topology.ts";
+import { type NodeSpec, network, nodeSpecs, type PairChoice, type Tier, withRouter } from "./topology.ts";
 import { readTraffic } from "./traffic-report.ts";
 
 export interface FabricOptions {
   dataDir: string;
   tiers: Tier[];
   pairs: PairChoice;
+  router: boolean;
   /** Corosync token timeout of the pairs, in ms; null = the default. */
   tokenMs: number | null;
   /** If false, only boots the nodes, without enrolling them or applying the fleet file. */
@@ -39,7 +40,8 @@ export async function runFabric(options: FabricOptions): Promise<void> {
   process.chdir(paths.data);
   const nodes = new Map<string, LabNode>();
   const end = stopOnRequest(nodes, paths);
-  const specs = nodeSpecs(options.pairs).filter(({ tier }) => options.tiers.includes(tier));
+  const local = nodeSpecs(options.pairs).filter(({ tier }) => options.tiers.includes(tier));
+  const specs = options.router ? withRouter(local) : local;
   await progress("network", buildBridges);
   await progress("disks", () => prepareDisks(paths, specs));
   const relay = {

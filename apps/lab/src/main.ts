@@ -41,6 +41,7 @@ const tokenOption = () =>
 command("up", "run the lab in the foreground")
   .addOption(pairsOption())
   .addOption(tokenOption())
+  .option("--router", "add a router, with a client and two observers behind it", false)
   .option("--lifeline", "exit when standard input closes", false)
   .option("--no-fleet", "only boot the nodes; do not enroll them or apply the fleet file")
   .option(
@@ -63,6 +64,7 @@ program
   .requiredOption("--tiers <list>")
   .addOption(pairsOption())
   .addOption(tokenOption())
+  .option("--router", "add a router, with a client and two observers behind it", false)
   .option("--no-fleet")
   .requiredOption("--system <dir>")
   .addOption(new Option("--control-group <name>").default(null))

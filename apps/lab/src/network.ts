@@ -1,5 +1,5 @@
 /**
- * The lab's network: three bridges in the fabric's network namespace, and a veth "cable" for each node interface. A cable is cut
+ * The lab's network: four bridges in the fabric's network namespace, and a veth "cable" for each node interface. A cable is cut
  * at the bridge's end, so that the node loses carrier as it would with a real unplugged cable.
  */
 import { existsSync } from "node:fs";
@@ -23,12 +23,13 @@ export async function buildBridges(): Promise<void> {
     ...bridge(network.serviceBridge),
     ...bridge(network.heartbeatBridge),
     ...bridge(network.mgmtBridge),
+    ...bridge(network.remoteBridge),
     `addr add ${network.controllerAddress}/${network.prefixLength} dev ${network.mgmtBridge}`,
   ]);
 }
 
 interface Cable {
-  device: "eth0" | "hb0" | "mgmt0";
+  device: "eth0" | "eth1" | "hb0" | "mgmt0";
   /** The bridge's end of the veth pair. */
   port: string;
   bridge: string;
@@ -41,8 +42,14 @@ function cablesOf(spec: NodeSpec): Cable[] {
     {
       device: "eth0",
       port: `s-${spec.name}`,
-      bridge: network.serviceBridge,
+      bridge: spec.isRemote ? network.remoteBridge : network.serviceBridge,
       addresses: spec.serviceAddresses,
+    },
+    {
+      device: "eth1",
+      port: `r-${spec.name}`,
+      bridge: network.remoteBridge,
+      addresses: spec.kind === "router" ? [network.router.far] : [],
     },
     { device: "hb0", port: `h-${spec.name}`, bridge: network.heartbeatBridge, addresses: heartbeat },
     { device: "mgmt0", port: `m-${spec.name}`, bridge: network.mgmtBridge, addresses: [spec.mgmtAddress] },
@@ -57,7 +64,7 @@ export function linksOf(spec: NodeSpec): LinkName[] {
 
 /** Connects the network namespace of `pid` to the bridges and assigns the node's addresses. Cables in `cut` stay down. */
 export async function plugIn(spec: NodeSpec, pid: number, cut: ReadonlySet<LinkName>): Promise<void> {
-  const isCut = (device: Cable["device"]) => device !== "mgmt0" && cut.has(device);
+  const isCut = (device: Cable["device"]) => (device === "eth0" || device === "hb0") && cut.has(device);
   const cables = cablesOf(spec);
   await batch(
     cables.flatMap(({ device, port, bridge, addresses }) => [
@@ -73,7 +80,10 @@ export async function plugIn(spec: NodeSpec, pid: number, cut: ReadonlySet<LinkN
     ]),
     enter,
   );
-  if (!existsSync("/proc/net/if_inet6")) return;
+  if (spec.route) await batch([`route add ${spec.route.to} via ${spec.route.via}`], enter);
+  if (spec.kind === "router")
+    await runOrThrow([...enter, "sh", "-c", "echo 1 > /proc/sys/net/ipv4/ip_forward"]);
+  if (spec.isRemote || !existsSync("/proc/net/if_inet6")) return;
   // The addresses are unique, so skip duplicate address detection.
   await batch(
     spec.serviceAddresses.map(

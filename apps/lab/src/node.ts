@@ -48,6 +48,8 @@ const firstBootMsMax = 60_000;
 
 /** Units that are listed in a node's status. */
 const watchedUnits: Record<NodeSpec["kind"], string[]> = {
+  router: [],
+  spare: ["bulkhead-agent"],
   web: ["bulkhead-agent", "nginx", "shop"],
   db: ["bulkhead-agent", "corosync", "corosync-qdevice", "pacemaker"],
   witness: ["bulkhead-agent", "corosync-qnetd"],

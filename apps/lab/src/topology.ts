@@ -4,10 +4,14 @@ export type Tier = "front" | "back";
 
 export interface NodeSpec {
   name: string;
-  kind: "web" | "db" | "witness" | "client";
+  kind: "web" | "db" | "witness" | "client" | "router" | "spare";
   tier: Tier;
   /** Addresses on `eth0`, the service network. The first is the primary address. */
   serviceAddresses: string[];
+  /** Its `eth0` is behind the router instead. */
+  isRemote?: true;
+  /** The network that it reaches through the router. */
+  route?: { to: string; via: string };
   /** Address on `hb0`, the pair's second heartbeat network; null = the node has no such interface. */
   heartbeatAddress: string | null;
   /** Address on `mgmt0`, the management network. */
@@ -61,6 +65,9 @@ export const network = {
   serviceBridge: "br-svc",
   heartbeatBridge: "br-hb",
   mgmtBridge: "br-mgmt",
+  remoteBridge: "br-remote",
+  /** The router on the service network, and on the network behind it. */
+  router: { near: "10.77.0.254", far: "10.79.0.254" },
   prefixLength: 24,
   prefixLength6: 64,
   vip: "10.77.0.100",
@@ -135,6 +142,37 @@ const client: NodeSpec = {
   pair: null,
   disks: [],
 };
+
+const router: NodeSpec = {
+  ...client,
+  name: "router",
+  kind: "router",
+  serviceAddresses: [network.router.near],
+  mgmtAddress: "10.77.9.50",
+  units: [],
+};
+
+const behindRouter = (name: string, kind: "client" | "spare", host: number): NodeSpec => ({
+  ...router,
+  name,
+  kind,
+  isRemote: true,
+  route: { to: "10.77.0.0/24", via: network.router.far },
+  serviceAddresses: [`10.79.0.${host}`],
+  mgmtAddress: `10.77.9.${50 + host}`,
+  managed: kind === "spare",
+});
+
+/** Adds a router, with a client and two observers behind it. */
+export function withRouter(specs: readonly NodeSpec[]): NodeSpec[] {
+  const route = { to: "10.79.0.0/24", via: network.router.near };
+  const remote = [
+    behindRouter("spare-1", "spare", 1),
+    behindRouter("spare-2", "spare", 2),
+    behindRouter("remote", "client", 3),
+  ];
+  return [...specs.map((spec) => ({ ...spec, route })), router, ...remote];
+}
 
 export function nodeSpecs(pairs: PairChoice = "one"): NodeSpec[] {
   const second = pairs === "one" || pairs === "replicated" ? [] : [db(3, 2, pairs), db(4, 2, pairs)];

@@ -25,6 +25,7 @@ export interface UpOptions {
   lifeline: boolean;
   fleet: boolean;
   pairs: PairChoice;
+  router: boolean;
   /** Corosync token timeout of the pairs, in ms; null = the default. */
   tokenMs: number | null;
   /** Root directory of the system that the nodes are based on. */
@@ -81,6 +82,7 @@ function start(options: UpOptions, possible: Preflight, controlGroup: string | n
   ];
   if (controlGroup !== null) fabricOptions.push("--control-group", controlGroup);
   if (options.tokenMs !== null) fabricOptions.push("--token-ms", String(options.tokenMs));
+  if (options.router) fabricOptions.push("--router");
   if (!options.fleet) fabricOptions.push("--no-fleet");
   const capabilities = controlGroup === null ? [] : ["--bounding-set", droppedCapabilities];
   const first = ["--pdeathsig", "KILL", ...capabilities, "--", "unshare", ...possible.unshareFlags, "--"];

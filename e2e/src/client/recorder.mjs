@@ -2,8 +2,9 @@
  * Usage: STOP SERVICE... Uses the lab's services on new, overlapping connections until the file STOP exists, then prints every
  * attempt by service. Creates STOP.running once each service has responded.
  */
-import { existsSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
+import { connect as connectTls } from "node:tls";
 
 const [stop, ...names] = process.argv.slice(2);
 /** Long enough for a SYN that was dropped during a move to be sent again. */
@@ -43,6 +44,20 @@ const services = {
   http: { ...front, port: 80, everyMs: 50, isServed: (bytes) => hostOf(bytes) !== null },
   // Without a probe, Bulkhead claims only that a server listens, so any response counts.
   admin: { ...front, port: 8081, everyMs: 200, isServed: (bytes) => bytes.includes("HTTP/1.") },
+  page: {
+    ...front,
+    request: httpRequest.replace("whoami", ""),
+    port: 80,
+    everyMs: 100,
+    isServed: (bytes) => /^HTTP\/1\.. 200 /.test(bytes.toString()),
+  },
+  tls: {
+    ...front,
+    port: 443,
+    caFile: "/run/ca.pem",
+    everyMs: 100,
+    isServed: (bytes) => hostOf(bytes) !== null,
+  },
   sql: { host: "10.77.0.50", port: 5432, everyMs: 100, request: sqlRequest, isServed: hasRow },
   queue: {
     host: "10.77.0.51",
@@ -57,9 +72,9 @@ const attempts = Object.fromEntries(names.map((name) => [name, []]));
 const unanswered = new Set(names);
 
 function attempt(name) {
-  const { host, port, request, isServed } = services[name];
+  const { host, port, caFile, request, isServed } = services[name];
   const at = Date.now();
-  const socket = connect({ host, port });
+  const socket = caFile ? connectTls({ host, port, ca: readFileSync(caFile) }) : connect({ host, port });
   let bytes = Buffer.alloc(0);
   const finish = (result) => {
     if (socket.destroyed && result !== "refused" && result !== "reset") return;

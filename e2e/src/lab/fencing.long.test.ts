@@ -150,7 +150,9 @@ describe.skipIf(!hasBoards)("a pair that is fenced over IPMI", () => {
 
   it("logs in once a minute with a wrong password from the very first deployment", async () => {
     const { yaml } = await query<{ yaml: string }>("intent.current");
-    expect(await applyEdited(() => yaml.replace(/^mscs:.*/ms, ""))).toMatchObject({ state: "done" });
+    expect(
+      await applyEdited(() => yaml.replace(/^mscs:.*/ms, "").replace(", uses: [data/sql]", "")),
+    ).toMatchObject({ state: "done" });
     await shell("db-1", "echo wrong > /var/lib/boards/password; : > /var/lib/boards/logins");
     expect(await applyEdited(() => yaml)).toMatchObject({ state: "done" });
     await notProtectedBy(/is not working: .*(Unable to obtain correct plug status|Connection timed out)/);

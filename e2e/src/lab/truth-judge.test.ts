@@ -61,6 +61,14 @@ describe("the judge of bench:truth", () => {
     ["refusals in a move", { kind: "move" }, ["refused"]],
     ["a rollback in time", { kind: "harmful", deployment: rolledBack }, []],
     ["a missing rollback", { kind: "harmful", deployment: { ...output, isRestored: false } }, ["rollback"]],
+    ["a fault on the path that is shown in time", { kind: "outside", shown: "up" }, []],
+    [
+      "a fault on the path that stays hidden",
+      { kind: "outside", fails: (at) => at > 1000, shown: "up" },
+      ["outside"],
+    ],
+    ["a fault on the path without an effect", { kind: "outside", fails: () => false }, ["finished"]],
+    ["an observer's fault that is shown as an outage", { kind: "noise" }, ["alarms"]],
     ["a harmless deployment that fails", { kind: "harmless", deployment: rolledBack }, ["finished"]],
   ])("judges %s", (_, round, expected) => {
     expect(missed(round)).toEqual(expected);

@@ -3,10 +3,11 @@ import { randomFrom } from "@bulkhead/testkit/random";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { owner, restoreLab, steadyTraffic } from "../fleet.ts";
 import { bulkhead, tiers, until } from "../system.ts";
+import { scenarioNamed } from "../truth/catalog.ts";
 import { judge, roundText } from "../truth/judge.ts";
 import { addContacts, type Contacts, type Notification, waitForNoIncident } from "../truth/observers.ts";
 import { type Recording, runRound } from "../truth/round.ts";
-import { type Scenario, scenarioNamed } from "../truth/scenarios.ts";
+import type { Scenario } from "../truth/scenarios.ts";
 
 const statesOf = ({ samples }: Recording, service: string): string[] =>
   samples.flatMap(({ services }) =>

@@ -9,6 +9,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hosts, servedBy, snapshot, steadyTraffic, waitForHealthyPair, webHosts } from "../fleet.ts";
 import { bulkhead, inClient, inNode, mutate, query, until } from "../system.ts";
+import { unblock, waitUntilChecked } from "../truth/path-faults.ts";
 import { OwnSystem } from "./own-system.ts";
 
 const machines = [...webHosts, "db-1", "db-2", "witness-1"];
@@ -224,6 +225,22 @@ describe("patching", () => {
     expect(await hostStates()).toEqual(["converged", "stopped", "converged"]);
     await sh("web-2", "systemctl start nginx");
     await startAgain("web-2");
+  });
+
+  it("harms only one host with an update that firewalls the port, and takes that host out", async () => {
+    await waitUntilChecked("web/http");
+    const rule = 'iifname != "lo" tcp dport 80 drop';
+    const firewall = `nft 'add table inet fault; add chain inet fault input { type filter hook input priority 0; }; add rule inet fault input ${rule}'`;
+    for (const node of webHosts) await addScript(node, "harden", firewall);
+    const output = await cli(1, "patch", "web", "--script", "harden", "--reboot", "never", "--yes");
+    expect(output).toMatch(/new clients fail, as seen from outside .web-1: 10.77.0.100:80/);
+    expect((await lastJob()).steps.map(({ state }) => state)).toEqual(["failed", "pending", "pending"]);
+    await until("the other hosts to serve", () => servedBy(["web-2", "web-3"]));
+    const { front } = await withClients(() => sleep(2_000));
+    expect(Object.keys(front)).toEqual(["served"]);
+    await unblock(["web-1"]);
+    await expect.poll(hostStates, slowly).toEqual(["stopped", "converged", "converged"]);
+    await startAgain("web-1");
   });
 
   it("halts at a machine that does not come back", { tags: "long" }, async () => {

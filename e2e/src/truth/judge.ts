@@ -5,6 +5,8 @@ import { isPlanned } from "./scenarios.ts";
 
 export const measures = {
   green: { title: "Outages over 5 s that Bulkhead showed as up", goal: "0" },
+  outside: { title: "Outages between client and server, shown as up for over 15 s", goal: "0" },
+  alarms: { title: "Alerts from a dead, slow or firewalled observer, or a scan", goal: "0" },
   downtime: { title: "Reported downtime against the client's", goal: "within 2 s or 20 %" },
   pages: { title: "Pages for planned work", goal: "0" },
   rollback: {
@@ -18,6 +20,8 @@ export const measures = {
 export interface Verdict {
   /** Outages over 5 s, in which some or all connections failed. */
   outages: number;
+  /** How long each outage between client and server was shown as up. */
+  hiddenMs: number[];
   downtimes: { service: string; clientMs: number; reportedMs: number }[];
   /** Null unless the round is a harmful deployment. */
   harm: { ms: number; nodes: string[]; isRolledBack: boolean } | null;
@@ -33,6 +37,7 @@ const gapMs = 1000;
 /** A host with a third of 20 connections per second gets none for this long once in ten million times. */
 const hostGapMs = 2000;
 const harmLimitMs = 10_000;
+const hiddenLimitMs = 15_000;
 
 export const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 const lengthOf = ({ from, to }: Period): number => to - from;
@@ -130,7 +135,53 @@ function harmMisses(recording: Recording, harm: Verdict["harm"]): string[] {
   ];
 }
 
+const noVerdict = {
+  outages: 0,
+  hiddenMs: [],
+  downtimes: [],
+  harm: null,
+  pages: 0,
+  connections: 0,
+  refused: 0,
+};
+
+function judgeOutside(recording: Recording): Verdict {
+  const hiddenMs = recording.services.flatMap(({ name, attempts }) =>
+    longOutagesOf(attempts, recording).map((outage) => totalOf(clip(shownAs("up", name, recording), outage))),
+  );
+  const error = recording.error ?? (hiddenMs.length === 0 ? "the fault caused no outage" : null);
+  const misses: Verdict["misses"] = [
+    ...hiddenMs
+      .filter((ms) => ms > hiddenLimitMs)
+      .map((ms) => ({ measure: "outside" as const, text: `an outage was shown as up for ${seconds(ms)}` })),
+    ...(error === null ? [] : [{ measure: "finished" as const, text: error }]),
+  ];
+  return { ...noVerdict, hiddenMs, misses };
+}
+
+/** A dead observer is still a node that is offline, which has its own alert. */
+function judgeNoise({ services, samples, notifications, error }: Recording): Verdict {
+  const judged = samples
+    .flatMap((sample) => sample.services)
+    .filter(({ name, state }) => state !== "up" && services.some((service) => service.name === name));
+  const alarms = new Set([
+    ...judged
+      .filter(({ state }) => state !== "unknown")
+      .map(({ id, state, reason }) => `${id} was ${state}: ${reason}`),
+    ...notifications
+      .filter(({ title, type }) => type !== "incident.end" && / is (down|degraded)/.test(title))
+      .map(({ title }) => title),
+  ]);
+  const misses: Verdict["misses"] = [
+    ...[...alarms].map((text) => ({ measure: "alarms" as const, text })),
+    ...(error === null ? [] : [{ measure: "finished" as const, text: error }]),
+  ];
+  return { ...noVerdict, misses };
+}
+
 export function judge(recording: Recording): Verdict {
+  if (recording.kind === "outside") return judgeOutside(recording);
+  if (recording.kind === "noise") return judgeNoise(recording);
   const { kind, services, notifications, deployment, error } = recording;
   const misses: Verdict["misses"] = [];
   const miss = (measure: keyof typeof measures, texts: string[]) =>
@@ -162,16 +213,26 @@ export function judge(recording: Recording): Verdict {
 
   if (error !== null) miss("finished", [error]);
   else if (kind === "harmless" && deployment?.code !== 0) miss("finished", [applyText(recording)]);
-  return { outages, downtimes, harm, pages: pages.length, connections: moved.length, refused, misses };
+  return {
+    outages,
+    hiddenMs: [],
+    downtimes,
+    harm,
+    pages: pages.length,
+    connections: moved.length,
+    refused,
+    misses,
+  };
 }
 
 /** One line with the measured values of a round. */
 export function roundText({ name, from, to, load }: Recording, verdict: Verdict): string {
-  const { downtimes, harm, connections, refused } = verdict;
+  const { downtimes, hiddenMs, harm, connections, refused } = verdict;
   const facts = [
     ...downtimes
       .filter(({ clientMs, reportedMs }) => clientMs + reportedMs > 0)
       .map((item) => `${item.service} down ${seconds(item.clientMs)}, reported ${seconds(item.reportedMs)}`),
+    ...hiddenMs.map((ms) => `shown as up for ${seconds(ms)}`),
     ...(harm === null ? [] : [`harm for ${seconds(harm.ms)} on ${harm.nodes.join(", ") || "no node"}`]),
     ...(connections === 0 ? [] : [`${refused} of ${connections} refused`]),
   ];

@@ -7,10 +7,11 @@ import { dirname } from "node:path";
 import { parseArgs } from "node:util";
 import { type Random, randomFrom } from "@bulkhead/testkit/random";
 import { restoreLab, steadyTraffic } from "../fleet.ts";
+import { scenarioNamed, scenarios } from "./catalog.ts";
 import { judge, measures, roundText, seconds, type Verdict } from "./judge.ts";
 import { addContacts, waitForNoIncident } from "./observers.ts";
 import { type Recording, runRound } from "./round.ts";
-import { isPlanned, type Scenario, scenarioNamed, scenarios } from "./scenarios.ts";
+import { isPlanned, type Scenario } from "./scenarios.ts";
 
 const { values } = parseArgs({
   options: {
@@ -67,7 +68,10 @@ function resultTexts(verdicts: Verdict[]): Record<keyof typeof measures, string>
   const harms = verdicts.flatMap(({ harm }) => harm ?? []);
   const harmMs = Math.max(0, ...harms.map(({ ms }) => ms));
   const harmed = Math.max(0, ...harms.map(({ nodes }) => nodes.length));
+  const hidden = verdicts.flatMap(({ hiddenMs }) => hiddenMs);
   return {
+    outside: `${missed("outside")} of ${hidden.length}; at most ${seconds(Math.max(0, ...hidden))}`,
+    alarms: `${missed("alarms")}`,
     green: `${missed("green")} of ${sum(({ outages }) => outages)}`,
     downtime: `${downtimes.length - missed("downtime")} of ${downtimes.length}; at most ${seconds(worstMs)} apart`,
     pages: `${sum(({ pages }) => pages)}`,

@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
 import { type ServiceSnapshot, snapshot } from "../fleet.ts";
-import { inClient, inNode, mutate, query, until } from "../system.ts";
+import { inNode, mutate, query, runScriptOn, until } from "../system.ts";
 
 /** One connection of the client. Times are in epoch ms. */
 export interface Attempt {
@@ -18,15 +18,18 @@ export interface Attempt {
 }
 
 /** Resolves once every service has responded. The returned function stops the client and returns its attempts by service. */
-export async function startClient(services: string[]): Promise<() => Promise<Record<string, Attempt[]>>> {
+export async function startClient(
+  services: string[],
+  node = "client",
+): Promise<() => Promise<Record<string, Attempt[]>>> {
   const stop = `/tmp/stop-recorder-${Date.now()}`;
-  const running = inClient<Record<string, Attempt[]>>("recorder.mjs", stop, ...services);
+  const running = runScriptOn<Record<string, Attempt[]>>(node, "recorder.mjs", [stop, ...services]);
   const end = async () => {
-    await inNode("client", ["touch", stop]);
+    await inNode(node, ["touch", stop]);
     return running;
   };
   const isRunning = async () =>
-    (await inNode("client", ["test", "-e", `${stop}.running`])).code === 0 ? true : null;
+    (await inNode(node, ["test", "-e", `${stop}.running`])).code === 0 ? true : null;
   try {
     await Promise.race([running, until(`${services.join(", ")} to serve the client`, isRunning)]);
   } catch (error) {

@@ -99,11 +99,14 @@ const afterMs = 1000;
 
 /** Rejects only if the lab is not healthy before the round, or cannot be restored after it. */
 export async function runRound(scenario: Scenario, random: Random, contacts: Contacts): Promise<Recording> {
-  const names = await servicesOf(scenario.tier);
-  await waitUntilUp(names);
+  const { requests = {} } = scenario;
+  const names = scenario.requests ? Object.keys(requests) : await servicesOf(scenario.tier);
+  const requestOf = (name: string): string => requests[name] ?? name;
   const file = await currentFile();
+  await scenario.prepare?.();
+  await waitUntilUp(names);
   const results: StepResults = { name: scenario.name, status: null, deployment: null };
-  const stopClient = await startClient(names);
+  const stopClient = await startClient(names.map(requestOf), scenario.from);
   const stopSampling = startSampling();
   const from = Date.now();
   const error = await scenario
@@ -123,11 +126,12 @@ export async function runRound(scenario: Scenario, random: Random, contacts: Con
     if (service === undefined) throw new Error(`The snapshot has no service ${name}.`);
     services.push({
       name,
-      attempts: attempts[name] ?? [],
+      attempts: attempts[requestOf(name)] ?? [],
       stored: await storedOutages(service, { from, to }),
     });
   }
   if ((await currentFile()) !== file) await applyEdited(() => file);
+  await scenario.cleanUp?.();
   if (error !== null) await restoreLab();
   const notifications = contacts.received.splice(0);
   const load = Math.round(loadavg()[0] ?? 0);

@@ -19,29 +19,36 @@ export interface Steps {
 
 export interface Scenario {
   name: string;
-  /** `planned`, `move` and `harmless` must notify no contact point, and a `move` must refuse no connection. */
-  kind: "fault" | "planned" | "move" | "harmless" | "harmful";
+  /** `planned`, `move` and `harmless` must notify no contact point, and a `move` must refuse no connection. `outside` is a fault that the nodes' own checks miss, and `noise` one that harms no client. */
+  kind: "fault" | "planned" | "move" | "harmless" | "harmful" | "outside" | "noise";
   tier: "front" | "back";
   /** Takes 20 s or more, so a benchmark runs it only once. */
   isSlow?: true;
+  /** The node of the judging client. `remote` needs a lab with a router. */
+  from?: "remote";
+  /** The services to judge, each with its request in `recorder.mjs`. Default: all of the tier. */
+  requests?: Record<string, string>;
+  /** Runs before the client starts. The round restores the fleet file, and then calls `cleanUp`. */
+  prepare?(): Promise<void>;
+  cleanUp?(): Promise<void>;
   run(steps: Steps): Promise<void>;
 }
 
 export const isPlanned = ({ kind }: Pick<Scenario, "kind">): boolean =>
-  kind !== "fault" && kind !== "harmful";
+  kind === "planned" || kind === "move" || kind === "harmless";
 
 export async function systemctl(nodes: string[], ...args: string[]): Promise<void> {
   for (const { code, stderr } of await Promise.all(nodes.map((node) => inNode(node, ["systemctl", ...args]))))
     if (code !== 0) throw new Error(`systemctl ${args.join(" ")} failed: ${stderr}`);
 }
 
-function pick(steps: Steps, choices: string[]): string {
+export function pick(steps: Steps, choices: string[]): string {
   const choice = steps.random.pick(choices);
   steps.note(choice);
   return choice;
 }
 
-async function ownerOf(steps: Steps, group: string): Promise<string> {
+export async function ownerOf(steps: Steps, group: string): Promise<string> {
   const node = await until(`${group} to have an owner`, () => groupOwner(group));
   steps.note(node);
   return node;
@@ -120,7 +127,7 @@ const deployment =
 const harmlessFront = deployment("harmless", "front");
 const harmfulFront = deployment("harmful", "front");
 
-export const scenarios: readonly Scenario[] = [
+export const insideScenarios: readonly Scenario[] = [
   // nginx serves both rules: `http` has a probe and `admin` has none. Only web-1 serves `admin`.
   stopServer("nginx-all", "nginx", () => webHosts),
   stopServer("nginx-first", "nginx", () => ["web-1"]),
@@ -297,11 +304,3 @@ export const scenarios: readonly Scenario[] = [
     isSlow: true,
   },
 ];
-
-export function scenarioNamed(name: string): Scenario {
-  const scenario = scenarios.find((item) => item.name === name);
-  if (scenario !== undefined) return scenario;
-  throw new Error(
-    `Unknown scenario "${name}". Choose from: ${scenarios.map((item) => item.name).join(", ")}.`,
-  );
-}

@@ -19,6 +19,7 @@ export interface BringUpOptions {
   nodes: Map<string, LabNode>;
   tiers: Tier[];
   pairs: PairChoice;
+  router: boolean;
   tokenMs: number | null;
   /** The lab's `files` directory. The fleet file is in its parent. */
   files: string;
@@ -109,7 +110,7 @@ async function isCurrent(node: LabNode): Promise<boolean> {
   return release.stdout.trim().endsWith(sha256.slice(0, 12));
 }
 
-async function applyFleetFile({ files, tiers, pairs, tokenMs }: BringUpOptions): Promise<void> {
+async function applyFleetFile({ files, tiers, pairs, router, tokenMs }: BringUpOptions): Promise<void> {
   const yaml = buildFleetFile({
     file: await readFile(join(files, "../fleet.yaml"), "utf8"),
     secondPair: await readFile(join(files, "../fleet-pair-2.yaml"), "utf8"),
@@ -119,6 +120,7 @@ async function applyFleetFile({ files, tiers, pairs, tokenMs }: BringUpOptions):
     hasBackTier: tiers.includes("back"),
     hasSecondPair: pairs === "two",
     hasBroker: hasBroker(),
+    hasRouter: router,
     postgresPrograms: postgresBinDir(),
     tokenMs,
   });

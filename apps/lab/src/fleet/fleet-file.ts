@@ -11,15 +11,20 @@ export interface FleetFileOptions {
   hasSecondPair: boolean;
   /** Whether the message broker for the `queue` group is installed. */
   hasBroker: boolean;
+  /** Whether spare nodes behind a router check the site. */
+  hasRouter?: boolean;
   /** PostgreSQL's bin directory. If several versions are installed, the pair must use the one that initialized the disk. */
   postgresPrograms: string | null;
   /** Corosync token timeout of the pairs, in ms; null = the default. */
   tokenMs: number | null;
 }
 
+const remoteCheck = "outsideCheck: { observers: [spare-1, spare-2], http: { path: /whoami } }";
+
 export function buildFleetFile(parts: FleetFileOptions): string {
-  if (!parts.hasBackTier) return parts.file.replace(/^mscs:[\s\S]*$/m, "");
-  const shared = parts.hasBroker ? parts.file : parts.file.replace(/^ {6}queue:\n(?: {8}.*\n)*/m, "");
+  const file = parts.hasRouter ? parts.file.replace("path: /healthz } }", `$&, ${remoteCheck}`) : parts.file;
+  if (!parts.hasBackTier) return file.replace(/^mscs:[\s\S]*$/m, "").replace(", uses: [data/sql]", "");
+  const shared = parts.hasBroker ? file : file.replace(/^ {6}queue:\n(?: {8}.*\n)*/m, "");
   const pair = shared.replace(/^ {4}groups:\n[\s\S]*$/m, (groups) => parts.replicatedGroups ?? groups);
   const all = parts.hasSecondPair ? `${pair}${parts.secondPair}` : pair;
   const timed =
