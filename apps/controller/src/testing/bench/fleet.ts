@@ -20,8 +20,21 @@ export function clustersOf(agents: number): { name: string; vip: string; hosts: 
   }));
 }
 
-/** `affinity` is in every policy, so changing it affects all nodes. */
-export function fleetText(agents: number, affinity: "none" | "single"): string {
+export const observers: readonly Machine[] = [1, 2, 3].map((number) => ({
+  name: `observer-${number}`,
+  address: `10.99.0.${number}`,
+}));
+
+export interface FleetSettings {
+  /** It is in every policy, so changing it affects all nodes. */
+  affinity: "none" | "single";
+  hasObservers?: true;
+}
+
+export function fleetText(agents: number, { affinity, hasObservers }: FleetSettings): string {
+  const check = hasObservers
+    ? `, outsideCheck: { observers: [${observers.map(({ name }) => name).join(", ")}] }`
+    : "";
   const clusters = clustersOf(agents).map(
     ({ name, vip, hosts }) => `  ${name}:
     vips: [${vip}]
@@ -29,8 +42,8 @@ export function fleetText(agents: number, affinity: "none" | "single"): string {
     hosts:
 ${hosts.map((host, index) => `      ${host.name}: { id: ${index + 1}, interface: eth0, dedicatedIp: ${host.address}/24 }`).join("\n")}
     rules:
-      http: { ports: 80, protocol: tcp, affinity: ${affinity} }
-      https: { ports: 443, protocol: tcp, affinity: ${affinity} }
+      http: { ports: 80, protocol: tcp, affinity: ${affinity}${check} }
+      https: { ports: 443, protocol: tcp, affinity: ${affinity}${check} }
 `,
   );
   return `version: 1\nwlbs:\n${clusters.join("")}mscs: {}\n`;

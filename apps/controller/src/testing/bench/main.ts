@@ -11,7 +11,13 @@ import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { setTimeout as pause } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import type { DeploymentView, PlanView, ServiceAvailability, ServiceMetrics } from "@bulkhead/api";
+import type {
+  DeploymentView,
+  FleetSnapshot,
+  PlanView,
+  ServiceAvailability,
+  ServiceMetrics,
+} from "@bulkhead/api";
 import { openDatabase, startEmbeddedPostgres } from "@bulkhead/db";
 import { BenchController } from "@bulkhead/db/testing/bench/controller";
 import { createLinkServer, type LinkConnection } from "@bulkhead/net";
@@ -19,7 +25,7 @@ import type { Row } from "@bulkhead/testkit/results/rows";
 import { tableText } from "@bulkhead/testkit/results/table";
 import superjson, { type SuperJSONResult } from "superjson";
 import { Agents, type AgentsView } from "./agents.ts";
-import { clustersOf, fleetText } from "./fleet.ts";
+import { clustersOf, type FleetSettings, fleetText, type Machine, observers } from "./fleet.ts";
 import { makeReports } from "./host-reports.ts";
 import { planHosts, planPairs } from "./plans.ts";
 
@@ -58,9 +64,10 @@ class Bench {
   async run(): Promise<void> {
     await this.#controller.ready();
     this.#plans();
-    await this.#join();
+    say(`Enrolling ${count} machines`);
+    await this.#join(clustersOf(count).flatMap(({ hosts }) => hosts));
     say("The first deployment");
-    await this.#deploy("none");
+    await this.#deploy({ affinity: "none" });
     // Restart first, because a controller that created its database uses different memory than one that opened it.
     await this.#restart();
     await this.#rest();
@@ -69,6 +76,7 @@ class Bench {
     await this.#deployment();
     // A controller that is killed leaves no profile.
     if (!values.profile) await this.#takeover();
+    await this.#outsideChecks();
     await this.#degraded();
   }
 
@@ -94,16 +102,15 @@ class Bench {
     this.#tell("plan", "300 pairs, checked and planned", { unit: "s", value: planPairs(300), atMost: 0.5 });
   }
 
-  async #join(): Promise<void> {
-    say(`Enrolling ${count} machines`);
-    const machines = clustersOf(count).flatMap(({ hosts }) => hosts);
+  async #join(machines: readonly Machine[]): Promise<void> {
+    const { linked: before } = await this.#agents.ask({ name: "look" });
     const joining = [];
     for (const [index, { name, address }] of machines.entries()) {
       const { token } = await this.#call<{ token: string }>("nodes.createToken", { name });
       joining.push({ address, token, from: `127.1.${index >> 7}.${(index & 127) + 1}` });
     }
     await this.#agents.join({ baseUrl: this.#controller.url, reports: makeReports(), machines: joining });
-    await this.#until(({ linked }) => linked === count, 120);
+    await this.#until(({ linked }) => linked === before + machines.length, 120);
   }
 
   async #rest(): Promise<void> {
@@ -136,6 +143,28 @@ class Bench {
       value: count - recorded.size,
       atMost: 0,
     });
+  }
+
+  /** Three observers check every host of every rule. The phases alternate, because the load at rest drifts. */
+  async #outsideChecks(): Promise<void> {
+    say("Outside checks");
+    await this.#join(observers);
+    const loadWith = async (settings: FleetSettings): Promise<number> => {
+      await this.#deploy(settings);
+      await pause(8_000);
+      return await this.#load(2 * lookMs);
+    };
+    const value = [];
+    for (let round = 0; round < 3; round++) {
+      const without = await loadWith({ affinity: "none" });
+      value.push((await loadWith({ affinity: "none", hasObservers: true })) - without);
+    }
+    this.#tell("outside", "CPU time for the outside checks", { unit: "% of a core", value, atMost: 2 });
+    const { services } = await this.#call<FleetSnapshot>("fleet.snapshot", undefined, "GET");
+    const unchecked = services.filter(
+      ({ outside }) => outside?.state !== "passing" || outside.uncovered.length > 0,
+    );
+    this.#tell("outside", "not fully checked", { unit: "services", value: unchecked.length, atMost: 0 });
   }
 
   async #degraded(): Promise<void> {
@@ -174,7 +203,7 @@ class Bench {
     say("Deployments to all");
     const rounds = [];
     for (const affinity of ["single", "none", "single", "none", "single"] as const) {
-      const deployed = await this.#deploy(affinity);
+      const deployed = await this.#deploy({ affinity });
       const { bundleAt } = await this.#agents.ask({ name: "look" });
       // The first host of each cluster is the canary, and must be healthy before the others follow.
       const times = bundleAt
@@ -270,7 +299,7 @@ class Bench {
     });
     const standby = this.#startController(0, "standby");
     await standby.ready();
-    const { isDone } = await this.#deploy("none", async () => {
+    const { isDone } = await this.#deploy({ affinity: "none" }, async () => {
       const killedAt = Date.now();
       await this.#controller.stop("SIGKILL");
       this.#controller = standby;
@@ -287,12 +316,12 @@ class Bench {
 
   /** Plans and applies. `planMs` is the time for planning alone. */
   async #deploy(
-    affinity: "none" | "single",
+    settings: FleetSettings,
     meanwhile?: () => Promise<void>,
   ): Promise<{ planMs: number; seconds: number; isDone: boolean }> {
     const begin = performance.now();
     const plan = await this.#call<PlanView>("plans.create", {
-      yaml: fleetText(count, affinity),
+      yaml: fleetText(count, settings),
       brief: true,
     });
     if (!plan.report.plan) throw new Error(JSON.stringify(plan).slice(0, 2_000));

@@ -44,7 +44,7 @@ function planned(text: string, machines: readonly Machine[]): number[] {
 
 export function planHosts(hosts: number): number[] {
   return planned(
-    fleetText(hosts, "none"),
+    fleetText(hosts, { affinity: "none" }),
     clustersOf(hosts).flatMap((cluster) => cluster.hosts),
   );
 }

@@ -2,6 +2,7 @@
 import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
 import { text } from "node:stream/consumers";
+import { outsideChecks } from "@bulkhead/core/fields";
 import type { WlbsStatus } from "@bulkhead/core/wlbs";
 import { defaultLinkTiming } from "@bulkhead/net";
 import type { ToController } from "@bulkhead/protocol";
@@ -41,6 +42,19 @@ export class SimulatedAgent extends FakeAgent {
       controller: baseUrl,
     };
     this.followsAddresses = true;
+    this.understands = [outsideChecks];
+    this.answer = ({ args }) => {
+      const result = {
+        outcome: "passed",
+        text: "connection accepted",
+        source: address,
+        ms: 0.5,
+        isConnected: true,
+      };
+      const checks = JSON.parse(args.checks ?? "[]") as unknown[];
+      this.commands.length = 0;
+      return { code: "ok", message: "", data: checks.map(() => result) };
+    };
   }
 
   override report(): void {
