@@ -1,6 +1,14 @@
 /** The front tier with real packets: load distribution, exactly one owner per packet, and host failure and recovery. */
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { hosts, restoreLab, servedBy, steadyTraffic, webHosts, withStableEpoch } from "../fleet.ts";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import {
+  applyEdited,
+  hosts,
+  restoreLab,
+  servedBy,
+  steadyTraffic,
+  webHosts,
+  withStableEpoch,
+} from "../fleet.ts";
 import { inClient, inNode, lab, tiers, until, vip } from "../system.ts";
 
 interface Probe {
@@ -46,6 +54,17 @@ function settled(): Promise<Counters> {
     const agrees = JSON.stringify(now) === before;
     before = JSON.stringify(now);
     return agrees ? now : null;
+  });
+}
+
+/** The hosts count the observers' frames too, and only the client's are known. */
+async function pauseOutsideChecks(): Promise<void> {
+  const off = "outsideCheck: false, ";
+  expect(await applyEdited((yaml) => yaml.replaceAll("{ ports: ", `{ ${off}ports: `))).toMatchObject({
+    state: "done",
+  });
+  onTestFinished(async () => {
+    expect(await applyEdited((yaml) => yaml.replaceAll(off, ""))).toMatchObject({ state: "done" });
   });
 }
 
@@ -107,6 +126,7 @@ describe.skipIf(!tiers.includes("front"))("front tier", () => {
   });
 
   it("spreads 200 connections over all hosts, and each frame is accepted by exactly one", async () => {
+    await pauseOutsideChecks();
     await steadyTraffic("stop");
     await inNode("client", ["nft", "-f", "-"], countFrames);
     const { byHost, failed, frames, own, foreign, unleased } = await withStableEpoch(async () => {
