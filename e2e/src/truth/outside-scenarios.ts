@@ -183,7 +183,13 @@ const noise: Fault[] = [
     async inject() {
       await filter(["client"], "input", "tcp dport 20000-29999 drop");
       const flooding = inClient("flood.mjs", String(holdMs));
-      return () => flooding.finally(() => unblock(["client"]));
+      return async () => {
+        try {
+          await flooding;
+        } finally {
+          await unblock(["client"]);
+        }
+      };
     },
   },
 ];

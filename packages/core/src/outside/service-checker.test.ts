@@ -97,7 +97,7 @@ describe("the observers", () => {
     const rig = watch("data/sql");
     for (const [seconds, network] of [
       [10, () => timeout],
-      [40, () => false],
+      [40, undefined],
       [10, () => timeout],
     ] as const) {
       rig.run(seconds, network);

@@ -200,7 +200,7 @@ export class ServiceMonitor {
     this.#places = new Map();
     this.#homes = new Map();
     this.#options.outside.usePlan(plan);
-    this.#uses = plan ? linksIn(plan.intent) : new Map();
+    this.#uses = plan ? linksIn(plan.intent) : new Map<string, string[]>();
     this.#users = new Map();
     for (const [user, uses] of this.#uses)
       for (const used of uses) this.#users.set(used, [...(this.#users.get(used) ?? []), user]);

@@ -144,7 +144,7 @@ async function runUndo(
   order: PairCommand,
 ): Promise<string | null> {
   const input = { cluster, order, confirm: true, isAwaited: true, isUndo: true };
-  const answer = await command(options, controllerActor("undo of a move"), input as Input);
+  const answer = await command(options, controllerActor("undo of a move"), input);
   if ("missing" in answer) return `${answer.missing} does not exist.`;
   if ("refusals" in answer) return answer.refusals.map(refusalLine).join(" ");
   return answer.state === "done" ? null : answer.message;
