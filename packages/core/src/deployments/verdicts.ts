@@ -30,7 +30,7 @@ export interface Baseline {
   /** The resources that were online. */
   online: string[];
   failCounts: Record<string, number>;
-  /** Clients failed although the node passed its own checks. */
+  /** Clients or an observer failed, although the node passed its own checks. */
   failsFromOutside?: true;
 }
 
@@ -88,6 +88,8 @@ export function judgeFromOutside(
   service: Service,
   { node, before, isRestoring }: Pick<Comparison, "before" | "isRestoring"> & { node: string | null },
 ): Verdict | null {
+  if (service.cause === "unconfirmed" && !isRestoring && wasServing(before) && !before?.failsFromOutside)
+    return verdict("unverified", service.reason, true);
   if (!failsFromOutside(service)) return null;
   const failing = service.nodes.filter(({ health }) => health === "fails").map((each) => each.node);
   if (node !== null && failing.length > 0 && !failing.includes(node)) return null;

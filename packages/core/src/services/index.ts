@@ -9,6 +9,7 @@ export { failedMoves, movesGroups, type Placement, placementsOf, undoText } from
 export {
   coverageText,
   failsFromOutside,
+  isSuspectFromOutside,
   nodesToCheck,
   type OutsideEvidence,
   type OutsideFailure,

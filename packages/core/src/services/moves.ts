@@ -1,7 +1,7 @@
 /** Decides whether a planned move has left the clients of its groups served. */
 import { formatList } from "../fleet/index.ts";
 import type { PairCommand } from "../mscs/index.ts";
-import { failsFromOutside } from "./outside.ts";
+import { isSuspectFromOutside } from "./outside.ts";
 import { isServed, type Service, serviceSentence } from "./service.ts";
 
 export function movesGroups({ verb, mode }: PairCommand): boolean {
@@ -37,7 +37,7 @@ export function failedMoves(before: readonly Placement[], services: readonly Ser
   });
   const isDue = ({ cause, outside }: Service) => cause === "transition" || outside?.state === "pending";
   if (moved.some(({ service }) => isDue(service))) return null;
-  return moved.filter(({ service }) => failsFromOutside(service)).map(({ placement }) => placement);
+  return moved.filter(({ service }) => isSuspectFromOutside(service)).map(({ placement }) => placement);
 }
 
 /** `errors` are those of the commands that were meant to undo the move. */

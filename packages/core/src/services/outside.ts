@@ -56,7 +56,12 @@ export function failsFromOutside({ cause }: Pick<Service, "cause">): boolean {
   return outsideCauses.includes(cause);
 }
 
-/** What a served service's state does not cover, for example "not checked from outside". */
+/** Also true if the only observer fails. That proves no outage, but a change after which it begins is not done. */
+export function isSuspectFromOutside(service: Pick<Service, "cause">): boolean {
+  return failsFromOutside(service) || service.cause === "unconfirmed";
+}
+
+/** A note on missing checks, for example "not checked from outside". Null unless the service's clients are served. */
 export function coverageText(service: Pick<Service, "state" | "affectsClients" | "outside">): string | null {
   if (!isServed(service)) return null;
   const { state, uncovered = [] } = service.outside ?? {};

@@ -13,7 +13,7 @@ import {
   watchesFor,
 } from "@bulkhead/core/deployments";
 import type { NodePolicy, Plan } from "@bulkhead/core/plan";
-import { awaiting, failsFromOutside, type Service, serviceId } from "@bulkhead/core/services";
+import { awaiting, isSuspectFromOutside, type Service, serviceId } from "@bulkhead/core/services";
 import type { JobStepRow } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
 import type { LiveFleet } from "../../base/reports/live-fleet.ts";
@@ -88,7 +88,7 @@ export class ServiceWatch {
       const services = watches.flatMap((watch) => {
         const found = baseline(watch.previous);
         const service = this.#serviceOf(watch);
-        const outside = service && failsFromOutside(service) && { failsFromOutside: true as const };
+        const outside = service && isSuspectFromOutside(service) && { failsFromOutside: true as const };
         return found ? [[watch.name, { ...found, ...outside }] as const] : [];
       });
       this.#before[node] = stored?.[node] ?? { generation, services: Object.fromEntries(services) };

@@ -49,8 +49,10 @@ async function review(
   const failed = await firstOf(options, () =>
     isReported() ? failedMoves(before, verifier.of(policy.cluster)) : null,
   );
-  const [first] = failed ?? [];
-  if (!failed || !first) return null;
+  if (!failed)
+    return `The move has finished, but no outside check has confirmed it. Run bulkhead status ${policy.cluster}.`;
+  const [first] = failed;
+  if (!first) return null;
   const services = verifier
     .of(policy.cluster)
     .filter(({ name }) => failed.some(({ group }) => group === name));
