@@ -1,7 +1,7 @@
 /** Follows the kernel's counters of each port rule's real clients. It is only evidence for the controller, and moves no clients. */
 import {
   type ClientHistory,
-  clientTrouble,
+  clientFailure,
   nextClientHistory,
   type PortRule,
   type RuleView,
@@ -38,14 +38,14 @@ export class ClientWatch {
   }
 
   /** The counters miss the replies of a forwarded port, which has no socket or passes through DNAT. */
-  describe(rule: PortRule, hasSocket: boolean): Pick<RuleView, "clientTrouble" | "servedMsAgo"> {
+  describe(rule: PortRule, hasSocket: boolean): Pick<RuleView, "clientFailure" | "servedMsAgo"> {
     const history = this.#histories.get(rule.name);
     if (!history) return {};
-    const found = clientTrouble(rule, history);
+    const found = clientFailure(rule, history);
     const isProven = found === "shut-out" || (hasSocket && !this.#hasDnat);
     const agoMs = this.#clock.monotonicMs() - (history.servedAt ?? Number.NEGATIVE_INFINITY);
     return {
-      ...(found && isProven && { clientTrouble: found }),
+      ...(found && isProven && { clientFailure: found }),
       servedMsAgo: Math.round(Math.min(agoMs, servedMsAgoMax)),
     };
   }

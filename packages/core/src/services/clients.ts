@@ -24,16 +24,16 @@ export function withClientEvidence(verdict: Verdict, facts: Facts): Verdict {
     const view = isFresh ? status?.rules.find(({ name }) => name === facts.rule.name) : undefined;
     return view && view.ownedCount > 0 ? [{ ...view, node }] : [];
   });
-  const troubled = [withUnanswered, withMisaddressed, withCertificates, withShutOut].reduce(
+  const judged = [withUnanswered, withMisaddressed, withCertificates, withShutOut].reduce(
     (current, add) => add(current, views),
     verdict,
   );
-  return withAddressConflict(troubled, facts);
+  return withAddressConflict(judged, facts);
 }
 
-function failuresOf(views: readonly HostView[], trouble: RuleView["clientTrouble"], detail: string) {
+function failuresOf(views: readonly HostView[], failure: RuleView["clientFailure"], detail: string) {
   return views
-    .filter(({ clientTrouble }) => clientTrouble === trouble)
+    .filter(({ clientFailure }) => clientFailure === failure)
     .map(({ node }) => ({ node, detail, lagMs: countersLagMs }));
 }
 
@@ -42,7 +42,7 @@ const isServing = ({ servedMsAgo }: HostView, withinMs: number): boolean =>
 
 /** Unless another host serves real clients, the packets may come from a scan that a firewall drops. */
 function withUnanswered(verdict: Verdict, views: readonly HostView[]): Verdict {
-  if (!views.some((view) => isServing(view, countersLagMs) && view.clientTrouble === undefined))
+  if (!views.some((view) => isServing(view, countersLagMs) && view.clientFailure === undefined))
     return verdict;
   return withFailingNodes(verdict, failuresOf(views, "unanswered", "clients get no reply"), {
     cause: "no-replies",
@@ -92,7 +92,7 @@ export function withExpiringCertificates(
 
 /** Each host sees only its own clients, so one that still has some shows that the sources are right. */
 function withShutOut(verdict: Verdict, views: readonly HostView[]): Verdict {
-  const isShutOut = ({ clientTrouble }: HostView) => clientTrouble === "shut-out";
+  const isShutOut = ({ clientFailure }: HostView) => clientFailure === "shut-out";
   if (!views.some(isShutOut) || views.some((view) => !isShutOut(view) && isServing(view, countersLagMs)))
     return verdict;
   if (verdict.state === "off" || verdict.state === "down") return verdict;

@@ -114,7 +114,7 @@ export interface OutsideSummary {
   hint: string | null;
 }
 
-/** What a service and its verdict have in common, beside the status and the nodes. */
+/** The optional fields that a service takes from its verdict. */
 interface ServiceDetails {
   outside?: OutsideSummary;
   /** The IDs of the services that it uses. */

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import {
   type ClientHistory,
   type ClientSample,
-  clientTrouble,
+  clientFailure,
   nextClientHistory,
 } from "./client-evidence.ts";
 import { sampleRule } from "./testing/sample.ts";
@@ -29,7 +29,7 @@ function host(rule: Partial<PortRule> = {}) {
       for (const [name, rate] of Object.entries({ ...rates, at: 1_000 })) sample[name as keyof Rates] += rate;
       history = nextClientHistory(history, { ...sample }, sources);
     }
-    return clientTrouble(sampleRule(2, { startPort: 80, endPort: 80, ...rule }), history!);
+    return clientFailure(sampleRule(2, { startPort: 80, endPort: 80, ...rule }), history!);
   };
   return { run, sample, servedAt: () => history?.servedAt };
 }
@@ -44,11 +44,11 @@ it.each<[string, Rates, string | undefined]>([
   ["a UDP server that also talks to its peers", { requests: 50, replies: 50, misaddressed: 90 }, undefined],
   ["handshakes without a reply", { attempts: 2 }, "unanswered"],
   ["UDP replies from the dedicated IP", { requests: 2, misaddressed: 2 }, "misaddressed"],
-])("judges %s", (_, rates, trouble) => {
+])("judges %s", (_, rates, failure) => {
   const { run } = host();
   run(10, served);
   expect(run(2, rates)).toBeUndefined();
-  expect(run(5, rates)).toBe(trouble);
+  expect(run(5, rates)).toBe(failure);
 });
 
 it("ignores a scan of a range, most of whose ports a firewall drops", () => {
@@ -73,9 +73,9 @@ it.each<[string, Rates, Rates, string | undefined]>([
   ["leave some clients", served, { ...served, blocked: 5 }, undefined],
   ["block a scan of a rule that had no clients", {}, { blocked: 5 }, undefined],
   ["block nobody", served, {}, undefined],
-])("judges new sources that %s", (_, before, ...[after, trouble]) => {
+])("judges new sources that %s", (_, before, ...[after, failure]) => {
   const { run } = host();
   run(10, before);
-  expect(run(5, after, ["10.7.0.0/24"])).toBe(trouble);
+  expect(run(5, after, ["10.7.0.0/24"])).toBe(failure);
   expect(run(1, served, ["10.7.0.0/24"])).toBeUndefined();
 });

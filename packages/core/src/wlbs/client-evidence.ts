@@ -73,10 +73,10 @@ export function nextClientHistory(
 }
 
 /** Undefined unless the counters show that clients fail. */
-export function clientTrouble(
+export function clientFailure(
   rule: PortRule,
   { samples, shutOut }: ClientHistory,
-): RuleView["clientTrouble"] {
+): RuleView["clientFailure"] {
   const [first, last] = [samples[0], samples.at(-1)];
   if (!first || !last) return undefined;
   const gained = (name: keyof ClientSample): number => last[name] - first[name];

@@ -57,10 +57,10 @@ const rule = z.object({
   /** The certificate that an HTTPS probe gets, if it expires soon or has expired. */
   certificate: expiringCertificate.exactOptional(),
   /**
-   * What the kernel's counters show about real clients. `unanswered`: they try to connect, and get no reply. `misaddressed`: UDP replies
+   * A failure of real clients, from the kernel's counters. `unanswered`: they try to connect, and get no reply. `misaddressed`: UDP replies
    * come from the dedicated IP. `shut-out`: since `sources` changed, the host drops packets and has had no client.
    */
-  clientTrouble: z.enum(["unanswered", "misaddressed", "shut-out"]).exactOptional(),
+  clientFailure: z.enum(["unanswered", "misaddressed", "shut-out"]).exactOptional(),
   /** How long ago a real client completed a TCP connection, at most a minute. Absent from agents up to 0.3. */
   servedMsAgo: count.exactOptional(),
   ownedCount: count,

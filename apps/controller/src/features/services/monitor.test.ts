@@ -1,54 +1,11 @@
 /** From the nodes' reports to each service's state, its changes and its problems. */
-import type { ClusterView, FailoverRecord, GroupView, ResourceView } from "@bulkhead/core/mscs";
-import {
-  sampleGroupView,
-  samplePair,
-  samplePairStatus,
-  sampleResourceView,
-  sampleView,
-} from "@bulkhead/core/mscs/testing/sample";
-import type { Hook, PortRule, Probe, RuleView, WlbsStatus } from "@bulkhead/core/wlbs";
-import { samplePolicy, sampleRule } from "@bulkhead/core/wlbs/testing/sample";
+import type { ClusterView } from "@bulkhead/core/mscs";
+import { samplePairStatus, sampleResourceView, sampleView } from "@bulkhead/core/mscs/testing/sample";
+import type { Hook, Probe, RuleView, WlbsStatus } from "@bulkhead/core/wlbs";
+import { sampleRule } from "@bulkhead/core/wlbs/testing/sample";
 import { describe, expect, it, vi } from "vitest";
-import { ChangeFeed } from "../../base/change-feed.ts";
-import type { FleetCache } from "../../base/fleet-cache.ts";
-import { LiveFleet } from "../../base/reports/live-fleet.ts";
-import { ManualClock } from "../../testing/manual-clock.ts";
-import { noObservers } from "../../testing/no-observers.ts";
-import { memberView, ruleView, wlbsStatus } from "../../testing/statuses.ts";
-import { withServiceProblems } from "../status/service-problems.ts";
-import { ServiceMonitor } from "./monitor.ts";
-
-function setUp(policy: object, newIds: string[] = []) {
-  const clock = new ManualClock();
-  const feed = new ChangeFeed(clock);
-  const live = new LiveFleet(clock, feed);
-  const planOf = (one: object) => ({ plan: { intent: { wlbs: {}, mscs: {} }, policies: { node: one } } });
-  const fleetCache = { applied: planOf(policy) };
-  const monitor = new ServiceMonitor(
-    { clock, feed, live, outside: noObservers, fleetCache: fleetCache as unknown as FleetCache },
-    newIds,
-  );
-  const start = clock.nowMs();
-  /** For example "1500 down", with the time since the start. */
-  const changes: string[] = [];
-  monitor.onChange.add(({ at, service }) => {
-    const partly = service?.state === "degraded" && service.affectsClients ? " for clients" : "";
-    changes.push(
-      `${at - start} ${service?.state ?? "removed"}${partly}${service?.isPlanned ? " planned" : ""}`,
-    );
-  });
-  return {
-    clock,
-    live,
-    monitor,
-    fleetCache,
-    start,
-    changes,
-    service: () => monitor.list().at(-1),
-    deploy: (next: object) => void (fleetCache.applied = planOf(next)),
-  };
-}
+import { memberView, ruleView } from "../../testing/statuses.ts";
+import { cluster, group, type Host, pair, webPolicy } from "./testing/monitor-rig.ts";
 
 const probe = {
   check: { kind: "tcp", port: 80 },
@@ -57,30 +14,6 @@ const probe = {
   fall: 2,
   whenAllFail: "serve",
 } as Probe;
-const webPolicy = (...rules: PortRule[]) => ({ service: "wlbs", wlbs: samplePolicy(2, { rules }) });
-/** Null: the host sends no report. */
-type Host = (Partial<RuleView> & { host?: Partial<WlbsStatus> }) | null;
-
-function cluster(rule: Partial<PortRule> = {}) {
-  const rig = setUp(webPolicy(sampleRule(2, rule)));
-  /** Each second, the hosts report and the controller ticks. */
-  const run = (seconds: number, ...hosts: Host[]): void => {
-    for (let second = 0; second < seconds; second++) {
-      rig.clock.turn(1_000);
-      for (const [index, entry] of hosts.entries()) {
-        if (!entry) continue;
-        const { host, ...view } = entry;
-        const rules = [ruleView({ ownedCount: 2048, ...view })];
-        const members = [memberView(1), memberView(2)];
-        rig.live.online(`web-${index + 1}`);
-        rig.live.status(`web-${index + 1}`, wlbsStatus({ hostId: index + 1, members, rules, ...host }));
-      }
-      rig.monitor.tick();
-    }
-  };
-  return { ...rig, run };
-}
-
 const healthy = { health: "healthy" } as const;
 const failing = { health: "failing", healthText: "connection refused" } as const;
 const onTrial = { ...failing, isProbeOnTrial: true, listener: "listening" } as const;
@@ -299,125 +232,9 @@ describe("a port rule", () => {
   });
 });
 
-function pair(newIds: string[] = []) {
-  const rig = setUp({ service: "mscs", mscs: samplePair() }, newIds);
-  const run = (
-    seconds: number,
-    view: Partial<ClusterView>,
-    { nodes = ["db-1", "db-2"], failovers = [] as FailoverRecord[] } = {},
-  ): void => {
-    for (let second = 0; second < seconds; second++) {
-      rig.clock.turn(1_000);
-      for (const node of nodes) {
-        rig.live.online(node);
-        rig.live.status(node, {
-          service: "mscs",
-          mscs: { ...samplePairStatus(node, sampleView(view)), failovers },
-        });
-      }
-      rig.monitor.tick();
-    }
-  };
-  return { ...rig, run };
-}
-
-function group(state: GroupView["state"] & ResourceView["state"], change: Partial<GroupView> = {}) {
-  return { groups: [sampleGroupView({ state, resources: [sampleResourceView({ state })], ...change })] };
-}
-
 function db1(state: ClusterView["nodes"][number]["state"]): Partial<ClusterView> {
   return { nodes: sampleView().nodes.map((node) => (node.name === "db-1" ? { ...node, state } : node)) };
 }
-
-describe("a port rule's real clients", () => {
-  const serving = { servedMsAgo: 100 };
-  const unanswered = { clientTrouble: "unanswered" } as const;
-  const shutOut = { clientTrouble: "shut-out" } as const;
-  const certificate = (isRejected: boolean) => ({ certificate: { expiresAt: 5, isRejected } });
-  const idle = { listener: "none", onDemand: "idle" } as const;
-
-  it.each<[string, string, Host, Host]>([
-    ["degraded", "no-replies", serving, unanswered],
-    ["up", "serving", {}, unanswered],
-    ["down", "no-replies", { clientTrouble: "misaddressed" }, { clientTrouble: "misaddressed" }],
-    ["down", "sources", shutOut, {}],
-    ["up", "serving", shutOut, serving],
-    ["degraded", "certificate", {}, certificate(true)],
-    ["up", "serving", {}, certificate(false)],
-    ["up", "serving", idle, { ...idle, onDemand: "used" }],
-    ["unknown", "unchecked", idle, idle],
-  ])("make it %s (%s) with %j and %j", (state, cause, ...hosts) => {
-    const { run, service } = cluster();
-    run(5, ...hosts);
-    expect(service()).toMatchObject({ state, cause });
-  });
-});
-
-describe("a port rule that uses a group", () => {
-  function site() {
-    const rig = pair();
-    const intent = {
-      wlbs: { web: { rules: { http: { uses: ["data/sql"] } } } },
-      mscs: { data: { groups: { sql: {} } } },
-    };
-    const policies = { "web-1": webPolicy(sampleRule(2)), "db-1": { service: "mscs", mscs: samplePair() } };
-    rig.fleetCache.applied = { plan: { intent, policies } } as never;
-    const run = (seconds: number, view: Partial<ClusterView>, host: Partial<RuleView> = {}) => {
-      for (let second = 0; second < seconds; second++) {
-        for (const hostId of [1, 2]) {
-          const status = {
-            hostId,
-            members: [memberView(1), memberView(2)],
-            rules: [ruleView({ ownedCount: 2048, ...host })],
-          };
-          rig.live.online(`web-${hostId}`);
-          rig.live.status(`web-${hostId}`, wlbsStatus(status));
-        }
-        rig.run(1, view);
-      }
-      return rig.monitor.list();
-    };
-    run(5, group("online"));
-    return run;
-  }
-
-  it("is down because of it, for exactly as long", () => {
-    const run = site();
-    expect(run(5, group("failed"))[0]).toMatchObject({
-      state: "down",
-      reason: "clients fail because data/sql is down",
-      rootCause: "data/sql",
-    });
-    const [rule, sql] = run(5, group("online"));
-    expect([rule?.state, rule?.rootCause]).toEqual(["up", undefined]);
-    expect(rule?.lastOutage).toEqual({
-      startedAt: expect.any(Number),
-      endedAt: expect.any(Number),
-      ...sql?.lastOutage,
-    });
-  });
-
-  it("has a note, while the group has the only alert and names it", () => {
-    const services = site()(5, group("failed"), { listener: "none" });
-    expect(withServiceProblems([], services, 0)).toMatchObject([
-      { code: "service-dependency", severity: "note" },
-      { place: { name: "data" }, message: expect.stringContaining("Clients of web port 80 fail too.") },
-    ]);
-  });
-
-  it("is off while an admin keeps the group offline", () => {
-    const [rule] = site()(5, group("offline", { owner: null, isOrderedOffline: true }));
-    expect(rule).toMatchObject({ state: "off", rootCause: "data/sql" });
-  });
-
-  it("has an outage of its own if it does not recover with the group", () => {
-    const run = site();
-    run(5, group("failed"), { listener: "none" });
-    expect(run(2, group("online"), { listener: "none" })[0]?.rootCause).toBe("data/sql");
-    const [rule] = run(8, group("online"), { listener: "none" });
-    expect([rule?.state, rule?.rootCause]).toEqual(["down", undefined]);
-  });
-});
 
 describe("a group", () => {
   const failedOn = [{ node: "db-1", count: 1, hard: null, isAtStart: true }];

@@ -136,13 +136,13 @@ export class ServiceMonitor {
   }
 
   #isUnsettled({ services, nodes }: Place): boolean {
-    const hasClientTrouble = (node: string): boolean => {
+    const hasClientFailure = (node: string): boolean => {
       const status = this.#options.live.get(node)?.status;
-      return status?.service === "wlbs" && status.wlbs.rules.some(({ clientTrouble }) => clientTrouble);
+      return status?.service === "wlbs" && status.wlbs.rules.some(({ clientFailure }) => clientFailure);
     };
     return (
       services.some(({ heldSince, service }) => heldSince !== null || service.rootCause !== undefined) ||
-      nodes.some(hasClientTrouble)
+      nodes.some(hasClientFailure)
     );
   }
 

@@ -1,0 +1,75 @@
+/** A service's state follows the services that it uses. */
+import type { ClusterView } from "@bulkhead/core/mscs";
+import { samplePair } from "@bulkhead/core/mscs/testing/sample";
+import type { RuleView } from "@bulkhead/core/wlbs";
+import { sampleRule } from "@bulkhead/core/wlbs/testing/sample";
+import { describe, expect, it } from "vitest";
+import { memberView, ruleView, wlbsStatus } from "../../testing/statuses.ts";
+import { withServiceProblems } from "../status/service-problems.ts";
+import { group, pair, webPolicy } from "./testing/monitor-rig.ts";
+
+describe("a port rule that uses a group", () => {
+  function site() {
+    const rig = pair();
+    const intent = {
+      wlbs: { web: { rules: { http: { uses: ["data/sql"] } } } },
+      mscs: { data: { groups: { sql: {} } } },
+    };
+    const policies = { "web-1": webPolicy(sampleRule(2)), "db-1": { service: "mscs", mscs: samplePair() } };
+    rig.fleetCache.applied = { plan: { intent, policies } } as never;
+    const run = (seconds: number, view: Partial<ClusterView>, host: Partial<RuleView> = {}) => {
+      for (let second = 0; second < seconds; second++) {
+        for (const hostId of [1, 2]) {
+          const status = {
+            hostId,
+            members: [memberView(1), memberView(2)],
+            rules: [ruleView({ ownedCount: 2048, ...host })],
+          };
+          rig.live.online(`web-${hostId}`);
+          rig.live.status(`web-${hostId}`, wlbsStatus(status));
+        }
+        rig.run(1, view);
+      }
+      return rig.monitor.list();
+    };
+    run(5, group("online"));
+    return run;
+  }
+
+  it("is down because of it, for exactly as long", () => {
+    const run = site();
+    expect(run(5, group("failed"))[0]).toMatchObject({
+      state: "down",
+      reason: "clients fail because data/sql is down",
+      rootCause: "data/sql",
+    });
+    const [rule, sql] = run(5, group("online"));
+    expect([rule?.state, rule?.rootCause]).toEqual(["up", undefined]);
+    expect(rule?.lastOutage).toEqual({
+      startedAt: expect.any(Number),
+      endedAt: expect.any(Number),
+      ...sql?.lastOutage,
+    });
+  });
+
+  it("has a note, while the group has the only alert and names it", () => {
+    const services = site()(5, group("failed"), { listener: "none" });
+    expect(withServiceProblems([], services, 0)).toMatchObject([
+      { code: "service-dependency", severity: "note" },
+      { place: { name: "data" }, message: expect.stringContaining("Clients of web port 80 fail too.") },
+    ]);
+  });
+
+  it("is off while an admin keeps the group offline", () => {
+    const [rule] = site()(5, group("offline", { owner: null, isOrderedOffline: true }));
+    expect(rule).toMatchObject({ state: "off", rootCause: "data/sql" });
+  });
+
+  it("has an outage of its own if it does not recover with the group", () => {
+    const run = site();
+    run(5, group("failed"), { listener: "none" });
+    expect(run(2, group("online"), { listener: "none" })[0]?.rootCause).toBe("data/sql");
+    const [rule] = run(8, group("online"), { listener: "none" });
+    expect([rule?.state, rule?.rootCause]).toEqual(["down", undefined]);
+  });
+});
