@@ -1,4 +1,6 @@
 /** Explains a duration such as `5m` in a field that takes a plain number. The suffix of the field name gives the unit. */
+
+import { getOwn } from "@bulkhead/core/fleet";
 import type { ErrorText } from "./lookalike-characters.ts";
 
 const units: readonly { end: string; ms: number; name: string }[] = [
@@ -25,7 +27,7 @@ const unitFactors: Record<string, number> = {
 export function explainDuration(field: string, text: string): ErrorText | null {
   const [, count, word = ""] = /^(\d+(?:\.\d+)?)\s*([a-z]+)$/i.exec(text) ?? [];
   const unit = units.find(({ end }) => field.endsWith(end));
-  const factor = unitFactors[word.toLowerCase()];
+  const factor = getOwn(unitFactors, word.toLowerCase());
   if (count === undefined || unit === undefined || factor === undefined) return null;
   const value = (Number(count) * factor) / unit.ms;
   return {

@@ -1,5 +1,5 @@
 /** Looks up the valid fields at a path in the JSON Schema, for "did you mean" hints. */
-import { editDistance } from "@bulkhead/core/fleet";
+import { editDistance, getOwn } from "@bulkhead/core/fleet";
 import type { Path } from "./positions.ts";
 import { fleetJsonSchema } from "./schema.ts";
 
@@ -37,7 +37,7 @@ function choices(part: SchemaNode): SchemaNode[] {
 
 function below(part: SchemaNode, name: string | number): SchemaNode[] {
   if (typeof name === "number") return part.items ? [part.items] : [];
-  const own = part.properties?.[name];
+  const own = getOwn(part.properties, name);
   if (own) return [own];
   return typeof part.additionalProperties === "object" ? [part.additionalProperties] : [];
 }

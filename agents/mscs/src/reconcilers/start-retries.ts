@@ -1,6 +1,6 @@
 /** Retries resources that failed to start on this node. `stepRetry` in core decides when. */
 import { networkInterfaces } from "node:os";
-import { errorText } from "@bulkhead/core/fleet";
+import { errorText, getOwn } from "@bulkhead/core/fleet";
 import {
   awaitsRetry,
   type ClusterView,
@@ -78,7 +78,7 @@ async function runRetryAction(
 /** The carrier is always checked. Paths are checked only while the resource is waiting for a retry. */
 function createPrerequisiteCheck(options: StartRetrierOptions) {
   const { node, clock, existing = existingPaths } = options;
-  const { hasCarrier = (nic) => networkInterfaces()[nic] !== undefined } = options;
+  const { hasCarrier = (nic) => getOwn(networkInterfaces(), nic) !== undefined } = options;
   const checked = new Map<string, { at: number; paths: Record<string, boolean> }>();
 
   return async (id: string, subject: RetrySubject): Promise<Record<string, boolean>> => {

@@ -1,4 +1,6 @@
 /** Follows the kernel's counters of each port rule's real clients. It is only evidence for the controller, and moves no clients. */
+
+import { getOwn } from "@bulkhead/core/fleet";
 import {
   type ClientHistory,
   clientFailure,
@@ -25,7 +27,7 @@ export class ClientWatch {
     this.#hasDnat = hasDnat;
     this.#histories = new Map(
       sorting.rules.flatMap(({ name, sources = null }) => {
-        const counts = clients[name];
+        const counts = getOwn(clients, name);
         return counts
           ? [[name, nextClientHistory(this.#histories.get(name), { ...counts, ...common }, sources)]]
           : [];

@@ -3,6 +3,7 @@
  * The current time is always passed in as a parameter.
  */
 import type { FleetSnapshot } from "@bulkhead/api";
+import { getOwn } from "@bulkhead/core/fleet";
 import { withoutStaleReports } from "./stale-reports.ts";
 
 export const historyMs = 15 * 60_000;
@@ -59,7 +60,7 @@ function appendSamples(
 ): LiveState["traffic"] {
   const next: LiveState["traffic"] = {};
   for (const cluster of snapshot.wlbs) {
-    const known = traffic[cluster.name] ?? [];
+    const known = getOwn(traffic, cluster.name) ?? [];
     const last = known.at(-1);
     if (last && now - last.at < sampleIntervalMs) {
       next[cluster.name] = known;

@@ -2,7 +2,7 @@
  * An in-memory cache of the enrolled nodes and the applied plan, reloaded after every change to the fleet. Node reports update the
  * cache immediately and are written to the database in batches.
  */
-import { compareNames } from "@bulkhead/core/fleet";
+import { compareNames, getOwn } from "@bulkhead/core/fleet";
 import { groupAddresses } from "@bulkhead/core/mscs";
 import type { NodePolicy, Plan } from "@bulkhead/core/plan";
 import { type Db, GroupCommit, type NodeRow, type NodeTelemetry, type PlanRow } from "@bulkhead/db";
@@ -89,7 +89,7 @@ export class FleetCache {
   }
 
   policyOf(name: string): NodePolicy | null {
-    return this.#applied?.plan.policies[name] ?? null;
+    return getOwn(this.#applied?.plan.policies, name) ?? null;
   }
 
   /** Virtual IPs and group addresses. They move between machines, so they cannot identify one. */

@@ -73,7 +73,7 @@ function settingsOf(path: string, isNamed: boolean): Setting[] {
   const [problem] = problems;
   if (problem) throw usageError(`${path}, line ${problem.line}: ${problem.message}. ${problem.cure}`);
   for (const { name, line } of settings)
-    if (!(name in fields))
+    if (!Object.hasOwn(fields, name))
       throw usageError(
         `${path}, line ${line}: unknown setting ${name}. Valid settings: ${Object.keys(fields).join(", ")}.`,
       );

@@ -1,4 +1,5 @@
 /** Computes and applies the difference between two JSON snapshots, so that the console need not receive a full snapshot each time. */
+import { getOwn } from "@bulkhead/core/fleet";
 
 /**
  * `[value]` replaces the value, and `[]` deletes the field. An object holds changes by field name or list index. Null means
@@ -23,12 +24,12 @@ export function diffJson(before: unknown, after: unknown, isMinor: IsMinor = () 
   };
   for (const [key, value] of Object.entries(after)) {
     if (value === undefined) continue;
-    const old = before[key];
+    const old = getOwn(before, key);
     if (old === undefined) note(key, [value]);
     else if (old !== value && !isMinor(key, old, value)) note(key, diffJson(old, value, isMinor));
   }
   for (const key of Object.keys(before))
-    if (before[key] !== undefined && after[key] === undefined) note(key, []);
+    if (getOwn(before, key) !== undefined && getOwn(after, key) === undefined) note(key, []);
   return isChanged ? changes : null;
 }
 
@@ -47,7 +48,7 @@ export function applyChange<T>(before: T, change: Change): T {
   const after = (Array.isArray(before) ? [...(before as unknown[])] : { ...before }) as Fields;
   for (const [key, inner] of Object.entries(change as Record<string, Change>)) {
     if (Array.isArray(inner) && inner.length === 0) delete after[key];
-    else after[key] = applyChange(after[key], inner);
+    else after[key] = applyChange(getOwn(after, key), inner);
   }
   return after as T;
 }

@@ -1,5 +1,6 @@
 /** Status labels for WLBS clusters and hosts. */
 
+import { getOwn } from "@bulkhead/core/fleet";
 import { duration, isKnownTime, plural } from "@bulkhead/core/format";
 import { isAlert, isHostFailure, type Problem, problemsOf, worstFirst } from "@bulkhead/core/problems";
 import { isMissedByPeers } from "@bulkhead/core/wlbs";
@@ -129,7 +130,7 @@ const faultWords: Readonly<Record<string, string>> = {
 export function hostFault({ findings }: WlbsHostStatus): Condition | null {
   const found = findings.find(({ kind }) => isHostFailure(kind));
   return found
-    ? { role: "bad", word: faultWords[found.kind] ?? "Failing", why: `${found.text} ${found.cure}` }
+    ? { role: "bad", word: getOwn(faultWords, found.kind) ?? "Failing", why: `${found.text} ${found.cure}` }
     : null;
 }
 

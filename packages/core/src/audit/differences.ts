@@ -2,6 +2,7 @@
  * Describes what an event changed, in lines such as "viewer → operator". The detail has either `from` and `to` (two values, or two
  * objects with the same fields) or, for a deployment, the plan's changes.
  */
+import { getOwn } from "../fleet/records.ts";
 
 /** Empty if the event changed nothing or records no changes. Accepts any detail and never throws. */
 export function differences(detail: Record<string, unknown>): string[] {
@@ -20,8 +21,8 @@ function nodeChangeLines(change: unknown): string[] {
 function diffValues(from: unknown, to: unknown): string[] {
   if (!isObject(from) || !isObject(to)) return [formatChange(from, to)];
   return Object.keys({ ...from, ...to })
-    .filter((key) => valueText(from[key]) !== valueText(to[key]))
-    .map((key) => `${key} ${formatChange(from[key], to[key])}`);
+    .filter((key) => valueText(getOwn(from, key)) !== valueText(getOwn(to, key)))
+    .map((key) => `${key} ${formatChange(getOwn(from, key), getOwn(to, key))}`);
 }
 
 function formatChange(before: unknown, after: unknown): string {

@@ -1,5 +1,5 @@
 /** Compares a service before and after a change. Whether it works at either time is decided in `services`. */
-import { formatList, sentence } from "../fleet/index.ts";
+import { formatList, getOwn, sentence } from "../fleet/index.ts";
 import type { ResourceView } from "../mscs/index.ts";
 import { failsFromOutside, type Service } from "../services/index.ts";
 import type { RuleView } from "../wlbs/index.ts";
@@ -141,12 +141,12 @@ function judgeGroup(comparison: Comparison): Verdict | "wait" {
   const resources = now.resources.filter(({ name }) => Object.hasOwn(watch.resources, name));
   const ranBefore = resources.filter(({ name }) => !isRestoring && before?.online.includes(name));
   const hasFailed = ({ name, state, failCount }: ResourceView) =>
-    state === "failed" || failCount > (before?.failCounts[name] ?? 0);
+    state === "failed" || failCount > (getOwn(before?.failCounts, name) ?? 0);
   const notOnline = resources.filter((each) => each.state !== "online" && !each.isOrderedOffline);
   const failed = notOnline.find(hasFailed);
   const stopped = notOnline.find((each) => ranBefore.includes(each));
   const isRestartExpected = Object.values(watch.resources).includes("changed");
-  const isNewFailure = failed !== undefined && watch.resources[failed.name] === "added";
+  const isNewFailure = failed !== undefined && getOwn(watch.resources, failed.name) === "added";
   const cause =
     ranBefore.find(hasFailed) ?? (stopped && isNewFailure && !isRestartExpected ? failed : undefined);
   if (cause) return failure("harmed", cause);

@@ -1,5 +1,13 @@
 /** Helpers for plain objects that are used as maps. */
 
+/** Use this instead of `record[name]`, which finds an inherited function for a valid name such as `constructor`. */
+export function getOwn<T>(
+  record: Readonly<Record<string, T>> | null | undefined,
+  name: string,
+): T | undefined {
+  return record && Object.hasOwn(record, name) ? record[name] : undefined;
+}
+
 export function mapValues<A, B>(
   record: Readonly<Record<string, A>>,
   map: (value: A, key: string) => B,

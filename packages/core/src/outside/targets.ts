@@ -1,5 +1,5 @@
 /** Derives from a plan how each service is checked from outside: its endpoints, its request and its observers. */
-import { findName, fnv1a, httpExpectationOf, type OutsideSettings, usersOf } from "../fleet/index.ts";
+import { findName, fnv1a, getOwn, httpExpectationOf, type OutsideSettings, usersOf } from "../fleet/index.ts";
 import { groupAddresses, type MscsGroup, type MscsResource } from "../mscs/index.ts";
 import {
   clustersOf,
@@ -140,7 +140,8 @@ function requestOf(settings: OutsideSettings | null): OutsideRequest {
 /** Linked clusters come first, because a firewall lets them through. A hash spreads the others over the fleet. */
 function candidateFinder({ intent, policies }: Plan): (service: DeclaredService) => string[] {
   const nodes = Object.keys(policies);
-  const among = (...roles: string[]) => nodes.filter((node) => roles.includes(policies[node]?.service ?? ""));
+  const among = (...roles: string[]) =>
+    nodes.filter((node) => roles.includes(getOwn(policies, node)?.service ?? ""));
   const others = { wlbs: among("mscs", "witness"), mscs: among("wlbs") };
   const links = linksIn(intent);
   return (service) => {
@@ -149,7 +150,8 @@ function candidateFinder({ intent, policies }: Plan): (service: DeclaredService)
     const linked = new Set(
       [...usersOf(links, [service.id]), ...(links.get(service.id) ?? [])].map((id) => id.split("/")[0]),
     );
-    const isLinked = (node: string) => clustersOfNode(policies[node]).some((cluster) => linked.has(cluster));
+    const isLinked = (node: string) =>
+      clustersOfNode(getOwn(policies, node)).some((cluster) => linked.has(cluster));
     return others[service.tier]
       .map((node) => ({ node, rank: (isLinked(node) ? 0 : 2 ** 32) + fnv1a(`${node} ${service.cluster}`) }))
       .sort((a, b) => a.rank - b.rank)

@@ -1,4 +1,6 @@
 /** Single sign-on: the OpenID Connect provider, and the mapping from its groups to roles. */
+
+import { getOwn } from "../fleet/records.ts";
 import type { Grant } from "./grant.ts";
 
 export interface GroupRole extends Grant {
@@ -43,7 +45,7 @@ export function grantOfGroups(lines: readonly GroupRole[], groups: readonly stri
  * Returns null if the claim is missing.
  */
 export function groupsIn(claims: Record<string, unknown>, name: string): string[] | null {
-  const value = claims[name] ?? name.split(".").reduce<unknown>(member, claims) ?? null;
+  const value = getOwn(claims, name) ?? name.split(".").reduce<unknown>(member, claims) ?? null;
   return value === null ? null : [value].flat().filter((group) => typeof group === "string");
 }
 
@@ -56,4 +58,4 @@ export function hasGroupsOverage(claims: Record<string, unknown>, name: string):
 }
 
 const member = (value: unknown, key: string): unknown =>
-  (value as Record<string, unknown> | null | undefined)?.[key];
+  getOwn(value as Record<string, unknown> | null | undefined, key);

@@ -1,4 +1,6 @@
 /** Decides who needs a second factor, and when a person must authenticate again. */
+
+import { getOwn } from "../fleet/records.ts";
 import type { Refusal } from "../fleet/refusals/refusal.ts";
 import type { RoleId } from "./roles.ts";
 
@@ -65,7 +67,7 @@ export function signInProblem(
   { code = "", message }: { code?: string; message?: string },
 ): string {
   const other = status === 429 ? "Too many attempts. Wait a minute, then try again." : message;
-  return problems[code] ?? other ?? `The controller rejected the request (HTTP ${status}).`;
+  return getOwn(problems, code) ?? other ?? `The controller rejected the request (HTTP ${status}).`;
 }
 
 /** One field accepts both authenticator and recovery codes. Authenticator apps display codes with a space. */

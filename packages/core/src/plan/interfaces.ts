@@ -3,7 +3,7 @@
  * IP. A group address uses the interface that has the node's own address in that subnet. If its name is the same on both nodes of
  * a pair, the name goes into the policy. Otherwise the policy has null, and each node picks the interface when the address starts.
  */
-import { inSubnet, mapValues, parseCidr } from "../fleet/index.ts";
+import { getOwn, inSubnet, mapValues, parseCidr } from "../fleet/index.ts";
 import { nodeNamed } from "./intent-queries.ts";
 import { staticAddresses } from "./static-addresses.ts";
 import type { HostIntent, Intent, Inventory, InventoryNode, MscsIntent } from "./types.ts";
@@ -82,7 +82,7 @@ export function subnetInterfaces(fleet: Fleet, node: InventoryNode, at: GroupAdd
 
 /** Returns undefined if the address is not deployed, and null if its interface is picked by subnet. */
 export function deployedInterface({ inForce }: Inventory, address: string): string | null | undefined {
-  return inForce?.cards?.[address];
+  return getOwn(inForce?.cards, address);
 }
 
 /** Agents that report all interfaces can also pick one by subnet. */

@@ -1,5 +1,5 @@
 /** Determines which networks of a pair carry heartbeats, and each node's address on them. */
-import { inSubnet, isIpv4, networkOf, parseCidr } from "../fleet/index.ts";
+import { getOwn, inSubnet, isIpv4, networkOf, parseCidr } from "../fleet/index.ts";
 import type { MscsNetwork } from "../mscs/index.ts";
 import { nodeNamed } from "./intent-queries.ts";
 import { staticAddresses } from "./static-addresses.ts";
@@ -20,7 +20,7 @@ export interface PairMember {
  * empty list if there is no such subnet.
  */
 export function pairNetworks(intent: Intent, inventory: Inventory, cluster: string): MscsNetwork[] {
-  const pair = intent.mscs[cluster];
+  const pair = getOwn(intent.mscs, cluster);
   if (pair === undefined) return [];
   const written = Object.entries(pair.networks);
   if (written.length === 0) {
@@ -81,7 +81,7 @@ function linkOf(carriers: readonly string[], name: string): 0 | 1 | null {
 }
 
 function implicitSubnet(intent: Intent, inventory: Inventory, cluster: string): string | null {
-  const pair = intent.mscs[cluster];
+  const pair = getOwn(intent.mscs, cluster);
   if (pair === undefined) return null;
   const wanted = groupSubnets(pair);
   // An adopted pair already has its heartbeats, wherever its addresses are.

@@ -1,5 +1,5 @@
 /** The canonical JSON of a plan, whose SHA-256 is the plan's hash. */
-import { canonicalJson, type Wall } from "../fleet/index.ts";
+import { canonicalJson, getOwn, type Wall } from "../fleet/index.ts";
 import { memoize } from "./memoize.ts";
 import type { NodePolicy, Plan } from "./types.ts";
 
@@ -16,7 +16,7 @@ export function* planText(plan: Plan): Generator<string> {
   yield before;
   yield "{";
   for (const [index, node] of Object.keys(policies).sort().entries()) {
-    const policy = policies[node];
+    const policy = getOwn(policies, node);
     if (policy !== undefined) yield* policyText(`${index === 0 ? "" : ","}${JSON.stringify(node)}:`, policy);
   }
   yield `}${after}`;

@@ -2,7 +2,7 @@
  * Three-way comparison of an edited intent with what others have deployed in the meantime. Finds the changes that the edit would
  * revert, and merges both sets of changes.
  */
-import { isSameJson } from "../fleet/index.ts";
+import { getOwn, isSameJson } from "../fleet/index.ts";
 import type { Intent } from "./types.ts";
 
 export interface Versions {
@@ -57,7 +57,7 @@ function mergeAt(three: Triple): unknown {
 
 type Parts = [Record<string, unknown>, Record<string, unknown>, Record<string, unknown>];
 
-const at = (parts: Parts, name: string) => parts.map((each) => each[name]) as Triple;
+const at = (parts: Parts, name: string) => parts.map((each) => getOwn(each, name)) as Triple;
 
 const namesOf = ([base, inForce, wanted]: Parts) => [
   ...new Set([...Object.keys(inForce), ...Object.keys(wanted), ...Object.keys(base)]),

@@ -1,5 +1,13 @@
 /** Compiles the validated intent of a WLBS cluster into the policy that all its hosts share. */
-import { type Cidr, clusterMacOf, fnv1a, heartbeatGroupOf, parseCidr, valuesOf } from "../fleet/index.ts";
+import {
+  type Cidr,
+  clusterMacOf,
+  fnv1a,
+  getOwn,
+  heartbeatGroupOf,
+  parseCidr,
+  valuesOf,
+} from "../fleet/index.ts";
 import {
   type ClusterHost,
   clusterFields,
@@ -69,11 +77,11 @@ function compileRule(name: string, rule: RuleIntent, hosts: readonly ClusterHost
     ...(moreProbes.length > 0 && { moreProbes }),
     weights: hosts.map(({ node, hostId }) => ({
       hostId,
-      weight: rule.weights?.[node] ?? equalLoadWeight,
+      weight: getOwn(rule.weights, node) ?? equalLoadWeight,
     })),
     priorities: hosts.map(({ node, hostId }) => ({
       hostId,
-      priority: rule.priorities?.[node] ?? hostId,
+      priority: getOwn(rule.priorities, node) ?? hostId,
     })),
   };
 }

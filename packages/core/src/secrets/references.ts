@@ -2,6 +2,8 @@
  * References to named secrets. A fleet file has `${secret:NAME}`. The planner pins it to one value, such as `${secret:NAME@2}`, so a new
  * value changes the policy like any other edit. The agent replaces the pinned reference with the value from its sealed bundle.
  */
+
+import { getOwn } from "../fleet/records.ts";
 import { forEachString, mapStrings, type StringLocation } from "./strings.ts";
 
 const nameSource = "[A-Za-z][\\w.-]{0,62}";
@@ -60,7 +62,7 @@ export function resolveSecrets<T>(part: T, values: Readonly<Record<string, strin
   return mapStrings(part, (text, place) => {
     if (!takesReferences(place)) return text;
     return text.replace(reference, (whole, id: string, at: number) => {
-      const value = isSecretId(id) ? values[id] : undefined;
+      const value = isSecretId(id) ? getOwn(values, id) : undefined;
       if (value === undefined) return whole;
       return place.kind === "command" ? escapes[openQuote(text.slice(0, at))](value) : value;
     });

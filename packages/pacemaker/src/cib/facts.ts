@@ -1,6 +1,6 @@
 /** Reads the data that the view needs from the live CIB because crm_mon does not report it. */
 
-import { canonicalAddress } from "@bulkhead/core/fleet";
+import { canonicalAddress, getOwn } from "@bulkhead/core/fleet";
 import type { CrmMonFailure, Trials } from "@bulkhead/core/mscs";
 import { child, childrenNamed, parseXml, type XmlElement } from "../xml.ts";
 import { movePrefix } from "./edit.ts";
@@ -74,7 +74,7 @@ export function readCibFacts(cib: XmlElement): CibFacts {
     halted: (resources?.children ?? []).filter((item) => metaOf(item, haltedMeta) !== null).map(groupNameOf),
     pinned: childrenNamed(child(child(cib, "configuration"), "constraints"), "rsc_location")
       .filter(({ attributes }) => attributes["id"]?.startsWith(movePrefix) === true)
-      .map(({ attributes: { rsc = "" } }) => cloneGroups[rsc] ?? rsc),
+      .map(({ attributes: { rsc = "" } }) => getOwn(cloneGroups, rsc) ?? rsc),
     fenceTargets: Object.fromEntries(childrenNamed(resources, "primitive").flatMap(fenceTarget)),
     ...(reliesOnWatchdog(cib) ? { hasWatchdog: true } : {}),
     floating: everyPrimitive(resources).flatMap(floatingAddress),

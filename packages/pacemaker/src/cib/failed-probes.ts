@@ -2,6 +2,8 @@
  * Pacemaker treats some failed probes as "stopped". crm_mon does not list them, but the resource is still
  * banned from that node.
  */
+
+import { getOwn } from "@bulkhead/core/fleet";
 import type { CrmMonFailure } from "@bulkhead/core/mscs";
 import { parseXml } from "../xml.ts";
 
@@ -20,7 +22,7 @@ export function readFailedProbes(text: string): CrmMonFailure[] {
         node,
         resource: id.replace(/_last_0$/, ""),
         task: "monitor",
-        result: results[others["rc-code"] ?? ""] ?? "",
+        result: getOwn(results, others["rc-code"] ?? "") ?? "",
         reason: others["exit-reason"] ?? "",
         at: Number(others["last-rc-change"] ?? 0) * 1000,
       };

@@ -1,5 +1,5 @@
 /** Reads a CIB that an admin saved to a file, and what it reveals about the pair. */
-import { nameProblem, suggestName } from "@bulkhead/core/fleet";
+import { getOwn, nameProblem, suggestName } from "@bulkhead/core/fleet";
 import type { AdoptionFindings, AdoptionItem } from "@bulkhead/core/mscs";
 import { XMLValidator } from "fast-xml-parser";
 import { child, element, parseXml, type XmlElement } from "../xml.ts";
@@ -44,7 +44,7 @@ export function adoptSavedCib(text: string, name?: string): SavedCibFindings {
       : []),
     {
       object: "nodes",
-      text: `Assumed to be enrolled as ${names.map((node) => enrolledAs[node] ?? node).join(" and ")}.`,
+      text: `Assumed to be enrolled as ${names.map((node) => getOwn(enrolledAs, node) ?? node).join(" and ")}.`,
     },
     {
       object: "tokenMs",

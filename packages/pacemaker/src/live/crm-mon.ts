@@ -2,6 +2,8 @@
  * Parses `crm_mon -1 -r -f -o -A -m3 --output-as=xml` (Pacemaker API schema 2.x), run with TZ=UTC. Unknown
  * elements and attributes are ignored, for compatibility with newer Pacemaker versions.
  */
+
+import { getOwn } from "@bulkhead/core/fleet";
 import type {
   CrmMonData,
   CrmMonFailure,
@@ -141,7 +143,7 @@ function withClones(
   cloned: readonly CrmMonResource[],
   cloneGroups: CloneGroups,
 ): CrmMonData["groups"] {
-  const groupOf = ({ clone }: CrmMonResource) => cloneGroups[clone?.id ?? ""] ?? clone?.id ?? "";
+  const groupOf = ({ clone }: CrmMonResource) => getOwn(cloneGroups, clone?.id ?? "") ?? clone?.id ?? "";
   return [...new Set([...groups.map(({ id }) => id), ...cloned.map(groupOf)])].map((id) => ({
     id,
     resources: [
@@ -209,7 +211,7 @@ function failuresOf(root: XmlElement, isDegraded: boolean): CrmMonFailure[] {
 /** crm_mon escapes this text twice. */
 function plainText(text: string): string {
   const names: Record<string, string> = { amp: "&", lt: "<", gt: ">", quot: '"', apos: "'" };
-  return text.replace(/&(amp|lt|gt|quot|apos);/g, (entity, name: string) => names[name] ?? entity);
+  return text.replace(/&(amp|lt|gt|quot|apos);/g, (entity, name: string) => getOwn(names, name) ?? entity);
 }
 
 /** `op_key` has the form RESOURCE_TASK_INTERVAL. Resource names can contain underscores, but tasks cannot. */
@@ -253,5 +255,5 @@ function readBan({ attributes }: XmlElement): NonNullable<CrmMonData["bans"]> {
 }
 
 function isTrue(item: XmlElement, attribute: string): boolean {
-  return item.attributes[attribute] === "true";
+  return getOwn(item.attributes, attribute) === "true";
 }

@@ -3,6 +3,8 @@
  * agents, and only the node where the failure happened has the logs. That node looks the reason up and shares
  * it as a transient node attribute, because the other node may be the one that runs the admin's command.
  */
+
+import { getOwn } from "@bulkhead/core/fleet";
 import { type CrmMonData, type CrmMonFailure, simulatedFailureReason } from "@bulkhead/core/mscs";
 import type { Execute } from "../machine/execute.ts";
 import { type FailureLog, readFailureLog } from "./failure-log.ts";
@@ -30,7 +32,7 @@ export function createSharedReasons(run: Execute) {
     for (const failure of failures) {
       const agent = agents.get(failure.resource);
       const [name, stamp] = [attributePrefix + failure.resource, `${failure.at} `];
-      const shared = attributesOf(failure.node)[name] ?? "";
+      const shared = getOwn(attributesOf(failure.node), name) ?? "";
       let reason = shared.startsWith(stamp) ? shared.slice(stamp.length) : failure.reason;
       let lines: string[] = [];
       if (failure.node === node && agent !== undefined) {
@@ -85,7 +87,7 @@ async function share(
 ): Promise<void> {
   const update = (...args: string[]) => run("attrd_updater", args, { timeoutMs: limitMs }).catch(() => null);
   for (const [name, value] of wanted)
-    if (present[name] !== value) await update("--name", name, "--update", value);
+    if (getOwn(present, name) !== value) await update("--name", name, "--update", value);
   for (const name of Object.keys(present))
     if (name.startsWith(attributePrefix) && !wanted.has(name)) await update("--name", name, "--delete");
 }

@@ -1,4 +1,6 @@
 /** Applies a what-if event to a CIB, partly by editing it and partly through crm_simulate options. */
+
+import { getOwn } from "@bulkhead/core/fleet";
 import {
   type Membership,
   type MscsGroup,
@@ -60,7 +62,9 @@ function applyEventEdits(cib: XmlElement, { policy, state, event, running }: Eve
         : withBans(
             cib,
             event.node,
-            policy.groups.map((group) => group.name).filter((name) => state.owners[name] !== event.node),
+            policy.groups
+              .map((group) => group.name)
+              .filter((name) => getOwn(state.owners, name) !== event.node),
           );
     case "move":
       return withPin(cib, { by: "what-if", group: event.group, to: event.to, untilMs: farFutureMs });

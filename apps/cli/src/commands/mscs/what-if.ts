@@ -1,5 +1,6 @@
 /** `bulkhead mscs what-if`: predicts the effect of an event on a pair. */
 import type { WhatIfAnswer, WhatIfQuestion } from "@bulkhead/api";
+import { getOwn } from "@bulkhead/core/fleet";
 import type { Prediction } from "@bulkhead/core/mscs";
 import { type Command, InvalidArgumentError } from "commander";
 import { Failure } from "../../failure.ts";
@@ -85,7 +86,7 @@ function whatIfText({ prediction, tookLast }: WhatIfAnswer): string {
     verdict,
     from ?? (instances?.from.join(", ") || "-"),
     to ?? (instances?.to.join(", ") || "-"),
-    pastDurationsText(tookLast[group] ?? []),
+    pastDurationsText(getOwn(tookLast, group) ?? []),
     why,
   ]);
   return [

@@ -1,6 +1,6 @@
 /** Renders a resource agent's parameters as fields, using metadata fetched from the nodes. */
 
-import type { Field } from "@bulkhead/core/fleet";
+import { type Field, getOwn } from "@bulkhead/core/fleet";
 import { TextField } from "@bulkhead/ui/field.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
@@ -63,7 +63,7 @@ export function OcfParameters({ cluster }: { cluster: string }) {
 function Parameter({ field }: { field: Field }) {
   const { watch, setValue } = useFormContext<ResourceValues>();
   const parameters = parseParameters(toFieldText(watch("settings.parameters")));
-  const text = parameters[field.name] ?? "";
+  const text = getOwn(parameters, field.name) ?? "";
   const verdict = text === "" ? true : validateField(field, text);
   const change = (value: string) => {
     const { [field.name]: _old, ...others } = parameters;

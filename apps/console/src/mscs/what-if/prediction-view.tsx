@@ -1,4 +1,6 @@
 /** Shows a what-if prediction: where each group ends up, what stops, and the order of steps. */
+
+import { getOwn } from "@bulkhead/core/fleet";
 import type { GroupOutcome } from "@bulkhead/core/mscs";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
@@ -98,9 +100,11 @@ function columnsFor({ tookLast }: Answer): Column<GroupOutcome>[] {
     },
     {
       header: "Duration",
-      value: ({ group }) => (tookLast[group]?.[0] ?? 0) / 1000,
+      value: ({ group }) => (getOwn(tookLast, group)?.[0] ?? 0) / 1000,
       cell: ({ group }) => (
-        <span className="text-muted">{pastDurationsText(tookLast[group]) ?? "no previous moves"}</span>
+        <span className="text-muted">
+          {pastDurationsText(getOwn(tookLast, group)) ?? "no previous moves"}
+        </span>
       ),
       className: "min-w-40",
     },

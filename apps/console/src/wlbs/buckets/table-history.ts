@@ -1,6 +1,7 @@
 /** Keeps each rule's current and previous bucket table, so the grid can show which buckets moved. */
 
 import type { WlbsRule } from "@bulkhead/api/conditions";
+import { getOwn } from "@bulkhead/core/fleet";
 import type { Outputs } from "../../api/trpc.ts";
 
 export type Tables = Outputs["wlbs"]["tables"];
@@ -26,7 +27,7 @@ export const noTables: TableHistory = { key: null, rules: {} };
 export function recordTables(memory: TableHistory, answer: Tables, rules: readonly WlbsRule[]): TableHistory {
   const entries = rules.map(({ name, table }): [string, RuleTables] => {
     const now = table === null ? null : (answer.tables[table] ?? null);
-    const known = memory.rules[name];
+    const known = getOwn(memory.rules, name);
     if (!known || known.now === now) return [name, known ?? { now, before: null }];
     return [name, { now, before: known.now }];
   });
@@ -35,5 +36,5 @@ export function recordTables(memory: TableHistory, answer: Tables, rules: readon
 
 /** Returns the current and previous table of one rule. */
 export function ruleTables({ rules }: TableHistory, rule: string): RuleTables {
-  return rules[rule] ?? { now: null, before: null };
+  return getOwn(rules, rule) ?? { now: null, before: null };
 }

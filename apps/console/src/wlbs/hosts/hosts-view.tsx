@@ -1,5 +1,6 @@
 /** A cluster's Hosts tab: the host table and the traffic chart. */
 import { wlbsHostCondition } from "@bulkhead/api/conditions";
+import { getOwn } from "@bulkhead/core/fleet";
 import { Section } from "@bulkhead/ui/page.tsx";
 import { Plus } from "lucide-react";
 import { ActionLink } from "../../actions/action-link.tsx";
@@ -35,7 +36,7 @@ export function HostsView({ cluster, now, onAction, onQuery }: ViewProps) {
         <HostsTable cluster={cluster} now={now} onAction={onAction} onQuery={onQuery} />
       </Section>
       <Section title="Traffic per host" note="Accepted packets (5 s average) since you opened this page.">
-        <TrafficPlot cluster={cluster} samples={live.traffic[cluster.name] ?? []} />
+        <TrafficPlot cluster={cluster} samples={getOwn(live.traffic, cluster.name) ?? []} />
       </Section>
     </>
   );

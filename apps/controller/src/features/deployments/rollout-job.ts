@@ -1,5 +1,6 @@
 /** Creates the job that rolls a deployment out. It has the deployment's ID, and one step per lane. */
 import type { Baseline, WatchResult } from "@bulkhead/core/deployments";
+import { getOwn } from "@bulkhead/core/fleet";
 import { shortHash } from "@bulkhead/core/format";
 import { clustersOfNode, type Plan } from "@bulkhead/core/plan";
 import type { Db, DeploymentRow, JobRow, JobStepRow, Tx } from "@bulkhead/db";
@@ -98,7 +99,7 @@ export async function importLegacyRollouts(db: Pick<Db, "deployments" | "plans" 
 /** A node that leaves a cluster changes that cluster too. A witness is locked by name, because it may serve other pairs. */
 function stepOf({ title, cluster, nodes }: Lane, former: Plan | null): NewStep {
   const left = nodes
-    .map((node) => former?.policies[node])
+    .map((node) => getOwn(former?.policies, node))
     .flatMap((policy) => (policy?.service === "witness" ? [] : clustersOfNode(policy)));
   const clusters = [...new Set(cluster === null ? left : [cluster, ...left])];
   return { name: title, clusters, nodes: [...nodes], data: { cluster } };

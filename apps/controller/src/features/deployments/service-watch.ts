@@ -12,6 +12,7 @@ import {
   wasServing,
   watchesFor,
 } from "@bulkhead/core/deployments";
+import { getOwn } from "@bulkhead/core/fleet";
 import type { NodePolicy, Plan } from "@bulkhead/core/plan";
 import { awaiting, isSuspectFromOutside, type Service, serviceId } from "@bulkhead/core/services";
 import type { JobStepRow } from "@bulkhead/db";
@@ -68,16 +69,17 @@ export class ServiceWatch {
     const { plan, former, job, step, fleetCache, live, clock } = this.#options;
     const stored = laneDataOf(step).before;
     const hasService = (service: string) =>
-      rows.filter(({ node }) => plan.policies[node]?.service === service);
+      rows.filter(({ node }) => getOwn(plan.policies, node)?.service === service);
     // The first node of a pair changes the configuration of both.
     for (const row of [...hasService("wlbs"), ...hasService("mscs").slice(0, 1)]) {
       const { node } = row;
-      const policy = plan.policies[node];
+      const policy = getOwn(plan.policies, node);
       if (!policy) continue;
-      const generation = stored?.[node]?.generation ?? appliedGeneration(this.#options, node);
+      const generation = getOwn(stored, node)?.generation ?? appliedGeneration(this.#options, node);
       // A node may be behind the previous plan, or run a policy from before a database was restored.
       const stray = fleetCache.unknownPolicyOf(node);
-      const planned = generation > 0 && generation === row.generation - 1 ? former?.policies[node] : null;
+      const planned =
+        generation > 0 && generation === row.generation - 1 ? getOwn(former?.policies, node) : null;
       const old = stray ? stray.policy : (planned ?? (await issuedPolicy(this.#options, node, generation)));
       const baseline = (name: string | null) =>
         old && name !== null
@@ -91,7 +93,7 @@ export class ServiceWatch {
         const outside = service && isSuspectFromOutside(service) && { failsFromOutside: true as const };
         return found ? [[watch.name, { ...found, ...outside }] as const] : [];
       });
-      this.#before[node] = stored?.[node] ?? { generation, services: Object.fromEntries(services) };
+      this.#before[node] = getOwn(stored, node) ?? { generation, services: Object.fromEntries(services) };
       for (const watch of watches)
         this.#subjects.push({
           watch,
@@ -121,7 +123,7 @@ export class ServiceWatch {
   update(accepted: readonly string[]): void {
     const { plan, live, clock } = this.#options;
     const now = clock.nowMs();
-    const isPairChanged = accepted.some((node) => plan.policies[node]?.service === "mscs");
+    const isPairChanged = accepted.some((node) => getOwn(plan.policies, node)?.service === "mscs");
     for (const subject of this.#subjects) {
       const { watch, node, policy } = subject;
       const isChanged = watch.tier === "mscs" ? isPairChanged : accepted.includes(node);
@@ -194,7 +196,7 @@ export class ServiceWatch {
   /** The node on which a service has stopped working, and the generation under which it worked. */
   get harm(): { node: string; generation: number } | null {
     const { node } = this.#subjects.find((subject) => verdictOf(subject)?.result === "harmed") ?? {};
-    return node === undefined ? null : { node, generation: this.#before[node]?.generation ?? 0 };
+    return node === undefined ? null : { node, generation: getOwn(this.#before, node)?.generation ?? 0 };
   }
 
   /** The services without a verdict. A new one has no clients to protect, so only the last wave waits for it. */
@@ -236,8 +238,8 @@ export class ServiceWatch {
   }
 
   #baseline({ node, watch }: Subject) {
-    const services = this.#before[node]?.services ?? {};
-    return Object.hasOwn(services, watch.name) ? (services[watch.name] ?? null) : null;
+    const services = getOwn(this.#before, node)?.services ?? {};
+    return getOwn(services, watch.name) ?? null;
   }
 }
 

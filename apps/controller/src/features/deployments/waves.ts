@@ -3,7 +3,7 @@
  * in waves: a pair's witness before its nodes, and one canary host before the rest of a WLBS cluster. A shared witness is in the lane
  * of each of its pairs. It gets its bundle once, and all of those lanes wait for it.
  */
-import { compareNames } from "@bulkhead/core/fleet";
+import { compareNames, getOwn } from "@bulkhead/core/fleet";
 import { scaledToToken } from "@bulkhead/core/mscs";
 import { clustersOfNode, type NodePolicy, type Plan } from "@bulkhead/core/plan";
 
@@ -53,10 +53,10 @@ export interface NodeStates {
 
 /** `nodes` are the nodes with a bundle in this deployment. For `followUps`, see `Recipients`. */
 export function lanesOf(plan: Plan, nodes: readonly string[], followUps: readonly string[]): Lanes {
-  const serviceOf = (node: string) => plan.policies[node]?.service;
+  const serviceOf = (node: string) => getOwn(plan.policies, node)?.service;
   const byTitle = new Map<string, Lane>();
   for (const node of nodes)
-    for (const cluster of clustersOfNode(plan.policies[node])) {
+    for (const cluster of clustersOfNode(getOwn(plan.policies, node))) {
       const title = `${serviceOf(node) === "wlbs" ? "WLBS cluster" : "MSCS pair"} ${cluster}`;
       byTitle.set(title, { title, cluster, nodes: [...(byTitle.get(title)?.nodes ?? []), node] });
     }
@@ -81,7 +81,7 @@ export function lanesOf(plan: Plan, nodes: readonly string[], followUps: readonl
 
 export function wavesOf(plan: Plan, lane: Lane, states: NodeStates): Wave[] {
   const having = (service: NodePolicy["service"]) =>
-    lane.nodes.filter((node) => plan.policies[node]?.service === service);
+    lane.nodes.filter((node) => getOwn(plan.policies, node)?.service === service);
   const pair = [
     wave("witness", having("witness")),
     ...pairWaves(plan, { ...lane, nodes: having("mscs") }, states),
@@ -89,7 +89,7 @@ export function wavesOf(plan: Plan, lane: Lane, states: NodeStates): Wave[] {
   const tokenMs = Math.max(
     0,
     ...lane.nodes
-      .map((node) => plan.policies[node])
+      .map((node) => getOwn(plan.policies, node))
       .map((policy) => (policy?.service === "mscs" ? policy.mscs.tokenMs : 0)),
   );
   return [
@@ -102,7 +102,7 @@ export function wavesOf(plan: Plan, lane: Lane, states: NodeStates): Wave[] {
 /** Both nodes of the pair, whether they get a bundle or not. */
 export function pairNodes({ policies }: Plan, cluster: string | null): string[] {
   return Object.keys(policies).filter((node) => {
-    const policy = policies[node];
+    const policy = getOwn(policies, node);
     return policy?.service === "mscs" && policy.mscs.cluster === cluster;
   });
 }

@@ -1,5 +1,5 @@
 /** Which hosts a key rotation is waiting for, and the messages that explain why. Pure functions. */
-import { formatList, type Refusal } from "@bulkhead/core/fleet";
+import { formatList, getOwn, type Refusal } from "@bulkhead/core/fleet";
 import type { Phase, StepProgress } from "./rotation-job.ts";
 
 /** A healthy host responds within a second or two. After this long, it is reported as blocking the rotation. */
@@ -76,7 +76,7 @@ export function mayRetry(
   { node, isOnline, desired }: HostProgress,
   { generations }: Pick<StepProgress, "generations">,
 ): boolean {
-  return isOnline && generations?.[node] === desired;
+  return isOnline && getOwn(generations, node) === desired;
 }
 
 /** Why these unconfirmed hosts block the rotation. Null while they are only taking their usual time. */
@@ -104,7 +104,7 @@ function lateText(
   generations: StepProgress["generations"],
 ): string {
   if (refusal) return `${node} refused its bundle (${refusal.rule}: ${refusal.message}). ${refusal.cure}`;
-  if (generations?.[node] !== desired)
+  if (getOwn(generations, node) !== desired)
     return `${node} has not accepted the current policy: apply the fleet file again.`;
   return `${node} has not confirmed its bundle: check its agent's log (journalctl -u bulkhead-agent).`;
 }

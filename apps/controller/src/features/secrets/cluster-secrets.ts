@@ -5,6 +5,7 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import type { KeyRotation } from "@bulkhead/api";
+import { getOwn } from "@bulkhead/core/fleet";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import type { BundleSecrets } from "@bulkhead/protocol";
 import { Mutex } from "../../base/mutex.ts";
@@ -95,18 +96,19 @@ export class ClusterSecrets {
     if (policy.service !== "mscs") return null;
     const { cluster, witness, engine } = policy.mscs;
     if (engine === "adopted") return null;
-    if (!this.#stored.corosyncAuthkeys[cluster]) {
-      this.#stored.corosyncAuthkeys[cluster] = randomBytes(corosyncKeyBytes).toString("base64");
+    let corosyncAuthkey = getOwn(this.#stored.corosyncAuthkeys, cluster);
+    if (!corosyncAuthkey) {
+      corosyncAuthkey = randomBytes(corosyncKeyBytes).toString("base64");
+      this.#stored.corosyncAuthkeys[cluster] = corosyncAuthkey;
       await this.#save();
     }
-    const corosyncAuthkey = this.#stored.corosyncAuthkeys[cluster];
     if (witness === null) return { corosyncAuthkey };
     return { corosyncAuthkey, witnessTls: await this.#witnessTls(`pair ${cluster}`, cluster) };
   }
 
   /** Generates and stores a new Corosync authkey. Returns a function that restores the old one. */
   async renewAuthkey(pair: string): Promise<() => Promise<void>> {
-    const before = this.#stored.corosyncAuthkeys[pair];
+    const before = getOwn(this.#stored.corosyncAuthkeys, pair);
     const set = async (key: string | undefined) => {
       if (key === undefined) delete this.#stored.corosyncAuthkeys[pair];
       else this.#stored.corosyncAuthkeys[pair] = key;
@@ -118,7 +120,7 @@ export class ClusterSecrets {
 
   /** The IDs of a cluster's heartbeat keys. Hosts sign with the first and accept all of them. */
   heartbeatKeyIds(cluster: string): number[] {
-    return this.#stored.heartbeatKeys[cluster]?.map(({ id }) => id) ?? [];
+    return getOwn(this.#stored.heartbeatKeys, cluster)?.map(({ id }) => id) ?? [];
   }
 
   /** Adds a key that hosts accept but don't sign with. Resolves to its ID once it is stored. */
@@ -163,7 +165,7 @@ export class ClusterSecrets {
       const present = this.#stored.witnessTls;
       const isUsable = present !== undefined && !expiresSoon(present.authority, now);
       const tls = isUsable ? present : { authority: await makeAuthority(now), certificates: {} };
-      const known = tls.certificates[owner];
+      const known = getOwn(tls.certificates, owner);
       const own =
         known === undefined || expiresSoon(known, now)
           ? await makeCertificate(tls.authority, name, now)
@@ -177,7 +179,7 @@ export class ClusterSecrets {
   }
 
   async #heartbeatKeys(cluster: string): Promise<{ id: number; key: string }[]> {
-    const present = this.#stored.heartbeatKeys[cluster];
+    const present = getOwn(this.#stored.heartbeatKeys, cluster);
     if (present) return present;
     const made = [newHeartbeatKey(1)];
     this.#stored.heartbeatKeys[cluster] = made;

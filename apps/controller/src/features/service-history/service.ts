@@ -7,7 +7,7 @@ import type {
   OutsideAttempt,
   ServiceQuery,
 } from "@bulkhead/api";
-import { compareNames, isSameName } from "@bulkhead/core/fleet";
+import { compareNames, getOwn, isSameName } from "@bulkhead/core/fleet";
 import {
   availabilityOf,
   chartStepMs,
@@ -81,7 +81,7 @@ function seenBy(reader: Reader, { fleetCache }: HistoryServiceOptions, attempts:
   if (reader.clusters === null) return attempts;
   const policies = fleetCache.applied?.plan.policies ?? {};
   const isVisible = (node: string) =>
-    clustersOfNode(policies[node]).some((name) => coversCluster(reader, name));
+    clustersOfNode(getOwn(policies, node)).some((name) => coversCluster(reader, name));
   const observers = [...new Set(attempts.map(({ observer }) => observer))].sort();
   return attempts.map((one) =>
     isVisible(one.observer) ? one : { ...one, observer: `observer ${observers.indexOf(one.observer) + 1}` },

@@ -1,6 +1,7 @@
 /** The snapshot that open consoles hold, and its recent changes. Each change is computed once and shared by all subscribers. */
 import type { FleetSnapshot, FleetUpdate } from "@bulkhead/api";
 import { applyChange, diffJson, type IsMinor, zeroRecentTimes } from "@bulkhead/api/changes";
+import { getOwn } from "@bulkhead/core/fleet";
 
 /** A subscriber that falls further behind gets the whole snapshot again. */
 const changesMax = 30;
@@ -68,7 +69,9 @@ export class ChangeLog {
 }
 
 const isNoise: IsMinor = (field, before, after) =>
-  typeof before === "number" && typeof after === "number" && Math.abs(after - before) <= (noise[field] ?? -1);
+  typeof before === "number" &&
+  typeof after === "number" &&
+  Math.abs(after - before) <= (getOwn(noise, field) ?? -1);
 
 /** Traffic counters are only shown on a cluster's own page, so they are not sent for other clusters. */
 const isHiddenOrNoise: IsMinor = (field, before, after) =>

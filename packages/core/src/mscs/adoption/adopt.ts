@@ -3,7 +3,7 @@
  * manages the membership, quorum device, fencing or cluster options of such a pair (`engine: adopted`).
  */
 
-import { nameProblem, suggestName } from "../../fleet/index.ts";
+import { getOwn, nameProblem, suggestName } from "../../fleet/index.ts";
 import { tokenMsMin } from "../fields.ts";
 import { alertId } from "../pacemaker/alerts.ts";
 import { type CibModel, primitivesOf } from "../pacemaker/cib-model.ts";
@@ -72,7 +72,7 @@ export function adoptionReport(
 
 function obstaclesOf({ nodes, enrolledAs = {} }: PairFacts, { model, resources }: ExistingCib): string[] {
   const invalid = nodes
-    .map(({ name }) => enrolledAs[name] ?? name)
+    .map(({ name }) => getOwn(enrolledAs, name) ?? name)
     .filter((name) => nameProblem("node", name) !== null);
   const size = nodes.length === 1 ? "1 node" : `${nodes.length} nodes`;
   return [

@@ -2,6 +2,8 @@
  * Imports manual CIB changes into a policy, so that the policy matches the live configuration. Only changed
  * values are taken from the CIB, because the CIB does not contain everything in a policy.
  */
+
+import { getOwn } from "../../fleet/records.ts";
 import { type CibModel, primitivesOf } from "../pacemaker/cib-model.ts";
 import { compileCib, ownedIds } from "../pacemaker/compile-cib.ts";
 import { decompile } from "../pacemaker/decompile-cib.ts";
@@ -20,7 +22,7 @@ export function withDrift(
   written = compileCib(
     policy,
     modelRevision(live),
-    readTrials((name) => live.properties[name]),
+    readTrials((name) => getOwn(live.properties, name)),
   ),
 ): MscsPolicy {
   const origin = { ...policy, nodes: policy.nodes.map(({ node }) => node) };
@@ -77,6 +79,6 @@ function applyChanges<T extends object>(own: T, was: T, is: T): T {
     ([name, value]) => JSON.stringify(value) !== JSON.stringify(before.get(name)),
   );
   // A field marked `later` is omitted when it has its default value.
-  const kept = Object.entries(own).filter(([name]) => !before.has(name) || name in is);
+  const kept = Object.entries(own).filter(([name]) => !before.has(name) || Object.hasOwn(is, name));
   return Object.fromEntries([...kept, ...moved]) as T;
 }

@@ -1,4 +1,6 @@
 /** Describes the fencing of an adopted pair for its fleet file. Bulkhead shows it, and never writes it. */
+
+import { getOwn } from "../../fleet/records.ts";
 import type { CibModel, CibPrimitive } from "../pacemaker/cib-model.ts";
 import { isTrue } from "../pacemaker/decompile-clone.ts";
 import { isWithheld } from "../pacemaker/decompile-kept.ts";
@@ -53,7 +55,7 @@ function targetsOf(
   nodes: readonly string[],
 ): readonly string[] {
   const listed = ["pcmk_host_list", "pcmk_host_map", "hostlist", "hostname"].flatMap(
-    (name) => attributes[name]?.split(/[\s,;:=]+/) ?? [],
+    (name) => getOwn(attributes, name)?.split(/[\s,;:=]+/) ?? [],
   );
   const banned = locations
     .filter(({ resource, score }) => resource === id && score === "-INFINITY")

@@ -2,6 +2,8 @@
  * The changes to resources that an admin wrote (`keepSettings`). Each function returns nothing for a value
  * that already means what the fleet file says, however it is spelled or inherited. Null removes a value.
  */
+
+import { getOwn } from "../../fleet/records.ts";
 import type { CibClone, CibGroup, CibModel, CibPrimitive } from "../pacemaker/cib-model.ts";
 import { priorities } from "../pacemaker/compile-group.ts";
 import { isTrue, primaryCount, structuralCloneMeta } from "../pacemaker/decompile-clone.ts";
@@ -27,7 +29,7 @@ function changesBetween(
   );
   return Object.fromEntries([
     ...removed.map(([name]): [string, null] => [name, null]),
-    ...Object.entries(wanted).filter(([name, value]) => found[name] !== value),
+    ...Object.entries(wanted).filter(([name, value]) => getOwn(found, name) !== value),
   ]);
 }
 

@@ -3,7 +3,7 @@
  * under other names. The fleet file uses the enrolled names, and the names in Pacemaker are left unchanged.
  */
 
-import { canonicalAddress, findName, similarName } from "../../fleet/index.ts";
+import { canonicalAddress, findName, getOwn, similarName } from "../../fleet/index.ts";
 import { mapFenceNodes } from "../fencing/devices.ts";
 import type { MscsPolicy } from "../types.ts";
 
@@ -39,7 +39,7 @@ export function enrolledNames(
 
 /** Renames the nodes in a policy. Nodes that are not in `names` keep their names. */
 export function withNodeNames(policy: MscsPolicy, names: Readonly<Record<string, string>>): MscsPolicy {
-  const named = (name: string) => names[name] ?? name;
+  const named = (name: string) => getOwn(names, name) ?? name;
   const [first, second] = policy.nodes;
   const { fencing } = policy;
   return {

@@ -1,6 +1,6 @@
 /** The part of an adoption report about resources, groups and clones: what the first write changes, and what it keeps. */
 
-import { changedValue } from "../../fleet/index.ts";
+import { changedValue, getOwn } from "../../fleet/index.ts";
 import {
   type CibGroup,
   type CibModel,
@@ -129,7 +129,9 @@ const sentence = (clauses: readonly string[]): string[] =>
 
 function recordLines(old: Record<string, string>, wanted: Record<string, string>): string[] {
   const names = [...new Set([...Object.keys(old), ...Object.keys(wanted)])];
-  return names.flatMap((name) => changedValue(name, old[name] ?? "none", wanted[name] ?? "none"));
+  return names.flatMap((name) =>
+    changedValue(name, getOwn(old, name) ?? "none", getOwn(wanted, name) ?? "none"),
+  );
 }
 
 const modeledMeta = ["migration-threshold", "failure-timeout", "critical", "ordered", "collocated"];

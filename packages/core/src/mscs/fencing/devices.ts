@@ -1,5 +1,5 @@
 /** The fence devices of a pair as a list, and their IDs in the CIB. */
-import type { IntentOf } from "../../fleet/index.ts";
+import { getOwn, type IntentOf } from "../../fleet/index.ts";
 import type { Fencing } from "../types.ts";
 import type { fenceDeviceFields } from "./fields.ts";
 
@@ -16,7 +16,7 @@ export function fenceDevicesOf(fencing: Fencing | null): FenceDevice[] {
 }
 
 export function fenceParameters(device: FenceDevice, node: string): Record<string, string> {
-  return { ...device.parameters, ...device.nodes[node] };
+  return { ...device.parameters, ...getOwn(device.nodes, node) };
 }
 
 /** Changes the per-node parameters of every device. */

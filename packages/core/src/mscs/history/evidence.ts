@@ -3,6 +3,7 @@
  * show it.
  */
 
+import { getOwn } from "../../fleet/records.ts";
 import type { PairOperation } from "../commands/command.ts";
 import { neededGroups, tiedGroups } from "../commands/group-links.ts";
 import { namesOf } from "../commands/objects.ts";
@@ -175,7 +176,7 @@ function hadFailed({ owner, state, cause }: StableState): boolean {
  * node.
  */
 function returnedNode({ at, group: { owner }, settled }: EvidenceInput): string | null {
-  const awayAt = owner === null || settled.owner !== null ? undefined : settled.away?.[owner];
+  const awayAt = owner === null || settled.owner !== null ? undefined : getOwn(settled.away, owner);
   return awayAt !== undefined && at - awayAt <= returnMs ? owner : null;
 }
 
@@ -253,7 +254,7 @@ function failureOf(failed: readonly AlertEvent[], resources: ReadonlyMap<string,
   if (first === undefined) return null;
   const name = resources.get(first.resource) ?? first.resource;
   if (first.task === "asyncmon") return `A failure of ${name} was simulated on ${first.node}`;
-  const what = taskFailures[first.task] ?? "failed its health check";
+  const what = getOwn(taskFailures, first.task) ?? "failed its health check";
   return `${name} ${what} on ${first.node}: ${first.text}`;
 }
 

@@ -3,6 +3,7 @@
  * failovers are allowed within the period. On the next one, the group is taken offline and marked as halted.
  */
 
+import { getOwn } from "../../fleet/records.ts";
 import type { ClusterView } from "../live/view.ts";
 import type { MscsGroup, MscsPolicy } from "../types.ts";
 import type { FailoverRecord } from "./failovers.ts";
@@ -43,7 +44,7 @@ export function withFailoverCounts(
   const groups = view.groups.map((group) => {
     const wanted = policy?.groups.find(({ name }) => name === group.name);
     if (wanted === undefined) return group;
-    const count = failoversCounted(wanted, records, { now, since: history.resets[group.name] ?? 0 });
+    const count = failoversCounted(wanted, records, { now, since: getOwn(history.resets, group.name) ?? 0 });
     return { ...group, failovers: { count, isHalted: group.failovers?.isHalted ?? false } };
   });
   return { ...view, groups };

@@ -5,6 +5,7 @@
  * failover.
  */
 
+import { getOwn } from "../../fleet/records.ts";
 import type { PairOperation } from "../commands/command.ts";
 import { isOwnerless } from "../live/instances.ts";
 import type { ClusterView, GroupView } from "../live/view.ts";
@@ -162,7 +163,7 @@ function trackPolicy(
  * begin.
  */
 function closeIfIdle(history: FailoverHistory, event: ViewEvent, name: string): FailoverHistory {
-  const open = history.open[name];
+  const open = getOwn(history.open, name);
   const group = history.last?.groups.find((item) => item.name === name);
   if (open === undefined || open.rest === null || group === undefined) return history;
   if (!hasEnded(open, event, group)) return history;
@@ -171,7 +172,7 @@ function closeIfIdle(history: FailoverHistory, event: ViewEvent, name: string): 
 
 function applyGroup(history: FailoverHistory, event: ViewEvent, group: GroupView): FailoverHistory {
   // No failover is recorded for the state in which a group is first seen.
-  const before = history.groups[group.name] ?? stableStateOf(event, group);
+  const before = getOwn(history.groups, group.name) ?? stableStateOf(event, group);
   const known = { ...history, groups: { ...history.groups, [group.name]: before } };
   const marked = recordReset(known, event, group);
   const isSteady = group.state === "online" && group.owner !== null;
@@ -180,10 +181,10 @@ function applyGroup(history: FailoverHistory, event: ViewEvent, group: GroupView
   if ((isSteady || isAsBefore) && isInPlace && group.state !== "unknown")
     return keepInPlace(marked, event, group);
   const isIdle = group.state === "offline" || group.state === "failed";
-  if (isIdle && before.owner === null && marked.open[group.name] === undefined)
+  if (isIdle && before.owner === null && getOwn(marked.open, group.name) === undefined)
     return keepInPlace(marked, event, group);
   const opened = trackFailover(marked, event, group);
-  const open = opened.open[group.name];
+  const open = getOwn(opened.open, group.name);
   if (open === undefined) return opened;
   if (isSteady) return close(opened, { event, group, outcome: "online", endedAt: event.at });
   return hasEnded(open, event, group)
@@ -196,14 +197,14 @@ function applyGroup(history: FailoverHistory, event: ViewEvent, group: GroupView
  * same node.
  */
 function hasStartedSinceBoot({ boot, groups }: FailoverHistory, { name, since }: GroupView): boolean {
-  const before = groups[name];
+  const before = getOwn(groups, name);
   if (boot === undefined || before?.isFromLastBoot !== true || before.owner === null) return false;
   return since !== null && since !== before.since && since >= boot.at;
 }
 
 /** Resets the failover count when an admin has removed the group's halted marker. */
 function recordReset(history: FailoverHistory, { at }: ViewEvent, group: GroupView): FailoverHistory {
-  const before = history.groups[group.name];
+  const before = getOwn(history.groups, group.name);
   if (before === undefined || !before.isHalted || group.failovers?.isHalted === true) return history;
   const settled = { ...before, isHalted: false };
   return {
@@ -215,8 +216,8 @@ function recordReset(history: FailoverHistory, { at }: ViewEvent, group: GroupVi
 
 /** Handles a group that is back in its previous state. Any change in progress was a restart in place. */
 function keepInPlace(history: FailoverHistory, event: ViewEvent, group: GroupView): FailoverHistory {
-  const open = history.open[group.name];
-  const { since = null, cause = null, away } = history.groups[group.name] ?? {};
+  const open = getOwn(history.open, group.name);
+  const { since = null, cause = null, away } = getOwn(history.groups, group.name) ?? {};
   const settled = withDownNodes(
     { ...stableStateOf(event, group), since: group.since ?? since, cause },
     event,
@@ -230,8 +231,8 @@ function keepInPlace(history: FailoverHistory, event: ViewEvent, group: GroupVie
 }
 
 function trackFailover(history: FailoverHistory, event: ViewEvent, group: GroupView): FailoverHistory {
-  const settled = history.groups[group.name] ?? stableStateOf(event, group);
-  const known: OpenFailover = history.open[group.name] ?? {
+  const settled = getOwn(history.groups, group.name) ?? stableStateOf(event, group);
+  const known: OpenFailover = getOwn(history.open, group.name) ?? {
     settled,
     startedAt: event.at,
     steps: [],
@@ -330,7 +331,7 @@ interface FailoverEnd {
 }
 
 function close(history: FailoverHistory, { event, group, outcome, endedAt }: FailoverEnd): FailoverHistory {
-  const open = history.open[group.name];
+  const open = getOwn(history.open, group.name);
   if (open === undefined) return history;
   const to = outcome === "online" ? group.owner : null;
   // The last alert gives a more precise end time than the view that followed it.

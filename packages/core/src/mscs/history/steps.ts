@@ -4,6 +4,7 @@
  * can report.
  */
 
+import { getOwn } from "../../fleet/records.ts";
 import { instanceOn } from "../live/instances.ts";
 import type { ClusterView, GroupView, InstanceView, NodeState, ResourceView } from "../live/view.ts";
 import type { AlertEvent } from "../pacemaker/alerts.ts";
@@ -101,7 +102,7 @@ export const taskFailures: Readonly<Record<string, string>> = {
 function failureText(name: string, { task, text }: AlertEvent): string {
   // Pacemaker's own description of a simulated failure is not helpful.
   if (task === "asyncmon") return `A failure of ${name} was simulated`;
-  return `${name} ${taskFailures[task] ?? "failed its health check"}: ${text}`;
+  return `${name} ${getOwn(taskFailures, task) ?? "failed its health check"}: ${text}`;
 }
 
 /**

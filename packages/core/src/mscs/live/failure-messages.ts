@@ -1,4 +1,6 @@
 /** Formats the resource and fencing failures that Pacemaker has recorded as readable messages. */
+
+import { getOwn } from "../../fleet/records.ts";
 import type {
   CrmMonData,
   CrmMonFailure,
@@ -18,7 +20,7 @@ export function failureMessage(failure: CrmMonFailure): string {
   // "asyncmon" is a failure injected with `crm_resource --fail`.
   if (failure.task === "asyncmon" || failure.reason === simulatedFailureReason)
     return `A failure was simulated on ${failure.node}${timeSuffix(failure.at)}`;
-  const what = taskTexts[failure.task] ?? `${failure.task} failed`;
+  const what = getOwn(taskTexts, failure.task) ?? `${failure.task} failed`;
   const reason = failure.reason === "" ? "" : ` (${failure.reason})`;
   return `${what} on ${failure.node}${timeSuffix(failure.at)}: ${failure.result || "no result"}${reason}`;
 }
@@ -50,7 +52,7 @@ export function fencingView(
 ): ClusterView["fencing"] {
   return data.fenceDevices.map((device) => ({
     device: device.id,
-    ...deviceState(data, device, lastAction(data, targets[device.id])),
+    ...deviceState(data, device, lastAction(data, getOwn(targets, device.id))),
   }));
 }
 

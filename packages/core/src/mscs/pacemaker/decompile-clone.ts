@@ -1,4 +1,6 @@
 /** Reads how a resource runs, and a group's gateways, from clones; the inverse of `compile-clone.ts`. */
+
+import { getOwn } from "../../fleet/records.ts";
 import { type ResourceTypeName, resourceType } from "../resources/types.ts";
 import type { ResourceCommon } from "../types.ts";
 import { type CibClone, type CibModel, cloneGroupMeta, cloneId, gatewayCheckId } from "./cib-model.ts";
@@ -36,7 +38,7 @@ export function cloneFieldsOf(clone: CibClone, type: ResourceTypeName): CloneFie
   const usual: Record<string, string> = { interleave: "true", ...cloneMeta };
   const meta = { ...clone.meta, interleave: String(isTrue(clone.meta["interleave"])) };
   const options = Object.entries(meta).filter(
-    ([name, value]) => !structuralCloneMeta.includes(name) && usual[name] !== value,
+    ([name, value]) => !structuralCloneMeta.includes(name) && getOwn(usual, name) !== value,
   );
   const runs = cloneRuns(clone);
   return {

@@ -1,4 +1,5 @@
 /** Parses Pacemaker durations such as "5", "5s", "2min" and "100ms". */
+import { getOwn } from "../../fleet/records.ts";
 
 const factors: Record<string, number> = {
   ms: 1,
@@ -15,6 +16,6 @@ const factors: Record<string, number> = {
 /** Returns milliseconds, or null if the duration is invalid. */
 export function parsePacemakerDuration(text: string): number | null {
   const [, digits, unit = ""] = /^\s*(\d+)\s*([a-z]*)\s*$/i.exec(text) ?? [];
-  const factor = factors[unit.toLowerCase()];
+  const factor = getOwn(factors, unit.toLowerCase());
   return digits === undefined || factor === undefined ? null : Number(digits) * factor;
 }

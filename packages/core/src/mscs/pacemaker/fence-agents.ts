@@ -1,4 +1,5 @@
 /** Fence agent input and output formats, and the agents that a pair cannot use. */
+import { getOwn } from "../../fleet/records.ts";
 
 /**
  * These agents register a key on the disk when a node is unfenced. Without that step, fencing has no effect.
@@ -31,7 +32,7 @@ export function configuredHostArgument(parameters: Readonly<Record<string, strin
 /** The input that Pacemaker sends to a fence agent to query the power state of `node`. */
 export function statusInput(parameters: Readonly<Record<string, string>>, node: string): string {
   const argument = configuredHostArgument(parameters) ?? "port";
-  const isAdded = argument !== "none" && (parameters[argument] ?? "dynamic") === "dynamic";
+  const isAdded = argument !== "none" && (getOwn(parameters, argument) ?? "dynamic") === "dynamic";
   const input = {
     nodename: node,
     ...Object.fromEntries(Object.entries(parameters).filter(([name]) => !name.startsWith("pcmk_"))),

@@ -149,7 +149,7 @@ function customSettings({ primary, standby }: Both): Difference[] {
     if (
       rest === undefined ||
       harmlessModule.test(prefix) ||
-      name in standby.settings ||
+      Object.hasOwn(standby.settings, name) ||
       primary.sharedSettings.includes(name)
     )
       return [];

@@ -12,6 +12,7 @@
  * A resource that started and failed later is left to its restart policy.
  */
 
+import { getOwn } from "../../fleet/records.ts";
 import { groupViewOf } from "../commands/objects.ts";
 import { nodesRunning, stateOn } from "../live/instances.ts";
 import { isEstablished, stateWithTrials } from "../live/trials.ts";
@@ -175,7 +176,7 @@ function stepPrerequisites(
 ): { missing: RetryState["missing"]; hasAppeared: boolean } {
   const followed = Object.entries(needs).flatMap(([need, isMet]): [string, number | null][] => {
     if (!isMet) return [[need, null]];
-    return need in before ? [[need, before[need] ?? now]] : [];
+    return Object.hasOwn(before, need) ? [[need, getOwn(before, need) ?? now]] : [];
   });
   const back = followed.filter(
     ([, since]) => !isBusy && since !== null && now - since >= prerequisiteSettleMs,

@@ -64,7 +64,7 @@ function hasFencing(policy: MscsPolicy): ValidationTest {
     return failed(test, `${unfencingText(unusable.agent)}.`, `${powerFencingFix}.`);
   const lost = devices.flatMap(({ agent, nodes: named, parameters }) =>
     policy.nodes
-      .filter(({ node }) => !(node in named) && !("pcmk_host_map" in parameters))
+      .filter(({ node }) => !Object.hasOwn(named, node) && !("pcmk_host_map" in parameters))
       .map(({ node }) => `${node} has no fence device${devices.length > 1 ? ` of type ${agent}` : ""}.`),
   );
   return passOrFail(test, lost, {

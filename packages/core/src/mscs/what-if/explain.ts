@@ -2,6 +2,8 @@
  * Pacemaker's scheduler predicts where each group goes and in what order. This module adds the reasons in
  * MSCS terms, and applies the failover limit, which Pacemaker does not know about.
  */
+
+import { getOwn } from "../../fleet/records.ts";
 import type { Obstacle } from "../readiness/facts.ts";
 import { obstacleText } from "../readiness/obstacles.ts";
 import type { MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
@@ -103,7 +105,7 @@ function explainGroup(
   }
   if (outcome.instances) return { ...outcome, why: bothNodesText(outcome) };
   const { threshold, periodHours } = group.failover;
-  const done = scenario.state.failovers[group.name] ?? 0;
+  const done = getOwn(scenario.state.failovers, group.name) ?? 0;
   if (isFailure(scenario.event) && from !== null && to !== null && from !== to && done >= threshold) {
     const why = `${group.name} is left offline: it has failed over ${times(done)} within ${periodHours} h, and its limit is ${threshold}.`;
     return { ...outcome, to: null, verdict: "stops", stopped: [], why };

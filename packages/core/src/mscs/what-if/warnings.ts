@@ -1,4 +1,6 @@
 /** Warnings that accompany a what-if outcome, such as lost protection and nearly exhausted limits. */
+
+import { getOwn } from "../../fleet/records.ts";
 import { watchdogOf } from "../fencing/watchdog.ts";
 import { failsBackImmediately } from "../pacemaker/compile-cib.ts";
 import type { GroupOutcome } from "./prediction.ts";
@@ -126,7 +128,7 @@ function groupWarnings({ policy, state, event, outcomes }: WarningsInput): strin
     if (group === undefined || outcome.verdict !== "moves") return [];
     if (event.kind === "move")
       return returnWarnings(outcome, failsBackImmediately(group), group.preferredOwners[0]);
-    const left = group.failover.threshold - (state.failovers[group.name] ?? 0) - 1;
+    const left = group.failover.threshold - (getOwn(state.failovers, group.name) ?? 0) - 1;
     if (!isFailure(event) || left > 0) return [];
     return [
       `${group.name} will have reached its failover limit: another failover within ${group.failover.periodHours} h leaves it offline.`,

@@ -1,5 +1,5 @@
 /** Describes what a plan changes on each node. These sentences are part of the plan hash, so their wording must not change. */
-import { isSameJson, type ServedPair, servedPairs, type WitnessPolicy } from "../../fleet/index.ts";
+import { getOwn, isSameJson, type ServedPair, servedPairs, type WitnessPolicy } from "../../fleet/index.ts";
 import type { Vip, WlbsPolicy } from "../../wlbs/index.ts";
 import type { NodeChange, NodePolicy } from "../types.ts";
 import { mscsChanges } from "./mscs-changes.ts";
@@ -11,7 +11,7 @@ type Policies = Record<string, NodePolicy>;
 export function changesBetween(before: Policies, after: Policies): NodeChange[] {
   const describe = cachedDescriber();
   return Object.entries(after).flatMap(([node, policy]) => {
-    const old = before[node];
+    const old = getOwn(before, node);
     const lines = old !== undefined && isSame(old, policy) ? [] : describe(old, policy);
     return lines.length === 0 ? [] : [{ node, before: old?.service ?? null, after: policy.service, lines }];
   });

@@ -4,6 +4,7 @@
  */
 import {
   canonicalAddress,
+  getOwn,
   groupBy,
   type Refusal,
   r4AddressIsVip,
@@ -103,7 +104,11 @@ export function agentClaims(intent: Intent): AgentClaim[] {
         if (resource.type !== "ocf" || agent === null) return [];
         const owner = `resource ${resource.name} of group ${group} in ${cluster}`;
         return agent.parameters.flatMap((name): AgentClaim[] => {
-          const address = canonicalAddress(resource.parameters[name]?.trim().split(/[/%\s]/)[0] ?? "");
+          const address = canonicalAddress(
+            getOwn(resource.parameters, name)
+              ?.trim()
+              .split(/[/%\s]/)[0] ?? "",
+          );
           if (address === null || isLocal(address)) return [];
           const place = { cluster, group, resource: resource.name, parameter: name };
           return [{ address, owner, object: ["mscs-cluster", cluster], ...place, use: agent.use }];
@@ -140,7 +145,7 @@ function agentConflicts({ intent, inventory, vips, groups, agents, heldAt }: Add
     const other = claimsAt(address).find((each) => each === claim || !isPartner(each));
     if (other && other !== claim)
       return [withObjects(r5AddressTaken({ address, owner, otherOwner: other.owner }), object, other.object)];
-    const pair = intent.mscs[cluster]?.nodes ?? [];
+    const pair = getOwn(intent.mscs, cluster)?.nodes ?? [];
     const holder = heldAt(address).find(
       ({ node }) => !pair.includes(node.name) || (use === "holds" && isOwnAddress(inventory, node, address)),
     )?.node.name;
@@ -160,7 +165,7 @@ function vipConflicts({ intent, inventory, vips, heldAt }: AddressIndex): Refusa
   ]);
   return vips.flatMap(({ address, owner, object }) => {
     const isConflict = ({ node, at }: NodeAddress) => {
-      const host = intent.wlbs[object[1]]?.hosts[node.name];
+      const host = getOwn(getOwn(intent.wlbs, object[1])?.hosts, node.name);
       if (host) return hasSubnet(at) && at.interface !== host.interface;
       // The agent adds virtual IPs without a subnet, and a former host keeps them until it is released.
       return !backTier.has(node.name) && (hasSubnet(at) || !node.servicesSeen.includes("wlbs"));
@@ -227,7 +232,7 @@ function fenceConflicts({ intent, vips, groups, agents, heldAt }: AddressIndex):
     if (holder === undefined) return [];
     const { name } = holder.node;
     const found = fenceAddressConflict(device, { owner: `node ${name}`, object: ["node", name] });
-    return [intent.mscs[device.cluster]?.witness === name ? asWarning(found) : found];
+    return [getOwn(intent.mscs, device.cluster)?.witness === name ? asWarning(found) : found];
   });
 }
 

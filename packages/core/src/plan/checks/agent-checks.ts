@@ -1,7 +1,7 @@
 /** B-agent: a policy may only use features that the node's agent supports. */
 
 import { namedSecrets, renumbering } from "../../agent-features.ts";
-import { type Refusal, type Shape, usedFeatures } from "../../fleet/index.ts";
+import { getOwn, type Refusal, type Shape, usedFeatures } from "../../fleet/index.ts";
 import { linksOf, pairShape } from "../../mscs/index.ts";
 import { secretsUsedBy } from "../../secrets/index.ts";
 import { clusterShape } from "../../wlbs/index.ts";
@@ -22,7 +22,7 @@ export function checkAgents(intent: Intent, inventory: Inventory): Refusal[] {
 /** Older agents can give a replaced node a new address, but cannot move both nodes to another network. */
 export function checkRenumbering(before: Policies, after: Policies, inventory: Inventory): Refusal[] {
   const users = Object.keys(after).filter((node) => {
-    const [old, now] = [before[node], after[node]];
+    const [old, now] = [getOwn(before, node), getOwn(after, node)];
     if (old?.service !== "mscs" || now?.service !== "mscs" || now.mscs.engine !== "made") return false;
     const links = linksOf(now.mscs);
     return linksOf(old.mscs).some((link, number) => {

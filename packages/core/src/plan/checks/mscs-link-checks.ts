@@ -1,5 +1,5 @@
 /** Checks for the order and placement between groups (B-group-link), and for resources on both nodes (B-runs). */
-import { formatList, isSameJson, type Refusal } from "../../fleet/index.ts";
+import { formatList, getOwn, isSameJson, type Refusal } from "../../fleet/index.ts";
 import {
   findCycle,
   hasOwner,
@@ -38,7 +38,7 @@ export function checkGroupLinks(intent: Intent): Refusal[] {
 }
 
 function linksOf(pair: MscsIntent, name: string, fields: readonly LinkField[]): string[] {
-  return fields.flatMap((field) => pair.groups[name]?.[field] ?? []);
+  return fields.flatMap((field) => getOwn(pair.groups, name)?.[field] ?? []);
 }
 
 function invalidNames({ cluster, pair, name, group }: GroupContext): Words[] {
@@ -46,7 +46,7 @@ function invalidNames({ cluster, pair, name, group }: GroupContext): Words[] {
     (group[field] ?? []).flatMap((other): Words[] => {
       const listed = `Group ${name} lists ${other} in ${field}`;
       const remove = `remove it from ${field}`;
-      const found = Object.hasOwn(pair.groups, other) ? pair.groups[other] : undefined;
+      const found = getOwn(pair.groups, other);
       if (found === undefined || other === name)
         return [
           {
@@ -70,7 +70,7 @@ function invalidNames({ cluster, pair, name, group }: GroupContext): Words[] {
 /** A group whose resources all run on both nodes has no node to choose, and none for others to avoid. */
 function needsOwner({ pair, name, group }: GroupContext): Words[] {
   const isEverywhere = (other: string) => {
-    const found = Object.hasOwn(pair.groups, other) ? pair.groups[other] : undefined;
+    const found = getOwn(pair.groups, other);
     return found !== undefined && found.resources.length > 0 && !hasOwner(found);
   };
   const conflict = (what: string, everywhere: string, cure: string): Words => ({
@@ -138,7 +138,7 @@ function noPlacement({ pair, name }: GroupContext): Words[] {
     const placed = new Map([[name, first]]);
     let isValid = true;
     for (const [each, node] of placed) {
-      isValid &&= possibleOwnersOf(pair.groups[each] ?? { resources: [] }, [node]).length > 0;
+      isValid &&= possibleOwnersOf(getOwn(pair.groups, each) ?? { resources: [] }, [node]).length > 0;
       for (const { to, isApart } of links.filter(({ from }) => from === each)) {
         const wanted = isApart ? (pair.nodes.find((other) => other !== node) ?? node) : node;
         if (!placed.has(to)) placed.set(to, wanted);
@@ -180,7 +180,7 @@ export function checkLinkedFailback(intent: Intent): Refusal[] {
     if (!group.failback.allow) return [];
     return placementLinks(pair)
       .filter(({ from, isApart }) => from === name && !isApart)
-      .filter(({ to }) => !isSameJson(pair.groups[to]?.failback, group.failback))
+      .filter(({ to }) => !isSameJson(getOwn(pair.groups, to)?.failback, group.failback))
       .slice(0, 1)
       .map(({ to }) =>
         warning("B-group-link", groupObjects(at), {

@@ -4,6 +4,7 @@ import {
   didYouMean,
   findName,
   formatList,
+  getOwn,
   isSameJson,
   type Refusal,
   usersOf,
@@ -106,7 +107,7 @@ export function checkOutsideChecks(intent: Intent, inventory: Inventory): Refusa
 
 function checkPort({ wlbs }: Intent, service: DeclaredService): Refusal[] {
   const { id, tier, cluster, name, outsideCheck } = service;
-  const rule = tier === "wlbs" ? wlbs[cluster]?.rules[name] : undefined;
+  const rule = tier === "wlbs" ? getOwn(getOwn(wlbs, cluster)?.rules, name) : undefined;
   if (!rule || !outsideCheck || outsideCheck.port === null || hasPort(rule, outsideCheck.port)) return [];
   return [
     refusal("B-outside-check", placeOf(service, "outsideCheck", "port"), {
@@ -135,7 +136,7 @@ export function checkAffectedUsers(before: Intent | null, after: Intent): Refusa
 
 /** The settings whose change can interrupt clients. */
 function servingPart({ wlbs, mscs }: Intent, { tier, cluster, name }: DeclaredService): unknown {
-  if (tier === "mscs") return mscs[cluster]?.groups[name]?.resources;
-  const rule = wlbs[cluster]?.rules[name];
+  if (tier === "mscs") return getOwn(getOwn(mscs, cluster)?.groups, name)?.resources;
+  const rule = getOwn(getOwn(wlbs, cluster)?.rules, name);
   return rule && [portsOf(rule), rule.vip, rule.protocol, rule.mode, rule.sources ?? null];
 }

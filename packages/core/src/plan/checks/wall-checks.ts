@@ -3,6 +3,7 @@
  * can never be overridden.
  */
 import {
+  getOwn,
   type Refusal,
   r1BothServices,
   r2SameMachine,
@@ -87,7 +88,7 @@ function holderOf(
   inventory: Inventory,
   at: { address: string; cluster: string },
 ): InventoryNode | undefined {
-  const pair = intent.mscs[at.cluster]?.nodes ?? [];
+  const pair = getOwn(intent.mscs, at.cluster)?.nodes ?? [];
   return inventory.nodes
     .filter((node) => node.addresses.some(({ address }) => address === at.address))
     .find((node) => !pair.includes(node.name) || isOwnAddress(inventory, node, at.address));

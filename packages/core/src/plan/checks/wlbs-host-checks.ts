@@ -1,5 +1,5 @@
 /** Checks for the hosts of a WLBS cluster: their identity (R6, R8) and their network configuration (R15, R16, R18). */
-import { type Cidr, inSubnet, isIpv4, parseCidr, type Refusal } from "../../fleet/index.ts";
+import { type Cidr, getOwn, inSubnet, isIpv4, parseCidr, type Refusal } from "../../fleet/index.ts";
 import { dedicatedIps, nodeNamed, virtualIps } from "../intent-queries.ts";
 import { describeInterfaces } from "../interfaces.ts";
 import { type Objects, refusal, warning } from "../refusals.ts";
@@ -98,7 +98,7 @@ export function checkDedicatedIps(intent: Intent): Refusal[] {
 /** R15: all hosts are in one subnet, and the inventory shows each dedicated IP on the named interface. */
 export function checkR15(intent: Intent, inventory: Inventory): Refusal[] {
   return eachHost(intent, ({ cluster, node, host, dip }) => {
-    const first = Object.entries(intent.wlbs[cluster]?.hosts ?? {})[0];
+    const first = Object.entries(getOwn(intent.wlbs, cluster)?.hosts ?? {})[0];
     const subnet = parseCidr(first?.[1].dedicatedIp ?? "");
     if (subnet !== null && !inSubnet(dip.address, subnet))
       return [offSegment(cluster, { node, dip, other: first?.[0] ?? "", subnet })];

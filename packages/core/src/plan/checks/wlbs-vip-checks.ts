@@ -1,5 +1,13 @@
 /** Checks for the virtual IPs of a WLBS cluster and its delivery mode: R7, R9, and the virtual IP part of R15. */
-import { type Cidr, inSubnet, isIpv4, manualMacProblem, parseCidr, type Refusal } from "../../fleet/index.ts";
+import {
+  type Cidr,
+  getOwn,
+  inSubnet,
+  isIpv4,
+  manualMacProblem,
+  parseCidr,
+  type Refusal,
+} from "../../fleet/index.ts";
 import { hasUnicastHeartbeats, needsGroup } from "../../wlbs/index.ts";
 import { bareAddress, nodeNamed, virtualIps } from "../intent-queries.ts";
 import { refusal, warning } from "../refusals.ts";
@@ -71,7 +79,7 @@ export function checkR9(intent: Intent): Refusal[] {
     const other = mac === null ? undefined : owners.get(mac);
     if (mac !== null) owners.set(mac, cluster);
     // Equal derived MACs are reported elsewhere: by R7 for equal addresses, and by checkHeartbeatGroups in igmp mode.
-    if (other === undefined || (!wlbs.clusterMac && !intent.wlbs[other]?.clusterMac)) return [];
+    if (other === undefined || (!wlbs.clusterMac && !getOwn(intent.wlbs, other)?.clusterMac)) return [];
     return [sharedMac(mac ?? "", [other, cluster])];
   });
 }
@@ -166,7 +174,7 @@ export function checkHeartbeatGroups(intent: Intent): Refusal[] {
     const { heartbeatGroup } = deliveryOf(wlbs, primary.address);
     const other = owners.get(heartbeatGroup);
     owners.set(heartbeatGroup, other ?? cluster);
-    if (other === undefined || ![wlbs, intent.wlbs[other] ?? wlbs].some(needsGroup)) return [];
+    if (other === undefined || ![wlbs, getOwn(intent.wlbs, other) ?? wlbs].some(needsGroup)) return [];
     return [
       warning("B-heartbeat-group", clusters([other, cluster]), {
         message: `WLBS clusters ${other} and ${cluster} have the same heartbeat group ${heartbeatGroup}`,

@@ -1,5 +1,5 @@
 /** The uses of each address, and how to undo the edit that added one. */
-import { groupBy, inSubnet, isIpv4, parseCidr, type Service } from "../../fleet/index.ts";
+import { getOwn, groupBy, inSubnet, isIpv4, parseCidr, type Service } from "../../fleet/index.ts";
 import { fenceDevicesOf, fenceTarget } from "../../mscs/index.ts";
 import { agentClaims } from "../checks/address-conflicts.ts";
 import { hasSubnet } from "../checks/wlbs-host-checks.ts";
@@ -49,7 +49,7 @@ function vipUses(source: Intent, { deployed }: Fleet): AddressUse[] {
     objects: [["wlbs-cluster", cluster]],
     // The agent adds a virtual IP without a subnet, so one with a subnet is the machine's own unless it is deployed.
     explains: ({ name, addresses }) =>
-      Object.hasOwn(source.wlbs[cluster]?.hosts ?? {}, name) &&
+      Object.hasOwn(getOwn(source.wlbs, cluster)?.hosts ?? {}, name) &&
       (source === deployed || !addresses.some((at) => at.address === address && hasSubnet(at))),
     undo: (draft) => removeVip(draft, deployed, { address, cluster }),
   }));
@@ -57,10 +57,12 @@ function vipUses(source: Intent, { deployed }: Fleet): AddressUse[] {
 
 function removeVip(draft: Intent, deployed: Intent, at: { address: string; cluster: string }): string | null {
   const { address, cluster } = at;
-  const wlbs = draft.wlbs[cluster];
+  const wlbs = getOwn(draft.wlbs, cluster);
   if (!wlbs) return null;
   const listed = wlbs.vips.map(bareAddress);
-  const missing = (deployed.wlbs[cluster]?.vips ?? []).filter((vip) => !listed.includes(bareAddress(vip)));
+  const missing = (getOwn(deployed.wlbs, cluster)?.vips ?? []).filter(
+    (vip) => !listed.includes(bareAddress(vip)),
+  );
   const former = missing.find((vip) => isIpv4(bareAddress(vip)) === isIpv4(address)) ?? missing[0];
   wlbs.vips = wlbs.vips.flatMap((vip) => (bareAddress(vip) === address ? (former ?? []) : vip));
   if (former === undefined)
@@ -92,10 +94,10 @@ function resetDedicatedIp(
   { deployed, inventory }: Fleet,
   { node, cluster }: { node: string; cluster: string },
 ): string | null {
-  const hosts = draft.wlbs[cluster]?.hosts;
-  const host = hosts?.[node];
+  const hosts = getOwn(draft.wlbs, cluster)?.hosts;
+  const host = getOwn(hosts, node);
   if (!hosts || !host) return null;
-  const former = deployed.wlbs[cluster]?.hosts[node];
+  const former = getOwn(getOwn(deployed.wlbs, cluster)?.hosts, node);
   if (former) {
     Object.assign(host, { dedicatedIp: former.dedicatedIp, interface: former.interface });
     return `Change the dedicatedIp of ${node} back to ${former.dedicatedIp}.`;
@@ -128,7 +130,7 @@ function resourceUses(source: Intent, { deployed, inventory }: Fleet): AddressUs
       ["resource", at.name],
     ],
     explains: (node) =>
-      (source.mscs[at.cluster]?.nodes.includes(node.name) ?? false) &&
+      (getOwn(source.mscs, at.cluster)?.nodes.includes(node.name) ?? false) &&
       (source === deployed || !isOwnAddress(inventory, node, address)),
     undo: (draft) => resetResource(draft, deployed, at),
   });
@@ -156,9 +158,11 @@ function resourceUses(source: Intent, { deployed, inventory }: Fleet): AddressUs
 }
 
 function resetResource(draft: Intent, deployed: Intent, at: ResourcePlace): string | null {
-  const group = draft.mscs[at.cluster]?.groups[at.group];
+  const group = getOwn(getOwn(draft.mscs, at.cluster)?.groups, at.group);
   if (!group) return null;
-  const former = deployed.mscs[at.cluster]?.groups[at.group]?.resources.find(({ name }) => name === at.name);
+  const former = getOwn(getOwn(deployed.mscs, at.cluster)?.groups, at.group)?.resources.find(
+    ({ name }) => name === at.name,
+  );
   const resource = group.resources.find(({ name }) => name === at.name);
   const what = `resource ${at.name} of group ${at.group}`;
   if (resource?.type === "ipAddress" && former?.type === "ipAddress") {

@@ -1,6 +1,6 @@
 /** The roles of each machine, and how to undo the edit that gave it one. */
 
-import { formatList, unusedPacemakerFix } from "../../fleet/index.ts";
+import { formatList, getOwn, unusedPacemakerFix } from "../../fleet/index.ts";
 import { mapFenceNodes } from "../../mscs/index.ts";
 import { type NodeRole, nodeRoles } from "../intent-queries.ts";
 import type { Intent } from "../types.ts";
@@ -68,11 +68,11 @@ function roleUse(at: NodeRole, deployed: Intent): RoleUse {
 }
 
 function removeHost(draft: Intent, deployed: Intent, { node, cluster }: NodeRole): string | null {
-  const wlbs = draft.wlbs[cluster];
-  const host = wlbs?.hosts[node];
+  const wlbs = getOwn(draft.wlbs, cluster);
+  const host = getOwn(wlbs?.hosts, node);
   if (!wlbs || !host) return null;
   const [former = null, formerHost] =
-    Object.entries(deployed.wlbs[cluster]?.hosts ?? {}).find(
+    Object.entries(getOwn(deployed.wlbs, cluster)?.hosts ?? {}).find(
       ([name, { id, dedicatedIp }]) =>
         !Object.hasOwn(wlbs.hosts, name) && (id === host.id || dedicatedIp === host.dedicatedIp),
     ) ?? [];
@@ -92,10 +92,10 @@ function removeHost(draft: Intent, deployed: Intent, { node, cluster }: NodeRole
 }
 
 function removeMember(draft: Intent, deployed: Intent, { node, cluster }: NodeRole): string | null {
-  const pair = draft.mscs[cluster];
+  const pair = getOwn(draft.mscs, cluster);
   if (!pair) return null;
   const isExtra = pair.nodes.length > 2;
-  const missing = deployed.mscs[cluster]?.nodes.find((name) => !pair.nodes.includes(name));
+  const missing = getOwn(deployed.mscs, cluster)?.nodes.find((name) => !pair.nodes.includes(name));
   const former = isExtra ? null : (missing ?? null);
   const replaced = (names: string[]) => names.flatMap((name) => (name === node ? (former ?? []) : name));
   pair.nodes = replaced(pair.nodes);
@@ -111,9 +111,9 @@ function removeMember(draft: Intent, deployed: Intent, { node, cluster }: NodeRo
 }
 
 function removeWitness(draft: Intent, deployed: Intent, { cluster }: NodeRole): string | null {
-  const pair = draft.mscs[cluster];
+  const pair = getOwn(draft.mscs, cluster);
   if (!pair) return null;
-  pair.witness = deployed.mscs[cluster]?.witness ?? null;
+  pair.witness = getOwn(deployed.mscs, cluster)?.witness ?? null;
   return pair.witness === null
     ? `Set mscs.${cluster}.witness to a machine that is neither a host nor a node of a pair.`
     : `Change mscs.${cluster}.witness back to ${pair.witness}.`;
@@ -121,8 +121,8 @@ function removeWitness(draft: Intent, deployed: Intent, { cluster }: NodeRole): 
 
 /** Returns null if the machine's place is gone or has been filled. */
 function putBack(draft: Intent, deployed: Intent, { node, role, cluster }: NodeRole): string | null {
-  const [wlbs, pair] = [draft.wlbs[cluster], draft.mscs[cluster]];
-  const host = deployed.wlbs[cluster]?.hosts[node];
+  const [wlbs, pair] = [getOwn(draft.wlbs, cluster), getOwn(draft.mscs, cluster)];
+  const host = getOwn(getOwn(deployed.wlbs, cluster)?.hosts, node);
   if (role === "wlbs" && wlbs && host && Object.values(wlbs.hosts).every(({ id }) => id !== host.id)) {
     wlbs.hosts[node] = host;
     return `Put ${node} back in wlbs.${cluster}.hosts.`;

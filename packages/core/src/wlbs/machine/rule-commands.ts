@@ -2,6 +2,8 @@
  * Commands for port rules on this host. The buckets of a closed rule move to other hosts. A disabled rule is blocked immediately,
  * while a draining rule keeps its connections and stays draining until it is enabled again.
  */
+
+import { getOwn } from "../../fleet/records.ts";
 import type { RuleVerb } from "../commands.ts";
 import { applyRuleStates, install } from "../plane/plane.ts";
 import { formatRuleTarget, rulesOf } from "../query/target.ts";
@@ -31,7 +33,7 @@ function checkRunState(s: WlbsState): [WlbsCode, string] | null {
 
 /** The state of a rule on this host, as `queryport` shows it. */
 function ruleStateOf(s: WlbsState, rule: string): RuleState {
-  return s.intent.ruleStates[rule] ?? "enabled";
+  return getOwn(s.intent.ruleStates, rule) ?? "enabled";
 }
 
 function setState(s: WlbsState, rule: string, state: RuleState): void {

@@ -1,5 +1,6 @@
 /** Encodes rule states in heartbeats, with one bit per slot of the sender's policy. */
 
+import { getOwn } from "../../fleet/records.ts";
 import { isProbed } from "../policy.ts";
 import type { StoredPolicy } from "../state/identity.ts";
 import type { Heartbeat } from "../state/messages.ts";
@@ -42,7 +43,10 @@ export function ownMasks(s: WlbsState): { closed: number; failing: number } {
   const policy = flagPolicy(s)?.policy;
   if (!policy) return { closed: 0, failing: 0 };
   return {
-    closed: toMask(policy, (rule) => s.intent.ruleStates[rule] !== undefined || s.seen.unproven.has(rule)),
+    closed: toMask(
+      policy,
+      (rule) => getOwn(s.intent.ruleStates, rule) !== undefined || s.seen.unproven.has(rule),
+    ),
     failing: toMask(policy, (rule) => s.seen.health.get(rule)?.health === "failing"),
   };
 }

@@ -2,6 +2,7 @@
  * Turns decisions into the kernel's desired state for each rule's buckets: releasing, taking, trimming and blocking them.
  */
 
+import { getOwn } from "../../fleet/records.ts";
 import { mappingDigest, ruleKey } from "../policy.ts";
 import type { StoredPolicy } from "../state/identity.ts";
 import { type Draft, log, self, type WlbsState } from "../state/state.ts";
@@ -35,7 +36,7 @@ function setSlots(draft: Draft, slots: (Marks | null)[], isDefaultHost: boolean)
 
 /** Whether the rule is blocked on this host, regardless of who owns its buckets. */
 function isBlocked(s: WlbsState, rule: PortRule): boolean {
-  return rule.mode === "disabled" || s.intent.ruleStates[rule.name] === "disabled";
+  return rule.mode === "disabled" || getOwn(s.intent.ruleStates, rule.name) === "disabled";
 }
 
 /** Whether both policies map packets to the same buckets. */

@@ -6,6 +6,8 @@
  * Clients are added only between releasing their bucket and reporting `released`, and are announced as exceptions (`sticky.ts`)
  * before that report. So the new owner never answers them.
  */
+
+import { getOwn } from "../../fleet/records.ts";
 import { keepsSessions } from "../policy.ts";
 import { EXCEPTIONS_MAX, type Sessions } from "../state/clients.ts";
 import type { RuleConnections } from "../state/events.ts";
@@ -17,7 +19,7 @@ import { MARK, type PortRule } from "../types.ts";
 /** Sessions are not kept if the rule is disabled, or if its probe fails and another host can serve. */
 function mayKeep(s: WlbsState, rule: PortRule): boolean {
   const isFailing = rule.probe !== null && s.seen.health.get(rule.name)?.health === "failing";
-  const isDisabled = s.intent.ruleStates[rule.name] === "disabled";
+  const isDisabled = getOwn(s.intent.ruleStates, rule.name) === "disabled";
   return keepsSessions(rule) && !isDisabled && (!isFailing || hasShare(s, rule));
 }
 

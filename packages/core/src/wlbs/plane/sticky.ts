@@ -3,6 +3,7 @@
  * clients that it keeps in buckets that it does not own. The bucket's owner ignores those clients.
  */
 
+import { getOwn } from "../../fleet/records.ts";
 import { bucketOf } from "../hash/bucket.ts";
 import { hasExceptions, isSticky, keepsSessions } from "../policy.ts";
 import { EXCEPTIONS_MAX, type StickyClients } from "../state/clients.ts";
@@ -20,7 +21,7 @@ const SESSION_GATHER_PERIOD_MS = 100;
  * as when the probe fails on all hosts.
  */
 export function keepsSticky(s: WlbsState, rule: PortRule): boolean {
-  const isOpen = s.intent.run === "started" && s.intent.ruleStates[rule.name] === undefined;
+  const isOpen = s.intent.run === "started" && getOwn(s.intent.ruleStates, rule.name) === undefined;
   const isHealthy = (isOpen || outlivesDrain(s, rule)) && s.seen.health.get(rule.name)?.health !== "failing";
   return isSticky(rule) && (isHealthy || hasShare(s, rule));
 }
@@ -32,7 +33,7 @@ export function keepsSticky(s: WlbsState, rule: PortRule): boolean {
 function outlivesDrain(s: WlbsState, rule: PortRule): boolean {
   const { intent } = s;
   if (rule.protocol !== "udp") return false;
-  const state = intent.ruleStates[rule.name];
+  const state = getOwn(intent.ruleStates, rule.name);
   return intent.run === "draining" ? state !== "disabled" : intent.run === "started" && state === "draining";
 }
 

@@ -2,6 +2,8 @@
  * Diagnoses why a cluster is not working as expected. In the original WLBS, ten different causes had the single symptom "converges
  * only with itself". Here, every cause that leaves evidence gets its own diagnosis and fix.
  */
+
+import { getOwn } from "../../fleet/records.ts";
 import { hasUnicastHeartbeats } from "../fields.ts";
 import type { WlbsPolicy } from "../types.ts";
 import {
@@ -95,7 +97,7 @@ const transitionalReasons: ReadonlySet<string> = new Set(["unknown-key", "bad-si
 
 const rejectedHeartbeats: DiagnosticCheck = ({ rejected, policy }) =>
   rejected.flatMap(({ reason, count, from, host }) => {
-    const known = rejectionMessages[reason];
+    const known = getOwn(rejectionMessages, reason);
     const isChangingOver = host !== undefined && transitionalReasons.has(reason);
     if (!known || (isChangingOver && host.isPassing)) return [];
     const [kind, text, cure] = !isChangingOver

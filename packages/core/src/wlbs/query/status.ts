@@ -2,6 +2,7 @@
  * The state machine's part of `WlbsStatus`. The agent adds the fields that only the kernel knows.
  */
 
+import { getOwn } from "../../fleet/records.ts";
 import { arrivalStats } from "../membership/arrivals.ts";
 import { epochText } from "../membership/epoch.ts";
 import { failbackAt } from "../membership/failback.ts";
@@ -137,7 +138,7 @@ function ruleViews(s: WlbsState): RuleView[] {
     const isOnTrial = health.health === "failing" && s.seen.health.get(rule.name)?.isOnTrial;
     return {
       name: rule.name,
-      state: rule.mode === "disabled" ? "disabled" : (s.intent.ruleStates[rule.name] ?? "enabled"),
+      state: rule.mode === "disabled" ? "disabled" : (getOwn(s.intent.ruleStates, rule.name) ?? "enabled"),
       ...health,
       ...(isOnTrial && { isProbeOnTrial: true }),
       ownedCount: marks?.owned ?? 0,

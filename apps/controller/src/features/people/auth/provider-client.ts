@@ -2,6 +2,8 @@
  * The OAuth client, built on better-auth: state, PKCE, code exchange, account and session. It is created per request, so that settings
  * apply immediately on every controller and an unreachable provider blocks nothing else.
  */
+
+import { getOwn } from "@bulkhead/core/fleet";
 import { type Grant, grantOfGroups, groupsIn, hasGroupsOverage, type Provider } from "@bulkhead/core/people";
 import { grantColumns } from "@bulkhead/db";
 import { type AuthContext, betterAuth } from "better-auth";
@@ -134,7 +136,7 @@ export async function providerClient(
 /** Only a label: the account is found by `sub`. Entra ID sends no `email` for an account without a mailbox. */
 function emailIn(claims: JWTPayload): string {
   const email = ["email", "preferred_username", "upn"]
-    .map((name) => lineOf(claims[name]).toLowerCase())
+    .map((name) => lineOf(getOwn(claims, name)).toLowerCase())
     .find((value) => value.includes("@"));
   if (email !== undefined) return email;
   throw new ProviderProblem(
