@@ -279,7 +279,7 @@ export class WlbsHost {
     // keepalived is taking over, and a hook must not stop the server that it needs.
     if (this.#isOnTrial && (status?.state === "draining" || status?.state === "stopped"))
       this.#hooks.forget();
-    else if (status) this.#hooks.observe(status);
+    else if (status) this.#hooks.observe(status, (rule) => this.#probes.failing(rule));
     this.#context.onStatus();
   }
 

@@ -68,11 +68,11 @@ describe("whole files", () => {
               ports: 0-65535
               mode: single
               probes:
-                - { process: { name: haproxy, periodMs: 2000, rise: 1, fall: 1 } }
-                - { script: { command: /usr/local/bin/check-site, args: [--page, front door], user: proxy, timeoutMs: 500 } }
+                - { process: { name: haproxy, hookState: standby, periodMs: 2000, rise: 1, fall: 1 } }
+                - { script: { command: /usr/local/bin/check-site, args: [--page, front door], user: proxy, hookState: standby, timeoutMs: 500 } }
               hooks:
                 - { when: serving, command: /usr/local/bin/announce, args: [master], user: root }
-                - { command: /usr/local/bin/log-state, args: [INSTANCE, SHOP], user: proxy, keepalivedArgs: true }
+                - { command: /usr/local/bin/log-state, args: [INSTANCE, SHOP], user: proxy, keepalivedArgs: true, waitForDrain: false }
       "
     `);
   });
@@ -122,6 +122,7 @@ describe("whole files", () => {
         "keepalived.conf:46: This virtual IP is left out. It is a link-local address, which is valid on only one link.",
         "keepalived.conf:61: Clients of 10.20.0.101 port 25 would no longer be forwarded to the real servers. Bulkhead has no dispatcher, so NAT is out of scope. Keep keepalived, run a proxy such as HAProxy on the hosts, or make the real servers the hosts.",
         "keepalived.conf:59: Clients of 172.16.0.1 would lose service at the switch, because a cluster uses only one interface. For a router or firewall, stay with keepalived.",
+        "keepalived.conf:27: A host now becomes BACKUP about 3 s after another became MASTER, and skips BACKUP if it serves right after a start or a fault. Check that your scripts don't depend on keepalived's order. The priority argument is now 254 on the first host, 253 on the second, and so on.",
         "keepalived.conf:37: This check is left out. A probe cannot follow a track file or BFD, unless you write a script for it.",
         "keepalived.conf:1: keepalived removes its static_ipaddress when it stops, and Bulkhead does not add them. Set them up another way before the switch.",
         "keepalived.conf:36: keepalived removes its virtual_routes when it stops, and Bulkhead does not add them. Set them up another way before the switch.",
@@ -402,6 +403,18 @@ describe("VRRP", () => {
     const result = run(pairOf(follow("10.20.0.2"), follow("10.20.0.1")));
     expect(ruleOf(result).hooks).toEqual([{ when: "serving", command: "/bin/lead", user: "root" }]);
     expect(result.warnings).toEqual([expect.stringMatching(/^a.conf:3: .* differs between the hosts/)]);
+  });
+
+  it.each([
+    ["weight -60", "standby"],
+    ["weight 0", undefined],
+  ])("runs notify_backup after a failed check only if keepalived did: %s", (weight, hookState) => {
+    const result = run(
+      checked('"pidof nginx"', weight).replace("interface", "notify_backup /bin/follow\ninterface"),
+    );
+    expect(ruleOf(result).probe.process.hookState).toBe(hookState);
+    expect(ruleOf(result).hooks).toMatchObject([{ when: "standby", waitForDrain: false }]);
+    expect(errorsOf(result)).toEqual([]);
   });
 
   it("imports nothing if a script moves the address", () => {

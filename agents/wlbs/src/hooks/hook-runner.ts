@@ -15,6 +15,7 @@ import {
   noHookProgress,
   overlaps,
   type PortRule,
+  type Probe,
   type ServingState,
   trackState,
   type WlbsPolicy,
@@ -87,14 +88,19 @@ export class HookRunner {
     return this.#rules.length > 0;
   }
 
-  observe(status: WlbsStatus): void {
+  observe(status: WlbsStatus, failingProbesOf: (rule: string) => Probe[]): void {
     if (this.#isLeaving) return;
     const now = this.#context.clock.monotonicMs();
     const viewOf = (name?: string) => status.rules.find((view) => view.name === name);
     for (const each of this.#rules) {
       const { rule, policy, progress } = each;
       const view = viewOf(rule.name) ?? viewOf(each.formerName);
-      if (view) each.progress = trackState(progress, { policy, rule, status, view }, now);
+      if (view)
+        each.progress = trackState(
+          progress,
+          { policy, rule, status, view, failingProbes: failingProbesOf(view.name) },
+          now,
+        );
       else if (this.#isRemoved(each)) each.progress = enterState(progress, "stopped", rule.hooks ?? []);
       this.#startNext(each);
     }

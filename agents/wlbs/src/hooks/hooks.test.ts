@@ -120,6 +120,41 @@ test("not-serving waits for a drain, and runs once", async () => {
   expect(ran(first)).toEqual([]);
 });
 
+test.each([
+  [["standby"], "standby"],
+  [["standby", "failed"], "failed"],
+] as const)("probes that fail with the hook states %j make a host %s", async (states, expected) => {
+  using cluster = new TestCluster();
+  const [own = probe, ...moreProbes] = states.map((hookState) => ({ ...probe, hookState }));
+  const [first, second] = await settledPair(
+    cluster,
+    policyWith({ probe: own, ...(moreProbes.length > 0 && { moreProbes }) }),
+  );
+  first.kernel.open = [connectionTo(80)];
+  first.service.outcome = failing;
+  await cluster.pass(settle);
+  expect([ran(first), ran(second)]).toEqual([[expected], ["serving"]]);
+});
+
+test.each(["standby", "not-serving", "changed"] as const)(
+  "a %s hook that does not wait for a drain runs once at a failback",
+  async (when) => {
+    using cluster = new TestCluster();
+    const [first, second] = await pair(cluster, policyWith({ hooks: [hook({ when, waitForDrain: false })] }));
+    await first.module.command("wlbs.stop", {});
+    await cluster.pass(settle);
+    ran(second);
+    second.kernel.open = [connectionTo(80)];
+    await first.module.command("wlbs.start", {});
+    await cluster.pass(settle);
+    expect(second.status().drainingCount).toBeGreaterThan(0);
+    expect(ran(second)).toEqual(["standby"]);
+    second.kernel.open = [];
+    await cluster.pass(2 * settle);
+    expect(ran(second)).toEqual([]);
+  },
+);
+
 test("a host that cannot join has failed", async () => {
   using cluster = new TestCluster();
   const [first, second] = await settledPair(cluster);

@@ -122,6 +122,12 @@ export class ProbeRunner {
     return [...this.#reported].map(([rule, verdict]) => ({ rule, ...verdict }));
   }
 
+  failing(rule: string): Probe[] {
+    return (this.#running.get(rule) ?? []).flatMap(({ probe, state }) =>
+      state.health === "failing" ? probe : [],
+    );
+  }
+
   /** The rules whose probes have no verdict yet. */
   pending(): string[] {
     return this.#rules

@@ -33,6 +33,15 @@ export const hookFields = [
     fallback: false,
     isRequired: false,
   },
+  {
+    name: "waitForDrain",
+    title: "Wait for a drain",
+    help: "If off, this hook treats draining as standby, so it runs while the host still has open connections.",
+    kind: "flag",
+    fallback: true,
+    isRequired: false,
+    later: "hooks that do not wait for a drain",
+  },
 ] as const satisfies readonly Field[];
 
 export type Hook = IntentOf<typeof hookFields>;

@@ -76,6 +76,16 @@ export const probeFields = [
     usual: ({ periodMs }: { periodMs: number }): number => Math.min(1000, periodMs),
     defaultText: "1000, or the period if that is shorter",
   },
+  {
+    name: "hookState",
+    title: "State for hooks",
+    help: "The state that hooks see after the host has lost its clients to this probe. If several probes fail, failed wins.",
+    kind: "choice",
+    choices: ["failed", "standby"],
+    fallback: "failed",
+    isRequired: false,
+    later: "a probe's state for hooks",
+  },
 ] as const satisfies readonly Field[];
 
 const port = {

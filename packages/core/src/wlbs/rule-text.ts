@@ -2,14 +2,16 @@
 import type { Hook } from "./hook-fields.ts";
 import type { Probe } from "./types.ts";
 
-export function probeText({ check, periodMs, timeoutMs, rise, fall, whenAllFail }: Probe): string {
+export function probeText({ check, periodMs, timeoutMs, rise, fall, whenAllFail, hookState }: Probe): string {
   const timing = `every ${periodMs} ms within ${timeoutMs} ms, up after ${rise}, down after ${fall}`;
-  return `${checkText(check)} ${timing}, ${whenAllFail === "serve" ? "serves" : "stops"} when all fail`;
+  const hooks = hookState ? `, ${hookState} for hooks` : "";
+  return `${checkText(check)} ${timing}, ${whenAllFail === "serve" ? "serves" : "stops"} when all fail${hooks}`;
 }
 
 export function hookText(hook: Hook): string {
   const keepalived = hook.keepalivedArgs ? " with keepalived's arguments" : "";
-  return `${programText(hook)}${keepalived} when ${hook.when}, within ${hook.timeoutS} s`;
+  const drain = hook.waitForDrain === false ? ", without waiting for a drain" : "";
+  return `${programText(hook)}${keepalived} when ${hook.when}, within ${hook.timeoutS} s${drain}`;
 }
 
 /** Names a probe in messages. It leaves out arguments and queries, which may hold secrets. */

@@ -12,21 +12,34 @@ export const hooksMax = 16;
 
 const afterConnections = "once the host's open connections have closed";
 
+const backupTiming =
+  "A host now becomes BACKUP about 3 s after another became MASTER, and skips BACKUP if it serves right after a start or a fault. Check that your scripts don't depend on keepalived's order.";
+const priorityArgument = "The priority argument is now 254 on the first host, 253 on the second, and so on.";
+
 /** In the order in which keepalived runs them. */
 const events: readonly [keyword: string, when: string | undefined, timing: string][] = [
   ["notify_master", "serving", "when the host starts serving"],
-  ["notify_backup", "standby", `when another host serves, ${afterConnections}`],
-  ["notify_fault", "failed", "when a probe fails"],
+  ["notify_backup", "standby", "when another host serves"],
+  ["notify_fault", "failed", "when the link or a check without a weight fails"],
   ["notify_stop", "stopped", `when the host is stopped, ${afterConnections}`],
   ["notify", undefined, "on every change, with keepalived's arguments"],
 ];
 
+export function hasNotifyScripts({ instances }: Unit): boolean {
+  return blocksOf(instances).some((block) => findLast(block, ...events.map(([keyword]) => keyword)));
+}
+
 export function notifyHooks(unit: Unit, report: Report): Written[] {
-  return mergeHosts(
+  const { kept, values } = mergeHosts(
     byHost(unit).map((instances) => hooksOf(instances, report)),
     hooksMax,
     report,
-  ).values;
+  );
+  for (const { statement } of kept) {
+    if (statement.keyword === "notify_backup") report.warn(statement, backupTiming);
+    if (statement.keyword === "notify") report.warn(statement, `${backupTiming} ${priorityArgument}`);
+  }
+  return values;
 }
 
 function hooksOf(instances: readonly Instance[], report: Report): Candidate<Written>[] {
@@ -54,10 +67,16 @@ function hooksOf(instances: readonly Instance[], report: Report): Candidate<Writ
         statement,
         `A hook. It runs as ${userText(command, options)} ${timing}, and is killed after 30 s (timeoutS).`,
       );
+      const runsAsBackup = when === "standby" || when === undefined;
       return {
         key: `${keyword} ${instance ? (instance.vips[0]?.address ?? nameOf(block)) : "group"}`,
         action: [command.command, command.args?.slice(0, command.args.length - appended.length)],
-        value: { when, ...command, keepalivedArgs: when ? undefined : true },
+        value: {
+          when,
+          ...command,
+          keepalivedArgs: when ? undefined : true,
+          waitForDrain: runsAsBackup ? false : undefined,
+        },
         statement,
       };
     }),

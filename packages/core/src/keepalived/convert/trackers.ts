@@ -9,6 +9,7 @@ import {
   settingOf,
 } from "../parser/statements.ts";
 import { readScript } from "./commands.ts";
+import { hasNotifyScripts } from "./hooks.ts";
 import { accountOf, type HostConfig } from "./host-configs.ts";
 import { blocksOf, byHost, type Instance, type Unit } from "./instances.ts";
 import { serverProbes } from "./lvs-checks.ts";
@@ -54,9 +55,20 @@ export function trackerProbes(unit: Unit, report: Report): { fields: Written; de
         "If it fails on all hosts, one keeps serving, because other checks of the rule have a weight.",
       );
   return {
-    fields: probeFields(values, isStrict ? "stop" : "serve"),
+    fields: probeFields(
+      hasNotifyScripts(unit) ? values.map((probe) => withHookState(probe, kept)) : values,
+      isStrict ? "stop" : "serve",
+    ),
     definitions: kept.flatMap(({ definition }) => definition ?? []),
   };
+}
+
+/** A failed check with a weight only lowers keepalived's priority, so its scripts see BACKUP instead of FAULT. */
+function withHookState(probe: Probe, trackers: readonly Tracker[]): Probe {
+  const isWeighted = trackers.every(
+    ({ value, weight }) => weight !== 0 || JSON.stringify(value) !== JSON.stringify(probe),
+  );
+  return isWeighted ? { ...probe, fields: { ...probe.fields, hookState: "standby" } } : probe;
 }
 
 function trackersOf(instances: readonly Instance[], report: Report): Tracker[] {

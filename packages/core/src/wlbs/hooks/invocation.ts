@@ -2,7 +2,7 @@
 import type { Hook } from "../hook-fields.ts";
 import { addressesOf } from "../rule-traffic.ts";
 import type { PortRule, WlbsPolicy } from "../types.ts";
-import type { ServingState } from "./serving-state.ts";
+import { type ServingState, stateFor } from "./serving-state.ts";
 
 export interface HookRun {
   command: string;
@@ -43,7 +43,7 @@ export function hookRunOf(hook: Hook, { policy, rule, node, state }: Occasion): 
       BULKHEAD_CLUSTER: policy.cluster,
       BULKHEAD_NODE: node,
       BULKHEAD_RULE: rule.name,
-      BULKHEAD_STATE: state,
+      BULKHEAD_STATE: stateFor(hook, state),
       BULKHEAD_VIPS: addressesOf(policy, rule).join(" "),
     },
   };

@@ -5,7 +5,13 @@
 import { canonicalJson } from "../../fleet/index.ts";
 import type { Hook } from "../hook-fields.ts";
 import { digestText } from "../table/digest.ts";
-import { type RuleObservation, runsIn, type ServingState, servingStateOf } from "./serving-state.ts";
+import {
+  type RuleObservation,
+  runsIn,
+  type ServingState,
+  servingStateOf,
+  stateFor,
+} from "./serving-state.ts";
 
 export interface HookProgress {
   /** Null until the first state since boot. */
@@ -57,7 +63,11 @@ export function enterState(
   if (state === progress.state) return progress;
   // A host that never started has nothing to undo, and another program may be serving there.
   if (progress.state === null && state === "stopped") return { ...progress, state, done: hooks.map(hookKey) };
-  const spanning = hooks.filter((hook) => hook.when === "not-serving" && runsIn(hook, state)).map(hookKey);
+  const isUnchangedFor = (hook: Hook): boolean =>
+    hook.when === "not-serving"
+      ? runsIn(hook, state)
+      : progress.state !== null && stateFor(hook, progress.state) === stateFor(hook, state);
+  const spanning = hooks.filter(isUnchangedFor).map(hookKey);
   return { ...progress, state, done: progress.done.filter((key) => spanning.includes(key)) };
 }
 

@@ -1,7 +1,7 @@
 /** A host's state for one port rule, as hooks see it. */
 import type { Hook } from "../hook-fields.ts";
 import { probesOf } from "../probe/rule-probes.ts";
-import type { PortRule, RuleView, WlbsPolicy, WlbsStatus } from "../types.ts";
+import type { PortRule, Probe, RuleView, WlbsPolicy, WlbsStatus } from "../types.ts";
 
 export const servingStates = ["serving", "draining", "standby", "failed", "stopped"] as const;
 export type ServingState = (typeof servingStates)[number];
@@ -14,6 +14,7 @@ export interface RuleObservation {
     "state" | "hostId" | "members" | "history" | "joinedAt" | "leaseAlive" | "isCountUnknown"
   >;
   view: RuleView;
+  failingProbes: readonly Probe[];
 }
 
 /** Covers a convergence, a handshake in progress, and the next count of connections. */
@@ -24,7 +25,7 @@ const settleMs = 2_500;
  * change, and a hook that stopped its server then would cause an outage.
  */
 export function servingStateOf(seen: RuleObservation): { state: ServingState; afterMs: number } {
-  const { policy, rule, status, view } = seen;
+  const { policy, rule, status, view, failingProbes } = seen;
   if (status.state === "stopped" || status.state === "suspended" || view.state === "disabled")
     return { state: "stopped", afterMs: 0 };
   if (view.ownedCount > 0 && status.leaseAlive) return { state: "serving", afterMs: 0 };
@@ -33,7 +34,11 @@ export function servingStateOf(seen: RuleObservation): { state: ServingState; af
       state: "failed",
       afterMs: settleMs + 2 * policy.heartbeat.periodMs * policy.heartbeat.tolerance,
     };
-  if (view.health === "failing") return { state: "failed", afterMs: settleMs };
+  if (view.health === "failing") {
+    const isStandby =
+      failingProbes.length > 0 && failingProbes.every(({ hookState }) => hookState === "standby");
+    return { state: isStandby ? "standby" : "failed", afterMs: settleMs };
+  }
   const firstProbeMs = view.health === "unknown" ? probesOf(rule).map(({ timeoutMs }) => timeoutMs) : [];
   const afterMs = settleMs + Math.max(0, ...firstProbeMs);
   const hasClients = view.openConnections > 0 || view.keptClients !== undefined || status.isCountUnknown;
@@ -41,7 +46,14 @@ export function servingStateOf(seen: RuleObservation): { state: ServingState; af
   return { state: status.state === "draining" || view.state === "draining" ? "stopped" : "standby", afterMs };
 }
 
-export function runsIn({ when, keepalivedArgs }: Hook, state: ServingState): boolean {
+/** The host's state as this hook sees it. */
+export function stateFor({ when, waitForDrain }: Hook, state: ServingState): ServingState {
+  return state === "draining" && waitForDrain === false && when !== "draining" ? "standby" : state;
+}
+
+export function runsIn(hook: Hook, hostState: ServingState): boolean {
+  const { when, keepalivedArgs } = hook;
+  const state = stateFor(hook, hostState);
   // keepalived has no such state.
   if (when === "changed") return !(keepalivedArgs && state === "draining");
   return when === "not-serving" ? state !== "serving" && state !== "draining" : when === state;
