@@ -27,6 +27,8 @@ export interface ProbeTarget {
   rule: string;
   dedicatedIp: string;
   vip: string;
+  /** Set if a connection from the virtual IP may be forwarded to another host. */
+  isVipForwarded?: true;
   timeoutMs: number;
 }
 

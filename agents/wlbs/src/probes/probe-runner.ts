@@ -6,6 +6,7 @@
 import { type ExpiringCertificate, errorText, isSameJson } from "@bulkhead/core/fleet";
 import {
   checkName,
+  forwardsLocal,
   hasPort,
   initialProbeState,
   isProbed,
@@ -71,9 +72,10 @@ export class ProbeRunner {
 
   /** Replaces the rules. Unchanged probes keep running, and so do those of removed rules, until `dropRemoved`. */
   use(rules: readonly PortRule[], at: { dedicatedIp: string; vip: string }): void {
+    const place = { ...at, ...(rules.some(forwardsLocal) && { isVipForwarded: true as const }) };
     const changes = rules.map((rule) => {
       const unused = new Set(this.#running.get(rule.name));
-      const probes = configsOf(rule, at).map((config) => {
+      const probes = configsOf(rule, place).map((config) => {
         const same = [...unused].find(({ probe, target }) => isSameJson({ probe, target }, config));
         if (same) unused.delete(same);
         return same ?? { ...config, ...this.#trustOf(rule, config) };
@@ -229,8 +231,8 @@ function keyOf({ probe, target }: ProbeConfig): string {
   return JSON.stringify([probe.check, probe.timeoutMs, target.dedicatedIp, target.vip]);
 }
 
-function configsOf(rule: PortRule, at: { dedicatedIp: string; vip: string }): ProbeConfig[] {
-  const place = { rule: rule.name, dedicatedIp: at.dedicatedIp, vip: rule.vip ?? at.vip };
+function configsOf(rule: PortRule, at: Omit<ProbeTarget, "rule" | "timeoutMs">): ProbeConfig[] {
+  const place = { ...at, rule: rule.name, vip: rule.vip ?? at.vip };
   return isProbed(rule)
     ? probesOf(rule).map((probe) => ({ probe, target: { ...place, timeoutMs: probe.timeoutMs } }))
     : [];

@@ -1,6 +1,6 @@
 /**
  * Runs one health check against this host's service, on the dedicated IP. If the connection is refused, the service may
- * listen only on the virtual IP, so the check retries there, using it as the source address to stay on this host.
+ * listen only on the virtual IP, so the check retries there, using it or loopback as the source address to stay on this host.
  */
 import { networkInterfaces } from "node:os";
 import type { ProbeCheck } from "@bulkhead/core/wlbs";
@@ -18,7 +18,9 @@ export async function runCheck(check: ProbeCheck, target: ProbeTarget): Promise<
   const { dedicatedIp, vip, timeoutMs } = target;
   const outcome = await checkAt({ address: dedicatedIp, port: check.port, timeoutMs }, check);
   if (!outcome.refused || isAbsentIpv6(vip)) return outcome;
-  const onVip = await checkAt({ address: vip, port: check.port, timeoutMs, localAddress: vip }, check);
+  const loopback = vip.includes(":") ? "::1" : "127.0.0.1";
+  const localAddress = target.isVipForwarded ? loopback : vip;
+  const onVip = await checkAt({ address: vip, port: check.port, timeoutMs, localAddress }, check);
   // The virtual IP is absent while the host is stopped, so the first failure is more informative.
   return onVip.ok ? onVip : outcome;
 }

@@ -30,7 +30,7 @@ export { hangMessage, step } from "./machine/step.ts";
 export { isMissedByPeers } from "./missed-by-peers.ts";
 export * from "./mode-requirements.ts";
 export * from "./on-demand.ts";
-export { isProbed } from "./policy.ts";
+export { forwardsLocal, isProbed } from "./policy.ts";
 export * from "./probe/rule-probes.ts";
 export {
   initialProbeState,

@@ -50,7 +50,20 @@ export function isSticky(rule: Pick<PortRule, "mode" | "affinity" | "affinityTim
 /** The rule fields that are passed to the kernel unchanged. */
 export function planeRuleBase(rule: PortRule): Omit<PlaneRule, "table" | "sticky"> {
   const { name, vip, protocol, affinity, sources } = rule;
-  return { name, vip, ...portsOf(rule), protocol, affinity, ...(sources && { sources }) };
+  return {
+    name,
+    vip,
+    ...portsOf(rule),
+    protocol,
+    affinity,
+    ...(sources && { sources }),
+    ...(forwardsLocal(rule) && { forwardLocal: true }),
+  };
+}
+
+/** Whether a standby sends its own programs' connections to the serving host. */
+export function forwardsLocal({ mode, forwardLocal }: PortRule): boolean {
+  return mode === "single" && forwardLocal === true;
 }
 
 /** Whether a probe runs for the rule. */

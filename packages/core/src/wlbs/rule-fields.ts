@@ -102,6 +102,15 @@ export const ruleFields = [
     later: true,
   },
   {
+    name: "forwardLocal",
+    title: "Forward local clients",
+    help: "In single mode, a program on a standby host that connects to the virtual IP reaches the serving host. If off, it reaches its own host.",
+    kind: "flag",
+    fallback: false,
+    isRequired: false,
+    later: "forwarding of local clients",
+  },
+  {
     name: "sources",
     title: "Allowed sources",
     help: "Only clients in these networks can reach the rule's ports. Packets from other clients are dropped, even on open connections.",

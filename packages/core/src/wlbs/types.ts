@@ -36,6 +36,8 @@ export interface PlaneRule extends RulePorts {
   affinity: Affinity;
   /** The networks whose packets are accepted, as CIDR strings. Absent if all are. */
   sources?: string[];
+  /** See `forwardsLocal`. */
+  forwardLocal?: true;
   /** An index into `DataPlane.tables`. Null if the rule is blocked, which drops all its packets, even on open connections. */
   table: number | null;
   /**
@@ -82,6 +84,8 @@ export interface DataPlane {
   isFront: boolean;
   /** Direct mode: MAC of every member, by host ID. */
   peers: { hostId: number; mac: string }[];
+  /** The dedicated IPs of the other hosts. Present only if a rule has `forwardLocal`. */
+  peerAddresses?: string[];
   /** The heartbeat group and port. Probe frames to the cluster MAC use the next port (see `probePort`). */
   heartbeatGroup: string;
   heartbeatPort: number;

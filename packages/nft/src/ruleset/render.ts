@@ -9,6 +9,7 @@ import { digest, type RenderContext } from "./context.ts";
 import { declarePeers } from "./direct.ts";
 import type { HostFacts } from "./facts.ts";
 import { renderIngress } from "./ingress.ts";
+import { renderLocalClients } from "./local-clients.ts";
 import { renderNeighbors } from "./neighbors.ts";
 import { renderLease, renderRenewals } from "./renewals.ts";
 import { renderRouting } from "./routing.ts";
@@ -46,6 +47,7 @@ export function renderRuleset(plane: DataPlane, facts: HostFacts, presence: read
   renderIngress(context);
   renderNeighbors(context);
   renderRouting(context);
+  renderLocalClients(context);
   const notes = presence.map((note, index) => `${index + 1} comment "${note}"`);
   context.netdev.set({ kind: "set", name: presenceSet, spec: "{ type mark; }", elements: notes });
   return signed([context.arp, context.inet, context.netdev].map((builder) => builder.build()));

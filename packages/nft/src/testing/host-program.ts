@@ -165,9 +165,9 @@ serveCommands({
       socket.on("error", (error: NodeJS.ErrnoException) => end(error.code ?? error.message));
       socket.bind(0, vip, () => socket.connect(9, address, () => socket.send("x")));
     }),
-  dial: (address: string, port: number) =>
+  dial: (host: string, port: number, localAddress?: string) =>
     new Promise((resolve) => {
-      const socket = net.connect(port, address);
+      const socket = net.connect({ host, port, ...(localAddress && { localAddress }) });
       socket.once("data", (data) => (socket.destroy(), resolve(data.toString().trim())));
       socket.once("error", (error) => resolve(error.message));
     }),

@@ -48,6 +48,11 @@ export class Machine {
     return `fd09::${this.number.toString(16)}`;
   }
 
+  /** The same machine, for a second program. The caller must kill it. */
+  twin(): Machine {
+    return new Machine(this.name, this.number, this.#namespace);
+  }
+
   /** Runs a shell command in the namespace and returns its output. */
   sh(command: string): string {
     const args = ["netns", "exec", this.#namespace, "sh", "-c", command];

@@ -103,6 +103,7 @@ const modeOf: Readonly<Record<string, string>> = {
   affinity: "multiple",
   affinityTimeoutMin: "multiple",
   failback: "single",
+  forwardLocal: "single",
 };
 
 export function appliesInMode({ name }: Field, mode: unknown): boolean {

@@ -170,6 +170,7 @@ export function checkIgnored(intent: Intent): Refusal[] {
       ...(rule.weights !== null && rule.mode !== "multiple" ? ["weights"] : []),
       ...(rule.priorities !== null && rule.mode !== "single" ? ["priorities"] : []),
       ...(rule.failback === false && rule.mode !== "single" ? ["failback"] : []),
+      ...(rule.forwardLocal && rule.mode !== "single" ? ["forwardLocal"] : []),
       ...(rule.probe !== null && rule.mode === "disabled" ? ["probe"] : []),
       ...(rule.probes && rule.mode === "disabled" ? ["probes"] : []),
       ...(rule.hooks && rule.mode === "disabled" ? ["hooks"] : []),
@@ -177,7 +178,7 @@ export function checkIgnored(intent: Intent): Refusal[] {
       warning("B-ignored", objectsOf(at), {
         message: `Rule ${at.name} of ${at.cluster} has ${field}, which ${rule.mode} mode ignores`,
         reason:
-          "Weights apply only in multiple mode, and priorities and failback only in single mode. A disabled rule has no service to probe.",
+          "Weights apply only in multiple mode, and priorities, failback and forwardLocal only in single mode. A disabled rule has no service to probe.",
         cure: `Remove ${field} from ${at.name}, or correct its mode.`,
       }),
     ),

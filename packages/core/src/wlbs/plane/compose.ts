@@ -2,7 +2,7 @@
 
 import { inSubnet, isIpv4 } from "../../fleet/index.ts";
 import { hasUnicastHeartbeats } from "../fields.ts";
-import { isSticky, keepsSessions, planeRuleBase } from "../policy.ts";
+import { forwardsLocal, isSticky, keepsSessions, planeRuleBase } from "../policy.ts";
 import { interfaceName, timing, type WlbsState } from "../state/state.ts";
 import type { OwnerTable } from "../table/distribution.ts";
 import { ALL_FOREIGN, type Marks } from "../table/marks.ts";
@@ -117,7 +117,7 @@ export function extrasOf(s: WlbsState): string {
     .join("");
   // Keep a lost host's entries until it is forgotten, to avoid an extra install during a takeover.
   const drains = isFront(s) ? [...s.notices.drains].map(([key, { whole }]) => [key, whole?.version]) : [];
-  const peers = isFront(s) ? peersOf(s) : [];
+  const peers = isFront(s) || s.policies.active?.policy.rules.some(forwardsLocal) ? peersOf(s) : [];
   const place = [interfaceName(s), s.seen.link?.index, s.seen.link?.filteredPorts];
   const answers = [answersEcho(s), s.intent.isQuiet, s.intent.announcement];
   return JSON.stringify([place, answers, peers, keeping, s.notices.elsewhere.version, drains]);
@@ -160,6 +160,11 @@ export function planeOf(
     answersEcho: answersEcho(s),
     isFront: isFront(s),
     peers: peersOf(s),
+    ...(active.rules.some(forwardsLocal) && {
+      peerAddresses: active.hosts
+        .filter(({ hostId }) => hostId !== me.hostId)
+        .map((host) => host.dedicatedIp),
+    }),
     heartbeatGroup: active.heartbeatGroup,
     heartbeatPort: active.heartbeatPort,
     ...(hasUnicastHeartbeats(active) && { hasUnicastHeartbeats: true }),
