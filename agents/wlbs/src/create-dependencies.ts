@@ -5,11 +5,13 @@ import type { WlbsDependencies } from "./dependencies.ts";
 import { DriverThread } from "./driver/driver-thread.ts";
 import { startMetricsServer } from "./metrics/metrics-server.ts";
 import { runCheck } from "./probes/run-check.ts";
+import { runUnconfined } from "./probes/unconfined-check.ts";
 import { raiseThreadPriority } from "./process-priority.ts";
 
 /** `program` is the entry point of the driver's thread. */
 export function createDependencies(program: URL): WlbsDependencies {
   const connections = new ConnectionReader();
+  const hookLauncher = createHookLauncher();
   return {
     createDriver({ context: { node, clock, log }, ...inputs }, listener) {
       const onThread = (tid: number): void => void raiseThreadPriority(tid, { run: runCommand, log });
@@ -19,8 +21,11 @@ export function createDependencies(program: URL): WlbsDependencies {
     readListeners,
     readUnaccepted,
     readForwardedPorts,
-    runCheck,
-    hookLauncher: createHookLauncher(),
+    runCheck: (check, target) =>
+      check.kind === "script" && check.sandbox === false
+        ? runUnconfined(hookLauncher, check, target)
+        : runCheck(check, target),
+    hookLauncher,
     startMetricsServer,
   };
 }

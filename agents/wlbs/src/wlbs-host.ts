@@ -66,6 +66,8 @@ export class WlbsHost {
   #lastDesired: DesiredState | null = null;
   /** Set during a switch from or to keepalived: a restart returns to the state from before it. */
   #isOnTrial = false;
+  /** Set while keepalived is exiting. */
+  #areHooksHeld = false;
 
   constructor(context: ModuleContext, dependencies: WlbsDependencies) {
     const { clock, log } = context;
@@ -201,6 +203,12 @@ export class WlbsHost {
   /** This host's part of a switch from or to keepalived. Returns a message for `conflict`, if there is one. */
   async #trial(action: string | undefined): Promise<string> {
     if (action === "conflict") return this.#driverStatus?.machine.findings.find(isConflict)?.text ?? "";
+    if (action === "hold-hooks" || action === "run-hooks") {
+      this.#areHooksHeld = action === "hold-hooks";
+      this.#onChange();
+      return "";
+    }
+    if (action === "end") this.#areHooksHeld = false;
     // The hooks of the final state run again, because a notify script of keepalived may have run after them.
     if (action === "end" && this.#isOnTrial) this.#hooks.forget();
     if (action === "begin" || action === "end") this.#isOnTrial = action === "begin";
@@ -279,7 +287,7 @@ export class WlbsHost {
     // keepalived is taking over, and a hook must not stop the server that it needs.
     if (this.#isOnTrial && (status?.state === "draining" || status?.state === "stopped"))
       this.#hooks.forget();
-    else if (status) this.#hooks.observe(status, (rule) => this.#probes.failing(rule));
+    else if (status && !this.#areHooksHeld) this.#hooks.observe(status, (rule) => this.#probes.failing(rule));
     this.#context.onStatus();
   }
 

@@ -11,6 +11,8 @@ const [master, backup] = ["web-1", "web-2"];
 const both = [master, backup];
 const stopFile = "/tmp/stop-probing";
 
+const checkFile = "/etc/keepalived/check.sh";
+
 const config = (node: string, more = ""): string => `global_defs {
   script_user root
 }
@@ -54,6 +56,21 @@ async function runKeepalived(more = ""): Promise<void> {
       `mkdir -p /etc/keepalived; cat >/etc/keepalived/keepalived.conf <<'END'\n${config(node, more)}END\nsystemctl enable keepalived; systemctl restart keepalived`,
     );
   await reach(keepalivedServes);
+}
+
+const answerTo = (node: string, address = vip): Promise<string> =>
+  sh(node, `curl -s -m 5 http://${address}/whoami || true`);
+
+/** With nopreempt, the keepalived that starts first stays master. */
+async function restartInOrder(configOf: (node: string) => string): Promise<void> {
+  await onBoth("systemctl stop keepalived");
+  for (const node of both) {
+    await sh(
+      node,
+      `cat >/etc/keepalived/keepalived.conf <<'END'\n${configOf(node)}END\nsystemctl enable --now keepalived`,
+    );
+    await reach(node === master ? ["active enabled 24", expect.any(String)] : keepalivedServes);
+  }
 }
 
 /** Waits until both agents are connected, and the controller knows what keepalived does. */
@@ -152,7 +169,7 @@ describe.skipIf(!tiers.includes("front") || process.getuid?.() !== 0)(
     }, 400_000);
     afterAll(async () => {
       await onBoth(
-        "ip link set mgmt0 up; systemctl disable --now keepalived; rm -f /etc/keepalived/keepalived.conf; systemctl start nginx",
+        "ip link set mgmt0 up; systemctl disable --now keepalived; rm -f /etc/keepalived/keepalived.conf /etc/keepalived/check.sh; systemctl start nginx",
       );
       await rm(directory, { recursive: true });
       await applyEdited(() => fleetFile);
@@ -234,6 +251,66 @@ describe.skipIf(!tiers.includes("front") || process.getuid?.() !== 0)(
         .toEqual(["converged", "converged"]);
       await expectCommand(0, /keepalived now has/, "wlbs", "switch-back", "web", "--yes");
       await reach(keepalivedServes);
+    });
+
+    /** Imports and deploys the files that keepalived is running with. */
+    async function importAgain(): Promise<void> {
+      for (const node of both)
+        await writeFile(join(directory, node), await sh(node, "cat /etc/keepalived/keepalived.conf"));
+      const files = both.map((node) => `${node}=${join(directory, node)}`);
+      const file = join(directory, "fleet.yaml");
+      await rm(file, { force: true });
+      await expectCommand(0, /./, "import", "keepalived", ...files, "--name", "web", "-o", file);
+      await expectCommand(0, /./, "apply", "-f", file, "--only", "web", "--yes");
+    }
+
+    it("keeps the master, its job and its privileged check with nopreempt", async () => {
+      // A raw socket, as ping needs one, and a file that the agent's sandbox cannot write.
+      const check = `#!/bin/sh -e\nperl -e 'socket(S, 2, 3, 1) or die'\ndate >/run/checked\ntest ! -e /run/give-up || systemctl stop keepalived\npidof nginx`;
+      const scripts =
+        'notify_master "/usr/bin/touch /run/job /run/was-master"\nnotify_fault "/usr/bin/rm -f /run/job"\nnotify_stop "/usr/bin/rm -f /run/job"';
+      await onBoth(`cat >${checkFile} <<'END'\n${check}\nEND\nchmod 755 ${checkFile}`);
+      await restartInOrder((node) =>
+        config(node, `nopreempt\n${scripts}`)
+          .replace("/usr/bin/killall -0 nginx", checkFile)
+          .replace("interval 1", "interval 3"),
+      );
+      await importAgain();
+      await untilReported(["master", "backup"]);
+      await expectCommand(
+        0,
+        /Line 4 of \S+check.sh stops or starts keepalived.*web now has/s,
+        "wlbs",
+        "switch",
+        "web",
+        "--yes",
+      );
+      expect([await answerTo("client"), await answerTo(backup)]).toEqual([master, master]);
+      const have = (file: string): Promise<string[]> => onBoth(`test -e ${file} && echo yes || echo no`);
+      expect([await have("/run/job"), await have("/run/was-master")]).toEqual([
+        ["yes", "no"],
+        ["yes", "no"],
+      ]);
+      await sh(master, "systemctl stop nginx");
+      await expect.poll(() => have("/run/job"), { timeout: 60_000, interval: 500 }).toEqual(["no", "yes"]);
+      expect([await answerTo("client"), await answerTo(master)]).toEqual([backup, backup]);
+    });
+
+    it("leaves each address with its master if there are two", { tags: "long" }, async () => {
+      const second = vip.replace(/\d+$/, "101");
+      expect(await applyEdited((yaml) => yaml.replace(/^wlbs:\n(?: .*\n|\n)*/m, ""))).toMatchObject({
+        state: "done",
+      });
+      await onBoth("systemctl start nginx");
+      const other = (node: string): string =>
+        `vrrp_instance other {\ninterface eth0\nvirtual_router_id 78\npriority ${node === master ? 100 : 150}\nvirtual_ipaddress {\n${second}/24\n}\n}\n`;
+      await restartInOrder((node) => config(node, "nopreempt") + other(node));
+      await expect.poll(() => answerTo("client", second), { timeout: 60_000 }).toBe(backup);
+      await onBoth("sed -i 's/^virtual_router_id 78/&\\nnopreempt/' /etc/keepalived/keepalived.conf");
+      await importAgain();
+      await untilReported(["master", "master"]);
+      await expectCommand(0, /rule other back to web-2.*web now has/s, "wlbs", "switch", "web", "--yes");
+      expect([await answerTo("client"), await answerTo("client", second)]).toEqual(both);
     });
   },
 );

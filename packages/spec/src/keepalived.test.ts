@@ -67,9 +67,10 @@ describe("whole files", () => {
               # One host serves. With mode: multiple, all of them would.
               ports: 0-65535
               mode: single
+              forwardLocal: true
               probes:
                 - { process: { name: haproxy, hookState: standby, periodMs: 2000, rise: 1, fall: 1 } }
-                - { script: { command: /usr/local/bin/check-site, args: [--page, front door], user: proxy, hookState: standby, timeoutMs: 500 } }
+                - { script: { command: /usr/local/bin/check-site, args: [--page, front door], user: proxy, sandbox: false, hookState: standby, timeoutMs: 500 } }
               hooks:
                 - { when: serving, command: /usr/local/bin/announce, args: [master], user: root }
                 - { command: /usr/local/bin/log-state, args: [INSTANCE, SHOP], user: proxy, keepalivedArgs: true, waitForDrain: false }
@@ -102,7 +103,7 @@ describe("whole files", () => {
             udp-53:
               ports: 53
               protocol: udp
-              probe: { script: { command: /usr/local/bin/check-dns, args: [127.0.0.1], user: root, periodMs: 60000, timeoutMs: 60000, rise: 1, fall: 1, whenAllFail: stop } }
+              probe: { script: { command: /usr/local/bin/check-dns, args: [127.0.0.1], user: root, sandbox: false, periodMs: 60000, timeoutMs: 60000, rise: 1, fall: 1, whenAllFail: stop } }
       "
     `);
     for (const start of ["lb_algo wlc", "sorry_server"])
@@ -343,8 +344,14 @@ describe("VRRP", () => {
     const both = (first: number, second: number) =>
       instance(`priority ${first}`) + instance(`priority ${second}`, "10.20.0.101").replace("WEB", "MAIL");
     expect(clusterOf(run(pairOf(both(150, 100), both(100, 150)))).rules).toEqual({
-      web: { vip: "10.20.0.100", ports: "0-65535", mode: "single" },
-      mail: { vip: "10.20.0.101", ports: "0-65535", mode: "single", priorities: { "lb-2": 1, "lb-1": 2 } },
+      web: { vip: "10.20.0.100", ports: "0-65535", mode: "single", forwardLocal: true },
+      mail: {
+        vip: "10.20.0.101",
+        ports: "0-65535",
+        mode: "single",
+        forwardLocal: true,
+        priorities: { "lb-2": 1, "lb-1": 2 },
+      },
     });
   });
 
@@ -382,7 +389,9 @@ describe("VRRP", () => {
     ["/bin/x unquoted", { script: { command: "/bin/x", user: "root" } }],
   ])("converts the check %s", (script, probe) => {
     const result = run(checked(script));
-    expect(ruleOf(result).probe).toEqual(probe);
+    expect(ruleOf(result).probe).toEqual(
+      "script" in probe ? { script: { ...probe.script, sandbox: false } } : probe,
+    );
     expect(errorsOf(result)).toEqual([]);
   });
 

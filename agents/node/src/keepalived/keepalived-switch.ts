@@ -14,6 +14,7 @@ import {
 } from "@bulkhead/protocol";
 import { createSerialQueue, type Logger, type StateFile } from "@bulkhead/runtime";
 import { arpObstacle, whoAnswers } from "./network.ts";
+import { scriptWarnings } from "./scripts.ts";
 import { isReplaced, type SwitchRecord } from "./switch-record.ts";
 import { SwitchSteps, type SwitchSystem } from "./switch-steps.ts";
 
@@ -79,11 +80,13 @@ export class KeepalivedSwitch {
     const busy = this.#isPending
       ? "It is still busy with an earlier switch. Try again in half a minute."
       : null;
+    const deployed = policy();
     const data: KeepalivedInspection = {
       ...(keepalived && { keepalived }),
       addresses: addresses(),
       obstacle: busy ?? (nic === undefined ? null : arpObstacle(nic)),
       answers: nic === undefined ? [] : await whoAnswers(nic, vips),
+      ...(deployed && { scriptWarnings: await scriptWarnings(deployed) }),
     };
     return { code: "ok", message: "", data };
   }

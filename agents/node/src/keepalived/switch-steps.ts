@@ -49,8 +49,11 @@ export class SwitchSteps {
       );
     }
     if (isQuiet) await this.trial("quiet");
+    // keepalived runs notify_stop as it exits, which would undo the work of an earlier hook.
+    await this.trial("hold-hooks");
     await this.#command("start");
     await this.systemctl(["stop"]);
+    await this.trial("run-hooks");
     const left = this.#system.ipvsAddresses().filter((address) => this.#record.vips.includes(address));
     if (left.length > 0 && this.#record.wasStarted !== null)
       throw new Error(

@@ -107,6 +107,15 @@ export const scriptFields = [
   ...commandFields,
   { ...userField, later: scriptUser },
   { ...groupField, later: scriptUser },
+  {
+    name: "sandbox",
+    title: "Sandbox",
+    help: "If off, the program runs outside the agent's sandbox, like a hook. It can then use ping, sudo and all of its user's files.",
+    kind: "flag",
+    fallback: true,
+    isRequired: false,
+    later: "script probes outside the sandbox",
+  },
 ] as const satisfies readonly Field[];
 
 export const unitFields = [

@@ -44,7 +44,7 @@ export function programText({ command, args, user, group }: Program): string {
 function checkText(check: Probe["check"]): string {
   switch (check.kind) {
     case "script":
-      return programText(check);
+      return `${programText(check)}${check.sandbox === false ? " outside the sandbox" : ""}`;
     case "tcp":
     case "unit":
     case "process":

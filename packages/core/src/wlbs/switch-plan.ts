@@ -1,7 +1,8 @@
 /** Plans the handover of a cluster's virtual IPs from keepalived, or back to it. */
 import { formatList, type Refusal } from "../fleet/index.ts";
 import { type KeepalivedMachine, type KeepalivedUse, keepalivedUse } from "./keepalived.ts";
-import type { HostState, WlbsPolicy } from "./types.ts";
+import { addressesOf } from "./rule-traffic.ts";
+import type { HostState, PortRule, RuleView, WlbsPolicy } from "./types.ts";
 
 export type SwitchTarget = "cluster" | "keepalived";
 
@@ -12,6 +13,9 @@ export interface SwitchMachine extends KeepalivedMachine {
   obstacle: string | null;
   /** Null if it is not a host of the cluster. */
   hostState: HostState | null;
+  /** The host's port rules. Its probes also run while it is stopped. */
+  rules?: readonly Pick<RuleView, "name" | "health" | "healthText" | "ownedCount">[];
+  scriptWarnings?: readonly string[];
 }
 
 export interface SwitchRequest {
@@ -33,6 +37,10 @@ export interface SwitchPlan {
   nodes: string[];
   /** Whether the old side keeps serving while the first machine changes sides. */
   isServedMeanwhile: boolean;
+  /** Set if the first machine is the master, and keeps its clients. */
+  isInPlace?: true;
+  /** The rules without failback whose clients return to their master at the end. */
+  returns?: { rule: string; node: string }[];
 }
 
 export interface SwitchFacts {
@@ -44,7 +52,7 @@ export interface SwitchFacts {
 
 type Member = SwitchMachine & { use: KeepalivedUse | null };
 type Words = Pick<Refusal, "message" | "reason" | "cure">;
-type Part = Pick<SwitchPlan, "steps" | "warnings" | "isServedMeanwhile"> & {
+type Part = Pick<SwitchPlan, "steps" | "warnings" | "isServedMeanwhile" | "isInPlace" | "returns"> & {
   refusals: Words[];
   first: Member | undefined;
 };
@@ -53,6 +61,10 @@ const names = (members: readonly Member[]): string => formatList(members.map(({ 
 const isHost = ({ hostState }: Member): boolean => hostState !== null;
 const isStarted = ({ hostState }: Member): boolean => hostState !== null && hostState !== "stopped";
 const isRunning = ({ use }: Member): boolean => use?.role === "master" || use?.role === "backup";
+const staysPut = ({ mode, failback }: PortRule): boolean => mode === "single" && failback === false;
+/** Whether a short move does harm: the admin has turned failback off, or a backup would run the master's hooks. */
+const isCostlyToMove = (rule: PortRule): boolean =>
+  staysPut(rule) || (rule.mode === "single" && rule.hooks !== undefined);
 
 export function planSwitch(facts: SwitchFacts, request: SwitchRequest): SwitchPlan {
   const { cluster, vips } = facts.policy;
@@ -104,12 +116,26 @@ function toCluster(
     ).length;
   };
   const heldCount = ({ use }: Member): number => use?.held.length ?? 0;
-  const [first] = hosts.toSorted((a, b) => lacksRules(a) - lacksRules(b) || heldCount(a) - heldCount(b));
+  const costly = policy.rules.filter(isCostlyToMove);
+  const master = hosts.find(
+    (host) => costly.length > 0 && isOnlyMaster(host, live) && lacksRules(host) === 0 && passesProbes(host),
+  );
+  const first =
+    master ?? hosts.toSorted((a, b) => lacksRules(a) - lacksRules(b) || heldCount(a) - heldCount(b))[0];
+  const displaced = costly.flatMap((rule) => {
+    const holder = hosts.find(({ use }) => addressesOf(policy, rule).some((vip) => use?.held.includes(vip)));
+    return holder && holder !== first ? { rule, node: holder.node } : [];
+  });
+  const returns = displaced.flatMap(({ rule, node }) => (staysPut(rule) ? { rule: rule.name, node } : []));
   const rest = hosts.filter((host) => host !== first);
   const others = live.filter((member) => member !== first && isRunning(member));
+  const isServedMeanwhile = others.length > 0 && !master;
   const steps = first && [
+    ...(master && others.length > 0
+      ? [`Keep the clients on ${master.node} by first stopping keepalived on ${names(others)}.`]
+      : []),
     `Start ${first.node}${isRunning(first) ? " in place of its keepalived" : ""}, and check that it serves every port rule.`,
-    ...(others.length > 0
+    ...(isServedMeanwhile
       ? [`If it does, move the clients to it, and stop keepalived on ${names(others)}, backups first.`]
       : []),
     ...(rest.length > 0 ? [`Start ${names(rest)}.`] : []),
@@ -117,13 +143,14 @@ function toCluster(
     ...(live.length > 0
       ? [`Disable keepalived on ${names(live)}, so that it stays stopped after a reboot.`]
       : []),
+    ...returns.map(({ rule, node }) => `Move the clients of rule ${rule} back to ${node}.`),
   ];
   const extras = live.flatMap((member) => otherDuties(policy, member));
   const gap =
     first &&
     heldCount(first) > 0 &&
     `Clients of ${formatList(first.use?.held ?? [])} wait about a second ${
-      others.length > 0
+      isServedMeanwhile
         ? `while keepalived moves away from ${first.node}`
         : `while ${first.node} starts, or longer with a slow heartbeat`
     }.`;
@@ -137,9 +164,48 @@ function toCluster(
   ];
   const warnings = [
     ...(gap ? [gap] : []),
+    ...displaced.map(
+      ({ rule, node }) =>
+        `Clients of rule ${rule.name} move from ${node} to ${first?.node} during the switch${rule.hooks ? ", and its hooks run there" : ""}. If that does harm, first make one healthy host the master of all addresses.`,
+    ),
+    ...hostWarnings(hosts),
     ...(force ? extras.map(({ message, reason }) => `${message}. ${reason}`) : []),
   ];
-  return { first, steps: steps ?? [], warnings, refusals, isServedMeanwhile: others.length > 0 };
+  return {
+    first,
+    steps: steps ?? [],
+    warnings,
+    refusals,
+    isServedMeanwhile,
+    ...(master && { isInPlace: true }),
+    ...(returns.length > 0 && { returns }),
+  };
+}
+
+function isOnlyMaster(host: Member, live: readonly Member[]): boolean {
+  const masters = live.filter(({ use }) => use?.role === "master");
+  return masters.length === 1 && masters[0] === host;
+}
+
+/** A switch in place has no trial on a backup, so a failing probe would cause an outage. */
+function passesProbes({ rules = [] }: Member): boolean {
+  return rules.every(({ health }) => health !== "failing");
+}
+
+/** Failing probes, and scripts that depend on keepalived. Hosts with the same warning share it. */
+function hostWarnings(hosts: readonly Member[]): string[] {
+  const textsOf = ({ rules = [], scriptWarnings = [] }: Member): string[] => [
+    ...rules
+      .filter(({ health }) => health === "failing")
+      .map(
+        ({ name, healthText }) =>
+          `rule ${name}: The probe fails (${healthText}). If the service works there, correct the probe first.`,
+      ),
+    ...scriptWarnings,
+  ];
+  return [...new Set(hosts.flatMap(textsOf))].map(
+    (text) => `On ${names(hosts.filter((host) => textsOf(host).includes(text)))}, ${text}`,
+  );
 }
 
 function otherDuties({ cluster, vips }: WlbsPolicy, { node, keepalived }: Member): Words[] {
@@ -190,8 +256,14 @@ function notAUnit(cluster: string, { node }: Member): Words {
 function toKeepalived({ policy }: SwitchFacts, members: readonly Member[]): Part {
   const { cluster, vips } = policy;
   const replaced = members.filter(({ use }) => use?.role === "replaced");
-  const rank = ({ use, keepalived }: Member): number =>
-    2 * (use?.vips.length ?? 0) + Number(keepalived?.wasMaster === true);
+  // With nopreempt, the keepalived that starts first keeps the clients.
+  const staying = new Set(policy.rules.filter(staysPut).map(({ name }) => name));
+  const keepsClients = ({ rules = [] }: Member): boolean =>
+    rules.some(({ name, ownedCount }) => staying.has(name) && ownedCount > 0);
+  const rank = (member: Member): number =>
+    4 * (member.use?.vips.length ?? 0) +
+    2 * Number(keepsClients(member)) +
+    Number(member.keepalived?.wasMaster === true);
   const [first] = replaced.toSorted((a, b) => rank(b) - rank(a));
   const running = members.filter(isRunning);
   if (!first || running.length > 0)
@@ -215,6 +287,11 @@ function toKeepalived({ policy }: SwitchFacts, members: readonly Member[]): Part
     .filter((vip) => !replaced.some(({ use }) => use?.vips.includes(vip)));
   const warnings = [
     "Open connections to the cluster are closed.",
+    ...(hosts.length > 0 && policy.rules.some(isCostlyToMove)
+      ? [
+          `Another host serves, and runs any hooks, until keepalived on ${first.node} is master. If that does harm, first stop ${names(hosts)}.`,
+        ]
+      : []),
     ...(isStarted(first) && hosts.length === 0
       ? [
           "Clients wait until keepalived becomes master, which takes about three of its advertisement intervals.",

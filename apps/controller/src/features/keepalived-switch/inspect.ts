@@ -30,7 +30,13 @@ export async function inspectMachines(
         report && !report.fresh
           ? "It does not report on the cluster. Check its agent and its last deployment."
           : null;
-      return { ...found, node, obstacle: obstacle ?? silent, hostState: report?.fresh?.state ?? null };
+      return {
+        ...found,
+        node,
+        obstacle: obstacle ?? silent,
+        hostState: report?.fresh?.state ?? null,
+        rules: report?.fresh?.rules ?? [],
+      };
     }),
   );
   const vips = policy.vips.map(({ address }) => address);

@@ -13,6 +13,7 @@ import { type SwitchStep, switchLeaseMs } from "@bulkhead/protocol";
 import { hostReports } from "../../base/reports/host-reports.ts";
 import { keepalivedNodes } from "../../base/reports/keepalived-nodes.ts";
 import type { SwitchServices } from "./inspect.ts";
+import { returnClients } from "./return-clients.ts";
 
 type Step = SwitchStep extends infer Each ? (Each extends SwitchStep ? Omit<Each, "id"> : never) : never;
 
@@ -56,7 +57,7 @@ export class SwitchRun {
       return {
         state: "switched",
         message: `${owner} now has ${formatList(vips)}.`,
-        warnings: this.#warnings(),
+        warnings: [...this.#warnings(), ...(await returnClients(this.#services, this.#policy, this.#plan))],
       };
     } catch (error) {
       return await this.#undo(errorText(error));
@@ -68,6 +69,11 @@ export class SwitchRun {
   async #toCluster(): Promise<void> {
     const [first = "", ...rest] = this.#plan.nodes;
     const isServed = this.#plan.isServedMeanwhile;
+    if (this.#plan.isInPlace) {
+      await this.#send(rest, { kind: "stop-backup" });
+      // From here on, an undo must start the master's keepalived first.
+      this.#haveClientsMoved = true;
+    }
     await this.#send([first], { kind: "start-host", isQuiet: isServed });
     await this.#verify([first], isServed ? this.#defectLagMs(first) : 0);
     // A backup would take over as soon as the master stops.

@@ -3,6 +3,7 @@ import { controlCharacterIn, mask } from "../../fleet/index.ts";
 import { secretReference } from "../../secrets/index.ts";
 import type { Statement } from "../parser/statements.ts";
 import { splitQuoted } from "../parser/words.ts";
+import type { HostConfig } from "./host-configs.ts";
 import { toName } from "./names.ts";
 import type { Report } from "./report.ts";
 import { looksRandom, maskArguments, maskLine } from "./secrets.ts";
@@ -43,6 +44,7 @@ function needsShell({ line, argv: [program = "", ...args] }: Script): boolean {
 }
 
 export interface CommandOptions {
+  config: HostConfig;
   /** The user and group that the configuration names for this script, or for all scripts. */
   account: readonly string[];
   /** The name for its secrets. */

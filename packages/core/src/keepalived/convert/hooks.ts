@@ -6,6 +6,7 @@ import { blocksOf, byHost, type Instance, type Unit } from "./instances.ts";
 import { toName } from "./names.ts";
 import { type Candidate, mergeHosts } from "./per-host.ts";
 import type { Report } from "./report.ts";
+import { reviewCommand } from "./script-files.ts";
 import type { Written } from "./types.ts";
 
 export const hooksMax = 16;
@@ -60,13 +61,14 @@ function hooksOf(instances: readonly Instance[], report: Report): Candidate<Writ
       const instance = instances.find((each) => each.statement === block);
       const appended = when ? [] : [instance ? "INSTANCE" : "GROUP", nameOf(block)];
       const stem = /^[\w./-]*\/([\w-]+)(\.\w+)?$/.exec(script.argv[0] ?? "")?.[1] ?? keyword;
-      const options = { account: accountOf(config, rest), stem, appended };
+      const options = { config, account: accountOf(config, rest), stem, appended };
       const command = toCommand(script, options, report);
       if (command === null) return [];
       report.differs(
         statement,
         `A hook. It runs as ${userText(command, options)} ${timing}, and is killed after 30 s (timeoutS).`,
       );
+      for (const warning of reviewCommand(command, config).warnings) report.warn(statement, warning);
       const runsAsBackup = when === "standby" || when === undefined;
       return {
         key: `${keyword} ${instance ? (instance.vips[0]?.address ?? nameOf(block)) : "group"}`,

@@ -105,7 +105,7 @@ function miscCheck(block: Statement, { config, address }: CheckedServer, report:
   );
   const user = findLast(block, "user");
   report.taken(user);
-  const options = { account: accountOf(config, user?.values), stem: "check" };
+  const options = { config, account: accountOf(config, user?.values), stem: "check" };
   return scriptCheck({ ...script, line: local(script.line), argv: script.argv.map(local) }, options, report);
 }
 

@@ -1,7 +1,9 @@
 /** Builds probes: recognizes common check commands, and fits keepalived's timing into a probe's limits. */
+import { formatList } from "../../fleet/index.ts";
 import type { Statement } from "../parser/statements.ts";
 import { type CommandOptions, type Script, toCommand, userText } from "./commands.ts";
 import type { Report } from "./report.ts";
+import { reviewCommand } from "./script-files.ts";
 import type { Written } from "./types.ts";
 
 export interface Check {
@@ -60,14 +62,22 @@ export function scriptCheck(script: Script, options: CommandOptions, report: Rep
   if (command === null) return null;
   report.differs(
     statement,
-    `It runs as ${userText(command, options)}, without access to home folders and the host's /tmp. Only its exit status counts: stopping keepalived no longer moves the address.`,
+    `It runs as ${userText(command, options)}. Only its exit status counts: stopping keepalived no longer moves the address.`,
   );
-  if (/(^|\s)\/(home|root|tmp)\//.test(script.line))
+  const { warnings, unread } = reviewCommand(command, options.config);
+  for (const warning of warnings) report.warn(statement, warning);
+  if (unread.length > 0)
     report.warn(
       statement,
-      "A probe cannot read /home, /root or /tmp. Move the files that this check uses, for example to /usr/local/bin.",
+      `The import has not read ${formatList(unread)}. A check that stops keepalived or looks for it no longer works. Put a copy next to this file and import again, or read the warnings of the switch.`,
     );
-  return { kind: "script", fields: command };
+  // keepalived has no sandbox.
+  return { kind: "script", fields: { ...command, sandbox: false } };
+}
+
+/** Such a check always passed, because keepalived ran it. */
+export function watchesKeepalived({ fields }: Check): boolean {
+  return "name" in fields && /^keepalived(\.service)?$/.test(String(fields.name));
 }
 
 /** Times are in seconds. Values that are Bulkhead's defaults are left out. */

@@ -89,7 +89,13 @@ export function vrrpDrafts(
       `A script has the address ${named} of one host in its arguments, and all hosts run it with the same arguments. Check that this is right on each host.`,
     );
   const failback = hasFailback(instances, isGuessed, report) ? undefined : false;
-  const common = { mode: "single", priorities: prioritiesOf(order, context), failback, ...fields };
+  const common = {
+    mode: "single",
+    priorities: prioritiesOf(order, context),
+    failback,
+    forwardLocal: true,
+    ...fields,
+  };
   const drafts = distinct(unit.vips.map(({ address }) => address)).flatMap((vip) => {
     const balanced = servers.flatMap(({ targets }) => targets.filter((target) => target.vip === vip));
     // The default host gets the other ports anyway.

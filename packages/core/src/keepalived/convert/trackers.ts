@@ -14,7 +14,7 @@ import { accountOf, type HostConfig } from "./host-configs.ts";
 import { blocksOf, byHost, type Instance, type Unit } from "./instances.ts";
 import { serverProbes } from "./lvs-checks.ts";
 import { type Candidate, mergeHosts } from "./per-host.ts";
-import { type Probe, probeFields, type Setting, scriptCheck, timingOf } from "./probes.ts";
+import { type Probe, probeFields, type Setting, scriptCheck, timingOf, watchesKeepalived } from "./probes.ts";
 import type { Report } from "./report.ts";
 import { maskArguments } from "./secrets.ts";
 import type { Written } from "./types.ts";
@@ -136,6 +136,10 @@ function definedTracker(
   const probe =
     keyword === "vrrp_script" ? scriptProbe(definition, config, report) : processProbe(definition, report);
   if (probe === null) return leaveOut(`Its ${keyword} has no command that can run.`);
+  if (watchesKeepalived(probe))
+    return leaveOut(
+      "It looks for keepalived itself, so it would always fail after the switch. Add a probe for your service instead.",
+    );
   report.taken(definition);
   report.taken(
     findLast(definition, "weight"),
@@ -164,7 +168,7 @@ function scriptProbe(definition: Statement, config: HostConfig, report: Report):
   const user = findLast(definition, "user");
   const check = scriptCheck(
     script,
-    { account: accountOf(config, user?.values), stem: definition.values[0] ?? "" },
+    { config, account: accountOf(config, user?.values), stem: definition.values[0] ?? "" },
     report,
   );
   if (check === null) return null;

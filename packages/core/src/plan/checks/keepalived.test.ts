@@ -6,7 +6,7 @@ import {
   type SwitchMachine,
   type SwitchRequest,
 } from "../../wlbs/index.ts";
-import { samplePolicy } from "../../wlbs/testing/sample.ts";
+import { samplePolicy, sampleRule } from "../../wlbs/testing/sample.ts";
 import { planFleet } from "../planner.ts";
 import { sampleIntent, sampleInventory } from "../testing/sample.ts";
 import type { InventoryNode, Plan, WlbsIntent } from "../types.ts";
@@ -149,6 +149,44 @@ describe("a switch", () => {
       "in use by 02:00:00:00:00:09",
     );
     expect(plan(hosts)).toMatchObject({ refusals: [], isServedMeanwhile: false });
+  });
+
+  describe("without failback", () => {
+    const rule = sampleRule(2, { name: "db", mode: "single", failback: false });
+    const planFor = (machines: SwitchMachine[], to: SwitchRequest["to"] = "cluster") =>
+      planSwitch({ policy: { ...policy, rules: [rule] }, machines, strangers: [] }, { to, force: false });
+    const view = { name: "db", health: "healthy", healthText: null, ownedCount: 0 } as const;
+
+    test("keeps the clients on the master", () => {
+      expect(planFor(pair())).toMatchObject({
+        nodes: ["web-1", "web-2"],
+        isInPlace: true,
+        isServedMeanwhile: false,
+      });
+    });
+
+    test("tries a backup first if the master's probe fails, and says so", () => {
+      const rules = [{ ...view, health: "failing", healthText: "exit code 1" }] as const;
+      expect(planFor(pair().map((each) => ({ ...each, rules })))).toMatchObject({
+        nodes: ["web-2", "web-1"],
+        returns: [{ rule: "db", node: "web-1" }],
+        warnings: [
+          expect.stringContaining("move from web-1 to web-2"),
+          expect.stringContaining("On web-1 and web-2, rule db: The probe fails (exit code 1)"),
+        ],
+      });
+    });
+
+    test("goes back to the host that has the clients now", () => {
+      const machines = [true, false].map((wasMaster, at) =>
+        machine(`web-${at + 1}`, {
+          hostState: "converged",
+          keepalived: keepalivedFor(vip, { state: "replaced", wasMaster }),
+          rules: [{ ...view, ownedCount: wasMaster ? 0 : 4_096 }],
+        }),
+      );
+      expect(planFor(machines, "keepalived").nodes).toEqual(["web-2", "web-1"]);
+    });
   });
 
   test("goes back to the former master first, and only to a keepalived that it stopped", () => {

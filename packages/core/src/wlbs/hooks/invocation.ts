@@ -11,6 +11,8 @@ export interface HookRun {
   group: string | null;
   timeoutMs: number;
   environment: Record<string, string>;
+  /** Set for a probe, whose frequent runs must not fill the journal. */
+  isProbe?: true;
 }
 
 const keepalivedStates: Record<ServingState, string> = {
