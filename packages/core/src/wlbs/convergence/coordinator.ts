@@ -208,13 +208,24 @@ function proposeWithNewcomers(draft: Draft, view: EpochView): boolean {
   return true;
 }
 
+/** After a link comes up, the switch port and ARP can each hold back heartbeats for a second. */
+const linkSettleMs = 2_000;
+
+/** Whether the link has just returned, so that a host that is not heard yet may well be serving. */
+function isLinkSettling(s: WlbsState, now: number): boolean {
+  const since = s.seen.link?.since;
+  if (since === undefined || since <= s.standing.stageSince) return false;
+  const others = (s.policies.newest?.policy.hosts.length ?? 1) - 1;
+  return now - since < linkSettleMs + timing(s).detectMs && livePeers(s, now).length < others;
+}
+
 /** A host that hears no established cluster for a full detection time forms one with the other hosts that are joining. */
 function mayForm(s: WlbsState, now: number): boolean {
   const { detectMs, periodMs } = timing(s);
   const listened = now - s.standing.stageSince;
   if (listened < detectMs || !isReady(s) || s.seen.link?.up === false || duplicateOf(s, now, self(s)))
     return false;
-  if (hostsToDeferTo(s, now).length > 0) return false;
+  if (hostsToDeferTo(s, now).length > 0 || isLinkSettling(s, now)) return false;
   // Wait two more periods: the old cluster's last host may have renewed its lease after the last heartbeat that we received.
   if (s.others.establishedAt !== null && now - s.others.establishedAt < detectMs + 2 * periodMs) return false;
   const lower = livePeers(s, now).some(

@@ -110,3 +110,31 @@ describe("failback delay", () => {
     ]);
   });
 });
+
+describe("a host whose link returns", () => {
+  function replugged(): Machines {
+    const machines = new Machines(samplePolicy(3, { rules })).boot();
+    const host = machines.host("web-1");
+    const mac = "02:00:00:00:00:01";
+    host.isCut = true;
+    machines.tell(host, { kind: "link", up: false, mac });
+    machines.run(10_000);
+    machines.tell(host, { kind: "link", up: true, mac });
+    machines.run(1_200);
+    return machines;
+  }
+
+  test("leaves the clients on their host, even if its first heartbeats are lost", () => {
+    const machines = replugged();
+    expect(owner(machines, "stays")).toEqual(["web-2"]);
+    machines.host("web-1").isCut = false;
+    machines.run(10_000);
+    expect([owner(machines, "back"), owner(machines, "stays")]).toEqual([["web-1"], ["web-2"]]);
+  });
+
+  test("serves if it hears no other host", () => {
+    const machines = replugged();
+    machines.run(5_000);
+    expect(owner(machines, "stays")).toContain("web-1");
+  });
+});
