@@ -10,10 +10,10 @@ import { type Host, Hosts } from "./hosts.ts";
 import { readInstances, toUnits, type Unit, type Vip } from "./instances.ts";
 import { commonStem, toName, uniqueName } from "./names.ts";
 import { findOwnServers } from "./own-servers.ts";
+import { failbackDelayOf } from "./preemption.ts";
 import { Report } from "./report.ts";
 import {
   dropDirector,
-  failbackDelayOf,
   finishRules,
   hostOfServer,
   lvsDrafts,
@@ -223,10 +223,7 @@ function toCluster(
         report,
       ),
     ),
-    failbackDelayS: failbackDelayOf(
-      vrrp.map(({ unit }) => unit),
-      report,
-    ),
+    failbackDelayS: failbackDelayOf(vrrp, report),
     hosts: entries,
     rules: finishRules(drafts, addresses),
   };

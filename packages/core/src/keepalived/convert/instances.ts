@@ -16,6 +16,9 @@ import { distinct, groupByShared } from "./groups.ts";
 import type { HostConfig } from "./host-configs.ts";
 import type { Report } from "./report.ts";
 
+/** The priority of an address's owner in VRRP. It always preempts, and weights do not change it. */
+export const ownerPriority = 255;
+
 export interface Vip extends Cidr {
   statement: Statement;
   interface: string | undefined;
@@ -36,6 +39,8 @@ export interface Instance {
   vips: Vip[];
   priority: number;
   isMaster: boolean;
+  /** Whether it takes the addresses from a host with a lower priority. */
+  preempts: boolean;
   /** The address that it sends from. */
   source: string | null;
   peers: string[];
@@ -97,14 +102,21 @@ export function readInstances(config: HostConfig, report: Report): Instance[] {
     }
     names.add(name);
     const source = findLast(statement, "unicast_src_ip", "mcast_src_ip");
-    const priority = numberOf(statement, "priority") ?? 100;
+    const state = settingOf(statement, "state");
+    const isOwner = state === "MASTER" && !findLast(statement, "priority");
+    const priority = isOwner ? ownerPriority : (numberOf(statement, "priority") ?? 100);
+    const isMaster = state === "MASTER" || (state === undefined && priority === ownerPriority);
     return {
       config,
       statement,
       syncGroup: groups.get(name ?? ""),
       vips: readVips(statement, report),
       priority: priority >= 1 && priority <= 255 ? priority : 100,
-      isMaster: settingOf(statement, "state") === "MASTER",
+      isMaster,
+      preempts:
+        isMaster ||
+        priority === ownerPriority ||
+        findLast(statement, "nopreempt", "preempt")?.keyword !== "nopreempt",
       source: source ? hostAddress(source, source.values[0], report) : null,
       ownServers: [],
       peers: distinct(

@@ -35,11 +35,22 @@ export function serverProbes(server: CheckedServer, report: Report): Candidate<P
     const period = setting(60, "delay_loop");
     const [retries, retry] = setting(isScript ? 0 : 1, "retry", "nb_get_retry");
     const timeout = isScript ? setting(period[0], "misc_timeout") : setting(5, "connect_timeout");
-    const timing = timingOf({ period, timeout, rise: [1, undefined], fall: [retries + 1, retry] }, report);
+    const usualDelayS = isScript ? period[0] : block.keyword.endsWith("_GET") ? 3 : 1;
+    const [delayS, delay] = setting(usualDelayS, "delay_before_retry");
+    // A probe has no separate delay for retries, so it repeats for at least as long as they took.
+    const periodS = Math.min(60, Math.max(0.1, period[0]));
+    const repeats = Math.ceil((retries * (delayS || periodS)) / periodS);
+    const timing = timingOf({ period, timeout, rise: [1, undefined], fall: [repeats + 1, retry] }, report);
     report.differs(
-      setting(0, "delay_before_retry")[1],
-      "A failed attempt is repeated after the probe's period.",
+      delay,
+      "A failed attempt is repeated after the probe's period, for at least as long as the retries took.",
     );
+    const lateS = Math.round(repeats * periodS - retries * (delayS || periodS));
+    if (lateS > 3)
+      report.warnDiffers(
+        period[1] ?? server.virtualServer,
+        `A failing host now keeps its clients ${lateS} s longer, because a probe retries only once per period. To react sooner, lower periodMs.`,
+      );
     report.differs(
       block,
       `Each host checks itself, every ${Math.min(60, period[0])} s. A host that is down is detected by its heartbeats.`,
@@ -83,7 +94,10 @@ function checksOf(block: Statement, server: CheckedServer, report: Report): [Che
   for (const statement of [address, findLast(target, "connect_port")]) report.taken(statement);
   const port = number === server.rulePort ? undefined : number;
   if (block.keyword === "SMTP_CHECK")
-    report.differs(block, "It only checks that the port accepts a connection.");
+    report.warnDiffers(
+      block,
+      "The probe only checks that the port accepts a connection. To check the greeting, use a script probe.",
+    );
   if (block.keyword.endsWith("_CHECK")) return [[{ kind: "tcp", fields: { port } }, block]];
   const urls = findAll(block, "url");
   if (urls.length === 0) return leaveOut("It has no url, so keepalived ignores it too.");
@@ -99,9 +113,9 @@ function miscCheck(block: Statement, { config, address }: CheckedServer, report:
     script.statement,
     "Copy the script to every host. The host's own address in its arguments is replaced with the loopback address.",
   );
-  report.drop(
+  report.warnDropped(
     findLast(block, "misc_dynamic"),
-    "A probe cannot change a weight. Any exit status but 0 is a failure.",
+    "A probe cannot change a weight. Make the script exit with 0 whenever the host can serve.",
   );
   const user = findLast(block, "user");
   report.taken(user);
@@ -118,7 +132,7 @@ interface Request {
 function requestCheck(url: Statement, { block, server, port }: Request, report: Report): Check {
   const path = settingOf(url, "path") ?? "/";
   if (!/^\/[!-~]{0,1023}$/.test(path) || maskLine(path, report.secrets) !== path) {
-    report.drop(
+    report.warnDropped(
       findLast(url, "path"),
       "The path is invalid or seems to have a token. Use a script probe with a named secret.",
     );
@@ -127,7 +141,7 @@ function requestCheck(url: Statement, { block, server, port }: Request, report: 
   }
   report.taken(url);
   report.taken(findLast(url, "path"));
-  report.drop(
+  report.warnDropped(
     findLast(url, "digest"),
     "A probe does not compare a digest. To check the response, set contains.",
   );
@@ -136,7 +150,7 @@ function requestCheck(url: Statement, { block, server, port }: Request, report: 
     const value = statement?.values[0] ?? "";
     const isValid = form.test(value) && maskLine(value, report.secrets) === value;
     if (isValid) report.taken(statement);
-    else report.drop(statement, why);
+    else report.warnDropped(statement, `${why} Set the value in the probe, or use a script probe.`);
     return isValid ? value : undefined;
   };
   const hostLine = [url, block, server.statement, server.virtualServer]
@@ -170,7 +184,11 @@ function statusOf(url: Statement, report: Report): number | string | undefined {
     ranges.length > 0 ? [Math.min(...ranges.flat()), Math.max(...ranges.flat())] : [200, 299];
   for (const statement of statements)
     if (ranges.length === 1) report.taken(statement);
-    else report.differs(statement, `A probe accepts one range of codes: ${min} to ${max}.`);
+    else
+      report.warnDiffers(
+        statement,
+        `A probe accepts one range of codes: ${min} to ${max}. If that includes a failure, narrow its status.`,
+      );
   if (min === max) return min;
   return min === 200 && max === 399 ? undefined : `${min}-${max}`;
 }

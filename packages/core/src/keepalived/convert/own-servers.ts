@@ -47,10 +47,17 @@ export function findOwnServers(instances: readonly Instance[], report: Report): 
       "Its only real server is taken to be the host itself. Its check becomes a probe of the instance's rule.",
     );
     report.taken(statement, "The host itself.");
-    report.drop(
-      findLast(statement, "notify_down"),
-      "A failed probe moves the address without it. If it does more than that, add a hook with when: failed.",
-    );
+    const onFailure = findLast(statement, "notify_down");
+    if (onFailure)
+      report.warnDropped(
+        onFailure,
+        "This script no longer runs. A failed probe moves the address, and the host can serve again once it passes. If the script stopped keepalived to keep clients away, set failback: false. For anything else, add a hook with when: failed.",
+      );
+    else
+      report.warnDiffers(
+        statement,
+        "A failed check of this server now moves the address. If the address should stay, remove the probe.",
+      );
     for (const each of [
       ...findAll(
         virtualServer,

@@ -38,10 +38,16 @@ export function mergeHosts<C extends Candidate<unknown>>(
     values.set(text, first.value);
     kept.push(...same);
     if (!perHost.every((own) => own.some(({ key }) => key === first.key)))
-      report.differs(first.statement, "Only some hosts had it. Now all hosts run it.");
+      report.warnDiffers(
+        first.statement,
+        "Only some hosts had this check or script, and now all hosts run it. Make sure that it works on each.",
+      );
     for (const { statement, value } of same)
       if (JSON.stringify(value) !== text)
-        report.differs(statement, `All hosts use the settings of ${placeOf(first.statement)}.`);
+        report.warnDiffers(
+          statement,
+          `All hosts now use the settings of ${placeOf(first.statement)}. Make sure that they suit this host.`,
+        );
   }
   return { kept, values: [...values.values()] };
 }

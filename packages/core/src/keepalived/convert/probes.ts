@@ -85,27 +85,36 @@ export function timingOf(
   settings: Record<"period" | "timeout" | "rise" | "fall", Setting>,
   report: Report,
 ): Written {
-  const fit = ([value, statement]: Setting, [min, max]: [number, number], unit: "s" | ""): number => {
+  const fit = (name: keyof typeof settings, [min, max]: [number, number], unit: "s" | ""): number => {
+    const [value, statement] = settings[name];
     const scale = unit === "s" ? 1000 : 1;
     const wanted = Math.round(value * scale);
     const fitted = Math.min(max, Math.max(min, wanted));
     if (fitted === wanted) report.taken(statement);
     else
-      report.differs(
-        statement,
-        `Changed to ${`${fitted / scale} ${unit}`.trim()}, the limit for this probe.`,
+      report.warnDiffers(
+        statement ?? settings.period[1],
+        `The probe's ${name} is limited to ${`${fitted / scale} ${unit}`.trim()}. ${limitFixes[name]}`,
       );
     return fitted;
   };
   const unless = (value: number, usual: number) => (value === usual ? undefined : value);
-  const periodMs = fit(settings.period, [100, 60_000], "s");
+  const periodMs = fit("period", [100, 60_000], "s");
   return {
     periodMs: unless(periodMs, 1000),
-    timeoutMs: unless(fit(settings.timeout, [50, periodMs], "s"), Math.min(1000, periodMs)),
-    rise: unless(fit(settings.rise, [1, 10], ""), 2),
-    fall: unless(fit(settings.fall, [1, 10], ""), 2),
+    timeoutMs: unless(fit("timeout", [50, periodMs], "s"), Math.min(1000, periodMs)),
+    rise: unless(fit("rise", [1, 10], ""), 2),
+    fall: unless(fit("fall", [1, 10], ""), 2),
   };
 }
+
+const limitFixes = {
+  period: "To react after the same time as before, adjust rise and fall.",
+  timeout:
+    "A check that takes longer now fails. Make it faster, or raise periodMs and timeoutMs, up to 60 s.",
+  rise: "To wait as long as before, raise periodMs.",
+  fall: "To wait as long as before, raise periodMs.",
+};
 
 /** The `probe` or `probes` field of a rule. */
 export function probeFields(probes: readonly Probe[], whenAllFail: "serve" | "stop"): Written {

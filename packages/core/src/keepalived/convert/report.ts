@@ -5,6 +5,7 @@ import { type Config, numberOf, type Statement } from "../parser/statements.ts";
 import { defaultNote, directiveNotes, type Note } from "./default-notes.ts";
 import { quote } from "./quote.ts";
 import { declaredSecrets, isSecretKeyword } from "./secrets.ts";
+import { settingWarning } from "./setting-warnings.ts";
 import type { ReportItem, Verdict } from "./types.ts";
 
 const severity: readonly Verdict[] = ["taken-over", "behaves-differently", "no-equivalent"];
@@ -47,6 +48,18 @@ export class Report {
 
   warn(at: Position, text: string): void {
     this.warnings.add(`${placeOf(at)}: ${text}`);
+  }
+
+  /** A difference in who serves, when, or which scripts run. The note says what to do about it. */
+  warnDiffers(statement: Statement | undefined, note: string): void {
+    this.differs(statement, note);
+    if (statement) this.warn(statement, note);
+  }
+
+  /** Like `warnDiffers`, for a statement that has no equivalent. */
+  warnDropped(statement: Statement | undefined, note: string): void {
+    this.drop(statement, note);
+    if (statement) this.warn(statement, note);
   }
 
   /** Keeps the notes of the worst verdict. */
@@ -98,6 +111,12 @@ export class Report {
         const text = secretLine === placeOf(statement) ? "..." : quote(statement, parent, this.secrets);
         if ([keyword, ...values].some(isSecretKeyword)) secretLine = placeOf(statement);
         if (braces) this.warn(statement, `${braceWarnings[braces]} keepalived reads the file the same way.`);
+        const isInUse =
+          statement.kind === "known" &&
+          inherited?.verdict !== "no-equivalent" &&
+          !this.#dropped.has(statement);
+        const warning = isInUse && settingWarning(statement, parent ?? undefined);
+        if (warning) this.warn(statement, warning);
         items.push({ file, line, statement: text, ...own });
         visit(statement.children, statement, own);
       }

@@ -1,11 +1,12 @@
 /** Builds the port rules of a cluster: single-host rules from VRRP, and load-balanced ones from LVS. */
-import { findAll, findLast, numberOf, type Statement } from "../parser/statements.ts";
+import { findAll, findLast, type Statement } from "../parser/statements.ts";
 import { distinct, groupByShared } from "./groups.ts";
 import { hooksMax, notifyHooks } from "./hooks.ts";
 import { type Host, type Hosts, hasAddress } from "./hosts.ts";
 import { byHost, type Instance, type Unit } from "./instances.ts";
 import { toName, uniqueName } from "./names.ts";
 import { isLoopback } from "./own-servers.ts";
+import { hasFailback } from "./preemption.ts";
 import type { Report } from "./report.ts";
 import { trackerProbes } from "./trackers.ts";
 import type { ImportedRule, Written } from "./types.ts";
@@ -79,7 +80,10 @@ export function vrrpDrafts(
       report.differs(priority ?? statement, `${orderText} That is a guess for the hosts without a file.`);
     else report.taken(priority, orderText);
     if (members.length < names.size)
-      report.differs(statement, "The cluster's other hosts can now take over too.");
+      report.warnDiffers(
+        statement,
+        "Hosts without this instance can now serve its addresses, if no other host does. To prevent that, add a probe that fails on them, with whenAllFail: stop.",
+      );
   }
   const words = new Set(JSON.stringify([fields, hooks]).split(/[^\d.]+/));
   const named = members.flatMap(({ addresses }) => addresses).find((address) => words.has(address));
@@ -135,46 +139,9 @@ export function dropDirector({ instances }: Unit, why: string, report: Report): 
   ];
   for (const { statement, syncGroup } of instances)
     for (const each of [...findAll(statement, ...keywords), ...findAll(syncGroup, ...keywords)])
-      report.drop(each, why);
-}
-
-/** @param instances by priority */
-function hasFailback(instances: readonly Instance[], isGuessed: boolean, report: Report): boolean {
-  const [first] = instances;
-  if (first === undefined) return true;
-  const settingFor = ({ statement }: Instance) => findLast(statement, "nopreempt", "preempt");
-  const isTie =
-    !isGuessed &&
-    instances.some(({ config, priority }) => config !== first.config && priority === first.priority);
-  const failback = !isTie && (first.isMaster || settingFor(first)?.keyword !== "nopreempt");
-  const effect = failback
-    ? "Clients move back when the first host returns."
-    : "Clients stay on their host when another returns (failback: false).";
-  for (const instance of instances) {
-    const setting = settingFor(instance);
-    if (isTie) report.taken(findLast(instance.statement, "priority"), `With equal priorities: ${effect}`);
-    if (instance.isMaster && setting?.keyword === "nopreempt")
-      report.drop(setting, "keepalived ignores it too, because of state MASTER.");
-    else if ((setting?.keyword === "preempt") === failback) report.taken(setting, effect);
-    else report.differs(setting, `All hosts follow the setting of the first one. ${effect}`);
-  }
-  return failback;
-}
-
-/** The longest `preempt_delay`, since a cluster has one delay. */
-export function failbackDelayOf(units: readonly Unit[], report: Report): number {
-  const delays = units.flatMap(({ instances }) =>
-    instances.flatMap(({ statement, isMaster }) => {
-      const line = findLast(statement, "preempt_delay");
-      if (isMaster) report.drop(line, "keepalived ignores it too, because of state MASTER.");
-      return isMaster || !line ? [] : [{ line, seconds: numberOf(statement, "preempt_delay") ?? 0 }];
-    }),
-  );
-  const longest = Math.min(1000, Math.ceil(Math.max(0, ...delays.map(({ seconds }) => seconds))));
-  for (const { line, seconds } of delays)
-    if (seconds === longest) report.taken(line, "The cluster's failbackDelayS.");
-    else report.differs(line, `The cluster has one delay: ${longest} s (failbackDelayS).`);
-  return longest;
+      if (each.keyword.startsWith("notify"))
+        report.warnDropped(each, `This script no longer runs. ${why} If the hosts need it, add a hook.`);
+      else report.drop(each, why);
 }
 
 /** The ranges around these ports. */
@@ -206,7 +173,15 @@ export function lvsDrafts(server: VirtualServer, context: RuleContext): Draft[] 
   const scaled = (weight: number) => Math.ceil(highest > 100 ? (weight * 100) / highest : weight);
   const isEqual = [...names.keys()].every((host) => weightOf(host) === highest);
   if (highest === 0)
-    report.differs(server.statement, "All weights were 0. The hosts now share the clients equally.");
+    report.warnDiffers(
+      server.statement,
+      "All weights were 0, so no client was served. The hosts now serve them. To prevent that, set mode: disabled.",
+    );
+  else if (server.isFailover && [...names.keys()].some((host) => weightOf(host) === 0))
+    report.warnDiffers(
+      server.statement,
+      "Hosts that have weight 0 or are not listed here can now serve, if no other host does. To prevent that, disable the rule on them with bulkhead wlbs disable.",
+    );
   const share = server.isFailover
     ? {
         mode: "single",

@@ -18,6 +18,7 @@ import { type Probe, probeFields, type Setting, scriptCheck, timingOf, watchesKe
 import type { Report } from "./report.ts";
 import { maskArguments } from "./secrets.ts";
 import type { Written } from "./types.ts";
+import { reportWeights } from "./weights.ts";
 
 interface Tracker extends Candidate<Probe> {
   /** 0 means that a failure takes the host out of service. Otherwise it changes the host's priority. */
@@ -30,30 +31,16 @@ export const probesMax = 8;
 /** Returns the probe fields of the unit's rule, and the `vrrp_script` and `vrrp_track_process` blocks that they come from. */
 export function trackerProbes(unit: Unit, report: Report): { fields: Written; definitions: Statement[] } {
   const hosts = byHost(unit);
-  const { kept, values } = mergeHosts(
-    hosts.map((instances) => trackersOf(instances, report)),
-    probesMax,
+  const perHost = hosts.map((instances) => trackersOf(instances, report));
+  const { kept, values } = mergeHosts(perHost, probesMax, report);
+  const isStrict = kept.every(({ weight }) => weight === 0);
+  const isKept = new Set(kept);
+  reportWeights(
+    hosts.flatMap(([instance], at) =>
+      instance ? { instance, checks: perHost[at]?.filter((each) => isKept.has(each)) ?? [] } : [],
+    ),
     report,
   );
-  const [first = 0, second = first] = hosts.map(([one]) => one?.priority ?? 0).sort((a, b) => b - a);
-  const isStrict = kept.every(({ weight }) => weight === 0);
-  for (const { statement, weight } of kept)
-    if (weight !== 0 && Math.abs(weight) <= first - second)
-      report.differs(
-        statement,
-        `A failure now moves the address. In keepalived, weight ${weight} alone did not outweigh priorities that are ${first - second} apart.`,
-      );
-    else if (weight !== 0)
-      report.differs(
-        statement,
-        "Any failed check now moves the address to a host that passes all checks. Weights are not added up.",
-      );
-    else if (isStrict) report.taken(statement, "A probe. If it fails on all hosts, none of them serves.");
-    else
-      report.differs(
-        statement,
-        "If it fails on all hosts, one keeps serving, because other checks of the rule have a weight.",
-      );
   return {
     fields: probeFields(
       hasNotifyScripts(unit) ? values.map((probe) => withHookState(probe, kept)) : values,
@@ -94,7 +81,9 @@ function trackersOf(instances: readonly Instance[], report: Report): Tracker[] {
       ),
       ...tracked("track_script", "vrrp_script"),
       ...tracked("track_process", "vrrp_track_process"),
-      ...entriesOf(block, "track_interface").flatMap((entry) => interfaceTracker(entry, served, report)),
+      ...entriesOf(block, "track_interface")
+        .flatMap((entry) => interfaceTracker(entry, served, report))
+        .map((tracker) => (isUnweighted ? { ...tracker, weight: 0 } : tracker)),
     ];
   });
 }
@@ -191,13 +180,17 @@ function processProbe(definition: Statement, report: Report): Probe | null {
   const [name = "", ...args] = statement?.values.join(" ").split(" ") ?? [];
   if (!/^[ -~]{1,255}$/.test(name)) return null;
   for (const delay of findAll(definition, "delay", "fork_delay", "terminate_delay"))
-    report.differs(
+    report.warnDiffers(
       delay,
       "The state changes after two equal results, one second apart. To wait longer, set rise and fall.",
     );
   const quorum = findLast(definition, "quorum");
   if (settingOf(definition, "quorum") === "1") report.taken(quorum);
-  else report.drop(quorum, "One running process counts as healthy.");
+  else
+    report.warnDropped(
+      quorum,
+      "One running process now counts as healthy. To count them, use a script probe.",
+    );
   if (args.length === 0 && !name.includes("/")) {
     report.taken(statement, "A process probe, which runs once a second.");
     return { kind: "process", fields: { name }, timing: {} };
@@ -227,7 +220,10 @@ function interfaceTracker(
     return [];
   }
   if (!/^\w[\w.-]{0,14}$/.test(name) || entry.values.includes("reverse")) {
-    report.drop(entry, "A probe can only check that an interface with a valid name is up.");
+    report.warnDropped(
+      entry,
+      "This check is left out, because it is reversed or its interface has an invalid name. Use a script probe.",
+    );
     return [];
   }
   report.differs(entry, "A script probe reads the state of the link once a second.");

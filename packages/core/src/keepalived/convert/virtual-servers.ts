@@ -1,6 +1,7 @@
 /** Reads LVS virtual servers. With direct routing, the real servers can share the virtual IP without a director. */
 import { canonicalAddress, formatList, parseIpv4 } from "../../fleet/index.ts";
 import { whyUnusable } from "../../plan/checks/usable-address.ts";
+import { checks } from "../parser/grammar.ts";
 import { ImportError, importLimits } from "../parser/source.ts";
 import { findAll, findLast, numberOf, type Statement, settingOf } from "../parser/statements.ts";
 import { noDispatcher } from "./default-notes.ts";
@@ -199,6 +200,11 @@ function convert(
     }
     report.taken(server, "A host of the cluster.");
     for (const each of findAll(server, "weight", "lvs_method")) report.taken(each);
+    if (!findLast(server, ...Object.keys(checks)))
+      report.warnDiffers(
+        server,
+        "This server has no check, so keepalived sends it clients even while it is down. Now the other hosts take them. To detect a failed service too, add a probe.",
+      );
     const port = Number(server.values[1]) || (ports[0] ?? 0);
     return {
       address,
@@ -217,14 +223,16 @@ function convert(
   report.differs(statement, "A port rule. The real servers share the address and need no director.");
   for (const keywords of [["lb_kind", "lvs_method"], ["protocol"], ["weight"], ["ip_family"]])
     report.taken(findLast(statement, ...keywords));
-  const isFailover = settingOf(statement, "lb_algo", "lvs_sched") === "fo";
+  const scheduler = settingOf(statement, "lb_algo", "lvs_sched");
+  // These schedulers only ask whether a weight is 0.
+  const weightMax = /^(rr|lc)$/.test(scheduler ?? "") ? 1 : Number.POSITIVE_INFINITY;
   return {
     config,
     statement,
     targets,
     protocol,
-    servers: servers.map(({ address, weight }) => ({ address, weight })),
-    isFailover,
+    servers: servers.map(({ address, weight }) => ({ address, weight: Math.min(weight, weightMax) })),
+    isFailover: scheduler === "fo",
     affinity: affinityOf(statement, report),
     probes: probeFields(
       mergeHosts(
@@ -248,12 +256,17 @@ function affinityOf(server: Statement, report: Report): Written {
   const byPort = isBySource ? findLast(server, "sh-port", "mh-port") : undefined;
   report.taken(byPort);
   if (isBySource) report.taken(scheduler, "Clients are divided by a hash of their address.");
-  else if (name === "rr" || name === "wrr")
+  else if (name === "rr")
+    report.differs(
+      scheduler,
+      "Clients are divided equally by a hash. As in keepalived, only weight 0 counts.",
+    );
+  else if (name === "wrr")
     report.differs(scheduler, "Clients are divided by a hash, in proportion to the weights.");
   else {
-    const why = `${noDispatcher} that could count connections. Clients are divided by a hash, in proportion to the weights.`;
-    if (scheduler) report.drop(scheduler, why);
-    else report.differs(server, why);
+    const why = `${noDispatcher} that could count connections. Clients are now divided by a hash, whatever a host's load. Give a slower host a lower weight.`;
+    if (scheduler) report.warnDropped(scheduler, why);
+    else report.warnDiffers(server, why);
   }
   const persistence = findLast(server, "persistence_timeout");
   const seconds = persistence ? (numberOf(server, "persistence_timeout") ?? 360) : 0;
@@ -267,7 +280,11 @@ function affinityOf(server: Statement, report: Report): Written {
   const granularity = findLast(server, "persistence_granularity");
   const mask = granularity?.values[0] ?? "128";
   if (/^(255\.255\.255\.(0|255)|64|128)$/.test(mask)) report.taken(granularity);
-  else report.differs(granularity, "Clients are grouped by /24, or by /64 for IPv6.");
+  else
+    report.warnDiffers(
+      granularity,
+      "Clients are now grouped by /24, or by /64 for IPv6. If a larger network must reach one host, set mode: single.",
+    );
   return {
     affinity: /^(255\.255\.255\.255|128)$/.test(mask) ? undefined : "network",
     affinityTimeoutMin: minutes,
