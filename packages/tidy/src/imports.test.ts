@@ -93,8 +93,9 @@ const allowed: Record<string, readonly string[]> = {
 
 /** Tests may also use the test kit, and sockets; the core's own tests of wire formats do not exist. */
 const forTests = ["testkit", "net"];
-/** These tests plan fleet files: the output of `import cib`, and the examples of each release. */
+/** These tests plan fleet files: the output of the imports, and the examples of each release. */
 const forTestsIn: Record<string, readonly string[]> = {
+  "agents/wlbs": ["core/fields", "core/plan", "spec"],
   "apps/cli": ["core/mscs", "core/plan"],
   scripts: ["core/fields", "core/plan"],
 };

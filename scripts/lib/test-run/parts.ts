@@ -95,6 +95,9 @@ async function unit(run: TestRun): Promise<void> {
 async function integration(run: TestRun): Promise<void> {
   await run.prepareMachine();
   await installPrograms({ curl: "curl", jq: "jq", zsh: "zsh", fish: "fish" }, "the command line's tests");
+  const ipvs = run.isLong && process.arch === "x64" && { "linux.uml": "user-mode-linux", modprobe: "kmod" };
+  await installPrograms({ keepalived: "keepalived", killall: "psmisc" }, "the comparison with keepalived");
+  if (ipvs) await installPrograms(ipvs, "a kernel with IPVS");
   await installReceivers();
   await runProjects(run, "integration");
 }
