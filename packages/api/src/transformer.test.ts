@@ -18,3 +18,13 @@ it("refuses a request with very many values before they are validated", () => {
   expect(transformer.deserialize(input(500))).toEqual(input(500).json);
   expect(() => transformer.deserialize(input(100_000))).toThrow("more than 5000 values");
 });
+
+it.each(["constructor", "prototype"])("sends a map with the key %s", (name) => {
+  const sent = JSON.stringify(transformer.serialize({ hosts: { [name]: { id: 1 } }, note: undefined }));
+  expect(JSON.stringify(superjson.parse(sent))).toBe(`{"hosts":{"${name}":{"id":1}}}`);
+});
+
+it("does not copy a large result because one field is undefined", () => {
+  const value = { rows: Array.from({ length: 20_000 }, (_, id) => ({ id })), note: undefined };
+  expect((transformer.serialize(value) as { json: unknown }).json).toBe(value);
+});

@@ -4,10 +4,20 @@ import superjson, { type SuperJSONResult } from "superjson";
 
 /** The longest valid input has about 500 values. Validation would report each wrong one. */
 const inputValuesMax = 5_000;
+/** Larger results are sent as the JSON API sends them. */
+const annotatedValuesMax = 10_000;
 
 export const transformer = {
-  /** superjson leaves plain JSON unchanged, but takes about a second per few megabytes to do so. */
-  serialize: (value: unknown): unknown => (isPlainJson(value) ? { json: value } : superjson.serialize(value)),
+  /** superjson takes about a second per few megabytes. Results are JSON data, so all it adds is fields that are undefined. */
+  serialize(value: unknown): unknown {
+    if (hasMoreValues(value, annotatedValuesMax) || isPlainJson(value)) return { json: value };
+    try {
+      return superjson.serialize(value);
+    } catch {
+      // It refuses the keys "constructor" and "prototype", which are valid names.
+      return { json: value };
+    }
+  },
   deserialize(input: SuperJSONResult): unknown {
     refuseIfTooManyValues(input);
     return superjson.deserialize(input);

@@ -6,6 +6,7 @@ import type { ApiContext } from "../context.ts";
 import { appRouter } from "../router.ts";
 import { type RawInput, readInput } from "./input.ts";
 import type { Operation } from "./operations.ts";
+import { stringifyInTurns } from "./stringify.ts";
 
 /**
  * The body of every response with status 400 or higher.
@@ -41,7 +42,7 @@ export async function callOperation(operation: Operation, request: JsonRequest):
     const input = isAdmitted ? readInput(operation.inputSchema(), request) : undefined;
     const call = { path, type, ctx, signal: request.signal, getRawInput: async () => input, batchIndex: 0 };
     const result: unknown = await callTRPCProcedure({ router: appRouter, ...call });
-    return { status: 200, body: JSON.stringify(result ?? null) };
+    return { status: 200, body: await stringifyInTurns(result ?? null) };
   } catch (thrown) {
     const error = getTRPCErrorFromUnknown(thrown);
     const config = appRouter._def._config;

@@ -1,9 +1,12 @@
 /** `audit.*`: audit log queries and forwarding. Exports use a plain HTTP route. */
+
+import type { AuditRecord } from "@bulkhead/core/audit";
 import { readTargetAddress, targetFormats, targetTypes } from "@bulkhead/core/audit";
 import { may } from "@bulkhead/core/people";
 import * as z from "zod";
 import { auditFilterInput, limitInput } from "../inputs.ts";
 import { maskedTargets } from "../masked-targets.ts";
+import { readInBatches } from "../pages.ts";
 import { needs, router } from "../trpc.ts";
 import { unwrap } from "./http-errors.ts";
 
@@ -44,7 +47,13 @@ export const audit = router({
   /** Newest first. `beforeSeq` selects the next page. */
   list: needs("readLog", "filtered")
     .input(page)
-    .query(({ ctx, input }) => ctx.audit.list(input)),
+    .query(({ ctx, input }) =>
+      // Clients take a short page for the end of the log.
+      readInBatches<AuditRecord>(
+        { limit: input.limit, perQuery: 50, sizeMax: Number.POSITIVE_INFINITY },
+        (limit, last) => ctx.audit.list({ ...input, limit, ...(last && { beforeSeq: last.seq }) }),
+      ),
+    ),
 
   /** Counts the matching people, objects and actions, to help refine a filter. */
   summary: needs("readLog", "filtered")

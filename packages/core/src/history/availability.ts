@@ -1,5 +1,5 @@
 /** Availability: the part of the measured time in which a service served all its clients. */
-import { periodsWithin, type StatePeriod, type TimeRange } from "./periods.ts";
+import { forEachWithin, type StatePeriod, type TimeRange } from "./periods.ts";
 
 /** The durations add up to the range. */
 export interface Availability {
@@ -17,11 +17,21 @@ export interface Availability {
 }
 
 export function availabilityOf(recorded: readonly StatePeriod[], range: TimeRange): Availability {
-  const totals = { upMs: 0, partialMs: 0, downMs: 0, offMs: 0, unknownMs: 0 };
-  for (const { state, affectsClients, from, to } of periodsWithin(recorded, range)) {
-    const kind = state !== "degraded" ? state : affectsClients ? "partial" : "up";
-    totals[`${kind}Ms`] += to - from;
-  }
+  const totals = {
+    upMs: 0,
+    partialMs: 0,
+    downMs: 0,
+    offMs: 0,
+    unknownMs: Math.max(0, range.to - range.from),
+  };
+  forEachWithin(recorded, range, ({ state, affectsClients }, from, to) => {
+    if (state === "unknown") return;
+    totals.unknownMs -= to - from;
+    if (state === "off") totals.offMs += to - from;
+    else if (state === "down") totals.downMs += to - from;
+    else if (state === "degraded" && affectsClients) totals.partialMs += to - from;
+    else totals.upMs += to - from;
+  });
   const measuredMs = totals.upMs + totals.partialMs + totals.downMs;
   return { ...totals, ratio: measuredMs === 0 ? null : totals.upMs / measuredMs };
 }

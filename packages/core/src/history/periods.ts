@@ -34,25 +34,36 @@ const noRecord = {
  * applies, and of two that began together, the later one in the list.
  */
 export function periodsWithin(recorded: readonly StatePeriod[], range: TimeRange): StatePeriod[] {
-  const sorted = recorded.toSorted((a, b) => a.from - b.from);
   const periods: StatePeriod[] = [];
   let covered = range.from;
   const fillUntil = (to: number): void => {
     if (to > covered) periods.push({ ...noRecord, from: covered, to });
   };
-  for (const [index, { state, affectsClients, reason, ...times }] of sorted.entries()) {
-    const from = Math.max(times.from, range.from);
-    const to = Math.min(times.to, sorted[index + 1]?.from ?? range.to, range.to);
-    if (to <= from) continue;
+  forEachWithin(recorded, range, ({ state, affectsClients, reason }, from, to) => {
     fillUntil(from);
     const last = periods.at(-1);
     // Without a moment of service between them, two outages are one.
     if (state === "down" && last?.state === "down") last.to = to;
     else periods.push({ state, affectsClients, reason, from, to });
     covered = to;
-  }
+  });
   fillUntil(range.to);
   return periods;
+}
+
+/** Visits the part of each record that applies in the range, oldest first. It copies no record, because there can be very many. */
+export function forEachWithin(
+  recorded: readonly StatePeriod[],
+  range: TimeRange,
+  visit: (period: StatePeriod, from: number, to: number) => void,
+): void {
+  recorded
+    .toSorted((a, b) => a.from - b.from)
+    .forEach((period, index, sorted) => {
+      const from = Math.max(period.from, range.from);
+      const to = Math.min(period.to, sorted[index + 1]?.from ?? range.to, range.to);
+      if (to > from) visit(period, from, to);
+    });
 }
 
 /** The periods in which no client was served. */

@@ -14,6 +14,8 @@ export type ServicePeriodRow = StatePeriod & { service: string; isNew: boolean }
 
 /** The newest markers of each kind that one chart shows. */
 const markersMax = 200;
+/** The rows of one query are converted in one turn of the event loop. */
+const periodsPerQuery = 2_000;
 
 /** `at` is the start of the step. */
 type HostAverage = HostSample & { at: number };
@@ -44,12 +46,20 @@ export function serviceHistoryStore(client: Client, mayChange: () => Promise<voi
     },
 
     /** The periods of these services that overlap the range. */
-    periods(services: readonly string[], { from, to }: TimeRange): Promise<ServicePeriodRow[]> {
-      return client.$queryRaw`
+    async periods(services: readonly string[], { from, to }: TimeRange): Promise<ServicePeriodRow[]> {
+      const periods: ServicePeriodRow[] = [];
+      for (;;) {
+        const last = periods.at(-1);
+        const rows = await client.$queryRaw<ServicePeriodRow[]>`
         select "service", "state", "affectsClients", "reason", "isNew",
           (extract(epoch from "beganAt") * 1000)::float8 as "from", (extract(epoch from "endedAt") * 1000)::float8 as "to"
         from "ServicePeriod"
-        where "service" = any(${services}::text[]) and "beganAt" < ${toDate(to)} and "endedAt" > ${toDate(from)}`;
+        where "service" = any(${services}::text[]) and "beganAt" < ${toDate(to)} and "endedAt" > ${toDate(from)}
+          and ("service", "beganAt") > (${last?.service ?? ""}, ${toDate(last?.from ?? 0)}::timestamptz)
+        order by "service", "beganAt" limit ${periodsPerQuery}`;
+        periods.push(...rows);
+        if (rows.length < periodsPerQuery) return periods;
+      }
     },
 
     /** Safe to repeat: a minute that is already stored is kept. */

@@ -1,4 +1,6 @@
 /** The `history` part of the API context. */
+
+import { setImmediate as nextTurn } from "node:timers/promises";
 import type {
   HistoryContext,
   HistoryMarker,
@@ -31,6 +33,9 @@ interface HistoryServiceOptions extends Pick<Base, "db" | "clock" | "fleetCache"
   attempts(service: string): Attempt[];
 }
 
+/** Bounds memory, because each service can have thousands of periods. */
+const servicesPerRead = 25;
+
 type Reader = Pick<Grant, "clusters">;
 
 export function historyService(options: HistoryServiceOptions): HistoryContext {
@@ -54,15 +59,20 @@ export function historyService(options: HistoryServiceOptions): HistoryContext {
       const to = clock.nowMs();
       const day = { from: to - historyRanges.day, to };
       const month = { from: to - historyRanges.month, to };
-      const recorded = await periods.recorded(ids, month);
-      return ids.map((service) => {
-        const own = recorded.get(service) ?? [];
-        return { service, day: availabilityOf(own, day), month: availabilityOf(own, month) };
-      });
+      const rows: Awaited<ReturnType<HistoryContext["availability"]>> = [];
+      while (ids.length > 0) {
+        for (const [service, own] of await periods.recorded(ids.splice(0, servicesPerRead), month)) {
+          await nextTurn();
+          rows.push({ service, day: availabilityOf(own, day), month: availabilityOf(own, month) });
+        }
+      }
+      return rows;
     },
     periods: aboutService(async ({ id }, range) => {
       const found = await periods.between(id, range.from, range.to);
+      await nextTurn();
       const availability = availabilityOf(found, range);
+      await nextTurn();
       return { service: id, ...range, periods: found, outages: outagesOf(found), availability };
     }),
     metrics: aboutService((service, range) => readMetrics(options, service, range)),
