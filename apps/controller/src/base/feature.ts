@@ -6,6 +6,7 @@ import type { Clock, Logger } from "@bulkhead/runtime";
 import type { FastifyInstance } from "fastify";
 import type { AuditBacklog } from "./audit-backlog.ts";
 import type { ChangeFeed } from "./change-feed.ts";
+import type { Failures } from "./failures.ts";
 import type { FleetCache } from "./fleet-cache.ts";
 import type { Health } from "./health.ts";
 import type { LiveFleet } from "./reports/live-fleet.ts";
@@ -24,6 +25,7 @@ export interface Base {
   certificate: ServedCertificate | null;
   trustedProxies: readonly string[];
   health: Health;
+  failures: Failures;
   feed: ChangeFeed;
   fleetCache: FleetCache;
   live: LiveFleet;

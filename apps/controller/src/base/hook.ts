@@ -6,8 +6,17 @@ export class Hook<Args extends unknown[], Result extends void | Promise<void> = 
     this.#listeners.push(listener);
   }
 
+  /** Calls every listener, and only then throws the first error. */
   emit(this: Hook<Args>, ...args: Args): void {
-    for (const listener of this.#listeners) listener(...args);
+    const errors: unknown[] = [];
+    for (const listener of this.#listeners) {
+      try {
+        listener(...args);
+      } catch (error) {
+        errors.push(error);
+      }
+    }
+    if (errors.length > 0) throw errors[0];
   }
 
   /** Waits for each listener before calling the next. */

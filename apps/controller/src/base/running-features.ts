@@ -1,30 +1,50 @@
-/** Takes the started features through their lifecycle. */
+/** Takes the started features through their lifecycle. An error in one of them never reaches the others. */
 import type { Services } from "@bulkhead/api";
 import type { Problem } from "@bulkhead/core/problems";
+import { silentLogger, systemClock } from "@bulkhead/runtime";
 import type { FastifyInstance } from "fastify";
+import { Failures } from "./failures.ts";
 import type { Base, Feature } from "./feature.ts";
 
 const tickMs = 1_000;
 
+interface Entry {
+  name: string;
+  feature: Feature;
+  /** Kept while the feature cannot list them, so that their incidents do not count as resolved. */
+  problems: readonly Problem[];
+}
+
 export class RunningFeatures {
-  readonly #features: Feature[] = [];
+  readonly #entries: Entry[] = [];
+  readonly #failures: Failures;
   #cancelTick = (): void => {};
 
-  add<F extends Feature>(feature: F): F {
-    this.#features.push(feature);
+  constructor(failures: Failures = new Failures({ clock: systemClock, log: silentLogger })) {
+    this.#failures = failures;
+  }
+
+  add<F extends Feature>(feature: F, name: string = `${this.#entries.length + 1}`): F {
+    this.#entries.push({ name, feature, problems: [] });
     return feature;
   }
 
   services(baseUrl: string): Services {
-    return Object.assign({}, ...this.#features.map((feature) => feature.services?.(baseUrl))) as Services;
+    const parts = this.#entries.map((entry) =>
+      this.#failures.guard(taskOf(entry), () => entry.feature.services?.(baseUrl)),
+    );
+    return Object.assign({}, ...parts) as Services;
   }
 
   routes(app: FastifyInstance): void {
-    for (const feature of this.#features) feature.routes?.(app);
+    for (const { feature } of this.#entries) feature.routes?.(app);
   }
 
   problems(): Problem[] {
-    return this.#features.flatMap((feature) => feature.problems?.() ?? []);
+    for (const entry of this.#entries)
+      entry.problems =
+        this.#failures.guard(taskOf(entry), () => entry.feature.problems?.()) ?? entry.problems;
+    return [...this.#entries.flatMap(({ problems }) => problems), ...this.#failures.problems];
   }
 
   startTicking({ clock, feed }: Pick<Base, "clock" | "feed">): void {
@@ -32,7 +52,7 @@ export class RunningFeatures {
     const tick = () => {
       // Ages and "has not reported" messages change even when no node reports.
       if (feed.version === seen) feed.notify();
-      for (const feature of this.#features) feature.tick?.();
+      for (const entry of this.#entries) void this.#call(entry, "tick");
       seen = feed.version;
       this.#cancelTick = clock.after(tickMs, tick);
     };
@@ -41,7 +61,17 @@ export class RunningFeatures {
 
   async stop(): Promise<void> {
     this.#cancelTick();
-    for (const feature of this.#features.toReversed()) await feature.stop?.();
-    for (const feature of this.#features) await feature.flush?.();
+    for (const entry of this.#entries.toReversed()) await this.#call(entry, "stop");
+    for (const entry of this.#entries) await this.#call(entry, "flush");
+  }
+
+  async #call(entry: Entry, member: "tick" | "stop" | "flush"): Promise<void> {
+    try {
+      await entry.feature[member]?.();
+    } catch (error) {
+      this.#failures.report(taskOf(entry), error);
+    }
   }
 }
+
+const taskOf = ({ name }: Entry): string => `run the feature ${name}`;

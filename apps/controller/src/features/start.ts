@@ -42,7 +42,7 @@ export async function startFeatures(
   roster: ControllerRegistry,
   facts: ProcessFacts,
 ): Promise<Features> {
-  const all = new RunningFeatures();
+  const all = new RunningFeatures(base.failures);
   const people = all.add(startPeople(base));
   const secrets = all.add(await startSecrets(base));
   const nodes = all.add(await startNodes(base, { secrets }));

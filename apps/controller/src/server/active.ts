@@ -77,6 +77,7 @@ export async function becomeActive(options: ActiveOptions, onStop: OnStop): Prom
     trustedProxies,
     health,
   });
+  if (options.ownsProcess) onStop(base.failures.catchUnhandled(process));
   const features = await startFeatures(base, roster, {
     recentLog: log,
     databaseUrl: database.url,

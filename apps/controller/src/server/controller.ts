@@ -30,6 +30,8 @@ export interface ControllerOptions {
   databaseUrl: string | null;
   /** False for tests only: see `DatabaseOptions`. */
   isDurable?: boolean;
+  /** While this controller is active, uncaught errors of the process become its problems. */
+  ownsProcess?: boolean;
   /** The address at which browsers and nodes reach this controller, if it is not `host:port`. */
   publicUrl: string | null;
   /** The address at which other controllers reach this one, if it is not `publicUrl`. */

@@ -42,7 +42,13 @@ export function runController({ hasLifeline, logLevel, onReady, ...options }: Ru
   };
 
   async function start(): Promise<Controller> {
-    controller = await startController({ ...options, clock: systemClock, log, onDatabaseLost });
+    controller = await startController({
+      ...options,
+      clock: systemClock,
+      log,
+      onDatabaseLost,
+      ownsProcess: true,
+    });
     log.info({ url: controller.url }, "controller ready");
     return controller;
   }

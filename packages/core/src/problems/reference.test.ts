@@ -4,6 +4,7 @@ import { controllerCodes } from "./codes/controller.ts";
 import type { CodeEntries, CodeEntry } from "./codes/entry.ts";
 import { findingCodes } from "./codes/findings.ts";
 import { hostCodes } from "./codes/hosts.ts";
+import { internalCodes } from "./codes/internal.ts";
 import { nodeCodes, wallCodes } from "./codes/nodes.ts";
 import { pairCodes } from "./codes/pairs.ts";
 import { serviceCodes } from "./codes/services.ts";
@@ -17,6 +18,7 @@ const sections: [title: string, codes: CodeEntries][] = [
   ["Nodes", nodeCodes],
   ["The wall", wallCodes],
   ["Controller, audit log and contact points", controllerCodes],
+  ["Internal errors", internalCodes],
 ];
 
 const severityLabels = { error: "Error", warn: "Warning", note: "Note" };

@@ -3,6 +3,7 @@ import { controllerCodes } from "./codes/controller.ts";
 import type { CodeEntry } from "./codes/entry.ts";
 import { findingCodes } from "./codes/findings.ts";
 import { hostCodes } from "./codes/hosts.ts";
+import { internalCodes } from "./codes/internal.ts";
 import { nodeCodes, wallCodes } from "./codes/nodes.ts";
 import { pairCodes } from "./codes/pairs.ts";
 import { serviceCodes } from "./codes/services.ts";
@@ -18,7 +19,8 @@ export type ProblemCode =
   | PairCode
   | NodeCode
   | keyof typeof wallCodes
-  | keyof typeof controllerCodes;
+  | keyof typeof controllerCodes
+  | keyof typeof internalCodes;
 
 export const problemCodes: Readonly<Record<ProblemCode, CodeEntry>> = {
   ...serviceCodes,
@@ -28,6 +30,7 @@ export const problemCodes: Readonly<Record<ProblemCode, CodeEntry>> = {
   ...nodeCodes,
   ...wallCodes,
   ...controllerCodes,
+  ...internalCodes,
 };
 
 export const isFindingCode = (code: string): code is FindingCode => Object.hasOwn(findingCodes, code);

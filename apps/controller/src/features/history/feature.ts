@@ -18,7 +18,8 @@ export async function startHistory(base: Base, { nodes }: { nodes: NodesFeature 
   const failovers = new FailoverHistory(base);
   const reviews = new OperationReviews(base);
   const operations = new OperationLog({ ...base, reviews });
-  await failovers.open(mscsPairs(base.fleetCache.applied?.plan).map(({ cluster }) => cluster));
+  for (const { cluster } of mscsPairs(base.fleetCache.applied?.plan))
+    await base.failures.load(`the failovers of ${cluster}`, failovers.open([cluster]));
   nodes.hub.onStatus.add((node, status) => {
     states.seen(node, status);
     if (status.service !== "mscs") return;

@@ -55,7 +55,7 @@ export async function startIncidents(
       ),
     onChange: () => onChange.emit(),
   });
-  await watch.open();
+  await base.failures.load("the open incidents", watch.open());
   // An outage can be over before the next tick, or even before its start is announced.
   const unseen = new Map<string, Service>();
   services.monitor.onChange.add(({ id, at, service, previous }) => {

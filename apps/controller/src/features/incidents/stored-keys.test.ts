@@ -9,6 +9,7 @@ import { ChangeFeed } from "../../base/change-feed.ts";
 import type { FleetCache } from "../../base/fleet-cache.ts";
 import { LiveFleet } from "../../base/reports/live-fleet.ts";
 import { ManualClock } from "../../testing/manual-clock.ts";
+import { noFailures } from "../../testing/no-failures.ts";
 import { noObservers } from "../../testing/no-observers.ts";
 import { memberView, mscsStatus, ruleView, wlbsStatus } from "../../testing/statuses.ts";
 import { CloneTracker } from "../nodes/cloned-machines.ts";
@@ -55,8 +56,10 @@ function keysOf({ host, view, pair, offline = [], refusal }: Fault): string[] {
     unknownPolicyOf: none,
   };
   const picture = new SnapshotBuilder({
+    failures: noFailures,
     services: () =>
       new ServiceMonitor({
+        failures: noFailures,
         fleetCache: fleetCache as unknown as FleetCache,
         live,
         feed,

@@ -19,7 +19,7 @@ export async function startMaintenance(
 ): Promise<MaintenanceFeature> {
   const scheduled = new MaintenanceWindows(base);
   const reboots = new PlannedReboots(base);
-  await Promise.all([scheduled.open(), reboots.open()]);
+  await Promise.all([scheduled.open(), base.failures.load("the planned reboots", reboots.open())]);
   nodes.hub.onStatus.add((node) => reboots.seen(node));
   const sources: (() => MaintenanceWindow[])[] = [];
   const jobWindows = () => sources.flatMap((source) => source());

@@ -18,7 +18,7 @@ export async function startNotifications(
   const { watch, summaries } = incidents;
   const unstored = () => watch.unstored.map((incident) => summaries.withoutDatabase(incident));
   const notifier = new Notifier({ ...base, consoleUrl: base.publicUrl, unstored });
-  await notifier.open();
+  await base.failures.load("the contact points", notifier.open());
   incidents.onChange.add(() => notifier.hurry());
   const sendLastAlerts = async () => {
     if (base.health.problems.length === 0) return;

@@ -1,6 +1,6 @@
 /** Collects what the nodes have reported, in the form that core judges. */
 import { type FailoverRecord, fromReported, type MscsPolicy } from "@bulkhead/core/mscs";
-import { type HostEvidence, type PairEvidence, withPeersTimes } from "@bulkhead/core/services";
+import { type HostEvidence, type PairEvidence, type Verdict, withPeersTimes } from "@bulkhead/core/services";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 import { hostReports } from "../../base/reports/host-reports.ts";
 import type { LiveFleet, LiveNode } from "../../base/reports/live-fleet.ts";
@@ -32,6 +32,19 @@ export function pairEvidence(policy: MscsPolicy, live: LiveFleet, now: number): 
     isOperationRunning: withoutLost(reports).some(
       ({ isFresh, status }) => isFresh && status?.acts.some(({ endedAt }) => endedAt === null),
     ),
+  };
+}
+
+/** Stands in for the verdict on a service whose reports could not be judged. */
+export function withoutEvidence(nodes: readonly string[]): Verdict {
+  return {
+    state: "unknown",
+    cause: "no-report",
+    reason: "the controller failed to evaluate its reports",
+    fix: "Check the controller's log.",
+    affectsClients: false,
+    isPlanned: false,
+    nodes: nodes.map((node) => ({ node, health: "silent", share: 0, detail: "unknown", lagMs: 0 })),
   };
 }
 

@@ -23,7 +23,7 @@ export async function startServices(
   { nodes: { hub } }: { nodes: NodesFeature },
 ): Promise<ServicesFeature> {
   const paths = new KnownPaths(base);
-  await paths.load();
+  await base.failures.load("the results of outside checks", paths.load());
   const observers = new Observers({ ...base, hub });
   const outside = new OutsideWatch({ ...base, observers, paths });
   const monitor = new ServiceMonitor({ ...base, outside }, await base.db.serviceHistory.newServices());

@@ -18,15 +18,17 @@ import {
   withUses,
 } from "@bulkhead/core/services";
 import { overlaps, type WlbsPolicy } from "@bulkhead/core/wlbs";
+import { evaluating, type Failures } from "../../base/failures.ts";
 import type { Base } from "../../base/feature.ts";
 import type { AppliedPlan } from "../../base/fleet-cache.ts";
 import { Hook } from "../../base/hook.ts";
 import { mscsPairs, wlbsClusters } from "../../base/plan-clusters.ts";
-import { hostEvidence, pairEvidence } from "./evidence.ts";
+import { hostEvidence, pairEvidence, withoutEvidence } from "./evidence.ts";
 import type { OutsideWatch } from "./outside-watch.ts";
 
 interface Options extends Pick<Base, "fleetCache" | "live" | "feed" | "clock"> {
   outside: Pick<OutsideWatch, "usePlan" | "evidence">;
+  failures: Pick<Failures, "guard">;
 }
 
 interface Entry extends TrackedService {
@@ -125,9 +127,9 @@ export class ServiceMonitor {
   tick(): void {
     this.#followPlan();
     for (const place of this.#places.values()) {
-      if ("rules" in place.policy && !this.#isUnsettled(place)) continue;
+      if ("rules" in place.policy && this.#guard(place, () => this.#isUnsettled(place)) === false) continue;
       // These verdicts depend on the time, and a gap in the shares only counts if current bucket counts confirm it.
-      this.#options.live.parseMetrics(place.nodes);
+      this.#guard(place, () => this.#options.live.parseMetrics(place.nodes));
       place.stamp = "";
     }
     this.#refresh(this.#places.values());
@@ -161,7 +163,8 @@ export class ServiceMonitor {
 
   /** Never called by a reader, so that a listener can read the snapshot. */
   #announce(): void {
-    for (const change of this.#unannounced.splice(0)) this.onChange.emit(change);
+    for (const change of this.#unannounced.splice(0))
+      this.#options.failures.guard("record a service's state", () => this.onChange.emit(change));
   }
 
   #refresh(places: Iterable<Place>): void {
@@ -199,8 +202,10 @@ export class ServiceMonitor {
     const before = this.#places;
     this.#places = new Map();
     this.#homes = new Map();
-    this.#options.outside.usePlan(plan);
-    this.#uses = plan ? linksIn(plan.intent) : new Map<string, string[]>();
+    this.#options.failures.guard("plan the outside checks", () => this.#options.outside.usePlan(plan));
+    this.#uses =
+      this.#options.failures.guard("link the services", () => plan && linksIn(plan.intent)) ??
+      new Map<string, string[]>();
     this.#users = new Map();
     for (const [user, uses] of this.#uses)
       for (const used of uses) this.#users.set(used, [...(this.#users.get(used) ?? []), user]);
@@ -224,20 +229,40 @@ export class ServiceMonitor {
 
   #judge(place: Place, now: number, isNew?: (service: ServiceIdentity) => boolean): void {
     place.stamp = this.#stampOf(place, now);
-    const verdicts = this.#verdicts(place, now);
+    const verdicts =
+      this.#guard(place, () => this.#verdicts(place, now)) ??
+      identitiesOf(place).map((identity) => [identity, null] as const);
     for (const [identity, inside] of verdicts) {
-      const used = this.#usedBy(identity.id);
-      // While a used service fails, so would a request, and for longer than the outage.
-      const isBlocked = used.some(({ state, affectsClients }) => affectsClients || state === "off");
-      const evidence = this.#options.outside.evidence(identity.id, isBlocked ? [] : nodesToCheck(inside));
-      const own = evidence ? withOutside(inside, evidence, now) : inside;
-      this.#track(place, { identity, own, used, now, isNew: isNew?.(identity) ?? false });
+      const judgment = { identity, used: this.#usedBy(identity.id), now, isNew: isNew?.(identity) ?? false };
+      const entry =
+        inside &&
+        this.#guard(place, () =>
+          this.#track(place, { ...judgment, own: this.#withOutside(inside, judgment) }),
+        );
+      if (entry) continue;
+      // The last state must not stay, because it may be "up". The next tick tries again.
+      this.#track(place, { ...judgment, own: withoutEvidence(place.nodes) });
+      place.stamp = "";
     }
     const entries = new Map(place.services.map((entry) => [entry.service.id, entry]));
     place.services = verdicts.flatMap(([{ id }]) => entries.get(id) ?? []);
   }
 
-  #track(place: Place, { own, used, ...observation }: Judgment): void {
+  #withOutside(inside: Verdict, { identity, used, now }: Omit<Judgment, "own">): Verdict {
+    // While a used service fails, so would a request, and for longer than the outage.
+    const isBlocked = used.some(({ state, affectsClients }) => affectsClients || state === "off");
+    const evidence = this.#options.outside.evidence(identity.id, isBlocked ? [] : nodesToCheck(inside));
+    return evidence ? withOutside(inside, evidence, now) : inside;
+  }
+
+  #guard<T>({ policy }: Place, work: () => T): T | undefined {
+    return this.#options.failures.guard(
+      evaluating("rules" in policy ? "wlbs" : "mscs", policy.cluster),
+      work,
+    );
+  }
+
+  #track(place: Place, { own, used, ...observation }: Judgment): Entry {
     const index = place.services.findIndex(({ service }) => service.id === observation.identity.id);
     const before = place.services[index] ?? null;
     const { tracked, changes } = track(before, {
@@ -256,6 +281,7 @@ export class ServiceMonitor {
       this.#unannounced.push(change);
       if (change.service) this.#passOn(change.service, change.at);
     }
+    return entry;
   }
 
   /** Users follow each change at its own time, so that their outage is as long as its cause. */
@@ -304,6 +330,12 @@ function establishedUnderNewNames({ policy: before, services }: Place, after: Pl
   return after.rules
     .filter((rule) => established.some((old) => overlaps(old, rule) && isCovered(old, [rule], after.vips)))
     .map(({ name }) => name);
+}
+
+function identitiesOf({ policy }: Place): ServiceIdentity[] {
+  return "rules" in policy
+    ? policy.rules.map((rule) => ruleIdentity(policy, rule))
+    : policy.groups.map((group) => groupIdentity(policy, group));
 }
 
 function servicesOf({ services }: Place): Service[] {

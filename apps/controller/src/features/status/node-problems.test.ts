@@ -5,6 +5,7 @@ import { expect, it } from "vitest";
 import { ChangeFeed } from "../../base/change-feed.ts";
 import { LiveFleet } from "../../base/reports/live-fleet.ts";
 import { ManualClock } from "../../testing/manual-clock.ts";
+import { noFailures } from "../../testing/no-failures.ts";
 import { CloneTracker } from "../nodes/cloned-machines.ts";
 import { SnapshotBuilder, type SnapshotOptions } from "./snapshot.ts";
 
@@ -40,6 +41,7 @@ function snapshot() {
     }),
   };
   return new SnapshotBuilder({
+    failures: noFailures,
     services: () => [],
     fleetCache,
     feed,

@@ -7,6 +7,7 @@ import { ChangeFeed } from "../../base/change-feed.ts";
 import type { FleetCache } from "../../base/fleet-cache.ts";
 import { LiveFleet } from "../../base/reports/live-fleet.ts";
 import { ManualClock } from "../../testing/manual-clock.ts";
+import { noFailures } from "../../testing/no-failures.ts";
 import { traffic, wlbsStatus } from "../../testing/statuses.ts";
 import { CloneTracker } from "../nodes/cloned-machines.ts";
 import type { ControllerAddresses } from "../nodes/controller-addresses.ts";
@@ -41,6 +42,7 @@ function setUp() {
   } as unknown as FleetCache;
   const addresses = { urls: [] } as unknown as ControllerAddresses;
   const picture = new SnapshotBuilder({
+    failures: noFailures,
     services: () => [],
     fleetCache,
     live,

@@ -10,7 +10,7 @@ import type {
 } from "@bulkhead/api";
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { MaintenanceWindow } from "@bulkhead/core/incidents";
-import type { FailoverRecord } from "@bulkhead/core/mscs";
+import type { FailoverRecord, MscsPolicy } from "@bulkhead/core/mscs";
 import { changesBetween, type NodePolicy } from "@bulkhead/core/plan";
 import type { Problem } from "@bulkhead/core/problems";
 import { maskChange } from "@bulkhead/core/secrets";
@@ -19,11 +19,12 @@ import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 import type { NodeRow } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
 import type { ChangeFeed } from "../../base/change-feed.ts";
+import { evaluating, type Failures } from "../../base/failures.ts";
 import type { AppliedPlan, FleetCache } from "../../base/fleet-cache.ts";
 import { mscsPairs, wlbsClusters } from "../../base/plan-clusters.ts";
 import { keepalivedNodes } from "../../base/reports/keepalived-nodes.ts";
 import { lastInventory } from "../../base/reports/last-inventory.ts";
-import type { LiveFleet } from "../../base/reports/live-fleet.ts";
+import { LiveFleet } from "../../base/reports/live-fleet.ts";
 import type { CloneTracker } from "../nodes/cloned-machines.ts";
 import type { ControllerAddresses } from "../nodes/controller-addresses.ts";
 import { withCauses } from "./mscs/causes.ts";
@@ -43,6 +44,7 @@ export interface SnapshotOptions {
   clones: CloneTracker;
   addresses: ControllerAddresses;
   clock: Clock;
+  failures: Pick<Failures, "guard">;
   fleetName: string;
   services(): readonly Service[];
   keyRotationOf(cluster: string): KeyRotation | null;
@@ -65,6 +67,8 @@ interface CachedCluster {
 /** Builds the snapshot once for all readers, and reuses the views of unchanged clusters. */
 export class SnapshotBuilder {
   readonly #options: SnapshotOptions;
+  /** Stands in for reports that cannot be evaluated, so that their cluster or pair shows as unknown. */
+  readonly #noReports: LiveFleet;
   readonly #starts = new ProblemStarts();
   readonly #clusters = new Map<string, CachedCluster>();
   readonly #keepalived = new WeakMap<WlbsPolicy, { stamp: string; nodes: KeepalivedNode[] }>();
@@ -73,6 +77,7 @@ export class SnapshotBuilder {
 
   constructor(options: SnapshotOptions) {
     this.#options = options;
+    this.#noReports = new LiveFleet(options.clock, options.feed);
   }
 
   /** States and problems are current. The metrics of healthy hosts may be a few seconds old. */
@@ -98,72 +103,112 @@ export class SnapshotBuilder {
   }
 
   #build(): FleetSnapshot {
-    const fleet = withMaintenanceWindows(this.#starts.stamp(this.#collect()), this.#options.windows());
+    const { failures, windows } = this.#options;
+    const collected = this.#starts.stamp(this.#collect());
+    const fleet =
+      failures.guard("apply the maintenance windows", () => withMaintenanceWindows(collected, windows())) ??
+      collected;
     return {
       ...fleet,
-      mscs: fleet.mscs.map((pair) => withCauses(pair, fleet.problems, fleet.at)),
+      mscs: fleet.mscs.map(
+        (pair) =>
+          failures.guard(evaluating("mscs", pair.name), () => withCauses(pair, fleet.problems, fleet.at)) ??
+          pair,
+      ),
       // Oldest first, so that the change feed only has to append a new problem.
       problems: fleet.problems.toSorted((a, b) => a.since - b.since),
     };
   }
 
   #collect(): FleetSnapshot {
-    const { fleetCache, live, clones, addresses, clock, fleetName, failoversOf, agentNewsOf, otherProblems } =
-      this.#options;
+    const { fleetCache, clones, addresses, clock, fleetName, failures, otherProblems } = this.#options;
     const now = clock.nowMs();
     const plan = fleetCache.applied?.plan;
     const services = [...this.#options.services()];
-    const cloneViolations = clones.violations(now);
-    const breaches = this.#violations();
-    const clusters = wlbsClusters(plan).map((policy) => this.#cluster(policy, now));
-    const pairs = mscsPairs(plan).map((policy) =>
-      mscsView({ policy, live, services, failovers: failoversOf(policy.cluster), now }),
+    const cloneViolations = failures.guard("check for cloned machines", () => clones.violations(now)) ?? [];
+    const breaches =
+      failures.guard("check the wall", () => this.#violations()) ?? this.#breaches?.found ?? [];
+    const live = this.#noReports;
+    const clusters = wlbsClusters(plan).map(
+      (policy) =>
+        failures.guard(evaluating("wlbs", policy.cluster), () => this.#cluster(policy, now)) ?? {
+          ...wlbsView({ policy, live, keyRotation: null, now }),
+          problems: [],
+        },
+    );
+    const pairs = mscsPairs(plan).map(
+      (policy) =>
+        failures.guard(evaluating("mscs", policy.cluster), () => this.#pair(policy, services, now)) ?? {
+          ...mscsView({ policy, live, services, failovers: [], now }),
+          problems: [],
+        },
     );
     const fleet = {
       at: now,
       fleetName,
       ...(addresses.urls.length > 0 ? { controllers: [...addresses.urls] } : {}),
-      nodes: fleetCache.nodes.map((row) => {
-        const newController = addresses.view(row.name);
-        const clone = clones.of(row.name);
-        const stray = strayView(fleetCache, row.name);
-        const agent = agentNewsOf(row);
-        return {
-          ...nodeView(row, fleetCache.policyOf(row.name), live),
-          ...(newController ? { newController } : {}),
-          ...(clone ? { clone } : {}),
-          ...(stray ? { stray } : {}),
-          ...(agent ? { agent } : {}),
-        };
-      }),
+      nodes: fleetCache.nodes.map(
+        (row) =>
+          failures.guard("describe a node", () => this.#node(row)) ??
+          nodeView({ ...row, inventory: null }, fleetCache.policyOf(row.name), live),
+      ),
       services,
       wlbs: clusters.map(({ cluster }) => cluster),
-      mscs: pairs.map(({ pair }) => ({ ...pair, acts: pair.acts.map(this.#options.shownOperation) })),
+      mscs: pairs.map(({ pair }) => pair),
     };
+    const ofPlaces = [...clusters, ...pairs].flatMap(({ problems }) => problems);
     return {
       ...fleet,
       violations: [...cloneViolations, ...breaches, ...wlbsViolations(fleet.wlbs)],
       problems: [
-        ...withServiceProblems(
-          [...clusters, ...pairs].flatMap(({ problems }) => problems),
-          services,
-          now,
-        ),
-        ...nodeProblems(fleet),
+        ...(failures.guard("list the problems of services", () =>
+          withServiceProblems(ofPlaces, services, now),
+        ) ?? ofPlaces),
+        ...(failures.guard("list the problems of nodes", () => nodeProblems(fleet)) ?? []),
         ...breaches.map(wallProblem),
         ...otherProblems(),
       ],
     };
   }
 
+  #node(row: NodeRow): NodeSnapshot {
+    const { fleetCache, live, clones, addresses, agentNewsOf } = this.#options;
+    const newController = addresses.view(row.name);
+    const clone = clones.of(row.name);
+    const stray = strayView(fleetCache, row.name);
+    const agent = agentNewsOf(row);
+    return {
+      ...nodeView(row, fleetCache.policyOf(row.name), live),
+      ...(newController ? { newController } : {}),
+      ...(clone ? { clone } : {}),
+      ...(stray ? { stray } : {}),
+      ...(agent ? { agent } : {}),
+    };
+  }
+
+  #pair(policy: MscsPolicy, services: readonly Service[], now: number): ReturnType<typeof mscsView> {
+    const { live, failoversOf, shownOperation } = this.#options;
+    const { pair, problems } = mscsView({
+      policy,
+      live,
+      services,
+      failovers: failoversOf(policy.cluster),
+      now,
+    });
+    return { pair: { ...pair, acts: pair.acts.map(shownOperation) }, problems };
+  }
+
   #cluster(policy: WlbsPolicy, now: number): WlbsView {
-    const { fleetCache, live, keyRotationOf } = this.#options;
+    const { fleetCache, live, keyRotationOf, failures } = this.#options;
     const keyRotation = keyRotationOf(policy.cluster);
     const hosts = policy.hosts.map(({ node }) => live.get(node));
     const changedAt = Math.max(...hosts.map((host) => host?.changedAt ?? 0));
     const cached = this.#clusters.get(policy.cluster);
     const fresh = hosts.map((host) => Number(live.isFresh(host, now))).join("");
-    const keepalived = this.#keepalivedOf(policy);
+    const keepalived =
+      failures.guard("look for keepalived", () => this.#keepalivedOf(policy)) ??
+      cached?.view.cluster.keepalived ??
+      [];
     const stamp = `${changedAt} ${fresh} ${JSON.stringify([keyRotation, keepalived])}`;
     const known = cached?.policy === policy && cached.stamp === stamp ? cached.view : undefined;
     const storedLastSeenAt = (node: string) => fleetCache.node(node)?.lastSeenAt ?? null;

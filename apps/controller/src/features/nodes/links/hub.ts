@@ -11,6 +11,7 @@ import type { BundleEnvelope, CommandResult, CommandVerb, StatusReport } from "@
 import type { Clock, Logger } from "@bulkhead/runtime";
 import { AttemptLimit } from "../../../base/attempt-limit.ts";
 import type { AuditBacklog } from "../../../base/audit-backlog.ts";
+import type { Failures } from "../../../base/failures.ts";
 import type { FleetCache } from "../../../base/fleet-cache.ts";
 import { Hook } from "../../../base/hook.ts";
 import type { LiveFleet } from "../../../base/reports/live-fleet.ts";
@@ -57,6 +58,7 @@ export interface HubOptions {
   signingKey: KeyObject;
   clock: Clock;
   log: Logger;
+  failures: Failures;
   /** Called when two machines claim the same node. */
   onClones(): void;
 }
@@ -97,8 +99,9 @@ export class AgentHub {
 
   /** Pass this to `createLinkServer` as `onConnection`. */
   accept(connection: LinkConnection): void {
-    const { signingKey, clock } = this.#options;
+    const { signingKey, clock, failures } = this.#options;
     new LinkSession({
+      failures,
       connection,
       signingKey,
       clock,
@@ -265,7 +268,9 @@ export class AgentHub {
     switch (frame.type) {
       case "status":
         this.#options.live.status(node, frame.status, frame.at);
-        return this.onStatus.emit(node, memberStatus(this.#options.fleetCache.policyOf(node), frame.status));
+        return this.#options.failures.guard("record a node's report", () =>
+          this.onStatus.emit(node, memberStatus(this.#options.fleetCache.policyOf(node), frame.status)),
+        );
       case "addresses":
         return this.#options.addresses.answered(node, frame);
       case "inventory":

@@ -20,6 +20,7 @@ import {
   verifyHello,
 } from "@bulkhead/protocol";
 import type { Clock } from "@bulkhead/runtime";
+import type { Failures } from "../../../base/failures.ts";
 import { ReportGate } from "./report-gate.ts";
 
 /** A legitimate agent answers the challenge immediately. */
@@ -70,6 +71,7 @@ export interface SessionOptions {
   connection: LinkConnection;
   signingKey: KeyObject;
   clock: Clock;
+  failures: Failures;
   handlers: SessionHandlers;
 }
 
@@ -92,7 +94,15 @@ export class LinkSession {
     this.#options = options;
     const { connection, clock } = options;
     this.#cancelHello = clock.after(helloTimeoutMs, () => this.close("timed out waiting for hello"));
-    connection.onFrame = (text) => this.#receive(text);
+    connection.onFrame = (text) => {
+      try {
+        this.#receive(text);
+      } catch (error) {
+        options.failures.report(`read a message from ${this.#node ?? "an agent"}`, error);
+        // Later reports only say what has changed, so they would keep an outdated state current.
+        this.close("the controller failed to read a message", closeCodes.tryLater);
+      }
+    };
     connection.onClose = (_code, reason) => {
       this.#cancelHello();
       options.handlers.onEnd(this, this.#node, this.#closeReason || reason || "the connection closed");

@@ -13,6 +13,7 @@ import { ChangeFeed } from "../../../base/change-feed.ts";
 import type { FleetCache } from "../../../base/fleet-cache.ts";
 import { LiveFleet } from "../../../base/reports/live-fleet.ts";
 import { ManualClock } from "../../../testing/manual-clock.ts";
+import { noFailures } from "../../../testing/no-failures.ts";
 import { noObservers } from "../../../testing/no-observers.ts";
 import { memberView, ruleView, wlbsStatus } from "../../../testing/statuses.ts";
 import { ServiceMonitor } from "../monitor.ts";
@@ -24,7 +25,14 @@ function setUp(policy: object, newIds: string[] = []) {
   const planOf = (one: object) => ({ plan: { intent: { wlbs: {}, mscs: {} }, policies: { node: one } } });
   const fleetCache = { applied: planOf(policy) };
   const monitor = new ServiceMonitor(
-    { clock, feed, live, outside: noObservers, fleetCache: fleetCache as unknown as FleetCache },
+    {
+      failures: noFailures,
+      clock,
+      feed,
+      live,
+      outside: noObservers,
+      fleetCache: fleetCache as unknown as FleetCache,
+    },
     newIds,
   );
   const start = clock.nowMs();

@@ -14,6 +14,7 @@ import { ChangeFeed } from "../../../base/change-feed.ts";
 import type { FleetCache } from "../../../base/fleet-cache.ts";
 import { LiveFleet } from "../../../base/reports/live-fleet.ts";
 import { ManualClock } from "../../../testing/manual-clock.ts";
+import { noFailures } from "../../../testing/no-failures.ts";
 import { noObservers } from "../../../testing/no-observers.ts";
 import { ServiceMonitor } from "../../services/monitor.ts";
 import { withServiceProblems } from "../service-problems.ts";
@@ -35,6 +36,7 @@ function setUp() {
     },
   };
   const monitor = new ServiceMonitor({
+    failures: noFailures,
     clock,
     feed,
     live,
