@@ -31,7 +31,7 @@ function hooksOf({ hooks }: Side, isKeepalived = false): string {
 }
 
 const mismatch = (what: string, actual: unknown, expected: unknown): string[] =>
-  actual === expected ? [] : [`${what}: "${actual}" instead of "${expected}"`];
+  actual === expected ? [] : [`${what}: "${String(actual)}" instead of "${String(expected)}"`];
 
 function compareOutcome({ keepalived, bulkhead }: Sides, [, serves, difference]: Step): string[] {
   return [

@@ -31,7 +31,7 @@ export function startNetwork(signal: AbortSignal): Promise<Network> {
       .on("close", () => reject(new Error(`The network did not start:\n${log.join("")}`)));
     const ask = connectJsonLines(child, ({ event, line }) => {
       if (event === "ready") resolve({ ask: ask as unknown as Network["ask"], log });
-      else log.push(`${line}\n`);
+      else log.push(`${String(line)}\n`);
     });
   });
 }

@@ -43,8 +43,8 @@ export class Side {
   /** For how long during the step the clients saw something else than they do now. */
   get afterS(): number {
     return this.#changes.reduce(
-      (sum, { at, serves }, index, all) =>
-        serves === this.serves ? sum : sum + (all[index + 1]?.at ?? at) - at,
+      (sum, { at, serves }, index) =>
+        serves === this.serves ? sum : sum + (this.#changes[index + 1]?.at ?? at) - at,
       0,
     );
   }

@@ -5,7 +5,10 @@ import type { Case, Step } from "./types.ts";
 /** Hosts that differ only in their priority. */
 const hosts = (priorities: number[], lines = "", definitions = ""): Case["files"] =>
   Object.fromEntries(
-    priorities.map((priority, at) => ["abc"[at], definitions + instance(`priority ${priority}; ${lines}`)]),
+    priorities.map((priority, at) => [
+      "abc".charAt(at),
+      definitions + instance(`priority ${priority}; ${lines}`),
+    ]),
   );
 
 const peers = (own: number, other: number): string =>

@@ -3,7 +3,7 @@ import { findAll, findLast, type Statement } from "../parser/statements.ts";
 import { distinct, groupByShared } from "./groups.ts";
 import { hooksMax, notifyHooks } from "./hooks.ts";
 import { type Host, type Hosts, hasAddress } from "./hosts.ts";
-import { byHost, type Instance, type Unit } from "./instances.ts";
+import { byHost, type Unit } from "./instances.ts";
 import { toName, uniqueName } from "./names.ts";
 import { isLoopback } from "./own-servers.ts";
 import { hasFailback } from "./preemption.ts";
