@@ -155,6 +155,20 @@ test.each(["standby", "not-serving", "changed"] as const)(
   },
 );
 
+test("during a switch, hooks wait until keepalived has exited", async () => {
+  using cluster = new TestCluster();
+  const [first] = await pair(cluster);
+  await first.module.command("wlbs.stop", {});
+  await cluster.pass(settle);
+  ran(first);
+  for (const action of ["begin", "hold-hooks"]) await first.module.command("wlbs.trial", { action });
+  await first.module.command("wlbs.start", {});
+  await cluster.pass(settle);
+  expect([first.status().ownedCount, ran(first)]).toEqual([BUCKET_COUNT, []]);
+  await first.module.command("wlbs.trial", { action: "run-hooks" });
+  expect(ran(first)).toEqual(["serving"]);
+});
+
 test("a host that cannot join has failed", async () => {
   using cluster = new TestCluster();
   const [first, second] = await settledPair(cluster);
