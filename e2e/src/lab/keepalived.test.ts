@@ -168,6 +168,7 @@ describe.skipIf(!tiers.includes("front") || process.getuid?.() !== 0)(
       });
     }, 400_000);
     afterAll(async () => {
+      await bulkhead("wlbs", "stop", "web", "--yes");
       await onBoth(
         "ip link set mgmt0 up; systemctl disable --now keepalived; rm -f /etc/keepalived/keepalived.conf /etc/keepalived/check.sh; systemctl start nginx",
       );
