@@ -13,7 +13,7 @@ const keptCharacters = 4_096;
 /** Never rejects. */
 export async function runUnconfined(
   launcher: HookLauncher,
-  { command, args, user = "nobody", group = null }: Extract<ProbeCheck, { kind: "script" }>,
+  { command, args, user = "nobody", group }: Extract<ProbeCheck, { kind: "script" }>,
   { rule, timeoutMs }: ProbeTarget,
 ): Promise<CheckOutcome> {
   let output = "";
@@ -21,7 +21,15 @@ export async function runUnconfined(
     output = (output + piece).slice(-keptCharacters);
   };
   const failure = await launcher.run(
-    { command, args, user, group, timeoutMs, environment: { BULKHEAD_RULE: rule }, isProbe: true },
+    {
+      command,
+      args,
+      user,
+      group: group ?? null,
+      timeoutMs,
+      environment: { BULKHEAD_RULE: rule },
+      isProbe: true,
+    },
     { signal: new AbortController().signal, onOutput },
   );
   const lastLine = (output.trim().split("\n").at(-1) ?? "").slice(0, 200);
