@@ -75,7 +75,8 @@ describe.skipIf(!tiers.includes("back"))("on hosts with systemd", () => {
     await lab({ verb: "freeze", node: "web-1" });
     const sleepers = () => sh("web-2", "pgrep -cxf 'sleep 777'");
     await expect.poll(async () => [await client(8081), await sleepers()], patiently).toEqual(["web-2", "2"]);
-    await shell(["web-2"], "rm /run/hang");
+    // A reload makes systemd parse the unit again, including the command that kills the children.
+    await shell(["web-2"], "rm /run/hang; systemctl daemon-reload");
     await lab({ verb: "heal", node: "web-1" });
     await expect.poll(async () => [await client(8081), await sleepers()], patiently).toEqual(["web-1", "2"]);
 

@@ -12,6 +12,7 @@ import { findAccount } from "./accounts.ts";
 import { receiveText } from "./local-socket.ts";
 import { runCommand } from "./run-command.ts";
 import { runScript, scriptEnvironment } from "./run-script.ts";
+import { serviceDirectory, shellWords } from "./transient-unit.ts";
 
 interface HookControl {
   /** Kills the hook with its children. */
@@ -27,9 +28,8 @@ export interface HookLauncher {
 }
 
 export function createHookLauncher(): HookLauncher {
-  const { SYSTEMD_EXEC_PID, RUNTIME_DIRECTORY } = process.env;
-  if (SYSTEMD_EXEC_PID !== String(process.pid) || RUNTIME_DIRECTORY === undefined)
-    return { run: runAsChild, isRestarting: async () => false };
+  const directory = serviceDirectory();
+  if (directory === null) return { run: runAsChild, isRestarting: async () => false };
   let cleanup: Promise<void> | null = null;
   return {
     async run(run, control) {
@@ -37,7 +37,7 @@ export function createHookLauncher(): HookLauncher {
       await cleanup;
       const account = await findAccount(run.user, run.group);
       if ("problem" in account) return account.problem;
-      return runInUnit(run, control, RUNTIME_DIRECTORY).catch(errorText);
+      return runWithOutput(run, control, directory).catch(errorText);
     },
     // Without a job, the agent got a plain signal, and systemd restarts it.
     isRestarting: async () => !/\sstop\s/.test(await systemctl("list-jobs", "bulkhead-agent.service")),
@@ -58,6 +58,8 @@ const unitPrefix = "bulkhead-hook-";
 const marginMs = 30_000;
 /** A program that a hook leaves running keeps its output open. */
 const lastOutputMs = 250;
+/** systemd's exit code if it cannot open a unit's standard output. */
+const noOutputExit = 209;
 
 async function systemctl(...args: string[]): Promise<string> {
   return (await runCommand("systemctl", ["--plain", "--no-legend", ...args])).stdout;
@@ -72,25 +74,35 @@ async function killLeftovers(): Promise<void> {
 }
 
 /** Output comes through a socket of our own, because `systemd-run --pipe` needs D-Bus, which may be gone at shutdown. */
-async function runInUnit(
+async function runWithOutput(
   run: HookRun,
   { signal, onOutput }: HookControl,
   directory: string,
 ): Promise<string | null> {
-  const unit = `${unitPrefix}${randomBytes(6).toString("hex")}.service`;
-  const path = join(directory, `${unit}.sock`);
+  const path = join(directory, `${newUnitName()}.sock`);
   const output = await receiveText(path, onOutput);
+  const failure = await runInUnit(run, signal, `file:${path}`);
+  await Promise.race([output.close(), sleep(lastOutputMs)]);
+  if (failure !== `exit code ${noOutputExit}` || output.hadWriter() || signal.aborted) return failure;
+  // The hook has not started. Its output must not go to the journal instead, where secrets would not be masked.
+  onOutput("(unavailable: systemd cannot connect to the agent's socket, probably because of SELinux)\n");
+  return runInUnit(run, signal, "null");
+}
+
+const newUnitName = (): string => `${unitPrefix}${randomBytes(6).toString("hex")}.service`;
+
+async function runInUnit(run: HookRun, signal: AbortSignal, output: string): Promise<string | null> {
+  const unit = newUnitName();
   const kill = (): void => void systemctl("kill", "--signal=KILL", unit);
   signal.addEventListener("abort", kill);
   const startProblem = await new Promise<string | null>((resolve) => {
     const options = { timeout: run.timeoutMs + marginMs };
     // The error's own message would repeat the arguments, which may hold secrets.
-    execFile("systemd-run", unitArguments(run, unit, path), options, (error, _stdout, stderr) =>
+    execFile("systemd-run", unitArguments(run, unit, output), options, (error, _stdout, stderr) =>
       resolve(error && (stderr.trim() || "no response")),
     );
   });
   signal.removeEventListener("abort", kill);
-  await Promise.race([output.close(), sleep(lastOutputMs)]);
   if (startProblem === null) return null;
   const facts = await systemctl("show", "--property=Result,ExecMainStatus", unit);
   await systemctl("reset-failed", unit);
@@ -102,33 +114,33 @@ async function runInUnit(
 }
 
 function unitArguments(run: HookRun, unit: string, output: string): string[] {
+  const script = `exec ${shellWords([run.command, ...run.args])} </dev/null\n`;
   const properties = [
     // With this type, systemd-run waits for the result.
     "Type=oneshot",
     `User=${run.user}`,
     ...(run.group === null ? [] : [`Group=${run.group}`]),
-    `StandardOutput=file:${output}`,
+    "StandardInput=data",
+    `StandardInputData=${Buffer.from(script).toString("base64")}`,
+    `StandardOutput=${output}`,
     // Lets it start during a shutdown.
     "DefaultDependencies=no",
     `TimeoutStartSec=${run.timeoutMs}ms`,
     "KillSignal=SIGKILL",
     // A hook may start a daemon, so its children are killed only after a timeout.
     "KillMode=process",
-    `ExecStopPost=+/bin/sh -c '[ "$$SERVICE_RESULT" != timeout ] || exec systemctl kill --signal=KILL ${unit}'`,
+    // No `$` or `;` here: see `shellWords`.
+    `ExecStopPost=+/bin/sh -c 'printenv SERVICE_RESULT | grep -qvx timeout || exec systemctl kill --signal=KILL ${unit}'`,
   ];
-  // systemd-run would look for the program inside our sandbox. The shell only passes the words on.
-  const command = ["/bin/sh", "-c", 'exec "$0" "$@"', run.command, ...run.args];
   return [
     "--quiet",
     `--unit=${unit}`,
-    // The default would put the arguments into the journal.
     "--description=Bulkhead hook",
     ...properties.map((property) => `--property=${property}`),
     ...Object.entries({ ...scriptEnvironment, ...run.environment }).map(
       ([name, value]) => `--setenv=${name}=${value}`,
     ),
     "--",
-    // systemd expands variables in a unit's command line.
-    ...command.map((word) => word.replaceAll("$", "$$$$")),
+    "/bin/sh",
   ];
 }

@@ -11,4 +11,5 @@ export * from "./run-script.ts";
 export * from "./service-module.ts";
 export * from "./state-file.ts";
 export * from "./task-loop.ts";
+export * from "./transient-unit.ts";
 export * from "./wake-timer.ts";

@@ -5,6 +5,8 @@ import {
   type Health,
   type Logger,
   type RunCommand,
+  runInTransientUnit,
+  serviceDirectory,
   startTaskLoop,
   type TaskLoop,
 } from "@bulkhead/runtime";
@@ -52,8 +54,12 @@ export function watchFirewall(options: FirewallWatchOptions): TaskLoop {
 
 /** Runs a command in a transient unit outside the agent's sandbox, where /run is writable. */
 const runOutsideSandbox: RunCommand = async (file, args) => {
+  const directory = serviceDirectory();
+  if (directory === null) return runWithLongTimeout(file, args);
   // Skip programs that are not installed: each transient unit adds two lines to the journal.
   const versionCheck = await runWithLongTimeout(file, ["--version"]);
   if (versionCheck.exitCode === null) return versionCheck;
-  return runWithLongTimeout("systemd-run", ["--wait", "--pipe", "--collect", "--quiet", "--", file, ...args]);
+  return runInTransientUnit({ directory, command: [file, ...args], timeoutMs: 60_000 }, (words) =>
+    runWithLongTimeout("systemd-run", words),
+  );
 };
