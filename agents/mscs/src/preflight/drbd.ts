@@ -2,6 +2,7 @@
 import { hostname } from "node:os";
 import type { MissingPrerequisite, MscsPolicy } from "@bulkhead/core/mscs";
 import type { Execute } from "@bulkhead/pacemaker";
+import { readTextOrEmpty, versionOf } from "../inspect/machine.ts";
 import { unsandboxed } from "../outside-sandbox.ts";
 
 type Fault = Pick<MissingPrerequisite, "text" | "fix">;
@@ -12,26 +13,35 @@ const dump = `command -v drbdadm >/dev/null || exit 3
 drbdadm dump "$1" || exit 1
 drbdadm dump all | sed -n '/^common {/,/^}/p'`;
 
+const compatScript = "/usr/lib/ocf/resource.d/bulkhead/.drbd-compat";
+
+/** `safety` checks only what could lose data, which refuses a policy. `takeover` also checks what would stall one. */
+type Scope = "safety" | "takeover";
+
 export async function missingForDrbd(
   run: Execute,
   { groups, nodes }: MscsPolicy,
+  scope: Scope,
 ): Promise<MissingPrerequisite[]> {
   const found: MissingPrerequisite[] = [];
   for (const group of groups)
     for (const resource of group.resources) {
       if (resource.type !== "drbd") continue;
       const subject = `Resource ${resource.name} of group ${group.name}`;
-      for (const { text, fix } of await faultsOf(
-        run,
-        resource.resource,
-        nodes.map(({ node }) => node),
-      ))
+      for (const { text, fix } of await faultsOf(run, resource.resource, {
+        nodes: nodes.map(({ node }) => node),
+        scope,
+      }))
         found.push({ group: group.name, text: `${subject} ${text}`, fix });
     }
   return found;
 }
 
-async function faultsOf(run: Execute, name: string, nodes: string[]): Promise<Fault[]> {
+async function faultsOf(
+  run: Execute,
+  name: string,
+  { nodes, scope }: { nodes: string[]; scope: Scope },
+): Promise<Fault[]> {
   // DRBD's handlers name the node in Pacemaker by its host name.
   if (!nodes.includes(hostname()))
     return [
@@ -43,7 +53,11 @@ async function faultsOf(run: Execute, name: string, nodes: string[]): Promise<Fa
   const { code, stdout, stderr } = await unsandboxed(run)("sh", ["-c", dump, "sh", name], {
     timeoutMs: 60_000,
   });
-  if (code === 0) return drbdSettingFaults(name, stdout);
+  if (code === 0)
+    return [
+      ...drbdSettingFaults(name, stdout),
+      ...(scope === "takeover" ? await drbdHandlerFaults(run, name, stdout) : []),
+    ];
   if (code === 3) return [];
   if (code === 4)
     return [
@@ -54,6 +68,23 @@ async function faultsOf(run: Execute, name: string, nodes: string[]): Promise<Fa
     {
       text: `needs the DRBD resource ${name}, which drbdadm cannot read (${reason})`,
       fix: "Define it in /etc/drbd.d on both nodes",
+    },
+  ];
+}
+
+/** Reads the handler itself, because distributions backport its fix. See .drbd-compat. */
+export async function drbdHandlerFaults(run: Execute, name: string, settings: string): Promise<Fault[]> {
+  const command = /^\s*fence-peer\b.*/m.exec(settings)?.[0] ?? "";
+  const handler = /\/[^\s"]*crm-fence-peer[\w.]*/.exec(command)?.[0];
+  if (handler === undefined || command.includes(compatScript)) return [];
+  const source = await readTextOrEmpty(handler);
+  if (!source.includes("$in_ccm = false") || source.includes("$in_ccm =~")) return [];
+  const version = await versionOf(run, "pacemakerd");
+  if (version === "unknown" || /^2\.(0|1\.[0-6])\b/.test(version)) return [];
+  return [
+    {
+      text: `would block all writes for minutes after a failure, because DRBD's fence-peer handler is too old for Pacemaker ${version}`,
+      fix: `In /etc/drbd.d on both nodes, start the fence-peer command of ${name} with "${compatScript} ${handler}"`,
     },
   ];
 }

@@ -57,7 +57,7 @@ export async function checkPairNode(
   await checkResources(policy);
   throwIfMissing([
     ...(await missingForWatchdog(execute, policy)),
-    ...(await missingForDrbd(execute, policy)),
+    ...(await missingForDrbd(execute, policy, "safety")),
   ]);
   const machine = { missing, distribution: thisDistribution() };
   const known = running === null ? [] : await missingHelperPrograms(running, machine);

@@ -59,7 +59,7 @@ export async function readinessOf(given: MscsPolicy, run: Execute = execute): Pr
       ...(await missingForResources(policy, thisMachine)),
       ...(await missingHelperPrograms(policy, thisMachine)),
       ...(await missingForWatchdog(run, policy)),
-      ...(await missingForDrbd(run, policy)),
+      ...(await missingForDrbd(run, policy, "takeover")),
       ...secrets
         .filter((path) => !found.paths.has(path))
         .map((path) => ({

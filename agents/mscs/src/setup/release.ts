@@ -29,7 +29,8 @@ export async function releaseNode(tools: SetupTools, recordFiles: readonly strin
 /** Without its agent, a resource fails its next check and cannot be stopped, which gets the node fenced. */
 async function usesBulkheadAgents({ runner }: SetupTools): Promise<boolean> {
   const cib = await runner.cib().catch(() => null);
-  return cib === null || renderXml(cib).includes('provider="bulkhead"');
+  // DRBD's fence-peer handler may run through .drbd-compat.
+  return cib === null || /provider="(bulkhead|linbit)"/.test(renderXml(cib));
 }
 
 async function removeCluster(tools: SetupTools): Promise<void> {
