@@ -158,13 +158,15 @@ async function applyPolicy(node: string, member: Member, records: StateFiles): P
   member.model = null;
   const evicted = await readEvicted(records.evicted);
   if (evicted === node) return tracker.setError(evictedText(node, active.policy));
-  const model = await bringUp(tools, { ...active, evicted });
-  const found = await configure(tools, model, {
-    node,
-    recordFile: records.policy,
-    policy: active.policy,
-    before: member.lastApplied,
-  });
+  const write = (policy: MscsPolicy): Promise<ConfigureResult> =>
+    configure(tools, compileCib(policy), {
+      node,
+      recordFile: records.policy,
+      policy,
+      before: member.lastApplied,
+    });
+  const model = await bringUp(tools, { ...active, evicted }, write);
+  const found = await write(active.policy);
   member.model = model;
   member.lastApplied = active.policy;
   publishDrift(tracker, found);

@@ -117,13 +117,13 @@ describe("a pair with watchdog fencing and DRBD", () => {
     });
   });
 
-  it("shuts down cleanly in a reboot, and waits for a watchdog driver that loads late", async () => {
+  it("shuts down cleanly in a reboot, and waits for a watchdog driver that is deny-listed and loads late", async () => {
     const owner = await ownerOf("sql");
-    // sbd's boot delay is 121 s.
+    // sbd's boot delay is 121 s. Ubuntu deny-lists every watchdog driver.
     const wait = "while [ $(cut -d . -f 1 /proc/uptime) -lt 145 ]; do sleep 1; done";
     await owner.write(
       "/etc/modprobe.d/late.conf",
-      `install i6300esb ${wait}; modprobe --ignore-install i6300esb\n`,
+      `blacklist i6300esb\ninstall i6300esb ${wait}; modprobe --ignore-install i6300esb\n`,
     );
     await reboot(owner);
     await owner.sh("rm /etc/modprobe.d/late.conf; sync");
@@ -214,6 +214,7 @@ describe("a pair with watchdog fencing and DRBD", () => {
     const both = drbdFleetFile.replace("watchdog: true", `${ipmi}, $&`);
     const steps = [
       { file: both.replace(", watchdog: true", ""), watchdog: /^inactive/ },
+      { file: drbdFleetFile, watchdog: /^active 32$/ },
       { file: both, watchdog: /^active 32$/ },
       { file: both.replace("tokenMs: 10000", "tokenMs: 11000"), watchdog: /^active 35$/ },
     ];

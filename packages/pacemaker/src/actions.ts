@@ -24,7 +24,7 @@ import {
 import { groupParts } from "./cib/group-parts.ts";
 import { simulatedFailureStatus } from "./cib/simulated-failure.ts";
 import { supportAttribute } from "./cib/upgrade.ts";
-import { watchdogAttribute } from "./cib/watchdog.ts";
+import { minimumWaitAttribute, watchdogAttribute } from "./cib/watchdog.ts";
 import { forceQuorum } from "./corosync/forced-quorum.ts";
 import { PacemakerError } from "./errors.ts";
 import { type Execute, executeOk } from "./machine/execute.ts";
@@ -93,6 +93,9 @@ export function createActions(tools: ActionTools) {
     async announceWatchdog(waitS: number | null) {
       const change = waitS === null ? ["--delete"] : ["--update", String(waitS)];
       await executeOk(run, ["attrd_updater", "--name", watchdogAttribute, ...change]);
+    },
+    async announceMinimumWait(waitS: number) {
+      await executeOk(run, ["attrd_updater", "--name", minimumWaitAttribute, "--update", String(waitS)]);
     },
     /** Writes all node attributes to the CIB, including the unchanged ones. */
     async rewriteAttributes() {

@@ -12,6 +12,7 @@ export * from "./cib/merge.ts";
 export * from "./cib/node-names.ts";
 export * from "./cib/read.ts";
 export * from "./cib/removals.ts";
+export * from "./cib/retired-fencing.ts";
 export * from "./cib/saved-cib.ts";
 export * from "./cib/trials.ts";
 export * from "./cib/undone-changes.ts";

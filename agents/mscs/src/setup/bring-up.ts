@@ -21,6 +21,7 @@ import type { AddressProbe } from "../operations/running-peer.ts";
 import { restartQdevice } from "../reconcilers/qdevice.ts";
 import type { Triggers } from "../tracker/triggers.ts";
 import { type WaitContext, waitUntil } from "../wait.ts";
+import type { WritePolicy } from "../watchdog/handover.ts";
 import { type WatchdogFencing } from "../watchdog/watchdog-fencing.ts";
 import type { installWitnessKeys } from "../witness/witness-keys.ts";
 import type { CorosyncConf } from "./corosync-conf.ts";
@@ -75,7 +76,11 @@ export interface DesiredSetup {
 }
 
 /** Rejects with a message for the admin if Pacemaker could not be started. */
-export async function bringUp(tools: SetupTools, wanted: DesiredSetup): Promise<CibModel> {
+export async function bringUp(
+  tools: SetupTools,
+  wanted: DesiredSetup,
+  write: WritePolicy,
+): Promise<CibModel> {
   const { runner, paths, watchdog } = tools;
   const model = compileCib(wanted.policy);
   await installOcfAgents(paths.ocfAgents);
@@ -85,7 +90,7 @@ export async function bringUp(tools: SetupTools, wanted: DesiredSetup): Promise<
     return model;
   }
   await replaceExampleCluster(tools);
-  await watchdog.prepare(wanted.policy);
+  await watchdog.prepare(wanted.policy, write);
   const changed = await writeFiles(tools, wanted);
   const isFirst = !(await hasCib(paths));
   if (isFirst) await tools.checkAddresses(wanted.policy, () => Promise.resolve(null));

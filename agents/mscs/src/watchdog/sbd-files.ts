@@ -24,12 +24,20 @@ SBD_OPTS="-n ${node}"
 /**
  * Unlike `SBD_DELAY_START`, this delays only a start right after a boot. udev may still be loading the watchdog's driver by
  * then, and Pacemaker would not start if sbd failed.
+ *
+ * Ubuntu deny-lists all watchdog drivers. udev and modules-load.d obey that list, but modprobe with a name does not.
  */
-export function sbdDropIn({ bootDelayS, device }: WatchdogSettings): string {
+export function sbdDropIn({ bootDelayS, device }: WatchdogSettings, drivers: readonly string[]): string {
   return `${corosyncConfHeader}
 [Service]
+${drivers.map((name) => `ExecStartPre=-modprobe ${name}\n`).join("")}\
 ExecStartPre=/bin/sh -c 'while [ $$(cut -d . -f 1 /proc/uptime) -lt ${bootDelayS} ]; do sleep 1; done'
 ExecStartPre=-udevadm settle --timeout=60 --exit-if-exists=${device}
 TimeoutStartSec=${bootDelayS + 90}
 `;
+}
+
+/** The drivers that a drop-in loads. */
+export function driversIn(dropIn: string): string[] {
+  return dropIn.match(/(?<=^ExecStartPre=-modprobe ).+/gm) ?? [];
 }

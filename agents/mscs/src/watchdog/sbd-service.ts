@@ -1,6 +1,7 @@
 /** Starts and stops sbd under a running Corosync. Its unit refuses both when it is asked directly. */
-import { type Execute, executeOk } from "@bulkhead/pacemaker";
-import { hasAnyWatchdog, isSoftdog, isWatching, sbdPid } from "./device.ts";
+import { type Execute, executeOk, runningDaemons } from "@bulkhead/pacemaker";
+import { unsandboxed } from "../outside-sandbox.ts";
+import { driversOf, hasAnyWatchdog, isSoftdog, isWatching, sbdPid } from "./device.ts";
 
 /** Changing a unit makes systemd reload all units, which is slow on a busy machine. */
 const options = { timeoutMs: 90_000 };
@@ -10,11 +11,19 @@ export type SbdService = ReturnType<typeof createSbdService>;
 export function createSbdService(run: Execute) {
   const isEnabled = async () => (await run("systemctl", ["is-enabled", "sbd"])).stdout.trim() === "enabled";
   return {
+    driversOf,
     hasAnyWatchdog,
     isSoftdog,
     isWatching,
     isRunning: async (): Promise<boolean> => (await sbdPid()) !== null,
     hasFailed: async (): Promise<boolean> => (await run("systemctl", ["is-failed", "sbd"])).code === 0,
+    /** sbd's timeout in seconds when Pacemaker started, or 0. Pacemaker never reads sbd's settings again. */
+    async timeoutKnownToPacemaker(): Promise<number> {
+      const [daemon] = await runningDaemons(["pacemaker-controld"]);
+      if (!daemon?.running) throw new Error("pacemaker-controld is not running");
+      const command = ["sed", "-zn", "s/^SBD_WATCHDOG_TIMEOUT=//p", `/proc/${daemon.pid}/environ`] as const;
+      return Number.parseInt(await executeOk(unsandboxed(run), command, options), 10) || 0;
+    },
     /** Corosync and Pacemaker require an enabled sbd, so Pacemaker cannot start without it. */
     async setEnabled(isWanted: boolean): Promise<void> {
       if ((await isEnabled()) !== isWanted)

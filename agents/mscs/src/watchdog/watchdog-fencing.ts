@@ -14,6 +14,7 @@ import {
 } from "@bulkhead/core/mscs";
 import {
   corosyncConfHeader,
+  minimumWaitAttribute,
   type PacemakerRunner,
   parseXml,
   reliesOnWatchdog,
@@ -34,7 +35,8 @@ import {
 import { type WaitContext, waitUntil } from "../wait.ts";
 import { usesDisks } from "./device.ts";
 import { createFencerCheck, type Fencer } from "./fencer.ts";
-import { sbdDropIn, sbdOptions } from "./sbd-files.ts";
+import { handOverToDevices, type WritePolicy, withoutRetiredDevices } from "./handover.ts";
+import { driversIn, sbdDropIn, sbdOptions } from "./sbd-files.ts";
 import type { SbdService } from "./sbd-service.ts";
 
 const limitMs = 60_000;
@@ -55,7 +57,7 @@ export class WatchdogFencing {
   readonly #queue = createSerialQueue();
   readonly #checkFencer: () => Promise<void>;
   /** The settings that sbd was started with, or null while it is not supposed to run. */
-  #active: { settings: WatchdogSettings; nodes: string[] } | null = null;
+  #active: { settings: WatchdogSettings; policy: MscsPolicy } | null = null;
   /** The state in which there was nothing to do. */
   #idleAt = "";
   #retryAt = Number.NEGATIVE_INFINITY;
@@ -70,17 +72,22 @@ export class WatchdogFencing {
    * Writes sbd's settings, and stops an sbd that has other ones. Call this before corosync.conf changes: sbd
    * resets the node if the witness is removed, or if the witness's timeout exceeds its own.
    */
-  prepare(policy: MscsPolicy): Promise<void> {
+  async prepare(policy: MscsPolicy, write: WritePolicy): Promise<void> {
+    // The handover may take a minute, so it runs outside the queue, while sbd is still supervised.
+    if (await this.#queue.run(() => this.#interruptsFencing(policy)))
+      await handOverToDevices(this.#options, policy, write);
     return this.#queue.run(async () => {
       const { node, runner, sbd } = this.#options;
       const settings = watchdogOf(policy);
       const present = await this.#readOptions();
       const isOurs = present.startsWith(corosyncConfHeader);
       if (settings === null && !isOurs) return this.#disableUnused(present);
-      if (settings !== null && present === sbdOptions(settings, node)) return sbd.setEnabled(true);
-      if (isOurs) await this.#startIfReliedOn();
+      if (settings !== null && present === sbdOptions(settings, node)) {
+        await this.#writeDropIn(settings);
+        return sbd.setEnabled(true);
+      }
       const isPacemakerUp = await runner.units.isActive("pacemaker");
-      if (isPacemakerUp) await this.#requireQuorum();
+      if (isPacemakerUp) await this.#requireStablePair();
       this.#active = null;
       if (isPacemakerUp) await this.#withdraw();
       await this.#stop();
@@ -93,7 +100,7 @@ export class WatchdogFencing {
     return this.#queue.run(async () => {
       const settings = watchdogOf(policy);
       if (settings === null) return;
-      this.#active = { settings, nodes: policy.nodes.map(({ node }) => node) };
+      this.#active = { settings, policy };
       this.#idleAt = "";
       await this.#start(settings);
     });
@@ -124,7 +131,7 @@ export class WatchdogFencing {
   async #supervise({ cibEpoch, fencing }: ClusterView): Promise<void> {
     if (this.#active === null) return;
     const { node, runner, sbd, clock, log } = this.#options;
-    const { settings, nodes } = this.#active;
+    const { settings, policy } = this.#active;
     if (!(await sbd.isWatching(settings.device))) {
       if (clock.monotonicMs() < this.#retryAt && this.#idleAt === "withdrawn") return;
       await this.#withdraw();
@@ -140,11 +147,29 @@ export class WatchdogFencing {
     if (state === this.#idleAt) return;
     const isReady = (live: XmlElement, name: string) =>
       transientAttribute(live, name, watchdogAttribute) === String(settings.waitS);
-    if (!isReady(await runner.cib(), node)) await runner.actions.announceWatchdog(settings.waitS);
-    await runner.edit((live) =>
-      nodes.every((name) => isReady(live, name)) ? withWatchdogWait(live, settings.waitS) : live,
-    );
+    if (!isReady(await runner.cib(), node)) {
+      await runner.actions.announceMinimumWait(await sbd.timeoutKnownToPacemaker());
+      await runner.actions.announceWatchdog(settings.waitS);
+    }
+    const nodes = policy.nodes.map((each) => each.node);
+    await runner.edit((live) => {
+      if (!nodes.every((name) => isReady(live, name))) return live;
+      const minimums = nodes.map((name) => Number(transientAttribute(live, name, minimumWaitAttribute)) || 0);
+      return withoutRetiredDevices(withWatchdogWait(live, Math.max(settings.waitS, ...minimums)), policy);
+    });
     this.#idleAt = state;
+  }
+
+  /** Whether the policy stops an sbd that Pacemaker relies on. Rejects if that is not safe now. */
+  async #interruptsFencing(policy: MscsPolicy): Promise<boolean> {
+    const { node, runner } = this.#options;
+    const [settings, present] = [watchdogOf(policy), await this.#readOptions()];
+    if (!present.startsWith(corosyncConfHeader)) return false;
+    if (settings !== null && present === sbdOptions(settings, node)) return false;
+    await this.#startIfReliedOn();
+    if (!(await runner.units.isActive("pacemaker"))) return false;
+    await this.#requireStablePair();
+    return reliesOnWatchdog(await runner.cib());
   }
 
   /**
@@ -160,10 +185,17 @@ export class WatchdogFencing {
     await waitUntil(this.#options, limitMs, async () => (await runner.read()).hasQuorum);
   }
 
-  /** Without quorum, the other node may be running the pair, and would not see the change. */
-  async #requireQuorum(): Promise<void> {
+  async #requireStablePair(): Promise<void> {
     const { runner } = this.#options;
-    if (!reliesOnWatchdog(await runner.cib()) || (await runner.read()).hasQuorum) return;
+    if (!reliesOnWatchdog(await runner.cib())) return;
+    const { hasQuorum, nodes } = await runner.read();
+    const lost = nodes.find(({ state }) => state === "unclean");
+    if (hasQuorum && lost !== undefined)
+      throw new Error(
+        `Watchdog fencing cannot be changed while ${lost.name} is being fenced. Apply again afterward`,
+      );
+    if (hasQuorum) return;
+    // The other node may be running the pair, and would not see the change.
     throw new Error(
       "Watchdog fencing cannot be changed while this node has no quorum. Bring back the other node or the witness, then apply again",
     );
@@ -216,10 +248,19 @@ export class WatchdogFencing {
     if (!(await this.#readOptions()).startsWith(corosyncConfHeader))
       await backUpOriginal(paths, paths.sbdOptions);
     if (await sbd.isSoftdog(settings.device)) await writeIfChanged(paths.softdogModule, "softdog\n", 0o644);
-    await writeIfChanged(paths.sbdDropIn, sbdDropIn(settings), 0o644);
-    await sbd.reloadUnits();
+    await this.#writeDropIn(settings);
     await writeIfChanged(paths.sbdOptions, sbdOptions(settings, node), 0o644);
     await sbd.setEnabled(true);
+  }
+
+  /** Right after a boot the device may not exist yet, so the drivers that were recorded earlier are kept. */
+  async #writeDropIn(settings: WatchdogSettings): Promise<void> {
+    const { sbd, paths } = this.#options;
+    const recorded = driversIn((await readOrNull(paths.sbdDropIn))?.toString("utf8") ?? "");
+    // Earlier agents recorded only softdog, in this file.
+    if (recorded.length === 0 && (await readOrNull(paths.softdogModule)) !== null) recorded.push("softdog");
+    const drivers = (await sbd.driversOf(settings.device)) ?? recorded;
+    if (await writeIfChanged(paths.sbdDropIn, sbdDropIn(settings, drivers), 0o644)) await sbd.reloadUnits();
   }
 
   async #removeFiles(): Promise<void> {

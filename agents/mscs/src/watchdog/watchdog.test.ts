@@ -1,13 +1,21 @@
 /** The order of the steps that turn watchdog fencing on and off, and what a node refuses. */
-import { readFile, writeFile } from "node:fs/promises";
-import type { Fencing, MscsPolicy } from "@bulkhead/core/mscs";
+import { mkdir, readFile, symlink, writeFile } from "node:fs/promises";
+import { compileCib, type Fencing, fenceOrder, type MscsPolicy, watchdogOf } from "@bulkhead/core/mscs";
 import { samplePair } from "@bulkhead/core/mscs/testing/sample";
-import { element, reliesOnWatchdog, renderXml, watchdogAttribute } from "@bulkhead/pacemaker";
+import {
+  element,
+  inspectCib,
+  minimumWaitAttribute,
+  reliesOnWatchdog,
+  renderXml,
+  sectionItems,
+  watchdogAttribute,
+} from "@bulkhead/pacemaker";
 import { type Clock, silentLogger } from "@bulkhead/runtime";
 import { describe, expect, it } from "vitest";
 import { drbdSettingFaults } from "../preflight/drbd.ts";
 import { createHarness } from "../testing/harness.ts";
-import { type WatchdogFacts, watchdogObstacles } from "./device.ts";
+import { driversOf, type WatchdogFacts, watchdogObstacles } from "./device.ts";
 import { createFencerCheck } from "./fencer.ts";
 import type { SbdService } from "./sbd-service.ts";
 import { WatchdogFencing } from "./watchdog-fencing.ts";
@@ -22,11 +30,15 @@ async function runningPair() {
   await runner.apply(policy);
   runner.running.add("pacemaker");
   const sbd = { isRunning: false, isEnabled: false, canStart: true, reliedOnAtStop: [] as boolean[] };
+  const machine = { drivers: null as string[] | null, startedWithS: 0 };
+  const minimums = new Map<string, number>();
+  runner.actions.announceMinimumWait = async (waitS) => void minimums.set("db-1", waitS);
   const announced = new Map<string, number | null>();
   const announce = (node: string, waitS: number | null) => {
     announced.set(node, waitS);
     const states = [...announced].map(([uname, value]) => {
       const pairs = value === null ? [] : [element("nvpair", { name: watchdogAttribute, value: `${value}` })];
+      pairs.push(element("nvpair", { name: minimumWaitAttribute, value: `${minimums.get(uname) ?? ""}` }));
       const attributes = element("transient_attributes", {}, [element("instance_attributes", {}, pairs)]);
       return element("node_state", { uname, crmd: "online" }, [attributes]);
     });
@@ -34,6 +46,8 @@ async function runningPair() {
   };
   runner.actions.announceWatchdog = async (waitS) => announce("db-1", waitS);
   const service: SbdService = {
+    driversOf: async () => machine.drivers,
+    timeoutKnownToPacemaker: async () => machine.startedWithS,
     hasAnyWatchdog: async () => false,
     isSoftdog: async () => false,
     isWatching: async () => sbd.isRunning,
@@ -58,13 +72,153 @@ async function runningPair() {
       await watchdog.supervise({ ...runner.view, cibEpoch: `0.1.${++updates}` });
     return reliesOnWatchdog(runner.live);
   };
+  /** What can fence db-2, after each change of that. */
+  const history: string[] = [];
+  const devices = { working: true };
+  runner.onOrder = () => {
+    const ids = sectionItems(runner.live, "resources").flatMap(({ attributes }) =>
+      attributes["class"] === "stonith" ? (attributes["id"] ?? []) : [],
+    );
+    const why = devices.working ? null : "Login failed";
+    runner.view = { ...runner.view, fencing: ids.map((device) => ({ device, ...devices, why })) };
+    const means = [
+      ...ids.filter((id) => id.endsWith("db-2")),
+      ...(reliesOnWatchdog(runner.live) ? ["watchdog"] : []),
+    ].join();
+    if (means !== history.at(-1)) history.push(means);
+  };
+  const write = (next: MscsPolicy) => runner.apply(next).then(runner.onOrder);
   const apply = async (next: MscsPolicy) => {
-    await watchdog.prepare(next);
+    await watchdog.prepare(next, write);
     await watchdog.start(next);
+    await write(next);
     return supervise();
   };
-  return { ...harness, sbd, announce, supervise, apply };
+  return { ...harness, sbd, machine, minimums, devices, history, announce, supervise, apply };
 }
+
+describe("a change of fencing", () => {
+  const device = { agent: "fence_ipmilan", parameters: {}, nodes: {} };
+  const setups = {
+    watchdog: policy,
+    device: { ...policy, fencing: device },
+    fallback: { ...policy, fencing: { ...device, fallbacks: [device] } },
+    both: { ...policy, fencing: { ...device, watchdog: true } },
+    "both, slower": { ...policy, tokenMs: 2000, fencing: { ...device, watchdog: true } },
+  } satisfies Record<string, MscsPolicy>;
+  type Pair = Awaited<ReturnType<typeof runningPair>>;
+
+  /** One node after the other, as in a rollout. */
+  async function deploy(pair: Pair, next: MscsPolicy): Promise<void> {
+    await pair.apply(next);
+    expect(inspectCib(pair.runner.live, compileCib(next))).toMatchObject({
+      isSamePolicy: true,
+      drift: [],
+      foreign: [],
+    });
+    pair.announce("db-2", watchdogOf(next)?.waitS ?? null);
+    await pair.supervise();
+  }
+
+  const all = Object.entries<MscsPolicy>(setups);
+  it.each(all.flatMap(([from, before]) => all.map(([to, after]) => ({ from, to, before, after }))))(
+    "from $from to $to leaves no gap and no leftovers",
+    async ({ before, after }) => {
+      await using pair = await runningPair();
+      await deploy(pair, before);
+      pair.history.length = 0;
+      await deploy(pair, after);
+      expect(pair.history).not.toContain("");
+      expect(pair.history.at(-1)).toBe(fenceOrder(after.fencing, "db-2").join());
+      expect(sectionItems(pair.runner.live, "fencing-topology")).toHaveLength(
+        compileCib(after).fenceLevels?.length ?? 0,
+      );
+    },
+  );
+
+  it("keeps the watchdog until its replacement works", async () => {
+    await using pair = await runningPair();
+    await deploy(pair, policy);
+    pair.devices.working = false;
+    await expect(pair.apply(setups.device)).rejects.toThrow(/stays on.*fence-db-1: Login failed/);
+    expect([await pair.supervise(), pair.history.at(-1)]).toEqual([true, "fence-db-2,watchdog"]);
+    pair.devices.working = true;
+    expect(await pair.apply(setups.device)).toBe(false);
+  });
+
+  it("does not wait for checks in maintenance mode, where none run", async () => {
+    await using pair = await runningPair();
+    await deploy(pair, policy);
+    pair.devices.working = false;
+    pair.runner.view = { ...pair.runner.view, isMaintenance: true };
+    expect(await pair.apply(setups.device)).toBe(false);
+  });
+
+  it("keeps the devices through further deployments while the peer has no sbd", async () => {
+    await using pair = await runningPair();
+    await deploy(pair, setups.fallback);
+    await pair.apply(policy);
+    await pair.apply({ ...policy, groups: [] });
+    expect(pair.history).toEqual(["fence-db-2,fence2-db-2"]);
+    await pair.apply({ ...policy, groups: [], fencing: null });
+    expect(pair.history.at(-1)).toBe("");
+  });
+
+  it("is refused while the watchdog is fencing the peer", async () => {
+    await using pair = await runningPair();
+    await deploy(pair, policy);
+    pair.runner.view = { ...pair.runner.view, nodes: [{ name: "db-2", state: "unclean", pause: null }] };
+    await expect(pair.apply({ ...policy, tokenMs: 2000 })).rejects.toThrow("db-2 is being fenced");
+    expect(await pair.supervise()).toBe(true);
+  });
+
+  it.each([
+    [32, 5, 32],
+    [5, 32, 32],
+    [5, 5, 15],
+  ])(
+    "sets a wait that Pacemakers accept which started with timeouts of %i and %i s",
+    async (own, peer, waitS) => {
+      await using pair = await runningPair();
+      pair.machine.startedWithS = own;
+      pair.minimums.set("db-2", peer);
+      await deploy(pair, policy);
+      expect(renderXml(pair.runner.live)).toContain(`name="stonith-watchdog-timeout" value="${waitS}s"`);
+    },
+  );
+});
+
+describe("the watchdog's driver", () => {
+  it("is found for each kind of device", async () => {
+    await using harness = await createHarness();
+    const sys = harness.stateDir;
+    const entry = (index: number) => `${sys}/class/watchdog/watchdog${index}`;
+    expect(await driversOf("/dev/watchdog", sys)).toBeNull();
+    await mkdir(`${sys}/module/ipmi_watchdog`, { recursive: true });
+    expect(await driversOf("/dev/watchdog", sys)).toEqual(["ipmi_watchdog"]);
+    for (const index of [0, 1, 2]) await mkdir(`${entry(index)}/device/driver`, { recursive: true });
+    await symlink("../../../../module/i6300esb", `${entry(0)}/device/driver/module`);
+    await writeFile(`${entry(2)}/identity`, "Software Watchdog\n");
+    expect(await driversOf("/dev/watchdog", sys)).toEqual(["i6300esb"]);
+    expect(await driversOf("/dev/watchdog2", sys)).toEqual(["i6300esb", "softdog"]);
+    expect(await driversOf("/dev/watchdog3", sys)).toBeNull();
+  });
+
+  it("is added to an existing setup without stopping sbd, and remembered while it is not loaded", async () => {
+    await using pair = await runningPair();
+    const loadedWith = async (drivers: string[] | null) => {
+      pair.machine.drivers = drivers;
+      await pair.apply(policy);
+      return (await readFile(pair.paths.sbdDropIn, "utf8")).match(/modprobe .*/g);
+    };
+    expect(await loadedWith([])).toBeNull();
+    await writeFile(pair.paths.softdogModule, "softdog\n");
+    expect(await loadedWith(null)).toEqual(["modprobe softdog"]);
+    expect(await loadedWith(["i6300esb"])).toEqual(["modprobe i6300esb"]);
+    expect(await loadedWith(null)).toEqual(["modprobe i6300esb"]);
+    expect(pair.sbd.reliedOnAtStop).toEqual([]);
+  });
+});
 
 describe("watchdog fencing", () => {
   it("begins only when both nodes run sbd with the same timers", async () => {

@@ -13,7 +13,7 @@ import { plannedState, stateOf } from "../mscs/what-if/state.ts";
 import { membershipAfter } from "../mscs/what-if/votes.ts";
 import { warningsOf } from "../mscs/what-if/warnings.ts";
 import { maskChange, resolveSecrets } from "../secrets/index.ts";
-import { fencingChanges } from "./changes/fencing-changes.ts";
+import { fencingChanges, fencingPause } from "./changes/fencing-changes.ts";
 import { planFleet } from "./index.ts";
 import { changedFleet, pairOf } from "./testing/mscs-change.ts";
 
@@ -150,6 +150,14 @@ describe("a plan", () => {
     const [line = ""] = fencingChanges(withPassword("hunter2"), withPassword("hunter3"));
     expect(line).toMatch(/^fallback 1: value of fence parameter passwd/);
     expect(maskChange(line)).not.toContain("hunter");
+  });
+
+  it("announces a pause if sbd restarts and no device covers it", () => {
+    const pause = (fencing: Fencing, tokenMs: number) =>
+      fencingPause(samplePair({ fencing: watchdog, tokenMs: 1000 }), samplePair({ fencing, tokenMs }));
+    expect(pause(watchdog, 2000)).toEqual(has("fencing pauses"));
+    expect(pause({ ...watchdog, watchdogDevice: "/dev/watchdog1" }, 1000)).toEqual(has("fencing pauses"));
+    expect([pause(watchdog, 1000), pause(everything, 2000), pause(ipmi, 2000)].flat()).toEqual([]);
   });
 
   it("resolves secrets in a fallback's parameters", () => {

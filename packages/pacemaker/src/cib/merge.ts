@@ -5,6 +5,7 @@ import type { CibModel } from "@bulkhead/core/mscs";
 import type { XmlElement } from "../xml.ts";
 import { groupNameOf, groupParts, isPromotable } from "./group-parts.ts";
 import { inLiveOrder, targetOf } from "./kept-settings.ts";
+import { withRetiredFencing } from "./retired-fencing.ts";
 import { keepRuntimeState, withGroupState, withInitialState } from "./runtime-state.ts";
 import { descendants, recordedObjects, sectionItems, withSection } from "./sections.ts";
 import type { CibSections } from "./write.ts";
@@ -16,7 +17,8 @@ export { recordedObjects, recordedProperty, sectionItems } from "./sections.ts";
  * meantime. State set by commands (`runtime-state.ts`) is preserved.
  */
 export function mergeCib(found: XmlElement, model: CibModel): XmlElement {
-  const { cib: live, sections } = targetOf(found, model);
+  const { cib: live, sections: compiled } = targetOf(found, model);
+  const sections = withRetiredFencing(compiled, live, model);
   const before = recordedObjects(live);
   const defaults = sections.defaultsSet === null ? [] : [sections.defaultsSet];
   const gone = removedResources(live, sections, before);

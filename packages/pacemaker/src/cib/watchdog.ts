@@ -5,10 +5,13 @@
 import { watchdogWaitProperties } from "@bulkhead/core/mscs";
 import type { XmlElement } from "../xml.ts";
 import { withProperty } from "./edit.ts";
-import { sectionItems } from "./merge.ts";
+import { sectionItems } from "./sections.ts";
 
 /** Transient node attribute: sbd runs on the node, and resets it within this many seconds. */
 export const watchdogAttribute = "bulkhead-watchdog";
+
+/** Transient node attribute: the node's Pacemaker exits if the wait is shorter than this many seconds. */
+export const minimumWaitAttribute = "bulkhead-watchdog-minimum";
 
 /** Null removes the property. */
 export function withWatchdogWait(cib: XmlElement, waitS: number | null): XmlElement {

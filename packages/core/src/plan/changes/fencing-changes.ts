@@ -7,6 +7,8 @@ import {
   fenceDevicesOf,
   fencingFields,
   fencingSummary,
+  type MscsPolicy,
+  watchdogOf,
 } from "../../mscs/index.ts";
 
 export function fencingChanges(before: Fencing | null, after: Fencing | null): string[] {
@@ -18,6 +20,18 @@ export function fencingChanges(before: Fencing | null, after: Fencing | null): s
     ...old.slice(present.length).map(({ agent }) => `fence device ${agent} is removed`),
     ...watchdogChanges(before, after),
   ];
+}
+
+/** sbd must restart for new settings, and only a fence device can cover that time. */
+export function fencingPause(before: MscsPolicy, after: MscsPolicy): string[] {
+  const [old, present] = [watchdogOf(before), watchdogOf(after)];
+  if (old === null || present === null) return [];
+  if (old.device === present.device && old.timeoutS === present.timeoutS) return [];
+  return [before, after].some(({ fencing }) => fenceDevicesOf(fencing).length > 0)
+    ? []
+    : [
+        "fencing pauses until sbd has restarted on both nodes: if a node fails meanwhile, the takeover needs mscs confirm-off",
+      ];
 }
 
 function watchdogChanges(before: Fencing, after: Fencing): string[] {

@@ -20,7 +20,7 @@ import {
   resourceType,
   runsOf,
 } from "../../mscs/index.ts";
-import { fencingChanges } from "./fencing-changes.ts";
+import { fencingChanges, fencingPause } from "./fencing-changes.ts";
 
 /** Returns one sentence per difference: first for the pair, then for each group. */
 export function mscsChanges(before: MscsPolicy, after: MscsPolicy): string[] {
@@ -28,6 +28,7 @@ export function mscsChanges(before: MscsPolicy, after: MscsPolicy): string[] {
     ...pairChanges(before, after),
     ...networkChanges(before, after),
     ...fencingChanges(before.fencing, after.fencing),
+    ...fencingPause(before, after),
     ...diffByName(before.groups, after.groups, {
       added: (group) => `group ${group.name} is added with ${resourceList(group)}`,
       removed: (group) => `group ${group.name} is removed: ${resourceList(group)} stop`,
