@@ -105,6 +105,8 @@ async function runInUnit(run: HookRun, signal: AbortSignal, output: string): Pro
   signal.removeEventListener("abort", kill);
   if (startProblem === null) return null;
   const facts = await systemctl("show", "--property=Result,ExecMainStatus", unit);
+  // systemd 252 forgets a transient unit's privileged ExecStopPost at a daemon-reload.
+  if (facts.includes("Result=timeout")) await systemctl("kill", "--signal=KILL", unit);
   await systemctl("reset-failed", unit);
   const status = /^ExecMainStatus=(\d+)/m.exec(facts)?.[1];
   if (facts.includes("Result=timeout")) return timedOut(run);
