@@ -39,7 +39,7 @@ it.each([
   ["3.0.0", old, "/usr/lib/ocf/resource.d/bulkhead/.drbd-compat ", 0],
 ])(
   "checks Pacemaker %s against a handler with %s and the prefix %j",
-  async (version, source, prefix, count) => {
+  async (...[version, source, prefix, count]) => {
     const run: Execute = async () => ({ code: 0, stdout: `Pacemaker ${version}\n`, stderr: "" });
     const handler = await script("crm-fence-peer.9.sh", source);
     const settings = `unfence-peer /bin/true;\n  fence-peer "${prefix}${handler} --timeout 600";`;

@@ -5,7 +5,7 @@
 import { type CibModel, promotionScoreAttribute } from "@bulkhead/core/mscs";
 import { child, element, type XmlElement } from "../xml.ts";
 import { groupNameOf, groupParts, hasTwoPrimaries, isPromotable, isSameKind, metaOf } from "./group-parts.ts";
-import { recordedObjects, sectionItems } from "./merge.ts";
+import { recordedObjects, sectionItems } from "./sections.ts";
 import { cibSections } from "./write.ts";
 
 /** Node attribute: "keep" while the node is paused and keeps its groups. */
