@@ -125,6 +125,7 @@ function unitArguments(run: HookRun, unit: string, output: string): string[] {
     "StandardInput=data",
     `StandardInputData=${Buffer.from(script).toString("base64")}`,
     `StandardOutput=${output}`,
+    ...(run.isProbe ? ["LogLevelMax=notice"] : []),
     // Lets it start during a shutdown.
     "DefaultDependencies=no",
     `TimeoutStartSec=${run.timeoutMs}ms`,
@@ -137,7 +138,7 @@ function unitArguments(run: HookRun, unit: string, output: string): string[] {
   return [
     "--quiet",
     `--unit=${unit}`,
-    "--description=Bulkhead hook",
+    `--description=Bulkhead ${run.isProbe ? "probe" : "hook"}`,
     ...properties.map((property) => `--property=${property}`),
     ...Object.entries({ ...scriptEnvironment, ...run.environment }).map(
       ([name, value]) => `--setenv=${name}=${value}`,
