@@ -22,6 +22,7 @@ import { addFirewallCommand } from "./firewall/firewall-advice.ts";
 import { ask, exitCodes } from "./local-client.ts";
 import { systemFactsReader } from "./machine/system-facts.ts";
 import { addMscsCommands } from "./mscs-commands.ts";
+import { installNeedrestartSettings } from "./patch/needrestart.ts";
 import { createPatchHandler } from "./patch/patch-handler.ts";
 import { runUpdate } from "./patch/run-update.ts";
 import { nodePaths } from "./paths.ts";
@@ -161,8 +162,9 @@ program
   .description("run an update that the agent has recorded; the agent starts this during a patch run")
   .action((id: string) => {
     // Stay until the package manager has exited, to keep its output open and record its result.
-    process.on("SIGTERM", () => {});
-    return runUpdate(paths, id);
+    const stop = new AbortController();
+    process.on("SIGTERM", () => stop.abort());
+    return runUpdate(paths, id, { signal: stop.signal });
   });
 
 async function readHealth(): Promise<AgentHealth | null> {
@@ -215,6 +217,11 @@ async function run(): Promise<void> {
   });
   process.on("SIGTERM", () => end("SIGTERM"));
   process.on("SIGINT", () => end("SIGINT"));
+  try {
+    installNeedrestartSettings(paths.root);
+  } catch (error) {
+    log.warn({ problem: String(error) }, "cannot exempt the cluster's services from needrestart");
+  }
   await agent.listen();
   log.info({ node: identity.value.node, version: agentVersion }, "agent started");
 }

@@ -41,6 +41,8 @@ const addScript = (node: string, name: string, body: string) =>
     `install -D -m 755 /dev/null /etc/bulkhead/patch.d/${name}; cat > /etc/bulkhead/patch.d/${name}`,
     `#!/bin/sh\n${body}\n`,
   );
+/** Replaces a library of nginx by renaming a new file over it, as dpkg does. */
+const replaceLibrary = `file=$(grep -m1 -o '/.*/libssl[.]so.*' /proc/$(pgrep -o -x nginx)/maps); cp -p $file $file.new; mv $file.new $file`;
 const bootOf = (node: string) => sh(node, "cat /proc/sys/kernel/random/boot_id");
 const lastJob = async () => (await query<Job[]>("jobs.list", { limit: 1 }))[0]!;
 const hostStates = async () => (await hosts()).map(({ online, status }) => online && status?.state);
@@ -215,6 +217,28 @@ describe("patching", () => {
     );
     await cli(0, "patch", "web-3", "--dry-run");
     await startAgain("web-3");
+  });
+
+  it("waits for apt's lock, and names a server that still uses a replaced library", async () => {
+    await sh("web-3", replaceLibrary);
+    // The other apt holds the lock until the update has run into it.
+    const hold =
+      "touch /srv/locked; until grep -qs ^Waiting /var/lib/bulkhead/patches/*.log; do sleep 0.2; done";
+    await sh("web-3", `systemd-run --collect apt-get -o 'APT::Update::Pre-Invoke::=${hold}' update`);
+    await until("the other apt to hold the lock", () => sh("web-3", "ls /srv/locked"));
+    const output = await cli(0, "patch", "web-3", "--reboot", "never", "--yes");
+    expect(output).toMatch(/A reboot is pending. Still running old code: .*nginx.service/);
+    expect(output).toContain("Old code may still run on web-3.");
+    expect(output).not.toContain("Patched");
+    expect(await cli(0, "jobs", "output", (await lastJob()).id, "web-3")).toContain("Could not get lock");
+  });
+
+  it("reboots only while a process uses a replaced library", { tags: "long" }, async () => {
+    await sh("web-2", replaceLibrary);
+    expect(await cli(0, "patch", "web-2", "--no-update", "--yes")).toMatch(/Rebooted[^]*Patched 1 machine/);
+    expect(await cli(0, "patch", "web-2", "--no-update", "--yes")).toMatch(
+      /No reboot was needed[^]*Patched 1 machine/,
+    );
   });
 
   it("does not return a host whose server the update has broken", async () => {

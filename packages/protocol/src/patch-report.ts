@@ -16,7 +16,13 @@ const patchReport: z.ZodType<PatchReport> = z.object({
   bootId: name,
   state: z.enum(["absent", "running", "done", "failed", "interrupted"]),
   failure: sentence.nullable(),
-  reboot: z.object({ state: z.enum(["required", "none", "unknown"]) }),
+  isUnchanged: z.boolean().exactOptional(),
+  warnings: z.array(sentence).max(16).exactOptional(),
+  checksProcesses: z.boolean().exactOptional(),
+  reboot: z.object({
+    state: z.enum(["required", "none", "unknown"]),
+    reason: sentence.nullable().exactOptional(),
+  }),
   // Masking a secret can make the text longer.
   output: z.string().transform((text) => text.slice(-2 * patchOutputBytesMax)),
 });

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { errorText } from "@bulkhead/core/fleet";
 import { type Parsed, parsed, unreadable } from "@bulkhead/protocol";
 import { silentLogger, systemClock } from "@bulkhead/runtime";
+import { removeNeedrestartSettings } from "../patch/needrestart.ts";
 import type { NodePaths } from "../paths.ts";
 import { createPolicyStore, latchOf, loadNodeState } from "../policy/policy-store.ts";
 import type { LoadModule, ModuleName } from "../service-modules.ts";
@@ -46,7 +47,7 @@ export async function uninstall({
   const gone = installedPaths(paths).filter((path) => existsSync(path));
   for (const path of gone) rmSync(path, { recursive: true, force: true });
   await systemctl(paths, "daemon-reload");
-  return parsed([...frontUnits, ...gone]);
+  return parsed([...frontUnits, ...removeNeedrestartSettings(paths.root), ...gone]);
 }
 
 /** The service from the stored policy or, if the keys to verify it are lost, from the state files left behind. */

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { knownDistribution } from "@bulkhead/core/fleet";
 import type { PendingReboot } from "@bulkhead/protocol";
 import type { RunCommand } from "@bulkhead/runtime";
+import { outdatedProcesses } from "./outdated-processes.ts";
 import { filesIn, osReleaseOf, textOf } from "./system-files.ts";
 
 export interface RebootOptions {
@@ -32,7 +33,7 @@ const namesShown = 5;
 
 /** Never rejects. */
 export async function pendingReboot(options: RebootOptions): Promise<PendingReboot> {
-  const reason = requestedByPackages(options.root) ?? newKernel(options);
+  const reason = requestedByPackages(options.root) ?? newKernel(options) ?? oldCode(options.root);
   if (reason !== null) return { state: "required", reason };
   const distribution = knownDistribution(osReleaseOf(options.root));
   if (distribution === null)
@@ -82,10 +83,20 @@ async function updatedCorePackages({ root, bootedAt, run }: RebootOptions): Prom
   return names.length === 0 ? { state: "none", reason: null } : { state: "required", reason: updated(names) };
 }
 
+function oldCode(root: string): string | null {
+  const names = outdatedProcesses(root);
+  return names.length === 0 ? null : `Still running old code: ${shortList(names)}.`;
+}
+
 function updated(packages: readonly string[]): string {
-  const names = [...new Set(packages)].map((name) => name.slice(0, 100));
+  return `Updated after the last boot: ${shortList(packages)}.`;
+}
+
+/** The first few distinct names, short enough for a report. */
+export function shortList(all: readonly string[]): string {
+  const names = [...new Set(all)].map((name) => name.slice(0, 100));
   const more = names.length > namesShown ? ` and ${names.length - namesShown} more` : "";
-  return `Updated after the last boot: ${names.slice(0, namesShown).join(", ")}${more}.`;
+  return `${names.slice(0, namesShown).join(", ")}${more}`;
 }
 
 function wordsOf(text: string): string[] {

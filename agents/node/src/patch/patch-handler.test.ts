@@ -7,7 +7,7 @@ import type { RunCommand } from "@bulkhead/runtime";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type NodePaths, nodePaths } from "../paths.ts";
 import { createPatchHandler, type PatchHandler } from "./patch-handler.ts";
-import { runUpdate } from "./run-update.ts";
+import { type RunOptions, runUpdate } from "./run-update.ts";
 
 const id = "5e2b004b";
 let paths: NodePaths;
@@ -31,6 +31,7 @@ function startAgent(): void {
 
 beforeEach(() => {
   paths = nodePaths(mkdtempSync(join(tmpdir(), "bulkhead-patch-")));
+  mkdirSync(join(paths.root, "proc"));
   [commands, unit] = [[], null];
   startAgent();
 });
@@ -46,9 +47,12 @@ function install(path: string, text: string): string {
 const script = (body: string): string => install("etc/bulkhead/patch.d/mine", `#!/bin/sh\n${body}\n`);
 const status = async () => (await handle("patch.status", { id })).data as PatchReport;
 
-async function update(args: Record<string, string> = { script: "mine" }): Promise<PatchReport> {
+async function update(
+  args: Record<string, string> = { script: "mine" },
+  options: RunOptions = {},
+): Promise<PatchReport> {
   expect(await handle("patch.start", { id, ...args })).toMatchObject({ code: "ok" });
-  await runUpdate(paths, id);
+  await runUpdate(paths, id, options);
   unit = null;
   return status();
 }
@@ -98,17 +102,47 @@ describe("an update", () => {
     expect(statSync(join(paths.patches, `${id}.log`)).size).toBeLessThanOrEqual(2 * 1024 * 1024);
   });
 
+  it("only checks the processes if there is nothing to install", async () => {
+    install("etc/os-release", "ID=debian\n");
+    install("usr/bin/apt-get", "#!/bin/sh\nexit 1\n");
+    expect(await update({ update: "none" })).toMatchObject({
+      state: "done",
+      output: "",
+      reboot: { state: "none" },
+    });
+  });
+
+  it("does not rule out a reboot if a process cannot be inspected", async () => {
+    script("true");
+    mkdirSync(join(paths.root, "proc/7/maps"), { recursive: true });
+    expect(await update()).toMatchObject({ state: "done", reboot: { state: "unknown" } });
+  });
+
+  it.each([
+    [["corosync", "corosync-qdevice"], "rm corosync-qdevice", ["corosync", "corosync-qdevice"]],
+    [["corosync", "corosync-qdevice"], "rm corosync-qdevice; false", ["corosync", "corosync-qdevice"]],
+    [["corosync", "corosync-qdevice"], "rm corosync corosync-qdevice", []],
+    [["corosync"], "true", ["corosync"]],
+  ])("with the units %j and the script %j leaves %j running", async (before, body, after) => {
+    const units = join(paths.root, "units");
+    for (const name of before) install(`units/${name}`, "");
+    install("usr/bin/systemctl", `#!/bin/sh\n[ $1 != start ] || touch ${units}/$2\ntest -e ${units}/$2\n`);
+    script(`cd ${units} && ${body}`);
+    await update();
+    expect(readdirSync(units)).toEqual(after);
+  });
+
   it("is not run without the agent's record", async () => {
     await expect(runUpdate(paths, id)).rejects.toThrow("No update");
     expect(await handle("patch.start", { id: "../x" })).toMatchObject({ code: "refused" });
-    expect(readdirSync(paths.root)).toEqual([]);
+    expect(readdirSync(paths.root)).toEqual(["proc"]);
   });
 });
 
 describe("the package manager", () => {
   it.each([
     ["ubuntu", "apt-get", 0, [/Error-Mode=any update$/, /-y .*--force-confold --with-new-pkgs upgrade$/]],
-    ["rhel", "dnf", 0, [/--assumeyes --refresh upgrade$/]],
+    ["rhel", "dnf", 0, [/repoquery --installed/, /--assumeyes --refresh upgrade$/]],
     ["sles", "zypper", 102, [/--non-interactive refresh$/, /--non-interactive update/]],
   ])("of %s is %s", async (...[os, program, code, lines]) => {
     install("etc/os-release", `ID=${os}\n`);
@@ -125,6 +159,72 @@ describe("the package manager", () => {
     install("usr/bin/zypper", '#!/bin/sh\n[ "$2" != update ] || exit 103\n');
     const { failure, output } = await update({});
     expect([failure, output.match(/ update /g)?.length]).toEqual(["zypper exited with code 103.", 2]);
+  });
+
+  it("updates from the High Availability repository that packages came from", async () => {
+    install("etc/os-release", "ID=rhel\n");
+    const used = "anaconda epel-testing rhel-9-for-x86_64-highavailability-rpms";
+    install("usr/bin/dnf", `#!/bin/sh\n[ "$2" != repoquery ] || printf '%s \\n' ${used}\n`);
+    expect((await update({})).output.match(/\S+enabled=1/g)).toEqual([
+      "--setopt=rhel-9-for-x86_64-highavailability-rpms.enabled=1",
+    ]);
+  });
+
+  it.each([
+    [
+      "debian",
+      "apt-get",
+      "The following packages have been kept back:\n  a b\n  c\n0 upgraded",
+      0,
+      "kept back: a, b, c.",
+    ],
+    ["rhel", "dnf", "Ignoring repositories: a, b", 0, "unreachable repositories: a, b."],
+    ["rhel", "dnf", "Error in POSTIN scriptlet in rpm package a", 0, "script failed in: a."],
+    ["rhel", "dnf", "Skipping packages with broken dependencies:", 0, "skipped packages"],
+    ["sles", "zypper", "The following package update will NOT be installed:\n  a", 0, "kept back: a."],
+    ["sles", "zypper", "error: lua script failed: boom", 0, "a package script failed"],
+    ["sles", "zypper", "", 107, "a package script failed"],
+  ])("of %s warns if %s prints %j and exits with %i", async (...[os, program, text, code, warning]) => {
+    install("etc/os-release", `ID=${os}\n`);
+    install(`usr/bin/${program}`, `#!/bin/sh\necho '${text}'\n[ "$2" != update ] || exit ${code}\n`);
+    expect(await update({})).toMatchObject({ state: "done", warnings: [expect.stringContaining(warning)] });
+  });
+
+  const aptLock =
+    "E: Could not get lock /var/lib/apt/lists/lock. It is held by process 7 (apt-get)\nE: Unable to lock directory /var/lib/apt/lists/";
+
+  describe.each([
+    ["debian", "apt-get", 100],
+    ["rhel", "dnf", 200],
+    ["sles", "zypper", 7],
+  ])("of %s, while it is locked,", (os, program, code) => {
+    let lock: string;
+    beforeEach(() => {
+      install("etc/os-release", `ID=${os}\n`);
+      lock = install("lock", aptLock);
+      install(`usr/bin/${program}`, `#!/bin/sh\n[ -e ${lock} ] || exit 0\ncat ${lock} >&2\nexit ${code}\n`);
+    });
+
+    it("waits", async () => {
+      expect((await update({}, { pause: async () => rmSync(lock) })).state).toBe("done");
+    });
+
+    it("gives up before the run does", async () => {
+      expect(await update({ timeoutS: "1" })).toMatchObject({ state: "failed", isUnchanged: true });
+    });
+
+    it("can be stopped", async () => {
+      const stop = new AbortController();
+      const { failure } = await update({}, { signal: stop.signal, pause: async () => stop.abort() });
+      expect(failure).toBe(`${program} was stopped.`);
+    });
+  });
+
+  it("is not repeated if a package script has met a lock", async () => {
+    install("etc/os-release", "ID=debian\n");
+    const text = `${aptLock}\nE: Sub-process /usr/bin/dpkg returned an error code (1)`;
+    install("usr/bin/apt-get", `#!/bin/sh\necho '${text}' >&2\nexit 100\n`);
+    expect(await update({})).toMatchObject({ state: "failed", isUnchanged: false });
   });
 
   it("is never looked for outside the agent's root", async () => {

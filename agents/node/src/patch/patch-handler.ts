@@ -57,10 +57,12 @@ async function start(options: PatchOptions, args: Args): Promise<CommandResult> 
   if (files.record.read().kind !== "absent") return { code: "already", message: "" };
   const checked = await check(options, args);
   if (checked.code !== "ok") return checked;
+  // The wait ends before the run gives up, or the update could start on a machine that is back in service.
+  const lockWait = /^\d{1,9}$/.test(args.timeoutS ?? "") ? { lockWaitS: Number(args.timeoutS) * 0.9 } : {};
   try {
     removeOldUpdates(paths.patches);
     // Recorded first: after a crash at this point the update counts as interrupted, but it never runs twice.
-    files.record.write({ script, result: null });
+    files.record.write({ script, isCheckOnly: args.update === "none", ...lockWait, result: null });
   } catch (error) {
     return refused(
       `The update cannot be recorded (${errorText(error)}). Check the disk of ${paths.patches}.`,
@@ -100,11 +102,15 @@ async function status({ paths, facts, run }: PatchOptions, { id = "" }: Args): P
   const unfinished = entry.kind === "absent" ? "absent" : "interrupted";
   const state = isRunning ? "running" : result ? (result.failure === null ? "done" : "failed") : unfinished;
   const { bootId, reboot } = await facts({ isFresh: !isRunning });
+  const isUnsure = state === "done" && !result?.isChecked && reboot.state === "none";
   const data: PatchReport = {
     bootId,
     state,
     failure: result?.failure ?? null,
-    reboot,
+    isUnchanged: result?.isUnchanged ?? false,
+    warnings: result?.warnings ?? [],
+    checksProcesses: true,
+    reboot: isUnsure ? { state: "unknown", reason: "The running processes could not be checked." } : reboot,
     output: files.output(),
   };
   return { ...ok, data };

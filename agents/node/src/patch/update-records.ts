@@ -19,10 +19,23 @@ const recordsKept = 10;
 /** A log that grows beyond this is cut to its last half. */
 const logBytesMax = 2 * 1024 * 1024;
 
+const updateResult = z.object({
+  failure: z.string().nullable(),
+  /** It failed before it installed anything. */
+  isUnchanged: z.boolean().exactOptional(),
+  warnings: z.array(z.string()).exactOptional(),
+  /** The outdated processes were recorded. */
+  isChecked: z.boolean().exactOptional(),
+});
+export type UpdateResult = z.infer<typeof updateResult>;
+
 const updateRecord = z.object({
   script: z.string().nullable(),
+  /** Install nothing, and only look for outdated processes. */
+  isCheckOnly: z.boolean().exactOptional(),
+  lockWaitS: z.number().exactOptional(),
   /** Null until the update has ended. */
-  result: z.object({ failure: z.string().nullable() }).nullable(),
+  result: updateResult.nullable(),
 });
 type UpdateRecord = z.infer<typeof updateRecord>;
 

@@ -22,6 +22,8 @@ export interface Progress {
   /** The boot that the reboot must end. */
   bootId: string | null;
   isRebooted: boolean;
+  /** Updates are missing, or the new code is not known to run. The notes say why. */
+  isIncomplete?: boolean;
   /** What has happened so far, as sentences. */
   notes: string[];
   /** Why the run halts after this machine. */
@@ -37,7 +39,13 @@ export interface UpdateReport {
   state: "absent" | "running" | "done" | "failed" | "interrupted";
   /** Why it failed, as sentences. */
   failure: string | null;
-  reboot: { state: "required" | "none" | "unknown" };
+  /** It failed before it installed anything. */
+  isUnchanged?: boolean;
+  /** What a successful update left undone, as sentences. */
+  warnings?: string[];
+  /** After an update, `reboot` also covers processes that run old code. Agent 0.3 doesn't look for them. */
+  checksProcesses?: boolean;
+  reboot: { state: "required" | "none" | "unknown"; reason?: string | null };
 }
 
 export type Action =

@@ -8,7 +8,7 @@ export interface RunState {
   endAt: number;
   pausedBy: string | null;
   canceledBy: string | null;
-  steps: readonly { name: string; state: string; message: string | null }[];
+  steps: readonly { name: string; state: string; message: string | null; isIncomplete?: boolean }[];
 }
 
 export type RunVerdict = { kind: "go" | "over" } | { kind: "wait"; text: string };
@@ -28,7 +28,15 @@ export function runVerdict(run: RunState, now: number): RunVerdict {
 /** Why the run stopped early, and how to continue. Null if it finished. */
 export function runSummary({ settings, endAt, canceledBy, steps }: RunState): string | null {
   const open = steps.filter(({ state }) => state !== "done" && state !== "skipped");
-  if (open.length === 0) return null;
+  const incomplete = steps
+    .filter((step) => step.state === "done" && step.isIncomplete)
+    .map(({ name }) => name);
+  const caveats =
+    incomplete.length === 0
+      ? []
+      : [`Old code may still run on ${formatList(incomplete)}. Each machine's result says why.`];
+  // Without a summary, the machines are reported as patched.
+  if (open.length === 0) return caveats[0] ? `The run finished. ${caveats[0]}` : null;
   const halted = steps.find(hasHalted);
   const stopped =
     canceledBy === null
@@ -48,6 +56,7 @@ export function runSummary({ settings, endAt, canceledBy, steps }: RunState): st
   return [
     halted ? `Halted at ${halted.name}. ${halted.message}` : stopped,
     ...list("Done", "done"),
+    ...caveats,
     ...list("Not started", "pending"),
     `To continue${halted ? " after that" : ""}, run ${patchCommand({ ...settings, targets, startAt: null, endAt: null })}`,
   ].join(" ");

@@ -19,9 +19,17 @@ export function update(turn: Turn, progress: Progress): Decision {
     return isOverdue
       ? turn.leave(progress, `${name} stopped answering during its update, which may still be running.`)
       : waiting(`Waiting for ${name} to answer. An update continues without its agent.`);
-  if (settings.update === "none") return afterUpdate(turn, progress, report);
+  // Without an update, `patch.start` only checks the processes. Agent 0.3 would install packages instead.
+  const isCheckOnly = settings.update === "none";
+  if (isCheckOnly && (settings.reboot === "always" || !report.checksProcesses))
+    return afterUpdate(turn, progress, report);
   if (report.state === "absent" && !progress.isUnderway) return startUpdate(turn, progress);
-  if (report.state === "done") return afterUpdate(turn, noted(progress, "Updated."), report);
+  if (report.state === "done")
+    return afterUpdate(turn, isCheckOnly ? progress : noted(progress, "Updated."), report);
+  if (report.state === "failed" && report.isUnchanged)
+    return turn.enter(noted(progress, "Not updated."), "recover", {
+      halt: progress.halt ?? report.failure ?? "The update failed.",
+    });
   if (report.state === "failed")
     return turn.leave(progress, `The update failed on ${name}. ${report.failure ?? ""}`.trim());
   if (report.state !== "running")
@@ -30,7 +38,7 @@ export function update(turn: Turn, progress: Progress): Decision {
       `The update on ${name} was interrupted, for example by a reboot, and may be half installed. It was not repeated.`,
     );
   if (!progress.isUnderway) return turn.enter(progress, "update", { isUnderway: true });
-  if (!isOverdue) return waiting("Updating.");
+  if (!isOverdue) return working(turn);
   return turn.leave(
     progress,
     `The update on ${name} is still running after ${duration(limitMs)}. It was not stopped, because that can leave packages half installed. Inspect it there with systemctl status ${updateUnit}. If it is stuck, stop it with systemctl kill ${updateUnit}.`,
@@ -40,18 +48,34 @@ export function update(turn: Turn, progress: Progress): Decision {
 function startUpdate(turn: Turn, progress: Progress): Decision {
   const { isCanceled } = turn.input;
   if (isCanceled) return turn.enter(progress, "return", { isCanceled });
-  const next = gate(turn, progress, 0) ?? turn.send("patch.start") ?? waiting("Updating.");
+  const next = gate(turn, progress, 0) ?? turn.send("patch.start") ?? working(turn);
   const halt = progress.halt ?? turn.refusal ?? stalled(turn, next);
   return halt === null ? next : turn.enter(noted(progress, "Not updated."), "return", { halt });
 }
 
-function afterUpdate(turn: Turn, progress: Progress, { bootId, reboot }: UpdateReport): Decision {
+function working({ input }: Turn): Decision {
+  return waiting(input.settings.update === "none" ? "Checking for old code." : "Updating.");
+}
+
+function afterUpdate(turn: Turn, before: Progress, report: UpdateReport): Decision {
+  const { bootId, reboot, warnings = [] } = report;
   const mode = turn.input.settings.reboot;
+  const progress = warnings.reduce(incomplete, before);
   // If the node cannot tell, a reboot is the only way to be sure that the update is in effect.
   if (mode === "always" || (mode === "if-needed" && reboot.state !== "none"))
     return turn.enter(progress, "reboot", { bootId });
-  const notes = { none: "No reboot was needed.", required: "A reboot is pending.", unknown: "Not rebooted." };
-  return turn.enter(noted(progress, notes[reboot.state]), "recover");
+  if (reboot.state === "none" && report.checksProcesses)
+    return turn.enter(noted(progress, "No reboot was needed."), "recover");
+  const notes = {
+    none: "No package asked for a reboot, but this agent cannot check for processes that run old code. Update the agent, or use --reboot always.",
+    required: "A reboot is pending.",
+    unknown: "Not rebooted, so old code may still be running.",
+  };
+  return turn.enter(incomplete(progress, `${notes[reboot.state]} ${reboot.reason ?? ""}`.trim()), "recover");
+}
+
+function incomplete(progress: Progress, note: string): Progress {
+  return { ...noted(progress, note), isIncomplete: true };
 }
 
 export function reboot(turn: Turn, progress: Progress): Decision {

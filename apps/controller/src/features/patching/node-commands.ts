@@ -91,8 +91,8 @@ export function checkNode(
   return sendPatch(options, node, { verb: "patch.check", args: updateArgs(settings) });
 }
 
-function updateArgs({ update, script }: PatchSettings): Record<string, string> {
-  return { update, ...(script === null ? {} : { script }) };
+function updateArgs({ update, script, updateTimeoutS }: PatchSettings): Record<string, string> {
+  return { update, timeoutS: String(updateTimeoutS), ...(script === null ? {} : { script }) };
 }
 
 async function sendPatch(
@@ -115,12 +115,18 @@ export async function readReport(
   const { code, data } = await hub.command({ node, verb: "patch.status", args: { id }, timeoutMs });
   const report = code === "ok" ? readPatchReport(data) : null;
   if (!report?.ok) return null;
-  const { failure, output } = report.value;
+  const { failure, output, reboot, warnings = [] } = report.value;
   const masked = plainOutput(output)
     .split("\n")
     .map(secretMasker(secretsOn(node)))
     .join("\n");
-  return { ...report.value, failure: failure && oneLine(failure), output: masked };
+  return {
+    ...report.value,
+    failure: failure && oneLine(failure),
+    warnings: warnings.map(oneLine),
+    reboot: { ...reboot, reason: reboot.reason ? oneLine(reboot.reason) : null },
+    output: masked,
+  };
 }
 
 function oneLine(text: string): string {

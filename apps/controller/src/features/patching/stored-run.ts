@@ -33,5 +33,9 @@ export const inputOf = ({ input }: JobRow): RunInput => input as RunInput;
 export const dataOf = ({ data }: JobStepRow): StepData => data as StepData;
 
 export function runStateOf(row: JobRow): RunState {
-  return { ...inputOf(row), canceledBy: row.canceledBy, steps: row.steps };
+  const steps = row.steps.map((step) => ({
+    ...step,
+    isIncomplete: dataOf(step).progress?.isIncomplete ?? false,
+  }));
+  return { ...inputOf(row), canceledBy: row.canceledBy, steps };
 }

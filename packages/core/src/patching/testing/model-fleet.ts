@@ -42,6 +42,8 @@ export class ModelFleet {
   rebootMs = 40_000;
   result: UpdateReport["state"] = "done";
   pendingReboot: UpdateReport["reboot"]["state"] = "required";
+  /** Overrides parts of every update report. */
+  reported: Partial<UpdateReport> = {};
   isCanceled = false;
   isFinished = false;
   /** Every action that changed something, such as `patch.start web-1`. */
@@ -167,7 +169,14 @@ export class ModelFleet {
     const state = updateEndsAt === null ? "absent" : this.now < updateEndsAt ? "running" : this.result;
     const failure = state === "failed" ? "apt-get exited with code 100." : null;
     return this.#isOn(name)
-      ? { bootId: `${boots}`, state, failure, reboot: { state: this.pendingReboot } }
+      ? {
+          bootId: `${boots}`,
+          state,
+          failure,
+          checksProcesses: true,
+          reboot: { state: this.pendingReboot },
+          ...this.reported,
+        }
       : null;
   }
 

@@ -1,0 +1,94 @@
+/**
+ * Finds the processes that run a program or library that has been replaced on disk. The agent's sandbox hides their memory
+ * maps, so the update's unit records them, and the agent reports those that are still running.
+ */
+import { readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
+import { basename, join } from "node:path";
+import { parsed, unreadable } from "@bulkhead/protocol";
+import { createStateFile, type StateFile, thisBoot } from "@bulkhead/runtime";
+import * as z from "zod";
+import { nodePaths } from "../paths.ts";
+import { orNull } from "./processes.ts";
+import { textOf } from "./system-files.ts";
+
+const outdatedRecord = z.object({
+  bootId: z.string(),
+  processes: z.array(z.object({ pid: z.string(), startTime: z.string(), name: z.string() })),
+});
+type OutdatedRecord = z.infer<typeof outdatedRecord>;
+
+/** Only executable mappings: shared memory and data files are deleted all the time. */
+const deletedCode = /^\S+ ..x. \S+ \S+ \d+ +(\/.*) \(deleted\)$/gm;
+/** The kernel can show the temporary name that dpkg or rpm gave the file. */
+const temporarySuffix = /(\.dpkg-(new|tmp)|;[0-9a-f]{8})$/;
+const installedPath = /^\/(usr|lib\w*|s?bin|opt|srv)\//;
+/** JIT compilers and Java's native libraries run code from files that they delete at once. */
+const scratchPath = /\/\.?(te?mp|cache)\/|\.tmp$|\/#\d+$/;
+
+/** Returns a line for each outdated process. Throws if a process cannot be inspected. */
+export function recordOutdatedProcesses(root: string): string[] {
+  const proc = join(root, "proc");
+  const namespaceOf = (pid: string): string | null => orNull(() => readlinkSync(join(proc, pid, "ns/pid")));
+  const ours = namespaceOf("self");
+  const found = readdirSync(proc)
+    .filter((pid) => /^\d+$/.test(pid) && Number(pid) !== process.pid)
+    // A container has its own libraries, which the machine's updates don't change.
+    .filter((pid) => (namespaceOf(pid) ?? ours) === ours)
+    .flatMap((pid) => {
+      const file = replacedFile(root, mapsOf(join(proc, pid)));
+      const startTime = file === undefined ? undefined : startTimeOf(join(proc, pid));
+      return startTime === undefined ? [] : [{ pid, startTime, name: nameOf(join(proc, pid)), file }];
+    });
+  recordFile(root).write({ bootId: thisBoot().bootId, processes: found });
+  return found.map(({ pid, name, file }) => `${name} (process ${pid}) still uses the old ${file}`);
+}
+
+/** The names of the recorded processes that are still running. */
+export function outdatedProcesses(root: string): string[] {
+  const entry = recordFile(root).read();
+  if (entry.kind !== "good" || entry.value.bootId !== thisBoot().bootId) return [];
+  return entry.value.processes
+    .filter(({ pid, startTime }) => startTimeOf(join(root, "proc", pid)) === startTime)
+    .map(({ name }) => name);
+}
+
+function recordFile(root: string): StateFile<OutdatedRecord> {
+  return createStateFile(nodePaths(root).outdatedProcesses, (plain) => {
+    const { data } = outdatedRecord.safeParse(plain);
+    return data ? parsed(data) : unreadable("not a list of processes");
+  });
+}
+
+/** Empty if the process has exited. */
+function mapsOf(directory: string): string {
+  try {
+    return readFileSync(join(directory, "maps"), "utf8");
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === "ENOENT" || code === "ESRCH") return "";
+    throw error;
+  }
+}
+
+/** An installed file counts even if its path is gone, because a library's name often contains its version. */
+function replacedFile(root: string, maps: string): string | undefined {
+  return [...maps.matchAll(deletedCode)]
+    .map(([, path = ""]) => path.replace(temporarySuffix, ""))
+    .find(
+      (path) =>
+        (installedPath.test(path) && !scratchPath.test(path)) ||
+        orNull(() => statSync(join(root, path)).isFile()),
+    );
+}
+
+/** Distinguishes a process from a later one with the same ID. It is field 22, and field 2 can contain any character. */
+function startTimeOf(directory: string): string | undefined {
+  const stat = textOf(join(directory, "stat"));
+  return stat.slice(stat.lastIndexOf(")") + 2).split(" ")[19];
+}
+
+/** The systemd service, which is what an admin would restart, or else the program. */
+function nameOf(directory: string): string {
+  const unit = /^\d+:(?:name=systemd)?:(.*?\.service)(?:\/|$)/m.exec(textOf(join(directory, "cgroup")))?.[1];
+  return unit === undefined ? textOf(join(directory, "comm")).trim() : basename(unit);
+}
