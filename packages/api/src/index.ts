@@ -22,3 +22,4 @@ export { forbid } from "./refusal-error.ts";
 export { type AppRouter, appRouter } from "./router.ts";
 export * from "./snapshot.ts";
 export { signInMessage } from "./trpc.ts";
+export type { UndoRequest } from "./undo-request.ts";

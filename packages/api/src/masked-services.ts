@@ -4,16 +4,16 @@ import { mask, maskUrl } from "@bulkhead/core/fleet";
 import type { AdoptionReport } from "@bulkhead/core/mscs";
 import type { Intent } from "@bulkhead/core/plan";
 import {
+  hiddenFile,
   isSecretFact,
   mapStrings,
   maskChange,
   maskLiterals,
   maskProblem,
   mayHoldSecret,
+  withoutLiteralsOf,
 } from "@bulkhead/core/secrets";
 import type { PlanView, Services } from "./context.ts";
-
-const hiddenFile = "# This file is hidden, because it has errors and may contain a secret.\n";
 
 export function maskedServices(all: Services): Services {
   const { intent, plans, mscs, audit, incidents } = all;
@@ -72,7 +72,7 @@ export function maskedServices(all: Services): Services {
 async function maskedFile({ intent }: Services, yaml: string, known?: Intent | null): Promise<string> {
   const parsed = known === undefined ? await intent.parse(yaml) : known;
   if (parsed === null) return mayHoldSecret(yaml) ? hiddenFile : yaml;
-  const masked = maskLiterals(parsed);
+  const masked = withoutLiteralsOf(parsed, maskLiterals(parsed));
   return masked === parsed && !mayHoldSecret(yaml) ? yaml : await intent.format(masked);
 }
 
@@ -86,7 +86,7 @@ async function maskedPlan(all: Services, view: PlanView): Promise<PlanView> {
   return {
     ...view,
     yaml,
-    report: { ...report, plan },
+    report: withoutLiteralsOf(report.plan?.intent, { ...report, plan }),
     problems: yaml === hiddenFile ? problems.map(maskProblem) : problems,
   };
 }

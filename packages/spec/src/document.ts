@@ -15,11 +15,13 @@ export interface ReadDocument {
   lines: LineCounter;
   /** Non-empty if the text is not a fleet file, or would not be parsed the way it looks. */
   problems: Problem[];
+  /** Problems with characters that are accepted, because their lines are already deployed. */
+  outdated?: Problem[];
   /** False if the document is too broken to validate further. */
   isUsable: boolean;
 }
 
-export function readDocument(given: string): ReadDocument {
+export function readDocument(given: string, deployedLines: ReadonlySet<string> = new Set()): ReadDocument {
   // Classic Mac OS line endings, which some spreadsheets still write.
   const text = given.includes("\n") ? given : given.replaceAll("\r", "\n");
   const lines = new LineCounter();
@@ -28,7 +30,11 @@ export function readDocument(given: string): ReadDocument {
     path: "",
     ...words,
   });
-  const fault = findTextError(text);
+  const rows = deployedLines.size > 0 ? text.split(/\r?\n/) : [];
+  const anyFault = findTextError(text);
+  const newText = (): string =>
+    rows.map((row) => (deployedLines.has(row) ? " ".repeat(row.length) : row)).join("\n");
+  const fault = anyFault !== null && rows.length > 0 ? findTextError(newText()) : anyFault;
   const limit = fault === null ? checkLimits(text) : null;
   // Duplicate keys are checked below, because the library's check is quadratic.
   const options = { lineCounter: lines, uniqueKeys: false, prettyErrors: false, version: "1.2" } as const;
@@ -49,8 +55,16 @@ export function readDocument(given: string): ReadDocument {
   if (long !== null) return broken([at(long, tooLong)]);
   const keys = keyErrors(document).map(({ offset, words }) => at(offset, words));
   if (keys.length > 0) return broken(keys);
-  const slips = stripLookalikes(document).map(({ offset, words }) => at(offset, words));
-  return { document, lines, problems: slips, isUsable: true };
+  const problems: Problem[] = [];
+  const outdated: Problem[] = anyFault ? [{ ...anyFault, path: "" }] : [];
+  for (const { offset, words, strip } of findLookalikes(document)) {
+    const problem = at(offset, words);
+    const isDeployed = deployedLines.has(rows[problem.line - 1] ?? "\n");
+    (isDeployed ? outdated : problems).push(problem);
+    // Stripping lets the same pass find the remaining errors.
+    if (!isDeployed) strip();
+  }
+  return { document, lines, problems, outdated, isUsable: true };
 }
 
 /** Runs `work` without collecting stack traces. A file that is not YAML can cause 100,000 errors. */
@@ -101,17 +115,22 @@ const noName: ErrorText = {
   cure: "Write the field as name: value.",
 };
 
-/** Reports and strips lookalike characters, so that the remaining errors are found in the same pass. */
-function stripLookalikes(document: Document): LocatedError[] {
-  const slips: LocatedError[] = [];
+interface Lookalike extends LocatedError {
+  strip(): void;
+}
+
+function findLookalikes(document: Document): Lookalike[] {
+  const slips: Lookalike[] = [];
   visit(document, {
     Scalar(key, scalar, path) {
       if (scalar.type !== "PLAIN" || typeof scalar.value !== "string") return;
       if (key !== "key" && isFreeText(path)) return;
       const words = lookalikeAtEnds(scalar.value);
       if (words === null) return;
-      slips.push({ offset: scalar.range?.[0] ?? 0, words });
-      scalar.value = trimLookalikes(scalar.value);
+      const strip = (): void => {
+        scalar.value = trimLookalikes(String(scalar.value));
+      };
+      slips.push({ offset: scalar.range?.[0] ?? 0, words, strip });
     },
   });
   return slips;

@@ -22,7 +22,7 @@ export interface ParseContext {
   leftOut: OmittedFields;
 }
 
-export function explain(error: ZodError, read: ParseContext): Problem[] {
+export function explain(error: Pick<ZodError, "issues">, read: ParseContext): Problem[] {
   const issues = innermostIssues(error.issues).map((issue) =>
     issue.code === "unrecognized_keys" ? { ...issue, keys: issue.keys.slice(0, problemsMax) } : issue,
   );

@@ -8,6 +8,6 @@ import { parseFleet } from "./parse.ts";
 export function mergeFleetFiles(texts: Record<keyof Versions, string>, versions: Versions): string {
   const intent = mergeIntents(versions);
   const text = mergeLines(texts.base, texts.inForce, texts.wanted);
-  const parsed = text === null ? null : parseFleet(text);
+  const parsed = text === null ? null : parseFleet(text, Object.values(texts));
   return text !== null && parsed?.ok && isSameJson(parsed.intent, intent) ? text : formatFleet(intent);
 }

@@ -32,7 +32,7 @@ export function replaceClusters(whole: { text: string; intent: Intent }, part: F
   const wanted = { wlbs: { ...whole.intent.wlbs }, mscs: { ...whole.intent.mscs } };
   for (const { tier, name } of chosen) Object.assign(wanted[tier], { [name]: part.intent[tier][name] });
   const text = spliced(sourceOf(whole.text), sourceOf(part.text), chosen);
-  const read = text === null ? null : parseFleet(text);
+  const read = text === null ? null : parseFleet(text, [whole.text, part.text]);
   // If the lines cannot be spliced in, for example into a one-line file, reformat the whole file.
   return { text: text !== null && read?.ok && isSameJson(read.intent, wanted) ? text : formatFleet(wanted) };
 }

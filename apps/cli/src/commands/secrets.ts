@@ -64,7 +64,7 @@ function setText({ name, version, usedBy }: SecretView): string {
   const stored = `Stored secret ${name} (version ${version}).`;
   const behind = usedBy.filter((use) => use.version !== version).map(({ cluster }) => cluster);
   if (behind.length > 0)
-    return `${stored} The previous value stays in use in ${behind.join(", ")} until you apply the fleet file again, which restarts the resources that use it.`;
+    return `${stored} The previous value stays in use in ${behind.join(", ")} until you apply the fleet file again, unchanged or with --only, which restarts the resources that use it.`;
   return usedBy.length > 0
     ? `${stored} It is already deployed.`
     : `${stored} Use it in the fleet file as "${secretReference(name)}".`;

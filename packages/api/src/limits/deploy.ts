@@ -38,7 +38,7 @@ export function scopedDeployServices(
         const own = territory();
         const wanted = await intentOf(order.yaml);
         // The result for an invalid file reveals nothing beyond that file.
-        if (wanted === null) return await all.plans.create(actor, order);
+        if (wanted === null) return await all.plans.create(actor, { yaml: order.yaml });
         const only = order.only?.length ? order.only : membersOf(wanted).map(({ name }) => name);
         if (only.length === 0) forbid(outOfScope(own, "This file would remove every cluster"));
         const other = only.find((name) => !coversCluster(own, name));
@@ -80,7 +80,7 @@ export function scopedDeployServices(
         const own = territory();
         const view = await all.plans.get(order.planId);
         if (view?.report.plan) {
-          const [wanted, present] = [(await intentOf(view.yaml)) ?? emptyIntent, await inForce()];
+          const [wanted, present] = [(await intentOf(view.yaml)) ?? view.report.plan.intent, await inForce()];
           // The controller takes only these clusters from the plan if others have changed since.
           const isOwn = view.report.only?.every((name) => coversCluster(own, name)) ?? false;
           if (!isOwn && !isSameJson(restOf(wanted, own), restOf(present, own)))

@@ -6,6 +6,7 @@ import type { DeploymentView, Services } from "../context.ts";
 import { commentInput, idInput, overrideInput, resumeInput } from "../inputs.ts";
 import { pageInput } from "../pages.ts";
 import { needs, notFound, router } from "../trpc.ts";
+import type { UndoRequest } from "../undo-request.ts";
 import { unwrap } from "./http-errors.ts";
 
 const startInput = z.object({
@@ -62,7 +63,8 @@ export const deployments = router({
       );
       // A plan for selected clusters retries nobody else's stopped deployment, but cannot remove a cluster.
       const only = removesCluster ? [] : clusters;
-      return planResponse(await ctx.plans.create(ctx.actor, { yaml, base, only, override }), brief);
+      const request: UndoRequest = { yaml, base, only, override, undoes: id };
+      return planResponse(await ctx.plans.create(ctx.actor, request), brief);
     }),
 
   /** Streams a deployment's state until it finishes. */

@@ -1,4 +1,5 @@
 /** `secrets.*`: named secrets that fleet files refer to. */
+import { mask } from "@bulkhead/core/fleet";
 import { coversCluster, outOfScope } from "@bulkhead/core/people";
 import { secretNamePattern } from "@bulkhead/core/secrets";
 import * as z from "zod";
@@ -27,10 +28,8 @@ const value = z
   .string()
   .min(1, "The value is empty.")
   .max(1024, "A secret has at most 1024 characters.")
-  .regex(
-    /^[^\p{Cc}\p{Cs}\ufffd-\uffff]*$/u,
-    "A secret is one line of UTF-8 text without control characters.",
-  );
+  .regex(/^[^\p{Cc}\p{Cs}\ufffd-\uffff]*$/u, "A secret is one line of UTF-8 text without control characters.")
+  .refine((text) => text !== mask, "These asterisks only hide a secret. Enter its real value.");
 
 function scopeFor(actor: Caller, given: string | null): string | null {
   const cluster = given ?? (actor.clusters?.length === 1 ? actor.clusters[0] : null) ?? null;

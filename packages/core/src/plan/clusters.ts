@@ -6,6 +6,9 @@ import type { NodePolicy } from "./types.ts";
 
 export type Policies = Record<string, NodePolicy>;
 
+/** The path of a cluster or pair in the fleet file. The two tiers can use the same name. */
+export type ClusterKey = `${"wlbs" | "mscs"}.${string}`;
+
 export function clustersOf(policies: Policies): ReadonlyMap<string, WlbsPolicy> {
   return new Map(
     Object.values(policies).flatMap((policy) =>

@@ -2,7 +2,9 @@
  * Computes the next plan and its report from intent, inventory and the previous plan. The result is deterministic, so the hash
  * that the admin reviewed is the hash that is applied.
  */
-import { findName, isSameJson, type Refusal, type Wall } from "../fleet/index.ts";
+import { findName, getOwn, isSameJson, type Refusal, type Wall } from "../fleet/index.ts";
+import { excuseDeployed } from "./already-deployed.ts";
+import { checkKeptAddresses, excuseBystanders, keepDeployed } from "./bystanders.ts";
 import { changesBetween, hasSameService } from "./changes/changes.ts";
 import { removalsBetween } from "./changes/removals.ts";
 import { checkAddressConflicts } from "./checks/address-conflicts.ts";
@@ -13,17 +15,21 @@ import { checkKeepalived, withoutKeepalivedVips } from "./checks/keepalived-chec
 import { checkPolicySizes } from "./checks/policy-size.ts";
 import { checkPostgresClashes } from "./checks/postgres-clashes.ts";
 import { checkProtected } from "./checks/protected.ts";
+import { checkMasks } from "./checks/secret-checks.ts";
 import { checkAffectedUsers } from "./checks/service-checks.ts";
 import { checkControlCharacters } from "./checks/text-checks.ts";
 import { checkTrials } from "./checks/trial-checks.ts";
-import { isInClusters, type Policies } from "./clusters.ts";
+import { type ClusterKey, isInClusters, type Policies } from "./clusters.ts";
 import { withConflictsExplained } from "./conflicts/explain.ts";
 import { withInterfaces } from "./interfaces.ts";
+import { orderedLike } from "./key-order.ts";
 import { namesIn, withEnrolledNames } from "./names.ts";
 import { compilePolicies, wallOf } from "./policies.ts";
+import { chooseSecretVersions } from "./secret-versions.ts";
 import { observersOf, servicesIn } from "./services.ts";
 import { deployedAddresses } from "./static-addresses.ts";
 import type { Intent, Inventory, NodeChange, NodePolicy, Plan, PlanReport } from "./types.ts";
+import { exceptNamed, unchangedClusters } from "./unchanged-clusters.ts";
 
 export interface PlanInput {
   intent: Intent;
@@ -32,30 +38,77 @@ export interface PlanInput {
   parent: { hash: string; plan: Plan } | null;
   /** Limits the plan to these clusters and pairs. Defaults to the whole fleet. */
   only?: readonly string[] | undefined;
+  /** For an undo, rollback or restore: the intent of the deployed plan that it goes back to. */
+  earlier?: Intent | undefined;
+  /** Keeps every secret at its deployed version. */
+  keepsSecrets?: boolean | undefined;
 }
 
+const nothingDeployed: Plan = { parent: null, intent: { wlbs: {}, mscs: {} }, policies: {}, changes: [] };
+
 /** Never throws on an invalid intent. Errors are returned as refusals, with a null plan. */
-export function planFleet({ intent: written, inventory: reported, parent, only }: PlanInput): PlanReport {
-  const before = parent?.plan.policies ?? {};
-  const names = parent === null ? [] : namesIn(parent.plan.intent);
-  const known = { ...reported, inForce: { ...deployedAddresses(before), names } };
-  const intent = withInterfaces(withEnrolledNames(written, known), known);
+export function planFleet(input: PlanInput): PlanReport {
+  const { inventory: reported, only } = input;
+  const deployed = input.parent?.plan ?? nothingDeployed;
+  const inForce = { ...deployedAddresses(deployed.policies), names: namesIn(deployed.intent) };
+  const written = withEnrolledNames(input.intent, reported);
+  const unchanged = exceptNamed(unchangedClusters(written, deployed, reported), only ?? []);
+  // Applying the whole file without changes is the way to deploy new secrets and addresses everywhere.
+  const isRefresh =
+    !only && [written, deployed.intent].every((each) => clusterCount(each) === unchanged.size);
+  const { secrets, rotated, warnings } = chooseSecretVersions(
+    reported.secrets ?? [],
+    { intent: written, before: deployed.policies },
+    (cluster) => input.keepsSecrets === true || (!isRefresh && unchanged.has(cluster)),
+  );
+  const known = { ...reported, inForce, secrets };
+  const intent = withInterfaces(written, known);
+  const bystanders = exceptNamed(unchanged, rotated);
+  const placement = excuseBystanders(checkIntent({ ...input, intent, inventory: known }), intent, bystanders);
+  if (isBlocking(placement.refusals)) return refused(placement.refusals);
+  const checked = { ...input, intent, inventory: withoutKeepalivedVips(known, intent) };
+  const kept = only ? [...bystanders] : placement.excused;
+  const report = buildPlan(checked, kept, [...placement.refusals, ...warnings]);
+  if (report.plan || isRefresh) return report;
+  // A bystander's policy follows its machines, and that change can be refused too.
+  const { refusals, excused } = excuseBystanders(report.refusals, intent, bystanders);
+  if (isBlocking(refusals)) return refused(refusals);
+  const excuses = refusals.filter((each, at) => each !== report.refusals[at]);
+  return buildPlan(checked, [...kept, ...excused], [...placement.refusals, ...warnings, ...excuses]);
+}
+
+const clusterCount = ({ wlbs, mscs }: Intent): number => Object.keys(wlbs).length + Object.keys(mscs).length;
+
+/** The checks that need no policies. */
+function checkIntent({ intent, inventory: known, parent, earlier }: PlanInput): Refusal[] {
   const inventory = withoutKeepalivedVips(known, intent);
   const deployed = parent?.plan.intent ?? null;
-  const fleet = { intent, inventory, deployed: deployed ?? { wlbs: {}, mscs: {} } };
-  const placement = [
-    ...checkProtected(deployed, intent),
-    ...checkControlCharacters(deployed, intent),
-    ...withConflictsExplained(fleet, (checked) => [
-      ...checkPlacement(checked, inventory),
-      ...checkAddressConflicts(checked, inventory, deployed),
-    ]),
-    ...checkKeepalived(intent, known, deployed),
-    ...checkPostgresClashes(intent, deployed),
+  const check = (subject: Intent): Refusal[] => [
+    ...checkControlCharacters(deployed, subject),
+    ...withConflictsExplained(
+      { intent: subject, inventory, deployed: deployed ?? nothingDeployed.intent },
+      (checked) => [
+        ...checkPlacement(checked, inventory),
+        ...checkAddressConflicts(checked, inventory, deployed),
+      ],
+    ),
+    ...checkKeepalived(subject, known, deployed),
+    ...checkPostgresClashes(subject, deployed),
+    ...checkMasks(subject, deployed),
   ];
-  if (isBlocking(placement)) return refused(placement);
-  const wall = wallOf(intent, inventory);
-  const compiled = withLegacyWall(compilePolicies(intent, inventory), { before, wall });
+  const accepted = (): Intent[] =>
+    [deployed, earlier].flatMap((each) => (each ? [orderedLike(each, intent)] : []));
+  return [...checkProtected(deployed, intent), ...excuseDeployed(check, intent, accepted)];
+}
+
+/** Compiles and checks the policies. The clusters in `keys` keep their deployed ones. */
+function buildPlan(input: PlanInput, keys: readonly ClusterKey[], warnings: readonly Refusal[]): PlanReport {
+  const { inventory, parent, only } = input;
+  const before = parent?.plan.policies ?? {};
+  const deployed = parent?.plan.intent ?? null;
+  const { intent, kept } = keepDeployed(new Set(keys), input.intent, parent?.plan ?? nothingDeployed);
+  const wall = wallOf(intent, inventory, kept);
+  const compiled = withLegacyWall(compilePolicies(intent, inventory, kept), { before, wall });
   const all = { ...releasePolicies(before, inventory, wall), ...compiled };
   const observers = newObservers({ intent, inventory, only }, all);
   const policies = {
@@ -63,10 +116,11 @@ export function planFleet({ intent: written, inventory: reported, parent, only }
     ...Object.fromEntries(observers.map((node) => [node, { service: "none", wall } as const])),
   };
   const refusals = [
-    ...placement,
+    ...checkKeptAddresses(intent, inventory, kept),
+    ...warnings,
     ...checkR32(before, policies, inventory),
     ...checkClusterWideChanges(before, policies),
-    ...checkPolicySizes(compiled),
+    ...checkPolicySizes(before, compiled),
     ...checkRenumbering(before, policies, inventory),
     ...checkTrials(before, policies, inventory),
     ...checkAffectedUsers(deployed, intent),
@@ -112,7 +166,7 @@ function hasSameServiceSettings(before: Intent, after: Intent): boolean {
 function withOthersKept(policies: Policies, before: Policies, only: readonly string[]): Policies {
   return Object.fromEntries(
     Object.entries(policies).flatMap(([node, policy]) => {
-      const old = before[node];
+      const old = getOwn(before, node);
       if (isInClusters(policy, only) || isInClusters(old, only)) return [[node, policy] as const];
       if (old === undefined) return [];
       return [[node, hasSameService(old, policy) ? policy : { ...old, wall: policy.wall }] as const];
@@ -128,7 +182,7 @@ function withLegacyWall(
   const isFormer = ({ vips, mscsAddresses }: Wall) => vips.length > 0 && mscsAddresses.length > 0;
   return Object.fromEntries(
     Object.entries(policies).map(([node, policy]) => {
-      const old = before[node];
+      const old = getOwn(before, node);
       const isKept = old && old.service !== "none" && isFormer(old.wall) && isSameJson(old.wall, wall);
       return [node, isKept ? { ...policy, wall: old.wall } : policy];
     }),
@@ -146,10 +200,10 @@ function withStrays(
 ): NodeChange[] {
   const described = new Set(changes.map(({ node }) => node));
   const rest = inventory.nodes.flatMap(({ name, isStray }): NodeChange[] => {
-    const policy = policies[name];
+    const policy = getOwn(policies, name);
     if (!isStray || described.has(name) || policy === undefined) return [];
     const lines = ["runs a policy that this controller does not know, and gets this one"];
-    return [{ node: name, before: before[name]?.service ?? null, after: policy.service, lines }];
+    return [{ node: name, before: getOwn(before, name)?.service ?? null, after: policy.service, lines }];
   });
   return [...changes, ...rest].sort((a, b) => (a.node < b.node ? -1 : 1));
 }

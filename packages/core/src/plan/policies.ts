@@ -1,27 +1,38 @@
 /** Compiles a validated intent into one policy per node. Policies are complete, so nodes make no decisions. */
 import { markShared, type ServedPair, valuesOf, type Wall, type WitnessPolicy } from "../fleet/index.ts";
 import { groupFields, type MscsPolicy, orderByDependency, pairFields } from "../mscs/index.ts";
+import type { WlbsPolicy } from "../wlbs/index.ts";
 import { withPinnedSecrets } from "./checks/secret-checks.ts";
 import { floatingAddresses, virtualIps } from "./intent-queries.ts";
 import { linkAddress, pairNetworks, witnessAddress } from "./pair-networks.ts";
 import type { Intent, Inventory, MscsIntent, NodePolicy } from "./types.ts";
 import { compileWlbs } from "./wlbs-policy.ts";
 
+/** Deployed policies that are used instead of compiling new ones, by the name of their cluster or pair. */
+export interface KeptPolicies {
+  wlbs: ReadonlyMap<string, WlbsPolicy>;
+  mscs: ReadonlyMap<string, MscsPolicy>;
+}
+
 /** Returns policies by node name, in sorted order. Nodes that are not in the intent are omitted. */
-export function compilePolicies(intent: Intent, inventory: Inventory): Record<string, NodePolicy> {
-  const { vips, mscsAddresses } = wallOf(intent, inventory);
+export function compilePolicies(
+  intent: Intent,
+  inventory: Inventory,
+  kept: KeptPolicies,
+): Record<string, NodePolicy> {
+  const { vips, mscsAddresses } = wallOf(intent, inventory, kept);
   // Each tier gets the other tier's addresses, so that a node can check its own against them.
   const front = markShared({ vips: [], mscsAddresses });
   const back = markShared({ vips, mscsAddresses: [] });
   const policies = new Map<string, NodePolicy>();
   const pinned = withPinnedSecrets(intent, inventory);
   for (const [cluster, wlbs] of Object.entries(pinned.wlbs)) {
-    const policy = markShared(compileWlbs(cluster, wlbs));
+    const policy = markShared(kept.wlbs.get(cluster) ?? compileWlbs(cluster, wlbs));
     for (const node of Object.keys(wlbs.hosts))
       policies.set(node, { service: "wlbs", wlbs: policy, wall: front });
   }
   for (const [cluster, mscs] of Object.entries(pinned.mscs)) {
-    const policy = markShared(mscsPolicy(cluster, mscs, { intent, inventory }));
+    const policy = markShared(kept.mscs.get(cluster) ?? mscsPolicy(cluster, mscs, { intent, inventory }));
     for (const node of mscs.nodes) policies.set(node, { service: "mscs", mscs: policy, wall: back });
     if (policy.witness === null) continue;
     const { node, address } = policy.witness;
@@ -39,7 +50,7 @@ function withPair(present: NodePolicy | undefined, pair: ServedPair): WitnessPol
 }
 
 /** The addresses on both sides of the wall. */
-export function wallOf(intent: Intent, inventory: Inventory): Wall {
+export function wallOf(intent: Intent, inventory: Inventory, kept: KeptPolicies): Wall {
   const members = Object.entries(intent.mscs).flatMap(([cluster, { nodes }]) =>
     nodes.flatMap((node) => [
       { cluster, node, link: 0 as const },
@@ -47,11 +58,17 @@ export function wallOf(intent: Intent, inventory: Inventory): Wall {
     ]),
   );
   const nodeAddresses = members.flatMap((at) => {
-    const address = linkAddress(intent, inventory, at);
+    const member = kept.mscs.get(at.cluster)?.nodes.find(({ node }) => node === at.node);
+    const address = member
+      ? member[at.link === 0 ? "address" : "secondAddress"]
+      : linkAddress(intent, inventory, at);
     return address === null ? [] : [{ address, owner: `node ${at.node}` }];
   });
   const witnesses = Object.entries(intent.mscs).flatMap(([cluster, { witness }]) => {
-    const address = witness === null ? null : witnessAddress(intent, inventory, { cluster, node: witness });
+    if (witness === null) return [];
+    const address =
+      kept.mscs.get(cluster)?.witness?.address ??
+      witnessAddress(intent, inventory, { cluster, node: witness });
     return address === null ? [] : [{ address, owner: `witness ${witness}` }];
   });
   return markShared({

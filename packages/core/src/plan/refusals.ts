@@ -3,7 +3,7 @@ import type { ObjectRef, PlanCode, Refusal } from "../fleet/index.ts";
 
 /** The `[kind, name]` of each object that a refusal refers to. */
 export type Objects = [ObjectRef["kind"], string][];
-type RefusalText = Pick<Refusal, "message" | "reason" | "cure">;
+export type RefusalText = Pick<Refusal, "message" | "reason" | "cure">;
 
 /** Creates a refusal that blocks the plan. */
 export function refusal(rule: PlanCode, objects: Objects, words: RefusalText): Refusal {
@@ -13,4 +13,12 @@ export function refusal(rule: PlanCode, objects: Objects, words: RefusalText): R
 /** Creates a warning, which is shown with the plan but does not block it. */
 export function warning(rule: PlanCode, objects: Objects, words: RefusalText): Refusal {
   return { ...refusal(rule, objects, words), severity: "warn" };
+}
+
+export const isWallRule = (rule: string): boolean => /^R[1-5]$/.test(rule);
+
+/** Turns a refusal into a warning, for a setting that was deployed before its check existed. */
+export function asAlreadyDeployed(found: Refusal): Refusal {
+  const reason = `${found.reason} This is only a warning, because the setting has been deployed before.`;
+  return { ...found, severity: "warn", reason };
 }

@@ -93,6 +93,10 @@ export interface PlanReport {
   endings?: Removal[];
   /** The clusters and pairs that the plan is limited to. Absent for the whole fleet. */
   only?: readonly string[];
+  /** The ID of the earlier deployed plan whose settings this plan brings back. */
+  revertsTo?: string;
+  /** Set for an undo, which deploys no new value of a secret. */
+  keepsSecrets?: boolean;
   /** A one-line summary, such as "3 nodes to change, 2 unchanged", or the reason for the refusal. */
   summary: string;
 }

@@ -87,6 +87,13 @@ function rangesAt(text: string, { key, kind, parents }: StringLocation): Range[]
 export const holdsLiteral = (text: string, place: StringLocation): boolean =>
   rangesAt(text, place).length > 0;
 
+/** Whether the value has a mask where a secret belongs. Asterisks anywhere else may be decoration. */
+export function holdsMask(text: string, place: StringLocation): boolean {
+  if (!text.includes(mask)) return false;
+  const filled = text.replaceAll(mask, "x".repeat(mask.length));
+  return rangesAt(filled, place).some((range) => text.slice(...range).includes(mask));
+}
+
 /** The values in an intent or policy that look like secrets. */
 export function literalsIn(part: unknown): string[] {
   const values = new Set<string>();
@@ -155,8 +162,10 @@ export function isSecretFact(object: string, values: readonly (string | null)[])
   );
 }
 
+export const hiddenFile = "# This file is hidden, because it has errors and may contain a secret.\n";
+
 /** A fleet file error can quote any part of its line, so only the position is kept. */
 export function maskProblem({ line, column }: { line: number; column: number }) {
   const message = "the error is hidden because the file may contain a secret";
-  return { line, column, path: "", message, cure: "An admin can open the plan to see it." };
+  return { line, column, path: "", message, cure: "Plan the file again to see it." };
 }

@@ -1,8 +1,7 @@
 /** Masks secrets in text that any program may have written, such as a log. */
 import { mask } from "../fleet/index.ts";
-import { maskText } from "./literals.ts";
-import { literalRedactions, prefixMatchLength, redact } from "./redact.ts";
-import { escapedForms } from "./references.ts";
+import { literalsIn, maskText } from "./literals.ts";
+import { literalRedactions, prefixMatchLength, quotedForms, redact } from "./redact.ts";
 
 export type Masker = (text: string) => string;
 
@@ -18,14 +17,14 @@ export function secretMasker(values: readonly string[]): Masker {
   return (text) => maskText((mayMatch.test(text) ? redact(text, redactions) : text).replace(tokens, mask));
 }
 
-function spellingsOf(value: string): string[] {
+/** Masks the literals of an intent or policy wherever `report` repeats them. */
+export function withoutLiteralsOf<T>(source: unknown, report: T): T {
+  return redact(report, literalRedactions(literalsIn(source).flatMap(spellingsOf)));
+}
+
+/** The ways in which a program may write a value. */
+export function spellingsOf(value: string): string[] {
   // A key's first line is the same for all keys, so only its content counts.
   const lines = value.includes("\n") ? value.split(/\s*\n\s*/).filter(({ length }) => length >= 8) : [];
-  return [value.trim(), ...lines]
-    .filter((part) => !part.startsWith("-----"))
-    .flatMap((part) => [
-      ...escapedForms(part),
-      JSON.stringify(part).slice(1, -1),
-      encodeURIComponent(part.replace(/\p{Cs}/gu, "")),
-    ]);
+  return [value.trim(), ...lines].filter((part) => !part.startsWith("-----")).flatMap(quotedForms);
 }

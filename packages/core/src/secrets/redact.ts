@@ -10,9 +10,15 @@ export type Redactions = ReadonlyMap<string, string>;
 export function namedRedactions(values: Readonly<Record<string, string>>): Redactions {
   return new Map(
     Object.entries(values).flatMap(([id, value]) =>
-      escapedForms(value).map((spelling) => [spelling, secretReference(secretNameOf(id))] as const),
+      quotedForms(value).map((spelling) => [spelling, secretReference(secretNameOf(id))] as const),
     ),
   );
+}
+
+/** The value as it is, and as it appears in a command line, in JSON and in a URL. */
+export function quotedForms(value: string): string[] {
+  const inUrl = encodeURIComponent(value.replace(/\p{Cs}/gu, "\ufffd"));
+  return [...escapedForms(value), JSON.stringify(value).slice(1, -1), inUrl];
 }
 
 /** Very short values would match ordinary words and numbers. */
@@ -21,7 +27,7 @@ export function literalRedactions(values: readonly string[]): Redactions {
 }
 
 /** Fields whose whole content may be a secret. In other fields, a single word is a name, state or ID that programs rely on. */
-const freeText = /^(|wanted|found|said|why|detail|warning)$|(text|message|failure|error)$/i;
+const freeText = /^(|wanted|found|said|why|detail|warning|output)$|(text|message|failure|error)$/i;
 /** Values shorter than this match only as whole words. */
 const wholeWordBelow = 8;
 /** Pacemaker truncates long messages, so a prefix of this length also counts as a match. */

@@ -2,7 +2,7 @@
 import { cleanText } from "@bulkhead/core/audit";
 import type { DeploymentOutcome } from "@bulkhead/core/deployments";
 import type { Refusal } from "@bulkhead/core/fleet";
-import type { Intent, PlanReport } from "@bulkhead/core/plan";
+import type { Intent, MscsIntent, PlanReport, WlbsIntent } from "@bulkhead/core/plan";
 import { afterRow, type Client, toDate, toJsonOrNull, toJsonText, toMs, toMsOrNull } from "../client.ts";
 import type { Deployment, DeploymentNode, Plan } from "../generated/client.ts";
 import { fromStored, toStored } from "./plan-report.ts";
@@ -178,6 +178,22 @@ export function deploymentReads(client: Client) {
         orderBy: { startedAt: "asc" },
         select: { id: true, planId: true },
       });
+    },
+    /** The ID of the plan with exactly this fleet file that was deployed last. */
+    async planIdWithFile(yaml: string): Promise<string | null> {
+      const [row] = await client.$queryRaw<{ id: string }[]>`
+        select plan."id" from "Deployment" as deployment join "Plan" as plan on plan."id" = deployment."planId"
+        where plan."yaml" = ${cleanText(yaml)} order by deployment."startedAt" desc limit 1`;
+      return row?.id ?? null;
+    },
+    /** Each distinct configuration that a cluster or pair had in the newest `limit` deployments. */
+    async recentClusters(limit: number): Promise<(WlbsIntent | MscsIntent)[]> {
+      const rows = await client.$queryRaw<{ text: string }[]>`
+        select "value"::text as "text" from (
+          select distinct jsonb_path_query("intent", '$.*.*') as "value" from "Plan"
+          where "id" in (select "planId" from "Deployment" order by "startedAt" desc limit ${limit})
+        ) as clusters`;
+      return rows.map(({ text }) => JSON.parse(text) as WlbsIntent | MscsIntent);
     },
     /** The ID of the plan that this bundle was made from. */
     async planIdOf(node: string, generation: number): Promise<string | null> {

@@ -5,11 +5,11 @@
 import { type KeyObject, randomUUID } from "node:crypto";
 import type { Actor, OverridableRule } from "@bulkhead/api";
 import { summarizeChanges } from "@bulkhead/core/deployments";
-import type { Refusal } from "@bulkhead/core/fleet";
+import { getOwn, type Refusal } from "@bulkhead/core/fleet";
 import { shortHash } from "@bulkhead/core/format";
 import { coversCluster, type Grant } from "@bulkhead/core/people";
 import { isInClusters, type NodePolicy, type Plan } from "@bulkhead/core/plan";
-import { maskChange } from "@bulkhead/core/secrets";
+import { maskChange, withoutLiteralsOf } from "@bulkhead/core/secrets";
 import { type Db, type DeploymentRow, type PlanRow, RefusedByDatabase, type Tx } from "@bulkhead/db";
 import type { BundleSecrets } from "@bulkhead/protocol";
 import { eventBy, refusalDetail } from "../../base/audit-events.ts";
@@ -18,7 +18,7 @@ import type { ClusterSecrets } from "../secrets/cluster-secrets.ts";
 import { makeBundle } from "./bundles.ts";
 import { clockRefusals } from "./planning/new-pairs.ts";
 import { pairsToValidate, reportFor } from "./planning/plan-validations.ts";
-import { type Planner, planIntent, removalsDetail } from "./planning/plans.ts";
+import { deployedFiles, type Planner, planIntent, removalsDetail } from "./planning/plans.ts";
 import { readFleet } from "./planning/read-fleet.ts";
 import { rebasePlan } from "./rebase.ts";
 import { recipientsOf, type Scope } from "./recipients.ts";
@@ -134,12 +134,13 @@ async function checkRequest(
     return { refusals: [planStale(given.id, "another plan has been applied since it was created")] };
   const row = isCurrent ? given : await rebasePlan(applier, actor, { row: given, override });
   if ("refusals" in row) return row;
+  const { plan, revertsTo, keepsSecrets } = row.report;
+  const earlier = revertsTo ? await applier.db.plans.get(revertsTo) : null;
   // Parse the file again: key order matters, and the stored intent does not preserve it.
-  const parsed = await readFleet(row.yaml);
-  const { plan } = row.report;
+  const parsed = await readFleet(row.yaml, deployedFiles(applier.fleetCache, earlier));
   if (!parsed.ok || !plan) return { refusals: [planUnreadable(row.id)] };
   const scope = scopeOf(row, order);
-  const again = await planIntent(applier, parsed.intent, { actor, override, scope });
+  const again = await planIntent(applier, parsed.intent, { actor, override, scope, earlier, keepsSecrets });
   if (!again.report.plan) return { refusals: again.report.refusals };
   if (again.hash !== row.hash)
     return {
@@ -186,12 +187,16 @@ async function commit(
   actor: Actor,
   { row, plan, order, targets, followUps }: Commit,
 ): Promise<StoredRollout> {
-  const { override = [], newKey, comment, rollback = true, restores } = order;
+  const { override = [], newKey, rollback = true, restores } = order;
   const chosen = new Set([...targets, ...followUps]);
   const bundles = await bundlesFor(applier, plan, (node) => chosen.has(node));
   const deploymentId = restores?.id ?? randomUUID();
   const at = applier.clock.nowMs();
   const former = applier.fleetCache.applied?.plan ?? null;
+  // Only the secrets of the nodes that are deployed count, or a limited admin could test guesses of the others.
+  const policies = targets.flatMap((node) => [plan.policies[node], getOwn(former?.policies, node)]);
+  const comment = order.comment && applier.namedSecrets.withoutSecretsOf(policies, order.comment);
+  const changes = withoutLiteralsOf([plan.intent, former?.intent], changesDetail(plan));
   const wanted = pairsToValidate(plan, former);
   const summary = summaryOf(order, { plan, former, targets });
   return await applier.db.change(async (tx) => {
@@ -229,7 +234,7 @@ async function commit(
           ...removalsDetail(row.report),
           ...(newKey ? { newHeartbeatKey: newKey.pair } : {}),
           ...(validations.length > 0 ? { validations } : {}),
-          changes: changesDetail(plan),
+          changes,
           generations: Object.fromEntries(nodes.map(({ node, generation }) => [node, generation])),
         },
       }),

@@ -245,6 +245,39 @@ describe("deployments to the same cluster", () => {
     expect(await cli).toMatchObject({ code: 0, out: expect.stringContaining("is in use on all hosts") });
   });
 
+  it("are undone while a host of another cluster is unplugged and refuses its address lists", async () => {
+    const change = await ended(await start(root, file(88, 59), ["data"]));
+    const host = story.agent("web-2");
+    host.machine = { addresses: [] };
+    host.status = wlbsStatus({ lastError: "eth0 is down" });
+    host.refuseWith = { ...refusal, rule: "B-bundle-apply" };
+    host.reportInventory();
+    await eventually(async () => expect(JSON.stringify(await story.snapshot())).toContain("eth0 is down"));
+    const undo = (await root.mutate<PlanView>("deployments.planUndo", { id: change.id })).data;
+    expect(undo.report.refusals).toContainEqual(expect.objectContaining({ rule: "R15", severity: "warn" }));
+    const { state, nodes } = await ended((await send(root, undo)).data);
+    expect(state).toBe("done");
+    expect(nodes.filter((row) => row.state !== "accepted")).toMatchObject([
+      { node: "web-2", state: "refused" },
+    ]);
+    [host.machine, host.refuseWith] = [{}, null];
+    host.reportInventory();
+    story.reportHealthy();
+    await eventually(async () => expect((await plan(root, file(88), ["web"])).report.plan).not.toBeNull());
+    expect((await ended(await start(root, file(88), ["web"]))).state).toBe("done");
+  });
+
+  it("reach a pair although a front host refuses to leave its cluster", async () => {
+    story.agent("web-3").refuseWith = refusal;
+    const { state, nodes } = await ended(
+      await start(root, withToken(file(88), 7000).replace(/ *web-3:.*\n/, "")),
+    );
+    expect(state).toBe("refused");
+    expect(nodes.filter((row) => row.state === "accepted").map(({ node }) => node)).toEqual(["db-1", "db-2"]);
+    story.agent("web-3").refuseWith = null;
+    expect((await ended(await start(root, file(88)))).state).toBe("done");
+  });
+
   it("supersede one that waits for a new pair to connect", async () => {
     for (const name of mailNodes) await (await story.rig.join(name)).disconnect();
     await eventually(async () => expect(await isOnline("mail-2")).toBe(false));

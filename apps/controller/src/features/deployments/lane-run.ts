@@ -6,7 +6,7 @@ import type { WatchResult } from "@bulkhead/core/deployments";
 import { formatList, type Refusal, refusalLine } from "@bulkhead/core/fleet";
 import { shortHash } from "@bulkhead/core/format";
 import { pendingLinksFix } from "@bulkhead/core/mscs";
-import { isInClusters } from "@bulkhead/core/plan";
+import { isInClusters, isWallRule } from "@bulkhead/core/plan";
 import { outsideVerdictMaxMs, serviceId } from "@bulkhead/core/services";
 import { sourcesVerdictMs } from "@bulkhead/core/wlbs";
 import type { DeploymentRow } from "@bulkhead/db";
@@ -313,9 +313,13 @@ export class LaneRun {
     const open = () => sent.filter((row) => !delivery.response(row)).map(({ node }) => node);
     await this.#waitFor(open, "to accept the policy", wave.acceptWithinMs);
     const names = sent.map(({ node }) => node);
+    // The trouble of a node that only gets address lists must not fail another cluster's change, unless it concerns the wall.
+    const isBinding = (row: BundleRow): boolean =>
+      !this.#exempt.has(row.node) || isWallRule(delivery.response(row)?.refusal?.rule ?? "");
+    const late = open().filter((node) => !this.#exempt.has(node));
     return (
-      this.#refusalHalt(sent) ??
-      lateHalt(open(), wave) ??
+      this.#refusalHalt(sent.filter(isBinding)) ??
+      lateHalt(late, wave) ??
       (await this.#healthHalt(names, wave, mayBeConverging))
     );
   }

@@ -1,7 +1,9 @@
 /** Runs deployments as jobs. Released nodes go first, then the lanes of all clusters and pairs run independently of each other. */
+
 import { randomUUID } from "node:crypto";
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { NodePolicy } from "@bulkhead/core/plan";
+import { needsReleaseOf } from "@bulkhead/core/plan";
 import type { Db, JobRow, JobStepRow } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
 import { systemEvent } from "../../base/audit-events.ts";
@@ -27,6 +29,7 @@ import type { ServiceVerifier } from "../services/feature.ts";
 import { Delivery } from "./delivery.ts";
 import { LaneRun, reconnectWithinMs } from "./lane-run.ts";
 import type { ProgressSources } from "./node-progress.ts";
+import { acceptedPolicy } from "./node-progress.ts";
 import { inputOf, laneDataOf, laneOf, loadRollout, type Rollout, type StoredRollout } from "./rollout-job.ts";
 import { haltText, outcomeOf, resultText } from "./views.ts";
 import { releasesTitle } from "./waves.ts";
@@ -94,7 +97,13 @@ export class Rollouts implements JobKind {
       this.#runLane(job, step, { ...rollout, connectMs: Math.max(0, connectBy - clock.monotonicMs()) });
     const releases = steps.filter(({ name }) => name === releasesTitle);
     await job.runSteps(releases, runLane);
-    if (!releases.some(hasFailed)) await job.runSteps(steps, runLane).catch(ignoreCancel);
+    const unreleased = releases.filter(hasFailed).flatMap(({ nodes }) => nodes);
+    const held = await Promise.all(unreleased.map((node) => acceptedPolicy(this.#options, node)));
+    const isSafe = ({ nodes }: JobStepRow): boolean =>
+      nodes
+        .flatMap((node) => rollout.plan.policies[node] ?? [])
+        .every((wanted) => !held.some((policy) => needsReleaseOf(wanted, policy)));
+    await job.runSteps(steps.filter(isSafe), runLane).catch(ignoreCancel);
     // The result must say whether the services work again.
     const rollbacks = steps.flatMap((step) => laneDataOf(step).rollback?.id ?? []);
     await job.until(() => rollbacks.every((each) => runner.get(each)?.row.state !== "running"), {

@@ -1,15 +1,22 @@
 /** The `intent`, `plans` and `deployments` parts of the API context. */
-import type { ApiContext } from "@bulkhead/api";
+import type { ApiContext, UndoRequest } from "@bulkhead/api";
 import type { Db } from "@bulkhead/db";
 import type { ChangeFeed } from "../../base/change-feed.ts";
 import type { JobRunner } from "../jobs/job-runner.ts";
 import { type Applier, applyPlan } from "./apply.ts";
-import { createPlan, emptyFleet, planView, validatedView } from "./planning/plans.ts";
+import {
+  createPlan,
+  deployedFiles,
+  emptyFleet,
+  findDeployed,
+  planView,
+  validatedView,
+} from "./planning/plans.ts";
 import { readFleet } from "./planning/read-fleet.ts";
 import { inThread } from "./planning/thread.ts";
 import { ambiguousId } from "./refusals.ts";
 import type { Rollouts } from "./rollout.ts";
-import { undoFile } from "./undo.ts";
+import { planIdBefore, undoFile } from "./undo.ts";
 import { deploymentView } from "./views.ts";
 
 const liveEveryMs = 250;
@@ -31,7 +38,10 @@ export function intentService({ applier }: DeployServiceOptions): ApiContext["in
       return { yaml: applied?.row.yaml ?? emptyFleet, planHash: applied?.row.hash ?? null };
     },
     async parse(yaml) {
-      const result = await readFleet(yaml);
+      const result = await readFleet(
+        yaml,
+        deployedFiles(applier.fleetCache, await findDeployed(applier, yaml)),
+      );
       return result.ok ? result.intent : null;
     },
     format: (intent) => inThread("formatFleet", intent),
@@ -40,7 +50,10 @@ export function intentService({ applier }: DeployServiceOptions): ApiContext["in
 
 export function plansService({ db, applier }: DeployServiceOptions): ApiContext["plans"] {
   return {
-    create: (actor, order) => createPlan(applier, actor, order),
+    async create(actor, { undoes, ...order }: UndoRequest) {
+      const undo = undoes ? { revertsTo: await planIdBefore(db, undoes), keepsSecrets: true } : {};
+      return await createPlan(applier, actor, { ...order, ...undo });
+    },
     async get(id) {
       const row = await db.plans.get(id);
       return row ? await validatedView({ db, fleetCache: applier.fleetCache }, row) : null;

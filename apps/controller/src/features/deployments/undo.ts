@@ -1,7 +1,7 @@
 /** Builds the fleet file that reverts one deployment and keeps everything that was deployed since. */
 import type { UndoFile } from "@bulkhead/api";
 import { changedClusters } from "@bulkhead/core/deployments";
-import { formatList, isSameJson, type Refusal } from "@bulkhead/core/fleet";
+import { formatList, getOwn, isSameJson, type Refusal } from "@bulkhead/core/fleet";
 import { shortHash } from "@bulkhead/core/format";
 import type { Db, DeploymentRow } from "@bulkhead/db";
 import type { FleetCache } from "../../base/fleet-cache.ts";
@@ -44,11 +44,22 @@ export async function undoFile(
   const yaml = await inThread("mergedText", texts, versions);
   const merged = await intentOf(yaml);
   if (isSameJson(merged, inForce)) return nothing("Its changes have already been reverted.");
-  const removesOne = clusters.some((name) => !merged?.wlbs[name] && !merged?.mscs[name]);
+  const removesOne = clusters.some((name) => !getOwn(merged?.wlbs, name) && !getOwn(merged?.mscs, name));
   return { yaml, base: head.hash, clusters, removesCluster: removesOne };
 }
 
+/** The ID of the plan that was active before this deployment. */
+export async function planIdBefore(
+  { deployments, plans }: Sources["db"],
+  id: string,
+): Promise<string | undefined> {
+  const deployment = await deployments.get(id);
+  const parentHash = deployment && (await plans.get(deployment.planId))?.parentHash;
+  return parentHash ? (await deployments.firstOf(parentHash))?.planId : undefined;
+}
+
+/** For files whose values have all been deployed. */
 async function intentOf(yaml: string) {
-  const parsed = await readFleet(yaml);
+  const parsed = await readFleet(yaml, [yaml]);
   return parsed.ok ? parsed.intent : null;
 }

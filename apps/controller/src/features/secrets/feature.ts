@@ -18,7 +18,7 @@ export async function startSecrets(base: Base): Promise<SecretsFeature> {
   const clusterSecrets = await ClusterSecrets.open(secrets.directory);
   await clusterSecrets.share(sealedCopy(db, secrets.signingKey));
   const namedSecrets = new NamedSecrets(db, fleetCache);
-  await namedSecrets.refresh();
+  await namedSecrets.load();
   const bundleMutex = new Mutex();
   const services = { secrets: secretsService({ ...base, namedSecrets, bundleMutex }) };
   return { clusterSecrets, namedSecrets, bundleMutex, services: () => services };

@@ -106,6 +106,18 @@ async function repeat(value: string): Promise<void> {
   );
 }
 
+async function restart(): Promise<void> {
+  await story.rig.restart();
+  for (const agent of story.agents.values()) {
+    agent.baseUrl = story.rig.controller.url;
+    await agent.disconnect();
+    agent.connect();
+  }
+  await eventually(async () =>
+    expect((await story.snapshot()).nodes.every(({ online }) => online)).toBe(true),
+  );
+}
+
 beforeAll(async () => {
   for (const name of mailNodes) story.agents.set(name, await story.rig.join(name));
   await story.joinAll();
@@ -201,15 +213,12 @@ describe("a named secret", () => {
     await eventually(() => expect(enrolledAgain.bundles).not.toEqual([]));
     expect(delivered()).toMatchObject({ "db-1": ["Named-1"], "db-2": ["Named-1"] });
 
-    await story.rig.restart();
-    for (const agent of story.agents.values()) {
-      agent.baseUrl = story.rig.controller.url;
-      await agent.disconnect();
-      agent.connect();
-    }
-    await eventually(async () =>
-      expect((await story.snapshot()).nodes.every(({ online }) => online)).toBe(true),
+    await restart();
+    const { report: forWeb } = await deploy(both);
+    expect(forWeb.refusals.map(({ message }) => message)).toContain(
+      "Secret db has a new value, but data keeps the deployed one",
     );
+    expect(delivered()["db-1"]).toEqual(["Named-1"]);
     const { report } = await deploy(both);
     expect(report.plan?.changes.find(({ node }) => node === "db-1")?.lines).toEqual([
       `group sql: parameters of app change from test_passwd ${ref("db@1")} to test_passwd ${ref("db@2")}`,
@@ -217,6 +226,21 @@ describe("a named secret", () => {
     expect(delivered()["db-1"]).toEqual(["Named-1", "Named-4"]);
     await repeat("Named-1");
     expect(routesWith(await everything(root()), "Named")).toEqual([]);
+  });
+
+  it("keeps its deployed value in an undo, and stays out of its comment", async () => {
+    await deploy(yaml.replace("    witness:", "    tokenMs: 5000\n    witness:"), root(), ["data"]);
+    const [change] = (await root().query<DeploymentView[]>("deployments.list")).data;
+    await root().mutate("secrets.set", { name: "db", value: "Named-5" });
+    const { id: planId, hash } = (await root().mutate<PlanView>("deployments.planUndo", { id: change?.id }))
+      .data;
+    const { data } = await root().mutate<DeploymentView>("deployments.start", {
+      planId,
+      hash,
+      comment: "still Named-4",
+    });
+    expect(await story.rig.ended(data.id)).toMatchObject({ state: "done", comment: `still ${ref("db")}` });
+    expect(delivered()["db-1"]).toEqual(["Named-1", "Named-4"]);
   });
 });
 
@@ -235,6 +259,23 @@ describe("a literal", () => {
     expect((await root().query<{ yaml: string }>("intent.current")).data.yaml).toBe(yaml);
   });
 
+  it("cannot be replaced by its mask", async () => {
+    const { data } = await (await tokenOf("operator")).query<{ yaml: string }>("intent.current");
+    expect(errors(await plan(data.yaml))).toEqual(["B-secret", "B-secret", "B-secret"]);
+    expect((await root().mutate("secrets.set", { name: "db", value: "********" })).status).toBe(400);
+  });
+
+  it("is masked before the answer to a command is stored", async () => {
+    for (const node of ["db-1", "db-2"])
+      story.agent(node).answer = () => ({ code: "failed", message: "login with Literal-1 failed" });
+    await root().mutate("mscs.move", { cluster: "data", group: "sql" });
+    // The result is logged after the response.
+    await eventually(async () => expect(await story.auditOf("mscs.move")).toHaveLength(2));
+    const log = await (await root().fetch("/api/audit/export?format=ndjson")).text();
+    expect(log).toContain("login with ******** failed");
+    expect(log).not.toContain("Literal");
+  });
+
   it("is masked for who cannot deploy there, also in refused, unreadable and earlier plans", async () => {
     const readers = [
       await tokenOf("auditor"),
@@ -248,6 +289,7 @@ describe("a literal", () => {
       "B-secret",
     ]);
     expect((await plan(yaml.replace("plug: db-1", "\n password:Literal-5\n"))).problems).not.toEqual([]);
+    expect(await dump()).not.toMatch(/Literal-[45]/);
     const url = "http://127.0.0.1:1/in/Literal-6?key=Literal-7";
     await root().mutate("audit.sendTo", { url });
     await repeat("Literal-1");
@@ -255,6 +297,7 @@ describe("a literal", () => {
     await expectHidden();
     story.agent("web-1").answer = () => ({ code: "ok", message: "done" });
     await deploy(twoPairsYaml());
+    await restart();
     await repeat("Literal-1");
     await expectHidden();
     expect(routesWith(await everything(root()), "Literal")).toEqual(

@@ -3,44 +3,57 @@ import type { Actor } from "@bulkhead/api";
 import { coversCluster, type Grant } from "@bulkhead/core/people";
 import type { Intent, Inventory, NodePolicy, Plan } from "@bulkhead/core/plan";
 import {
-  literalRedactions,
-  literalsIn,
   namedRedactions,
   type Redactions,
   redact,
   secretId,
   secretNameOf,
   secretsUsedBy,
+  withoutLiteralsOf,
 } from "@bulkhead/core/secrets";
 import type { Db, SecretRow, Tx } from "@bulkhead/db";
 import type { FleetCache } from "../../base/fleet-cache.ts";
 import { mscsPairs, wlbsClusters } from "../../base/plan-clusters.ts";
+import { DeployedLiterals } from "./deployed-literals.ts";
+
+/** How many deployments are searched for literals at startup. */
+const deploymentsSearched = 50;
 
 /** The secrets that the applied plan uses in one cluster or pair. */
 interface Deployed {
   cluster: string;
   ids: string[];
-  literals: Redactions;
 }
 
 export class NamedSecrets {
-  readonly #db: Pick<Db, "secrets">;
-  readonly #fleetCache: Pick<FleetCache, "applied" | "policyOf">;
+  readonly #db: Pick<Db, "secrets" | "deployments">;
+  readonly #fleetCache: Pick<FleetCache, "applied">;
   #rows: SecretRow[] = [];
+  /** Nodes can still repeat the values of removed secrets. */
+  readonly #removed: SecretRow[] = [];
+  readonly #literals = new DeployedLiterals();
   #byNode = new Map<string, Redactions>();
   #deployed: { plan: Plan | undefined; clusters: Map<string, Deployed> } = {
     plan: undefined,
     clusters: new Map(),
   };
 
-  constructor(db: Pick<Db, "secrets">, fleetCache: Pick<FleetCache, "applied" | "policyOf">) {
+  constructor(db: Pick<Db, "secrets" | "deployments">, fleetCache: Pick<FleetCache, "applied">) {
     this.#db = db;
     this.#fleetCache = fleetCache;
   }
 
-  /** Call this at startup and after every change to a secret. */
+  async load(): Promise<void> {
+    this.#literals.add(await this.#db.deployments.recentClusters(deploymentsSearched));
+    await this.refresh();
+  }
+
+  /** Call this after every change to a secret. */
   async refresh(): Promise<void> {
-    this.#rows = await this.#db.secrets.list();
+    const rows = await this.#db.secrets.list();
+    const ids = new Set(rows.map(secretId));
+    this.#removed.push(...this.#rows.filter((row) => !ids.has(secretId(row))));
+    this.#rows = rows;
     this.#byNode = new Map();
   }
 
@@ -95,25 +108,36 @@ export class NamedSecrets {
   withoutNamed<T>(node: string, report: T): T {
     const redactions =
       this.#byNode.get(node) ??
-      namedRedactions(valuesOf(this.#rows.filter(({ sealedTo }) => sealedTo.includes(node))));
+      new Map(this.#givenTo(node).flatMap((row) => [...namedRedactions(valuesOf([row]))]));
     this.#byNode.set(node, redactions);
     return redact(report, redactions);
   }
 
-  /** Masks the literals of the node's own cluster, or without a node those of the whole fleet. */
+  /** Masks the literals that the node was given, or without a node those of the whole fleet. */
   withoutLiterals<T>(node: string | null, report: T): T {
-    const clusters = this.#clusters();
-    if (node === null)
-      return redact(report, new Map([...clusters.values()].flatMap(({ literals }) => [...literals])));
-    const deployed = clusters.get(servicePolicy(this.#fleetCache.policyOf(node))?.cluster ?? "");
-    return deployed ? redact(report, deployed.literals) : report;
+    return redact(report, this.#literalsOf(node));
   }
 
-  /** The named secrets that the node was given, and the literals of its cluster. */
+  /** Masks the named secrets and the literals that these policies use. */
+  withoutSecretsOf(policies: readonly (NodePolicy | undefined)[], text: string): string {
+    const ids = secretsUsedBy(policies);
+    const rows = this.#rows.filter((row) => ids.includes(secretId(row)));
+    return withoutLiteralsOf(policies, redact(text, namedRedactions(valuesOf(rows))));
+  }
+
+  /** The named secrets and the literals that the node was given. */
   valuesOn(node: string): string[] {
-    const deployed = this.#clusters().get(servicePolicy(this.#fleetCache.policyOf(node))?.cluster ?? "");
-    const given = this.#rows.filter(({ sealedTo }) => sealedTo.includes(node));
-    return [...given.map(({ value }) => value), ...(deployed?.literals.keys() ?? [])];
+    return [...this.#givenTo(node).map(({ value }) => value), ...this.#literalsOf(node).keys()];
+  }
+
+  #givenTo(node: string): SecretRow[] {
+    return [...this.#removed, ...this.#rows].filter(({ sealedTo }) => sealedTo.includes(node));
+  }
+
+  #literalsOf(node: string | null): Redactions {
+    // Picks up a newly applied plan.
+    this.#clusters();
+    return this.#literals.of(node);
   }
 
   #clusters(): Map<string, Deployed> {
@@ -122,11 +146,9 @@ export class NamedSecrets {
     const clusters = new Map<string, Deployed>();
     for (const policy of [...wlbsClusters(plan), ...mscsPairs(plan)]) {
       const { cluster } = policy;
-      // A node can still report a failure from before the last deployment.
-      const earlier = this.#deployed.clusters.get(cluster)?.literals ?? [];
-      const literals = new Map([...earlier, ...literalRedactions(literalsIn(policy))]);
-      clusters.set(cluster, { cluster, ids: secretsUsedBy(policy), literals });
+      clusters.set(cluster, { cluster, ids: secretsUsedBy(policy) });
     }
+    if (plan) this.#literals.add([...Object.values(plan.intent.wlbs), ...Object.values(plan.intent.mscs)]);
     this.#deployed = { plan, clusters };
     return clusters;
   }

@@ -44,7 +44,10 @@ const planCodes = {
     "A virtual IP that keepalived has needs a stopped cluster with `replaces: keepalived`. Warning: such a cluster waits for the [switch](keepalived-switch.md).",
   "B-dedicated-ipv4": "Dedicated IPs are IPv4.",
   "B-secret":
-    "Every [named secret](secrets.md) is set for its cluster, and no fence password is in the file. Warning: another value that looks like a secret.",
+    "Every [named secret](secrets.md) is set for its cluster, and the file has neither a fence password nor a masked value. Warning: another value that looks like a secret.",
+  "B-secret-version":
+    "Warning: a secret has a new value, which the plan [deploys or holds back](secrets.md#change-a-secret).",
+  "B-outdated": "Warning: a deployed value that is no longer valid in a new fleet file.",
   "B-fencing":
     "Fencing lists only the pair's nodes, no two nodes share a fence target, no agent requires unfencing, and watchdog fencing has a witness.",
   "B-protection": "A pair with a shared disk has a witness and fencing (a warning if the pair is adopted).",

@@ -1,15 +1,16 @@
 /** B-limit: a policy must fit into its bundle. A larger one would make the agent drop its connection. */
-import { canonicalJson, type Refusal } from "../../fleet/index.ts";
+import { canonicalJson, getOwn, type Refusal } from "../../fleet/index.ts";
+import type { Policies } from "../clusters.ts";
 import { refusal } from "../refusals.ts";
-import type { NodePolicy } from "../types.ts";
 
 /** Agents accept 700,000 Base64 characters, or 525,000 bytes. The remaining 1,000 bytes are for the bundle's own fields. */
 const policyBytesMax = 524_000;
 
-export function checkPolicySizes(policies: Record<string, NodePolicy>): Refusal[] {
+/** A deployed policy is refused only if it grows. */
+export function checkPolicySizes(before: Policies, policies: Policies): Refusal[] {
   return Object.entries(policies).flatMap(([node, policy]) => {
     const { length } = canonicalJson(policy);
-    if (length <= policyBytesMax) return [];
+    if (length <= policyBytesMax || length <= canonicalJson(getOwn(before, node) ?? null).length) return [];
     return [
       refusal("B-limit", [["node", node]], {
         message: `The policy of ${node} is too large: ${Math.ceil(length / 1000)} kB`,

@@ -1,10 +1,12 @@
 /** B-secret: checks that references to named secrets resolve, and flags secrets that are written directly into the file. */
-import { mapValues, type Refusal } from "../../fleet/index.ts";
+import { mapValues, mask, type Refusal } from "../../fleet/index.ts";
 import { addressAgent, fenceDeviceId, fenceDevicesOf, fenceTargetParameters } from "../../mscs/index.ts";
 import {
   forEachString,
   holdsLiteral,
+  holdsMask,
   isSecretId,
+  literalsIn,
   pinSecrets,
   referencesIn,
   type StringLocation,
@@ -92,13 +94,56 @@ export function checkSecrets(intent: Intent, inventory: Inventory): Refusal[] {
       const targets = [...new Set(referencesIn(text))];
       refusals.push(...targets.flatMap((target) => checkReference(target, { site, place }, inventory)));
       const isRefused = site.isFencing && targets.length === 0 && isFencePassword(place.key);
-      if (isRefused || holdsLiteral(text, place))
+      if (isRefused || (holdsLiteral(text, place) && !holdsMask(text, place)))
         refusals.push(
           (isRefused ? refusal : warning)("B-secret", site.objects, literalSecretText({ site, place })),
         );
     });
     return refusals;
   });
+}
+
+/** Finds masks from an export that hides secrets. A value that is already deployed is only a warning. */
+export function checkMasks(intent: Intent, deployed: Intent | null): Refusal[] {
+  const found = valuesIn(intent, (text) => text.includes(mask));
+  if (found.length === 0) return [];
+  const before = new Map(
+    deployed ? valuesIn(deployed, () => true).map(({ field, text }) => [field, text]) : [],
+  );
+  const literals = literalsIn(deployed);
+  return found.flatMap(({ objects, field, text, isMask }) => {
+    // An export also masks a password wherever else the file repeats it.
+    if (!isMask && !literals.some((literal) => before.get(field)?.includes(literal))) return [];
+    const isDeployed = before.get(field) === text;
+    return (isDeployed ? warning : refusal)("B-secret", objects, {
+      message: `${field} has ${mask} in place of a secret`,
+      reason:
+        "The file is a copy in which secrets are hidden. The nodes would use the asterisks as the password.",
+      cure: 'Use a named secret there, or run "bulkhead export" as an admin and repeat your changes in that file.',
+    });
+  });
+}
+
+interface FieldValue {
+  objects: Objects;
+  field: string;
+  text: string;
+  isMask: boolean;
+}
+
+function valuesIn(intent: Intent, isWanted: (text: string) => boolean): FieldValue[] {
+  const found: FieldValue[] = [];
+  for (const site of secretHolders(intent))
+    forEachString(site.part, (text, place) => {
+      if (!isWanted(text)) return;
+      found.push({
+        objects: site.objects,
+        field: fieldText({ site, place }),
+        text,
+        isMask: holdsMask(text, place),
+      });
+    });
+  return found;
 }
 
 /** Every release has refused these. Other literal secrets only get a warning, so that existing files still deploy. */

@@ -4,7 +4,7 @@ import type { Actor, OverridableRule, PlanRequest, PlanView } from "@bulkhead/ap
 import type { AuditEvent } from "@bulkhead/core/audit";
 import { canonicalJson, type Refusal } from "@bulkhead/core/fleet";
 import { type Intent, isBlocking, type PlanReport } from "@bulkhead/core/plan";
-import { maskProblem, mayHoldSecret } from "@bulkhead/core/secrets";
+import { withoutLiteralsOf } from "@bulkhead/core/secrets";
 import { type Db, type PlanRow, sha256 } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
 import { formatFleet } from "@bulkhead/spec";
@@ -20,6 +20,7 @@ import type { Rollouts } from "../rollout.ts";
 import { inventoryOf } from "./inventory.ts";
 import { planValidations } from "./plan-validations.ts";
 import { readFleet } from "./read-fleet.ts";
+import { maskRefusedPlan } from "./refused-plan.ts";
 import { findRevertedChanges } from "./reverted-changes.ts";
 import { inThread } from "./thread.ts";
 
@@ -39,20 +40,33 @@ export const emptyFleet = formatFleet({ wlbs: {}, mscs: {} });
 export async function createPlan(
   planner: Planner,
   actor: Actor,
-  order: PlanRequest & { scope?: Scope },
+  order: PlanRequest & { scope?: Scope; revertsTo?: string | undefined; keepsSecrets?: boolean | undefined },
 ): Promise<PlanView> {
   const { db, fleetCache, clock } = planner;
   await fleetCache.refresh();
   const { applied } = fleetCache;
   const { override = [], only = [], scope = only.length > 0 ? { clusters: only } : null } = order;
-  const { yaml, refusals } = await effectiveFile(fleetCache, order);
-  const parsed = await readFleet(yaml);
+  const { revertsTo, keepsSecrets } = order;
+  const earlier = await (revertsTo ? db.plans.get(revertsTo) : findDeployed(planner, order.yaml));
+  const deployed = deployedFiles(fleetCache, earlier);
+  const { yaml, refusals } = await effectiveFile(fleetCache, order, deployed);
+  const parsed = await readFleet(yaml, deployed);
   const problems = parsed.ok ? [] : parsed.problems;
   const lost = parsed.ok
     ? await findRevertedChanges(planner, { yaml, wanted: parsed.intent, base: order.base ?? null })
     : null;
   const found = [...refusals, ...(lost ? [revertWarning(lost)] : [])];
-  const { report, hash } = await buildReport(planner, { actor, override, scope, parsed, refusals: found });
+  const { report, hash } = await buildReport(planner, {
+    actor,
+    override,
+    scope,
+    earlier,
+    keepsSecrets,
+    parsed,
+    refusals: found,
+  });
+  if (earlier) report.revertsTo = earlier.id;
+  if (keepsSecrets) report.keepsSecrets = true;
   // Lines refer to the submitted file, not to its combination with the active one. A valid plan is not worth a second parse.
   if (report.plan === null && report.refusals.length > 0)
     report.refusals = await inThread("locateRefusals", order.yaml, report.refusals);
@@ -69,9 +83,10 @@ export async function createPlan(
     createdAt: clock.nowMs(),
     createdBy: actor.name,
   };
+  const stored = report.plan ? row : await maskRefusedPlan(row);
   await db.change(async (tx) => {
-    await tx.plans.create(row);
-    tx.audit.append(planAuditEvent(actor, row, override));
+    await tx.plans.create(stored);
+    tx.audit.append(planAuditEvent(actor, stored, override));
   });
   const view = await validatedView(planner, row);
   return {
@@ -81,15 +96,29 @@ export async function createPlan(
   };
 }
 
+/** The earlier deployed plan that had exactly this file, as in a restore or rollback. */
+export async function findDeployed(
+  { db, fleetCache }: Pick<Planner, "db" | "fleetCache">,
+  yaml: string,
+): Promise<PlanRow | null> {
+  const id = yaml === fleetCache.applied?.row.yaml ? null : await db.deployments.planIdWithFile(yaml);
+  return id === null ? null : await db.plans.get(id);
+}
+
+export function deployedFiles({ applied }: FleetCache, earlier: PlanRow | null): string[] {
+  return [applied?.row, earlier].flatMap((row) => row?.yaml ?? []);
+}
+
 /** The submitted file or, with `only`, the active file with the named clusters replaced by their submitted versions. */
 async function effectiveFile(
   { applied }: FleetCache,
   { yaml, only = [] }: PlanRequest,
+  deployed: readonly string[],
 ): Promise<{ yaml: string; refusals: Refusal[] }> {
-  const part = only.length === 0 ? null : await readFleet(yaml);
+  const part = only.length === 0 ? null : await readFleet(yaml, deployed);
   if (!part?.ok) return { yaml, refusals: [] };
   const text = applied?.row.yaml ?? emptyFleet;
-  const inForce = await readFleet(text);
+  const inForce = await readFleet(text, deployed);
   if (!inForce.ok) return { yaml: text, refusals: [] };
   const whole = await inThread(
     "withOnly",
@@ -106,6 +135,9 @@ interface PlanLimits {
   actor: Actor;
   override: readonly OverridableRule[];
   scope: Scope | null;
+  /** The deployed plan whose settings this one brings back. */
+  earlier: PlanRow | null;
+  keepsSecrets: boolean | undefined;
 }
 
 interface ParsedFile extends PlanLimits {
@@ -121,7 +153,7 @@ interface PlanResult {
 
 async function buildReport(
   planner: Planner,
-  { actor, override, scope, parsed, refusals }: ParsedFile,
+  { parsed, refusals, ...limits }: ParsedFile,
 ): Promise<PlanResult> {
   if (!parsed.ok) return { report: unreadableReport(parsed.problems.length), hash: null };
   if (isBlocking(refusals))
@@ -133,13 +165,15 @@ async function buildReport(
       },
       hash: null,
     };
-  const { report: planned, hash } = await planIntent(planner, parsed.intent, { actor, override, scope });
-  const report = { ...planned, refusals: [...planned.refusals, ...(parsed.warnings ?? [])] };
+  const { report: planned, hash } = await planIntent(planner, parsed.intent, limits);
+  // The parser quotes values.
+  const quoted = parsed.warnings ? withoutLiteralsOf(parsed.intent, parsed.warnings) : [];
+  const report = { ...planned, refusals: [...planned.refusals, ...quoted] };
   // A refused plan undoes nothing, so it needs no warnings about that.
   if (!report.plan) return { report, hash };
   // Comparing every policy is expensive in a large fleet, and usually no node lags.
   const hasLagging = planner.fleetCache.nodes.some(({ name }) => isLagging(planner, name));
-  const retried = hasLagging ? (await recipientsOf(planner, report.plan, scope)).retried : [];
+  const retried = hasLagging ? (await recipientsOf(planner, report.plan, limits.scope)).retried : [];
   const stopped = retried.filter((node) => planner.bundles.of(node)?.state !== "offline");
   const warnings = [...refusals, ...(stopped.length > 0 ? [retryWarning(stopped)] : [])];
   return { report: { ...report, refusals: [...warnings, ...report.refusals] }, hash };
@@ -160,7 +194,7 @@ export async function validatedView(
 export function planIntent(
   { fleetCache, live, namedSecrets, clock }: Pick<Planner, "fleetCache" | "live" | "namedSecrets" | "clock">,
   intent: Intent,
-  { actor, override, scope }: PlanLimits,
+  { actor, override, scope, earlier, keepsSecrets }: PlanLimits,
 ): Promise<PlanResult> {
   const { applied } = fleetCache;
   const isStray = (node: string) => isStrayIn(fleetCache, scope, node);
@@ -181,6 +215,8 @@ export function planIntent(
     inventory: override.includes("R32") ? inventory : { ...inventory, converging },
     parent: applied ? { hash: applied.row.hash, plan: fleetCache.running(isStray) ?? applied.plan } : null,
     only: scope?.clusters,
+    earlier: earlier?.report.plan?.intent,
+    keepsSecrets,
   });
 }
 
@@ -213,9 +249,7 @@ export function removalsDetail({ endings = [] }: PlanReport): { ends?: string[] 
 }
 
 function planAuditEvent(actor: Actor, row: PlanRow, override: readonly OverridableRule[]): AuditEvent {
-  const { report } = row;
-  const given = row.problems as PlanView["problems"];
-  const problems = given.length > 0 && mayHoldSecret(row.yaml) ? given.map(maskProblem) : given;
+  const { report, problems } = row;
   return eventBy(actor, {
     at: row.createdAt,
     action: "plan.create",

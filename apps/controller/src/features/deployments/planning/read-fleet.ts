@@ -8,10 +8,11 @@ type Result = ReturnType<typeof parseFleet>;
 const maxCached = 3;
 const cache = new Map<string, Result>();
 
-export async function readFleet(text: string): Promise<Result> {
+/** `deployed` has the files whose values stay valid, even if this version would refuse them. */
+export async function readFleet(text: string, deployed: readonly string[]): Promise<Result> {
   const result = cache.get(text) ?? (await inThread("parseFleet", text));
   cache.delete(text);
   cache.set(text, result);
   for (const oldest of [...cache.keys()].slice(0, -maxCached)) cache.delete(oldest);
-  return result;
+  return result.ok || deployed.length === 0 ? result : await inThread("parseFleet", text, deployed);
 }

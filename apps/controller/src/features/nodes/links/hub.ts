@@ -63,6 +63,18 @@ export interface HubOptions {
   onClones(): void;
 }
 
+/**
+ * Their data keeps its literals, which an admin needs to adopt a pair. The API masks it for other roles, and a validation masks its
+ * report before storing it.
+ */
+const configurationQueries: readonly CommandVerb[] = [
+  "mscs.adoption",
+  "mscs.drift",
+  "mscs.inspect",
+  "mscs.agents",
+  "node.bundle",
+];
+
 export class AgentHub {
   readonly onBundleResult = new Hook<[result: BundleResult], Promise<void>>();
   /** Carries only what the node reports about its own cluster or pair. */
@@ -151,7 +163,7 @@ export class AgentHub {
   }
 
   /** Never rejects: an offline node, a timeout and a refusal are all results. */
-  command(order: {
+  async command(order: {
     node: string;
     verb: CommandVerb;
     args: Record<string, string>;
@@ -159,8 +171,14 @@ export class AgentHub {
   }): Promise<CommandResult> {
     const { node, verb, args, timeoutMs } = order;
     const session = this.#seats.of(node);
-    if (!session) return Promise.resolve(offlineResult(node));
-    return this.#commands.run(node, timeoutMs, (id) => session.send({ type: "command", id, verb, args }));
+    if (!session) return offlineResult(node);
+    const result = await this.#commands.run(node, timeoutMs, (id) =>
+      session.send({ type: "command", id, verb, args }),
+    );
+    const { namedSecrets } = this.#options;
+    return configurationQueries.includes(verb)
+      ? { ...result, message: namedSecrets.withoutLiterals(node, result.message) }
+      : namedSecrets.withoutLiterals(node, result);
   }
 
   /** Immediately closes the link of a node that may no longer connect. */
@@ -252,7 +270,7 @@ export class AgentHub {
     return true;
   }
 
-  /** Answers to commands keep their literals: an admin needs them to adopt a pair, and the API masks them for other roles. */
+  /** `command` masks the literals in answers, because only it knows the verb. */
   #withoutSecrets(node: string, frame: NodeFrame): NodeFrame {
     const { namedSecrets } = this.#options;
     const redacted = namedSecrets.withoutNamed(node, frame);

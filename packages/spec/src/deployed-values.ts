@@ -1,0 +1,26 @@
+/** Keeps deployed values readable after the schema has become stricter. A new check in the schema needs no code for this. */
+import type { Refusal } from "@bulkhead/core/fleet";
+import { asAlreadyDeployed } from "@bulkhead/core/plan";
+import type { ZodError } from "zod";
+import type { Problem } from "./problem.ts";
+
+export type Issue = ZodError["issues"][number];
+
+/** Equal for two files if the schema has the same objection to the same value. Null if no intent can be built from that value. */
+export function issueKey({ code, path, message }: Issue, file: unknown): string | null {
+  if (code === "invalid_type" || code === "invalid_union" || code === "unrecognized_keys") return null;
+  const value = path.reduce((part, key) => (part as Record<PropertyKey, unknown> | undefined)?.[key], file);
+  return JSON.stringify([path, message, value]);
+}
+
+export function outdatedWarning({ path, line, message, cure }: Problem): Refusal {
+  const [tier, name] = path.split(".");
+  return asAlreadyDeployed({
+    rule: "B-outdated",
+    severity: "error",
+    objects: name === undefined ? [] : [{ kind: tier === "wlbs" ? "wlbs-cluster" : "mscs-cluster", name }],
+    message: `${path || `Line ${line}`}: ${message}`,
+    reason: "This version no longer accepts that in a new setting.",
+    cure,
+  });
+}
