@@ -9,6 +9,7 @@ import {
   yamlSnippetAt,
 } from "./fleet-document.ts";
 import { isPlainMap, type Path, type Plain, setAt } from "./plain-data.ts";
+import { awkwardNames } from "@bulkhead/core/plan/testing/names";
 
 const file = `version: 1
 # the front
@@ -150,4 +151,11 @@ test("imported clusters keep their comments, and everything else in the file sta
       version: 1,
       wlbs: { web: { mode: "direct" }, lb: { vips: ["10.0.0.9/24"] } },
     });
+});
+
+test.each([...awkwardNames, "007"])("adds, changes and removes a rule named %s", (name) => {
+  const path = ["wlbs", "web", "rules", name];
+  const changed = set(set(file, path, { ports: 53 }), [...path, "ports"], 54);
+  expect(valueAt(changed, path)).toEqual({ ports: 54 });
+  expect(set(changed, path, undefined)).toBe(file);
 });
