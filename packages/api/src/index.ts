@@ -18,6 +18,7 @@ export { jsonPrefix, operations } from "./json/operations.ts";
 export { isOwnIncident, ownFleet, scopeOf } from "./limits/fleet.ts";
 export { maskedServices } from "./masked-services.ts";
 export { maskedTargets } from "./masked-targets.ts";
+export { readInBatches } from "./pages.ts";
 export { forbid } from "./refusal-error.ts";
 export { type AppRouter, appRouter } from "./router.ts";
 export * from "./snapshot.ts";

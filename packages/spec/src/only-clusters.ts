@@ -1,5 +1,5 @@
 /** Copies selected clusters from one fleet file into another and leaves the rest unchanged, for teams that keep their own file. */
-import { findName, isSameJson } from "@bulkhead/core/fleet";
+import { findName, getOwn, isSameJson } from "@bulkhead/core/fleet";
 import type { Intent } from "@bulkhead/core/plan";
 import { type Document, isMap, isScalar, type Node, type Pair, parseDocument, type YAMLMap } from "yaml";
 import { formatFleet } from "./format.ts";
@@ -30,7 +30,8 @@ export function replaceClusters(whole: { text: string; intent: Intent }, part: F
   const names = new Set(part.names.map((name) => findName(known, name)));
   const chosen = clusters.filter(({ name }) => names.has(name));
   const wanted = { wlbs: { ...whole.intent.wlbs }, mscs: { ...whole.intent.mscs } };
-  for (const { tier, name } of chosen) Object.assign(wanted[tier], { [name]: part.intent[tier][name] });
+  for (const { tier, name } of chosen)
+    Object.assign(wanted[tier], { [name]: getOwn<unknown>(part.intent[tier], name) });
   const text = spliced(sourceOf(whole.text), sourceOf(part.text), chosen);
   const read = text === null ? null : parseFleet(text, [whole.text, part.text]);
   // If the lines cannot be spliced in, for example into a one-line file, reformat the whole file.

@@ -86,7 +86,7 @@ async function tryApply(
   const { changed, retried, followUps } = await recipientsOf(applier, plan, scope);
   // A rollback replaces the deployments that are queued for its cluster, even one that has the same policy.
   const restored = followUps.filter(
-    (node) => restores && isInClusters(plan.policies[node], [restores.cluster]),
+    (node) => restores && isInClusters(getOwn(plan.policies, node), [restores.cluster]),
   );
   const targets = [...new Set([...changed, ...retried, ...restored, ...(newKey?.nodes ?? [])])];
   const behind = targets.filter((node) => applier.bundles.of(node)?.state === "waiting");
@@ -194,7 +194,7 @@ async function commit(
   const at = applier.clock.nowMs();
   const former = applier.fleetCache.applied?.plan ?? null;
   // Only the secrets of the nodes that are deployed count, or a limited admin could test guesses of the others.
-  const policies = targets.flatMap((node) => [plan.policies[node], getOwn(former?.policies, node)]);
+  const policies = targets.flatMap((node) => [getOwn(plan.policies, node), getOwn(former?.policies, node)]);
   const comment = order.comment && applier.namedSecrets.withoutSecretsOf(policies, order.comment);
   const changes = withoutLiteralsOf([plan.intent, former?.intent], changesDetail(plan));
   const wanted = pairsToValidate(plan, former);
@@ -313,7 +313,7 @@ async function signAll(applier: Applier, tx: Tx, { parts, at }: { parts: BundleP
     const named = await applier.namedSecrets.sealTo(tx, node, policy);
     const secrets = named ? { ...keys, named } : keys;
     const row = rows.get(node);
-    const generation = generations[node];
+    const generation = getOwn(generations, node);
     if (!row || generation === undefined)
       throw new Error(`${node} is in the plan but is not enrolled. Plan again.`);
     const envelope = makeBundle({ row, policy, secrets, generation, issuedAt: at }, applier.signingKey);

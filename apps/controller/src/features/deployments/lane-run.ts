@@ -3,7 +3,7 @@
  * healthy, and watches the services. It halts at the first refusal, timeout or harm. A lane is one step of the deployment's job.
  */
 import type { WatchResult } from "@bulkhead/core/deployments";
-import { formatList, type Refusal, refusalLine } from "@bulkhead/core/fleet";
+import { formatList, getOwn, type Refusal, refusalLine } from "@bulkhead/core/fleet";
 import { shortHash } from "@bulkhead/core/format";
 import { pendingLinksFix } from "@bulkhead/core/mscs";
 import { isInClusters, isWallRule } from "@bulkhead/core/plan";
@@ -104,7 +104,7 @@ export class LaneRun {
   /** Judges a host's report as it arrives, because the next one may replace it before the lane wakes up. Pairs count their failures. */
   onStatus(node: string): void {
     const row = this.#rows.get(node);
-    if (row && this.#options.plan.policies[node]?.service === "wlbs" && this.#isApplied(row))
+    if (row && getOwn(this.#options.plan.policies, node)?.service === "wlbs" && this.#isApplied(row))
       this.#watch.update([node]);
   }
 
@@ -130,7 +130,7 @@ export class LaneRun {
     await this.#waitFor(() => this.#unreported(nodes), "to report", staleAfterMs);
     const waves = await this.#waves(nodes, behind);
     const isUnhealthy = (node: string) =>
-      this.#problems([node], plan.policies[node]?.service ?? "none").length > 0;
+      this.#problems([node], getOwn(plan.policies, node)?.service ?? "none").length > 0;
     this.#exempt = new Set(nodes.filter((node) => this.#isWallUpdate(node) && isUnhealthy(node)));
     const ordered = waves.flatMap((wave) => wave.nodes).filter((node) => !this.#isWallUpdate(node));
     await this.#watch.begin(ordered.flatMap((node) => this.#rows.get(node) ?? []));
@@ -206,7 +206,7 @@ export class LaneRun {
   /** A change that is kept must reach both nodes of a pair, which share one configuration. So must a rollback. */
   #isHeldBack(): boolean {
     const { plan, job } = this.#options;
-    const isPair = this.#lane.nodes.some((node) => plan.policies[node]?.service === "mscs");
+    const isPair = this.#lane.nodes.some((node) => getOwn(plan.policies, node)?.service === "mscs");
     return isPair || inputOf(job.row).restores ? this.#watch.harm !== null : this.#hasServiceFailed();
   }
 
@@ -270,7 +270,7 @@ export class LaneRun {
     const { plan, hub, live, clock } = this.#options;
     const isRunning = (node: string) => runsPacemaker(node, { live, now: clock.nowMs() });
     const { cluster } = this.#lane;
-    const isPair = nodes.some((node) => plan.policies[node]?.service === "mscs");
+    const isPair = nodes.some((node) => getOwn(plan.policies, node)?.service === "mscs");
     const members = isPair ? pairNodes(plan, cluster) : [];
     const formed = new Set<string>();
     if (!members.some(isRunning))
@@ -291,7 +291,7 @@ export class LaneRun {
         formed,
         behind,
         begun: new Set(begun.map(({ node }) => node)),
-        coordinator: coordinatorOf(plan.policies[members[0] ?? ""], { live, now: clock.nowMs() }),
+        coordinator: coordinatorOf(getOwn(plan.policies, members[0] ?? ""), { live, now: clock.nowMs() }),
         skipsCanary: this.#skipsCanary(behind),
       },
     );

@@ -1,6 +1,6 @@
 /** Keeps a plan for selected clusters valid when other clusters are deployed in the meantime. */
 import type { Actor, OverridableRule } from "@bulkhead/api";
-import { isSameJson, type Refusal } from "@bulkhead/core/fleet";
+import { getOwn, isSameJson, type Refusal } from "@bulkhead/core/fleet";
 import { hasSameService, isInClusters, type Plan } from "@bulkhead/core/plan";
 import type { PlanRow } from "@bulkhead/db";
 import { createPlan, type Planner } from "./planning/plans.ts";
@@ -27,7 +27,7 @@ export async function rebasePlan(
   if (!next.report.plan) return { refusals: next.report.refusals };
   const ownChanges = ({ changes, policies }: Plan) =>
     changes.filter(({ node }) => {
-      const [before, after] = [fleetCache.policyOf(node), policies[node]];
+      const [before, after] = [fleetCache.policyOf(node), getOwn(policies, node)];
       const isOwn = isInClusters(before, only) || isInClusters(after, only);
       return isOwn && !(before && after && hasSameService(before, after));
     });

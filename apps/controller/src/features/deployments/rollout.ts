@@ -1,7 +1,7 @@
 /** Runs deployments as jobs. Released nodes go first, then the lanes of all clusters and pairs run independently of each other. */
 
 import { randomUUID } from "node:crypto";
-import type { Refusal } from "@bulkhead/core/fleet";
+import { getOwn, type Refusal } from "@bulkhead/core/fleet";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import { needsReleaseOf } from "@bulkhead/core/plan";
 import type { Db, JobRow, JobStepRow } from "@bulkhead/db";
@@ -101,7 +101,7 @@ export class Rollouts implements JobKind {
     const held = await Promise.all(unreleased.map((node) => acceptedPolicy(this.#options, node)));
     const isSafe = ({ nodes }: JobStepRow): boolean =>
       nodes
-        .flatMap((node) => rollout.plan.policies[node] ?? [])
+        .flatMap((node) => getOwn(rollout.plan.policies, node) ?? [])
         .every((wanted) => !held.some((policy) => needsReleaseOf(wanted, policy)));
     await job.runSteps(steps.filter(isSafe), runLane).catch(ignoreCancel);
     // The result must say whether the services work again.
@@ -225,7 +225,7 @@ export class Rollouts implements JobKind {
         .flatMap(({ row }) => {
           const former = this.#rollouts.get(row.id)?.former;
           const nodes = row.steps.flatMap((step) => step.nodes);
-          return nodes.map((node) => [node, former?.policies[node] ?? null] as const);
+          return nodes.map((node) => [node, getOwn(former?.policies, node) ?? null] as const);
         }),
     );
   }

@@ -1,5 +1,5 @@
 /** The `intent`, `plans` and `deployments` parts of the API context. */
-import type { ApiContext, UndoRequest } from "@bulkhead/api";
+import { type ApiContext, readInBatches, type UndoRequest } from "@bulkhead/api";
 import type { Db } from "@bulkhead/db";
 import type { ChangeFeed } from "../../base/change-feed.ts";
 import type { JobRunner } from "../jobs/job-runner.ts";
@@ -83,9 +83,12 @@ export function deploymentsService(options: DeployServiceOptions): ApiContext["d
       const row = await db.deployments.get(id);
       return row && (await undoFile({ db, fleetCache: applier.fleetCache }, row));
     },
-    async list({ limit, before }) {
-      return (await db.deployments.list(limit, before)).map((row) => deploymentView(row, runner.get(row.id)));
-    },
+    list: ({ limit, before }) =>
+      readInBatches<ReturnType<typeof deploymentView>>({ limit, perQuery: 10 }, async (count, last) =>
+        (await db.deployments.list(count, last?.id ?? before)).map((row) =>
+          deploymentView(row, runner.get(row.id)),
+        ),
+      ),
     live: (id, signal) => liveDeployment(options, id, signal),
   };
 }

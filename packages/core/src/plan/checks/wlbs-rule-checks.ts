@@ -1,7 +1,6 @@
 /** Checks for port rules: R10 to R14, and the hosts, virtual IPs and probes that a rule refers to. */
 
-import type { PlanCode, Refusal } from "../../fleet/index.ts";
-import { codePoint, oddSpaces, smartQuotes } from "../../fleet/index.ts";
+import { codePoint, getOwn, oddSpaces, type PlanCode, type Refusal, smartQuotes } from "../../fleet/index.ts";
 import { commonPorts, hasPort, overlaps, portText, probesOf } from "../../wlbs/index.ts";
 import { bareAddress } from "../intent-queries.ts";
 import { refusal, warning } from "../refusals.ts";
@@ -61,7 +60,7 @@ export function checkR11(intent: Intent): Refusal[] {
   return eachRule(intent, (at, rule, { hosts }) => {
     if (rule.mode !== "single" || rule.priorities === null) return [];
     const { priorities } = rule;
-    const missing = Object.keys(hosts).filter((node) => priorities[node] === undefined);
+    const missing = Object.keys(hosts).filter((node) => getOwn(priorities, node) === undefined);
     const owners = new Map<number, string>();
     const duplicates = Object.entries(priorities).flatMap(([node, priority]) => {
       const other = owners.get(priority);
@@ -93,7 +92,7 @@ function noPriority(at: RuleContext, missing: string[]): Refusal {
 export function checkR12(intent: Intent): Refusal[] {
   return eachRule(intent, (at, rule, { hosts }) => {
     const total = Object.keys(hosts).reduce(
-      (sum, node) => sum + (rule.weights?.[node] ?? equalLoadWeight),
+      (sum, node) => sum + (getOwn(rule.weights, node) ?? equalLoadWeight),
       0,
     );
     if (rule.mode !== "multiple" || total > 0 || Object.keys(hosts).length === 0) return [];
@@ -112,7 +111,7 @@ export function checkRuleHosts(intent: Intent): Refusal[] {
   return eachRule(intent, (at, rule, { hosts }) => {
     const unknownTo = (field: "weights" | "priorities", code: PlanCode) =>
       Object.keys(rule[field] ?? {})
-        .filter((node) => hosts[node] === undefined)
+        .filter((node) => getOwn(hosts, node) === undefined)
         .map((node) =>
           refusal(code, [...objectsOf(at), ["node", node]], {
             message: `Rule ${at.name} lists ${node} under ${field}, but ${node} is not a host of ${at.cluster}`,
@@ -249,7 +248,7 @@ export function checkSplitClients(intent: Intent): Refusal[] {
     if (probesOf(rule).length > 0 || rule.mode !== "multiple" || rule.affinity === "none") return [];
     const weightsOf = ({ weights }: RuleIntent): string =>
       Object.keys(hosts)
-        .map((node) => weights?.[node] ?? equalLoadWeight)
+        .map((node) => getOwn(weights, node) ?? equalLoadWeight)
         .join();
     const found = Object.entries(rules).find(
       ([, other]) =>
