@@ -99,9 +99,9 @@ it("calls a port closed if NAT forwards only other ports, also right after its c
 });
 
 it.each([
-  ["hangs", ["a", "ab", "abc", "bcd", ""], "listening listening stalled stalled listening"],
+  ["hangs", ["a", "ab", "abc", "bcd", ""], "listening stalled stalled stalled listening"],
   ["is busy", ["a", "b", "cd", "efg"], "listening listening listening listening"],
-  ["is overloaded, but accepts", ["ab", "abc", "bcd", "cde"], "listening listening listening listening"],
+  ["is overloaded, but accepts", ["ab", "bcd", "cde", "defg"], "listening listening listening listening"],
 ])("reports a server that %s", async (_, queues, expected) => {
   const { host, check } = setUp();
   const results = [];

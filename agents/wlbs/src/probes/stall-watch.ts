@@ -18,7 +18,7 @@ export class StallWatch {
     this.#sources = sources;
   }
 
-  /** Call it once a second. A stall shows at the third check. */
+  /** Call it once a second. A stall shows at the second check. */
   async check(listeners: ReadonlySet<Listener>): Promise<void> {
     const lengths = new Map<number, number>();
     for (const { port, queued } of listeners)
@@ -35,7 +35,7 @@ export class StallWatch {
   /** A busy server has a queue too, but of other connections each time. Listing them is costly, so a shorter queue is not listed. */
   async #next(port: number, length: number): Promise<Queue> {
     const before = this.#queues.get(port);
-    const listed = before && length >= before.length ? await this.#sources.readUnaccepted(port) : null;
+    const listed = length >= (before?.length ?? 0) ? await this.#sources.readUnaccepted(port) : null;
     const waiting = new Set(listed);
     if (!before || !listed) return { length, waiting, isStalled: false };
     const remaining = listed.filter((connection) => before.waiting.has(connection)).length;

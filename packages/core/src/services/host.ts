@@ -29,8 +29,8 @@ export const samplingLagMs = 500;
 
 export const noListener = "nothing listens on the port";
 export const stalled = "the server accepts no connections";
-/** An agent reports a stall at its third check. */
-const stallLagMs = 2_000 + samplingLagMs;
+/** An agent reports a stall at its second check. */
+const stallLagMs = 1_000 + samplingLagMs;
 export const notOnVirtualIp = "the server listens on the dedicated IP, but not on the virtual IP";
 export const idleOnDemand = "its ports may open on demand, and no client has used one yet";
 export const noLease = "its lease has expired";
