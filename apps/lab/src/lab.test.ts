@@ -218,13 +218,23 @@ describe.skipIf(!possible.possible)(
       );
     });
 
+    it("refuses to fill a file system that takes its space from the host", async () => {
+      // A small one, so that a broken guard does no harm.
+      const mount = "mkdir -p /srv/small && mount -t tmpfs -o size=1m small /srv/small";
+      expect((await inNode("web-3", "sh", "-c", mount)).code).toBe(0);
+      await expect(ask({ verb: "fill", node: "web-3", path: "/srv/small" })).rejects.toThrow(
+        /not on a lab disk.*Lab disks on this node: none/,
+      );
+      expect((await inNode("web-3", "ls", "-A", "/srv/small")).stdout).toBe("");
+    });
+
     it.skipIf(!possible.tiers.includes("back"))(
       "fills a disk to the last block, and empties it",
       async () => {
         const device = "/dev/disk/by-id/bulkhead-lab-sql";
         expect((await inNode("db-1", "mount", "-t", "ext4", device, "/srv/sql")).code).toBe(0);
         const before = await inNode("db-1", "stat", "-f", "-c", "%f", "/srv/sql");
-        await ask({ verb: "fill", node: "db-1", path: "/srv/sql" });
+        await ask({ verb: "fill", node: "db-1", path: "/srv/sql/lost+found" });
         expect((await inNode("db-1", "sh", "-c", "echo more > /srv/sql/more")).code).not.toBe(0);
         await ask({ verb: "heal", node: "db-1" });
         expect((await inNode("db-1", "stat", "-f", "-c", "%f", "/srv/sql")).stdout).toBe(before.stdout);

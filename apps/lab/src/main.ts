@@ -115,7 +115,7 @@ command("kill-process", "send SIGKILL to all processes with this name")
     sendAndPrint(options, { verb: "kill-process", node, name }),
   );
 
-command("fill", "fill the file system that contains a directory")
+command("fill", "fill the lab disk that contains a directory")
   .argument("<node>")
   .argument("<path>")
   .action((node: string, path: string, options: DataOption) =>

@@ -227,7 +227,7 @@ export function createLabNode(options: LabNodeOptions) {
     cut: (links: readonly LinkName[]) => serially(() => cut(links)),
     heal: () => serially(heal),
     signalProcesses,
-    /** Fills the file system that contains `path`. Resolves with the number of bytes allocated. */
+    /** Fills the lab disk that contains `path`. Resolves with the number of bytes allocated. */
     fill: (path: string) => fillDisk(exec, path),
     /** Runs a command on the node. Throws if the node is off. */
     exec,

@@ -98,7 +98,7 @@ function addPairFaults(lab: Command, session: Session): void {
     });
   lab
     .command("fill")
-    .description("fill up the file system that holds a directory on a node; undo with heal")
+    .description("fill up the lab disk that holds a directory on a node; undo with heal")
     .argument("<node>")
     .argument("<path>")
     .action(async (node: string, path: string) => {
