@@ -2,6 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { errorText, refusalLine } from "@bulkhead/core/fleet";
 import type { PairOperation } from "@bulkhead/core/mscs";
+import { strandedGroups } from "@bulkhead/core/services";
 import { type CommandResult, type CommandVerb, parsePairCommand } from "@bulkhead/protocol";
 import { driftAdoption } from "./foreign/drift-adoption.ts";
 import { handleAgents, handleInspect, type InspectContext } from "./inspect/handlers.ts";
@@ -14,7 +15,7 @@ type Args = Record<string, string>;
 /** Returns a result for every verb and never rejects. */
 export async function handleMemberCommand(
   member: Member,
-  verb: CommandVerb,
+  verb: CommandVerb | "mscs.warnings",
   args: Args,
 ): Promise<CommandResult> {
   try {
@@ -29,6 +30,8 @@ export async function handleMemberCommand(
         return await handlePairCommand(member, moveArgs(args));
       case "mscs.order":
         return await handlePairCommand(member, args);
+      case "mscs.warnings":
+        return handleWarnings(member, args);
       case "mscs.whatIf":
         return await handleWhatIf(member.tools.runner, args, member.active.secrets.named);
       case "mscs.drift":
@@ -49,6 +52,14 @@ export async function handleMemberCommand(
   } catch (error) {
     return { code: "failed", message: errorText(error) };
   }
+}
+
+/** Only for the local command line. */
+function handleWarnings({ active, tracker }: Member, args: Args): CommandResult {
+  const command = parsePairCommand(args["order"] ?? "");
+  if (!command.ok) return { code: "bad-params", message: command.problem };
+  const stranded = strandedGroups(active.policy, tracker.status().view, command.value);
+  return { code: "ok", message: "", data: stranded.map(({ warning }) => warning) };
 }
 
 function inspectContext({ node, tools, tracker, active }: Member): InspectContext {

@@ -3,6 +3,7 @@
 import { errorText } from "@bulkhead/core/fleet";
 import type { CommandCode, CommandResult } from "@bulkhead/protocol";
 import { requestLocalServer } from "@bulkhead/runtime";
+import { confirmOutage } from "./confirm-outage.ts";
 import type { LocalRequest } from "./local-requests.ts";
 import { writeLine } from "./terminal.ts";
 
@@ -19,6 +20,9 @@ export interface AskOptions {
   json?: boolean;
   /** Suppress a successful response, because another one follows. */
   isQuiet?: boolean;
+  /** The query for the services that the command would leave without a node. */
+  warningsQuery?: LocalRequest;
+  yes?: boolean;
 }
 
 export async function ask(
@@ -26,6 +30,12 @@ export async function ask(
   request: LocalRequest,
   options: AskOptions = {},
 ): Promise<void> {
+  const { warningsQuery, yes, json } = options;
+  if (warningsQuery && !(await confirmOutage(socketPath, warningsQuery, !yes && !json))) {
+    writeLine("Nothing was changed.", "stderr");
+    process.exitCode = exitCodes.failed;
+    return;
+  }
   try {
     const result = (await requestLocalServer(socketPath, request, {
       timeoutMs: options.answerMs ?? answerTimeoutMs,

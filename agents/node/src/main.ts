@@ -12,6 +12,7 @@ import { createLogger, requestLocalServer, runCommand, systemClock } from "@bulk
 import { Command, CommanderError } from "commander";
 import { Agent } from "./agent.ts";
 import { loadConfig, storeConfig } from "./config.ts";
+import { yesOption } from "./confirm-outage.ts";
 import { check } from "./enrollment/check.ts";
 import { enroll } from "./enrollment/enroll.ts";
 import { checkEnrollment, isEnrolled } from "./enrollment/enrollment-status.ts";
@@ -19,7 +20,7 @@ import { loadIdentity } from "./enrollment/identity.ts";
 import { saveProxySettings } from "./enrollment/proxy-settings.ts";
 import { uninstall } from "./enrollment/uninstall.ts";
 import { addFirewallCommand } from "./firewall/firewall-advice.ts";
-import { ask, exitCodes } from "./local-client.ts";
+import { type AskOptions, ask, exitCodes } from "./local-client.ts";
 import { systemFactsReader } from "./machine/system-facts.ts";
 import { addMscsCommands } from "./mscs-commands.ts";
 import { installNeedrestartSettings } from "./patch/needrestart.ts";
@@ -35,7 +36,7 @@ import { type AgentHealth, changeRelease } from "./update/change-release.ts";
 import { lastFailure } from "./update/failed-updates.ts";
 import { createUpdateHandler } from "./update/update-handler.ts";
 import { agentVersion, releaseOf } from "./version.ts";
-import { addWlbsCommands } from "./wlbs-commands.ts";
+import { addWlbsCommands, withWarnings } from "./wlbs-commands.ts";
 
 const paths = nodePaths(process.env.BULKHEAD_ROOT ?? "/");
 const environment = process.env;
@@ -95,14 +96,17 @@ program
 program.command("run").description("run the agent (started by systemd)").action(run);
 
 for (const verb of ["query", "start", "stop", "drainstop", "status"] as const) {
-  program
+  const added = program
     .command(verb)
     .description(
       verb === "status"
         ? "show this node's service, policy, connection and warnings"
         : wlbsCommand(verb).help,
     )
-    .action(() => ask(paths.socket, { verb }));
+    .action((options: AskOptions) =>
+      ask(paths.socket, { verb }, verb === "status" ? {} : withWarnings(options, verb)),
+    );
+  if (verb !== "status" && wlbsCommand(verb).stopsServing) added.option(...yesOption);
 }
 
 addWlbsCommands(program, paths.socket);

@@ -4,6 +4,7 @@
  */
 import { type MscsObjectKind, type MscsVerb, mscsVerbs, pairCommandSpec } from "@bulkhead/core/fields";
 import type { Command } from "commander";
+import { yesOption } from "./confirm-outage.ts";
 import { type AskOptions, ask } from "./local-client.ts";
 import type { LocalRequest } from "./local-requests.ts";
 
@@ -52,6 +53,8 @@ export function addMscsCommands(program: Command, socket: string): void {
 
 function addVerb(mscs: Command, verb: Verb, socket: string): void {
   const added = mscs.command(usageOf(verb)).description(pairCommandSpec(verb.verb).help);
+  const { stopsServing } = pairCommandSpec(verb.verb);
+  if (stopsServing) added.option(...yesOption);
   if (verb.name === "move") added.option("--to <node>", "destination node");
   if (verb.name === "promote")
     added
@@ -63,7 +66,13 @@ function addVerb(mscs: Command, verb: Verb, socket: string): void {
     .option("--json", "print the full response as JSON")
     .action((...given: unknown[]) => {
       const { texts, options } = splitArguments(given);
-      return ask(socket, orderRequest(verb, texts, options), { ...options, answerMs: longestMs });
+      const request = orderRequest(verb, texts, options);
+      const warningsQuery = { ...request, command: "mscs.warnings" };
+      return ask(socket, request, {
+        ...options,
+        answerMs: longestMs,
+        ...(stopsServing && { warningsQuery }),
+      });
     });
 }
 

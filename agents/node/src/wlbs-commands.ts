@@ -5,6 +5,7 @@
 import { type WlbsVerb, wlbsCommand, wlbsVerbs } from "@bulkhead/core/fields";
 import { type Command, Option } from "commander";
 import { awaitDrained, readLimit } from "./await-drained.ts";
+import { yesOption } from "./confirm-outage.ts";
 import { type AskOptions, ask, exitCodes } from "./local-client.ts";
 import type { LocalRequest } from "./local-requests.ts";
 
@@ -29,6 +30,7 @@ export function addWlbsCommands(program: Command, socket: string): void {
       .command(verb)
       .description(wlbsCommand(verb).help)
       .option("--json", "print the full response as JSON");
+    if (wlbsCommand(verb).stopsServing) added.option(...yesOption);
     if (verb === "drainstop") addDrain(added, socket);
     else if (verb === "filter") addFilter(added, socket);
     else addPlain(added, verb, socket);
@@ -40,11 +42,14 @@ const argumentOf = { host: null, policy: null, rule: "target", address: "address
 
 function addPlain(added: Command, verb: WlbsVerb, socket: string): void {
   const name = argumentOf[wlbsCommand(verb).about];
-  if (name === null) added.action((options: AskOptions) => ask(socket, command(verb), options));
+  if (name === null)
+    added.action((options: AskOptions) => ask(socket, command(verb), withWarnings(options, verb)));
   else
     added
       .argument(`<${name}>`)
-      .action((value: string, options: AskOptions) => ask(socket, command(verb, { [name]: value }), options));
+      .action((value: string, options: AskOptions) =>
+        ask(socket, command(verb, { [name]: value }), withWarnings(options, verb, value)),
+      );
 }
 
 function addDrain(added: Command, socket: string): void {
@@ -57,7 +62,8 @@ function addDrain(added: Command, socket: string): void {
         "maximum time to wait, for example 10m; exits with code 3 on timeout",
       ).argParser(readLimit),
     )
-    .action(async ({ deadline, wait, timeout, ...options }: DrainOptions) => {
+    .action(async ({ deadline, wait, timeout, ...given }: DrainOptions) => {
+      const options = withWarnings(given, "drainstop");
       const order = command("drainstop", deadline === undefined ? {} : { deadlineS: deadline });
       if (!wait && timeout === undefined) return ask(socket, order, options);
       await ask(socket, order, { ...options, isQuiet: options.json ?? false });
@@ -74,6 +80,11 @@ function addFilter(added: Command, socket: string): void {
     .action(({ protocol, from, to, ...options }: AskOptions & Record<"protocol" | "from" | "to", string>) =>
       ask(socket, command("filter", { protocol, from, to }), options),
     );
+}
+
+export function withWarnings(options: AskOptions, verb: WlbsVerb, target = "all"): AskOptions {
+  const warningsQuery = { verb: "command", command: "wlbs.warnings", args: { verb, target } } as const;
+  return wlbsCommand(verb).stopsServing ? { ...options, warningsQuery } : options;
 }
 
 /** Wraps a command in a local socket request. */

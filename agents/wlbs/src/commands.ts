@@ -2,6 +2,7 @@
  * Validates and dispatches WLBS commands on this host. Queries are answered here from the latest status; commands
  * that change state go to the driver.
  */
+import { hostsSeenBy, strandedRules } from "@bulkhead/core/services";
 import {
   type BucketTable,
   type FilterContext,
@@ -26,6 +27,7 @@ import {
   type WlbsPolicy,
   type WlbsStatus,
   type WlbsVerb,
+  wlbsActionVerbs,
 } from "@bulkhead/core/wlbs";
 import type { CommandResult } from "@bulkhead/protocol";
 import { renderCounters } from "./counters-text.ts";
@@ -84,6 +86,7 @@ const queryHandlers = {
 const handlers: Record<string, Handler> = {
   ...commandHandlers,
   "wlbs.drainstop": drainstop,
+  "wlbs.warnings": policyQuery(warnings),
   ...queryHandlers,
 };
 
@@ -111,6 +114,24 @@ function queryport(policy: WlbsPolicy, status: WlbsStatus, { target: text = "" }
   const lines = renderQueryPort(policy, status, target);
   if (lines === null) return { code: "not-found", message: noSuchPort(target) };
   return success(lines, status.rules);
+}
+
+/** Only for the local command line. */
+function warnings(
+  policy: WlbsPolicy,
+  status: WlbsStatus,
+  { verb: given, target = "all" }: Args,
+): CommandResult {
+  const verb = wlbsActionVerbs.find((each) => each === given);
+  if (!verb) return badParams(`WLBS hosts do not support ${given}.`);
+  const nodes = policy.hosts.filter(({ hostId }) => hostId === status.hostId).map(({ node }) => node);
+  const stranded = strandedRules(policy, { verb, target, nodes }, (rule) =>
+    hostsSeenBy(status, policy, rule),
+  );
+  return success(
+    "",
+    stranded.map(({ warning }) => warning),
+  );
 }
 
 function queryIp2Mac({ address = "" }: Args): CommandResult {

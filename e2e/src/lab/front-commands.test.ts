@@ -64,6 +64,20 @@ describe.skipIf(!tiers.includes("front"))("front tier commands", () => {
     }
   });
 
+  it("warns before the last host leaves a rule, also on the host itself", async () => {
+    const warning = /Warning: This leaves web port 80 without a working host \(web-1 and web-2: /;
+    for (const host of ["web-1", "web-2"])
+      expect(await command(0, "disable", `web:${host}`, "all:80")).not.toContain("Warning");
+    await until("only web-3 to serve", () => servedBy(["web-3"]));
+    const declined = "echo no | script -qec 'bulkhead-agent wlbs disable all:80' /dev/null";
+    const local = await inNode("web-3", ["sh", "-c", declined]);
+    expect(local).toMatchObject({ code: 1, stdout: expect.stringMatching(warning) });
+    expect((await spread(5)).failed).toBe(0);
+    expect(await command(0, "disable", "web:web-3", "all:80")).toMatch(warning);
+    await command(0, "enable", "web", "all:80");
+    await until("all hosts to serve", () => servedBy(webHosts));
+  });
+
   it("moves a single-host rule to the next priority and back", async () => {
     expect(await admin()).toEqual(["web-1"]);
     await command(0, "disable", "web:web-1", "all:8081");

@@ -66,7 +66,8 @@ export interface MscsContext {
   command(
     actor: Actor,
     input: { cluster: string; order: PairCommand; confirm: boolean },
-  ): Promise<(PairOperation & { node: string }) | { refusals: Refusal[] } | Missing>;
+  ): Promise<(PairOperation & { node: string; warnings?: string[] }) | { refusals: Refusal[] } | Missing>;
+  warnings(input: { cluster: string; order: PairCommand; confirm: boolean }): string[] | Missing;
   whatIf(input: {
     cluster: string;
     from: "live" | "planned";

@@ -50,6 +50,8 @@ export interface CommandOutcome {
   /** The machine-readable result, if the command has one. */
   data?: unknown;
   refusal?: Refusal;
+  /** The services that the command has left without a working host. Absent if there are none. */
+  warnings?: string[];
 }
 
 /** The object that a call names does not exist: HTTP 404. */
@@ -297,6 +299,7 @@ export interface ApiContext {
       actor: Actor,
       order: WlbsCommandRequest,
     ): Promise<CommandOutcome[] | { refusals: Refusal[] } | Missing>;
+    warnings(order: WlbsCommandRequest): string[] | Missing;
     ask(question: WlbsQueryRequest): Promise<CommandOutcome[] | { refusals: Refusal[] } | Missing>;
     /** Refusal: B-packet (malformed). */
     filter(question: FilterRequest): Promise<FilterAnswer | { refusals: Refusal[] } | Missing>;

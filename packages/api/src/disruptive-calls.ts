@@ -1,15 +1,10 @@
 /** Calls that can take a service down. They require the second factor again. */
 import { isSameName } from "@bulkhead/core/fleet";
-import type { Services, WlbsCommandRequest } from "./context.ts";
+import { wlbsCommand, wlbsVerbs } from "@bulkhead/core/wlbs";
+import type { Services } from "./context.ts";
 import { idInput } from "./inputs.ts";
 
-const stoppingVerbs: readonly unknown[] = [
-  "stop",
-  "drainstop",
-  "suspend",
-  "drain",
-  "disable",
-] satisfies WlbsCommandRequest["verb"][];
+const stoppingVerbs: readonly unknown[] = wlbsVerbs.filter((verb) => wlbsCommand(verb).stopsServing);
 
 /** `input` is raw: the procedure validates it later. */
 export async function isDisruptive(

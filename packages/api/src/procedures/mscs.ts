@@ -20,6 +20,8 @@ const commandInput = z.strictObject({
   deadlineS: z.number().int().min(1).max(86_400).nullable().default(null),
 });
 
+const commandRequest = pairInput.extend({ order: commandInput, confirm: z.boolean().default(false) });
+
 const move = z.object({
   cluster: nameInput,
   group: nameInput,
@@ -58,8 +60,13 @@ const page = pairInput.extend({
 export const mscs = router({
   /** Sends a command to a pair, node, group or resource. Returns once it has started; `waitForOperation` returns the result. */
   command: needs("operate", "pair")
-    .input(pairInput.extend({ order: commandInput, confirm: z.boolean().default(false) }))
+    .input(commandRequest)
     .mutation(async ({ ctx, input }) => unwrap(await ctx.mscs.command(ctx.actor, input))),
+
+  /** Names the groups that a command would leave without a node. It sends nothing. Empty if the command would be refused. */
+  warnings: needs("see", "pair")
+    .input(commandRequest)
+    .query(({ ctx, input }) => unwrap(ctx.mscs.warnings(input))),
 
   /** Returns a recent operation once it has finished, or as `running` after `timeoutS`. 404 if no node reports it by then. */
   waitForOperation: needs("see", "pair")

@@ -37,6 +37,11 @@ export const wlbs = router({
     .input(commandInput)
     .mutation(async ({ ctx, input }) => unwrap(await ctx.wlbs.command(ctx.actor, input))),
 
+  /** Names the services that a command would leave without a working host. It sends nothing. Empty if the command would be refused. */
+  warnings: needs("see", "cluster")
+    .input(commandInput)
+    .query(({ ctx, input }) => unwrap(ctx.wlbs.warnings(input))),
+
   /**
    * Waits until a host, or its port rules in `target`, have no open connections, or until `timeoutS` has passed. It starts no drain.
    * Only `drained` means that the work is done. Call it again after `draining`.

@@ -116,6 +116,7 @@ function fleetParts(
         if (context.refusal) return { refusals: [context.refusal] };
         return [{ node: "web-1", code: "ok", status: 1000, message: "started" }];
       },
+      warnings: () => [],
       async ask(input) {
         note("wlbs.ask", input);
         return [{ node: "web-1", code: "ok", status: 1000, message: "WLBS cluster web, host 1" }];

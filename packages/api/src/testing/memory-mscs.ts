@@ -67,6 +67,7 @@ export function memoryMscs({ note, refusal }: Told): MscsContext {
       note("mscs.command", input);
       return answer(input.cluster, sampleAct);
     },
+    warnings: () => [],
     async whatIf(input) {
       note("mscs.whatIf", input);
       const { from, cluster } = input;

@@ -3,14 +3,14 @@ import { formatList } from "../fleet/index.ts";
 import { prerequisiteGroups } from "../mscs/commands/group-links.ts";
 import type { FailoverCause, FailoverRecord } from "../mscs/history/failovers.ts";
 import { causeAndFix, isOutOfConnections, outageOf, placeOf, servingNodes } from "../mscs/live/instances.ts";
-import { missingPrimary, missingPrimaryText, takeoverObstacle } from "../mscs/live/takeover.ts";
+import { missingPrimary, missingPrimaryText } from "../mscs/live/takeover.ts";
 import { trialFix } from "../mscs/live/trials.ts";
-import type { ClusterView, GroupView, NodeView, ResourceView } from "../mscs/live/view.ts";
+import type { ClusterView, GroupView, ResourceView } from "../mscs/live/view.ts";
 import type { MscsGroup, MscsPolicy, MscsResource } from "../mscs/types.ts";
 import { samplingLagMs } from "./host.ts";
+import { established, nodeFinding, notReporting } from "./pair-node.ts";
 import {
   type Interruption,
-  type NodeHealth,
   type NodeVerdict,
   type ServiceIdentity,
   type ServiceStatus,
@@ -47,7 +47,6 @@ const supportTypes: readonly MscsResource["type"][] = ["ipAddress", "networkName
 
 /** An owner that has missed two reports may be dead, although its peer still shows the group online. */
 export const missedReportsMs = 2_200;
-const notReporting: [NodeHealth, string] = ["silent", "is not reporting"];
 
 export function groupIdentity(
   { cluster }: Pick<MscsPolicy, "cluster">,
@@ -102,37 +101,6 @@ function judgeNode(
   const silentMs = Math.max(0, ageMs - samplingLagMs);
   const lagMs = health === "lost" ? Math.min(silentMs, detectMs) : health === "silent" ? silentMs : 0;
   return { node, health, share: serving.includes(node) ? 1 / serving.length : 0, detail, lagMs };
-}
-
-function nodeFinding(
-  pair: string,
-  member: NodeView | undefined,
-  seen: GroupView | undefined,
-): [NodeHealth, string | null] {
-  if (!member || member.state === "unknown") return notReporting;
-  const { name, state, isShuttingDown } = member;
-  if (state === "unclean") return ["lost", "has failed"];
-  if (state === "down") return member.pause ? ["off", "is paused"] : ["lost", "is down"];
-  if (!seen || state === "joining") return ["pending", "is joining"];
-  const isOwner = seen.owner === name;
-  const broken = established(seen).find((resource) =>
-    isOwner
-      ? resource.state === "failed"
-      : resource.runs === undefined &&
-        resource.failedOn?.some(({ node, hard, isAtStart }) => node === name && (hard !== null || isAtStart)),
-  );
-  if (broken) return ["fails", `cannot run ${broken.name}`];
-  if (isOwner) return seen.state === "pending" ? ["pending", "is starting or stopping it"] : ["works", null];
-  if (state === "paused" || isShuttingDown) return ["off", isShuttingDown ? "is shutting down" : "is paused"];
-  if (seen.bans?.some(({ node }) => node === name)) return ["off", "is banned from running it"];
-  const obstacle = takeoverObstacle(pair, seen, name);
-  if (obstacle === null) return ["works", null];
-  return [obstacle.outlook === "stuck" ? "fails" : "pending", `is not ready: ${obstacle.cause}`];
-}
-
-/** A resource on trial has no clients yet. */
-function established({ resources }: GroupView): ResourceView[] {
-  return resources.filter(({ trial }) => trial === undefined);
 }
 
 interface Facts {

@@ -18,5 +18,7 @@ export {
 } from "./outside.ts";
 export { judgeRule, ruleIdentity } from "./rule.ts";
 export * from "./service.ts";
+export { strandedGroups } from "./stranded-groups.ts";
+export { hostsSeenBy, strandedRules } from "./stranded-rules.ts";
 export { type TrackedService, track } from "./track.ts";
 export { linksOf, withUses } from "./uses.ts";

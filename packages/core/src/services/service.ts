@@ -58,7 +58,7 @@ export type ServiceCause =
 export type NodeHealth = "works" | "fails" | "off" | "pending" | "unchecked" | "silent" | "lost";
 
 /** One node's part in a service. */
-interface ServiceNode {
+export interface ServiceNode {
   node: string;
   health: NodeHealth;
   /** The fraction of new clients that go to this node, from 0 to 1. */
@@ -157,6 +157,12 @@ export interface ServiceChange {
   service: Service | null;
   /** Null for a new service, and after the controller starts. */
   previous: Service | null;
+}
+
+/** A port rule or group that a command would leave without a working node. */
+export interface StrandedService {
+  name: string;
+  warning: string;
 }
 
 export function serviceId(cluster: string, name: string): string {

@@ -7,6 +7,8 @@ interface Command {
   help: string;
   /** For a command, the words before its target, as in "Stop web-2". For a query, its menu entry. */
   title: string;
+  /** Afterward, the host takes no new clients of the selected rules. */
+  stopsServing?: true;
   /** The effect on clients if the command runs on all hosts at once, which requires confirmation. */
   leavesNobody?: string;
 }
@@ -18,18 +20,21 @@ const actions = {
     about: "host",
     help: "stop accepting new connections, and stop once the last one closes",
     title: "Drain and stop",
+    stopsServing: true,
     leavesNobody: "Open connections can finish, but no host accepts new ones until you start one.",
   },
   stop: {
     about: "host",
     help: "leave the cluster immediately, dropping open connections",
     title: "Stop",
+    stopsServing: true,
     leavesNobody: "All connections to the virtual IPs are dropped, and no host answers until you start one.",
   },
   suspend: {
     about: "host",
     help: "stop, and then accept only query and resume",
     title: "Suspend",
+    stopsServing: true,
     leavesNobody:
       "All connections to the virtual IPs are dropped, and no host answers until you resume and start one.",
   },
@@ -44,11 +49,13 @@ const actions = {
     about: "rule",
     help: "stop accepting new connections on port rules; open ones continue",
     title: "Drain",
+    stopsServing: true,
   },
   disable: {
     about: "rule",
     help: "block port rules immediately, dropping their connections",
     title: "Disable",
+    stopsServing: true,
   },
 } as const satisfies Record<string, Command>;
 

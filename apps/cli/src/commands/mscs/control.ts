@@ -2,6 +2,7 @@
 
 import { type MscsVerb, mscsVerbs, pairCommandSpec } from "@bulkhead/core/fields";
 import { Argument, type Command, Option } from "commander";
+import { confirmOutage } from "../../confirm-outage.ts";
 import { print } from "../../output.ts";
 import type { Session } from "../../session.ts";
 import { writeLine } from "../../terminal.ts";
@@ -67,8 +68,10 @@ async function runCommand(
     mode: mode as Mode | null,
     deadlineS: given.deadline ?? null,
   };
-  const request = { cluster, order, confirm: given.yes ?? false };
-  const started = await session.api().mscs.command.mutate(request);
+  const { yes = false } = given;
+  const warningsOf = (confirm: boolean) => session.api().mscs.warnings.query({ cluster, order, confirm });
+  const confirm = pairCommandSpec(verb).stopsServing ? await confirmOutage(session, yes, warningsOf) : yes;
+  const started = await session.api().mscs.command.mutate({ cluster, order, confirm });
   const printLine = (line: string) => void (session.json() || writeLine(line));
   const operation = given.wait ? await waitForOperation(session.api(), started, { printLine }) : started;
   const isDetached = !given.wait && operation.state === "running";

@@ -1,6 +1,7 @@
 /** Commands that control hosts and port rules. */
 import { wlbsActionVerbs, wlbsCommand } from "@bulkhead/core/fields";
 import { type Command, Option } from "commander";
+import { confirmOutage } from "../../confirm-outage.ts";
 import type { Session } from "../../session.ts";
 import { type HostSelector, parseDuration, parseHostSelector } from "./arguments.ts";
 import { printOutcomes } from "./outcomes.ts";
@@ -8,13 +9,13 @@ import { reportDrain, type Wait } from "./report-drain.ts";
 
 export function addControlCommands(wlbs: Command, session: Session): void {
   for (const verb of wlbsActionVerbs) {
-    const { about, help, leavesNobody } = wlbsCommand(verb);
+    const { about, help, stopsServing } = wlbsCommand(verb);
     const command = wlbs
       .command(verb)
       .description(help)
       .argument("<cluster[:host]>", "a whole cluster or one of its hosts", parseHostSelector);
     if (about === "rule") command.argument("<target>", "all, all:PORT, VIP:PORT or [IPV6]:PORT");
-    if (leavesNobody !== undefined) command.option("--yes", "confirm running this on all hosts at once");
+    if (stopsServing) command.option("--yes", "confirm that a service may be left without a host");
     if (verb === "drainstop")
       command.addOption(
         new Option(
@@ -26,9 +27,11 @@ export function addControlCommands(wlbs: Command, session: Session): void {
     if (isDrain) addWaitOptions(command);
     command.action(async (place: HostSelector, ...rest: unknown[]) => {
       const [target, options] = (about === "rule" ? rest : [null, ...rest]) as [string | null, Options];
-      const { yes: confirm = false, deadline: deadlineS = null } = options;
-      const request = { ...place, verb, target, confirm, deadlineS };
-      const outcomes = await session.api().wlbs.command.mutate(request);
+      const { yes = false, deadline: deadlineS = null } = options;
+      const request = { ...place, verb, target, deadlineS };
+      const warningsOf = (confirm: boolean) => session.api().wlbs.warnings.query({ ...request, confirm });
+      const confirm = stopsServing ? await confirmOutage(session, yes, warningsOf) : yes;
+      const outcomes = await session.api().wlbs.command.mutate({ ...request, confirm });
       if (isDrain) await reportDrain(session, outcomes, { place, target, wait: waitSetting(options) });
       else printOutcomes(session, outcomes);
     });

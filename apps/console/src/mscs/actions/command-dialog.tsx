@@ -2,7 +2,7 @@
 import type { MscsCluster } from "@bulkhead/api/conditions";
 import { affectedUsersText } from "@bulkhead/core/fleet";
 import type { PairOperation } from "@bulkhead/core/mscs";
-import { linksOf, serviceId } from "@bulkhead/core/services";
+import { linksOf, serviceId, strandedGroups } from "@bulkhead/core/services";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { SelectField } from "@bulkhead/ui/field.tsx";
 import { useMutation } from "@tanstack/react-query";
@@ -55,10 +55,15 @@ function CommandForm({ cluster, action, onClose }: CommandDialogProps & { action
     linksOf(services),
     interrupted.map((group) => serviceId(action.cluster, group)),
   );
+  // The other dialogs say this themselves, or in their forecast.
+  const stranded =
+    cluster.view && (order.verb === "evict" || order.verb === "rebuild")
+      ? strandedGroups({ cluster: cluster.name, groups: cluster.groups }, cluster.view, order)
+      : [];
   if (command.data) return <RunningOperation cluster={cluster} started={command.data} onClose={onClose} />;
   return (
     <ActionForm
-      lines={[...users.map(disruptive), ...action.lines]}
+      lines={[...[...stranded.map(({ warning }) => warning), ...users].map(disruptive), ...action.lines]}
       typed={action.typed}
       shell={mscsCommandLine(action.cluster, order, action.confirm)}
       button={action.button}

@@ -2,8 +2,7 @@
 import type { WlbsCluster } from "@bulkhead/api/conditions";
 import { affectedUsersText } from "@bulkhead/core/fleet";
 import { duration } from "@bulkhead/core/format";
-import { linksOf, serviceId } from "@bulkhead/core/services";
-import { commandedRules } from "@bulkhead/core/wlbs";
+import { linksOf, serviceId, strandedRules } from "@bulkhead/core/services";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { useMutation } from "@tanstack/react-query";
 import { useState } from "react";
@@ -52,12 +51,17 @@ function ActionBody({
   const [deadlineS, setDeadlineS] = useState<number | null>(null);
   const order = action.hasDeadline ? { ...action.order, deadlineS } : action.order;
   const services = useFleet()?.services ?? [];
-  const stopped = action.typed === null ? [] : commandedRules(cluster.rules, order.target ?? null);
+  const nodes = order.host ? [order.host] : cluster.hosts.map(({ node }) => node);
+  const stranded = strandedRules(
+    { cluster: cluster.name, rules: cluster.rules },
+    { verb: order.verb, target: order.target ?? null, nodes },
+    (rule) => services.find(({ id }) => id === serviceId(cluster.name, rule.name))?.nodes ?? [],
+  );
   const users = affectedUsersText(
     linksOf(services),
-    stopped.map((rule) => serviceId(cluster.name, rule)),
+    stranded.map(({ name }) => serviceId(cluster.name, name)),
   );
-  const lines = [...users.map(disruptive), ...action.lines];
+  const lines = [...[...stranded.map(({ warning }) => warning), ...users].map(disruptive), ...action.lines];
   if (command.data)
     return <Outcomes action={action} cluster={cluster} outcomes={command.data} onClose={onClose} />;
   return (

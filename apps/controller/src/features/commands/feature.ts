@@ -29,7 +29,7 @@ export async function startCommands(
   const stop = new AbortController();
   const { operations: acts, failovers: book, reviews } = history;
   const services = {
-    wlbs: wlbsService({ ...base, hub, rotations: keyRotation.rotations }),
+    wlbs: wlbsService({ ...base, hub, verifier, rotations: keyRotation.rotations }),
     mscs: mscsService({ ...base, hub, acts, book, reviews, verifier, observers, stopping: stop.signal }),
   };
   return {

@@ -145,6 +145,8 @@ const requests = (): Record<string, [input: unknown, other: number, own?: number
   "wlbs.ask": [web, 403],
   "wlbs.filter": [{ ...web, from: "192.0.2.1:4000", to: "10.77.0.100:80" }, 403],
   "wlbs.ip2mac": [{ address: "192.0.2.1" }, 200],
+  "wlbs.warnings": [{ ...web, verb: "start" }, 403],
+  "mscs.warnings": [{ ...data, order: { verb: "online", object: { kind: "group", name: "sql" } } }, 403],
   "wlbs.tables": [web, 403],
   // An invalid timeout, because these would wait. The role is checked first.
   "wlbs.waitForDrain": [{ ...web, timeoutS: 0 }, 403, 400],

@@ -17,6 +17,8 @@ interface CommandSpec {
   modes?: readonly string[];
   /** The confirmation required for a command that stops a service or leaves the pair unprotected. */
   confirm?: string;
+  /** It can leave a group without a node. */
+  stopsServing?: true;
   /** The cause recorded for a failover that this command triggers. */
   cause?: FailoverCause;
 }
@@ -48,6 +50,7 @@ const commandSpecs = {
     command: "offline",
     help: "take a group or a resource offline, until it is brought online again",
     title: (name) => `Take ${name} offline`,
+    stopsServing: true,
     confirm: "confirm that its clients are disconnected",
     cause: "offline-ordered",
   },
@@ -91,6 +94,7 @@ const commandSpecs = {
     command: "pause",
     help: "pause a node: it accepts no new groups, and its current groups stay (keep) or move off first (drain)",
     title: (name) => `Pause ${name}`,
+    stopsServing: true,
     modes: ["keep", "drain"],
     confirm: "drain even if the groups have nowhere to go and stop",
     cause: "pause",
@@ -108,6 +112,7 @@ const commandSpecs = {
     command: "evict",
     help: "move a node's groups off it and remove it from the pair",
     title: (name) => `Evict ${name}`,
+    stopsServing: true,
     confirm: "confirm that the pair is not protected afterwards",
     cause: "move",
   },
@@ -116,6 +121,7 @@ const commandSpecs = {
     command: "rebuild",
     help: "set up Pacemaker and Corosync on a node again, so that it rejoins the pair",
     title: (name) => `Rebuild ${name}`,
+    stopsServing: true,
     confirm: "confirm that the pair is not protected until the node has rejoined",
   },
   confirmOff: {

@@ -55,15 +55,19 @@ export function checkStrictDrain(
   };
 }
 
+/** Whether the command moves all groups off its node. */
+export function isDrainCommand({ verb, mode }: PairCommand): boolean {
+  return verb === "evict" || verb === "rebuild" || (verb === "pause" && mode === "drain");
+}
+
 /**
  * The other node looks ready while it is up, so a drain would stop the only working copy unexpectedly. If it is not
  * up, the admin knows that the groups stop and has confirmed it.
  */
 export function checkLastCopy(policy: MscsPolicy, view: ClusterView, order: PairCommand): RefusalText | null {
-  const { verb, mode, object } = order;
-  const isDrain = verb === "evict" || verb === "rebuild" || (verb === "pause" && mode === "drain");
+  const { object } = order;
   const peer = view.nodes.find(({ name }) => name === peerOf(policy, object.name));
-  if (!isDrain || peer?.state !== "up") return null;
+  if (!isDrainCommand(order) || peer?.state !== "up") return null;
   const managed = policy.groups.flatMap(({ name }) => groupViewOf(view, name) ?? []);
   for (const group of managed.filter((item) => servingNodes(item).includes(object.name))) {
     const obstacle = instanceObstacle(policy.cluster, group, peer.name);

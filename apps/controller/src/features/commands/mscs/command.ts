@@ -3,7 +3,7 @@
  * The result is audited when a node reports it (`features/history/operation-log.ts`).
  */
 import { randomUUID } from "node:crypto";
-import type { Actor, ApiContext } from "@bulkhead/api";
+import type { Actor, ApiContext, Missing } from "@bulkhead/api";
 import { type Refusal, refusalLine } from "@bulkhead/core/fleet";
 import {
   type ClusterView,
@@ -15,11 +15,12 @@ import {
   refusePairCommand,
   resolvePairCommand,
 } from "@bulkhead/core/mscs";
+import { strandedGroups } from "@bulkhead/core/services";
 import { type CommandResult, readPairOperation } from "@bulkhead/protocol";
 import { eventBy } from "../../../base/audit-events.ts";
 import { bestView, nodeReports } from "../../../base/reports/pair-reports.ts";
 import { controllerActor } from "../../deployments/apply.ts";
-import { affectedUsers } from "../affected-users.ts";
+import { affectedUsers, warningsWithUsers } from "../affected-users.ts";
 import { auditCommand, auditRefusals } from "../outcomes.ts";
 import { missingObject, refuseIfStillOnline, unconfirmed } from "./command-checks.ts";
 import { reviewOf } from "./move-review.ts";
@@ -59,7 +60,26 @@ export async function command(options: MscsServiceOptions, actor: Actor, input: 
     await auditRefusals(options, actor, { ...entry, refusals: [refusal] });
     return { refusals: [refusal] };
   }
-  return await begin(options, actor, { policy, order, entry, isAwaited, isUndo });
+  const warnings = warningsOf(options, policy, order);
+  const answer = await begin(options, actor, { policy, order, entry, isAwaited, isUndo });
+  return "id" in answer && warnings.length > 0 ? { ...answer, warnings } : answer;
+}
+
+/** Empty if the command would be refused. */
+export function commandWarnings(options: MscsServiceOptions, input: Input): string[] | Missing {
+  const policy = pairOf(options.fleetCache, input.cluster);
+  if ("missing" in policy) return policy;
+  return (
+    missingObject(policy, input.order) ??
+    (refusalOf(options, policy, input) ? [] : warningsOf(options, policy, input.order))
+  );
+}
+
+function warningsOf(options: MscsServiceOptions, policy: MscsPolicy, order: PairCommand): string[] {
+  const view = freshView(options, policy);
+  return view
+    ? warningsWithUsers(options.fleetCache, policy.cluster, strandedGroups(policy, view, order))
+    : [];
 }
 
 function freshView({ live, clock }: MscsServiceOptions, policy: MscsPolicy): ClusterView | null {

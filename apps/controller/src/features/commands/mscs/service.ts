@@ -1,6 +1,6 @@
 /** The `mscs` part of the API context: commands and queries for pairs. */
 import type { ApiContext } from "@bulkhead/api";
-import { command } from "./command.ts";
+import { command, commandWarnings } from "./command.ts";
 import { move } from "./move.ts";
 import type { MscsServiceOptions } from "./pairs.ts";
 import { pairQueries } from "./queries.ts";
@@ -17,6 +17,7 @@ export function mscsService(options: MscsServiceOptions): ApiContext["mscs"] {
   return {
     move: (actor, input) => move(options, actor, named(input)),
     command: (actor, input) => command(options, actor, named(input)),
+    warnings: (input) => commandWarnings(options, named(input)),
     whatIf: (input) => whatIf(options, named(input)),
     ...others,
     history: (input) => history(named(input)),

@@ -13,7 +13,6 @@ import type { FleetCache } from "../../../base/fleet-cache.ts";
 import { wlbsClusters, wlbsPolicyOf } from "../../../base/plan-clusters.ts";
 import { hostReports, isRunning } from "../../../base/reports/host-reports.ts";
 import { keepalivedNodes } from "../../../base/reports/keepalived-nodes.ts";
-import type { LiveFleet } from "../../../base/reports/live-fleet.ts";
 import type { KeyRotations } from "../../key-rotation/key-rotation.ts";
 import type { AgentHub } from "../../nodes/links/hub.ts";
 import { newestTables, tablesOf } from "../../status/wlbs/tables.ts";
@@ -23,13 +22,12 @@ import { auditCommand, auditRefusals, type OutcomeLog, outcomeOf } from "../outc
 import { logRequest, type WlbsAuditOptions } from "./command-audit.ts";
 import { commandArgs, commandRefusals, packetRefusal, targetRefusal } from "./command-checks.ts";
 import { filterAnswer } from "./filter.ts";
+import { commandWarnings, type WarningSources } from "./warnings.ts";
 
 /** A host responds immediately, and draining continues afterwards. */
 const timeoutMs = 10_000;
 
-export interface WlbsServiceOptions extends WlbsAuditOptions {
-  fleetCache: FleetCache;
-  live: LiveFleet;
+export interface WlbsServiceOptions extends WlbsAuditOptions, WarningSources {
   hub: Pick<AgentHub, "command">;
   rotations: Pick<KeyRotations, "rotate">;
 }
@@ -38,6 +36,12 @@ export function wlbsService(options: WlbsServiceOptions): ApiContext["wlbs"] {
   const { fleetCache, live, clock } = options;
   return {
     command: (actor, order) => command(options, actor, order),
+    warnings(order) {
+      const place = resolveTargets(fleetCache, order.cluster, order.host);
+      if ("missing" in place) return place;
+      const isRefused = commandRefusals(order, place.nodes.length, []).length > 0;
+      return isRefused ? [] : commandWarnings(options, place, order);
+    },
     async ask({ cluster, host, verb, target }) {
       const place = resolveTargets(fleetCache, cluster, host);
       if ("missing" in place) return place;
@@ -99,12 +103,13 @@ async function command(options: WlbsServiceOptions, actor: Actor, order: WlbsCom
     await auditRefusals(options, actor, { action, kind, name, args, refusals });
     return { refusals };
   }
+  const warnings = commandWarnings(options, place, order);
   const logAnswer = await logRequest(options, actor, { action, nodes: place.nodes, args });
   return await Promise.all(
     place.nodes.map(async (node) => {
       const result = await send(options, place, { node, verb: action, args: commandArgs(order) });
       await logAnswer(node, result);
-      return outcomeOf(node, result);
+      return { ...outcomeOf(node, result), ...(warnings.length > 0 && { warnings }) };
     }),
   );
 }

@@ -1,0 +1,22 @@
+/** Warns before a local command that would leave a service without a node, and asks on a terminal. */
+import { createInterface } from "node:readline";
+import type { CommandResult } from "@bulkhead/protocol";
+import { requestLocalServer } from "@bulkhead/runtime";
+import type { LocalRequest } from "./local-requests.ts";
+import { write, writeLine } from "./terminal.ts";
+
+export const yesOption = ["--yes", "confirm that a service may be left without a node"] as const;
+
+/** Resolves with false if the admin declines. If the agent does not respond, the command itself reports that. */
+export async function confirmOutage(socket: string, query: LocalRequest, mayAsk: boolean): Promise<boolean> {
+  const response = await requestLocalServer(socket, query, { timeoutMs: 10_000 }).catch(() => null);
+  const warnings = (response as CommandResult | null)?.data;
+  if (!Array.isArray(warnings) || warnings.length === 0) return true;
+  for (const warning of warnings) writeLine(`Warning: ${String(warning)}`, "stderr");
+  if (!mayAsk || !process.stdin.isTTY || !process.stderr.isTTY) return true;
+  write('Continue? Type "yes": ', "stderr");
+  const lines = createInterface({ input: process.stdin });
+  const answer = await lines[Symbol.asyncIterator]().next();
+  lines.close();
+  return String(answer.value).trim().toLowerCase() === "yes";
+}

@@ -1,0 +1,30 @@
+/** Warns before a command that would leave a service without a node, and asks on a terminal. */
+import { TRPCClientError } from "@trpc/client";
+import { Failure } from "./failure.ts";
+import { confirmYes, isInteractive } from "./prompt.ts";
+import type { Session } from "./session.ts";
+import { writeLine } from "./terminal.ts";
+
+/** Resolves with whether the command is confirmed, and rejects if the admin declines. */
+export async function confirmOutage(
+  session: Session,
+  yes: boolean,
+  warningsOf: (confirm: boolean) => Promise<string[]>,
+): Promise<boolean> {
+  const canAsk = !yes && !session.json() && isInteractive();
+  const warnings = await warningsOf(yes || canAsk).catch((error: unknown) => {
+    if (isLeftToCommand(error)) return [];
+    throw error;
+  });
+  for (const warning of warnings) writeLine(`Warning: ${warning}`, "stderr");
+  if (warnings.length === 0 || !canAsk) return yes;
+  if (await confirmYes('Continue? Type "yes":')) return true;
+  throw new Failure("Nothing was changed.");
+}
+
+/** An older controller lacks the query. The command itself reports and audits a wrong name or a missing permission. */
+function isLeftToCommand(error: unknown): boolean {
+  if (!(error instanceof TRPCClientError)) return false;
+  const { httpStatus } = (error.data ?? {}) as { httpStatus?: number };
+  return httpStatus === 403 || httpStatus === 404;
+}
