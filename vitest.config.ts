@@ -10,7 +10,7 @@ const never = ["**/node_modules/**", "**/out/**", "**/dist/**", ...long];
 /** Tests that start a whole controller, other programs or resource agents. CI runs them after the quick check. */
 const integration = [
   ...globSync("apps/controller/src/**/*.test.ts", { cwd: root }).filter((file) =>
-    /\/(rig|story|controller-process)\.ts"/.test(readFileSync(`${root}/${file}`, "utf8")),
+    /\/(rig|story|controller-process|job-simulation)\.ts"/.test(readFileSync(`${root}/${file}`, "utf8")),
   ),
   "agents/mscs/src/ocf-!(replicated-rules).test.ts",
   "agents/mscs/src/{operations/operations,readiness/postgres/collector}.test.ts",

@@ -21,6 +21,8 @@ export interface JobView {
   message: string | null;
   /** Set as soon as cancellation is requested. The job stays `running` until it has stopped safely. */
   canceledBy: string | null;
+  /** Present while a job from a restored backup waits to be resumed or canceled. Its state is `running`. */
+  isHeld?: boolean;
   /** What canceling would do, and why it is not possible now. Null once the job has finished. */
   cancel: { effect: string; refusal: Refusal | null } | null;
   startedAt: number;
@@ -68,4 +70,6 @@ export interface JobsContext {
   get(id: string): Promise<JobView | null>;
   /** Returns once the request is stored; null if there is no such job. Refusal: B-job-cancel. Refused attempts are audited too. */
   cancel(actor: Actor, id: string): Promise<JobView | { refusals: Refusal[] } | null>;
+  /** Continues a held job. Refusal: B-job-resume. */
+  resume(actor: Actor, id: string): Promise<JobView | { refusals: Refusal[] } | null>;
 }

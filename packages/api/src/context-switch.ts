@@ -17,6 +17,6 @@ export interface SwitchContext {
   run(
     actor: Actor,
     cluster: string,
-    request: SwitchRequest & { confirm: boolean },
+    request: SwitchRequest & { confirm: boolean; nodes?: string[] | undefined },
   ): Promise<SwitchResult | { refusals: Refusal[] } | Missing>;
 }

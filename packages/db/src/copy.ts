@@ -13,6 +13,9 @@ export interface CopiedRows {
   rows: string;
 }
 
+/** A setting that is "true" from a restore until a controller has noticed it. Every version has the table. */
+export const restoredSetting = "restored";
+
 /** A stored plan of a large fleet takes megabytes, while most other rows take a few hundred bytes. */
 const batchBytes = 2_000_000;
 const maxBatchRows = 2_000;
@@ -106,6 +109,10 @@ async function fill(client: pg.Client, rows: AsyncIterable<CopiedRows>): Promise
   }
   for (const table of tables) await client.query(`alter table ${table} enable trigger user`);
   for (const { add } of references.rows) await client.query(add);
+  await client.query(
+    `insert into "Setting" values ($1, 'true') on conflict ("key") do update set "value" = 'true'`,
+    [restoredSetting],
+  );
   await client.query("commit");
 }
 

@@ -9,7 +9,7 @@ export {
   keySetting,
   readControllerIdentity,
 } from "./controller-identity.ts";
-export { type CopiedRows, readCopy, writeCopy } from "./copy.ts";
+export { type CopiedRows, readCopy, restoredSetting, writeCopy } from "./copy.ts";
 export * from "./errors.ts";
 export { type DatabaseFault, faultOf } from "./faults.ts";
 export { GroupCommit } from "./group-commit.ts";

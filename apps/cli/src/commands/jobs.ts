@@ -47,7 +47,7 @@ export function addJobs(program: Command, session: Session): void {
     });
   const controls = {
     pause: "pause a patch run after its current machine",
-    resume: "resume a paused patch run",
+    resume: "resume a paused patch run, or a job that is held after a restore",
   };
   for (const verb of ["pause", "resume"] as const)
     jobs
@@ -56,8 +56,9 @@ export function addJobs(program: Command, session: Session): void {
       .argument("<id>", idHelp)
       .action(async (prefix: string) => {
         const api = session.api();
-        const { id } = await findJob(api, prefix);
-        print(session.json(), await api.patch[verb].mutate({ id }), jobText);
+        const { id, isHeld } = await findJob(api, prefix);
+        const call = isHeld && verb === "resume" ? api.jobs.resume : api.patch[verb];
+        print(session.json(), await call.mutate({ id }), jobText);
       });
   jobs
     .command("output")
@@ -94,6 +95,7 @@ function stateText(job: JobView): string {
   if (patch) return patchRunCondition(job, Date.now()).word.toLowerCase();
   if (state !== "running") return state;
   if (canceledBy !== null) return "canceling";
+  if (job.isHeld) return "held";
   const waiting = steps.find((step) => step.state === "blocked" || step.state === "queued");
   return steps.some((step) => step.state === "running") ? state : (waiting?.state ?? state);
 }

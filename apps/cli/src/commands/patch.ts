@@ -4,6 +4,7 @@ import { durationHint, isSameName, readSeconds } from "@bulkhead/core/fleet";
 import type { PatchPlan } from "@bulkhead/core/patching";
 import {
   defaultSettings,
+  nodePrefix,
   type PatchRequest,
   rebootModes,
   scriptDirectory,
@@ -152,7 +153,7 @@ async function planAndStart(session: Session, request: PatchRequest, options: Sh
 async function finish(session: Session, node: string, { wait }: SharedOptions): Promise<void> {
   const api = session.api();
   const running: JobView[] = await api.jobs.list.query({ kind: "maintenance", state: "running", limit: 500 });
-  const found = running.find(({ subject }) => isSameName(subject, node));
+  const found = running.find(({ subject }) => isSameName(subject, node.replace(nodePrefix, "")));
   if (!found) throw new Failure(`${node} is not in maintenance. To see what is running, run: bulkhead jobs`);
   const job = await api.patch.finish.mutate({ id: found.id });
   if (wait) await followRun(session, job);

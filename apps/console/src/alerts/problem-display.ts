@@ -1,7 +1,7 @@
 /** The color of a problem, and the page where it can be investigated. */
 import type { Problem, ProblemCode } from "@bulkhead/core/problems";
 import type { StateRole } from "@bulkhead/ui/state.tsx";
-import { auditIntegrityPath, type MscsView, mscsViewPath, nodePath, wlbsPath } from "../paths.ts";
+import { auditIntegrityPath, type MscsView, mscsViewPath, nodePath, patchPath, wlbsPath } from "../paths.ts";
 
 /** These mean that the state is unknown, which is neither failed nor healthy. */
 const unknownStates: readonly ProblemCode[] = [
@@ -57,7 +57,9 @@ const shownWithNode: readonly ProblemCode[] = [
   "policy-pending",
 ];
 
-export function problemLink({ code, place, nodes: [node] }: Problem): { href: string; label: string } {
+export function problemLink({ code, key, place, nodes: [node] }: Problem): { href: string; label: string } {
+  // The page of a patch run can show any job.
+  if (code === "job-held") return { href: patchPath(key.replace("job ", "")), label: "Open job" };
   if (node !== undefined && (place.kind === "wall" || place.kind === "node" || shownWithNode.includes(code)))
     return { href: nodePath(node), label: `Open ${node}` };
   const label = `Open ${place.name}`;

@@ -1,4 +1,5 @@
-/** The progress of any job: its steps, its result, and a button to cancel it. */
+/** The progress of any job: its steps, its result, and buttons to cancel it or resume it after a restore. */
+
 import { jobPermissions } from "@bulkhead/api/conditions";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
@@ -9,8 +10,9 @@ import { type ReactNode, useState } from "react";
 import { ActionButton } from "../actions/action-button.tsx";
 import { ActionForm } from "../actions/action-form.tsx";
 import { harmless } from "../actions/effect.ts";
+import { ErrorNotice } from "../api/error-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
-import type { Job } from "./use-job.ts";
+import { type Job, useRefreshJobs } from "./use-job.ts";
 
 const labels: Record<Job["steps"][number]["state"], { role: StateRole; word: string }> = {
   pending: { role: "off", word: "Not started" },
@@ -36,7 +38,11 @@ export function JobProgress({ job, details }: JobProgressProps) {
   const completed = job.steps.filter(({ state }) => state === "done" || state === "skipped").length;
   return (
     <div className="grid gap-3">
-      {job.message ? <Notice role={labels[job.state].role}>{job.message}</Notice> : null}
+      {job.isHeld ? (
+        <HeldNotice job={job} />
+      ) : job.message ? (
+        <Notice role={labels[job.state].role}>{job.message}</Notice>
+      ) : null}
       <div className="rounded-md border bg-surface">
         <div
           className="h-1 overflow-hidden rounded-t-md bg-line"
@@ -78,7 +84,29 @@ export function JobProgress({ job, details }: JobProgressProps) {
   );
 }
 
-function CancelButton({ job: { id, kind, cancel } }: { job: Job }) {
+function HeldNotice({ job: { id, kind } }: { job: Job }) {
+  const resume = useMutation(useTRPC().jobs.resume.mutationOptions({ onSettled: useRefreshJobs() }));
+  return (
+    <>
+      <Notice role="warn">
+        This job is held, because it was restored from a backup. It may have finished or been canceled since.
+        Resume it only if it is still wanted.
+      </Notice>
+      <ErrorNotice error={resume.error} />
+      <div>
+        <ActionButton
+          needs={jobPermissions[kind]}
+          disabled={resume.isPending}
+          onClick={() => resume.mutate({ id })}
+        >
+          Resume {kind.replace("-", " ")}
+        </ActionButton>
+      </div>
+    </>
+  );
+}
+
+function CancelButton({ job: { id, kind, cancel, isHeld } }: { job: Job }) {
   const [isOpen, setOpen] = useState(false);
   const close = () => setOpen(false);
   const mutation = useMutation(useTRPC().jobs.cancel.mutationOptions({ onSuccess: close }));
@@ -99,7 +127,7 @@ function CancelButton({ job: { id, kind, cancel } }: { job: Job }) {
           typed={null}
           shell={`bulkhead ${kind === "deployment" ? "deployments" : "jobs"} cancel ${id.slice(0, 8)}`}
           button={`Cancel ${name}`}
-          closeButton="Keep running"
+          closeButton={isHeld ? "Keep it held" : "Keep running"}
           waiting="Canceling"
           command={mutation}
           onSend={() => mutation.mutate({ id })}

@@ -65,7 +65,11 @@ function UpdateBody({ nodes, onClose }: Omit<UpdateDialogProps, "open">) {
       <div className="flex justify-end gap-2">
         <Button onClick={onClose}>Close</Button>
         {ready.length > 0 ? (
-          <Button variant="primary" disabled={update.isPending} onClick={() => update.mutate({ names: [] })}>
+          <Button
+            variant="primary"
+            disabled={update.isPending}
+            onClick={() => update.mutate({ names: ready.map(({ name }) => name) })}
+          >
             Update {ready.length === 1 ? ready[0]?.name : `${ready.length} agents`}
           </Button>
         ) : null}

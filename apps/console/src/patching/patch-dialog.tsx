@@ -1,6 +1,6 @@
 /** Starts a patch run or maintenance in two steps: the options, and then the plan. */
 import { plural } from "@bulkhead/core/format";
-import { type PatchRequest, patchCommand, zonedTime } from "@bulkhead/core/patching/request";
+import { nodeTarget, type PatchRequest, patchCommand, zonedTime } from "@bulkhead/core/patching/request";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { useMutation } from "@tanstack/react-query";
@@ -45,7 +45,7 @@ function Steps({ node, isMaintenance, onClose }: PatchSubject & { onClose: () =>
   const fleet = useFleet();
   const clusters = [...(fleet?.wlbs ?? []), ...(fleet?.mscs ?? [])].map(({ name }) => name);
   const [form, setForm] = useState(() =>
-    newForm(node === null ? clusters : [node], isMaintenance ? "manual" : "packages"),
+    newForm(node === null ? clusters : [nodeTarget(node, clusters)], isMaintenance ? "manual" : "packages"),
   );
   const plan = useMutation(useTRPC().patch.plan.mutationOptions());
   const request = requestOf(form);

@@ -74,8 +74,8 @@ export function RunPage({ id }: { id: string }) {
   );
 }
 
-function controlOf({ state, canceledBy, kind, patch }: Job): keyof typeof controlLabels | null {
-  if (state !== "running" || canceledBy !== null || !patch) return null;
+function controlOf({ state, canceledBy, isHeld, kind, patch }: Job): keyof typeof controlLabels | null {
+  if (state !== "running" || canceledBy !== null || isHeld || !patch) return null;
   if (kind === "maintenance") return patch.isWaitingForAdmin ? "finish" : null;
   return patch.pausedBy === null ? "pause" : "resume";
 }

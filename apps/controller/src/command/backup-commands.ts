@@ -78,6 +78,7 @@ function nextSteps(
       : [`Add publicUrl: ${publicUrl} to the settings.`]),
     "Start the controller: systemctl start bulkhead, or bulkhead server.",
     lead,
+    "Run bulkhead jobs. Jobs that were unfinished in the backup are held until you resume or cancel them.",
   ];
   return [
     `Restored the backup from ${at.slice(0, 16).replace("T", " ")} UTC, with ${nodes === 1 ? "one node" : `${nodes} nodes`}.`,

@@ -79,7 +79,7 @@ export async function startFeatures(
   const notifications = all.add(await startNotifications(base, { incidents }));
   all.add(startMetrics(base, { people, controllers, deployments, status, audit, incidents, notifications }));
   all.add(startSupport(base, { ...facts, secrets, nodes, services: (baseUrl) => all.services(baseUrl) }));
-  await jobs.runner.resume();
+  await jobs.resume(await audit.logGuard.lostEvent());
   all.startTicking(base);
   return { all, people, nodes, notifications };
 }

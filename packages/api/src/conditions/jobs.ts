@@ -13,7 +13,7 @@ export const jobPermissions: Record<JobView["kind"], Permission> = {
 };
 
 export function patchRunCondition(
-  { state, canceledBy, patch, steps }: JobView,
+  { state, canceledBy, isHeld, patch, steps }: JobView,
   now: number,
 ): Pick<Condition, "role" | "word"> {
   if (state === "done") return { role: "ok", word: "Done" };
@@ -22,6 +22,7 @@ export function patchRunCondition(
   if (state === "failed")
     return has("failed", "refused") ? { role: "bad", word: "Halted" } : { role: "warn", word: "Out of time" };
   if (canceledBy !== null) return { role: "active", word: "Canceling" };
+  if (isHeld) return { role: "warn", word: "Held" };
   if (patch?.isWaitingForAdmin) return { role: "off", word: "Ready for your work" };
   const isWorking = has("running", "blocked");
   if (patch?.pausedBy)

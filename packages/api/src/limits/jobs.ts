@@ -36,6 +36,7 @@ export function ownJobs(
         return job?.steps.some(isOwn) ? ownPart(job) : null;
       },
       cancel: (actor, id) => change(id, () => jobs.cancel(actor, id)),
+      resume: (actor, id) => change(id, () => jobs.resume(actor, id)),
     },
     patch: {
       ...patch,

@@ -17,6 +17,16 @@ const query = pageInput.extend({
 
 export const unknownJob = (id: string): never => notFound(`Job ${id}`, "List the jobs: bulkhead jobs");
 
+const control = (verb: "cancel" | "resume") =>
+  needs("operate", "filtered")
+    .input(z.object({ id: idInput }))
+    .mutation(async ({ ctx, input }) => {
+      const { kind } = (await ctx.jobs.get(input.id)) ?? unknownJob(input.id);
+      const refusal = refuseRole(ctx.actor, jobPermissions[kind], kind === "agent-update" ? "fleet" : "own");
+      if (refusal) forbid(refusal);
+      return unwrap((await ctx.jobs[verb](ctx.actor, input.id)) ?? unknownJob(input.id));
+    });
+
 export const jobs = router({
   /** Newest first, paginated. */
   list: needs("see", "filtered")
@@ -28,12 +38,8 @@ export const jobs = router({
     .query(async ({ ctx, input }) => (await ctx.jobs.get(input.id)) ?? unknownJob(input.id)),
 
   /** Requires the permission to start such a job. 409 if the job has finished or cannot be stopped safely. */
-  cancel: needs("operate", "filtered")
-    .input(z.object({ id: idInput }))
-    .mutation(async ({ ctx, input }) => {
-      const { kind } = (await ctx.jobs.get(input.id)) ?? unknownJob(input.id);
-      const refusal = refuseRole(ctx.actor, jobPermissions[kind], kind === "agent-update" ? "fleet" : "own");
-      if (refusal) forbid(refusal);
-      return unwrap((await ctx.jobs.cancel(ctx.actor, input.id)) ?? unknownJob(input.id));
-    }),
+  cancel: control("cancel"),
+
+  /** Continues a job that is held after a restore. Requires the permission to start such a job. 409 if it is not held. */
+  resume: control("resume"),
 });

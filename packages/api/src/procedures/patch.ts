@@ -18,8 +18,22 @@ import { unknownJob } from "./jobs.ts";
 const seconds = z.number().int().min(1).max(86_400);
 const time = z.number().int().min(0).max(8e15).nullable().default(null);
 
+const target = z
+  .string()
+  .min(1)
+  .max(133)
+  .regex(/^(node\/)?[^\p{C}\s:/]+$/u, "Enter the name of a cluster or node, or node/NAME.");
+
+const reviewedMachine = z.strictObject({
+  name: nameInput,
+  machineId: z.string().max(1024),
+  role: z.enum(["wlbs", "mscs", "witness"]).nullable(),
+  clusters: z.array(z.string().max(1024)).max(4096),
+});
+
 const request = z.strictObject({
-  targets: z.array(nameInput).max(4096).default([]),
+  targets: z.array(target).max(4096).default([]),
+  reviewed: z.array(reviewedMachine).max(4096).optional(),
   update: z.enum(updateKinds).default(defaultSettings.update),
   script: z.string().regex(scriptNamePattern, scriptNameHint).nullable().default(null),
   reboot: z.enum(rebootModes).default(defaultSettings.reboot),
@@ -62,7 +76,7 @@ export const patch = router({
   /** The machine in progress is finished first. */
   pause: control("pause"),
 
-  /** Continues a paused patch run. */
+  /** Continues a patch run that is paused, or held after a restore. */
   resume: control("resume"),
 
   /** Ends maintenance: the machine is returned once it is healthy. */

@@ -56,6 +56,7 @@ const phrases = new Map<string, Phrase>(
     ],
     "deployment.apply": ["apply plan", "started deployment"],
     "job.cancel": ["cancel job", "canceled job"],
+    "job.resume": ["resume held job", "resumed held job"],
     "patch.start": ["start job", "started job"],
     "patch.pause": ["pause job", "paused job"],
     "patch.resume": ["resume job", "resumed job"],

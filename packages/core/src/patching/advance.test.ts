@@ -164,7 +164,9 @@ describe("a machine is returned, and the run halts", () => {
   it("without an update, if the other hosts fail during the drain", () => {
     model.node("web-1").connections = 200;
     const fail = () => ["web-2", "web-3"].forEach((name) => (model.node(name).isBroken = true));
-    const result = model.run("web-1", {}, during("drain", fail));
+    const result = model.run("web-1", {}, () => {
+      if (model.node("web-1").standing === "draining") fail();
+    });
     expect(result).toMatchObject({ state: "failed", message: expect.stringContaining("web/http is down") });
     expect(actions()).toEqual(["wlbs.drainstop", "wlbs.start"]);
     expect(model.now).toBeLessThan(5_000);
@@ -280,4 +282,15 @@ describe("an update that firewalls a host", () => {
     expect(model.run("web-1", {}, each).state).toBe("failed");
     expect(model.node("web-1").standing).not.toBe("serving");
   });
+});
+
+it("checks again before a drain that a restart has delayed", () => {
+  const fleet = new ModelFleet();
+  const end = fleet.run("web-1", {}, (progress) => {
+    if (!progress || fleet.node("web-2").standing === "out") return false;
+    for (const name of ["web-2", "web-3"]) fleet.node(name).standing = "out";
+    return true;
+  });
+  expect(end).toMatchObject({ state: "failed", message: expect.stringContaining("last serving host") });
+  expect(fleet.actions).not.toContain("wlbs.drainstop web-1");
 });

@@ -33,6 +33,7 @@ export interface MachineState {
 
 export interface Machine extends MachineState {
   name: string;
+  machineId: string;
   role: "wlbs" | "mscs" | "witness" | null;
   /** Only a witness can have several. */
   clusters: string[];
@@ -43,6 +44,10 @@ export interface Machine extends MachineState {
   canPatch: boolean;
   /** It runs a cluster that Bulkhead does not manage. */
   hasForeignPair: boolean;
+  /** The virtual IPs of its running keepalived that no cluster serves. `partners`: the other machines that are configured for one. */
+  keepalived: { address: string; isHeld: boolean; partners: string[] }[];
+  /** An eviction, rebuild or switch from keepalived that involves it now, such as "the rebuild of db-1". */
+  operation: string | null;
 }
 
 export interface PairState {
@@ -55,6 +60,8 @@ export interface PairState {
 }
 
 export interface PatchFleet {
+  /** The names of all clusters and pairs. */
+  clusters: readonly string[];
   services: readonly Service[];
   pairs: readonly PairState[];
   /** The machines that patch runs and maintenance have taken, with a label for the job. */

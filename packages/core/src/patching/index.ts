@@ -1,16 +1,20 @@
 /** Patch runs: the order of machines, and every decision to continue or halt. See docs/patching.md. */
 export { advance } from "./advance.ts";
 export {
+  canDrain,
   hostState,
   type Machine,
   type MachineState,
   type PatchFleet,
   pairNodeState,
+  returnCommand,
   unknownState,
   witnessState,
 } from "./fleet.ts";
-export { type PatchPlan, patchOrder, planPatch, selectMachines, workText } from "./plan.ts";
+export { type Disruption, refuseTaking } from "./obstacles.ts";
+export { type PatchPlan, patchOrder, planPatch, workText } from "./plan.ts";
 export * from "./progress.ts";
 export * from "./request.ts";
 export * from "./run.ts";
+export { changeSince, selectMachines } from "./selection.ts";
 export { reconnectMs } from "./turn.ts";

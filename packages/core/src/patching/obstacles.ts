@@ -1,22 +1,85 @@
-/** Why a machine cannot be taken out of service now. The plan shows these, and the run checks them again before each machine. */
+/** The safety check: why a machine cannot be taken out of service now. See docs/jobs.md. */
+
 import { formatList, type Refusal, sentence } from "../fleet/index.ts";
 import { groupsNeedingTwoNodes, possibleOwnersOf } from "../mscs/index.ts";
 import { type Service, serviceSentence } from "../services/index.ts";
 import { groupsOn, type Machine, type PairState, type PatchFleet, pairsOf, servicesOf } from "./fleet.ts";
+import { keepalivedObstacle } from "./keepalived.ts";
 
 type Obstacle = Pick<Refusal, "message" | "reason" | "cure">;
 
+/** What the work interrupts. */
+export type Disruption = keyof typeof checks;
+
+const checks = {
+  /** Everything on the machine: a patch run, maintenance or a replacement. */
+  machine: machineObstacles,
+  /** A host hands its clients over while its agent restarts. Pacemaker and keepalived keep running. */
+  agent: (fleet, machine) => [...operationObstacles(machine), ...lastHostObstacles(fleet, machine)],
+  /** Evict and rebuild are repairs, so the pair need not be protected. A node that has already left takes nothing away. */
+  membership: (fleet, machine) => (machine.standing === "unknown" ? [] : takenPeers(fleet, machine)),
+  /** A switch from or to keepalived has both sides serve in turn, so it needs the machine in working order. */
+  switch: takenItself,
+} satisfies Record<string, (fleet: PatchFleet, machine: Machine) => Obstacle[]>;
+
 /** Null if the machine can be taken. */
-export function refuseTaking(fleet: PatchFleet, machine: Machine): Refusal | null {
-  const [obstacle] = obstacles(fleet, machine);
+export function refuseTaking(
+  fleet: PatchFleet,
+  machine: Machine,
+  disruption: Disruption = "machine",
+): Refusal | null {
+  const [obstacle] = checks[disruption](fleet, machine);
   const objects = [{ kind: "node", name: machine.name } as const];
   return obstacle ? { rule: "B-patch-unsafe", severity: "error", objects, ...obstacle } : null;
 }
 
-function obstacles(fleet: PatchFleet, machine: Machine): Obstacle[] {
+function machineObstacles(fleet: PatchFleet, machine: Machine): Obstacle[] {
+  return [
+    takenItself(fleet, machine),
+    operationObstacles(machine),
+    roleObstacles(fleet, machine),
+    keepalivedObstacle(fleet, machine) ?? [],
+  ].flat();
+}
+
+function takenItself({ taken }: PatchFleet, { name }: Machine): Obstacle[] {
+  const job = taken.get(name);
+  return job === undefined ? [] : [takenObstacle(`${name} is already out of service`, job)];
+}
+
+function takenPeers({ taken }: PatchFleet, { name, peers }: Machine): Obstacle[] {
+  return peers.flatMap((peer) => {
+    const job = taken.get(peer);
+    return job === undefined ? [] : [takenObstacle(`${name} must wait for ${peer}`, job)];
+  });
+}
+
+function operationObstacles({ name, operation }: Machine): Obstacle[] {
+  if (operation === null) return [];
+  return [
+    {
+      message: `${name} must wait for ${operation}`,
+      reason: "That operation needs the machine.",
+      cure: "Try again when it has finished.",
+    },
+  ];
+}
+
+/** Counts a host that nothing checks as working. */
+function lastHostObstacles(fleet: PatchFleet, machine: Machine): Obstacle[] {
+  if (machine.role !== "wlbs") return [];
+  return servicesOf(fleet, machine).flatMap((service) => {
+    const isLast = service.nodes.every(({ node, health }) =>
+      node === machine.name
+        ? health !== "off" && health !== "fails"
+        : health !== "works" && health !== "unchecked",
+    );
+    return isLast ? (ruleObstacle(service, machine.name) ?? []) : [];
+  });
+}
+
+function roleObstacles(fleet: PatchFleet, machine: Machine): Obstacle[] {
   const { name, role } = machine;
-  const job = fleet.taken.get(name);
-  if (job !== undefined) return [takenObstacle(`${name} is already out of service`, job)];
   if (!machine.isReporting)
     return [
       {
@@ -61,7 +124,17 @@ function hostObstacles(fleet: PatchFleet, machine: Machine): Obstacle[] {
           peers.length === 0 ? "Add a second host to the cluster." : "Start or repair another host first.",
       },
     ];
-  return servicesOf(fleet, machine).flatMap((service) => ruleObstacle(service, name) ?? []);
+  return servicesOf(fleet, machine).flatMap(
+    (service) => ruleObstacle(withoutTaken(fleet, service), name) ?? [],
+  );
+}
+
+/** A host in maintenance can go down at any time, even if it was started in the meantime. */
+function withoutTaken({ taken }: PatchFleet, service: Service): Service {
+  const nodes = service.nodes.map((one) =>
+    taken.has(one.node) ? { ...one, health: "off" as const, detail: `part of ${taken.get(one.node)}` } : one,
+  );
+  return { ...service, nodes };
 }
 
 function ruleObstacle(service: Service, host: string): Obstacle | null {
@@ -93,10 +166,7 @@ function ruleObstacle(service: Service, host: string): Obstacle | null {
 
 function pairObstacles(fleet: PatchFleet, machine: Machine, pair: PairState): Obstacle[] {
   const { name, standing } = machine;
-  const taken = machine.peers.flatMap((peer) => {
-    const job = fleet.taken.get(peer);
-    return job === undefined ? [] : [takenObstacle(`${name} must wait for ${peer}`, job)];
-  });
+  const taken = takenPeers(fleet, machine);
   if (taken.length > 0) return taken;
   if (standing === "holding")
     return [

@@ -1,9 +1,10 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import type { Machine, PatchFleet } from "./fleet.ts";
 import { refuseTaking } from "./obstacles.ts";
-import { type OtherRun, planPatch, selectMachines } from "./plan.ts";
+import { type OtherRun, planPatch } from "./plan.ts";
 import { defaultSettings, type PatchRequest, patchCommand, zonedTime } from "./request.ts";
 import { type RunState, runSummary, runVerdict } from "./run.ts";
+import { selectMachines } from "./selection.ts";
 import { ModelFleet } from "./testing/model-fleet.ts";
 
 const now = Date.UTC(2026, 11, 26, 22);
@@ -36,9 +37,9 @@ describe("the plan", () => {
       { name: "witness-1", clusters: ["data", "mail"] },
       { name: "spare", clusters: [] },
     ];
-    expect(selectMachines(all, [])).toEqual(all.slice(0, 2));
-    expect(selectMachines(all, ["DATA", "mail", "Spare"])).toEqual(all);
-    expect(selectMachines(all, ["data", "dta"])).toEqual({ unknown: "dta" });
+    expect(selectMachines(all, request)).toEqual(all.slice(0, 2));
+    expect(selectMachines(all, { ...request, targets: ["DATA", "mail", "Spare"] })).toEqual(all);
+    expect(selectMachines(all, { ...request, targets: ["data", "dta"] })).toEqual({ unknown: "dta" });
   });
 
   it.each<[Partial<PatchRequest>, string]>([
@@ -153,5 +154,32 @@ describe("a run", () => {
   it("shows absolute times", () => {
     expect(zonedTime(now, "Asia/Kolkata")).toBe("2026-12-27 03:30 GMT+5:30");
     expect(patchCommand({ ...request, startAt: now })).toBe("bulkhead patch --at 2026-12-26T22:00Z");
+  });
+});
+
+describe("the safety check", () => {
+  it("does not rely on a host in maintenance, even if it serves", () => {
+    model.node("web-3").standing = "out";
+    model.taken.set("web-2", "maintenance 1");
+    expect(refuseTaking(model.fleet(), model.machine("web-1"))?.reason).toContain(
+      "web-2: part of maintenance 1",
+    );
+    expect(refuseTaking(model.fleet(), model.machine("web-2"), "switch")?.reason).toContain("maintenance 1");
+  });
+
+  it.each(["machine", "agent"] as const)("interrupts no %s during a rebuild", (disruption) => {
+    const machine = { ...model.machine("db-1"), operation: "the rebuild of db-2" };
+    expect(refuseTaking(model.fleet(), machine, disruption)?.message).toBe(
+      "db-1 must wait for the rebuild of db-2",
+    );
+  });
+
+  it("refuses a stopped host that is the only keepalived master", () => {
+    model.node("web-1").standing = "out";
+    const keepalived = [{ address: "192.0.2.100", isHeld: true, partners: ["web-2"] }];
+    expect(plan({}, [{ ...model.machine("web-1"), keepalived }])).toMatchObject({
+      machines: [{ effect: expect.stringMatching(/^It is the keepalived master/) }],
+      refusals: [{ severity: "error", reason: "keepalived is not running on web-2." }],
+    });
   });
 });

@@ -1,16 +1,20 @@
 /** The plan of a patch run: which machines, in which order, what happens to each, and what speaks against it. */
-import { findName, formatList, type Refusal } from "../fleet/index.ts";
+
+import { formatList, type Refusal } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
 import { canDrain, groupsOn, type Machine, type PatchFleet, pairsOf } from "./fleet.ts";
+import { keepalivedEffect } from "./keepalived.ts";
 import { refuseTaking } from "./obstacles.ts";
 import {
   defaultDurationMs,
   horizonMs,
+  nodeTarget,
   type PatchRequest,
   type PatchSettings,
   scriptDirectory,
   zonedTime,
 } from "./request.ts";
+import { refuseChanged } from "./selection.ts";
 
 interface PlannedMachine extends Pick<Machine, "name" | "role" | "clusters"> {
   /** What happens to the machine and its clients, as sentences. */
@@ -39,26 +43,6 @@ export interface OtherRun {
 /** Clocks differ, and an admin needs time to read the plan. */
 const startSlackMs = 5 * 60_000;
 
-/** A name that is both a cluster and a node means the cluster. A pair includes its witness. */
-export function selectMachines<T extends Pick<Machine, "name" | "clusters">>(
-  all: readonly T[],
-  targets: readonly string[],
-): T[] | { unknown: string } {
-  if (targets.length === 0) return all.filter(({ clusters }) => clusters.length > 0);
-  const clusterNames = [...new Set(all.flatMap(({ clusters }) => clusters))];
-  const nodeNames = all.map(({ name }) => name);
-  const selected = new Set<T>();
-  for (const target of targets) {
-    const cluster = findName(clusterNames, target);
-    const node = findName(nodeNames, target);
-    if (cluster === null && node === null) return { unknown: target };
-    for (const machine of all)
-      if (cluster === null ? machine.name === node : machine.clusters.includes(cluster))
-        selected.add(machine);
-  }
-  return [...selected];
-}
-
 /**
  * Machines without data go first, so that a bad update is found where it costs least. Within a cluster, a machine that serves nobody goes
  * first. So does the node of a pair with fewer groups: its groups move twice, and the other node's only once.
@@ -66,6 +50,7 @@ export function selectMachines<T extends Pick<Machine, "name" | "clusters">>(
 export function patchOrder(fleet: PatchFleet, machines: readonly Machine[]): Machine[] {
   const tier = ({ role }: Machine): number => [null, "wlbs", "mscs", "witness"].indexOf(role);
   const load = (machine: Machine): number => {
+    if (machine.keepalived.some(({ isHeld }) => isHeld)) return Number.MAX_SAFE_INTEGER;
     if (machine.standing !== "serving") return -1;
     if (machine.role === "mscs") return groupsOn(fleet, machine).length;
     return Object.keys(machine.defects).length > 0 ? 0 : 1;
@@ -90,7 +75,8 @@ export function planPatch(
   const endAt = request.endAt ?? Math.ceil((startAt + defaultDurationMs(machines.length)) / 60_000) * 60_000;
   const overlapping = others.filter((run) => run.startAt < endAt && startAt < run.endAt);
   const refusals = machines.flatMap((machine): Refusal[] => {
-    const lasting = refuseAgent(request, machine) ?? refuseOverlap(overlapping, machine);
+    const lasting =
+      refuseChanged(request, machine) ?? refuseAgent(request, machine) ?? refuseOverlap(overlapping, machine);
     if (lasting) return [lasting];
     const unsafe = refuseTaking(fleet, machine);
     // The fleet may have recovered by the time a scheduled run starts.
@@ -98,7 +84,12 @@ export function planPatch(
   });
   const invalid = invalidRequest({ ...request, endAt }, machines.length, now);
   return {
-    request: { ...request, targets: machines.map(({ name }) => name), endAt },
+    request: {
+      ...request,
+      targets: machines.map(({ name }) => nodeTarget(name, fleet.clusters)),
+      reviewed: machines.map(({ name, machineId, role, clusters }) => ({ name, machineId, role, clusters })),
+      endAt,
+    },
     work: workText(request),
     machines: plannedMachines(fleet, machines, request),
     refusals: invalid ? [{ rule: "B-patch-request", severity: "error", objects: [], ...invalid }] : refusals,
@@ -200,7 +191,10 @@ function plannedMachines(fleet: PatchFleet, order: Machine[], settings: PatchSet
       .slice(0, index)
       .filter((other) => role === "mscs" && machine.peers.includes(other.name));
     const groups = [...first, machine].flatMap((node) => groupsOn(fleet, node));
-    return { name, role, clusters, effect: effectText(fleet, machine, { groups, settings }) };
+    const keepalived = keepalivedEffect(fleet, machine);
+    const isIdle = role === null || (role === "wlbs" && machine.standing !== "serving");
+    const own = keepalived !== null && isIdle ? null : effectText(fleet, machine, { groups, settings });
+    return { name, role, clusters, effect: [own, keepalived].join(" ").trim() };
   });
 }
 

@@ -1,4 +1,5 @@
 /** The options of a patch run, with their defaults and limits. The console, the command line and the agent load only this file. */
+import { isSameName } from "../fleet/names.ts";
 
 /** `none` only reboots. `manual` is maintenance of one machine: the run waits while the admin does the work. */
 export const updateKinds = ["packages", "script", "none", "manual"] as const;
@@ -18,9 +19,18 @@ export interface PatchSettings {
   reason: string | null;
 }
 
+export interface ReviewedMachine {
+  name: string;
+  machineId: string;
+  role: "wlbs" | "mscs" | "witness" | null;
+  clusters: string[];
+}
+
 export interface PatchRequest extends PatchSettings {
-  /** Clusters, pairs and nodes. Empty means every machine of every cluster and pair. */
+  /** Clusters, pairs and nodes. Empty means every machine of every cluster and pair. `node/NAME` is a node that has a cluster's name. */
   targets: string[];
+  /** Set by the plan. The run is refused if one of these machines has been replaced or reassigned since. */
+  reviewed?: ReviewedMachine[] | undefined;
   /** Epoch milliseconds. Null starts now. */
   startAt: number | null;
   /** No machine is taken after this time. Null chooses a time from the number of machines. */
@@ -36,6 +46,13 @@ export const defaultSettings: PatchSettings = {
   healthTimeoutS: 15 * 60,
   reason: null,
 };
+
+export const nodePrefix = "node/";
+
+/** The target that selects only this node. */
+export function nodeTarget(node: string, clusters: readonly string[]): string {
+  return clusters.some((cluster) => isSameName(cluster, node)) ? nodePrefix + node : node;
+}
 
 export const scriptDirectory = "/etc/bulkhead/patch.d";
 export const scriptNamePattern = /^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/;

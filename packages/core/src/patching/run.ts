@@ -1,6 +1,6 @@
 /** Decisions about a patch run as a whole: when it takes the next machine, and what it reports at the end. */
 import { formatList } from "../fleet/index.ts";
-import { type PatchSettings, patchCommand, zonedTime } from "./request.ts";
+import { nodeTarget, type PatchSettings, patchCommand, zonedTime } from "./request.ts";
 
 export interface RunState {
   settings: PatchSettings;
@@ -25,8 +25,11 @@ export function runVerdict(run: RunState, now: number): RunVerdict {
     : { kind: "go" };
 }
 
-/** Why the run stopped early, and how to continue. Null if it finished. */
-export function runSummary({ settings, endAt, canceledBy, steps }: RunState): string | null {
+/** Why the run stopped early, and how to continue. Null if it finished. `clusters`: all names of clusters and pairs. */
+export function runSummary(
+  { settings, endAt, canceledBy, steps }: RunState,
+  clusters: readonly string[] = [],
+): string | null {
   const open = steps.filter(({ state }) => state !== "done" && state !== "skipped");
   const incomplete = steps
     .filter((step) => step.state === "done" && step.isIncomplete)
@@ -52,7 +55,7 @@ export function runSummary({ settings, endAt, canceledBy, steps }: RunState): st
     const names = steps.filter((step) => step.state === state).map(({ name }) => name);
     return names.length === 0 ? [] : [`${label}: ${formatList(names)}.`];
   };
-  const targets = open.map(({ name }) => name);
+  const targets = open.map(({ name }) => nodeTarget(name, clusters));
   return [
     halted ? `Halted at ${halted.name}. ${halted.message}` : stopped,
     ...list("Done", "done"),

@@ -1,8 +1,10 @@
 /** One evaluation of a machine in a patch run: its inputs, and the questions and answers that all phases share. */
+
 import { isServed, serviceSentence } from "../services/index.ts";
 import { type Fault, faultsOf } from "./faults.ts";
 import { canDrain, type Machine, type PatchFleet, pairsOf, returnCommand } from "./fleet.ts";
-import { voteHazard } from "./obstacles.ts";
+import { keepalivedObstacle } from "./keepalived.ts";
+import { refuseTaking, voteHazard } from "./obstacles.ts";
 import type { Action, Decision, Phase, Progress, Watch } from "./progress.ts";
 import type { PatchSettings } from "./request.ts";
 
@@ -31,6 +33,7 @@ export const reconnectMs = 60_000;
 /** A fault that harms no client must last this long to halt the run. An agent restart takes less. */
 export const graceMs = 30_000;
 const retryMs = 5_000;
+const stoppingActions: readonly Action[] = ["wlbs.drainstop", "wlbs.suspend", "mscs.pause"];
 
 export class Turn {
   readonly input: TurnInput;
@@ -62,7 +65,17 @@ export class Turn {
     const reply = watch.reply?.action === action ? watch.reply : null;
     if (reply?.outcome === "accepted") return null;
     if (!machine.isReporting) return blocked(`${machine.name} is not reporting.`);
+    const unsafe = stoppingActions.includes(action) ? this.#refuseStopping() : null;
+    if (unsafe !== null) return blocked(unsafe);
     return reply && now - reply.at < retryMs ? blocked(reply.message) : { kind: "send", action };
+  }
+
+  /** The safety check again, because a retry, a restart or a restore can come long after the first one. */
+  #refuseStopping(): string | null {
+    const { fleet, machine } = this.input;
+    const taken = new Map([...fleet.taken].filter(([name]) => name !== machine.name));
+    const refusal = machine.standing === "serving" ? refuseTaking({ ...fleet, taken }, machine) : null;
+    return refusal && `${refusal.message}. ${refusal.reason}`;
   }
 
   /** The node's reason, if it has refused the last action for good. */
@@ -99,7 +112,8 @@ export class Turn {
   hazard({ known }: Progress): string | null {
     const { fleet, machine } = this.input;
     const votes = pairsOf(fleet, machine).flatMap((pair) => voteHazard(pair, machine.name) ?? []);
-    return this.newFaults(known)[0]?.text ?? votes[0] ?? null;
+    const last = keepalivedObstacle(fleet, machine);
+    return this.newFaults(known)[0]?.text ?? votes[0] ?? (last && `${last.message}. ${last.reason}`);
   }
 
   enter(progress: Progress, phase: Phase, change: Partial<Progress> = {}): Decision {

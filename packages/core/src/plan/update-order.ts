@@ -17,6 +17,8 @@ export interface UpdateContext {
   serves(node: string): boolean;
   /** Another job is working on the node or on its cluster. */
   isLocked?(node: string): boolean;
+  /** Why the safety check refuses a restart of its agent. */
+  obstacle?(node: string): string | null;
 }
 
 export interface NextUpdates {
@@ -52,6 +54,11 @@ export function nextUpdates(updates: readonly AgentUpdate[], context: UpdateCont
       continue;
     }
     if (begin.length >= size || clusters.some((name) => busy.has(name))) continue;
+    const why = context.obstacle?.(node);
+    if (why) {
+      held.push({ node, why });
+      continue;
+    }
     for (const name of clusters) busy.add(name);
     begin.push(node);
   }

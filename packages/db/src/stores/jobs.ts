@@ -96,6 +96,12 @@ export function jobStore(client: Client, mayChange: () => Promise<void> = async 
         order by "startedAt" desc, "id" desc limit ${limit}`;
       return (await byIds(ids)).toReversed();
     },
+    /** Changes when a dump is loaded, but not with a restart or a failover to a streaming replica. */
+    async storageId(): Promise<string> {
+      const [row] = await client.$queryRaw<{ id: string }[]>`
+        select oid || '/' || '"Setting"'::regclass::oid as id from pg_database where datname = current_database()`;
+      return row?.id ?? "";
+    },
     /** Empty if the step has no output. */
     async output({ jobId, position }: StepKey): Promise<string> {
       return (

@@ -31,11 +31,11 @@ export async function followRun(session: Session, started: JobView): Promise<voi
       : "";
     if (note && note !== printed.get("") && !session.json()) writeLine(note);
     printed.set("", note);
-    if (job.state !== "running" || job.patch?.isWaitingForAdmin) break;
+    if (job.state !== "running" || job.isHeld || job.patch?.isWaitingForAdmin) break;
   }
   const output = session.json() ? [] : await failedOutput(api, job);
   print(session.json(), job, () => ["", ...output, resultText(job)].join("\n"));
-  if (job.state === "failed" || job.state === "canceled") process.exitCode = 1;
+  if (job.state === "failed" || job.state === "canceled" || job.isHeld) process.exitCode = 1;
 }
 
 /** The job survives a restart of the controller, so the command does too. */
@@ -71,8 +71,8 @@ async function failedOutput(api: Api, { id, steps }: JobView): Promise<string[]>
   ];
 }
 
-function resultText({ state, message, steps, kind, subject }: JobView): string {
-  if (state === "running")
+function resultText({ state, message, steps, kind, subject, isHeld }: JobView): string {
+  if (state === "running" && !isHeld)
     return `${subject} is ready for your work. When you are done, run: bulkhead maintain ${subject} --done`;
   const done = steps.filter((step) => step.state === "done").length;
   return (

@@ -99,7 +99,7 @@ async function setUp() {
     const base = { feed, clock, log: silentLogger };
     runner = new JobRunner({ ...base, db });
     const options = { ...base, runner, fleetCache, live, hub, signingKey, readRelease: () => served };
-    const updates = new AgentUpdates(options, null);
+    const updates = new AgentUpdates({ ...options, safety: { refusal: () => null } }, null);
     runner.register(updates);
     runner.register(deployments);
     await runner.resume();

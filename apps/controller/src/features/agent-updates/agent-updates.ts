@@ -2,6 +2,7 @@
  * Updates agents to the release that this controller serves, in waves that core chooses. The job stops at the first failure. A node
  * that is offline keeps the job running, and is updated when it connects.
  */
+
 import type { Actor, AgentUpdateStatus } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
 import { formatList } from "@bulkhead/core/fleet";
@@ -15,14 +16,17 @@ import {
   type Conclusion,
   type FinalState,
   hasFailed,
+  heldText,
   isUnfinished,
   type Job,
   type JobKind,
   jobLabel,
+  type LockHolder,
   type StepStatus,
   type StepWork,
 } from "../jobs/job-kind.ts";
 import type { JobRunner } from "../jobs/job-runner.ts";
+import type { SafetyCheck } from "../nodes/safety-check.ts";
 import { updateJob, updateStep } from "./update-job.ts";
 import { inventoryOf, isHealthy, type NodeUpdateOptions, updateNode } from "./update-node.ts";
 
@@ -32,6 +36,7 @@ const heldAfterMs = 30_000;
 export interface AgentUpdatesOptions extends NodeUpdateOptions {
   runner: JobRunner;
   feed: ChangeFeed;
+  safety: Pick<SafetyCheck, "refusal">;
   /** The release served at `/agent/agent.tgz`, or null if the agent has not been built. */
   readRelease(): AgentRelease | null;
 }
@@ -80,7 +85,7 @@ export class AgentUpdates implements JobKind {
       const event = eventBy(actor, { at, action: "nodes.update", object, outcome: "done", detail });
       const updating = this.changing;
       const steps = nodes.filter((node) => !updating.has(node)).map((node) => updateStep(node, fleetCache));
-      const job = runner.running(this.name).find(({ row }) => this.#isActive(row));
+      const job = runner.running(this.name).find(({ row, isHeld }) => !isHeld && this.#isActive(row));
       const queued = new Set(job?.row.steps.filter(isUnfinished).map(({ name }) => name));
       this.#held.clear();
       const added = steps.filter(({ name }) => !queued.has(name));
@@ -91,12 +96,14 @@ export class AgentUpdates implements JobKind {
 
   /** Null if the node runs this controller's release, or if its release is unknown. */
   view({ name, lastSeenAt }: NodeRow): AgentUpdateStatus | null {
-    const { hub } = this.#options;
+    const { hub, runner } = this.#options;
     const target = this.#releaseName;
     const step = this.#steps.get(name);
-    if (step?.state === "running") return { state: "updating", text: `Updating to ${target}.` };
+    const isHeld = step && isUnfinished(step) && runner.get(step.jobId)?.isHeld;
+    if (step?.state === "running" && !isHeld) return { state: "updating", text: `Updating to ${target}.` };
     const inventory = inventoryOf(this.#options, name);
     if (!inventory || !target || inventory.release === target) return null;
+    if (isHeld) return { state: "outdated", text: heldText(step.jobId) };
     const latest = this.#latest?.subject === target ? this.#latest : null;
     if (latest && step?.state === "failed") return { state: "failed", text: step.message ?? "" };
     // A machine that is still enrolling has sent its inventory, but its agent has not run yet.
@@ -118,8 +125,12 @@ export class AgentUpdates implements JobKind {
   async run(job: Job): Promise<void> {
     const { row } = job;
     this.#track(row);
-    const work: StepWork = (step, { isResumed }) =>
-      updateNode(this.#options, { job, step, release: isResumed ? null : this.#release });
+    const work: StepWork = async (step, { isResumed }) => {
+      // The step may have waited for its lock since its wave was chosen.
+      const obstacle = isResumed ? null : this.#obstacle(step.name);
+      if (obstacle !== null) return { state: "pending", message: `The update is postponed: ${obstacle}.` };
+      return await updateNode(this.#options, { job, step, release: isResumed ? null : this.#release });
+    };
     const inState = (state: JobStepRow["state"]) => row.steps.filter((step) => step.state === state);
     const isOver = () => !this.#isActive(row) || inState("pending").length === 0;
     await job.runSteps(inState("running"), work);
@@ -159,6 +170,8 @@ export class AgentUpdates implements JobKind {
   }
 
   async conclude({ row }: Job, state: FinalState): Promise<Conclusion> {
+    // A job that is canceled while held has never run, so only its stored copy is tracked.
+    if (this.#latest?.id === row.id) this.#track(row);
     if (state === "done") return { message: null };
     const sentence = (start: string, stepState: JobStepRow["state"]) => {
       const nodes = row.steps.filter((step) => step.state === stepState).map(({ name }) => name);
@@ -188,7 +201,7 @@ export class AgentUpdates implements JobKind {
   }
 
   #runningSteps(): JobStepRow[] {
-    const jobs = this.#options.runner.running(this.name);
+    const jobs = this.#options.runner.running(this.name).filter(({ isHeld }) => !isHeld);
     return jobs.flatMap(({ row }) => row.steps.filter(({ state }) => state === "running"));
   }
 
@@ -218,6 +231,7 @@ export class AgentUpdates implements JobKind {
       isOnline: (node) => hub.isOnline(node),
       serves: (node) => isHealthy(this.#options, node) && !isStopped(node),
       isLocked: (node) => this.#lockHolder(node) !== null,
+      obstacle: (node) => this.#obstacle(node),
     });
     const since = (node: string) => this.#held.get(node)?.since ?? clock.monotonicMs();
     this.#held = new Map(held.map(({ node, why }) => [node, { why, since: since(node) }]));
@@ -229,7 +243,7 @@ export class AgentUpdates implements JobKind {
     if (!hub.isOnline(node)) return { state: "away", text: "The node will be updated when it connects." };
     const holder = this.#lockHolder(node);
     // Waiting for the cluster's other agents is the normal course of an update.
-    if (holder && holder.kind !== this.name)
+    if (holder && (holder.kind !== this.name || holder.isHeld))
       return { state: "waiting", text: `Queued behind ${jobLabel(holder)}.`, queuedBehind: holder.id };
     const held = this.#held.get(node);
     return held && clock.monotonicMs() - held.since >= heldAfterMs
@@ -237,7 +251,11 @@ export class AgentUpdates implements JobKind {
       : { state: "waiting", text: "Waiting for its turn." };
   }
 
-  #lockHolder(node: string): JobRow | null {
+  #obstacle(node: string): string | null {
+    return this.#options.safety.refusal(node, "agent")?.message ?? null;
+  }
+
+  #lockHolder(node: string): LockHolder | null {
     return this.#options.runner.lockHolder(updateStep(node, this.#options.fleetCache));
   }
 }

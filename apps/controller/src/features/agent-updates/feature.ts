@@ -13,11 +13,18 @@ export interface AgentUpdatesFeature extends Feature {
 
 export async function startAgentUpdates(
   base: Base,
-  { nodes: { hub }, jobs: { runner } }: { nodes: NodesFeature; jobs: JobsFeature },
+  { nodes: { hub, safety }, jobs: { runner } }: { nodes: NodesFeature; jobs: JobsFeature },
 ): Promise<AgentUpdatesFeature> {
   const { db, fleetCache, secrets } = base;
   await importLegacyUpdate(db, fleetCache);
-  const options = { ...base, hub, runner, signingKey: secrets.signingKey, readRelease: servedRelease };
+  const options = {
+    ...base,
+    hub,
+    safety,
+    runner,
+    signingKey: secrets.signingKey,
+    readRelease: servedRelease,
+  };
   const updates = new AgentUpdates(options, (await db.jobs.latest("agent-update")).at(-1) ?? null);
   runner.register(updates);
   const services = { agentUpdates: agentUpdatesService(fleetCache, updates) };

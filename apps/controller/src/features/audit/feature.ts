@@ -13,6 +13,7 @@ import { auditService } from "./service.ts";
 
 export interface AuditFeature extends Feature {
   forwarder: Forwarder;
+  logGuard: Pick<LogGuard, "lostEvent">;
 }
 
 export async function startAudit(
@@ -32,6 +33,7 @@ export async function startAudit(
   const services = { audit: auditService({ ...base, forwarder, logGuard }) };
   return {
     forwarder,
+    logGuard,
     services: () => services,
     routes: (app) =>
       registerAuditExport(app, {

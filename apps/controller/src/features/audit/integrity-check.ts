@@ -56,6 +56,12 @@ export class LogGuard {
     return [createProblem("audit-log-altered", { kind: "audit", name: "audit" }, details)];
   }
 
+  /** The hash of the last event that this controller has seen, if the database no longer has it. */
+  async lostEvent(): Promise<string | null> {
+    const known = await readCheckpointState(this.#options.file, this.#key);
+    return known && typeof known !== "string" && (await this.#checkEnd(known)) ? known.seen.hash : null;
+  }
+
   /** Call it every second. */
   check(): void {
     if (this.#options.clock.monotonicMs() >= this.#nextMs) void this.look();

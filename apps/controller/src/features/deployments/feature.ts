@@ -1,4 +1,5 @@
 /** Plans, and their rollout to the nodes. */
+
 import { fleetJsonSchema } from "@bulkhead/spec";
 import type { Base, Feature } from "../../base/feature.ts";
 import type { ControllersFeature } from "../controllers/feature.ts";
@@ -8,6 +9,7 @@ import type { SecretsFeature } from "../secrets/feature.ts";
 import type { ServicesFeature } from "../services/feature.ts";
 import type { Applier } from "./apply.ts";
 import { Reissuer } from "./reissue.ts";
+import { isWithheld } from "./restored-bundles.ts";
 import { startRollback } from "./rollback.ts";
 import { Rollouts } from "./rollout.ts";
 import { importLegacyRollouts } from "./rollout-job.ts";
@@ -46,6 +48,7 @@ export async function startDeployments(
   const { signingKey } = base.secrets;
   const applier: Applier = { ...fleet, rollouts, clusterSecrets, namedSecrets, signingKey, bundleMutex };
   const reissuer = new Reissuer({ ...base, applier, runner });
+  bundles.isWithheld = (bundle) => isWithheld(fleet, runner, bundle);
   hub.onBundleResult.add((result) => rollouts.onBundleResult(result));
   hub.onStatus.add((node) => rollouts.onStatus(node));
   hub.onOutdatedBundle.add((node) => reissuer.reissue(node));

@@ -4,7 +4,7 @@ import type { DeploymentOutcome } from "@bulkhead/core/deployments";
 import { compareNames, formatList, sentence } from "@bulkhead/core/fleet";
 import { shortHash } from "@bulkhead/core/format";
 import type { DeploymentNodeState, DeploymentRow, JobRow, JobStepRow } from "@bulkhead/db";
-import { hasFailed, isUnfinished, type Job, jobLabel } from "../jobs/job-kind.ts";
+import { hasFailed, heldText, isUnfinished, type Job, jobLabel } from "../jobs/job-kind.ts";
 import { inputOf, laneDataOf } from "./rollout-job.ts";
 
 type Nodes = DeploymentRow["nodes"];
@@ -56,6 +56,7 @@ type Queue = NonNullable<DeploymentView["queue"]>;
 
 /** Null if no lane is waiting for another job. */
 export function queueOf(job: Job | null): Queue | null {
+  if (job?.isHeld) return { text: heldText(job.row.id), isQueued: true };
   const open = job?.row.steps.filter(isUnfinished) ?? [];
   const queued = open.flatMap((step) => {
     const blocker = job?.blocker(step);

@@ -2,8 +2,9 @@
  * One job at a time for each cluster, pair and node, in request order. Jobs on different clusters run concurrently. The locks are
  * kept in memory, and are requested again from the stored steps when jobs resume.
  */
-import type { JobRow } from "@bulkhead/db";
+
 import type { ChangeFeed } from "../../base/change-feed.ts";
+import type { LockHolder } from "./job-kind.ts";
 
 export interface LockTarget {
   clusters: readonly string[];
@@ -13,14 +14,14 @@ export interface LockTarget {
 
 export interface LockRequest {
   /** The earlier job that has to finish first, or null once the lock is granted. A job never blocks itself. */
-  blocker(): JobRow | null;
+  blocker(): LockHolder | null;
   /** Also withdraws a request that was not granted. */
   release(): void;
 }
 
 export class ClusterLocks {
   readonly #feed: Pick<ChangeFeed, "notify">;
-  readonly #queues = new Map<string, { job: JobRow }[]>();
+  readonly #queues = new Map<string, { job: LockHolder }[]>();
 
   /** The feed is poked whenever a lock is released. */
   constructor(feed: Pick<ChangeFeed, "notify">) {
@@ -28,7 +29,7 @@ export class ClusterLocks {
   }
 
   /** Joins all queues at once. A request therefore waits only for earlier ones, which rules out deadlocks. */
-  request(job: JobRow, target: LockTarget): LockRequest {
+  request(job: LockHolder, target: LockTarget): LockRequest {
     const keys = keysOf(target);
     const entry = { job };
     for (const key of keys) this.#queues.set(key, [...this.#queue(key), entry]);
@@ -46,15 +47,15 @@ export class ClusterLocks {
   }
 
   /** Null if no job holds or waits for any of these locks. */
-  holder(target: LockTarget): JobRow | null {
+  holder(target: LockTarget): LockHolder | null {
     return this.#heads(keysOf(target))[0] ?? null;
   }
 
-  #heads(keys: readonly string[]): JobRow[] {
+  #heads(keys: readonly string[]): LockHolder[] {
     return keys.flatMap((key) => this.#queue(key)[0]?.job ?? []);
   }
 
-  #queue(key: string): { job: JobRow }[] {
+  #queue(key: string): { job: LockHolder }[] {
     return this.#queues.get(key) ?? [];
   }
 }

@@ -1,14 +1,42 @@
 /** Long-running work that survives a restart or takeover. Other features register their kinds of job with the runner. */
+import { hostname } from "node:os";
+import { createProblem, type Problem } from "@bulkhead/core/problems";
 import type { Base, Feature } from "../../base/feature.ts";
+import { heldFix } from "./job-kind.ts";
 import { JobRunner } from "./job-runner.ts";
+import { detectRestore } from "./restores.ts";
 import { jobsService } from "./service.ts";
 
 export interface JobsFeature extends Feature {
   runner: JobRunner;
+  /** Call it once, after all features have started. See `detectRestore` for `lostEvent`. */
+  resume(lostEvent: string | null): Promise<void>;
 }
 
 export function startJobs(base: Base): JobsFeature {
   const runner = new JobRunner(base);
   const services = { jobs: jobsService(base, runner) };
-  return { runner, services: () => services, stop: () => runner.stop() };
+  return {
+    runner,
+    services: () => services,
+    resume: async (lostEvent) =>
+      runner.resume(await detectRestore(base.db, { lostEvent, now: base.clock.nowMs() })),
+    problems: () => heldProblems(runner),
+    stop: () => runner.stop(),
+  };
+}
+
+function heldProblems(runner: JobRunner): Problem[] {
+  return runner.held().map(({ row: { id, title, by } }) =>
+    createProblem(
+      "job-held",
+      { kind: "controller", name: hostname() },
+      {
+        key: `job ${id}`,
+        message: `The job "${title}" by ${by} is held, because it was restored from a backup.`,
+        fix: heldFix(id),
+        since: runner.restoredAt,
+      },
+    ),
+  );
 }

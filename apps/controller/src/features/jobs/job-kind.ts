@@ -32,6 +32,8 @@ export interface JobKind {
   status(job: Job, step: JobStepRow): StepStatus | null;
   /** What the job's view shows besides its steps, also after it has finished. */
   details?(row: JobRow): Pick<JobView, "patch">;
+  /** What the admin should check about an unfinished step, after canceling its held job. */
+  leftBehind?(step: JobStepRow): string | null;
   /** Why the job cannot be canceled safely now. */
   cancelRefusal?(job: Job): Pick<Refusal, "reason" | "cure"> | null;
   /** The audit event for the step's new state. Both are written in one transaction. */
@@ -42,6 +44,8 @@ export interface JobKind {
 export interface Job {
   /** Always equal to what is stored. */
   readonly row: JobRow;
+  /** It came from a backup, and no admin has resumed it. Canceling it then calls `conclude` without `run`. */
+  readonly isHeld: boolean;
   /**
    * Runs the unfinished ones among these steps concurrently. Each waits for its lock, is stored as running, does `work`, stores the result
    * and releases the lock.
@@ -53,7 +57,13 @@ export interface Job {
   /** Resolves to false, without adding anything, if the job has finished or is being canceled. */
   addSteps(steps: readonly NewStep[], event: AuditEvent): Promise<boolean>;
   /** The job that this step is queued behind, if any. */
-  blocker(step: JobStepRow): JobRow | null;
+  blocker(step: JobStepRow): LockHolder | null;
+}
+
+/** A job, or a command that needs a cluster to itself. */
+export interface LockHolder extends Pick<JobRow, "id" | "by" | "parentId"> {
+  kind: string;
+  isHeld?: boolean;
 }
 
 export type StepWork = (step: JobStepRow, attempt: Attempt) => Promise<StepResult>;
@@ -119,8 +129,17 @@ export const isUnfinished = ({ state }: JobStepRow): boolean => state === "pendi
 export const hasFailed = ({ state }: JobStepRow): boolean => state === "failed" || state === "refused";
 
 /** For example "deployment 5e2b004b by Ada". */
-export function jobLabel({ kind, id, by }: JobRow): string {
-  return `${kind.replace("-", " ")} ${id.slice(0, 8)} by ${by}`;
+export function jobLabel({ kind, id, by, isHeld }: LockHolder): string {
+  const held = isHeld ? ", which is held after a restore (see bulkhead jobs)" : "";
+  return `${kind.replace("-", " ")} ${id.slice(0, 8)} by ${by}${held}`;
+}
+
+export function heldFix(id: string): string {
+  return `If it is still wanted, run bulkhead jobs resume ${id.slice(0, 8)}. Otherwise run bulkhead jobs cancel ${id.slice(0, 8)}.`;
+}
+
+export function heldText(id: string): string {
+  return `The job is held, because it was restored from a backup. ${heldFix(id)}`;
 }
 
 /** Describes the job in an audit event. With `cluster`, a role that is limited to it can read the event. */

@@ -115,6 +115,16 @@ async function finishAfter(replace: (rotation: JobView) => Promise<void>): Promi
   expect(active.log()).not.toContain("job interrupted");
 }
 
+async function resumeHeldJobs(): Promise<void> {
+  const { data: jobs } = await rig.query<JobView[]>("jobs.list", { state: "running" });
+  expect(jobs.map(({ isHeld }) => isHeld)).toEqual([true, true, true]);
+  expect((await story.snapshot()).problems.filter(({ code }) => code === "job-held")).toHaveLength(3);
+  for (const { id } of jobs) {
+    expect((await rig.mutate("jobs.resume", { id })).status).toBe(200);
+    expect((await rig.mutate("jobs.resume", { id })).refusals).toMatchObject([{ rule: "B-job-resume" }]);
+  }
+}
+
 it("a standby finishes the jobs of a killed controller, although the job tables contain no keys", async () => {
   const dataDir = join(root, "standby");
   await cp(join(rig.dataDir, "secrets"), join(dataDir, "secrets"), { recursive: true });
@@ -129,30 +139,38 @@ it("a standby finishes the jobs of a killed controller, although the job tables 
   });
 });
 
-it("an upgraded controller finishes the work that version 0.2 stored in a table, a file and a setting", async () => {
-  await finishAfter(async ({ by, startedAt }) => {
-    const admin = await database.connect();
-    const step = await eventually(async () => {
-      const { rows } = await admin.query(
-        `select "data" from "JobStep" where "state" = 'running' and "data"->>'phase' = 'sign'`,
-      );
-      expect(rows[0].data.generations).not.toBeNull();
-      return rows[0].data as { generations: object };
-    });
-    await kill();
-    const nodes = spareNodes.map((node, index) => {
-      return { node, state: index === 0 ? "updating" : "open", at: startedAt, why: null };
-    });
-    await admin.query(`
+/** Kills the controller. Returns the path of the file with the keys. */
+async function storeAsVersion02({ by, startedAt }: JobView): Promise<string> {
+  const admin = await database.connect();
+  const step = await eventually(async () => {
+    const { rows } = await admin.query(
+      `select "data" from "JobStep" where "state" = 'running' and "data"->>'phase' = 'sign'`,
+    );
+    expect(rows[0].data.generations).not.toBeNull();
+    return rows[0].data as { generations: object };
+  });
+  await kill();
+  const nodes = spareNodes.map((node, index) => {
+    return { node, state: index === 0 ? "updating" : "open", at: startedAt, why: null };
+  });
+  await admin.query(`
       drop table "JobOutput", "JobStep", "Job";
       alter table "Deployment" add column "halts" jsonb not null default '[]';
       delete from _prisma_migrations where migration_name like '%_jobs' or migration_name like '%_job_output';
-      insert into "Setting" values ('agent-update', '${JSON.stringify({ release: newRelease(), nodes })}')`);
-    const file = join(rig.dataDir, "secrets/cluster-secrets.json");
-    const secrets = JSON.parse(await readFile(file, "utf8"));
-    const keyId = secrets.heartbeatKeys.web[0].id;
-    const web = { keyId, step: "sign", startedAt, stepSince: startedAt, by, generations: step.generations };
-    await writeFile(file, JSON.stringify({ ...secrets, revision: secrets.revision + 1, rotations: { web } }));
+      delete from "Setting" where "key" = 'last-restore';
+      insert into "Setting" values ('agent-update', '${JSON.stringify({ release: newRelease(), nodes })}')
+        on conflict ("key") do update set "value" = excluded."value"`);
+  const file = join(rig.dataDir, "secrets/cluster-secrets.json");
+  const secrets = JSON.parse(await readFile(file, "utf8"));
+  const keyId = secrets.heartbeatKeys.web[0].id;
+  const web = { keyId, step: "sign", startedAt, stepSince: startedAt, by, generations: step.generations };
+  await writeFile(file, JSON.stringify({ ...secrets, revision: secrets.revision + 1, rotations: { web } }));
+  return file;
+}
+
+it("an upgraded controller finishes the work that version 0.2 stored in a table, a file and a setting", async () => {
+  await finishAfter(async (rotation) => {
+    const file = await storeAsVersion02(rotation);
     await switchTo(await start(rig.dataDir), rig.dataDir);
     expect(await readFile(file, "utf8")).not.toContain("rotations");
     expect(await database.db.settings.get("agent-update")).toBe("null");
@@ -166,19 +184,20 @@ it("a killed controller finishes its jobs when it restarts", async () => {
   });
 });
 
-it("a restored backup finishes the jobs that were running", async () => {
+it("a restored backup of version 0.2 holds its jobs until an admin resumes them", async () => {
   const optionsFor = (dataDir: string) => {
     const settings = { dataDir, databaseUrl: database.url, isDurable: false, publicUrl: null };
     return { ...settings, nowMs: Date.now, log: silentLogger, onDatabaseLost: () => {} };
   };
-  await finishAfter(async () => {
+  await finishAfter(async (rotation) => {
+    await storeAsVersion02(rotation);
     const file = { descriptor: openSync(join(root, "backup"), "w+"), passphrase: "correct horse battery" };
     await backUp(optionsFor(rig.dataDir), file);
-    await kill();
     await freshDatabase();
     const dataDir = join(root, "restored");
     await restore(optionsFor(dataDir), file);
     closeSync(file.descriptor);
     await switchTo(await start(dataDir), dataDir);
+    await resumeHeldJobs();
   });
 });

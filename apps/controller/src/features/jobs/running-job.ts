@@ -14,6 +14,7 @@ import {
   type Job,
   JobCanceled,
   type JobKind,
+  type LockHolder,
   type NewStep,
   newSteps,
   type StepWork,
@@ -40,6 +41,7 @@ export class RunningJob implements Job {
   /** An unexpected error interrupted the job, and it is waiting to retry. */
   isRetrying = false;
   readonly #services: JobServices;
+  readonly #holder: Required<LockHolder>;
   readonly #locks = new Map<JobStepRow, LockRequest>();
   readonly #cancel = new AbortController();
   /** Orders canceling, adding steps, starting a step and finishing. */
@@ -48,8 +50,17 @@ export class RunningJob implements Job {
   constructor(row: JobRow, kind: JobKind, services: JobServices) {
     this.row = row;
     this.kind = kind;
+    this.#holder = { id: row.id, kind: row.kind, by: row.by, parentId: row.parentId, isHeld: false };
     this.#services = services;
     if (row.canceledBy !== null) this.#cancel.abort(new JobCanceled());
+  }
+
+  get isHeld(): boolean {
+    return this.#holder.isHeld;
+  }
+
+  set isHeld(isHeld: boolean) {
+    this.#holder.isHeld = isHeld;
   }
 
   /** Requests the locks that steps in this state hold or wait for. */
@@ -64,7 +75,9 @@ export class RunningJob implements Job {
     for (let failures = 0; this.row.state === "running" && !stop.aborted; ) {
       try {
         const stepCount = this.row.steps.length;
-        await this.kind.run(this, { isResumed: isResumed || failures > 0 }).catch(ignoreCancel);
+        if (this.isHeld) await this.until(() => !this.isHeld).catch(ignoreCancel);
+        if (this.isHeld) await this.#abandon();
+        else await this.kind.run(this, { isResumed: isResumed || failures > 0 }).catch(ignoreCancel);
         await this.#mutex.run(async () => {
           // Steps that were added in the meantime need another run.
           if (this.row.steps.length === stepCount) await this.#finish();
@@ -143,7 +156,7 @@ export class RunningJob implements Job {
     });
   }
 
-  blocker(step: JobStepRow): JobRow | null {
+  blocker(step: JobStepRow): LockHolder | null {
     return this.#locks.get(step)?.blocker() ?? null;
   }
 
@@ -156,6 +169,15 @@ export class RunningJob implements Job {
       this.#cancel.abort(new JobCanceled());
       return null;
     });
+  }
+
+  /** Ends the steps of a held job without sending anything, because their stored progress may be far behind the machines. */
+  async #abandon(): Promise<void> {
+    for (const step of this.row.steps.filter(isUnfinished)) {
+      const message = this.kind.leftBehind?.(step) ?? null;
+      if (step.state === "running" || message !== null)
+        await this.updateStep(step, { state: "canceled", message });
+    }
   }
 
   async #runStep(step: JobStepRow, work: StepWork): Promise<void> {
@@ -196,7 +218,7 @@ export class RunningJob implements Job {
 
   #requestLock(step: JobStepRow): void {
     if (this.kind.locking !== "never" && !this.#locks.has(step))
-      this.#locks.set(step, this.#services.locks.request(this.row, step));
+      this.#locks.set(step, this.#services.locks.request(this.#holder, step));
   }
 
   #releaseLock(step: JobStepRow): void {

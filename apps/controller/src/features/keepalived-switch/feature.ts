@@ -1,7 +1,7 @@
 /** The switch between keepalived and a front cluster. */
 import type { Actor, SwitchContext, SwitchResult } from "@bulkhead/api";
 import { requestedSuffix } from "@bulkhead/core/audit";
-import type { Refusal } from "@bulkhead/core/fleet";
+import { formatList, isSameJson, type Refusal } from "@bulkhead/core/fleet";
 import {
   planSwitch,
   type SwitchPlan,
@@ -21,7 +21,7 @@ import { SwitchRun } from "./switch-run.ts";
 
 export function startKeepalivedSwitch(
   base: Base,
-  { nodes: { hub }, jobs }: { nodes: NodesFeature; jobs: JobsFeature },
+  { nodes: { hub, safety }, jobs }: { nodes: NodesFeature; jobs: JobsFeature },
 ): Feature {
   const { db, clock, fleetCache, backlog } = base;
   const stop = new AbortController();
@@ -30,7 +30,12 @@ export function startKeepalivedSwitch(
   async function plan(policy: WlbsPolicy, request: SwitchRequest): Promise<SwitchPlan> {
     const made = planSwitch(await inspectMachines({ ...base, hub }, policy, request.to), request);
     const job = jobs.runner.lockHolder({ clusters: [policy.cluster], nodes: made.nodes });
-    return job ? { ...made, refusals: [busy(policy.cluster, jobLabel(job))] } : made;
+    if (job) return { ...made, refusals: [busy(policy.cluster, jobLabel(job))] };
+    const unsafe = made.nodes.flatMap((node) => safety.refusal(node, "switch") ?? []);
+    return {
+      ...made,
+      refusals: [...made.refusals, ...unsafe.map((each) => ({ ...each, rule: "B-switch" }))],
+    };
   }
 
   async function run(actor: Actor, policy: WlbsPolicy, request: Parameters<SwitchContext["run"]>[2]) {
@@ -48,13 +53,15 @@ export function startKeepalivedSwitch(
     try {
       const made = await plan(policy, request);
       if (made.refusals.length > 0) return await refuse(made.refusals);
+      if (request.nodes && !isSameJson(request.nodes.toSorted(), made.nodes.toSorted()))
+        return await refuse([changed(made)]);
       const detail = { nodes: made.nodes, force: request.force, message: made.steps.join(" ") };
-      await db.audit.append(event({ action: action + requestedSuffix, outcome: "done", detail }));
-      const result: SwitchResult = await new SwitchRun(
-        { ...base, hub, stop: stop.signal },
-        policy,
-        made,
-      ).run();
+      const command = { kind: "keepalived-switch", by: actor.name };
+      const target = { clusters: [cluster], nodes: made.nodes };
+      const result: SwitchResult = await jobs.runner.withLock(command, target, async () => {
+        await db.audit.append(event({ action: action + requestedSuffix, outcome: "done", detail }));
+        return await new SwitchRun({ ...base, hub, stop: stop.signal }, policy, made).run();
+      });
       const ended = event({
         action,
         outcome: result.state === "switched" ? "done" : "failed",
@@ -85,6 +92,14 @@ function busy(cluster: string, work: string): Refusal {
     message: `${cluster} is busy with ${work}`,
     reason: "Both would start and stop the same hosts.",
     cure: "Wait until it has finished.",
+  });
+}
+
+function changed({ cluster, nodes }: SwitchPlan): Refusal {
+  return switchRefusal(cluster, {
+    message: "The machines of the switch have changed since its steps were shown",
+    reason: `It would now involve ${formatList(nodes)}.`,
+    cure: "Review its steps again.",
   });
 }
 

@@ -12,6 +12,7 @@ import {
   type Conclusion,
   type FinalState,
   hasFailed,
+  heldFix,
   isUnfinished,
   type Job,
   type JobKind,
@@ -106,10 +107,16 @@ export class KeyRotations implements JobKind {
     };
   }
 
-  async conclude({ row }: Job, state: FinalState): Promise<Conclusion> {
+  async conclude({ row, isHeld }: Job, state: FinalState): Promise<Conclusion> {
     const { fleetCache, clock, clusterSecrets, bundleMutex } = this.#options.applier;
     const { subject: cluster } = row;
     const keyId = keyIdOf(row);
+    if (isHeld) this.#latest.set(cluster, row);
+    // Hosts may have begun to sign with the new key after the backup.
+    if (state === "canceled" && isHeld)
+      return {
+        message: `Canceled by ${row.canceledBy}. No key was discarded. To finish the rotation, run bulkhead wlbs rotate-key ${cluster}.`,
+      };
     if (state === "failed") return { message: row.steps.find(hasFailed)?.message ?? null };
     if (state === "canceled") {
       await bundleMutex.run(async () => {
@@ -135,6 +142,13 @@ export class KeyRotations implements JobKind {
   #refusal(cluster: string): Refusal | null {
     const latest = this.#latest.get(cluster);
     if (latest?.state === "running" && latest.canceledBy !== null) return stillCanceling(cluster);
+    if (latest && this.#options.runner.get(latest.id)?.isHeld)
+      return {
+        ...stillCanceling(cluster),
+        message: `An earlier key rotation of ${cluster} is held`,
+        reason: "It was restored from a backup.",
+        cure: heldFix(latest.id),
+      };
     if (this.#currentStep(cluster)) return null;
     const holder = this.#options.runner.lockHolder({ clusters: [cluster], nodes: [] });
     return rotationRefusal(cluster, hostsOf(this.#options, cluster), holder && jobLabel(holder));

@@ -90,7 +90,10 @@ export async function importRotations(
   await clusterSecrets.removeLegacyRotations();
   for (const { cluster } of wlbsClusters(fleetCache.applied?.plan)) {
     const keyIds = clusterSecrets.heartbeatKeyIds(cluster);
-    if (keyIds.length > 1 && latest.get(cluster)?.state !== "running")
+    const job = latest.get(cluster);
+    // A rotation that was canceled after a restore keeps both keys.
+    const isCanceled = job?.state === "canceled" && keyIdOf(job) === Math.max(...keyIds);
+    if (keyIds.length > 1 && job?.state !== "running" && !isCanceled)
       await store(jobForKeys(cluster, keyIds, { by: "controller", now }));
   }
 }

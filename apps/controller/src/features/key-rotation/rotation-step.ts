@@ -8,7 +8,7 @@ import { wlbsPolicyOf } from "../../base/plan-clusters.ts";
 import { type Applier, bundlesFor } from "../deployments/apply.ts";
 import { storeRollout } from "../deployments/rollout-job.ts";
 import { queueOf } from "../deployments/views.ts";
-import { type Job, jobLabel, type StepResult } from "../jobs/job-kind.ts";
+import { heldText, type Job, jobLabel, type StepResult } from "../jobs/job-kind.ts";
 import type { JobRunner } from "../jobs/job-runner.ts";
 import { blockedReason, type HostProgress, isBehind, mayRetry, unconfirmedHosts } from "./host-progress.ts";
 import { keyIdOf, keyIdsIn, progressOf, type StepProgress } from "./rotation-job.ts";
@@ -67,6 +67,7 @@ export class RotationStep {
     const { progress } = this;
     const now = applier.clock.nowMs();
     const waiting = unconfirmedHosts(hostsOf(this.#options, this.#cluster), progress);
+    if (this.#job.isHeld) return { waitingFor: [], why: heldText(this.#job.row.id) };
     const isQueued = waiting.some(
       ({ node }) => queueOf(runner.get(applier.bundles.of(node)?.deploymentId ?? ""))?.isQueued,
     );

@@ -12,12 +12,14 @@ import type { Enroller } from "./enroll.ts";
 import { AgentHub } from "./links/hub.ts";
 import { NewestBundles } from "./newest-bundles.ts";
 import { RuntimePacker } from "./runtime-packer.ts";
+import { SafetyCheck } from "./safety-check.ts";
 import { nodesService } from "./service.ts";
 
 export interface NodesFeature extends Feature {
   hub: AgentHub;
   bundles: NewestBundles;
   clones: CloneTracker;
+  safety: SafetyCheck;
   addresses: ControllerAddresses;
 }
 
@@ -30,6 +32,7 @@ export async function startNodes(
   const state = {
     bundles: new NewestBundles(),
     clones: new CloneTracker(),
+    safety: new SafetyCheck(),
     addresses: new ControllerAddresses(clock, feed),
   };
   await Promise.all([state.bundles.open(db), state.addresses.open(db)]);

@@ -3,6 +3,8 @@ import type { BundleHead, Db, DeploymentRow } from "@bulkhead/db";
 import { type BundleEnvelope, bundleDigest } from "@bulkhead/protocol";
 
 export class NewestBundles {
+  /** Set by the feature `deployments`. Such a bundle is not due. */
+  isWithheld: (head: BundleHead) => boolean = () => false;
   readonly #heads = new Map<string, BundleHead>();
   /** Sent and not answered yet. A queued deployment may have a newer bundle for the same node. */
   readonly #inFlight = new Map<string, BundleHead>();
@@ -19,7 +21,8 @@ export class NewestBundles {
   /** The bundle that the node should get when it connects, unless its state is `waiting`. */
   due(node: string): BundleHead | null {
     const newest = this.of(node);
-    return newest?.state === "waiting" ? (this.#inFlight.get(node) ?? newest) : newest;
+    const due = newest?.state === "waiting" ? (this.#inFlight.get(node) ?? newest) : newest;
+    return due && this.isWithheld(due) ? null : due;
   }
 
   /** Call this after a deployment is stored and before it is rolled out. */

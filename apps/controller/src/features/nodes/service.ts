@@ -1,4 +1,5 @@
 /** The `nodes` part of the API context: machine facts, logs, enrollment tokens, replacement, revocation and new controller addresses. */
+
 import type { KeyObject } from "node:crypto";
 import type {
   Actor,
@@ -28,11 +29,13 @@ import {
 import type { AgentHub } from "./links/hub.ts";
 import { machineFacts } from "./machine-facts.ts";
 import { fetchLogs, type LogSources } from "./node-logs.ts";
+import type { SafetyCheck } from "./safety-check.ts";
 
 export interface NodesServiceOptions extends LogSources {
   db: Pick<Db, "change" | "audit" | "nodes">;
   hub: AgentHub;
   clones: CloneTracker;
+  safety: SafetyCheck;
   addresses: ControllerAddresses;
   signingKey: KeyObject;
   clock: Clock;
@@ -73,6 +76,11 @@ async function replace(
       : place.replaces === null
         ? stillOnlineRefusal(place.row, options)
         : null;
+  // Only a warning: the machine serves until its successor enrolls, which may be hours from now.
+  const unsafe = place.isReporting ? options.safety.refusal(order.name, "machine") : null;
+  const warning = unsafe ? ` ${unsafe.message}. ${unsafe.reason}` : "";
+  if (refusal) refusal.reason += warning;
+  if (place.note !== null) place.note += warning;
   if (!refusal) return await makeToken(options, actor, { order, place });
   await db.audit.append(
     eventBy(actor, {

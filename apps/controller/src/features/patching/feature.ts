@@ -1,4 +1,5 @@
 /** Patch runs, and maintenance of one machine. Core decides every step; see docs/patching.md. */
+import { refuseTaking } from "@bulkhead/core/patching";
 import type { Base, Feature } from "../../base/feature.ts";
 import type { CommandsFeature } from "../commands/feature.ts";
 import type { JobsFeature } from "../jobs/feature.ts";
@@ -7,6 +8,7 @@ import type { NodesFeature } from "../nodes/feature.ts";
 import type { SecretsFeature } from "../secrets/feature.ts";
 import type { StatusFeature } from "../status/feature.ts";
 import { Halts } from "./halts.ts";
+import { patchFleet } from "./live-state.ts";
 import { PatchJob } from "./patch-job.ts";
 import { patchService } from "./service.ts";
 import { patchKinds } from "./stored-run.ts";
@@ -23,10 +25,15 @@ interface Uses {
 
 export async function startPatching(
   base: Base,
-  { secrets, nodes: { hub }, jobs: { runner }, maintenance, status: { snapshots }, commands }: Uses,
+  { secrets, nodes: { hub, safety }, jobs: { runner }, maintenance, status: { snapshots }, commands }: Uses,
 ): Promise<Feature> {
   const secretsOn = (node: string) => secrets.namedSecrets.valuesOn(node);
   const options = { ...base, hub, runner, snapshots, commands, secretsOn };
+  safety.answerWith((node, disruption) => {
+    const fleet = patchFleet(options, null);
+    const machine = fleet.machine(node);
+    return machine && refuseTaking(fleet, machine, disruption);
+  });
   const halts = new Halts(options);
   await halts.open();
   for (const kind of patchKinds) runner.register(new PatchJob(kind, { ...options, halts }));

@@ -1,4 +1,5 @@
 /** Collects the live state on which core decides a patch run. */
+
 import { patchRuns } from "@bulkhead/core/fields";
 import {
   hostState,
@@ -22,6 +23,7 @@ import { hostEvidence } from "../services/evidence.ts";
 import { nodesOf } from "../status/members.ts";
 import { quorateReports } from "../status/mscs/protection.ts";
 import type { SnapshotBuilder } from "../status/snapshot.ts";
+import { keepalivedVips } from "./keepalived-vips.ts";
 import { dataOf, patchKinds } from "./stored-run.ts";
 
 export interface LiveStateOptions extends Pick<Base, "fleetCache" | "live" | "clock"> {
@@ -45,9 +47,10 @@ export function takenSteps(runner: JobRunner): { row: JobRow; step: JobStepRow; 
 
 /** `within`: the clusters of a limited role. */
 export function patchFleet(options: LiveStateOptions, within: readonly string[] | null): PatchFleet {
-  const { services, mscs } = options.snapshots.now();
+  const { services, wlbs, mscs } = options.snapshots.now();
   const isVisible = (cluster: string): boolean => coversCluster({ clusters: within }, cluster);
   return {
+    clusters: [...wlbs, ...mscs].map(({ name }) => name).filter(isVisible),
     services: services.filter(({ cluster }) => isVisible(cluster)),
     pairs: mscs.filter(({ name }) => isVisible(name)),
     taken: new Map(takenSteps(options.runner).map(({ row, step }) => [step.name, jobLabel(row)])),
@@ -67,16 +70,40 @@ export function machineOf(options: LiveStateOptions, name: string): Machine | nu
       ? policy.wlbs.hosts.map(({ node }) => node)
       : snapshots.now().mscs.flatMap((pair) => (clusters.includes(pair.name) ? nodesOf(pair) : []));
   const isReporting = live.isFresh(live.get(name), clock.nowMs());
+  const state = isReporting ? stateOf(options, name, policy) : unknownState;
+  // A keepalived that ran before a reboot must run again before the next machine is taken.
+  const stopped = inventory?.keepalived?.state === "enabled" && {
+    keepalived: `keepalived is not running on ${name}.`,
+  };
   return {
     name,
+    machineId: row.machineId,
     role: policy === null || policy.service === "none" ? null : policy.service,
     clusters,
     peers: members.filter((node) => node !== name),
     isReporting,
     canPatch: inventory?.understands?.includes(patchRuns) ?? false,
     hasForeignPair: Boolean(inventory?.foreignPair),
-    ...(isReporting ? stateOf(options, name, policy) : unknownState),
+    keepalived: keepalivedVips(options, name, inventory),
+    operation:
+      isReporting && inventory?.keepalived?.isSwitching
+        ? "the keepalived switch"
+        : membershipChange(options, members),
+    ...state,
+    defects: { ...state.defects, ...stopped },
   };
+}
+
+/** From the reports, because such an operation outlives the controller, and can be started on a node. */
+function membershipChange({ live, clock }: LiveStateOptions, members: readonly string[]): string | null {
+  for (const node of members) {
+    const entry = live.get(node);
+    if (!live.isFresh(entry, clock.nowMs()) || entry.status.service !== "mscs") continue;
+    for (const { state, order } of entry.status.mscs.acts)
+      if (state === "running" && (order.verb === "evict" || order.verb === "rebuild"))
+        return `the ${order.verb === "evict" ? "eviction" : "rebuild"} of ${order.object.name}`;
+  }
+  return null;
 }
 
 function stateOf({ live, clock }: LiveStateOptions, name: string, policy: NodePolicy | null): MachineState {

@@ -1,6 +1,12 @@
 /** One step of a patch run: asks core what to do with the machine, and does it, until core ends the step. */
-import { isSameJson } from "@bulkhead/core/fleet";
-import { advance, emptyWatch, needsReport, runVerdict, type Watch } from "@bulkhead/core/patching";
+import {
+  advance,
+  changeSince,
+  emptyWatch,
+  needsReport,
+  runVerdict,
+  type Watch,
+} from "@bulkhead/core/patching";
 import { allows, coversCluster, type Grant } from "@bulkhead/core/people";
 import type { Db, JobRow, JobStepRow } from "@bulkhead/db";
 import type { Job, StepResult, StepStatus } from "../jobs/job-kind.ts";
@@ -49,12 +55,10 @@ export async function runMachine(
     const fleet = patchFleet(options, within);
     const machine = fleet.machine(step.name);
     if (!machine) return { state: progress ? "failed" : "skipped", message: `${step.name} was removed.` };
-    // The step's lock, and the role of the user who started the run, cover only the planned clusters.
-    if (machine.role !== data.role || !isSameJson(machine.clusters, step.clusters))
-      return {
-        state: progress ? "failed" : "refused",
-        message: `A deployment changed the role of ${step.name}.`,
-      };
+    // Replacing the machine may be the purpose of its maintenance.
+    const { machineId = machine.machineId } = progress && settings.update === "manual" ? machine : data;
+    const change = changeSince({ machineId, role: data.role, clusters: step.clusters }, machine);
+    if (change !== null) return { state: progress ? "failed" : "refused", message: change };
     const now = clock.nowMs();
     const next = advance(progress, {
       ...fixed,

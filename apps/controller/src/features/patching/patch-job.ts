@@ -2,9 +2,11 @@
 import type { JobView } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
 import {
+  canDrain,
   type Machine,
   patchOrder,
   reconnectMs,
+  returnCommand,
   runSummary,
   runVerdict,
   workText,
@@ -76,6 +78,12 @@ export class PatchJob implements JobKind {
     return verdict.kind === "wait" ? { text: verdict.text } : null;
   }
 
+  leftBehind(step: JobStepRow): string | null {
+    const { role, progress } = dataOf(step);
+    if (progress?.before !== "serving" || !canDrain({ role })) return null;
+    return `If ${step.name} is still out of service and is ready, run ${returnCommand({ ...step, role })}.`;
+  }
+
   details(row: JobRow): Pick<JobView, "patch"> {
     const { settings, startAt, endAt, pausedBy } = inputOf(row);
     const state = { startAt, endAt, pausedBy, isWaitingForAdmin: isWaitingForAdmin(row) };
@@ -95,7 +103,7 @@ export class PatchJob implements JobKind {
 
   async conclude({ row }: Job): Promise<Conclusion> {
     this.#options.halts.add(row);
-    return { message: runSummary(runStateOf(row)) };
+    return { message: runSummary(runStateOf(row), patchFleet(this.#options, null).clusters) };
   }
 
   #verdict(row: JobRow): "go" | "wait" | "over" {

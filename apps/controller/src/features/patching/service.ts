@@ -52,7 +52,7 @@ async function plan(options: Options, request: PatchRequest, within: Within): Pr
   const nodes = fleetCache.nodes
     .map(({ name }) => ({ name, clusters: clustersOfNode(fleetCache.policyOf(name)) }))
     .filter(({ clusters }) => isOwn(clusters));
-  const selected = selectMachines(nodes, request.targets);
+  const selected = selectMachines(nodes, request);
   if ("unknown" in selected) {
     const names = [
       ...new Set([...nodes.flatMap(({ clusters }) => clusters), ...nodes.map(({ name }) => name)]),
@@ -103,7 +103,8 @@ async function start(
   { request, machines, refusals }: PatchPlan,
   { actor, within }: { actor: Actor; within: Within },
 ): Promise<{ id: string } | { refusals: Refusal[] }> {
-  const { targets, startAt, endAt, ...settings } = request;
+  const { targets: _targets, reviewed = [], startAt, endAt, ...settings } = request;
+  const targets = machines.map(({ name }) => name);
   const startedAt = clock.nowMs();
   const isManual = settings.update === "manual";
   const what = targets.length === 1 ? targets.join() : `${targets.length} machines`;
@@ -123,8 +124,8 @@ async function start(
     by: actor.name,
     startedAt,
     input,
-    steps: machines.map(({ name, role, clusters }) => {
-      const data: StepData = { role, progress: null };
+    steps: reviewed.map(({ name, machineId, role, clusters }) => {
+      const data: StepData = { role, machineId, progress: null };
       return { name, clusters, nodes: [name], data };
     }),
   });
@@ -154,7 +155,10 @@ async function control(
   const { kind, done, change } = controls[verb];
   const event = jobEvent(row, { actor, at: clock.nowMs(), action: `patch.${verb}` });
   const job = row.kind === kind ? runner.get(row.id) : null;
-  if (await job?.updateInput({ ...inputOf(row), ...change(actor.name) }, event)) return { id: row.id };
+  if (await job?.updateInput({ ...inputOf(row), ...change(actor.name) }, event)) {
+    if (verb !== "pause") await runner.release(row.id, { ...event, action: "job.resume" });
+    return { id: row.id };
+  }
   const only = kind === "maintenance" ? "maintenance" : "a patch run";
   return await refuse(db, event, [
     {

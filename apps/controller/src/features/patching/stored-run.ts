@@ -20,6 +20,8 @@ export interface RunInput {
 
 export interface StepData {
   role: Machine["role"];
+  /** Missing in runs that version 0.3 stored. */
+  machineId?: string;
   /** Null until the machine is taken. */
   progress: Progress | null;
   /** The run halted, and left the machine out of service. */

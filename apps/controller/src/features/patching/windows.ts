@@ -9,6 +9,8 @@ export function jobWindows(runner: JobRunner, now: number): MaintenanceWindow[] 
     const { settings, endAt } = inputOf(row);
     const { update, reason, drainTimeoutS, updateTimeoutS, healthTimeoutS } = settings;
     if (progress.phase === "manual" && now >= endAt) return [];
+    // A held job has no timeouts, and the machine may have been back in service for days.
+    if (progress.phase !== "manual" && runner.get(row.id)?.isHeld) return [];
     const beganAt = step.startedAt ?? row.startedAt;
     // Every other phase has its own timeout, so the window lasts as long as the step, and this is only the latest end.
     const latestEnd = beganAt + (drainTimeoutS + updateTimeoutS + 3 * healthTimeoutS) * 1000;

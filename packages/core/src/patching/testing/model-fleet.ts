@@ -81,6 +81,9 @@ export class ModelFleet {
       isReporting: this.#isOn(name),
       canPatch: true,
       hasForeignPair: false,
+      machineId: name,
+      keepalived: [],
+      operation: null,
       standing: this.#isOn(name) ? standing : "unknown",
       openConnections: connections,
       defects: isBroken ? { server: `${name} has no server.` } : {},
@@ -94,6 +97,7 @@ export class ModelFleet {
     );
     return {
       services: [this.#service("web/http", members.web, members.web), ...groups],
+      clusters: Object.keys(members),
       pairs: [this.#pair()],
       taken: this.taken,
       machine: (name) => this.machine(name),

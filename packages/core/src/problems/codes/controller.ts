@@ -31,6 +31,13 @@ export const controllerCodes = {
     causes: "Logs or other files have used up its space or its inodes.",
     fix: "Free some space on that disk.",
   },
+  "job-held": {
+    title: "A job from a restored backup is waiting for an admin",
+    severity: "warn",
+    impact: "None, but later jobs on the same clusters may be queued behind it.",
+    causes: "The job was unfinished when the backup was made. It may have finished or been canceled since.",
+    fix: "Run `bulkhead jobs resume ID` or `bulkhead jobs cancel ID`. See [Held jobs](jobs.md#held-jobs).",
+  },
   "audit-log-altered": {
     title: "The audit log is not intact",
     severity: "error",

@@ -1,0 +1,169 @@
+/** Agents that obey the commands of every kind of job, and know which of them really serve. */
+import { supportedFeatures } from "@bulkhead/core/fields";
+import type { PairCommand } from "@bulkhead/core/mscs";
+import { sampleGroupView } from "@bulkhead/core/mscs/testing/sample";
+import type { CommandResult, ToController } from "@bulkhead/protocol";
+import type { Clock } from "@bulkhead/runtime";
+import { type Command, FakeAgent } from "../../../testing/fake-agent.ts";
+import { memberView, mscsStatus, ruleView, wlbsStatus } from "../../../testing/statuses.ts";
+import { newRelease } from "./paused-jobs.ts";
+
+/** The machines of each service. One host of shop has the name of the cluster web, and `lb` is served by keepalived. */
+export const members = {
+  web: ["web-1", "web-2"],
+  shop: ["web", "shop-2"],
+  data: ["db-1", "db-2"],
+  lb: ["lb-1", "lb-2"],
+};
+export const machineNames: string[] = [...Object.values(members).flat(), "witness-1"];
+export const oldRelease = "0.1.0-0123456789ab";
+const keepalivedVip = { interface: "eth0", address: "10.77.0.200", prefixLength: 24 };
+const rebootMs = 4_000;
+
+const addressOf = (name: string): string => `10.77.0.${machineNames.indexOf(name) + 1}`;
+
+export function simulatedYaml(ports: { web: number; shop: number }): string {
+  const cluster = (name: "web" | "shop", vip: string): string => `
+  ${name}:
+    vips: [${vip}/24]
+    hosts: { ${members[name].map((host, index) => `${host}: { id: ${index + 1}, dedicatedIp: ${addressOf(host)}/24 }`).join(", ")} }
+    rules:
+      http: { ports: ${ports[name]}, protocol: tcp, affinity: none }`;
+  return `version: 1
+wlbs:${cluster("web", "10.77.0.100")}${cluster("shop", "10.77.0.101")}
+mscs:
+  data:
+    nodes: [db-1, db-2]
+    witness: witness-1
+    fencing: { agent: fence_ipmilan, parameters: { passwd_script: /etc/ipmi }, nodes: { db-1: { ip: 10.77.9.1 }, db-2: { ip: 10.77.9.2 } } }
+    groups:
+      sql:
+        resources:
+          ip: { type: ipAddress, address: 10.77.0.50/24 }
+`;
+}
+
+export interface SimulatedFleet {
+  clock: Clock;
+  machines: Map<string, SimulatedMachine>;
+  /** Called before a command takes effect. `verb` is `bundle` for a policy. */
+  onTouch(machine: SimulatedMachine, verb: string): void;
+}
+
+export class SimulatedMachine extends FakeAgent {
+  /** A stopped host or a paused node. */
+  isStopped = false;
+  /** Its server or its keepalived has failed. */
+  isBroken = false;
+  release = oldRelease;
+  readonly #fleet: SimulatedFleet;
+  readonly #updates = new Set<string | undefined>();
+  #reported = "";
+  #boots = 0;
+  #upAt = 0;
+
+  constructor(name: string, baseUrl: string, fleet: SimulatedFleet) {
+    const identity = { machineId: `machine-${name}`, address: addressOf(name) };
+    super({ baseUrl, ...identity });
+    this.#fleet = fleet;
+    this.speaker = { ...identity, hostname: name, instance: `instance-${name}`, controller: baseUrl };
+    this.understands = [...supportedFeatures];
+    this.answer = (command) => this.#obey(command);
+  }
+
+  get isWorking(): boolean {
+    return !this.isStopped && !this.isBroken && !this.#isRebooting;
+  }
+
+  /** The machines of its service, including itself. */
+  get team(): SimulatedMachine[] {
+    const names = Object.values(members).find((each) => each.includes(this.name)) ?? [];
+    return names.flatMap((name) => this.#fleet.machines.get(name) ?? []);
+  }
+
+  override send(frame: ToController): void {
+    if (frame.type === "bundleResult") this.#fleet.onTouch(this, "bundle");
+    super.send(frame.type === "status" ? { ...frame, at: this.#fleet.clock.nowMs() } : frame);
+  }
+
+  override get inventory(): FakeAgent["inventory"] {
+    const inventory = { ...super.inventory, release: this.release };
+    if (!members.lb.includes(this.name)) return inventory;
+    const state = this.isWorking ? "running" : "enabled";
+    return {
+      ...inventory,
+      addresses: [...inventory.addresses, ...(this.#owner === this ? [keepalivedVip] : [])],
+      keepalived: { state, units: ["keepalived.service"], vips: [keepalivedVip.address], otherAddresses: [] },
+    };
+  }
+
+  override report(): void {
+    if (!this.isWelcome) return;
+    const inventory = JSON.stringify(this.inventory);
+    if (inventory !== this.#reported) this.reportInventory();
+    this.#reported = inventory;
+    const policy = this.bundles.find(({ generation }) => generation === this.generation)?.policy;
+    if (policy?.service === "wlbs") this.#reportHost(policy.wlbs.cluster);
+    else if (policy?.service === "mscs") this.#reportPair();
+    else if (policy?.service === "witness")
+      this.status = { service: "witness", witness: { running: true, lastError: null } };
+    else super.report();
+  }
+
+  get #isRebooting(): boolean {
+    return this.#fleet.clock.nowMs() < this.#upAt;
+  }
+
+  get #owner(): SimulatedMachine | undefined {
+    return this.team.find(({ isWorking }) => isWorking);
+  }
+
+  #reportHost(cluster: string): void {
+    const { team } = this;
+    const ownedCount = this.isWorking ? 4096 / team.filter(({ isWorking }) => isWorking).length : 0;
+    this.status = wlbsStatus({
+      cluster,
+      hostId: team.indexOf(this) + 1,
+      state: this.isStopped ? "stopped" : "converged",
+      isDefaultHost: team.find(({ isStopped }) => !isStopped) === this,
+      rules: [ruleView({ ownedCount, health: this.isBroken || this.#isRebooting ? "failing" : "healthy" })],
+      members: team.flatMap(({ name, isStopped }, index) =>
+        isStopped ? [] : memberView(index + 1, { node: name }),
+      ),
+    });
+  }
+
+  #reportPair(): void {
+    const nodes = this.team.map(({ name, isWorking }) =>
+      !isWorking
+        ? ({ name, state: "paused", pause: "drain" } as const)
+        : ({ name, state: "up", pause: null } as const),
+    );
+    const groups = [sampleGroupView({ name: "sql", owner: this.#owner?.name ?? null, resources: [] })];
+    this.status = mscsStatus(this.name, { nodes, groups });
+  }
+
+  #obey({ verb, args }: Command): CommandResult {
+    const ok = { code: "ok", message: "" } as const;
+    if (verb === "patch.status") {
+      if (this.#isRebooting) return { code: "failed", message: "Rebooting." };
+      const state = this.#updates.has(args["id"]) ? "done" : "absent";
+      return {
+        ...ok,
+        data: { bootId: `${this.#boots}`, state, failure: null, reboot: { state: "required" }, output: "" },
+      };
+    }
+    const order = verb === "mscs.order" ? (JSON.parse(args["order"] ?? "") as PairCommand) : null;
+    const target = (order && this.#fleet.machines.get(order.object.name)) ?? this;
+    const action = order ? `mscs.${order.verb}` : verb;
+    this.#fleet.onTouch(target, action);
+    if (["wlbs.drainstop", "wlbs.stop", "mscs.pause"].includes(action)) target.isStopped = true;
+    if (["wlbs.start", "mscs.resume"].includes(action)) target.isStopped = false;
+    if (verb === "node.update") this.release = newRelease();
+    if (verb === "patch.start") this.#updates.add(args["id"]);
+    if (verb === "patch.reboot" && args["bootId"] === `${this.#boots}`)
+      [this.#boots, this.#upAt] = [this.#boots + 1, this.#fleet.clock.nowMs() + rebootMs];
+    for (const machine of this.team) machine.report();
+    return ok;
+  }
+}
