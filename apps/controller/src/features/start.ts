@@ -69,7 +69,9 @@ export async function startFeatures(
       problems,
     }),
   );
-  const commands = all.add(await startCommands(base, { people, nodes, services, keyRotation, history }));
+  const commands = all.add(
+    await startCommands(base, { people, nodes, jobs, services, keyRotation, history }),
+  );
   all.add(startKeepalivedSwitch(base, { nodes, jobs }));
   all.add(await startPatching(base, { secrets, nodes, jobs, maintenance, status, commands }));
   const audit = all.add(await startAudit(base, { people, status }));

@@ -96,10 +96,15 @@ export const clusters = router({
 
   /**
    * Hands a cluster's virtual IPs over from keepalived, or back to it, and responds when that is done or undone. It needs `confirm`.
-   * `force` also stops a keepalived that has other addresses.
+   * `force` also stops a keepalived that has other addresses. With the plan's `nodes`, it is refused if its machines have changed.
    */
   switch: needs("deploy", "fleet")
-    .input(switchInput.extend({ confirm: z.boolean().default(false) }))
+    .input(
+      switchInput.extend({
+        confirm: z.boolean().default(false),
+        nodes: z.array(nameInput).max(4096).optional(),
+      }),
+    )
     .mutation(async ({ ctx, input }) =>
       unwrap(await ctx.keepalivedSwitch.run(ctx.actor, input.cluster, input)),
     ),

@@ -42,7 +42,7 @@ async function runSwitch(
     throw new Failure("Nothing was changed. To switch without being asked, add --yes.");
   if (!yes && !(await confirmYes('Switch? Type "yes":'))) throw new Failure("Nothing was changed.");
   if (!session.json()) writeLine("Switching. This takes up to a minute, and continues if you press Ctrl-C.");
-  const result = await clusters.switch.mutate({ ...target, force, confirm: true });
+  const result = await clusters.switch.mutate({ ...target, force, confirm: true, nodes: plan.nodes });
   print(session.json(), result, ({ message, warnings }) =>
     [message, ...warnings].map((line) => escapeControls(line)).join("\n"),
   );

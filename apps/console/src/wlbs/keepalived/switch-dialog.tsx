@@ -63,7 +63,7 @@ function SwitchForm({ cluster, to, onClose }: Props) {
         ))}
       </Closable>
     );
-  const { steps, warnings } = plan.data;
+  const { steps, warnings, nodes } = plan.data;
   return (
     <ActionForm
       lines={[
@@ -77,7 +77,7 @@ function SwitchForm({ cluster, to, onClose }: Props) {
       closeButton={run.isPending ? "Close" : "Cancel"}
       waiting="Switching, up to a minute"
       command={run}
-      onSend={() => run.mutate({ cluster, to, confirm: true })}
+      onSend={() => run.mutate({ cluster, to, nodes, confirm: true })}
       onClose={onClose}
     />
   );

@@ -1,7 +1,9 @@
 /** Commands and queries to WLBS hosts and MSCS pairs. */
+
 import type { Services } from "@bulkhead/api";
 import type { Base, Feature } from "../../base/feature.ts";
 import type { HistoryFeature } from "../history/feature.ts";
+import type { JobsFeature } from "../jobs/feature.ts";
 import type { KeyRotationFeature } from "../key-rotation/feature.ts";
 import type { NodesFeature } from "../nodes/feature.ts";
 import type { PeopleFeature } from "../people/feature.ts";
@@ -16,6 +18,7 @@ export type CommandsFeature = Feature & Pick<Services, "wlbs" | "mscs">;
 interface Uses {
   people: PeopleFeature;
   nodes: NodesFeature;
+  jobs: JobsFeature;
   services: ServicesFeature;
   keyRotation: KeyRotationFeature;
   history: HistoryFeature;
@@ -23,14 +26,32 @@ interface Uses {
 
 export async function startCommands(
   base: Base,
-  { people, nodes: { hub }, services: { verifier, observers }, keyRotation, history }: Uses,
+  {
+    people,
+    nodes: { hub, safety },
+    jobs: { runner },
+    services: { verifier, observers },
+    keyRotation,
+    history,
+  }: Uses,
 ): Promise<CommandsFeature> {
   await closeOpenRequests(base.db, base.clock);
   const stop = new AbortController();
   const { operations: acts, failovers: book, reviews } = history;
   const services = {
     wlbs: wlbsService({ ...base, hub, verifier, rotations: keyRotation.rotations }),
-    mscs: mscsService({ ...base, hub, acts, book, reviews, verifier, observers, stopping: stop.signal }),
+    mscs: mscsService({
+      ...base,
+      hub,
+      safety,
+      runner,
+      acts,
+      book,
+      reviews,
+      verifier,
+      observers,
+      stopping: stop.signal,
+    }),
   };
   return {
     ...services,

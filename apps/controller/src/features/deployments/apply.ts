@@ -92,6 +92,14 @@ async function tryApply(
   const behind = targets.filter((node) => applier.bundles.of(node)?.state === "waiting");
   if (reissued !== undefined && behind.length > 0)
     return { refusals: [behindStoppedRollout(reissued, behind)] };
+  const unreviewed = restores
+    ? null
+    : await refuseUnreviewedRetry(
+        applier,
+        order,
+        retried.filter((node) => behind.includes(node)),
+      );
+  if (unreviewed) return { refusals: [unreviewed] };
   const what = {
     row,
     plan,
@@ -107,6 +115,18 @@ async function tryApply(
     if (error instanceof RefusedByDatabase) return { refusals: [error.refusal] };
     throw error;
   }
+}
+
+/** A deployment that stopped after the plan was made would reach nodes that the plan did not list. */
+async function refuseUnreviewedRetry(
+  { db }: Applier,
+  { planId }: ApplyRequest,
+  retried: readonly string[],
+): Promise<Refusal | null> {
+  if (retried.length === 0) return null;
+  const warning = (await db.plans.get(planId))?.report.refusals.find(({ rule }) => rule === "B-retry");
+  const isListed = retried.every((node) => warning?.objects.some(({ name }) => name === node));
+  return isListed ? null : planStale(planId, "another deployment has stopped since it was created");
 }
 
 interface CheckedRequest {

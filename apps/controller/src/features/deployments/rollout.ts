@@ -221,6 +221,7 @@ export class Rollouts implements JobKind {
   get changing(): ReadonlyMap<string, NodePolicy | null> {
     return new Map(
       this.#jobs()
+        .filter(({ isHeld }) => !isHeld)
         .toReversed()
         .flatMap(({ row }) => {
           const former = this.#rollouts.get(row.id)?.former;

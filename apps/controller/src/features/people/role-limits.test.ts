@@ -181,6 +181,7 @@ const requests = (): Record<string, [input: unknown, other: number, own?: number
   "jobs.list": [{}, 200],
   "jobs.get": [{ id: ids.deployment }, 200],
   "jobs.cancel": [{ id: ids.webJob }, 404],
+  "jobs.resume": [{ id: ids.webJob }, 404],
   "patch.plan": [{ targets: ["web"] }, 404],
   "patch.start": [{ targets: ["web"] }, 404],
   "patch.pause": [{ id: ids.webJob }, 404],

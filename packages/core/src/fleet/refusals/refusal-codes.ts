@@ -105,10 +105,11 @@ const commandCodes = {
   "B-key-rotation": "All hosts can receive the new heartbeat key before the old one is retired.",
   "B-job-cancel":
     "A job can be canceled only while it is running, and not if it is a rollback or part of another job.",
+  "B-job-resume": "Only a job that is held after a restore can be resumed with `jobs.resume`.",
   "B-patch-request": "The options and times of a patch run fit together.",
   "B-patch-node": "Each machine of a patch run has a recent agent, and the package manager or script.",
   "B-patch-unsafe":
-    "A patch run or maintenance never takes the last healthy host of a service, or a machine of an unprotected pair.",
+    "A machine is taken out of service only if it passes the [safety check](jobs.md#the-safety-check).",
   "B-patch-state":
     "Only a running patch run can be paused or resumed, and only running maintenance can be finished.",
   "B-deployment-id": "A shortened ID matches only one deployment.",

@@ -61,7 +61,15 @@ export async function command(options: MscsServiceOptions, actor: Actor, input: 
     return { refusals: [refusal] };
   }
   const warnings = warningsOf(options, policy, order);
-  const answer = await begin(options, actor, { policy, order, entry, isAwaited, isUndo });
+  const send = () => begin(options, actor, { policy, order, entry, isAwaited, isUndo });
+  // Once the operation has begun, the safety check finds it in the nodes' reports.
+  const answer = await (changesMembership(order)
+    ? options.runner.withLock(
+        { kind: order.verb, by: actor.name },
+        { clusters: [policy.cluster], nodes: [order.object.name] },
+        send,
+      )
+    : send());
   return "id" in answer && warnings.length > 0 ? { ...answer, warnings } : answer;
 }
 
@@ -80,6 +88,10 @@ function warningsOf(options: MscsServiceOptions, policy: MscsPolicy, order: Pair
   return view
     ? warningsWithUsers(options.fleetCache, policy.cluster, strandedGroups(policy, view, order))
     : [];
+}
+
+function changesMembership({ verb }: Pick<PairCommand, "verb">): boolean {
+  return verb === "evict" || verb === "rebuild";
 }
 
 function freshView({ live, clock }: MscsServiceOptions, policy: MscsPolicy): ClusterView | null {
@@ -108,6 +120,7 @@ function refusalOf(options: MscsServiceOptions, policy: MscsPolicy, input: Input
   const refusal = view ? refusePairCommand({ policy, view, order }) : null;
   return (
     refusal ??
+    (changesMembership(order) ? options.safety.refusal(order.object.name, "membership") : null) ??
     refuseIfStillOnline(policy, order, (node) => options.hub.isOnline(node)) ??
     unconfirmed(policy, view, {
       order,
@@ -181,10 +194,9 @@ async function recipients(
   policy: MscsPolicy,
   { verb, object }: PairCommand,
 ): Promise<{ all: string[]; counts: string }> {
-  const all =
-    verb === "evict" || verb === "rebuild"
-      ? nodesToAsk(options, policy).toSorted((a, b) => Number(b === object.name) - Number(a === object.name))
-      : (await respondingNodes(options, policy)).slice(0, 1);
+  const all = changesMembership({ verb })
+    ? nodesToAsk(options, policy).toSorted((a, b) => Number(b === object.name) - Number(a === object.name))
+    : (await respondingNodes(options, policy)).slice(0, 1);
   return { all, counts: all.at(-1) ?? "" };
 }
 

@@ -1,4 +1,5 @@
 /** Resolves a request's pair, and sends queries to its connected nodes. */
+
 import type { Missing } from "@bulkhead/api";
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
@@ -13,7 +14,9 @@ import { bestView, nodeReports } from "../../../base/reports/pair-reports.ts";
 import type { FailoverHistory } from "../../history/failover-history.ts";
 import type { OperationLog } from "../../history/operation-log.ts";
 import type { OperationReviews } from "../../history/operation-reviews.ts";
+import type { JobRunner } from "../../jobs/job-runner.ts";
 import type { AgentHub } from "../../nodes/links/hub.ts";
+import type { SafetyCheck } from "../../nodes/safety-check.ts";
 import type { ServiceVerifier } from "../../services/feature.ts";
 import type { Observers } from "../../services/observers.ts";
 import type { OutcomeLog } from "../outcomes.ts";
@@ -24,6 +27,8 @@ export interface MscsServiceOptions extends OutcomeLog, Pick<Base, "feed" | "log
   live: LiveFleet;
   hub: Pick<AgentHub, "command" | "isOnline" | "ping">;
   acts: Pick<OperationLog, "ended">;
+  safety: SafetyCheck;
+  runner: Pick<JobRunner, "withLock">;
   reviews: OperationReviews;
   verifier: ServiceVerifier;
   observers: Pick<Observers, "check">;
