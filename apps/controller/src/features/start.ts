@@ -43,19 +43,22 @@ export async function startFeatures(
   facts: ProcessFacts,
 ): Promise<Features> {
   const all = new RunningFeatures(base.failures);
-  const people = all.add(startPeople(base));
-  const secrets = all.add(await startSecrets(base));
-  const nodes = all.add(await startNodes(base, { secrets }));
-  const services = all.add(await startServices(base, { nodes }));
-  const serviceHistory = all.add(startServiceHistory(base, { services }));
-  const controllers = all.add(startControllers(base, { nodes, roster }));
-  all.add(startHousekeeping(base));
-  const jobs = all.add(startJobs(base));
-  const deployments = all.add(await startDeployments(base, { secrets, nodes, services, controllers, jobs }));
-  const keyRotation = all.add(await startKeyRotation(base, { nodes, jobs, deployments }));
-  const agentUpdates = all.add(await startAgentUpdates(base, { nodes, jobs }));
-  const history = all.add(await startHistory(base, { nodes }));
-  const maintenance = all.add(await startMaintenance(base, { nodes }));
+  const people = all.add(startPeople(base), "people");
+  const secrets = all.add(await startSecrets(base), "secrets");
+  const nodes = all.add(await startNodes(base, { secrets }), "nodes");
+  const services = all.add(await startServices(base, { nodes }), "services");
+  const serviceHistory = all.add(startServiceHistory(base, { services }), "service-history");
+  const controllers = all.add(startControllers(base, { nodes, roster }), "controllers");
+  all.add(startHousekeeping(base), "housekeeping");
+  const jobs = all.add(startJobs(base), "jobs");
+  const deployments = all.add(
+    await startDeployments(base, { secrets, nodes, services, controllers, jobs }),
+    "deployments",
+  );
+  const keyRotation = all.add(await startKeyRotation(base, { nodes, jobs, deployments }), "key-rotation");
+  const agentUpdates = all.add(await startAgentUpdates(base, { nodes, jobs }), "agent-updates");
+  const history = all.add(await startHistory(base, { nodes }), "history");
+  const maintenance = all.add(await startMaintenance(base, { nodes }), "maintenance");
   const problems = () => all.problems();
   const status = all.add(
     startStatus(base, {
@@ -68,19 +71,28 @@ export async function startFeatures(
       maintenance,
       problems,
     }),
+    "status",
   );
   const commands = all.add(
     await startCommands(base, { people, nodes, jobs, services, keyRotation, history }),
+    "commands",
   );
-  all.add(startKeepalivedSwitch(base, { nodes, jobs }));
-  all.add(await startPatching(base, { secrets, nodes, jobs, maintenance, status, commands }));
-  const audit = all.add(await startAudit(base, { people, status }));
+  all.add(startKeepalivedSwitch(base, { nodes, jobs }), "keepalived-switch");
+  all.add(await startPatching(base, { secrets, nodes, jobs, maintenance, status, commands }), "patching");
+  const audit = all.add(await startAudit(base, { people, status }), "audit");
   const incidents = all.add(
     await startIncidents(base, { services, serviceHistory, history, deployments, agentUpdates, status }),
+    "incidents",
   );
-  const notifications = all.add(await startNotifications(base, { incidents }));
-  all.add(startMetrics(base, { people, controllers, deployments, status, audit, incidents, notifications }));
-  all.add(startSupport(base, { ...facts, secrets, nodes, services: (baseUrl) => all.services(baseUrl) }));
+  const notifications = all.add(await startNotifications(base, { incidents }), "notifications");
+  all.add(
+    startMetrics(base, { people, controllers, deployments, status, audit, incidents, notifications }),
+    "metrics",
+  );
+  all.add(
+    startSupport(base, { ...facts, secrets, nodes, services: (baseUrl) => all.services(baseUrl) }),
+    "support",
+  );
   await jobs.resume(await audit.logGuard.lostEvent());
   all.startTicking(base);
   return { all, people, nodes, notifications };

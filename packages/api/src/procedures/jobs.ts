@@ -2,9 +2,9 @@
 import { refuseRole } from "@bulkhead/core/people";
 import * as z from "zod";
 import { jobPermissions } from "../conditions/jobs.ts";
-import { jobKinds, jobStates } from "../context-jobs.ts";
+import { type JobView, jobKinds, jobStates } from "../context-jobs.ts";
 import { idInput } from "../inputs.ts";
-import { pageInput } from "../pages.ts";
+import { pageInput, readInBatches } from "../pages.ts";
 import { forbid } from "../refusal-error.ts";
 import { needs, notFound, router } from "../trpc.ts";
 import { unwrap } from "./http-errors.ts";
@@ -31,7 +31,11 @@ export const jobs = router({
   /** Newest first, paginated. */
   list: needs("see", "filtered")
     .input(query)
-    .query(({ ctx, input }) => ctx.jobs.list(input)),
+    .query(({ ctx, input }) =>
+      readInBatches<JobView>({ limit: input.limit, perQuery: 2 }, (limit, last) =>
+        ctx.jobs.list({ ...input, limit, before: last?.id ?? input.before }),
+      ),
+    ),
 
   get: needs("see", "filtered")
     .input(z.object({ id: idInput }))

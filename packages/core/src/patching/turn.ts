@@ -1,5 +1,6 @@
 /** One evaluation of a machine in a patch run: its inputs, and the questions and answers that all phases share. */
 
+import { getOwn } from "../fleet/records.ts";
 import { isServed, serviceSentence } from "../services/index.ts";
 import { type Fault, faultsOf } from "./faults.ts";
 import { canDrain, type Machine, type PatchFleet, pairsOf, returnCommand } from "./fleet.ts";
@@ -48,7 +49,7 @@ export class Turn {
   hasHeld(name: string, isTrue: boolean, forMs: number): boolean {
     if (!isTrue) return false;
     const { watch, now } = this.input;
-    const since = watch.streaks[name] ?? now;
+    const since = getOwn(watch.streaks, name) ?? now;
     this.streaks[name] = since;
     return now - since >= forMs;
   }

@@ -2,6 +2,8 @@
  * Decides which agents to update next: one node first, then waves of increasing size. It takes one machine at a time from each
  * cluster or pair (including its witness), and never the last one that is serving. A failure stops the update.
  */
+
+import { getOwn } from "../fleet/records.ts";
 import { clustersOfNode, type Policies } from "./clusters.ts";
 import type { NodePolicy } from "./types.ts";
 
@@ -46,7 +48,7 @@ export function nextUpdates(updates: readonly AgentUpdate[], context: UpdateCont
   const begin: string[] = [];
   const size = Math.max(1, 2 * count("done"));
   for (const node of open) {
-    const policy = context.policies[node];
+    const policy = getOwn(context.policies, node);
     const clusters = clustersOfNode(policy);
     const isLast = policy?.service !== "witness" && clusters.some((name) => counts.get(name) === 1);
     if (isLast && context.serves(node)) {
@@ -66,7 +68,7 @@ export function nextUpdates(updates: readonly AgentUpdate[], context: UpdateCont
 }
 
 function rank(node: string, { policies }: UpdateContext): number {
-  return services.indexOf(policies[node]?.service ?? "none");
+  return services.indexOf(getOwn(policies, node)?.service ?? "none");
 }
 
 /** The number of serving nodes in each cluster. Witnesses do not count. */

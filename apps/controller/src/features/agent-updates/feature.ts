@@ -16,7 +16,7 @@ export async function startAgentUpdates(
   { nodes: { hub, safety }, jobs: { runner } }: { nodes: NodesFeature; jobs: JobsFeature },
 ): Promise<AgentUpdatesFeature> {
   const { db, fleetCache, secrets } = base;
-  await importLegacyUpdate(db, fleetCache);
+  await base.failures.load("the agent update of an earlier version", importLegacyUpdate(db, fleetCache));
   const options = {
     ...base,
     hub,

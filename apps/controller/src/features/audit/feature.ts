@@ -28,7 +28,7 @@ export async function startAudit(
     signingKey: base.secrets.signingKey,
     onFault: (seq) => forwarder.rewind(seq),
   });
-  await forwarder.open();
+  await base.failures.load("the audit targets", forwarder.open());
   const workers = [blocks, logGuard, forwarder];
   const services = { audit: auditService({ ...base, forwarder, logGuard }) };
   return {

@@ -35,7 +35,10 @@ export async function startNodes(
     safety: new SafetyCheck(),
     addresses: new ControllerAddresses(clock, feed),
   };
-  await Promise.all([state.bundles.open(db), state.addresses.open(db)]);
+  await Promise.all([
+    state.bundles.open(db),
+    base.failures.load("the announced addresses", state.addresses.open(db)),
+  ]);
   const hub = new AgentHub({
     ...base,
     ...state,

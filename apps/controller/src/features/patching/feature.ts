@@ -35,7 +35,7 @@ export async function startPatching(
     return machine && refuseTaking(fleet, machine, disruption);
   });
   const halts = new Halts(options);
-  await halts.open();
+  await base.failures.load("the halted patch runs", halts.open());
   for (const kind of patchKinds) runner.register(new PatchJob(kind, { ...options, halts }));
   maintenance.addWindows(() => jobWindows(runner, base.clock.nowMs()));
   const services = { patch: patchService(options) };
