@@ -93,6 +93,8 @@ async function main(): Promise<number> {
   };
   stopOnSignals(cleanUp);
   process.chdir(root);
+  // After a plain `su`, root's PATH lacks the directories of programs such as nft and losetup.
+  process.env.PATH = `${process.env.PATH ?? "/usr/bin:/bin"}:/usr/sbin:/sbin`;
   // Agents, CLIs and controllers start hundreds of times: compile their code only once.
   process.env.NODE_COMPILE_CACHE ??= path.join(run.work, "compiled");
   process.env.BULKHEAD_TEST_DATABASE = path.join(run.work, "database");
