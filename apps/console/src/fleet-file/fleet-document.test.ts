@@ -1,4 +1,6 @@
 /** Edits change only their target and preserve the rest of the file exactly. */
+
+import { awkwardNames } from "@bulkhead/core/plan/testing/names";
 import { expect, test } from "vitest";
 import {
   addClusters,
@@ -9,7 +11,6 @@ import {
   yamlSnippetAt,
 } from "./fleet-document.ts";
 import { isPlainMap, type Path, type Plain, setAt } from "./plain-data.ts";
-import { awkwardNames } from "@bulkhead/core/plan/testing/names";
 
 const file = `version: 1
 # the front

@@ -21,10 +21,11 @@ const sides = {
 };
 
 describe.each([
-  ["web-2", "R15", "web", "data"],
-  ["db-2", "R22", "data", "web"],
-  ["witness-1", "R22", "data", "web"],
-] as const)("while %s has no address", (node, rule, ...[own, other]) => {
+  ["web-2", "R15", "web"],
+  ["db-2", "R22", "data"],
+  ["witness-1", "R22", "data"],
+] as const)("while %s has no address", (node, rule, own) => {
+  const other = own === "web" ? "data" : "web";
   const inventory = inventoryWith({ [node]: unplugged });
 
   it.each([false, true])("the other cluster changes, and nothing else (only: %s)", (only) => {

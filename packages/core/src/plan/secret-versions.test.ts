@@ -23,7 +23,7 @@ describe("a new value of a secret", () => {
   const offering = (id: string): Inventory => ({ ...inventoryWith(), secrets: [{ cluster: "data", id }] });
   const deployed = deployedPlan(intent, offering("ipmi@1"));
 
-  it.each([
+  it.each<[string, typeof intent, object, string]>([
     ["the unchanged file", intent, {}, "ipmi@2"],
     ["--only for its pair", intent, { only: ["DATA"] }, "ipmi@2"],
     ["a change to its pair", edited(intent, pairEdit), {}, "ipmi@2"],

@@ -23,7 +23,7 @@ describe("port rules", () => {
     ["stop", null, "off", "off", 0],
     ["stop", null, "fails", "fails", 0],
     ["reload", null, "works", "off", 0],
-  ])("%s %s of a host (%s) beside another (%s) gives %i warnings", (verb, target, own, other, count) => {
+  ])("%s %s of a host (%s) beside another (%s) gives %i warnings", (...[verb, target, own, other, count]) => {
     const hosts = [
       { node: first, health: own, share: 0, detail: null },
       { node: second, health: other, share: 0, detail: other },
@@ -31,16 +31,16 @@ describe("port rules", () => {
     expect(strandedRules(policy, { verb, target, nodes: [first] }, () => hosts)).toHaveLength(count);
   });
 
-  it.each([
+  it.each<[PortRule["mode"], number, object | null, number]>([
     ["multiple", 2048, { state: "converged" }, 0],
     ["multiple", 4096, { state: "converged" }, 1],
     ["multiple", 4096, { state: "converged", isWaiting: true }, 0],
     ["single", 4096, { state: "converged" }, 0],
     ["single", 4096, { state: "draining" }, 1],
     ["single", 4096, null, 1],
-  ] as const)(
+  ])(
     "a host in %s mode with %i buckets and peer %j gives %i warnings",
-    (mode, ownedCount, peer, count) => {
+    (...[mode, ownedCount, peer, count]) => {
       const status = {
         hostId: 1,
         state: "converged",

@@ -5,7 +5,8 @@ export const internalCodes = {
   "internal-error": {
     title: "A part of the controller has failed",
     severity: "error",
-    impact: "None. Nodes keep serving and failing over, but the controller may not know the state of some services.",
+    impact:
+      "None. Nodes keep serving and failing over, but the controller may not know the state of some services.",
     causes: "A bug in Bulkhead, or stored data that it cannot read.",
     fix: "Find the error in the controller's log, and report it as a bug. The problem ends a minute after the last error. If data could not be loaded, repair it and restart the controller.",
   },
