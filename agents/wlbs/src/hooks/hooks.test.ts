@@ -161,11 +161,12 @@ test("during a switch, hooks wait until keepalived has exited", async () => {
   await first.module.command("wlbs.stop", {});
   await cluster.pass(settle);
   ran(first);
-  for (const action of ["begin", "hold-hooks"]) await first.module.command("wlbs.trial", { action });
+  const trial = "wlbs.trial" as Parameters<typeof first.module.command>[0];
+  for (const action of ["begin", "hold-hooks"]) await first.module.command(trial, { action });
   await first.module.command("wlbs.start", {});
   await cluster.pass(settle);
   expect([first.status().ownedCount, ran(first)]).toEqual([BUCKET_COUNT, []]);
-  await first.module.command("wlbs.trial", { action: "run-hooks" });
+  await first.module.command(trial, { action: "run-hooks" });
   expect(ran(first)).toEqual(["serving"]);
 });
 
