@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { errorText, refusalLine } from "@bulkhead/core/fleet";
 import type { PairOperation } from "@bulkhead/core/mscs";
-import { strandedGroups } from "@bulkhead/core/services";
+import { strandedGroups } from "@bulkhead/core/services/stranded-groups";
 import { type CommandResult, type CommandVerb, parsePairCommand } from "@bulkhead/protocol";
 import { driftAdoption } from "./foreign/drift-adoption.ts";
 import { handleAgents, handleInspect, type InspectContext } from "./inspect/handlers.ts";

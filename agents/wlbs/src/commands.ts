@@ -2,7 +2,7 @@
  * Validates and dispatches WLBS commands on this host. Queries are answered here from the latest status; commands
  * that change state go to the driver.
  */
-import { hostsSeenBy, strandedRules } from "@bulkhead/core/services";
+import { hostsSeenBy, strandedRules } from "@bulkhead/core/services/stranded-rules";
 import {
   type BucketTable,
   type FilterContext,

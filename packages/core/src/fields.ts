@@ -6,6 +6,5 @@ export * from "./mscs/resources/types.ts";
 export * from "./wlbs/commands.ts";
 export * from "./wlbs/fields.ts";
 export * from "./wlbs/keepalived.ts";
-export { probesOf } from "./wlbs/probe/rule-probes.ts";
 export * from "./wlbs/query/target.ts";
 export * from "./wlbs/rule-ports.ts";

@@ -1,6 +1,5 @@
 /** Reviews this host's probe and hook scripts before a switch, for lines that work only under keepalived. */
 import { readFileSync, statSync } from "node:fs";
-import { probesOf } from "@bulkhead/core/fields";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 import { orNull } from "../machine/processes.ts";
 
@@ -11,7 +10,9 @@ export async function scriptWarnings(policy: WlbsPolicy): Promise<string[]> {
   const { reviewScript } = await import("@bulkhead/core/keepalived/parser");
   const vips = policy.vips.map(({ address }) => address);
   const warnings = policy.rules.flatMap((rule) => {
-    const scripts = probesOf(rule).flatMap(({ check }) => (check.kind === "script" ? check : []));
+    // Not `probesOf`: the agent core must not load a service module's code.
+    const probes = [rule.probe ?? [], rule.moreProbes ?? []].flat();
+    const scripts = probes.flatMap(({ check }) => (check.kind === "script" ? check : []));
     return [...scripts, ...(rule.hooks ?? [])].flatMap(({ command, args }) => {
       const { warnings, unread } = reviewScript([command, ...(args ?? [])], { read, vips });
       const unknown = unread.map(

@@ -19,6 +19,6 @@ export {
 export { judgeRule, ruleIdentity } from "./rule.ts";
 export * from "./service.ts";
 export { strandedGroups } from "./stranded-groups.ts";
-export { hostsSeenBy, strandedRules } from "./stranded-rules.ts";
+export { strandedRules } from "./stranded-rules.ts";
 export { type TrackedService, track } from "./track.ts";
 export { linksOf, withUses } from "./uses.ts";
