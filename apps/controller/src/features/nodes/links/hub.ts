@@ -65,14 +65,15 @@ export interface HubOptions {
 
 /**
  * Their data keeps its literals, which an admin needs to adopt a pair. The API masks it for other roles, and a validation masks its
- * report before storing it.
+ * report before storing it. Logs have their own masker.
  */
-const configurationQueries: readonly CommandVerb[] = [
+const maskedByCaller: readonly CommandVerb[] = [
   "mscs.adoption",
   "mscs.drift",
   "mscs.inspect",
   "mscs.agents",
   "node.bundle",
+  "node.logs",
 ];
 
 export class AgentHub {
@@ -176,7 +177,7 @@ export class AgentHub {
       session.send({ type: "command", id, verb, args }),
     );
     const { namedSecrets } = this.#options;
-    return configurationQueries.includes(verb)
+    return maskedByCaller.includes(verb)
       ? { ...result, message: namedSecrets.withoutLiterals(node, result.message) }
       : namedSecrets.withoutLiterals(node, result);
   }
