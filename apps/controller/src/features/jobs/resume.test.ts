@@ -117,8 +117,10 @@ async function finishAfter(replace: (rotation: JobView) => Promise<void>): Promi
 
 async function resumeHeldJobs(): Promise<void> {
   const { data: jobs } = await rig.query<JobView[]>("jobs.list", { state: "running" });
-  expect(jobs.map(({ isHeld }) => isHeld)).toEqual([true, true, true]);
-  expect((await story.snapshot()).problems.filter(({ code }) => code === "job-held")).toHaveLength(3);
+  // Version 0.2 did not link a rotation to the deployment of its key, so that is a job of its own.
+  const kinds = ["agent-update", "deployment", "deployment", "key-rotation"];
+  expect(jobs.map(({ isHeld, kind }) => isHeld && kind).toSorted()).toEqual(kinds);
+  expect((await story.snapshot()).problems.filter(({ code }) => code === "job-held")).toHaveLength(4);
   for (const { id } of jobs) {
     expect((await rig.mutate("jobs.resume", { id })).status).toBe(200);
     expect((await rig.mutate("jobs.resume", { id })).refusals).toMatchObject([{ rule: "B-job-resume" }]);
