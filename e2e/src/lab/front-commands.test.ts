@@ -68,7 +68,9 @@ describe.skipIf(!tiers.includes("front"))("front tier commands", () => {
     const warning = /Warning: This leaves web port 80 without a working host \(web-1 and web-2: /;
     for (const host of ["web-1", "web-2"])
       expect(await command(0, "disable", `web:${host}`, "all:80")).not.toContain("Warning");
-    await until("only web-3 to serve", () => servedBy(["web-3"]));
+    await until("only web-3 to serve port 80", async () =>
+      expect((await hosts()).map(({ status }) => status?.rules[0]?.ownedCount)).toEqual([0, 0, 4096]),
+    );
     const declined = "echo no | script -qec 'bulkhead-agent wlbs disable all:80' /dev/null";
     const local = await inNode("web-3", ["sh", "-c", declined]);
     expect(local).toMatchObject({ code: 1, stdout: expect.stringMatching(warning) });
