@@ -58,7 +58,6 @@ export const parts: readonly Part[] = [
     title: "The README on fresh machines",
     level: "ci",
     needs: "back",
-    isBesideNext: true,
     run: machines,
   },
   { name: "browser", title: "The console", level: "ci", run: (run) => withConsole(run, runBrowser) },
