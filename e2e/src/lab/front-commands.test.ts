@@ -64,7 +64,11 @@ describe.skipIf(!tiers.includes("front"))("front tier commands", () => {
     }
   });
 
-  it("warns before the last host leaves a rule, also on the host itself", async () => {
+  it("warns before the last host leaves a rule, also on the host itself", async ({ onTestFinished }) => {
+    onTestFinished(async () => {
+      await command(0, "enable", "web", "all:80");
+      await until("all hosts to serve", () => servedBy(webHosts));
+    });
     const warning = /Warning: This leaves web port 80 without a working host \(web-1 and web-2: /;
     for (const host of ["web-1", "web-2"])
       expect(await command(0, "disable", `web:${host}`, "all:80")).not.toContain("Warning");
@@ -76,8 +80,6 @@ describe.skipIf(!tiers.includes("front"))("front tier commands", () => {
     expect(local).toMatchObject({ code: 1, stdout: expect.stringMatching(warning) });
     expect((await spread(5)).failed).toBe(0);
     expect(await command(0, "disable", "web:web-3", "all:80")).toMatch(warning);
-    await command(0, "enable", "web", "all:80");
-    await until("all hosts to serve", () => servedBy(webHosts));
   });
 
   it("moves a single-host rule to the next priority and back", async () => {
