@@ -47,7 +47,7 @@ export function nodePaths(root: string): NodePaths {
     units: join(root, "etc/systemd/system"),
     failedUpdate: join(root, "var/lib/bulkhead/failed-update.json"),
     patches: join(root, "var/lib/bulkhead/patches"),
-    outdatedProcesses: join(root, "var/lib/bulkhead/outdated-processes.json"),
+    outdatedProcesses: join(root, "run/bulkhead-outdated-processes.json"),
     keepalivedSwitch: join(root, "var/lib/bulkhead/keepalived-switch.json"),
     moduleState: (service) => join(root, "var/lib/bulkhead", service),
     socket: join(root, "run/bulkhead/agent.sock"),

@@ -5,14 +5,13 @@
 import { readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { parsed, unreadable } from "@bulkhead/protocol";
-import { createStateFile, type StateFile, thisBoot } from "@bulkhead/runtime";
+import { createStateFile, type StateFile } from "@bulkhead/runtime";
 import * as z from "zod";
 import { nodePaths } from "../paths.ts";
 import { orNull } from "./processes.ts";
 import { textOf } from "./system-files.ts";
 
 const outdatedRecord = z.object({
-  bootId: z.string(),
   processes: z.array(z.object({ pid: z.string(), startTime: z.string(), name: z.string() })),
 });
 type OutdatedRecord = z.infer<typeof outdatedRecord>;
@@ -39,19 +38,20 @@ export function recordOutdatedProcesses(root: string): string[] {
       const startTime = file === undefined ? undefined : startTimeOf(join(proc, pid));
       return startTime === undefined ? [] : [{ pid, startTime, name: nameOf(join(proc, pid)), file }];
     });
-  recordFile(root).write({ bootId: thisBoot().bootId, processes: found });
+  recordFile(root).write({ processes: found });
   return found.map(({ pid, name, file }) => `${name} (process ${pid}) still uses the old ${file}`);
 }
 
 /** The names of the recorded processes that are still running. */
 export function outdatedProcesses(root: string): string[] {
   const entry = recordFile(root).read();
-  if (entry.kind !== "good" || entry.value.bootId !== thisBoot().bootId) return [];
+  if (entry.kind !== "good") return [];
   return entry.value.processes
     .filter(({ pid, startTime }) => startTimeOf(join(root, "proc", pid)) === startTime)
     .map(({ name }) => name);
 }
 
+/** In /run, so a reboot clears it. A boot ID would not do: in a container, the agent's sandbox sees another one. */
 function recordFile(root: string): StateFile<OutdatedRecord> {
   return createStateFile(nodePaths(root).outdatedProcesses, (plain) => {
     const { data } = outdatedRecord.safeParse(plain);
