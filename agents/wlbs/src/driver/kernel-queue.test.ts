@@ -134,6 +134,21 @@ test("neither a stop nor the following start counts as a gap", async () => {
   expect(leaseGaps).toEqual([]);
 });
 
+test("a joining host's first lease counts as lost only after a second", async () => {
+  const { queue, time } = await leasedAt(10_000);
+  queue.execute({ kind: "remove", generation: 2 });
+  await queue.idle();
+  time.now = 20_000;
+  queue.execute({ kind: "install", plane: { ...plane, generation: 3 }, leaseUntil: 0 });
+  expect(queue.isLeaseAlive).toBe(true);
+  time.now = 20_999;
+  queue.execute({ kind: "install", plane: { ...plane, generation: 4 }, leaseUntil: 0 });
+  await queue.idle();
+  expect(queue.isLeaseAlive).toBe(true);
+  time.now = 21_000;
+  expect(queue.isLeaseAlive).toBe(false);
+});
+
 test("gaps are logged at once, then once a minute in one line", () => {
   const reported: Record<string, unknown>[] = [];
   let nowMs = 1_000;

@@ -44,6 +44,8 @@ export class KernelQueue {
   #leaseUntil = 0;
   /** The expiry time of the last lease that the kernel confirmed. */
   #confirmedUntil = 0;
+  /** When the host asked to serve buckets. Null while it has none. */
+  #servingSince: number | null = null;
   #pending = 0;
   /** The generation of the most recent install or removal that was requested. */
   #requestedGeneration = 0;
@@ -62,9 +64,10 @@ export class KernelQueue {
     return this.#plane;
   }
 
-  /** False once the lease has been expired for a second. Shorter gaps are reported through `onLeaseGap`. */
+  /** False once the lease has been expired, or the first one overdue, for a second. Shorter gaps are reported through `onLeaseGap`. */
   get isLeaseAlive(): boolean {
-    return this.#confirmedUntil > 0 && this.#options.now() < this.#confirmedUntil + synRetryMs;
+    const dueAt = this.#confirmedUntil > 0 ? this.#confirmedUntil : this.#servingSince;
+    return dueAt !== null && this.#options.now() < dueAt + synRetryMs;
   }
 
   /**
@@ -82,7 +85,11 @@ export class KernelQueue {
 
   execute(effect: KernelEffect): void {
     this.#pending += 1;
-    if (effect.kind !== "renewLease") this.#requestedGeneration = generationOf(effect);
+    if (effect.kind !== "renewLease") {
+      this.#requestedGeneration = generationOf(effect);
+      const isServing = effect.kind === "install" && isServingPlane(effect.plane);
+      this.#servingSince = isServing ? (this.#servingSince ?? this.#options.now()) : null;
+    }
     void this.#queue
       .run(() => this.#timed(() => this.#runEffect(effect)).finally(() => void (this.#pending -= 1)))
       .catch((error: unknown) => {
