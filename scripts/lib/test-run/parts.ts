@@ -53,13 +53,6 @@ export const parts: readonly Part[] = [
     run: (run) => inLab(run, "replicated", "replicated"),
   },
   { name: "lab", title: "Commands, faults and rollbacks in the lab", level: "ci", needs: "front", run: lab },
-  {
-    name: "machines",
-    title: "The README on fresh machines",
-    level: "ci",
-    needs: "back",
-    run: machines,
-  },
   { name: "browser", title: "The console", level: "ci", run: (run) => withConsole(run, runBrowser) },
   {
     name: "patch",
@@ -67,6 +60,14 @@ export const parts: readonly Part[] = [
     level: "ci",
     needs: "back",
     run: (run) => onOwnMachines(run, "patch", { sharesData: true }),
+  },
+  {
+    name: "machines",
+    title: "The README on fresh machines",
+    level: "ci",
+    needs: "back",
+    isBesideNext: true,
+    run: machines,
   },
   { name: "package", title: "Packages, backups and a standby", level: "ci", needs: "back", run: packages },
   {
