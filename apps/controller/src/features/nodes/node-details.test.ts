@@ -34,7 +34,10 @@ describe("a node", () => {
     const system = { name: "Debian 13", bootId: "b", bootedAt: 1_700_000_000_000, reboot };
     story.agent("db-1").machine = { system, cards: ["eth0", "eth1"] };
     giveJournal(story.agent("db-1"), {
-      "shop.service": [`tried ${encodeURIComponent("invented fence!")}`, "<b>\x1b[2J\nforged"],
+      "shop.service": [
+        `tried ${encodeURIComponent("invented fence!")} and bha_${"x".repeat(16)}`,
+        "<b>\x1b[2J\nforged",
+      ],
       "ssh.service": ["private"],
     });
     for (const name of ["db-2", "witness-1"]) giveJournal(story.agent(name), {});
@@ -63,7 +66,10 @@ describe("a node", () => {
 
   it("shows masked logs of its own units only", async () => {
     const { data } = await logs({ name: "db-1" });
-    expect(data.lines.map(({ message }) => message)).toEqual(["tried ********", "<b>\\u001b[2J\nforged"]);
+    expect(data.lines.map(({ message }) => message)).toEqual([
+      `tried \${secret:ipmi} and ********`,
+      "<b>\\u001b[2J\nforged",
+    ]);
     const { commands } = story.agent("db-1");
     const asked = () => commands.filter(({ verb }) => verb === "node.logs").length;
     const before = asked();
@@ -97,7 +103,9 @@ describe("a node", () => {
       run(["nodes", "logs", "db-1", "-u", "shop"]),
     ]);
     expect(show.out).toContain("reboot      required. Updated after the last boot: libc6.");
-    expect(log.out).toMatch(/ shop.service: tried \*{8}\n.* shop.service: <b>\\u001b\[2J\n {4}forged$/);
+    expect(log.out).toMatch(
+      / shop.service: tried \$\{secret:ipmi\} and \*{8}\n.* shop.service: <b>\\u001b\[2J\n {4}forged$/,
+    );
   });
 
   it("is not asked for logs if its agent is old, and keeps its facts when it is offline", async () => {

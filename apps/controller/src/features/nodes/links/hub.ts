@@ -65,15 +65,14 @@ export interface HubOptions {
 
 /**
  * Their data keeps its literals, which an admin needs to adopt a pair. The API masks it for other roles, and a validation masks its
- * report before storing it. Logs have their own masker.
+ * report before storing it.
  */
-const maskedByCaller: readonly CommandVerb[] = [
+const configurationQueries: readonly CommandVerb[] = [
   "mscs.adoption",
   "mscs.drift",
   "mscs.inspect",
   "mscs.agents",
   "node.bundle",
-  "node.logs",
 ];
 
 export class AgentHub {
@@ -177,7 +176,7 @@ export class AgentHub {
       session.send({ type: "command", id, verb, args }),
     );
     const { namedSecrets } = this.#options;
-    return maskedByCaller.includes(verb)
+    return configurationQueries.includes(verb)
       ? { ...result, message: namedSecrets.withoutLiterals(node, result.message) }
       : namedSecrets.withoutLiterals(node, result);
   }
