@@ -25,7 +25,7 @@ export interface UpdateCommand {
   environment?: Record<string, string>;
   /** Whether it did nothing because another program holds a lock. */
   isLocked?(exit: Exit): boolean;
-  /** What it left undone although it succeeded, as sentences. */
+  /** Warnings about work that it skipped despite succeeding. */
   warnings?(exit: Exit): string[];
   /** Options for the next command. */
   nextOptions?(exit: Exit): string[];

@@ -8,7 +8,7 @@ import { keepalivedObstacle } from "./keepalived.ts";
 
 type Obstacle = Pick<Refusal, "message" | "reason" | "cure">;
 
-/** What the work interrupts. */
+/** The part of a machine that the work interrupts. */
 export type Disruption = keyof typeof checks;
 
 const checks = {

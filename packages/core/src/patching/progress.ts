@@ -41,7 +41,7 @@ export interface UpdateReport {
   failure: string | null;
   /** It failed before it installed anything. */
   isUnchanged?: boolean;
-  /** What a successful update left undone, as sentences. */
+  /** Warnings about work that a successful update skipped. */
   warnings?: string[];
   /** After an update, `reboot` also covers processes that run old code. Agent 0.3 doesn't look for them. */
   checksProcesses?: boolean;

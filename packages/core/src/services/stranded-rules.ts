@@ -39,7 +39,7 @@ export function strandedRules(
     });
 }
 
-/** What one host knows without the controller. It has no evidence about a standby's probe. */
+/** One host's view of its cluster, without the controller. It has no evidence about a standby's probe. */
 export function hostsSeenBy(status: WlbsStatus, { hosts }: WlbsPolicy, rule: PortRule): ServiceNode[] {
   const hasAllClients = status.rules.some(
     ({ name, ownedCount }) => name === rule.name && ownedCount === BUCKET_COUNT,

@@ -28,7 +28,7 @@ export interface Backup {
   keys: string;
 }
 
-/** What an admin has agreed to. */
+/** Work that an admin has approved. */
 export interface Approval {
   work: "patch" | "update" | "policy";
   nodes: readonly string[];
