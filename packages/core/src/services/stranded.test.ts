@@ -3,7 +3,8 @@ import type { ClusterView, MscsGroup, PairCommand } from "../mscs/index.ts";
 import { sampleGroup, sampleGroupView, samplePair, sampleView } from "../mscs/testing/sample.ts";
 import type { PortRule, WlbsStatus, WlbsVerb } from "../wlbs/index.ts";
 import { samplePolicy } from "../wlbs/testing/sample.ts";
-import { hostsSeenBy, type NodeHealth, strandedGroups, strandedRules } from "./index.ts";
+import { type NodeHealth, strandedGroups, strandedRules } from "./index.ts";
+import { hostsSeenBy } from "./stranded-rules.ts";
 
 describe("port rules", () => {
   const sample = samplePolicy(2);
