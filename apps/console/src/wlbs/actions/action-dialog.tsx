@@ -61,7 +61,9 @@ function ActionBody({
     linksOf(services),
     stranded.map(({ name }) => serviceId(cluster.name, name)),
   );
-  const lines = [...[...stranded.map(({ warning }) => warning), ...users].map(disruptive), ...action.lines];
+  // A dialog that asks for the name already announces the outage.
+  const warnings = action.typed === null ? stranded.map(({ warning }) => warning) : [];
+  const lines = [...[...warnings, ...users].map(disruptive), ...action.lines];
   if (command.data)
     return <Outcomes action={action} cluster={cluster} outcomes={command.data} onClose={onClose} />;
   return (
