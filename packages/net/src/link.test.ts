@@ -16,7 +16,8 @@ afterEach(async () => {
   for (const cleanUp of cleanUps.splice(0).reverse()) await cleanUp();
 });
 
-const quick = { backoffMs: 10, backoffMsMax: 40, pingPeriodMs: 30, silenceMsMax: 90, handshakeMs: 500 };
+/** With a short silence limit, any pause of this process would close the link. */
+const quick = { backoffMs: 10, backoffMsMax: 40, pingPeriodMs: 30, silenceMsMax: 60_000, handshakeMs: 500 };
 
 async function listen(where: { port: number; host: string } | { path: string }): Promise<Server> {
   const server = createServer((_request, response) => response.writeHead(404).end());
@@ -33,12 +34,14 @@ interface ServerSide {
   port: number;
 }
 
-async function serve(options: { port?: number; connectionsMax?: number } = {}): Promise<ServerSide> {
+async function serve(
+  options: { port?: number; connectionsMax?: number; silenceMsMax?: number } = {},
+): Promise<ServerSide> {
   const http = await listen({ port: options.port ?? 0, host: "127.0.0.1" });
   const side: Omit<ServerSide, "link" | "port"> = { connections: [], frames: [], ends: [] };
   const link = createLinkServer({
     path: "/agent/link",
-    timing: quick,
+    timing: { ...quick, silenceMsMax: options.silenceMsMax ?? quick.silenceMsMax },
     ...(options.connectionsMax === undefined ? {} : { connectionsMax: options.connectionsMax }),
     onConnection(connection) {
       side.connections.push(connection);
@@ -142,7 +145,7 @@ test("a binary frame closes the link with 1003", async () => {
 });
 
 test("the server disconnects a silent peer", async () => {
-  const server = await serve();
+  const server = await serve({ silenceMsMax: 90 });
   const raw = connect(server.port, "127.0.0.1");
   cleanUps.push(() => raw.destroy());
   // Simulate a peer that lost power after connecting: the socket stays open, but nothing arrives.
