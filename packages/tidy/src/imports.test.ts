@@ -70,6 +70,7 @@ const allowed: Record<string, readonly string[]> = {
   "agents/wlbs": [
     "core/fleet",
     "core/secrets",
+    "core/services/stranded-rules",
     "core/wlbs",
     "protocol",
     "net",
@@ -81,6 +82,7 @@ const allowed: Record<string, readonly string[]> = {
     "core/fleet",
     "core/mscs",
     "core/secrets",
+    "core/services/stranded-groups",
     "protocol",
     "net",
     "runtime",
