@@ -2,6 +2,7 @@
  * `npm test`: sets up the checkout, then runs the selected parts of the test suite. The last line is `N passed, N failed`,
  * followed by `, N skipped` if this machine cannot run some tests.
  */
+import { spawnSync } from "node:child_process";
 import fs from "node:fs";
 import path from "node:path";
 import { root } from "./bootstrap.mjs";
@@ -88,6 +89,8 @@ async function main(): Promise<number> {
   const run = new TestRun({ isLong: long, grep });
   const cleanUp = async () => {
     await run.system?.stop(60_000);
+    // Overlayfs leaves its work directories with mode 000, which only root can delete.
+    if (process.getuid?.() !== 0) spawnSync("chmod", ["-R", "u+rwX", run.work]);
     if (keep) print(`\n  Data and logs are in ${run.work}.`);
     else fs.rmSync(run.work, { recursive: true, force: true });
   };
