@@ -2,7 +2,7 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { AlertEvent, ClusterView } from "@bulkhead/core/mscs";
+import type { AlertEvent, ClusterView, PairOperation } from "@bulkhead/core/mscs";
 import { sampleGroup, sampleGroupView, samplePair, sampleView } from "@bulkhead/core/mscs/testing/sample";
 import { FakePacemakerRunner } from "@bulkhead/pacemaker/testing/fake-runner";
 import { type Clock, silentLogger } from "@bulkhead/runtime";
@@ -91,7 +91,15 @@ async function bench(options: { node?: string; stateDir?: string; view?: Cluster
   };
   let told = 0;
   const context = { node, clock, log: silentLogger, stateDir, onStatus: () => (told += 1) };
-  const tracker = createTracker({ context, cluster: "data", runner, policy: () => policy, triggers });
+  const operations: PairOperation[] = [];
+  const tracker = createTracker({
+    context,
+    cluster: "data",
+    runner,
+    policy: () => policy,
+    operations: () => [...operations],
+    triggers,
+  });
   tracker.start();
   await settle();
   return {
@@ -99,6 +107,7 @@ async function bench(options: { node?: string; stateDir?: string; view?: Cluster
     runner,
     looks,
     outside,
+    operations,
     stateDir,
     pass,
     settle,
@@ -125,6 +134,35 @@ it("polls immediately after a trigger, and keeps polling until the pair has sett
   it.runner.view = online("db-2", { isMaintenance: true });
   await it.pass(500);
   expect(it.tracker.status().view.isMaintenance).toBe(true);
+});
+
+it("reports the end of an operation only with a view that was read after it", async () => {
+  await using it = await bench();
+  const order = { verb: "move", object: { kind: "group", name: "sql" }, to: "db-2" };
+  const running = { id: "1", order, state: "running", startedAt: 0, endedAt: null } as PairOperation;
+  const reported = () => {
+    const { acts, view } = it.tracker.status();
+    return `${acts[0]?.state} on ${view.groups[0]?.owner}`;
+  };
+  const { read } = it.runner;
+  const slowRead = Promise.withResolvers<void>();
+  it.runner.read = async () => {
+    const view = await read();
+    await slowRead.promise;
+    return view;
+  };
+  it.operations[0] = running;
+  it.tracker.operationsChanged();
+  await it.settle();
+  it.runner.view = online("db-2");
+  it.operations[0] = { ...running, state: "done", endedAt: 1 };
+  it.tracker.operationsChanged();
+  expect(reported()).toBe("running on db-1");
+  slowRead.resolve();
+  await it.settle();
+  expect(reported()).toBe("running on db-1");
+  await it.pass(200);
+  expect(reported()).toBe("done on db-2");
 });
 
 it("throttles polls when triggers come faster, and misses none", async () => {

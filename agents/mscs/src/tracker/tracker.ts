@@ -141,8 +141,19 @@ class PairTracker implements Tracker {
   }
 
   operationsChanged(): void {
-    this.#update({ acts: this.#options.operations?.() ?? [] });
+    this.#update({ acts: this.#operationsAsOf(this.#status.acts) });
     this.#pollSoon("pacemaker");
+  }
+
+  /**
+   * Holds back the end of an operation that was still running in `known`. Otherwise "done" could be reported with a
+   * view that was read before it.
+   */
+  #operationsAsOf(known: readonly PairOperation[]): PairOperation[] {
+    return (this.#options.operations?.() ?? []).map((operation) => {
+      const earlier = known.find(({ id }) => id === operation.id);
+      return operation.endedAt !== null && earlier?.endedAt === null ? earlier : operation;
+    });
   }
 
   start(): void {
@@ -221,9 +232,10 @@ class PairTracker implements Tracker {
     const before = this.#status.view;
     this.#polledAt = this.#now();
     if (what === "all") this.#fullPollAt = this.#polledAt;
+    const operations = this.#options.operations?.() ?? [];
     const seen = what === "all" ? await runner.readAll() : await runner.read();
     const view = await this.#updateHistory(withRetriedAsFailed(seen, before));
-    this.#update({ view, failovers: failoversOf(this.#history) });
+    this.#update({ view, acts: this.#operationsAsOf(operations), failovers: failoversOf(this.#history) });
     this.#markSeen();
     if (await this.#enforceLimits(this.#policy(), view)) this.#pollSoon("pacemaker");
     if (isReconfigured(before, view)) await onConfiguration?.();

@@ -5,7 +5,7 @@
 export { withPeersTimes } from "./failover-times.ts";
 export { groupIdentity, judgeGroup, missedReportsMs, type PairEvidence } from "./group.ts";
 export { awaiting, type HostEvidence, judgeChange, judgeHost, noLease } from "./host.ts";
-export { failedMoves, movesGroups, type Placement, placementsOf, undoText } from "./moves.ts";
+export { failedMoves, isUndone, movesGroups, type Placement, placementsOf, undoText } from "./moves.ts";
 export {
   coverageText,
   failsFromOutside,

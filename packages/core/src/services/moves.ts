@@ -29,23 +29,43 @@ export function placementsOf(services: readonly Service[]): Placement[] {
   });
 }
 
+function isVerdictDue({ cause, outside }: Service): boolean {
+  return cause === "transition" || outside?.state === "pending";
+}
+
 /** The moved groups whose clients fail. Null while a verdict is due. */
 export function failedMoves(before: readonly Placement[], services: readonly Service[]): Placement[] | null {
   const moved = before.flatMap((placement) => {
     const service = services.find(({ name }) => name === placement.group);
     return service && ownerOf(service) !== placement.from ? [{ placement, service }] : [];
   });
-  const isDue = ({ cause, outside }: Service) => cause === "transition" || outside?.state === "pending";
-  if (moved.some(({ service }) => isDue(service))) return null;
+  if (moved.some(({ service }) => isVerdictDue(service))) return null;
   return moved.filter(({ service }) => isSuspectFromOutside(service)).map(({ placement }) => placement);
 }
 
-/** `errors` are those of the commands that were meant to undo the move. */
-export function undoText(failed: readonly Service[], from: string, errors: readonly string[]): string {
+/** Whether the groups are back on their nodes, and their clients are served there. */
+export function isUndone(placements: readonly Placement[], services: readonly Service[]): boolean {
+  return placements.every(({ group, from }) =>
+    services.some(
+      (service) =>
+        service.name === group && ownerOf(service) === from && isServed(service) && !isVerdictDue(service),
+    ),
+  );
+}
+
+interface Undo {
+  from: string;
+  /** The errors of the commands that were meant to undo the move. */
+  errors: readonly string[];
+  isConfirmed: boolean;
+}
+
+export function undoText(failed: readonly Service[], { from, errors, isConfirmed }: Undo): string {
   const names = formatList(failed.map(({ name }) => name));
+  const doubt = isConfirmed ? "" : ", but no check has confirmed that clients are served there";
   const undone =
     errors.length === 0
-      ? `Moved ${names} back to ${from}.`
+      ? `Moved ${names} back to ${from}${doubt}.`
       : `The move back to ${from} failed: ${errors.join(" ")}`;
   const owners = formatList([...new Set(failed.flatMap((service) => ownerOf(service) ?? []))]);
   const symptoms = failed.map((service) => serviceSentence(service).replace(" is ", " was "));

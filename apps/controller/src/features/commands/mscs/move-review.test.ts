@@ -7,8 +7,8 @@ import { ManualClock } from "../../../testing/manual-clock.ts";
 import { mscsStatus } from "../../../testing/statuses.ts";
 import { reviewOf } from "./move-review.ts";
 
-/** Reviews a move of sql from db-1 to db-2, after which the service differs by `change`. */
-async function review(change: object) {
+/** Reviews a move of sql from db-1 to db-2, after which the service differs by `change`, and by `back` after an undo. */
+async function review(change: object, back: object = {}) {
   const clock = new ManualClock();
   const feed = new ChangeFeed(clock);
   const live = new LiveFleet(clock, feed);
@@ -20,6 +20,11 @@ async function review(change: object) {
   const undone: unknown[] = [];
   const run = ({ to }: { to: unknown }) => {
     undone.push(to);
+    // The node's response arrives before the report that shows the undo.
+    clock.after(1_000, () => {
+      service = { ...on("db-1"), ...back };
+      feed.notify();
+    });
     return Promise.resolve(null);
   };
   const start = reviewOf(options as never, {
@@ -33,14 +38,16 @@ async function review(change: object) {
   if (status.service === "mscs") status.mscs.acts = [{ id: "1", endedAt: 1 } as never];
   live.online("db-2");
   live.status("db-2", status);
-  const result = start?.();
-  await new Promise((resolve) => setImmediate(resolve));
-  clock.turn(outsideVerdictMaxMs);
-  return { failure: await result, undone };
+  const result = start?.().then((failure) => ({ failure, undone, owner: service.nodes[0]?.node }));
+  for (const ms of [1_000, 1_000, outsideVerdictMaxMs]) {
+    await new Promise((resolve) => setImmediate(resolve));
+    clock.turn(ms);
+  }
+  return result;
 }
 
 it("accepts a move whose clients are served", async () => {
-  expect(await review({})).toEqual({ failure: null, undone: [] });
+  expect(await review({})).toEqual({ failure: null, undone: [], owner: "db-2" });
 });
 
 it.each([
@@ -50,12 +57,21 @@ it.each([
   expect(await review(change)).toEqual({
     failure: expect.stringContaining("Moved sql back to db-1."),
     undone: ["db-1"],
+    owner: "db-1",
   });
+});
+
+it("says so if clients are not served after the undo either", async () => {
+  const down = { state: "down", cause: "outside-check" };
+  expect((await review(down, down))?.failure).toContain(
+    "Moved sql back to db-1, but no check has confirmed that clients are served there.",
+  );
 });
 
 it("does not call a move done without a verdict", async () => {
   expect(await review({ outside: { state: "pending" } })).toEqual({
     failure: expect.stringContaining("no outside check has confirmed it"),
     undone: [],
+    owner: "db-2",
   });
 });

@@ -3,6 +3,7 @@ import { errorText } from "@bulkhead/core/fleet";
 import type { MscsPolicy, PairCommand } from "@bulkhead/core/mscs";
 import {
   failedMoves,
+  isUndone,
   movesGroups,
   outsideVerdictMaxMs,
   type Placement,
@@ -71,7 +72,10 @@ async function review(
     const error = await move.run(command);
     if (error !== null) errors.push(error);
   }
-  return undoText(services, first.from, errors);
+  const isConfirmed =
+    errors.length === 0 &&
+    (await firstOf(options, () => isUndone(failed, verifier.of(policy.cluster)) || null)) !== null;
+  return undoText(services, { from: first.from, errors, isConfirmed });
 }
 
 /** The first result other than null. Null after the time limit, or when the controller stops. */
