@@ -6,7 +6,7 @@ describe.skipIf(!canRunScenarios)("real packets", { timeout: 600_000 }, () => {
   test("without multicast, a cluster converges and takes over as fast as with it", async () => {
     const results = (await runScenario("faults/no-multicast-scenario.ts", { WLBS_MODE: "direct" })) as Record<
       "multicast" | "unicast",
-      number[]
+      { atLeast: number; atMost: number }[]
     >;
     expect(results).toMatchObject({
       dropped: expect.stringMatching(/^Multicast heartbeats from .* do not reach host-1/),
@@ -18,7 +18,9 @@ describe.skipIf(!canRunScenarios)("real packets", { timeout: 600_000 }, () => {
       answers: { twice: 0 },
     });
     // The fastest of five rounds is the least affected by a busy machine. The fault falls anywhere in a period of 125 ms.
-    expect(results.unicast[0]).toBeLessThan((results.multicast[0] ?? 0) + 250);
+    const unicast = Math.min(...results.unicast.map(({ atLeast }) => atLeast));
+    const multicast = Math.min(...results.multicast.map(({ atMost }) => atMost));
+    expect(unicast).toBeLessThan(multicast + 250);
   });
 
   test("in direct mode, the front host forwards clients of rules that it does not serve", async () => {

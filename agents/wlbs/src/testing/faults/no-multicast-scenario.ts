@@ -33,31 +33,44 @@ const pause = (ms: number): Promise<void> => new Promise((resolve) => void setTi
 const apply = ({ agent }: Host, policy: WlbsPolicy) =>
   agent.ask({ verb: "apply", policy: toNodePolicy(policy), secrets });
 
-/** Opens new connections during `change`, and returns when those that got no answer were attempted. */
-async function lostDuring(change: () => Promise<unknown>): Promise<number[]> {
+/** Opens new connections during `change`, and returns when they were attempted. */
+async function probesDuring(change: () => Promise<unknown>): Promise<Record<"lost" | "served", number[]>> {
   await client.ask({ verb: "probe", port: 80 });
   await change();
   const probes = (await client.ask({ verb: "stop-probing" }))["probes"] as {
     at: number;
     host: string | null;
   }[];
-  return probes.filter(({ host }) => host === null).map(({ at }) => at);
+  const times = (isLost: boolean) => probes.flatMap(({ at, host }) => ((host === null) === isLost ? at : []));
+  return { lost: times(true), served: times(false) };
 }
+
+const lostDuring = async (change: () => Promise<unknown>): Promise<number[]> =>
+  (await probesDuring(change)).lost;
 
 let lostAfterReturn = 0;
 
-/** Unplugs the front host five times. Returns the time until clients were served again, in ms and in ascending order. */
-async function takeovers(dropsMulticast: boolean): Promise<number[]> {
-  const times: number[] = [];
+/** In ms. The bounds are far apart if a busy machine delayed the command or the client. */
+interface Outage {
+  atLeast: number;
+  atMost: number;
+}
+
+/** Unplugs the front host five times, and returns how long clients were not served. */
+async function takeovers(dropsMulticast: boolean): Promise<Outage[]> {
+  const outages: Outage[] = [];
   for (let round = 0; round < 5; round += 1) {
-    let since = 0;
-    const lost = await lostDuring(async () => {
+    const cut = { before: 0, after: 0 };
+    const { lost, served } = await probesDuring(async () => {
+      cut.before = monotonicNowMs();
       sh(`ip link set ${first.name} nomaster`);
-      since = monotonicNowMs();
-      await takenOver(hosts.slice(1), since);
+      cut.after = monotonicNowMs();
+      await takenOver(hosts.slice(1), cut.after);
       await pause(500);
     });
-    times.push(Math.round(Math.max(since, ...lost) - since));
+    const lastLost = Math.max(cut.after, ...lost);
+    const servedAgain = Math.min(monotonicNowMs(), ...served.filter((at) => at > lastLost));
+    outages.push({ atLeast: Math.round(lastLost - cut.after), atMost: Math.round(servedAgain - cut.before) });
     sh(`ip link set ${first.name} down; ip link set ${first.name} master br0`);
     floodMulticast(!dropsMulticast);
     sh(`ip link set ${first.name} up`);
@@ -66,7 +79,7 @@ async function takeovers(dropsMulticast: boolean): Promise<number[]> {
     // The front host is still draining the buckets that it took while it was alone.
     lostAfterReturn += (await lostDuring(() => pause(500))).length;
   }
-  return times.sort((a, b) => a - b);
+  return outages;
 }
 
 /** Broadcasts, and so ARP, still pass. */
