@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { canLoadRules } from "@bulkhead/nft/testing/can-load-rules";
 import { afterAll, expect, it } from "vitest";
 import { bundleAgent } from "../build.mjs";
-import { runProgram } from "./testing/run-program.ts";
 
 /** One process tree: killing its first process removes its network, mounts and processes. */
 const namespaceFlags = [
@@ -14,12 +14,11 @@ const namespaceFlags = [
   "--kill-child",
   "--mount-proc",
 ];
-const canUnshare = (await runProgram("unshare", [...namespaceFlags, "nft", "list", "tables"])).exitCode === 0;
 
 const folder = mkdtempSync(join(tmpdir(), "bulkhead-real-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-it.skipIf(!canUnshare)(
+it.skipIf(!canLoadRules(namespaceFlags))(
   "the built agent handles a policy, a refusal, a crash, a restart and a release",
   { timeout: 300_000 },
   async () => {

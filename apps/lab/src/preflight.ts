@@ -77,14 +77,15 @@ export async function preflight(): Promise<Preflight> {
   const missing = programs.filter(({ program }) => !isInstalled(program));
   const systemdRefused = await whyNoSystemd(root);
   const backTierRefused = await whyNoBackTier(systemdRefused, missing);
-  const frontWorks = namespacesRefused === null && !missing.some(({ tier }) => tier === "front");
+  const frontRefused = namespacesRefused ?? (await whyNoFrontTier(missing, unshareFlags));
+  const frontWorks = frontRefused === null;
   const lacking = optionalPrograms.filter(({ program }) => root && !isInstalled(program));
   const tiers: Tier[] = [];
   if (frontWorks) tiers.push("front");
   if (frontWorks && backTierRefused === null) tiers.push("back");
   return {
     possible: tiers.length > 0,
-    why: tiers.length > 0 ? null : (namespacesRefused ?? whyNoFrontTier(missing)),
+    why: frontRefused,
     // Without root, the back tier cannot run even if its packages are installed.
     missingPackages: packagesOf([...missing.filter(({ tier }) => root || tier === "front"), ...lacking]),
     limits: frontWorks ? limitsOf(backTierRefused, lacking) : [],
@@ -112,8 +113,9 @@ function installCommand(missing: Preflight["missing"]): string {
   return `apt-get install --no-install-recommends ${packagesOf(missing).join(" ")}`;
 }
 
-function whyNoFrontTier(missing: Preflight["missing"]): string {
+async function whyNoFrontTier(missing: Preflight["missing"], flags: string[]): Promise<string | null> {
   const lacking = missing.filter(({ tier }) => tier === "front");
+  if (lacking.length === 0) return tryPacketRewrite(flags);
   const names = lacking.map(({ program }) => program).join(", ");
   return `The front tier needs ${names}. Run as root: ${installCommand(lacking)}`;
 }
@@ -129,6 +131,16 @@ async function tryNamespaces(flags: string[], root: boolean): Promise<string | n
     ? "Run it on a machine or in a container that can create network and mount namespaces."
     : "Run it as root, or allow user namespaces (sysctl kernel.unprivileged_userns_clone=1, user.max_user_namespaces).";
   return `The lab cannot create namespaces on this machine (${result.stderr.trim().split("\n")[0]}). ${fix}`;
+}
+
+/** Some kernels, such as Linux 7.3, accept other rules in a user namespace, but none that rewrites a packet. */
+async function tryPacketRewrite(flags: string[]): Promise<string | null> {
+  const rule = "table ip trial { chain trial { ip saddr set 192.0.2.1; }; }";
+  const env = { PATH: searchPath.join(":") };
+  const { code, stderr } = await run(["unshare", ...flags, "--", "nft", rule], { env });
+  if (code === 0) return null;
+  const fix = (await isHostRoot()) ? "Use a kernel with nftables." : "Run it as root on the host.";
+  return `This kernel refuses the lab's nftables rules (${stderr.trim().split("\n")[0]}). ${fix}`;
 }
 
 async function whyNoSystemd(root: boolean): Promise<string | null> {

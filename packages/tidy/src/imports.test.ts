@@ -93,8 +93,8 @@ const allowed: Record<string, readonly string[]> = {
   scripts: ["spec"],
 };
 
-/** Tests may also use the test kit, and sockets; the core's own tests of wire formats do not exist. */
-const forTests = ["testkit", "net"];
+/** Tests may also use the test kit, sockets, and the trial of the kernel's rules. */
+const forTests = ["testkit", "net", "nft/testing"];
 /** These tests plan fleet files: the output of the imports, and the examples of each release. */
 const forTestsIn: Record<string, readonly string[]> = {
   "agents/wlbs": ["core/fields", "core/plan", "spec"],

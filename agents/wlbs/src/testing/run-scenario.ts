@@ -1,11 +1,12 @@
 /** Runs a real-packet test program as the first process of its own namespaces, and returns its output. */
-import { spawn, spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
+import { canLoadRules } from "@bulkhead/nft/testing/can-load-rules";
 
 const isRoot = process.getuid?.() === 0;
 const namespaces = [isRoot ? "-mnpf" : "-Urmnpf", "--mount-proc", "--kill-child"];
 /** Whether network namespaces and nftables are available here. */
-export const canRunScenarios = spawnSync("unshare", [...namespaces, "nft", "list", "tables"]).status === 0;
+export const canRunScenarios = canLoadRules(namespaces);
 
 /**
  * Returns the program's observations, or rejects with its standard error if it fails. Several can run concurrently,

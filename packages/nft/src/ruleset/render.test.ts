@@ -2,18 +2,20 @@
 import { spawnSync } from "node:child_process";
 import { MARK } from "@bulkhead/core/wlbs";
 import { describe, expect, test } from "vitest";
+import { canLoadRules, networkFlags } from "../testing/can-load-rules.ts";
 import { planeRule, planeTable, samplePlane, shareOf } from "../testing/planes.ts";
 import { variants } from "../testing/variants.ts";
 import { plainFacts, renderDataPlane, renderRemoval } from "./render.ts";
 import { readRenewal, renderLease, renewalPacket, renewalSteps, renewedMark } from "./renewals.ts";
 
-/** Runs nft in a new network namespace, as root or in a user namespace. Returns null if neither is possible. */
+const canCheck = canLoadRules();
+
+/** Runs nft in a new network namespace. Returns null if that is not possible. */
 function nftCheck(script: string): { status: number | null; stderr: string } | null {
-  const flags = process.getuid?.() === 0 ? "-n" : "-Urn";
-  if (spawnSync("unshare", [flags, "nft", "list", "tables"]).status !== 0) return null;
+  if (!canCheck) return null;
   // Use a pipe: nft 1.0.9 cannot read from the socket that Node.js gives a child.
   const check = ["sh", "-c", "cat | nft -c -f -"];
-  return spawnSync("unshare", [flags, ...check], { input: script, encoding: "utf8" });
+  return spawnSync("unshare", [networkFlags, ...check], { input: script, encoding: "utf8" });
 }
 
 describe.each(Object.entries(variants))("%s", (name, variant) => {
@@ -23,7 +25,7 @@ describe.each(Object.entries(variants))("%s", (name, variant) => {
 
   test("is accepted by nft", (context) => {
     const checked = nftCheck(renderDataPlane(variant));
-    if (checked === null) context.skip("network namespaces are unavailable");
+    if (checked === null) context.skip("the rules cannot be loaded in a namespace");
     expect(checked).toMatchObject({ status: 0, stderr: "" });
   });
 });
@@ -34,7 +36,7 @@ test("without the egress hook and dup, omits probes, IPv6 announcements and the 
   const script = renderDataPlane(plane, { ...plainFacts, hasEgress: false, hasFirewallBypass: false });
   expect(script).not.toMatch(/egress|@reached|ff02::1|dup to/);
   const checked = nftCheck(script);
-  if (checked === null) context.skip("network namespaces are unavailable");
+  if (checked === null) context.skip("the rules cannot be loaded in a namespace");
   expect(checked).toMatchObject({ status: 0, stderr: "" });
 });
 
@@ -51,7 +53,7 @@ test("allowed sources are checked first, without overlaps, and the fast path doe
 
 test("nft accepts a removal when nothing is installed", (context) => {
   const checked = nftCheck(renderRemoval());
-  if (checked === null) context.skip("network namespaces are unavailable");
+  if (checked === null) context.skip("the rules cannot be loaded in a namespace");
   expect(checked).toMatchObject({ status: 0, stderr: "" });
 });
 

@@ -2,6 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { BUCKET_COUNT, MARK } from "@bulkhead/core/wlbs";
 import { describe, expect, test } from "vitest";
+import { canLoadRules, networkFlags } from "../testing/can-load-rules.ts";
 import { planeTable, samplePlane } from "../testing/planes.ts";
 import { variants } from "../testing/variants.ts";
 import { plainFacts, renderRuleset } from "./render.ts";
@@ -62,15 +63,12 @@ test("a map entry whose target changes is deleted by its key", () => {
   ]);
 });
 
-const isRoot = process.getuid?.() === 0;
-const canTry = spawnSync("unshare", [isRoot ? "-n" : "-Urn", "nft", "list", "tables"]).status === 0;
-
 /** The kernel's ruleset after these scripts, with chains and sets sorted. */
 function kernelAfter(scripts: readonly string[]): string {
   const commands = scripts.map((script) => `nft -f - <<'END' || exit 1\n${script}\nEND`);
   const run = spawnSync(
     "unshare",
-    [isRoot ? "-n" : "-Urn", "sh", "-c", `${commands.join("\n")}\nnft -s list ruleset`],
+    [networkFlags, "sh", "-c", `${commands.join("\n")}\nnft -s list ruleset`],
     {
       encoding: "utf8",
     },
@@ -88,7 +86,7 @@ function kernelAfter(scripts: readonly string[]): string {
 const names = Object.keys(variants);
 const pairs = names.map((name, index) => [name, names[(index + 1) % names.length] ?? name] as const);
 
-describe.skipIf(!canTry).each(pairs)("from %s to %s and back", (from, to) => {
+describe.skipIf(!canLoadRules()).each(pairs)("from %s to %s and back", (from, to) => {
   test("the kernel ends up in the same state as after a fresh install", () => {
     const [one, other] = [from, to].map((name) => renderRuleset(variants[name] ?? samplePlane(), plainFacts));
     if (!one || !other) throw new Error("a variant is missing");
