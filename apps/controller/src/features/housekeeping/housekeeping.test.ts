@@ -47,6 +47,8 @@ it("counts repeated refusals, and logs the counts before the controller stops", 
 
 it("deletes what has expired, and keeps what was deployed", async () => {
   const deployments = [await rig.deploy("version: 1"), await rig.deploy("version: 1 # again")];
+  // A sweep that is under way could delete only some of the rows below.
+  await rig.controller.stop();
   const admin = await database.connect();
   const ago = (days: number) => `now() - interval '${days} days'`;
   await admin.query(`
