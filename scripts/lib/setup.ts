@@ -64,43 +64,40 @@ async function unlessFresh(isFresh: () => boolean, work: (onStart: OnStart) => P
 
 /** Builds the Prisma client, the agent bundle, the API description and the CLI. */
 export async function setUpControllerBuilds(): Promise<void> {
-  const client = {
+  const bundling = "scripts/lib/bundling.mjs";
+  const agentPackages = ["core", "protocol", "nft", "net", "runtime", "pacemaker"];
+  const client: Build = {
     title: "Prisma client",
     sources: ["prisma/schema.prisma", "packages/db/generate.mjs"],
     outputs: ["packages/db/src/generated"],
+    make: script("packages/db/generate.mjs"),
   };
-  await build(client, async (onStart) => {
-    await run(runtimeNode(), ["packages/db/generate.mjs"], { cwd: root, onStart });
-  });
-  const bundling = "scripts/lib/bundling.mjs";
-  const agentSources = [
-    bundling,
-    "agents",
-    "packages/core/src",
-    "packages/protocol/src",
-    "packages/nft/src",
-    "packages/net/src",
-    "packages/runtime/src",
-    "packages/pacemaker/src",
-  ];
-  const agent = { title: "Agent bundle", sources: agentSources, outputs: ["agents/node/dist"] };
-  await build(agent, async (onStart) => {
-    await run(runtimeNode(), ["agents/node/build.mjs"], { cwd: root, onStart });
-  });
-  const description = {
+  const program: Build = {
+    title: "Command line",
+    sources: [bundling, "apps/cli", "apps/controller/src", "packages", "prisma/schema.prisma"],
+    outputs: ["apps/cli/dist"],
+    make: script("apps/cli/build.mjs"),
+  };
+  const agent: Build = {
+    title: "Agent bundle",
+    sources: [bundling, "agents", ...agentPackages.map((name) => `packages/${name}/src`)],
+    outputs: ["agents/node/dist"],
+    make: script("agents/node/build.mjs"),
+  };
+  const description: Build = {
     title: "API description",
     sources: ["packages/api", "packages/core/src", "package.json"],
     outputs: ["packages/api/dist/openapi.json"],
+    make: script("packages/api/src/openapi/build-program.ts"),
   };
-  await build(description, async (onStart) => {
-    await run(runtimeNode(), ["packages/api/src/openapi/build-program.ts"], { cwd: root, onStart });
-  });
-  const programSources = [bundling, "apps/cli", "apps/controller/src", "packages", "prisma/schema.prisma"];
-  const program = { title: "Command line", sources: programSources, outputs: ["apps/cli/dist"] };
-  await build(program, async (onStart) => {
-    await run(runtimeNode(), ["apps/cli/build.mjs"], { cwd: root, onStart });
-  });
+  // The command line's bundle contains the Prisma client.
+  await build([client, program], [agent, description]);
 }
+
+const script =
+  (file: string): Build["make"] =>
+  (onStart) =>
+    run(runtimeNode(), [file], { cwd: root, onStart });
 
 /** Installs the binaries of the embedded PostgreSQL. */
 export async function setUpPostgres(): Promise<void> {
@@ -122,25 +119,28 @@ export async function setUpConsole(): Promise<void> {
     "packages/spec/src",
     "package-lock.json",
   ];
-  await build({ title: "Console", sources, outputs: ["apps/console/out"] }, async (onStart) => {
-    await run(runtimeNode(), [path.join(root, "node_modules/next/dist/bin/next"), "build"], {
-      cwd: path.join(root, "apps/console"),
-      onStart,
-      env: {
-        NEXT_TELEMETRY_DISABLED: "1",
-        NODE_ENV: "production",
-        CI: "1",
-        PATH: pathWith(runtimeNode()),
-      },
-    });
-    await compressAll(path.join(root, "apps/console/out"));
-  });
   const manual = "apps/console/out/manual";
-  const pages = ["docs", "README.md", "CHANGELOG.md", "scripts/lib/manual"];
-  await build({ title: "Manual", sources: pages, outputs: [manual] }, async () => {
-    const { buildManual } = await import("./manual/build-manual.ts");
-    buildManual(path.join(root, manual));
+  await build([{ title: "Console", sources, outputs: ["apps/console/out"], make: buildConsole }]);
+  await build([
+    {
+      title: "Manual",
+      sources: ["docs", "README.md", "CHANGELOG.md", "scripts/lib/manual"],
+      outputs: [manual],
+      async make() {
+        const { buildManual } = await import("./manual/build-manual.ts");
+        buildManual(path.join(root, manual));
+      },
+    },
+  ]);
+}
+
+async function buildConsole(onStart: OnStart): Promise<void> {
+  await run(runtimeNode(), [path.join(root, "node_modules/next/dist/bin/next"), "build"], {
+    cwd: path.join(root, "apps/console"),
+    onStart,
+    env: { NEXT_TELEMETRY_DISABLED: "1", NODE_ENV: "production", CI: "1", PATH: pathWith(runtimeNode()) },
   });
+  await compressAll(path.join(root, "apps/console/out"));
 }
 
 /** Precompresses the console's text files, so that the controller does not compress them per request. */
@@ -215,20 +215,31 @@ interface Build {
   /** Files and directories, relative to the root. */
   sources: string[];
   outputs: string[];
+  make(onStart: OnStart): Promise<unknown>;
 }
 
-async function build(
-  { title, sources, outputs }: Build,
-  make: (onStart: OnStart) => Promise<void>,
-): Promise<void> {
-  const digest = digestOf(sources);
-  const name = title.toLowerCase().replaceAll(" ", "-");
-  const isFresh = () =>
-    readStamp(name) === digest && outputs.every((output) => fs.existsSync(path.join(root, output)));
-  await unlessFresh(isFresh, async (onStart) => {
-    await step(`Build: ${title}`, () => make(onStart));
-    writeStamp(name, digest);
-  });
+/** Runs the stale builds of each chain in order, and the chains at the same time. */
+async function build(...chains: Build[][]): Promise<void> {
+  const digests = new Map(chains.flat().map((one) => [one, digestOf(one.sources)]));
+  const stampOf = ({ title }: Build) => title.toLowerCase().replaceAll(" ", "-");
+  const isFresh = (one: Build) =>
+    readStamp(stampOf(one)) === digests.get(one) &&
+    one.outputs.every((output) => fs.existsSync(path.join(root, output)));
+  const runChain = async (chain: Build[], onStart: OnStart) => {
+    for (const one of chain.filter((each) => !isFresh(each))) {
+      await step(`Build: ${one.title}`, () => one.make(onStart));
+      writeStamp(stampOf(one), digests.get(one) ?? "");
+    }
+  };
+  await unlessFresh(
+    () => chains.flat().every(isFresh),
+    async (onStart) => {
+      const running = chains.map((chain) => runChain(chain, onStart));
+      // After a failure, the lock is held until the other builds have ended.
+      await Promise.allSettled(running);
+      await Promise.all(running);
+    },
+  );
 }
 
 const skipped = new Set([

@@ -16,7 +16,7 @@ const isTerminal = process.stderr.isTTY === true;
 export async function step<T>(title: string, run: (note: (text: string) => void) => Promise<T>): Promise<T> {
   const begin = performance.now();
   let added = "";
-  if (isTerminal) process.stderr.write(`  …  ${title}`);
+  if (isTerminal) process.stderr.write(`\r\x1b[K  …  ${title}`);
   const line = (mark: string) => {
     const time = `${((performance.now() - begin) / 1000).toFixed(1)} s`.padStart(7);
     process.stderr.write(
