@@ -14,7 +14,8 @@ export function serviceOptions(): string[] {
 function serviceEnvironment(): string[] {
   const [, assignments] = /^Environment=(.+)$/m.exec(readFileSync(installScript, "utf8")) ?? [];
   if (assignments === undefined) throw new Error(`${installScript} sets no environment.`);
-  return ["env", ...assignments.split(" ")];
+  // The script expands `${...}` to a setting that only a controller with its own certificate needs.
+  return ["env", ...assignments.replaceAll(/\$\{.*?\}/g, "").split(" ")];
 }
 
 /** The command line that the service uses to start Node.js. */
