@@ -63,8 +63,7 @@ describe.skipIf(!tiers.includes("back"))("pair commands", () => {
     const first = await until("an owner", owner);
     const peer = first === "db-1" ? "db-2" : "db-1";
     await mscs(0, "move", "data:sql");
-    // A command's response can arrive before the nodes' reports.
-    await expect.poll(() => groupOwner("sql"), soon).toBe(peer);
+    expect(await groupOwner("sql")).toBe(peer);
     expect(await mscs(0, "restart", "data:sql")).toContain(`online on ${peer}`);
     for (const restart of [1, 2, 3]) {
       expect(await mscs(0, "fail", "data:sql/db")).toContain(`online again on ${peer}`);
