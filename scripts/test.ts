@@ -101,6 +101,7 @@ async function main(): Promise<number> {
   // Agents, CLIs and controllers start hundreds of times: compile their code only once.
   process.env.NODE_COMPILE_CACHE ??= path.join(run.work, "compiled");
   process.env.BULKHEAD_TEST_DATABASE = path.join(run.work, "database");
+  process.env.BULKHEAD_TEST_BUILT = "1";
   if (long) process.env.BULKHEAD_LONG = "1";
   print("\nBulkhead: tests\n");
   const started: Promise<string>[] = [];

@@ -7,7 +7,11 @@ import { setTimeout as pause } from "node:timers/promises";
 import { readIfPresent } from "../base/secret-files.ts";
 import type { Controller } from "../server/controller.ts";
 
-const main = join(import.meta.dirname, "../../../cli/src/main.ts");
+/** The bundle starts several times faster, but only `npm test` makes sure that it is current. */
+const main = join(
+  import.meta.dirname,
+  process.env["BULKHEAD_TEST_BUILT"] === "1" ? "../../../cli/dist/bulkhead.mjs" : "../../../cli/src/main.ts",
+);
 
 export interface ControllerProcess extends Controller {
   child: ChildProcess;

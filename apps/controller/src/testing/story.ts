@@ -5,6 +5,7 @@ import type { FakeAgent } from "./fake-agent.ts";
 import { fleetYaml, nodeNames } from "./fleet-file.ts";
 import { must, type Outputs, type Rig, startRig } from "./rig.ts";
 import { memberView, mscsStatus, wlbsStatus } from "./statuses.ts";
+import { waitFor } from "./wait-for.ts";
 
 export interface Story {
   /** Valid from the first test on. */
@@ -86,5 +87,5 @@ function reportHealthy(agents: ReadonlyMap<string, FakeAgent>): void {
 }
 
 export function eventually<T>(check: () => T | Promise<T>): Promise<T> {
-  return vi.waitFor(check, { timeout: 30_000, interval: 50 });
+  return waitFor(check, 30_000);
 }

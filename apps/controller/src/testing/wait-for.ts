@@ -1,12 +1,17 @@
 /** Retries until the check stops throwing. Unlike Vitest's version, it also works in standalone programs. */
 import { setTimeout as pause } from "node:timers/promises";
 
-export async function waitFor<T>(check: () => T | Promise<T>): Promise<T> {
-  for (const until = performance.now() + 45_000; ; await pause(50)) {
+/** A check is usually an API call. In a long wait, 20 of them a second would take the CPU from the other tests. */
+const pauseAfter = (waitedMs: number): number => Math.min(Math.max(50, waitedMs / 4), 250);
+
+export async function waitFor<T>(check: () => T | Promise<T>, limitMs = 45_000): Promise<T> {
+  const begin = performance.now();
+  for (;;) {
     try {
       return await check();
     } catch (error) {
-      if (performance.now() > until) throw error;
+      if (performance.now() - begin > limitMs) throw error;
     }
+    await pause(pauseAfter(performance.now() - begin));
   }
 }
