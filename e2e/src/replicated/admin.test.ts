@@ -192,7 +192,7 @@ describe("a restart", () => {
     await expectTakeover({ primary, replica });
   });
 
-  it.each([
+  const mistakes = [
     ["postgresql.conf", "shared_buffers = lots", "shared_buffers"],
     ["postgresql.conf", "include missing.conf2.x", "missing.conf2.x"],
     ["postgresql.conf", "max_connections = 2", "reserved connections"],
@@ -200,11 +200,15 @@ describe("a restart", () => {
     ["postgresql.conf", "shared_preload_libraries = absent", "absent in shared_preload_libraries"],
     ["postgresql.conf", "ssl = on", "ssl_cert_file"],
     ["pg_hba.conf", "host all all 10.0.0.0/99 trust", "pg_hba.conf is invalid"],
-  ])("is refused right after %s got the line %s", async (file, line, cause) => {
+  ];
+
+  it("is refused right after a mistake was saved, and names it", async () => {
     const started = await startTime(primary);
-    await asAdmin(primary, `echo '${line}' >>$etc/${file}`);
-    expect(await refusal("restart", "data:sql/db")).toContain(cause);
-    expect(await startTime(primary)).toBe(started);
+    for (const [file, line, cause] of mistakes) {
+      await asAdmin(primary, `cp -R ${scratch}/etc/. $etc; echo '${line}' >>$etc/${file}`);
+      expect(await refusal("restart", "data:sql/db"), line).toContain(cause);
+      expect(await startTime(primary), line).toBe(started);
+    }
   });
 
   it("with pg_ctl on either node loses nothing", { tags: "long" }, async () => {
