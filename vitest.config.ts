@@ -7,16 +7,20 @@ const all = ["{agents,apps,packages}/*/src/**/*.{test,fuzz}.ts", "scripts/**/*.t
 const long = process.env["BULKHEAD_LONG"] === "1" ? [] : ["**/*.long.test.ts"];
 const never = ["**/node_modules/**", "**/out/**", "**/dist/**", ...long];
 
+const startsController = /\/(rig|story|controller-process|job-simulation)\.ts"|\bstartController\(/;
+
 /** Tests that start a whole controller, other programs or resource agents. CI runs them after the quick check. */
 const integration = [
   ...globSync("apps/controller/src/**/*.test.ts", { cwd: root }).filter((file) =>
-    /\/(rig|story|controller-process|job-simulation)\.ts"/.test(readFileSync(`${root}/${file}`, "utf8")),
+    startsController.test(readFileSync(`${root}/${file}`, "utf8")),
   ),
+  "apps/controller/src/features/deployments/planning/thread.test.ts",
+  "agents/mscs/src/inspect/inspect.test.ts",
   "agents/mscs/src/ocf-!(replicated-rules).test.ts",
   "agents/mscs/src/{operations/operations,readiness/postgres/collector}.test.ts",
   "agents/node/src/{await-drained,bundle,install,local-commands}.test.ts",
   "packages/db/src/connection/psql.test.ts",
-  "packages/pacemaker/src/cib/schedule-clones.test.ts",
+  "packages/pacemaker/src/{cib/schedule-clones,corosync/nss}.test.ts",
 ];
 /** Integration tests that need a fresh process. Most of them create namespaces. */
 const integrationAlone = [
@@ -25,18 +29,24 @@ const integrationAlone = [
   "scripts/{bootstrap,package,start}.test.ts",
 ];
 
+/** Simulations that go through every state or every combination of settings. CI runs them beside the integration tests. */
+const exploration = [
+  "packages/testkit/src/replication/explore.test.ts",
+  "agents/wlbs/src/{blocked-heartbeats,deaf-hosts}.test.ts",
+];
+
 /** These only compute, so CPU speed cannot affect their results. They run at low priority beside the lab. */
 const simulation = [
   "packages/testkit/src/**/*.test.ts",
   "packages/{core,spec}/src/**/*.fuzz.ts",
   "packages/core/src/wlbs/cases/cases.test.ts",
-  "agents/wlbs/src/{blocked-heartbeats,deaf-hosts}.test.ts",
 ];
 
 /** Tests that need a fresh process, because they change its state or leave a lot of garbage behind. */
 const alone = [
   "packages/db/src/**/*.db.test.ts",
-  "apps/{cli,lab}/src/**/*.test.ts",
+  "apps/cli/src/trust.test.ts",
+  "apps/lab/src/**/*.test.ts",
   "packages/net/src/proxy.test.ts",
   "scripts/**/*.test.ts",
 ];
@@ -49,6 +59,7 @@ const experimental = { viteModuleRunner: false, nodeLoader: false };
 const projects = [
   { name: "integration alone", include: integrationAlone, experimental },
   { name: "integration", include: integration, experimental, isolate: false },
+  { name: "exploration", include: exploration, experimental, isolate: false, testTimeout: 1_800_000 },
   { name: "simulation", include: simulation, experimental, isolate: false, testTimeout: 600_000 },
   { name: "unit alone", include: alone, experimental },
   { name: "unit with JSX", include: withJsx, isolate: false },
@@ -64,7 +75,7 @@ export default defineConfig({
     // Generous, so that a busy machine does not cause failures. Each wait in a test has its own timeout and message.
     testTimeout: 60_000,
     hookTimeout: 120_000,
-    setupFiles: ["scripts/lib/seeded.ts", "scripts/lib/keep-compiled.ts"],
+    setupFiles: ["scripts/lib/seeded.ts", "scripts/lib/keep-compiled.ts", "scripts/lib/compare-bytes.ts"],
     tags: [{ name: "long", description: "Runs only with `npm test -- --long`." }],
     projects: projects.map((test, index): TestProjectConfiguration => {
       const earlier = projects.slice(0, index).flatMap(({ include }) => include);

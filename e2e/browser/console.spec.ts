@@ -8,6 +8,9 @@ import { account, hasLab, watch } from "./session.ts";
 
 test.describe.configure({ mode: "serial" });
 
+/** The quick check runs only these tests. CI runs all. */
+const quick = { tag: "@quick" };
+
 let context: BrowserContext;
 let page: Page;
 const problems: string[] = [];
@@ -26,7 +29,7 @@ test.afterAll(async () => {
   await context.close();
 });
 
-test("requires signing in", async () => {
+test("requires signing in", quick, async () => {
   const answer = await page.request.get("/trpc/fleet.snapshot");
   expect(answer.status()).toBe(401);
   await page.goto("/nodes");
@@ -34,7 +37,7 @@ test("requires signing in", async () => {
   problems.length = 0; // The browser logs the 401 that this test is about.
 });
 
-test("the setup link creates the first administrator and works only once", async () => {
+test("the setup link creates the first administrator and works only once", quick, async () => {
   const link = process.env.BULKHEAD_SETUP_URL ?? "";
   expect(link).toContain("/setup?token=");
   await page.goto(link);
@@ -49,7 +52,7 @@ test("the setup link creates the first administrator and works only once", async
   expect(again.ok()).toBe(false);
 });
 
-test("the overview is live", async () => {
+test("the overview is live", quick, async () => {
   await expect(page.getByText("live", { exact: true }).first()).toBeVisible();
   await expect(page.getByText("The wall is intact", { exact: false })).toBeVisible();
   test.skip(!hasLab, "the tiers are empty without the lab");
@@ -126,7 +129,8 @@ test("the editor completes fields, explains them and marks errors, by keyboard",
   await expect(editor(page)).not.toBeFocused();
 });
 
-test("a deployment that breaches the wall is refused with its rule, reason and fix", async () => {
+test("a deployment that breaches the wall is refused with its rule, reason and fix", quick, async () => {
+  await page.goto("/deployments?new");
   await setEditorText(page, acrossTheWall);
   await page.getByRole("button", { name: "Plan", exact: true }).click();
   const verdict = page.locator("main");

@@ -36,6 +36,13 @@ export const parts: readonly Part[] = [
     run: (run) => runProjects(run, "simulation", { inBackground: true }),
   },
   { name: "smoke", title: "The browser, the wall, packets and a failover", level: "quick", run: smoke },
+  {
+    name: "exploration",
+    title: "Exhaustive simulations",
+    level: "ci",
+    isBesideNext: true,
+    run: (run) => runProjects(run, "exploration", { inBackground: true }),
+  },
   { name: "integration", title: "Programs, resource agents and namespaces", level: "ci", run: integration },
   {
     name: "upgrades",
@@ -114,7 +121,7 @@ async function withConsole(
 
 function smoke(run: TestRun): Promise<void> {
   return withConsole(run, async (_, env) => {
-    await runBrowser(run, env, ["console.spec.ts"]);
+    await runBrowser(run, env, ["console.spec.ts", "--grep=@quick"]);
     await runSuite(run, "smoke", { env });
   });
 }

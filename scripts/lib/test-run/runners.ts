@@ -65,17 +65,17 @@ async function vitest(
     tally.fail(name, `Vitest exited with ${code}`);
 }
 
-/** Runs the given files of `e2e/browser`, or all of them. */
+/** Runs the tests of `e2e/browser` that Playwright's arguments select, or all of them. */
 export async function runBrowser(
   { tally, work }: TestRun,
   env: NodeJS.ProcessEnv,
-  files: string[] = [],
+  selection: string[] = [],
 ): Promise<void> {
   const chromium = await findChromium();
   if (chromium === null) return tally.skip("browser tests", "Chromium is missing and could not be installed");
   const file = path.join(fs.mkdtempSync(path.join(work, "playwright-")), "report.json");
   const program = path.join(root, "node_modules/@playwright/test/cli.js");
-  const args = [program, "test", "--config=e2e/playwright.config.ts", "--reporter=list,json", ...files];
+  const args = [program, "test", "--config=e2e/playwright.config.ts", "--reporter=list,json", ...selection];
   const { code } = await attempt(runtimeNode(), args, {
     cwd: root,
     inherit: true,
