@@ -140,20 +140,13 @@ class PairTracker implements Tracker {
     this.#update({ drift: lines });
   }
 
+  /** The end of an operation waits for the next poll, so that "done" never comes with a view that was read before it. */
   operationsChanged(): void {
-    this.#update({ acts: this.#operationsAsOf(this.#status.acts) });
+    const acts = (this.#options.operations?.() ?? []).map((act) =>
+      act.endedAt === null ? act : (this.#status.acts.find(({ id }) => id === act.id) ?? act),
+    );
+    this.#update({ acts });
     this.#pollSoon("pacemaker");
-  }
-
-  /**
-   * Holds back the end of an operation that was still running in `known`. Otherwise "done" could be reported with a
-   * view that was read before it.
-   */
-  #operationsAsOf(known: readonly PairOperation[]): PairOperation[] {
-    return (this.#options.operations?.() ?? []).map((operation) => {
-      const earlier = known.find(({ id }) => id === operation.id);
-      return operation.endedAt !== null && earlier?.endedAt === null ? earlier : operation;
-    });
   }
 
   start(): void {
@@ -232,10 +225,11 @@ class PairTracker implements Tracker {
     const before = this.#status.view;
     this.#polledAt = this.#now();
     if (what === "all") this.#fullPollAt = this.#polledAt;
-    const operations = this.#options.operations?.() ?? [];
+    const ended = (this.#options.operations?.() ?? []).filter(({ endedAt }) => endedAt !== null);
     const seen = what === "all" ? await runner.readAll() : await runner.read();
     const view = await this.#updateHistory(withRetriedAsFailed(seen, before));
-    this.#update({ view, acts: this.#operationsAsOf(operations), failovers: failoversOf(this.#history) });
+    const acts = this.#status.acts.map((act) => ended.find(({ id }) => id === act.id) ?? act);
+    this.#update({ view, acts, failovers: failoversOf(this.#history) });
     this.#markSeen();
     if (await this.#enforceLimits(this.#policy(), view)) this.#pollSoon("pacemaker");
     if (isReconfigured(before, view)) await onConfiguration?.();
