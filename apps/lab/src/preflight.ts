@@ -139,7 +139,8 @@ async function tryPacketRewrite(flags: string[]): Promise<string | null> {
   const env = { PATH: searchPath.join(":") };
   const { code, stderr } = await run(["unshare", ...flags, "--", "nft", rule], { env });
   if (code === 0) return null;
-  const fix = (await isHostRoot()) ? "Use a kernel with nftables." : "Run it as root on the host.";
+  const isPrivileged = process.getuid?.() === 0 && (await isHostRoot());
+  const fix = isPrivileged ? "Use a kernel with nftables." : "Run it as root on the host.";
   return `This kernel refuses the lab's nftables rules (${stderr.trim().split("\n")[0]}). ${fix}`;
 }
 
