@@ -17,7 +17,7 @@ export interface VitestOptions {
 interface VitestCall extends VitestOptions {
   name: string;
   args: string[];
-  /** Runs at the lowest priority beside other tests, and prints its output only at the end. */
+  /** Runs at a low priority, and prints its output only at the end. At the lowest, a busy machine would starve it. */
   inBackground?: boolean;
 }
 
@@ -53,7 +53,7 @@ async function vitest(
   ];
   const options = { cwd: root, inherit: !inBackground, env };
   const { code, output } = await (inBackground
-    ? attempt("nice", ["-n", "19", runtimeNode(), ...argv], options)
+    ? attempt("nice", ["-n", "10", runtimeNode(), ...argv], options)
     : attempt(runtimeNode(), argv, options));
   if (inBackground && code !== 0) print(output);
   const failedBefore = tally.failed.length;
