@@ -21,6 +21,7 @@ import { saveProxySettings } from "./enrollment/proxy-settings.ts";
 import { uninstall } from "./enrollment/uninstall.ts";
 import { addFirewallCommand } from "./firewall/firewall-advice.ts";
 import { type AskOptions, ask, exitCodes } from "./local-client.ts";
+import { platformReader } from "./machine/platform.ts";
 import { systemFactsReader } from "./machine/system-facts.ts";
 import { addMscsCommands } from "./mscs-commands.ts";
 import { installNeedrestartSettings } from "./patch/needrestart.ts";
@@ -42,7 +43,12 @@ const paths = nodePaths(process.env.BULKHEAD_ROOT ?? "/");
 const environment = process.env;
 const ownProgram = fileURLToPath(import.meta.url);
 const release = releaseOf(ownProgram);
-const facts = systemFactsReader({ root: paths.root, clock: systemClock, run: runCommand });
+const facts = systemFactsReader({
+  root: paths.root,
+  clock: systemClock,
+  run: runCommand,
+  readPlatform: platformReader(paths.root, runCommand),
+});
 const system = createSystemReader({
   machineIdPath: paths.machineId,
   agentVersion,

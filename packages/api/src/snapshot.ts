@@ -2,7 +2,7 @@
  * The live state of the fleet, as returned by `fleet.snapshot` and in every message of the `fleet.live` subscription. Times are epoch
  * milliseconds.
  */
-import type { Refusal, ValuesOf } from "@bulkhead/core/fleet";
+import type { NodePlatform, Refusal, ValuesOf } from "@bulkhead/core/fleet";
 import type { MaintenanceWindow } from "@bulkhead/core/incidents";
 import type {
   ClusterView,
@@ -45,6 +45,8 @@ export interface NodeSnapshot {
   lastRefusal: Refusal | null;
   /** Present if installed updates are waiting for a reboot. `nodes.get` has the reason. */
   needsReboot?: true;
+  /** Absent if the agent does not report it. */
+  platform?: NodePlatform;
   /** Present if the node runs a policy that this controller did not issue or has no record of. */
   stray?: StrayPolicy;
   /** Present if another machine uses the same identity. Also listed in `violations`. */

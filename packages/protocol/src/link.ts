@@ -4,6 +4,7 @@
  * -> messages in both directions. Both ends validate everything, and an invalid message closes the link. Unknown
  * fields are dropped, because a newer agent may send more.
  */
+import { platformKinds } from "@bulkhead/core/fleet";
 import {
   address,
   base64Text,
@@ -45,6 +46,15 @@ const systemFacts = z.object({
   /** Epoch milliseconds, by the node's clock. */
   bootedAt: count,
   reboot: pendingReboot,
+  /** Omitted by agents up to 0.3, and if systemd-detect-virt fails. */
+  platform: z
+    .object({
+      kind: z.enum(platformKinds),
+      technology: name.nullable(),
+      hasWatchdog: z.boolean(),
+      hasSbd: z.boolean(),
+    })
+    .exactOptional(),
 });
 export type SystemFacts = z.infer<typeof systemFacts>;
 

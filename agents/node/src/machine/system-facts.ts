@@ -1,5 +1,5 @@
 /** The part of the inventory that describes the operating system and its current boot. */
-import { osReleaseField } from "@bulkhead/core/fleet";
+import { type NodePlatform, osReleaseField } from "@bulkhead/core/fleet";
 import type { SystemFacts } from "@bulkhead/protocol";
 import { type Clock, type RunCommand, thisBoot } from "@bulkhead/runtime";
 import { pendingReboot } from "./pending-reboot.ts";
@@ -13,6 +13,7 @@ export interface SystemFactsOptions {
   root: string;
   clock: Pick<Clock, "nowMs" | "monotonicMs">;
   run: RunCommand;
+  readPlatform?: () => Promise<NodePlatform | null>;
 }
 
 /** Files are read on every call. Package queries are repeated once a minute, or at once with `isFresh`. */
@@ -20,6 +21,7 @@ export function systemFactsReader({
   root,
   clock,
   run,
+  readPlatform,
 }: SystemFactsOptions): (options?: { isFresh: boolean }) => Promise<SystemFacts> {
   let bootedAt = 0;
   let query: { atMs: number; output: ReturnType<RunCommand> } | null = null;
@@ -35,11 +37,13 @@ export function systemFactsReader({
     if (Math.abs(computed - bootedAt) > clockStepMs) bootedAt = computed;
     const osRelease = osReleaseOf(root);
     const name = osReleaseField(osRelease, "PRETTY_NAME") || osReleaseField(osRelease, "NAME") || "Linux";
+    const platform = await readPlatform?.();
     return {
       name: name.slice(0, 256),
       bootId,
       bootedAt,
       reboot: await pendingReboot({ root, bootedAt, run: cachedRun }),
+      ...(platform && { platform }),
     };
   };
 }

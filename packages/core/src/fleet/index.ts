@@ -17,6 +17,7 @@ export * from "./network/addresses.ts";
 export * from "./network/cluster-mac.ts";
 export * from "./network/server-address.ts";
 export type * from "./offered-policy.ts";
+export * from "./platform.ts";
 export * from "./records.ts";
 export type * from "./refusals/refusal.ts";
 export * from "./refusals/refusal-codes.ts";

@@ -259,6 +259,7 @@ function nodeView(row: NodeRow, policy: NodePolicy | null, live: LiveFleet): Nod
     agentVersion: inventory?.agentVersion ?? "",
     addresses: inventory?.addresses ?? [],
     ...(inventory?.system?.reboot.state === "required" ? { needsReboot: true } : {}),
+    ...(inventory?.system?.platform && { platform: inventory.system.platform }),
     generation: { desired: row.desiredGeneration, applied: row.appliedGeneration },
     // A refusal only matters while the node lacks its desired policy. Other refusals are in the audit log.
     lastRefusal: row.appliedGeneration < row.desiredGeneration ? row.lastRefusal : null,
