@@ -47,6 +47,17 @@ describe("a pair", () => {
     });
   });
 
+  it.each([
+    ["metal", 3000],
+    ["virtual", 5000],
+    ["liveMigration", 10_000],
+  ])("with timing: %s is the same as with tokenMs: %i", (preset, tokenMs) => {
+    const withLine = (line: string) => pairOf(file(`    ${line}\n    groups: {}\n`));
+    expect(withLine(`timing: ${preset}`)).toStrictEqual(withLine(`tokenMs: ${tokenMs}`));
+    // An exported file spells out the default.
+    expect(withLine(`timing: ${preset}\n    tokenMs: 1000`).tokenMs).toBe(tokenMs);
+  });
+
   it("has networks in canonical form, and parameters as strings", () => {
     const { networks, fencing } = pairOf(
       file(`    networks: { a: { subnet: "FD77:0::/64" }, b: { subnet: 10.1.0.0/16, role: internal } }
@@ -66,6 +77,9 @@ describe("a pair", () => {
       "    networks: { a: { subnet: 10.1.0.7/16 } }",
       "Expected the network address, for example 10.77.0.0/24",
     ],
+    ["    timing: virtual\n    tokenMs: 2000", "is 2000, but timing: virtual means 5000"],
+    ["    timing: metal\n    engine: adopted", "has no effect on an adopted pair"],
+    ["    timing: vm", "liveMigration"],
     ["    tokenMs: 900", "a token timeout below 1000 ms makes healthy nodes fence each other under load"],
     [
       "    fencing: { agent: reboot }",

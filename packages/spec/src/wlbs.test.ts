@@ -162,9 +162,9 @@ describe("a WLBS cluster", () => {
     expect(again.hosts["web-1"]?.retainSuspended).toBe(true);
   });
 
-  it("has heartbeat presets for detection in 0.5 s, in 0.3 s, and as in NLB", () => {
+  it("has heartbeat presets for detection in 0.5 s, in 0.3 s, as in NLB, and in 2 s", () => {
     const detectMs = Object.values(heartbeatPresets).map(({ periodMs, tolerance }) => periodMs * tolerance);
-    expect(detectMs).toEqual([500, 300, 5000]);
+    expect(detectMs).toEqual([500, 300, 5000, 2000]);
     expect(intentOf(full.replace(/heartbeat: .*/, "heartbeat: default")).heartbeat).toEqual(
       heartbeatPresets.default,
     );

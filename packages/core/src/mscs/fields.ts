@@ -12,9 +12,10 @@ import {
   type Shape,
   serviceFields,
 } from "../fleet/index.ts";
-import { checkAdoptedOnly } from "./adoption/adopted-only.ts";
+import { checkAdoptedOnly, type WrittenPair } from "./adoption/adopted-only.ts";
 import { checkFencingFields, fencingFields } from "./fencing/fields.ts";
 import { resourceShape } from "./resource-fields.ts";
+import { checkTiming, timingField, tokenMsMin, type WrittenTiming } from "./timing.ts";
 import type { MscsResource } from "./types.ts";
 
 const failbackFields = [
@@ -227,9 +228,6 @@ function checkSubnet(text: string): FieldError[] {
   return [{ message: "expected the network address, for example 10.77.0.0/24" }];
 }
 
-/** The minimum token timeout, which is also the default. */
-export const tokenMsMin = 1000;
-
 export const pairFields = [
   protectedField,
   {
@@ -293,7 +291,7 @@ export const pairFields = [
   {
     name: "tokenMs",
     title: "Token timeout",
-    help: `A node is considered lost after this long without a heartbeat. Below ${tokenMsMin} ms, healthy nodes fence each other under load.`,
+    help: `A node is considered lost after this long without a heartbeat. The default suits only a lab: in production, set timing instead.`,
     kind: "number",
     range: [tokenMsMin, 30_000],
     // An adopted pair keeps its own timeout.
@@ -304,6 +302,7 @@ export const pairFields = [
     isRequired: false,
     isAlwaysWritten: true,
   },
+  timingField,
   {
     name: "groups",
     title: "Groups",
@@ -320,5 +319,8 @@ export const pairShape = {
   kind: "object",
   plural: "pairs",
   fields: pairFields,
-  check: checkAdoptedOnly,
+  check: (pair: WrittenPair & WrittenTiming): FieldError[] => [
+    ...checkAdoptedOnly(pair),
+    ...checkTiming(pair),
+  ],
 } as const satisfies Shape;

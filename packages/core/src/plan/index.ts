@@ -14,6 +14,7 @@ export { fleetFields } from "./fleet-fields.ts";
 export * from "./node-units.ts";
 export { planText } from "./plan-json.ts";
 export { planFleet } from "./planner.ts";
+export * from "./recommended-timers.ts";
 export { asAlreadyDeployed, isWallRule } from "./refusals.ts";
 export { needsReleaseOf } from "./release-conflicts.ts";
 export { type DeclaredService, linksIn, observersOf, servicesIn } from "./services.ts";

@@ -26,7 +26,7 @@ describe("completion", () => {
       ["tcp", "http", "https", "script", "unit", "process"],
     ],
     ["the hosts of the cluster", web("http: { weights: { web-1: 5, | } }"), ["web-2"]],
-    ["a keyword or an object", "wlbs:\n  web:\n    heartbeat: |", ["default", "fast", "nlb"]],
+    ["a keyword or an object", "wlbs:\n  web:\n    heartbeat: |", ["default", "fast", "nlb", "virtual"]],
     ["the fields of that object", "wlbs:\n  web:\n    heartbeat: { | }", ["periodMs", "tolerance"]],
     ["a resource without a type", sql("{ | }"), ["type"]],
     ["the nodes of the pair", sql("{ type: postgresql, possibleOwners: [db-1, |] }"), ["db-2"]],

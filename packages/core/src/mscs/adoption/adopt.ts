@@ -4,11 +4,11 @@
  */
 
 import { getOwn, nameProblem, suggestName } from "../../fleet/index.ts";
-import { tokenMsMin } from "../fields.ts";
 import { alertId } from "../pacemaker/alerts.ts";
 import { type CibModel, primitivesOf } from "../pacemaker/cib-model.ts";
 import { decompile, type Origin } from "../pacemaker/decompile-cib.ts";
 import { effectiveMeta } from "../pacemaker/decompile-kept.ts";
+import { tokenMsMin } from "../timing.ts";
 import type { MscsGroup, MscsPolicy } from "../types.ts";
 import { constraintItems } from "./constraint-items.ts";
 import type { ExistingCib, PairFacts, WrittenCib } from "./existing.ts";

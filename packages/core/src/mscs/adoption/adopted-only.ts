@@ -2,7 +2,7 @@
 import { type FieldError, nameProblem } from "../../fleet/index.ts";
 
 /** The parts of a pair as written that the check needs. */
-interface WrittenPair {
+export interface WrittenPair {
   engine?: string;
   keepSettings?: boolean;
   groups: Record<string, { resources: object }>;

@@ -1,10 +1,10 @@
 /** Configuration tests of a pair's validation: quorum, fencing, and services that start outside Pacemaker. */
 
 import { fenceDevicesOf, fencingSummary } from "../fencing/devices.ts";
-import { tokenMsMin } from "../fields.ts";
 import { possibleOwnersOf } from "../pacemaker/compile-group.ts";
 import { needsUnfencing, powerFencingFix, unfencingText } from "../pacemaker/fence-agents.ts";
 import { holdsSharedDisk } from "../resources/types.ts";
+import { tokenMsMin } from "../timing.ts";
 import type { MscsGroup, MscsPolicy } from "../types.ts";
 import {
   failed,

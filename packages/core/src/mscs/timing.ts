@@ -1,0 +1,55 @@
+/** The timing presets of a pair. A preset is only a way to write `tokenMs`, so intents, policies and agents never see its name. */
+import { type Field, type FieldError, optional } from "../fleet/index.ts";
+
+/** The minimum token timeout, which is also the default. */
+export const tokenMsMin = 1000;
+
+/** Token timeouts: Corosync's default, SUSE's value for VMware and KVM, and VMware's for clusters under vMotion. */
+export const timingPresets = { metal: 3000, virtual: 5000, liveMigration: 10_000 } as const;
+
+export type TimingPreset = keyof typeof timingPresets;
+
+/** Must follow `tokenMs` in the pair's fields, because it replaces that field's default. */
+export const timingField = {
+  name: "timing",
+  title: "Timing",
+  help: "A preset for the token timeout. metal: 3 s. virtual: 5 s. liveMigration: 10 s, for virtual machines with long pauses during migrations or snapshots.",
+  kind: "choice",
+  choices: Object.keys(timingPresets),
+  codec: {
+    read: (preset: TimingPreset): { tokenMs: number } => ({ tokenMs: timingPresets[preset] }),
+    // A number says nothing about the platform, so it is never written as a preset.
+    write: (): null => null,
+  },
+  storedAs: ["tokenMs"],
+  ...optional,
+  empty: "the value of tokenMs",
+  isCompiled: true,
+} as const satisfies Field;
+
+export interface WrittenTiming {
+  engine?: string;
+  timing?: TimingPreset;
+  tokenMs?: number;
+}
+
+/** Refuses settings that would have no effect. */
+export function checkTiming({ engine, timing, tokenMs = tokenMsMin }: WrittenTiming): FieldError[] {
+  if (timing === undefined) return [];
+  if (engine === "adopted")
+    return [
+      {
+        path: ["timing"],
+        message: "timing has no effect on an adopted pair, which keeps its own corosync.conf",
+        cure: "Remove it, and set totem.token in that file.",
+      },
+    ];
+  if (tokenMs === tokenMsMin || tokenMs === timingPresets[timing]) return [];
+  return [
+    {
+      path: ["tokenMs"],
+      message: `tokenMs is ${tokenMs}, but timing: ${timing} means ${timingPresets[timing]}`,
+      cure: "Remove one of them.",
+    },
+  ];
+}
