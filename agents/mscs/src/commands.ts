@@ -2,12 +2,17 @@
 import { randomUUID } from "node:crypto";
 import { errorText, refusalLine } from "@bulkhead/core/fleet";
 import type { PairOperation } from "@bulkhead/core/mscs";
+import { resolveSecrets } from "@bulkhead/core/secrets";
 import { strandedGroups } from "@bulkhead/core/services/stranded-groups";
+import { execute } from "@bulkhead/pacemaker";
 import { type CommandResult, type CommandVerb, parsePairCommand } from "@bulkhead/protocol";
+import { handleFence } from "./drill/fence-test.ts";
+import { fenceWiringOf } from "./drill/wiring.ts";
 import { driftAdoption } from "./foreign/drift-adoption.ts";
 import { handleAgents, handleInspect, type InspectContext } from "./inspect/handlers.ts";
 import type { Member } from "./member.ts";
 import type { CommandRequest, Submission } from "./operations/command-runner.ts";
+import { unsandboxed } from "./outside-sandbox.ts";
 import { handleDrift, handleWhatIf } from "./what-if.ts";
 
 type Args = Record<string, string>;
@@ -46,6 +51,16 @@ export async function handleMemberCommand(
         return await handleInspect(inspectContext(member), args);
       case "mscs.agents":
         return await handleAgents(args);
+      case "mscs.fence":
+        return await handleFence(member, args);
+      case "mscs.wiring": {
+        const policy = resolveSecrets(member.active.policy, member.active.secrets.named ?? {});
+        return {
+          code: "ok",
+          message: "",
+          data: await fenceWiringOf(unsandboxed(execute), policy, member.node),
+        };
+      }
       default:
         return { code: "bad-params", message: `${verb} is not supported on a node of an MSCS pair` };
     }

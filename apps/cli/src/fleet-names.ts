@@ -53,7 +53,7 @@ const exceptions: readonly [RegExp, string][] = [
   [/^work \S+ name$/, "node|cluster|pair"],
   [/ --(only|cluster) names?$/, "cluster|pair"],
   [/^mscs \S+ --\S+ node$/, "node of pair"],
-  [/^patch .*cluster/, "cluster|pair|node"],
+  [/^(patch|drill) .*cluster/, "cluster|pair|node"],
 ];
 
 /** For example `file` for `--ca <file>`. */

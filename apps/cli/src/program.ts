@@ -9,6 +9,7 @@ import { addCompletion } from "./commands/completion.ts";
 import { addControllers } from "./commands/controllers.ts";
 import { addCredentials } from "./commands/credentials.ts";
 import { addDeployments } from "./commands/deployments.ts";
+import { addDrill } from "./commands/drill.ts";
 import { addImport } from "./commands/import.ts";
 import { addIncidents } from "./commands/incidents.ts";
 import { addJobs } from "./commands/jobs.ts";
@@ -55,6 +56,7 @@ export function buildProgram(session: Session, firstWord?: string): Command {
     addRevisions,
     addJobs,
     addPatch,
+    addDrill,
     addSecrets,
     addWlbs,
     addMscs,

@@ -76,6 +76,7 @@ export const nodePath = (node: string, view: "overview" | "history" | "logs" = "
 /** The list of patch runs and maintenance, or the page of one of them. */
 export const patchPath = (job: string | null = null) =>
   `/nodes/patch${job === null ? "" : `?job=${encodeURIComponent(job)}`}`;
+export const drillPath = (id: string) => `/readiness?drill=${encodeURIComponent(id)}`;
 /** The page for a deployment. */
 export const deploymentPath = (id: string) => `/deployments?id=${encodeURIComponent(id)}`;
 /** The draft, with links to the forms. */

@@ -8,9 +8,9 @@ import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hosts, servedBy, snapshot, steadyTraffic, waitForHealthyPair, webHosts } from "../fleet.ts";
+import { OwnSystem } from "../own-system.ts";
 import { bulkhead, inClient, inNode, mutate, query, until } from "../system.ts";
 import { unblock, waitUntilChecked } from "../truth/path-faults.ts";
-import { OwnSystem } from "./own-system.ts";
 
 const machines = [...webHosts, "db-1", "db-2", "witness-1"];
 const system = new OwnSystem();

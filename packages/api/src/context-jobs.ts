@@ -3,14 +3,21 @@ import type { Refusal } from "@bulkhead/core/fleet";
 import type { Actor, Page } from "./context.ts";
 import type { PatchRunView } from "./context-patch.ts";
 
-export const jobKinds = ["deployment", "key-rotation", "agent-update", "patch-run", "maintenance"] as const;
+export const jobKinds = [
+  "deployment",
+  "key-rotation",
+  "agent-update",
+  "patch-run",
+  "maintenance",
+  "drill",
+] as const;
 export const jobStates = ["running", "done", "failed", "canceled"] as const;
 
 export interface JobView {
   /** A deployment and its job have the same ID. */
   id: string;
   kind: (typeof jobKinds)[number];
-  /** A deployment's plan hash, a key rotation's cluster, an agent update's release, a patch run's update, or the node in maintenance. */
+  /** A deployment's plan hash, a key rotation's cluster, an agent update's release, a patch run's update, the node in maintenance, or a drill's `gentle` or `hard`. */
   subject: string;
   title: string;
   /** The job that started this one as part of its own work. Child jobs are not listed. */

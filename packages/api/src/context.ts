@@ -14,6 +14,7 @@ import type { Intent, PlanReport } from "@bulkhead/core/plan";
 import type { FilterVerdict, StatusCode, WlbsActionVerb, WlbsQueryVerb } from "@bulkhead/core/wlbs";
 import type { ContactsContext } from "./context-contacts.ts";
 import type { ControllersContext } from "./context-controllers.ts";
+import type { DrillsContext } from "./context-drills.ts";
 import type { HistoryContext } from "./context-history.ts";
 import type { IncidentsContext } from "./context-incidents.ts";
 import type { JobsContext } from "./context-jobs.ts";
@@ -348,6 +349,7 @@ export interface ApiContext {
   };
   jobs: JobsContext;
   patch: PatchContext;
+  drills: DrillsContext;
   incidents: IncidentsContext;
   contacts: ContactsContext;
   secrets: SecretsContext;

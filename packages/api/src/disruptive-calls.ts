@@ -13,7 +13,7 @@ export async function isDisruptive(
   input: unknown,
 ): Promise<boolean> {
   const { confirm, planId, verb, cluster, host } = (input ?? {}) as Record<string, unknown>;
-  if (confirm === true || path === "patch.start") return true;
+  if (confirm === true || path === "patch.start" || path === "drills.start") return true;
   if (path === "deployments.start") {
     const id = idInput.safeParse(planId).data;
     return id !== undefined && Boolean((await plans.get(id))?.report.endings?.length);

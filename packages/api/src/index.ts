@@ -2,6 +2,7 @@
 export * from "./context.ts";
 export * from "./context-contacts.ts";
 export * from "./context-controllers.ts";
+export * from "./context-drills.ts";
 export * from "./context-history.ts";
 export * from "./context-incidents.ts";
 export * from "./context-jobs.ts";

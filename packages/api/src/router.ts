@@ -3,6 +3,7 @@ import { alerts, incidents } from "./procedures/alerts.ts";
 import { audit } from "./procedures/audit.ts";
 import { controllers } from "./procedures/controllers.ts";
 import { deployments } from "./procedures/deployments.ts";
+import { drills } from "./procedures/drills.ts";
 import { fleet } from "./procedures/fleet.ts";
 import { history } from "./procedures/history.ts";
 import { jobs } from "./procedures/jobs.ts";
@@ -33,6 +34,7 @@ export const appRouter = router({
   deployments,
   jobs,
   patch,
+  drills,
   secrets,
   incidents,
   alerts,

@@ -10,6 +10,8 @@ export const renumbering = "how to change the heartbeat addresses of a running p
 export const namedSecrets = "named secrets";
 /** The `patch.*` commands. */
 export const patchRuns = "patch runs";
+/** The commands `mscs.fence`, `mscs.wiring` and `patch.crash`. */
+export const drills = "drills";
 /** The command `node.logs`. */
 export const nodeLogs = "node logs";
 /** The `keepalived.*` commands. */
@@ -23,6 +25,7 @@ export const supportedFeatures: readonly string[] = [
     renumbering,
     namedSecrets,
     patchRuns,
+    drills,
     nodeLogs,
     keepalivedSwitch,
     outsideChecks,

@@ -5,6 +5,7 @@ export * from "./fleet/schema-parts.ts";
 export * from "./fleet/service.ts";
 export * from "./mscs/adoption/report.ts";
 export * from "./mscs/commands/command.ts";
+export * from "./mscs/fencing/reports.ts";
 export * from "./mscs/history/failovers.ts";
 export * from "./mscs/live/view.ts";
 export * from "./mscs/types.ts";

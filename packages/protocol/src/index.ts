@@ -7,6 +7,7 @@ export * from "./bundles/seal.ts";
 export * from "./bundles/wlbs-node-policy.ts";
 export * from "./challenge.ts";
 export type { CommandVerb } from "./command-verbs.ts";
+export * from "./fence-reports.ts";
 export * from "./heartbeat/index.ts";
 export * from "./keepalived.ts";
 export * from "./keys.ts";

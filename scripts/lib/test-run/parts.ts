@@ -62,6 +62,13 @@ export const parts: readonly Part[] = [
   { name: "lab", title: "Commands, faults and rollbacks in the lab", level: "ci", needs: "front", run: lab },
   { name: "browser", title: "The console", level: "ci", run: (run) => withConsole(run, runBrowser) },
   {
+    name: "drill",
+    title: "Drills",
+    level: "ci",
+    needs: "back",
+    run: (run) => onOwnMachines(run, "drill", { sharesData: true }),
+  },
+  {
     name: "patch",
     title: "Patch runs",
     level: "ci",

@@ -33,6 +33,7 @@ export function createPatchHandler(options: PatchOptions): PatchHandler {
     "patch.start": start,
     "patch.status": status,
     "patch.reboot": reboot,
+    "patch.crash": crash,
   };
   // One at a time, or a status could see an update that is recorded but not started yet.
   let queue: Promise<unknown> = Promise.resolve();
@@ -124,6 +125,17 @@ async function reboot({ facts, run }: PatchOptions, { bootId }: Args): Promise<C
   if (exitCode === 0 || exitCode === null) return ok;
   if ((await run("systemctl", ["is-system-running"])).stdout.trim() === "stopping") return ok;
   return refused(`systemd refused the reboot: ${stderr.trim().slice(0, 500)}`);
+}
+
+/** Stops no unit, so the host hands no clients over. The agent's sandbox does not allow the system call. */
+async function crash({ facts, run }: PatchOptions, { bootId }: Args): Promise<CommandResult> {
+  if ((await facts()).bootId !== bootId) return { code: "already", message: "" };
+  if ((await runningUnit(run)) !== null) return stillRunning;
+  const command = ["systemctl", "reboot", "--force", "--force"];
+  const { exitCode, stderr } = await run("systemd-run", ["--quiet", "--collect", "--", ...command]);
+  return exitCode === 0 || exitCode === null
+    ? ok
+    : refused(`systemd refused the reset: ${stderr.trim().slice(0, 500)}`);
 }
 
 function descriptionOf(id: string): string {

@@ -16,7 +16,9 @@ const idHelp = "the job's ID, or its first characters";
 export function addJobs(program: Command, session: Session): void {
   const jobs = program
     .command("jobs")
-    .description("list running and recent jobs: deployments, key rotations, agent updates and patch runs")
+    .description(
+      "list running and recent jobs: deployments, key rotations, agent updates, patch runs and drills",
+    )
     .option(
       "--limit <count>",
       "how many recent jobs to list, in addition to the running ones",
@@ -80,7 +82,7 @@ async function listJobs(api: Api, limit: number): Promise<JobView[]> {
   return [...new Map([...running, ...recent].map((job) => [job.id, job])).values()];
 }
 
-async function findJob(api: Api, prefix: string): Promise<JobView> {
+export async function findJob(api: Api, prefix: string): Promise<JobView> {
   const isPartial = /^[0-9a-f-]{1,35}$/.test(prefix);
   const matches = isPartial
     ? (await listJobs(api, maxPageSize)).filter(({ id }) => id.startsWith(prefix))

@@ -1,5 +1,6 @@
 /** `bulkhead status`: shows whether clients are served. */
 import type { OutsideAttempt } from "@bulkhead/api";
+import { proofText } from "@bulkhead/core/drills/text";
 import { escapeControls, findName, formatList, howToFix } from "@bulkhead/core/fleet";
 import { ago, duration, plural } from "@bulkhead/core/format";
 import { isAlert } from "@bulkhead/core/problems";
@@ -33,7 +34,15 @@ export function addStatus(program: Command, session: Session): void {
       const [one] = name?.includes("/") && !session.json() ? services.filter(({ outside }) => outside) : [];
       const attempts = one ? await session.api().history.outsideChecks.query({ service: one.id }) : [];
       const checks = attempts.length > 0 ? `\n\n${checksText(attempts, fleet.at)}` : "";
-      print(session.json(), services, (list) => `${statusText(list, { at: fleet.at, alerts })}${checks}`);
+      const proofs =
+        name === undefined
+          ? ""
+          : `\n\n${services.map((each) => `${each.id}: ${proofText(each)}`).join("\n")}`;
+      print(
+        session.json(),
+        services,
+        (list) => `${statusText(list, { at: fleet.at, alerts })}${checks}${proofs}`,
+      );
       process.exitCode = exitCodes[worstState(services) ?? "up"];
     });
 }

@@ -25,7 +25,7 @@ export function MachineButtons({ node: { name, plannedWork } }: { node: FleetNod
         </>
       ) : (
         <ActionLink needs="see" href={patchPath(job)} variant="primary">
-          {isMaintained ? "Show maintenance" : "Show patch run"}
+          {isMaintained ? "Show maintenance" : "Show job"}
         </ActionLink>
       )}
       <PatchDialog subject={subject} onClose={() => setSubject(null)} />

@@ -1,6 +1,12 @@
 /** Starts a patch run or maintenance in two steps: the options, and then the plan. */
 import { plural } from "@bulkhead/core/format";
-import { nodeTarget, type PatchRequest, patchCommand, zonedTime } from "@bulkhead/core/patching/request";
+import {
+  nodeTarget,
+  type PatchRequest,
+  patchCommand,
+  scheduleText,
+  zonedTime,
+} from "@bulkhead/core/patching/request";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { useMutation } from "@tanstack/react-query";
@@ -9,6 +15,7 @@ import { EquivalentCommand } from "../actions/equivalent-command.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { RefusalCard } from "../api/refusal-card.tsx";
 import { type Outputs, useTRPC } from "../api/trpc.ts";
+import { focusOnce } from "../jobs/focus-once.ts";
 import { useRefreshJobs } from "../jobs/use-job.ts";
 import { useFleet } from "../live/live-provider.tsx";
 import { goTo } from "../navigation.ts";
@@ -97,12 +104,8 @@ function Plan({ plan: { request, work, machines, refusals }, asked, onBack }: Pl
   const isRefused = refusals.some(({ severity }) => severity === "error");
   return (
     <div className="grid grid-cols-[minmax(0,1fr)] gap-4">
-      {/* The button that had the focus is gone. */}
       <p ref={focusOnce} tabIndex={-1} className="outline-none">
-        {work}{" "}
-        {update === "manual"
-          ? `Alerts resume at ${zonedTime(endAt)}.`
-          : `Starts ${startAt === null ? "now" : `at ${zonedTime(startAt)}`}, and takes no machine after ${zonedTime(endAt)}.`}
+        {work} {update === "manual" ? `Alerts resume at ${zonedTime(endAt)}.` : scheduleText(request)}
       </p>
       {refusals.map((refusal) => (
         <RefusalCard key={refusal.message} refusal={refusal} />
@@ -131,5 +134,3 @@ function Plan({ plan: { request, work, machines, refusals }, asked, onBack }: Pl
     </div>
   );
 }
-
-const focusOnce = (element: HTMLElement | null): void => element?.focus();

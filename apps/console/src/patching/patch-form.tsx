@@ -8,6 +8,7 @@ import {
 } from "@bulkhead/core/patching/request";
 import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
 import { Field, inputStyles, TextField } from "@bulkhead/ui/field.tsx";
+import { Targets } from "../jobs/targets.tsx";
 
 /** The form's fields as typed. Times are local, and timeouts are in minutes. */
 export interface PatchForm extends Pick<PatchRequest, "targets" | "update" | "reboot"> {
@@ -151,31 +152,6 @@ export function PatchFields({ form, choices, onChange }: FieldsProps) {
         </div>
       </Disclosure>
     </>
-  );
-}
-
-function Targets({
-  choices,
-  targets,
-  onChange,
-}: { choices: readonly string[]; targets: string[] } & Pick<FieldsProps, "onChange">) {
-  const toggle = (name: string) => choices.filter((each) => targets.includes(each) !== (each === name));
-  return (
-    <fieldset>
-      <legend className="mb-1 text-dense font-medium">Clusters and pairs</legend>
-      <div className="flex max-h-40 flex-wrap gap-x-5 gap-y-1 overflow-y-auto p-0.5">
-        {choices.map((name) => (
-          <label key={name} className="flex items-center gap-2 wrap-anywhere">
-            <input
-              type="checkbox"
-              checked={targets.includes(name)}
-              onChange={() => onChange({ targets: toggle(name) })}
-            />
-            {name}
-          </label>
-        ))}
-      </div>
-    </fieldset>
   );
 }
 

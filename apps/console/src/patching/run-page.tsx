@@ -11,6 +11,7 @@ import { ActionButton } from "../actions/action-button.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
 import { useHasPermission } from "../auth/role.ts";
+import { DrillPage } from "../drills/drill-page.tsx";
 import { JobProgress } from "../jobs/job-progress.tsx";
 import { type Job, useJobQuery, useRefreshJobs } from "../jobs/use-job.ts";
 import { patchPath } from "../paths.ts";
@@ -32,6 +33,7 @@ export function RunPage({ id }: { id: string }) {
         {error ? <ErrorNotice error={error} /> : <LoadingSkeleton />}
       </Page>
     );
+  if (job.kind === "drill") return <DrillPage id={id} />;
   const { patch } = job;
   const hasOutput = patch?.update === "packages" || patch?.update === "script";
   return (

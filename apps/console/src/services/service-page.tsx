@@ -1,5 +1,6 @@
 /** A service's page: its state now, and its history over an hour, day, week or month. */
 import type { FleetSnapshot, ServicePeriods } from "@bulkhead/api";
+import { proofText } from "@bulkhead/core/drills/text";
 import { count, duration } from "@bulkhead/core/format";
 import { availabilityText, historyRanges } from "@bulkhead/core/history";
 import type { Service } from "@bulkhead/core/services";
@@ -8,7 +9,7 @@ import { State } from "@bulkhead/ui/state.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { useLive } from "../live/live-provider.tsx";
 import { useSearchParams } from "../navigation.ts";
-import { mscsPath, mscsViewPath, servicePath, wlbsViewPath } from "../paths.ts";
+import { drillPath, mscsPath, mscsViewPath, servicePath, wlbsViewPath } from "../paths.ts";
 import { ViewTabs } from "../shell/view-tabs.tsx";
 import { TextLink } from "../text-link.tsx";
 import { EventTable } from "./event-table.tsx";
@@ -64,12 +65,18 @@ export function ServicePage() {
 }
 
 function Lead({ service, services }: { service: Service; services: readonly Service[] }) {
-  const { id, tier, cluster, name, state, fix, since, uses = [], rootCause } = service;
+  const { id, tier, cluster, name, state, fix, since, uses = [], rootCause, proof } = service;
   const users = services.filter((other) => other.uses?.includes(id)).map((other) => other.id);
   return (
     <>
       <span className="block text-text wrap-anywhere">
         {stateLabels[state].word} <Since at={since} />: {reasonOf(service)}. {rootCause ? null : fix}
+      </span>
+      <span className="block">
+        {proofText(service)}{" "}
+        <TextLink href={proof ? drillPath(proof.drill) : "/readiness"}>
+          {proof ? "Show report" : "Check readiness"}
+        </TextLink>
       </span>
       <LinkedServices label="Uses" ids={uses} />
       <LinkedServices label="Used by" ids={users} />

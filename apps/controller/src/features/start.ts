@@ -10,6 +10,7 @@ import { startCommands } from "./commands/feature.ts";
 import { startControllers } from "./controllers/feature.ts";
 import type { ControllerRegistry } from "./controllers/registry.ts";
 import { startDeployments } from "./deployments/feature.ts";
+import { startDrills } from "./drills/feature.ts";
 import { startHistory } from "./history/feature.ts";
 import { startHousekeeping } from "./housekeeping/feature.ts";
 import { startIncidents } from "./incidents/feature.ts";
@@ -78,7 +79,11 @@ export async function startFeatures(
     "commands",
   );
   all.add(startKeepalivedSwitch(base, { nodes, jobs }), "keepalived-switch");
-  all.add(await startPatching(base, { secrets, nodes, jobs, maintenance, status, commands }), "patching");
+  const patching = all.add(
+    await startPatching(base, { secrets, nodes, jobs, maintenance, status, commands }),
+    "patching",
+  );
+  all.add(startDrills(base, { people, services, history, maintenance, patching }), "drills");
   const audit = all.add(await startAudit(base, { people, status }), "audit");
   const incidents = all.add(
     await startIncidents(base, { services, serviceHistory, history, deployments, agentUpdates, status }),

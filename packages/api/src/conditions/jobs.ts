@@ -10,6 +10,7 @@ export const jobPermissions: Record<JobView["kind"], Permission> = {
   "agent-update": "enrol",
   "patch-run": "operate",
   maintenance: "operate",
+  drill: "operate",
 };
 
 export function patchRunCondition(

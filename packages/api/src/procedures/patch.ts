@@ -31,7 +31,7 @@ const reviewedMachine = z.strictObject({
   clusters: z.array(z.string().max(1024)).max(4096),
 });
 
-const request = z.strictObject({
+export const patchRequest = z.strictObject({
   targets: z.array(target).max(4096).default([]),
   reviewed: z.array(reviewedMachine).max(4096).optional(),
   update: z.enum(updateKinds).default(defaultSettings.update),
@@ -45,7 +45,7 @@ const request = z.strictObject({
   endAt: time,
 });
 
-async function jobOf({ jobs }: Pick<Services, "jobs">, { id }: { id: string }): Promise<JobView> {
+export async function jobOf({ jobs }: Pick<Services, "jobs">, { id }: { id: string }): Promise<JobView> {
   return (await jobs.get(id)) ?? unknownJob(id);
 }
 
@@ -59,7 +59,7 @@ const control = (name: PatchControl) =>
 export const patch = router({
   /** Changes nothing. It is a mutation only because the list of targets may not fit in a URL. */
   plan: needs("operate", "filtered")
-    .input(request)
+    .input(patchRequest)
     .mutation(async ({ ctx, input }) => {
       const plan = await ctx.patch.plan(input, ctx.actor.clusters);
       // A plan with refusals is a normal result.
@@ -68,7 +68,7 @@ export const patch = router({
 
   /** Pass the plan's `request` to patch exactly the machines that it lists. 409 if the plan has errors now. */
   start: needs("operate", "filtered")
-    .input(request)
+    .input(patchRequest)
     .mutation(async ({ ctx, input }) =>
       jobOf(ctx, unwrap(await ctx.patch.start(ctx.actor, input, ctx.actor.clusters))),
     ),

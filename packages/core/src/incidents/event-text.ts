@@ -81,6 +81,8 @@ const reports = new Map<string, (event: AuditEvent, name: string) => string | nu
         : `${name} is ${state}${aside(event, "cause")}`;
     },
     "patch.machine": (event, name) => `Work on ${name} ended: ${textOf(event, "message").replace(/\.$/, "")}`,
+    "drill.step": (event, name) =>
+      `The drill on ${name} ended: ${textOf(event, "message").replace(/\.$/, "")}`,
     "wlbs.rule": ruleText,
     "mscs.failover": failoverText,
     "mscs.group-state": ({ detail }, name) => {

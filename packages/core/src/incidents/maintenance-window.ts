@@ -11,7 +11,7 @@ export interface MaintenanceWindow {
   until: number;
   /** Present if Bulkhead started the window, for a node that is rebooting as planned or that a job has taken. */
   isAutomatic?: true;
-  /** The ID of the patch run or maintenance with which the window ends. */
+  /** The ID of the patch run, maintenance or drill with which the window ends. */
   job?: string;
 }
 

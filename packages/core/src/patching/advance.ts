@@ -3,7 +3,7 @@ import { serviceSentence } from "../services/index.ts";
 import { giveBack, noteFailingClients, recover, verify, withdraw } from "./bring-back.ts";
 import { type Decision, emptyWatch, type Phase, type Progress, type Watch } from "./progress.ts";
 import { check, drain } from "./take-out.ts";
-import { Turn, type TurnInput } from "./turn.ts";
+import { outageMs, Turn, type TurnInput } from "./turn.ts";
 import { manual, reboot, update } from "./work.ts";
 
 const phases: Record<Phase, (turn: Turn, progress: Progress) => Decision> = {
@@ -17,23 +17,30 @@ const phases: Record<Phase, (turn: Turn, progress: Progress) => Decision> = {
   withdraw,
 };
 
-/** The two nodes of a pair can report a planned move in either order. */
-const outageMs = 2_000;
-
 /** `progress` is null until the machine is taken. Pass `watch` to the next call, with the reply or report that arrived in between. */
 export function advance(progress: Progress | null, input: TurnInput): { decision: Decision; watch: Watch } {
+  return takeTurn(progress, input, (turn) => (progress ? decide(turn, progress) : check(turn)));
+}
+
+export function decide(turn: Turn, progress: Progress): Decision {
+  return (
+    noteFailingClients(turn, progress) ?? noteOutage(turn, progress) ?? phases[progress.phase](turn, progress)
+  );
+}
+
+export function takeTurn(
+  progress: Progress | null,
+  input: TurnInput,
+  choose: (turn: Turn) => Decision,
+): { decision: Decision; watch: Watch } {
   const turn = new Turn(input);
-  const decision = progress
-    ? (noteFailingClients(turn, progress) ??
-      noteOutage(turn, progress) ??
-      phases[progress.phase](turn, progress))
-    : check(turn);
+  const decision = choose(turn);
   const isNewPhase = decision.kind === "store" && decision.progress.phase !== progress?.phase;
   return { decision, watch: isNewPhase ? emptyWatch : { ...input.watch, streaks: turn.streaks } };
 }
 
 /** If clients of the machine's own cluster fail at any point, the run halts, even if they recover. */
-function noteOutage(turn: Turn, progress: Progress): Decision | null {
+export function noteOutage(turn: Turn, progress: Progress): Decision | null {
   const { fleet, machine } = turn.input;
   if (progress.halt !== null) return null;
   const fault = turn
@@ -43,7 +50,5 @@ function noteOutage(turn: Turn, progress: Progress): Decision | null {
     ({ id, tier, state }) => tier === "wlbs" && state === "off" && progress.served.includes(id),
   );
   const halt = fault?.text ?? (stopped ? serviceSentence(stopped) : null);
-  return turn.hasHeld("outage", halt !== null, outageMs)
-    ? { kind: "store", progress: { ...progress, halt } }
-    : null;
+  return turn.hasHeld("outage", halt !== null, outageMs) ? turn.note(progress, { halt }) : null;
 }

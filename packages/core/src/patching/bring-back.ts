@@ -62,7 +62,11 @@ export function verify(turn: Turn, progress: Progress): Decision {
   const missing = isBack ? (fault ?? shortfall(turn, progress)) : `${machine.name} is not in service yet.`;
   if (turn.hasHeld("steady", missing === null, steadyMs))
     return isCanceled
-      ? end("canceled", "Canceled before any change.", backText(turn, progress))
+      ? end(
+          "canceled",
+          notes.length > 0 ? "Canceled." : "Canceled before any change.",
+          backText(turn, progress),
+        )
       : end("done", backText(turn, progress));
   const limitMs = settings.healthTimeoutS * 1000;
   if (missing === null) return waiting("Checking that everything stays healthy.");

@@ -37,9 +37,11 @@ export interface Machine extends MachineState {
   role: "wlbs" | "mscs" | "witness" | null;
   /** Only a witness can have several. */
   clusters: string[];
-  /** The other hosts of its cluster, or the other nodes and the witness of its pairs. */
+  /** The other hosts of its cluster, or the other nodes and then the witness of its pairs. */
   peers: string[];
   isReporting: boolean;
+  /** Null unless it is reporting. */
+  bootId: string | null;
   /** Its agent supports updates and reboots. */
   canPatch: boolean;
   /** It runs a cluster that Bulkhead does not manage. */

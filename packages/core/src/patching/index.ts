@@ -12,9 +12,9 @@ export {
   witnessState,
 } from "./fleet.ts";
 export { type Disruption, refuseTaking } from "./obstacles.ts";
-export { type PatchPlan, patchOrder, planPatch, workText } from "./plan.ts";
+export { type PatchPlan, type PlanFacts, patchOrder, planPatch, workText } from "./plan.ts";
 export * from "./progress.ts";
 export * from "./request.ts";
 export * from "./run.ts";
 export { changeSince, selectMachines } from "./selection.ts";
-export { reconnectMs } from "./turn.ts";
+export { reconnectMs, type TurnInput } from "./turn.ts";

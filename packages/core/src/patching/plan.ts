@@ -40,6 +40,13 @@ export interface OtherRun {
   endAt: number;
 }
 
+export interface PlanFacts {
+  fleet: PatchFleet;
+  machines: readonly Machine[];
+  others: readonly OtherRun[];
+  now: number;
+}
+
 /** Clocks differ, and an admin needs time to read the plan. */
 const startSlackMs = 5 * 60_000;
 
@@ -65,10 +72,7 @@ export function patchOrder(fleet: PatchFleet, machines: readonly Machine[]): Mac
   );
 }
 
-export function planPatch(
-  request: PatchRequest,
-  facts: { fleet: PatchFleet; machines: readonly Machine[]; others: readonly OtherRun[]; now: number },
-): PatchPlan {
+export function planPatch(request: PatchRequest, facts: PlanFacts): PatchPlan {
   const { fleet, others, now } = facts;
   const machines = patchOrder(fleet, facts.machines);
   const startAt = Math.max(request.startAt ?? now, now);

@@ -57,11 +57,15 @@ export type Action =
   | "wlbs.suspend"
   | "wlbs.resume"
   | "mscs.pause"
-  | "mscs.resume";
+  | "mscs.resume"
+  | "mscs.move"
+  | "drill.fence"
+  | "drill.crash";
 
 /** `failed` may pass on another attempt, and `refused` will not. Every action is safe to repeat. */
 export interface Reply {
   action: Action;
+  group?: string | undefined;
   at: number;
   outcome: "accepted" | "refused" | "failed";
   message: string;
@@ -80,7 +84,7 @@ export const emptyWatch: Watch = { reply: null, report: null, streaks: {} };
 
 export type Decision =
   | { kind: "wait"; text: string; isBlocked: boolean }
-  | { kind: "send"; action: Action }
+  | { kind: "send"; action: Action; group?: string }
   | { kind: "store"; progress: Progress }
   /** `pending` gives up the cluster's lock, to continue later or never. `isLeftOut`: the run leaves the machine out of service. */
   | {

@@ -76,6 +76,10 @@ export function zonedTime(at: number, timeZone?: string): string {
   return `${time} ${parts.find(({ type }) => type === "timeZoneName")?.value}`;
 }
 
+export function scheduleText({ startAt, endAt }: { startAt: number | null; endAt: number }): string {
+  return `Starts ${startAt === null ? "now" : `at ${zonedTime(startAt)}`}, and takes no machine after ${zonedTime(endAt)}.`;
+}
+
 /** The command that makes this request. */
 export function patchCommand(request: PatchRequest): string {
   const { targets, update, script, reboot, startAt, endAt } = request;

@@ -1,21 +1,22 @@
 /** The first phases of a machine in a patch run: the last check, and the drain. */
-import { formatList } from "../fleet/index.ts";
+import { formatList, type Refusal } from "../fleet/index.ts";
 import { duration, plural } from "../format/format.ts";
 import { baselineOf } from "./faults.ts";
 import { canDrain, groupsOn, servicesOf } from "./fleet.ts";
 import { refuseTaking } from "./obstacles.ts";
 import { refuseAgent } from "./plan.ts";
 import type { Decision, Progress } from "./progress.ts";
-import { blocked, graceMs, reconnectMs, type Turn, waiting } from "./turn.ts";
+import { blocked, graceMs, outageMs, reconnectMs, type Turn, waiting } from "./turn.ts";
 
-export function check(turn: Turn): Decision {
+/** `stricter` is a further reason not to take the machine now. */
+export function check(turn: Turn, stricter: Refusal | null = null): Decision {
   const { fleet, machine, settings, known, now, watchedSince, isHeld } = turn.input;
   const end = (state: "pending" | "refused", message: string): Decision => {
     return { kind: "end", state, message, isLeftOut: false };
   };
   if (isHeld) return end("pending", "Not started.");
   if (turn.refusal !== null) return end("refused", turn.refusal);
-  const refusal = refuseAgent(settings, machine) ?? refuseTaking(fleet, machine);
+  const refusal = refuseAgent(settings, machine) ?? stricter ?? refuseTaking(fleet, machine);
   const worse = known && turn.newFaults(known)[0]?.text;
   const obstacle = refusal
     ? `${refusal.message}. ${refusal.reason} ${refusal.cure}`
@@ -53,6 +54,8 @@ export function drain(turn: Turn, progress: Progress): Decision {
   if (isCanceled) return turn.enter(progress, "return", { isCanceled });
   const hazard = turn.hazard(progress);
   if (hazard !== null && turn.hasHeld("hazard", true, graceMs)) return giveUp(hazard);
+  if (turn.hasHeld("needed", isOnlyHostLeft(turn, progress), outageMs))
+    return giveUp(hazard ?? `No other host of ${machine.clusters[0]} is serving.`);
   const pending = drainStep(turn, progress);
   const obstacle = hazard ?? turn.unserved(progress);
   // The probes of a host can change when it gives up its virtual IPs.
@@ -66,6 +69,17 @@ export function drain(turn: Turn, progress: Progress): Decision {
   if (next.kind === "wait" && turn.isOverdue(progress, limitMs + settleMs + reconnectMs))
     return giveUp(`${machine.name} was not drained within ${duration(limitMs)}. ${next.text}`);
   return next;
+}
+
+/** With no host left to report it, an outage shows only as unknown, which is no reason to wait. */
+function isOnlyHostLeft(turn: Turn, progress: Progress): boolean {
+  const { fleet, machine } = turn.input;
+  const isTakenOut =
+    machine.role === "wlbs" && progress.before === "serving" && machine.standing !== "serving";
+  const hasReconnected = turn.isOverdue(progress, 0);
+  return (
+    isTakenOut && hasReconnected && !machine.peers.some((peer) => fleet.machine(peer)?.standing === "serving")
+  );
 }
 
 /** Null once the machine is out of service. */
@@ -83,7 +97,7 @@ function drainStep(turn: Turn, progress: Progress): Decision | null {
     const isCutting =
       progress.before === "serving" && now - progress.since >= settings.drainTimeoutS * 1000 - 2_000;
     if (isCutting && openConnections > 0 && progress.notes.length === 0)
-      return { kind: "store", progress: { ...progress, notes: [`The drain timed out with ${open} open.`] } };
+      return turn.note(progress, { notes: [`The drain timed out with ${open} open.`] });
     return waiting(`Draining: ${open} left.`);
   }
   const sending =

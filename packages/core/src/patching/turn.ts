@@ -33,8 +33,16 @@ export interface TurnInput {
 export const reconnectMs = 60_000;
 /** A fault that harms no client must last this long to halt the run. An agent restart takes less. */
 export const graceMs = 30_000;
+/** The two nodes of a pair can report a planned move in either order. */
+export const outageMs = 2_000;
 const retryMs = 5_000;
-const stoppingActions: readonly Action[] = ["wlbs.drainstop", "wlbs.suspend", "mscs.pause"];
+const stoppingActions: readonly Action[] = [
+  "wlbs.drainstop",
+  "wlbs.suspend",
+  "mscs.pause",
+  "drill.fence",
+  "drill.crash",
+];
 
 export class Turn {
   readonly input: TurnInput;
@@ -62,13 +70,22 @@ export class Turn {
 
   /** Null once the node has accepted the action. Until then, sends it every few seconds. */
   send(action: Action): Decision | null {
-    const { watch, machine, now } = this.input;
-    const reply = watch.reply?.action === action ? watch.reply : null;
-    if (reply?.outcome === "accepted") return null;
+    const { machine } = this.input;
+    const next = this.sendToPair(action);
+    if (next === null) return null;
     if (!machine.isReporting) return blocked(`${machine.name} is not reporting.`);
     const unsafe = stoppingActions.includes(action) ? this.#refuseStopping() : null;
-    if (unsafe !== null) return blocked(unsafe);
-    return reply && now - reply.at < retryMs ? blocked(reply.message) : { kind: "send", action };
+    return unsafe === null ? next : blocked(unsafe);
+  }
+
+  /** Like `send`, but without its checks, for a command that another node can carry out. */
+  sendToPair(action: Action, group?: string): Decision | null {
+    const { watch, now } = this.input;
+    const reply = watch.reply?.action === action && watch.reply.group === group ? watch.reply : null;
+    if (reply?.outcome === "accepted") return null;
+    return reply && now - reply.at < retryMs
+      ? blocked(reply.message)
+      : { kind: "send", action, ...(group && { group }) };
   }
 
   /** The safety check again, because a retry, a restart or a restore can come long after the first one. */
@@ -117,7 +134,12 @@ export class Turn {
     return this.newFaults(known)[0]?.text ?? votes[0] ?? (last && `${last.message}. ${last.reason}`);
   }
 
-  enter(progress: Progress, phase: Phase, change: Partial<Progress> = {}): Decision {
+  /** Stays in the phase. */
+  note<P extends Progress>(progress: P, change: Partial<NoInfer<P>>): Decision {
+    return { kind: "store", progress: { ...progress, ...change } };
+  }
+
+  enter<P extends Progress>(progress: P, phase: Phase, change: Partial<NoInfer<P>> = {}): Decision {
     const since = this.input.now;
     return { kind: "store", progress: { ...progress, phase, since, isUnderway: false, ...change } };
   }

@@ -101,7 +101,7 @@ export function reboot(turn: Turn, progress: Progress): Decision {
 }
 
 /** Null once the machine has been out of service, and the rest of the fleet as before, for `forMs`. */
-function gate(turn: Turn, progress: Progress, forMs: number): Decision | null {
+export function gate(turn: Turn, progress: Progress, forMs: number): Decision | null {
   const { machine } = turn.input;
   const isInService = canDrain(machine) && machine.standing !== "out" && machine.standing !== "unknown";
   const obstacle = isInService
@@ -112,7 +112,7 @@ function gate(turn: Turn, progress: Progress, forMs: number): Decision | null {
 }
 
 /** The reason, once a step has been blocked or retried for too long. */
-function stalled(turn: Turn, next: Decision): string | null {
+export function stalled(turn: Turn, next: Decision): string | null {
   const isBlocked = next.kind === "wait" && next.isBlocked;
   const isStalled = turn.hasHeld("stalled", isBlocked || turn.lastFailure !== "", graceMs);
   return isStalled && next.kind === "wait" && isBlocked ? next.text : null;

@@ -21,8 +21,8 @@ export interface JobStepRow {
 
 export interface JobRow {
   id: string;
-  kind: "deployment" | "key-rotation" | "agent-update" | "patch-run" | "maintenance";
-  /** A deployment's plan hash, a key rotation's cluster, an agent update's release, a patch run's update, or the node in maintenance. */
+  kind: "deployment" | "key-rotation" | "agent-update" | "patch-run" | "maintenance" | "drill";
+  /** A deployment's plan hash, a key rotation's cluster, an agent update's release, a patch run's update, the node in maintenance, or a drill's `gentle` or `hard`. */
   subject: string;
   title: string;
   /** The job that started this one as part of its own work. */

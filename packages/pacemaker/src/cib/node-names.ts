@@ -19,7 +19,7 @@ interface Membership {
 }
 
 /** Command-line options that take a node name. */
-const nodeOptions = ["--node", "--remove"];
+const nodeOptions = ["--node", "--remove", "--confirm", "--reboot", "--history"];
 /** The CIB attributes that contain node names. Others, such as parameter values, are not translated. */
 const cibNameAttributes = ["uname", "node", "on_node"];
 /** crm_mon output has node names in more attributes. It is never written back. */

@@ -1,13 +1,11 @@
 /** `bulkhead mscs validate|validations`: the equivalent of Test-Cluster. */
 
-import fs from "node:fs";
 import { howToFix } from "@bulkhead/core/fleet";
 import type { ValidationReport, ValidationTest } from "@bulkhead/core/mscs";
 import type { Command } from "commander";
-import { Failure } from "../../failure.ts";
+import { saveHtmlReport } from "../../html-report.ts";
 import { print, table } from "../../output.ts";
 import type { Session } from "../../session.ts";
-import { writeLine } from "../../terminal.ts";
 
 export function addValidate(mscs: Command, session: Session): void {
   mscs
@@ -19,7 +17,7 @@ export function addValidate(mscs: Command, session: Session): void {
     .action(async (cluster: string, { plan, html }: { plan?: string; html?: string }) => {
       const report = await session.api().mscs.validate.mutate({ cluster, planId: plan ?? null });
       print(session.json(), report, reportText);
-      if (html !== undefined) await saveHtmlReport(session, report.id, html);
+      if (html !== undefined) await saveHtmlReport(session, `/api/validation/${report.id}.html`, html);
       if (report.result === "fail") process.exitCode = 1;
     });
   mscs
@@ -30,21 +28,6 @@ export function addValidate(mscs: Command, session: Session): void {
       const rows = await session.api().mscs.validations.query({ cluster: cluster ?? null });
       print(session.json(), rows, listText);
     });
-}
-
-async function saveHtmlReport(session: Session, id: string, file: string): Promise<void> {
-  const { url, headers } = session.connection();
-  const response = await fetch(`${url}/api/validation/${id}.html`, {
-    headers,
-  });
-  if (!response.ok) throw new Failure(`Could not download the HTML report (HTTP ${response.status}).`);
-  try {
-    fs.writeFileSync(file, await response.text(), { flag: "wx" });
-  } catch (error) {
-    const code = error instanceof Error && "code" in error ? String(error.code) : "error";
-    throw new Failure(`Cannot write the report to ${file} (${code}).`);
-  }
-  if (!session.json()) writeLine(`Written to ${file}.`);
 }
 
 const resultLabels: Record<ValidationTest["result"], string> = {

@@ -1,4 +1,4 @@
-/** Prints the progress of a patch run or maintenance, until it ends or waits for the admin. */
+/** Prints the progress of a patch run, maintenance or drill, until it ends or waits for the admin. */
 import { setTimeout as pause } from "node:timers/promises";
 import type { JobView } from "@bulkhead/api";
 import { plural } from "@bulkhead/core/format";
@@ -15,27 +15,30 @@ const reconnectMs = 5 * 60_000;
 const outputLines = 15;
 
 export async function followRun(session: Session, started: JobView): Promise<void> {
-  const api = session.api();
-  const printed = new Map<string, string>();
-  let job = started;
-  for (; ; job = await nextView(session, job.id)) {
-    for (const { name, state, message } of job.steps) {
+  const job = await followJob(session, started);
+  const output = session.json() ? [] : await failedOutput(session.api(), job);
+  print(session.json(), job, () => ["", ...output, resultText(job)].join("\n"));
+  if (job.state === "failed" || job.state === "canceled" || job.isHeld) process.exitCode = 1;
+}
+
+/** Returns its last view. */
+export async function followJob(session: Session, started: JobView): Promise<JobView> {
+  const printed = new Map<number | "", string>();
+  for (let job = started; ; job = await nextView(session, job.id)) {
+    for (const [position, { name, state, message }] of job.steps.entries()) {
       if (message === null || state === "pending" || session.json()) continue;
       // A changing count is not worth a line.
       const gist = message.replace(/\d+ connections?/, "");
-      if (printed.get(name) !== gist) writeLine(`${timeText(Date.now()).slice(11)}  ${name}: ${message}`);
-      printed.set(name, gist);
+      if (printed.get(position) !== gist) writeLine(`${timeText(Date.now()).slice(11)}  ${name}: ${message}`);
+      printed.set(position, gist);
     }
     const note = job.patch?.pausedBy
       ? `Paused by ${job.patch.pausedBy}. A machine in progress is finished.`
       : "";
     if (note && note !== printed.get("") && !session.json()) writeLine(note);
     printed.set("", note);
-    if (job.state !== "running" || job.isHeld || job.patch?.isWaitingForAdmin) break;
+    if (job.state !== "running" || job.isHeld || job.patch?.isWaitingForAdmin) return job;
   }
-  const output = session.json() ? [] : await failedOutput(api, job);
-  print(session.json(), job, () => ["", ...output, resultText(job)].join("\n"));
-  if (job.state === "failed" || job.state === "canceled" || job.isHeld) process.exitCode = 1;
 }
 
 /** The job survives a restart of the controller, so the command does too. */

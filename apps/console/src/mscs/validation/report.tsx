@@ -1,13 +1,12 @@
 /** Shows a validation report, grouped by category. */
 import { howToFix } from "@bulkhead/core/fleet";
 import type { ValidationReport, ValidationTest } from "@bulkhead/core/mscs";
-import { buttonVariants } from "@bulkhead/ui/button-variants.ts";
 import { cn } from "@bulkhead/ui/cn.ts";
 import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
-import { Download } from "lucide-react";
+import { ReportDownloads } from "../../actions/report-downloads.tsx";
 import {
   byCategory,
   type CategoryTests,
@@ -27,7 +26,7 @@ export function Report({ report }: { report: ValidationReport }) {
       <Notice
         role={resultLabels[report.result].role}
         title={verdictText(report)}
-        action={<Downloads id={report.id} />}
+        action={<ReportDownloads urlOf={(kind) => reportUrl(report.id, kind)} />}
       >
         {report.nodes.join(", ")}, by {report.by}, <TimeAgo at={report.at} />
       </Notice>
@@ -35,18 +34,6 @@ export function Report({ report }: { report: ValidationReport }) {
         <Category key={part.category} part={part} />
       ))}
     </article>
-  );
-}
-
-function Downloads({ id }: { id: string }) {
-  return (
-    <>
-      {(["html", "json"] as const).map((kind) => (
-        <a key={kind} href={reportUrl(id, kind)} download className={buttonVariants({ size: "sm" })}>
-          <Download aria-hidden /> {kind.toUpperCase()}
-        </a>
-      ))}
-    </>
   );
 }
 

@@ -1,16 +1,18 @@
-/** Records what the nodes report: state changes, failovers, and the results of operations. */
+/** Records what the nodes report: state changes, failovers, and the results of operations and drills. */
 import type { Base, Feature } from "../../base/feature.ts";
 import { mscsPairs } from "../../base/plan-clusters.ts";
 import type { NodesFeature } from "../nodes/feature.ts";
 import { FailoverHistory } from "./failover-history.ts";
 import { OperationLog } from "./operation-log.ts";
 import { OperationReviews } from "./operation-reviews.ts";
+import { Proofs } from "./proofs.ts";
 import { StateChangeLog } from "./state-change-log.ts";
 
 export interface HistoryFeature extends Feature {
   failovers: FailoverHistory;
   operations: OperationLog;
   reviews: OperationReviews;
+  proofs: Proofs;
 }
 
 export async function startHistory(base: Base, { nodes }: { nodes: NodesFeature }): Promise<HistoryFeature> {
@@ -20,6 +22,8 @@ export async function startHistory(base: Base, { nodes }: { nodes: NodesFeature 
   const operations = new OperationLog({ ...base, reviews });
   for (const { cluster } of mscsPairs(base.fleetCache.applied?.plan))
     await base.failures.load(`the failovers of ${cluster}`, failovers.open([cluster]));
+  const proofs = new Proofs(base);
+  await base.failures.load("the results of drills", proofs.open());
   nodes.hub.onStatus.add((node, status) => {
     states.seen(node, status);
     if (status.service !== "mscs") return;
@@ -30,6 +34,7 @@ export async function startHistory(base: Base, { nodes }: { nodes: NodesFeature 
     failovers,
     operations,
     reviews,
+    proofs,
     async flush() {
       await failovers.settled();
       await operations.settled();

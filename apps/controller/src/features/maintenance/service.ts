@@ -47,7 +47,7 @@ export function maintenanceService({
       if (jobWindows().some(isMeant) && !windows.active.some(isMeant))
         return {
           missing: `A window that you started on ${wanted}`,
-          cure: "Its window belongs to a patch run or maintenance, and ends with it: bulkhead jobs",
+          cure: "Its window belongs to a patch run, maintenance or drill, and ends with it: bulkhead jobs",
         };
       const names = [...new Set([...windows.active, ...reboots.windows()].map((work) => work.name))];
       const name = findName(names, wanted);

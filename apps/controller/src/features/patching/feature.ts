@@ -1,6 +1,7 @@
 /** Patch runs, and maintenance of one machine. Core decides every step; see docs/patching.md. */
 import { refuseTaking } from "@bulkhead/core/patching";
 import type { Base, Feature } from "../../base/feature.ts";
+import { Mutex } from "../../base/mutex.ts";
 import type { CommandsFeature } from "../commands/feature.ts";
 import type { JobsFeature } from "../jobs/feature.ts";
 import type { MaintenanceFeature } from "../maintenance/feature.ts";
@@ -9,10 +10,16 @@ import type { SecretsFeature } from "../secrets/feature.ts";
 import type { StatusFeature } from "../status/feature.ts";
 import { Halts } from "./halts.ts";
 import { patchFleet } from "./live-state.ts";
+import type { MachineStepOptions } from "./machine-step.ts";
 import { PatchJob } from "./patch-job.ts";
 import { patchService } from "./service.ts";
 import { patchKinds } from "./stored-run.ts";
 import { jobWindows } from "./windows.ts";
+
+export interface PatchingFeature extends Feature {
+  /** For drills, which take machines in the same way. */
+  runs: MachineStepOptions & { halts: Halts; starts: Mutex };
+}
 
 interface Uses {
   secrets: SecretsFeature;
@@ -26,7 +33,7 @@ interface Uses {
 export async function startPatching(
   base: Base,
   { secrets, nodes: { hub, safety }, jobs: { runner }, maintenance, status: { snapshots }, commands }: Uses,
-): Promise<Feature> {
+): Promise<PatchingFeature> {
   const secretsOn = (node: string) => secrets.namedSecrets.valuesOn(node);
   const options = { ...base, hub, runner, snapshots, commands, secretsOn };
   safety.answerWith((node, disruption) => {
@@ -36,8 +43,10 @@ export async function startPatching(
   });
   const halts = new Halts(options);
   await base.failures.load("the halted patch runs", halts.open());
-  for (const kind of patchKinds) runner.register(new PatchJob(kind, { ...options, halts }));
+  // Two requests for the same machine must not both pass the plan.
+  const runs = { ...options, halts, starts: new Mutex() };
+  for (const kind of patchKinds) runner.register(new PatchJob(kind, runs));
   maintenance.addWindows(() => jobWindows(runner, base.clock.nowMs()));
-  const services = { patch: patchService(options) };
-  return { services: () => services, tick: () => halts.check(), problems: () => halts.problems() };
+  const services = { patch: patchService(runs) };
+  return { runs, services: () => services, tick: () => halts.check(), problems: () => halts.problems() };
 }

@@ -1,15 +1,19 @@
-/** The problems of patch runs: a halt, and maintenance that has outlasted its end time. */
+/** The problems of patch runs and drills: a halt, and maintenance that has outlasted its end time. */
 import { zonedTime } from "@bulkhead/core/patching";
 import { createProblem, type Place, type Problem } from "@bulkhead/core/problems";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
 import type { Base } from "../../base/feature.ts";
 import { hasFailed } from "../jobs/job-kind.ts";
 import { type LiveStateOptions, machineOf, runningRuns, takenSteps } from "./live-state.ts";
-import { dataOf, inputOf, patchKinds } from "./stored-run.ts";
+import { dataOf, inputOf, runKinds } from "./stored-run.ts";
 
 /** A halt that leaves no machine out of service has no state to watch, so it is shown for this long. */
 const shownMs = 3_600_000;
 const recentJobs = 50;
+const haltTexts: Partial<Record<JobRow["kind"], string>> = {
+  maintenance: "Maintenance halted",
+  drill: "The drill failed",
+};
 
 type Options = LiveStateOptions & Pick<Base, "db" | "feed" | "log">;
 
@@ -23,7 +27,7 @@ export class Halts {
   }
 
   async open(): Promise<void> {
-    for (const kind of patchKinds) {
+    for (const kind of runKinds) {
       const rows = await this.#options.db.jobs.list({ kind, limit: recentJobs, before: null });
       for (const row of rows.toReversed()) this.add(row);
     }
@@ -52,9 +56,9 @@ export class Halts {
   problems(): Problem[] {
     const { runner, clock } = this.#options;
     const halts = [...this.#open.values()].map(({ row, step }) =>
-      createProblem("patch-halted", placeOf(step), {
+      createProblem(row.kind === "drill" ? "drill-failed" : "patch-halted", placeOf(step), {
         ...about(step, "patch"),
-        message: `${row.kind === "maintenance" ? "Maintenance" : "The patch run"} halted at ${step.name}. ${step.message}`,
+        message: `${haltTexts[row.kind] ?? "The patch run halted"} at ${step.name}. ${step.message}`,
         fix: `For details and the way forward, run bulkhead jobs show ${row.id.slice(0, 8)}.`,
         since: step.finishedAt ?? row.startedAt,
       }),

@@ -24,7 +24,7 @@ import { nodesOf } from "../status/members.ts";
 import { quorateReports } from "../status/mscs/protection.ts";
 import type { SnapshotBuilder } from "../status/snapshot.ts";
 import { keepalivedVips } from "./keepalived-vips.ts";
-import { dataOf, patchKinds } from "./stored-run.ts";
+import { dataOf, runKinds } from "./stored-run.ts";
 
 export interface LiveStateOptions extends Pick<Base, "fleetCache" | "live" | "clock"> {
   runner: JobRunner;
@@ -32,7 +32,7 @@ export interface LiveStateOptions extends Pick<Base, "fleetCache" | "live" | "cl
 }
 
 export function runningRuns(runner: JobRunner): JobRow[] {
-  return patchKinds.flatMap((kind) => runner.running(kind)).map(({ row }) => row);
+  return runKinds.flatMap((kind) => runner.running(kind)).map(({ row }) => row);
 }
 
 /** The machines that jobs have taken and not yet returned. */
@@ -82,6 +82,7 @@ export function machineOf(options: LiveStateOptions, name: string): Machine | nu
     clusters,
     peers: members.filter((node) => node !== name),
     isReporting,
+    bootId: (isReporting && live.get(name)?.inventory?.system?.bootId) || null,
     canPatch: inventory?.understands?.includes(patchRuns) ?? false,
     hasForeignPair: Boolean(inventory?.foreignPair),
     keepalived: keepalivedVips(options, name, inventory),

@@ -1,10 +1,14 @@
 /** One step of a patch run: asks core what to do with the machine, and does it, until core ends the step. */
 import {
+  type Action,
   advance,
   changeSince,
+  type Decision,
   emptyWatch,
   needsReport,
+  type Progress,
   runVerdict,
+  type TurnInput,
   type Watch,
 } from "@bulkhead/core/patching";
 import { allows, coversCluster, type Grant } from "@bulkhead/core/people";
@@ -12,17 +16,32 @@ import type { Db, JobRow, JobStepRow } from "@bulkhead/db";
 import type { Job, StepResult, StepStatus } from "../jobs/job-kind.ts";
 import { type CredentialsOptions, currentGrant } from "../people/credentials.ts";
 import { type LiveStateOptions, patchFleet } from "./live-state.ts";
-import { type NodeCommandOptions, readReport, sendAction } from "./node-commands.ts";
+import {
+  type ActionTarget,
+  type NodeCommandOptions,
+  type Outcome,
+  readReport,
+  sendAction,
+} from "./node-commands.ts";
 import { dataOf, inputOf, runStateOf } from "./stored-run.ts";
 
 export interface MachineStepOptions extends LiveStateOptions, NodeCommandOptions {
   db: Pick<Db, "jobs"> & CredentialsOptions["db"];
 }
 
-interface MachineStep {
+export interface MachineStep {
   job: Job;
   step: JobStepRow;
   onStatus(status: StepStatus): void;
+}
+
+/** What differs between a patch run and a drill. */
+export interface MachineWork {
+  /** Asks the nodes what the next decision needs, and returns the function that makes it. */
+  prepare(): Promise<(input: TurnInput) => { decision: Decision; watch: Watch }>;
+  send(action: Action, target: ActionTarget): Promise<Outcome>;
+  /** Returns more data to store with the progress. */
+  beforeStore?(progress: Progress): Promise<object>;
 }
 
 const pollMs = 1_000;
@@ -30,8 +49,9 @@ const pollMs = 1_000;
 export async function runMachine(
   options: MachineStepOptions,
   { job, step, onStatus }: MachineStep,
+  work: MachineWork = patchWork(options, step),
 ): Promise<StepResult> {
-  const { clock, db } = options;
+  const { clock } = options;
   const { row } = job;
   const { settings, actor, within } = inputOf(row);
   if (!dataOf(step).progress && !mayOperate(await currentGrant(options, actor), step.clusters)) {
@@ -45,13 +65,10 @@ export async function runMachine(
     watchedSince: clock.nowMs(),
   };
   let watch: Watch = emptyWatch;
-  let storedOutput = "";
   for (;;) {
     const data = dataOf(step);
     const { progress } = data;
-    const report = needsReport(progress) ? await readReport(options, step.name, row.id) : null;
-    if (report && report.output !== storedOutput)
-      await db.jobs.putOutput(step, (storedOutput = report.output));
+    const decide = await work.prepare();
     const fleet = patchFleet(options, within);
     const machine = fleet.machine(step.name);
     if (!machine) return { state: progress ? "failed" : "skipped", message: `${step.name} was removed.` };
@@ -60,12 +77,12 @@ export async function runMachine(
     const change = changeSince({ machineId, role: data.role, clusters: step.clusters }, machine);
     if (change !== null) return { state: progress ? "failed" : "refused", message: change };
     const now = clock.nowMs();
-    const next = advance(progress, {
+    const next = decide({
       ...fixed,
       fleet,
       machine,
       now,
-      watch: { ...watch, report },
+      watch,
       isHeld: runVerdict(runStateOf(row), now).kind !== "go",
       isCanceled: row.canceledBy !== null,
       isFinished: inputOf(row).isFinished,
@@ -79,14 +96,16 @@ export async function runMachine(
           message: decision.message,
           data: { ...data, isLeftOut: decision.isLeftOut },
         };
-      case "store":
-        await job.updateStep(step, { data: { ...data, progress: decision.progress } });
+      case "store": {
+        const more = await work.beforeStore?.(decision.progress);
+        await job.updateStep(step, { data: { ...data, ...more, progress: decision.progress } });
         break;
+      }
       case "send": {
-        const { action } = decision;
-        const target = { machine, settings, actor, jobId: row.id, bootId: progress?.bootId ?? null };
-        const outcome = await sendAction(options, action, target);
-        watch = { ...watch, reply: { ...outcome, action, at: clock.nowMs() } };
+        const { action, group } = decision;
+        const target = { machine, settings, actor, group, jobId: row.id, bootId: progress?.bootId ?? null };
+        const outcome = await work.send(action, target);
+        watch = { ...watch, reply: { ...outcome, action, group, at: clock.nowMs() } };
         break;
       }
       case "wait":
@@ -95,6 +114,20 @@ export async function runMachine(
         await job.until(() => false, { withinMs: pollMs, everyMs: pollMs, ignoresCancel: true });
     }
   }
+}
+
+function patchWork(options: MachineStepOptions, step: JobStepRow): MachineWork {
+  let storedOutput = "";
+  return {
+    async prepare() {
+      const { progress } = dataOf(step);
+      const report = needsReport(progress) ? await readReport(options, step.name, step.jobId) : null;
+      if (report && report.output !== storedOutput)
+        await options.db.jobs.putOutput(step, (storedOutput = report.output));
+      return (input) => advance(progress, { ...input, watch: { ...input.watch, report } });
+    },
+    send: (action, target) => sendAction(options, action, target),
+  };
 }
 
 /** The faults that the fleet had when the previous machine was taken. */

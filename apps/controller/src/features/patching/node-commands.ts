@@ -2,9 +2,10 @@
 import { stripVTControlCharacters } from "node:util";
 import type { Actor, Missing, Services } from "@bulkhead/api";
 import { escapeControls, type Refusal, refusalLine } from "@bulkhead/core/fleet";
+import type { PairCommand } from "@bulkhead/core/mscs";
 import type { Action, Machine, PatchSettings, Reply } from "@bulkhead/core/patching";
 import { secretMasker } from "@bulkhead/core/secrets";
-import { type CommandCode, type PatchReport, readPatchReport } from "@bulkhead/protocol";
+import { type CommandCode, type CommandVerb, type PatchReport, readPatchReport } from "@bulkhead/protocol";
 import type { AgentHub } from "../nodes/links/hub.ts";
 
 export interface NodeCommandOptions {
@@ -18,12 +19,16 @@ export interface ActionTarget {
   machine: Machine;
   settings: PatchSettings;
   actor: Actor;
-  /** Names the update on the node. */
+  /** Names the update or the fence test on the node. */
   jobId: string;
   bootId: string | null;
+  /** The group that moves to the machine. */
+  group: string | undefined;
+  /** The machine may be fenced while it serves. */
+  isHard?: boolean;
 }
 
-type Outcome = Pick<Reply, "outcome" | "message">;
+export type Outcome = Pick<Reply, "outcome" | "message">;
 
 /** An agent asks systemd a few times before it answers. */
 const timeoutMs = 20_000;
@@ -34,7 +39,7 @@ export async function sendAction(
   action: Action,
   target: ActionTarget,
 ): Promise<Outcome> {
-  const { machine, settings, actor, jobId, bootId } = target;
+  const { machine, settings, actor, jobId, bootId, group = "" } = target;
   const {
     name: node,
     clusters: [cluster = ""],
@@ -43,14 +48,20 @@ export async function sendAction(
     case "patch.check":
       return await checkNode(options, node, settings);
     case "patch.start":
-      return await sendPatch(options, node, { verb: action, args: { id: jobId, ...updateArgs(settings) } });
+      return await sendCommand(options, node, { verb: action, args: { id: jobId, ...updateArgs(settings) } });
     case "patch.reboot":
-      return await sendPatch(options, node, { verb: action, args: { bootId: bootId ?? "" } });
+      return await sendCommand(options, node, { verb: action, args: { bootId: bootId ?? "" } });
+    case "drill.crash":
+      return await sendCommand(options, node, { verb: "patch.crash", args: { bootId: bootId ?? "" } });
+    case "drill.fence":
+      return await sendCommand(options, machine.peers[0] ?? "", {
+        verb: "mscs.fence",
+        args: { id: jobId, target: node, isServing: String(target.isHard) },
+      });
     case "mscs.pause":
-    case "mscs.resume": {
-      const [verb, mode] =
-        action === "mscs.pause" ? (["pause", "drain"] as const) : (["resume", "none"] as const);
-      const order = { verb, mode, object: { kind: "node", name: node }, to: null, deadlineS: null } as const;
+    case "mscs.resume":
+    case "mscs.move": {
+      const order = pairCommand(action, { node, group });
       // Unconfirmed, so that a drain is refused if the groups have nowhere to go.
       const answer = await options.commands.mscs.command(actor, { cluster, order, confirm: false });
       if (!("state" in answer)) return notSent(answer);
@@ -67,6 +78,17 @@ export async function sendAction(
       return { outcome: acceptedCodes.includes(code) ? "accepted" : "failed", message };
     }
   }
+}
+
+function pairCommand(
+  action: Action & `mscs.${string}`,
+  { node, group }: { node: string; group: string },
+): PairCommand {
+  if (action === "mscs.move")
+    return { verb: "move", mode: null, object: { kind: "group", name: group }, to: node, deadlineS: null };
+  const [verb, mode] =
+    action === "mscs.pause" ? (["pause", "drain"] as const) : (["resume", "none"] as const);
+  return { verb, mode, object: { kind: "node", name: node }, to: null, deadlineS: null };
 }
 
 const hostVerbs = {
@@ -88,17 +110,17 @@ export function checkNode(
   node: string,
   settings: PatchSettings,
 ): Promise<Outcome> {
-  return sendPatch(options, node, { verb: "patch.check", args: updateArgs(settings) });
+  return sendCommand(options, node, { verb: "patch.check", args: updateArgs(settings) });
 }
 
 function updateArgs({ update, script, updateTimeoutS }: PatchSettings): Record<string, string> {
   return { update, timeoutS: String(updateTimeoutS), ...(script === null ? {} : { script }) };
 }
 
-async function sendPatch(
+async function sendCommand(
   { hub }: NodeCommandOptions,
   node: string,
-  command: { verb: Action & `patch.${string}`; args: Record<string, string> },
+  command: { verb: CommandVerb; args: Record<string, string> },
 ): Promise<Outcome> {
   const result = await hub.command({ node, ...command, timeoutMs });
   const message = oneLine(result.message);
@@ -129,7 +151,7 @@ export async function readReport(
   };
 }
 
-function oneLine(text: string): string {
+export function oneLine(text: string): string {
   return escapeControls(wellFormed(text.slice(0, 1_000)));
 }
 

@@ -2,11 +2,9 @@
 import type { JobView } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
 import {
-  canDrain,
   type Machine,
   patchOrder,
   reconnectMs,
-  returnCommand,
   runSummary,
   runVerdict,
   workText,
@@ -25,7 +23,7 @@ import {
 import type { Halts } from "./halts.ts";
 import { patchFleet } from "./live-state.ts";
 import { type MachineStepOptions, runMachine } from "./machine-step.ts";
-import { dataOf, inputOf, type patchKinds, runStateOf } from "./stored-run.ts";
+import { dataOf, inputOf, leftBehind, type patchKinds, runStateOf } from "./stored-run.ts";
 
 const cancelEffects = {
   "patch-run":
@@ -39,6 +37,7 @@ export class PatchJob implements JobKind {
   /** A queued deployment goes before the next machine. Maintenance holds no lock while the admin works. */
   readonly locking = "per-step";
   readonly cancelEffect: string;
+  readonly leftBehind = leftBehind;
   readonly #options: MachineStepOptions & { halts: Halts };
   readonly #statuses = new WeakMap<JobStepRow, StepStatus>();
 
@@ -76,12 +75,6 @@ export class PatchJob implements JobKind {
       return { text: `Ready for your work. When you are done, run bulkhead maintain ${step.name} --done` };
     const verdict = runVerdict(runStateOf(row), this.#options.clock.nowMs());
     return verdict.kind === "wait" ? { text: verdict.text } : null;
-  }
-
-  leftBehind(step: JobStepRow): string | null {
-    const { role, progress } = dataOf(step);
-    if (progress?.before !== "serving" || !canDrain({ role })) return null;
-    return `If ${step.name} is still out of service and is ready, run ${returnCommand({ ...step, role })}.`;
   }
 
   details(row: JobRow): Pick<JobView, "patch"> {

@@ -1,25 +1,26 @@
 /** The `patch` part of the API context. */
 import type { Actor, Missing, PatchContext, PatchControl } from "@bulkhead/api";
-import type { AuditEvent } from "@bulkhead/core/audit";
-import { findName, formatList, type Refusal } from "@bulkhead/core/fleet";
-import { type PatchPlan, type PatchRequest, planPatch, selectMachines } from "@bulkhead/core/patching";
-import { coversCluster } from "@bulkhead/core/people";
-import { clustersOfNode } from "@bulkhead/core/plan";
-import type { Db, JobRow } from "@bulkhead/db";
-import { eventBy, refusalDetail } from "../../base/audit-events.ts";
-import { Mutex } from "../../base/mutex.ts";
-import { isUnfinished, jobDetail, jobLabel, newJob } from "../jobs/job-kind.ts";
-import { type LiveStateOptions, patchFleet, runningRuns } from "./live-state.ts";
+import { findName, type Refusal } from "@bulkhead/core/fleet";
+import { type PatchPlan, type PatchRequest, planPatch } from "@bulkhead/core/patching";
+import type { JobRow } from "@bulkhead/db";
+import type { Mutex } from "../../base/mutex.ts";
+import { newJob } from "../jobs/job-kind.ts";
+import {
+  createRun,
+  jobEvent,
+  type NewRunOptions,
+  planFacts,
+  refuse,
+  runInput,
+  type Within,
+} from "./new-run.ts";
 import { checkNode, type NodeCommandOptions } from "./node-commands.ts";
 import { inputOf, type RunInput, type StepData } from "./stored-run.ts";
 
-type Options = LiveStateOptions & NodeCommandOptions & { db: Pick<Db, "jobs" | "audit"> };
-type Within = readonly string[] | null;
+type Options = NewRunOptions & NodeCommandOptions & { starts: Mutex };
 
 export function patchService(options: Options): PatchContext {
-  const { db, runner } = options;
-  // Two requests for the same machine must not both pass the plan.
-  const starts = new Mutex();
+  const { db, runner, starts } = options;
   const find = async (id: string) => runner.get(id)?.row ?? (await db.jobs.get(id));
   return {
     plan: (request, within) => plan(options, request, within),
@@ -45,37 +46,15 @@ export function patchService(options: Options): PatchContext {
 }
 
 async function plan(options: Options, request: PatchRequest, within: Within): Promise<PatchPlan | Missing> {
-  const { fleetCache, runner, clock } = options;
-  const isOwn = (clusters: string[]): boolean =>
-    within === null ||
-    (clusters.length > 0 && clusters.every((name) => coversCluster({ clusters: within }, name)));
-  const nodes = fleetCache.nodes
-    .map(({ name }) => ({ name, clusters: clustersOfNode(fleetCache.policyOf(name)) }))
-    .filter(({ clusters }) => isOwn(clusters));
-  const selected = selectMachines(nodes, request);
-  if ("unknown" in selected) {
-    const names = [
-      ...new Set([...nodes.flatMap(({ clusters }) => clusters), ...nodes.map(({ name }) => name)]),
-    ];
-    return {
-      missing: `Cluster or node ${selected.unknown}`,
-      cure: `Available: ${formatList(names) || "none"}.`,
-    };
-  }
-  const fleet = patchFleet(options, within);
-  const machines = selected.flatMap(({ name }) => fleet.machine(name) ?? []);
-  const others = runningRuns(runner).map((row) => ({
-    ...inputOf(row),
-    label: jobLabel(row),
-    machines: row.steps.filter(isUnfinished).map(({ name }) => name),
-  }));
-  const planned = planPatch(request, { fleet, machines, others, now: clock.nowMs() });
+  const facts = planFacts(options, request, within);
+  if ("missing" in facts) return facts;
+  const planned = planPatch(request, facts);
   const isRefused = (name: string): boolean =>
     planned.refusals.some(
       ({ severity, objects: [object] }) => severity === "error" && (object?.name ?? name) === name,
     );
   // An agent that does not know the command would disconnect.
-  const asked = machines.filter(
+  const asked = facts.machines.filter(
     ({ name, canPatch, isReporting }) => canPatch && isReporting && !isRefused(name),
   );
   const answers =
@@ -99,24 +78,16 @@ async function refuseNode(options: Options, name: string, request: PatchRequest)
 }
 
 async function start(
-  { db, runner, clock }: Options,
+  options: Options,
   { request, machines, refusals }: PatchPlan,
   { actor, within }: { actor: Actor; within: Within },
 ): Promise<{ id: string } | { refusals: Refusal[] }> {
-  const { targets: _targets, reviewed = [], startAt, endAt, ...settings } = request;
   const targets = machines.map(({ name }) => name);
-  const startedAt = clock.nowMs();
+  const startedAt = options.clock.nowMs();
+  const input = runInput(request, { actor, within, startedAt });
+  const { settings } = input;
   const isManual = settings.update === "manual";
   const what = targets.length === 1 ? targets.join() : `${targets.length} machines`;
-  const input: RunInput = {
-    settings,
-    startAt: Math.max(startAt ?? startedAt, startedAt),
-    endAt,
-    actor: { kind: actor.kind, id: actor.id, name: actor.name },
-    within,
-    pausedBy: null,
-    isFinished: false,
-  };
   const row = newJob({
     kind: isManual ? "maintenance" : "patch-run",
     subject: isManual ? what : settings.update,
@@ -124,18 +95,12 @@ async function start(
     by: actor.name,
     startedAt,
     input,
-    steps: reviewed.map(({ name, machineId, role, clusters }) => {
+    steps: (request.reviewed ?? []).map(({ name, machineId, role, clusters }) => {
       const data: StepData = { role, machineId, progress: null };
       return { name, clusters, nodes: [name], data };
     }),
   });
-  const times = { startAt: new Date(input.startAt).toISOString(), endAt: new Date(endAt).toISOString() };
-  const event = jobEvent(row, { actor, at: startedAt, action: "patch.start" });
-  event.detail = { ...event.detail, ...settings, ...times, nodes: targets };
-  const errors = refusals.filter(({ severity }) => severity === "error");
-  if (errors.length > 0) return await refuse(db, event, errors);
-  await runner.create(row, event);
-  return { id: row.id };
+  return await createRun(options, row, { actor, action: "patch.start", detail: settings, refusals });
 }
 
 const controls = {
@@ -170,25 +135,4 @@ async function control(
       cure: `Check its state: bulkhead jobs show ${row.id.slice(0, 8)}`,
     },
   ]);
-}
-
-function jobEvent(
-  row: JobRow,
-  { actor, at, action }: { actor: Actor; at: number; action: string },
-): AuditEvent {
-  const object = { kind: "job", name: row.id };
-  return eventBy(actor, { at, action, object, outcome: "done", detail: jobDetail(row) });
-}
-
-async function refuse(
-  db: Options["db"],
-  event: AuditEvent,
-  refusals: Refusal[],
-): Promise<{ refusals: Refusal[] }> {
-  await db.audit.append({
-    ...event,
-    outcome: "refused",
-    detail: { ...event.detail, ...refusalDetail(refusals) },
-  });
-  return { refusals };
 }

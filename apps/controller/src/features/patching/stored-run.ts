@@ -1,9 +1,18 @@
 /** The stored state of a patch run. Its job has one step per machine. */
 import type { Actor } from "@bulkhead/api";
-import type { Machine, PatchSettings, Progress, RunState } from "@bulkhead/core/patching";
+import {
+  canDrain,
+  type Machine,
+  type PatchSettings,
+  type Progress,
+  type RunState,
+  returnCommand,
+} from "@bulkhead/core/patching";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
 
 export const patchKinds = ["patch-run", "maintenance"] as const;
+/** The jobs that take machines out of service, and store them in this format. */
+export const runKinds = [...patchKinds, "drill"] as const;
 
 export interface RunInput {
   settings: PatchSettings;
@@ -40,4 +49,11 @@ export function runStateOf(row: JobRow): RunState {
     isIncomplete: dataOf(step).progress?.isIncomplete ?? false,
   }));
   return { ...inputOf(row), canceledBy: row.canceledBy, steps };
+}
+
+/** What the admin should check after canceling a held job. */
+export function leftBehind(step: JobStepRow): string | null {
+  const { role, progress } = dataOf(step);
+  if (progress?.before !== "serving" || !canDrain({ role })) return null;
+  return `If ${step.name} is still out of service and is ready, run ${returnCommand({ ...step, role })}.`;
 }

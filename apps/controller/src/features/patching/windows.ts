@@ -17,7 +17,8 @@ export function jobWindows(runner: JobRunner, now: number): MaintenanceWindow[] 
     return [
       {
         name: step.name,
-        reason: reason ?? (update === "manual" ? "Maintenance" : "Patch run"),
+        reason:
+          reason ?? (update === "manual" ? "Maintenance" : row.kind === "drill" ? "Drill" : "Patch run"),
         by: row.by,
         beganAt,
         until: update === "manual" && now < endAt ? endAt : latestEnd,

@@ -9,7 +9,7 @@ import {
 } from "@bulkhead/core/outside";
 import type { Plan } from "@bulkhead/core/plan";
 import type { OutsideEvidence } from "@bulkhead/core/services";
-import { parseTable } from "@bulkhead/core/wlbs";
+import { type BucketTable, parseTable } from "@bulkhead/core/wlbs";
 import type { Base } from "../../base/feature.ts";
 import { Hook } from "../../base/hook.ts";
 import type { KnownPaths } from "./known-paths.ts";
@@ -80,6 +80,17 @@ export class OutsideWatch {
 
   attempts(service: string): Attempt[] {
     return this.#watched.get(service)?.checker.attempts ?? [];
+  }
+
+  /** What a drill needs to check the service more often. Null unless it is checked regularly, and passes. */
+  passingPaths(
+    service: string,
+  ): { target: OutsideTarget; attempts: Attempt[]; table: BucketTable | null } | null {
+    const watched = this.#watched.get(service);
+    if (watched?.checker.evidence.summary.state !== "passing") return null;
+    const { target, attempts } = watched.checker;
+    const table = this.#tableOf(watched);
+    return { target, attempts, table: table === null ? null : parseTable(table) };
   }
 
   tick(): void {

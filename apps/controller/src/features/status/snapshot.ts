@@ -50,6 +50,7 @@ export interface SnapshotOptions {
   keyRotationOf(cluster: string): KeyRotation | null;
   /** Newest first, at most 32. */
   failoversOf(pair: string): readonly FailoverRecord[];
+  failedTestsOf?: (pair: MscsPolicy) => { node: string; failure: string }[];
   shownOperation: (act: MscsSnapshot["acts"][number]) => MscsSnapshot["acts"][number];
   windows(): readonly MaintenanceWindow[];
   agentNewsOf(row: NodeRow): AgentUpdateStatus | null;
@@ -187,12 +188,13 @@ export class SnapshotBuilder {
   }
 
   #pair(policy: MscsPolicy, services: readonly Service[], now: number): ReturnType<typeof mscsView> {
-    const { live, failoversOf, shownOperation } = this.#options;
+    const { live, failoversOf, failedTestsOf, shownOperation } = this.#options;
     const { pair, problems } = mscsView({
       policy,
       live,
       services,
       failovers: failoversOf(policy.cluster),
+      failedTests: failedTestsOf?.(policy) ?? [],
       now,
     });
     return { pair: { ...pair, acts: pair.acts.map(shownOperation) }, problems };

@@ -106,12 +106,16 @@ const commandCodes = {
   "B-job-cancel":
     "A job can be canceled only while it is running, and not if it is a rollback or part of another job.",
   "B-job-resume": "Only a job that is held after a restore can be resumed with `jobs.resume`.",
-  "B-patch-request": "The options and times of a patch run fit together.",
+  "B-patch-request": "The options and times of a patch run or drill fit together.",
   "B-patch-node": "Each machine of a patch run has a recent agent, and the package manager or script.",
   "B-patch-unsafe":
     "A machine is taken out of service only if it passes the [safety check](jobs.md#the-safety-check).",
   "B-patch-state":
     "Only a running patch run can be paused or resumed, and only running maintenance can be finished.",
+  "B-drill":
+    "A [drill](drills.md) takes only healthy, protected clusters and pairs, with recent agents and fencing that reboots.",
+  "B-fence-swapped":
+    "A drill fences no node whose [fence device points at the other node](drills.md#swapped-fence-devices).",
   "B-deployment-id": "A shortened ID matches only one deployment.",
   "B-undo":
     "A deployment can be undone if its changes are still in the fleet file, and no later one changed the same settings.",

@@ -25,6 +25,8 @@ export interface Protection {
   why: string[];
   /** The entries of `why` that are only warnings. They do not make the pair unprotected. */
   warnings: string[];
+  /** The entries of `why` that are failed fence tests. Absent if there are none. */
+  failedTests?: string[];
 }
 
 export interface ProtectionEvidence {
@@ -34,6 +36,8 @@ export interface ProtectionEvidence {
   witnessOnline: boolean | null;
   /** The nodes that have a current report and can reach Pacemaker. */
   reports: readonly NodeReadiness[];
+  /** The nodes whose last fence test failed. */
+  failedTests?: readonly { node: string; failure: string }[];
 }
 
 /** A reason why a pair may not be protected. */
@@ -47,6 +51,7 @@ export interface ProtectionGap {
    * separate alert.
    */
   isConsequence?: true;
+  isFailedTest?: true;
   /** The node or witness whose absence is the gap. The pair has then lost redundancy, but is built correctly. */
   missing?: string;
   /** The standby is up, but its replica, its instance or its path to the gateways is not ready for this group. */
@@ -61,9 +66,11 @@ const consequence = (gap: ProtectionGap): ProtectionGap => ({ ...gap, isConseque
 
 export function protectionOf(gaps: readonly ProtectionGap[]): Protection {
   const warnings = gaps.filter(({ level }) => level === "warning").map(({ text }) => text);
+  const failedTests = gaps.filter(({ isFailedTest }) => isFailedTest).map(({ text }) => text);
+  const isUnknown = gaps.some(({ level }) => level === "unknown");
   return {
     isProtected: warnings.length === gaps.length,
-    ...(gaps.some(({ level }) => level === "unknown") ? { isUnknown: true } : {}),
+    ...(failedTests.length > 0 ? { failedTests } : isUnknown && { isUnknown }),
     why: gaps.map(({ text }) => text),
     warnings,
   };
@@ -80,7 +87,17 @@ export function protectionGaps(policy: MscsPolicy, evidence: ProtectionEvidence)
     ...linkGaps(policy, evidence.view),
   ];
   const at = (wanted: ProtectionGap["level"]) => all.filter(({ level }) => level === wanted);
-  return [...(at("fault").length > 0 ? at("fault") : at("unknown")), ...at("warning")];
+  // These hide no unknowns, because a drill disregards them and must see the rest.
+  const failedTests = (evidence.failedTests ?? []).map(
+    ({ node, failure }): ProtectionGap => ({
+      ...fault(
+        `fence-test ${node}`,
+        `The last fence test of ${node} failed. ${failure} Repair its fencing, then run bulkhead drill ${node}`,
+      ),
+      isFailedTest: true,
+    }),
+  );
+  return [...failedTests, ...(at("fault").length > 0 ? at("fault") : at("unknown")), ...at("warning")];
 }
 
 function missingViewGap(view: ClusterView | null): ProtectionGap {

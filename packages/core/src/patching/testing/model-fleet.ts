@@ -50,6 +50,9 @@ export class ModelFleet {
   readonly actions: string[] = [];
   readonly taken = new Map<string, string>();
   progress: Progress | null = null;
+  /** A drill replaces these two. */
+  advance = advance;
+  onSend: (action: Action, group?: string) => void = () => {};
   readonly #nodes = new Map<string, ModelNode>();
 
   node(name: string): ModelNode {
@@ -79,6 +82,7 @@ export class ModelFleet {
       clusters: [cluster],
       peers: members[cluster].filter((peer) => peer !== name),
       isReporting: this.#isOn(name),
+      bootId: this.#isOn(name) ? `${this.node(name).boots}` : null,
       canPatch: true,
       hasForeignPair: false,
       machineId: name,
@@ -118,7 +122,7 @@ export class ModelFleet {
       const report = needsReport(progress) ? this.#report(name) : null;
       const live = { fleet: this.fleet(), machine: this.machine(name), now, watchedSince };
       const flags = { isCanceled, isFinished, isHeld: isCanceled };
-      const next = advance(progress, { ...fixed, ...live, ...flags, watch: { ...watch, report } });
+      const next = this.advance(progress, { ...fixed, ...live, ...flags, watch: { ...watch, report } });
       const { decision } = next;
       watch = next.watch;
       if (decision.kind === "end") {
@@ -127,7 +131,7 @@ export class ModelFleet {
       }
       if (decision.kind === "store")
         this.#store(name, JSON.parse(JSON.stringify(decision.progress)) as Progress);
-      else if (decision.kind === "send") watch = { ...watch, reply: this.#obey(name, decision.action) };
+      else if (decision.kind === "send") watch = { ...watch, reply: this.#obey(name, decision) };
       else this.#tick();
     }
     throw new Error(`The run never ended: ${JSON.stringify(this.progress)}`);
@@ -148,10 +152,11 @@ export class ModelFleet {
     }
   }
 
-  #obey(name: string, action: Action): Reply {
+  #obey(name: string, { action, group: moved }: { action: Action; group?: string }): Reply {
     const node = this.node(name);
     const before = JSON.stringify(node);
     const peer = pairNodes.find((other) => other !== name) ?? "";
+    this.onSend(action, moved);
     if (action === "patch.start") node.updateEndsAt ??= this.now + this.updateMs;
     if (action === "patch.reboot") [node.boots, node.offUntil] = [node.boots + 1, this.now + this.rebootMs];
     if (action === "wlbs.drainstop" || action === "mscs.pause") node.standing = "draining";
@@ -165,7 +170,7 @@ export class ModelFleet {
       this.moves += 1;
     }
     if (JSON.stringify(node) !== before) this.actions.push(`${action} ${name}`);
-    return { action, at: this.now, outcome: "accepted", message: "" };
+    return { action, group: moved, at: this.now, outcome: "accepted", message: "" };
   }
 
   #report(name: string): UpdateReport | null {
@@ -245,7 +250,12 @@ export class ModelFleet {
       ...(this.now < this.#caughtUpAt ? ["A replica is catching up"] : []),
       ...(votes ? [] : ["Witness witness-1 is not voting"]),
     ];
-    const groups = Object.entries(this.owners).map(([name, owner]) => ({ name, owner, resources: [] }));
+    const groups = Object.entries(this.owners).map(([name, owner]) => ({
+      name,
+      owner,
+      resources: [],
+      failover: { threshold: 10 },
+    }));
     return {
       name: "data",
       nodes,

@@ -49,6 +49,14 @@ export const nodeCodes = {
       "An update failed or hung, a machine did not come back, or something else became worse during the run.",
     fix: "Run `bulkhead jobs show ID`, and see [When a run halts](patching.md#when-a-run-halts).",
   },
+  "drill-failed": {
+    title: "A drill has failed",
+    severity: "warn",
+    impact: "None now, unless another problem says so. A real failure may not be handled.",
+    causes:
+      "Fencing or a takeover did not work, a machine did not come back, or something else failed during the drill.",
+    fix: "Run `bulkhead drill --report`, and see [When a drill fails](drills.md#when-a-drill-fails).",
+  },
   "maintenance-overdue": {
     title: "A machine is still in maintenance after its end time",
     severity: "warn",

@@ -1,21 +1,30 @@
 /** Collects the current evidence that core needs to decide whether a pair is protected. */
-import { type MscsPolicy, type NodeReadiness, type ProtectionGap, protectionGaps } from "@bulkhead/core/mscs";
+import {
+  type MscsPolicy,
+  type NodeReadiness,
+  type ProtectionEvidence,
+  type ProtectionGap,
+  protectionGaps,
+} from "@bulkhead/core/mscs";
 import type { LiveFleet } from "../../../base/reports/live-fleet.ts";
 import type { NodeReport, ReportedView } from "../../../base/reports/pair-reports.ts";
 
+interface PairReports extends Required<Pick<ProtectionEvidence, "failedTests">> {
+  live: LiveFleet;
+  nodes: readonly NodeReport[];
+  best: ReportedView | null;
+  now: number;
+}
+
 export function gapsOfPair(
   policy: MscsPolicy,
-  {
-    live,
-    nodes,
-    best,
-    now,
-  }: { live: LiveFleet; nodes: readonly NodeReport[]; best: ReportedView | null; now: number },
+  { live, nodes, best, failedTests, now }: PairReports,
 ): ProtectionGap[] {
   return protectionGaps(policy, {
     view: best?.isFresh ? best.view : null,
     witnessOnline: witnessOnline(policy, live, now),
     reports: quorateReports(nodes),
+    failedTests,
   });
 }
 

@@ -5,6 +5,7 @@ import {
   fencingSummary,
   type MscsPolicy,
   type PairOperation,
+  type ProtectionEvidence,
   protectionOf,
   watchdogId,
   withFullReasons,
@@ -22,7 +23,7 @@ import { maskedPolicy } from "../masked-policy.ts";
 import { pairProblems } from "./problems.ts";
 import { gapsOfPair, quorateReports } from "./protection.ts";
 
-export interface MscsViewInput {
+export interface MscsViewInput extends Pick<ProtectionEvidence, "failedTests"> {
   policy: MscsPolicy;
   live: LiveFleet;
   /** Of the whole fleet. */
@@ -33,7 +34,7 @@ export interface MscsViewInput {
 }
 
 /** The pair's `causes` and `why` are still empty; `withCauses` derives them from the final list of problems. */
-export function mscsView({ policy, live, services, failovers, now }: MscsViewInput): {
+export function mscsView({ policy, live, services, failovers, failedTests = [], now }: MscsViewInput): {
   pair: MscsSnapshot;
   problems: Problem[];
 } {
@@ -41,7 +42,7 @@ export function mscsView({ policy, live, services, failovers, now }: MscsViewInp
   const best = mergedView(nodes);
   const { witness, fencing } = policy;
   const isWitnessOnline = witness !== null && (live.get(witness.node)?.online ?? false);
-  const gaps = gapsOfPair(policy, { live, nodes, best, now });
+  const gaps = gapsOfPair(policy, { live, nodes, best, failedTests, now });
   const drift = best?.status.drift ?? [];
   const acts = operationsOf(nodes, best);
   const own = services.filter(({ cluster }) => cluster === policy.cluster);

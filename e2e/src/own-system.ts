@@ -7,9 +7,9 @@ import { once } from "node:events";
 import { mkdirSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { data, query, until, url } from "../system.ts";
+import { data, query, until, url } from "./system.ts";
 
-const root = join(import.meta.dirname, "../../..");
+const root = join(import.meta.dirname, "../..");
 
 export class OwnSystem {
   #controller: ChildProcess | null = null;

@@ -1,0 +1,107 @@
+/** The options and the confirmation with which a patch run, maintenance or drill starts. */
+import type { JobView } from "@bulkhead/api";
+import { durationHint, type Refusal, readSeconds } from "@bulkhead/core/fleet";
+import { defaultSettings, type PatchRequest, zonedTime } from "@bulkhead/core/patching/request";
+import { type Command, InvalidArgumentError } from "commander";
+import { Failure } from "../../failure.ts";
+import { print } from "../../output.ts";
+import { confirmYes, isInteractive } from "../../prompt.ts";
+import type { Session } from "../../session.ts";
+import { writeLine } from "../../terminal.ts";
+import { endTime, startTime } from "./times.ts";
+
+export interface SharedOptions {
+  at?: string;
+  until?: string;
+  reason?: string;
+  drainTimeout?: number;
+  healthTimeout?: number;
+  dryRun?: boolean;
+  yes?: boolean;
+  wait: boolean;
+}
+
+export const minutes = (seconds: number): string => `${seconds / 60}m`;
+
+export function addSchedule(command: Command): Command {
+  return command
+    .option("--at <time>", "start at this time, such as 02:00 or 2026-12-27T02:00+01:00 (default: now)")
+    .option(
+      "--until <time>",
+      "take no machine after this time or duration (default: 30m per machine, at least 4h)",
+    );
+}
+
+export function addSharedOptions(command: Command): Command {
+  const { drainTimeoutS, healthTimeoutS } = defaultSettings;
+  return command
+    .option(
+      "--drain-timeout <time>",
+      `close a host's connections after this time (default: ${minutes(drainTimeoutS)})`,
+      seconds,
+    )
+    .option(
+      "--health-timeout <time>",
+      `halt if a machine is not back or healthy after this time (default: ${minutes(healthTimeoutS)})`,
+      seconds,
+    )
+    .option("--reason <text>", "reason for the work, shown to other users")
+    .option("--dry-run", "only show the plan")
+    .option("--yes", "start without asking")
+    .option("--no-wait", "return as soon as the job has started");
+}
+
+export function seconds(text: string): number {
+  const value = readSeconds(text);
+  if (value === null) throw new InvalidArgumentError(durationHint);
+  return value;
+}
+
+export function sharedRequest(
+  options: SharedOptions,
+): Pick<PatchRequest, "reason" | "drainTimeoutS" | "healthTimeoutS" | "startAt" | "endAt"> {
+  const { at, until, reason = null, drainTimeout, healthTimeout } = options;
+  const startAt = at === undefined ? null : startTime(at, Date.now());
+  return {
+    reason,
+    drainTimeoutS: drainTimeout ?? defaultSettings.drainTimeoutS,
+    healthTimeoutS: healthTimeout ?? defaultSettings.healthTimeoutS,
+    startAt,
+    endAt: until === undefined ? null : endTime(until, startAt ?? Date.now()),
+  };
+}
+
+interface Proposal {
+  plan: { request: Pick<PatchRequest, "startAt">; refusals: Refusal[] };
+  text: string;
+  start: () => Promise<JobView>;
+}
+
+/** Prints the plan. Returns the job if the command should follow it. */
+export async function confirmAndStart(
+  session: Session,
+  { plan, text, start }: Proposal,
+  options: SharedOptions,
+): Promise<JobView | null> {
+  const errors = plan.refusals.filter(({ severity }) => severity === "error");
+  if (errors.length > 0 || options.dryRun) {
+    if (errors.length > 0) process.exitCode = errors[0]?.rule === "B-patch-request" ? 2 : 1;
+    print(session.json(), plan, () => text);
+    return null;
+  }
+  if (!session.json()) writeLine(`${text}\n`);
+  if (!options.yes && !isInteractive())
+    throw new Failure("Nothing was started. To start without being asked, add --yes.");
+  if (!options.yes && !(await confirmYes('Start? Type "yes":'))) throw new Failure("Nothing was started.");
+  const job = await start();
+  const id = job.id.slice(0, 8);
+  const { startAt } = plan.request;
+  if (startAt !== null || !options.wait) {
+    const when = startAt === null ? "has started" : `starts at ${zonedTime(startAt)}`;
+    print(session.json(), job, () => `Job ${id} ${when}. To follow it, run: bulkhead jobs show ${id}`);
+    return null;
+  }
+  if (!session.json())
+    writeLine(`Job ${id} continues if you press Ctrl-C. To stop it, run: bulkhead jobs cancel ${id}`);
+  return job;
+}

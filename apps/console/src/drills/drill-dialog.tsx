@@ -1,0 +1,139 @@
+/** Starts a drill in two steps: the options, and then the preview. */
+import type { DrillPlan } from "@bulkhead/core/drills";
+import { actionLabels } from "@bulkhead/core/drills/text";
+import { scheduleText } from "@bulkhead/core/patching/request";
+import { Button } from "@bulkhead/ui/button.tsx";
+import { Dialog } from "@bulkhead/ui/dialog.tsx";
+import { TextField } from "@bulkhead/ui/field.tsx";
+import { Notice } from "@bulkhead/ui/notice.tsx";
+import { useMutation } from "@tanstack/react-query";
+import { useState } from "react";
+import { ErrorNotice } from "../api/error-notice.tsx";
+import { RefusalCard } from "../api/refusal-card.tsx";
+import { useTRPC } from "../api/trpc.ts";
+import { focusOnce } from "../jobs/focus-once.ts";
+import { Targets } from "../jobs/targets.tsx";
+import { goTo } from "../navigation.ts";
+import { drillPath } from "../paths.ts";
+
+interface DrillDialogProps {
+  clusters: string[];
+  onClose: () => void;
+}
+
+export function DrillDialog({ isOpen, ...props }: DrillDialogProps & { isOpen: boolean }) {
+  return (
+    <Dialog
+      open={isOpen}
+      onOpenChange={(open) => !open && props.onClose()}
+      title="Run a drill"
+      lead="One machine at a time is drained and returned, and each node of a pair is really fenced. The drill stops at the first surprise."
+      width="lg"
+    >
+      {isOpen ? <Options {...props} /> : null}
+    </Dialog>
+  );
+}
+
+function Options({ clusters, onClose }: DrillDialogProps) {
+  const [form, setForm] = useState({ targets: clusters, isHard: false, start: "", reason: "" });
+  const change = (fields: Partial<typeof form>): void => setForm({ ...form, ...fields });
+  const plan = useMutation(useTRPC().drills.plan.mutationOptions());
+  if (plan.data) return <Preview plan={plan.data} onBack={plan.reset} />;
+  const { targets, isHard, start, reason } = form;
+  const obstacle = targets.length === 0 ? "Choose a cluster or pair." : null;
+  return (
+    <form
+      className="grid gap-4"
+      onSubmit={(event) => {
+        event.preventDefault();
+        const startAt = start === "" ? null : new Date(start).getTime();
+        if (obstacle === null && !plan.isPending)
+          plan.mutate({ targets, isHard, startAt, reason: reason.trim() || null });
+      }}
+    >
+      <Targets choices={clusters} targets={targets} onChange={change} />
+      <label className="flex items-center gap-2 p-0.5">
+        <input type="checkbox" checked={isHard} onChange={() => change({ isHard: !isHard })} />
+        Hard: also crash a serving host and fence the active node, without warning
+      </label>
+      <div className="grid items-start gap-4 sm:grid-cols-2">
+        <TextField
+          label={`Start (${Intl.DateTimeFormat().resolvedOptions().timeZone})`}
+          help="Leave empty to start now."
+          type="datetime-local"
+          value={start}
+          onChange={({ target }) => change({ start: target.value })}
+        />
+        <TextField
+          label="Reason (optional)"
+          help="Shown in the report."
+          maxLength={100}
+          value={reason}
+          onChange={({ target }) => change({ reason: target.value })}
+        />
+      </div>
+      <ErrorNotice error={plan.error} />
+      <div className="flex flex-wrap justify-end gap-2">
+        <Button onClick={onClose}>Cancel</Button>
+        <Button type="submit" variant="primary" disabled={plan.isPending} blockedBy={obstacle}>
+          {plan.isPending ? "Checking the machines" : "Show steps"}
+        </Button>
+      </div>
+    </form>
+  );
+}
+
+function Preview({
+  plan: { request, steps, risks, refusals },
+  onBack,
+}: {
+  plan: DrillPlan;
+  onBack: () => void;
+}) {
+  const start = useMutation(
+    useTRPC().drills.start.mutationOptions({ onSuccess: ({ id }) => goTo(drillPath(id)) }),
+  );
+  const isRefused = refusals.some(({ severity }) => severity === "error");
+  return (
+    <div className="grid grid-cols-[minmax(0,1fr)] gap-4">
+      <p ref={focusOnce} tabIndex={-1} className="outline-none">
+        {scheduleText(request)}
+      </p>
+      {refusals.map((refusal) => (
+        <RefusalCard key={refusal.message + refusal.reason} refusal={refusal} />
+      ))}
+      <ol aria-label="Steps in order" className="divide-y rounded-md border">
+        {steps.map(({ node, action, effect }) => (
+          <li key={`${node} ${action}`} className="flex flex-wrap gap-x-4 gap-y-0.5 px-4 py-2">
+            <span className="w-48 wrap-anywhere">
+              <span className="font-medium">{node}:</span> {actionLabels[action]}
+            </span>
+            <span className="min-w-0 flex-1 basis-52 text-muted">{effect}</span>
+          </li>
+        ))}
+      </ol>
+      {risks.length > 0 ? (
+        <Notice role="warn">
+          {risks.map((risk) => (
+            <span key={risk} className="block not-first:mt-1.5">
+              {risk}
+            </span>
+          ))}
+        </Notice>
+      ) : null}
+      <ErrorNotice error={start.error} />
+      <div className="flex flex-wrap justify-end gap-2">
+        <Button onClick={onBack}>Back</Button>
+        <Button
+          variant="primary"
+          disabled={start.isPending}
+          blockedBy={isRefused ? "Fix what the plan refuses first." : null}
+          onClick={() => start.mutate(request)}
+        >
+          {request.startAt === null ? "Start" : "Schedule"} {request.isHard ? "hard drill" : "drill"}
+        </Button>
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,91 @@
+/** Drills as a kind of job. They follow a patch run's schedule, but keep the order of the preview. */
+import type { AuditEvent } from "@bulkhead/core/audit";
+import { runVerdict } from "@bulkhead/core/patching";
+import type { JobStepRow } from "@bulkhead/db";
+import { systemEvent } from "../../base/audit-events.ts";
+import {
+  type Conclusion,
+  type FinalState,
+  hasFailed,
+  isUnfinished,
+  type Job,
+  type JobKind,
+  jobDetail,
+  type StepStatus,
+} from "../jobs/job-kind.ts";
+import type { Halts } from "../patching/halts.ts";
+import { leftBehind, runStateOf } from "../patching/stored-run.ts";
+import { type DrillStepOptions, runDrillStep } from "./drill-step.ts";
+import { drillDataOf, reportedStep, reportOf } from "./stored-drill.ts";
+
+type Options = DrillStepOptions & { halts: Halts };
+
+export class DrillJob implements JobKind {
+  readonly name = "drill";
+  readonly locking = "per-step";
+  readonly cancelEffect =
+    "No more machines are taken. The current one is returned to service, after its boot if it was already reset, and its groups move back.";
+  readonly leftBehind = leftBehind;
+  readonly #options: Options;
+  readonly #statuses = new WeakMap<JobStepRow, StepStatus>();
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  async run(job: Job): Promise<void> {
+    const verdict = () => runVerdict(runStateOf(job.row), this.#options.clock.nowMs()).kind;
+    for (const step of job.row.steps.filter(isUnfinished)) {
+      if (step.state === "pending") await job.until(() => verdict() !== "wait", { everyMs: 1_000 });
+      if (step.state === "pending" && verdict() === "over") return;
+      const onStatus = (status: StepStatus) => this.#statuses.set(step, status);
+      await job.runSteps([step], () => runDrillStep(this.#options, { job, step, onStatus }));
+    }
+  }
+
+  status({ row }: Job, step: JobStepRow): StepStatus | null {
+    if (step.state === "running") return this.#statuses.get(step) ?? { text: "Checking that it is safe." };
+    const verdict = runVerdict(runStateOf(row), this.#options.clock.nowMs());
+    return verdict.kind === "wait" ? { text: verdict.text } : null;
+  }
+
+  stepEvent({ row }: Job, step: JobStepRow): AuditEvent | null {
+    if (isUnfinished(step)) return null;
+    const { cluster, action, state, message, bootIds, services } = reportedStep(step);
+    return systemEvent({
+      at: this.#options.clock.nowMs(),
+      action: "drill.step",
+      object: { kind: "node", name: step.name },
+      outcome: hasFailed(step) ? "failed" : "done",
+      detail: { job: row.id, cluster, action, state, message, bootIds, services },
+    });
+  }
+
+  async conclude({ row }: Job, state: FinalState): Promise<Conclusion> {
+    const { halts, proofs, clock } = this.#options;
+    const { verdict, summary, services } = reportOf({ ...row, state });
+    const fingerprints = new Map(
+      row.steps.flatMap((step) => Object.entries(drillDataOf(step).fingerprints.services)),
+    );
+    const at = Math.max(...row.steps.map(({ finishedAt }) => finishedAt ?? 0));
+    const proven = services
+      .filter(({ isProven }) => isProven)
+      .map(({ service: id, connections }) => ({
+        id,
+        at,
+        drill: row.id,
+        fingerprint: fingerprints.get(id) ?? 0,
+        isMeasured: connections > 0,
+      }));
+    await proofs.add({ services: proven });
+    halts.add(row);
+    const event = systemEvent({
+      at: clock.nowMs(),
+      action: "drill.finish",
+      object: { kind: "job", name: row.id },
+      outcome: verdict === "failed" ? "failed" : "done",
+      detail: { ...jobDetail(row), verdict, message: summary, proven: proven.map(({ id }) => id) },
+    });
+    return { message: summary, record: { event } };
+  }
+}

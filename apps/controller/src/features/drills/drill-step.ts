@@ -1,0 +1,79 @@
+/** One step of a drill: a patch run's step with the drill's decisions, its commands and a measurement. */
+import { advanceDrill, type DrillProgress } from "@bulkhead/core/drills";
+import { refusalLine } from "@bulkhead/core/fleet";
+import { peerOf } from "@bulkhead/core/mscs";
+import type { Proofs } from "../history/proofs.ts";
+import type { StepResult } from "../jobs/job-kind.ts";
+import {
+  type MachineStep,
+  type MachineStepOptions,
+  type MachineWork,
+  runMachine,
+} from "../patching/machine-step.ts";
+import { sendAction } from "../patching/node-commands.ts";
+import { ClientSampler, type SamplerOptions } from "./client-sampler.ts";
+import { askAboutFencing, checkWiring } from "./fence-commands.ts";
+import { drillDataOf } from "./stored-drill.ts";
+
+export interface DrillStepOptions extends MachineStepOptions, SamplerOptions {
+  proofs: Proofs;
+}
+
+export async function runDrillStep(options: DrillStepOptions, machineStep: MachineStep): Promise<StepResult> {
+  const { step } = machineStep;
+  const { progress, measurements = [] } = drillDataOf(step);
+  const sampler = new ClientSampler(options, step.name, measurements);
+  if (progress) sampler.start(progress.served);
+  const work = drillWork(options, machineStep, sampler);
+  const result = await runMachine(options, machineStep, work).finally(() => sampler.stop());
+  return {
+    ...result,
+    data: { ...((result.data ?? step.data) as object), measurements: sampler.measurements },
+  };
+}
+
+function drillWork(
+  options: DrillStepOptions,
+  { job, step }: MachineStep,
+  sampler: ClientSampler,
+): MachineWork {
+  const { fleetCache, snapshots, proofs, clock } = options;
+  const { name: node } = step;
+  const { isHard, fingerprints } = drillDataOf(step);
+  const policy = fleetCache.policyOf(node);
+  const pair = policy?.service === "mscs" ? policy.mscs : null;
+  const peer = (pair && peerOf(pair, node)) ?? "";
+  const id = `${job.row.id}.${step.position}`;
+  return {
+    async prepare() {
+      const { progress } = drillDataOf(step);
+      const isFencing = pair && progress?.phase === "reboot" && !progress.isFenced;
+      const fence = isFencing ? await askAboutFencing(options, peer, id) : null;
+      return (input) => {
+        const operations = snapshots.now().mscs.find(({ name }) => name === pair?.cluster)?.acts ?? [];
+        return advanceDrill(progress, input, {
+          isHard,
+          fence,
+          operations,
+          measurements: sampler.measurements,
+        });
+      };
+    },
+    async send(action, target) {
+      // Again, because the preview of a scheduled drill may be weeks old.
+      const refusal = action === "patch.check" && pair && (await checkWiring(options, pair)).refusal;
+      return refusal
+        ? { outcome: "refused", message: refusalLine(refusal) }
+        : await sendAction(options, action, { ...target, jobId: id, isHard });
+    },
+    async beforeStore(progress) {
+      sampler.start(progress.served);
+      const { fenceTest } = progress as DrillProgress;
+      if (pair && fenceTest && !drillDataOf(step).progress?.fenceTest) {
+        const test = { pair: pair.cluster, node, at: clock.nowMs(), fingerprint: fingerprints.fencing };
+        await proofs.add({ fencing: [{ ...test, ...fenceTest }] });
+      }
+      return { measurements: sampler.measurements };
+    },
+  };
+}

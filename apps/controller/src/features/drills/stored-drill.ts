@@ -1,0 +1,63 @@
+/** The stored state of a drill, which extends that of a patch run, and the report that follows from it. */
+import {
+  type DrillProgress,
+  type DrillReport,
+  drillAction,
+  drilledServices,
+  drillOutcome,
+  type Measurement,
+  type ReportedStep,
+  unmeasured,
+} from "@bulkhead/core/drills";
+import type { JobRow, JobStepRow } from "@bulkhead/db";
+import type { RunInput, StepData } from "../patching/stored-run.ts";
+
+export interface DrillJobInput extends RunInput {
+  /** The clusters and pairs of which every machine has a step. */
+  whole: string[];
+}
+
+export interface DrillStepData extends StepData {
+  isHard: boolean;
+  progress: DrillProgress | null;
+  measurements?: Measurement[];
+  /** The configuration when the drill was planned. */
+  fingerprints: { fencing: number; services: Record<string, number> };
+}
+
+export const drillDataOf = ({ data }: JobStepRow): DrillStepData => data as DrillStepData;
+
+export function reportedStep(step: JobStepRow): ReportedStep {
+  const { name, clusters, state, message, startedAt, finishedAt } = step;
+  const { role, isHard, progress, measurements = [] } = drillDataOf(step);
+  const { bootId: before, newBootId: after, served = [] } = progress ?? {};
+  return {
+    node: name,
+    cluster: clusters.join(),
+    action: drillAction(role, isHard),
+    state,
+    message,
+    startedAt,
+    finishedAt,
+    bootIds: before && after ? { before, after } : null,
+    services: served.map((id) => measurements.find(({ service }) => service === id) ?? unmeasured(id)),
+  };
+}
+
+export function reportOf(row: JobRow): DrillReport {
+  const { id, title, by, state, canceledBy, finishedAt } = row;
+  const { settings, startAt, whole } = row.input as DrillJobInput;
+  const steps = row.steps.map(reportedStep);
+  return {
+    id,
+    title,
+    by,
+    reason: settings.reason,
+    isHard: row.subject === "hard",
+    ...(state === "running" ? { verdict: "running", summary: null } : drillOutcome(steps, canceledBy)),
+    startedAt: startAt,
+    finishedAt,
+    steps,
+    services: drilledServices(steps, whole),
+  };
+}

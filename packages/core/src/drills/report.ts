@@ -1,0 +1,98 @@
+/** The report of a drill, and the rule for what it proves. */
+import { formatList } from "../fleet/index.ts";
+import type { Measurement } from "./client-meter.ts";
+
+export interface DrillStep {
+  node: string;
+  cluster: string;
+  /** `drain` and `fence` are gentle. `crash` and `fence-active` hit a machine that is serving. */
+  action: "drain" | "fence" | "crash" | "fence-active";
+}
+
+export interface ReportedStep extends DrillStep {
+  state: "pending" | "running" | "done" | "skipped" | "failed" | "refused" | "canceled";
+  message: string | null;
+  startedAt: number | null;
+  finishedAt: number | null;
+  /** Null unless the drill saw the machine reset. */
+  bootIds: { before: string; after: string } | null;
+  /** One for each service that was being served. Without `connections`, no observer could check it. */
+  services: Measurement[];
+}
+
+export interface DrilledService extends Measurement {
+  /** It was served without each machine of its cluster or pair in turn. */
+  isProven: boolean;
+}
+
+export interface DrillReport {
+  /** The ID of its job. */
+  id: string;
+  title: string;
+  by: string;
+  reason: string | null;
+  isHard: boolean;
+  /** `incomplete`: canceled, or out of time. */
+  verdict: "running" | "passed" | "failed" | "incomplete";
+  summary: string | null;
+  startedAt: number;
+  finishedAt: number | null;
+  steps: ReportedStep[];
+  services: DrilledService[];
+}
+
+export function drillAction(role: string | null, isHard: boolean): DrillStep["action"] {
+  if (role === "wlbs") return isHard ? "crash" : "drain";
+  return isHard ? "fence-active" : "fence";
+}
+
+export function unmeasured(service: string): Measurement {
+  return { service, connections: 0, refused: 0, longestMs: 0, totalMs: 0, hasGaps: true };
+}
+
+/** `whole`: the clusters and pairs of which every machine has a step. */
+export function drilledServices(steps: readonly ReportedStep[], whole: readonly string[]): DrilledService[] {
+  return [...new Set(steps.map(({ cluster }) => cluster))].flatMap((cluster) => {
+    const own = steps.filter((step) => step.cluster === cluster);
+    const hasPassed = whole.includes(cluster) && own.every(({ state }) => state === "done");
+    const all = own.flatMap(({ services }) => services);
+    return [...new Set(all.map(({ service }) => service))].map((service) => {
+      const parts = all.filter((part) => part.service === service);
+      const sum = (key: "connections" | "refused" | "totalMs"): number =>
+        parts.reduce((total, part) => total + part[key], 0);
+      return {
+        service,
+        connections: sum("connections"),
+        refused: sum("refused"),
+        longestMs: Math.max(...parts.map(({ longestMs }) => longestMs)),
+        totalMs: sum("totalMs"),
+        hasGaps: parts.some(({ hasGaps }) => hasGaps),
+        isProven: hasPassed && parts.length === own.length,
+      };
+    });
+  });
+}
+
+/** For a drill that has ended. */
+export function drillOutcome(
+  steps: readonly ReportedStep[],
+  canceledBy: string | null,
+): { verdict: DrillReport["verdict"]; summary: string } {
+  if (steps.every(({ state }) => state === "done"))
+    return { verdict: "passed", summary: "The drill passed." };
+  const failed = steps.find(({ state }) => state === "failed" || state === "refused");
+  const left = new Set(
+    steps.filter(({ state }) => state === "pending" || state === "skipped").map(({ node }) => node),
+  );
+  const rest = left.size === 0 ? "" : ` Steps that did not run: ${formatList([...left])}.`;
+  if (failed)
+    return { verdict: "failed", summary: `The drill failed at ${failed.node}. ${failed.message}${rest}` };
+  const isLate = steps.some(({ state }) => state === "pending");
+  const why =
+    canceledBy !== null
+      ? `Canceled by ${canceledBy}.`
+      : isLate
+        ? "The drill reached its end time."
+        : "A machine was removed.";
+  return { verdict: "incomplete", summary: why + rest };
+}
