@@ -27,6 +27,8 @@ export interface ClusterOptions {
   net: number;
   hostCount: number;
   heartbeat: { periodMs: number; tolerance: number };
+  /** Direct mode with unicast heartbeats, instead of multicast. */
+  isDirect?: boolean;
 }
 
 interface Report {
@@ -76,7 +78,7 @@ function ruleOf(options: RuleOptions, hostIds: readonly number[]): PortRule {
 }
 
 /** Port rules: HTTP on 80, the takeover benchmark's echo on UDP 5300, and the long-lived echo on TCP 5301. */
-function policyOf({ net, hostCount, heartbeat }: ClusterOptions): WlbsPolicy {
+function policyOf({ net, hostCount, heartbeat, isDirect }: ClusterOptions): WlbsPolicy {
   const hostIds = Array.from({ length: hostCount }, (_, index) => index + 1);
   return {
     cluster: `bench-${net}`,
@@ -100,6 +102,7 @@ function policyOf({ net, hostCount, heartbeat }: ClusterOptions): WlbsPolicy {
     hashSeed: 0x5eed,
     heartbeatGroup: `239.255.${net}.100`,
     heartbeatPort: 7719,
+    ...(isDirect && { mode: "direct", clusterMac: null, heartbeatTransport: "unicast" }),
   };
 }
 
@@ -139,7 +142,7 @@ export function startAgent({ policy, context }: Cluster, host: BenchHost): void 
 export function wipe({ vip, context }: Cluster, host: BenchHost): void {
   host.agent?.kill("SIGKILL");
   host.agent = null;
-  inside(host.namespace, `nft flush ruleset; ip addr flush dev eth0 to ${vip}/32`);
+  inside(host.namespace, `nft flush ruleset; ip xfrm policy flush; ip addr flush dev eth0 to ${vip}/32`);
   rmSync(join(context.work, host.name), { recursive: true, force: true });
 }
 

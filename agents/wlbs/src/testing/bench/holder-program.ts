@@ -1,6 +1,6 @@
 /**
  * Benchmark helper: a client that holds many TCP connections to a virtual IP. `open` opens them, and `check` counts
- * those that still work and still reach their original host.
+ * those that still work and still reach their original host. `forget` closes those to one host.
  */
 import { connect, type Socket } from "node:net";
 import { createInterface } from "node:readline";
@@ -13,12 +13,18 @@ const timeoutMs = 20_000;
 /** The number of concurrent connection attempts. More would only fill the machine's queues. */
 const atOnce = 100;
 
+interface HolderRequest {
+  verb: "open" | "check" | "forget";
+  count?: number;
+  host?: string;
+}
+
 interface Held {
   socket: Socket;
   host: string | null;
 }
 
-const held: Held[] = [];
+let held: Held[] = [];
 
 function who(socket: Socket): Promise<string | null> {
   return new Promise((resolve) => {
@@ -61,9 +67,19 @@ async function check(): Promise<unknown> {
   return { kept };
 }
 
+function forget(name: string): unknown {
+  for (const { socket, host } of held) if (host === name) socket.resetAndDestroy();
+  held = held.filter(({ host }) => host !== name);
+  return { open: held.length };
+}
+
+async function answer({ verb, count = 0, host = "" }: HolderRequest): Promise<unknown> {
+  if (verb === "forget") return forget(host);
+  return verb === "open" ? open(count) : check();
+}
+
 createInterface({ input: process.stdin }).on("line", (line) => {
-  const { verb, count } = JSON.parse(line) as { verb: string; count?: number };
-  void (verb === "open" ? open(count ?? 0) : check()).then((result) =>
+  void answer(JSON.parse(line) as HolderRequest).then((result) =>
     process.stdout.write(`${JSON.stringify(result)}\n`),
   );
 });

@@ -38,14 +38,19 @@ vrrp_instance bench {
 /** Creates hosts in 10.NET.0.0/24 that share the virtual IP 10.NET.0.100. The first has the highest priority. */
 export async function addVrrp(
   context: Context,
-  { net, hostCount, intervalS }: { net: number; hostCount: number; intervalS: number },
+  {
+    net,
+    hostCount,
+    intervalS,
+    bridge,
+  }: { net: number; hostCount: number; intervalS: number; bridge?: string },
 ): Promise<VrrpHost[]> {
   const hosts: VrrpHost[] = [];
   for (let number = 1; number <= hostCount; number += 1) {
     const name = `k${net}-${number}`;
     const configFile = join(context.work, `${name}.conf`);
     writeFileSync(configFile, config(net, 100 + hostCount - number, intervalS));
-    const namespace = await addNamespace(name, [`10.${net}.0.${number}`]);
+    const namespace = await addNamespace(name, [`10.${net}.0.${number}`], bridge);
     hosts.push({ name, namespace, configFile, daemon: null, masterSince: [] });
   }
   return hosts;
@@ -57,15 +62,16 @@ const pidFiles = ({ work }: Context, { name }: VrrpHost): string[] => [
 ];
 
 /** Starts the daemon and watches its log for transitions to master. */
-export function startVrrp(context: Context, host: VrrpHost, onLine: OnEvent = () => undefined): void {
+export function startVrrp(context: Context, host: VrrpHost, onLine: OnEvent = () => undefined): Program {
   const [parent = "", child = ""] = pidFiles(context, host);
-  const files = ["-f", host.configFile, "-p", parent, "-r", child];
-  const argv = ["sh", "-c", 'exec "$@" 2>&1', "sh", "keepalived", "-n", "-l", "-D", "-P", ...files];
+  const files = ["-f", host.configFile, "-p", parent, "-r", child, "-c", `${parent}.checkers`];
+  const argv = ["sh", "-c", 'exec "$@" 2>&1', "sh", "keepalived", "-n", "-l", "-D", ...files];
   host.daemon = start(host.namespace, argv, (event) => {
     if (/Entering MASTER STATE/.test(String(event["line"])))
       host.masterSince.push(Number(process.hrtime.bigint()) / 1e6);
     onLine(event);
   });
+  return host.daemon;
 }
 
 /** Kills both processes: VRRP runs in a child that has its own process group. */

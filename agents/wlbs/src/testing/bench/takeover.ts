@@ -53,18 +53,26 @@ function strike(namespace: BenchHost["namespace"], kill: () => void): number {
 }
 
 /** Kills a Bulkhead host, waits for the takeover, verifies every bucket, and brings the host back as after a reboot. */
-export async function ourTakeover(cluster: Cluster, prober: Prober, dead: BenchHost): Promise<Takeover> {
-  const owned = bucketsOf(tableOf(dead) ?? new Uint8Array(), dead.hostId);
+export async function ourTakeover(
+  cluster: Cluster,
+  prober: Prober,
+  { dead, whileDown }: { dead: BenchHost; whileDown?: () => Promise<void> },
+): Promise<Takeover> {
+  const table = tableOf(dead) ?? new Uint8Array();
+  const isForwarding = cluster.policy.mode === "direct" && statusOf(dead)?.isDefaultHost;
+  const affected = isForwarding ? [...table.keys()] : bucketsOf(table, dead.hostId);
   const survivors = cluster.hosts.filter((host) => host !== dead);
-  await watchBaseline(prober, owned);
+  await watchBaseline(prober, affected);
   const epochsBefore = epochsOf(survivors);
   const since = strike(dead.namespace, () => dead.agent?.kill("SIGKILL"));
-  const servedAt = await lastServed(prober, since, dead.name);
-  const { silent } = await prober.sweep(owned, 5_000);
-  if (silent > 0) throw new Error(`${silent} of ${owned.length} buckets of ${dead.name} are not served.`);
+  // Until the cable is out, the forwarding host still passes requests to the survivors.
+  const servedAt = await lastServed(prober, isForwarding ? monotonicNowMs() : since, dead.name);
+  const { silent } = await prober.sweep(affected, 5_000);
+  if (silent > 0) throw new Error(`${silent} of ${affected.length} buckets of ${dead.name} are not served.`);
   await prober.stop();
   await until("the survivors converge", () => isConverged(survivors));
   const committedMs = convergenceMs(survivors, epochsBefore);
+  await whileDown?.();
   wipe(cluster, dead);
   cable(dead.namespace, "up");
   startAgent(cluster, dead);

@@ -2,11 +2,12 @@
 import type { Benchmark } from "../benchmark.ts";
 import { agentCost } from "./agent-cost.ts";
 import { buckets } from "./buckets.ts";
+import { direct } from "./direct.ts";
 import { filter } from "./filter.ts";
 import { haproxy } from "./haproxy.ts";
 import { keptConnections } from "./kept-connections.ts";
 import { stability } from "./stability.ts";
-import { nlb, takeover } from "./takeover.ts";
+import { frontLoss, nlb, takeover } from "./takeover.ts";
 import { vipPath } from "./vip-path.ts";
 
 export const benchmarks: readonly Benchmark[] = [
@@ -14,9 +15,11 @@ export const benchmarks: readonly Benchmark[] = [
   filter,
   vipPath,
   haproxy,
+  direct,
   keptConnections,
   agentCost,
   takeover,
+  frontLoss,
   nlb,
   stability,
 ];

@@ -4,13 +4,21 @@ import { fileURLToPath } from "node:url";
 import type { Row } from "@bulkhead/testkit/results/rows";
 import { until } from "../../namespaces.ts";
 import type { Benchmark, Context } from "../benchmark.ts";
-import { addCluster, type Cluster, converge, heartbeats, stopCluster } from "../cluster.ts";
+import {
+  addCluster,
+  type Cluster,
+  type ClusterOptions,
+  converge,
+  heartbeats,
+  stopCluster,
+} from "../cluster.ts";
 import { addVrrp, startVrrp, type VrrpHost, wipeVrrp } from "../keepalived.ts";
-import { buildSwitch, type Program, removeNamespace, startReady } from "../network.ts";
+import { addNamespace, buildSwitch, type Program, removeNamespace, startReady } from "../network.ts";
 import { addProber, type Prober, sourcePerBucket } from "../prober.ts";
 import { ourTakeover, type Takeover, vrrpTakeover } from "../takeover.ts";
 
 const echo = fileURLToPath(new URL("../echo-program.ts", import.meta.url));
+const holder = fileURLToPath(new URL("../holder-program.ts", import.meta.url));
 const hostCount = 3;
 const vrrpNet = 41;
 
@@ -21,17 +29,15 @@ interface Scene {
 }
 
 /** Three converged hosts with the echo service, and a prober with a source in every bucket. */
-async function buildScene(
-  context: Context,
-  net: number,
-  heartbeat: Cluster["policy"]["heartbeat"],
-): Promise<Scene> {
+async function buildScene(context: Context, options: Omit<ClusterOptions, "hostCount">): Promise<Scene> {
   buildSwitch();
-  const cluster = await addCluster(context, { net, hostCount, heartbeat });
+  const cluster = await addCluster(context, { ...options, hostCount });
   const services: Program[] = [];
   for (const { namespace, name } of cluster.hosts)
     services.push(await startReady(namespace, [process.execPath, echo, name]));
-  const prober = await addProber(net, (addresses) => sourcePerBucket(addresses, cluster.policy.hashSeed));
+  const prober = await addProber(options.net, (addresses) =>
+    sourcePerBucket(addresses, cluster.policy.hashSeed),
+  );
   await converge(cluster);
   const end = (): void => {
     prober.end();
@@ -74,17 +80,19 @@ async function buildVrrp(context: Context): Promise<VrrpScene> {
 function next(scene: Scene, round: number): Promise<Takeover> {
   const dead = scene.cluster.hosts[round % hostCount];
   if (!dead) throw new Error("There is no host.");
-  return ourTakeover(scene.cluster, scene.prober, dead);
+  return ourTakeover(scene.cluster, scene.prober, { dead });
 }
 
-async function againstVrrp(context: Context): Promise<{ ours: Takeover[]; theirs: number[] }> {
-  const scene = await buildScene(context, 40, heartbeats.fast);
+async function againstVrrp(
+  context: Context,
+  strike: (round: number) => Promise<Takeover>,
+): Promise<{ ours: Takeover[]; theirs: number[] }> {
   const vrrp = await buildVrrp(context);
   const rounds = context.isQuick ? 6 : 30;
   const ours: Takeover[] = [];
   const theirs: number[] = [];
   for (let round = 1; round <= rounds; round += 1) {
-    const one = await next(scene, round);
+    const one = await strike(round);
     ours.push(one);
     theirs.push(await vrrpTakeover(context, vrrp));
     const output = `ours ${Math.round(one.servedMs)} ms (detection to kernel ${Math.round(one.committedMs)} ms)`;
@@ -92,7 +100,6 @@ async function againstVrrp(context: Context): Promise<{ ours: Takeover[]; theirs
       `round ${round} of ${rounds}: ${output}, keepalived ${Math.round(theirs.at(-1) ?? 0)} ms`,
     );
   }
-  scene.end();
   vrrp.end();
   return { ours, theirs };
 }
@@ -130,10 +137,60 @@ export const takeover: Benchmark = {
   title: "time from killing a host until all its buckets are served, compared with keepalived",
   needs: [{ program: "keepalived", package: "keepalived" }],
   async run(context) {
-    const { ours, theirs } = await againstVrrp(context);
+    const scene = await buildScene(context, { net: 40, heartbeat: heartbeats.fast });
+    const { ours, theirs } = await againstVrrp(context, (round) => next(scene, round));
+    scene.end();
     return takeoverRows(ours, theirs);
   },
 };
+
+export const frontLoss: Benchmark = {
+  name: "front-loss",
+  title:
+    "loss of the forwarding host in direct mode: the outage compared with keepalived, and the connections kept",
+  needs: takeover.needs,
+  async run(context) {
+    const scene = await buildScene(context, { net: 47, heartbeat: heartbeats.fast, isDirect: true });
+    const { cluster, prober } = scene;
+    const [dead] = cluster.hosts;
+    if (!dead) throw new Error("There is no host.");
+    const address = "10.47.0.199";
+    const client = await startReady(await addNamespace("h47-client", [address]), [
+      process.execPath,
+      holder,
+      cluster.vip,
+      address,
+    ]);
+    await client.ask({ verb: "open", count: 1_500 });
+    const open = Number((await client.ask({ verb: "forget", host: dead.name }))["open"]);
+    const kept: number[] = [];
+    const whileDown = async (): Promise<void> => {
+      kept.push((100 * Number((await client.ask({ verb: "check" }))["kept"])) / open);
+    };
+    const { ours, theirs } = await againstVrrp(context, () =>
+      ourTakeover(cluster, prober, { dead, whileDown }),
+    );
+    client.kill("SIGKILL");
+    scene.end();
+    const times = takeoverRows(ours, theirs).filter(({ judged }) => judged === "ratio");
+    return [...times.map((row) => ({ ...row, figure: "front-loss" })), keptRow(kept, open)];
+  },
+};
+
+function keptRow(kept: number[], open: number): Row {
+  return {
+    figure: "front-loss",
+    what: "connections to the other hosts kept",
+    unit: `% of ${open}`,
+    statistic: "min",
+    ours: kept,
+    against: null,
+    judged: "ours",
+    goal: { atLeast: 100 },
+    bound: { atLeast: 100 },
+    note: "checked while the forwarding host is down; all rounds use the same connections",
+  };
+}
 
 export const nlb: Benchmark = {
   name: "nlb",
@@ -141,8 +198,8 @@ export const nlb: Benchmark = {
   needs: [],
   async run(context) {
     const scenes = [
-      await buildScene(context, 42, heartbeats.default),
-      await buildScene(context, 43, heartbeats.nlb),
+      await buildScene(context, { net: 42, heartbeat: heartbeats.default }),
+      await buildScene(context, { net: 43, heartbeat: heartbeats.nlb }),
     ];
     const rounds = context.isQuick ? 3 : 9;
     const seen: number[][] = [[], []];
