@@ -12,6 +12,7 @@ import type {
 } from "@bulkhead/core/wlbs";
 import { readConnections } from "./connections/sockets.ts";
 import { readExisting } from "./existing-rules.ts";
+import { FlushGuard } from "./flush-guard.ts";
 import { readBridge } from "./interfaces/bridge-uplink.ts";
 import { readInterface, readRoutes } from "./interfaces/interface-reader.ts";
 import { addItem, closeConnections, removeItem } from "./interfaces/interface-tools.ts";
@@ -32,6 +33,10 @@ import { scaleToolLimit, toolLimitMs } from "./tool.ts";
 
 /** Announcements are repeated, because one can be lost and a new front host gets no traffic until one arrives. */
 const announceAgainMs = [200, 1_000];
+
+/** How long queries for a VIP leave as announcements. They detect no conflict meanwhile, so a routine repeat is brief. */
+const announceWindowMs = 2_000;
+const repeatWindowMs = 200;
 
 /** The interface changes that a data plane requires. */
 interface PresenceChange {
@@ -57,6 +62,7 @@ export class NftBackend implements DataPlaneBackend {
   readonly #packets: PacketRenewals;
   readonly #lease: Lease;
   readonly #observer: Observer;
+  readonly #guard: FlushGuard;
   readonly #onRestored: (() => void) | undefined;
   readonly #onUnsupported: OnUnsupported | undefined;
   readonly #requester = new NeighborRequester();
@@ -79,6 +85,7 @@ export class NftBackend implements DataPlaneBackend {
     this.#onUnsupported = onUnsupported;
     this.#onRestored = onRestored;
     this.#shell = shell;
+    this.#guard = new FlushGuard(onUnsupported);
     this.#tables = new Tables(this.#shell);
     this.#packets = new PacketRenewals(openLoopback);
     this.#lease = new Lease(this.#shell, this.#packets);
@@ -109,7 +116,7 @@ export class NftBackend implements DataPlaneBackend {
   async connections(): Promise<Connection[]> {
     const plane = this.#applied;
     if (!plane) return [];
-    return readConnections(plane.vips.map(({ address }) => address));
+    return readConnections(vipsOf(plane));
   }
 
   close(): void {
@@ -131,6 +138,8 @@ export class NftBackend implements DataPlaneBackend {
     const isRepair = before?.generation === plane.generation;
     if (isRepair && (await this.#isIntact(plane))) {
       await this.renew(leaseLeft);
+      await this.#guard.renew(vipsOf(plane));
+      if (plane.repeatsAnnouncement && !plane.isQuiet) this.#announceOnce(plane, repeatWindowMs);
       return false;
     }
     return this.#install(plane, { leaseLeft, isRepair });
@@ -147,7 +156,12 @@ export class NftBackend implements DataPlaneBackend {
     if (how.isRepair) this.#tables.adopt((await readExisting()).ruleset);
     // A base chain's device cannot change, so the tables are recreated for a different interface.
     if (hasMoved) this.#tables.adopt(null);
-    const isChanged = await this.#applyChange(plane, change).catch(async (error: unknown) => {
+    let isRestored = how.isRepair;
+    const onRestored = (): void => {
+      isRestored = true;
+      this.#onRestored?.();
+    };
+    const isChanged = await this.#applyChange(plane, change, onRestored).catch(async (error: unknown) => {
       await this.#rollBack(change, old).catch(() => undefined);
       await this.renew(how.leaseLeft);
       throw error;
@@ -155,7 +169,10 @@ export class NftBackend implements DataPlaneBackend {
     this.#presence = change.noted;
     this.#applied = plane;
     await this.renew(how.leaseLeft);
-    const isNew = hasMoved || change.added.some(({ kind }) => kind === "address");
+    // Any host may become the front host, and all clients then wait for its announcement.
+    if (plane.mode === "direct") this.#requester.prepare();
+    // Without its rules, the host may have answered for a VIP with its own MAC.
+    const isNew = isRestored || hasMoved || change.added.some(({ kind }) => kind === "address");
     if (!plane.isQuiet && (isNew || hasAnswerChanged(plane, before))) this.#announce(plane);
     return isChanged || change.added.length > 0 || change.gone.length > 0;
   }
@@ -179,12 +196,13 @@ export class NftBackend implements DataPlaneBackend {
   }
 
   /** Removes items first: without our rules, the kernel would answer for an old VIP with the NIC's own MAC. */
-  async #applyChange(plane: DataPlane, change: PresenceChange): Promise<boolean> {
+  async #applyChange(plane: DataPlane, change: PresenceChange, onRestored: () => void): Promise<boolean> {
     for (const item of change.gone) await removeItem(item);
     const notes = change.noted.map(noteOf);
     const isNextPlane = this.#applied !== null && this.#applied.generation < plane.generation;
     const wanted = renderRuleset(plane, this.#factsOf(plane), notes);
-    const isChanged = await this.#tables.change(wanted, isNextPlane ? this.#onRestored : undefined);
+    const isChanged = await this.#tables.change(wanted, isNextPlane ? onRestored : undefined);
+    await this.#guard.cover(vipsOf(plane));
     for (const item of change.added) await addItem(item);
     return isChanged;
   }
@@ -194,7 +212,7 @@ export class NftBackend implements DataPlaneBackend {
     for (const item of change.added) await removeItem(item);
     this.#tables.adopt(null);
     if (this.#applied && old) await this.#tables.change(old);
-    else await this.#tables.remove();
+    else await this.#removeRules();
     for (const item of change.gone) await (this.#applied ? addItem(item) : removeItem(item));
     if (!this.#applied) this.#presence = [];
   }
@@ -205,7 +223,7 @@ export class NftBackend implements DataPlaneBackend {
       plane.interface,
       wanted.some(({ kind }) => kind === "unicast"),
     );
-    const vips = plane.vips.map(({ address }) => address);
+    const vips = vipsOf(plane);
     const own = state.addresses.find(
       ({ address }) => !isIpv6(address) && !vips.includes(address) && !isMulticast(address),
     );
@@ -253,29 +271,38 @@ export class NftBackend implements DataPlaneBackend {
     await closeConnections(vips);
     // Remove the addresses first: without our rules, the kernel would answer for a VIP with the NIC's own MAC.
     for (const item of recorded) await removeItem(item);
-    await this.#tables.remove();
+    await this.#removeRules();
     if (recorded[0]) await removeLegacyFilter([recorded[0].interface], this.#onUnsupported);
     this.#presence = [];
     return wasThere;
   }
 
+  async #removeRules(): Promise<void> {
+    await this.#guard.remove();
+    await this.#tables.remove();
+  }
+
   #announce(plane: DataPlane): void {
-    const vips = plane.vips.map(({ address }) => address);
+    const once = (): void => this.#announceOnce(plane, announceWindowMs);
+    once();
+    for (const timer of this.#timers) clearTimeout(timer);
+    this.#timers = announceAgainMs.map((delayMs) => setTimeout(once, delayMs).unref());
+  }
+
+  #announceOnce(plane: DataPlane, windowMs: number): void {
+    const now = this.#applied;
+    if (now?.interface !== plane.interface || answerOf(now) !== answerOf(plane)) return;
+    const vips = vipsOf(plane);
     const families = this.#facts?.hasEgress && vips.some(isIpv6) ? ["arp", "netdev"] : ["arp"];
     const open = families.map(
-      (family) => `add element ${family} ${tableName} ${announcing} { "${plane.interface}" timeout 2s }`,
+      (family) =>
+        `add element ${family} ${tableName} ${announcing} { "${plane.interface}" timeout ${windowMs}ms }`,
     );
-    const once = async (): Promise<void> => {
-      const now = this.#applied;
-      if (now?.interface !== plane.interface || answerOf(now) !== answerOf(plane)) return;
-      await this.#shell.request(open);
-      this.#requester.ask(plane.interface, vips);
-    };
     // Errors are ignored: the announcement is repeated, and a persistent failure shows up in the next install.
-    const quietly = (): void => void once().catch(() => undefined);
-    quietly();
-    for (const timer of this.#timers) clearTimeout(timer);
-    this.#timers = announceAgainMs.map((delayMs) => setTimeout(quietly, delayMs).unref());
+    void this.#shell
+      .request(open)
+      .then(() => this.#requester.ask(plane.interface, vips))
+      .catch(() => undefined);
   }
 
   #enqueue<Result>(task: () => Promise<Result>): Promise<Result> {
@@ -284,6 +311,8 @@ export class NftBackend implements DataPlaneBackend {
     return result;
   }
 }
+
+const vipsOf = ({ vips }: DataPlane): string[] => vips.map(({ address }) => address);
 
 function isSameInterface(a: DataPlane, b: DataPlane): boolean {
   return a.interface === b.interface && a.interfaceIndex === b.interfaceIndex;

@@ -112,6 +112,13 @@ async function probe(port: number, everyMs: number, limitMs: number): Promise<vo
   }
 }
 
+async function keepBusy(name: string): Promise<void> {
+  while (isProbing) {
+    await check(name);
+    await new Promise((resolve) => setTimeout(resolve, 20));
+  }
+}
+
 async function probeOnce(port: number, localAddress: string, limitMs: number): Promise<void> {
   const at = monotonicNowMs();
   const socket = connect({ host: vip, port, localAddress });
@@ -164,10 +171,11 @@ async function answer(question: Record<string, unknown>): Promise<unknown> {
   if (verb === "drop") return drop(name, host ?? null);
   if (verb === "drop-silently") return dropSilently(name, host ?? "");
   if (verb === "datagrams") return datagrams(port, Number(question["bytes"] ?? 10));
-  if (verb === "probe") {
+  if (verb === "probe" || verb === "traffic") {
     probes = [];
     probing = [];
-    void probe(port, 10, unheardMs);
+    void probe(port, 10, verb === "probe" ? unheardMs : timeoutMs);
+    if (verb === "traffic") probing.push(keepBusy(name));
     return {};
   }
   isProbing = false;

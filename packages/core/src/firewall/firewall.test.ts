@@ -163,6 +163,10 @@ describe("nftables", () => {
   const read = (rules: unknown[][], configuration: { path: string; text: string } | null = null) =>
     readNftables(ruleset([...usual, ...rules]), configuration);
 
+  test("a front host's own input chain is not a firewall", () => {
+    expect(readNftables(ruleset([], { policy: "accept", table: "bulkhead", family: "ip" }), null)).toBeNull();
+  });
+
   test("a drop policy blocks everything, and the commands update both the kernel and the file", () => {
     const configuration = { path: "/etc/nftables.conf", text: "flush ruleset\n\ntable inet filter {\n" };
     const firewall = read([], configuration);

@@ -31,7 +31,8 @@ export function readNftables(
   configuration: { path: string; text: string } | null,
 ): Firewall | null {
   const chains = readChains(ruleset);
-  const inputs = chains.filter(({ isInput }) => isInput);
+  // A front host's own input chains filter nothing.
+  const inputs = chains.filter(({ isInput, table }) => isInput && table !== "bulkhead");
   const blockingChain = (opening: RequiredPorts): Chain | undefined =>
     inputs.find((chain) =>
       packetsOf(opening).some((packet) => finalVerdict(chain, chains, packet) === "drop"),

@@ -97,6 +97,8 @@ export interface DataPlane {
   isQuiet?: true;
   /** Changes whenever the virtual IPs must be announced again. */
   announcement?: number;
+  /** Set if the front host also announces them periodically, for routers that missed it or learned another host's MAC. */
+  repeatsAnnouncement?: true;
   /** New flows are accepted only while the kernel lease is valid. The agent renews it every period. */
   leaseMs: number;
   /** The upper bound for any lease of this plane. */

@@ -9,10 +9,15 @@ import { neighborRequestLines } from "./presence.ts";
 export class NeighborRequester {
   #child: ChildProcess | null = null;
 
+  /** Starts the process ahead of the first request. */
+  prepare(): void {
+    this.#child ??= this.#start();
+  }
+
   /** Announces the VIPs, or provokes a reply from a conflicting host. Losses are harmless, because this is repeated. */
   ask(interfaceName: string, vips: readonly string[]): void {
-    this.#child ??= this.#start();
-    this.#child.stdin?.write(`${neighborRequestLines(interfaceName, vips).join("\n")}\n`);
+    this.prepare();
+    this.#child?.stdin?.write(`${neighborRequestLines(interfaceName, vips).join("\n")}\n`);
   }
 
   /** A later request starts a new process. */

@@ -2,7 +2,7 @@
  * Direct mode on the front host: forwards foreign packets to their owner by MAC, and copies established streams to
  * hosts that are draining the bucket. A host that does not have the connection drops them silently. Pure.
  */
-import type { PlaneTable } from "@bulkhead/core/wlbs";
+import { MARK, type PlaneTable } from "@bulkhead/core/wlbs";
 import { bucketText, type Flow, isNoSyn, type RenderContext } from "./context.ts";
 import { declareBuckets } from "./marks.ts";
 
@@ -15,11 +15,16 @@ function otherHosts({ plane }: RenderContext): Peer[] {
   return plane.peers.filter(({ hostId }) => hostId !== plane.hostId);
 }
 
+/** One peer per MAC: a host whose ID has changed is known under both IDs for a while. */
+function otherMachines(context: RenderContext): Peer[] {
+  return [...new Map(otherHosts(context).map((peer) => [peer.mac, peer])).values()];
+}
+
 /** Declares the sets and chains that the front host's flows use. Call this first. */
 export function declarePeers(context: RenderContext): void {
   const { netdev, plane, facts } = context;
   const peers = otherHosts(context);
-  const macs = [...new Set(peers.map(({ mac }) => mac))];
+  const macs = otherMachines(context).map(({ mac }) => mac);
   netdev.set({ kind: "set", name: "peers", spec: "{ type ether_addr; }", elements: macs });
   // Use our own MAC as the source, or the switch would learn the client's MAC on the front host's port.
   const addressed = (mac: string): string => `ether saddr set ${facts.mac} ether daddr set ${mac}`;
@@ -30,7 +35,7 @@ export function declarePeers(context: RenderContext): void {
   }
   netdev.chain(
     "dup_all",
-    peers.map(({ hostId }) => `jump dup_${hostId}`),
+    otherMachines(context).map(({ hostId }) => `jump dup_${hostId}`),
   );
 }
 
@@ -83,8 +88,19 @@ export function toDrainersLine(context: RenderContext, flow: Flow): string {
   return `${isNoSyn} ether saddr != @peers jump ${name}`;
 }
 
+/**
+ * The buckets for which each machine needs an extra copy. It already gets the packet if it owns the bucket, or if the front
+ * host drains it too. A restarted host is listed once per agent process.
+ */
 function drainersOf(context: RenderContext, { rule }: Flow): PlaneTable["drainers"] {
   const table = rule && rule.table !== null ? context.plane.tables[rule.table] : null;
-  const known = new Set(otherHosts(context).map(({ hostId }) => hostId));
-  return (table?.drainers ?? []).filter(({ hostId, buckets }) => known.has(hostId) && buckets.length > 0);
+  if (!table) return [];
+  const macs = new Map(otherHosts(context).map(({ hostId, mac }) => [hostId, mac]));
+  return otherMachines(context).flatMap(({ hostId, mac }) => {
+    const needsCopy = (bucket: number): boolean =>
+      table.marks[bucket] !== MARK.draining && macs.get(table.owners?.[bucket] ?? 0) !== mac;
+    const drained = table.drainers.flatMap((one) => (macs.get(one.hostId) === mac ? one.buckets : []));
+    const buckets = [...new Set(drained)].filter(needsCopy);
+    return buckets.length === 0 ? [] : [{ hostId, buckets }];
+  });
 }

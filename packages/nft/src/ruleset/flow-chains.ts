@@ -157,11 +157,11 @@ function drainingChain(context: RenderContext, flow: Flow): string {
   if (context.netdev.has(name)) return name;
   const moves = foreignText(context, flow);
   context.netdev.chain(name, [
+    // The connection may instead be on the bucket's owner, or on another host that drains it.
+    ...(context.plane.isFront && flow.rule ? [toAllPeersLine] : []),
     ...rememberedLines(context, flow),
     `meta l4proto != tcp ${moves}`,
     `${isSyn} ${moves}`,
-    // The connection may instead be a new one, whose SYN went to the bucket's owner.
-    ...(context.plane.isFront ? [toAllPeersLine] : []),
     `goto ${establishedChain(context, flow)}`,
   ]);
   return name;

@@ -8,6 +8,7 @@ import type { DataPlane } from "@bulkhead/core/wlbs";
 import { digest, type RenderContext } from "./context.ts";
 import { declarePeers } from "./direct.ts";
 import type { HostFacts } from "./facts.ts";
+import { guardMarkTables } from "./guard-mark.ts";
 import { renderIngress } from "./ingress.ts";
 import { renderLocalClients } from "./local-clients.ts";
 import { renderNeighbors } from "./neighbors.ts";
@@ -50,7 +51,9 @@ export function renderRuleset(plane: DataPlane, facts: HostFacts, presence: read
   renderLocalClients(context);
   const notes = presence.map((note, index) => `${index + 1} comment "${note}"`);
   context.netdev.set({ kind: "set", name: presenceSet, spec: "{ type mark; }", elements: notes });
-  return signed([context.arp, context.inet, context.netdev].map((builder) => builder.build()));
+  return signed(
+    [context.arp, context.inet, context.netdev, ...guardMarkTables()].map((builder) => builder.build()),
+  );
 }
 
 /** Adds the ruleset's digest to the first rule of every base chain, so that `isIntact` can detect changes. */

@@ -2,7 +2,7 @@
  * Diffs two rulesets into nft commands for one transaction. Elements are changed individually, because a takeover
  * moves only a few hundred buckets and replacing a whole set costs several times as much (docs/decisions/0006). Pure.
  */
-import { type Family, type NamedSet, type Ruleset, type Table, tableName } from "./table.ts";
+import { type Family, families, type NamedSet, type Ruleset, type Table, tableName } from "./table.ts";
 
 /** The kernel's current state. Sets without `elements` and chains with an `unknownRule` have unknown content. */
 export type Before = Ruleset;
@@ -19,7 +19,6 @@ export function scriptFor(before: Before | null, after: Ruleset): string[] {
 
 /** Removes our tables whether or not they exist. nft 1.0.6 has no `destroy`, hence the `add` first. */
 export function removalLines(): string[] {
-  const families: readonly Family[] = ["arp", "inet", "netdev"];
   return families.flatMap((family) => [
     `add table ${family} ${tableName}`,
     `delete table ${family} ${tableName}`,

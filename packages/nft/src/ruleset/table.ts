@@ -6,7 +6,8 @@
 /** The name of our table in each family. */
 export const tableName = "bulkhead";
 
-export type Family = "arp" | "inet" | "netdev";
+export const families = ["arp", "inet", "netdev", "ip", "ip6"] as const;
+export type Family = (typeof families)[number];
 
 export interface Chain {
   name: string;
@@ -36,7 +37,7 @@ export interface Table {
 /** A placeholder for the unknown rules in an earlier process's chain. It matches none of our rules. */
 export const unknownRule = "?";
 
-/** One table in each family, always in the order arp, inet, netdev. */
+/** One table in each family, always in the order of `families`. */
 export type Ruleset = Table[];
 
 /** Builds a table. Declaring an existing chain, set or counter again has no effect. */

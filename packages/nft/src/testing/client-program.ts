@@ -9,6 +9,9 @@ interface Held {
 }
 
 let held: Held[] = [];
+/** Exchanges that a command has started without waiting for them. They may need several retransmissions. */
+const pending: Promise<unknown>[] = [];
+const pendingLimitMs = 20_000;
 
 /** Counts the replies from each host. */
 function tally(names: readonly string[]): Record<string, number> {
@@ -31,10 +34,10 @@ function dial(address: string, port: number, limitMs: number): Promise<Held | st
 }
 
 /** Whether the connection still works and reaches the same host. */
-function isAlive({ socket, owner }: Held): Promise<boolean> {
+function isAlive({ socket, owner }: Held, limitMs = 3_000): Promise<boolean> {
   return new Promise((resolve) => {
     if (socket.destroyed) return resolve(false);
-    const limit = setTimeout(() => resolve(false), 3_000);
+    const limit = setTimeout(() => resolve(false), limitMs);
     const end = (result: boolean): void => {
       clearTimeout(limit);
       resolve(result);
@@ -86,7 +89,18 @@ serveCommands({
     held.push(...results.filter((result) => typeof result !== "string"));
     return tally(held.map(({ owner }) => owner));
   },
-  heldAlive: async () => (await Promise.all(held.map(isAlive))).filter(Boolean).length,
+  sendOnHeld: () => void pending.push(...held.map((one) => isAlive(one, pendingLimitMs))),
+  beginHolding: (addresses: string[], port: number, count: number) => {
+    const open = async (address: string): Promise<void> => {
+      const result = await dial(address, port, pendingLimitMs);
+      if (typeof result !== "string") held.push(result);
+    };
+    for (let round = 0; round < count; round += 1) pending.push(...addresses.map(open));
+  },
+  heldAlive: async () => {
+    await Promise.all(pending.splice(0));
+    return (await Promise.all(held.map((one) => isAlive(one)))).filter(Boolean).length;
+  },
   drop: () => {
     // Use a reset, because an unanswered FIN would be retransmitted during later tests.
     for (const { socket } of held) socket.resetAndDestroy();

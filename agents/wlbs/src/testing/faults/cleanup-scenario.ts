@@ -44,7 +44,7 @@ function policyOf(mode: DeliveryMode, at: number): WlbsPolicy {
 const stateOf = ({ namespace }: Host): string =>
   inside(
     namespace,
-    "(ip -d addr; ip maddr show dev eth0; bridge fdb show dev eth0; ip route show table all; ip -6 route show table all; ip rule; nft list ruleset; cat /proc/sys/net/ipv4/conf/eth0/*) 2>/dev/null | sed 's/expires [0-9]*sec//'",
+    "(ip -d addr; ip maddr show dev eth0; bridge fdb show dev eth0; ip route show table all; ip -6 route show table all; ip rule; ip xfrm policy; nft list ruleset; cat /proc/sys/net/ipv4/conf/eth0/*) 2>/dev/null | sed 's/expires [0-9]*sec//'",
   );
 
 const others =

@@ -76,8 +76,8 @@ export async function check(name: string): Promise<CheckResult> {
   return { alive: a.alive + b.alive, same: a.same + b.same, of: a.of + b.of };
 }
 
-export async function drop(name: string): Promise<void> {
-  await Promise.all(both.map((client) => client.ask({ verb: "drop", name })));
+export async function drop(name: string, host?: string): Promise<void> {
+  await Promise.all(both.map((client) => client.ask({ verb: "drop", name, host })));
 }
 
 /** Opens and closes new connections, and counts how many each host accepted. */
@@ -90,6 +90,16 @@ export async function acceptCounts(port = 80, many = 60): Promise<Record<string,
 /** Starts opening short connections at a steady rate. */
 export async function beginProbing(port = 80): Promise<void> {
   await Promise.all(both.map((client) => client.ask({ verb: "probe", port })));
+}
+
+/** Keeps the named connections busy, and opens short ones that wait for TCP's retransmissions like a real client. */
+export async function beginTraffic(name: string): Promise<void> {
+  await Promise.all(both.map((client) => client.ask({ verb: "traffic", name, port: 80 })));
+}
+
+/** Returns the number of short connections that failed. */
+export async function endTraffic(): Promise<number> {
+  return (await endProbing(monotonicNowMs())).lost;
 }
 
 interface Probe {

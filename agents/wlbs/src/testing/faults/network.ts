@@ -17,7 +17,7 @@ export interface Namespace {
 const hex = (number: number): string => number.toString(16);
 const ipv4Of = ({ number }: Pick<Namespace, "number">): string => `10.9.0.${number}`;
 const ipv6Of = ({ number }: Pick<Namespace, "number">): string => `fd09::${hex(number)}`;
-const macOf = ({ number }: Namespace): string => `02:00:00:00:00:${hex(number).padStart(2, "0")}`;
+export const macOf = ({ number }: Namespace): string => `02:00:00:00:00:${hex(number).padStart(2, "0")}`;
 
 /** Floods unknown destinations, like a real switch. Multicast snooping is off because it would drop frames to a multicast MAC. */
 export function buildSwitch(name = "br0"): void {

@@ -62,6 +62,20 @@ test("direct mode: the default host is the front host, and knows every owner and
   expect(lab.host("web-2").plane?.tables[0]).toMatchObject({ owners: null, drainers: [] });
 });
 
+test("direct mode: the front host announces itself in every epoch, and periodically only with a majority", () => {
+  const lab = linked(cluster(direct));
+  for (const [node, repeats] of [
+    ["web-3", true],
+    ["web-2", undefined],
+  ] as const) {
+    const before = lab.host("web-1").plane?.announcement ?? 0;
+    lab.command(node, "stop");
+    lab.run(1000);
+    expect(lab.host("web-1").plane?.announcement).toBeGreaterThan(before);
+    expect(lab.host("web-1").plane?.repeatsAnnouncement).toBe(repeats);
+  }
+});
+
 test("direct mode: when the front host drains, another takes over with the epoch's tables", () => {
   const lab = linked(cluster(direct));
   lab.command("web-1", "drainstop");

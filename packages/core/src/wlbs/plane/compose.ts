@@ -23,6 +23,11 @@ export function isFront(s: WlbsState): boolean {
   return s.policies.active?.policy.mode === "direct" && s.kernel.isDefaultHost;
 }
 
+/** Only with a majority of the hosts, or the parts of a split cluster would keep taking the clients from each other. */
+function repeatsAnnouncement(s: WlbsState, { hosts }: WlbsPolicy): boolean {
+  return isFront(s) && 2 * (s.standing.view?.members.length ?? 0) > hosts.length;
+}
+
 function answersEcho(s: WlbsState): boolean {
   if (s.standing.stage !== "member") return false;
   return s.policies.active?.policy.filterIcmp ? s.kernel.isDefaultHost : true;
@@ -171,6 +176,7 @@ export function planeOf(
     ...outsideVipsOf(active, me),
     ...(s.intent.isQuiet && { isQuiet: true }),
     ...(s.intent.announcement > 0 && { announcement: s.intent.announcement }),
+    ...(repeatsAnnouncement(s, active) && { repeatsAnnouncement: true }),
     leaseMs: Math.max(0, s.kernel.leaseUntil - now),
     longestLeaseMs: timing(s).leaseMs,
   };

@@ -124,8 +124,12 @@ export function take(draft: Draft, distribution: Distribution, isDefault: boolea
     },
   );
   setSlots(draft, slots, isDefault);
-  // The front host forwards by these tables, so it installs them even if its own buckets are unchanged.
-  if (isFront(s) && kernel.owners !== distribution) kernel.dirty = true;
+  if (isFront(s)) {
+    // The front host forwards by these tables, so it installs them even if its own buckets are unchanged.
+    kernel.dirty = true;
+    // A host that returns from a split or a pause may have announced itself as the front host.
+    s.intent.announcement += 1;
+  }
   kernel.owners = distribution;
   kernel.taken = distribution;
 }
