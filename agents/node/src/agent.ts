@@ -31,6 +31,7 @@ import type { Identity } from "./enrollment/identity.ts";
 import { watchFirewall } from "./firewall/firewall-watch.ts";
 import { type ForeignCluster, watchForeignCluster } from "./foreign-cluster.ts";
 import { identifyController } from "./identify-controller.ts";
+import { inspectMachine } from "./inspect/inspect-machine.ts";
 import { detectKeepalived } from "./keepalived/detect.ts";
 import { KeepalivedSwitch } from "./keepalived/keepalived-switch.ts";
 import { ipvsAddresses } from "./keepalived/network.ts";
@@ -236,6 +237,7 @@ export class Agent {
     try {
       if (verb === "node.bundle")
         return { code: "ok", message: "", data: this.#policies.applied?.envelope ?? null };
+      if (verb === "node.inspect") return await inspectMachine(args.query ?? "");
       if (verb === "node.logs") return await readLogs(args.query ?? "");
       if (verb === "outside.check") return await this.#checkFromOutside(args.checks ?? "");
       if (verb === "node.update") return await this.#update(args.order ?? "");

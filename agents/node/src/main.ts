@@ -21,6 +21,7 @@ import { saveProxySettings } from "./enrollment/proxy-settings.ts";
 import { uninstall } from "./enrollment/uninstall.ts";
 import { addFirewallCommand } from "./firewall/firewall-advice.ts";
 import { type AskOptions, ask, exitCodes } from "./local-client.ts";
+import { lowDiskReader } from "./machine/disks.ts";
 import { platformReader } from "./machine/platform.ts";
 import { systemFactsReader } from "./machine/system-facts.ts";
 import { addMscsCommands } from "./mscs-commands.ts";
@@ -55,6 +56,7 @@ const system = createSystemReader({
   release,
   failedUpdate: () => lastFailure(paths.failedUpdate, release),
   facts,
+  ...(paths.root === "/" && { lowDisks: lowDiskReader(systemClock) }),
   run: runCommand,
 });
 

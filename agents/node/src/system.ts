@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { hostname, networkInterfaces, release } from "node:os";
 import { supportedFeatures } from "@bulkhead/core/fields";
-import { canonicalAddress } from "@bulkhead/core/fleet";
+import { canonicalAddress, type LowDisk } from "@bulkhead/core/fleet";
 import type { FailedUpdate, InventoryReport, SystemFacts } from "@bulkhead/protocol";
 import type { RunCommand } from "@bulkhead/runtime";
 import { type DetectOptions, ServiceDetector } from "./policy/service-detector.ts";
@@ -20,6 +20,8 @@ export interface SystemReaderOptions {
   release?: string | null;
   failedUpdate?(): FailedUpdate | null;
   facts(): Promise<SystemFacts>;
+  /** Omitted in a trial run, whose disks are not a node's. */
+  lowDisks?(isShared: boolean): LowDisk[];
   run: RunCommand;
 }
 
@@ -33,7 +35,7 @@ export function createSystemReader(options: SystemReaderOptions): SystemReader {
       hostname: hostname(),
       agentVersion: options.agentVersion,
       kernel: release(),
-      system: await options.facts(),
+      ...(await systemAndDisks(options)),
       addresses: localAddresses(),
       cards: networkInterfaceNames(),
       understands: [...supportedFeatures],
@@ -41,6 +43,14 @@ export function createSystemReader(options: SystemReaderOptions): SystemReader {
       servicesSeen: await services.read(detect),
     }),
   };
+}
+
+async function systemAndDisks(
+  options: SystemReaderOptions,
+): Promise<Pick<InventoryReport, "system" | "lowDisks">> {
+  const system = await options.facts();
+  const lowDisks = options.lowDisks?.(system.platform?.kind === "container") ?? [];
+  return { system, ...(lowDisks.length > 0 && { lowDisks }) };
 }
 
 function updates({

@@ -9,6 +9,7 @@ import { addCompletion } from "./commands/completion.ts";
 import { addControllers } from "./commands/controllers.ts";
 import { addCredentials } from "./commands/credentials.ts";
 import { addDeployments } from "./commands/deployments.ts";
+import { addDoctor } from "./commands/doctor.ts";
 import { addDrill } from "./commands/drill.ts";
 import { addImport } from "./commands/import.ts";
 import { addIncidents } from "./commands/incidents.ts";
@@ -62,6 +63,7 @@ export function buildProgram(session: Session, firstWord?: string): Command {
     addMscs,
     addImport,
     addProblems,
+    addDoctor,
     addAvailability,
     addIncidents,
     addAlerts,

@@ -6,6 +6,7 @@ export const navPages = [
   { id: "failover", label: "Failover", path: "/failover" },
   { id: "nodes", label: "Nodes", path: "/nodes" },
   { id: "deployments", label: "Deployments", path: "/deployments" },
+  { id: "readiness", label: "Readiness", path: "/readiness" },
   { id: "what-if", label: "What-if", path: "/what-if" },
   { id: "audit", label: "Audit log", path: "/audit" },
   { id: "alerts", label: "Alerts", path: "/alerts" },
@@ -17,6 +18,9 @@ export type PageId = (typeof navPages)[number]["id"];
 /** A service's history. `range` is hour, day, week or month. */
 export const servicePath = (id: string, range: string | null = null) =>
   `/service?id=${encodeURIComponent(id)}${range === null ? "" : `&range=${range}`}`;
+/** The risks of a cluster, pair, service or node. Null shows the whole fleet. */
+export const readinessPath = (name: string | null): string =>
+  `/readiness${name === null ? "" : `?name=${encodeURIComponent(name)}`}`;
 /** The page for a WLBS cluster. */
 export const wlbsPath = (cluster: string) => `/load-balancing?cluster=${encodeURIComponent(cluster)}`;
 /** The tabs of a WLBS cluster's page. The first is the default. */

@@ -14,6 +14,7 @@ import type { Intent, PlanReport } from "@bulkhead/core/plan";
 import type { FilterVerdict, StatusCode, WlbsActionVerb, WlbsQueryVerb } from "@bulkhead/core/wlbs";
 import type { ContactsContext } from "./context-contacts.ts";
 import type { ControllersContext } from "./context-controllers.ts";
+import type { DoctorContext } from "./context-doctor.ts";
 import type { DrillsContext } from "./context-drills.ts";
 import type { HistoryContext } from "./context-history.ts";
 import type { IncidentsContext } from "./context-incidents.ts";
@@ -294,6 +295,7 @@ export interface ApiContext {
   nodes: NodesContext;
   agentUpdates: AgentUpdatesContext;
   controllers: ControllersContext;
+  doctor: DoctorContext;
   wlbs: {
     /** One outcome per host. Refusals: B-confirm, B-rule-target. Each attempt is audited. */
     command(

@@ -2,6 +2,7 @@
 export * from "./context.ts";
 export * from "./context-contacts.ts";
 export * from "./context-controllers.ts";
+export * from "./context-doctor.ts";
 export * from "./context-drills.ts";
 export * from "./context-history.ts";
 export * from "./context-incidents.ts";
@@ -16,6 +17,7 @@ export * from "./context-support.ts";
 export * from "./context-switch.ts";
 export { callOperation } from "./json/call.ts";
 export { jsonPrefix, operations } from "./json/operations.ts";
+export { hideOtherClusters } from "./limits/deploy.ts";
 export { isOwnIncident, ownFleet, scopeOf } from "./limits/fleet.ts";
 export { maskedServices } from "./masked-services.ts";
 export { maskedTargets } from "./masked-targets.ts";

@@ -3,6 +3,7 @@ import { alerts, incidents } from "./procedures/alerts.ts";
 import { audit } from "./procedures/audit.ts";
 import { controllers } from "./procedures/controllers.ts";
 import { deployments } from "./procedures/deployments.ts";
+import { doctor } from "./procedures/doctor.ts";
 import { drills } from "./procedures/drills.ts";
 import { fleet } from "./procedures/fleet.ts";
 import { history } from "./procedures/history.ts";
@@ -23,6 +24,7 @@ import { router } from "./trpc.ts";
 export const appRouter = router({
   session,
   fleet,
+  doctor,
   history,
   nodes,
   controllers,

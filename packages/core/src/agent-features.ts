@@ -14,6 +14,8 @@ export const patchRuns = "patch runs";
 export const drills = "drills";
 /** The command `node.logs`. */
 export const nodeLogs = "node logs";
+/** The command `node.inspect`. */
+export const nodeInspection = "node inspection";
 /** The `keepalived.*` commands. */
 export const keepalivedSwitch = "the switch from keepalived";
 /** The command `outside.check`. */
@@ -27,6 +29,7 @@ export const supportedFeatures: readonly string[] = [
     patchRuns,
     drills,
     nodeLogs,
+    nodeInspection,
     keepalivedSwitch,
     outsideChecks,
     ...featuresOf(clusterShape),

@@ -1,8 +1,11 @@
 /** The database package: stores, embedded Postgres and migrations. The only package that knows Prisma. */
+
+export { lastBackupSetting, recordBackup } from "./backup-record.ts";
 export { type Claim, type ClaimOptions, claimDatabase, type Holder } from "./claim.ts";
 export { NoConnection } from "./connection/connect.ts";
 export { readSettings as readDatabaseUrl } from "./connection/settings.ts";
 export { InvalidDatabaseUrl } from "./connection/url.ts";
+export { serverVerification } from "./connection/verification.ts";
 export {
   type ControllerIdentity,
   clusterKeysSetting,

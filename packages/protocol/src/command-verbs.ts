@@ -36,6 +36,7 @@ const patchVerbs = ["patch.check", "patch.start", "patch.status", "patch.reboot"
  * - `keepalived.*`: only for agents that understand `keepalivedSwitch`. `keepalived.inspect` takes `ask`, a list of addresses to
  *   send ARP requests for, separated by spaces. `keepalived.switch` takes `step`. See `keepalived.ts`.
  * - `node.bundle`: returns the applied `BundleEnvelope`. Only for agents whose hello includes `appliedDigest`.
+ * - `node.inspect`: `query` is a `MachineQuery` as JSON. Returns a `MachineReport`. Only for agents that support `nodeInspection`.
  * - `node.logs`: `query` is a `JournalQuery` as JSON. Returns a `JournalPage`. Only for agents that support `nodeLogs`.
  * - `node.update`: `order` is the signed update command as JSON. Only for agents whose inventory includes `release`.
  *   The response confirms that the update has started, and the next inventory has the outcome.
@@ -49,6 +50,7 @@ export const commandVerbs = [
   "keepalived.inspect" as const,
   "keepalived.switch" as const,
   "node.bundle" as const,
+  "node.inspect" as const,
   "node.logs" as const,
   "node.update" as const,
   "outside.check" as const,

@@ -16,6 +16,7 @@ export type * from "./link.ts";
 export * from "./mscs-arguments.ts";
 export * from "./mscs-responses.ts";
 export * from "./mscs-what-if.ts";
+export * from "./node-inspect.ts";
 export * from "./node-logs.ts";
 export * from "./outgoing.ts";
 export * from "./outside-checks.ts";

@@ -77,6 +77,18 @@ const inventoryReport = z.object({
   release: name.exactOptional(),
   /** The last update, if it was rolled back. */
   failedUpdate: z.object({ release: name, problem: sentence }).exactOptional(),
+  /** Omitted unless a disk is nearly full. */
+  lowDisks: z
+    .array(
+      z.object({
+        path: sentence,
+        lacks: z.enum(["space", "inodes"]),
+        usedPercent: count,
+        isFull: z.boolean(),
+      }),
+    )
+    .max(64)
+    .exactOptional(),
   servicesSeen: z.array(service).max(2),
   /** Omitted unless keepalived runs, starts at boot, or was stopped by a switch. */
   keepalived: keepalivedFacts.exactOptional(),

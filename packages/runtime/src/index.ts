@@ -1,6 +1,7 @@
 /** Building blocks for programs on a node: clock, logger, state file, loops, and the service module contract. */
 export * from "./boot.ts";
 export * from "./clock.ts";
+export * from "./disk-usage.ts";
 export * from "./health.ts";
 export * from "./hook-launcher.ts";
 export * from "./local-socket.ts";

@@ -44,6 +44,7 @@ const allowed: Record<string, readonly string[]> = {
     "core/drills/text",
     "core/patching/request",
     "core/people",
+    "core/doctor/risk",
     "core/problems",
     "core/secrets",
     "core/services",
@@ -195,7 +196,8 @@ it("inside core, wlbs and mscs never meet, and only plan sees both", () => {
     contacts: ["fleet", "format", "incidents"],
     "fields.ts": ["wlbs", "mscs", "agent-features.ts"],
     "agent-features.ts": ["fleet", "wlbs", "mscs"],
-    "schema.ts": ["fleet", "wlbs", "mscs", "outside"],
+    "schema.ts": ["fleet", "wlbs", "mscs", "outside", "doctor"],
+    doctor: ["fleet", "format", "mscs", "plan", "problems", "services", "wlbs"],
     deployments: ["fleet", "mscs", "plan", "services", "wlbs"],
     outside: ["fleet", "mscs", "plan", "services", "wlbs", "agent-features.ts"],
   };

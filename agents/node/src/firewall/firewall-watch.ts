@@ -1,15 +1,7 @@
 /** Raises a warning while the local firewall blocks ports that the node's service needs. */
 import { blockedPortsWarning, type Tier, withoutIgmp } from "@bulkhead/core/firewall";
-import {
-  type Clock,
-  type Health,
-  type Logger,
-  type RunCommand,
-  runInTransientUnit,
-  serviceDirectory,
-  startTaskLoop,
-  type TaskLoop,
-} from "@bulkhead/runtime";
+import { type Clock, type Health, type Logger, startTaskLoop, type TaskLoop } from "@bulkhead/runtime";
+import { runOutsideSandbox } from "../systemd/outside-sandbox.ts";
 import { readFirewall, runWithLongTimeout } from "./read-firewall.ts";
 
 /** A service change or a fixed firewall is noticed within this interval. */
@@ -51,15 +43,3 @@ export function watchFirewall(options: FirewallWatchOptions): TaskLoop {
   };
   return startTaskLoop({ name: "firewall", clock, log, periodMs, run });
 }
-
-/** Runs a command in a transient unit outside the agent's sandbox, where /run is writable. */
-const runOutsideSandbox: RunCommand = async (file, args) => {
-  const directory = serviceDirectory();
-  if (directory === null) return runWithLongTimeout(file, args);
-  // Skip programs that are not installed: each transient unit adds two lines to the journal.
-  const versionCheck = await runWithLongTimeout(file, ["--version"]);
-  if (versionCheck.exitCode === null) return versionCheck;
-  return runInTransientUnit({ directory, command: [file, ...args], timeoutMs: 60_000 }, (words) =>
-    runWithLongTimeout("systemd-run", words),
-  );
-};

@@ -52,6 +52,7 @@ const pairViews: Partial<Record<ProblemCode, MscsView>> = {
 
 const shownWithNode: readonly ProblemCode[] = [
   "duplicate-machine",
+  "disk-nearly-full",
   "policy-refused",
   "policy-unknown",
   "policy-pending",

@@ -3,6 +3,7 @@ import type { AppRouter } from "@bulkhead/api";
 import {
   createTRPCClient,
   httpBatchLink,
+  httpLink,
   httpSubscriptionLink,
   splitLink,
   type TRPCClient,
@@ -27,7 +28,12 @@ export function makeClient() {
       splitLink({
         condition: (operation) => operation.type === "subscription",
         true: httpSubscriptionLink({ url, transformer: superjson }),
-        false: httpBatchLink({ url, transformer: superjson }),
+        false: splitLink({
+          // An inspection takes seconds, and would hold up the rest of its batch.
+          condition: ({ path }) => path === "doctor.report",
+          true: httpLink({ url, transformer: superjson }),
+          false: httpBatchLink({ url, transformer: superjson }),
+        }),
       }),
     ],
   });

@@ -13,6 +13,7 @@ import {
   ScrollText,
   Server,
   Settings,
+  ShieldCheck,
   Split,
 } from "lucide-react";
 import { useRouter } from "next/router";
@@ -28,6 +29,7 @@ const icons: Record<PageId, LucideIcon> = {
   failover: ArrowLeftRight,
   nodes: Server,
   deployments: Rocket,
+  readiness: ShieldCheck,
   "what-if": FlaskConical,
   audit: ScrollText,
   alerts: BellRing,

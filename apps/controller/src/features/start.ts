@@ -10,6 +10,7 @@ import { startCommands } from "./commands/feature.ts";
 import { startControllers } from "./controllers/feature.ts";
 import type { ControllerRegistry } from "./controllers/registry.ts";
 import { startDeployments } from "./deployments/feature.ts";
+import { startDoctor } from "./doctor/feature.ts";
 import { startDrills } from "./drills/feature.ts";
 import { startHistory } from "./history/feature.ts";
 import { startHousekeeping } from "./housekeeping/feature.ts";
@@ -93,6 +94,20 @@ export async function startFeatures(
   all.add(
     startMetrics(base, { people, controllers, deployments, status, audit, incidents, notifications }),
     "metrics",
+  );
+  const proofs = () => ({ fencing: [], services: [] });
+  all.add(
+    startDoctor(base, {
+      databaseUrl: facts.databaseUrl,
+      secrets,
+      nodes,
+      controllers,
+      status,
+      commands,
+      notifications,
+      proofs,
+    }),
+    "doctor",
   );
   all.add(
     startSupport(base, { ...facts, secrets, nodes, services: (baseUrl) => all.services(baseUrl) }),

@@ -160,7 +160,7 @@ function requireOwnNodes(wanted: Intent, deployed: Intent, own: RoleScope): void
 }
 
 /** A conflict with another cluster still blocks the plan, but does not reveal that cluster's name. */
-function hideOtherClusters(refusals: readonly Refusal[], own: RoleScope): Refusal[] {
+export function hideOtherClusters(refusals: readonly Refusal[], own: RoleScope): Refusal[] {
   return refusals.flatMap((refusal) => {
     const owners = refusal.objects.map((object) => isOwnObject(own, object));
     // Some rules mention names in their message that are not in `objects`.

@@ -199,6 +199,7 @@ function accountParts(
   | "incidents"
   | "contacts"
   | "controllers"
+  | "doctor"
   | "secrets"
   | "work"
   | "audit"
@@ -238,6 +239,11 @@ function accountParts(
       },
     },
     controllers: { list: () => [], forget: async (_by, url) => ({ forgotten: url }) },
+    doctor: {
+      report: async () => ({ checkedAt: 1, covers: [], verdict: "ready", risks: [], unusedAcceptances: [] }),
+      accept: async (_by, { id }) => ({ missing: id, cure: "" }),
+      unaccept: async (_by, id) => ({ missing: id, cure: "" }),
+    },
     support: { bundle: async () => ({ createdAt: 1, files: [], omitted: [] }) },
     secrets: {
       list: () => [],

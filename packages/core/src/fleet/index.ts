@@ -3,6 +3,7 @@
 export * from "./bundle-guard.ts";
 export * from "./canonical.ts";
 export * from "./certificate.ts";
+export * from "./disk-space.ts";
 export * from "./distributions.ts";
 export * from "./fields/features.ts";
 export * from "./fields/field.ts";

@@ -61,6 +61,8 @@ const phrases = new Map<string, Phrase>(
     "patch.pause": ["pause job", "paused job"],
     "patch.resume": ["resume job", "resumed job"],
     "patch.finish": ["finish job", "finished job"],
+    "risk.accept": ["accept risk", "accepted risk"],
+    "risk.unaccept": ["withdraw the acceptance of risk", "withdrew the acceptance of risk"],
     "work.begin": ["start a maintenance window for", "started a maintenance window for"],
     "work.end": ["end the maintenance window for", "ended the maintenance window for"],
   } satisfies Record<string, Phrase>),

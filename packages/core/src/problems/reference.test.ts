@@ -7,6 +7,7 @@ import { hostCodes } from "./codes/hosts.ts";
 import { internalCodes } from "./codes/internal.ts";
 import { nodeCodes, wallCodes } from "./codes/nodes.ts";
 import { pairCodes } from "./codes/pairs.ts";
+import { riskCodes } from "./codes/risks.ts";
 import { serviceCodes } from "./codes/services.ts";
 import { incidentDelayMs, plannedWorkMs, problemCodes } from "./registry.ts";
 
@@ -19,6 +20,7 @@ const sections: [title: string, codes: CodeEntries][] = [
   ["The wall", wallCodes],
   ["Controller, audit log and contact points", controllerCodes],
   ["Internal errors", internalCodes],
+  ["Risks, listed only by bulkhead doctor", riskCodes],
 ];
 
 const severityLabels = { error: "Error", warn: "Warning", note: "Note" };

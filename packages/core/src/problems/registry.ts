@@ -6,12 +6,14 @@ import { hostCodes } from "./codes/hosts.ts";
 import { internalCodes } from "./codes/internal.ts";
 import { nodeCodes, wallCodes } from "./codes/nodes.ts";
 import { pairCodes } from "./codes/pairs.ts";
+import { riskCodes } from "./codes/risks.ts";
 import { serviceCodes } from "./codes/services.ts";
 
 export type HostCode = keyof typeof hostCodes;
 export type FindingCode = keyof typeof findingCodes;
 export type PairCode = keyof typeof pairCodes;
 export type NodeCode = keyof typeof nodeCodes;
+export type RiskCode = keyof typeof riskCodes;
 export type ProblemCode =
   | keyof typeof serviceCodes
   | HostCode
@@ -20,7 +22,8 @@ export type ProblemCode =
   | NodeCode
   | keyof typeof wallCodes
   | keyof typeof controllerCodes
-  | keyof typeof internalCodes;
+  | keyof typeof internalCodes
+  | RiskCode;
 
 export const problemCodes: Readonly<Record<ProblemCode, CodeEntry>> = {
   ...serviceCodes,
@@ -31,6 +34,7 @@ export const problemCodes: Readonly<Record<ProblemCode, CodeEntry>> = {
   ...wallCodes,
   ...controllerCodes,
   ...internalCodes,
+  ...riskCodes,
 };
 
 export const isFindingCode = (code: string): code is FindingCode => Object.hasOwn(findingCodes, code);

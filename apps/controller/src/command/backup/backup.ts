@@ -1,7 +1,7 @@
 /** `bulkhead server backup` writes the database and the keys to one encrypted file while the controller keeps running. */
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { readControllerIdentity, readCopy } from "@bulkhead/db";
+import { readControllerIdentity, readCopy, recordBackup } from "@bulkhead/db";
 import { connectForReading, type DatabaseOptions } from "../../server/database.ts";
 import { type BackupPart, type EncryptedFile, writeParts } from "./content.ts";
 
@@ -30,6 +30,13 @@ export async function backUp(options: BackupOptions, to: EncryptedFile): Promise
       { format: "bulkhead-backup", version: 1, at, publicUrl, nodes, migrations },
       parts(),
       to,
+    );
+    // A backup of a read-only or full database is still valid.
+    await recordBackup(database.url, Date.parse(at)).catch((error: unknown) =>
+      options.log.warn(
+        { problem: String(error) },
+        "cannot record the backup, so bulkhead doctor will not count it",
+      ),
     );
     return nodes;
   } finally {

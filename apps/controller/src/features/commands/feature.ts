@@ -1,6 +1,7 @@
 /** Commands and queries to WLBS hosts and MSCS pairs. */
 
 import type { Services } from "@bulkhead/api";
+import type { MscsPolicy, ValidationTest } from "@bulkhead/core/mscs";
 import type { Base, Feature } from "../../base/feature.ts";
 import type { HistoryFeature } from "../history/feature.ts";
 import type { JobsFeature } from "../jobs/feature.ts";
@@ -9,11 +10,15 @@ import type { NodesFeature } from "../nodes/feature.ts";
 import type { PeopleFeature } from "../people/feature.ts";
 import type { ServicesFeature } from "../services/feature.ts";
 import { mscsService } from "./mscs/service.ts";
+import { runValidation } from "./mscs/validate.ts";
 import { registerValidation } from "./mscs/validation-route.ts";
 import { closeOpenRequests } from "./wlbs/command-audit.ts";
 import { wlbsService } from "./wlbs/service.ts";
 
-export type CommandsFeature = Feature & Pick<Services, "wlbs" | "mscs">;
+export interface CommandsFeature extends Feature, Pick<Services, "wlbs" | "mscs"> {
+  /** Validates a deployed pair, and stores nothing. */
+  testPair(policy: MscsPolicy): Promise<ValidationTest[]>;
+}
 
 interface Uses {
   people: PeopleFeature;
@@ -38,23 +43,25 @@ export async function startCommands(
   await closeOpenRequests(base.db, base.clock);
   const stop = new AbortController();
   const { operations: acts, failovers: book, reviews } = history;
+  const pairOptions = {
+    ...base,
+    hub,
+    safety,
+    runner,
+    acts,
+    book,
+    reviews,
+    verifier,
+    observers,
+    stopping: stop.signal,
+  };
   const services = {
     wlbs: wlbsService({ ...base, hub, verifier, rotations: keyRotation.rotations }),
-    mscs: mscsService({
-      ...base,
-      hub,
-      safety,
-      runner,
-      acts,
-      book,
-      reviews,
-      verifier,
-      observers,
-      stopping: stop.signal,
-    }),
+    mscs: mscsService(pairOptions),
   };
   return {
     ...services,
+    testPair: (policy) => runValidation(pairOptions, { policy, plan: base.fleetCache.applied?.plan }),
     services: () => services,
     stop: async () => stop.abort(),
     routes: (app) => registerValidation(app, { db: base.db, actorOf: people.actorOf }),

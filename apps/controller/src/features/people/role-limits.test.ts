@@ -204,6 +204,9 @@ const requests = (): Record<string, [input: unknown, other: number, own?: number
   "audit.integrity": [{}, 200],
   "audit.targets": [{}, 200],
   "audit.head": [{}, 200],
+  "doctor.report": [{}, 200],
+  "doctor.accept": [{ id: "web:failover-unproven:http:never", reason: "Tested manually." }, 404],
+  "doctor.unaccept": [{ id: "web:failover-unproven:http:never" }, 404],
   "work.begin": [{ name: "data", reason: "kernel", forMs: 60_000 }, 403],
   "work.end": [{ name: "data" }, 403],
 });

@@ -145,6 +145,7 @@ const accessCodes = {
   "B-node-name-taken": "A machine can take over another machine's name only with a token that allows it.",
   "B-node-in-use": "A node can be revoked only if it is not in a cluster.",
   "B-node-reports": "A machine that is still reporting is replaced only on explicit request.",
+  "B-risk": "Only a risk can be accepted, not a current problem.",
   "B-node-logs": "Logs can be read only from a connected node whose agent supports it.",
   "B-node-replaced": "A machine that was replaced cannot reconnect.",
   "B-node-revoked": "A revoked machine cannot reconnect.",

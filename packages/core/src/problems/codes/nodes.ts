@@ -41,6 +41,16 @@ export const nodeCodes = {
     fix: "Check the machine's power and network, then run `systemctl status bulkhead-agent` on it.",
     incident: "delayed",
   },
+  "disk-nearly-full": {
+    title: "A disk of a node or controller is nearly full",
+    severity: "warn",
+    impact:
+      "None yet. It becomes an error when a node's system or data disk is full, because databases stop and the agent cannot store a policy.",
+    causes:
+      "Logs, data or WAL have used over 90 % of its space or inodes. See [the limits](readiness.md#disk-space).",
+    fix: "Free some space, or grow the file system.",
+    incident: "delayed",
+  },
   "patch-halted": {
     title: "A patch run or maintenance has halted",
     severity: "warn",

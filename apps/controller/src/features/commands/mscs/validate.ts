@@ -46,9 +46,7 @@ export async function validate(options: MscsServiceOptions, actor: Actor, input:
       detail: { id, planHash },
     }),
   );
-  const literals = literalRedactions(literalsIn(policy));
-  const [inspection, paths] = await Promise.all([inspect(options, policy), testPaths(options, subject)]);
-  const tests = redact(validatePair(policy, inspection, paths), literals);
+  const tests = await runValidation(options, subject);
   const report: ValidationReport = {
     id,
     pair: policy.cluster,
@@ -67,6 +65,17 @@ export async function validate(options: MscsServiceOptions, actor: Actor, input:
     );
   });
   return report;
+}
+
+/** Runs the tests without storing a report. */
+export async function runValidation(
+  options: MscsServiceOptions,
+  subject: { policy: MscsPolicy; plan: Plan | null | undefined },
+): Promise<ValidationTest[]> {
+  const { policy } = subject;
+  const literals = literalRedactions(literalsIn(policy));
+  const [inspection, paths] = await Promise.all([inspect(options, policy), testPaths(options, subject)]);
+  return redact(validatePair(policy, inspection, paths), literals);
 }
 
 function failedTests({ tests }: ValidationReport): string[] {

@@ -1,0 +1,14 @@
+/** Runs a command in a transient unit outside the agent's sandbox, where /run is writable and other users' processes are visible. */
+import { type RunCommand, runInTransientUnit, serviceDirectory } from "@bulkhead/runtime";
+import { runWithLongTimeout } from "../firewall/read-firewall.ts";
+
+export const runOutsideSandbox: RunCommand = async (file, args) => {
+  const directory = serviceDirectory();
+  if (directory === null) return runWithLongTimeout(file, args);
+  // Skip programs that are not installed: each transient unit adds two lines to the journal.
+  const versionCheck = await runWithLongTimeout(file, ["--version"]);
+  if (versionCheck.exitCode === null) return versionCheck;
+  return runInTransientUnit({ directory, command: [file, ...args], timeoutMs: 60_000 }, (words) =>
+    runWithLongTimeout("systemd-run", words),
+  );
+};

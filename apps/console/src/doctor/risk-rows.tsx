@@ -1,0 +1,100 @@
+/** One open risk with its evidence and fix, and one accepted risk with its reason. */
+import type { Risk, RiskAcceptance } from "@bulkhead/core/doctor/risk";
+import { howToFix } from "@bulkhead/core/fleet";
+import { StateIcon, type StateRole } from "@bulkhead/ui/state.tsx";
+import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
+import { useMutation, useQueryClient } from "@tanstack/react-query";
+import type { ReactNode } from "react";
+import { ActionButton } from "../actions/action-button.tsx";
+import { ErrorNotice } from "../api/error-notice.tsx";
+import { useTRPC } from "../api/trpc.ts";
+import { NodeLink } from "../node-link.tsx";
+import { mscsPath, wlbsPath } from "../paths.ts";
+import { TextLink } from "../text-link.tsx";
+
+export function RiskRow({ risk, role, onAccept }: { risk: Risk; role: StateRole; onAccept: () => void }) {
+  const { code, source, place, nodes, message, evidence, fix } = risk;
+  const pathOf = place.kind === "wlbs" ? wlbsPath : place.kind === "mscs" ? mscsPath : null;
+  const blockedBy = source === "problem" ? "A current problem cannot be accepted." : null;
+  return (
+    <Row
+      role={role}
+      title={message}
+      action={
+        <ActionButton needs="deploy" size="sm" blockedBy={blockedBy} onClick={onAccept}>
+          Accept risk
+        </ActionButton>
+      }
+    >
+      <p className="whitespace-pre-line text-dense text-muted">{evidence.join("\n")}</p>
+      <p className="whitespace-pre-line">
+        <span className="font-medium">{howToFix} </span>
+        {fix}
+      </p>
+      <div className="flex flex-wrap items-baseline gap-x-4 text-dense text-muted">
+        {pathOf && <TextLink href={pathOf(place.name)}>{place.name}</TextLink>}
+        {nodes.map((name) => (
+          <NodeLink key={name} name={name} />
+        ))}
+        <span className="font-mono text-[12px]">{code}</span>
+      </div>
+    </Row>
+  );
+}
+
+export function AcceptedRow({ acceptance: { id, message, reason, by, at } }: { acceptance: RiskAcceptance }) {
+  const trpc = useTRPC();
+  const queries = useQueryClient();
+  const unaccept = useMutation(
+    trpc.doctor.unaccept.mutationOptions({
+      onSuccess: () => queries.invalidateQueries(trpc.doctor.pathFilter()),
+    }),
+  );
+  return (
+    <Row
+      role="off"
+      title={message}
+      action={
+        <ActionButton
+          needs="deploy"
+          size="sm"
+          disabled={unaccept.isPending}
+          onClick={() => unaccept.mutate({ id })}
+        >
+          Withdraw acceptance
+        </ActionButton>
+      }
+    >
+      <p>{reason}</p>
+      <p className="text-dense text-muted">
+        Accepted by {by} <TimeAgo at={at} />
+      </p>
+      <ErrorNotice error={unaccept.error} />
+    </Row>
+  );
+}
+
+function Row({
+  role,
+  title,
+  action,
+  children,
+}: {
+  role: StateRole;
+  title: string;
+  action: ReactNode;
+  children: ReactNode;
+}) {
+  return (
+    <li className="flex flex-wrap items-start justify-end gap-x-3 gap-y-2 px-3 py-2.5">
+      <span className="flex h-5 items-center">
+        <StateIcon role={role} />
+      </span>
+      <div className="grid min-w-0 flex-1 basis-4/5 sm:basis-60 gap-0.5 wrap-anywhere">
+        <p className="font-medium">{title}</p>
+        {children}
+      </div>
+      {action}
+    </li>
+  );
+}

@@ -1,0 +1,46 @@
+/** Stores accepted risks, each change in one transaction with its audit event. */
+import type { Actor } from "@bulkhead/api";
+import type { RiskAcceptance } from "@bulkhead/core/doctor";
+import { eventBy } from "../../base/audit-events.ts";
+import type { Base } from "../../base/feature.ts";
+import { Mutex } from "../../base/mutex.ts";
+
+const setting = "accepted-risks";
+
+export class Acceptances {
+  readonly #base: Pick<Base, "db" | "clock">;
+  readonly #mutex = new Mutex();
+
+  constructor(base: Pick<Base, "db" | "clock">) {
+    this.#base = base;
+  }
+
+  async list(): Promise<RiskAcceptance[]> {
+    return JSON.parse((await this.#base.db.settings.get(setting)) ?? "[]") as RiskAcceptance[];
+  }
+
+  change(actor: Actor, action: "risk.accept" | "risk.unaccept", acceptance: RiskAcceptance): Promise<void> {
+    const { db, clock } = this.#base;
+    const { id, place, severity, message, reason } = acceptance;
+    // `cluster` lets a limited role read the event.
+    const detail = { reason, severity, message, ...(place.kind !== "controller" && { cluster: place.name }) };
+    return this.#mutex.run(async () => {
+      const others = (await this.list()).filter((one) => one.id !== id);
+      await db.change(async (tx) => {
+        await tx.settings.set(
+          setting,
+          JSON.stringify(action === "risk.accept" ? [...others, acceptance] : others),
+        );
+        tx.audit.append(
+          eventBy(actor, {
+            at: clock.nowMs(),
+            action,
+            object: { kind: "risk", name: id },
+            outcome: "done",
+            detail,
+          }),
+        );
+      });
+    });
+  }
+}

@@ -1,0 +1,41 @@
+/** Collects the facts about the controller itself. It sends no test notification. */
+import type { ContactView, ControllerView } from "@bulkhead/api";
+import type { ControllerReadiness } from "@bulkhead/core/doctor";
+import { formatList } from "@bulkhead/core/fleet";
+import { lastBackupSetting, serverVerification } from "@bulkhead/db";
+import { controllerPlace } from "./disk-watch.ts";
+import type { Sources } from "./sources.ts";
+
+export async function controllerFacts(sources: Sources): Promise<ControllerReadiness> {
+  const { db, databaseUrl, notifications, controllers } = sources;
+  return {
+    place: controllerPlace(),
+    contacts: await Promise.all(
+      notifications.notifier.contacts.map((contact) => contactState(sources, contact)),
+    ),
+    lastBackupAt: Number(await db.settings.get(lastBackupSetting)) || null,
+    database: serverVerification(databaseUrl),
+    standbys: controllers
+      .list()
+      .filter(({ state }) => state !== "active")
+      .map((one) => ({ url: one.url, obstacle: obstacleOf(one) })),
+  };
+}
+
+async function contactState(
+  { db }: Sources,
+  { name, failing }: ContactView,
+): Promise<ControllerReadiness["contacts"][number]> {
+  if (failing !== null) return { name, state: "fails" };
+  const events = await db.audit.list({ object: name, action: "alerts", limit: 50 });
+  const last = events.find(
+    ({ object, outcome }) => object.kind === "contact" && object.name === name && outcome !== "refused",
+  );
+  if (last?.action !== "alerts.test-contact") return { name, state: "untested" };
+  return { name, state: last.outcome === "done" ? "works" : "fails" };
+}
+
+function obstacleOf({ state, problem, unreachedBy }: ControllerView): string | null {
+  if (state === "offline") return "It is offline.";
+  return problem ?? (unreachedBy.length > 0 ? `${formatList(unreachedBy)} cannot reach it.` : null);
+}

@@ -1,0 +1,73 @@
+/** The readiness report through a whole controller and the command line. */
+import type { ReadinessReport } from "@bulkhead/core/doctor";
+import { beforeAll, expect, it } from "vitest";
+import { commandLine } from "../../testing/command-line.ts";
+import { eventually, startStory } from "../../testing/story.ts";
+import { Visitor } from "../../testing/visitor.ts";
+
+const story = startStory();
+const run = commandLine(story);
+const report = async (name: string): Promise<ReadinessReport> =>
+  (await story.rig.query<ReadinessReport>("doctor.report", { name, fresh: true })).data;
+
+beforeAll(async () => {
+  await story.deployAll();
+  for (const agent of story.agents.values()) {
+    agent.machine = { understands: [] };
+    agent.reportInventory();
+  }
+}, 60_000);
+
+it("lists old agents as unchecked, and the deployed file's warnings", async () => {
+  const { code, out } = await run(["doctor", "web-1", "--json"]);
+  const { verdict, risks } = JSON.parse(out) as ReadinessReport;
+  expect([code, verdict, risks[0]?.id]).toEqual([1, "incomplete", "web:not-checked:web-1:old-agent"]);
+  expect((await report("data")).risks).toContainEqual(
+    expect.objectContaining({ source: "plan", code: "R22" }),
+  );
+  expect(await story.auditOf("mscs.validate")).toEqual([]);
+});
+
+it("reports a full disk as a problem, which cannot be accepted", async () => {
+  const agent = story.agent("web-2");
+  agent.machine.lowDisks = [{ path: "/var", lacks: "space", usedPercent: 100, isFull: true }];
+  agent.reportInventory();
+  await eventually(async () =>
+    expect((await story.snapshot()).problems).toContainEqual(
+      expect.objectContaining({ code: "disk-nearly-full", severity: "error" }),
+    ),
+  );
+  const [worst] = (await report("web")).risks;
+  expect(worst?.message).toBe("The disk of /var on web-2 is full.");
+  expect((await story.rig.mutate("doctor.accept", { id: worst?.id, reason: "Later." })).status).toBe(409);
+});
+
+it("stores and audits acceptances, and hides them from other roles", async () => {
+  const { rig } = story;
+  const id = "controller:no-recent-backup";
+  expect((await rig.mutate("doctor.accept", { id, reason: " " })).status).toBe(400);
+  await Promise.all(
+    [id, "controller:no-alert-contact"].map((each) =>
+      rig.mutate("doctor.accept", { id: each, reason: "Other tools." }),
+    ),
+  );
+  expect(await story.auditOf("risk.accept")).toMatchObject([{ detail: { reason: "Other tools." } }, {}]);
+
+  const { data } = await rig.mutate<{ token: string }>("tokens.create", {
+    name: "web",
+    role: "admin",
+    clusters: ["web"],
+  });
+  const limited = new Visitor(story, data.token);
+  expect((await limited.query("doctor.report", {})).text).not.toMatch(/Other tools|controller:|db-1/);
+  expect((await limited.mutate("doctor.unaccept", { id })).status).toBe(404);
+
+  await rig.restart();
+  expect(await run(["doctor", "controller"])).toMatchObject({
+    code: 0,
+    out: expect.stringContaining("2 accepted"),
+  });
+  await rig.mutate("doctor.unaccept", { id });
+  expect((await report("controller")).verdict).toBe("not-ready");
+  expect(await story.auditOf("risk.unaccept")).toHaveLength(1);
+});

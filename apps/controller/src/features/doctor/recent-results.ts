@@ -1,0 +1,45 @@
+/** Shares expensive results between readers, so that many open consoles cause one inspection. */
+import type { Clock } from "@bulkhead/runtime";
+import { Mutex } from "../../base/mutex.ts";
+
+const ageMaxMs = 5 * 60_000;
+
+export interface Dated<T> {
+  value: T;
+  /** Epoch milliseconds. */
+  at: number;
+}
+
+interface Slot<T> {
+  mutex: Mutex;
+  last: (Dated<T> & { stamp: string; startedMs: number }) | null;
+}
+
+export class RecentResults<T> {
+  readonly #clock: Clock;
+  readonly #slots = new Map<string, Slot<T>>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** A different `stamp` discards the result. With `fresh`, only work that starts after this call will do. */
+  get(
+    { key, stamp, fresh }: { key: string; stamp: string; fresh: boolean },
+    compute: () => Promise<T>,
+  ): Promise<Dated<T>> {
+    const oldestMs = this.#clock.monotonicMs() - (fresh ? 0 : ageMaxMs);
+    const slot = this.#slots.get(key) ?? { mutex: new Mutex(), last: null };
+    this.#slots.set(key, slot);
+    return slot.mutex.run(async () => {
+      if (slot.last?.stamp === stamp && slot.last.startedMs > oldestMs) return slot.last;
+      slot.last = {
+        stamp,
+        at: this.#clock.nowMs(),
+        startedMs: this.#clock.monotonicMs(),
+        value: await compute(),
+      };
+      return slot.last;
+    });
+  }
+}

@@ -1,0 +1,56 @@
+/** Resolves the name in `bulkhead doctor NAME`. */
+import type { FleetSnapshot, Missing } from "@bulkhead/api";
+import type { Risk } from "@bulkhead/core/doctor";
+import { isSameName } from "@bulkhead/core/fleet";
+import type { Place } from "@bulkhead/core/problems";
+import { placesOf } from "../status/members.ts";
+
+export interface Selection {
+  /** The clusters and pairs to inspect. */
+  places: Place[];
+  hasController: boolean;
+  /** False for a node or service, which shows only some risks of its place. */
+  isWhole: boolean;
+  includes(risk: Pick<Risk, "place" | "nodes" | "service">): boolean;
+}
+
+/** `fleet` has only what the caller may see. */
+export function select(fleet: FleetSnapshot, name: string | null, isFleetWide: boolean): Selection | Missing {
+  const all = placesOf(fleet);
+  const bare = (places: readonly Place[]): Place[] =>
+    places.map((place) => ({ kind: place.kind, name: place.name }));
+  if (name === null)
+    return { places: bare(all), hasController: isFleetWide, isWhole: true, includes: () => true };
+  const hasController = isFleetWide && isSameName(name, "controller");
+  const named = all.filter((place) => isSameName(place.name, name));
+  const isWhole = hasController || named.length > 0;
+  const node = isWhole ? undefined : fleet.nodes.find((one) => isSameName(one.name, name))?.name;
+  const services =
+    isWhole || node
+      ? []
+      : fleet.services.filter((one) => isSameName(one.id, name) || isSameName(one.name, name));
+  const places = isWhole
+    ? named
+    : all.filter(
+        (place) => place.nodes.includes(node ?? "") || services.some(({ cluster }) => cluster === place.name),
+      );
+  if (places.length === 0 && !hasController) {
+    const names = [...all.map((place) => place.name), ...(isFleetWide ? ["controller"] : [])].slice(-20);
+    return {
+      missing: `A deployed cluster, pair, service or node named ${name}`,
+      cure: `Omit the name, or use one of: ${names.join(", ")}.`,
+    };
+  }
+  const includes: Selection["includes"] = ({ place, nodes, service }) => {
+    if (place.kind === "controller" || place.kind === "audit") return hasController;
+    if (node !== undefined && nodes.length > 0) return nodes.includes(node);
+    if (services.length > 0 && service !== null)
+      return services.some((one) => one.cluster === place.name && one.name === service);
+    // By its nodes, a pair also gets violations of the wall and the problems of a shared witness.
+    return places.some(
+      (own) =>
+        (own.kind === place.kind && own.name === place.name) || nodes.some((one) => own.nodes.includes(one)),
+    );
+  };
+  return { places: bare(places), hasController, isWhole, includes };
+}

@@ -1,0 +1,22 @@
+/** Everything that the readiness report is collected from. */
+import type { Proofs } from "@bulkhead/core/doctor";
+import type { Base } from "../../base/feature.ts";
+import type { CommandsFeature } from "../commands/feature.ts";
+import type { ControllersFeature } from "../controllers/feature.ts";
+import type { NodesFeature } from "../nodes/feature.ts";
+import type { NotificationsFeature } from "../notifications/feature.ts";
+import type { SecretsFeature } from "../secrets/feature.ts";
+import type { StatusFeature } from "../status/feature.ts";
+
+export interface Uses {
+  databaseUrl: string;
+  secrets: SecretsFeature;
+  nodes: NodesFeature;
+  controllers: ControllersFeature;
+  status: StatusFeature;
+  commands: CommandsFeature;
+  notifications: NotificationsFeature;
+  proofs(): Proofs;
+}
+
+export type Sources = Omit<Base, "secrets"> & Uses;

@@ -1,0 +1,12 @@
+/** The readiness report: problems, validation, plan warnings and risks in one list. See docs/readiness.md. */
+export * from "./controller.ts";
+export * from "./disks.ts";
+export * from "./machine.ts";
+export type * from "./machine-report.ts";
+export * from "./member.ts";
+export * from "./proofs.ts";
+export * from "./report.ts";
+export * from "./risk.ts";
+export * from "./services.ts";
+export * from "./sources.ts";
+export * from "./timers.ts";

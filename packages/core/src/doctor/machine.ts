@@ -1,0 +1,160 @@
+/** What the doctor asks each machine, and the risks in its answer. */
+import { formatList, type LowDisk } from "../fleet/index.ts";
+import { count } from "../format/format.ts";
+import { clockSkewFix, clockSkewText, maxClockSkewMs } from "../mscs/index.ts";
+import { rangesOf } from "../wlbs/index.ts";
+import { activeRules, daemonsOf, requiredUnits, serverRisks, unitRisks } from "./boot.ts";
+import { createRisk } from "./create.ts";
+import { diskRisks } from "./disks.ts";
+import type {
+  AutomaticUpdates,
+  MachineQuery,
+  MachineReport,
+  ReportPart,
+  ReportValue,
+} from "./machine-report.ts";
+import type { Member } from "./member.ts";
+import type { Risk } from "./risk.ts";
+import { pauseRisks } from "./timers.ts";
+
+export function machineQueryOf(member: Member): MachineQuery {
+  const ranges = member.role === "host" ? activeRules(member.policy).flatMap(rangesOf) : [];
+  return {
+    units: requiredUnits(member),
+    packages: daemonsOf(member),
+    ports: ranges.map(({ startPort, endPort }) => [startPort, endPort]),
+  };
+}
+
+export type MachineInspection =
+  | { report: MachineReport; clockAheadMs: number | null; lowDisks: readonly LowDisk[] }
+  | { failure: "offline" | "old-agent" | "no-answer"; detail: string };
+
+const topics: Record<keyof MachineReport, string> = {
+  units: "units that start at boot",
+  servers: "servers behind the port rules",
+  disks: "disk space",
+  clock: "time synchronization",
+  conntrack: "connection tracking table",
+  updates: "automatic updates",
+  pauses: "past pauses",
+};
+
+export function machineRisks(member: Member, inspection: MachineInspection): Risk[] {
+  const { node, place } = member;
+  if ("failure" in inspection)
+    return [
+      createRisk("not-checked", place, {
+        node,
+        key: inspection.failure,
+        message: `${node} was not inspected, so its units, disks, clock and updates are unchecked.`,
+        evidence: [inspection.detail],
+        fix:
+          inspection.failure === "old-agent"
+            ? `Update its agent: bulkhead nodes update ${node}`
+            : `Check the power and network of ${node}, then its agent: systemctl status bulkhead-agent.`,
+      }),
+    ];
+  const { report, clockAheadMs, lowDisks } = inspection;
+  const judge = <T>(key: keyof MachineReport, part: ReportPart<T>, risksOf: (value: T) => Risk[]): Risk[] =>
+    "value" in part
+      ? risksOf(part.value)
+      : [
+          createRisk("not-checked", place, {
+            node,
+            key,
+            message: `The ${topics[key]} on ${node} could not be checked.`,
+            evidence: [part.error],
+            fix: "Remove the cause, and check again. Or check it on the machine, and accept this entry.",
+          }),
+        ];
+  return [
+    ...judge("servers", report.servers, (servers) => serverRisks(member, servers)),
+    ...judge("units", report.units, (units) => unitRisks(member, units)),
+    ...judge("updates", report.updates, (updates) => updateRisks(member, updates)),
+    ...judge("pauses", report.pauses, (pauses) => pauseRisks(member, pauses)),
+    ...judge("conntrack", report.conntrack, (table) => conntrackRisks(member, table)),
+    ...judge("disks", report.disks, (disks) => diskRisks(member, disks, lowDisks)),
+    ...judge("clock", report.clock, (isSynchronized) => (isSynchronized ? [] : [driftRisk(member)])),
+    ...skewRisks(member, clockAheadMs ?? 0),
+  ];
+}
+
+function driftRisk({ node, place }: Member): Risk {
+  return createRisk("clock-unsynchronized", place, {
+    node,
+    message: `No time service keeps the clock of ${node} in sync.`,
+    evidence: ["timedatectl reports NTPSynchronized=no."],
+    // Without rtcsync, chrony never marks the kernel's clock as synchronized.
+    fix: `${clockSkewFix} If chrony runs, check its sources and that rtcsync is set.`,
+  });
+}
+
+/** The machines of a pair have the problem `clock-wrong` instead. */
+function skewRisks({ node, place, role }: Member, aheadMs: number): Risk[] {
+  if (role !== "host" || Math.abs(aheadMs) <= maxClockSkewMs) return [];
+  return [
+    createRisk("clock-unsynchronized", place, {
+      node,
+      key: "skew",
+      message: `The clocks of ${node} and the controller differ.`,
+      evidence: [`${node} is ${clockSkewText(aheadMs)} the controller.`],
+      fix: clockSkewFix,
+    }),
+  ];
+}
+
+function conntrackRisks({ node, place, role, policy }: Member, table: ReportValue<"conntrack">): Risk[] {
+  if (table === null || table.max === 0) return [];
+  const { entries, max, evicted } = table;
+  const hosts = role === "host" ? policy.hosts.length : 1;
+  const afterFailure = hosts > 1 ? Math.round((entries * hosts) / (hosts - 1)) : entries;
+  if (afterFailure < 0.75 * max && evicted === 0) return [];
+  return [
+    createRisk("conntrack-filling", place, {
+      node,
+      severity: afterFailure >= 0.9 * max ? "serious" : "warning",
+      message: `${node} may drop new connections: its connection tracking table ${afterFailure < 0.75 * max ? "has overflowed before" : "has little room"}.`,
+      evidence: [
+        `${count(entries)} of ${count(max)} entries are in use.`,
+        ...(hosts > 1 ? [`If another host fails, it needs about ${count(afterFailure)}.`] : []),
+        ...(evicted > 0 ? [`The full table has evicted ${count(evicted)} entries since the last boot.`] : []),
+      ],
+      fix: `On ${node}, set net.netfilter.nf_conntrack_max=${4 * max} with sysctl and in /etc/sysctl.d. List nf_conntrack in /etc/modules-load.d, so that the setting applies at boot.`,
+    }),
+  ];
+}
+
+function updateRisks({ node, place, role }: Member, updates: AutomaticUpdates | null): Risk[] {
+  if (updates === null) return [];
+  const { tool, timer, reboots, packages } = updates;
+  const isApt = tool === "unattended-upgrades";
+  const file = isApt ? "/etc/apt/apt.conf.d" : "/etc/dnf/automatic.conf";
+  const risk = (key: string, message: string, change: string): Risk =>
+    createRisk("unattended-upgrades", place, {
+      node,
+      key,
+      severity: role === "witness" ? "warning" : "serious",
+      message,
+      evidence: [`${timer} installs updates, with the settings in ${file}.`],
+      fix: `In ${file} on ${node}, ${change}. Use bulkhead patch instead, which takes one machine at a time.`,
+    });
+  const noReboot = isApt ? 'set Unattended-Upgrade::Automatic-Reboot "false"' : "set reboot = never";
+  const exclude = isApt
+    ? `add ${formatList(packages.map((name) => `"${name}"`))} to Unattended-Upgrade::Package-Blacklist`
+    : `add ${packages.map((name) => `${name}*`).join(" ")} to excludepkgs under [base]`;
+  return [
+    ...(reboots
+      ? [risk("reboot", `${tool} can reboot ${node}, even while its peers are down.`, noReboot)]
+      : []),
+    ...(packages.length > 0
+      ? [
+          risk(
+            "packages",
+            `${tool} can update and restart ${formatList(packages)} on ${node} without warning.`,
+            exclude,
+          ),
+        ]
+      : []),
+  ];
+}

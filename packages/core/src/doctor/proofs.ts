@@ -1,0 +1,82 @@
+/** Finds fencing and failovers that no drill has proven. */
+import { fencingSummary } from "../mscs/index.ts";
+import type { Service } from "../services/index.ts";
+import { createRisk } from "./create.ts";
+import type { Member } from "./member.ts";
+import type { Risk } from "./risk.ts";
+
+/** The latest results of drills. An absent entry means never. `hasChanged`: the configuration differs from the tested one. */
+export interface Proofs {
+  fencing: readonly { pair: string; node: string; at: number; isPassed: boolean; hasChanged: boolean }[];
+  services: readonly { id: string; at: number; hasChanged: boolean }[];
+}
+
+/** Passwords, firmware and cabling change without a deployment. */
+const validDays = 180;
+
+interface Doubt {
+  /** Part of the risk's ID, so that accepting one doubt does not accept another. */
+  key: "never" | "failed" | "changed" | "old";
+  text: string;
+  evidence: string;
+}
+
+function doubtAbout(
+  proof: { at: number; hasChanged: boolean; isPassed?: boolean } | undefined,
+  now: number,
+): Doubt | null {
+  if (proof === undefined)
+    return { key: "never", text: "has never been tested", evidence: "No drill has covered it." };
+  const evidence = `Last tested on ${new Date(proof.at).toISOString().slice(0, 10)}.`;
+  if (proof.isPassed === false) return { key: "failed", text: "failed its last test", evidence };
+  if (proof.hasChanged)
+    return { key: "changed", text: "has not been tested since its configuration changed", evidence };
+  return now - proof.at > validDays * 86_400_000
+    ? { key: "old", text: `has not been tested for ${validDays} days`, evidence }
+    : null;
+}
+
+export function fencingRisks({ node, place, role, policy }: Member, proofs: Proofs, now: number): Risk[] {
+  // A pair without fencing is not protected, which is a problem. An adopted pair has its own devices.
+  if (role !== "node" || (policy.fencing === null && policy.engine === "made")) return [];
+  const doubt = doubtAbout(
+    proofs.fencing.find((proof) => proof.pair === place.name && proof.node === node),
+    now,
+  );
+  if (doubt === null) return [];
+  return [
+    createRisk("fencing-unproven", place, {
+      node,
+      key: doubt.key,
+      severity: doubt.key === "old" ? "warning" : "serious",
+      message: `Fencing of ${node} ${doubt.text}. If it does not work, nothing takes over from ${node}.`,
+      evidence: [doubt.evidence, ...(policy.fencing ? [`Fenced by ${fencingSummary(policy.fencing)}.`] : [])],
+      fix: `${doubt.key === "failed" ? "Repair the fence device, then run" : "Test it"}: bulkhead drill ${place.name}`,
+    }),
+  ];
+}
+
+export function failoverRisks(
+  { id, tier, cluster, name, title, state }: Service,
+  proofs: Proofs,
+  now: number,
+): Risk[] {
+  const doubt = doubtAbout(
+    proofs.services.find((proof) => proof.id === id),
+    now,
+  );
+  if (doubt === null || state === "off") return [];
+  return [
+    createRisk(
+      "failover-unproven",
+      { kind: tier, name: cluster },
+      {
+        service: name,
+        key: doubt.key,
+        message: `Failover of ${title} ${doubt.text}.`,
+        evidence: [doubt.evidence],
+        fix: `Rehearse it: bulkhead drill ${cluster}`,
+      },
+    ),
+  ];
+}

@@ -1,0 +1,112 @@
+/** Turns current problems, validation results and plan warnings into entries of the readiness report. */
+import { fnv1a, type Refusal } from "../fleet/index.ts";
+import type { ValidationTest } from "../mscs/index.ts";
+import { isWallRule } from "../plan/index.ts";
+import { type Place, type Problem, type ProblemCode, problemCodes } from "../problems/index.ts";
+import { createRisk, riskId, severityOf } from "./create.ts";
+import type { Risk } from "./risk.ts";
+
+const digest = (text: string): string => fnv1a(text).toString(16).padStart(8, "0");
+
+/** Clients may not notice these, but a service would not survive the next failure. */
+const preventingFailover: readonly ProblemCode[] = [
+  "not-protected",
+  "standby-not-ready",
+  "node-paused",
+  "pair-maintenance",
+  "quorum-forced",
+  "service-never-up",
+];
+
+/** A maintenance window silences alerts, but makes nothing ready, so it changes no severity. */
+export function problemRisk({
+  code,
+  key,
+  severity,
+  place,
+  subject,
+  nodes,
+  message,
+  evidence,
+  fix,
+  isPlanned,
+}: Problem): Risk {
+  return {
+    id: riskId(place, code, digest(key)),
+    source: "problem",
+    code,
+    severity: preventingFailover.includes(code)
+      ? "serious"
+      : code === "protection-unverified"
+        ? "unchecked"
+        : severityOf[severity],
+    place,
+    service: subject?.kind === "rule" || subject?.kind === "group" ? subject.name : null,
+    nodes,
+    message,
+    evidence: isPlanned ? [...evidence, "A maintenance window covers it."] : evidence,
+    fix: fix ?? problemCodes[code].fix.replaceAll(/\[(.*?)\]\(.*?\)|`/g, "$1"),
+    acceptance: null,
+  };
+}
+
+/** R22, R27 and the check of every machine's clock report the same. */
+const coveredTests = /^(network\.two-links$|configuration\.owners\.|inventory\.clock$)/;
+
+export function validationRisks(place: Place, tests: readonly ValidationTest[]): Risk[] {
+  return tests.flatMap(({ id, title, result, found, cure, node }): Risk[] => {
+    if (cure === null || result === "pass" || coveredTests.test(id)) return [];
+    const isUnchecked = result === "skipped" || id === "inventory.answers";
+    const outcome = isUnchecked ? "could not run" : "did not pass";
+    return [
+      {
+        // Accepting one finding must not hide the test's next one. Timings and versions don't count.
+        id: riskId(place, id, node, digest(found.replaceAll(/\d+(\.\d+)+|\d+ ?m?s\b/g, ""))),
+        source: "validation",
+        code: id,
+        severity: isUnchecked ? "unchecked" : result === "fail" ? "serious" : "warning",
+        place,
+        service: null,
+        nodes: node === null ? [] : [node],
+        message: `The test "${title}" ${outcome} on ${node ?? place.name}.`,
+        evidence: found.split("\n"),
+        fix: cure,
+        acceptance: null,
+      },
+    ];
+  });
+}
+
+/** With these warnings, one failure is an outage that doesn't end. */
+const seriousRules = ["R27"];
+
+/** `refusals` come from planning the deployed file again. Violations of the wall are problems already. */
+export function planRisks(place: Place, refusals: readonly Refusal[]): Risk[] {
+  return refusals
+    .filter(({ rule }) => !isWallRule(rule))
+    .map(({ rule, objects, message, reason, cure }) => ({
+      id: riskId(place, rule, digest(message)),
+      source: "plan",
+      code: rule,
+      severity: seriousRules.includes(rule) ? "serious" : "warning",
+      place,
+      service: null,
+      nodes: objects.filter(({ kind }) => kind === "node").map(({ name }) => name),
+      message: `${message}.`,
+      evidence: [reason],
+      fix: cure,
+      acceptance: null,
+    }));
+}
+
+export function uncheckedPart(place: Place, part: "validation" | "plan", why: string): Risk {
+  return createRisk("not-checked", place, {
+    key: part,
+    message:
+      part === "plan"
+        ? `The settings of ${place.name} were not checked.`
+        : `Pair ${place.name} was not validated.`,
+    evidence: [why],
+    fix: "Remove the cause, and check again.",
+  });
+}
