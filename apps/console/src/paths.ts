@@ -19,7 +19,7 @@ export type PageId = (typeof navPages)[number]["id"];
 export const servicePath = (id: string, range: string | null = null) =>
   `/service?id=${encodeURIComponent(id)}${range === null ? "" : `&range=${range}`}`;
 /** The risks of a cluster, pair, service or node. Null shows the whole fleet. */
-export const readinessPath = (name: string | null): string =>
+export const readinessPath = (name: string | null = null): string =>
   `/readiness${name === null ? "" : `?name=${encodeURIComponent(name)}`}`;
 /** The page for a WLBS cluster. */
 export const wlbsPath = (cluster: string) => `/load-balancing?cluster=${encodeURIComponent(cluster)}`;

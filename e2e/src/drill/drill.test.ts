@@ -115,6 +115,7 @@ describe("a drill", () => {
     expect(await groupOwner("sql")).toBe(owner);
     expect((await pair())?.protection.isProtected).toBe(true);
     expect(notifications).toEqual([]);
+    expect((await bulkhead("doctor")).stdout).not.toContain("-unproven");
     expect(readFileSync(page, "utf8")).toMatch(/Passed[^]*&lt;b&gt;audit[^]*Boot ID after/);
     expect(await cli(0, "status", "data/sql")).toMatch(
       /last proven on \d{4}-\d\d-\d\d. Its configuration is unchanged/,
@@ -185,6 +186,9 @@ describe("a drill", () => {
       yaml.replace(/plug: db-(\d)/g, (_, number) => `plug: db-${3 - Number(number)}`),
     );
     expect(await cli(1, "drill", "data", "--yes")).toContain("Fencing db-1 would reset db-2");
-    expect((await bulkhead("status", "data/sql")).stdout).toContain("Its configuration has changed since.");
+    expect(await cli(1, "doctor", "data")).toContain("serious: Fencing db-1 would reset db-2");
+    expect((await bulkhead("status", "data/sql")).stdout).toContain(
+      "Its configuration has changed since. A later drill failed.",
+    );
   });
 });

@@ -8,6 +8,8 @@ import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 import { ActionButton } from "../actions/action-button.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
+import { DrillPage } from "../drills/drill-page.tsx";
+import { DrillButton, DrillsSection } from "../drills/drills-section.tsx";
 import { useFleet } from "../live/live-provider.tsx";
 import { replaceUrl, useSearchParams } from "../navigation.ts";
 import { readinessPath } from "../paths.ts";
@@ -20,6 +22,11 @@ const verdictRoles: Record<ReadinessReport["verdict"], StateRole> = {
 };
 
 export function ReadinessPage() {
+  const drill = useSearchParams().get("drill");
+  return drill ? <DrillPage key={drill} id={drill} /> : <RiskPage />;
+}
+
+function RiskPage() {
   const trpc = useTRPC();
   const queries = useQueryClient();
   const name = useSearchParams().get("name") || null;
@@ -51,11 +58,13 @@ export function ReadinessPage() {
           <ActionButton needs="operate" disabled={check.isPending} onClick={() => check.mutate()}>
             {check.isPending ? "Checking…" : "Check again"}
           </ActionButton>
+          <DrillButton />
         </>
       }
     >
       <ErrorNotice error={check.error ?? error} />
       {report ? <RiskSections report={report} /> : !error && <LoadingSkeleton />}
+      <DrillsSection />
     </Page>
   );
 }

@@ -10,11 +10,11 @@ import { ErrorNotice } from "../api/error-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
 import { JobProgress } from "../jobs/job-progress.tsx";
 import { useJobQuery } from "../jobs/use-job.ts";
-import { servicePath } from "../paths.ts";
+import { readinessPath, servicePath } from "../paths.ts";
 import { TextLink } from "../text-link.tsx";
 import { DrillState } from "./drill-state.tsx";
 
-const breadcrumb = <TextLink href="/readiness">Readiness</TextLink>;
+const breadcrumb = <TextLink href={readinessPath()}>Readiness</TextLink>;
 
 const columns: Column<DrilledService>[] = [
   {

@@ -9,7 +9,7 @@ import { State } from "@bulkhead/ui/state.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { useLive } from "../live/live-provider.tsx";
 import { useSearchParams } from "../navigation.ts";
-import { drillPath, mscsPath, mscsViewPath, servicePath, wlbsViewPath } from "../paths.ts";
+import { drillPath, mscsPath, mscsViewPath, readinessPath, servicePath, wlbsViewPath } from "../paths.ts";
 import { ViewTabs } from "../shell/view-tabs.tsx";
 import { TextLink } from "../text-link.tsx";
 import { EventTable } from "./event-table.tsx";
@@ -74,7 +74,7 @@ function Lead({ service, services }: { service: Service; services: readonly Serv
       </span>
       <span className="block">
         {proofText(service)}{" "}
-        <TextLink href={proof ? drillPath(proof.drill) : "/readiness"}>
+        <TextLink href={proof ? drillPath(proof.drill) : readinessPath(cluster)}>
           {proof ? "Show report" : "Check readiness"}
         </TextLink>
       </span>

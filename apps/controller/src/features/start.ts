@@ -95,7 +95,6 @@ export async function startFeatures(
     startMetrics(base, { people, controllers, deployments, status, audit, incidents, notifications }),
     "metrics",
   );
-  const proofs = () => ({ fencing: [], services: [] });
   all.add(
     startDoctor(base, {
       databaseUrl: facts.databaseUrl,
@@ -105,7 +104,7 @@ export async function startFeatures(
       status,
       commands,
       notifications,
-      proofs,
+      history,
     }),
     "doctor",
   );

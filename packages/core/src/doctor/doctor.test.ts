@@ -78,7 +78,7 @@ it.each([
 it.each([
   [{}, ""],
   [{ node: "other" }, "serious"],
-  [{ isPassed: false }, "serious"],
+  [{ hasFailed: true }, "serious"],
   [{ hasChanged: true }, "serious"],
   [{ at: now - 200 * dayMs }, "warning"],
 ])("judges a fence test with %j", (change, expected) => {
@@ -86,11 +86,11 @@ it.each([
     pair: node.place.name,
     node: node.node,
     at: now,
-    isPassed: true,
+    hasFailed: false,
     hasChanged: false,
     ...change,
   };
-  expect(fencingRisks(node, { fencing: [proof], services: [] }, now)[0]?.severity ?? "").toBe(expected);
+  expect(fencingRisks(node, [proof], now)[0]?.severity ?? "").toBe(expected);
 });
 
 it.each<[Partial<ControllerReadiness>, string]>([

@@ -5,10 +5,12 @@ import { createRisk } from "./create.ts";
 import type { Member } from "./member.ts";
 import type { Risk } from "./risk.ts";
 
-/** The latest results of drills. An absent entry means never. `hasChanged`: the configuration differs from the tested one. */
-export interface Proofs {
-  fencing: readonly { pair: string; node: string; at: number; isPassed: boolean; hasChanged: boolean }[];
-  services: readonly { id: string; at: number; hasChanged: boolean }[];
+/** The latest test of a node's fencing. `hasChanged`: the configuration differs from the tested one. */
+export interface FenceTest {
+  node: string;
+  at: number;
+  hasFailed: boolean;
+  hasChanged: boolean;
 }
 
 /** Passwords, firmware and cabling change without a deployment. */
@@ -21,14 +23,12 @@ interface Doubt {
   evidence: string;
 }
 
-function doubtAbout(
-  proof: { at: number; hasChanged: boolean; isPassed?: boolean } | undefined,
-  now: number,
-): Doubt | null {
+function doubtAbout(proof: Omit<FenceTest, "node"> | undefined, now: number): Doubt | null {
   if (proof === undefined)
     return { key: "never", text: "has never been tested", evidence: "No drill has covered it." };
   const evidence = `Last tested on ${new Date(proof.at).toISOString().slice(0, 10)}.`;
-  if (proof.isPassed === false) return { key: "failed", text: "failed its last test", evidence };
+  if (proof.hasFailed)
+    return { key: "failed", text: "failed its last test", evidence: "See bulkhead drill --report." };
   if (proof.hasChanged)
     return { key: "changed", text: "has not been tested since its configuration changed", evidence };
   return now - proof.at > validDays * 86_400_000
@@ -36,11 +36,15 @@ function doubtAbout(
     : null;
 }
 
-export function fencingRisks({ node, place, role, policy }: Member, proofs: Proofs, now: number): Risk[] {
+export function fencingRisks(
+  { node, place, role, policy }: Member,
+  tests: readonly FenceTest[],
+  now: number,
+): Risk[] {
   // A pair without fencing is not protected, which is a problem. An adopted pair has its own devices.
   if (role !== "node" || (policy.fencing === null && policy.engine === "made")) return [];
   const doubt = doubtAbout(
-    proofs.fencing.find((proof) => proof.pair === place.name && proof.node === node),
+    tests.find((test) => test.node === node),
     now,
   );
   if (doubt === null) return [];
@@ -56,15 +60,8 @@ export function fencingRisks({ node, place, role, policy }: Member, proofs: Proo
   ];
 }
 
-export function failoverRisks(
-  { id, tier, cluster, name, title, state }: Service,
-  proofs: Proofs,
-  now: number,
-): Risk[] {
-  const doubt = doubtAbout(
-    proofs.services.find((proof) => proof.id === id),
-    now,
-  );
+export function failoverRisks({ tier, cluster, name, title, state, proof }: Service, now: number): Risk[] {
+  const doubt = doubtAbout(proof, now);
   if (doubt === null || state === "off") return [];
   return [
     createRisk(

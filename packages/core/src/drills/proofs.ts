@@ -7,7 +7,14 @@ import type { WlbsPolicy } from "../wlbs/index.ts";
 /** Stored as JSON, with the latest entry per node and service. */
 export interface StoredProofs {
   fencing: { pair: string; node: string; at: number; fingerprint: number; failure: string | null }[];
-  services: { id: string; at: number; fingerprint: number; drill: string; isMeasured: boolean }[];
+  services: {
+    id: string;
+    at: number;
+    fingerprint: number;
+    drill: string;
+    isMeasured: boolean;
+    hasFailed: boolean;
+  }[];
 }
 
 const fingerprintOf = (value: unknown): number => fnv1a(canonicalJson(value));

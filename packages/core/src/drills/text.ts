@@ -42,5 +42,5 @@ export function proofText({ proof }: Pick<Service, "proof">): string {
   const change = proof.hasChanged
     ? "Its configuration has changed since."
     : "Its configuration is unchanged.";
-  return `Failover last proven on ${day}${proof.isMeasured ? "" : withoutObservers}. ${change}`;
+  return `Failover last proven on ${day}${proof.isMeasured ? "" : withoutObservers}. ${change}${proof.hasFailed ? " A later drill failed." : ""}`;
 }

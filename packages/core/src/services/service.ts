@@ -142,8 +142,17 @@ export interface Service extends ServiceIdentity, ServiceStatus, ServiceDetails 
   isNew: boolean;
   /** The last time that the service was down and came back. Absent if this controller has not seen one. */
   lastOutage?: { startedAt: number; endedAt: number };
-  /** The last drill that proved its failover. `hasChanged`: its configuration has changed since. `isMeasured`: observers saw it. */
-  proof?: { at: number; drill: string; hasChanged: boolean; isMeasured: boolean };
+  /** The last drill that proved its failover. */
+  proof?: {
+    at: number;
+    drill: string;
+    /** Observers checked it during that drill. */
+    isMeasured: boolean;
+    /** Its configuration has changed since. */
+    hasChanged: boolean;
+    /** A later drill of its cluster or pair has failed. */
+    hasFailed: boolean;
+  };
   nodes: ServiceNode[];
 }
 

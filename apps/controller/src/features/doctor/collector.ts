@@ -2,11 +2,11 @@
 import { type Caller, type FleetSnapshot, hideOtherClusters, ownFleet, scopeOf } from "@bulkhead/api";
 import {
   controllerRisks,
+  type FenceTest,
   failoverRisks,
   fencingRisks,
   type Member,
   membersOf,
-  type Proofs,
   problemRisk,
   type Risk,
   serviceRisks,
@@ -58,13 +58,13 @@ export class RiskCollector {
     ]);
     const own = selection.hasController ? await this.#controllerRisks(warnings.value ?? []) : [];
     // Read last, because an inspection takes seconds.
-    const [fleet, proofs] = [this.fleetOf(caller), sources.proofs()];
+    const [fleet, tests] = [this.fleetOf(caller), sources.history.proofs.fenceTests()];
     const risks = [
       ...fleet.problems.map(problemRisk),
       ...inspections.flatMap(({ value }) => value),
       ...targets.flatMap(({ place, members }) => [
         ...warningsOf(place, members, warnings.value),
-        ...liveRisks(fleet, members, proofs),
+        ...liveRisks(fleet, members, tests),
       ]),
       ...own,
     ];
@@ -99,12 +99,12 @@ export class RiskCollector {
 function liveRisks(
   { nodes, services, at }: FleetSnapshot,
   members: readonly Member[],
-  proofs: Proofs,
+  tests: readonly FenceTest[],
 ): Risk[] {
   const [first] = members;
   const rules = first?.role === "host" ? first.policy.rules : [];
   return [
-    ...members.flatMap((member) => fencingRisks(member, proofs, at)),
+    ...members.flatMap((member) => fencingRisks(member, tests, at)),
     ...timerRisks(members, (node) => nodes.find(({ name }) => name === node)?.platform),
     ...services
       .filter(({ cluster }) => cluster === first?.place.name)
@@ -113,7 +113,7 @@ function liveRisks(
           service,
           rules.find(({ name }) => name === service.name),
         ),
-        ...failoverRisks(service, proofs, at),
+        ...failoverRisks(service, at),
       ]),
   ];
 }

@@ -4,6 +4,7 @@ import {
   type Member,
   machineQueryOf,
   machineRisks,
+  planRisks,
   type Risk,
   uncheckedPart,
   validationRisks,
@@ -11,6 +12,7 @@ import {
 import { nodeInspection } from "@bulkhead/core/fields";
 import { formatList } from "@bulkhead/core/fleet";
 import { parseMachineReport } from "@bulkhead/protocol";
+import { checkWiring } from "../drills/fence-commands.ts";
 import type { Sources } from "./sources.ts";
 
 const timeoutMs = 45_000;
@@ -66,7 +68,10 @@ async function validate(sources: Sources, members: readonly Member[]): Promise<R
         `The pair is not known to be running on ${formatList(absent)}.`,
       ),
     ];
-  return validationRisks(first.place, await sources.commands.testPair(first.policy));
+  const tests = await sources.commands.testPair(first.policy);
+  // Afterward, because some devices allow only one session.
+  const { refusal } = await checkWiring({ ...sources, hub: sources.nodes.hub }, first.policy);
+  return [...validationRisks(first.place, tests), ...planRisks(first.place, refusal ? [refusal] : [])];
 }
 
 function isRunning({ nodes: { hub }, live, status }: Sources, { node, role, place }: Member): boolean {

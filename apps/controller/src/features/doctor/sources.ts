@@ -1,8 +1,9 @@
 /** Everything that the readiness report is collected from. */
-import type { Proofs } from "@bulkhead/core/doctor";
+
 import type { Base } from "../../base/feature.ts";
 import type { CommandsFeature } from "../commands/feature.ts";
 import type { ControllersFeature } from "../controllers/feature.ts";
+import type { HistoryFeature } from "../history/feature.ts";
 import type { NodesFeature } from "../nodes/feature.ts";
 import type { NotificationsFeature } from "../notifications/feature.ts";
 import type { SecretsFeature } from "../secrets/feature.ts";
@@ -16,7 +17,7 @@ export interface Uses {
   status: StatusFeature;
   commands: CommandsFeature;
   notifications: NotificationsFeature;
-  proofs(): Proofs;
+  history: HistoryFeature;
 }
 
 export type Sources = Omit<Base, "secrets"> & Uses;

@@ -76,8 +76,12 @@ export class DrillJob implements JobKind {
         drill: row.id,
         fingerprint: fingerprints.get(id) ?? 0,
         isMeasured: connections > 0,
+        hasFailed: false,
       }));
-    await proofs.add({ services: proven });
+    const failed = row.steps.flatMap((step) =>
+      step.state === "failed" ? (drillDataOf(step).progress?.served ?? []) : [],
+    );
+    await proofs.add({ services: proven }, failed);
     halts.add(row);
     const event = systemEvent({
       at: clock.nowMs(),

@@ -1,4 +1,6 @@
 /** Stores what drills have proven, and compares it with the deployed configuration. */
+
+import type { FenceTest } from "@bulkhead/core/doctor";
 import { fencingFingerprint, type StoredProofs, serviceFingerprints } from "@bulkhead/core/drills";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import type { Plan } from "@bulkhead/core/plan";
@@ -8,7 +10,6 @@ import { Mutex } from "../../base/mutex.ts";
 import { mscsPairs, wlbsClusters } from "../../base/plan-clusters.ts";
 
 type Options = Pick<Base, "db" | "fleetCache" | "feed">;
-type FenceTest = StoredProofs["fencing"][number];
 
 const settingKey = "drills.proofs";
 
@@ -27,13 +28,16 @@ export class Proofs {
     if (text) this.#stored = JSON.parse(text) as StoredProofs;
   }
 
-  /** Replaces the earlier results for the same nodes and services. */
-  add({ fencing = [], services = [] }: Partial<StoredProofs>): Promise<void> {
+  /** Replaces the earlier results for the same nodes and services. `failed`: the services whose drill has failed. */
+  add({ fencing = [], services = [] }: Partial<StoredProofs>, failed: readonly string[] = []): Promise<void> {
     const { db, feed } = this.#options;
     return this.#writes.run(async () => {
+      const earlier = this.#stored.services.map((one) =>
+        failed.includes(one.id) ? { ...one, hasFailed: true } : one,
+      );
       const next = {
         fencing: latest([...this.#stored.fencing, ...fencing], ({ node }) => node),
-        services: latest([...this.#stored.services, ...services], ({ id }) => id),
+        services: latest([...earlier, ...services], ({ id }) => id),
       };
       await db.notes.set(settingKey, JSON.stringify(next));
       this.#stored = next;
@@ -47,12 +51,12 @@ export class Proofs {
   }
 
   /** The latest test of each node of a deployed pair. */
-  fenceTests(): (Pick<FenceTest, "pair" | "node" | "at"> & { isPassed: boolean; hasChanged: boolean })[] {
+  fenceTests(): FenceTest[] {
     const { fleetCache } = this.#options;
     return mscsPairs(fleetCache.applied?.plan).flatMap((policy) =>
       this.#testsOf(policy).map(({ failure, fingerprint, ...test }) => ({
         ...test,
-        isPassed: failure === null,
+        hasFailed: failure !== null,
         hasChanged: fingerprint !== fencingFingerprint(policy, fleetCache.node(test.node)?.machineId ?? ""),
       })),
     );
@@ -77,7 +81,7 @@ export class Proofs {
     });
   }
 
-  #testsOf({ cluster, nodes }: MscsPolicy): FenceTest[] {
+  #testsOf({ cluster, nodes }: MscsPolicy): StoredProofs["fencing"] {
     return this.#stored.fencing.filter(
       (test) => test.pair === cluster && nodes.some(({ node }) => node === test.node),
     );
