@@ -83,6 +83,17 @@ describe.skipIf(!canBuildSegments())("a flushed ruleset", () => {
     expect(await client.ask("heldAlive")).toBe(40);
   });
 
+  test("the guard's tables are the oldest, so a flush closes the guard before it removes the filter", async () => {
+    await install("direct");
+    expect(front.sh("nft list tables").match(/\w+(?= bulkhead)/g)).toEqual([
+      "ip",
+      "ip6",
+      "arp",
+      "inet",
+      "netdev",
+    ]);
+  });
+
   test("a saved ruleset still loads", () => {
     front.sh("(echo flush ruleset; nft list ruleset) | nft -f -");
   });

@@ -1,5 +1,7 @@
 /** Marks incoming TCP, so that it passes the flush guard for as long as our tables exist (see `flush-guard.ts`). Pure. */
-import { TableBuilder } from "./table.ts";
+import { type Ruleset, TableBuilder } from "./table.ts";
+
+const guardChain = "guard";
 
 /** After every firewall chain, so that none sees or clears the mark. */
 const lastInputHook = "{ type filter hook input priority 2147483646; policy accept; }";
@@ -11,7 +13,15 @@ const markLine = "meta l4proto tcp meta mark 0 meta mark set 0x10000000";
 export function guardMarkTables(): TableBuilder[] {
   return (["ip", "ip6"] as const).map((family) => {
     const table = new TableBuilder(family);
-    table.chain("guard", [markLine], lastInputHook);
+    table.chain(guardChain, [markLine], lastInputHook);
     return table;
   });
+}
+
+/** The same ruleset with the guard still closed. */
+export function withoutGuardMark(ruleset: Ruleset): Ruleset {
+  return ruleset.map((table) => ({
+    ...table,
+    rules: table.rules.filter(({ chain }) => chain !== guardChain),
+  }));
 }

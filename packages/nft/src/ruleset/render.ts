@@ -52,7 +52,7 @@ export function renderRuleset(plane: DataPlane, facts: HostFacts, presence: read
   const notes = presence.map((note, index) => `${index + 1} comment "${note}"`);
   context.netdev.set({ kind: "set", name: presenceSet, spec: "{ type mark; }", elements: notes });
   return signed(
-    [context.arp, context.inet, context.netdev, ...guardMarkTables()].map((builder) => builder.build()),
+    [...guardMarkTables(), context.arp, context.inet, context.netdev].map((builder) => builder.build()),
   );
 }
 

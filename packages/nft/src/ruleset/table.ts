@@ -6,7 +6,8 @@
 /** The name of our table in each family. */
 export const tableName = "bulkhead";
 
-export const families = ["arp", "inet", "netdev", "ip", "ip6"] as const;
+/** A flush unhooks the tables one by one, oldest first, so those that open the flush guard must come first. */
+export const families = ["ip", "ip6", "arp", "inet", "netdev"] as const;
 export type Family = (typeof families)[number];
 
 export interface Chain {
