@@ -22,7 +22,7 @@ mscs:
       heartbeat: { subnet: 10.78.0.0/24, role: internal }
       six: { subnet: "fd77::/64", role: client }
     witness: witness-1
-    fencing: { agent: fence_ipmilan, nodes: { db-1: { ip: 10.77.0.201 }, db-2: { ip: 10.77.0.202 } } }
+    fencing: { agent: fence_ipmilan, watchdog: true, nodes: { db-1: { ip: 10.77.0.201 }, db-2: { ip: 10.77.0.202 } } }
     groups:
       sql:
         preferredOwners: [db-1, db-2]
@@ -45,7 +45,8 @@ function machine(name: string, last: number, running: { service?: Service; more?
   });
   const servicesSeen = running.service ? [running.service] : [];
   const cards = ["eth0", "eth1"];
-  return { name, machineId: name, addresses, cards, servicesSeen, agentVersion: "0.3.0", online: true };
+  const agent = { agentVersion: "0.3.0", understands: ["watchdog fencing"] };
+  return { name, machineId: name, addresses, cards, servicesSeen, ...agent, online: true };
 }
 
 function machines(isRunning: boolean): InventoryNode[] {

@@ -129,6 +129,22 @@ describe("a plan", () => {
     expect(refusals(watchdog)).toEqual(has("not support watchdog fencing"));
   });
 
+  it.each<[string, Fencing, string[]]>([
+    ["a BMC", ipmi, ["warn"]],
+    ["a hypervisor", { ...pdu, agent: "fence_pve" }, ["warn"]],
+    ["two protocols of a BMC", { ...ipmi, fallbacks: [{ ...ipmi, agent: "fence_redfish" }] }, ["warn"]],
+    ["a BMC and a PDU", twoDevices, []],
+    ["a BMC and the watchdog", { ...ipmi, watchdog: true }, []],
+    ["a PDU", pdu, []],
+    ["a cloud", { ...pdu, agent: "fence_aws" }, []],
+  ])("warns only if no fencing survives a power loss: %s", (_, fencing, severities) => {
+    const fleet = changedFleet((intent) => void Object.assign(pairOf(intent), { fencing }));
+    const found = planFleet({ ...fleet, parent: null }).refusals.filter(
+      ({ rule }) => rule === "B-fence-fallback",
+    );
+    expect(found.map(({ severity }) => severity)).toEqual(severities);
+  });
+
   it("checks a fallback like the first device", () => {
     expect(withPdu({})).toEqual([expect.stringContaining("not support fallback fence devices")]);
     expect(withPdu({ agent: "fence_scsi" })).toEqual(has("cannot be fenced with fence_scsi"));

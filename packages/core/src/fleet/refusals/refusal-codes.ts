@@ -50,6 +50,8 @@ const planCodes = {
   "B-outdated": "Warning: a deployed value that is no longer valid in a new fleet file.",
   "B-fencing":
     "Fencing lists only the pair's nodes, no two nodes share a fence target, no agent requires unfencing, and watchdog fencing has a witness.",
+  "B-fence-fallback":
+    "Warning: every fence device loses power with its node, and there is no [second level](fencing.md#fallbacks).",
   "B-protection": "A pair with a shared disk has a witness and fencing (a warning if the pair is adopted).",
   "B-card":
     "The interface of a group address exists on both nodes, or can be picked by subnet (a warning if the address is already deployed on that interface).",

@@ -31,9 +31,13 @@ const services =
   /^fence_(vmware\w*|rhevm|pve|xenapi|virsh|vbox|docker|kubevirt|openstack|ironic|compute|skalar)$/;
 const standardPorts = ["22", "443", "623"];
 
+export function fenceAgentKind(agent: string): FenceTarget["kind"] {
+  return boards.test(agent) ? "board" : services.test(agent) ? "service" : "switch";
+}
+
 export function fenceTarget(device: FenceDevice, node: string): FenceTarget {
   const all = fenceParameters(device, node);
-  const kind = boards.test(device.agent) ? "board" : services.test(device.agent) ? "service" : "switch";
+  const kind = fenceAgentKind(device.agent);
   const mapped = mappedHost(all["pcmk_host_map"] ?? "", node);
   const plug = all["plug"] ?? all["port"] ?? (mapped === node ? undefined : mapped);
   const ip = all["ip"] ?? all["ipaddr"];

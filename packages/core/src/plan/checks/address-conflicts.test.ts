@@ -19,6 +19,7 @@ function fleet(...changes: Change[]): { intent: Intent; inventory: Inventory } {
     }));
     inventory.nodes.push({ ...nodeOf(inventory, "db-1"), name, machineId: name, addresses });
   }
+  for (const node of inventory.nodes) node.understands = [...(node.understands ?? []), "watchdog fencing"];
   intent.mscs["mail"] = { ...pairOf(intent), nodes: ["mail-1", "mail-2"], groups: {} };
   for (const change of changes) change(intent, inventory);
   return { intent, inventory };
@@ -57,7 +58,7 @@ const fence =
   (intent) => {
     const target = intent.mscs[pair] ?? expect.fail("no such pair");
     const nodes = Object.fromEntries(target.nodes.map((node, at) => [node, devices[at] ?? {}]));
-    target.fencing = { agent: `fence_${type}`, parameters: {}, nodes };
+    target.fencing = { agent: `fence_${type}`, parameters: {}, nodes, watchdog: true };
   };
 const boards = (pair: string, ...ips: string[]) => fence(pair, "ipmilan", ...ips.map((ip) => ({ ip })));
 const plugs = (pair: string, type: string, ...all: string[]) =>

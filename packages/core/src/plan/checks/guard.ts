@@ -11,6 +11,7 @@ import { checkLimits, checkNames, checkR27, checkR28, checkR29 } from "./mscs-gr
 import { checkGroupLinks, checkLinkedFailback, checkRuns } from "./mscs-link-checks.ts";
 import { checkNetworks, checkR22, checkR23, checkR25 } from "./mscs-network-checks.ts";
 import {
+  checkFenceFallback,
   checkFencing,
   checkMirroredDisks,
   checkProtection,
@@ -101,6 +102,7 @@ const checks: readonly Check[] = [
   checkReplication,
   checkFencing,
   checkWatchdog,
+  checkFenceFallback,
   checkMirroredDisks,
   checkUnfencing,
   checkSecrets,

@@ -1,6 +1,7 @@
 /** Checks for a pair as a whole: its nodes (R21), its witness (R24), its fencing, and the resources that require both. */
 import type { Refusal } from "../../fleet/index.ts";
 import {
+  allShareNodePower,
   fenceDevicesOf,
   holdsSharedDisk,
   isDrbdDevice,
@@ -8,6 +9,7 @@ import {
   needsUnfencing,
   powerFencingFix,
   resourceType,
+  sharedPowerReason,
   unfencingText,
 } from "../../mscs/index.ts";
 import { nodeRoles } from "../intent-queries.ts";
@@ -149,6 +151,24 @@ export function checkWatchdog(intent: Intent): Refusal[] {
         ]
       : [],
   );
+}
+
+/** A power loss must leave a way to fence the node. */
+export function checkFenceFallback(intent: Intent): Refusal[] {
+  return eachPair(intent, (cluster, { engine, fencing, witness }) => {
+    const agents = [...new Set(fenceDevicesOf(fencing).map(({ agent }) => agent))];
+    if (fencing?.watchdog || !allShareNodePower(agents)) return [];
+    return [
+      warning("B-fence-fallback", [["mscs-cluster", cluster]], {
+        message: `Pair ${cluster} does not fail over if a server loses power: it is fenced only by ${agents.join(" and ")}`,
+        reason: sharedPowerReason,
+        cure:
+          engine === "adopted"
+            ? "Add sbd or a switched PDU as a second fencing level in Pacemaker, unless the pair already has one."
+            : `${witness === null ? "Add a witness and set" : "Set"} watchdog: true under mscs.${cluster}.fencing, or add a switched PDU to its fallbacks.`,
+      }),
+    ];
+  });
 }
 
 /** Bulkhead never unfences a node, though an adopted pair may be configured to. */
