@@ -180,9 +180,6 @@ test("a new pair continues with its first group", async () => {
   await press("Add 10.78.0.0/24 (hb0)");
   await field("Fence agent").fill("fence_bulkhead_lab");
   for (const node of ["db-1", "db-2"]) await field(`Parameters for ${node}`).fill(`plug=${node}`);
-  // The load of the tests must not make healthy nodes look dead.
-  await page.getByText("More pair settings").click();
-  await field("Token timeout, ms").fill("5000");
   await addToDraft();
 
   await expect(page.getByRole("heading", { name: "New group in data" })).toBeVisible();
@@ -199,6 +196,9 @@ test("a new pair continues with its first group", async () => {
   );
   await addToDraft();
   await expect(changes()).toHaveText(["Add cluster web", "Add pair data", "Add group sql to data"]);
+  const diff = page.getByRole("region", { name: "Diff against the deployed fleet file" });
+  for (const line of ["mode: direct", "heartbeatTransport: unicast", "heartbeat: virtual", "timing: virtual"])
+    await expect(diff).toContainText(line);
 });
 
 test("after plan and apply, both services are up and a client gets a page from the database", async () => {

@@ -55,6 +55,29 @@ test("a machine of the other tier is unavailable, and the picker says why", asyn
   await page.goBack();
 });
 
+test("a new cluster and a new pair start with settings for production", async () => {
+  const field = (label: string) => page.getByLabel(label, { exact: true });
+  await page.getByRole("link", { name: "New cluster" }).click();
+  await page.getByText("More cluster settings").click();
+  await expect(field("Delivery mode")).toHaveValue("direct");
+  await expect(field("Heartbeat transport")).toHaveValue("unicast");
+  await expect(field("Heartbeat")).toHaveValue("virtual");
+  await page.goBack();
+
+  await page.getByRole("link", { name: "New pair" }).click();
+  await expect(field("Timing")).toHaveValue("virtual");
+  await field("Fence agent").fill("fence_ipmilan");
+  await expect(page.getByText("Watchdog fencing needs a witness.")).toBeVisible();
+  await field("Witness").selectOption("witness-1");
+  await expect(field("Watchdog fencing")).toBeChecked();
+  await field("Watchdog fencing").uncheck();
+  await expect(page.getByText("The pair will not fail over if a server loses power")).toBeVisible();
+  await field("Fence agent").fill("fence_apc_snmp");
+  await field("Fence agent").fill("fence_redfish");
+  await expect(field("Watchdog fencing")).not.toBeChecked();
+  await page.goBack();
+});
+
 test("removing a host offers a drain and cleans up the rules that name it", async () => {
   await page.getByRole("link", { name: "web-1", exact: true }).click();
   await page.getByRole("button", { name: "Remove host" }).click();

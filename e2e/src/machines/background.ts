@@ -36,6 +36,11 @@ export class Background {
     }
   }
 
+  async kill(): Promise<void> {
+    this.#process.kill("SIGKILL");
+    await this.#ended;
+  }
+
   async stop(): Promise<void> {
     this.#process.stdin?.end();
     const timer = setTimeout(() => this.#process.kill("SIGKILL"), stopTimeoutMs);

@@ -104,7 +104,7 @@ describe(`a replicated database on fresh machines ${suite}`, () => {
   });
 
   it("deploys the example, and serves a client", async () => {
-    await applyFirstFleet({ without: ["wlbs", "intranet"], tokenMs: 3000 });
+    await applyFirstFleet({ without: ["wlbs", "intranet"] });
     const primary = await expectProtected();
     await sh(primary, `setsid --wait ${command(/createuser/)}`, `${password}\n${password}\n`);
     await sh(primary, command(/createdb/));

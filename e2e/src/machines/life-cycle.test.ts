@@ -18,7 +18,9 @@ import {
   isControllerUp,
   publicUrl,
   reboot,
+  risksFromDoctor,
   runInTerminal,
+  runLocally,
   setUpWebServer,
   startController,
   startMachines,
@@ -48,8 +50,8 @@ wlbs:
 /** The Debian release that the machines run; empty = this machine's system. */
 const suite = process.env["BULKHEAD_SUITE"] ?? "";
 
-/** Debian starts Pacemaker and Corosync on installation, as a one-node cluster. They stay disabled after the pair is removed. */
-const isPacemakerDisabled = (line: string) => /^(gone: .*|new: unit )(corosync|pacemaker)/.test(line);
+/** Debian enables Pacemaker, Corosync and sbd on installation. They stay disabled after the pair is removed. */
+const isPacemakerDisabled = (line: string) => /^(gone: .*|new: unit )(corosync|pacemaker|sbd)/.test(line);
 
 describe(`fresh machines ${suite}`.trim(), () => {
   const before = new Map<string, MachineState>();
@@ -124,16 +126,17 @@ describe(`fresh machines ${suite}`.trim(), () => {
     expect((await inNode("client", ["curl", "-fsS", "http://10.77.0.50/"])).code).toBe(0);
   });
 
+  it("has the timers that the doctor expects, and can be drilled", async () => {
+    const risks = (await risksFromDoctor()).join("\n");
+    expect(risks).toContain("fencing-unproven");
+    expect(risks).not.toMatch(/timers-short|not-checked/);
+    expect(await runLocally(`${command(/^bulkhead drill/)} --dry-run`)).toContain("db-2");
+  });
+
   it("lets the agent outrank other services on a front host, but not Pacemaker", async () => {
     const show = ["systemctl", "show", "--value", "--property=CPUWeight", "bulkhead-agent"];
     expect((await inNode("web-1", show)).stdout.trim()).toBe("1000");
     expect((await inNode("db-1", show)).stdout.trim()).toBe("50");
-  });
-
-  it("installs the optional rules that an agent omits if nft rejects them", async () => {
-    const { stdout } = await inNode("web-1", ["nft", "list", "chain", "netdev", "bulkhead", "in"]);
-    expect(stdout, "heartbeat copies").toContain('dup to "lo"');
-    expect(stdout, "early drop").toContain("jhash");
   });
 
   it("recovers after each reboot", async () => {
@@ -165,6 +168,14 @@ describe(`fresh machines ${suite}`.trim(), () => {
     await lab({ verb: "heal", node: owner });
     await until("both hosts to serve", () => servedBy(front));
     await waitForHealthyPair();
+  });
+
+  it("installs the optional rules that an agent omits if nft rejects them", async () => {
+    // Direct mode has no early drop.
+    await apply(frontTierOnly);
+    const { stdout } = await inNode("web-1", ["nft", "list", "chain", "netdev", "bulkhead", "in"]);
+    expect(stdout, "heartbeat copies").toContain('dup to "lo"');
+    expect(stdout, "early drop").toContain("jhash");
   });
 
   it("restores every machine to its original state on uninstall", async () => {

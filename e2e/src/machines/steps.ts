@@ -128,21 +128,30 @@ export async function tokenFromCli(node: string): Promise<string> {
 interface FleetEdits {
   /** The keys to delete, with everything below them. */
   without: readonly string[];
-  tokenMs?: number;
 }
 
-/** Adapts the example fleet file to these machines' addresses and fencing, and deploys it with the documented commands. */
-export async function applyFirstFleet({ without, tokenMs }: FleetEdits): Promise<void> {
+/** Deploys the example fleet file on the lab's machines, which have no BMC or watchdog. */
+export function applyFirstFleet({ without }: FleetEdits): Promise<void> {
+  return applyFirstFleetWith((text) =>
+    text
+      .replaceAll(new RegExp(`^( *)(?:${without.join("|")}):.*\\n(?:\\1 .*\\n)*`, "gm"), "")
+      .replace(/^ +fencing:.*?(?=^ +groups:)/ms, `${fencing}\n`),
+  );
+}
+
+/** Fills in the example fleet file's addresses, edits it, and deploys it with the documented commands. */
+export async function applyFirstFleetWith(edit: (text: string) => string): Promise<void> {
   const fleetFile = join(data, "my-fleet.yaml");
   await runLocally(command(/^cp /, { fleetFile }));
-  const text = readFileSync(fleetFile, "utf8")
-    .replaceAll(new RegExp(`^( *)(?:${without.join("|")}):.*\\n(?:\\1 .*\\n)*`, "gm"), "")
-    .replace(/^( +)witness: .*$/m, tokenMs === undefined ? "$&" : `$&\n$1tokenMs: ${tokenMs}`)
-    .replaceAll("192.0.2.", "10.77.0.")
-    .replace(/^ +fencing:.*?(?=^ +groups:)/ms, `${fencing}\n`);
-  writeFileSync(fleetFile, text);
+  writeFileSync(fleetFile, edit(readFileSync(fleetFile, "utf8").replaceAll("192.0.2.", "10.77.0.")));
   await runLocally(command(/ plan /, { fleetFile }));
   await runLocally(command(/ apply /, { fleetFile }));
+}
+
+/** Runs the README's doctor command, and returns the IDs of the risks. A new fleet has no alert contact, so it is not ready. */
+export async function risksFromDoctor(): Promise<string[]> {
+  const report = await runLocally(`${command(/^bulkhead doctor/)} --json; [ $? = 1 ]`);
+  return (JSON.parse(report) as { risks: { id: string }[] }).risks.map(({ id }) => id);
 }
 
 const fencing =

@@ -19,7 +19,7 @@ function block(text: string): string {
 
 /** The page's fleet file, with timers that allow for emulation. */
 export const drbdFleetFile = block("type: drbd")
-  .replace(/^ +witness: .*/m, "$&\n    tokenMs: 10000")
+  .replace(/timing: .*/, "tokenMs: 10000")
   .replaceAll(/type: \w+,/g, "$& looksAliveS: 10,");
 
 export async function createDrbdMachines(): Promise<void> {
@@ -32,8 +32,6 @@ export async function createDrbdMachines(): Promise<void> {
 async function createNode(vm: Vm): Promise<void> {
   createDisk(vm.name, 2 ** 28);
   await vm.create("pair", { disks: [vm.name], hasWatchdog: true });
-  // The image boots with the packages' example cluster, whose watchdog timeout is too short for emulation.
-  await vm.sh("systemctl stop pacemaker; systemctl stop corosync");
   await vm.write("/etc/drbd.d/sql.res", block("resource sql {"));
   await vm.sh(`mkdir /srv/sql\n${block("create-md")}\nsync`);
 }

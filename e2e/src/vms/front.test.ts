@@ -1,11 +1,10 @@
 /** A front cluster on Debian's kernel, with e1000 NICs in a bond. The test process is the client. */
 import { get } from "node:http";
-import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { servedBy } from "../fleet.ts";
 import type { Background } from "../machines/background.ts";
 import { until, vip } from "../system.ts";
 import { enroll, reboot, startEmptyController, withFleetFile } from "./steps.ts";
+import { expectServing, results, visit } from "./visits.ts";
 import { slowMs, Vm } from "./vm.ts";
 
 const web1 = new Vm("web-1", 1);
@@ -51,32 +50,6 @@ async function moveToBond(vm: Vm): Promise<void> {
     () => vm.sh(`ip address show bond0 | grep -F ${vm.address}/`),
     slowMs,
   );
-}
-
-/** The name of the host that serves a new connection, or "failed". */
-function visit(): Promise<string> {
-  return new Promise((resolve) => {
-    get({ host: vip, agent: false, signal: AbortSignal.timeout(5000) }, (response) =>
-      response.once("data", (name: Buffer) => resolve(String(name))),
-    ).on("error", () => resolve("failed"));
-  });
-}
-
-/** The distinct results of 30 visits. */
-async function results(): Promise<string[]> {
-  const seen = new Set<string>();
-  for (let count = 0; count < 30; count += 1) {
-    seen.add(await visit());
-    await pause(100);
-  }
-  return [...seen].sort();
-}
-
-/** Once Bulkhead reports that these hosts serve, clients must see the same. */
-async function expectServing(...vms: Vm[]): Promise<void> {
-  const names = vms.map(({ name }) => name);
-  await until(`${names.join(" and ")} to serve`, () => servedBy(names), slowMs);
-  expect(await results()).toEqual(names);
 }
 
 /** Resolves once the download has started. `bytes` resolves with the size received. */

@@ -12,7 +12,7 @@ const cache = join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "
 /** The admin's own services. Bulkhead needs none of them. */
 const services: Record<Role, string> = {
   front: "apt-get install --no-install-recommends nginx-light",
-  pair: "apt-get install --no-install-recommends postgresql nfs-kernel-server sbd drbd-utils; systemctl disable postgresql",
+  pair: "apt-get install --no-install-recommends postgresql nfs-kernel-server nginx-light drbd-utils; systemctl disable postgresql nginx",
   witness: ":",
 };
 

@@ -10,10 +10,10 @@ export class Ledger {
   /** When each of those rows was sent and acknowledged (`performance.now`). */
   readonly #times: { sentAt: number; doneAt: number }[] = [];
 
-  constructor(host: string) {
+  constructor(host: string, login: { user: string; password?: string } = { user: "postgres" }) {
     this.#pool = new pg.Pool({
       host,
-      user: "postgres",
+      ...login,
       max: 2,
       connectionTimeoutMillis: 5000,
       query_timeout: 5000,

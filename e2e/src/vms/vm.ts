@@ -1,7 +1,8 @@
 /** A virtual machine under QEMU emulation, with Debian's kernel. Needs the namespaces that `main.ts` creates. */
-import { mkdirSync, truncateSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { dirname, join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Role } from "../machines/readme.ts";
 import { expectSuccess } from "../machines/steps.ts";
 import { data, runProgram, until } from "../system.ts";
@@ -78,6 +79,8 @@ export class Vm {
     writeFileSync(join(this.directory, "qemu-arguments"), args.join("\0"));
     await this.switchPower("on");
     await this.booted();
+    // The image boots with the packages' example cluster, whose watchdog timeout is too short for emulation.
+    if (hasWatchdog) await this.sh("systemctl stop pacemaker; systemctl stop corosync");
     await this.sh(`echo ${this.name} > /etc/hostname; echo 127.0.1.1 ${this.name} >> /etc/hosts`);
     await this.write("/etc/systemd/network/service.network", this.networkOn("ens3"));
     await this.sh("networkctl reload; sync");
@@ -87,6 +90,8 @@ export class Vm {
     const args: string[] = [];
     for (const [slot, bridge] of Object.entries(bridges)) {
       const tap = `${this.name}-${slot}`;
+      // An earlier test file may have had a VM of this name.
+      await runProgram("ip", ["link", "delete", tap]);
       await expectSuccess(runProgram("ip", ["tuntap", "add", tap, "mode", "tap", "vnet_hdr"]));
       await expectSuccess(runProgram("ip", ["link", "set", tap, "master", bridge, "up"]));
       args.push("-netdev", `tap,id=nic${slot},ifname=${tap},script=no,downscript=no`);
@@ -106,6 +111,19 @@ export class Vm {
   /** Switching off is a power cut: data that the guest has not synced is lost. */
   async switchPower(to: "on" | "off"): Promise<void> {
     await expectSuccess(runProgram("sh", [...this.power, "set", "power", to === "on" ? "1" : "0"]));
+  }
+
+  /** The QEMU process, which changes with every power cycle. */
+  get pid(): number {
+    return Number(readFileSync(join(this.directory, "pid"), "utf8"));
+  }
+
+  /** Stalls the whole VM, as a hypervisor does during a snapshot or a migration. */
+  async pause(ms: number): Promise<void> {
+    const { pid } = this;
+    process.kill(pid, "SIGSTOP");
+    await sleep(ms);
+    process.kill(pid, "SIGCONT");
   }
 
   /** Resolves with the ID of the current boot once it has finished and is not `earlier`. */

@@ -27,7 +27,7 @@ it.each(["docs/fleet-file.md", "docs/first-fleet.yaml", "apps/lab/fleet.yaml"])(
 );
 
 it.each([
-  ["mode: multicast", "mode: broadcast", "/wlbs/web/mode"],
+  ["mode: direct", "mode: broadcast", "/wlbs/web/mode"],
   ["filterIcmp:", "filterPing:", "/wlbs/web"],
   ["affinityTimeoutMin: 20", "affinityTimeoutMin: 241", "/wlbs/web/rules/https/affinityTimeoutMin"],
   ["{ id: 1, ", "{ ", "/wlbs/web/hosts/web-1"],

@@ -9,6 +9,7 @@ import {
   networkOf,
   parseCidr,
 } from "@bulkhead/core/fleet";
+import { type RecommendedTimers, recommendedTimers } from "@bulkhead/core/plan";
 import { entriesAt, listAt, mapAt, type PlainMap, textAt } from "../fleet-file/plain-data.ts";
 
 export interface Role {
@@ -26,9 +27,10 @@ export interface Machine {
   /** Its roles in the draft. */
   roles: Role[];
   deployedRole: Role | null;
+  platform?: NodeSnapshot["platform"];
 }
 
-type Inventory = Pick<NodeSnapshot, "name" | "online" | "addresses" | "role" | "cluster">;
+type Inventory = Pick<NodeSnapshot, "name" | "online" | "addresses" | "role" | "cluster" | "platform">;
 
 export const cidrText = ({ address, prefixLength }: Cidr) => `${address}/${prefixLength}`;
 
@@ -41,13 +43,14 @@ export function machinesOf(
   const isOwn = ({ address }: OwnAddress) =>
     !shared.has(address) && !/^(127\.|169\.254\.|::1$|fe80:)/i.test(address);
   const machines = new Map<string, Machine>();
-  for (const { name, online, addresses, role, cluster } of nodes)
+  for (const { name, online, addresses, role, cluster, platform } of nodes)
     machines.set(name.toLowerCase(), {
       name,
       state: online ? "online" : "not connected",
       addresses: addresses.filter(isOwn),
       roles: [],
       deployedRole: role && cluster ? { kind: role, cluster } : null,
+      platform,
     });
   for (const [name, role] of rolesIn(files.draft)) {
     const known = machines.get(name.toLowerCase());
@@ -66,6 +69,10 @@ export function machinesOf(
 
 export function machinesNamed(machines: readonly Machine[], names: readonly string[]): Machine[] {
   return machines.filter((machine) => names.some((name) => isSameName(name, machine.name)));
+}
+
+export function timersFor(machines: readonly Machine[]): RecommendedTimers {
+  return recommendedTimers(machines.map(({ platform }) => platform?.kind));
 }
 
 function rolesIn(file: PlainMap): [node: string, role: Role][] {

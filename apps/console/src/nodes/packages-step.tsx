@@ -10,8 +10,8 @@ export function PackagesStep({ role }: { role: FleetNode["role"] }) {
   const [service, setService] = useState<string>(role ?? "wlbs");
   const [title, setTitle] = useState(supportedSystems[0].title);
   const { need } = nodePurposes.find((purpose) => purpose.service === service) ?? nodePurposes[0];
-  const { distribution, ipmi } = supportedSystems.find((each) => each.title === title) ?? supportedSystems[0];
-  const fencing = service === "mscs" ? [forAllDistributions(ipmi)] : [];
+  const system = supportedSystems.find((each) => each.title === title) ?? supportedSystems[0];
+  const fencing = service === "mscs" ? [forAllDistributions(system.fencing)] : [];
   return (
     <>
       <p>Install the packages, as root:</p>
@@ -29,7 +29,7 @@ export function PackagesStep({ role }: { role: FleetNode["role"] }) {
           ))}
         </SelectField>
       </div>
-      <CopyBlock label="Package command" text={installCommand(distribution, [need, ...fencing])} />
+      <CopyBlock label="Package command" text={installCommand(system.distribution, [need, ...fencing])} />
       {fencing.length > 0 ? (
         <p className="text-dense text-muted">
           The last two packages are for fencing over IPMI. For another fence device, install its agent

@@ -143,17 +143,21 @@ export const nodePurposes = [
 interface SupportedSystem {
   title: string;
   distribution: Distribution;
-  /** The two packages for fencing over IPMI. */
-  ipmi: string;
+  /** The package for watchdog fencing, and the two for IPMI. */
+  fencing: string;
 }
 
 /** The systems to choose from before a machine has reported its own. */
 export const supportedSystems: readonly [SupportedSystem, ...SupportedSystem[]] = [
-  { title: "Debian 12", distribution: debian, ipmi: "fence-agents ipmitool" },
-  { title: "Debian 13 or newer", distribution: debian, ipmi: "fence-agents-ipmilan ipmitool" },
-  { title: "Ubuntu", distribution: ubuntu, ipmi: "fence-agents ipmitool" },
-  { title: "RHEL, AlmaLinux or Rocky Linux", distribution: redhat, ipmi: "fence-agents-ipmilan ipmitool" },
-  { title: "SUSE", distribution: suse, ipmi: "fence-agents ipmitool" },
+  { title: "Debian 12", distribution: debian, fencing: "sbd fence-agents ipmitool" },
+  { title: "Debian 13 or newer", distribution: debian, fencing: "sbd fence-agents-ipmilan ipmitool" },
+  { title: "Ubuntu", distribution: ubuntu, fencing: "sbd fence-agents ipmitool" },
+  {
+    title: "RHEL, AlmaLinux or Rocky Linux",
+    distribution: redhat,
+    fencing: "sbd fence-agents-ipmilan ipmitool",
+  },
+  { title: "SUSE", distribution: suse, fencing: "sbd fence-agents ipmitool" },
 ];
 
 /** The oldest supported versions. Corosync 2 lacks knet, and Pacemaker 2.0 lacks `critical` and degraded results. */

@@ -1,14 +1,16 @@
 /** The fencing section of the pair form: the fence devices in the order in which they are tried, and the watchdog. */
-import { defaultWatchdogDevice, fencingFields } from "@bulkhead/core/mscs";
+import { fencingFields } from "@bulkhead/core/mscs";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { Plus, Trash2 } from "lucide-react";
 import { useFieldArray, useFormContext } from "react-hook-form";
-import { FormCheckbox, FormSection, FormText, FormTextarea } from "../../forms/fields.tsx";
+import { FormSection, FormText, FormTextarea } from "../../forms/fields.tsx";
+import type { Machine } from "../../forms/machines.ts";
 import { validateField, validateParameters } from "../../forms/validators.ts";
 import type { PairValues } from "./pair-values.ts";
+import { WatchdogFields } from "./watchdog-fields.tsx";
 
-const [agentField, , , fallbacksField, watchdogField, watchdogDeviceField] = fencingFields;
+const [agentField, , , fallbacksField] = fencingFields;
 
 const commonAgents = [
   "fence_ipmilan",
@@ -20,10 +22,10 @@ const commonAgents = [
   "fence_apc_snmp",
 ];
 
-export function FencingSection() {
+export function FencingSection({ nodes, isNew }: { nodes: readonly Machine[]; isNew: boolean }) {
   const { control, watch } = useFormContext<PairValues>();
   const rows = useFieldArray({ control, name: "fenceDevices" });
-  const [devices, hasWatchdog, witness] = watch(["fenceDevices", "hasWatchdog", "witness"]);
+  const [devices, hasWatchdog] = watch(["fenceDevices", "hasWatchdog"]);
   const hasAgent = devices.map(({ agent }) => agent.trim() !== "");
   return (
     <FormSection title="Fencing" note="Stops an unresponsive node so that a group never runs on both nodes.">
@@ -46,21 +48,7 @@ export function FencingSection() {
           </Button>
         </div>
       ) : null}
-      <FormCheckbox<PairValues> name="hasWatchdog" label={watchdogField.title} help={watchdogField.help} />
-      {hasWatchdog ? (
-        <FormText<PairValues>
-          name="watchdogDevice"
-          label={watchdogDeviceField.title}
-          mono
-          help={`${watchdogDeviceField.help} Leave empty for ${defaultWatchdogDevice}.`}
-          validate={(text) => validateField(watchdogDeviceField, text)}
-        />
-      ) : null}
-      {hasWatchdog && witness === "" ? (
-        <Notice role="warn" title="The plan will be refused">
-          Watchdog fencing needs a witness. Choose one above.
-        </Notice>
-      ) : null}
+      <WatchdogFields nodes={nodes} isNew={isNew} />
       {hasWatchdog || hasAgent.includes(true) ? null : (
         <Notice role="warn" title="Without fencing, the pair is not protected">
           An unresponsive node could keep writing while its groups start on the other node, so shared disks

@@ -1,18 +1,20 @@
-/** The form for a pair: nodes, witness, networks and fencing. A new pair continues with its first group. */
+/** The form for a pair: nodes, witness, networks, fencing and timing. A new pair continues with its first group. */
 import { Notice } from "@bulkhead/ui/notice.tsx";
-import { useForm, useFormContext } from "react-hook-form";
-import { keysOfAll, mapAt, setAt } from "../../fleet-file/plain-data.ts";
+import { useForm, useFormContext, useWatch } from "react-hook-form";
+import { keysOfAll, mapAt, setAt, textAt } from "../../fleet-file/plain-data.ts";
 import { withOutput } from "../../forms/edit.ts";
 import { FieldRow, FormSection, FormSelect } from "../../forms/fields.tsx";
 import { FormLayout } from "../../forms/form-layout.tsx";
 import { useOpenedDraft } from "../../forms/form-page.tsx";
 import { machineOptions, TooFewMachines } from "../../forms/machine-pickers.tsx";
+import { machinesNamed } from "../../forms/machines.ts";
 import { NameField } from "../../forms/name-field.tsx";
 import { MoreSettings } from "../../forms/setting-field.tsx";
 import { draftPath, groupFormPath } from "../../paths.ts";
 import { FencingSection } from "./fencing-section.tsx";
 import { NetworksSection } from "./networks-section.tsx";
-import { type PairValues, pairFile, pairSettings, pairValues } from "./pair-values.ts";
+import { type PairValues, pairFile, pairSettings, pairValues, tokenSettings } from "./pair-values.ts";
+import { TimingSection } from "./timing-section.tsx";
 
 /** @param name Null for a new pair. */
 export function PairForm({ name }: { name: string | null }) {
@@ -20,6 +22,11 @@ export function PairForm({ name }: { name: string | null }) {
   const isNew = name === null;
   const before = pairValues(name ?? "", isNew ? {} : mapAt(file, "mscs", name));
   const form = useForm<PairValues>({ defaultValues: before });
+  const nodes = machinesNamed(machines, useWatch({ control: form.control, name: ["first", "second"] }));
+  const isAdopted = !isNew && textAt(file, "mscs", name, "engine") === "adopted";
+  // A preset also replaces a token timeout that the file spells out with its default.
+  const baseFor = ({ timing }: PairValues) =>
+    !isNew && timing ? setAt(file, ["mscs", name, "tokenMs"], undefined) : file;
   return (
     <FormLayout
       title={isNew ? "New pair" : `Edit ${name}`}
@@ -29,7 +36,7 @@ export function PairForm({ name }: { name: string | null }) {
       form={form}
       toEdit={(values) => ({
         summary: `${isNew ? "Add" : "Change"} pair ${values.name}`,
-        file: withOutput(file, ["mscs", values.name], {
+        file: withOutput(baseFor(values), ["mscs", values.name], {
           before: pairFile(before),
           now: { ...pairFile(values), groups: isNew ? {} : undefined },
         }),
@@ -50,8 +57,12 @@ export function PairForm({ name }: { name: string | null }) {
       <NameField isNew={isNew} what="pair" example="data" taken={keysOfAll(file["wlbs"], file["mscs"])} />
       <NodesSection cluster={name ?? ""} />
       <NetworksSection form={form} machines={machines} />
-      <FencingSection />
-      <MoreSettings title="More pair settings" fields={pairSettings} />
+      <FencingSection nodes={nodes} isNew={isNew} />
+      {isAdopted ? null : <TimingSection nodes={nodes} isNew={isNew} />}
+      <MoreSettings
+        title="More pair settings"
+        fields={isAdopted ? [...pairSettings, ...tokenSettings] : pairSettings}
+      />
     </FormLayout>
   );
 }

@@ -1,5 +1,5 @@
 /** Converts a pair between the fleet file and form values. */
-import { policyFields, protectedField } from "@bulkhead/core/fleet";
+import { onlyFields, policyFields, protectedField } from "@bulkhead/core/fleet";
 import { pairFields } from "@bulkhead/core/mscs";
 import {
   entriesAt,
@@ -13,8 +13,9 @@ import {
 import { parametersText, parseParameters } from "../../forms/field-text.ts";
 import { type Settings, toFileValues, toFormValues } from "../../forms/settings.ts";
 
-/** `engine` is set by adoption, and fencing has its own controls. */
-export const pairSettings = [...policyFields(pairFields, "engine", "fencing"), protectedField];
+/** `engine` is set by adoption, and fencing and the timing have their own controls. */
+export const pairSettings = [...policyFields(pairFields, "engine", "fencing", "tokenMs"), protectedField];
+export const tokenSettings = onlyFields(pairFields, "tokenMs");
 
 interface FenceDeviceValues {
   /** Empty for no device. */
@@ -37,6 +38,8 @@ export interface PairValues {
   hasWatchdog: boolean;
   /** Empty for the default. */
   watchdogDevice: string;
+  /** A preset, or empty for the token timeout in `settings`. */
+  timing: string;
   settings: Settings;
 }
 
@@ -63,7 +66,8 @@ export function pairValues(name: string, file: PlainMap): PairValues {
     })),
     hasWatchdog: fencing["watchdog"] === true,
     watchdogDevice: textAt(fencing, "watchdogDevice"),
-    settings: toFormValues(pairSettings, file),
+    timing: textAt(file, "timing"),
+    settings: toFormValues([...pairSettings, ...tokenSettings], file),
   };
 }
 
@@ -81,6 +85,7 @@ export function pairFile(values: PairValues): PlainMap {
             ]),
           ),
     witness: values.witness || undefined,
+    ...(values.timing ? { timing: values.timing } : toFileValues(tokenSettings, values.settings)),
     fencing: fencingFile(values),
     ...toFileValues(pairSettings, values.settings),
   };

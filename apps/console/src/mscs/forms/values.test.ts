@@ -65,6 +65,8 @@ test("fleet file values round-trip through the forms", () => {
   const watchdog = { watchdog: true, watchdogDevice: "/dev/watchdog1" };
   for (const fencing of [pair.fencing, watchdog, { ...pair.fencing, fallbacks, ...watchdog }])
     expect(cleaned(pairFile(pairValues("data", { ...pair, fencing })))).toEqual({ ...pair, fencing });
+  for (const timing of [{ timing: "virtual" }, { tokenMs: 2000 }])
+    expect(cleaned(pairFile(pairValues("data", { ...pair, ...timing })))).toEqual({ ...pair, ...timing });
 });
 
 test("possible owners are omitted if they include every node", () => {

@@ -8,11 +8,12 @@ import { FormSection } from "../../forms/fields.tsx";
 import { FormLayout } from "../../forms/form-layout.tsx";
 import { useOpenedDraft } from "../../forms/form-page.tsx";
 import { MachineCheckboxes, TooFewMachines } from "../../forms/machine-pickers.tsx";
-import { cidrText, fullAddress, type Machine, machinesNamed } from "../../forms/machines.ts";
+import { cidrText, fullAddress, type Machine, machinesNamed, timersFor } from "../../forms/machines.ts";
 import { NameField } from "../../forms/name-field.tsx";
 import { AddressField } from "../../forms/network-fields.tsx";
 import { MoreSettings, SettingFields } from "../../forms/setting-field.tsx";
 import { type Settings, toFileValues, toFormValues } from "../../forms/settings.ts";
+import { useSuggestion } from "../../forms/use-suggestion.ts";
 import { addressOf, dedicatedAddress, hostsMax } from "./cluster-edits.ts";
 import { PortFields, ProbeSection } from "./rule-sections.tsx";
 import { checkRule, firstRuleName, newRule, type RuleValues, ruleFile, ruleValues } from "./rule-values.ts";
@@ -70,6 +71,14 @@ function newClusterFile(values: NewClusterValues, hosts: readonly Machine[]): Pl
   };
 }
 
+/** Unlike the schema's defaults, these need no change to routers or switches. */
+const onAnyNetwork = { mode: "direct", heartbeatTransport: "unicast" };
+
+function NewClusterSettings({ hosts }: { hosts: readonly Machine[] }) {
+  useSuggestion("cluster.heartbeat.choice", timersFor(hosts).front.preset);
+  return <MoreSettings title="More cluster settings" fields={clusterSettings} part="cluster" />;
+}
+
 const newHost = { kind: "wlbs", cluster: "" } as const;
 
 function validateHostCount({ length }: readonly string[]): true | string {
@@ -84,7 +93,7 @@ export function NewClusterForm() {
       ...ruleValues("", newRule, {}),
       hosts: [],
       vip: "",
-      cluster: toFormValues(clusterSettings, {}),
+      cluster: toFormValues(clusterSettings, onAnyNetwork),
     },
   });
   const hosts = machinesNamed(machines, useWatch({ control: form.control, name: "hosts" }));
@@ -125,7 +134,7 @@ export function NewClusterForm() {
         <SettingFields fields={onlyFields(ruleFields, "affinity")} />
       </FormSection>
       <ProbeSection />
-      <MoreSettings title="More cluster settings" fields={clusterSettings} part="cluster" />
+      <NewClusterSettings hosts={hosts} />
     </FormLayout>
   );
 }
