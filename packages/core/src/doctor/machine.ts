@@ -85,8 +85,7 @@ function driftRisk({ node, place }: Member): Risk {
     node,
     message: `No time service keeps the clock of ${node} in sync.`,
     evidence: ["timedatectl reports NTPSynchronized=no."],
-    // Without rtcsync, chrony never marks the kernel's clock as synchronized.
-    fix: `${clockSkewFix} If chrony runs, check its sources and that rtcsync is set.`,
+    fix: `${clockSkewFix} If chrony runs, check that it reaches a server: chronyc sources`,
   });
 }
 
