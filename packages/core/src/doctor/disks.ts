@@ -22,7 +22,7 @@ function describe(
     lacks === "inodes"
       ? `has used ${usedPercent} % of its inodes`
       : isFull
-        ? "is full"
+        ? "has no space left"
         : `is ${usedPercent} % full`;
   return {
     message: `The disk of ${path} on ${node ?? "the controller"} ${state}.`,

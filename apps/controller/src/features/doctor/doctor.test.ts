@@ -38,7 +38,7 @@ it("reports a full disk as a problem, which cannot be accepted", async () => {
     ),
   );
   const [worst] = (await report("web")).risks;
-  expect(worst?.message).toBe("The disk of /var on web-2 is full.");
+  expect(worst?.message).toBe("The disk of /var on web-2 has no space left.");
   expect((await story.rig.mutate("doctor.accept", { id: worst?.id, reason: "Later." })).status).toBe(409);
 });
 
