@@ -78,7 +78,7 @@ export function validationRisks(place: Place, tests: readonly ValidationTest[]):
 }
 
 /** With these warnings, one failure is an outage that doesn't end. */
-const seriousRules = ["R27", "B-fence-swapped"];
+const seriousRules = ["R27", "B-fence-fallback", "B-fence-swapped"];
 
 /** `refusals` come from planning the deployed file again. Violations of the wall are problems already. */
 export function planRisks(place: Place, refusals: readonly Refusal[]): Risk[] {
