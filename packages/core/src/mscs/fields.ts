@@ -15,7 +15,7 @@ import {
 import { checkAdoptedOnly, type WrittenPair } from "./adoption/adopted-only.ts";
 import { checkFencingFields, fencingFields } from "./fencing/fields.ts";
 import { resourceShape } from "./resource-fields.ts";
-import { checkTiming, timingField, tokenMsMin, type WrittenTiming } from "./timing.ts";
+import { checkTiming, timingField, tokenMsMin, type WrittenTiming } from "./timing-fields.ts";
 import type { MscsResource } from "./types.ts";
 
 const failbackFields = [

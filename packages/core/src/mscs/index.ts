@@ -74,7 +74,7 @@ export * from "./resources/types.ts";
 export * from "./retry/prerequisites.ts";
 export * from "./retry/retry.ts";
 export * from "./time-limits.ts";
-export { timingPresets, tokenMsMin } from "./timing.ts";
+export { timingPresets, tokenMsMin } from "./timing-fields.ts";
 export type * from "./types.ts";
 export * from "./validation/clock.ts";
 export type { Inspected } from "./validation/facts.ts";

@@ -8,7 +8,7 @@ import { alertId } from "../pacemaker/alerts.ts";
 import { type CibModel, primitivesOf } from "../pacemaker/cib-model.ts";
 import { decompile, type Origin } from "../pacemaker/decompile-cib.ts";
 import { effectiveMeta } from "../pacemaker/decompile-kept.ts";
-import { tokenMsMin } from "../timing.ts";
+import { tokenMsMin } from "../timing-fields.ts";
 import type { MscsGroup, MscsPolicy } from "../types.ts";
 import { constraintItems } from "./constraint-items.ts";
 import type { ExistingCib, PairFacts, WrittenCib } from "./existing.ts";

@@ -4,7 +4,7 @@ import { fenceDevicesOf, fencingSummary } from "../fencing/devices.ts";
 import { possibleOwnersOf } from "../pacemaker/compile-group.ts";
 import { needsUnfencing, powerFencingFix, unfencingText } from "../pacemaker/fence-agents.ts";
 import { holdsSharedDisk } from "../resources/types.ts";
-import { tokenMsMin } from "../timing.ts";
+import { tokenMsMin } from "../timing-fields.ts";
 import type { MscsGroup, MscsPolicy } from "../types.ts";
 import {
   failed,
