@@ -153,7 +153,9 @@ async function begin(options: MscsServiceOptions, actor: Actor, begun: CheckedCo
     tx.audit.append(eventBy(actor, { at, action: entry.action, object, outcome: "done", detail }));
   });
   const run = (undo: PairCommand) => runUndo(options, policy.cluster, undo);
-  const review = isUndo ? null : reviewOf(options, { policy, id: act.id, order, run });
+  const isPossible = (undo: PairCommand) =>
+    refusalOf(options, policy, { cluster: policy.cluster, order: undo, confirm: true }) === null;
+  const review = isUndo ? null : reviewOf(options, { policy, id: act.id, order, run, isPossible });
   if (review) reviews.add(act.id, review);
   const args = { order: JSON.stringify(order), by: actor.name, id: act.id, wait: String(isAwaited) };
   const timeoutMs = isAwaited ? endTimeoutMs : beginTimeoutMs;

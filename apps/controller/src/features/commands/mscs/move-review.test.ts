@@ -8,7 +8,7 @@ import { mscsStatus } from "../../../testing/statuses.ts";
 import { reviewOf } from "./move-review.ts";
 
 /** Reviews a move of sql from db-1 to db-2, after which the service differs by `change`, and by `back` after an undo. */
-async function review(change: object, back: object = {}) {
+async function review(change: object, back: object = {}, verb = "move") {
   const clock = new ManualClock();
   const feed = new ChangeFeed(clock);
   const live = new LiveFleet(clock, feed);
@@ -18,7 +18,16 @@ async function review(change: object, back: object = {}) {
   const verifier = { of: () => [service], hasWorked: () => true };
   const options = { verifier, live, clock, feed, stopping: new AbortController().signal };
   const undone: unknown[] = [];
+  let isPaused = verb === "pause";
   const run = ({ to }: { to: unknown }) => {
+    if (to === null) {
+      clock.after(1_000, () => {
+        isPaused = false;
+        feed.notify();
+      });
+      return Promise.resolve(null);
+    }
+    if (isPaused) return Promise.resolve("db-1 is paused.");
     undone.push(to);
     // The node's response arrives before the report that shows the undo.
     clock.after(1_000, () => {
@@ -30,8 +39,9 @@ async function review(change: object, back: object = {}) {
   const start = reviewOf(options as never, {
     policy: samplePair(),
     id: "1",
-    order: { verb: "move" } as never,
+    order: { verb, mode: "drain" } as never,
     run,
+    isPossible: () => !isPaused,
   });
   service = { ...on("db-2"), ...change };
   const status = mscsStatus("db-2");
@@ -39,7 +49,7 @@ async function review(change: object, back: object = {}) {
   live.online("db-2");
   live.status("db-2", status);
   const result = start?.().then((failure) => ({ failure, undone, owner: service.nodes[0]?.node }));
-  for (const ms of [1_000, 1_000, outsideVerdictMaxMs]) {
+  for (const ms of [1_000, 1_000, 1_000, 1_000, outsideVerdictMaxMs]) {
     await new Promise((resolve) => setImmediate(resolve));
     clock.turn(ms);
   }
@@ -59,6 +69,11 @@ it.each([
     undone: ["db-1"],
     owner: "db-1",
   });
+});
+
+it("undoes a drain only once the resumed node can take the group", async () => {
+  const result = await review({ state: "down", cause: "outside-check" }, {}, "pause");
+  expect(result).toMatchObject({ undone: ["db-1"], owner: "db-1" });
 });
 
 it("says so if clients are not served after the undo either", async () => {

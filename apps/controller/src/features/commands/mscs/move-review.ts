@@ -20,6 +20,8 @@ interface Move {
   order: PairCommand;
   /** Runs a command to its end, without a review. Resolves to its error, or to null. */
   run(order: PairCommand): Promise<string | null>;
+  /** Whether the controller would accept the command now. */
+  isPossible(order: PairCommand): boolean;
 }
 
 /** Call it before the command is sent. Null if no observer could tell whether it does harm. */
@@ -69,6 +71,9 @@ async function review(
   ];
   const errors: string[] = [];
   for (const command of undo) {
+    // A node that was just resumed must be reported as up, and its replica must have caught up.
+    if (order.verb === "pause" && command.verb === "move")
+      await firstOf(options, () => move.isPossible(command) || null);
     const error = await move.run(command);
     if (error !== null) errors.push(error);
   }
