@@ -7,6 +7,7 @@ import { strandedGroups } from "@bulkhead/core/services/stranded-groups";
 import { execute } from "@bulkhead/pacemaker";
 import { type CommandResult, type CommandVerb, parsePairCommand } from "@bulkhead/protocol";
 import { handleFence } from "./drill/fence-test.ts";
+import { handleRejoin } from "./drill/rejoin.ts";
 import { fenceWiringOf } from "./drill/wiring.ts";
 import { driftAdoption } from "./foreign/drift-adoption.ts";
 import { handleAgents, handleInspect, type InspectContext } from "./inspect/handlers.ts";
@@ -53,6 +54,8 @@ export async function handleMemberCommand(
         return await handleAgents(args);
       case "mscs.fence":
         return await handleFence(member, args);
+      case "mscs.rejoin":
+        return await handleRejoin(execute);
       case "mscs.wiring": {
         const policy = resolveSecrets(member.active.policy, member.active.secrets.named ?? {});
         return {

@@ -17,7 +17,7 @@ import {
 } from "../fleet.ts";
 import { OwnSystem } from "../own-system.ts";
 import { bulkhead, data, lab, mutate, outputOf, query, until } from "../system.ts";
-import { waitUntilChecked } from "../truth/path-faults.ts";
+import { blockPort, unblock, waitUntilChecked } from "../truth/path-faults.ts";
 import { longestInterruptionMs, withClients } from "./clients.ts";
 
 interface Report {
@@ -136,6 +136,14 @@ describe("a drill", () => {
       "converged",
     ]);
     expect(notifications).toEqual([]);
+  });
+
+  it("names a firewall on the standby, and moves the database back", async () => {
+    await blockPort(["db-2"], 5432);
+    expect(await cli(1, "drill", "db-1", "--yes")).toMatch(/The drill failed at db-1.*db-2: 10.77.0.50:5432/);
+    await cli(0, "status", "data/sql");
+    expect(await groupOwner("sql")).toBe("db-1");
+    await unblock(["db-2"]);
   });
 
   it("names a device that may not switch the power, which ends the protection", async () => {

@@ -10,7 +10,7 @@ export const renumbering = "how to change the heartbeat addresses of a running p
 export const namedSecrets = "named secrets";
 /** The `patch.*` commands. */
 export const patchRuns = "patch runs";
-/** The commands `mscs.fence`, `mscs.wiring` and `patch.crash`. */
+/** The commands `mscs.fence`, `mscs.wiring`, `mscs.rejoin` and `patch.crash`. */
 export const drills = "drills";
 /** The command `node.logs`. */
 export const nodeLogs = "node logs";

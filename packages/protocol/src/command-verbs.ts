@@ -12,6 +12,7 @@ const pairVerbs = [
   "mscs.agents",
   "mscs.fence",
   "mscs.wiring",
+  "mscs.rejoin",
 ] as const;
 
 const patchVerbs = ["patch.check", "patch.start", "patch.status", "patch.reboot", "patch.crash"] as const;
@@ -30,9 +31,10 @@ const patchVerbs = ["patch.check", "patch.start", "patch.status", "patch.reboot"
  * - `patch.*`: only for agents that understand `patchRuns`. `patch.check` and `patch.start` take `update` and
  *   optionally `script`. `patch.start` and `patch.status` take the update's `id`, and `patch.status` returns a
  *   `PatchReport`. `patch.reboot` takes the `bootId` of the boot to end.
- * - `mscs.fence`, `mscs.wiring` and `patch.crash`: only for agents that understand `drills`. `mscs.fence` returns the `FenceReport`
+ * - `mscs.fence`, `mscs.wiring`, `mscs.rejoin` and `patch.crash`: only for agents that understand `drills`. `mscs.fence` returns the `FenceReport`
  *   for an `id`. Given a `target`, it starts fencing that node, which must be drained unless `isServing` is "true". `mscs.wiring`
- *   returns `FenceWiring`. `patch.crash` is `patch.reboot` without a shutdown.
+ *   returns `FenceWiring`. `mscs.rejoin` starts a Pacemaker that fencing has shut out.
+ *   `patch.crash` is `patch.reboot` without a shutdown.
  * - `keepalived.*`: only for agents that understand `keepalivedSwitch`. `keepalived.inspect` takes `ask`, a list of addresses to
  *   send ARP requests for, separated by spaces. `keepalived.switch` takes `step`. See `keepalived.ts`.
  * - `node.bundle`: returns the applied `BundleEnvelope`. Only for agents whose hello includes `appliedDigest`.

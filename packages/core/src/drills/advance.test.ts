@@ -116,11 +116,22 @@ describe("a gentle step", () => {
     });
   });
 
+  it("moves a group back whose clients fail on the other node", () => {
+    const { model, run } = drill("db-1");
+    model.owners = { sql: "db-1", queue: "db-1" };
+    model.node("db-2").isFirewalled = true;
+    expect(run().state).toBe("failed");
+    expect(model.owners).toEqual({ sql: "db-1", queue: "db-1" });
+    expect(model.node("db-1").boots).toBe(0);
+  });
+
   it("quotes a move that failed", () => {
     const { model, input, run } = drill("db-1");
     const { message } = run(() => {
       if (model.moves > 0)
-        input.operations = [{ id: "1", state: "failed", message: "sql does not start on db-2" }];
+        input.operations = [
+          { id: "1", order: { verb: "pause" }, state: "failed", message: "sql does not start on db-2" },
+        ];
     });
     expect(message).toContain("does not start on db-2");
     expect(model.node("db-1").boots).toBe(0);

@@ -31,13 +31,13 @@ it.each([
     port: 5432,
     at: 0,
     node: "db-1",
-    result: passed,
+    result: results["w"]!,
   };
   const meter = new ClientMeter({ target, attempts: [attempt], table: null }, "db-1");
   for (const [index, mark] of rounds.split("").entries())
     meter.add(
       index * sampleEveryMs,
-      meter.nextProbes().map((probe) => ({ probe, result: results[mark] })),
+      meter.nextProbes().map(() => results[mark]),
     );
   expect(interruptionText(meter.measurement)).toBe(expected);
 });

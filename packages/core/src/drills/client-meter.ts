@@ -30,8 +30,6 @@ export interface Measurement {
 interface Probe {
   observer: string;
   check: OutsideCheck;
-  /** The duration of the check before the drill. */
-  usualMs: number;
 }
 
 interface Paths {
@@ -46,6 +44,8 @@ export class ClientMeter {
   #round = 0;
   #lastAt: number | null = null;
   #stretchMs = 0;
+  /** A request can be slow without any fault. */
+  #fastestMs = Number.POSITIVE_INFINITY;
 
   /** `earlier` continues a measurement that has a gap. */
   constructor(paths: Paths, machine: string, earlier?: Measurement) {
@@ -61,18 +61,18 @@ export class ClientMeter {
   }
 
   /** Add the rounds in the order in which they began. A missing result says nothing about the service. */
-  add(at: number, round: readonly { probe: Probe; result: CheckResult | undefined }[]): void {
-    const results = round.flatMap(({ probe, result }) =>
-      result && result.outcome !== "skipped" ? [{ ...result, usualMs: probe.usualMs }] : [],
-    );
+  add(at: number, round: readonly (CheckResult | undefined)[]): void {
+    const results = round.flatMap((result) => (result && result.outcome !== "skipped" ? result : []));
     const { measurement } = this;
     this.#lastAt ??= at - sampleEveryMs;
     const spanMs = Math.round(at - this.#lastAt);
     measurement.hasGaps ||= spanMs > blindMs;
     if (results.length === 0) return;
     this.#lastAt = at;
+    for (const { outcome, ms } of results)
+      if (outcome === "passed") this.#fastestMs = Math.min(this.#fastestMs, ms);
     const isInterrupted = results.some(
-      ({ outcome, ms, usualMs }) => outcome !== "passed" || ms >= usualMs + stalledMs,
+      ({ outcome, ms }) => outcome !== "passed" || ms >= this.#fastestMs + stalledMs,
     );
     const lostMs = isInterrupted ? Math.min(spanMs, blindMs) : 0;
     this.#stretchMs = isInterrupted ? this.#stretchMs + lostMs : 0;
@@ -100,7 +100,7 @@ function probesOf({ target, attempts, table }: Paths, machine: string): ((round:
     return (round) => {
       const aimed = table && ports?.choose(table, new Set([hostId]), round)[0];
       const sourcePort = aimed ?? (front ? checkPort(round) : 0);
-      return { observer, check: { address, port, sourcePort, timeoutMs, request }, usualMs: result.ms };
+      return { observer, check: { address, port, sourcePort, timeoutMs, request } };
     };
   });
 }

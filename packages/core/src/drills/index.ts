@@ -1,5 +1,5 @@
 /** Drills: rehearsed failures, what clients saw of them, and what that proves. See docs/drills.md. */
-export { advanceDrill, type DrillInput, type DrillProgress } from "./advance.ts";
+export { advanceDrill, type DrillProgress } from "./advance.ts";
 export { ClientMeter, type Measurement, sampleEveryMs } from "./client-meter.ts";
 export { asPatchRequest, type DrillPlan, type DrillRequest, planDrill } from "./plan.ts";
 export * from "./proofs.ts";

@@ -60,6 +60,7 @@ export type Action =
   | "mscs.resume"
   | "mscs.move"
   | "drill.fence"
+  | "drill.rejoin"
   | "drill.crash";
 
 /** `failed` may pass on another attempt, and `refused` will not. Every action is safe to repeat. */

@@ -113,6 +113,7 @@ export class Turn {
     const elsewhere = "A service outside this run has a new problem. See bulkhead status.";
     return faultsOf(fleet)
       .filter(({ key }) => !known.includes(key))
+      .sort((a, b) => Number(clusters.includes(b.cluster)) - Number(clusters.includes(a.cluster)))
       .map((fault) => (clusters.includes(fault.cluster) ? fault : { ...fault, text: elsewhere }));
   }
 

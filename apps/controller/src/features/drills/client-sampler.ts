@@ -41,10 +41,9 @@ export class ClientSampler {
     this.#cancel = clock.after(sampleEveryMs, () => this.#sample(services));
     const at = clock.monotonicMs();
     for (const meter of services.flatMap((service) => this.#meterOf(service) ?? [])) {
-      const round = meter.nextProbes().map(async (probe) => {
-        const results = await observers.check(probe.observer, [probe.check]);
-        return { probe, result: results?.[0] };
-      });
+      const round = meter
+        .nextProbes()
+        .map(async ({ observer, check }) => (await observers.check(observer, [check]))?.[0]);
       this.#counted = this.#counted.then(async () => meter.add(at, await Promise.all(round)));
     }
   }

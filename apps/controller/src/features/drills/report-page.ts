@@ -52,7 +52,7 @@ function serviceEntry(service: DrilledService): ReportEntry {
   return {
     mark: service.isProven ? { tone: "pass", word: "Proven" } : { tone: "warning", word: "Not proven" },
     title: service.service,
-    text: `Failover: ${provenText(service)}. Interruption: ${interruptionText(service)}. Connections tried: ${service.connections}.`,
+    text: `Failover is ${provenText(service)}. Interruption: ${interruptionText(service)}. Connections tried: ${service.connections}.`,
   };
 }
 

@@ -53,6 +53,8 @@ export async function sendAction(
       return await sendCommand(options, node, { verb: action, args: { bootId: bootId ?? "" } });
     case "drill.crash":
       return await sendCommand(options, node, { verb: "patch.crash", args: { bootId: bootId ?? "" } });
+    case "drill.rejoin":
+      return await sendCommand(options, node, { verb: "mscs.rejoin", args: {} });
     case "drill.fence":
       return await sendCommand(options, machine.peers[0] ?? "", {
         verb: "mscs.fence",

@@ -1,0 +1,78 @@
+/** The last phases of a drill's step: the node rejoins, is resumed, and gets its groups back. Each function returns null if it has nothing to do. */
+import type { PairOperation } from "../mscs/index.ts";
+import { noteOutage } from "../patching/advance.ts";
+import { groupsOn, pairsOf, servicesOf } from "../patching/fleet.ts";
+import type { Decision, Progress } from "../patching/progress.ts";
+import { graceMs, reconnectMs, type Turn, waiting } from "../patching/turn.ts";
+import { isServed } from "../services/index.ts";
+import type { ResetProgress } from "./reset.ts";
+
+export type Operation = Pick<PairOperation, "id" | "state" | "message"> & { order: { verb: string } };
+
+/** Reports need this long to follow a change. */
+const settleMs = 5_000;
+
+/** Unlike `sentence`, it keeps the case of a leading name. */
+export const withPeriod = (text: string): string => text.replace(/\.?$/, ".");
+
+export function rejoin(turn: Turn, { isFenced = false }: ResetProgress): Decision | null {
+  const { isReporting, standing } = turn.input.machine;
+  const isShutOut = turn.hasHeld("shut out", isFenced && isReporting && standing === "unknown", settleMs);
+  const next = isShutOut ? turn.send("drill.rejoin") : null;
+  return next?.kind === "send" ? next : null;
+}
+
+/** The other node lifts the pause, so that this one is a standby again whenever it comes back. */
+export function resumeAbsentNode(turn: Turn, progress: Progress): Decision | null {
+  const { role, isReporting } = turn.input.machine;
+  if (role !== "mscs" || isReporting) return null;
+  const next = turn.sendToPair("mscs.resume");
+  // If both nodes are down, the first one back must not stay paused.
+  const limitMs = turn.input.settings.healthTimeoutS * 1000;
+  return next === null ? turn.enter(progress, "verify") : turn.isOverdue(progress, limitMs) ? null : next;
+}
+
+/** A failed drill must alert soon, so it does not wait long for its machine. */
+export function awaitReturn(turn: Turn, progress: Progress): Decision | null {
+  const { name, role, standing } = turn.input.machine;
+  if (progress.halt === null || standing === "serving") return null;
+  // The first command is lost if the node that accepted it has failed since.
+  const isPaused = turn.hasHeld("paused", role === "mscs" && standing !== "unknown", settleMs);
+  const next = isPaused ? turn.sendToPair("mscs.resume") : null;
+  // An outage alerts anyway, and may need this machine.
+  const limitMs = turn.unserved(progress) === null ? reconnectMs : turn.input.settings.healthTimeoutS * 1000;
+  if (turn.isOverdue(progress, limitMs)) return turn.leave(progress, progress.halt);
+  return next ?? waiting(`Waiting for ${name} to serve again.`);
+}
+
+/** Groups whose clients fail move back as soon as the pair allows it. If something else has failed, they stay. */
+export function moveBack(
+  turn: Turn,
+  progress: ResetProgress,
+  operations: readonly Operation[],
+): Decision | null {
+  const { fleet, machine, settings } = turn.input;
+  const { groups, halt, known } = progress;
+  if (groups.length === 0) return null;
+  const giveUp = (why: string): Decision => turn.note(progress, { groups: [], halt: halt ?? why });
+  const group = groups.find((name) => !groupsOn(fleet, machine).includes(name));
+  const isFailing = servicesOf(fleet, machine).some(
+    (one) => groups.includes(one.name) && !isServed(one) && !one.isPlanned,
+  );
+  const isUrgent = isFailing && group !== undefined;
+  const running = operations.find(({ state }) => state === "running")?.message;
+  const fault = isUrgent ? undefined : turn.newFaults(known)[0]?.text;
+  if (fault && turn.hasHeld("fault", running === undefined, graceMs)) return giveUp(fault);
+  const { protection } = pairsOf(fleet, machine)[0] ?? {};
+  const unready =
+    fault ?? turn.unserved(progress) ?? (protection?.isProtected ? undefined : protection?.why[0]);
+  const obstacle = running ?? (isUrgent ? undefined : unready);
+  if (group === undefined && obstacle === undefined) return turn.enter(progress, "verify", { groups: [] });
+  const sending = obstacle === undefined ? turn.sendToPair("mscs.move", group) : null;
+  const isStuck = turn.hasHeld(`stuck ${group}`, obstacle === undefined && !(isUrgent && sending), graceMs);
+  const why = obstacle === undefined ? turn.lastFailure : ` ${withPeriod(obstacle)}`;
+  if (isStuck || turn.isOverdue(progress, settings.healthTimeoutS * 1000))
+    return giveUp(`The move back to ${machine.name} did not finish.${why}`);
+  const isSlow = turn.hasHeld("slow", obstacle !== undefined, graceMs);
+  return noteOutage(turn, progress) ?? sending ?? waiting(`Moving its groups back.${isSlow ? why : ""}`);
+}
