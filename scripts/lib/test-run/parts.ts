@@ -66,6 +66,7 @@ export const parts: readonly Part[] = [
     title: "Drills",
     level: "ci",
     needs: "back",
+    isBesideNext: true,
     run: (run) => onOwnMachines(run, "drill", { sharesData: true }),
   },
   {
