@@ -21,6 +21,9 @@ export function pairEvidence(policy: MscsPolicy, live: LiveFleet, now: number): 
   const reports = nodeReports(policy, live, now);
   const merged = mergedView(reports);
   const best = merged?.isFresh ? merged : null;
+  // A move can keep its node so busy that a few reports are late.
+  const isMember = (node: string) =>
+    best?.view.nodes.some(({ name, state }) => name === node && (state === "up" || state === "paused"));
   return {
     view: best?.view ?? null,
     nodes: reports.map(({ node, isFresh, reportedAt }) => ({
@@ -30,7 +33,8 @@ export function pairEvidence(policy: MscsPolicy, live: LiveFleet, now: number): 
     })),
     failovers: best ? newestFailovers(reports, best.from, live) : [],
     isOperationRunning: withoutLost(reports).some(
-      ({ isFresh, status }) => isFresh && status?.acts.some(({ endedAt }) => endedAt === null),
+      ({ node, isFresh, isOnline, status }) =>
+        (isFresh || (isOnline && isMember(node))) && status?.acts.some(({ endedAt }) => endedAt === null),
     ),
   };
 }

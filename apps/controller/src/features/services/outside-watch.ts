@@ -82,7 +82,7 @@ export class OutsideWatch {
     return this.#watched.get(service)?.checker.attempts ?? [];
   }
 
-  /** What a drill needs to check the service more often. Null unless it is checked regularly, and passes. */
+  /** The paths on which a drill can check the service more often. Null unless it is checked regularly, and passes. */
   passingPaths(
     service: string,
   ): { target: OutsideTarget; attempts: Attempt[]; table: BucketTable | null } | null {
