@@ -146,6 +146,12 @@ describe("a drill", () => {
     await unblock(["db-2"]);
   });
 
+  it("names a device that reports success without a reset, and brings the node back", async () => {
+    await beforeSwitching("exit 0");
+    expect(await cli(1, "drill", "db-1", "--yes")).toMatch(/db-1 kept running.*db-1 is back in service/);
+    expect(await groupOwner("sql")).toBe("db-1");
+  });
+
   it("names a device that may not switch the power, which ends the protection", async () => {
     await beforeSwitching("echo Insufficient privilege level >\\&2; exit 1");
     expect(await cli(1, "drill", "db-1", "--yes")).toContain(

@@ -30,7 +30,7 @@ async function targetLabels(run: Execute, device: FenceDevice, node: string): Pr
     // Several machines share such an address.
     if (host === null || port !== "" || plugs.length > 0) return [];
     const addresses = await lookup(host, { all: true }).catch(() => []);
-    return [host, ...addresses.map(({ address }) => address)];
+    return [...new Set([host, ...addresses.map(({ address }) => address)])];
   }
   const input = statusInput({ ...fenceParameters(device, node), pcmk_status_action: "list" }, node);
   // Each line has a plug and its alias, which is an outlet's label, or a virtual machine's name or UUID.

@@ -1,4 +1,4 @@
-/** What the doctor asks each machine, and the risks in its answer. */
+/** The doctor's query to each machine, and the risks in its answer. */
 import { formatList, type LowDisk } from "../fleet/index.ts";
 import { count } from "../format/format.ts";
 import { clockSkewFix, clockSkewText, maxClockSkewMs } from "../mscs/index.ts";

@@ -83,7 +83,7 @@ export function pauseRisks(member: Member, pauses: ReportValue<"pauses">): Risk[
     createRisk("machine-paused", place, {
       node,
       severity: role === "node" && longest.ms >= limitMs ? "serious" : "warning",
-      message: `${node} has paused for ${seconds(longest.ms)}, and counts as failed after ${seconds(limitMs)}.`,
+      message: `${node} has paused for ${seconds(longest.ms)}. Only pauses below ${seconds(limitMs / 2)} are safe, and it counts as failed after ${seconds(limitMs)} at the latest.`,
       evidence: [
         `Its journal has ${plural(long.length, "such pause")} in the last 30 days.`,
         ...long.slice(0, 3).map(({ at, ms }) => `${seconds(ms)} at ${new Date(at).toISOString()}`),

@@ -34,10 +34,6 @@ it.each([
     result: results["w"]!,
   };
   const meter = new ClientMeter({ target, attempts: [attempt], table: null }, "db-1");
-  for (const [index, mark] of rounds.split("").entries())
-    meter.add(
-      index * sampleEveryMs,
-      meter.nextProbes().map(() => results[mark]),
-    );
+  for (const [index, mark] of rounds.split("").entries()) meter.add(index * sampleEveryMs, [results[mark]]);
   expect(interruptionText(meter.measurement)).toBe(expected);
 });

@@ -30,7 +30,7 @@ export interface DrillPlan {
   request: DrillRequest & { endAt: number };
   /** In order. `effect` says what clients should notice. */
   steps: (DrillStep & { isHard: boolean; effect: string })[];
-  /** What could go wrong, and what the drill cannot see. */
+  /** Possible harm, and gaps in the measurement. */
   risks: string[];
   /** An error keeps the drill from starting. */
   refusals: Refusal[];

@@ -1,4 +1,4 @@
-/** What a drill requires beyond the safety check. */
+/** The requirements of a drill beyond the safety check. */
 import type { Refusal } from "../fleet/index.ts";
 import { faultsOf, unprotectedText } from "../patching/faults.ts";
 import { groupsOn, type Machine, type PatchFleet, pairsOf } from "../patching/fleet.ts";

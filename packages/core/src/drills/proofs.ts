@@ -1,4 +1,4 @@
-/** What drills have proven, and whether the configuration is still the one that they tested. */
+/** The stored results of drills, and fingerprints of the configuration that they tested. */
 import { canonicalJson, fnv1a } from "../fleet/index.ts";
 import type { MscsPolicy } from "../mscs/index.ts";
 import { serviceId } from "../services/index.ts";

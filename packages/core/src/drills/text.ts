@@ -20,7 +20,7 @@ export const verdictLabels: Record<DrillReport["verdict"], string> = {
 
 export const secondsText = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
-/** For example "1.8 s at most, 3.3 s in total". */
+/** For example "longest 1.8 s, total 3.3 s". */
 export function interruptionText({ connections, refused, longestMs, totalMs, hasGaps }: Measurement): string {
   if (connections === 0) return "not measured";
   const several = `longest ${secondsText(longestMs)}, total ${secondsText(totalMs)}`;

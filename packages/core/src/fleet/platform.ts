@@ -1,4 +1,4 @@
-/** What a node runs on. It decides which timers and which kinds of fencing suit the node. */
+/** A node's platform. It decides which timers and which kinds of fencing suit the node. */
 
 export const platformKinds = ["metal", "virtual", "container"] as const;
 

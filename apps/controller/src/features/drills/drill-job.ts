@@ -64,8 +64,9 @@ export class DrillJob implements JobKind {
   async conclude({ row }: Job, state: FinalState): Promise<Conclusion> {
     const { halts, proofs, clock } = this.#options;
     const { verdict, summary, services } = reportOf({ ...row, state });
+    // The first step counts, so that a deployment during the drill shows as a change.
     const fingerprints = new Map(
-      row.steps.flatMap((step) => Object.entries(drillDataOf(step).fingerprints.services)),
+      row.steps.toReversed().flatMap((step) => Object.entries(drillDataOf(step).tested?.services ?? {})),
     );
     const at = Math.max(...row.steps.map(({ finishedAt }) => finishedAt ?? 0));
     const proven = services

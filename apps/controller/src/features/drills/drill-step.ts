@@ -1,7 +1,13 @@
 /** One step of a drill: a patch run's step with the drill's decisions, its commands and a measurement. */
-import { advanceDrill, type DrillProgress } from "@bulkhead/core/drills";
+import {
+  advanceDrill,
+  type DrillProgress,
+  fencingFingerprint,
+  serviceFingerprints,
+} from "@bulkhead/core/drills";
 import { refusalLine } from "@bulkhead/core/fleet";
 import { peerOf } from "@bulkhead/core/mscs";
+import type { NodePolicy } from "@bulkhead/core/plan";
 import type { Proofs } from "../history/proofs.ts";
 import type { StepResult } from "../jobs/job-kind.ts";
 import {
@@ -13,7 +19,7 @@ import {
 import { sendAction } from "../patching/node-commands.ts";
 import { ClientSampler, type SamplerOptions } from "./client-sampler.ts";
 import { askAboutFencing, checkWiring } from "./fence-commands.ts";
-import { drillDataOf } from "./stored-drill.ts";
+import { type DrillStepData, drillDataOf } from "./stored-drill.ts";
 
 export interface DrillStepOptions extends MachineStepOptions, SamplerOptions {
   proofs: Proofs;
@@ -39,8 +45,8 @@ function drillWork(
 ): MachineWork {
   const { fleetCache, snapshots, proofs, clock } = options;
   const { name: node } = step;
-  const { isHard, fingerprints } = drillDataOf(step);
   const policy = fleetCache.policyOf(node);
+  const { isHard, machineId = "", tested = configurationOf(policy, machineId) } = drillDataOf(step);
   const pair = policy?.service === "mscs" ? policy.mscs : null;
   const peer = (pair && peerOf(pair, node)) ?? "";
   const id = `${job.row.id}.${step.position}`;
@@ -70,10 +76,20 @@ function drillWork(
       sampler.start(progress.served);
       const { fenceTest } = progress as DrillProgress;
       if (pair && fenceTest && !drillDataOf(step).progress?.fenceTest) {
-        const test = { pair: pair.cluster, node, at: clock.nowMs(), fingerprint: fingerprints.fencing };
+        const test = { pair: pair.cluster, node, at: clock.nowMs(), fingerprint: tested.fencing };
         await proofs.add({ fencing: [{ ...test, ...fenceTest }] });
       }
-      return { measurements: sampler.measurements };
+      return { tested, measurements: sampler.measurements };
     },
+  };
+}
+
+function configurationOf(own: NodePolicy | null, machineId: string): NonNullable<DrillStepData["tested"]> {
+  if (own?.service !== "wlbs" && own?.service !== "mscs") return { fencing: 0, services: {}, members: [] };
+  const [policy, members] = own.service === "wlbs" ? [own.wlbs, own.wlbs.hosts] : [own.mscs, own.mscs.nodes];
+  return {
+    fencing: own.service === "mscs" ? fencingFingerprint(own.mscs, machineId) : 0,
+    services: serviceFingerprints(policy),
+    members: members.map(({ node }) => node),
   };
 }

@@ -1,14 +1,6 @@
 /** The `drills` part of the API context. */
 import type { Actor, DrillsContext, Missing } from "@bulkhead/api";
-import {
-  asPatchRequest,
-  type DrillPlan,
-  type DrillRequest,
-  fencingFingerprint,
-  planDrill,
-  serviceFingerprints,
-} from "@bulkhead/core/drills";
-import { formatList } from "@bulkhead/core/fleet";
+import { asPatchRequest, type DrillPlan, type DrillRequest, planDrill } from "@bulkhead/core/drills";
 import { canDrain } from "@bulkhead/core/patching";
 import { coversCluster } from "@bulkhead/core/people";
 import type { JobRow } from "@bulkhead/db";
@@ -18,7 +10,7 @@ import { type NewStep, newJob } from "../jobs/job-kind.ts";
 import { createRun, type NewRunOptions, planFacts, runInput, type Within } from "../patching/new-run.ts";
 import type { NodeCommandOptions } from "../patching/node-commands.ts";
 import { canDrill, checkWiring } from "./fence-commands.ts";
-import { type DrillJobInput, type DrillStepData, reportOf } from "./stored-drill.ts";
+import { type DrillStepData, reportOf } from "./stored-drill.ts";
 
 type Options = NewRunOptions & NodeCommandOptions & { starts: Mutex };
 
@@ -30,7 +22,7 @@ export function drillsService(options: Options): DrillsContext {
       starts.run(async () => {
         const planned = await plan(options, request, within);
         if ("missing" in planned) return planned;
-        const row = jobOf(options, planned, { actor, within });
+        const row = jobOf(planned, { actor, within, startedAt: options.clock.nowMs() });
         const detail = { isHard: request.isHard, reason: request.reason };
         return await createRun(options, row, {
           actor,
@@ -75,39 +67,29 @@ async function plan(options: Options, request: DrillRequest, within: Within): Pr
 }
 
 function jobOf(
-  { fleetCache, clock }: Options,
   { request, steps }: DrillPlan,
-  by: { actor: Actor; within: Within },
+  by: { actor: Actor; within: Within; startedAt: number },
 ): JobRow {
-  const nodes = new Set(steps.map(({ node }) => node));
-  const whole = new Set<string>();
-  const newSteps = steps.flatMap(({ node, cluster, isHard }): NewStep[] => {
-    const own = fleetCache.policyOf(node);
-    if (own?.service !== "wlbs" && own?.service !== "mscs") return [];
-    const [policy, members] =
-      own.service === "wlbs" ? [own.wlbs, own.wlbs.hosts] : [own.mscs, own.mscs.nodes];
-    if (members.every((member) => nodes.has(member.node))) whole.add(cluster);
-    const machineId = request.reviewed?.find(({ name }) => name === node)?.machineId ?? "";
-    const fingerprints = {
-      fencing: own.service === "mscs" ? fencingFingerprint(own.mscs, machineId) : 0,
-      services: serviceFingerprints(policy),
-    };
-    const data: DrillStepData = { role: own.service, machineId, isHard, progress: null, fingerprints };
-    return [{ name: node, clusters: [cluster], nodes: [node], data }];
-  });
-  const startedAt = clock.nowMs();
-  const run = runInput({ ...asPatchRequest(request), endAt: request.endAt }, { ...by, startedAt });
-  const input: DrillJobInput = { ...run, whole: [...whole] };
+  const { reviewed = [], endAt } = request;
+  const newSteps = steps.flatMap(({ node, isHard }) =>
+    reviewed
+      .filter(({ name }) => name === node)
+      .map(({ name, role, machineId, clusters }): NewStep => {
+        const data: DrillStepData = { role, machineId, isHard, progress: null };
+        return { name, clusters, nodes: [name], data };
+      }),
+  );
+  const input = runInput({ ...asPatchRequest(request), endAt }, by);
   // A limited role can read the title, so it names a cluster only if there are no others.
-  const isOne =
-    new Set(steps.map(({ cluster }) => cluster)).size === 1 && (whole.size === 1 || nodes.size === 1);
-  const what = isOne ? formatList([...(whole.size === 1 ? whole : nodes)]) : `${nodes.size} machines`;
+  const [cluster, ...others] = new Set(steps.map((step) => step.cluster));
+  const several = `${reviewed.length} machines${others.length === 0 ? ` in ${cluster}` : ""}`;
+  const what = reviewed.length === 1 ? reviewed[0]?.name : several;
   return newJob({
     kind: "drill",
     subject: request.isHard ? "hard" : "gentle",
     title: `${request.isHard ? "Hard drill" : "Drill"} of ${what}`,
     by: by.actor.name,
-    startedAt,
+    startedAt: by.startedAt,
     input,
     steps: newSteps,
   });

@@ -10,19 +10,14 @@ import {
   unmeasured,
 } from "@bulkhead/core/drills";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
-import type { RunInput, StepData } from "../patching/stored-run.ts";
-
-export interface DrillJobInput extends RunInput {
-  /** The clusters and pairs of which every machine has a step. */
-  whole: string[];
-}
+import { inputOf, type StepData } from "../patching/stored-run.ts";
 
 export interface DrillStepData extends StepData {
   isHard: boolean;
   progress: DrillProgress | null;
   measurements?: Measurement[];
-  /** The configuration when the drill was planned. */
-  fingerprints: { fencing: number; services: Record<string, number> };
+  /** The configuration when the machine was taken: its fingerprints, and the machines of its cluster or pair. */
+  tested?: { fencing: number; services: Record<string, number>; members: string[] };
 }
 
 export const drillDataOf = ({ data }: JobStepRow): DrillStepData => data as DrillStepData;
@@ -46,7 +41,11 @@ export function reportedStep(step: JobStepRow): ReportedStep {
 
 export function reportOf(row: JobRow): DrillReport {
   const { id, title, by, state, canceledBy, finishedAt } = row;
-  const { settings, startAt, whole } = row.input as DrillJobInput;
+  const { settings, startAt } = inputOf(row);
+  const nodes = new Set(row.steps.map(({ name }) => name));
+  const whole = row.steps.flatMap((step) =>
+    drillDataOf(step).tested?.members.every((node) => nodes.has(node)) ? step.clusters : [],
+  );
   const steps = row.steps.map(reportedStep);
   return {
     id,

@@ -35,7 +35,7 @@ export interface MachineStep {
   onStatus(status: StepStatus): void;
 }
 
-/** What differs between a patch run and a drill. */
+/** The parts of a step that differ between a patch run and a drill. */
 export interface MachineWork {
   /** Asks the nodes what the next decision needs, and returns the function that makes it. */
   prepare(): Promise<(input: TurnInput) => { decision: Decision; watch: Watch }>;

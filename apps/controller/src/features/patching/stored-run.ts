@@ -51,7 +51,7 @@ export function runStateOf(row: JobRow): RunState {
   return { ...inputOf(row), canceledBy: row.canceledBy, steps };
 }
 
-/** What the admin should check after canceling a held job. */
+/** Advice for the admin who cancels a held job. */
 export function leftBehind(step: JobStepRow): string | null {
   const { role, progress } = dataOf(step);
   if (progress?.before !== "serving" || !canDrain({ role })) return null;

@@ -1,4 +1,4 @@
-/** What a node reports about its fence devices during a drill. */
+/** A node's reports about its fence devices during a drill. */
 import * as z from "zod";
 import { name, rows, sentence } from "../../fleet/schema-parts.ts";
 
