@@ -128,22 +128,18 @@ export async function tokenFromCli(node: string): Promise<string> {
 interface FleetEdits {
   /** The keys to delete, with everything below them. */
   without: readonly string[];
+  /** Adapts the file to the machines. Default: to the lab's, which have no BMC or watchdog. */
+  adapt?: (text: string) => string;
 }
 
-/** Deploys the example fleet file on the lab's machines, which have no BMC or watchdog. */
-export function applyFirstFleet({ without }: FleetEdits): Promise<void> {
-  return applyFirstFleetWith((text) =>
-    text
-      .replaceAll(new RegExp(`^( *)(?:${without.join("|")}):.*\\n(?:\\1 .*\\n)*`, "gm"), "")
-      .replace(/^ +fencing:.*?(?=^ +groups:)/ms, `${fencing}\n`),
-  );
-}
-
-/** Fills in the example fleet file's addresses, edits it, and deploys it with the documented commands. */
-export async function applyFirstFleetWith(edit: (text: string) => string): Promise<void> {
+/** Fills in the example fleet file's addresses, and deploys it with the documented commands. */
+export async function applyFirstFleet({ without, adapt = withLabFencing }: FleetEdits): Promise<void> {
   const fleetFile = join(data, "my-fleet.yaml");
   await runLocally(command(/^cp /, { fleetFile }));
-  writeFileSync(fleetFile, edit(readFileSync(fleetFile, "utf8").replaceAll("192.0.2.", "10.77.0.")));
+  const text = readFileSync(fleetFile, "utf8")
+    .replaceAll(new RegExp(`^( *)(?:${without.join("|")}):.*\\n(?:\\1 .*\\n)*`, "gm"), "")
+    .replaceAll("192.0.2.", "10.77.0.");
+  writeFileSync(fleetFile, adapt(text));
   await runLocally(command(/ plan /, { fleetFile }));
   await runLocally(command(/ apply /, { fleetFile }));
 }
@@ -156,6 +152,9 @@ export async function risksFromDoctor(): Promise<string[]> {
 
 const fencing =
   "    fencing: { agent: fence_bulkhead_lab, nodes: { db-1: { plug: db-1 }, db-2: { plug: db-2 } } }";
+
+const withLabFencing = (text: string): string =>
+  text.replace(/^ +fencing:.*?(?=^ +groups:)/ms, `${fencing}\n`);
 
 const installCommand = () => command(/install\.sh/, { controller: publicUrl });
 
