@@ -12,7 +12,7 @@ export interface ClientRecord {
   ledger: { acknowledgedAt: number[]; missing: unknown[] | null };
 }
 
-export async function withClients<T>(action: () => Promise<T>): Promise<ClientRecord & { result: T }> {
+export async function withClients(action: () => Promise<unknown>): Promise<ClientRecord> {
   const stops = ["/run/stop-recorder", "/run/stop-ledger"] as const;
   const clients = Promise.all([
     inClient<ClientRecord["attempts"]>("recorder.mjs", stops[0], "http", "sql"),
@@ -21,9 +21,13 @@ export async function withClients<T>(action: () => Promise<T>): Promise<ClientRe
   await until("the clients to run", () =>
     outputOf("client", ["ls", ...stops.map((file) => `${file}.running`)]),
   );
-  const result = await action().finally(() => outputOf("client", ["touch", ...stops]));
+  try {
+    await action();
+  } finally {
+    await outputOf("client", ["touch", ...stops]);
+  }
   const [attempts, ledger] = await clients;
-  return { attempts, ledger, result };
+  return { attempts, ledger };
 }
 
 /** The longest run of attempts that failed or needed a second SYN. A host has only some of the clients, so short pauses don't end a run. */

@@ -256,10 +256,13 @@ it("rejects a probe without a port if its rule starts at port 0", () => {
   expect(problem?.cure).toContain("Set the probe's port");
 });
 
-it.each(["docs/fleet-file.md", "apps/lab/fleet.yaml"])("%s contains a valid fleet file", (file) => {
+it.each([
+  ["docs/fleet-file.md", "direct"],
+  ["apps/lab/fleet.yaml", "multicast"],
+])("%s contains a valid fleet file", (file, mode) => {
   const text = readFileSync(new URL(`../../../${file}`, import.meta.url), "utf8");
   const yaml = /```yaml\n([\s\S]*?)```/.exec(text)?.[1] ?? text;
-  expect(parseFleet(yaml)).toMatchObject({ ok: true, intent: { wlbs: { web: { mode: "multicast" } } } });
+  expect(parseFleet(yaml)).toMatchObject({ ok: true, intent: { wlbs: { web: { mode } } } });
 });
 
 it.each([

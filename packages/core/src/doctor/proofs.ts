@@ -69,6 +69,7 @@ export function failoverRisks({ tier, cluster, name, title, state, proof }: Serv
       { kind: tier, name: cluster },
       {
         service: name,
+        severity: doubt.key === "failed" ? "serious" : "warning",
         key: doubt.key,
         message: `Failover of ${title} ${doubt.text}.`,
         evidence: [doubt.evidence],

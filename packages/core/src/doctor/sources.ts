@@ -11,6 +11,7 @@ const digest = (text: string): string => fnv1a(text).toString(16).padStart(8, "0
 /** Clients may not notice these, but a service would not survive the next failure. */
 const preventingFailover: readonly ProblemCode[] = [
   "not-protected",
+  "drill-failed",
   "standby-not-ready",
   "node-paused",
   "pair-maintenance",

@@ -10,7 +10,7 @@ it.each([
   ["swapped labels", ["1", "DB-2.example.org"], ["2"], "swapped"],
   ["a label of a third machine", ["1", "db-20"], ["2"], "unconfirmed"],
   ["numbers only", ["2"], ["1"], "unconfirmed"],
-])("judges %s", (_, first, second, expected) => {
+])("judges %s", (_, ...[first, second, expected]) => {
   const wiring = new Map([
     ["db", { identities: ["10.0.0.1", "aa-1"], targets: [first] }],
     ["db-2", { identities: ["10.0.0.2", "aa-2"], targets: [second] }],

@@ -4,7 +4,7 @@
 export const permissions = {
   see: "view the fleet, its plans, deployments and incidents",
   operate:
-    "run commands on hosts, pairs and groups, read nodes' logs, validate pairs, patch machines, acknowledge incidents, and schedule maintenance windows",
+    "run commands on hosts, pairs and groups, read nodes' logs, validate pairs, patch machines, run drills, acknowledge incidents, and schedule maintenance windows",
   deploy: "plan and deploy fleet files, and rotate heartbeat keys",
   enrol: "enroll, update, replace and remove nodes, and announce the controller's address",
   people: "manage people and API tokens",
