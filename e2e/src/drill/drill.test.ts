@@ -112,6 +112,10 @@ describe("a drill", () => {
     expect(ledger.missing).toEqual([]);
     for (const node of ["web-1", "db-1", "db-2"])
       expect(steps.findLast((step) => step.node === node)?.bootIds?.after).toContain(await bootOf(node));
+    const corosyncStart = Number(await sh("db-1", "cut -d ' ' -f 22 /proc/$(pgrep -x corosync)/stat"));
+    expect(corosyncStart - Number(await bootOf("db-1")), "two tokens, in clock ticks").toBeGreaterThanOrEqual(
+      600,
+    );
     expect(await groupOwner("sql")).toBe(owner);
     expect((await pair())?.protection.isProtected).toBe(true);
     expect(notifications).toEqual([]);
@@ -138,20 +142,6 @@ describe("a drill", () => {
     expect(notifications).toEqual([]);
   });
 
-  it("names a firewall on the standby, and moves the database back", async () => {
-    await blockPort(["db-2"], 5432);
-    expect(await cli(1, "drill", "db-1", "--yes")).toMatch(/The drill failed at db-1.*db-2: 10.77.0.50:5432/);
-    await cli(0, "status", "data/sql");
-    expect(await groupOwner("sql")).toBe("db-1");
-    await unblock(["db-2"]);
-  });
-
-  it("names a device that reports success without a reset, and brings the node back", async () => {
-    await beforeSwitching("exit 0");
-    expect(await cli(1, "drill", "db-1", "--yes")).toMatch(/db-1 kept running.*db-1 is back in service/);
-    expect(await groupOwner("sql")).toBe("db-1");
-  });
-
   it("names a device that may not switch the power, which ends the protection", async () => {
     await beforeSwitching("echo Insufficient privilege level >\\&2; exit 1");
     expect(await cli(1, "drill", "db-1", "--yes")).toContain(
@@ -167,6 +157,20 @@ describe("a drill", () => {
       "a notification",
       async () => notifications.join().includes("Insufficient privilege") || null,
     );
+  });
+
+  it("names a firewall on the standby, and moves the database back", async () => {
+    await blockPort(["db-2"], 5432);
+    expect(await cli(1, "drill", "db-1", "--yes")).toMatch(/The drill failed at db-1.*db-2: 10.77.0.50:5432/);
+    await cli(0, "status", "data/sql");
+    expect(await groupOwner("sql")).toBe("db-1");
+    await unblock(["db-2"]);
+  });
+
+  it("names a device that reports success without a reset, and brings the node back", async () => {
+    await beforeSwitching("exit 0");
+    expect(await cli(1, "drill", "db-1", "--yes")).toMatch(/db-1 kept running.*db-1 is back in service/);
+    expect(await groupOwner("sql")).toBe("db-1");
   });
 
   it("fences once although the controller is killed, and restores the protection", async () => {

@@ -24,6 +24,7 @@ import { type WaitContext, waitUntil } from "../wait.ts";
 import type { WritePolicy } from "../watchdog/handover.ts";
 import { type WatchdogFencing } from "../watchdog/watchdog-fencing.ts";
 import type { installWitnessKeys } from "../witness/witness-keys.ts";
+import { writeBootDelay } from "./boot-delay.ts";
 import type { CorosyncConf } from "./corosync-conf.ts";
 import {
   backUpOriginal,
@@ -92,6 +93,7 @@ export async function bringUp(
   await replaceExampleCluster(tools);
   await watchdog.prepare(wanted.policy, write);
   const changed = await writeFiles(tools, wanted);
+  await writeBootDelay(tools, wanted.policy.tokenMs);
   const isFirst = !(await hasCib(paths));
   if (isFirst) await tools.checkAddresses(wanted.policy, () => Promise.resolve(null));
   if (isFirst) await seedCib(paths, newCib(model, [fenceDelay(tools.clock.nowMs() + fenceDelayMs)]));

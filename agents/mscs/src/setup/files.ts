@@ -24,6 +24,7 @@ export interface ClusterPaths {
   authkey: string;
   /** The options file for corosync-qnetd. */
   qnetdDefaults: string;
+  corosyncDropIn: string;
   /** The options file for sbd, the drop-in for its unit, and the file that loads softdog at boot. */
   sbdOptions: string;
   sbdDropIn: string;
@@ -50,6 +51,7 @@ export function clusterPaths(stateDir: string, distribution = thisDistribution()
     authkey: "/etc/corosync/authkey",
     qnetdDefaults: distribution.qnetdOptions,
     sbdOptions: distribution.sbdOptions,
+    corosyncDropIn: "/etc/systemd/system/corosync.service.d/bulkhead.conf",
     sbdDropIn: "/etc/systemd/system/sbd.service.d/bulkhead.conf",
     softdogModule: "/etc/modules-load.d/bulkhead-softdog.conf",
     corosyncLogs: distribution.corosyncLogs,

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { corosyncConfHeader, removeKeys, renderXml } from "@bulkhead/pacemaker";
 import { removeOcfAgents } from "../ocf-agents.ts";
 import { alertPathsIn, removeAlerts } from "../tracker/alert-agent.ts";
+import { removeBootDelay } from "./boot-delay.ts";
 import type { SetupTools } from "./bring-up.ts";
 import { readOrNull, removeCib, removeRingState, restoreOriginal } from "./files.ts";
 
@@ -37,6 +38,7 @@ async function removeCluster(tools: SetupTools): Promise<void> {
   const { paths } = tools;
   await stopCluster(tools);
   await tools.watchdog.release();
+  await removeBootDelay(paths);
   await removeCib(paths);
   await removeRingState(paths);
   await rm(paths.authkey, { force: true });

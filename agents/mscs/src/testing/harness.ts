@@ -133,6 +133,7 @@ export async function createHarness(node = "db-1"): Promise<Harness> {
     authkey: join(directory, "etc/authkey"),
     qnetdDefaults: join(directory, "etc/qnetd"),
     sbdOptions: join(directory, "etc/sbd"),
+    corosyncDropIn: join(directory, "etc/corosync.service.d/bulkhead.conf"),
     sbdDropIn: join(directory, "etc/sbd.service.d/bulkhead.conf"),
     softdogModule: join(directory, "etc/softdog.conf"),
     corosyncLogs: join(directory, "log"),

@@ -33,7 +33,7 @@ it("names the missing permission and the roles that have it", () => {
     "Your role is viewer. This requires the operator or admin role.",
   );
   expect(refuseRole({ role: "viewer", clusters: null }, "operate")).toMatchObject({
-    message: `The role "viewer" is not allowed to run commands on hosts, pairs and groups, read nodes' logs, validate pairs, patch machines, acknowledge incidents, and schedule maintenance windows`,
+    message: `The role "viewer" is not allowed to run commands on hosts, pairs and groups, read nodes' logs, validate pairs, patch machines, run drills, acknowledge incidents, and schedule maintenance windows`,
     reason: 'This requires the "operate" permission, which these roles have: operator, admin.',
   });
 });

@@ -32,7 +32,7 @@ export const roles = {
   },
   operator: {
     title: "Operator",
-    text: "Can run commands on hosts, pairs and groups, read nodes' logs, validate pairs, patch machines, acknowledge incidents, and schedule maintenance windows.",
+    text: "Can run commands on hosts, pairs and groups, read nodes' logs, validate pairs, patch machines, run drills, acknowledge incidents, and schedule maintenance windows.",
     may: ["see", "operate", "readLog"],
   },
   admin: {

@@ -42,6 +42,9 @@ export function createUnits(run: Execute) {
       // harmless if nothing failed.
       await run("systemctl", ["reset-failed", unit]);
     },
+    async reload() {
+      await executeOk(run, ["systemctl", "daemon-reload"], { timeoutMs: startTimeoutMs });
+    },
     async isActive(unit: ClusterUnit | typeof agentUpdateUnit) {
       return (await run("systemctl", ["is-active", unit])).code === 0;
     },
