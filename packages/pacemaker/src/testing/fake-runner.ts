@@ -40,6 +40,7 @@ export class FakePacemakerRunner implements PacemakerRunner {
     start: (unit) => this.#unit("start", unit),
     restart: (unit) => this.#unit("restart", unit),
     stop: (unit) => this.#unit("stop", unit),
+    reload: () => Promise.resolve(),
     isActive: (unit) => Promise.resolve(this.running.has(unit)),
   };
 
