@@ -61,6 +61,11 @@ export class RandomAdmin {
         await simulation.settle();
         if (names.length > 0) await this.#start("nodes.update", { names }, { work: "update", nodes: names });
       },
+      drill: () => {
+        const cluster = this.#pick(["web", "shop"] as const);
+        const request = { targets: [cluster], drainTimeoutS: 10, healthTimeoutS: 20 };
+        return this.#start("drills.start", request, { work: "patch", nodes: members[cluster] });
+      },
       stopHost: () => this.#command("stop", this.#pick(hosts)),
       fail: () => {
         const machine = breakable();
