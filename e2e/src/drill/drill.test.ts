@@ -5,7 +5,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import {
   applyEdited,
   groupOwner,
@@ -161,10 +161,10 @@ describe("a drill", () => {
 
   it("names a firewall on the standby, and moves the database back", async () => {
     await blockPort(["db-2"], 5432);
+    onTestFinished(() => unblock(["db-2"]));
     expect(await cli(1, "drill", "db-1", "--yes")).toMatch(/The drill failed at db-1.*db-2: 10.77.0.50:5432/);
     await cli(0, "status", "data/sql");
     expect(await groupOwner("sql")).toBe("db-1");
-    await unblock(["db-2"]);
   });
 
   it("names a device that reports success without a reset, and brings the node back", async () => {

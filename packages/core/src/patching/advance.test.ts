@@ -217,6 +217,22 @@ describe("a machine is returned, and the run halts", () => {
     expect(model.run("web-1", {}, during("update", outage)).state).toBe("failed");
   });
 
+  it("with the cause of an outage, although its repair has begun", () => {
+    model.owners = { sql: "db-1" };
+    model.node("db-2").isFirewalled = true;
+    const fleet = model.fleet.bind(model);
+    let failedAt = Number.POSITIVE_INFINITY;
+    model.fleet = () => {
+      const services = fleet().services.map((service) => {
+        if (service.id !== "data/sql" || !service.affectsClients) return service;
+        failedAt = Math.min(failedAt, model.now);
+        return { ...service, reason: model.now > failedAt ? "it is moving" : "db-2 drops connections" };
+      });
+      return { ...fleet(), services };
+    };
+    expect(model.run("db-1").message).toContain("db-2 drops connections");
+  });
+
   it("if it fails soon after its return", () => {
     const result = model.run("web-1", {}, (progress) => {
       if (progress?.phase === "verify" && model.now > progress.since + 5_000)

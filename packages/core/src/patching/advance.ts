@@ -49,6 +49,7 @@ export function noteOutage(turn: Turn, progress: Progress): Decision | null {
   const stopped = fleet.services.find(
     ({ id, tier, state }) => tier === "wlbs" && state === "off" && progress.served.includes(id),
   );
-  const halt = fault?.text ?? (stopped ? serviceSentence(stopped) : null);
-  return turn.hasHeld("outage", halt !== null, outageMs) ? turn.note(progress, { halt }) : null;
+  // The first text names the cause. A later one may only describe the recovery, such as a move back.
+  const halt = turn.firstText("outage", fault?.text ?? (stopped ? serviceSentence(stopped) : null), outageMs);
+  return halt === null ? null : turn.note(progress, { halt });
 }

@@ -77,8 +77,14 @@ export interface Watch {
   reply: Reply | null;
   /** Null unless the node has just answered. */
   report: UpdateReport | null;
-  /** When each condition became true, by name. */
-  streaks: Readonly<Record<string, number>>;
+  /** The conditions that are true, by name. */
+  streaks: Readonly<Record<string, Streak>>;
+}
+
+export interface Streak {
+  since: number;
+  /** The condition as it was first described. */
+  text: string;
 }
 
 export const emptyWatch: Watch = { reply: null, report: null, streaks: {} };

@@ -6,7 +6,7 @@ import { type Fault, faultsOf } from "./faults.ts";
 import { canDrain, type Machine, type PatchFleet, pairsOf, returnCommand } from "./fleet.ts";
 import { keepalivedObstacle } from "./keepalived.ts";
 import { refuseTaking, voteHazard } from "./obstacles.ts";
-import type { Action, Decision, Phase, Progress, Watch } from "./progress.ts";
+import type { Action, Decision, Phase, Progress, Streak, Watch } from "./progress.ts";
 import type { PatchSettings } from "./request.ts";
 
 export interface TurnInput {
@@ -47,7 +47,7 @@ const stoppingActions: readonly Action[] = [
 export class Turn {
   readonly input: TurnInput;
   /** The streaks for the next turn. A condition that is not asked about starts over. */
-  readonly streaks: Record<string, number> = {};
+  readonly streaks: Record<string, Streak> = {};
 
   constructor(input: TurnInput) {
     this.input = input;
@@ -55,11 +55,16 @@ export class Turn {
 
   /** Whether the condition has been true for this long without a break. */
   hasHeld(name: string, isTrue: boolean, forMs: number): boolean {
-    if (!isTrue) return false;
+    return this.firstText(name, isTrue ? "" : null, forMs) !== null;
+  }
+
+  /** The first of the condition's texts, once it has had one for this long without a break. */
+  firstText(name: string, text: string | null, forMs: number): string | null {
+    if (text === null) return null;
     const { watch, now } = this.input;
-    const since = getOwn(watch.streaks, name) ?? now;
-    this.streaks[name] = since;
-    return now - since >= forMs;
+    const streak = getOwn(watch.streaks, name) ?? { since: now, text };
+    this.streaks[name] = streak;
+    return now - streak.since >= forMs ? streak.text : null;
   }
 
   isOverdue({ since }: Progress, limitMs: number): boolean {
