@@ -137,6 +137,26 @@ describe("a gentle step", () => {
     expect(model.node("db-1").boots).toBe(0);
   });
 
+  it("names the cause of an outage of which it saw only the move back", () => {
+    const { model, input, run } = drill("db-1");
+    const fleet = model.fleet.bind(model);
+    const isUndoing = () => model.moves > 0 && model.now < 6_000;
+    const movingBack = { state: "down", cause: "transition", affectsClients: true } as const;
+    model.fleet = () => ({
+      ...fleet(),
+      services: fleet().services.map((one) =>
+        one.id === "data/sql" && isUndoing() ? { ...one, ...movingBack } : one,
+      ),
+    });
+    const { message } = run(() => {
+      const state = isUndoing() ? "running" : "failed";
+      if (model.moves > 0)
+        input.operations = [{ id: "1", order: { verb: "pause" }, state, message: "db-2 drops connections" }];
+    });
+    expect(message).toContain("db-2 drops connections");
+    expect(model.node("db-1").boots).toBe(0);
+  });
+
   it("takes no machine of a cluster with a fault", () => {
     const { model, run } = drill("web-1");
     model.node("web-3").isBroken = true;

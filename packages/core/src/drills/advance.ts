@@ -91,6 +91,8 @@ function noteSurprise(turn: Turn, progress: DrillProgress, drill: DrillInput): D
 
 function continueStep(turn: Turn, progress: DrillProgress, drill: DrillInput): Decision {
   switch (progress.phase) {
+    case "drain":
+      return awaitUndo(turn, drill) ?? decide(turn, progress);
     case "update":
       return afterDrain(turn, progress);
     case "reboot": {
@@ -107,6 +109,15 @@ function continueStep(turn: Turn, progress: DrillProgress, drill: DrillInput): D
     default:
       return decide(turn, progress);
   }
+}
+
+/** A drain that harms clients undoes itself, possibly between two turns. Only its result still names the cause. */
+function awaitUndo({ input: { fleet, machine } }: Turn, { operations }: DrillInput): Decision | null {
+  const isMovingBack = servicesOf(fleet, machine).some(
+    ({ cause, isPlanned }) => cause === "transition" && !isPlanned,
+  );
+  const isDraining = operations.some(({ order, state }) => order.verb === "pause" && state === "running");
+  return isMovingBack && isDraining ? waiting("Clients fail. Waiting for the result of the drain.") : null;
 }
 
 function afterDrain(turn: Turn, progress: DrillProgress): Decision {
