@@ -83,7 +83,7 @@ describe("a gentle step", () => {
     model.rebootMs = 1e9;
     expect(run()).toMatchObject({
       state: "failed",
-      message: expect.stringContaining("starts at boot"),
+      message: expect.stringMatching(/starts at boot\. db-1 is a standby again once it rejoins\.$/),
       test: undefined,
     });
     expect(model.node("db-1").standing).toBe("serving");

@@ -34,15 +34,19 @@ export function resumeAbsentNode(turn: Turn, progress: Progress): Decision | nul
 
 /** A failed drill must alert soon, so it does not wait long for its machine. */
 export function awaitReturn(turn: Turn, progress: Progress): Decision | null {
-  const { name, role, standing } = turn.input.machine;
+  const { fleet, machine } = turn.input;
+  const { name, role, standing } = machine;
   if (progress.halt === null || standing === "serving") return null;
   // The first command is lost if the node that accepted it has failed since.
   const isPaused = turn.hasHeld("paused", role === "mscs" && standing !== "unknown", settleMs);
   const next = isPaused ? turn.sendToPair("mscs.resume") : null;
   // An outage alerts anyway, and may need this machine.
   const limitMs = turn.unserved(progress) === null ? reconnectMs : turn.input.settings.healthTimeoutS * 1000;
-  if (turn.isOverdue(progress, limitMs)) return turn.leave(progress, progress.halt);
-  return next ?? waiting(`Waiting for ${name} to serve again.`);
+  if (!turn.isOverdue(progress, limitMs)) return next ?? waiting(`Waiting for ${name} to serve again.`);
+  const member = pairsOf(fleet, machine)[0]?.view?.nodes.find((node) => node.name === name);
+  if (member?.pause !== null) return turn.leave(progress, progress.halt);
+  const message = [...progress.notes, progress.halt, `${name} is a standby again once it rejoins.`].join(" ");
+  return { kind: "end", state: "failed", message, isLeftOut: true };
 }
 
 /** Groups whose clients fail move back as soon as the pair allows it. If something else has failed, they stay. */
