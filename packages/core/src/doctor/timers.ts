@@ -10,7 +10,7 @@ import type { Risk } from "./risk.ts";
 /** A node is fenced after the token and consensus timeouts. An adopted pair usually has Corosync's longer consensus. */
 const fencingFactors = { made: 1.5, adopted: 2.2 };
 
-const seconds = (ms: number): string => `${Number((ms / 1_000).toFixed(1))} s`;
+const seconds = (ms: number): string => `${Number((ms / 1_000).toFixed(ms < 1_000 ? 2 : 1))} s`;
 
 function toleratedMs({ role, policy }: Member): number {
   return role === "host"
