@@ -30,13 +30,13 @@ export function refusalText({
   conflict,
   line,
 }: Refusal): string {
-  const names = objects.map(({ kind, name }) => `${kind} ${name}`).join(", ");
+  const place = objects.map(({ kind, name }) => `${kind} ${name}`).join(", ") + lineText(line);
   return [
     `${severity === "error" ? "refused" : "warning"} ${rule}: ${message}`,
     ...(conflict?.uses.map(useText) ?? []),
     `  Why:        ${reason}`,
     `  ${howToFix} ${cure}`,
-    ...(conflict ? [] : [`  On:         ${names}${lineText(line)}`]),
+    ...(conflict || place === "" ? [] : [`  On:         ${place}`]),
   ].join("\n");
 }
 
