@@ -49,12 +49,12 @@ const byPlaceholder: Record<string, NameList> = {
 /** Placeholders that mean something else in one command. Each pattern is matched against "COMMAND [OPTION] PLACEHOLDER". */
 const exceptions: readonly [RegExp, string][] = [
   [/^status name$/, "service|cluster|pair"],
-  [/^doctor name$/, "service|cluster|pair|node"],
+  [/^(doctor|drill) name$/, "service|cluster|pair|node"],
   [/^nodes (?!token)\S+ name$/, "node"],
   [/^work \S+ name$/, "node|cluster|pair"],
   [/ --(only|cluster) names?$/, "cluster|pair"],
   [/^mscs \S+ --\S+ node$/, "node of pair"],
-  [/^(patch|drill) .*cluster/, "cluster|pair|node"],
+  [/^patch .*cluster/, "cluster|pair|node"],
 ];
 
 /** For example `file` for `--ca <file>`. */

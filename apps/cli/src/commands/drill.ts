@@ -30,7 +30,10 @@ export function addDrill(program: Command, session: Session): void {
     .description(
       "rehearse failures one machine at a time, with real fencing; exits with 1 unless the drill passes",
     )
-    .argument("[cluster|node...]", "clusters, pairs and nodes (default: all clusters and pairs)")
+    .argument(
+      "[name...]",
+      "clusters, pairs, nodes, or services, which mean their cluster or pair (default: everything)",
+    )
     .option("--hard", "also crash a serving host and fence the active node, without warning")
     .addOption(
       new Option("--report [id]", "only show the report of a drill (default: the latest)").conflicts([

@@ -5,9 +5,14 @@ import { needs, notFound, router } from "../trpc.ts";
 import { unwrap } from "./http-errors.ts";
 import { jobOf, patchRequest } from "./patch.ts";
 
+const target = z
+  .string()
+  .max(257)
+  .regex(/^[^\p{C}\s:]+$/u, "Enter the name of a cluster, pair, node or service, such as data/sql.");
+
 const request = patchRequest
   .omit({ update: true, script: true, reboot: true, updateTimeoutS: true })
-  .extend({ isHard: z.boolean().default(false) });
+  .extend({ targets: z.array(target).max(4096).default([]), isHard: z.boolean().default(false) });
 
 export const drills = router({
   /** Previews a drill, and changes nothing. A plan with refusals is a normal result. */

@@ -1,12 +1,19 @@
 /** The `drills` part of the API context. */
 import type { Actor, DrillsContext, Missing } from "@bulkhead/api";
-import { asPatchRequest, type DrillPlan, type DrillRequest, planDrill } from "@bulkhead/core/drills";
+import {
+  asPatchRequest,
+  type DrillPlan,
+  type DrillRequest,
+  planDrill,
+  withServiceClusters,
+} from "@bulkhead/core/drills";
 import { canDrain } from "@bulkhead/core/patching";
 import { coversCluster } from "@bulkhead/core/people";
 import type { JobRow } from "@bulkhead/db";
 import type { Mutex } from "../../base/mutex.ts";
 import { mscsPairs, wlbsClusters } from "../../base/plan-clusters.ts";
 import { type NewStep, newJob } from "../jobs/job-kind.ts";
+import { patchFleet } from "../patching/live-state.ts";
 import { createRun, type NewRunOptions, planFacts, runInput, type Within } from "../patching/new-run.ts";
 import type { NodeCommandOptions } from "../patching/node-commands.ts";
 import { canDrill, checkWiring } from "./fence-commands.ts";
@@ -45,7 +52,10 @@ export function drillsService(options: Options): DrillsContext {
   };
 }
 
-async function plan(options: Options, request: DrillRequest, within: Within): Promise<DrillPlan | Missing> {
+async function plan(options: Options, asked: DrillRequest, within: Within): Promise<DrillPlan | Missing> {
+  const { services, clusters } = patchFleet(options, within);
+  const taken = [...clusters, ...options.fleetCache.nodes.map(({ name }) => name)];
+  const request = { ...asked, targets: withServiceClusters(asked.targets, services, taken) };
   const facts = planFacts(options, asPatchRequest(request), within);
   if ("missing" in facts) return facts;
   const deployed = options.fleetCache.applied?.plan;
