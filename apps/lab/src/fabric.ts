@@ -6,7 +6,7 @@ import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type LabRequest, serveControl } from "./control.ts";
 import { attachDisks, ensureSharedDisks } from "./disks/shared-disk.ts";
-import { bringUpFleet } from "./fleet/bring-up.ts";
+import { awaitController, bringUpFleet } from "./fleet/bring-up.ts";
 import { buildBridges, linksOf } from "./network.ts";
 import { createLabNode, type LabNode } from "./node.ts";
 import { type LabPaths, labPaths, nodePaths } from "./paths.ts";
@@ -57,6 +57,8 @@ export async function runFabric(options: FabricOptions): Promise<void> {
     paths.infoFile,
     `${JSON.stringify({ tiers: options.tiers, vip: network.vip, nodes: [...nodes.keys()] })}\n`,
   );
+  // Booting nodes would take the CPU from a starting controller, and their agents would then back off.
+  if (options.fleet) await progress("controller", awaitController);
   await progress("nodes", () => Promise.all([...nodes.values()].map((node) => node.powerOn())));
   const problems = options.fleet ? await bringUpFleet({ ...options, nodes, files: paths.files }) : [];
   console.log(JSON.stringify({ ready: true, ms: Math.round(performance.now() - startedAt), problems }));

@@ -41,15 +41,19 @@ interface Snapshot {
 const controllerUrl = `http://${network.controllerAddress}:${network.controllerPort}`;
 const snapshot = () => query<Snapshot>("fleet.snapshot");
 
+/** The controller may have been started at the same time as the lab. */
+export async function awaitController(): Promise<void> {
+  await until("the controller", controllerReady, { timeoutMs: 120_000, everyMs: 100 });
+}
+
 /**
  * Enrolls all nodes, applies the fleet file, and waits until the front tier has converged and every group is online.
  * Rejects if enrollment fails. Later failures are returned instead, so that the lab stays up for troubleshooting.
  */
 export async function bringUpFleet(options: BringUpOptions): Promise<string[]> {
-  const ready = () => until("the controller", controllerReady, { timeoutMs: 60_000, everyMs: 100 });
-  await progress("controller", ready);
   const managed = [...options.nodes.values()].filter(({ spec }) => spec.managed);
   await progress("enrolment", () => enrollAll(managed));
+  await progress("agents", () => awaitAgents(managed));
   const problems: string[] = [];
   const note = (error: unknown) => void problems.push(errorText(error));
   const { planHash } = await query<{ planHash: string | null }>("intent.current");
@@ -63,6 +67,9 @@ export async function bringUpFleet(options: BringUpOptions): Promise<string[]> {
 async function enrollAll(nodes: LabNode[]): Promise<void> {
   const known = new Map((await snapshot()).nodes.map((node) => [node.name, node.machineId]));
   await Promise.all(nodes.map((node) => enroll(node, known.get(node.spec.name))));
+}
+
+async function awaitAgents(nodes: LabNode[]): Promise<void> {
   await until(
     "all nodes to be online",
     async () => {

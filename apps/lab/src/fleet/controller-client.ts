@@ -63,7 +63,10 @@ export async function download(path: string): Promise<string> {
   return body;
 }
 
-/** Returns true if the controller is ready, otherwise null. */
+/** Returns true if the controller is ready and accepts `cli-token`. Otherwise returns null or rejects. */
 export async function controllerReady(): Promise<true | null> {
-  return (await http("GET", "/readyz")).status === 200 ? true : null;
+  if ((await http("GET", "/readyz")).status !== 200) return null;
+  // A starting controller replaces a revoked token only after it reports that it is ready.
+  await query("intent.current");
+  return true;
 }
