@@ -65,8 +65,10 @@ it("includes the lab, its start script and the PostgreSQL installer", () => {
   expect(bulkhead("lab", "kill", "web-1").stderr).toBe(
     `No lab is running in ${work}/.local/share/bulkhead-lab. Start it with bulkhead lab.\n`,
   );
-  const check = spawnSync(process.execPath, [path.join(work, "package/dist/lab.mjs"), "check"], bare());
-  expect(JSON.parse(String(check.stdout))).toHaveProperty("possible");
+  for (const name of ["lab", "check"]) {
+    const check = spawnSync(process.execPath, [path.join(work, `package/dist/${name}.mjs`), "check"], bare());
+    expect(JSON.parse(String(check.stdout))).toHaveProperty("possible");
+  }
   expect(fs.readdirSync(path.join(work, "package/packages/db/postgres-package"))).toContain(
     "package-lock.json",
   );

@@ -1,13 +1,14 @@
 /**
  * `npm start`: from a fresh clone to a console with a real fleet. Installs what is missing, builds what is stale, starts the
- * controller and the lab, and stops them in reverse order. The package bundles this script as `bulkhead lab`.
+ * controller and the lab, and stops them in reverse order. Independent steps overlap. The package bundles this script as
+ * `bulkhead lab`.
  */
 import fs from "node:fs";
 import type { Child } from "./lib/child.ts";
-import { checkPort, startController } from "./lib/controller.ts";
+import { type ControllerInfo, checkPort, startController } from "./lib/controller.ts";
 import { Instance } from "./lib/instance.ts";
-import { interrupted, stopOnSignals } from "./lib/interrupt.ts";
-import { type LabCheck, prepareLab, startLab } from "./lib/lab.ts";
+import { cancelWork, interrupted, stopOnSignals } from "./lib/interrupt.ts";
+import { confirmLabPackages, type LabCheck, type LabStart, startLab } from "./lib/lab.ts";
 import { readOptions, type StartOptions } from "./lib/options.ts";
 import { isInstalled } from "./lib/product.ts";
 import { ask, canAsk } from "./lib/prompt.ts";
@@ -20,7 +21,7 @@ import {
   setUpPostgres,
 } from "./lib/setup.ts";
 import { print, reportError, step, UserError } from "./lib/steps.ts";
-import { printSummary } from "./lib/summary.ts";
+import { printConsoleLink, printSummary } from "./lib/summary.ts";
 import type { Announcement } from "./lib/temporary-system.ts";
 
 /** Initial space for the database and the lab's disks. */
@@ -37,6 +38,8 @@ async function main(): Promise<void> {
     await instance.claim();
     await run(options, instance);
   } finally {
+    // After one step has failed, others may still be running.
+    await cancelWork();
     await stop();
   }
 }
@@ -46,26 +49,52 @@ async function run(options: StartOptions, instance: Instance): Promise<void> {
   await checkPort(options);
   if (options.reset) await reset(options);
   checkSpace(options.data, dataBytesMin);
-  if (!isInstalled) {
-    await setUpPackages();
-    await setUpControllerBuilds();
-    if (!options.databaseUrl) await setUpPostgres();
-    await setUpConsole();
-  }
-  const check: LabCheck = options.withLab
-    ? await prepareLab({ assumeYes: options.yes })
-    : { possible: false, why: "It is disabled by --no-lab." };
-  const { url, setupUrl } = await startController(options, instance);
-  const started = check.possible
-    ? await startLab(options, instance)
-    : { isUp: false, problems: [], why: check.why ?? null };
-  const lab = { ...check, ...started };
-  printSummary({ url, setupUrl, lab, seconds: (performance.now() - begin) / 1000, options });
+  const [site, lab] = await startAll(options, instance);
+  printSummary({ site, lab, seconds: (performance.now() - begin) / 1000, options });
+  const { url, setupUrl } = site;
   const announcement: Announcement = { url, setupUrl, lab: lab.isUp && lab.problems.length === 0 };
   if (options.announce) console.log(JSON.stringify(announcement));
   // The summary has already reported a lab that failed to start.
   const watched = instance.children.filter(({ name }) => name !== "lab" || lab.isUp);
   await Promise.race(watched.map(watchForExit));
+}
+
+/** Starts each step as soon as the steps that it needs are done. Rejects with the first failure. */
+async function startAll(
+  options: StartOptions,
+  instance: Instance,
+): Promise<[ControllerInfo, LabCheck & LabStart]> {
+  // This may prompt, so it comes before any step.
+  const installLabPackages = options.withLab
+    ? await confirmLabPackages({ assumeYes: options.yes })
+    : async (): Promise<LabCheck> => ({ possible: false, why: "It is disabled by --no-lab." });
+  const checkout = isInstalled ? null : setUpCheckout(options);
+  // The controller waits for the system packages too, because they can include the PostgreSQL that it runs.
+  const prepared = Promise.all([installLabPackages(), checkout?.controller]);
+  const controller = prepared.then(() => startController(options, instance));
+  let isLabStarting = false;
+  // The lab prepares its network and disks while the controller starts, and then waits for it.
+  const lab = prepared.then(async ([check]) => {
+    if (!check.possible) return { ...check, isUp: false, problems: [], why: check.why ?? null };
+    isLabStarting = true;
+    const started = await startLab(options, instance);
+    isLabStarting = false;
+    return { ...check, ...started };
+  });
+  const site = Promise.all([controller, checkout?.console]).then(([info]) => {
+    if (isLabStarting) printConsoleLink(info, options);
+    return info;
+  });
+  return Promise.all([site, lab]);
+}
+
+/** The controller reads the console's files on each request, so it can start before they are built. */
+function setUpCheckout({ databaseUrl }: StartOptions): Record<"controller" | "console", Promise<unknown>> {
+  const packages = setUpPackages();
+  return {
+    controller: packages.then(() => Promise.all([setUpControllerBuilds(), !databaseUrl && setUpPostgres()])),
+    console: packages.then(setUpConsole),
+  };
 }
 
 /** Deletes the contents of the data directory, which this process has already locked. */

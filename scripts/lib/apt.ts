@@ -4,10 +4,10 @@
  */
 import fs from "node:fs";
 import { errorMessage } from "./errors.ts";
-import { uninterruptible } from "./interrupt.ts";
+import { throwIfInterrupted, uninterruptible } from "./interrupt.ts";
 import { ask, canAsk } from "./prompt.ts";
 import { attempt, run } from "./run.ts";
-import { print, step } from "./steps.ts";
+import { Canceled, print, step } from "./steps.ts";
 
 const policyFile = "/usr/sbin/policy-rc.d";
 const policyMark = "# Bulkhead's set-up: no service starts while it installs packages.";
@@ -48,17 +48,19 @@ interface PackageRequest {
 }
 
 /** Returns whether the packages are installed afterwards. If they cannot be installed, prints how to fix that. */
-export async function installSystemPackages({
-  packages,
-  purpose,
-  assumeYes,
-}: PackageRequest): Promise<boolean> {
-  if (packages.length === 0) return true;
+export async function installSystemPackages(request: PackageRequest): Promise<boolean> {
+  return request.packages.length === 0 || ((await confirmPackages(request)) && installConfirmed(request));
+}
+
+const installCommand = (packages: string[]): string =>
+  `apt-get install --no-install-recommends ${packages.join(" ")}`;
+
+/** Lists the packages, and returns whether they can and may be installed. It may prompt, so no step must be running. */
+export async function confirmPackages({ packages, purpose, assumeYes }: PackageRequest): Promise<boolean> {
   const list = packages.join(" ");
-  const command = `apt-get install --no-install-recommends ${list}`;
   if (!(await canInstall())) {
     print(
-      `\n  Missing packages for ${purpose}: ${list}\n  How to fix: sudo ${command}   (Debian, Ubuntu; on other systems, install the same programs)\n`,
+      `\n  Missing packages for ${purpose}: ${list}\n  How to fix: sudo ${installCommand(packages)}   (Debian, Ubuntu; on other systems, install the same programs)\n`,
     );
     return false;
   }
@@ -66,14 +68,19 @@ export async function installSystemPackages({
     `\n  These system packages are needed for ${purpose}. They come from the system's repository, and none of their` +
       ` services will be started or enabled:\n    ${list}\n`,
   );
-  if (!(assumeYes || (await confirm("  Install them now? [Y/n] ")))) return false;
+  return assumeYes || confirm("  Install them now? [Y/n] ");
+}
+
+/** Call after `confirmPackages`. Returns whether the installation succeeded, and prints the fix if it did not. */
+export async function installConfirmed({ packages, purpose }: PackageRequest): Promise<boolean> {
   const install = () => step("Install system packages", () => installQuietly(packages));
   try {
     await uninterruptible("apt-get", install);
     return true;
   } catch (error) {
+    if (error instanceof Canceled) throw error;
     print(
-      `${errorMessage(error)}\n  The packages are needed for ${purpose}. How to fix: run ${command}, then start again.\n`,
+      `${errorMessage(error)}\n  The packages are needed for ${purpose}. How to fix: run ${installCommand(packages)}, then start again.\n`,
     );
     return false;
   }
@@ -93,6 +100,8 @@ async function aptInstall(packages: string[]): Promise<void> {
   const env = { DEBIAN_FRONTEND: "noninteractive", LC_ALL: "C" };
   try {
     await attempt("apt-get", ["update", "-qq"], { env, ignoreInterrupt: true });
+    // The last point at which stopping is safe.
+    throwIfInterrupted();
     const options = [
       "-y",
       "-qq",

@@ -6,15 +6,16 @@ import { setTimeout as pause } from "node:timers/promises";
 import { root } from "../bootstrap.mjs";
 import { Child } from "./child.ts";
 import type { Instance } from "./instance.ts";
+import { throwIfInterrupted } from "./interrupt.ts";
 import type { StartOptions } from "./options.ts";
-import { programFile, startCommand } from "./product.ts";
+import { compileCache, programFile, startCommand } from "./product.ts";
 import { runtimeNode, semiSpaceFlag } from "./setup.ts";
 import { step, UserError } from "./steps.ts";
 
 const readyWithinMs = 120_000;
 
 /** The contents of `controller.json`. */
-interface ControllerInfo {
+export interface ControllerInfo {
   url: string;
   localUrl: string;
   /** Present until the first administrator exists. */
@@ -53,7 +54,7 @@ export async function checkPort({ host, port }: StartOptions): Promise<void> {
 }
 
 export async function startController(options: StartOptions, instance: Instance): Promise<ControllerInfo> {
-  return step("Start database, controller and console", async (note) => {
+  return step("Start database and controller", async () => {
     const logs = path.join(options.data, "logs");
     fs.mkdirSync(logs, { recursive: true });
     const infoFile = path.join(options.data, "controller.json");
@@ -66,13 +67,15 @@ export async function startController(options: StartOptions, instance: Instance)
       file: runtimeNode(),
       args: [semiSpaceFlag, programFile("controller"), ...args, "--lifeline"],
       cwd: root,
-      env: options.databaseUrl ? { BULKHEAD_DATABASE_URL: options.databaseUrl } : {},
+      env: {
+        ...compileCache(options.data),
+        ...(options.databaseUrl ? { BULKHEAD_DATABASE_URL: options.databaseUrl } : {}),
+      },
       logFile: path.join(logs, "controller.log"),
     });
     instance.adopt(child);
     const found = await waitUntilReady(child, infoFile);
     instance.announce(found.url);
-    note(found.url);
     return found;
   });
 }
@@ -81,6 +84,7 @@ export async function startController(options: StartOptions, instance: Instance)
 async function waitUntilReady(child: Child, file: string): Promise<ControllerInfo> {
   const begin = performance.now();
   while (performance.now() - begin < readyWithinMs) {
+    throwIfInterrupted();
     if (!child.isRunning)
       throw new UserError(`The controller did not start.\n${child.tail()}\n`, `Full log: ${child.logFile}`);
     if (fs.existsSync(file)) {

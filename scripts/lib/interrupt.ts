@@ -4,20 +4,21 @@
  */
 import type { ChildProcess } from "node:child_process";
 import { setTimeout as pause } from "node:timers/promises";
-import { print } from "./steps.ts";
+import { Canceled, print } from "./steps.ts";
 
 const exitCodes = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129 };
 const programs = new Set<ChildProcess>();
 const protectedWork = new Set<{ what: string; done: Promise<unknown> }>();
 let isStopping = false;
+let canceled: Promise<void> | null = null;
 
 export function interrupted(): boolean {
   return isStopping;
 }
 
-/** Call before starting new work. Scripts do not print errors after a stop signal. */
+/** Call before starting new work. Throws after a stop signal or `cancelWork`. Scripts print no errors after a stop signal. */
 export function throwIfInterrupted(): void {
-  if (isStopping) throw new Error("Interrupted.");
+  if (canceled !== null) throw new Canceled("Interrupted.");
 }
 
 export function killOnInterrupt(child: ChildProcess): void {
@@ -44,13 +45,21 @@ export function stopOnSignals(stop: () => Promise<void>, { lifeline = false } = 
   const request = (exitCode: number) => {
     if (isStopping) return;
     isStopping = true;
-    void shutDown(stop).finally(() => process.exit(exitCode));
+    void cancelWork()
+      .then(stop)
+      .finally(() => process.exit(exitCode));
   };
   for (const [signal, exitCode] of Object.entries(exitCodes)) process.on(signal, () => request(exitCode));
   if (lifeline) process.stdin.on("end", () => request(exitCodes.SIGTERM)).resume();
 }
 
-async function shutDown(stop: () => Promise<void>): Promise<void> {
+/** Kills running commands, waits for uninterruptible work and refuses new work. */
+export function cancelWork(): Promise<void> {
+  canceled ??= stopPrograms();
+  return canceled;
+}
+
+async function stopPrograms(): Promise<void> {
   for (const { what } of protectedWork)
     print(`\n  Waiting for ${what} to finish: interrupting it is not safe.`);
   for (const child of programs) child.kill("SIGTERM");
@@ -58,7 +67,6 @@ async function shutDown(stop: () => Promise<void>): Promise<void> {
   await programsExited(5_000);
   for (const child of programs) child.kill("SIGKILL");
   await programsExited(2_000);
-  await stop();
 }
 
 /** The extra pause lets the callers of those programs release their locks. */

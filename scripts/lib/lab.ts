@@ -1,15 +1,15 @@
 /** Checks whether the lab can run, installs the packages that it needs, and starts it. */
 import path from "node:path";
 import { root } from "../bootstrap.mjs";
-import { installSystemPackages } from "./apt.ts";
+import { confirmPackages, installConfirmed } from "./apt.ts";
 import { Child } from "./child.ts";
 import type { Instance } from "./instance.ts";
 import { throwIfInterrupted } from "./interrupt.ts";
 import type { StartOptions } from "./options.ts";
-import { programFile } from "./product.ts";
+import { compileCache, programFile } from "./product.ts";
 import { attempt } from "./run.ts";
 import { runtimeNode } from "./setup.ts";
-import { print } from "./steps.ts";
+import { printStep } from "./steps.ts";
 
 /** The output of the lab's `check` command (`Preflight` in apps/lab). If the check itself fails, only `possible` and `why` are set. */
 export interface LabCheck {
@@ -39,18 +39,28 @@ interface LabEvent {
 }
 
 /** Installs missing packages where that is allowed, and returns what the lab can do afterwards. */
-export async function prepareLab({ assumeYes }: { assumeYes: boolean }): Promise<LabCheck> {
+export async function prepareLab(options: { assumeYes: boolean }): Promise<LabCheck> {
+  const install = await confirmLabPackages(options);
+  return install();
+}
+
+/** The part of `prepareLab` that may prompt. Returns the rest, which can run beside other steps. Neither needs npm packages. */
+export async function confirmLabPackages({
+  assumeYes,
+}: {
+  assumeYes: boolean;
+}): Promise<() => Promise<LabCheck>> {
   const check = await labCheck();
+  throwIfInterrupted();
   const { missingPackages: packages = [] } = check;
+  const request = { packages, purpose: "the lab", assumeYes };
   // Packages do not help if the kernel refuses namespaces.
-  if (check.namespacesRefused || packages.length === 0) return check;
-  return (await installSystemPackages({ packages, purpose: "the lab", assumeYes })) ? labCheck() : check;
+  const isConfirmed = !check.namespacesRefused && packages.length > 0 && (await confirmPackages(request));
+  return async () => (isConfirmed && (await installConfirmed(request)) ? labCheck() : check);
 }
 
 async function labCheck(): Promise<LabCheck> {
-  const { stdout, output } = await attempt(runtimeNode(), [programFile("lab"), "check"], {
-    cwd: root,
-  });
+  const { stdout, output } = await attempt(runtimeNode(), [programFile("check")], { cwd: root });
   try {
     return JSON.parse(stdout) as LabCheck;
   } catch {
@@ -71,6 +81,7 @@ export async function startLab(options: StartOptions, instance: Instance): Promi
     file: runtimeNode(),
     args: [programFile("lab"), "up", ...labOptions(options)],
     cwd: root,
+    env: compileCache(options.data),
     logFile: path.join(options.data, "logs", "lab.log"),
     onLine(line) {
       const event = parseLine(line);
@@ -102,6 +113,6 @@ function parseLine(line: string): LabEvent | null {
 
 function showStep({ step: title = "", state = "", ms = 0 }: LabEvent): string {
   const mark = { done: "✓", failed: "✗" }[state];
-  if (mark) print(`  ${mark} ${`${(ms / 1000).toFixed(1)} s`.padStart(7)}  Lab: ${title}`);
+  if (mark) printStep(mark, ms, `Lab: ${title}`);
   return title;
 }

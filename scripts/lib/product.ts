@@ -13,7 +13,16 @@ export const isInstalled = manifest.workspaces === undefined;
 export const startCommand = isInstalled ? "bulkhead lab" : "npm start --";
 
 /** The programs that the start script runs. The package bundles them under these names. */
-export const sources = { controller: "apps/controller/src/main.ts", lab: "apps/lab/src/main.ts" };
+export const sources = {
+  controller: "apps/controller/src/main.ts",
+  lab: "apps/lab/src/main.ts",
+  check: "apps/lab/src/check-program.ts",
+};
+
+/** The environment in which those programs keep their compiled code, so that the next start loads them faster. */
+export const compileCache = (dataDir: string): NodeJS.ProcessEnv => ({
+  NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE ?? path.join(dataDir, "compile-cache"),
+});
 
 /** Relative to the root. */
 export const programFile = (name: keyof typeof sources): string =>

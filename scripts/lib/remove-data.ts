@@ -11,6 +11,7 @@ const dataEntries = [
   "audit-seen.json",
   "cli-token",
   "controller.sock",
+  "compile-cache",
   "controller.json",
   "lab.sock",
   "lab.json",

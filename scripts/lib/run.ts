@@ -28,6 +28,7 @@ export interface RunResult {
 export async function run(file: string, args: string[], options: RunOptions = {}): Promise<string> {
   const { code, stdout, output } = await attempt(file, args, options);
   if (code === 0) return stdout;
+  if (!options.ignoreInterrupt) throwIfInterrupted();
   const tail = output.trim().split("\n").slice(-25).join("\n");
   throw new UserError(`${file} ${args.slice(0, 4).join(" ")} failed (${code}).\n${tail}\n`, options.fix);
 }

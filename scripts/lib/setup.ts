@@ -5,14 +5,12 @@
 import { createHash } from "node:crypto";
 import fs from "node:fs";
 import path from "node:path";
-import { setTimeout as pause } from "node:timers/promises";
 import { promisify } from "node:util";
 import zlib from "node:zlib";
 import { downloadDir, pinnedNode, root, systemProblem } from "../bootstrap.mjs";
-import { Lock } from "./lock.ts";
-import { stopProcesses } from "./processes.ts";
 import { attempt, run } from "./run.ts";
-import { print, step, UserError } from "./steps.ts";
+import { type OnStart, SetupLock } from "./setup-lock.ts";
+import { step, UserError } from "./steps.ts";
 
 /** Limits the controller's young generation. Node reports are short-lived, and with plenty of memory V8 would let them pile up. */
 export const semiSpaceFlag = "--max-semi-space-size=16";
@@ -22,8 +20,7 @@ const stamps = path.join(root, "node_modules/.cache/bulkhead");
 /** Free space for an installation and a first start, with some margin. */
 const freeBytesMin = 2.5e9;
 
-/** Records a child process in the setup lock. */
-type OnStart = (pid: number) => void;
+const setupLock = new SetupLock(path.join(root, ".set-up.json"));
 
 export async function setUpPackages(): Promise<void> {
   const problem = systemProblem();
@@ -31,35 +28,13 @@ export async function setUpPackages(): Promise<void> {
   const lock = digestOf(["package-lock.json"]);
   const isFresh = () =>
     readStamp("packages") === lock && fs.existsSync(path.join(root, "node_modules/typescript"));
-  await unlessFresh(isFresh, async (onStart) => {
+  await setupLock.unlessFresh("packages", isFresh, async (onStart) => {
     checkSpace(root);
     await step("Install npm packages", () => installPackages(onStart));
     writeStamp("packages", lock);
   });
   if (fs.existsSync(downloadDir) && pinnedNode() !== null)
     fs.rmSync(downloadDir, { recursive: true, force: true });
-}
-
-/** Concurrent commands in one checkout take turns: one does the work, and the other waits and finds it done. */
-async function unlessFresh(isFresh: () => boolean, work: (onStart: OnStart) => Promise<void>): Promise<void> {
-  if (isFresh()) return;
-  const lock = new Lock(path.join(root, ".set-up.json"));
-  let hasReported = false;
-  for (;;) {
-    const { heldBy, left } = lock.take();
-    if (heldBy === null) {
-      await stopProcesses(left, 0);
-      break;
-    }
-    if (!hasReported) print(`  Waiting for process ${heldBy.start.pid}, which is setting up this checkout.`);
-    hasReported = true;
-    await pause(200);
-  }
-  try {
-    if (!isFresh()) await work((pid) => lock.adopt(pid));
-  } finally {
-    lock.release();
-  }
 }
 
 /** Builds the Prisma client, the agent bundle, the API description and the CLI. */
@@ -102,7 +77,7 @@ const script =
 /** Installs the binaries of the embedded PostgreSQL. */
 export async function setUpPostgres(): Promise<void> {
   const isFresh = () => fs.existsSync(path.join(readStamp("postgres") ?? "-", "postgres"));
-  await unlessFresh(isFresh, async (onStart) => {
+  await setupLock.unlessFresh("postgres", isFresh, async (onStart) => {
     const program = ["packages/db/src/postgres/install-programs.ts"];
     const node = runtimeNode();
     const place = await step("PostgreSQL", () => run(node, program, { cwd: root, onStart }));
@@ -231,7 +206,8 @@ async function build(...chains: Build[][]): Promise<void> {
       writeStamp(stampOf(one), digests.get(one) ?? "");
     }
   };
-  await unlessFresh(
+  await setupLock.unlessFresh(
+    chains.flat().map(stampOf).join(),
     () => chains.flat().every(isFresh),
     async (onStart) => {
       const running = chains.map((chain) => runChain(chain, onStart));

@@ -10,34 +10,51 @@ export class UserError extends Error {
   }
 }
 
-const isTerminal = process.stderr.isTTY === true;
+/** The work was stopped by a signal, or because other work failed. */
+export class Canceled extends Error {}
 
-/** Runs one step and prints its title and duration. `note` adds a remark to that line. */
-export async function step<T>(title: string, run: (note: (text: string) => void) => Promise<T>): Promise<T> {
+/** The steps in progress. A terminal shows them on its last line. */
+const running = new Set<{ title: string }>();
+
+/** Runs one step and prints its title and duration. Steps may overlap. */
+export async function step<T>(title: string, run: () => Promise<T>): Promise<T> {
   const begin = performance.now();
-  let added = "";
-  if (isTerminal) process.stderr.write(`\r\x1b[K  …  ${title}`);
-  const line = (mark: string) => {
-    const time = `${((performance.now() - begin) / 1000).toFixed(1)} s`.padStart(7);
-    process.stderr.write(
-      `${isTerminal ? "\r\x1b[K" : ""}  ${mark} ${time}  ${title}${added ? ` (${added})` : ""}\n`,
-    );
+  const entry = { title };
+  running.add(entry);
+  write("");
+  const finish = (mark: string, remark = "") => {
+    running.delete(entry);
+    printStep(mark, performance.now() - begin, `${title}${remark}`);
   };
   try {
-    const result = await run((text) => {
-      added = text;
-    });
-    line("✓");
+    const result = await run();
+    finish("✓");
     return result;
   } catch (error) {
-    line("✗");
+    if (error instanceof Canceled) finish("-", " (canceled)");
+    else finish("✗");
     throw error;
   }
 }
 
-/** Prints a message between steps. */
+export function printStep(mark: string, durationMs: number, title: string): void {
+  print(`  ${mark} ${`${(durationMs / 1000).toFixed(1)} s`.padStart(7)}  ${title}`);
+}
+
+/** Prints a message above the steps in progress. */
 export function print(text: string): void {
-  process.stderr.write(`${text}\n`);
+  write(`${text}\n`);
+}
+
+let shownStatus = "";
+
+function write(lines: string): void {
+  const { isTTY, columns } = process.stderr;
+  const erase = shownStatus === "" ? "" : "\r\x1b[K";
+  const titles = [...running].map(({ title }) => title).join(", ");
+  // A line that wraps cannot be erased.
+  shownStatus = isTTY && titles !== "" ? `  …  ${titles}`.slice(0, (columns || 80) - 1) : "";
+  process.stderr.write(`${erase}${lines}${shownStatus}`);
 }
 
 /** Prints a failure and returns the exit code for it. */

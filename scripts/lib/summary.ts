@@ -1,5 +1,6 @@
 /** The summary that `npm start` prints when everything is running, written for a first-time user. */
 import os from "node:os";
+import type { ControllerInfo } from "./controller.ts";
 import type { LabCheck, LabStart } from "./lab.ts";
 import { defaultData, type StartOptions } from "./options.ts";
 import { isInstalled } from "./product.ts";
@@ -8,30 +9,22 @@ import { print } from "./steps.ts";
 type Row = [title: string, text: string];
 
 interface Summary {
-  url: string;
-  setupUrl: string | undefined;
+  site: ControllerInfo;
   lab: LabCheck & LabStart;
   seconds: number;
   options: StartOptions;
 }
 
-export function printSummary({ url, setupUrl, lab, seconds, options }: Summary): void {
-  const { data, publicUrl, withLab } = options;
+/** Lets the user watch the fleet come up. */
+export function printConsoleLink(site: ControllerInfo, options: StartOptions): void {
+  const rows = consoleRows(site, options).map(row).join("\n");
+  print(`\n  The lab is still starting. Open the console to watch it.\n\n${rows}\n`);
+}
+
+export function printSummary({ site, lab, seconds, options }: Summary): void {
+  const { data, withLab } = options;
   const command = `${isInstalled ? "" : "npx "}bulkhead${data === defaultData || options.isUsualData ? "" : ` --data ${quoted(data)}`}`;
-  const rows: Row[] = [["Console", url]];
-  if (setupUrl)
-    rows.push(
-      ["First sign-in", setupUrl],
-      ["", "Open this link to create the first administrator. It can be used only once."],
-    );
-  if (process.env.SSH_CONNECTION && publicUrl === null) {
-    const { port } = new URL(url);
-    rows.push([
-      "Remote access",
-      `ssh -L ${port}:127.0.0.1:${port} ${os.userInfo().username}@${os.hostname()}`,
-    ]);
-  }
-  rows.push(...exposureWarnings(url, options));
+  const rows = consoleRows(site, options);
   if (!withLab) rows.push(["Next", `${command} nodes token NAME   (README, "Enroll a real machine")`]);
   else if (lab.isUp) rows.push(...labRows(lab, command, options.pairs));
   else rows.push(["Lab", `is not running. ${lab.why}`]);
@@ -44,6 +37,23 @@ export function printSummary({ url, setupUrl, lab, seconds, options }: Summary):
     `\n  Ready in ${seconds.toFixed(0)} s.\n\n${rows.map(row).join("\n")}\n\n` +
       "  Ctrl-C stops everything. The next start resumes with the same data.\n",
   );
+}
+
+function consoleRows({ url, setupUrl }: ControllerInfo, options: StartOptions): Row[] {
+  const rows: Row[] = [["Console", url]];
+  if (setupUrl)
+    rows.push(
+      ["First sign-in", setupUrl],
+      ["", "Open this link to create the first administrator. It can be used only once."],
+    );
+  if (process.env.SSH_CONNECTION && options.publicUrl === null) {
+    const { port } = new URL(url);
+    rows.push([
+      "Remote access",
+      `ssh -L ${port}:127.0.0.1:${port} ${os.userInfo().username}@${os.hostname()}`,
+    ]);
+  }
+  return [...rows, ...exposureWarnings(url, options)];
 }
 
 /** Warnings for a controller that is reachable over the network. */

@@ -1,4 +1,4 @@
-/** Checks which parts of the lab this machine can run, and which packages are missing. */
+/** Checks which parts of the lab this machine can run, and which packages are missing. Must import no npm package. */
 
 import { accessSync, constants } from "node:fs";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { brokerPath } from "./broker.ts";
 import { errorText } from "./error-text.ts";
 import { postgresBinDir } from "./postgres-bin-dir.ts";
-import { run } from "./run.ts";
+import { type RunResult, run } from "./run.ts";
 import type { Tier } from "./topology.ts";
 
 export interface Preflight {
@@ -67,7 +67,10 @@ const namespaces =
   "--mount --net --pid --ipc --uts --cgroup --fork --kill-child --mount-proc --propagation private".split(
     " ",
   );
-const searchPath = [...(process.env["PATH"] ?? "").split(":"), "/usr/sbin", "/sbin", "/usr/bin", "/bin"];
+const searchPath = [...(process.env["PATH"]?.split(":") ?? []), "/usr/sbin", "/sbin", "/usr/bin", "/bin"];
+
+/** After a plain `su`, root keeps the user's PATH, which lacks the sbin directories. */
+const runTrial = (argv: string[]): Promise<RunResult> => run(argv, { env: { PATH: searchPath.join(":") } });
 
 /** Tests each requirement of the lab. Leaves the machine unchanged. */
 export async function preflight(): Promise<Preflight> {
@@ -122,7 +125,7 @@ async function whyNoFrontTier(missing: Preflight["missing"], flags: string[]): P
 
 async function tryNamespaces(flags: string[], root: boolean): Promise<string | null> {
   const trial = "ip link add br-trial type bridge && ip link add trial-1 type veth peer name trial-2";
-  const result = await run(["unshare", ...flags, "--", "sh", "-c", trial]).catch((error: unknown) => ({
+  const result = await runTrial(["unshare", ...flags, "--", "sh", "-c", trial]).catch((error: unknown) => ({
     code: -1,
     stderr: errorText(error),
   }));
@@ -136,8 +139,7 @@ async function tryNamespaces(flags: string[], root: boolean): Promise<string | n
 /** Some kernels, such as Linux 7.3, accept other rules in a user namespace, but none that rewrites a packet. */
 async function tryPacketRewrite(flags: string[]): Promise<string | null> {
   const rule = "table ip trial { chain trial { ip saddr set 192.0.2.1; }; }";
-  const env = { PATH: searchPath.join(":") };
-  const { code, stderr } = await run(["unshare", ...flags, "--", "nft", rule], { env });
+  const { code, stderr } = await runTrial(["unshare", ...flags, "--", "nft", rule]);
   if (code === 0) return null;
   const isPrivileged = process.getuid?.() === 0 && (await isHostRoot());
   const fix = isPrivileged ? "Use a kernel with nftables." : "Run it as root on the host.";
@@ -150,7 +152,7 @@ async function whyNoSystemd(root: boolean): Promise<string | null> {
   }
   const flags = ["--cgroup", "--mount", "--propagation", "private"];
   const trial = "mount -t cgroup2 groups /mnt && mkdir /mnt/bulkhead-trial && rmdir /mnt/bulkhead-trial";
-  const { code, stderr } = await run(["unshare", ...flags, "--", "sh", "-c", trial]);
+  const { code, stderr } = await runTrial(["unshare", ...flags, "--", "sh", "-c", trial]);
   if (code === 0) return null;
   const output = stderr.trim().split("\n")[0];
   return `The back tier is disabled: systemd needs a cgroup, and creating one failed (${output}).`;
@@ -179,9 +181,9 @@ async function tryLoopDevice(): Promise<string | null> {
   const image = join(directory, "trial.img");
   try {
     await writeFile(image, Buffer.alloc(1024 * 1024));
-    const attached = await run(["losetup", "--find", "--show", image]);
+    const attached = await runTrial(["losetup", "--find", "--show", image]);
     if (attached.code === 0) {
-      await run(["losetup", "--detach", attached.stdout.trim()]);
+      await runTrial(["losetup", "--detach", attached.stdout.trim()]);
       return null;
     }
     const output = attached.stderr.trim().split("\n")[0];
