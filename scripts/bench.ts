@@ -45,10 +45,14 @@ const usageAudit = `Usage: npm run bench:audit -- [options]
   --help            show this help
 `;
 
+const controllerWorkloads = "plan rest history console deploy takeover outside outage degraded".split(" ");
+
 const usageController = `Usage: npm run bench:controller -- [options]
 
-  --agents N        simulated agents, in clusters of up to 32 (default 200, at most 4000)
+  --agents N        simulated agents, in clusters of up to 32 (default 200, at most 8000)
   --seconds N       how long to measure each workload (default 10)
+  --only LIST       workloads to measure, comma separated (default all):
+                    ${controllerWorkloads.join(", ")}
   --profile DIR     where the controller writes a CPU profile of each run
   --help            show this help
 `;
@@ -96,18 +100,26 @@ async function benchController(rest: string[]): Promise<number> {
   const options = {
     agents: { type: "string", default: "200" },
     seconds: { type: "string", default: "10" },
+    only: { type: "string", default: controllerWorkloads.join(",") },
     profile: { type: "string" },
   } as const;
-  const { agents, seconds, profile } = parseArgumentsOrHelp(options, usageController, rest);
+  const { agents, seconds, only, profile } = parseArgumentsOrHelp(options, usageController, rest);
   requireNumbers({ agents, seconds });
-  if (Number(agents) > 4_000)
+  if (Number(agents) > 8_000)
     throw new UserError(
-      `--agents ${agents} is too many: the simulated fleet does not have enough addresses.`,
-      "Use 4000 or fewer.",
+      `--agents ${agents} is too many: the benchmark supports at most 8000.`,
+      "Use 8000 or fewer.",
+      2,
+    );
+  const unknown = only.split(",").find((name) => !controllerWorkloads.includes(name));
+  if (unknown !== undefined)
+    throw new UserError(
+      `Unknown workload "${unknown}".`,
+      `Choose from: ${controllerWorkloads.join(", ")}.`,
       2,
     );
   const args = ["apps/controller/src/testing/bench/main.ts", "--agents", agents, "--seconds", seconds];
-  return benchDatabase([...args, ...(profile ? ["--profile", userPath(profile)] : [])]);
+  return benchDatabase([...args, "--only", only, ...(profile ? ["--profile", userPath(profile)] : [])]);
 }
 
 async function benchConsole(rest: string[]): Promise<number> {

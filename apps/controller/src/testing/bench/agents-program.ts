@@ -28,6 +28,9 @@ const work: {
   async degrade() {
     for (const agent of agents) agent.isDegraded = true;
   },
+  async outage({ isSiteDown }) {
+    await Promise.all(agents.map((agent) => agent.setSiteDown(isSiteDown)));
+  },
   async dialPlain({ url }) {
     await Promise.all(agents.map((agent) => dialPlain(agent, url)));
     answeredAt = [];

@@ -15,6 +15,8 @@ export type AgentsCommand =
   | { name: "look" }
   /** Makes two hosts of every cluster report a fault. */
   | { name: "degrade" }
+  /** Disconnects the second half of every cluster's hosts, or brings them back. */
+  | { name: "outage"; isSiteDown: boolean }
   /** Opens a plain WebSocket for each agent, which first sends its current bundle. */
   | { name: "dialPlain"; url: string };
 

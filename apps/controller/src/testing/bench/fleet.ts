@@ -7,15 +7,17 @@ export interface Machine {
   address: string;
 }
 
+const networkOf = (cluster: number): string => `10.${100 + (cluster >> 8)}.${cluster & 255}`;
+
 export function clustersOf(agents: number): { name: string; vip: string; hosts: Machine[] }[] {
   const clusters = Math.ceil(agents / hostsMax);
   return Array.from({ length: clusters }, (_, cluster) => ({
     name: `web-${cluster + 1}`,
-    vip: `10.${100 + cluster}.0.100/24`,
+    vip: `${networkOf(cluster)}.100/24`,
     // Spread the hosts evenly.
     hosts: Array.from({ length: Math.ceil((agents - cluster) / clusters) }, (_, host) => ({
       name: `web-${cluster + 1}-${host + 1}`,
-      address: `10.${100 + cluster}.0.${host + 1}`,
+      address: `${networkOf(cluster)}.${host + 1}`,
     })),
   }));
 }

@@ -32,6 +32,11 @@ export function makeReports(): WlbsStatus[] {
   }));
 }
 
+/** The cluster without the hosts that a site outage takes. */
+export function survivorsOf(policy: WlbsPolicy): WlbsPolicy {
+  return { ...policy, hosts: policy.hosts.slice(0, Math.ceil(policy.hosts.length / 2)) };
+}
+
 interface Reporter {
   policy: WlbsPolicy;
   node: string;

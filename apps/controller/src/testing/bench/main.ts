@@ -18,11 +18,14 @@ import type {
   ServiceAvailability,
   ServiceMetrics,
 } from "@bulkhead/api";
+import { closeAfterMs } from "@bulkhead/core/incidents";
+import { incidentDelayMs } from "@bulkhead/core/problems";
 import { openDatabase, startEmbeddedPostgres } from "@bulkhead/db";
 import { BenchController } from "@bulkhead/db/testing/bench/controller";
 import { createLinkServer, type LinkConnection } from "@bulkhead/net";
 import type { Row } from "@bulkhead/testkit/results/rows";
 import { tableText } from "@bulkhead/testkit/results/table";
+import { SMTPServer } from "smtp-server";
 import superjson, { type SuperJSONResult } from "superjson";
 import { Agents, type AgentsView } from "./agents.ts";
 import { clustersOf, type FleetSettings, fleetText, type Machine, observers } from "./fleet.ts";
@@ -34,10 +37,15 @@ const { values } = parseArgs({
     agents: { type: "string", default: "200" },
     seconds: { type: "string", default: "10" },
     profile: { type: "string" },
+    only: { type: "string" },
   },
 });
 const count = Number(values.agents);
 const lookMs = Number(values.seconds) * 1_000;
+
+const isSelected = (phase: string): boolean => values.only?.split(",").includes(phase) ?? true;
+/** The goals for CPU time and memory are those of 1,000 agents, and grow with larger fleets. */
+const scale = Math.max(1, count / 1_000);
 
 const say = (text: string): void => void process.stderr.write(`  ${text}\n`);
 
@@ -53,6 +61,17 @@ class Bench {
   readonly #agents = new Agents();
   readonly #directory: string;
   readonly #databaseUrl: string;
+  /** The contact point's server, which records when each email arrives. */
+  readonly #mail = new SMTPServer({
+    authOptional: true,
+    disabledCommands: ["STARTTLS"],
+    disableReverseLookup: true,
+    onData: (stream, _session, done) => {
+      this.#messagesAt.push(Date.now());
+      stream.resume().on("end", () => done());
+    },
+  });
+  readonly #messagesAt: number[] = [];
   #controller: BenchController;
 
   constructor(directory: string, databaseUrl: string) {
@@ -63,24 +82,30 @@ class Bench {
 
   async run(): Promise<void> {
     await this.#controller.ready();
-    this.#plans();
+    if (isSelected("plan")) this.#plans();
     say(`Enrolling ${count} machines`);
     await this.#join(clustersOf(count).flatMap(({ hosts }) => hosts));
     say("The first deployment");
     await this.#deploy({ affinity: "none" });
     // Restart first, because a controller that created its database uses different memory than one that opened it.
     await this.#restart();
-    await this.#rest();
-    await this.#history();
-    await this.#console();
-    await this.#deployment();
+    if (isSelected("rest")) await this.#rest();
+    if (isSelected("history")) await this.#history();
+    if (isSelected("console")) await this.#console();
+    if (isSelected("deploy")) await this.#deployment();
     // A controller that is killed leaves no profile.
-    if (!values.profile) await this.#takeover();
-    await this.#outsideChecks();
-    await this.#degraded();
+    if (isSelected("takeover") && !values.profile) await this.#takeover();
+    if (!["outside", "outage", "degraded"].some(isSelected)) return;
+    await this.#join(observers);
+    if (isSelected("outside")) await this.#outsideChecks();
+    else await this.#deploy({ affinity: "none", hasObservers: true });
+    await this.#addContact();
+    if (isSelected("outage")) await this.#outage();
+    if (isSelected("degraded")) await this.#degraded();
   }
 
   async end(): Promise<void> {
+    this.#mail.close();
     await this.#agents.end();
     await this.#controller.stop();
   }
@@ -118,8 +143,8 @@ class Bench {
     await pause(3_000);
     // The first sample includes post-restart work, so the median is used.
     const value = [await this.#load(), await this.#load(), await this.#load()];
-    this.#tell("rest", "CPU time", { unit: "% of a core", value, atMost: 15 });
-    this.#tell("rest", "memory", { unit: "MB", value: this.#controller.memory(), atMost: 400 });
+    this.#tell("rest", "CPU time", { unit: "% of a core", value, atMost: 15 * scale });
+    this.#tell("rest", "memory", { unit: "MB", value: this.#controller.memory(), atMost: 350 * scale });
   }
 
   /** History reads every host and writes one batch per minute, so only a full minute shows its cost. */
@@ -127,8 +152,8 @@ class Bench {
     say("A minute of history");
     const from = Date.now();
     const value = await this.#load(62_000);
-    this.#tell("history", "CPU time over a full minute", { unit: "% of a core", value, atMost: 15 });
-    this.#tell("history", "memory", { unit: "MB", value: this.#controller.memory(), atMost: 400 });
+    this.#tell("history", "CPU time over a full minute", { unit: "% of a core", value, atMost: 15 * scale });
+    this.#tell("history", "memory", { unit: "MB", value: this.#controller.memory(), atMost: 350 * scale });
     const begin = performance.now();
     const services = await this.#call<ServiceAvailability[]>("history.availability", undefined, "GET");
     this.#tell("history", "availability of all services", { unit: "ms", value: performance.now() - begin });
@@ -148,7 +173,6 @@ class Bench {
   /** Three observers check every host of every rule. The phases alternate, because the load at rest drifts. */
   async #outsideChecks(): Promise<void> {
     say("Outside checks");
-    await this.#join(observers);
     const loadWith = async (settings: FleetSettings): Promise<number> => {
       await this.#deploy(settings);
       await pause(8_000);
@@ -160,20 +184,93 @@ class Bench {
       value.push((await loadWith({ affinity: "none", hasObservers: true })) - without);
     }
     this.#tell("outside", "CPU time for the outside checks", { unit: "% of a core", value, atMost: 2 });
-    const { services } = await this.#call<FleetSnapshot>("fleet.snapshot", undefined, "GET");
+    const { services } = await this.#call<FleetSnapshot>("fleet.snapshot", { brief: true }, "GET");
     const unchecked = services.filter(
       ({ outside }) => outside?.state !== "passing" || outside.uncovered.length > 0,
     );
     this.#tell("outside", "not fully checked", { unit: "services", value: unchecked.length, atMost: 0 });
   }
 
+  async #addContact(): Promise<void> {
+    const listener = this.#mail.listen(0, "127.0.0.1");
+    await once(listener, "listening");
+    const server = `127.0.0.1:${(listener.address() as AddressInfo).port}`;
+    const settings = { to: "ops@example.org", from: "bulkhead@example.org", server, encryption: "none" };
+    await this.#call("alerts.setContact", { name: "ops", kind: "mail", settings });
+  }
+
+  /** Half of every cluster's hosts vanish and return. */
+  async #outage(): Promise<void> {
+    say("A site outage");
+    await pause(8_000);
+    const { linked } = await this.#agents.ask({ name: "look" });
+    const [earlier, lostAt] = [this.#messagesAt.length, Date.now()];
+    await this.#agents.ask({ name: "outage", isSiteDown: true });
+    const value = await this.#load(incidentDelayMs + 10_000);
+    this.#tell("outage", "CPU time", { unit: "% of a core", value });
+    const db = openDatabase(this.#databaseUrl);
+    const opened = await db.audit.list({ action: "incident.begin", from: lostAt, limit: count });
+    await db.close();
+    // A controller that opens the first incident late does not gain time by that.
+    const detectedAt = Math.min(lostAt + incidentDelayMs, ...opened.map(({ at }) => at));
+    const firstMs = (this.#messagesAt.find((at) => at >= detectedAt) ?? Date.now()) - detectedAt;
+    this.#tell("outage", "from detection to the first alert", {
+      unit: "s",
+      value: firstMs / 1_000,
+      atMost: 5,
+    });
+    await this.#status("outage");
+    const { closes } = await this.#agents.ask({ name: "outage", isSiteDown: false });
+    const returnedAt = Date.now();
+    const back = await this.#until((view) => view.linked === linked, 180);
+    this.#tell("outage", "until all agents are back", {
+      unit: "s",
+      value: (Date.now() - returnedAt) / 1_000,
+    });
+    await pause(closeAfterMs + 20_000);
+    const lost = [...closes, ...back.closes, ...(await this.#agents.ask({ name: "look" })).closes];
+    this.#tell("outage", "refused or broken", { unit: "links", value: lost.length, atMost: 0 });
+    const messages = this.#messagesAt.length - earlier;
+    this.#tell("outage", "sent to one contact point", { unit: "emails", value: messages, atMost: 15 });
+    this.#tell("outage", "memory", { unit: "MB", value: this.#controller.memory(), atMost: 400 * scale });
+  }
+
+  /** Compared with the same controller just before, which also runs the outside checks. */
   async #degraded(): Promise<void> {
     say("Every cluster is degraded");
+    await pause(8_000);
+    const loads = async () => [await this.#load(), await this.#load(), await this.#load()];
+    const atRest = await loads();
     await this.#agents.ask({ name: "degrade" });
     await pause(5_000);
-    const value = [await this.#load(), await this.#load(), await this.#load()];
-    this.#tell("degraded", "CPU time", { unit: "% of a core", value, atMost: 15 });
-    this.#tell("degraded", "memory", { unit: "MB", value: this.#controller.memory(), atMost: 400 });
+    this.rows.push({
+      figure: "degraded",
+      what: "CPU time",
+      unit: "% of a core",
+      statistic: "median",
+      ours: await loads(),
+      against: { name: "at rest", values: atRest },
+      judged: "ratio",
+      goal: { atMost: 1.5 },
+      bound: null,
+      note: "",
+    });
+    this.#tell("degraded", "memory", { unit: "MB", value: this.#controller.memory(), atMost: 400 * scale });
+    await this.#status("degraded");
+    const { closes } = await this.#agents.ask({ name: "look" });
+    this.#tell("degraded", "broken", { unit: "links", value: closes.length, atMost: 0 });
+  }
+
+  /** Times the request that `bulkhead status` makes. */
+  async #status(figure: string): Promise<void> {
+    const value = [];
+    for (let round = 0; round < 3; round++) {
+      await pause(700);
+      const begin = performance.now();
+      await this.#call<FleetSnapshot>("fleet.snapshot", { brief: true }, "GET");
+      value.push((performance.now() - begin) / 1_000);
+    }
+    this.#tell(figure, "status", { unit: "s", value, atMost: 1 });
   }
 
   /** Measures the cost of one more open console. */

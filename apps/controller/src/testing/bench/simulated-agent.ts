@@ -7,7 +7,7 @@ import type { WlbsStatus } from "@bulkhead/core/wlbs";
 import { defaultLinkTiming } from "@bulkhead/net";
 import type { ToController } from "@bulkhead/protocol";
 import { FakeAgent } from "../fake-agent.ts";
-import { hostReport } from "./host-reports.ts";
+import { hostReport, survivorsOf } from "./host-reports.ts";
 
 const statusEveryMs = 1_000;
 const convergesMs = 500;
@@ -25,6 +25,7 @@ export class SimulatedAgent extends FakeAgent {
   readonly #from: string;
   #count = 0;
   #convergedAt = 0;
+  #isSiteDown = false;
   /** When the last bundle arrived and when the link was last established, in epoch ms. */
   bundleAt = 0;
   welcomeAt = 0;
@@ -57,12 +58,22 @@ export class SimulatedAgent extends FakeAgent {
     };
   }
 
+  /** A host in the failed site disconnects. The others take over its clients. */
+  async setSiteDown(isSiteDown: boolean): Promise<void> {
+    const policy = this.bundles.at(-1)?.policy;
+    if (policy?.service !== "wlbs") return;
+    this.#isSiteDown = isSiteDown;
+    if (survivorsOf(policy.wlbs).hosts.some(({ node }) => node === this.name)) this.report();
+    else if (isSiteDown) await this.disconnect();
+    else this.connect();
+  }
+
   override report(): void {
     const policy = this.bundles.at(-1)?.policy;
     if (!this.isWelcome) return;
     if (policy?.service === "wlbs") {
       const status = hostReport(this.#reports, {
-        policy: policy.wlbs,
+        policy: this.#isSiteDown ? survivorsOf(policy.wlbs) : policy.wlbs,
         node: this.name,
         count: this.#count++,
         isDegraded: this.isDegraded,
