@@ -108,6 +108,12 @@ describe("reading", () => {
     expect(await test.db.audit.list({ limit: 100, text: "%" })).toEqual([]);
   });
 
+  it("leaves out the given actions", async () => {
+    const all = await test.db.audit.list({ limit: 100 });
+    expect(await test.db.audit.list({ limit: 100, except: ["node.offline"] })).toEqual(all);
+    expect(await test.db.audit.list({ limit: 100, except: all.map(({ action }) => action) })).toEqual([]);
+  });
+
   it.each(["csv", "ndjson"] as const)(
     "exports %s that verifies, and one changed byte does not",
     async (format) => {

@@ -29,10 +29,16 @@ export function followIncidents(
   const step: Step = { open: [], changes: [] };
   const byIncident = new Map<Incident, PlacedAlert[]>(open.map((incident) => [incident, []]));
   const byPlace = new Map<string, PlacedAlert[]>();
+  const openByPlace = new Map<string, Incident[]>();
+  for (const incident of open) {
+    const place = placeId(incident.place);
+    openByPlace.set(place, [...(openByPlace.get(place) ?? []), incident]);
+  }
   for (const alert of alerts) {
-    const incident = incidentFor(alert, open, now);
+    const place = placeId(alert.place);
+    const incident = incidentFor(alert, openByPlace.get(place) ?? [], now);
     if (incident) byIncident.get(incident)?.push(alert);
-    else byPlace.set(placeId(alert.place), [...(byPlace.get(placeId(alert.place)) ?? []), alert]);
+    else byPlace.set(place, [...(byPlace.get(place) ?? []), alert]);
   }
   for (const [incident, current] of byIncident) update(step, incident, { current, now });
   for (const current of byPlace.values()) begin(step, current, now);
@@ -40,8 +46,7 @@ export function followIncidents(
 }
 
 /** Prefers the incident that already has this problem, then any that still accepts new ones. */
-function incidentFor(alert: PlacedAlert, open: readonly Incident[], now: number): Incident | undefined {
-  const here = open.filter(({ place }) => placeId(place) === placeId(alert.place));
+function incidentFor(alert: PlacedAlert, here: readonly Incident[], now: number): Incident | undefined {
   const isSame = ({ key }: IncidentProblem) => key === alert.key;
   const isRecent = (at: number) => now - at < joinMs;
   return (

@@ -15,13 +15,14 @@ const eventsMax = 500;
 export async function auditEventsOf(
   { audit }: Pick<Db, "audit">,
   incident: Incident,
-  now: number,
+  { now, except = [] }: { now: number; except?: readonly string[] },
 ): Promise<AuditRecord[]> {
   // The command that fixed the problem is logged when it completes, which may be after the incident has ended.
   const query = {
     from: incident.beganAt - beforeMs,
     until: (incident.endedAt ?? now) + afterMs,
     limit: recordsPerPage,
+    except,
   };
   const deeds: AuditRecord[] = [];
   let beforeSeq: number | undefined;

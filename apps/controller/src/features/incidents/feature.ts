@@ -39,7 +39,7 @@ export async function startIncidents(
     ...base,
     periods: serviceHistory.periods,
     failovers: history.failovers,
-    snapshot,
+    snapshot: () => status.snapshots.latest(),
   });
   const watch = new IncidentWatch({
     ...base,

@@ -22,6 +22,18 @@ interface Options extends Pick<Base, "db" | "clock" | "log"> {
   snapshot(): FleetSnapshot;
 }
 
+/** An outage or a deployment logs these for every node or incident in the fleet, and no summary uses them. */
+const bulkActions = [
+  "node.online",
+  "node.offline",
+  "node.event",
+  "deployment.node",
+  "incident.begin",
+  "incident.more",
+  "incident.restored",
+  "incident.end",
+];
+
 export class Summaries {
   readonly #options: Options;
 
@@ -43,7 +55,7 @@ export class Summaries {
     ]);
     const summary = summarize(incident, {
       ...facts,
-      events: events ?? (await auditEventsOf(db, incident, facts.now)),
+      events: events ?? (await auditEventsOf(db, incident, { now: facts.now, except: bulkActions })),
       problems: problemsOf(fleet.problems, kind, name),
     });
     return { ...incident, title: worstFact(incident, facts), summary };

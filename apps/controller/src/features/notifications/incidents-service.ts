@@ -40,7 +40,7 @@ export function incidentsService(options: IncidentsOptions): Context {
       const current = open(id);
       const found = current ? { ...stored, ...current } : stored;
       if (!found) return unknown(id);
-      const deeds = await auditEventsOf(db, found, clock.nowMs());
+      const deeds = await auditEventsOf(db, found, { now: clock.nowMs() });
       const incident = current ? await summaries.describe(found, deeds) : withSummary(found, deeds);
       const rows = await db.notices.ofIncident(id);
       const notices = rows.flatMap(({ contact, told }) => told.map((one) => ({ ...one, contact })));

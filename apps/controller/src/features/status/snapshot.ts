@@ -89,6 +89,11 @@ export class SnapshotBuilder {
     return this.#cached.snapshot;
   }
 
+  /** The last snapshot that was built, at most a tick old. In a large fleet, `now` builds a new one after almost every `await`. */
+  latest(): FleetSnapshot {
+    return this.#cached?.snapshot ?? this.now();
+  }
+
   /** For one-off queries: also has the latest metrics and report times of every host. */
   exact(): FleetSnapshot {
     const { live } = this.#options;

@@ -6,6 +6,8 @@ import { conditionOf } from "./filter.ts";
 
 export interface AuditQuery extends AuditFilter {
   beforeSeq?: number | undefined;
+  /** Full actions to leave out. */
+  except?: readonly string[];
   limit: number;
 }
 
@@ -74,13 +76,13 @@ export async function summarize(pool: pg.Pool, filter: AuditFilter): Promise<Aud
 
 async function newestRows<T extends pg.QueryResultRow>(
   pool: pg.Pool,
-  { columns, limit, beforeSeq, ...filter }: AuditQuery & { columns: string },
+  { columns, limit, beforeSeq, except = [], ...filter }: AuditQuery & { columns: string },
 ): Promise<T[]> {
   const { sql, values } = await conditionOf(pool, filter);
   const before = `$${values.length + 1}::bigint`;
   const { rows } = await pool.query<T>(
-    `select ${columns} from "AuditEvent" where (${before} is null or "seq" < ${before}) and ${sql} order by "seq" desc limit ${limit}`,
-    [...values, beforeSeq ?? null],
+    `select ${columns} from "AuditEvent" where (${before} is null or "seq" < ${before}) and "action" <> all($${values.length + 2}::text[]) and ${sql} order by "seq" desc limit ${limit}`,
+    [...values, beforeSeq ?? null, except],
   );
   return rows;
 }

@@ -45,6 +45,19 @@ describe("state and cause", () => {
     expect(view().hosts.map(({ isFresh }) => isFresh)).toEqual([false, false, false]);
   });
 
+  it("updates the ages in a known view, and keeps all of its problems", () => {
+    const { clock, live, say } = setUp();
+    for (const name of names) say(name);
+    say("web-1", { rules: [ruleView({ state: "disabled" })] });
+    live.offline("web-3");
+    const input = { policy, live, keyRotation: null };
+    const known = wlbsView({ ...input, now: clock.nowMs() });
+    const now = clock.nowMs() + 2_000;
+    expect(known.problems.map(({ subject }) => subject?.name)).toEqual(["web-1", "web-3"]);
+    expect(wlbsView({ ...input, known, now })).toEqual(wlbsView({ ...input, now }));
+    expect(wlbsView({ ...input, known, now }).cluster.why).toContain("(for 2 s)");
+  });
+
   it("says which host is offline and for how long, while the others keep running", () => {
     const { clock, live, say, view } = setUp();
     for (const name of names) say(name, { members: [memberView(2)] });

@@ -48,7 +48,9 @@ export function wlbsView(input: WlbsViewInput): WlbsView {
   if (isKnown && known.cluster.why === null) return known;
   const cluster = isKnown ? known.cluster : clusterView(input, hosts, split);
   const sentences = [split && splitSummary(split, now)];
-  const ofHosts = cluster.hosts.flatMap((host) => {
+  // Time alone gives no host a problem: one that stops reporting changes `isFresh`.
+  const suspects = isKnown ? hostsWithProblems(known) : cluster.hosts;
+  const ofHosts = suspects.flatMap((host) => {
     const lastSeenAt = host.online
       ? null
       : (live.get(host.node)?.lastSeenAt ?? storedLastSeenAt?.(host.node) ?? null);
@@ -64,6 +66,11 @@ export function wlbsView(input: WlbsViewInput): WlbsView {
     cluster: { ...cluster, why: summaryOf(sentences) },
     problems: [...found, ...keepalivedProblems(cluster), ...ofHosts],
   };
+}
+
+function hostsWithProblems({ cluster, problems }: WlbsView): WlbsHostSnapshot[] {
+  const names = new Set(problems.map(({ subject }) => subject?.name));
+  return cluster.hosts.filter(({ node }) => names.has(node));
 }
 
 /** Describes one host's problem and its fix; null if it has none. */
