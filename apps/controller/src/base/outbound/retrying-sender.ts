@@ -54,10 +54,15 @@ export class RetryingSender {
     this.#nextMs = 0;
   }
 
+  /** Waits for the current attempt, if there is one. */
+  async idle(): Promise<void> {
+    await this.#work;
+  }
+
   /** Aborts the current attempt and waits for it to finish. */
   async close(): Promise<void> {
     this.#abort.abort();
-    await this.#work;
+    await this.idle();
   }
 
   async #forward(): Promise<void> {

@@ -3,12 +3,14 @@ import { type Message, messageThatFits, textThatFits } from "@bulkhead/core/cont
 import { postJson } from "./post-json.ts";
 import type { Sender } from "./send.ts";
 
+type ChatSender = Sender<{ message: Message }>;
+
 /** In characters, after escaping. The footer limit is Slack's; the text limit is well below Slack's and Mattermost's. */
 const slackLimits = { text: 7_000, footer: 300 };
 const slackColors = { error: "#c62828", warn: "#d98200", over: "#2e7d32" };
 
 /** Uses an attachment, because Slack-compatible servers (Mattermost, Rocket.Chat) also display those. */
-export const slack: Sender = (contact, { message }, signal) => {
+export const slack: ChatSender = (contact, { message }, signal) => {
   const textOf = ({ paragraphs }: Message) => escaped(paragraphs.join("\n\n"));
   const { state, title, facts, url } = message;
   const attachment = {
@@ -33,7 +35,7 @@ const teamsMaxBytes = 27_000;
 const teamsColors = { error: "attention", warn: "warning", over: "good" };
 
 /** Sends an adaptive card to the workflow "When a Teams webhook request is received". It uses text runs, which Teams does not parse as markup. */
-export const teams: Sender = (contact, { message }, signal) => {
+export const teams: ChatSender = (contact, { message }, signal) => {
   // Microsoft does not document the encoding that the limit applies to, so the card must fit in both.
   const fits = (part: Message) =>
     (["utf8", "utf16le"] as const).every(

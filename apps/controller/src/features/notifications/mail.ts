@@ -4,7 +4,7 @@ import { type Contact, messageText, notificationId } from "@bulkhead/core/contac
 import { createTransport } from "nodemailer";
 import { Refused, responseTimeoutMs } from "../../base/outbound/post.ts";
 import { connectTo, ehloName } from "./mail-connection.ts";
-import type { Notification } from "./send.ts";
+import type { Digest, Sender } from "./send.ts";
 
 interface NodemailerError extends Error {
   code?: string;
@@ -16,9 +16,21 @@ interface NodemailerError extends Error {
 
 const ports = { starttls: 587, tls: 465, none: 25 };
 
-export async function mail(
+interface Mail extends Digest {
+  /** The ID of the first email in its thread. */
+  threadId?: string;
+}
+
+export const mail: Sender = (contact, notification, signal) => {
+  const { message, incident, what } = notification;
+  const id = `${incident.id}.${notificationId(notification)}`;
+  const thread = what === "begin" || what === "test" ? {} : { threadId: `${incident.id}.begin` };
+  return sendMail(contact, { id, message, ...thread }, signal);
+};
+
+export async function sendMail(
   { settings }: Contact,
-  notification: Notification,
+  { id, threadId, message }: Mail,
   signal: AbortSignal,
 ): Promise<string> {
   const { to = "", from = "", server = "", user, password = "", ca, ehlo } = settings;
@@ -28,7 +40,7 @@ export async function mail(
   const connection = await connectTo(host, Number(port ?? ports[encryption]), signal);
   // The library reports errors once it has taken over the socket.
   connection.on("error", () => {});
-  const ownNames = [hostname(), URL.parse(notification.url ?? "")?.hostname ?? ""];
+  const ownNames = [hostname(), URL.parse(message.url ?? "")?.hostname ?? ""];
   const transport = createTransport({
     host,
     connection,
@@ -44,16 +56,15 @@ export async function mail(
     disableFileAccess: true,
     disableUrlAccess: true,
   });
-  const { message, incident, what } = notification;
-  const idOf = (id: string) => `<${incident.id}.${id}@${from.split("@").at(-1)}>`;
+  const idOf = (local: string) => `<${local}@${from.split("@").at(-1)}>`;
   try {
     const sent = await transport.sendMail({
       from,
       to: to.split(",").map((address) => address.trim()),
       subject: message.title,
       text: messageText(message),
-      messageId: idOf(notificationId(notification)),
-      ...(what === "begin" || what === "test" ? {} : { references: idOf("begin"), inReplyTo: idOf("begin") }),
+      messageId: idOf(id),
+      ...(threadId === undefined ? {} : { references: idOf(threadId), inReplyTo: idOf(threadId) }),
       // Suppresses out-of-office replies.
       headers: { "Auto-Submitted": "auto-generated" },
       signal,

@@ -2,13 +2,19 @@
  * Notifies contact points of incidents. The database records each notification once the receiver has accepted it, so none is lost or sent
  * twice if the receiver or the controller is down for a while. While the database cannot be written, notifications are sent from memory.
  */
+import { createHash } from "node:crypto";
 import { hostname } from "node:os";
 import type { ContactView } from "@bulkhead/api";
 import {
   type Contact,
+  digestOf,
   type IncidentUpdate,
+  isPaused,
+  type MessageTimes,
   messageOf,
+  needsDigest,
   nextNotification,
+  notificationId,
   repeatMsOf,
   reportedOutages,
   type SentNotification,
@@ -16,6 +22,7 @@ import {
   shownSettings,
   signingSecretWarning,
   testIncident,
+  withMessageAt,
 } from "@bulkhead/core/contacts";
 import type { Incident } from "@bulkhead/core/incidents";
 import { createProblem, type Problem } from "@bulkhead/core/problems";
@@ -24,7 +31,7 @@ import type { Clock, Logger } from "@bulkhead/runtime";
 import { Mutex } from "../../base/mutex.ts";
 import { Refused } from "../../base/outbound/post.ts";
 import { RetryingSender } from "../../base/outbound/retrying-sender.ts";
-import { sendNotification } from "./send.ts";
+import { digestSenders, type Notification, sendNotification } from "./send.ts";
 
 /** A notification is dropped this long after its incident ended, because it is no longer useful. */
 const staleMs = 3 * 24 * 3_600_000;
@@ -50,9 +57,16 @@ interface ContactState {
   sending: Mutex;
   /** The value of the change counter when this contact point last had nothing left to send. */
   doneWith: number;
+  /** When the next notification has to be repeated, on the monotonic clock. */
+  nextRemindMs: number;
+  messageTimes: MessageTimes;
   /** Failed attempts by incident ID. */
   misses: Map<string, number>;
 }
+
+/** An incident, and the notifications about it that the database has recorded. */
+type Notice = Pick<NoticeRow, "incident" | "told">;
+type Update = Omit<IncidentUpdate, "url">;
 
 export class Notifier {
   readonly #options: NotifierOptions;
@@ -110,7 +124,8 @@ export class Notifier {
     const before = this.#close(this.#contacts.get(contact.name));
     const forward = async (signal: AbortSignal) => {
       await before;
-      if (point.doneWith !== this.#changeCount) await this.#sendAll(point, signal);
+      if (point.doneWith !== this.#changeCount || clock.monotonicMs() >= point.nextRemindMs)
+        await this.#sendAll(point, signal);
     };
     const common = { what: "an incident", to: contact.name, url: contact.settings["to"] ?? "", clock, log };
     const point: ContactState = {
@@ -122,6 +137,8 @@ export class Notifier {
       }),
       sending: new Mutex(),
       doneWith: -1,
+      nextRemindMs: Number.POSITIVE_INFINITY,
+      messageTimes: [],
       misses: new Map(),
     };
     this.#contacts.set(contact.name, point);
@@ -135,10 +152,18 @@ export class Notifier {
 
   /** Call it once a second. */
   check(): void {
-    for (const { outlet, fallback } of this.#contacts.values()) {
+    const now = this.#options.clock.monotonicMs();
+    for (const { contact, outlet, fallback, messageTimes } of this.#contacts.values()) {
+      if (digestSenders[contact.kind] && isPaused(messageTimes, now)) continue;
       outlet.check();
       fallback.check();
     }
+  }
+
+  /** Waits for the attempts that `check` has started. */
+  async idle(): Promise<void> {
+    for (const { outlet, fallback } of this.#contacts.values())
+      await Promise.all([outlet.idle(), fallback.idle()]);
   }
 
   /** Sends now instead of waiting for the next retry. Call it when an incident has changed. */
@@ -177,31 +202,31 @@ export class Notifier {
   }
 
   /** One failure does not hold back the other incidents. */
-  async #sendUnstored(
-    { contact, sending }: ContactState,
-    unstored: () => readonly Incident[],
-  ): Promise<void> {
+  async #sendUnstored(point: ContactState, unstored: () => readonly Incident[]): Promise<void> {
+    const notices = (): Notice[] => unstored().map((incident) => ({ incident, told: [] }));
+    if (notices().length === 0 || (await this.#sendDigest(point, notices))) return;
     const failures: unknown[] = [];
     for (const { id } of unstored())
-      await sending
+      await point.sending
         .run(async () => {
           const incident = unstored().find((one) => one.id === id);
-          if (incident) await this.#sendDue(contact, incident, []);
+          if (incident) await this.#sendDue(point, { incident, told: [] });
         })
         .catch((error: unknown) => failures.push(error));
     if (failures.length > 0) throw failures[0];
   }
 
-  /** Sends one notification at a time. Those that failed before go last, so that they do not block the others. */
+  /** Sends a digest, or else one notification at a time. Those that failed before go last, so that they do not block the others. */
   async #sendAll(point: ContactState, signal: AbortSignal): Promise<void> {
     const { contact, misses } = point;
     const missesOf = ({ incident }: NoticeRow) => misses.get(incident.id) ?? 0;
     const news = this.#changeCount;
     let refused: Refused | null = null;
     const notices = await this.#options.db.notices.open(contact.name);
-    if (notices.length === 0) point.doneWith = news;
+    const isSent = !signal.aborted && (await this.#sendDigest(point, () => notices));
     for (const notice of notices.toSorted((a, b) => missesOf(a) - missesOf(b))) {
-      if (signal.aborted) return;
+      // A digest is recorded in full, or the next controller would repeat part of it.
+      if (signal.aborted && !isSent) return;
       try {
         await this.#sendNext(point, notice);
         misses.delete(notice.incident.id);
@@ -212,72 +237,122 @@ export class Notifier {
       }
     }
     if (refused) throw refused;
+    point.doneWith = news;
+    const reminders = notices.flatMap(({ incident }) => this.#remindMs.get(keyOf(contact, incident)) ?? []);
+    point.nextRemindMs =
+      repeatMsOf(contact.kind) === null ? Number.POSITIVE_INFINITY : Math.min(...reminders);
   }
 
-  async #sendNext({ contact, sending }: ContactState, notice: NoticeRow): Promise<void> {
+  async #sendNext(point: ContactState, notice: NoticeRow): Promise<void> {
     const { incident } = notice;
     const isOver = incident.endedAt !== null;
-    const told = await sending.run(() => this.#sendDue(contact, incident, notice.told));
+    const told = await point.sending.run(() => this.#sendDue(point, notice));
     if (told.length !== notice.told.length || isOver)
       await this.#options.db.notices.keep({ ...notice, told, isOver });
-    if (isOver) for (const map of [this.#sent, this.#remindMs]) map.delete(`${contact.name} ${incident.id}`);
+    if (isOver) for (const map of [this.#sent, this.#remindMs]) map.delete(keyOf(point.contact, incident));
   }
 
-  /** Sends the next notification, if one is due, and returns all sent so far. `stored` lists those that the database has recorded. */
-  async #sendDue(
-    contact: Contact,
-    incident: Incident,
-    stored: SentNotification[],
-  ): Promise<SentNotification[]> {
-    const { clock, log } = this.#options;
-    const key = `${contact.name} ${incident.id}`;
-    const told = this.#sent.get(key) ?? stored;
-    this.#sent.set(key, told);
-    const what = nextNotification(incident, told, contact.least);
-    if (what === null) {
-      if (incident.endedAt === null) await this.#remind(contact, { incident, told });
-      return told;
-    }
-    if (incident.endedAt !== null && clock.nowMs() - incident.endedAt > staleMs) {
-      log.error(
+  /** Sends all due notifications in one message, if they are too many to send one by one. Returns whether it did. */
+  #sendDigest(point: ContactState, notices: () => readonly Notice[]): Promise<boolean> {
+    const { clock, consoleUrl } = this.#options;
+    const { contact } = point;
+    const send = digestSenders[contact.kind];
+    if (!send) return Promise.resolve(false);
+    return point.sending.run(async () => {
+      const due = notices()
+        .flatMap((notice) => this.#dueUpdate(contact, notice) ?? [])
+        .filter(({ incident }) => !this.#isStale(incident));
+      if (!needsDigest(due.length, point.messageTimes, clock.monotonicMs())) return false;
+      const ids = due.map((update) => `${update.incident.id}.${notificationId(update)}`).sort();
+      const id = `digest.${createHash("sha256").update(ids.join()).digest("hex").slice(0, 32)}`;
+      const messages = due.map((update) => this.#notificationOf(update).message);
+      const message = digestOf(messages, consoleUrl === null ? null : `${consoleUrl}/alerts`);
+      try {
+        this.#record(point, due, await send(contact, { id, message }, this.#abort.signal));
+        return true;
+      } catch (error) {
+        // The receiver may object to only one of them, which must not block the others for good.
+        if (error instanceof Refused && error.isPermanent) return false;
+        throw error;
+      }
+    });
+  }
+
+  /** Sends the next notification, if one is due, and returns all sent so far. */
+  async #sendDue(point: ContactState, notice: Notice): Promise<SentNotification[]> {
+    const { contact } = point;
+    const { incident } = notice;
+    const update = this.#dueUpdate(contact, notice);
+    if (update === null) await this.#remind(contact, incident);
+    else if (this.#isStale(incident))
+      this.#options.log.error(
         { to: contact.name, id: incident.id },
         "dropped a notification that could not be delivered in time",
       );
-      return told;
+    else this.#record(point, [update], await this.#send(contact, update));
+    return this.#toldOf(contact, incident);
+  }
+
+  #toldOf(contact: Contact, incident: Incident): SentNotification[] {
+    return this.#sent.get(keyOf(contact, incident)) ?? [];
+  }
+
+  #dueUpdate(contact: Contact, { incident, told: stored }: Notice): Update | null {
+    const key = keyOf(contact, incident);
+    const told = this.#sent.get(key) ?? stored;
+    this.#sent.set(key, told);
+    const what = nextNotification(incident, told, contact.least);
+    return what && { what, incident, earlier: told.filter((one) => one.what === what).length };
+  }
+
+  #isStale({ endedAt }: Incident): boolean {
+    return endedAt !== null && this.#options.clock.nowMs() - endedAt > staleMs;
+  }
+
+  /** Call it when the receiver has accepted one message with these notifications. */
+  #record(point: ContactState, updates: readonly Update[], answer: string): void {
+    const { clock } = this.#options;
+    const { contact } = point;
+    point.messageTimes = withMessageAt(point.messageTimes, clock.monotonicMs());
+    for (const { what, incident } of updates) {
+      const outages = reportedOutages(incident);
+      const sent = { what, severity: severityOf(incident), at: clock.nowMs(), answer };
+      const all = [...this.#toldOf(contact, incident), outages.length > 0 ? { ...sent, outages } : sent];
+      this.#sent.set(keyOf(contact, incident), all);
+      this.#scheduleReminder(contact, incident);
     }
-    const earlier = told.filter((one) => one.what === what).length;
-    const answer = await this.#send(contact, { what, incident, earlier });
-    const outages = reportedOutages(incident);
-    const sent = { what, severity: severityOf(incident), at: clock.nowMs(), answer };
-    const all = [...told, outages.length > 0 ? { ...sent, outages } : sent];
-    this.#sent.set(key, all);
-    return all;
   }
 
   /** Repeats the notification for receivers that expire alerts, such as Alertmanager. */
-  async #remind(contact: Contact, { incident, told }: Pick<NoticeRow, "incident" | "told">): Promise<void> {
-    const everyMs = repeatMsOf(contact.kind);
-    const now = this.#options.clock.monotonicMs();
-    const key = `${contact.name} ${incident.id}`;
-    if (
-      everyMs === null ||
-      told.length === 0 ||
-      told.at(-1)?.what === "end" ||
-      now < (this.#remindMs.get(key) ?? 0)
-    )
+  async #remind(contact: Contact, incident: Incident): Promise<void> {
+    const last = this.#toldOf(contact, incident).at(-1);
+    if (repeatMsOf(contact.kind) === null || incident.endedAt !== null || !last || last.what === "end")
       return;
+    if (this.#options.clock.monotonicMs() < (this.#remindMs.get(keyOf(contact, incident)) ?? 0)) return;
     await this.#send(contact, { what: "begin", incident });
-    this.#remindMs.set(key, now + everyMs);
+    this.#scheduleReminder(contact, incident);
   }
 
-  async #send(contact: Contact, update: Omit<IncidentUpdate, "url">): Promise<string> {
+  #scheduleReminder(contact: Contact, incident: Incident): void {
+    const everyMs = repeatMsOf(contact.kind);
+    if (everyMs !== null)
+      this.#remindMs.set(keyOf(contact, incident), this.#options.clock.monotonicMs() + everyMs);
+  }
+
+  #send(contact: Contact, update: Update): Promise<string> {
+    return sendNotification(contact, this.#notificationOf(update), this.#abort.signal);
+  }
+
+  #notificationOf(update: Update): Notification {
     const { what, incident } = update;
     const { consoleUrl } = this.#options;
     const page = what === "test" ? "/alerts" : `/alerts?incident=${encodeURIComponent(incident.id)}`;
     const news = { ...update, url: consoleUrl === null ? null : `${consoleUrl}${page}` };
-    return await sendNotification(contact, { ...news, message: messageOf(news) }, this.#abort.signal);
+    return { ...news, message: messageOf(news) };
   }
 }
+
+const keyOf = ({ name }: Contact, { id }: Incident): string => `${name} ${id}`;
 
 function viewOf({ contact, outlet, fallback }: ContactState): ContactView {
   const failing = outlet.failing ?? fallback.failing;

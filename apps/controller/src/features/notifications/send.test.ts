@@ -6,6 +6,7 @@ import { createServer, type IncomingHttpHeaders } from "node:http";
 import type { AddressInfo } from "node:net";
 import {
   type Contact,
+  digestOf,
   messageOf,
   type NotificationKind,
   signingSecretWarning,
@@ -16,7 +17,7 @@ import { SMTPServer } from "smtp-server";
 import { Webhook } from "standardwebhooks";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { ehloName } from "./mail-connection.ts";
-import { sendNotification } from "./send.ts";
+import { digestSenders, sendNotification } from "./send.ts";
 
 const bodies: { path: string | undefined; body: string; headers: IncomingHttpHeaders }[] = [];
 const server = createServer((request, response) => {
@@ -183,4 +184,36 @@ it("EHLO uses the configured name, or else a fully qualified one", async () => {
     );
   }
   expect(names).toEqual([expect.stringMatching(/^[a-z][\w-]*(\.[\w-]+)+$/), "out.example.org"]);
+});
+
+it("a digest is an email outside every incident's thread", async () => {
+  const mails: string[] = [];
+  const smtp = new SMTPServer({
+    authOptional: true,
+    disabledCommands: ["STARTTLS"],
+    disableReverseLookup: true,
+    onData(stream, _session, done) {
+      let raw = "";
+      stream.on("data", (chunk) => (raw += String(chunk)));
+      stream.on("end", () => done(null, `queued as ${mails.push(raw)}`));
+    },
+  }).listen(0, "127.0.0.1");
+  onTestFinished(() => void smtp.close());
+  await once(smtp, "listening");
+  const address = `127.0.0.1:${(smtp.address() as AddressInfo).port}`;
+  const settings = {
+    to: "ops@example.org",
+    from: "bulkhead@example.org",
+    server: address,
+    encryption: "none",
+  };
+  const one = messageOf({ what: "begin", incident, url: null });
+  await digestSenders.mail?.(
+    { name: "x", kind: "mail", least: "warn", settings },
+    { id: "digest.1", message: digestOf([one, one], null) },
+    new AbortController().signal,
+  );
+  expect(mails).toEqual([expect.stringMatching(/^Subject: 2 incidents: 2 warnings$/m)]);
+  expect(mails[0]).toMatch(/^Message-ID: <digest\.1@example\.org>$/m);
+  expect(mails[0]).not.toMatch(/^In-Reply-To/m);
 });
