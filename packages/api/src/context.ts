@@ -283,7 +283,8 @@ export interface ApiContext {
   /** Characters of JSON returned so far by this batch; absent if the request has only one call. */
   batch?: { size: number };
   fleet: {
-    snapshot(): FleetSnapshot;
+    /** `skipsMetrics` is much cheaper in a large fleet. States and problems are still current, but hosts' metrics may be old. */
+    snapshot(options?: { skipsMetrics: boolean }): FleetSnapshot;
     /** Yields immediately and on every change, at most every 250 ms. */
     live(signal: AbortSignal): AsyncIterable<FleetSnapshot>;
     /** Yields a full snapshot and then changes, at the same rate as `live`. */

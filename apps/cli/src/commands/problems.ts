@@ -13,7 +13,7 @@ export function addProblems(program: Command, session: Session): void {
       "list current problems, worst first; exits with 1 if any is an error outside a maintenance window",
     )
     .action(async () => {
-      const { problems, at } = await session.api().fleet.snapshot.query();
+      const { problems, at } = await session.api().fleet.snapshot.query({ brief: true });
       print(session.json(), worstFirst(problems), (list) => problemsText(list, at) || "No problems found.");
       if (problems.some((problem) => isAlert(problem) && problem.severity === "error")) process.exitCode = 1;
     });

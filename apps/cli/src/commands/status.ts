@@ -27,7 +27,7 @@ export function addStatus(program: Command, session: Session): void {
       "show the state of every service; exits by the worst: 0 up, 3 off, 4 unknown, 5 degraded, 6 down",
     )
     .action(async (name: string | undefined) => {
-      const fleet = await session.api().fleet.snapshot.query();
+      const fleet = await session.api().fleet.snapshot.query({ brief: true });
       const services = worstServicesFirst(select(fleet.services, name));
       const alerts = name === undefined ? fleet.problems.filter(isAlert).length : 0;
       // A released controller has no outside checks.

@@ -28,7 +28,7 @@ export function ownServices(all: Services, clusters: readonly string[]): Service
     ...scopedDeployServices(all, territory),
     fleet: {
       ...all.fleet,
-      snapshot: () => ownFleet(all.fleet.snapshot(), clusters),
+      snapshot: (options) => ownFleet(all.fleet.snapshot(options), clusters),
       changes: (signal) => ownChanges(all.fleet.changes(signal), clusters),
       async *live(signal) {
         for await (const snapshot of all.fleet.live(signal)) yield ownFleet(snapshot, clusters);

@@ -2,10 +2,17 @@
 import { tracked } from "@trpc/server";
 import * as z from "zod";
 import { nameInput, resumeInput } from "../inputs.ts";
+import type { FleetSnapshot } from "../snapshot.ts";
 import { needs, router } from "../trpc.ts";
 
 export const fleet = router({
-  snapshot: needs("see", "filtered").query(({ ctx }) => ctx.fleet.snapshot()),
+  /** With `brief`, the lists `nodes`, `wlbs` and `mscs` are empty. In a large fleet, they are most of the snapshot. */
+  snapshot: needs("see", "filtered")
+    .input(z.object({ brief: z.boolean().optional() }).optional())
+    .query(({ ctx, input }): FleetSnapshot => {
+      if (!input?.brief) return ctx.fleet.snapshot();
+      return { ...ctx.fleet.snapshot({ skipsMetrics: true }), nodes: [], wlbs: [], mscs: [] };
+    }),
 
   /** Streams a full snapshot on every change. The event ID is the snapshot's time. */
   live: needs("see", "filtered")

@@ -32,6 +32,18 @@ describe("the snapshot", () => {
     await eventually(async () => expect((await story.snapshot()).wlbs[0]?.why).toBeNull());
   });
 
+  it("has only the services and problems if it is brief", async () => {
+    await story.agent("web-3").disconnect();
+    await eventually(async () => {
+      const { data } = await story.rig.query<Outputs["fleet"]["snapshot"]>("fleet.snapshot", { brief: true });
+      const { services, problems } = await story.snapshot();
+      expect(problems.map(({ key }) => key)).toContain("silence web-3");
+      expect(data).toMatchObject({ services, problems, nodes: [], wlbs: [], mscs: [] });
+    });
+    story.agent("web-3").connect();
+    await eventually(async () => expect((await story.snapshot()).wlbs[0]?.why).toBeNull());
+  });
+
   it("finds two coordinators", async () => {
     story.agent("web-2").status = wlbsStatus({ isDefaultHost: true, hostId: 2, epoch: "4.2" });
     await eventually(async () => {

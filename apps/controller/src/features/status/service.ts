@@ -1,5 +1,5 @@
 /** The `fleet` part of the API context: the snapshot, either whole or as a stream of changes. */
-import type { ApiContext, FleetUpdate } from "@bulkhead/api";
+import type { ApiContext, FleetSnapshot, FleetUpdate } from "@bulkhead/api";
 import type { ChangeFeed } from "../../base/change-feed.ts";
 import { ChangeLog } from "./change-log.ts";
 import type { MetricsPoller } from "./metrics-poller.ts";
@@ -20,16 +20,19 @@ export function fleetService({ snapshots, poller, feed }: FleetServiceOptions): 
   /** Holds a copy of the snapshot, so it only exists while there are subscribers. */
   let log: ChangeLog | null = null;
   let readers = 0;
+  const asInConsole = (): FleetSnapshot => {
+    poller.readWatched();
+    return snapshots.now();
+  };
   /** Updates the log once for all subscribers that wake up together. */
   const updatedLog = (): ChangeLog => {
     log ??= new ChangeLog((cluster) => poller.isWatched(cluster));
-    poller.readWatched();
-    const now = snapshots.now();
+    const now = asInConsole();
     if (now.at - log.at >= everyMs() / 2) log.update(now);
     return log;
   };
   return {
-    snapshot: () => snapshots.exact(),
+    snapshot: (options) => (options?.skipsMetrics ? asInConsole() : snapshots.exact()),
     async *live(signal) {
       for await (const _ of feed.ticks(signal, everyMs)) yield snapshots.exact();
     },

@@ -163,6 +163,9 @@ describe("roles", () => {
   it("stay limited to their clusters", async () => {
     const token = await tokenOf({ role: "operator", clusters: ["data"] });
     expect((await call("fleet/snapshot", { token })).json.wlbs).toEqual([]);
+    expect((await call("fleet/snapshot?brief=true", { token })).json.services).toMatchObject([
+      { cluster: "data" },
+    ]);
     expect((await call("wlbs/command", { body: drain, token })).status).toBe(403);
     expect((await call("wlbs/waitForDrain?cluster=web", { token })).status).toBe(403);
   });
