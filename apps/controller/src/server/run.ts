@@ -2,6 +2,7 @@
  * Runs a controller and shuts it down gracefully on SIGTERM, SIGINT or SIGHUP, or when its database is lost. With `hasLifeline`, it
  * also stops when standard input closes, so that it never outlives its parent.
  */
+import { setFlagsFromString } from "node:v8";
 import { errorText } from "@bulkhead/core/fleet";
 import { createLogger, type Logger, systemClock } from "@bulkhead/runtime";
 import { StartupError } from "../base/startup-error.ts";
@@ -18,6 +19,8 @@ export interface RunOptions extends Omit<ControllerOptions, "clock" | "log" | "o
 }
 
 export function runController({ hasLifeline, logLevel, onReady, ...options }: RunOptions): void {
+  // On a machine with much memory, V8 lets the heap grow to four times its live size before it collects.
+  setFlagsFromString("--heap-growing-percent=50");
   const log = createLogger({ name: "controller", level: logLevel });
   let controller: Controller | null = null;
   let ending: Promise<void> | null = null;

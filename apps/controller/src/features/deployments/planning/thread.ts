@@ -25,13 +25,15 @@ export interface ThreadLimits {
   resultMb: number;
 }
 
-/** An idle thread is stopped, which frees the memory that a large file used. */
-const idleMs = 600_000;
+/** An idle thread is stopped. After a large file that happens sooner, because the thread holds far more memory than the result. */
+const idleMs = { small: 600_000, large: 15_000 };
+const largeResultBytes = 250_000;
 
 export class PlanningThread {
   readonly #limits: ThreadLimits;
   readonly #mutex = new Mutex();
   #worker: Worker | null = null;
+  #hasGrown = false;
   #idle: NodeJS.Timeout | undefined;
 
   constructor(limits: ThreadLimits) {
@@ -53,8 +55,9 @@ export class PlanningThread {
         worker.postMessage({ name, args });
         const answer: unknown[] = await once(worker, "message", { signal: AbortSignal.timeout(timeMs) });
         worker.unref();
-        this.#idle = setTimeout(() => this.#stop(), idleMs).unref();
         const bytes = answer[0] as Uint8Array;
+        this.#hasGrown ||= bytes.length > largeResultBytes;
+        this.#idle = setTimeout(() => this.#stop(), this.#hasGrown ? idleMs.large : idleMs.small).unref();
         if (bytes.length > resultMb * 1e6) throw overLimit(`${resultMb} MB for its plan`);
         return deserialize(bytes) as ReturnType<Tasks[Name]>;
       } catch (error) {
@@ -70,6 +73,7 @@ export class PlanningThread {
     // The task has already settled, so a late error can be ignored.
     void this.#worker?.on("error", () => {}).terminate();
     this.#worker = null;
+    this.#hasGrown = false;
   }
 }
 
