@@ -160,8 +160,10 @@ export class FakeAgent {
   /** Connects, and keeps reconnecting until `disconnect`. */
   connect(): void {
     if (this.#link) return;
+    // Like a real agent, it remembers the announced addresses across a restart.
+    const known = this.followsAddresses && this.controllers.length > 0 ? this.controllers : [this.baseUrl];
     this.#link = createLinkClient({
-      urls: [linkUrl(this.baseUrl)],
+      urls: known.map(linkUrl),
       onOpen: () => {},
       onFrame: (text) => this.#receive(text),
       onClose: (reason) => {
