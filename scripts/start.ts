@@ -73,8 +73,8 @@ async function startAll(
   const prepared = Promise.all([installLabPackages(), checkout?.controller]);
   const controller = prepared.then(() => startController(options, instance));
   let isLabStarting = false;
-  // The lab prepares its network and disks while the controller starts, and then waits for it.
-  const lab = prepared.then(async ([check]) => {
+  // Booting nodes would starve the console's build, and its link would come only once the fleet is up.
+  const lab = Promise.all([prepared, checkout?.console]).then(async ([[check]]) => {
     if (!check.possible) return { ...check, isUp: false, problems: [], why: check.why ?? null };
     isLabStarting = true;
     const started = await startLab(options, instance);
