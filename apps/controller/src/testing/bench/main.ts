@@ -25,11 +25,11 @@ import { BenchController } from "@bulkhead/db/testing/bench/controller";
 import { createLinkServer, type LinkConnection } from "@bulkhead/net";
 import type { Row } from "@bulkhead/testkit/results/rows";
 import { tableText } from "@bulkhead/testkit/results/table";
-import { SMTPServer } from "smtp-server";
 import superjson, { type SuperJSONResult } from "superjson";
 import { Agents, type AgentsView } from "./agents.ts";
 import { clustersOf, type FleetSettings, fleetText, type Machine, observers } from "./fleet.ts";
 import { makeReports } from "./host-reports.ts";
+import { Mailbox } from "./mailbox.ts";
 import { planHosts, planPairs } from "./plans.ts";
 
 const { values } = parseArgs({
@@ -61,17 +61,7 @@ class Bench {
   readonly #agents = new Agents();
   readonly #directory: string;
   readonly #databaseUrl: string;
-  /** The contact point's server, which records when each email arrives. */
-  readonly #mail = new SMTPServer({
-    authOptional: true,
-    disabledCommands: ["STARTTLS"],
-    disableReverseLookup: true,
-    onData: (stream, _session, done) => {
-      this.#messagesAt.push(Date.now());
-      stream.resume().on("end", () => done());
-    },
-  });
-  readonly #messagesAt: number[] = [];
+  readonly #mailbox = new Mailbox();
   #controller: BenchController;
 
   constructor(directory: string, databaseUrl: string) {
@@ -99,13 +89,17 @@ class Bench {
     await this.#join(observers);
     if (isSelected("outside")) await this.#outsideChecks();
     else await this.#deploy({ affinity: "none", hasObservers: true });
-    await this.#addContact();
+    await this.#call("alerts.setContact", {
+      name: "ops",
+      kind: "mail",
+      settings: await this.#mailbox.open(),
+    });
     if (isSelected("outage")) await this.#outage();
     if (isSelected("degraded")) await this.#degraded();
   }
 
   async end(): Promise<void> {
-    this.#mail.close();
+    this.#mailbox.close();
     await this.#agents.end();
     await this.#controller.stop();
   }
@@ -191,20 +185,12 @@ class Bench {
     this.#tell("outside", "not fully checked", { unit: "services", value: unchecked.length, atMost: 0 });
   }
 
-  async #addContact(): Promise<void> {
-    const listener = this.#mail.listen(0, "127.0.0.1");
-    await once(listener, "listening");
-    const server = `127.0.0.1:${(listener.address() as AddressInfo).port}`;
-    const settings = { to: "ops@example.org", from: "bulkhead@example.org", server, encryption: "none" };
-    await this.#call("alerts.setContact", { name: "ops", kind: "mail", settings });
-  }
-
   /** Half of every cluster's hosts vanish and return. */
   async #outage(): Promise<void> {
     say("A site outage");
     await pause(8_000);
     const { linked } = await this.#agents.ask({ name: "look" });
-    const [earlier, lostAt] = [this.#messagesAt.length, Date.now()];
+    const [earlier, lostAt] = [this.#mailbox.arrivals.length, Date.now()];
     await this.#agents.ask({ name: "outage", isSiteDown: true });
     const value = await this.#load(incidentDelayMs + 10_000);
     this.#tell("outage", "CPU time", { unit: "% of a core", value });
@@ -213,7 +199,7 @@ class Bench {
     await db.close();
     // A controller that opens the first incident late does not gain time by that.
     const detectedAt = Math.min(lostAt + incidentDelayMs, ...opened.map(({ at }) => at));
-    const firstMs = (this.#messagesAt.find((at) => at >= detectedAt) ?? Date.now()) - detectedAt;
+    const firstMs = (this.#mailbox.arrivals.find((at) => at >= detectedAt) ?? Date.now()) - detectedAt;
     this.#tell("outage", "from detection to the first alert", {
       unit: "s",
       value: firstMs / 1_000,
@@ -230,7 +216,7 @@ class Bench {
     await pause(closeAfterMs + 20_000);
     const lost = [...closes, ...back.closes, ...(await this.#agents.ask({ name: "look" })).closes];
     this.#tell("outage", "refused or broken", { unit: "links", value: lost.length, atMost: 0 });
-    const messages = this.#messagesAt.length - earlier;
+    const messages = this.#mailbox.arrivals.length - earlier;
     this.#tell("outage", "sent to one contact point", { unit: "emails", value: messages, atMost: 15 });
     this.#tell("outage", "memory", { unit: "MB", value: this.#controller.memory(), atMost: 400 * scale });
   }
