@@ -1,5 +1,5 @@
 # One front cluster and one pair. Fill in your names and addresses, and delete what you don't need.
-# All fields: docs/fields.md
+# All fields: docs/reference/fields.md
 version: 1
 
 wlbs:
@@ -19,7 +19,7 @@ mscs:
     nodes: [db-1, db-2]
     witness: witness-1
     timing: virtual # on physical servers: metal; with live migration or snapshots: liveMigration
-    fencing: # how to power off each node, here through its BMC; for virtual machines, see docs/fencing.md
+    fencing: # how to power off each node, here through its BMC; for virtual machines, see docs/guides/fencing.md
       agent: fence_ipmilan
       # passwd_script prints the password. Put it on both nodes, owned by root with mode 700.
       parameters: { lanplus: true, username: bulkhead, passwd_script: /etc/bulkhead/ipmi-password }

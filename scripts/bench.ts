@@ -1,4 +1,4 @@
-/** `npm run bench:NAME`: sets up what a benchmark needs, then runs its program. See docs/benchmarks.md. */
+/** `npm run bench:NAME`: sets up what a benchmark needs, then runs its program. See docs/internals/benchmarks.md. */
 import { randomInt } from "node:crypto";
 import { existsSync } from "node:fs";
 import path from "node:path";

@@ -1,5 +1,5 @@
 /**
- * `npm run faults:mscs`: injects every fault of the matrix (docs/lab.md) several times in a temporary lab, or random
+ * `npm run faults:mscs`: injects every fault of the matrix (docs/internals/lab.md) several times in a temporary lab, or random
  * faults into a replicated pair. Prints a table and writes the results as JSON.
  */
 import { randomInt } from "node:crypto";

@@ -68,7 +68,10 @@ function exposureWarnings(url: string, { host, publicUrl }: StartOptions): Row[]
     ];
   if ((isOpen || publicUrl !== null) && !url.startsWith("https:"))
     return [
-      ["Warning", "Without TLS, passwords and tokens can be read on the network. See docs/proxies.md."],
+      [
+        "Warning",
+        "Without TLS, passwords and tokens can be read on the network. See docs/guides/proxies.md.",
+      ],
     ];
   return [];
 }

@@ -1,4 +1,4 @@
-/** docs/cli.md is generated from the commands' own help. `npx vitest run --update=all apps/cli/src/reference.test.ts` rewrites it. */
+/** docs/reference/cli.md is generated from the commands' own help. `npx vitest run --update=all apps/cli/src/reference.test.ts` rewrites it. */
 import type { Command } from "commander";
 import { expect, it } from "vitest";
 import { detectDataDir } from "./data-dirs.ts";
@@ -39,13 +39,13 @@ function section(command: Command, path: string[]): string[] {
   ];
 }
 
-it("docs/cli.md lists every command with its options", async () => {
+it("docs/reference/cli.md lists every command with its options", async () => {
   const program = buildProgram(new Session());
   const page = [
     "# Command line reference",
     "",
     "Generated from `bulkhead --help`; do not edit. For signing in, and for the commands and settings of",
-    "`bulkhead server`, see [controller.md](controller.md).",
+    "`bulkhead server`, see [controller.md](../guides/controller.md).",
     "",
     "Global options:",
     "",
@@ -54,5 +54,5 @@ it("docs/cli.md lists every command with its options", async () => {
   ]
     .join("\n")
     .replace(`; default ${escaped(process.env.BULKHEAD_DATA ?? detectDataDir())}`, "");
-  await expect(page).toMatchFileSnapshot("../../../docs/cli.md");
+  await expect(page).toMatchFileSnapshot("../../../docs/reference/cli.md");
 });

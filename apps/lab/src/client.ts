@@ -1,5 +1,5 @@
 /**
- * Client for the lab's control socket. The protocol is one JSON line in each direction (docs/lab.md), so other programs can
+ * Client for the lab's control socket. The protocol is one JSON line in each direction (docs/internals/lab.md), so other programs can
  * speak it without importing this module.
  */
 import { closeSync, openSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** The control socket `lab.sock`: one JSON request and one JSON response per connection. `docs/lab.md` lists the verbs. */
+/** The control socket `lab.sock`: one JSON request and one JSON response per connection. `docs/internals/lab.md` lists the verbs. */
 
 import { chmod, rm } from "node:fs/promises";
 import { createServer, type Server, type Socket } from "node:net";
@@ -66,7 +66,8 @@ async function handleConnection(socket: Socket, handle: HandleRequest): Promise<
 async function respond(line: string, handle: HandleRequest): Promise<LabResponse> {
   try {
     const request = requestSchema.safeParse(JSON.parse(line));
-    if (!request.success) return { ok: false, error: `Invalid request. Verbs: ${verbs}; see docs/lab.md.` };
+    if (!request.success)
+      return { ok: false, error: `Invalid request. Verbs: ${verbs}; see docs/internals/lab.md.` };
     return { ok: true, ...(await handle(request.data)) };
   } catch (error) {
     return { ok: false, error: errorText(error) };

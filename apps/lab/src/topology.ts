@@ -1,4 +1,4 @@
-/** The single definition of the lab's nodes, their roles and their addresses. See "Nodes" in docs/lab.md. */
+/** The single definition of the lab's nodes, their roles and their addresses. See "Nodes" in docs/internals/lab.md. */
 
 export type Tier = "front" | "back";
 

@@ -1,4 +1,4 @@
-/** `npm run bench:lab` (docs/benchmarks.md): the CPU usage of an idle lab, and the latency of a CLI command. */
+/** `npm run bench:lab` (docs/internals/benchmarks.md): the CPU usage of an idle lab, and the latency of a CLI command. */
 import { cpus } from "node:os";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Row } from "@bulkhead/testkit/results/rows";

@@ -1,4 +1,4 @@
-/** The benchmarks of `npm run bench:mscs` (docs/benchmarks.md). Unless noted, results are seconds of outage as seen by a client. */
+/** The benchmarks of `npm run bench:mscs` (docs/internals/benchmarks.md). Unless noted, results are seconds of outage as seen by a client. */
 import { agentCost } from "./agent-cost.ts";
 import { type MscsBenchmark, measureAlternating, median, ratio, rowOf } from "./measure.ts";
 import { baselinePair, killed, ourQueue, ourSql, plannedMove, powerLoss } from "./pairs.ts";

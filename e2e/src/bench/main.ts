@@ -1,5 +1,5 @@
 /**
- * `npm run bench:mscs`: compares failover times with a manually configured pair on the same machine (docs/benchmarks.md).
+ * `npm run bench:mscs`: compares failover times with a manually configured pair on the same machine (docs/internals/benchmarks.md).
  * Needs a running lab, identified by BULKHEAD_DATA and BULKHEAD_URL.
  */
 import { execFileSync } from "node:child_process";

@@ -1,4 +1,4 @@
-/** The fault matrix (docs/lab.md): each fault, its target and its expected outcome. */
+/** The fault matrix (docs/internals/lab.md): each fault, its target and its expected outcome. */
 import { pair, snapshot } from "../fleet.ts";
 import { inNode, lab } from "../system.ts";
 

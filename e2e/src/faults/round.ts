@@ -43,7 +43,7 @@ const holdMs = 6000;
 const failoverTimeoutMs = 120_000;
 /** A full disk must cause an outage at least this long, or the fault had no effect. */
 const fullAtLeastMs = 1000;
-/** The broker persists a message shortly after acknowledging it, so more recent messages may be lost (docs/lab.md). */
+/** The broker persists a message shortly after acknowledging it, so more recent messages may be lost (docs/internals/lab.md). */
 const brokerGraceMs = 1000;
 
 /** Rejects only if the lab is not healthy before the fault. */

@@ -1,4 +1,4 @@
-/** A client generated from the OpenAPI description drains a host that has real connections. It is the example in docs/api.md. */
+/** A client generated from the OpenAPI description drains a host that has real connections. It is the example in docs/reference/api.md. */
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -25,7 +25,8 @@ describe.skipIf(!tiers.includes("front"))("a generated client", () => {
   });
 
   it("compiles", async () => {
-    const [, example = ""] = /```ts\n(.*?)```/s.exec(readFileSync(join(root, "docs/api.md"), "utf8")) ?? [];
+    const [, example = ""] =
+      /```ts\n(.*?)```/s.exec(readFileSync(join(root, "docs/reference/api.md"), "utf8")) ?? [];
     const types = astToString(await openapiTypescript(new URL("/api/v1/openapi.json", url)));
     const compilerOptions = { strict: true, module: "nodenext", types: ["node"], noEmit: true };
     symlinkSync(join(root, "node_modules"), join(project, "node_modules"));

@@ -1,5 +1,5 @@
 /**
- * Runs three faults of the matrix (docs/lab.md). No resource may be active on both nodes, no acknowledged write may be lost, and the
+ * Runs three faults of the matrix (docs/internals/lab.md). No resource may be active on both nodes, no acknowledged write may be lost, and the
  * groups must recover. `npm run faults:mscs` runs all faults, several times each.
  */
 import { afterAll, describe, expect, it } from "vitest";

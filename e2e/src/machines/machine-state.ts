@@ -21,7 +21,7 @@ ip maddr | sed 's/^[0-9]*:[[:space:]]*/groups of /'
 sysctl -a 2>/dev/null | grep -E '^net\\.ipv[46]\\.(conf|neigh|ip_|tcp_)' | sed 's/^/setting /'
 `;
 
-/** A lab node's disk is an overlay that holds only its differences from the base system (docs/lab.md), so this list is short. */
+/** A lab node's disk is an overlay that holds only its differences from the base system (docs/internals/lab.md), so this list is short. */
 function changedFiles(node: string, system: string): string[] {
   const disks = readdirSync(join(labData, "lab")).find((name) => name.startsWith("disks")) ?? "";
   const disk = join(labData, "lab", disks, node);

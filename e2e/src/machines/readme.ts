@@ -79,7 +79,7 @@ export function installCommandFor(role: Role, suite: string): string {
 
 /** The documented nginx configuration, using the certificate that the controller's built-in CA has issued in `data`. */
 export function nginxSite(data: string): string {
-  const page = readFileSync(join(checkout, "docs/proxies.md"), "utf8");
+  const page = readFileSync(join(checkout, "docs/guides/proxies.md"), "utf8");
   const [, site = ""] = /^```nginx\n(.*?)^```$/ms.exec(page) ?? [];
   return site.replaceAll(/\/etc\/ssl\/\w+\/bulkhead/g, `${data}/secrets/tls/server`);
 }

@@ -1,4 +1,4 @@
-/** Follows docs/postgresql-backups.md and docs/postgresql-upgrade.md, with Debian's pgBackRest and cluster tools. */
+/** Follows docs/guides/postgresql-backups.md and docs/guides/postgresql-upgrade.md, with Debian's pgBackRest and cluster tools. */
 import { expect, it } from "vitest";
 import { keptData, nodes, protectedPair, sh, sql } from "../replicated/pair.ts";
 import { inNode } from "../system.ts";
@@ -58,7 +58,7 @@ it("returns from a failed major upgrade, completes one, and then loses no row in
   skip(isMissing("pgbackrest") || isMissing("micromamba"), "pgBackRest or micromamba is missing");
   // Debian's pgBackRest may not know a version after the packaged one.
   const old = debian(packagedVersion - 1);
-  const guide = new Guide("docs/postgresql-upgrade.md", { 15: old.version, 17: packagedVersion });
+  const guide = new Guide("docs/guides/postgresql-upgrade.md", { 15: old.version, 17: packagedVersion });
   await createClusters(old);
   await deployDatabase();
   await setUpBackups(backupGuide(old.version));

@@ -1,4 +1,4 @@
-/** Ordinary database work and common mistakes, which precede the faults of a run (docs/lab.md). */
+/** Ordinary database work and common mistakes, which precede the faults of a run (docs/internals/lab.md). */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { bulkhead, outputOf, until } from "../system.ts";

@@ -1,4 +1,4 @@
-/** The faults that are drawn at random for replicated PostgreSQL (docs/lab.md). */
+/** The faults that are drawn at random for replicated PostgreSQL (docs/internals/lab.md). */
 import { bulkhead, inNode, lab, outputOf } from "../system.ts";
 
 export const pairNodes = ["db-1", "db-2"] as const;

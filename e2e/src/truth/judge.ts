@@ -1,4 +1,4 @@
-/** Compares what the client experienced in a round with what Bulkhead reported (docs/benchmarks.md). Pure. */
+/** Compares what the client experienced in a round with what Bulkhead reported (docs/internals/benchmarks.md). Pure. */
 import type { Attempt, Period } from "./observers.ts";
 import type { Recording } from "./round.ts";
 import { isPlanned } from "./scenarios.ts";

@@ -1,6 +1,6 @@
 /**
  * `npm run bench:truth`: runs random faults and deployments in a running lab (BULKHEAD_DATA, BULKHEAD_URL), and compares Bulkhead's
- * reports with a client's record (docs/benchmarks.md). Exits with 1 if a goal is missed.
+ * reports with a client's record (docs/internals/benchmarks.md). Exits with 1 if a goal is missed.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";

@@ -1,11 +1,11 @@
-/** A pair of VMs with watchdogs and no shared disk, set up with the commands and files in docs/drbd.md. */
+/** A pair of VMs with watchdogs and no shared disk, set up with the commands and files in docs/guides/drbd.md. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { checkout } from "../machines/readme.ts";
 import { createDatabase, db1, db2, witness } from "./pair-setup.ts";
 import { createDisk, type Vm } from "./vm.ts";
 
-const page = readFileSync(join(checkout, "docs/drbd.md"), "utf8");
+const page = readFileSync(join(checkout, "docs/guides/drbd.md"), "utf8");
 
 /** The page's first code block that contains `text`. */
 function block(text: string): string {
@@ -13,7 +13,7 @@ function block(text: string): string {
     code.replaceAll(new RegExp(`^${indent}`, "gm"), ""),
   );
   const found = blocks.find((code) => code.includes(text));
-  if (found === undefined) throw new Error(`docs/drbd.md has no code block with "${text}".`);
+  if (found === undefined) throw new Error(`docs/guides/drbd.md has no code block with "${text}".`);
   return found;
 }
 

@@ -1,4 +1,4 @@
-/** A pair with watchdog fencing and PostgreSQL on DRBD, as in docs/drbd.md. A client commits rows throughout. */
+/** A pair with watchdog fencing and PostgreSQL on DRBD, as in docs/guides/drbd.md. A client commits rows throughout. */
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { pair, waitForHealthyPair } from "../fleet.ts";

@@ -1,4 +1,4 @@
-/** Patch runs, and maintenance of one machine. Both are jobs. See docs/patching.md. */
+/** Patch runs, and maintenance of one machine. Both are jobs. See docs/guides/patching.md. */
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { PatchPlan, PatchRequest, PatchSettings } from "@bulkhead/core/patching";
 import type { Actor, Missing } from "./context.ts";

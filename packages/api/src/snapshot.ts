@@ -309,14 +309,14 @@ export interface FleetSnapshot {
   fleetName: string;
   /** The controller addresses announced to agents, in order of preference; absent if none were announced. */
   controllers?: string[];
-  /** What clients connect to: every port rule and group. See docs/services.md. */
+  /** What clients connect to: every port rule and group. See docs/reference/services.md. */
   services: Service[];
   nodes: NodeSnapshot[];
   wlbs: WlbsSnapshot[];
   mscs: MscsSnapshot[];
   /** The active maintenance windows; absent if there are none. */
   plannedWork?: readonly MaintenanceWindow[];
-  /** Everything that is wrong now, oldest first. See docs/problems.md. */
+  /** Everything that is wrong now, oldest first. See docs/reference/problems.md. */
   problems: Problem[];
   /** Current breaches of the wall, duplicate machines, and WLBS findings that are errors (as rule `W-KIND`). All are also in `problems`. */
   violations: (Refusal & {

@@ -198,7 +198,7 @@ function auditStore(
     head: () => readHead(pool),
     hashOf: (seq: number) => readHash(pool, seq),
     /**
-     * Streams a complete export file (docs/audit-format.md) from one snapshot of the chain, oldest first, in
+     * Streams a complete export file (docs/reference/audit-format.md) from one snapshot of the chain, oldest first, in
      * constant memory.
      */
     exportStream: (format: "csv" | "ndjson", { exportedAt }: { exportedAt: number }) =>

@@ -1,7 +1,7 @@
 /**
  * Keeps TCP away from the virtual IPs while our tables are missing, as after `nft flush ruleset`. The host would otherwise reset
  * other hosts' connections and accept their new clients. An XFRM policy, which a flush leaves alone, discards the segments that
- * our rules have not marked (docs/decisions/0023).
+ * our rules have not marked (docs/internals/decisions/0023).
  */
 import type { OnUnsupported } from "./kernel-features.ts";
 import { withScript } from "./script-file.ts";

@@ -1,5 +1,5 @@
 /**
- * Removes the eBPF filter that earlier agents attached at tc (docs/decisions/0015). It keeps dropping for 3 s after its agent has
+ * Removes the eBPF filter that earlier agents attached at tc (docs/internals/decisions/0015). It keeps dropping for 3 s after its agent has
  * stopped, even clients that the host owns by then.
  */
 import type { OnUnsupported } from "./kernel-features.ts";

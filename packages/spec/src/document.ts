@@ -1,4 +1,4 @@
-/** Parses a fleet file into a plain YAML document, within the limits listed in `docs/fleet-file.md`. */
+/** Parses a fleet file into a plain YAML document, within the limits listed in `docs/reference/fleet-file.md`. */
 import { findTextError } from "@bulkhead/core/fleet";
 import { type Document, isMap, isNode, isPair, isScalar, LineCounter, parseDocument, visit } from "yaml";
 import { expandAliases } from "./aliases.ts";

@@ -86,7 +86,7 @@ function explainUnknownKey(path: Path, key: string): ErrorText {
     message: `unknown field ${key}`,
     cure:
       likely === null
-        ? "Remove it or correct its spelling. See docs/fields.md for the valid fields."
+        ? "Remove it or correct its spelling. See docs/reference/fields.md for the valid fields."
         : `Write ${likely}.`,
   };
 }
@@ -243,7 +243,7 @@ function textOf(node: unknown): string {
   return text.length > 60 ? `${text.slice(0, 60)}...` : text;
 }
 
-const seeExample = "Correct the value of this field. See docs/fleet-file.md for an example.";
+const seeExample = "Correct the value of this field. See docs/reference/fleet-file.md for an example.";
 
 /** The most specific fix that can be derived from the schema. */
 function fixFor(issue: Issue): string {

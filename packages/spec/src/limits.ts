@@ -1,4 +1,4 @@
-/** Limits on nesting and counts in a fleet file (see `docs/fleet-file.md`). The size limit is `fleetFileMax` in core. */
+/** Limits on nesting and counts in a fleet file (see `docs/reference/fleet-file.md`). The size limit is `fleetFileMax` in core. */
 import { CST, type Document, Lexer, visit } from "yaml";
 import type { ErrorText } from "./lookalike-characters.ts";
 

@@ -21,7 +21,7 @@ export function detectOtherFormat(text: string): ErrorText | null {
   const [, title, cure] = knownFormats.find(([sign]) => sign.test(text)) ?? [];
   return {
     message: title === undefined ? "this is not a fleet file" : `this is ${title}, not a fleet file`,
-    cure: cure ?? "A fleet file starts with version: 1. See docs/fleet-file.md for an example.",
+    cure: cure ?? "A fleet file starts with version: 1. See docs/reference/fleet-file.md for an example.",
   };
 }
 

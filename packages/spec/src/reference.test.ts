@@ -1,4 +1,4 @@
-/** Generates docs/fields.md from the fleet file's schema: `npx vitest run packages/spec/src/reference.test.ts -u`. */
+/** Generates docs/reference/fields.md from the fleet file's schema: `npx vitest run packages/spec/src/reference.test.ts -u`. */
 import { readdirSync, readFileSync } from "node:fs";
 import { type Field, refusalCodes } from "@bulkhead/core/fleet";
 import { type ResourceType, resourceFields, resourceTypes } from "@bulkhead/core/mscs";
@@ -58,7 +58,7 @@ const anchorOf = (type: string, title: string): string =>
     .replace(/[^\w\s-]/g, "")
     .replaceAll(" ", "-");
 
-it("docs/fields.md has every field", async () => {
+it("docs/reference/fields.md has every field", async () => {
   const page = [
     "# Fleet file reference",
     "",
@@ -82,7 +82,7 @@ it("docs/fields.md has every field", async () => {
       ...rows(fields),
     ]),
   ].join("\n");
-  await expect(page).toMatchFileSnapshot("../../../docs/fields.md");
+  await expect(page).toMatchFileSnapshot("../../../docs/reference/fields.md");
 });
 
 const codeTables = [
@@ -91,7 +91,7 @@ const codeTables = [
   ["Access, enrollment and policy delivery", refusalCodes.accessCodes],
 ] as const;
 
-it("docs/refusals.md has every code", async () => {
+it("docs/reference/refusals.md has every code", async () => {
   const page = [
     "# Refusal codes",
     "",
@@ -113,7 +113,7 @@ it("docs/refusals.md has every code", async () => {
     "- R31 (no network changes during a failover).",
     "",
   ].join("\n");
-  await expect(page).toMatchFileSnapshot("../../../docs/refusals.md");
+  await expect(page).toMatchFileSnapshot("../../../docs/reference/refusals.md");
 });
 
 it("the list of codes matches the codes that the source uses", () => {

@@ -17,7 +17,7 @@ function errorsIn(text: string): string[] {
   return (validate.errors ?? []).map(({ instancePath }) => instancePath);
 }
 
-it.each(["docs/fleet-file.md", "docs/first-fleet.yaml", "apps/lab/fleet.yaml"])(
+it.each(["docs/reference/fleet-file.md", "docs/first-fleet.yaml", "apps/lab/fleet.yaml"])(
   "the JSON Schema accepts %s and its export",
   (file) => {
     const parsed = parseFleet(read(file));
@@ -34,7 +34,7 @@ it.each([
   ["dataDir: /srv", "dataDir: srv", "/mscs/data/groups/sql/resources/db"],
   ["{ allow: false }", "{ windowHours: [2] }", "/mscs/data/groups/sql/failback/windowHours"],
 ])("the JSON Schema and the parser both reject %s as %s", (from, to, path) => {
-  const text = read("docs/fleet-file.md").replace(from, to);
+  const text = read("docs/reference/fleet-file.md").replace(from, to);
   expect(errorsIn(text)).toContain(path);
   expect(parseFleet(text).ok).toBe(false);
 });

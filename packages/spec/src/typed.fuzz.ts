@@ -4,9 +4,9 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseFleet } from "./index.ts";
 
-const guide = readFileSync(new URL("../../../docs/fleet-file.md", import.meta.url), "utf8");
+const guide = readFileSync(new URL("../../../docs/reference/fleet-file.md", import.meta.url), "utf8");
 const sample =
-  /```yaml\n([\s\S]*?)```/.exec(guide)?.[1] ?? expect.fail("docs/fleet-file.md has no fleet file");
+  /```yaml\n([\s\S]*?)```/.exec(guide)?.[1] ?? expect.fail("docs/reference/fleet-file.md has no fleet file");
 
 /** Values that need no quotes in either block or flow style. */
 const bare = fc.oneof(

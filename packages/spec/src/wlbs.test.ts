@@ -257,7 +257,7 @@ it("rejects a probe without a port if its rule starts at port 0", () => {
 });
 
 it.each([
-  ["docs/fleet-file.md", "direct"],
+  ["docs/reference/fleet-file.md", "direct"],
   ["apps/lab/fleet.yaml", "multicast"],
 ])("%s contains a valid fleet file", (file, mode) => {
   const text = readFileSync(new URL(`../../../${file}`, import.meta.url), "utf8");

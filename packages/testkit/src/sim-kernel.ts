@@ -1,5 +1,5 @@
 /**
- * A model of one host's packet filter, written from docs/wlbs.md and the ruleset, independently of how the state machine
+ * A model of one host's packet filter, written from docs/reference/wlbs.md and the ruleset, independently of how the state machine
  * builds data planes. It outlives the agent, and its lease expires on its own.
  */
 import {

@@ -49,7 +49,7 @@ export class WlbsLab {
   splitOverlaps = 0;
   /**
    * The same under `majority`, where a host that had lost its vote in the old cluster helped form a new one across a
-   * partition. See docs/simulation.md.
+   * partition. See docs/internals/simulation.md.
    */
   forgottenOverlaps = 0;
   /** How often two hosts answered a client that one of them remembers, before they had exchanged that information. */

@@ -15,6 +15,9 @@ const anchors = (name: string): string[] =>
       .replaceAll(" ", "-"),
   );
 
+/** Files that name pages by their old paths: those that never change, and the list of redirects. */
+const historical = /^(prisma\/migrations\/|scripts\/interface\/released\/|scripts\/lib\/manual\/moved)/;
+
 const pages = trackedFiles().filter((name) => name.endsWith(".md"));
 
 it("every link between pages has a target", () => {
@@ -34,9 +37,7 @@ it("every link between pages has a target", () => {
 
 it("a page or section that a text names is there", () => {
   const wrong = trackedFiles()
-    .filter(
-      (name) => /\.(ts|tsx|mjs|sh|md|yaml|prisma)$/.test(name) && !name.startsWith("prisma/migrations/"),
-    )
+    .filter((name) => /\.(ts|tsx|mjs|sh|md|yaml|prisma)$/.test(name) && !historical.test(name))
     .flatMap((name) =>
       [...read(name).matchAll(/\b(docs\/[\w/-]+\.(?:md|yaml))(?:`?, "([^"\n]+)")?/g)]
         .filter(
@@ -50,9 +51,9 @@ it("a page or section that a text names is there", () => {
 });
 
 it("a decision that a text names is there", () => {
-  const known = pages.flatMap((page) => /^docs\/decisions\/(\d{4})/.exec(page)?.[1] ?? []);
+  const known = pages.flatMap((page) => /^docs\/internals\/decisions\/(\d{4})/.exec(page)?.[1] ?? []);
   const wrong = trackedFiles()
-    .filter((name) => /\.(ts|tsx|mjs|sh|md)$/.test(name))
+    .filter((name) => /\.(ts|tsx|mjs|sh|md)$/.test(name) && !historical.test(name))
     .flatMap((name) =>
       [...read(name).matchAll(/\bdecisions?[/ ](\d{4})\b/g)]
         .filter(([, number = ""]) => !known.includes(number))

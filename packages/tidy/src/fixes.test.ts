@@ -45,7 +45,7 @@ it("no message suggests stopping, erasing or renumbering something without a con
 });
 
 it("no troubleshooting table does either", () => {
-  const lines = fs.readFileSync(path.join(root, "docs/troubleshooting.md"), "utf8").split("\n");
+  const lines = fs.readFileSync(path.join(root, "docs/guides/troubleshooting.md"), "utf8").split("\n");
   const fixes = lines
     .filter((line) => line.startsWith("|"))
     .map((row) => row.split("|").at(-2)?.trim() ?? "");

@@ -4,28 +4,39 @@ import path from "node:path";
 import { Marked } from "marked";
 import { gfmHeadingId } from "marked-gfm-heading-id";
 import { root } from "../../bootstrap.mjs";
-
-/** The pages outside `docs` that the manual links to, with their names in the manual. */
-const otherPages: Record<string, string> = { "README.md": "introduction.md", "CHANGELOG.md": "changelog.md" };
+import { manualSources, nameOf } from "./pages.ts";
+import { type ManualLinks, redirectScript, redirects } from "./redirects.ts";
 
 export function buildManual(directory: string): void {
   fs.rmSync(directory, { recursive: true, force: true });
-  for (const source of [...fs.globSync("docs/**/*.*", { cwd: root }), ...Object.keys(otherPages)]) {
-    const isPage = source.endsWith(".md");
-    const file = path.join(directory, nameOf(source) + (isPage ? ".html" : ""));
-    fs.mkdirSync(path.dirname(file), { recursive: true });
-    fs.writeFileSync(file, isPage ? renderPage(source) : fs.readFileSync(path.join(root, source)));
+  const write = (name: string, content: string | Buffer): void => {
+    fs.mkdirSync(path.dirname(path.join(directory, name)), { recursive: true });
+    fs.writeFileSync(path.join(directory, name), content);
+  };
+  const moved = redirects();
+  for (const [name, redirect] of moved) {
+    const note = `<h1>This page has moved</h1>\n<p><a href="/manual/${redirect.page}">Continue</a></p>\n`;
+    if (redirect.page !== name) write(`${name}.html`, layOut(note, redirectScript(name, redirect)));
   }
-  fs.copyFileSync(path.join(root, "scripts/lib/manual/manual.css"), path.join(directory, "manual.css"));
+  for (const source of manualSources()) {
+    const name = nameOf(source);
+    const redirect = moved.get(name);
+    if (source.endsWith(".md"))
+      write(`${name}.html`, layOut(render(source), redirect ? redirectScript(name, redirect) : ""));
+    else write(name, fs.readFileSync(path.join(root, source)));
+  }
+  write("manual.css", fs.readFileSync(path.join(root, "scripts/lib/manual/manual.css")));
 }
 
-/** `docs/api.md` becomes `api`, and `docs/README.md` becomes `index`. */
-function nameOf(source: string): string {
-  const name = otherPages[source] ?? path.relative("docs", source);
-  return name.replace(/README\.md$/, "index").replace(/\.md$/, "");
+/** The pages and anchors that a release has to keep working. */
+export function manualLinks(): ManualLinks {
+  const pages = manualSources().filter((source) => source.endsWith(".md"));
+  const anchors = (html: string): string[] =>
+    [...html.matchAll(/<h[2-6] id="(.*?)"/g)].map(([, id = ""]) => id);
+  return Object.fromEntries(pages.map((source) => [nameOf(source), anchors(render(source))]));
 }
 
-function renderPage(source: string): string {
+function render(source: string): string {
   const markdown = new Marked(gfmHeadingId(), {
     walkTokens(token) {
       if (token.type !== "link" && token.type !== "image") return;
@@ -35,7 +46,10 @@ function renderPage(source: string): string {
       );
     },
   });
-  const content = markdown.parse(fs.readFileSync(path.join(root, source), "utf8"), { async: false });
+  return markdown.parse(fs.readFileSync(path.join(root, source), "utf8"), { async: false });
+}
+
+function layOut(content: string, script: string): string {
   const title = /<h1.*?>(.*?)<\/h1>/.exec(content)?.[1]?.replace(/<.*?>/g, "") ?? "Manual";
   return `<!doctype html>
 <html lang="en">
@@ -44,7 +58,7 @@ function renderPage(source: string): string {
 <title>${title} · Bulkhead</title>
 <link rel="icon" href="/icon.svg">
 <link rel="stylesheet" href="/manual/manual.css">
-<nav aria-label="Manual"><a href="/manual">Contents</a> <a href="/">Console</a></nav>
+${script}<nav aria-label="Manual"><a href="/manual">Contents</a> <a href="/">Console</a></nav>
 <main>
 ${content}</main>
 </html>

@@ -1,4 +1,4 @@
-# The records that the nodes exchange, and the sessions, offers and grants in them (docs/decisions/0021).
+# The records that the nodes exchange, and the sessions, offers and grants in them (docs/internals/decisions/0021).
 
 record_attribute="bulkhead-record-$instance"
 # Fields are only ever appended. A record without a version has version 1.

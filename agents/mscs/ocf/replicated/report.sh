@@ -1,4 +1,4 @@
-# Tells Pacemaker, and through it the admin, what a check has found (docs/pair-internals.md). It decides nothing.
+# Tells Pacemaker, and through it the admin, what a check has found (docs/internals/pair-internals.md). It decides nothing.
 
 log_event() {
   logger -t "replicated-postgresql($instance)" -- "$*" 2>/dev/null || :

@@ -1,6 +1,6 @@
 /**
  * Raises the pair's CIB to the latest revision once both agents support it, and finishes an upgrade that the
- * other agent began (docs/decisions/0016).
+ * other agent began (docs/internals/decisions/0016).
  */
 import { errorText } from "@bulkhead/core/fleet";
 import { type ClusterView, latestRevision, type MscsPolicy } from "@bulkhead/core/mscs";

@@ -1,5 +1,5 @@
 /**
- * The rows of an audit export (docs/audit-format.md). Both formats contain every field of every record, and end with a seal row that has
+ * The rows of an audit export (docs/reference/audit-format.md). Both formats contain every field of every record, and end with a seal row that has
  * the record count and head hash. A record has exactly one encoding in each format, so any changed byte is detected. Cells that a
  * spreadsheet would evaluate as formulas are prefixed with an apostrophe, which parsing removes (CWE-1236).
  */

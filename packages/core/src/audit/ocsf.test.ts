@@ -1,4 +1,4 @@
-/** Old exports verify only if the mapping never changes. The samples were validated as described in docs/audit-format.md. */
+/** Old exports verify only if the mapping never changes. The samples were validated as described in docs/reference/audit-format.md. */
 import { hash } from "node:crypto";
 import { expect, it } from "vitest";
 import { auditOutcomes, genesisHash, linkEvents, targetRow } from "./index.ts";

@@ -1,4 +1,4 @@
-/** The readiness report: problems, validation, plan warnings and risks in one list. See docs/readiness.md. */
+/** The readiness report: problems, validation, plan warnings and risks in one list. See docs/guides/readiness.md. */
 export * from "./controller.ts";
 export * from "./disks.ts";
 export * from "./machine.ts";

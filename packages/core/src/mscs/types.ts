@@ -1,5 +1,5 @@
 /**
- * The policy (desired state) of an MSCS pair. The live state is in `live/view.ts`, and docs/mscs.md lists the
+ * The policy (desired state) of an MSCS pair. The live state is in `live/view.ts`, and docs/reference/mscs.md lists the
  * Pacemaker setting for each property. Like everything in a bundle, the schema is strict.
  */
 import * as z from "zod";

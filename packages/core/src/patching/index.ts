@@ -1,4 +1,4 @@
-/** Patch runs: the order of machines, and every decision to continue or halt. See docs/patching.md. */
+/** Patch runs: the order of machines, and every decision to continue or halt. See docs/guides/patching.md. */
 export { advance } from "./advance.ts";
 export {
   canDrain,

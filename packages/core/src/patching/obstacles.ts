@@ -1,4 +1,4 @@
-/** The safety check: why a machine cannot be taken out of service now. See docs/jobs.md. */
+/** The safety check: why a machine cannot be taken out of service now. See docs/guides/jobs.md. */
 
 import { formatList, type Refusal, sentence } from "../fleet/index.ts";
 import { groupsNeedingTwoNodes, possibleOwnersOf } from "../mscs/index.ts";

@@ -1,4 +1,4 @@
-/** The roles and their permissions, as documented in docs/people.md. */
+/** The roles and their permissions, as documented in docs/guides/people.md. */
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import {
@@ -21,7 +21,7 @@ it("gives each role its permissions", () => {
 });
 
 it("is documented in the manual", () => {
-  const page = readFileSync(new URL("../../../../docs/people.md", import.meta.url), "utf8");
+  const page = readFileSync(new URL("../../../../docs/guides/people.md", import.meta.url), "utf8");
   const lines = roleIds.map((id) => `| \`${id}\` | ${roles[id].text} | ${roles[id].may.join(", ")} |`);
   expect(page).toContain(lines.join("\n"));
 });

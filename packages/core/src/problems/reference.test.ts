@@ -1,4 +1,4 @@
-/** Generates docs/problems.md from the registry: `npx vitest run --update=all packages/core/src/problems`. */
+/** Generates docs/reference/problems.md from the registry: `npx vitest run --update=all packages/core/src/problems`. */
 import { expect, it } from "vitest";
 import { controllerCodes } from "./codes/controller.ts";
 import type { CodeEntries, CodeEntry } from "./codes/entry.ts";
@@ -74,13 +74,15 @@ they are a side effect of a deployment in progress.
 | \`isPlanned\` | Present if a maintenance window covers the problem. |
 `;
 
-it("docs/problems.md lists every code", async () => {
+it("docs/reference/problems.md lists every code", async () => {
   const lines = sections.flatMap(([title, codes]) => [
     `## ${title}`,
     "",
     ...Object.entries(codes).flatMap(entryLines),
   ]);
-  await expect([introduction, ...lines].join("\n")).toMatchFileSnapshot("../../../../docs/problems.md");
+  await expect([introduction, ...lines].join("\n")).toMatchFileSnapshot(
+    "../../../../docs/reference/problems.md",
+  );
 });
 
 it("each code is in exactly one section", () => {

@@ -1,4 +1,4 @@
-/** Every problem code. docs/problems.md is generated from this registry. Codes are part of the API: add new ones, but never rename one. */
+/** Every problem code. docs/reference/problems.md is generated from this registry. Codes are part of the API: add new ones, but never rename one. */
 import { controllerCodes } from "./codes/controller.ts";
 import type { CodeEntry } from "./codes/entry.ts";
 import { findingCodes } from "./codes/findings.ts";

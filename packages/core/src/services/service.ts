@@ -1,4 +1,4 @@
-/** A service is what clients connect to: a port rule on its virtual IPs, or a group. See docs/services.md. */
+/** A service is what clients connect to: a port rule on its virtual IPs, or a group. See docs/reference/services.md. */
 
 /** Worst first. */
 export const serviceStates = ["down", "degraded", "unknown", "off", "up"] as const;

@@ -1,5 +1,5 @@
 /**
- * ARP and neighbor discovery for the virtual IPs (docs/decisions/0006): which MAC the replies contain, which host
+ * ARP and neighbor discovery for the virtual IPs (docs/internals/decisions/0006): which MAC the replies contain, which host
  * replies in direct mode, how a VIP is announced, and how conflicting claims are detected. Pure.
  */
 

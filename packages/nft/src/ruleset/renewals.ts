@@ -1,6 +1,6 @@
 /**
  * The lease is a set with one expiring element. To renew it, the agent sends itself a datagram over loopback, and a
- * rule sets the element's timeout to the duration in that datagram (docs/decisions/0011). Pure.
+ * rule sets the element's timeout to the duration in that datagram (docs/internals/decisions/0011). Pure.
  */
 import type { DataPlane } from "@bulkhead/core/wlbs";
 import type { RenderContext } from "./context.ts";

@@ -1,6 +1,6 @@
 /**
  * Diffs two rulesets into nft commands for one transaction. Elements are changed individually, because a takeover
- * moves only a few hundred buckets and replacing a whole set costs several times as much (docs/decisions/0006). Pure.
+ * moves only a few hundred buckets and replacing a whole set costs several times as much (docs/internals/decisions/0006). Pure.
  */
 import { type Family, families, type NamedSet, type Ruleset, type Table, tableName } from "./table.ts";
 

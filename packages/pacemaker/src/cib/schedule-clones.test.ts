@@ -1,4 +1,4 @@
-/** Runs clones, primaries and links between groups through Pacemaker's scheduler (docs/decisions/0020). */
+/** Runs clones, primaries and links between groups through Pacemaker's scheduler (docs/internals/decisions/0020). */
 import { compileCib, latestRevision, type MscsGroup, type MscsResource } from "@bulkhead/core/mscs";
 import { sampleCommon, sampleGroup, samplePair, sampleRestart } from "@bulkhead/core/mscs/testing/sample";
 import { describe, expect, it } from "vitest";

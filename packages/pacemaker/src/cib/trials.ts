@@ -1,4 +1,4 @@
-/** Begins and ends the trial of new resources in a live CIB (docs/decisions/0018). */
+/** Begins and ends the trial of new resources in a live CIB (docs/internals/decisions/0018). */
 import { type CibModel, compileCib, type MscsPolicy, type Trials, trialsAfter } from "@bulkhead/core/mscs";
 import type { XmlElement } from "../xml.ts";
 import { isSetOffline } from "./edit.ts";

@@ -1,5 +1,5 @@
 /**
- * Upgrades a live CIB to a later revision without restarting anything (docs/decisions/0016). Pacemaker
+ * Upgrades a live CIB to a later revision without restarting anything (docs/internals/decisions/0016). Pacemaker
  * restarts a resource whose agent changes, so the new agents are written during a hold, in which Pacemaker
  * only probes.
  */

@@ -1,6 +1,6 @@
 /** A checker's report of a violated invariant. */
 
-/** The invariants, as listed in docs/simulation.md. */
+/** The invariants, as listed in docs/internals/simulation.md. */
 export type CheckName =
   /** (a) No two hosts accept new flows for the same traffic. */
   | "owners"
@@ -20,7 +20,7 @@ export type CheckName =
   | "connections"
   /** (h) Epochs and history agree. */
   | "history"
-  /** Commands return the codes documented in docs/run-a-cluster.md. */
+  /** Commands return the codes documented in docs/guides/run-a-cluster.md. */
   | "codes"
   /** Extended affinity: a client stays with its host. */
   | "sticky"

@@ -1,6 +1,6 @@
 /**
  * `npm run bench:wlbs`: measures the WLBS tier's cost and speed against the best alternatives on the same machine
- * (docs/benchmarks.md). Each benchmark runs in its own namespaces, so that nothing is left behind.
+ * (docs/internals/benchmarks.md). Each benchmark runs in its own namespaces, so that nothing is left behind.
  */
 
 import { spawn, spawnSync } from "node:child_process";

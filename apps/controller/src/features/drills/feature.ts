@@ -1,4 +1,4 @@
-/** Drills, which rehearse failures on the real fleet. Core decides every step; see docs/drills.md. */
+/** Drills, which rehearse failures on the real fleet. Core decides every step; see docs/guides/drills.md. */
 import { failoverLimitMs } from "@bulkhead/core/drills";
 import type { MaintenanceWindow } from "@bulkhead/core/incidents";
 import type { Base, Feature } from "../../base/feature.ts";

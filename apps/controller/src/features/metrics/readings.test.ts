@@ -10,7 +10,7 @@ it("the manual lists every metric with its help text", () => {
     ([name, { labels, help }]) =>
       `| \`bulkhead_${name}\` | ${labels.map((label) => `\`${label}\``).join(" ")} | ${help} |`,
   );
-  const manual = docs("monitoring.md").split("\n");
+  const manual = docs("guides/monitoring.md").split("\n");
   expect(lines.filter((line) => !manual.includes(line.replace("|  |", "| |")))).toEqual([]);
 });
 

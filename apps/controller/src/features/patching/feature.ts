@@ -1,4 +1,4 @@
-/** Patch runs, and maintenance of one machine. Core decides every step; see docs/patching.md. */
+/** Patch runs, and maintenance of one machine. Core decides every step; see docs/guides/patching.md. */
 import { refuseTaking } from "@bulkhead/core/patching";
 import type { Base, Feature } from "../../base/feature.ts";
 import { Mutex } from "../../base/mutex.ts";

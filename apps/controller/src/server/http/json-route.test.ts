@@ -1,4 +1,4 @@
-/** The JSON API of a real controller: its description, its guards, and the examples in docs/api.md. */
+/** The JSON API of a real controller: its description, its guards, and the examples in docs/reference/api.md. */
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -193,8 +193,8 @@ it("doesn't report a drain as finished while a host serves, has connections or i
 
 const hasTools = ["curl", "jq"].every((tool) => spawnSync(tool, ["--version"]).status === 0);
 
-describe.skipIf(!hasTools)("the examples in docs/api.md", () => {
-  const page = readFileSync(join(productDir, "docs/api.md"), "utf8");
+describe.skipIf(!hasTools)("the examples in docs/reference/api.md", () => {
+  const page = readFileSync(join(productDir, "docs/reference/api.md"), "utf8");
   const blocks = [...page.matchAll(/```bash\n(.*?)```/gs)].map(([, block = ""]) => block);
   const [status = "", functions = "", drainHost = "", drainNode = "", plan = "", apply = ""] = blocks;
 

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:controller` (docs/benchmarks.md): a controller and its database with a fleet of simulated agents that speak the real
+ * `npm run bench:controller` (docs/internals/benchmarks.md): a controller and its database with a fleet of simulated agents that speak the real
  * protocol, each side in processes of its own.
  */
 import { once } from "node:events";

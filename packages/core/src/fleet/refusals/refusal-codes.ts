@@ -1,5 +1,5 @@
 /**
- * Every refusal and warning code, with the requirement behind it. docs/refusals.md is generated from this file. R1 to R32 come from
+ * Every refusal and warning code, with the requirement behind it. docs/reference/refusals.md is generated from this file. R1 to R32 come from
  * the WLBS and MSCS documentation; the B-... codes are specific to Bulkhead.
  */
 
@@ -41,17 +41,17 @@ const planCodes = {
   "B-address": "Virtual and dedicated IPs are valid host addresses.",
   "B-vip-count": "A cluster has 1 to 32 virtual IPs.",
   "B-keepalived":
-    "A virtual IP that keepalived has needs a stopped cluster with `replaces: keepalived`. Warning: such a cluster waits for the [switch](keepalived-switch.md).",
+    "A virtual IP that keepalived has needs a stopped cluster with `replaces: keepalived`. Warning: such a cluster waits for the [switch](../guides/keepalived-switch.md).",
   "B-dedicated-ipv4": "Dedicated IPs are IPv4.",
   "B-secret":
-    "Every [named secret](secrets.md) is set for its cluster, and the file has neither a fence password nor a masked value. Warning: another value that looks like a secret.",
+    "Every [named secret](../guides/secrets.md) is set for its cluster, and the file has neither a fence password nor a masked value. Warning: another value that looks like a secret.",
   "B-secret-version":
-    "Warning: a secret has a new value, which the plan [deploys or holds back](secrets.md#change-a-secret).",
+    "Warning: a secret has a new value, which the plan [deploys or holds back](../guides/secrets.md#change-a-secret).",
   "B-outdated": "Warning: a deployed value that is no longer valid in a new fleet file.",
   "B-fencing":
     "Fencing lists only the pair's nodes, no two nodes share a fence target, no agent requires unfencing, and watchdog fencing has a witness.",
   "B-fence-fallback":
-    "Warning: every fence device loses power with its node, and there is no [second level](fencing.md#fallbacks).",
+    "Warning: every fence device loses power with its node, and there is no [second level](../guides/fencing.md#fallbacks).",
   "B-protection": "A pair with a shared disk has a witness and fencing (a warning if the pair is adopted).",
   "B-card":
     "The interface of a group address exists on both nodes, or can be picked by subnet (a warning if the address is already deployed on that interface).",
@@ -95,7 +95,7 @@ const commandCodes = {
   "B-secret-in-use": "A secret is removed only when no deployed policy uses it.",
   "B-only": "Every name passed to `--only` is in the file.",
   "B-switch":
-    "The [switch from keepalived](keepalived-switch.md) starts only if it can finish, and no host starts beside a running keepalived.",
+    "The [switch from keepalived](../guides/keepalived-switch.md) starts only if it can finish, and no host starts beside a running keepalived.",
   "B-confirm": "Any action that stops a service or removes its protection must be confirmed.",
   "B-busy": "A command cannot target an object that another command is still working on.",
   "B-order": "The command is valid for its object and for the current state of the pair.",
@@ -111,13 +111,13 @@ const commandCodes = {
   "B-patch-request": "The options and times of a patch run or drill fit together.",
   "B-patch-node": "Each machine of a patch run has a recent agent, and the package manager or script.",
   "B-patch-unsafe":
-    "A machine is taken out of service only if it passes the [safety check](jobs.md#the-safety-check).",
+    "A machine is taken out of service only if it passes the [safety check](../guides/jobs.md#the-safety-check).",
   "B-patch-state":
     "Only a running patch run can be paused or resumed, and only running maintenance can be finished.",
   "B-drill":
-    "A [drill](drills.md) takes only healthy, protected clusters and pairs, with recent agents and fencing that reboots.",
+    "A [drill](../guides/drills.md) takes only healthy, protected clusters and pairs, with recent agents and fencing that reboots.",
   "B-fence-swapped":
-    "A drill fences no node whose [fence device points at the other node](drills.md#swapped-fence-devices).",
+    "A drill fences no node whose [fence device points at the other node](../guides/drills.md#swapped-fence-devices).",
   "B-deployment-id": "A shortened ID matches only one deployment.",
   "B-undo":
     "A deployment can be undone if its changes are still in the fleet file, and no later one changed the same settings.",

@@ -26,7 +26,7 @@ export const objectRef = z.object({
 export type ObjectRef = z.infer<typeof objectRef>;
 
 export const refusal = z.object({
-  /** A WLBS or MSCS rule (`R1`..`R32`) or a Bulkhead rule (`B-...`). See docs/refusals.md. */
+  /** A WLBS or MSCS rule (`R1`..`R32`) or a Bulkhead rule (`B-...`). See docs/reference/refusals.md. */
   rule: z.string().min(1).max(64),
   /** `error` blocks; `warn` is shown with the plan and does not block. */
   severity: z.enum(["error", "warn"]),

@@ -242,7 +242,7 @@ function toCluster(
       );
   if (servers.length > 0)
     report.warnings.add(
-      `The real servers (${formatList(entries.map(({ name }) => name))}) become the hosts, so they need the agent. Remove any arptables rules that hide the virtual IP on them (docs/keepalived-switch.md).`,
+      `The real servers (${formatList(entries.map(({ name }) => name))}) become the hosts, so they need the agent. Remove any arptables rules that hide the virtual IP on them (docs/guides/keepalived-switch.md).`,
     );
   return cluster;
 }

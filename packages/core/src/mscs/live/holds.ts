@@ -1,4 +1,4 @@
-/** What the live state says about holds, during which new connections wait (docs/decisions/0017). */
+/** What the live state says about holds, during which new connections wait (docs/internals/decisions/0017). */
 import { resourceNameOf } from "../pacemaker/cib-model.ts";
 import { addressAgentName, gateId } from "../pacemaker/compile-gates.ts";
 import type { CrmMonData } from "../pacemaker/crm-mon-data.ts";

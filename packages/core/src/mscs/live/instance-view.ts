@@ -98,7 +98,7 @@ function isCurrent({ replication }: Pick<InstanceView, "replication">): boolean 
 
 type Reported = Omit<InstanceView, "node" | "state" | "role" | "canBePromoted">;
 
-/** The node attributes that any resource agent may set (docs/pair-internals.md). Invalid values are ignored. */
+/** The node attributes that any resource agent may set (docs/internals/pair-internals.md). Invalid values are ignored. */
 function reportedBy({ attributes }: CrmMonNode, id: string): Reported {
   const text = (kind: string) => attributes[`bulkhead-${kind}-${id}`]?.trim().slice(0, 2000) ?? "";
   const number = (kind: string) => (/^\d{1,15}$/.test(text(kind)) ? Number(text(kind)) : null);

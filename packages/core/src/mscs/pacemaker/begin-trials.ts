@@ -1,4 +1,4 @@
-/** Decides which kind of trial each new resource gets. The planner and the agents share this (docs/decisions/0018). */
+/** Decides which kind of trial each new resource gets. The planner and the agents share this (docs/internals/decisions/0018). */
 import { isSameJson } from "../../fleet/index.ts";
 import { withDependencies } from "../commands/objects.ts";
 import { isCloned } from "../resources/runs.ts";

@@ -1,4 +1,4 @@
-/** Compiles the resources that run on both nodes to clones (docs/decisions/0020). */
+/** Compiles the resources that run on both nodes to clones (docs/internals/decisions/0020). */
 import { hasPrimary, isCloned, runsOf } from "../resources/runs.ts";
 import { resourceType } from "../resources/types.ts";
 import type { MscsGroup, MscsPolicy, MscsResource } from "../types.ts";

@@ -1,4 +1,4 @@
-/** Compiles the gates that make new connections wait while a group stops or starts (docs/decisions/0017). */
+/** Compiles the gates that make new connections wait while a group stops or starts (docs/internals/decisions/0017). */
 import { withDependencies } from "../commands/objects.ts";
 import { isServer, resourceType } from "../resources/types.ts";
 import type { MscsGroup, MscsPolicy } from "../types.ts";

@@ -92,7 +92,7 @@ function memberSequence(
 
 /**
  * One ordering constraint per dependency, for a group that cannot start as a single sequence
- * (docs/decisions/0009).
+ * (docs/internals/decisions/0009).
  */
 export function orderingConstraints(target: CompileTarget, group: MscsGroup): CibOrder[] {
   const { engine } = target;

@@ -1,6 +1,6 @@
 /**
  * Compiles the ordering and colocation between a group's clones and its other resources, and between groups
- * (docs/decisions/0020).
+ * (docs/internals/decisions/0020).
  */
 import { isCloned } from "../resources/runs.ts";
 import type { MscsGroup, MscsPolicy, MscsResource } from "../types.ts";

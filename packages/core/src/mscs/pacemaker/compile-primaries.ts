@@ -1,4 +1,4 @@
-/** Compiles where clones may run, and where a group's primary should be (docs/decisions/0020). */
+/** Compiles where clones may run, and where a group's primary should be (docs/internals/decisions/0020). */
 import { runsOf } from "../resources/runs.ts";
 import type { MscsGroup, MscsPolicy } from "../types.ts";
 import { type CibLocation, type CibRule, promotionScoreAttribute, resourceId } from "./cib-model.ts";

@@ -1,7 +1,7 @@
 /**
  * Both agents of a pair must compile the same policy to the same CIB, even if their versions differ. A
  * release that compiles differently therefore adds a revision, and the CIB records its revision
- * (docs/decisions/0016).
+ * (docs/internals/decisions/0016).
  *
  * Never change what a released revision compiles to. A new revision may change fence devices, properties,
  * operations, the order of members and a member's resource agent. It may add resources outside the groups.

@@ -1,4 +1,4 @@
-/** How Pacemaker treats a new resource until it has run healthily (docs/decisions/0018). */
+/** How Pacemaker treats a new resource until it has run healthily (docs/internals/decisions/0018). */
 import { withDependencies } from "../commands/objects.ts";
 import { isExclusive } from "../resources/types.ts";
 import type { MscsGroup, MscsResource } from "../types.ts";

@@ -1,4 +1,4 @@
-/** Everything that a node of replicated PostgreSQL knows when it decides (docs/decisions/0021). */
+/** Everything that a node of replicated PostgreSQL knows when it decides (docs/internals/decisions/0021). */
 
 /**
  * The state of a node's copy of the data. It is stored in the data directory.

@@ -1,6 +1,6 @@
 /**
  * The single definition of a resource type: its fields, requirements, resource agent and help text. The fleet
- * file schema, wire format, forms, checks, CIB and docs/fields.md are derived from it.
+ * file schema, wire format, forms, checks, CIB and docs/reference/fields.md are derived from it.
  */
 import type { Distribution, Field, PackageNames, ValuesOf } from "../../fleet/index.ts";
 import type { CibOperation } from "../pacemaker/cib-model.ts";

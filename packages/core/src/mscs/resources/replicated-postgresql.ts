@@ -1,4 +1,4 @@
-/** The replicated PostgreSQL resource type (docs/replicated-postgresql.md). */
+/** The replicated PostgreSQL resource type (docs/guides/replicated-postgresql.md). */
 import { defineResourceType } from "./descriptor.ts";
 
 export const replicatedPostgresql = defineResourceType({

@@ -1,4 +1,4 @@
-/** Whether a resource runs on one node, on both, or as a primary with a replica (docs/decisions/0020). */
+/** Whether a resource runs on one node, on both, or as a primary with a replica (docs/internals/decisions/0020). */
 import type { Runs } from "./descriptor.ts";
 import { type ResourceTypeName, resourceType } from "./types.ts";
 

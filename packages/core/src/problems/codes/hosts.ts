@@ -83,7 +83,7 @@ export const hostCodes = {
     severity: "warn",
     impact: "Connections fail whenever keepalived and the cluster both answer for a virtual IP.",
     causes:
-      "keepalived was started or enabled again after the [switch](keepalived-switch.md), for example by configuration management.",
+      "keepalived was started or enabled again after the [switch](../guides/keepalived-switch.md), for example by configuration management.",
     fix: "If the cluster serves the clients, run `systemctl disable --now keepalived` on that machine.",
   },
   "host-stopped": {

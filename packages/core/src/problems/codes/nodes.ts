@@ -47,7 +47,7 @@ export const nodeCodes = {
     impact:
       "None yet. It becomes an error when a node's system or data disk is full, because databases stop and the agent cannot store a policy.",
     causes:
-      "Logs, data or WAL have used over 90 % of its space or inodes. See [the limits](readiness.md#disk-space).",
+      "Logs, data or WAL have used over 90 % of its space or inodes. See [the limits](../guides/readiness.md#disk-space).",
     fix: "Free some space, or grow the file system.",
     incident: "delayed",
   },
@@ -57,7 +57,7 @@ export const nodeCodes = {
     impact: "None by itself. The machine may be out of service, and later machines are not patched.",
     causes:
       "An update failed or hung, a machine did not come back, or something else became worse during the run.",
-    fix: "Run `bulkhead jobs show ID`, and see [When a run halts](patching.md#when-a-run-halts).",
+    fix: "Run `bulkhead jobs show ID`, and see [When a run halts](../guides/patching.md#when-a-run-halts).",
   },
   "drill-failed": {
     title: "A drill has failed",
@@ -65,7 +65,7 @@ export const nodeCodes = {
     impact: "None now, unless another problem says so. A real failure may not be handled.",
     causes:
       "Fencing or a takeover did not work, a machine did not come back, or something else failed during the drill.",
-    fix: "Run `bulkhead drill --report`, and see [When a drill fails](drills.md#when-a-drill-fails).",
+    fix: "Run `bulkhead drill --report`, and see [When a drill fails](../guides/drills.md#when-a-drill-fails).",
   },
   "maintenance-overdue": {
     title: "A machine is still in maintenance after its end time",
@@ -97,7 +97,7 @@ export const wallCodes = {
     title: "A node runs both services (R3)",
     impact: "Load balancing and failover on one machine can disrupt each other.",
     causes: "Pacemaker or Corosync was started on a WLBS host, or WLBS on a node of a pair.",
-    fix: "Find out what started the other service. If it serves nothing, [turn it off](troubleshooting.md#r3-on-a-front-host). Otherwise move its work to another machine first.",
+    fix: "Find out what started the other service. If it serves nothing, [turn it off](../guides/troubleshooting.md#r3-on-a-front-host). Otherwise move its work to another machine first.",
     ...breach,
   },
   "wall-address-is-vip": {

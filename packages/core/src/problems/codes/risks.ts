@@ -100,7 +100,7 @@ export const riskCodes = {
     impact:
       "Groups move without warning, and several machines can be down at once. It is a warning on a witness.",
     causes: "unattended-upgrades or dnf-automatic may reboot the machine, or update Corosync or Pacemaker.",
-    fix: "Turn off automatic reboots, exclude those packages, and use [patch runs](patching.md).",
+    fix: "Turn off automatic reboots, exclude those packages, and use [patch runs](../guides/patching.md).",
     incident: "never",
   },
   "no-alert-contact": {
@@ -109,7 +109,7 @@ export const riskCodes = {
     impact:
       "Nobody learns of the first failure, so the second is an outage. It is a warning if a contact point is only untested.",
     causes: "There is none, or deliveries or tests fail.",
-    fix: "Add a [contact point](alerts.md), and run `bulkhead alerts test NAME`.",
+    fix: "Add a [contact point](../guides/alerts.md), and run `bulkhead alerts test NAME`.",
     incident: "never",
   },
   "no-recent-backup": {
@@ -118,7 +118,7 @@ export const riskCodes = {
     impact:
       "None, but if its keys are lost, every node must be enrolled again. It is a warning if an older backup exists.",
     causes: "`bulkhead server backup` has not run in 7 days.",
-    fix: "Schedule [backups](backup.md). If you use other tools, accept the risk.",
+    fix: "Schedule [backups](../guides/backup.md). If you use other tools, accept the risk.",
     incident: "never",
   },
   "database-unverified": {
@@ -127,7 +127,7 @@ export const riskCodes = {
     impact:
       "None, but another machine on the path can pose as the database. It is a warning if only the host name is unchecked.",
     causes: "The URL of a remote database lacks `sslmode=verify-full`.",
-    fix: "See [the database's settings](database.md).",
+    fix: "See [the database's settings](../guides/database.md).",
     incident: "never",
   },
   "single-controller": {

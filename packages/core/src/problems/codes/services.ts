@@ -1,4 +1,4 @@
-/** Problems that describe the state of a service. See docs/services.md. */
+/** Problems that describe the state of a service. See docs/reference/services.md. */
 import type { CodeEntries } from "./entry.ts";
 
 export const serviceCodes = {

@@ -21,7 +21,7 @@ export interface RuleTarget {
   port: number | null;
 }
 
-/** The names of the WMI status codes (see docs/run-a-cluster.md). `bad-params` means no usable policy, or a malformed target. */
+/** The names of the WMI status codes (see docs/guides/run-a-cluster.md). `bad-params` means no usable policy, or a malformed target. */
 export type WlbsCode =
   | "ok"
   | "already"

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:audit` (docs/benchmarks.md) measures the audit log's overhead against plain PostgreSQL on
+ * `npm run bench:audit` (docs/internals/benchmarks.md) measures the audit log's overhead against plain PostgreSQL on
  * the same machine.
  */
 import { spawnSync } from "node:child_process";
