@@ -53,13 +53,10 @@ export function addMscsCommands(program: Command, socket: string): void {
 
 function addVerb(mscs: Command, verb: Verb, socket: string): void {
   const added = mscs.command(usageOf(verb)).description(pairCommandSpec(verb.verb).help);
-  const { stopsServing } = pairCommandSpec(verb.verb);
+  const { stopsServing, toHelp } = pairCommandSpec(verb.verb);
   if (stopsServing) added.option(...yesOption);
-  if (verb.name === "move") added.option("--to <node>", "destination node");
-  if (verb.name === "promote")
-    added
-      .option("--to <node>", "the node to promote, if both have data")
-      .requiredOption("--yes", pairCommandSpec(verb.verb).confirm);
+  if (toHelp) added.option("--to <node>", toHelp);
+  if (verb.name === "promote") added.requiredOption("--yes", pairCommandSpec(verb.verb).confirm);
   added
     .option("--deadline <seconds>", "report the operation as overdue after this time")
     .option("--no-wait", "return as soon as the operation has started")

@@ -2,9 +2,10 @@
 import type { FleetSnapshot, NodeSnapshot } from "@bulkhead/api";
 import type { MscsCluster, WlbsCluster, WlbsRule } from "@bulkhead/api/conditions";
 import type { MscsGroup } from "@bulkhead/core/mscs";
+import { pairCommandSpec, verbsFor } from "@bulkhead/core/mscs";
 import { portText, rangesOf, ruleVerbs, type WlbsActionVerb, wlbsCommand } from "@bulkhead/core/wlbs";
 import { Activity, ArrowLeftRight, CalendarClock, Server, Split, SquareTerminal } from "lucide-react";
-import { type GroupVerb, groupAction, groupBlockedBy } from "../mscs/actions/group-actions.ts";
+import { groupAction, groupBlockedBy } from "../mscs/actions/group-actions.ts";
 import { type NodeVerb, nodeAction, nodeBlockedBy } from "../mscs/actions/node-actions.ts";
 import { maintenancePath, mscsPath, nodePath, servicePath, wlbsPath } from "../paths.ts";
 import {
@@ -154,24 +155,15 @@ function ruleCommands(cluster: WlbsCluster): Entry[] {
   });
 }
 
-const groupWords: Record<GroupVerb, string[]> = {
-  move: ["move", "failover", "switchover"],
-  moveBack: ["move", "move-back", "failback"],
-  online: ["online", "start"],
-  offline: ["offline", "stop"],
-  restart: ["restart"],
-  clear: ["clear"],
-};
-
 function groupCommands(pair: MscsCluster): Entry[] {
   return (pair.view?.groups ?? []).flatMap((group) =>
-    (Object.keys(groupWords) as GroupVerb[]).map((verb) => ({
+    verbsFor("group").map((verb) => ({
       ...command,
       label: groupAction(verb, pair, group).title,
       hint: `Command in ${pair.name}`,
       names: [group.name, ...pair.groups.filter(({ name }) => name === group.name).flatMap(addressesOf)],
       keywords: ["mscs", "group"],
-      verbs: groupWords[verb],
+      verbs: [pairCommandSpec(verb).command, ...(pairCommandSpec(verb).synonyms ?? [])],
       blockedBy: () => groupBlockedBy(verb, pair, group),
       target: () => ({ tier: "mscs", action: groupAction(verb, pair, group) }),
     })),

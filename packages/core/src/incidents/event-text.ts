@@ -1,13 +1,13 @@
 /** Describes an audit event in an incident's timeline as a sentence. */
 import { type AuditEvent, shortenIds } from "../audit/index.ts";
 import { duration, shortHash } from "../format/format.ts";
-import type { MscsVerb } from "../mscs/index.ts";
+import { mscsVerbs, pairCommandSpec } from "../mscs/commands/table.ts";
 import type { WlbsActionVerb } from "../wlbs/index.ts";
 
 /** The infinitive and the past tense. `%` marks the object; without it, the object comes last. */
 type Phrase = readonly [todo: string, done: string];
 
-const commands: Record<`wlbs.${WlbsActionVerb}` | `mscs.${MscsVerb}`, Phrase> = {
+const hostCommands: Record<`wlbs.${WlbsActionVerb}`, Phrase> = {
   "wlbs.start": ["start", "started"],
   "wlbs.drainstop": ["drain", "drained"],
   "wlbs.stop": ["stop", "stopped"],
@@ -17,27 +17,12 @@ const commands: Record<`wlbs.${WlbsActionVerb}` | `mscs.${MscsVerb}`, Phrase> = 
   "wlbs.enable": ["enable PORTS on", "enabled PORTS on"],
   "wlbs.drain": ["drain PORTS on", "drained PORTS on"],
   "wlbs.disable": ["disable PORTS on", "disabled PORTS on"],
-  "mscs.move": ["move", "moved"],
-  "mscs.moveBack": ["move % back", "moved % back"],
-  "mscs.online": ["bring % online", "brought % online"],
-  "mscs.offline": ["take % offline", "took % offline"],
-  "mscs.restart": ["restart", "restarted"],
-  "mscs.fail": ["simulate a failure of", "simulated a failure of"],
-  "mscs.clear": ["clear the failures of", "cleared the failures of"],
-  "mscs.promote": ["promote a replica of % by force", "promoted a replica of % by force"],
-  "mscs.recopy": ["copy the replica of % again", "copied the replica of % again"],
-  "mscs.pause": ["pause", "paused"],
-  "mscs.resume": ["resume", "resumed"],
-  "mscs.evict": ["evict", "evicted"],
-  "mscs.rebuild": ["rebuild", "rebuilt"],
-  "mscs.confirmOff": ["confirm that % is off", "confirmed that % is off"],
-  "mscs.maintenance": ["change the maintenance mode of", "changed the maintenance mode of"],
-  "mscs.revert": ["revert the manual changes to", "reverted the manual changes to"],
 };
 
 const phrases = new Map<string, Phrase>(
   Object.entries({
-    ...commands,
+    ...hostCommands,
+    ...Object.fromEntries(mscsVerbs.map((verb) => [`mscs.${verb}`, pairCommandSpec(verb).event])),
     "mscs.validate": ["validate", "validated"],
     "node.enrol": ["enroll", "enrolled"],
     "node.revoke": ["remove", "removed"],

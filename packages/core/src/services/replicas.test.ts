@@ -2,8 +2,7 @@
 import { describe, expect, it } from "vitest";
 import type { PairCommand, PairOperation } from "../mscs/commands/command.ts";
 import { followingMoves, groupsNeedingTwoNodes } from "../mscs/commands/group-links.ts";
-import { refusePairCommand } from "../mscs/commands/guard.ts";
-import { resolvePairCommand } from "../mscs/commands/objects.ts";
+import { refusePairCommand, resolvePairCommand } from "../mscs/commands/guard.ts";
 import { drainProgress, moveProgress, offlineProgress, onlineProgress } from "../mscs/commands/progress.ts";
 import { emptyHistory, failoversOf, type HistoryEvent, stepHistory } from "../mscs/history/history.ts";
 import { protectionGaps, protectionOf } from "../mscs/live/protection.ts";

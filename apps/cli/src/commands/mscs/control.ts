@@ -24,12 +24,11 @@ export function addControlCommands(mscs: Command, session: Session): void {
 }
 
 function addVerb(mscs: Command, session: Session, verb: MscsVerb): void {
-  const { kinds, command: name, help, confirm } = pairCommandSpec(verb);
+  const { kinds, command: name, help, confirm, toHelp } = pairCommandSpec(verb);
   const syntax = kinds.map((kind) => objectSyntax[kind].form.toLowerCase()).join("|");
   const command = mscs.command(name).description(help).argument(`<${syntax}>`, "", objectParser(kinds));
   if (verb === "maintenance") command.addArgument(new Argument("<on|off>").choices(["on", "off"]));
-  if (verb === "move") command.option("--to <node>", "the target node");
-  if (verb === "promote") command.option("--to <node>", "the node to promote, if both have data");
+  if (toHelp) command.option("--to <node>", toHelp);
   if (verb === "pause") command.option("--drain", "move the node's groups to the other node first");
   if (verb === "resume")
     command.addOption(

@@ -10,12 +10,19 @@ import {
   pairCommandSpec,
   placeOf,
   prerequisiteGroups,
+  type VerbFor,
 } from "@bulkhead/core/mscs";
 import { disruptive, disruptiveFirst, type Effect, formatList, harmless } from "../../actions/effect.ts";
 import { clientAddresses, groupPolicy, resourcesInStartOrder } from "../groups/start-order.ts";
-import { guardBlockedBy, objectBlockedBy, type PairAction, pairAction } from "./pair-action.ts";
+import {
+  guardBlockedBy,
+  objectBlockedBy,
+  type PairAction,
+  pairAction,
+  previewCommand,
+} from "./pair-action.ts";
 
-export type GroupVerb = "move" | "moveBack" | "online" | "offline" | "restart" | "clear";
+export type GroupVerb = VerbFor<"group">;
 
 /** For example, "Move group to db-2" or "Move back to db-1". */
 export function groupVerbLabel(verb: GroupVerb, cluster: MscsCluster, group: GroupView): string {
@@ -24,14 +31,8 @@ export function groupVerbLabel(verb: GroupVerb, cluster: MscsCluster, group: Gro
       return `Move group to ${moveTarget(cluster, group) ?? "the other node"}`;
     case "moveBack":
       return `Move back to ${preferredOwner(cluster, group) ?? "its preferred owner"}`;
-    case "online":
-      return "Bring online";
-    case "offline":
-      return "Take offline";
-    case "restart":
-      return "Restart";
-    case "clear":
-      return "Clear failures";
+    default:
+      return pairCommandSpec(verb).menu.label;
   }
 }
 
@@ -95,7 +96,7 @@ export function groupAction(verb: GroupVerb, cluster: MscsCluster, group: GroupV
       ...groupEffects(verb, { cluster, group, to }),
       ...linkEffects(verb, { cluster, group, to }),
     ]),
-    confirm: verb === "offline",
+    confirm: pairCommandSpec(verb).confirm !== undefined,
     question: isMove && to !== null ? { kind: "move", group: group.name, to } : null,
     groups: verb === "clear" ? [] : [group.name],
   });
@@ -152,6 +153,8 @@ function groupEffects(verb: GroupVerb, { cluster, group, to }: GroupContext): Ef
       ];
     case "clear":
       return clearEffects(group);
+    default:
+      return previewCommand(cluster, { verb, object: { kind: "group", name: group.name } }).lines;
   }
 }
 

@@ -1,7 +1,7 @@
 /** Node and pair actions: when each is available, and the effects listed in its confirmation dialog. */
 
 import type { MscsCluster } from "@bulkhead/api/conditions";
-import { forcedQuorumText, groupsNeedingTwoNodes, lacksQuorum } from "@bulkhead/core/mscs";
+import { forcedQuorumText, groupsNeedingTwoNodes, lacksQuorum, pairCommandSpec } from "@bulkhead/core/mscs";
 import { disruptive, disruptiveFirst, type Effect, formatList, harmless } from "../../actions/effect.ts";
 import { guardBlockedBy, objectBlockedBy, type PairAction, pairAction } from "./pair-action.ts";
 
@@ -10,10 +10,10 @@ export type NodeVerb = "keep" | "drain" | "resume" | "evict" | "rebuild" | "conf
 export const nodeVerbLabels: Record<NodeVerb, string> = {
   keep: "Pause, keep groups",
   drain: "Pause and drain",
-  resume: "Resume",
-  evict: "Evict from pair",
-  rebuild: "Rebuild",
-  confirmOff: "Confirm powered off",
+  resume: pairCommandSpec("resume").menu.label,
+  evict: pairCommandSpec("evict").menu.label,
+  rebuild: pairCommandSpec("rebuild").menu.label,
+  confirmOff: pairCommandSpec("confirmOff").menu.label,
 };
 
 const titles: Record<NodeVerb, (node: string) => string> = {
@@ -33,9 +33,6 @@ const commandVerbs = {
   rebuild: "rebuild",
   confirmOff: "confirmOff",
 } as const;
-
-/** Destructive actions that require typing the node's name. */
-const destructiveVerbs: ReadonlySet<NodeVerb> = new Set(["evict", "rebuild", "confirmOff"]);
 
 function ownedGroups(cluster: MscsCluster, node: string): string[] {
   return (cluster.view?.groups ?? []).filter(({ owner }) => owner === node).map(({ name }) => name);
@@ -70,6 +67,7 @@ export function nodeBlockedBy(verb: NodeVerb, cluster: MscsCluster, node: string
 export function nodeAction(verb: NodeVerb, cluster: MscsCluster, node: string): PairAction {
   const label = nodeVerbLabels[verb];
   const groups = ownedGroups(cluster, node);
+  const { isTyped = false } = pairCommandSpec(commandVerbs[verb]);
   const isPause = verb === "keep" || verb === "drain";
   const isLost = cluster.view?.nodes.some(({ name, state }) => name === node && state === "unclean");
   const stopping = verb === "drain" ? groupsNeedingTwoNodes(cluster, cluster.view) : [];
@@ -87,9 +85,8 @@ export function nodeAction(verb: NodeVerb, cluster: MscsCluster, node: string): 
       ...stopping.map((name) => disruptive(`${name} stops, because it must stay apart from another group.`)),
       ...nodeEffects(verb, cluster, node),
     ]),
-    typed: destructiveVerbs.has(verb) ? node : null,
-    confirm:
-      destructiveVerbs.has(verb) || (verb === "drain" && !isPeerUp(cluster, node)) || stopping.length > 0,
+    typed: isTyped ? node : null,
+    confirm: isTyped || (verb === "drain" && !isPeerUp(cluster, node)) || stopping.length > 0,
     question: whatIfEvent(verb, node),
     groups: verb === "drain" ? groups : [],
     hasFailback: verb === "resume",

@@ -7,11 +7,12 @@ import {
   type MscsPolicy,
   type MscsVerb,
   type PairCommand,
+  pairCommandSpec,
   refusePairCommand,
   resolvePairCommand,
   tokenMsMin,
 } from "@bulkhead/core/mscs";
-import type { Effect } from "../../actions/effect.ts";
+import { disruptive, type Effect } from "../../actions/effect.ts";
 import type { Inputs } from "../../api/trpc.ts";
 import { runningOperations } from "./operations.ts";
 
@@ -97,6 +98,20 @@ export function guardBlockedBy(
   const whole: PairCommand = { to: null, mode: null, deadlineS: null, ...order };
   const refusal = refusePairCommand({ policy, view, order: resolvePairCommand(policy, view, whole) });
   return refusal ? `${refusal.message}. ${refusal.cure}` : null;
+}
+
+/** The node that the command would act on, and what the admin must confirm, according to the command table. */
+export function previewCommand(
+  cluster: MscsCluster,
+  given: Pick<PairCommand, "verb" | "object">,
+): { to: string | null; lines: Effect[] } {
+  const { view } = cluster;
+  const policy = policyOfPair(cluster);
+  if (policy === null) return { to: null, lines: [] };
+  const whole: PairCommand = { to: null, mode: null, deadlineS: null, ...given };
+  const order = view === null ? whole : resolvePairCommand(policy, view, whole);
+  const consequence = pairCommandSpec(order.verb).consequence?.({ policy, view, order });
+  return { to: order.to, lines: consequence ? [disruptive(consequence)] : [] };
 }
 
 /** Rebuilds a partial policy from the snapshot. Returns null unless it has two nodes. */

@@ -1,34 +1,22 @@
 /** Resource actions: when each is available, and the effects listed in its confirmation dialog. */
 
 import type { GroupView, MscsCluster, ResourceView } from "@bulkhead/api/conditions";
-import {
-  failuresOnOwner,
-  nodesRunning,
-  onlyCandidate,
-  type PairCommand,
-  pairCommandSpec,
-  replicaConsequence,
-} from "@bulkhead/core/mscs";
+import { failuresOnOwner, nodesRunning, pairCommandSpec, type VerbFor, verbsFor } from "@bulkhead/core/mscs";
 import { disruptive, disruptiveFirst, type Effect, formatList, harmless } from "../../actions/effect.ts";
 import { dependentsOf, groupPolicy } from "../groups/start-order.ts";
-import { guardBlockedBy, objectBlockedBy, type PairAction, pairAction } from "./pair-action.ts";
+import {
+  guardBlockedBy,
+  objectBlockedBy,
+  type PairAction,
+  pairAction,
+  previewCommand,
+} from "./pair-action.ts";
 
-export type ResourceVerb = "online" | "offline" | "restart" | "fail" | "clear" | "promote" | "recopy";
+export type ResourceVerb = VerbFor<"resource">;
 
 export function resourceVerbs({ type }: ResourceView): ResourceVerb[] {
-  const common: ResourceVerb[] = ["online", "offline", "restart", "fail", "clear"];
-  return type === "ocf:bulkhead:replicated-postgresql" ? [...common, "promote", "recopy"] : common;
+  return verbsFor("resource").filter((verb) => (pairCommandSpec(verb).agent ?? type) === type);
 }
-
-export const resourceVerbLabels: Record<ResourceVerb, string> = {
-  online: "Bring online",
-  offline: "Take offline",
-  restart: "Restart",
-  fail: "Simulate failure",
-  clear: "Clear failures",
-  promote: "Promote by force",
-  recopy: "Copy replica again",
-};
 
 interface ResourceContext {
   cluster: MscsCluster;
@@ -65,19 +53,21 @@ function onlineBlockedBy(group: GroupView, { name, state }: ResourceView): strin
 
 export function resourceAction(verb: ResourceVerb, context: ResourceContext): PairAction {
   const { cluster, group, resource } = context;
-  const label = resourceVerbLabels[verb];
+  const { title, menu, confirm, isTyped } = pairCommandSpec(verb);
+  const object = { kind: "resource", name: fullName(context) } as const;
+  const { to, lines } = previewCommand(cluster, { verb, object });
   const isFail = verb === "fail";
   return pairAction(cluster, {
     verb,
-    object: { kind: "resource", name: fullName(context) },
-    title: pairCommandSpec(verb).title(resource.name),
-    button: label,
+    object,
+    title: title(resource.name),
+    button: menu.label,
     lead: `Resource ${resource.name} in group ${group.name}${resource.runs ? ", on both nodes" : resource.owner ? `, on ${resource.owner}` : ""}.`,
-    lines: disruptiveFirst(resourceEffects(verb, context)),
-    confirm: pairCommandSpec(verb).confirm !== undefined,
+    lines: disruptiveFirst(resourceEffects(verb, context) ?? lines),
+    confirm: confirm !== undefined,
     // The confirmation applies to the node that the dialog names.
-    to: resolvedCommand(verb, context).to,
-    typed: verb === "promote" ? resolvedCommand(verb, context).to : null,
+    to,
+    typed: isTyped ? to : null,
     question: isFail
       ? {
           kind: "resourceFailure",
@@ -90,15 +80,8 @@ export function resourceAction(verb: ResourceVerb, context: ResourceContext): Pa
   });
 }
 
-function resolvedCommand(verb: ResourceVerb, context: ResourceContext): PairCommand {
-  const object = { kind: "resource", name: fullName(context) } as const;
-  const command = { verb, object, to: null, mode: null, deadlineS: null };
-  const { view } = context.cluster;
-  const namesNode = view !== null && (verb === "promote" || verb === "recopy");
-  return namesNode ? { ...command, to: onlyCandidate(view, command) } : command;
-}
-
-function resourceEffects(verb: ResourceVerb, context: ResourceContext): Effect[] {
+/** Null if the consequence in the command table says it all. */
+function resourceEffects(verb: ResourceVerb, context: ResourceContext): Effect[] | null {
   const { cluster, group, resource } = context;
   const { name } = resource;
   const dependents = dependentsOf(cluster, group.name, name);
@@ -137,20 +120,13 @@ function resourceEffects(verb: ResourceVerb, context: ResourceContext): Effect[]
       ];
     case "fail":
       return [disruptive(failureEffectText(context)), harmless("This counts as a real failure.")];
-    case "promote": {
-      const command = resolvedCommand(verb, context);
-      return [
-        disruptive(replicaConsequence(cluster.view, command)),
-        harmless(`${command.to} becomes the primary.`),
-      ];
-    }
-    case "recopy":
-      return [disruptive(replicaConsequence(cluster.view, resolvedCommand(verb, context)))];
     case "clear":
       return [
         harmless(`Failures of ${name} are cleared on both nodes.`),
         harmless("Pacemaker rechecks the resource and starts it if it had failed."),
       ];
+    default:
+      return null;
   }
 }
 

@@ -1,7 +1,7 @@
 /** A group's card: its owner, state, actions and resource tree. */
 import { type GroupView, groupCondition, groupLinkTexts, type MscsCluster } from "@bulkhead/api/conditions";
 import { plural } from "@bulkhead/core/format";
-import { isOwnerless, placeOf } from "@bulkhead/core/mscs";
+import { isOwnerless, placeOf, verbsFor } from "@bulkhead/core/mscs";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Menu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
@@ -13,6 +13,7 @@ import { ActionLink } from "../../actions/action-link.tsx";
 import { useDenialReason } from "../../auth/role.ts";
 import { goTo } from "../../navigation.ts";
 import { groupFormPath, resourceFormPath } from "../../paths.ts";
+import { CommandIcon } from "../actions/command-icon.tsx";
 import { failoverDurations } from "../actions/failover-durations.ts";
 import {
   type GroupVerb,
@@ -108,15 +109,6 @@ function policyText(cluster: MscsCluster, group: GroupView): string {
   return `${owners}${back} ${limit}${last === undefined ? "" : ` The last move took ${seconds(last)}.`}`;
 }
 
-const icons: Record<GroupVerb, ReactNode> = {
-  move: <ArrowLeftRight aria-hidden />,
-  moveBack: <Undo2 aria-hidden />,
-  online: <Play aria-hidden />,
-  offline: <Square aria-hidden />,
-  restart: <RotateCw aria-hidden />,
-  clear: <Eraser aria-hidden />,
-};
-
 /** Picks the primary action: clear after a failure, bring online if stopped, otherwise move. */
 function primaryVerb(group: GroupView): GroupVerb {
   if (group.state === "failed" || (group.state === "partial" && hasFailures(group))) return "clear";
@@ -127,15 +119,13 @@ function primaryVerb(group: GroupView): GroupVerb {
 /** Shows the most likely action as a button and the rest in a menu. */
 function GroupActions({ cluster, group, onAction }: GroupProps) {
   const first = primaryVerb(group);
-  const rest = (["move", "moveBack", "online", "offline", "restart", "clear"] as const).filter(
-    (verb) => verb !== first,
-  );
+  const rest = verbsFor("group").filter((verb) => verb !== first);
   const blocked = useDenialReason("operate") ?? groupBlockedBy(first, cluster, group);
   return (
     <div className="grid justify-items-end gap-1">
       <div className="flex gap-1">
         <Button onClick={() => onAction(groupAction(first, cluster, group))} blockedBy={blocked}>
-          {icons[first]} {groupVerbLabel(first, cluster, group)}
+          <CommandIcon verb={first} /> {groupVerbLabel(first, cluster, group)}
         </Button>
         <Menu
           trigger={
@@ -148,7 +138,7 @@ function GroupActions({ cluster, group, onAction }: GroupProps) {
             <ActionItem
               needs="operate"
               key={verb}
-              icon={icons[verb]}
+              icon={<CommandIcon verb={verb} />}
               label={groupVerbLabel(verb, cluster, group)}
               reason={groupBlockedBy(verb, cluster, group)}
               onSelect={() => onAction(groupAction(verb, cluster, group))}

@@ -7,7 +7,7 @@ import {
   resourceCondition,
 } from "@bulkhead/api/conditions";
 import { plural } from "@bulkhead/core/format";
-import { resourceSummary, resourceTitle } from "@bulkhead/core/mscs";
+import { pairCommandSpec, resourceSummary, resourceTitle } from "@bulkhead/core/mscs";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { cn } from "@bulkhead/ui/cn.ts";
 import { Menu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
@@ -28,11 +28,11 @@ import type { ReactNode } from "react";
 import { ActionItem } from "../../actions/action-item.tsx";
 import { goTo } from "../../navigation.ts";
 import { resourceFormPath } from "../../paths.ts";
+import { CommandIcon } from "../actions/command-icon.tsx";
 import {
   type ResourceVerb,
   resourceAction,
   resourceBlockedBy,
-  resourceVerbLabels,
   resourceVerbs,
 } from "../actions/resource-actions.ts";
 import type { GroupProps } from "./group-card.tsx";
@@ -141,16 +141,6 @@ function Failures({ resource: { failCount, policy } }: { resource: PlacedResourc
   );
 }
 
-const icons: Record<ResourceVerb, ReactNode> = {
-  online: <Play aria-hidden />,
-  offline: <Square aria-hidden />,
-  restart: <RotateCw aria-hidden />,
-  fail: <Zap aria-hidden />,
-  clear: <Eraser aria-hidden />,
-  promote: <ArrowUp aria-hidden />,
-  recopy: <Copy aria-hidden />,
-};
-
 function ResourceMenu({ cluster, group, resource, onAction }: ResourceProps) {
   const about = { cluster, group, resource };
   const isUnknown = groupCondition(cluster, group).role === "unknown";
@@ -171,8 +161,8 @@ function ResourceMenu({ cluster, group, resource, onAction }: ResourceProps) {
         <ActionItem
           needs="operate"
           key={verb}
-          icon={icons[verb]}
-          label={resourceVerbLabels[verb]}
+          icon={<CommandIcon verb={verb} />}
+          label={pairCommandSpec(verb).menu.label}
           reason={isUnknown ? "The resource's state is unknown." : resourceBlockedBy(verb, about)}
           onSelect={() => onAction(resourceAction(verb, about))}
         />

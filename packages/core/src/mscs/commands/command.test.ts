@@ -12,8 +12,8 @@ import {
 import type { MscsPolicy } from "../types.ts";
 import type { PairCommand } from "./command.ts";
 import { commandDeadlineS } from "./deadline.ts";
-import { refusePairCommand } from "./guard.ts";
-import { resolvePairCommand, withDependencies } from "./objects.ts";
+import { refusePairCommand, resolvePairCommand } from "./guard.ts";
+import { withDependencies } from "./objects.ts";
 import {
   clearProgress,
   drainProgress,

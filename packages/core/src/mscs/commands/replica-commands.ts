@@ -1,25 +1,34 @@
 /** `promote` and `recopy`: the decisions about replicated PostgreSQL that only an admin can make. */
-import type { Refusal } from "../../fleet/index.ts";
 import { instanceOn } from "../live/instances.ts";
 import type { ClusterView, InstanceView } from "../live/view.ts";
-import type { MscsPolicy } from "../types.ts";
 import type { PairCommand } from "./command.ts";
+import type { CommandContext, ConsequenceContext, RefusalText } from "./context.ts";
 import { groupPolicyOf, namesOf, resourceViewOf } from "./objects.ts";
 import type { CommandProgress } from "./progress.ts";
-
-type RefusalText = Pick<Refusal, "message" | "reason" | "cure">;
 
 function targetOf(view: ClusterView, command: PairCommand): InstanceView | undefined {
   const resource = resourceViewOf(view, command);
   return resource && instanceOn(resource, command.to);
 }
 
-export function checkReplicaCommand(
-  policy: MscsPolicy,
-  view: ClusterView,
-  command: PairCommand,
-): RefusalText | null {
-  if (command.verb !== "promote" && command.verb !== "recopy") return null;
+function primaryOf(view: ClusterView, command: PairCommand): string | null {
+  return resourceViewOf(view, command)?.instances?.find(({ role }) => role === "primary")?.node ?? null;
+}
+
+function onlyNode({ view, order }: CommandContext, fits: (instance: InstanceView) => boolean): string | null {
+  const [first, second] = (resourceViewOf(view, order)?.instances ?? []).filter(fits);
+  return order.to ?? (first === undefined || second !== undefined ? null : first.node);
+}
+
+export function nodeToPromote(context: CommandContext): string | null {
+  return onlyNode(context, ({ loss }) => loss !== undefined);
+}
+
+export function replicaNode(context: CommandContext): string | null {
+  return onlyNode(context, ({ role }) => role !== "primary");
+}
+
+export function checkReplicated({ policy, view, order: command }: CommandContext): RefusalText | null {
   const { name } = command.object;
   const { group, resource } = namesOf(command);
   const type = groupPolicyOf(policy, group)?.resources.find((item) => item.name === resource)?.type;
@@ -36,13 +45,11 @@ export function checkReplicaCommand(
       reason: "Neither node runs it.",
       cure: `Run bulkhead mscs online ${policy.cluster}:${group} first.`,
     };
-  const primary = seen.instances?.find(({ role }) => role === "primary")?.node ?? null;
-  return command.verb === "promote"
-    ? checkPromotion(view, command, primary)
-    : checkRecopy(view, command, primary);
+  return null;
 }
 
-function checkPromotion(view: ClusterView, command: PairCommand, primary: string | null): RefusalText | null {
+export function checkPromotion({ view, order: command }: CommandContext): RefusalText | null {
+  const primary = primaryOf(view, command);
   const { name } = command.object;
   if (primary !== null)
     return {
@@ -78,7 +85,8 @@ function checkPromotion(view: ClusterView, command: PairCommand, primary: string
       };
 }
 
-function checkRecopy(view: ClusterView, command: PairCommand, primary: string | null): RefusalText | null {
+export function checkRecopy({ view, order: command }: CommandContext): RefusalText | null {
+  const primary = primaryOf(view, command);
   const { name } = command.object;
   if (primary === null)
     return {
@@ -106,11 +114,12 @@ export function promotionLoss(view: ClusterView | null, command: PairCommand): s
   return (view && targetOf(view, command)?.loss) ?? "Commits that only the other node has are lost.";
 }
 
-/** The effect of `promote` or `recopy` on the data. `command` must be resolved. */
-export function replicaConsequence(view: ClusterView | null, command: PairCommand): string {
-  return command.verb === "promote"
-    ? `${promotionLoss(view, command)} The other node's data is kept in another directory when it rejoins.`
-    : `The data on ${command.to ?? "the replica"} is kept in another directory, and replaced by a copy of the primary. Until then, the pair is not protected.`;
+export function promotionConsequence({ view, order }: ConsequenceContext): string {
+  return `${promotionLoss(view, order)} ${order.to ?? "The replica"} becomes the primary. The other node's data is kept in another directory when it rejoins.`;
+}
+
+export function recopyConsequence({ order }: ConsequenceContext): string {
+  return `The data on ${order.to ?? "the replica"} is kept in another directory, and replaced by a copy of the primary. Until then, the pair is not protected.`;
 }
 
 export function promotionProgress(view: ClusterView, command: PairCommand): CommandProgress {

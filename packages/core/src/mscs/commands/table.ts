@@ -1,10 +1,45 @@
 /**
- * The single definition of every command to a pair: its targets, name and help. The wire format, both CLIs
- * and the console are derived from it.
+ * The single definition of every command to a pair. The wire format, both CLIs, the checks, the deadline, the
+ * event text and the console's menus are derived from it.
  */
 import type { FailoverCause } from "../history/failovers.ts";
+import type { CommandContext, ConsequenceContext, RefusalText } from "./context.ts";
+import { checkIsOnline, checkMove, offlineConsequence, otherNode, preferredOwner } from "./group-commands.ts";
+import {
+  checkConfirmOff,
+  checkMembership,
+  confirmOffConsequence,
+  evictConsequence,
+  pauseConsequence,
+  rebuildConsequence,
+} from "./node-commands.ts";
+import {
+  checkPromotion,
+  checkRecopy,
+  checkReplicated,
+  nodeToPromote,
+  promotionConsequence,
+  recopyConsequence,
+  replicaNode,
+} from "./replica-commands.ts";
+import { checkLastCopy, checkStrictDrain } from "./takeover-guard.ts";
 
 export type MscsObjectKind = "group" | "resource" | "node" | "pair";
+
+export type CommandIcon =
+  | "bolt"
+  | "copy"
+  | "eraser"
+  | "exit"
+  | "pause"
+  | "play"
+  | "power"
+  | "rotate"
+  | "stop"
+  | "swap"
+  | "undo"
+  | "up"
+  | "wrench";
 
 interface CommandSpec {
   kinds: readonly MscsObjectKind[];
@@ -21,7 +56,31 @@ interface CommandSpec {
   stopsServing?: true;
   /** The cause recorded for a failover that this command triggers. */
   cause?: FailoverCause;
+  /** The infinitive and the past tense, for timelines. `%` marks the target; without it, the target comes last. */
+  event: readonly [todo: string, done: string];
+  menu: { label: string; icon: CommandIcon };
+  /** What other tools call it, for search and suggestions. */
+  synonyms?: readonly string[];
+  /** Menus offer it only for resources with this resource agent. */
+  agent?: string;
+  /** The console asks the user to type the node's name. */
+  isTyped?: true;
+  /** The help of `--to`, if the user may choose the node. */
+  toHelp?: string;
+  /** The node that it acts on, or null if there is no single one. */
+  node?(context: CommandContext): string | null;
+  /** By default, a command needs quorum, monitoring and Pacemaker. Waiving one also waives those before it. */
+  worksWithout?: "quorum" | "monitoring" | "pacemaker";
+  /** The first refusal counts. */
+  checks?: readonly ((context: CommandContext) => RefusalText | null)[];
+  /** What the admin must confirm, or null if nothing needs confirmation now. */
+  consequence?(context: ConsequenceContext): string | null;
+  /** `allS` is the sum of the timeouts of all the pair's resources. The default counts only the target's group. */
+  deadlineS?(allS: number, mode: string | null): number;
 }
+
+/** Time to stop, reset and restart Pacemaker and Corosync, and to rejoin the pair. */
+const rejoinS = 300;
 
 const commandSpecs = {
   move: {
@@ -30,6 +89,12 @@ const commandSpecs = {
     help: "move a group to the other node, or to a specific node",
     title: (name) => `Move ${name}`,
     cause: "move",
+    event: ["move", "moved"],
+    menu: { label: "Move", icon: "swap" },
+    synonyms: ["failover", "switchover"],
+    toHelp: "the target node",
+    node: otherNode,
+    checks: [checkMove],
   },
   moveBack: {
     kinds: ["group"],
@@ -37,6 +102,11 @@ const commandSpecs = {
     help: "move a group to its first preferred owner",
     title: (name) => `Move ${name} back`,
     cause: "move",
+    event: ["move % back", "moved % back"],
+    menu: { label: "Move back", icon: "undo" },
+    synonyms: ["move", "failback"],
+    node: preferredOwner,
+    checks: [checkMove],
   },
   online: {
     kinds: ["group", "resource"],
@@ -44,6 +114,9 @@ const commandSpecs = {
     help: "bring a group or a resource online, with everything it depends on",
     title: (name) => `Bring ${name} online`,
     cause: "online-ordered",
+    event: ["bring % online", "brought % online"],
+    menu: { label: "Bring online", icon: "play" },
+    synonyms: ["start"],
   },
   offline: {
     kinds: ["group", "resource"],
@@ -53,12 +126,18 @@ const commandSpecs = {
     stopsServing: true,
     confirm: "confirm that its clients are disconnected",
     cause: "offline-ordered",
+    event: ["take % offline", "took % offline"],
+    menu: { label: "Take offline", icon: "stop" },
+    synonyms: ["stop"],
+    consequence: offlineConsequence,
   },
   restart: {
     kinds: ["group", "resource"],
     command: "restart",
     help: "restart a group or a resource on its node",
     title: (name) => `Restart ${name}`,
+    event: ["restart", "restarted"],
+    menu: { label: "Restart", icon: "rotate" },
   },
   fail: {
     kinds: ["resource"],
@@ -66,6 +145,9 @@ const commandSpecs = {
     help: "simulate a failure of a resource; it counts like a real one",
     title: (name) => `Simulate a failure of ${name}`,
     cause: "resource-failed",
+    event: ["simulate a failure of", "simulated a failure of"],
+    menu: { label: "Simulate failure", icon: "bolt" },
+    checks: [checkIsOnline],
   },
   clear: {
     kinds: ["resource", "group", "pair"],
@@ -73,6 +155,10 @@ const commandSpecs = {
     help: "clear the failures of a resource, a group or a whole pair",
     title: (name) => `Clear the failures of ${name}`,
     cause: "online-ordered",
+    event: ["clear the failures of", "cleared the failures of"],
+    menu: { label: "Clear failures", icon: "eraser" },
+    synonyms: ["cleanup"],
+    deadlineS: () => 60,
   },
   promote: {
     kinds: ["resource"],
@@ -81,6 +167,14 @@ const commandSpecs = {
     title: (name) => `Promote a replica of ${name} by force`,
     confirm: "confirm that the commits which the node lacks are lost",
     cause: "online-ordered",
+    event: ["promote a replica of % by force", "promoted a replica of % by force"],
+    menu: { label: "Promote by force", icon: "up" },
+    agent: "ocf:bulkhead:replicated-postgresql",
+    isTyped: true,
+    toHelp: "the node to promote, if both have data",
+    node: nodeToPromote,
+    checks: [checkReplicated, checkPromotion],
+    consequence: promotionConsequence,
   },
   recopy: {
     kinds: ["resource"],
@@ -88,6 +182,13 @@ const commandSpecs = {
     help: "copy a replica of PostgreSQL from the primary again; its previous data is kept",
     title: (name) => `Copy the replica of ${name} again`,
     confirm: "confirm that the pair is not protected until the copy is complete",
+    event: ["copy the replica of % again", "copied the replica of % again"],
+    menu: { label: "Copy replica again", icon: "copy" },
+    agent: "ocf:bulkhead:replicated-postgresql",
+    node: replicaNode,
+    checks: [checkReplicated, checkRecopy],
+    consequence: recopyConsequence,
+    deadlineS: () => Number.POSITIVE_INFINITY,
   },
   pause: {
     kinds: ["node"],
@@ -98,6 +199,12 @@ const commandSpecs = {
     modes: ["keep", "drain"],
     confirm: "drain even if the groups have nowhere to go and stop",
     cause: "pause",
+    event: ["pause", "paused"],
+    menu: { label: "Pause", icon: "pause" },
+    synonyms: ["drain", "standby"],
+    checks: [checkStrictDrain, checkLastCopy],
+    consequence: pauseConsequence,
+    deadlineS: (allS, mode) => (mode === "keep" ? 60 : 30 + allS),
   },
   resume: {
     kinds: ["node"],
@@ -106,6 +213,9 @@ const commandSpecs = {
     title: (name) => `Resume ${name}`,
     modes: ["none", "immediate", "policy"],
     cause: "failback",
+    event: ["resume", "resumed"],
+    menu: { label: "Resume", icon: "play" },
+    deadlineS: (allS, mode) => 60 + (mode === "immediate" ? allS : 0),
   },
   evict: {
     kinds: ["node"],
@@ -115,6 +225,13 @@ const commandSpecs = {
     stopsServing: true,
     confirm: "confirm that the pair is not protected afterwards",
     cause: "move",
+    event: ["evict", "evicted"],
+    menu: { label: "Evict from pair", icon: "exit" },
+    isTyped: true,
+    worksWithout: "pacemaker",
+    checks: [checkMembership, checkLastCopy],
+    consequence: evictConsequence,
+    deadlineS: (allS) => rejoinS + allS,
   },
   rebuild: {
     kinds: ["node"],
@@ -123,6 +240,13 @@ const commandSpecs = {
     title: (name) => `Rebuild ${name}`,
     stopsServing: true,
     confirm: "confirm that the pair is not protected until the node has rejoined",
+    event: ["rebuild", "rebuilt"],
+    menu: { label: "Rebuild", icon: "rotate" },
+    isTyped: true,
+    worksWithout: "pacemaker",
+    checks: [checkMembership, checkLastCopy],
+    consequence: rebuildConsequence,
+    deadlineS: (allS) => rejoinS + allS,
   },
   confirmOff: {
     kinds: ["node"],
@@ -130,6 +254,13 @@ const commandSpecs = {
     help: "confirm that a lost node is powered off: the other node takes over without fencing, and forces quorum if it has none",
     title: (name) => `Confirm that ${name} is off`,
     confirm: "confirm that you have physically checked that it is off",
+    event: ["confirm that % is off", "confirmed that % is off"],
+    menu: { label: "Confirm powered off", icon: "power" },
+    isTyped: true,
+    worksWithout: "quorum",
+    checks: [checkConfirmOff],
+    consequence: confirmOffConsequence,
+    deadlineS: (allS) => 60 + allS,
   },
   maintenance: {
     kinds: ["pair"],
@@ -137,12 +268,20 @@ const commandSpecs = {
     help: "stop (on) or resume (off) monitoring, for work on Pacemaker or Corosync",
     title: (name) => `Maintenance of ${name}`,
     modes: ["on", "off"],
+    event: ["change the maintenance mode of", "changed the maintenance mode of"],
+    menu: { label: "Maintenance mode", icon: "wrench" },
+    worksWithout: "monitoring",
+    deadlineS: (allS, mode) => 60 + (mode === "off" ? allS : 0),
   },
   revert: {
     kinds: ["pair"],
     command: "revert",
     help: "undo manual changes (see: bulkhead mscs drift)",
     title: (name) => `Revert ${name}`,
+    event: ["revert the manual changes to", "reverted the manual changes to"],
+    menu: { label: "Revert to fleet file", icon: "undo" },
+    worksWithout: "monitoring",
+    deadlineS: (allS) => 60 + allS,
   },
 } as const satisfies Record<string, CommandSpec>;
 
@@ -152,4 +291,12 @@ export const mscsVerbs = Object.keys(commandSpecs) as [MscsVerb, ...MscsVerb[]];
 
 export function pairCommandSpec(verb: MscsVerb): CommandSpec {
   return commandSpecs[verb];
+}
+
+export type VerbFor<Kind extends MscsObjectKind> = {
+  [Verb in MscsVerb]: Kind extends (typeof commandSpecs)[Verb]["kinds"][number] ? Verb : never;
+}[MscsVerb];
+
+export function verbsFor<Kind extends MscsObjectKind>(kind: Kind): VerbFor<Kind>[] {
+  return mscsVerbs.filter((verb): verb is VerbFor<Kind> => pairCommandSpec(verb).kinds.includes(kind));
 }

@@ -9,11 +9,11 @@ import { checkStrictDrain } from "./takeover-guard.ts";
 function pause({ strict = true, mode = "drain", name = "db-2", group = replicatedGroup(primary, replica) }) {
   const resources = [{ ...sampleCommon("db"), type: "replicatedPostgresql", strict }] as MscsResource[];
   const command = { verb: "pause", mode, object: { kind: "node", name } } as PairCommand;
-  return checkStrictDrain(
-    samplePair({ groups: [sampleGroup({ resources })] }),
-    sampleView({ groups: [group] }),
-    command,
-  );
+  return checkStrictDrain({
+    policy: samplePair({ groups: [sampleGroup({ resources })] }),
+    view: sampleView({ groups: [group] }),
+    order: command,
+  });
 }
 
 it.each(["db-1", "db-2"])("refuses to drain %s", (name) => {

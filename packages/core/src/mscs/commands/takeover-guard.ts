@@ -1,14 +1,12 @@
 /** Refuses moves and drains that would hand a group to a node that cannot serve it now. */
-import type { Refusal } from "../../fleet/index.ts";
 import { servingNodes } from "../live/instances.ts";
 import { gatewayObstacle, instanceObstacle, reachesGateway } from "../live/takeover.ts";
 import type { ClusterView } from "../live/view.ts";
 import type { MscsPolicy } from "../types.ts";
 import type { PairCommand } from "./command.ts";
+import type { CommandContext, RefusalText } from "./context.ts";
 import { type GroupMove, neededGroups } from "./group-links.ts";
 import { groupViewOf, peerOf } from "./objects.ts";
-
-type RefusalText = Pick<Refusal, "message" | "reason" | "cure">;
 
 export function checkTakeover(
   policy: MscsPolicy,
@@ -32,12 +30,8 @@ export function checkTakeover(
 }
 
 /** A strict database needs both nodes, so draining either one is an outage. */
-export function checkStrictDrain(
-  policy: MscsPolicy,
-  view: ClusterView,
-  order: PairCommand,
-): RefusalText | null {
-  if (order.verb !== "pause" || order.mode !== "drain") return null;
+export function checkStrictDrain({ policy, view, order }: CommandContext): RefusalText | null {
+  if (order.mode !== "drain") return null;
   const group = policy.groups.find(({ name, resources }) =>
     groupViewOf(view, name)?.resources.some(
       (seen) =>
@@ -64,7 +58,7 @@ export function isDrainCommand({ verb, mode }: PairCommand): boolean {
  * The other node looks ready while it is up, so a drain would stop the only working copy unexpectedly. If it is not
  * up, the admin knows that the groups stop and has confirmed it.
  */
-export function checkLastCopy(policy: MscsPolicy, view: ClusterView, order: PairCommand): RefusalText | null {
+export function checkLastCopy({ policy, view, order }: CommandContext): RefusalText | null {
   const { object } = order;
   const peer = view.nodes.find(({ name }) => name === peerOf(policy, object.name));
   if (!isDrainCommand(order) || peer?.state !== "up") return null;

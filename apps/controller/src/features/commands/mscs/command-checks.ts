@@ -1,17 +1,15 @@
 /** The controller's checks before a command is sent to a pair. The command's own rules are in core. */
 import type { Missing } from "@bulkhead/api";
-import { formatList, type ObjectRef, type Refusal } from "@bulkhead/core/fleet";
+import type { Refusal } from "@bulkhead/core/fleet";
 import {
   type ClusterView,
+  commandObjects,
   dependentGroups,
-  forcedQuorumText,
-  forcesQuorum,
   type GroupView,
-  groupsNeedingTwoNodes,
   type MscsPolicy,
   namesOf,
   type PairCommand,
-  replicaConsequence,
+  pairCommandSpec,
   servingNodes,
 } from "@bulkhead/core/mscs";
 
@@ -56,7 +54,9 @@ export function unconfirmed(
   view: ClusterView | null,
   { order, confirm, usersOf }: { order: PairCommand; confirm: boolean; usersOf(groups: string[]): string[] },
 ): Refusal | null {
-  const effect = confirm ? null : consequence(policy, view, order);
+  const effect = confirm
+    ? null
+    : (pairCommandSpec(order.verb).consequence?.({ policy, view, order }) ?? null);
   if (effect === null) return null;
   const reason = [effect, ...usersOf(stoppedGroups(policy, view, order))].join(" ");
   return {
@@ -72,64 +72,11 @@ export function unconfirmed(
   };
 }
 
-function consequence(policy: MscsPolicy, view: ClusterView | null, order: PairCommand): string | null {
-  const { verb, object } = order;
-  const peer = policy.nodes.find(({ node }) => node !== object.name)?.node ?? "the other node";
-  switch (verb) {
-    case "offline":
-      return offlineWarning(policy, order);
-    case "evict":
-      return `${object.name} leaves the pair. ${peer} then runs alone, with no standby if it fails.`;
-    case "rebuild":
-      return `Pacemaker and Corosync on ${object.name} are stopped and set up again. Until it has rejoined, ${peer} runs alone.`;
-    case "confirmOff":
-      return `${view && forcesQuorum(view, order) ? `${forcedQuorumText(peer, object.name)} ` : ""}${peer} then starts the groups that ${object.name} ran. If ${object.name} is still running, both nodes write to the same disks and destroy the data. Check that the machine is powered off.`;
-    case "promote":
-    case "recopy":
-      return replicaConsequence(view, order);
-    case "pause":
-      return drainWarning(view, order, peer) ?? apartWarning(policy, view, order);
-    default:
-      return null;
-  }
-}
-
 function stoppedGroups(policy: MscsPolicy, view: ClusterView | null, order: PairCommand): string[] {
   const { group } = namesOf(order);
   if (order.verb === "offline") return [group, ...dependentGroups(policy, group)];
   const isOnNode = (one: GroupView) => servingNodes(one).join() === order.object.name;
   return order.object.kind === "node" ? (view?.groups ?? []).filter(isOnNode).map(({ name }) => name) : [];
-}
-
-function offlineWarning(policy: MscsPolicy, order: PairCommand): string {
-  const { kind, name } = order.object;
-  const { group } = namesOf(order);
-  const others = dependentGroups(policy, group);
-  const also =
-    others.length === 0
-      ? ""
-      : ` This ${kind === "group" ? "also stops" : "can also stop"} the groups that need ${group}: ${formatList(others)}.`;
-  return kind === "group"
-    ? `All resources of ${name} stop, and its clients are disconnected until it is brought online.${also}`
-    : `${name} stops with everything that depends on it, until it is brought online.${also}`;
-}
-
-/** A drain moves groups to the other node. If that node is not up, they stop. */
-function drainWarning(view: ClusterView | null, order: PairCommand, peer: string): string | null {
-  if (order.mode !== "drain" || !view) return null;
-  const isUp = view.nodes.some(({ name, state }) => name === peer && state === "up");
-  const groups = view.groups
-    .filter((group) => servingNodes(group).join() === order.object.name)
-    .map(({ name }) => name);
-  if (isUp || groups.length === 0) return null;
-  return `${peer} is not up, so ${groups.join(", ")} would have nowhere to go and would stop.`;
-}
-
-function apartWarning(policy: MscsPolicy, view: ClusterView | null, { mode }: PairCommand): string | null {
-  const groups = mode === "drain" ? groupsNeedingTwoNodes(policy, view) : [];
-  return groups.length === 0
-    ? null
-    : `${formatList(groups)} would stop, because apartFrom leaves no node to run on.`;
 }
 
 /** Refuses `confirmOff` for a node whose agent is connected, which proves that it is on. */
@@ -148,9 +95,4 @@ export function refuseIfStillOnline(
     reason: "If the pair continued without it, both nodes could write to the same disks.",
     cure: `Repair the network between the nodes, because ${object.name} may still be serving clients. Only if you mean to take it out of service, power it off, wait until its agent disconnects, and confirm again.`,
   };
-}
-
-function commandObjects(cluster: string, { object }: PairCommand): ObjectRef[] {
-  const pair: ObjectRef = { kind: "mscs-cluster", name: cluster };
-  return object.kind === "pair" ? [pair] : [{ kind: object.kind, name: object.name }, pair];
 }
