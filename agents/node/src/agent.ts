@@ -12,6 +12,7 @@ import {
   type CommandVerb,
   newNonce,
   statusProblem,
+  type UsageReport,
 } from "@bulkhead/protocol";
 import {
   type Clock,
@@ -91,6 +92,8 @@ export interface AgentOptions {
   handleUpdate?: UpdateHandler;
   /** Omitted if this agent must not update or reboot its machine. */
   handlePatch?: PatchHandler;
+  /** Omitted in tests that need no machine. */
+  readUsage?(): UsageReport;
   /** Test override for the link client. */
   connect?: (options: LinkClientOptions) => LinkClient;
   /** Test override for the default intervals. */
@@ -239,6 +242,8 @@ export class Agent {
         return { code: "ok", message: "", data: this.#policies.applied?.envelope ?? null };
       if (verb === "node.inspect") return await inspectMachine(args.query ?? "");
       if (verb === "node.logs") return await readLogs(args.query ?? "");
+      if (verb === "node.usage")
+        return { code: "ok", message: "", data: this.#options.readUsage?.() ?? null };
       if (verb === "outside.check") return await this.#checkFromOutside(args.checks ?? "");
       if (verb === "node.update") return await this.#update(args.order ?? "");
       if (verb.startsWith("patch.")) return (await this.#options.handlePatch?.(verb, args)) ?? cannotPatch;
@@ -254,7 +259,7 @@ export class Agent {
       this.#options.log.error({ verb, problem: errorText(error) }, "command failed");
       return { code: "failed", message: errorText(error) };
     } finally {
-      if (verb !== "outside.check") this.#reporter.statusChanged();
+      if (verb !== "outside.check" && verb !== "node.usage") this.#reporter.statusChanged();
     }
   }
 

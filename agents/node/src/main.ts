@@ -21,9 +21,10 @@ import { saveProxySettings } from "./enrollment/proxy-settings.ts";
 import { uninstall } from "./enrollment/uninstall.ts";
 import { addFirewallCommand } from "./firewall/firewall-advice.ts";
 import { type AskOptions, ask, exitCodes } from "./local-client.ts";
-import { lowDiskReader } from "./machine/disks.ts";
+import { lowDiskReader, readDisks } from "./machine/disks.ts";
 import { platformReader } from "./machine/platform.ts";
 import { systemFactsReader } from "./machine/system-facts.ts";
+import { watchUsage } from "./machine/usage.ts";
 import { addMscsCommands } from "./mscs-commands.ts";
 import { installNeedrestartSettings } from "./patch/needrestart.ts";
 import { createPatchHandler } from "./patch/patch-handler.ts";
@@ -31,6 +32,7 @@ import { runUpdate } from "./patch/run-update.ts";
 import { nodePaths } from "./paths.ts";
 import { loaders } from "./service-modules.ts";
 import { createSystemReader } from "./system.ts";
+import { runAtLowPriority } from "./systemd/outside-sandbox.ts";
 import { drainForShutdown } from "./systemd/shutdown-drain.ts";
 import { runSystemctl } from "./systemd/systemctl.ts";
 import { write, writeLine } from "./terminal.ts";
@@ -217,6 +219,7 @@ async function run(): Promise<void> {
         systemctl: runSystemctl,
         handlePatch: createPatchHandler({ paths, program: ownProgram, facts, run: runCommand }),
       }),
+    readUsage: watchUsage({ root: paths.root, clock: systemClock, run: runAtLowPriority, readDisks }),
     handleUpdate: createUpdateHandler({
       identity: identity.value,
       release,

@@ -35,6 +35,8 @@ async function sh(node: string, script: string, input = ""): Promise<string> {
 const repository = readFileSync(join(import.meta.dirname, "apt-repository.sh"), "utf8");
 const publish = (node: string, version: number) =>
   sh(node, `cat > /tmp/repository.sh; sh /tmp/repository.sh ${version}`, repository);
+const updatesOf = async (name: string) =>
+  (await query<{ usage: { updates: object } | null }[]>("nodes.usage", { name }))[0]?.usage?.updates;
 const addScript = (node: string, name: string, body: string) =>
   sh(
     node,
@@ -111,6 +113,8 @@ describe("patching", () => {
       await publish(node, 1);
       await publish(node, 2);
     }
+    // Only here, so that the run must download the lists on the other machines.
+    await sh("web-1", "apt-get update");
     await waitForHealthyPair();
     const isQuiet = async () => {
       const incidents = await query<{ endedAt: number | null }[]>("incidents.list", {});
@@ -129,6 +133,7 @@ describe("patching", () => {
 
   it("upgrades and reboots all six machines with one command, although the controller is killed", async () => {
     const boots = await Promise.all(machines.map(bootOf));
+    await expect.poll(() => updatesOf("web-1"), slowly).toMatchObject({ state: "counted", count: 2 });
     await sh("web-2", "touch /srv/hold-update");
     const { front, database } = await withClients(async () => {
       const interruption = async () => {
@@ -148,6 +153,7 @@ describe("patching", () => {
       const files = await sh(node, "cat /srv/updates /srv/answer /etc/lab-settings.conf");
       expect(files.split("\n"), node).toEqual(["ran", "blue", "edited by the admin"]);
     }
+    await expect.poll(() => updatesOf("web-1"), slowly).toMatchObject({ state: "counted", count: 0 });
     const { id } = await lastJob();
     expect(await cli(0, "jobs", "output", id, "web-2")).toContain("Setting up lab-question (2)");
   });

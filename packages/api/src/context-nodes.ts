@@ -58,6 +58,27 @@ export interface NodeDetails extends NodeSnapshot, MachineFacts {
   problems: Problem[];
 }
 
+export interface MachineUsage {
+  /** The average of all cores over the last 5 to 35 seconds. */
+  cpu: { percent: number; cores: number };
+  /** Reclaimable cache counts as free. */
+  memory: { usedBytes: number; totalBytes: number };
+  /** Local file systems. `isLow`: the node reports that it is nearly out of space or inodes. */
+  disks: { path: string; usedBytes: number; totalBytes: number; isLow: boolean }[];
+  /** By the package lists on the machine. `security` is part of `count`, and null except with apt. */
+  updates:
+    | { state: "counted"; count: number; security: number | null; listsAgeMs: number }
+    | { state: "counting" }
+    | { state: "unknown"; reason: string };
+}
+
+export interface NodeUsage {
+  name: string;
+  state: "reported" | "offline" | "old-agent" | "no-answer";
+  /** Null unless the state is `reported`. */
+  usage: MachineUsage | null;
+}
+
 export interface LogQuery {
   name: string;
   /** Null for all of the node's units. */
@@ -100,6 +121,8 @@ export interface NodesContext {
   /** The shell command that installs or updates the agent. */
   installCommand(): string;
   facts(name: string): MachineFacts;
+  /** Asks the agents, and waits up to 2 s for each. */
+  usage(names: readonly string[]): Promise<NodeUsage[]>;
   /** Refusal: B-node-logs. */
   logs(query: LogQuery): Promise<NodeLogs | { refusals: Refusal[] } | Missing>;
 }

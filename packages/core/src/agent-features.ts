@@ -14,6 +14,8 @@ export const patchRuns = "patch runs";
 export const drills = "drills";
 /** The command `node.logs`. */
 export const nodeLogs = "node logs";
+/** The command `node.usage`. */
+export const nodeUsage = "node usage";
 /** The command `node.inspect`. */
 export const nodeInspection = "node inspection";
 /** The `keepalived.*` commands. */
@@ -29,6 +31,7 @@ export const supportedFeatures: readonly string[] = [
     patchRuns,
     drills,
     nodeLogs,
+    nodeUsage,
     nodeInspection,
     keepalivedSwitch,
     outsideChecks,

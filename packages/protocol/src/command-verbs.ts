@@ -42,6 +42,7 @@ const patchVerbs = ["patch.check", "patch.start", "patch.status", "patch.reboot"
  * - `node.logs`: `query` is a `JournalQuery` as JSON. Returns a `JournalPage`. Only for agents that support `nodeLogs`.
  * - `node.update`: `order` is the signed update command as JSON. Only for agents whose inventory includes `release`.
  *   The response confirms that the update has started, and the next inventory has the outcome.
+ * - `node.usage`: returns a `UsageReport`. Only for agents that support `nodeUsage`.
  * - `outside.check`: `checks` is a list of `OutsideCheck` as JSON. Returns a `CheckResult` for each. Only for agents that
  *   understand `outsideChecks`.
  */
@@ -55,6 +56,7 @@ export const commandVerbs = [
   "node.inspect" as const,
   "node.logs" as const,
   "node.update" as const,
+  "node.usage" as const,
   "outside.check" as const,
 ];
 

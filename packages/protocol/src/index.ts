@@ -18,6 +18,7 @@ export * from "./mscs-responses.ts";
 export * from "./mscs-what-if.ts";
 export * from "./node-inspect.ts";
 export * from "./node-logs.ts";
+export * from "./node-usage.ts";
 export * from "./outgoing.ts";
 export * from "./outside-checks.ts";
 export * from "./parse.ts";

@@ -12,3 +12,14 @@ export const runOutsideSandbox: RunCommand = async (file, args) => {
     runWithLongTimeout("systemd-run", words),
   );
 };
+
+/** The agent's own cgroup has a high CPU weight and is protected from the OOM killer, so `nice` is not enough. */
+const lowPriority = ["CPUWeight=1", "Nice=19", "IOSchedulingClass=idle", "OOMScoreAdjust=1000"];
+
+export const runAtLowPriority: RunCommand = (file, args) => {
+  const directory = serviceDirectory();
+  if (directory === null) return runWithLongTimeout("nice", ["-n", "19", file, ...args]);
+  return runInTransientUnit({ directory, command: [file, ...args], timeoutMs: 60_000 }, (words) =>
+    runWithLongTimeout("systemd-run", [...lowPriority.map((each) => `--property=${each}`), ...words]),
+  );
+};

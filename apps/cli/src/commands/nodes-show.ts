@@ -1,12 +1,14 @@
 /** `bulkhead nodes show`: one node's system, interfaces, problems and recent incidents. */
-import type { NodeDetails } from "@bulkhead/api";
+import type { NodeDetails, NodeUsage } from "@bulkhead/api";
 import { rebootCondition } from "@bulkhead/api/conditions";
+import { type UsageTerm, usageReading, whyNoUsage } from "@bulkhead/api/usage-text";
 import { duration } from "@bulkhead/core/format";
 import { type Incident, incidentsOfNode, titleOf } from "@bulkhead/core/incidents";
 import type { Command } from "commander";
 import { ago, print, table, timeText } from "../output.ts";
 import type { Session } from "../session.ts";
 import { agentStateLabels } from "./nodes-update.ts";
+import { fetchUsage } from "./nodes-usage.ts";
 import { problemsText } from "./problems.ts";
 
 const roleTitles = { wlbs: "WLBS host", mscs: "MSCS node", witness: "witness" };
@@ -23,11 +25,14 @@ export function addNodesShow(nodes: Command, session: Session): void {
         api.incidents.list.query({ limit: 200 }),
       ]);
       const incidents = incidentsOfNode(recent, node.name).slice(0, 5);
-      print(session.json(), { ...node, incidents }, () => nodeText(node, incidents));
+      const usage = (await fetchUsage(session, node.name))(node.name);
+      print(session.json(), { ...node, usage: usage.usage, incidents }, () =>
+        nodeText(node, usage, incidents),
+      );
     });
 }
 
-function nodeText(node: NodeDetails, incidents: readonly Incident[]): string {
+function nodeText(node: NodeDetails, usage: NodeUsage, incidents: readonly Incident[]): string {
   const addresses = node.interfaces.map(({ name, addresses: own }) => [
     name,
     own
@@ -36,7 +41,7 @@ function nodeText(node: NodeDetails, incidents: readonly Incident[]): string {
   ]);
   const history = incidents.map((each) => [timeText(each.beganAt), each.id, titleOf(each)]);
   return [
-    factLines(node).join("\n"),
+    factLines(node, usage).join("\n"),
     table(["interface", "addresses"], addresses),
     problemsText(node.problems, Date.now()) || "No problems found.",
     ...(history.length > 0 ? [table(["started", "incident", "summary"], history)] : []),
@@ -44,7 +49,17 @@ function nodeText(node: NodeDetails, incidents: readonly Incident[]): string {
   ].join("\n\n");
 }
 
-function factLines(node: NodeDetails): string[] {
+function usageFacts(usage: NodeUsage): Record<string, string> {
+  const why = whyNoUsage(usage);
+  if (why !== null) return { usage: `not reported. ${why}` };
+  const line = (term: UsageTerm): string => {
+    const { text, details } = usageReading(term, usage);
+    return `${text}. ${details.join(", ")}`;
+  };
+  return { CPU: line("CPU"), memory: line("Memory"), disk: line("Disk"), updates: line("Updates") };
+}
+
+function factLines(node: NodeDetails, usage: NodeUsage): string[] {
   const { role, cluster, online, bootedAt, agent, logsRefusal } = node;
   const reboot = rebootCondition(node.reboot);
   const uptime =
@@ -57,6 +72,7 @@ function factLines(node: NodeDetails): string[] {
     system: node.system,
     kernel: node.kernel,
     uptime,
+    ...usageFacts(usage),
     reboot: `${reboot.word.toLowerCase()}${reboot.why === null ? "" : `. ${reboot.why}`}`,
     agent: `${node.agentVersion}${agent ? `, ${agentStateLabels[agent.state]}` : ""}`,
     policy: `${node.generation.applied}/${node.generation.desired}`,

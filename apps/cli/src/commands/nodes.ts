@@ -1,5 +1,6 @@
 /** `bulkhead nodes`: lists, inspects, enrolls, replaces and revokes nodes, and announces controller addresses. */
-import type { FleetSnapshot, NewToken, NodeSnapshot } from "@bulkhead/api";
+import type { FleetSnapshot, NewToken, NodeSnapshot, NodeUsage } from "@bulkhead/api";
+import { usageReading, usageTerms } from "@bulkhead/api/usage-text";
 import { plural } from "@bulkhead/core/format";
 import { type Command, InvalidArgumentError } from "commander";
 import { Failure } from "../failure.ts";
@@ -8,12 +9,15 @@ import type { Session } from "../session.ts";
 import { addNodesLogs } from "./nodes-logs.ts";
 import { addNodesShow } from "./nodes-show.ts";
 import { addNodesUpdate, agentStateLabels } from "./nodes-update.ts";
+import { fetchUsage } from "./nodes-usage.ts";
 
 export function addNodes(program: Command, session: Session): void {
   const nodes = program.command("nodes").description("list the enrolled nodes");
   nodes.action(async () => {
     const list = await session.api().nodes.list.query();
-    print(session.json(), list, nodeTable);
+    const usageOf = await fetchUsage(session);
+    const json = list.map((node) => ({ ...node, usage: usageOf(node.name).usage }));
+    print(session.json(), json, () => nodeTable(list, usageOf));
   });
   addNodesShow(nodes, session);
   addNodesLogs(nodes, session);
@@ -157,7 +161,7 @@ function unknownPolicyText(stray: NodeSnapshot["stray"]): string {
   return `drifted: running a policy unknown to this controller${details}`;
 }
 
-function nodeTable(nodes: readonly NodeSnapshot[]): string {
+function nodeTable(nodes: readonly NodeSnapshot[], usageOf: (node: string) => NodeUsage): string {
   if (nodes.length === 0) return "No nodes are enrolled. Create a token with: bulkhead nodes token NAME";
   const rows = nodes.map((node) => [
     node.name,
@@ -167,6 +171,7 @@ function nodeTable(nodes: readonly NodeSnapshot[]): string {
     ago(node.online ? Date.now() : node.lastSeenAt),
     `${node.generation.applied}/${node.generation.desired}`,
     `${node.agentVersion}${node.agent ? `, ${agentStateLabels[node.agent.state]}` : ""}`,
+    ...usageTerms.map((term) => usageReading(term, usageOf(node.name)).text),
     [
       node.lastRefusal !== null ? `refused ${node.lastRefusal.rule}` : unknownPolicyText(node.stray),
       node.needsReboot ? "reboot required" : "",
@@ -174,5 +179,5 @@ function nodeTable(nodes: readonly NodeSnapshot[]): string {
       .filter((note) => note !== "")
       .join("; "),
   ]);
-  return table(["node", "service", "cluster", "link", "seen", "policy", "agent", ""], rows);
+  return table(["node", "service", "cluster", "link", "seen", "policy", "agent", ...usageTerms, ""], rows);
 }

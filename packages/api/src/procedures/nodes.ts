@@ -68,6 +68,15 @@ export const nodes = router({
       return { ...node, ...ctx.nodes.facts(node.name), problems: problemsOfNode(fleet.problems, node.name) };
     }),
 
+  /** Current CPU, memory, disks and pending updates of one node, or of all. Each call asks the agents. */
+  usage: needs("see", "filtered")
+    .input(z.object({ name: nameInput.optional() }))
+    .query(({ ctx, input }) => {
+      const fleet = ctx.fleet.snapshot();
+      const wanted = input.name === undefined ? fleet.nodes : [nodeIn(fleet, input.name)];
+      return ctx.nodes.usage(wanted.map(({ name }) => name));
+    }),
+
   /** The newest log lines of Bulkhead's units and of those in the fleet file. 409 if the node is offline or its agent is too old. */
   logs: needs("operate", "filtered")
     .input(logQuery)

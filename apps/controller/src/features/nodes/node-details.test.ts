@@ -1,5 +1,5 @@
 /** A node's details and logs, and tokens for several machines. */
-import type { NewToken, NodeDetails, NodeLogs, TokenStatus } from "@bulkhead/api";
+import type { NewToken, NodeDetails, NodeLogs, NodeUsage, TokenStatus } from "@bulkhead/api";
 import type { Credential, RoleId } from "@bulkhead/core/people";
 import { beforeAll, describe, expect, it } from "vitest";
 import { commandLine } from "../../testing/command-line.ts";
@@ -14,6 +14,7 @@ const story = startStory();
 const run = commandLine(story);
 const details = async (name: string) => (await story.rig.query<NodeDetails>("nodes.get", { name })).data;
 const logs = (input: object) => story.rig.query<NodeLogs>("nodes.logs", input);
+const usage = async (input: object) => (await story.rig.query<NodeUsage[]>("nodes.usage", input)).data;
 
 describe("a node", () => {
   beforeAll(async () => {
@@ -97,11 +98,40 @@ describe("a node", () => {
     expect(await statusFor("operator", ["data", "mail"], "witness-1")).toBe(200);
   });
 
+  it("is asked for its usage only on request, and only if its agent supports that", async () => {
+    const agent = story.agent("db-1");
+    expect(agent.commands.map(({ verb }) => verb)).not.toContain("node.usage");
+    const data = {
+      cpu: { percent: 12, cores: 4 },
+      memory: { usedBytes: 1e9, totalBytes: 4e9 },
+      disks: [
+        { path: "/", usedBytes: 1e9, totalBytes: 1e10 },
+        { path: "/srv", usedBytes: 8e9, totalBytes: 1e10 },
+      ],
+      updates: { state: "counted", count: 7, security: 2, listsAgeMs: 7_200_000 },
+    };
+    const other = agent.answer;
+    agent.answer = (command) =>
+      command.verb === "node.usage" ? { code: "ok", message: "", data } : other(command);
+    expect(await usage({ name: "DB-1" })).toMatchObject([{ name: "db-1", state: "reported", usage: data }]);
+    expect(await usage({})).toEqual(
+      expect.arrayContaining([
+        { name: "web-1", state: "old-agent", usage: null },
+        { name: "db-2", state: "no-answer", usage: null },
+      ]),
+    );
+    expect(story.agent("web-1").commands.map(({ verb }) => verb)).not.toContain("node.usage");
+  });
+
   it("is shown on the command line", async () => {
-    const [show, log] = await Promise.all([
+    const [list, show, log] = await Promise.all([
+      run(["nodes"]),
       run(["nodes", "show", "db-1"]),
       run(["nodes", "logs", "db-1", "-u", "shop"]),
     ]);
+    expect(list.out).toMatch(/^db-1 .* 12 % +25 % +80 % +7 \(2 security\)/m);
+    expect(list.out).toMatch(/^web-1 .* not reported/m);
+    expect(show.out).toContain("disk        80 %. 8.0 GB of 10.0 GB on /srv, 1.0 GB of 10.0 GB on /\n");
     expect(show.out).toContain("reboot      required. Updated after the last boot: libc6.");
     expect(log.out).toMatch(
       / shop.service: tried \$\{secret:ipmi\} and \*{8}\n.* shop.service: <b>\\u001b\[2J\n {4}forged$/,
@@ -124,6 +154,7 @@ describe("a node", () => {
     await eventually(async () =>
       expect(await details("db-1")).toMatchObject({ online: false, system: "Debian 13" }),
     );
+    expect(await usage({ name: "db-1" })).toEqual([{ name: "db-1", state: "offline", usage: null }]);
     expect((await logs({ name: "db-1" })).message).toContain("db-1 is not connected");
   });
 });

@@ -29,6 +29,7 @@ import {
 import type { AgentHub } from "./links/hub.ts";
 import { machineFacts } from "./machine-facts.ts";
 import { fetchLogs, type LogSources } from "./node-logs.ts";
+import { usageReader } from "./node-usage.ts";
 import type { SafetyCheck } from "./safety-check.ts";
 
 export interface NodesServiceOptions extends LogSources {
@@ -48,6 +49,7 @@ export interface NodesServiceOptions extends LogSources {
 export function nodesService(options: NodesServiceOptions): ApiContext["nodes"] {
   return {
     facts: (name) => machineFacts(options, name),
+    usage: usageReader(options),
     logs: (query) => fetchLogs(options, query),
     createToken(actor, order) {
       if (!("name" in order)) return makeToken(options, actor, { order, place: null });

@@ -140,6 +140,7 @@ const requests = (): Record<string, [input: unknown, other: number, own?: number
   "nodes.list": [{}, 200],
   // In capitals, because the 404 repeats the name as it was typed.
   "nodes.get": [{ name: "DB-1" }, 404],
+  "nodes.usage": [{ name: "DB-1" }, 404],
   "nodes.logs": [{ name: "DB-1" }, 404],
   "wlbs.command": [{ ...web, host: "web-1", verb: "start" }, 403],
   "wlbs.ask": [web, 403],
