@@ -97,6 +97,28 @@ test("a pair page shows which node owns the group", async () => {
   await expect(sql.getByRole("button", { name: /Move group to db-[12]/ })).toBeEnabled();
 });
 
+test("a node shows its usage, one way to take it out, and one to silence its alerts", async () => {
+  test.skip(!hasLab, "there are no nodes without the lab");
+  await page.goto("/nodes");
+  for (const name of ["web-1", "db-1", "witness-1"])
+    await expect(page.getByRole("row", { name })).toContainText(/\d+ %\d+ %/);
+  await page.getByRole("button", { name: "Actions for web-1" }).click();
+  await page.getByRole("menuitem", { name: "Take out of service" }).click();
+  const takeOut = page.getByRole("dialog", { name: "Take web-1 out of service" });
+  await takeOut.getByRole("button", { name: "Cancel" }).click();
+  await expect(page.locator("dl[aria-label='Usage']")).toContainText(
+    /CPU\d+ %.*Memory\d+ %.* of .*Disk.*Updates/,
+  );
+  const header = page.getByRole("main").locator("header").first();
+  await expect(header.getByRole("button")).toHaveText(["Take out of service", ""]);
+  await page.getByRole("button", { name: "Actions for web-1" }).click();
+  await expect(page.getByRole("group", { name: "Advanced" })).toContainText("Drain and stop host");
+  await page.getByRole("menuitem", { name: "Silence alerts" }).click();
+  await expect(page.getByRole("dialog", { name: "Silence alerts" }).getByLabel("Applies to")).toHaveValue(
+    "web-1",
+  );
+});
+
 test("enrollment shows an install command that does not contain the token", async () => {
   await page.goto("/nodes");
   await page.getByRole("button", { name: "Enroll a node" }).first().click();

@@ -77,6 +77,8 @@ export const whatIfPath = (about: { cluster: string } | { plan: string } | null 
 /** A tab of a node's page. */
 export const nodePath = (node: string, view: "overview" | "history" | "logs" = "overview") =>
   `/nodes?node=${encodeURIComponent(node)}${view === "overview" ? "" : `&view=${view}`}`;
+/** Opens the dialog that takes a machine out of service. */
+export const takeOutPath = (node: string) => `${nodePath(node)}&maintain`;
 /** The list of patch runs and maintenance, or the page of one of them. */
 export const patchPath = (job: string | null = null) =>
   `/nodes/patch${job === null ? "" : `?job=${encodeURIComponent(job)}`}`;

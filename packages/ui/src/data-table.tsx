@@ -19,6 +19,8 @@ export interface Column<Row> {
   value?: (row: Row) => string | number | null;
   /** Renders the cell. Defaults to the plain value. */
   cell?: (row: Row) => ReactNode;
+  /** Searched and exported, but not shown. */
+  isHidden?: boolean;
   align?: "left" | "right";
   className?: string;
 }
@@ -71,7 +73,8 @@ function rowText<Row>(columns: readonly Column<Row>[], row: Row): string {
 }
 
 function PlainTable<Row>(props: DataTableProps<Row>) {
-  const { columns, rows, rowKey } = props;
+  const { rows, rowKey } = props;
+  const columns = props.columns.filter(({ isHidden }) => !isHidden);
   const [sorting, setSorting] = useState<Sorting | null>(
     props.initialSort === undefined ? null : { by: props.initialSort, direction: "up" },
   );

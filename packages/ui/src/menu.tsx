@@ -22,7 +22,7 @@ export function Menu({
       <Base.Trigger render={trigger} />
       <Base.Portal>
         <Base.Positioner align={align} sideOffset={6} className="z-50 outline-none">
-          <Base.Popup className="min-w-44 rounded-md bg-surface p-1 shadow-(--shadow) outline-none transition-opacity duration-150 data-[ending-style]:opacity-0 data-[starting-style]:opacity-0">
+          <Base.Popup className="max-h-(--available-height) min-w-44 overflow-y-auto rounded-md bg-surface p-1 shadow-(--shadow) outline-none transition-opacity duration-150 data-[ending-style]:opacity-0 data-[starting-style]:opacity-0">
             {children}
           </Base.Popup>
         </Base.Positioner>
@@ -57,6 +57,19 @@ export function MenuGroup({ label, children }: { label: string; children: ReactN
       <Base.GroupLabel className={groupLabelStyles}>{label}</Base.GroupLabel>
       {children}
     </Base.Group>
+  );
+}
+
+/** A menu's last group, for experts. `hint` says when to use it. */
+export function AdvancedMenuGroup({ hint, children }: { hint: string; children: ReactNode }) {
+  return (
+    <>
+      <MenuSeparator />
+      <MenuGroup label="Advanced">
+        <p className="max-w-72 px-2 pb-1 text-[12px] leading-4 text-muted">{hint}</p>
+        {children}
+      </MenuGroup>
+    </>
   );
 }
 

@@ -1,5 +1,5 @@
-/** The menu item that starts a maintenance window for a node, cluster or pair. */
-import { CalendarClock } from "lucide-react";
+/** The menu item that silences the alerts of a node, cluster or pair with a maintenance window. */
+import { BellOff } from "lucide-react";
 import { goTo } from "../navigation.ts";
 import { maintenancePath } from "../paths.ts";
 import { ActionItem } from "./action-item.tsx";
@@ -8,8 +8,8 @@ export function MaintenanceMenuItem({ on }: { on: string }) {
   return (
     <ActionItem
       needs="operate"
-      icon={<CalendarClock aria-hidden />}
-      label="Start maintenance window"
+      icon={<BellOff aria-hidden />}
+      label="Silence alerts"
       reason={null}
       onSelect={() => goTo(maintenancePath(on))}
     />

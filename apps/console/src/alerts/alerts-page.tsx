@@ -46,7 +46,7 @@ function AllAlerts() {
       lead={lead}
       actions={
         <ActionButton needs="operate" onClick={() => goTo(maintenancePath(""))}>
-          Start maintenance window
+          Silence alerts
         </ActionButton>
       }
     >

@@ -21,8 +21,8 @@ export function MaintenanceDialog({ fleet, on, onClose }: MaintenanceDialogProps
     <Dialog
       open={on !== null}
       onOpenChange={(open) => !open && onClose()}
-      title="Start maintenance window"
-      lead="During the window, problems don't open incidents or send notifications. Nothing changes on the machines."
+      title="Silence alerts"
+      lead="Starts a maintenance window, in which problems don't open incidents or send notifications. The machines stay in service."
     >
       {on === null ? null : <MaintenanceForm fleet={fleet} on={on} onClose={onClose} />}
     </Dialog>
@@ -91,7 +91,7 @@ function MaintenanceForm({ fleet, on, onClose }: MaintenanceDialogProps & { on: 
       <div className="flex justify-end gap-2">
         <Button onClick={onClose}>Cancel</Button>
         <ActionButton needs="operate" type="submit" variant="primary" disabled={begin.isPending}>
-          Start now
+          Silence alerts
         </ActionButton>
       </div>
     </form>

@@ -29,8 +29,8 @@ export function makeClient() {
         condition: (operation) => operation.type === "subscription",
         true: httpSubscriptionLink({ url, transformer: superjson }),
         false: splitLink({
-          // An inspection takes seconds, and would hold up the rest of its batch.
-          condition: ({ path }) => path === "doctor.report",
+          // Asking the agents can take seconds, and would hold up the rest of its batch.
+          condition: ({ path }) => path === "doctor.report" || path === "nodes.usage",
           true: httpLink({ url, transformer: superjson }),
           false: httpBatchLink({ url, transformer: superjson }),
         }),

@@ -1,18 +1,15 @@
 /** The menu items for any node's machine, in the table of nodes and on the node's page. */
 import { Ban, Replace } from "lucide-react";
 import { ActionItem } from "../actions/action-item.tsx";
-import { MaintenanceMenuItem } from "../actions/maintenance-menu-item.tsx";
 
 interface MachineMenuProps {
-  name: string;
   onReplace: () => void;
   onRevoke: () => void;
 }
 
-export function MachineMenuItems({ name, onReplace, onRevoke }: MachineMenuProps) {
+export function MachineMenuItems({ onReplace, onRevoke }: MachineMenuProps) {
   return (
     <>
-      <MaintenanceMenuItem on={name} />
       <ActionItem
         needs="enrol"
         icon={<Replace aria-hidden />}

@@ -20,6 +20,7 @@ import { NodeCommands } from "./node-commands.tsx";
 import { NodeHistory } from "./node-history.tsx";
 import { NodeLogs } from "./node-logs.tsx";
 import { NodeOverview } from "./node-overview.tsx";
+import { UsageSummary } from "./usage.tsx";
 
 const views = [
   { id: "overview", label: "Overview" },
@@ -103,6 +104,7 @@ function Details({
           {node.name} was last seen <TimeAgo at={node.lastSeenAt} />.
         </Notice>
       )}
+      <UsageSummary node={node} />
       <NodeOverview fleet={fleet} node={node} facts={data} />
     </>
   );

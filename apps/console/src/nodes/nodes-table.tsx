@@ -3,7 +3,7 @@ import { Button } from "@bulkhead/ui/button.tsx";
 import { CopyValue } from "@bulkhead/ui/copy.tsx";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
-import { Menu } from "@bulkhead/ui/menu.tsx";
+import { Menu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import { Ellipsis } from "lucide-react";
 import { NodeLink } from "../node-link.tsx";
@@ -13,6 +13,8 @@ import { type FleetNode, nodeCondition, roleLabel } from "../states/other-states
 import { TextLink } from "../text-link.tsx";
 import { AgentState } from "./agent-state.tsx";
 import { MachineMenuItems } from "./machine-menu-items.tsx";
+import { ServiceMenuItems } from "./service-control.tsx";
+import { useUsageColumns } from "./usage.tsx";
 
 const columns: Column<FleetNode>[] = [
   {
@@ -26,6 +28,11 @@ const columns: Column<FleetNode>[] = [
     cell: (node) => (
       <>
         <ConditionView condition={nodeCondition(node)} wide />
+        {node.online ? null : (
+          <p className="text-[12px] leading-4 whitespace-nowrap text-muted">
+            Last seen <TimeAgo at={node.lastSeenAt} />
+          </p>
+        )}
         {node.needsReboot ? (
           <p className="text-[12px] leading-4 whitespace-nowrap text-warn">Reboot required</p>
         ) : null}
@@ -53,21 +60,9 @@ const columns: Column<FleetNode>[] = [
       </span>
     ),
   },
-  {
-    header: "Machine",
-    value: (node) => node.machineId,
-    cell: (node) => <CopyValue value={node.machineId} shown={`${node.machineId.slice(0, 8)}…`} />,
-  },
-  {
-    header: "Enrolled",
-    value: (node) => node.enrolledAt,
-    cell: (node) => <TimeAgo at={node.enrolledAt} />,
-  },
-  {
-    header: "Last seen",
-    value: (node) => node.lastSeenAt,
-    cell: (node) => (node.online ? "now" : <TimeAgo at={node.lastSeenAt} />),
-  },
+  { header: "Machine", value: (node) => node.machineId, isHidden: true },
+  { header: "Enrolled", value: (node) => node.enrolledAt, isHidden: true },
+  { header: "Last seen", value: (node) => node.lastSeenAt, isHidden: true },
 ];
 
 function addressText(node: FleetNode): string {
@@ -145,6 +140,7 @@ export interface NodesTableProps {
 }
 
 export function NodesTable({ nodes, onReplace, onRevoke }: NodesTableProps) {
+  const usage = useUsageColumns();
   const shared = sharedAddresses(nodes);
   const addresses: Column<FleetNode> = {
     header: "Addresses",
@@ -163,18 +159,16 @@ export function NodesTable({ nodes, onReplace, onRevoke }: NodesTableProps) {
           </Button>
         }
       >
-        <MachineMenuItems
-          name={node.name}
-          onReplace={() => onReplace(node)}
-          onRevoke={() => onRevoke(node)}
-        />
+        <ServiceMenuItems name={node.name} />
+        <MenuSeparator />
+        <MachineMenuItems onReplace={() => onReplace(node)} onRevoke={() => onRevoke(node)} />
       </Menu>
     ),
   };
   return (
     <DataTable
       label="Nodes"
-      columns={[...columns.slice(0, 3), addresses, ...columns.slice(3), actions]}
+      columns={[...columns.slice(0, 3), ...usage, addresses, ...columns.slice(3), actions]}
       rows={nodes}
       rowKey={(node) => node.name}
       initialSort="Node"

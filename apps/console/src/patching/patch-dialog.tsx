@@ -20,6 +20,7 @@ import { useRefreshJobs } from "../jobs/use-job.ts";
 import { useFleet } from "../live/live-provider.tsx";
 import { goTo } from "../navigation.ts";
 import { patchPath } from "../paths.ts";
+import { controlLabels } from "./job-controls.ts";
 import { newForm, PatchFields, requestOf, scriptError } from "./patch-form.tsx";
 
 export interface PatchSubject {
@@ -35,10 +36,10 @@ export function PatchDialog({ subject, onClose }: { subject: PatchSubject | null
     <Dialog
       open={subject !== null}
       onOpenChange={(open) => !open && onClose()}
-      title={isMaintenance ? `Maintain ${node}` : `Patch ${node ?? "machines"}`}
+      title={isMaintenance ? `Take ${node} out of service` : `Patch ${node ?? "machines"}`}
       lead={
         isMaintenance
-          ? "Bulkhead takes the machine out of service. When you are done, it checks the machine and returns it."
+          ? "Bulkhead moves its clients to other machines and silences its alerts. When you are done, choose Return to service."
           : "One machine at a time is drained, updated, rebooted and returned. The run halts if anything gets worse."
       }
       width="lg"
@@ -100,7 +101,7 @@ function Plan({ plan: { request, work, machines, refusals }, asked, onBack }: Pl
   );
   const { update, startAt, endAt } = request;
   const verb = startAt === null ? "Patch" : "Schedule";
-  const label = update === "manual" ? "Take out of service" : `${verb} ${plural(machines.length, "machine")}`;
+  const label = update === "manual" ? controlLabels.takeOut : `${verb} ${plural(machines.length, "machine")}`;
   const isRefused = refusals.some(({ severity }) => severity === "error");
   return (
     <div className="grid grid-cols-[minmax(0,1fr)] gap-4">

@@ -62,7 +62,7 @@ function RunList() {
       {isEmpty ? (
         <EmptyState title="No patch runs yet" action={button}>
           <p>A patch run updates and reboots machines one at a time, while their services keep running.</p>
-          <p>To work on one machine yourself, choose Maintain this machine on its page.</p>
+          <p>To work on one machine yourself, choose Take out of service on its page.</p>
         </EmptyState>
       ) : null}
       {jobs.length > 0 ? <Runs jobs={jobs} /> : null}

@@ -16,9 +16,9 @@ import { JobProgress } from "../jobs/job-progress.tsx";
 import { type Job, useJobQuery, useRefreshJobs } from "../jobs/use-job.ts";
 import { patchPath } from "../paths.ts";
 import { TextLink } from "../text-link.tsx";
+import { controlLabels, controlOf } from "./job-controls.ts";
 
 const breadcrumb = <TextLink href={patchPath()}>Patch runs</TextLink>;
-const controlLabels = { pause: "Pause", resume: "Resume", finish: "Return to service" };
 
 export function RunPage({ id }: { id: string }) {
   const { data: job, error } = useJobQuery(id);
@@ -74,12 +74,6 @@ export function RunPage({ id }: { id: string }) {
       />
     </Page>
   );
-}
-
-function controlOf({ state, canceledBy, isHeld, kind, patch }: Job): keyof typeof controlLabels | null {
-  if (state !== "running" || canceledBy !== null || isHeld || !patch) return null;
-  if (kind === "maintenance") return patch.isWaitingForAdmin ? "finish" : null;
-  return patch.pausedBy === null ? "pause" : "resume";
 }
 
 /** Opens automatically when the machine fails. */

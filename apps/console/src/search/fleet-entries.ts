@@ -4,10 +4,10 @@ import type { MscsCluster, WlbsCluster, WlbsRule } from "@bulkhead/api/condition
 import type { MscsGroup } from "@bulkhead/core/mscs";
 import { pairCommandSpec, verbsFor } from "@bulkhead/core/mscs";
 import { portText, rangesOf, ruleVerbs, type WlbsActionVerb, wlbsCommand } from "@bulkhead/core/wlbs";
-import { Activity, ArrowLeftRight, CalendarClock, Server, Split, SquareTerminal } from "lucide-react";
+import { Activity, ArrowLeftRight, BellOff, Server, Split, SquareTerminal } from "lucide-react";
 import { groupAction, groupBlockedBy } from "../mscs/actions/group-actions.ts";
 import { type NodeVerb, nodeAction, nodeBlockedBy } from "../mscs/actions/node-actions.ts";
-import { maintenancePath, mscsPath, nodePath, servicePath, wlbsPath } from "../paths.ts";
+import { maintenancePath, mscsPath, nodePath, servicePath, takeOutPath, wlbsPath } from "../paths.ts";
 import {
   allBlockedBy,
   blockedBy,
@@ -25,6 +25,7 @@ export function fleetEntries(fleet: FleetSnapshot): Entry[] {
     ...mscs.flatMap((pair) => [pairEntry(pair), ...pair.groups.map((group) => groupEntry(pair, group))]),
     ...wlbs.flatMap((cluster) => cluster.rules.map((rule) => ruleEntry(cluster, rule))),
     ...nodes.map((node) => nodeEntry(fleet, node)),
+    ...nodes.map(({ name }) => takeOutCommand(name)),
     ...wlbs.flatMap(hostCommands),
     ...mscs.flatMap((pair) => [...groupCommands(pair), ...nodeCommands(pair)]),
     ...wlbs.flatMap(ruleCommands),
@@ -109,7 +110,7 @@ function nodeEntry({ wlbs, mscs }: FleetSnapshot, node: NodeSnapshot): Entry {
     label: node.name,
     hint: hintOf(node.cluster ? `Node in ${node.cluster}` : "Node", addresses[0] ?? ""),
     names: [node.name, ...addresses],
-    keywords: ["host", "machine", "logs", "maintain", "patch", node.role ?? "unassigned"],
+    keywords: ["host", "machine", "logs", "patch", node.role ?? "unassigned"],
     icon: Server,
     target: nodePath(node.name),
   };
@@ -194,13 +195,24 @@ function nodeCommands(pair: MscsCluster): Entry[] {
   );
 }
 
-function maintenanceCommand(name: string): Entry {
+function takeOutCommand(name: string): Entry {
   return {
-    label: `Start maintenance window for ${name}`,
+    ...command,
+    label: `Take ${name} out of service`,
     hint: "Command",
     names: [name],
-    verbs: ["maintenance", "silence"],
-    icon: CalendarClock,
+    verbs: ["maintain", "maintenance", "take"],
+    target: takeOutPath(name),
+  };
+}
+
+function maintenanceCommand(name: string): Entry {
+  return {
+    label: `Silence alerts for ${name}`,
+    hint: "Command",
+    names: [name],
+    verbs: ["silence", "mute", "window"],
+    icon: BellOff,
     needs: "operate",
     target: maintenancePath(name),
   };

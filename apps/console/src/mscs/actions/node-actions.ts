@@ -25,7 +25,7 @@ const titles: Record<NodeVerb, (node: string) => string> = {
   confirmOff: (node) => `Confirm that ${node} is powered off`,
 };
 
-const commandVerbs = {
+export const commandVerbs = {
   keep: "pause",
   drain: "pause",
   resume: "resume",

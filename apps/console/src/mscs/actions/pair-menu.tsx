@@ -1,12 +1,14 @@
 /** The menu of actions for the whole pair. */
 import type { MscsCluster } from "@bulkhead/api/conditions";
+import type { MscsVerb } from "@bulkhead/core/mscs";
 import { Button } from "@bulkhead/ui/button.tsx";
-import { Menu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
-import { ChevronDown, Eraser, FileCode2, Plus, Undo2, Wrench } from "lucide-react";
+import { AdvancedMenuGroup, Menu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
+import { ChevronDown, FileCode2, Plus } from "lucide-react";
 import { ActionItem } from "../../actions/action-item.tsx";
 import { MaintenanceMenuItem } from "../../actions/maintenance-menu-item.tsx";
 import { goTo } from "../../navigation.ts";
 import { groupFormPath, pairFormPath } from "../../paths.ts";
+import { CommandIcon } from "./command-icon.tsx";
 import { type PairVerb, pairVerbBlockedBy, wholePairAction } from "./node-actions.ts";
 import type { PairAction } from "./pair-action.ts";
 
@@ -17,10 +19,10 @@ export function PairMenu({
   cluster: MscsCluster;
   onAction: (action: PairAction) => void;
 }) {
-  const item = (verb: PairVerb, label: string, icon: React.ReactNode) => (
+  const item = (verb: PairVerb, label: string, command: MscsVerb) => (
     <ActionItem
       needs="operate"
-      icon={icon}
+      icon={<CommandIcon verb={command} />}
       label={label}
       reason={pairVerbBlockedBy(verb, cluster)}
       onSelect={() => onAction(wholePairAction(verb, cluster))}
@@ -50,11 +52,13 @@ export function PairMenu({
       />
       <MaintenanceMenuItem on={cluster.name} />
       <MenuSeparator />
-      {cluster.view?.isMaintenance
-        ? item("maintenanceOff", "Exit maintenance mode", <Wrench aria-hidden />)
-        : item("maintenanceOn", "Enter maintenance mode", <Wrench aria-hidden />)}
-      {item("clear", "Clear all failures", <Eraser aria-hidden />)}
-      {item("revert", "Revert to fleet file", <Undo2 aria-hidden />)}
+      {item("clear", "Clear all failures", "clear")}
+      {item("revert", "Revert to fleet file", "revert")}
+      <AdvancedMenuGroup hint="To work on Pacemaker or Corosync itself. Nothing fails over meanwhile.">
+        {cluster.view?.isMaintenance
+          ? item("maintenanceOff", "Exit maintenance mode", "maintenance")
+          : item("maintenanceOn", "Enter maintenance mode", "maintenance")}
+      </AdvancedMenuGroup>
     </Menu>
   );
 }

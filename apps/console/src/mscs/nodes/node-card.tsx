@@ -3,18 +3,18 @@ import { type MscsCluster, mscsNodeCondition } from "@bulkhead/api/conditions";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { cn } from "@bulkhead/ui/cn.ts";
 import { CopyValue } from "@bulkhead/ui/copy.tsx";
-import { Menu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
+import { Menu } from "@bulkhead/ui/menu.tsx";
 import { DefinitionList } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
-import { CirclePause, CirclePlay, Ellipsis, Hammer, Hourglass, LogOut, PowerOff } from "lucide-react";
+import { Ellipsis } from "lucide-react";
 import type { ReactNode } from "react";
-import { ActionButton } from "../../actions/action-button.tsx";
-import { ActionItem } from "../../actions/action-item.tsx";
+import { MaintenanceMenuItem } from "../../actions/maintenance-menu-item.tsx";
 import { NodeLink } from "../../node-link.tsx";
-import { type NodeVerb, nodeAction, nodeBlockedBy, nodeVerbLabels } from "../actions/node-actions.ts";
+import { ServiceButton, ServiceMenuItems } from "../../nodes/service-control.tsx";
 import type { PairAction } from "../actions/pair-action.ts";
 import { LastReport } from "../last-report.tsx";
+import { AdvancedNodeItems, nodeRecovery } from "./node-menu.tsx";
 import { nodeGroupsText } from "./node-text.ts";
 
 type PairNode = MscsCluster["nodes"][number];
@@ -103,37 +103,12 @@ function Daemons({ daemons, isFresh }: { daemons: NonNullable<PairNode["daemons"
   );
 }
 
-const icons: Record<NodeVerb, ReactNode> = {
-  keep: <CirclePause aria-hidden />,
-  drain: <Hourglass aria-hidden />,
-  resume: <CirclePlay aria-hidden />,
-  evict: <LogOut aria-hidden />,
-  rebuild: <Hammer aria-hidden />,
-  confirmOff: <PowerOff aria-hidden />,
-};
-
-export function NodeActions({ cluster, node: { name }, onAction }: NodeProps) {
-  const state = cluster.view?.nodes.find((each) => each.name === name)?.state;
-  const first: NodeVerb = state === "unclean" ? "confirmOff" : state === "paused" ? "resume" : "drain";
-  const item = (verb: NodeVerb) => (
-    <ActionItem
-      needs="operate"
-      key={verb}
-      icon={icons[verb]}
-      label={nodeVerbLabels[verb]}
-      reason={nodeBlockedBy(verb, cluster, name)}
-      onSelect={() => onAction(nodeAction(verb, cluster, name))}
-    />
-  );
+function NodeActions({ cluster, node: { name }, onAction }: NodeProps) {
+  const props = { cluster, name, onAction };
+  const recovery = nodeRecovery(props);
   return (
     <div className="flex gap-1">
-      <ActionButton
-        needs="operate"
-        onClick={() => onAction(nodeAction(first, cluster, name))}
-        blockedBy={nodeBlockedBy(first, cluster, name)}
-      >
-        {icons[first]} {nodeVerbLabels[first]}
-      </ActionButton>
+      <ServiceButton name={name} recovery={recovery} />
       <Menu
         trigger={
           <Button size="icon" aria-label={`Actions for node ${name}`}>
@@ -141,9 +116,8 @@ export function NodeActions({ cluster, node: { name }, onAction }: NodeProps) {
           </Button>
         }
       >
-        {(["keep", "drain", "resume"] as const).filter((verb) => verb !== first).map(item)}
-        <MenuSeparator />
-        {(["evict", "rebuild", "confirmOff"] as const).filter((verb) => verb !== first).map(item)}
+        {recovery ? <ServiceMenuItems name={name} /> : <MaintenanceMenuItem on={name} />}
+        <AdvancedNodeItems {...props} />
       </Menu>
     </div>
   );

@@ -95,13 +95,13 @@ function Maintenance({ cluster, onAction }: Pick<PairViewProps, "cluster" | "onA
   const isOn = cluster.view?.isMaintenance === true;
   const verb = isOn ? "maintenanceOff" : "maintenanceOn";
   return (
-    <Section title="Maintenance mode">
+    <Section title="Maintenance mode" note="Advanced">
       <div className="flex flex-wrap items-center gap-x-4 gap-y-2">
         <State role={isOn ? "warn" : "off"} word={isOn ? "On" : "Off"} />
         <p className="min-w-0 flex-1 basis-64 text-dense text-muted">
           {isOn
             ? maintenanceText
-            : "Use maintenance mode to update Pacemaker or Corosync while groups keep running. Nothing is monitored while it is on."}
+            : "Use maintenance mode to update Pacemaker or Corosync while groups keep running. Nothing is monitored while it is on. To work on one machine, take it out of service instead."}
         </p>
         <ActionButton
           needs="operate"

@@ -1,7 +1,7 @@
 /** The action menus for one host and for all hosts. Unavailable actions stay visible and show the reason. */
 import type { WlbsCluster, WlbsHost } from "@bulkhead/api/conditions";
 import { Button } from "@bulkhead/ui/button.tsx";
-import { Menu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
+import { AdvancedMenuGroup, Menu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
 import {
   ChevronDown,
   CircleHelp,
@@ -20,6 +20,7 @@ import type { ReactNode } from "react";
 import { ActionItem } from "../../actions/action-item.tsx";
 import { MaintenanceMenuItem } from "../../actions/maintenance-menu-item.tsx";
 import { goTo } from "../../navigation.ts";
+import { type Control, ServiceMenuItems } from "../../nodes/service-control.tsx";
 import { wlbsFormPath, wlbsLookupPath } from "../../paths.ts";
 import { macsQuery, type Query, queryLabel } from "../queries/queries.ts";
 import { QueryMenuItems } from "../queries/query-menu-items.tsx";
@@ -48,6 +49,36 @@ interface MenuProps {
   onQuery: (query: Query) => void;
 }
 
+type HostProps = Omit<MenuProps, "onQuery"> & { host: WlbsHost };
+
+const advancedHint = "To steer traffic by hand. Alerts stay on.";
+
+function control(verb: HostVerb, { cluster, host, onAction }: HostProps): Control {
+  return {
+    needs: "operate",
+    label: hostVerbLabel(verb, false),
+    reason: blockedBy(verb, host),
+    onSelect: () => onAction(hostAction(verb, cluster, host)),
+  };
+}
+
+/** The command that a stopped or suspended host is waiting for. */
+export function hostRecovery(props: HostProps): Control | null {
+  const state = props.host.online ? props.host.status?.state : null;
+  if (state === "suspended") return control("resume", props);
+  return state === "stopped" || state === "draining" ? control("start", props) : null;
+}
+
+export function AdvancedHostItems(props: HostProps) {
+  return (
+    <AdvancedMenuGroup hint={advancedHint}>
+      {hostVerbs.map((verb) => (
+        <ActionItem key={verb} {...control(verb, props)} icon={icons[verb]} />
+      ))}
+    </AdvancedMenuGroup>
+  );
+}
+
 export function HostMenu({ cluster, host, onAction, onQuery }: MenuProps & { host: WlbsHost }) {
   return (
     <Menu
@@ -57,17 +88,7 @@ export function HostMenu({ cluster, host, onAction, onQuery }: MenuProps & { hos
         </Button>
       }
     >
-      {hostVerbs.map((verb) => (
-        <ActionItem
-          needs="operate"
-          key={verb}
-          icon={icons[verb]}
-          label={hostVerbLabel(verb, false)}
-          reason={blockedBy(verb, host)}
-          onSelect={() => onAction(hostAction(verb, cluster, host))}
-        />
-      ))}
-      <MaintenanceMenuItem on={host.node} />
+      <ServiceMenuItems name={host.node} />
       <MenuSeparator />
       <QueryMenuItems cluster={cluster} host={host} onQuery={onQuery}>
         <ActionItem
@@ -93,6 +114,7 @@ export function HostMenu({ cluster, host, onAction, onQuery }: MenuProps & { hos
         reason={null}
         onSelect={() => goTo(wlbsFormPath(cluster.name, "remove-host", host.node))}
       />
+      <AdvancedHostItems cluster={cluster} host={host} onAction={onAction} />
     </Menu>
   );
 }
@@ -107,16 +129,6 @@ export function ClusterMenu({ cluster, onAction, onQuery }: MenuProps) {
         </Button>
       }
     >
-      {hostVerbs.map((verb) => (
-        <ActionItem
-          needs="operate"
-          key={verb}
-          icon={icons[verb]}
-          label={hostVerbLabel(verb, true)}
-          reason={allBlockedBy(verb, cluster)}
-          onSelect={() => onAction(hostAction(verb, cluster, null))}
-        />
-      ))}
       <MaintenanceMenuItem on={cluster.name} />
       <MenuSeparator />
       <QueryMenuItems cluster={cluster} host={null} onQuery={onQuery}>
@@ -128,6 +140,18 @@ export function ClusterMenu({ cluster, onAction, onQuery }: MenuProps) {
           onSelect={() => onQuery(macsQuery(cluster))}
         />
       </QueryMenuItems>
+      <AdvancedMenuGroup hint={advancedHint}>
+        {hostVerbs.map((verb) => (
+          <ActionItem
+            needs="operate"
+            key={verb}
+            icon={icons[verb]}
+            label={hostVerbLabel(verb, true)}
+            reason={allBlockedBy(verb, cluster)}
+            onSelect={() => onAction(hostAction(verb, cluster, null))}
+          />
+        ))}
+      </AdvancedMenuGroup>
     </Menu>
   );
 }
