@@ -5,7 +5,7 @@
 import fs from "node:fs";
 import path from "node:path";
 import { expect, it } from "vitest";
-import { isTest, root, sourceFiles } from "./source.ts";
+import { isTest, root, type SourceFile, sourceFiles } from "./source.ts";
 
 const sentenceStart = String.raw`(?:^|[.:;] |, (?:or|then|and) )`;
 
@@ -26,6 +26,8 @@ function isUnconditional(text: string): boolean {
   return danger !== null && !condition.test(text.slice(0, danger.index));
 }
 
+const withoutComments = (text: string): string => text.replaceAll(/^\s*(\/\/|\/?\*).*$/gm, "");
+
 /** The code that writes refusals, problems and validation results. */
 const advising = /^(packages\/(core|db\/src\/(stores|wall))|agents\/|apps\/controller\/src\/features)/;
 
@@ -36,7 +38,7 @@ it("no message suggests stopping, erasing or renumbering something without a con
   const texts = sourceFiles()
     .filter(({ name }) => advising.test(name) && !describing.test(name) && !isTest(name))
     .flatMap(({ name, text }) =>
-      [...text.replaceAll(/^\s*(\/\/|\/?\*).*$/gm, "").matchAll(/"([^"\n]*)"|`([^`]*)`|'([^'\n]*)'/g)].map(
+      [...withoutComments(text).matchAll(/"([^"\n]*)"|`([^`]*)`|'([^'\n]*)'/g)].map(
         ([, double, template, single]) => ({ name, text: double ?? template ?? single ?? "" }),
       ),
     );
@@ -58,3 +60,45 @@ it.each([
   ["Power off db-2, then confirm again.", true],
   ["If nothing needs that program, stop it there.", false],
 ])("judges %s", (text, expected) => expect(isUnconditional(text)).toBe(expected));
+
+/** The code that writes the fixes of problems, services and risks. */
+const writesFixes = ({ name, text }: SourceFile): boolean =>
+  /^(packages\/core\/src\/(services|doctor|mscs\/(live|readiness))|apps\/controller\/src\/features\/status)\//.test(
+    name,
+  ) || /\b(createProblem|createRisk)\(/.test(text);
+
+/** These only read, need input that a button doesn't have, or run on the controller's machine. */
+const commandsWithoutButton = [
+  "status",
+  "problems",
+  "controllers",
+  "alerts,",
+  "drill --report",
+  "mscs groups",
+  "patch instead",
+  "audit send-to",
+  "server backup",
+];
+
+function commandsInProse(text: string): string[] {
+  return [...text.matchAll(/(?<![\w/@-])bulkhead (.{1,40})/g)].flatMap(([, command = ""]) =>
+    commandsWithoutButton.some((known) => command.startsWith(known)) ? [] : command,
+  );
+}
+
+it("a fix names a command through a FixAction, so that the console has a button for it", () => {
+  const files = sourceFiles().filter((file) => writesFixes(file) && !isTest(file.name));
+  expect(files.length).toBeGreaterThan(40);
+  const found = files.flatMap(({ name, text }) =>
+    commandsInProse(withoutComments(text)).map((command) => `${name}: ${command}`),
+  );
+  expect(found).toEqual([]);
+});
+
+it.each([
+  ["To start it, run bulkhead mscs online data:sql.", 1],
+  ["Rehearse it: bulkhead drill data", 1],
+  ["See bulkhead drill --report, or systemctl status bulkhead-agent.", 0],
+])("counts the commands without an action in %s", (text, count) =>
+  expect(commandsInProse(text)).toHaveLength(count),
+);

@@ -1,10 +1,13 @@
 /** The confirmation form for every command: its effects, the CLI equivalent and the submit button. */
+
 import { Button } from "@bulkhead/ui/button.tsx";
-import { type ReactNode, useState } from "react";
+import { Notice } from "@bulkhead/ui/notice.tsx";
+import { type ReactNode, useContext, useState } from "react";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { ConfirmNameField, EffectList } from "./confirmation.tsx";
 import type { Effect } from "./effect.ts";
 import { EquivalentCommand } from "./equivalent-command.tsx";
+import { ObstacleContext } from "./obstacle.ts";
 
 export interface ActionFormProps {
   lines: readonly Effect[];
@@ -29,12 +32,16 @@ export function ActionForm(props: ActionFormProps) {
   const { lines, typed: requiredName, command } = props;
   const [typed, setTyped] = useState("");
   const isTyped = requiredName === null || typed.trim() === requiredName;
+  const obstacle = useContext(ObstacleContext);
+  // While the command is under way, it is itself the reason for the change.
+  const staleReason = command.isPending ? null : obstacle;
+  const blockedBy = staleReason ?? (isTyped ? null : `Type ${requiredName} first.`);
   return (
     <form
       className="grid gap-4"
       onSubmit={(event) => {
         event.preventDefault();
-        if (isTyped && !command.isPending) props.onSend();
+        if (blockedBy === null && !command.isPending) props.onSend();
       }}
     >
       <EffectList lines={lines} />
@@ -43,6 +50,7 @@ export function ActionForm(props: ActionFormProps) {
         <ConfirmNameField wanted={requiredName} value={typed} onChange={setTyped} />
       )}
       <EquivalentCommand line={props.shell} />
+      {staleReason === null ? null : <Notice role="warn" title={staleReason} live />}
       <ErrorNotice error={command.error} />
       <div className="flex flex-wrap justify-end gap-2">
         <Button onClick={props.onClose}>{props.closeButton ?? "Cancel"}</Button>
@@ -50,7 +58,7 @@ export function ActionForm(props: ActionFormProps) {
           type="submit"
           variant={lines.some(({ isDisruptive }) => isDisruptive) ? "danger" : "primary"}
           disabled={command.isPending}
-          blockedBy={isTyped ? null : `Type ${requiredName} first.`}
+          blockedBy={blockedBy}
         >
           {command.isPending ? props.waiting : props.button}
         </Button>

@@ -1,4 +1,4 @@
-/** The errors and warnings of one cluster or pair, worst first. */
+/** The errors and warnings of one cluster, pair or node, worst first, and then the notes that a button can resolve. */
 import { plural } from "@bulkhead/core/format";
 import { type Problem, worstFirst } from "@bulkhead/core/problems";
 import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
@@ -7,8 +7,12 @@ import { ProblemNotice } from "./problem-notice.tsx";
 /** More notices than this would push the rest of the page off the screen. */
 const maxVisible = 3;
 
+function isUndoable({ repair, isPlanned }: Problem): boolean {
+  return !isPlanned && repair !== undefined && repair.actions.some(({ kind }) => kind !== "show");
+}
+
 export function PlaceProblems({ problems }: { problems: readonly Problem[] }) {
-  const shown = worstFirst(problems.filter(({ severity }) => severity !== "note"));
+  const shown = worstFirst(problems.filter((problem) => problem.severity !== "note" || isUndoable(problem)));
   if (shown.length === 0) return null;
   const notices = shown.map((problem) => <ProblemNotice key={problem.key} problem={problem} />);
   const rest = notices.slice(maxVisible);

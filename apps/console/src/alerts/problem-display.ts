@@ -32,6 +32,7 @@ export function problemRole({ code, severity, isPlanned }: Problem): StateRole {
   if (isPlanned) return "off";
   if (unknownStates.includes(code)) return "unknown";
   if (inProgress.includes(code)) return "active";
+  if (severity === "note") return "off";
   return severity === "error" ? "bad" : "warn";
 }
 

@@ -1,6 +1,5 @@
 /** One problem, with its fix, its age and its evidence. */
 
-import { howToFix } from "@bulkhead/core/fleet";
 import { placeText } from "@bulkhead/core/incidents";
 import type { Problem } from "@bulkhead/core/problems";
 import { buttonVariants } from "@bulkhead/ui/button-variants.ts";
@@ -10,6 +9,7 @@ import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import type { ReactNode } from "react";
 import { Link } from "../link.tsx";
 import { NodeLink } from "../node-link.tsx";
+import { HowToFix } from "./how-to-fix.tsx";
 import { problemLink, problemRole } from "./problem-display.ts";
 
 interface Props {
@@ -21,7 +21,7 @@ interface Props {
 }
 
 export function ProblemNotice({ problem, showPlace = false, children }: Props) {
-  const { code, message, fix, evidence, nodes, since } = problem;
+  const { code, message, evidence, nodes, since } = problem;
   const link = showPlace && problemLink(problem);
   const action = link && (
     <Link href={link.href} className={buttonVariants({ size: "sm" })}>
@@ -30,12 +30,7 @@ export function ProblemNotice({ problem, showPlace = false, children }: Props) {
   );
   return (
     <Notice role={problemRole(problem)} title={message} action={action}>
-      {fix === null ? null : (
-        <p className="break-words">
-          <span className="font-medium">{howToFix} </span>
-          {fix}
-        </p>
-      )}
+      <HowToFix of={problem} />
       <div className="mt-1 flex flex-wrap items-start gap-x-4 gap-y-1 text-dense text-muted">
         {showPlace ? (
           <span>{placeText(problem)}</span>

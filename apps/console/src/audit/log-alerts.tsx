@@ -1,4 +1,5 @@
 /** Warnings about the audit log itself: a failed integrity check or an unreachable target. */
+
 import { buttonVariants } from "@bulkhead/ui/button-variants.ts";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { useQuery } from "@tanstack/react-query";
@@ -6,6 +7,7 @@ import { lazy, Suspense } from "react";
 import { useTRPC } from "../api/trpc.ts";
 import { useHasPermission } from "../auth/role.ts";
 import { Link } from "../link.tsx";
+import { useFleet } from "../live/live-provider.tsx";
 import { auditIntegrityPath } from "../paths.ts";
 
 const AcceptLog = lazy(() => import("./accept-log.tsx"));
@@ -20,6 +22,7 @@ function useIntegrity() {
 export function IntegrityAlert() {
   const integrity = useIntegrity();
   const fault = integrity.data?.fault;
+  const advice = useFleet()?.problems.find(({ code }) => code === "audit-log-altered")?.repair?.advice;
   if (!fault) return null;
   return (
     <Notice
@@ -33,7 +36,7 @@ export function IntegrityAlert() {
       live
     >
       <p>{fault.why}</p>
-      <p>{fault.cure}</p>
+      <p>{advice}</p>
     </Notice>
   );
 }

@@ -1,11 +1,11 @@
 /** One open risk with its evidence and fix, and one accepted risk with its reason. */
 import type { Risk, RiskAcceptance } from "@bulkhead/core/doctor/risk";
-import { howToFix } from "@bulkhead/core/fleet";
 import { StateIcon, type StateRole } from "@bulkhead/ui/state.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { ActionButton } from "../actions/action-button.tsx";
+import { HowToFix } from "../alerts/how-to-fix.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
 import { NodeLink } from "../node-link.tsx";
@@ -13,7 +13,7 @@ import { mscsPath, wlbsPath } from "../paths.ts";
 import { TextLink } from "../text-link.tsx";
 
 export function RiskRow({ risk, role, onAccept }: { risk: Risk; role: StateRole; onAccept: () => void }) {
-  const { code, source, place, nodes, message, evidence, fix } = risk;
+  const { code, source, place, nodes, message, evidence } = risk;
   const pathOf = place.kind === "wlbs" ? wlbsPath : place.kind === "mscs" ? mscsPath : null;
   const blockedBy = source === "problem" ? "A current problem cannot be accepted." : null;
   return (
@@ -27,10 +27,7 @@ export function RiskRow({ risk, role, onAccept }: { risk: Risk; role: StateRole;
       }
     >
       <p className="whitespace-pre-line text-dense text-muted">{evidence.join("\n")}</p>
-      <p className="whitespace-pre-line">
-        <span className="font-medium">{howToFix} </span>
-        {fix}
-      </p>
+      <HowToFix of={risk} />
       <div className="flex flex-wrap items-baseline gap-x-4 text-dense text-muted">
         {pathOf && <TextLink href={pathOf(place.name)}>{place.name}</TextLink>}
         {nodes.map((name) => (

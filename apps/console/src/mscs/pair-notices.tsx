@@ -1,20 +1,19 @@
 /** The notices above every tab of a pair: first those that need manual action, then protection and drift. */
+
 import type { MscsCluster } from "@bulkhead/api/conditions";
-import {
-  absentNode,
-  confirmOffCommand,
-  notProtected,
-  type StuckNode,
-  stuckNodes,
-} from "@bulkhead/api/conditions";
+import { absentNode, notProtected, type StuckNode, stuckNodes } from "@bulkhead/api/conditions";
 import { plural } from "@bulkhead/core/format";
+import { problemsOf } from "@bulkhead/core/problems";
 import { buttonVariants } from "@bulkhead/ui/button-variants.ts";
 import { CopyBlock } from "@bulkhead/ui/copy.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
+import { Fragment } from "react";
 import { ActionButton } from "../actions/action-button.tsx";
 import { formatList } from "../actions/effect.ts";
+import { HowToFix } from "../alerts/how-to-fix.tsx";
 import { Link } from "../link.tsx";
+import { useFleet } from "../live/live-provider.tsx";
 import { mscsViewPath } from "../paths.ts";
 import { nodeAction, nodeBlockedBy, nodeVerbLabels } from "./actions/node-actions.ts";
 import type { PairAction } from "./actions/pair-action.ts";
@@ -71,9 +70,8 @@ function NoQuorum({ cluster, node, onAction }: NodeProps) {
     >
       <p>
         Bring {node} or the witness back online. Alternatively, verify on site that {node} is powered off,
-        then force quorum here or with this command:
+        then force quorum.
       </p>
-      <CopyBlock label="Command" text={confirmOffCommand(cluster.name, node)} className="mt-1.5 max-w-xl" />
     </Notice>
   );
 }
@@ -103,9 +101,8 @@ function FencingFailed({ cluster, onAction, stuck: { node, attempts, lastAt, gro
       </p>
       <p className="font-medium">
         Repair the fence device, and Pacemaker will retry. Alternatively, verify on site that {node} is
-        powered off, then confirm it here or with this command:
+        powered off, then confirm it.
       </p>
-      <CopyBlock label="Command" text={confirmOffCommand(cluster.name, node)} className="mt-1.5 max-w-xl" />
       <p className="mt-1">
         Confirm only if you have checked it yourself. If {node} is still on, both nodes will run {what}.
       </p>
@@ -115,6 +112,7 @@ function FencingFailed({ cluster, onAction, stuck: { node, attempts, lastAt, gro
 
 /** Shown as an error, because the next failure could stop the groups or run them on both nodes. */
 function NotProtected({ cluster }: { cluster: MscsCluster }) {
+  const problems = problemsOf(useFleet()?.problems ?? [], "mscs", cluster.name);
   const why = notProtected(cluster);
   if (why.length === 0) return null;
   const view = protectionView(cluster);
@@ -132,9 +130,15 @@ function NotProtected({ cluster }: { cluster: MscsCluster }) {
         </Link>
       }
     >
-      {why.map((sentence) => (
-        <p key={sentence}>{sentence}</p>
-      ))}
+      {why.map((sentence) => {
+        const problem = problems.find(({ fix, repair }) => repair && fix !== null && sentence.endsWith(fix));
+        return (
+          <Fragment key={sentence}>
+            <p>{problem?.fix ? sentence.slice(0, -problem.fix.length) : sentence}</p>
+            {problem ? <HowToFix of={problem} /> : null}
+          </Fragment>
+        );
+      })}
     </Notice>
   );
 }

@@ -1,7 +1,9 @@
 /** The app shell: sidebar, top bar and page content. It owns the single live subscription. */
+
 import { clsx } from "clsx";
 import { Menu as MenuIcon } from "lucide-react";
 import { type ReactNode, useRef, useState } from "react";
+import { FixProvider } from "../fixes/fix-provider.tsx";
 import { DraftBar } from "../fleet-file/draft-bar.tsx";
 import { LiveProvider, useFleet, useLive } from "../live/live-provider.tsx";
 import { AccountButton } from "./account-button.tsx";
@@ -29,7 +31,9 @@ export function ConsoleShell({ children }: { children: ReactNode }) {
           <TopBar />
           <DraftBar />
           <StaleNotice />
-          <Content>{children}</Content>
+          <FixProvider>
+            <Content>{children}</Content>
+          </FixProvider>
         </div>
       </div>
     </LiveProvider>

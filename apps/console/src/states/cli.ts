@@ -1,5 +1,7 @@
 /** Builds the CLI equivalent of each console action. Only this file knows the `bulkhead` syntax. */
+
 import type { WhatIfQuestion } from "@bulkhead/api";
+import { shellWord } from "@bulkhead/core/fleet";
 import { type PairCommand, pairCommandSpec } from "@bulkhead/core/mscs";
 import type { SwitchRequest, WlbsActionVerb } from "@bulkhead/core/wlbs";
 
@@ -17,7 +19,7 @@ const hostSelector = ({ cluster, host }: Pick<WlbsCommandInput, "cluster" | "hos
 
 export function wlbsCommandLine({ verb, cluster, host, target, deadlineS }: WlbsCommandInput): string {
   const args = ["bulkhead wlbs", verb, hostSelector({ cluster, host })];
-  if (target) args.push(target);
+  if (target) args.push(shellWord(target));
   if (deadlineS) args.push(`--deadline ${deadlineS}s`);
   return args.join(" ");
 }
@@ -30,7 +32,7 @@ export function wlbsQueryLine(ask: {
   target: string | null;
 }): string {
   const args = ["bulkhead wlbs", ask.verb, hostSelector(ask)];
-  if (ask.target) args.push(ask.target);
+  if (ask.target) args.push(shellWord(ask.target));
   return args.join(" ");
 }
 

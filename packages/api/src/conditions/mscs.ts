@@ -180,7 +180,7 @@ function partialCondition(cluster: MscsCluster, group: GroupView): Condition {
   if (failed.trial !== undefined)
     return {
       ...groupConditions.partial,
-      why: `${failed.name} is new and failed its trial. ${trialFix(cluster.name, group.name, failed.name)}.`,
+      why: `${failed.name} is new and failed its trial. ${trialFix(cluster.name, group.name, failed.name).fix}`,
     };
   return {
     ...groupConditions.partial,

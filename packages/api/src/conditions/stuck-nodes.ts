@@ -28,11 +28,6 @@ export function stuckNodes({ view }: Pick<MscsCluster, "view">): StuckNode[] {
   });
 }
 
-/** The command that an admin runs after verifying that the node is powered off. */
-export function confirmOffCommand(pair: string, node: string): string {
-  return `bulkhead mscs confirm-off ${pair}:${node} --yes`;
-}
-
 export function stuckText({ node, groups }: StuckNode): string {
   const effect = groups.length > 0 ? `, so ${formatList(groups)} cannot start on the other node` : "";
   return `${node} is lost and could not be fenced${effect}.`;

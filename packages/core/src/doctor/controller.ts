@@ -1,4 +1,6 @@
 /** The risks of the controller itself: alerts, backups, its database connection and its standby. */
+
+import { fixTo, fixWith } from "../fixes/fix.ts";
 import { duration } from "../format/format.ts";
 import type { Place } from "../problems/index.ts";
 import { createRisk } from "./create.ts";
@@ -36,15 +38,15 @@ function contactRisk({ place, contacts }: ControllerReadiness): Risk | null {
       severity: "warning",
       message: "Alerts may reach nobody: no contact point has passed a test.",
       evidence,
-      fix: `Send a test: bulkhead alerts test ${untested.name}`,
+      ...fixTo("send a test", { kind: "testContact", contact: untested.name }),
     });
   const [failing] = contacts;
   return createRisk("no-alert-contact", place, {
     message: "Nobody is notified of a failure.",
     evidence: failing ? evidence : ["There is no contact point."],
-    fix: failing
-      ? `Correct the contact point or repair its receiver, then run: bulkhead alerts test ${failing.name}`
-      : "Add a contact point in Settings or with bulkhead alerts, and send it a test.",
+    ...(failing
+      ? fixWith`Correct the contact point or repair its receiver, then ${{ kind: "testContact", contact: failing.name }}.`
+      : { fix: "Add a contact point in Settings or with bulkhead alerts, and send it a test." }),
   });
 }
 

@@ -5,7 +5,7 @@ import type { Risk } from "./risk.ts";
 export const severityOf = { error: "serious", warn: "warning", note: "note" } as const;
 
 export interface RiskDetails
-  extends Pick<Risk, "message" | "evidence" | "fix">,
+  extends Pick<Risk, "message" | "evidence" | "fix" | "repair">,
     Partial<Pick<Risk, "severity" | "service">> {
   node?: string;
   /** Tells apart risks with the same code, service and node. */

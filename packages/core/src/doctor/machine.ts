@@ -1,4 +1,6 @@
 /** The doctor's query to each machine, and the risks in its answer. */
+
+import { fixTo } from "../fixes/fix.ts";
 import { formatList, type LowDisk } from "../fleet/index.ts";
 import { count } from "../format/format.ts";
 import { clockSkewFix, clockSkewText, maxClockSkewMs } from "../mscs/index.ts";
@@ -49,10 +51,11 @@ export function machineRisks(member: Member, inspection: MachineInspection): Ris
         key: inspection.failure,
         message: `${node} was not inspected, so its units, disks, clock and updates are unchecked.`,
         evidence: [inspection.detail],
-        fix:
-          inspection.failure === "old-agent"
-            ? `Update its agent: bulkhead nodes update ${node}`
-            : `Check the power and network of ${node}, then its agent: systemctl status bulkhead-agent.`,
+        ...(inspection.failure === "old-agent"
+          ? fixTo("update its agent", { kind: "updateAgent", node })
+          : {
+              fix: `Check the power and network of ${node}, then its agent: systemctl status bulkhead-agent.`,
+            }),
       }),
     ];
   const { report, clockAheadMs, lowDisks } = inspection;

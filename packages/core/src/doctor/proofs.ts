@@ -1,4 +1,6 @@
 /** Finds fencing and failovers that no drill has proven. */
+
+import { fixTo, fixWith } from "../fixes/fix.ts";
 import { fencingSummary } from "../mscs/index.ts";
 import type { Service } from "../services/index.ts";
 import { createRisk } from "./create.ts";
@@ -48,6 +50,7 @@ export function fencingRisks(
     now,
   );
   if (doubt === null) return [];
+  const drill = { kind: "drill", target: place.name } as const;
   return [
     createRisk("fencing-unproven", place, {
       node,
@@ -55,7 +58,9 @@ export function fencingRisks(
       severity: doubt.key === "old" ? "warning" : "serious",
       message: `Fencing of ${node} ${doubt.text}. If it does not work, nothing takes over from ${node}.`,
       evidence: [doubt.evidence, ...(policy.fencing ? [`Fenced by ${fencingSummary(policy.fencing)}.`] : [])],
-      fix: `${doubt.key === "failed" ? "Repair the fence device, then run" : "Test it"}: bulkhead drill ${place.name}`,
+      ...(doubt.key === "failed"
+        ? fixWith`Repair the fence device, then ${drill}.`
+        : fixTo("test it", drill)),
     }),
   ];
 }
@@ -73,7 +78,7 @@ export function failoverRisks({ tier, cluster, name, title, state, proof }: Serv
         key: doubt.key,
         message: `Failover of ${title} ${doubt.text}.`,
         evidence: [doubt.evidence],
-        fix: `Rehearse it: bulkhead drill ${cluster}`,
+        ...fixTo("rehearse it", { kind: "drill", target: cluster }),
       },
     ),
   ];

@@ -1,6 +1,6 @@
 /** The readiness report as data, and the words that the console and the command line share. */
 import { plural } from "../format/format.ts";
-import type { Place } from "../problems/index.ts";
+import type { Fix, Place } from "../problems/index.ts";
 
 /** Worst first. `unchecked`: the check could not run, so it may hide something serious. */
 export const riskSeverities = ["serious", "unchecked", "warning", "note"] as const;
@@ -20,7 +20,7 @@ export interface RiskAcceptance {
   at: number;
 }
 
-export interface Risk {
+export interface Risk extends Fix {
   /** Stable between runs. It begins with the name of the cluster or pair, or with `controller`, and a colon. */
   id: string;
   /** A `problem` is wrong now, and cannot be accepted. */

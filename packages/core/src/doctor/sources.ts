@@ -30,6 +30,7 @@ export function problemRisk({
   message,
   evidence,
   fix,
+  repair,
   isPlanned,
 }: Problem): Risk {
   return {
@@ -47,6 +48,7 @@ export function problemRisk({
     message,
     evidence: isPlanned ? [...evidence, "A maintenance window covers it."] : evidence,
     fix: fix ?? problemCodes[code].fix.replaceAll(/\[(.*?)\]\(.*?\)|`/g, "$1"),
+    ...(repair && { repair }),
     acceptance: null,
   };
 }

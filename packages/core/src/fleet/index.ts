@@ -38,4 +38,5 @@ export * from "./text/log-line.ts";
 export * from "./text/lookalikes.ts";
 export * from "./text/masked-url.ts";
 export * from "./text/phrases.ts";
+export * from "./text/shell-word.ts";
 export * from "./witness-policy.ts";

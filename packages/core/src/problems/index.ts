@@ -1,4 +1,7 @@
 /** Problems: everything that is wrong now, in one type, and the registry of their codes. */
+
+export * from "../fixes/fix.ts";
+export * from "../fixes/fix-action.ts";
 export * from "./create.ts";
 export * from "./host-failures.ts";
 export * from "./problem.ts";

@@ -1,4 +1,6 @@
 /** The controller computes one list of problems. The console, the CLI, incidents and metrics all read that list. */
+
+import type { Fix } from "../fixes/fix.ts";
 import type { Refusal } from "../fleet/index.ts";
 import type { ProblemCode } from "./registry.ts";
 
@@ -11,7 +13,7 @@ export interface Place {
   name: string;
 }
 
-export interface Problem {
+export interface Problem extends Fix {
   code: ProblemCode;
   /** Identifies the problem within its place, even if its code or message changes. Incidents store it, so its format must never change. */
   key: string;
@@ -22,8 +24,6 @@ export interface Problem {
   /** The nodes that have or report the problem. */
   nodes: string[];
   message: string;
-  /** Null if the message includes the fix, or if there is nothing to do. */
-  fix: string | null;
   /** Observations that support the message, one per line. */
   evidence: string[];
   /** When the problem began or, if that is unknown, when this controller first saw it. Epoch milliseconds. */

@@ -1,8 +1,12 @@
 /** Decides the state of a group from Pacemaker's view of its resources. */
+
+import { type Fix, fixTo, fixWith } from "../fixes/fix.ts";
+import type { FixAction } from "../fixes/fix-action.ts";
 import { formatList } from "../fleet/index.ts";
 import { prerequisiteGroups } from "../mscs/commands/group-links.ts";
 import type { FailoverCause, FailoverRecord } from "../mscs/history/failovers.ts";
 import { causeAndFix, isOutOfConnections, outageOf, placeOf, servingNodes } from "../mscs/live/instances.ts";
+import { replicaFix } from "../mscs/live/replica-fix.ts";
 import { missingPrimary, missingPrimaryText } from "../mscs/live/takeover.ts";
 import { trialFix } from "../mscs/live/trials.ts";
 import type { ClusterView, GroupView, ResourceView } from "../mscs/live/view.ts";
@@ -129,13 +133,13 @@ function statusOf(facts: Facts, seen: GroupView | undefined): ServiceStatus {
     );
   if (!seen) return unknown("pending", "Pacemaker does not have the group yet");
   if (view.isMaintenance) {
-    const fix = `When the work is done, run bulkhead mscs maintenance ${pair} off.`;
+    const fix = fixWith`When the work is done, ${{ kind: "pair", verb: "maintenanceOff", cluster: pair }}.`;
     return {
       ...unknown("unchecked", "nothing checks it while the pair is in maintenance", fix),
       isPlanned: true,
     };
   }
-  const stalled = stalledStatus(seen);
+  const stalled = stalledStatus(pair, seen);
   if (stalled) return stalled;
   const missing = established(seen).filter(({ state }) => state !== "online");
   if (missing.length === 0 && (seen.state === "online" || established(seen).length > 0))
@@ -143,12 +147,16 @@ function statusOf(facts: Facts, seen: GroupView | undefined): ServiceStatus {
   return partialStatus(facts, seen, missing) ?? outageStatus(facts, { view, seen, missing });
 }
 
-function stalledStatus({ resources }: GroupView): ServiceStatus | null {
+function stalledStatus(cluster: string, { name: group, resources }: GroupView): ServiceStatus | null {
   for (const resource of resources) {
     const outage = outageOf(resource);
     if (outage === undefined) continue;
     const { cause, fix } = causeAndFix(outage);
-    return down("stalled", `${resource.name} has stalled. ${cause}`, fix && `${fix}.`);
+    return down(
+      "stalled",
+      `${resource.name} has stalled. ${cause}`,
+      fix && replicaFix(fix, { cluster, group }, resource),
+    );
   }
   return null;
 }
@@ -176,7 +184,7 @@ function partialStatus(
   const reason = `${running} without ${formatList(missing.map(({ name }) => name))}`;
   if (missing.some(({ isOrderedOffline }) => isOrderedOffline))
     return {
-      ...atRisk("stopped", reason, `To start the rest, run bulkhead mscs online ${pair}:${seen.name}.`),
+      ...atRisk("stopped", reason, fixTo("start the rest", bringOnline(pair, seen))),
       isPlanned: true,
     };
   return {
@@ -191,11 +199,7 @@ function servingStatus({ pair, nodes }: Facts, seen: GroupView): ServiceStatus {
   if (serving.length > 0 && serving.every(({ health }) => health === "silent"))
     return unknown("no-report", `${place} runs it, but has stopped reporting`);
   if (place === null && seen.resources.length > 0)
-    return down(
-      "unassigned",
-      "neither node runs all of its resources",
-      `Run bulkhead mscs show ${pair} for details.`,
-    );
+    return down("unassigned", "neither node runs all of its resources", detailsFix(pair));
   const full = established(seen).find(isOutOfConnections);
   if (full) {
     const reason = `new clients are refused, because ${full.name} on ${place} has no free connection`;
@@ -208,7 +212,7 @@ function servingStatus({ pair, nodes }: Facts, seen: GroupView): ServiceStatus {
   const running = `running on ${place}`;
   const failed = seen.resources.filter(({ state }) => state === "failed");
   if (failed[0]) {
-    const fix = `${trialFix(pair, seen.name, failed[0].name)}.`;
+    const fix = trialFix(pair, seen.name, failed[0].name);
     return atRisk("resource-failed", `it is ${running}, but ${failureText(failed)}`, fix);
   }
   const standby = nodes.find(({ node, health }) => node !== seen.owner && health !== "works");
@@ -228,16 +232,16 @@ interface Outage {
 
 function outageStatus(facts: Facts, { view, seen, missing }: Outage): ServiceStatus {
   const { pair, evidence, nodes } = facts;
-  const online = `bulkhead mscs online ${pair}:${seen.name}`;
+  const online = bringOnline(pair, seen);
   const failed = missing.filter(({ state }) => state === "failed");
   if (seen.failovers?.isHalted) {
     const reason = `it reached its failover limit (${seen.failovers.count})`;
-    return down("failover-limit", reason, `Fix the cause, then run ${online}.`);
+    return down("failover-limit", reason, fixWith`Fix the cause, then ${online}.`);
   }
-  if (seen.isOrderedOffline) return off("stopped", "an admin took it offline", `To start it, run ${online}.`);
+  if (seen.isOrderedOffline) return off("stopped", "an admin took it offline", fixTo("start it", online));
   const stopped = missing.filter(({ isOrderedOffline }) => isOrderedOffline).map(({ name }) => name);
   if (stopped.length > 0 && failed.length === 0)
-    return off("stopped", `an admin took ${formatList(stopped)} offline`, `To start it, run ${online}.`);
+    return off("stopped", `an admin took ${formatList(stopped)} offline`, fixTo("start it", online));
   if (!view.hasQuorum) {
     const fix = "Restore the other node or the witness.";
     // The node that is not reporting may have quorum with the witness.
@@ -249,15 +253,20 @@ function outageStatus(facts: Facts, { view, seen, missing }: Outage): ServiceSta
   if (unclean && failed.length === 0)
     return down("node-lost", `${unclean.name} failed, and must be fenced before the other node takes over`);
   const primary = missingPrimary(seen);
-  if (primary?.needs) return down("no-primary", `${primary.resource} has no primary`, `${primary.needs}.`);
+  const replicated = seen.resources.find(({ name }) => name === primary?.resource);
+  if (primary?.needs && replicated) {
+    const fix = replicaFix(primary.needs, { cluster: pair, group: seen.name }, replicated);
+    return down("no-primary", `${primary.resource} has no primary`, fix);
+  }
   if (seen.state === "failed")
     return down("resource-failed", failureText(failed) || "a resource has failed", clearFix(pair, seen));
   if (seen.state === "unknown") return unknown("pending", "Pacemaker has not checked its resources yet");
-  if (seen.state === "offline" && view.nodes.every(({ state }) => state === "paused"))
+  const [first] = nodes;
+  if (first && seen.state === "offline" && view.nodes.every(({ state }) => state === "paused"))
     return off(
       "stopped",
       "both nodes are paused",
-      `To start it, run bulkhead mscs resume ${pair}:${nodes[0]?.node}.`,
+      fixTo("start it", { kind: "node", verb: "resume", cluster: pair, node: first.node }),
     );
   return dependencyStatus(facts, view) ?? transitionStatus(facts, seen);
 }
@@ -274,7 +283,7 @@ function dependencyStatus({ pair, needed }: Facts, view: ClusterView): ServiceSt
     );
   const stopped = groups.find(({ isOrderedOffline }) => isOrderedOffline);
   if (!stopped) return null;
-  const fix = `To start both, run bulkhead mscs online ${pair}:${stopped.name}.`;
+  const fix = fixTo("start both", bringOnline(pair, stopped));
   return off("stopped", `it needs ${stopped.name}, which an admin took offline`, fix);
 }
 
@@ -288,17 +297,13 @@ function transitionStatus({ pair, evidence, nodes, record }: Facts, seen: GroupV
   const absent = nodes.filter(({ health }) => health !== "works" && health !== "pending");
   if (seen.state === "offline" && absent.length === nodes.length) {
     const why = formatList(absent.map(({ node, detail }) => `${node} ${detail}`));
-    return down(
-      "unassigned",
-      `no node can run it, because ${why}`,
-      `Run bulkhead mscs show ${pair} for details.`,
-    );
+    return down("unassigned", `no node can run it, because ${why}`, detailsFix(pair));
   }
   const primary = missingPrimary(seen);
   // A replica gets its score a moment after it starts, so this is an outage only if it lasts or follows a failure.
   if (primary)
     return {
-      ...down("transition", missingPrimaryText(primary), `Run bulkhead mscs show ${pair} for details.`),
+      ...down("transition", missingPrimaryText(primary), detailsFix(pair)),
       isPlanned,
     };
   const doing = seen.owner
@@ -321,6 +326,14 @@ function failureText(failed: readonly ResourceView[]): string {
     .join("; ");
 }
 
-function clearFix(pair: string, { name }: GroupView): string {
-  return `Fix the error, then run bulkhead mscs clear ${pair}:${name}. Pacemaker then starts it again.`;
+function bringOnline(cluster: string, { name: group }: GroupView): FixAction {
+  return { kind: "group", verb: "online", cluster, group };
+}
+
+function clearFix(cluster: string, { name: group }: GroupView): Fix {
+  return fixWith`Fix the error, then ${{ kind: "group", verb: "clear", cluster, group }}. Pacemaker then starts it again.`;
+}
+
+function detailsFix(name: string): Fix {
+  return fixWith`${{ kind: "show", what: "pair", name }} for details.`;
 }

@@ -1,4 +1,6 @@
 /** Decides the state of a port rule from the reports of its cluster's hosts. */
+
+import { fixTo, fixWith } from "../fixes/fix.ts";
 import { plural } from "../format/format.ts";
 import { formatRuleTarget } from "../wlbs/query/target.ts";
 import { portText } from "../wlbs/rule-ports.ts";
@@ -131,19 +133,24 @@ function offStatus({ cluster, replaces, rule, nodes }: Facts): ServiceStatus {
     return off("stopped", "every host has load weight 0", "To serve it, raise a weight and deploy.");
   if (nodes.some(({ detail }) => detail?.startsWith("rule "))) {
     const reason = all("rule disabled") ? "an admin disabled it on all hosts" : details(nodes);
-    return off("stopped", reason, `To enable it, run bulkhead wlbs enable ${cluster} ${target}.`);
+    return off(
+      "stopped",
+      reason,
+      fixTo("enable it", { kind: "rule", verb: "enable", cluster, host: null, rule: rule.name, target }),
+    );
   }
   if (replaces && all("stopped"))
     return off(
       "stopped",
       `the hosts are waiting to take over from ${replaces}`,
-      `To take over, run bulkhead wlbs switch ${cluster}.`,
+      fixTo("take over", { kind: "switch", cluster }),
     );
-  const resume = nodes.some(({ detail }) => detail === "suspended")
-    ? `bulkhead wlbs resume ${cluster}, then `
-    : "";
+  const start = { kind: "host", verb: "start", cluster, host: null } as const;
+  const fix = nodes.some(({ detail }) => detail === "suspended")
+    ? fixTo("serve clients again", { ...start, verb: "resume" }, start)
+    : fixTo("serve clients again", start);
   const reason = all("stopped") ? "all hosts are stopped" : details(nodes);
-  return off("stopped", reason, `To serve clients again, run ${resume}bulkhead wlbs start ${cluster}.`);
+  return off("stopped", reason, fix);
 }
 
 /** Null unless there is evidence that clients fail. */
@@ -152,7 +159,7 @@ function failureStatus(facts: Facts): ServiceStatus | null {
   const failing = having(nodes, "fails");
   const owners = nodes.filter(({ share }) => share > 0);
   const failingOwners = having(owners, "fails");
-  const heartbeatFix = `Run bulkhead wlbs heartbeats ${cluster} to see which hosts hear each other.`;
+  const heartbeatFix = fixWith`${{ kind: "show", what: "heartbeats", name: cluster }} to see which hosts hear each other.`;
   if (owners.length === failingOwners.length) {
     const waiting = having(nodes, "pending");
     const isUnserved = owners.length > 0 || waiting.length + having(nodes, "works", "unchecked").length === 0;

@@ -1,4 +1,5 @@
 /** A service is what clients connect to: a port rule on its virtual IPs, or a group. See docs/reference/services.md. */
+import type { Fix } from "../fixes/fix.ts";
 
 /** Worst first. */
 export const serviceStates = ["down", "degraded", "unknown", "off", "up"] as const;
@@ -84,13 +85,11 @@ export interface ServiceIdentity {
   title: string;
 }
 
-export interface ServiceStatus {
+export interface ServiceStatus extends Fix {
   state: ServiceState;
   cause: ServiceCause;
   /** Completes "TITLE is STATE: ", without a final period. */
   reason: string;
-  /** One or more sentences; null if there is nothing to do. */
-  fix: string | null;
   /** Clients fail or wait: always if down, and if degraded by more than lost redundancy. Never if off or unknown. */
   affectsClients: boolean;
   /** The result of a command, such as a move or a pause. Always true if off. */

@@ -1,14 +1,15 @@
 /** Constructors that keep `affectsClients` and `isPlanned` consistent with the state. */
+import { asFix, type Fix } from "../fixes/fix.ts";
 import type { ServiceCause, ServiceState, ServiceStatus } from "./service.ts";
 
-type Create = (cause: ServiceCause, reason: string, fix?: string | null) => ServiceStatus;
+type Create = (cause: ServiceCause, reason: string, fix?: Fix | string | null) => ServiceStatus;
 
 function creator(state: ServiceState, affectsClients: boolean): Create {
   return (cause, reason, fix = null) => ({
     state,
     cause,
     reason,
-    fix,
+    ...asFix(fix),
     affectsClients,
     isPlanned: state === "off",
   });

@@ -112,7 +112,7 @@ function servesAny({ state }: ServiceStatus): boolean {
 
 function serviceOf(
   { identity, verdict }: Observation,
-  { state, cause, reason, fix, affectsClients, isPlanned }: ServiceStatus,
+  { state, cause, reason, fix, repair, affectsClients, isPlanned }: ServiceStatus,
   { since, isNew }: Pick<Service, "since" | "isNew">,
 ): Service {
   const hasServed =
@@ -125,6 +125,7 @@ function serviceOf(
     cause,
     reason,
     fix,
+    ...(repair && { repair }),
     affectsClients,
     isPlanned,
     since,
@@ -160,8 +161,8 @@ function withPlanning(current: Service, verdict: Verdict, now: number): ServiceS
   if (verdict.state !== "down" || !verdict.isPlanned || current.state !== "down") return verdict;
   if (current.isPlanned && now - current.since < plannedOutageMaxMs) return verdict;
   // The failure says more than the restart that follows it.
-  const { cause, reason, fix } = current.cause === "resource-failed" ? current : verdict;
-  return { ...verdict, cause, reason, fix, isPlanned: false };
+  const { cause, reason, fix, repair } = current.cause === "resource-failed" ? current : verdict;
+  return { ...verdict, cause, reason, fix, repair, isPlanned: false };
 }
 
 /** The nodes that had clients, and whose health has changed to one of `healths`. */

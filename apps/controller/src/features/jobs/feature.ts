@@ -1,5 +1,7 @@
 /** Long-running work that survives a restart or takeover. Other features register their kinds of job with the runner. */
+
 import { hostname } from "node:os";
+import { jobPermissions } from "@bulkhead/api/conditions";
 import { createProblem, type Problem } from "@bulkhead/core/problems";
 import type { Base, Feature } from "../../base/feature.ts";
 import { heldFix } from "./job-kind.ts";
@@ -27,14 +29,14 @@ export function startJobs(base: Base): JobsFeature {
 }
 
 function heldProblems(runner: JobRunner): Problem[] {
-  return runner.held().map(({ row: { id, title, by } }) =>
+  return runner.held().map(({ row: { id, kind, title, by } }) =>
     createProblem(
       "job-held",
       { kind: "controller", name: hostname() },
       {
         key: `job ${id}`,
         message: `The job "${title}" by ${by} is held, because it was restored from a backup.`,
-        fix: heldFix(id),
+        ...heldFix(id, jobPermissions[kind]),
         since: runner.restoredAt,
       },
     ),

@@ -1,8 +1,11 @@
 /** The interface between the job runner and the features that run their work as jobs. */
+
 import { randomUUID } from "node:crypto";
 import type { JobView } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
 import type { Refusal } from "@bulkhead/core/fleet";
+import type { Permission } from "@bulkhead/core/people";
+import { type Fix, fixWith } from "@bulkhead/core/problems";
 import type { JobRow, JobStepRow, Tx } from "@bulkhead/db";
 
 export type FinalState = Exclude<JobRow["state"], "running">;
@@ -134,12 +137,13 @@ export function jobLabel({ kind, id, by, isHeld }: LockHolder): string {
   return `${kind.replace("-", " ")} ${id.slice(0, 8)} by ${by}${held}`;
 }
 
-export function heldFix(id: string): string {
-  return `If it is still wanted, run bulkhead jobs resume ${id.slice(0, 8)}. Otherwise run bulkhead jobs cancel ${id.slice(0, 8)}.`;
+export function heldFix(id: string, needs: Permission = "operate"): Fix & { fix: string } {
+  const job = { kind: "job", job: id, needs } as const;
+  return fixWith`If it is still wanted, ${{ ...job, verb: "resume" }}. Otherwise ${{ ...job, verb: "cancel" }}.`;
 }
 
 export function heldText(id: string): string {
-  return `The job is held, because it was restored from a backup. ${heldFix(id)}`;
+  return `The job is held, because it was restored from a backup. ${heldFix(id).fix}`;
 }
 
 /** Describes the job in an audit event. With `cluster`, a role that is limited to it can read the event. */

@@ -147,7 +147,7 @@ export class KeyRotations implements JobKind {
         ...stillCanceling(cluster),
         message: `An earlier key rotation of ${cluster} is held`,
         reason: "It was restored from a backup.",
-        cure: heldFix(latest.id),
+        cure: heldFix(latest.id).fix,
       };
     if (this.#currentStep(cluster)) return null;
     const holder = this.#options.runner.lockHolder({ clusters: [cluster], nodes: [] });

@@ -25,7 +25,7 @@ import {
   withMessageAt,
 } from "@bulkhead/core/contacts";
 import type { Incident } from "@bulkhead/core/incidents";
-import { createProblem, type Problem } from "@bulkhead/core/problems";
+import { createProblem, fixWith, type Problem } from "@bulkhead/core/problems";
 import type { Db, NoticeRow } from "@bulkhead/db";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import { Mutex } from "../../base/mutex.ts";
@@ -99,7 +99,7 @@ export class Notifier {
         {
           key: `contact ${name}`,
           message: `Notifications are not reaching ${name}: ${failing.why}.`,
-          fix: `Repair the receiver or correct the contact point, then run bulkhead alerts test ${name}.`,
+          ...fixWith`Repair the receiver or correct the contact point, then ${{ kind: "testContact", contact: name }}.`,
           since: failing.since,
         },
       );

@@ -1,6 +1,6 @@
 /** The problems of patch runs and drills: a halt, and maintenance that has outlasted its end time. */
 import { zonedTime } from "@bulkhead/core/patching";
-import { createProblem, type Place, type Problem } from "@bulkhead/core/problems";
+import { createProblem, fixWith, type Place, type Problem } from "@bulkhead/core/problems";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
 import type { Base } from "../../base/feature.ts";
 import { hasFailed } from "../jobs/job-kind.ts";
@@ -59,7 +59,7 @@ export class Halts {
       createProblem(row.kind === "drill" ? "drill-failed" : "patch-halted", placeOf(step), {
         ...about(step, "patch"),
         message: `${haltTexts[row.kind] ?? "The patch run halted"} at ${step.name}. ${step.message}`,
-        fix: `For details and the way forward, run bulkhead jobs show ${row.id.slice(0, 8)}.`,
+        ...fixWith`For details and the way forward, ${{ kind: "show", what: "job", name: row.id }}.`,
         since: step.finishedAt ?? row.startedAt,
       }),
     );
@@ -69,7 +69,7 @@ export class Halts {
         createProblem("maintenance-overdue", placeOf(step), {
           ...about(step, "maintenance"),
           message: `${step.name} is still in maintenance, which ${row.by} planned until ${zonedTime(inputOf(row).endAt, "UTC")}.`,
-          fix: `When the work is done, run bulkhead maintain ${step.name} --done.`,
+          ...fixWith`When the work is done, ${{ kind: "finishMaintenance", node: step.name, job: row.id }}.`,
           since: inputOf(row).endAt,
         }),
       );

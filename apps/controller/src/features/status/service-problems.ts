@@ -70,7 +70,7 @@ function missingNodes({ nodes }: Service): string[] {
 
 /** `victims` are the services whose clients fail because of this one. */
 function problemOf(service: Service, code: ProblemCode, victims: readonly Service[] = []): Problem {
-  const { tier, cluster, name, state, fix, since, nodes, log = [] } = service;
+  const { tier, cluster, name, state, fix, repair, since, nodes, log = [] } = service;
   const isRule = tier === "wlbs";
   // The keys of groups are stored in the incidents of earlier versions.
   const topic = problemCodes[code].severity === "note" ? "order" : "group";
@@ -87,6 +87,7 @@ function problemOf(service: Service, code: ProblemCode, victims: readonly Servic
       nodes: isRule ? ruleNodes : [],
       message: `${serviceSentence(service)}${never}${also}`,
       fix,
+      repair,
       evidence: log,
       since,
     },

@@ -2,6 +2,8 @@
  * Determines whether a pair would survive the loss of either node. It is protected only if there is current
  * evidence for every requirement.
  */
+
+import { type Fix, fixWith } from "../../fixes/fix.ts";
 import { formatList, inSubnet, parseCidr } from "../../fleet/index.ts";
 import { fencingGaps } from "../fencing/protection.ts";
 import { possibleOwnersOf } from "../pacemaker/compile-group.ts";
@@ -52,6 +54,8 @@ export interface ProtectionGap {
    */
   isConsequence?: true;
   isFailedTest?: true;
+  /** The two parts of `text`, if Bulkhead can carry out the fix. */
+  parts?: Fix & { message: string };
   /** The node or witness whose absence is the gap. The pair has then lost redundancy, but is built correctly. */
   missing?: string;
   /** The standby is up, but its replica, its instance or its path to the gateways is not ready for this group. */
@@ -61,6 +65,10 @@ export interface ProtectionGap {
 const fault = (key: string, text: string): ProtectionGap => ({ level: "fault", text, key });
 const unknown = (key: string, text: string): ProtectionGap => ({ level: "unknown", text, key });
 const warning = (text: string): ProtectionGap => ({ level: "warning", text });
+const faultWithFix = (key: string, message: string, fix: Fix): ProtectionGap => ({
+  ...fault(key, `${message} ${fix.fix}`.replace(/\.$/, "")),
+  parts: { message, ...fix },
+});
 const without = (missing: string, gap: ProtectionGap): ProtectionGap => ({ ...gap, missing });
 const consequence = (gap: ProtectionGap): ProtectionGap => ({ ...gap, isConsequence: true });
 
@@ -90,9 +98,10 @@ export function protectionGaps(policy: MscsPolicy, evidence: ProtectionEvidence)
   // These hide no unknowns, because a drill disregards them and must see the rest.
   const failedTests = (evidence.failedTests ?? []).map(
     ({ node, failure }): ProtectionGap => ({
-      ...fault(
+      ...faultWithFix(
         `fence-test ${node}`,
-        `The last fence test of ${node} failed. ${failure} Repair its fencing, then run bulkhead drill ${node}`,
+        `The last fence test of ${node} failed. ${failure}`,
+        fixWith`Repair its fencing, then ${{ kind: "drill", target: node }}.`,
       ),
       isFailedTest: true,
     }),
@@ -250,15 +259,19 @@ function groupGaps(policy: MscsPolicy, view: ClusterView, group: MscsGroup): Pro
   const gaps = names
     .filter((node) => node !== seen.owner)
     .flatMap((node) => {
-      const gap = (why: string) =>
-        fault(`takeover ${node} ${group.name}`, `${node} cannot take over ${group.name}: ${why}`);
+      const [key, lead] = [`takeover ${node} ${group.name}`, `${node} cannot take over ${group.name}`];
+      const gap = (why: string) => fault(key, `${lead}: ${why}`);
       const obstacle = takeoverObstacle(policy.cluster, seen, node);
       if (obstacle !== null)
         return [
           { ...gap(`${obstacle.cause}. ${obstacle.fix}`), unready: { ...obstacle, node, group: group.name } },
         ];
-      const why = whyNoTakeover(policy, view, { group, seen, node });
+      const why = whyBarred(policy, view, { group, seen, node });
       if (why !== null) return [gap(why)];
+      const failure = whyNoTakeover(policy, view, { group, seen, node });
+      const clear = { kind: "group", verb: "clear", cluster: policy.cluster, group: group.name } as const;
+      if (failure !== null)
+        return [faultWithFix(key, `${lead}: ${failure}.`, fixWith`Fix the cause, then ${clear}.`)];
       return seen.gateways && reachesGateway(seen, node) === null
         ? [
             unknown(
@@ -303,12 +316,14 @@ function designWarnings(group: MscsGroup, { resources }: GroupView): ProtectionG
   ].map(warning);
 }
 
-/** Returns null if neither Pacemaker nor the network shows a reason why `node` could not start the group. */
-function whyNoTakeover(
-  policy: MscsPolicy,
-  view: ClusterView,
-  { group, seen, node }: { group: MscsGroup; seen: GroupView; node: string },
-): string | null {
+interface Takeover {
+  group: MscsGroup;
+  seen: GroupView;
+  node: string;
+}
+
+/** Returns null unless a failed interface or a constraint keeps the group off `node`. */
+function whyBarred(policy: MscsPolicy, view: ClusterView, { group, seen, node }: Takeover): string | null {
   const dead = policy.networks.find(
     ({ name, subnet }) =>
       hasAddressIn(group, subnet) &&
@@ -320,13 +335,20 @@ function whyNoTakeover(
   );
   if (dead !== undefined) return `its interface on network ${dead.name} is down. Check the cable`;
   const ban = seen.bans?.find((item) => item.node === node);
-  if (ban !== undefined) return `the constraint ${ban.id} bans it. Remove that constraint`;
+  return ban === undefined ? null : `the constraint ${ban.id} bans it. Remove that constraint`;
+}
+
+/** Returns null if Pacemaker would start the group on `node` after the loss of its peer. */
+function whyNoTakeover(
+  policy: MscsPolicy,
+  view: ClusterView,
+  { group, seen, node }: Takeover,
+): string | null {
   const state = stateOf(policy, withoutTrials(view));
   const peer = policy.nodes.find((item) => item.node !== node)?.node ?? node;
   const event = { kind: "nodeLoss", node: peer } as const;
   const membership = membershipAfter(policy, state, event);
-  const why = whyNot({ policy, state, event, membership, group, from: seen.owner }, node);
-  return why && `${why}. Fix the cause, then run bulkhead mscs clear ${policy.cluster}:${group.name}`;
+  return whyNot({ policy, state, event, membership, group, from: seen.owner }, node);
 }
 
 function hasAddressIn({ resources }: MscsGroup, subnet: string): boolean {

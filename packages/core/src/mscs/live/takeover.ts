@@ -1,5 +1,7 @@
 /** Why a node could not serve a group now: the state of its instances, and of its path to the gateways. */
+import { asFix, type Fix, fixWith, type Repair } from "../../fixes/fix.ts";
 import { causeAndFix, instanceOn, isLagging, lagText, riskOf } from "./instances.ts";
+import { replicaFix } from "./replica-fix.ts";
 import type { GroupView, InstanceView, ResourceView } from "./view.ts";
 
 export interface TakeoverObstacle {
@@ -7,6 +9,7 @@ export interface TakeoverObstacle {
   cause: string;
   /** One or more sentences, without the final period. */
   fix: string;
+  repair?: Repair | undefined;
   /** `passing`: it ends without an admin. `stuck`: it doesn't. `unclear`: it may be either. */
   outlook: "passing" | "unclear" | "stuck";
 }
@@ -20,7 +23,9 @@ export function instanceObstacle(pair: string, group: GroupView, node: string): 
   const found = group.resources.flatMap((resource) => {
     const instance = instanceOn(resource, node);
     if (instance === undefined || resource.isOrderedOffline || resource.trial !== undefined) return [];
-    return isReady(resource, instance) ? [] : [obstacleOf(`${pair}:${group.name}`, resource, instance)];
+    return isReady(resource, instance)
+      ? []
+      : [obstacleOf({ cluster: pair, group: group.name }, resource, instance)];
   });
   return found.find(({ outlook }) => outlook === "stuck") ?? found[0] ?? null;
 }
@@ -33,7 +38,11 @@ function isReady({ runs }: ResourceView, instance: InstanceView): boolean {
   return instance.canBePromoted === true && (instance.replication === "synchronous" || !isLagging(instance));
 }
 
-function obstacleOf(target: string, resource: ResourceView, instance: InstanceView): TakeoverObstacle {
+function obstacleOf(
+  target: { cluster: string; group: string },
+  resource: ResourceView,
+  instance: InstanceView,
+): TakeoverObstacle {
   const { name, runs, lastFailure } = resource;
   const { node, state, needs, replication } = instance;
   const subject = runs === "both" ? `${name} on ${node}` : `the replica of ${name} on ${node}`;
@@ -41,17 +50,22 @@ function obstacleOf(target: string, resource: ResourceView, instance: InstanceVi
   const obstacle = (
     predicate: string,
     outlook: TakeoverObstacle["outlook"],
-    fix = inspect,
-  ): TakeoverObstacle => ({
-    cause: `${subject} ${predicate}`,
-    ...(needs === undefined ? { fix, outlook } : { fix: needs.replace(/\.$/, ""), outlook: "stuck" }),
-  });
+    usual: Fix | string = inspect,
+  ): TakeoverObstacle => {
+    const { fix, repair } = asFix(needs === undefined ? usual : replicaFix(needs, target, resource));
+    return {
+      cause: `${subject} ${predicate}`,
+      fix: (fix ?? inspect).replace(/\.$/, ""),
+      ...(repair && { repair }),
+      outlook: needs === undefined ? outlook : "stuck",
+    };
+  };
   if (state === "failed")
     return obstacle(
       lastFailure === null ? "has failed" : `has failed (${lastFailure})`,
       // Pacemaker is still recovering an instance that has a role.
       instance.role === undefined ? "stuck" : "unclear",
-      `Fix the cause, then run bulkhead mscs clear ${target}/${name}`,
+      fixWith`Fix the cause, then ${{ kind: "resource", verb: "clear", ...target, resource: name }}.`,
     );
   const wait = "Wait for it to finish";
   if (replication === "copying") return obstacle("is being copied from the primary", "passing", wait);

@@ -1,4 +1,5 @@
 /** The live state of resources on trial (pacemaker/trial.ts), and when their trial is over. */
+import { type Fix, fixWith } from "../../fixes/fix.ts";
 import { withDependencies } from "../commands/objects.ts";
 import type { Trials } from "../pacemaker/trial.ts";
 import type { MscsGroup } from "../types.ts";
@@ -55,9 +56,9 @@ export function withoutTrials(view: ClusterView): ClusterView {
   return { ...view, groups };
 }
 
-/** What to do about a failed trial, without the final period. */
-export function trialFix(pair: string, group: string, resource: string): string {
-  return `Fix the cause and run "bulkhead mscs clear ${pair}:${group}/${resource}", or remove ${resource} from the fleet file. The rest of ${group} keeps running either way`;
+/** What to do about a failed trial. */
+export function trialFix(cluster: string, group: string, resource: string): Fix {
+  return fixWith`Fix the cause and ${{ kind: "resource", verb: "clear", cluster, group, resource }}, or remove ${resource} from the fleet file. The rest of ${group} keeps running either way.`;
 }
 
 /**

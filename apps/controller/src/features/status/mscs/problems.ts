@@ -1,5 +1,5 @@
 /** The problems of a pair, worst first. */
-import { confirmOffCommand, stuckNodes, stuckText } from "@bulkhead/api/conditions";
+import { stuckNodes, stuckText } from "@bulkhead/api/conditions";
 import { plural } from "@bulkhead/core/format";
 import {
   type ClusterView,
@@ -16,6 +16,9 @@ import {
 } from "@bulkhead/core/mscs";
 import {
   createProblem,
+  type FixAction,
+  fixTo,
+  fixWith,
   type PairCode,
   type Problem,
   type ProblemDetails,
@@ -112,9 +115,13 @@ function quorumProblems({ policy, live }: PairFacts, { view, from }: ReportedVie
     return [{ code: "quorum-forced", message, fix: restore }];
   }
   if (view.hasQuorum) return [];
-  const force = `Or verify on site that ${peer} is powered off, and only then force quorum: ${confirmOffCommand(policy.cluster, peer)}`;
+  const force = fixWith`${restore} Or, to force quorum, verify on site that ${peer} is powered off, and only then ${confirmOff(policy.cluster, peer)}.`;
   const message = `${from} has no quorum, so no group can run there.`;
-  return [{ code: "no-quorum", message, fix: live.get(peer)?.online ? restore : `${restore} ${force}` }];
+  return [{ code: "no-quorum", message, ...(live.get(peer)?.online ? { fix: restore } : force) }];
+}
+
+function confirmOff(cluster: string, node: string): FixAction {
+  return { kind: "node", verb: "confirmOff", cluster, node };
 }
 
 function viewProblems({ policy }: PairFacts, view: ClusterView): Draft[] {
@@ -123,7 +130,7 @@ function viewProblems({ policy }: PairFacts, view: ClusterView): Draft[] {
   const maintenance: Draft = {
     code: "pair-maintenance",
     message: "The pair is in maintenance: failures go unnoticed and no group fails over.",
-    fix: `When the work is done, run bulkhead mscs maintenance ${cluster} off.`,
+    ...fixWith`When the work is done, ${{ kind: "pair", verb: "maintenanceOff", cluster }}.`,
   };
   return [
     ...view.nodes.flatMap((node) => nodeProblems(cluster, node, view)),
@@ -141,11 +148,10 @@ function nodeProblems(
   const subject = { kind: "node", name } as const;
   if (state === "paused") {
     const effect = pause === "keep" ? "keeps its groups but takes over no others" : "runs no groups";
-    const fix = `To resume it, run bulkhead mscs resume ${pair}:${name}.`;
-    return [{ code: "node-paused", subject, message: `${name} is paused: it ${effect}.`, fix }];
+    const fix = fixTo("resume it", { kind: "node", verb: "resume", cluster: pair, node: name });
+    return [{ code: "node-paused", subject, message: `${name} is paused: it ${effect}.`, ...fix }];
   }
   if (state !== "unclean") return [];
-  const confirm = `verify on site that ${name} is powered off, and only then confirm it: ${confirmOffCommand(pair, name)}`;
   const stuck = stuckNodes({ view }).find(({ node }) => node === name);
   if (stuck)
     return [
@@ -153,7 +159,7 @@ function nodeProblems(
         code: "fence-failed",
         subject,
         message: stuckText(stuck),
-        fix: `Repair its fence device. Or ${confirm}`,
+        ...fixWith`Repair its fence device. Or verify on site that ${name} is powered off, and only then ${confirmOff(pair, name)}.`,
       },
     ];
   const message = `${name} is lost: it must be fenced before its groups can move.`;
@@ -202,18 +208,25 @@ function resourceProblems(
 
 /** Gaps that are only warnings either describe how the pair was built, or are reported as network problems. */
 function protectionProblems(gap: ProtectionGap, { services }: PairFacts, best: ReportedView): Draft[] {
-  const { level, text, key: topic = "", isConsequence, missing, unready } = gap;
+  const { level, text, key: topic = "", isConsequence, missing, unready, parts } = gap;
   if (level === "warning" || isConsequence) return [];
   if (unready) {
-    const { group, node, cause, fix, outlook } = unready;
+    const { group, node, cause, fix, repair, outlook } = unready;
     const message = `${node} cannot take over ${group}: ${cause}.`;
     const severity = outlook === "stuck" ? "error" : "warn";
     return [
-      { code: "standby-not-ready", topic: `unready ${node} ${group}`, severity, message, fix: sentence(fix) },
+      {
+        code: "standby-not-ready",
+        topic: `unready ${node} ${group}`,
+        severity,
+        message,
+        fix: sentence(fix),
+        repair,
+      },
     ];
   }
   const code = level === "fault" ? "not-protected" : "protection-unverified";
-  if (missing === undefined) return [{ code, topic, message: sentence(text) }];
+  if (missing === undefined) return [{ code, topic, message: sentence(text), ...parts }];
   const { view, status } = best;
   const isDown = view.nodes.some(({ name, state }) => name === missing && state === "down");
   const message = isDown
@@ -255,8 +268,8 @@ function clockProblem({ node: name, aheadMs }: { node: string; aheadMs: number }
 function driftProblems({ policy: { cluster }, drift }: PairFacts): Draft[] {
   if (drift.length === 0) return [];
   const message = `Pacemaker's configuration has manual changes to ${plural(drift.length, "object")}.`;
-  const fix = `Review them with bulkhead mscs drift ${cluster}, then copy them to the fleet file or revert them.`;
-  return [{ code: "config-drift", message, fix }];
+  const fix = fixWith`${{ kind: "show", what: "drift", name: cluster }}. Then copy them to the fleet file, or if they are not wanted, ${{ kind: "pair", verb: "revert", cluster }}.`;
+  return [{ code: "config-drift", message, ...fix }];
 }
 
 function sentence(text: string): string {

@@ -2,7 +2,12 @@
 import type { ClusterFinding, WlbsHostSnapshot, WlbsSnapshot } from "@bulkhead/api";
 import { awaitsSwitch, drainText, type WlbsHostStatus, type WlbsRule } from "@bulkhead/api/conditions";
 import {
+  agentFix,
   createProblem,
+  type Fix,
+  type FixAction,
+  fixTo,
+  fixWith,
   type HostCode,
   isFindingCode,
   isHostFailure,
@@ -27,9 +32,11 @@ function creatorFor({ name }: Cluster, node: string): Create {
 }
 
 export function findingProblem(cluster: string, finding: ClusterFinding): Problem {
-  const { kind, text: message, cure: fix, evidence, since, hosts: nodes } = finding;
+  const { kind, text: message, cure, evidence, since, hosts: nodes } = finding;
+  const reloads = nodes.map((host): FixAction => ({ kind: "host", verb: "reload", cluster, host }));
+  const fix = kind === "hook-failed" ? agentFix(cure, reloads) : { fix: cure };
   const severity = isHostFailure(kind) ? "warn" : finding.severity;
-  const details = { key: findingKey(finding), severity, message, fix, evidence, since, nodes };
+  const details = { key: findingKey(finding), severity, message, ...fix, evidence, since, nodes };
   return createProblem(
     isFindingCode(kind) ? kind : "other-finding",
     { kind: "wlbs", name: cluster },
@@ -102,40 +109,36 @@ interface Host {
   status: WlbsHostStatus;
 }
 
-function stateDetails(
-  cluster: Cluster,
-  { node, status }: Host,
-  now: number,
-): Pick<Problem, "message" | "fix"> {
-  const start = `bulkhead wlbs start ${cluster.name}:${node}`;
+function stateDetails(cluster: Cluster, { node, status }: Host, now: number): Fix & { message: string } {
+  const start = { kind: "host", verb: "start", cluster: cluster.name, host: node } as const;
   const cause = status.cause ? ` Cause: ${status.cause}.` : "";
   switch (status.state) {
     case "stopped": {
       if (awaitsSwitch(cluster))
         return {
           message: `${node} is stopped until ${cluster.name} takes over from keepalived.`,
-          fix: `To take over, run bulkhead wlbs switch ${cluster.name}.`,
+          ...fixTo("take over", { kind: "switch", cluster: cluster.name }),
         };
       const isByCommand = status.cause === "drained" || status.cause === "stopped by command";
       const message = `${node} is ${status.cause === "drained" ? "drained and " : ""}stopped.${isByCommand ? "" : cause}`;
-      return { message, fix: `To serve clients again, run ${start}.` };
+      return { message, ...fixTo("serve clients again", start) };
     }
     case "suspended":
       return {
         message: `${node} is suspended.`,
-        fix: `To serve clients again, run bulkhead wlbs resume ${cluster.name}:${node}, then ${start}.`,
+        ...fixTo("serve clients again", { ...start, verb: "resume" }, start),
       };
     case "draining":
       return {
         message: `${node} is draining. It has ${drainText(status, now)}`,
-        fix: `To cancel the drain, run ${start}.`,
+        ...fixWith`To cancel the drain, ${start}.`,
       };
     default: {
       const fault = status.findings.find(({ kind }) => isHostFailure(kind));
       if (fault) return { message: `${node} is out of the cluster.${cause}`, fix: fault.cure };
       return {
         message: `${node} is converging.${cause}`,
-        fix: `If this takes more than a few seconds, run bulkhead wlbs heartbeats ${cluster.name}.`,
+        ...fixWith`If this takes more than a few seconds, ${{ kind: "show", what: "heartbeats", name: cluster.name }}.`,
       };
     }
   }
@@ -168,7 +171,14 @@ function ruleProblem(
   if (view.state !== "enabled")
     return create(`rule-${view.state}`, `rule ${name}`, {
       message: `${effect} the rule is ${view.state} there.`,
-      fix: `To enable it, run bulkhead wlbs enable ${cluster.name}:${node} ${formatRuleTarget({ vip, port: startPort })}.`,
+      ...fixTo("enable it", {
+        kind: "rule",
+        verb: "enable",
+        cluster: cluster.name,
+        host: node,
+        rule: name,
+        target: formatRuleTarget({ vip, port: startPort }),
+      }),
     });
   if (view.health === "unknown")
     return create("probe-pending", `rule ${name}`, {

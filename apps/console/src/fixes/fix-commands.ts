@@ -1,0 +1,114 @@
+/** Turns the action of a fix into the command that a menu would offer, with the same checks. */
+import type { FleetSnapshot } from "@bulkhead/api";
+import type { MscsCluster, WlbsCluster } from "@bulkhead/api/conditions";
+import {
+  type ClusterFixAction,
+  describeAction,
+  type FixAction,
+  type PairFixAction,
+} from "@bulkhead/core/problems";
+import { groupAction, groupBlockedBy } from "../mscs/actions/group-actions.ts";
+import {
+  nodeAction,
+  nodeBlockedBy,
+  pairVerbBlockedBy,
+  wholePairAction,
+} from "../mscs/actions/node-actions.ts";
+import type { PairAction } from "../mscs/actions/pair-action.ts";
+import { resourceAction, resourceBlockedBy } from "../mscs/actions/resource-actions.ts";
+import type { PendingCommand } from "../search/entry.ts";
+import { allBlockedBy, blockedBy, hostAction } from "../wlbs/actions/host-actions.ts";
+import { ruleAction, ruleAllBlockedBy, ruleBlockedBy } from "../wlbs/actions/rule-actions.ts";
+
+type Fleet = Pick<FleetSnapshot, "wlbs" | "mscs" | "nodes" | "problems" | "services">;
+
+interface FixCommand {
+  blockedBy: string | null;
+  build(): PendingCommand;
+}
+
+/** Null unless the action is a command to a cluster or pair, and its target still exists. */
+export function fixCommand(action: FixAction, fleet: Fleet): FixCommand | null {
+  if (action.kind === "host" || action.kind === "rule") {
+    const cluster = fleet.wlbs.find(({ name }) => name === action.cluster);
+    return cluster ? clusterCommand(action, cluster) : null;
+  }
+  if (!isPairAction(action)) return null;
+  const pair = fleet.mscs.find(({ name }) => name === action.cluster);
+  return pair ? pairCommand(action, pair) : null;
+}
+
+/** Why the action must not be started now, or null. Readiness and open dialogs can be older than the snapshot. */
+export function fixBlockedBy(action: FixAction, fleet: Fleet): string | null {
+  const isCommand = action.kind === "host" || action.kind === "rule" || isPairAction(action);
+  if (!isCommand && action.kind !== "finishMaintenance") return null;
+  const { command } = describeAction(action);
+  const isCurrent = currentActions(fleet).some((other) => describeAction(other).command === command);
+  if (!isCurrent) return "This fix no longer applies: the problem has been resolved, or has changed.";
+  if (!isCommand) return null;
+  const found = fixCommand(action, fleet);
+  return found ? (jobBlockedBy(action, fleet) ?? found.blockedBy) : "Its target is no longer in the fleet.";
+}
+
+function currentActions({ problems, services }: Fleet): FixAction[] {
+  return [...problems, ...services].flatMap(({ repair }) => repair?.actions ?? []);
+}
+
+function isPairAction(action: FixAction): action is PairFixAction {
+  return ["group", "resource", "node", "pair"].includes(action.kind);
+}
+
+/** A machine that a job has taken out may be in the middle of an update. */
+function jobBlockedBy(action: ClusterFixAction | PairFixAction, fleet: Fleet): string | null {
+  const hosts = fleet.wlbs.find(({ name }) => name === action.cluster)?.hosts.map(({ node }) => node) ?? [];
+  const isReturned = (node: string): boolean =>
+    action.kind === "host"
+      ? (action.host === null ? hosts : [action.host]).includes(node)
+      : action.kind === "node" && action.verb === "resume" && action.node === node;
+  const taken = [
+    ...fleet.nodes.flatMap(({ name, plannedWork }) => (plannedWork?.job === undefined ? [] : name)),
+    ...currentActions(fleet).flatMap((other) => (other.kind === "finishMaintenance" ? other.node : [])),
+  ].find(isReturned);
+  return taken
+    ? `A job has taken ${taken} out of service, and will return it. See the page of ${taken}.`
+    : null;
+}
+
+function clusterCommand(action: ClusterFixAction, cluster: WlbsCluster): FixCommand | null {
+  const host = action.host === null ? null : cluster.hosts.find(({ node }) => node === action.host);
+  if (host === undefined) return null;
+  if (action.kind === "host")
+    return {
+      blockedBy: host ? blockedBy(action.verb, host) : allBlockedBy(action.verb, cluster),
+      build: () => ({ tier: "wlbs", action: hostAction(action.verb, cluster, host) }),
+    };
+  const rule = cluster.rules.find(({ name }) => name === action.rule);
+  if (!rule) return null;
+  return {
+    blockedBy: host ? ruleBlockedBy(action.verb, rule, host) : ruleAllBlockedBy(action.verb, rule, cluster),
+    build: () => ({ tier: "wlbs", action: ruleAction(action.verb, { cluster, rule, host }) }),
+  };
+}
+
+function pairCommand(action: PairFixAction, cluster: MscsCluster): FixCommand | null {
+  const command = (reason: string | null, build: () => PairAction): FixCommand => ({
+    blockedBy: reason,
+    build: () => ({ tier: "mscs", action: build() }),
+  });
+  if (action.kind === "pair")
+    return command(pairVerbBlockedBy(action.verb, cluster), () => wholePairAction(action.verb, cluster));
+  if (action.kind === "node")
+    return command(nodeBlockedBy(action.verb, cluster, action.node), () =>
+      nodeAction(action.verb, cluster, action.node),
+    );
+  const group = cluster.view?.groups.find(({ name }) => name === action.group);
+  if (!group) return null;
+  if (action.kind === "group")
+    return command(groupBlockedBy(action.verb, cluster, group), () =>
+      groupAction(action.verb, cluster, group),
+    );
+  const resource = group.resources.find(({ name }) => name === action.resource);
+  if (!resource) return null;
+  const context = { cluster, group, resource };
+  return command(resourceBlockedBy(action.verb, context), () => resourceAction(action.verb, context));
+}

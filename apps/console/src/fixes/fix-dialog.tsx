@@ -1,0 +1,148 @@
+/** Opens the usual dialog for the action of a fix. */
+import { describeAction, type FixAction } from "@bulkhead/core/problems";
+import { Button } from "@bulkhead/ui/button.tsx";
+import { Dialog } from "@bulkhead/ui/dialog.tsx";
+import { Notice } from "@bulkhead/ui/notice.tsx";
+import { useMutation, useQueryClient } from "@tanstack/react-query";
+import { useRouter } from "next/router";
+import { useEffect, useState } from "react";
+import { ActionForm } from "../actions/action-form.tsx";
+import { harmless } from "../actions/effect.ts";
+import { ObstacleContext } from "../actions/obstacle.ts";
+import { ErrorNotice } from "../api/error-notice.tsx";
+import { useTRPC } from "../api/trpc.ts";
+import { DrillDialog } from "../drills/drill-dialog.tsx";
+import { JobProgress } from "../jobs/job-progress.tsx";
+import { useJobQuery, useRefreshJobs } from "../jobs/use-job.ts";
+import { useFleet } from "../live/live-provider.tsx";
+import { UpdateDialog } from "../nodes/update-dialog.tsx";
+import { PendingCommandDialog } from "../search/pending-command-dialog.tsx";
+import { SwitchDialog } from "../wlbs/keepalived/switch-dialog.tsx";
+import { fixBlockedBy, fixCommand } from "./fix-commands.ts";
+
+interface Props<Kind extends FixAction["kind"] = FixAction["kind"]> {
+  action: FixAction & { kind: Kind };
+  onClose: () => void;
+}
+
+export default function FixDialog({ action, onClose }: Props) {
+  const fleet = useFleet();
+  const { events } = useRouter();
+  const [queries, trpc] = [useQueryClient(), useTRPC()];
+  useEffect(() => {
+    events.on("routeChangeComplete", onClose);
+    return () => events.off("routeChangeComplete", onClose);
+  }, [events, onClose]);
+  const close = (): void => {
+    onClose();
+    // The readiness report is not part of the live feed.
+    void queries.invalidateQueries(trpc.doctor.pathFilter());
+  };
+  return (
+    <ObstacleContext value={fleet && fixBlockedBy(action, fleet)}>
+      <DialogOf action={action} onClose={close} />
+    </ObstacleContext>
+  );
+}
+
+function DialogOf({ action, onClose }: Props) {
+  const fleet = useFleet();
+  // Captured on opening, because the snapshot changes while the command runs.
+  const [command] = useState(() => fleet && fixCommand(action, fleet)?.build());
+  const onOpenChange = (isOpen: boolean) => !isOpen && onClose();
+  const { label } = describeAction(action);
+  switch (action.kind) {
+    case "switch":
+      return <SwitchDialog cluster={action.cluster} to="cluster" onClose={onClose} />;
+    case "drill":
+      return <DrillDialog isOpen clusters={[action.target]} onClose={onClose} />;
+    case "updateAgent": {
+      const nodes = fleet?.nodes.filter(({ name }) => name === action.node) ?? [];
+      return <UpdateDialog open nodes={nodes} onClose={onClose} />;
+    }
+    case "job":
+      return (
+        <Dialog open onOpenChange={onOpenChange} title="Held job" width="lg">
+          <Job id={action.job} />
+        </Dialog>
+      );
+    case "finishMaintenance":
+      return (
+        <Dialog open onOpenChange={onOpenChange} title={label} width="lg">
+          <FinishMaintenance action={action} onClose={onClose} />
+        </Dialog>
+      );
+    case "testContact":
+      return (
+        <Dialog open onOpenChange={onOpenChange} title={label}>
+          <TestContact action={action} onClose={onClose} />
+        </Dialog>
+      );
+    default:
+      return command ? <PendingCommandDialog command={command} onClose={onClose} /> : null;
+  }
+}
+
+function Job({ id }: { id: string }) {
+  const { data: job, error } = useJobQuery(id);
+  return job ? (
+    <div className="grid gap-2">
+      <p className="font-medium">{job.title}</p>
+      <JobProgress job={job} />
+    </div>
+  ) : (
+    <ErrorNotice error={error} />
+  );
+}
+
+function FinishMaintenance({ action, onClose }: Props<"finishMaintenance">) {
+  const finish = useMutation(useTRPC().patch.finish.mutationOptions({ onSettled: useRefreshJobs() }));
+  if (finish.isSuccess) return <Job id={action.job} />;
+  return (
+    <ActionForm
+      lines={[
+        harmless(`The maintenance ends, and ${action.node} returns to service. Finish the work on it first.`),
+      ]}
+      typed={null}
+      shell={describeAction(action).command}
+      button="Return to service"
+      waiting="Sending"
+      command={finish}
+      onSend={() => finish.mutate({ id: action.job })}
+      onClose={onClose}
+    />
+  );
+}
+
+function TestContact({ action, onClose }: Props<"testContact">) {
+  const test = useMutation(useTRPC().alerts.testContact.mutationOptions());
+  if (test.data) {
+    const { hasArrived, answer } = test.data;
+    return (
+      <div className="grid gap-4">
+        <Notice
+          role={hasArrived ? "ok" : "bad"}
+          title={`The test message ${hasArrived ? "was delivered" : "was not delivered"}`}
+          live
+        >
+          <span className="break-words">{answer}</span>
+        </Notice>
+        <Button variant="primary" className="justify-self-end" onClick={onClose}>
+          Close
+        </Button>
+      </div>
+    );
+  }
+  return (
+    <ActionForm
+      lines={[harmless(`${action.contact} receives a test message.`)]}
+      typed={null}
+      shell={describeAction(action).command}
+      button="Send test"
+      waiting="Sending"
+      command={test}
+      onSend={() => test.mutate({ name: action.contact })}
+      onClose={onClose}
+    />
+  );
+}
