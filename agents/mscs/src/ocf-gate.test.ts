@@ -148,6 +148,25 @@ describe.skipIf(!canRunOcf || !hasNft)("gate", { timeout: 60_000 }, () => {
     await run("address", "stop");
   });
 
+  it("changes the client list only to add a connection, because Pacemaker logs every change", async () => {
+    const { run, directory } = await agentsFor("192.0.2.54", {
+      nodes: "db-1 db-2",
+      CRM_meta_on_node: "db-1",
+    });
+    await run("gate", "start");
+    for (const ports of [[1, 2], [1, 2], [2, 1, 3], [1], [], [4, 1], [4, 1], [1, 4]]) {
+      const lines = ports.map((port) => `echo 0 0 192.0.2.54:5432 192.0.2.2:${port}`);
+      await shellProgram(directory, "bin/ss", [":", ...lines].join("\n"));
+      await run("gate", "monitor");
+    }
+    const calls = await readFile(join(directory, "attributes"), "utf8");
+    expect([...calls.matchAll(/--node db-2 .* --update (.*)/g)].map(([, list]) => list)).toEqual([
+      "none",
+      "5432/192.0.2.2:1 5432/192.0.2.2:2",
+      "5432/192.0.2.2:4 5432/192.0.2.2:1",
+    ]);
+  });
+
   it.each([
     ["192.0.2.1", "192.0.2.2"],
     ["2001:db8::1", "2001:db8::2"],
