@@ -106,3 +106,28 @@ it("says why journalctl has failed", async () => {
   const query = JSON.stringify({ units: ["a"], lines: 1, since: null, until: null });
   expect((await readLogs(query, join(folder, "missing"))).message).toContain("Cannot run journalctl");
 });
+
+it("omits Pacemaker's routine notices, which don't count toward the limit", async () => {
+  const transition = (number: number, actions: number) => [
+    ["controld", "State transition S_IDLE -> S_POLICY_ENGINE"],
+    ["schedulerd", `Calculated transition ${number}, saving inputs in pe-input-7.bz2`],
+    [
+      "controld",
+      `Transition ${number} (Complete=${actions}, Pending=0, Fired=0, Skipped=0, Incomplete=0, Source=pe-input-7.bz2): Complete`,
+    ],
+    ["controld", "State transition S_TRANSITION_ENGINE -> S_IDLE"],
+  ];
+  const lines = [
+    ["attrd", "Setting master-sql.db[db-1]: (unset) -> 1000"],
+    ...transition(1, 4),
+    ["attrd", "Setting bulkhead-clients-192.0.2.50[db-2]: none -> 5432/192.0.2.1:36330"],
+    ...transition(1, 0),
+    ...transition(2, 0),
+  ].map(([daemon, text], at) =>
+    entry(at, { SYSLOG_IDENTIFIER: `pacemaker-${daemon}`, MESSAGE: ` notice: ${text}` }),
+  );
+  const other = entry(99, { SYSLOG_IDENTIFIER: "app", MESSAGE: "notice: Setting bulkhead-clients-x" });
+  const { entries, hasMore } = await pageOf([...lines, other], { lines: 4 });
+  expect(entries.map(({ at }) => at)).toEqual([0, 2, 3, 99]);
+  expect(hasMore).toBe(false);
+});

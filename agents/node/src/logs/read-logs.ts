@@ -10,6 +10,7 @@ import {
   parseJournalQuery,
 } from "@bulkhead/protocol";
 import { type JournalFields, journalEntries } from "./journal-export.ts";
+import { routineFilter } from "./routine-lines.ts";
 
 const timeoutMs = 10_000;
 const pageBytesMax = frameBytesMax / 2;
@@ -73,6 +74,7 @@ async function newestEntries(
 ): Promise<JournalPage & { isComplete: boolean }> {
   const kept = new Set<JournalEntry>();
   const nextInStream = new Map<string | undefined, JournalEntry>();
+  const isRoutine = routineFilter();
   let bytes = 0;
   const drop = (entry: JournalEntry | undefined) => {
     if (entry && kept.delete(entry)) bytes -= sizeOf(entry);
@@ -90,6 +92,7 @@ async function newestEntries(
     nextInStream.set(stream, entry);
     if (until !== null && entry.at > until) continue;
     if (since !== null && entry.at < since) return page(false);
+    if (isRoutine(entry)) continue;
     bytes += sizeOf(entry);
     if (kept.size >= lines || bytes > pageBytesMax) return page(true);
     kept.add(entry);
