@@ -11,6 +11,8 @@ const config: NextConfig = {
   transpilePackages: ["@bulkhead/api", "@bulkhead/core", "@bulkhead/spec", "@bulkhead/ui"],
   // Types are checked in a separate `tsc -p` step, with the workspace's compiler.
   typescript: { ignoreBuildErrors: true },
+  // The build runs once per checkout, and these would add nearly half to its CPU time.
+  experimental: { turbopackFileSystemCacheForBuild: false, turbopackSourceMaps: false },
   devIndicators: false,
   poweredByHeader: false,
 };
