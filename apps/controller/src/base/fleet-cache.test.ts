@@ -40,3 +40,21 @@ it("takes present policies as they are", async () => {
   expect(fleetCache.applied?.outdated).toEqual([]);
   expect(fleetCache.policyOf("web-1")).toEqual(host);
 });
+
+it("reads only the nodes that have enrolled, and reads them again after an error", async () => {
+  const asked: string[] = [];
+  const row = (name: string) => ({ name, revokedAt: name === "gone" ? 1 : null });
+  const db = {
+    nodes: {
+      list: async () => ["web-10", "gone"].map(row),
+      get: async (name: string) => (asked.push(name) === 1 ? Promise.reject(new Error("down")) : row(name)),
+    },
+    intent: { appliedId: async () => null },
+  } as unknown as ConstructorParameters<typeof FleetCache>[0];
+  const fleetCache = new FleetCache(db, new ChangeFeed(new ManualClock()));
+  await fleetCache.refresh();
+  const results = await Promise.allSettled(["web-2", "web-11", "gone"].map((n) => fleetCache.refreshNode(n)));
+  expect(results.map(({ status }) => status)).toEqual(["rejected", "fulfilled", "fulfilled"]);
+  expect(fleetCache.nodes.map(({ name }) => name)).toEqual(["web-2", "web-10", "web-11"]);
+  expect(asked).not.toContain("web-10");
+});

@@ -32,6 +32,7 @@ export class FleetCache {
   readonly #telemetry: GroupCommit<NodeTelemetry>;
   readonly #mutex = new Mutex();
   #next: Promise<void> | null = null;
+  #changedNodes = new Set<string>();
   #nodes = new Map<string, NodeRow>();
   /** Updates that arrived during a database read, whose result may not include them. */
   #toldMeanwhile: NodeTelemetry[] | null = null;
@@ -115,12 +116,42 @@ export class FleetCache {
     return this.#next;
   }
 
-  async #read(): Promise<void> {
+  /** Call this after a change to one node. In a large fleet, reading them all would take most of an enrollment's time. */
+  refreshNode(name: string): Promise<void> {
+    this.#changedNodes.add(name);
+    // The first call in line reads the nodes of all the others too.
+    return this.#mutex.run(async () => {
+      const names = this.#changedNodes;
+      if (names.size === 0) return;
+      this.#changedNodes = new Set();
+      await this.#readNodes(names).catch((error: unknown) => {
+        for (const each of names) this.#changedNodes.add(each);
+        throw error;
+      });
+    });
+  }
+
+  #readNodes(names: ReadonlySet<string>): Promise<void> {
+    return this.#replaceNodes(async () => {
+      const rows = await Promise.all([...names].map((name) => this.#db.nodes.get(name)));
+      const enrolled = rows.flatMap((row) => (row?.revokedAt === null ? [row] : []));
+      return [...this.nodes.filter(({ name }) => !names.has(name)), ...enrolled];
+    });
+  }
+
+  #read(): Promise<void> {
+    return this.#replaceNodes(async () => {
+      const [nodes, planId] = await Promise.all([this.#db.nodes.list(), this.#db.intent.appliedId()]);
+      if (planId !== (this.#applied?.row.id ?? null)) await this.#readPlan();
+      return nodes;
+    });
+  }
+
+  async #replaceNodes(read: () => Promise<NodeRow[]>): Promise<void> {
     // A write error is already reported to the caller that made the update.
     await this.#telemetry.add().catch(() => undefined);
     this.#toldMeanwhile = [];
-    const [nodes, planId] = await Promise.all([this.#db.nodes.list(), this.#db.intent.appliedId()]);
-    if (planId !== (this.#applied?.row.id ?? null)) await this.#readPlan();
+    const nodes = await read();
     nodes.sort((a, b) => compareNames(a.name, b.name));
     this.#nodes = new Map(nodes.map((node) => [node.name, node]));
     for (const told of this.#toldMeanwhile) this.#take(told);

@@ -79,7 +79,7 @@ function enrollerOf({ db, clock, secrets, fleetCache, live }: Base, hub: AgentHu
     signingKey: secrets.signingKey,
     isReporting: (node) => hub.isOnline(node),
     async onEnrolled(node) {
-      await fleetCache.refresh();
+      await fleetCache.refreshNode(node);
       hub.drop(node, `${node} has enrolled again`);
       live.forget(node);
     },
