@@ -112,6 +112,7 @@ export class AgentHub {
   /** Pass this to `createLinkServer` as `onConnection`. */
   accept(connection: LinkConnection): void {
     const { signingKey, clock, failures } = this.#options;
+    this.#pace.connected();
     new LinkSession({
       failures,
       connection,
