@@ -49,6 +49,9 @@ const scale = Math.max(1, count / 1_000);
 
 const say = (text: string): void => void process.stderr.write(`  ${text}\n`);
 
+/** Agents also try the address of a controller that is stopped, which is no failure of the running one. */
+const isLoss = (closeReason: string): boolean => !closeReason.includes("ECONNREFUSED");
+
 interface Told {
   unit: string;
   value: number | readonly number[];
@@ -151,6 +154,8 @@ class Bench {
     const begin = performance.now();
     const services = await this.#call<ServiceAvailability[]>("history.availability", undefined, "GET");
     this.#tell("history", "availability of all services", { unit: "ms", value: performance.now() - begin });
+    // A host's sample is written when its minute has ended.
+    await pause(Math.max(0, from + 122_000 - Date.now()));
     const recorded = new Set<string>();
     for (const { service } of services) {
       const query = { service, from: from - 120_000 };
@@ -214,7 +219,10 @@ class Bench {
       value: (Date.now() - returnedAt) / 1_000,
     });
     await pause(closeAfterMs + 20_000);
-    const lost = [...closes, ...back.closes, ...(await this.#agents.ask({ name: "look" })).closes];
+    const lost = [...closes, ...back.closes, ...(await this.#agents.ask({ name: "look" })).closes].filter(
+      isLoss,
+    );
+    if (lost.length > 0) say([...new Set(lost)].slice(0, 5).join("\n  "));
     this.#tell("outage", "refused or broken", { unit: "links", value: lost.length, atMost: 0 });
     const messages = this.#mailbox.arrivals.length - earlier;
     this.#tell("outage", "sent to one contact point", { unit: "emails", value: messages, atMost: 15 });
@@ -355,7 +363,7 @@ class Bench {
       (view) => view.linked === count && view.welcomeAt.every((at) => at > stoppedAt),
       180,
     );
-    const refused = closes.filter((why) => !why.includes("ECONNREFUSED"));
+    const refused = closes.filter(isLoss);
     this.#tell("restart", "until all agents are back", {
       unit: "s",
       value: (Math.max(...welcomeAt) - readyAt) / 1_000,
