@@ -57,6 +57,12 @@ const usageController = `Usage: npm run bench:controller -- [options]
   --help            show this help
 `;
 
+const usageLab = `Usage: npm run bench:lab -- [options]
+
+  --pairs HOW       the lab's pairs, as for npm start (default one)
+  --help            show this help
+`;
+
 const usageTruth = `Usage: npm run bench:truth -- [options]
 
   --count N         how many faults and deployments to run (default: each scenario once)
@@ -137,8 +143,10 @@ async function benchConsole(rest: string[]): Promise<number> {
 }
 
 function benchLab(rest: string[]): Promise<number> {
-  parseArgumentsOrHelp({}, "Usage: npm run bench:lab\n", rest);
-  return runOnTemporarySystem({ program: "e2e/src/at-rest/main.ts", args: [], startArguments: [] });
+  const options = { pairs: { type: "string", default: "one" } } as const;
+  const { pairs } = parseArgumentsOrHelp(options, usageLab, rest);
+  const startArguments = ["--pairs", pairs];
+  return runOnTemporarySystem({ program: "e2e/src/at-rest/main.ts", args: [], startArguments });
 }
 
 /** Runs a benchmark that starts its own PostgreSQL. */

@@ -1,5 +1,8 @@
 /** The benchmarks of `npm run bench:mscs` (docs/internals/benchmarks.md). Unless noted, results are seconds of outage as seen by a client. */
+import { steadyTraffic } from "../fleet.ts";
+import { bulkhead } from "../system.ts";
 import { agentCost } from "./agent-cost.ts";
+import { restRows } from "./at-rest.ts";
 import { type MscsBenchmark, measureAlternating, median, ratio, rowOf } from "./measure.ts";
 import { baselinePair, killed, ourQueue, ourSql, plannedMove, powerLoss } from "./pairs.ts";
 import { tracking } from "./tracking.ts";
@@ -60,6 +63,25 @@ const cost: MscsBenchmark = {
   run: ({ log }) => agentCost(log),
 };
 
+const rest: MscsBenchmark = {
+  name: "rest",
+  title: "CPU time and memory of both nodes of an idle pair, with every process on them",
+  async run(context) {
+    await steadyTraffic("stop");
+    // The baseline has only the database's group.
+    if (context.hasQueue) await setQueue("offline");
+    const rows = await restRows(context, { figure: "rest", baseline: baselinePair, goal: null });
+    if (context.hasQueue) await setQueue("online");
+    await steadyTraffic("start");
+    return rows;
+  },
+};
+
+async function setQueue(state: "online" | "offline"): Promise<void> {
+  const { code, stdout, stderr } = await bulkhead("mscs", state, "data:queue", "--yes");
+  if (code !== 0) throw new Error(`Cannot set the broker's group ${state}: ${stderr || stdout}`);
+}
+
 const trackingDelay: MscsBenchmark = {
   name: "tracking",
   title: "time from a change in Pacemaker until the console shows it",
@@ -67,4 +89,11 @@ const trackingDelay: MscsBenchmark = {
 };
 
 /** They need a lab that was started with `--pairs by-hand`. */
-export const sharedDiskBenchmarks: readonly MscsBenchmark[] = [power, application, move, cost, trackingDelay];
+export const sharedDiskBenchmarks: readonly MscsBenchmark[] = [
+  power,
+  application,
+  move,
+  cost,
+  rest,
+  trackingDelay,
+];

@@ -2,6 +2,7 @@
 import type { Row } from "@bulkhead/testkit/results/rows";
 import { steadyTraffic } from "../fleet.ts";
 import { outputOf } from "../system.ts";
+import { restRows } from "./at-rest.ts";
 import { type BenchContext, type MscsBenchmark, measureAlternating, ratio, rowOf } from "./measure.ts";
 import { type Disruption, ourReplicated, plannedMove, powerLoss } from "./pairs.ts";
 import { patroniAddress, setUpPatroni, tightestPatroni } from "./patroni.ts";
@@ -62,12 +63,13 @@ async function commitRow({ rounds, log }: BenchContext): Promise<Row> {
 
 export const replicated: MscsBenchmark = {
   name: figure,
-  title: "replicated PostgreSQL against Patroni: power loss, switchover and commits per second",
+  title: "replicated PostgreSQL against Patroni: cost at rest, commits per second, switchover and power loss",
   async run(context) {
     // The web application would load only Bulkhead's database.
     await steadyTraffic("stop");
     await setUpPatroni();
     return [
+      ...(await restRows(context, { figure, baseline: tightestPatroni, goal: { atMost: 1 } })),
       await commitRow(context),
       await outageRow(context, plannedMove, { what: "switchover", goal: 0.4, limit: 1 }),
       await outageRow(context, powerLoss, { what: "primary loses power", goal: 0.15, limit: 0.5 }),
