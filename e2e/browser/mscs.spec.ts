@@ -77,7 +77,7 @@ test("the history lists the move and its steps", async () => {
   const row = table.getByRole("row").filter({ hasText: "sql" }).filter({ hasText: "Move" }).first();
   await expect(row).toContainText("Online");
   await row.getByRole("button", { name: /Show steps/ }).click();
-  await expect(page.getByRole("article", { name: "Failover of sql" })).toContainText(/in [0-9.]+ s/);
+  await expect(page.getByRole("article", { name: "Failover of sql" })).toContainText(/down for [0-9.]+ s/);
 });
 
 test("a group is taken offline and brought online again", { tag: "@long" }, async () => {

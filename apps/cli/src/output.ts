@@ -1,8 +1,9 @@
 /** Output helpers: aligned tables and text for people, a single JSON value for scripts. */
 
-import type { Condition } from "@bulkhead/api/conditions";
-import { type ConflictingUse, howToFix, type Refusal } from "@bulkhead/core/fleet";
-import { ago as agoText } from "@bulkhead/core/format";
+import type { FleetSnapshot } from "@bulkhead/api";
+import { placeCondition, servicesIn } from "@bulkhead/api/conditions";
+import { type ConflictingUse, escapeControls, howToFix, type Refusal } from "@bulkhead/core/fleet";
+import { ago as agoText, duration } from "@bulkhead/core/format";
 import { InvalidArgumentError } from "commander";
 import { writeLine } from "./terminal.ts";
 
@@ -69,7 +70,10 @@ export function parseLimit(text: string): number {
   throw new InvalidArgumentError("Expected a number from 1 to 500.");
 }
 
-/** Returns a line such as "Degraded: web-2 is not reporting.", or nothing if there is no problem. */
-export function conditionLine({ word, why }: Condition): string[] {
-  return why === null ? [] : [`${word}: ${why}`];
+/** For example "web: down for 51 s", and then the reason. */
+export function headline(place: string, { services = [], at }: FleetSnapshot): string[] {
+  const [worst] = servicesIn(services, place);
+  const { why } = placeCondition(services, place);
+  const state = worst ? ` ${worst.state} for ${duration(at - worst.since)}` : "";
+  return [`${place}:${state}`, ...(why === null ? [] : [escapeControls(why)])];
 }

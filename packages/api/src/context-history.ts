@@ -11,6 +11,7 @@ export interface ServiceQuery {
   to: number | null;
 }
 
+/** The time before the service first worked is in none of the durations. */
 export interface ServiceAvailability {
   service: string;
   /** The last 24 hours. */
@@ -19,7 +20,7 @@ export interface ServiceAvailability {
   month: Availability;
 }
 
-/** The range is the requested one, without the future and without what has expired. */
+/** The range is the requested one, without the future, what has expired, and the time before the service first worked. */
 export interface ServicePeriods extends TimeRange {
   service: string;
   /** Oldest first, without gaps. */

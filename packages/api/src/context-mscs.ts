@@ -12,6 +12,12 @@ import type {
 } from "@bulkhead/core/mscs";
 import type { Actor, CommandOutcome, Missing, Page } from "./context.ts";
 
+/** `startedAt` and `endedAt` are Pacemaker's first and last step. */
+export interface FailoverView extends FailoverRecord {
+  /** How long the service was down, from its history. Absent if the group had no clients to interrupt. */
+  outage?: { ms: number; isOngoing: boolean };
+}
+
 /** A question about another policy refers to its plan by ID. */
 export type WhatIfQuestion = Exclude<WhatIfEvent, { kind: "policy" }> | { kind: "plan"; planId: string };
 
@@ -79,7 +85,7 @@ export interface MscsContext {
     group: string | null;
     before: number | null;
     limit: number;
-  }): Promise<FailoverRecord[] | Missing>;
+  }): Promise<FailoverView[] | Missing>;
   drift(cluster: string): Promise<DriftAnswer | { refusals: Refusal[] } | Missing>;
   /** Pairs that agents discovered and that Bulkhead does not manage. */
   foreign(): Promise<ForeignPairRow[]>;

@@ -67,6 +67,8 @@ function listText(services: readonly ServiceAvailability[]): string {
 
 function periodsText(found: ServicePeriods, isOutagesOnly: boolean): string {
   const { service, outages, availability } = found;
+  if (found.periods.length === 0)
+    return `${service} has no history in this period. Its history begins when it first works.`;
   const { partialMs, downMs, offMs, unknownMs } = availability;
   const rows = (isOutagesOnly ? outages : found.periods).map(({ state, reason, from, to }) => [
     timeText(from),
@@ -79,7 +81,7 @@ function periodsText(found: ServicePeriods, isOutagesOnly: boolean): string {
     `Availability: ${availabilityText(availability)}`,
     `Downtime: ${durationText(downMs)}${outages.length === 0 ? "" : ` in ${plural(outages.length, "outage")}`}`,
     `Partial outages: ${durationText(partialMs)}`,
-    `Off on purpose: ${durationText(offMs)}`,
+    `Off: ${durationText(offMs)}`,
     `Unknown: ${durationText(unknownMs)}`,
     ...(rows.length === 0 ? [] : ["", table(["started", "duration", "state", "reason"], rows)]),
   ].join("\n");

@@ -8,6 +8,7 @@ import {
   eventText,
   type Incident,
   placeText,
+  resolvedText,
   summaryLines,
   type TimelineStep,
   timelineOf,
@@ -66,13 +67,15 @@ function listText(incidents: readonly Incident[]): string {
       titleOf(incident),
     ];
   });
-  return `${table(["started", "duration", "location", "id", "acknowledged", "summary"], rows)}\n\nFor details, run: bulkhead incidents ID`;
+  return `${table(["started", "open for", "location", "id", "acknowledged", "summary"], rows)}\n\nFor details, run: bulkhead incidents ID`;
 }
 
 function timelineText({ incident, deeds, notices, untold }: IncidentView): string {
   const { beganAt, endedAt, summary, acknowledged } = incident;
   const end =
-    endedAt === null ? "Still ongoing" : `Resolved at ${timeText(endedAt)}, after ${durationText(incident)}`;
+    endedAt === null
+      ? "Still ongoing"
+      : `Resolved at ${timeText(endedAt)} (open for ${durationText(incident)})`;
   const lines = summary ? summaryLines(summary) : [];
   const width = Math.max(...lines.map(([term]) => term.length)) + 2;
   return [
@@ -102,7 +105,7 @@ function stepLines(step: Step): string[] {
           : []),
       ];
     case "ended":
-      return [`${time}Resolved after ${durationText(step.trouble)}: ${step.trouble.text}`];
+      return [`${time}${resolvedText(step.trouble)}: ${step.trouble.text}`];
     case "done":
       return [`${time}${eventText(step.deed)}`];
     case "response":

@@ -1,4 +1,5 @@
 /** An incident's summary and timeline, and the controls for the person who handles it. */
+import { servicesIn } from "@bulkhead/api/conditions";
 import { type Incident, noteLengthMax, summaryLines } from "@bulkhead/core/incidents";
 import { TextField } from "@bulkhead/ui/field.tsx";
 import { DefinitionList, LoadingSkeleton } from "@bulkhead/ui/page.tsx";
@@ -7,9 +8,11 @@ import { type FormEvent, useState } from "react";
 import { ActionButton } from "../actions/action-button.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
+import { ServiceStates } from "../services/place-state.tsx";
+import { useServices } from "../services/service-states.ts";
 import { IncidentTimeline } from "./incident-timeline.tsx";
 
-const refreshMs = 5_000;
+const refreshMs = 2_000;
 
 export function IncidentDetails({ id }: { id: string }) {
   const trpc = useTRPC();
@@ -20,6 +23,7 @@ export function IncidentDetails({ id }: { id: string }) {
   const refresh = () => view.refetch();
   return (
     <div className="grid gap-5">
+      {incident.endedAt === null ? <CurrentState place={incident.place} /> : null}
       {incident.summary ? (
         <DefinitionList
           label="Summary"
@@ -32,6 +36,11 @@ export function IncidentDetails({ id }: { id: string }) {
       <NoteForm incident={incident} onChange={refresh} />
     </div>
   );
+}
+
+function CurrentState({ place }: Pick<Incident, "place">) {
+  const services = servicesIn(useServices(), place.name).filter(({ tier }) => tier === place.kind);
+  return services.length > 0 ? <ServiceStates services={services} /> : null;
 }
 
 interface ControlProps {

@@ -6,12 +6,14 @@ const place = { kind: "mscs" as const, name: "data", nodes: [] };
 
 test("formats the time span, with the end date only if it differs", () => {
   expect(spanText({ beganAt: began, endedAt: began + 60_000 }, 0)).toBe(
-    "Tue 22 Dec, 23:58:05 to 23:59:05 (60 s)",
+    "Tue 22 Dec, 23:58:05 to 23:59:05 (open for 60 s)",
   );
   expect(spanText({ beganAt: began, endedAt: began + 360_000 }, 0)).toBe(
-    "Tue 22 Dec, 23:58:05 to Wed 23 Dec, 00:04:05 (6 min)",
+    "Tue 22 Dec, 23:58:05 to Wed 23 Dec, 00:04:05 (open for 6 min)",
   );
-  expect(spanText({ beganAt: began, endedAt: null }, began + 5_000)).toBe("since Tue 22 Dec, 23:58:05 (5 s)");
+  expect(spanText({ beganAt: began, endedAt: null }, began + 5_000)).toBe(
+    "since Tue 22 Dec, 23:58:05 (open for 5 s)",
+  );
 });
 
 test("a resolved problem is shown as healthy", () => {

@@ -9,13 +9,13 @@ const clock = new Intl.DateTimeFormat("en-GB", { hour: "2-digit", minute: "2-dig
 
 export const clockText = (at: number): string => clock.format(at);
 
-/** For example, "Tue 22 Dec, 02:13:05 to 02:19:10 (6 min)". The end date is shown only if it differs. */
+/** For example, "Tue 22 Dec, 02:13:05 to 02:19:10 (open for 6 min)". The end date is shown only if it differs. */
 export function spanText({ beganAt, endedAt }: Pick<Incident, "beganAt" | "endedAt">, now: number): string {
   const began = `${day.format(beganAt).replace(",", "")}, ${clock.format(beganAt)}`;
-  if (endedAt === null) return `since ${began} (${duration(now - beganAt)})`;
+  if (endedAt === null) return `since ${began} (open for ${duration(now - beganAt)})`;
   const isSameDay = day.format(beganAt) === day.format(endedAt);
   const end = `${isSameDay ? "" : `${day.format(endedAt).replace(",", "")}, `}${clock.format(endedAt)}`;
-  return `${began} to ${end} (${duration(endedAt - beganAt)})`;
+  return `${began} to ${end} (open for ${duration(endedAt - beganAt)})`;
 }
 
 /** Resolved problems are shown as healthy. */

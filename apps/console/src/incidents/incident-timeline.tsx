@@ -1,8 +1,8 @@
 /** An incident's timeline: its problems, the actions of users and nodes, and the notifications sent. */
 import { deliveredText, undeliveredText } from "@bulkhead/core/contacts";
 import { howToFix } from "@bulkhead/core/fleet";
-import { duration, instant } from "@bulkhead/core/format";
-import { eventText, type TimelineStep, timelineOf } from "@bulkhead/core/incidents";
+import { instant } from "@bulkhead/core/format";
+import { eventText, resolvedText, type TimelineStep, timelineOf } from "@bulkhead/core/incidents";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { StateIcon } from "@bulkhead/ui/state.tsx";
 import { Cog, MessageSquare, Send, UserRound } from "lucide-react";
@@ -69,11 +69,11 @@ function StepText({ step }: { step: Step }) {
   if (step.what === "told") return <p className="text-dense">{deliveredText(step.notice)}.</p>;
   if (step.what === "done") return <p className="text-dense">{eventText(step.deed)}</p>;
   if (step.what === "response") return <p>{step.text}</p>;
-  const { text, cure, evidence, beganAt, endedAt } = step.trouble;
+  const { text, cure, evidence, endedAt } = step.trouble;
   if (step.what === "ended")
     return (
       <p className="text-dense text-muted">
-        Resolved after {duration((endedAt ?? beganAt) - beganAt)}: {text}
+        {resolvedText(step.trouble)}: {text}
       </p>
     );
   return (

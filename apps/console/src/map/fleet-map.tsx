@@ -1,13 +1,13 @@
 /** The fleet map. From top to bottom: clients, front tier, the wall and back tier. */
 import type { FleetSnapshot } from "@bulkhead/api";
-import { mscsClusterCondition, wlbsClusterCondition } from "@bulkhead/api/conditions";
+import { placeCondition } from "@bulkhead/api/conditions";
 import { count, plural, rate } from "@bulkhead/core/format";
 import { clsx } from "clsx";
 import { type ReactNode, useRef } from "react";
 import { useHasPermission, useMe } from "../auth/role.ts";
 import { Link } from "../link.tsx";
 import { clusterFormPath, nodePath, pairFormPath } from "../paths.ts";
-import { outageOf } from "../services/service-states.ts";
+import { placeRisk } from "../services/service-states.ts";
 import { toBreaches } from "../states/breaches.ts";
 import { TextLink } from "../text-link.tsx";
 import { openConnections, packetsPerS } from "../wlbs/hosts/totals.ts";
@@ -78,7 +78,8 @@ export function FleetMap({ fleet }: { fleet: FleetSnapshot }) {
 function frontClusters({ wlbs, services, problems, at }: FleetSnapshot): MapCluster[] {
   return wlbs.map((cluster) => ({
     name: cluster.name,
-    condition: outageOf(services, cluster.name) ?? wlbsClusterCondition(cluster, problems),
+    condition: placeCondition(services, cluster.name),
+    risk: placeRisk(cluster, problems),
     objects: [
       `wlbs-cluster:${cluster.name}`,
       ...cluster.vips.map(({ address }) => `address:${address}`),
@@ -88,10 +89,11 @@ function frontClusters({ wlbs, services, problems, at }: FleetSnapshot): MapClus
   }));
 }
 
-function backClusters({ mscs, services }: FleetSnapshot): MapCluster[] {
+function backClusters({ mscs, services, problems }: FleetSnapshot): MapCluster[] {
   return mscs.map((pair) => ({
     name: pair.name,
-    condition: outageOf(services, pair.name) ?? mscsClusterCondition(pair),
+    condition: placeCondition(services, pair.name),
+    risk: placeRisk(pair, problems),
     objects: [`mscs-cluster:${pair.name}`, ...pair.nodes.map(({ name }) => `node:${name}`)],
     picture: <PairCapsule key={pair.name} cluster={pair} />,
   }));

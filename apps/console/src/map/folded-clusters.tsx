@@ -13,6 +13,7 @@ const buttonsMax = 24;
 export interface MapCluster {
   name: string;
   condition: Condition;
+  risk: Condition | null;
   /** Its nodes and addresses, so that the line of a breach finds the folded cluster. */
   objects: string[];
   picture: ReactNode;
@@ -28,17 +29,18 @@ export function FoldedClusters({
 }) {
   const [unfolded, setUnfolded] = useState<string | null>(null);
   const shown = clusters.filter(
-    ({ name, condition }, index) => index < buttonsMax || condition.role !== "ok" || name === unfolded,
+    ({ name, condition, risk }, index) =>
+      index < buttonsMax || condition.role !== "ok" || risk || name === unfolded,
   );
   return (
     <>
       <ul className="grid grid-cols-[repeat(auto-fill,minmax(150px,1fr))] gap-1.5">
-        {shown.map(({ name, condition, objects }) => (
+        {shown.map(({ name, condition, risk, objects }) => (
           <li key={name}>
             <button
               type="button"
               aria-expanded={name === unfolded}
-              title={condition.why ?? undefined}
+              title={condition.why ?? risk?.why ?? undefined}
               data-map-object={objects.join(" ")}
               onClick={() => setUnfolded(name === unfolded ? null : name)}
               className="size-full overflow-hidden rounded-md border bg-surface px-2.5 py-1.5 text-left text-dense hover:border-line-strong aria-expanded:border-text"
@@ -50,7 +52,8 @@ export function FoldedClusters({
                   className={clsx("size-3.5 shrink-0 text-muted", name === unfolded && "rotate-90")}
                 />
               </span>
-              <State role={condition.role} word={condition.word} className="text-[12px]" />
+              <State role={condition.role} word={condition.word} className="mr-2 text-[12px]" />
+              {risk ? <State role={risk.role} word={risk.word} className="text-[12px]" /> : null}
             </button>
           </li>
         ))}

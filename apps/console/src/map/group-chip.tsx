@@ -1,9 +1,11 @@
 /** A group shown in its owner's cell, with its state, addresses and move target. */
-import { type GroupView, groupCondition, type MscsCluster } from "@bulkhead/api/conditions";
+
+import { type GroupView, type MscsCluster, serviceCondition } from "@bulkhead/api/conditions";
 import { instanceObstacle } from "@bulkhead/core/mscs";
 import { StateIcon, type StateRole } from "@bulkhead/ui/state.tsx";
 import { clsx } from "clsx";
 import { currentMoveTarget } from "../mscs/groups/owner-track.tsx";
+import { useServices } from "../services/service-states.ts";
 
 const roleStyles: Partial<Record<StateRole, string>> = {
   bad: "border-bad-line bg-bad-soft",
@@ -13,7 +15,7 @@ const roleStyles: Partial<Record<StateRole, string>> = {
 };
 
 export function GroupChip({ cluster, group }: { cluster: MscsCluster; group: GroupView }) {
-  const condition = groupCondition(cluster, group);
+  const condition = serviceCondition(useServices(), cluster.name, group.name);
   const target = currentMoveTarget(cluster, group);
   const addresses =
     cluster.groups

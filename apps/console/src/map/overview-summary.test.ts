@@ -16,7 +16,7 @@ test.each([
   [["down", "degraded", "down"], "bad", "2 services are down"],
   [["off", "degraded"], "warn", "web port 80 is degraded"],
   [["up", "unknown", "off"], "unknown", "The state of web port 80 is unknown"],
-  [["up", "off"], "off", "web port 80 is off on purpose"],
+  [["up", "off"], "off", "web port 80 is off"],
   [["up", "up"], "ok", "All services are up"],
 ] as const)("the headline of %j names the worst state", (states, role, word) => {
   expect(fleetStatus(sampleFleet({ services: states.map((state) => service(state)) }))).toEqual({
@@ -30,7 +30,7 @@ test("an outage leads the headline, and a service that is off hides no problem",
   const headline = (state: Service["state"]) =>
     fleetStatus(sampleFleet({ services: [service(state)], problems }));
   expect(headline("down")).toEqual({ role: "bad", word: "web port 80 is down" });
-  expect(headline("off")).toEqual({ role: "bad", word: "web port 80 is off on purpose. 1 problem" });
+  expect(headline("off")).toEqual({ role: "bad", word: "web port 80 is off. 1 problem" });
 });
 
 test("shows the worst problem of each place, worst place first", () => {

@@ -1,11 +1,11 @@
 /** Condenses the services and problems for the Overview page. */
 import type { FleetSnapshot } from "@bulkhead/api";
+import { stateLabels } from "@bulkhead/api/conditions";
 import { plural } from "@bulkhead/core/format";
 import { type Problem, placeId, worstFirst } from "@bulkhead/core/problems";
 import { type Service, worstServicesFirst } from "@bulkhead/core/services";
 import { type StateRole, worstRole } from "@bulkhead/ui/state.tsx";
 import { problemRole } from "../alerts/problem-display.ts";
-import { stateLabels } from "../services/service-states.ts";
 
 interface Status {
   role: StateRole;

@@ -2,11 +2,9 @@
 
 import {
   type GroupView,
-  groupCondition,
   type MscsCluster,
-  mscsClusterCondition,
   mscsNodeCondition,
-  notProtected,
+  unknownLocation,
   votes,
 } from "@bulkhead/api/conditions";
 import { hasReplicaOn, servingNodes } from "@bulkhead/core/mscs";
@@ -19,7 +17,8 @@ import { runningOperations } from "../mscs/actions/operations.ts";
 import { LastReport } from "../mscs/last-report.tsx";
 import { votesShort, votesText } from "../mscs/quorum/quorum-model.ts";
 import { NodeLink } from "../node-link.tsx";
-import { mscsPath, mscsViewPath } from "../paths.ts";
+import { mscsPath } from "../paths.ts";
+import { PlaceState } from "../services/place-state.tsx";
 import { GroupChip, ReplicaChip } from "./group-chip.tsx";
 import { PairLinks } from "./pair-links.tsx";
 import { useMoveAnimation } from "./use-move-animation.ts";
@@ -49,21 +48,17 @@ export function PairCapsule({ cluster }: { cluster: MscsCluster }) {
       </div>
       <UnownedGroups
         cluster={cluster}
-        groups={unowned.filter((group) => isLocationUnknown(cluster, group))}
+        groups={unowned.filter((group) => unknownLocation(cluster, group))}
         label="Location unknown:"
       />
       <UnownedGroups
         cluster={cluster}
-        groups={unowned.filter((group) => !isLocationUnknown(cluster, group))}
+        groups={unowned.filter((group) => !unknownLocation(cluster, group))}
         label="Not running:"
       />
     </article>
   );
 }
-
-/** Whether the group may be running but its location is unknown. */
-const isLocationUnknown = (cluster: MscsCluster, group: GroupView) =>
-  groupCondition(cluster, group).role === "unknown";
 
 interface UnownedGroupsProps {
   cluster: MscsCluster;
@@ -84,8 +79,6 @@ function UnownedGroups({ cluster, groups, label }: UnownedGroupsProps) {
 }
 
 function PairHeader({ cluster }: { cluster: MscsCluster }) {
-  const condition = mscsClusterCondition(cluster);
-  const risks = notProtected(cluster);
   const operations = runningOperations(cluster);
   return (
     <p className="mb-2 flex flex-wrap items-center gap-x-4 gap-y-1">
@@ -100,16 +93,9 @@ function PairHeader({ cluster }: { cluster: MscsCluster }) {
       {operations[0] ? (
         <State role="active" word={operations[0].message || "Operation in progress"} className="text-dense" />
       ) : null}
-      {risks.length > 0 && condition.word !== "Not protected" ? (
-        <Link
-          href={mscsViewPath(cluster.name, "quorum")}
-          title={risks.join("\n")}
-          className="hover:underline"
-        >
-          <State role="bad" word="Not protected" className="text-dense" />
-        </Link>
-      ) : null}
-      <State role={condition.role} word={condition.word} className="text-dense" />
+      <span className="text-dense">
+        <PlaceState place={cluster} />
+      </span>
     </p>
   );
 }

@@ -1,10 +1,11 @@
 /** Draws each service's `uses` as an arrow. */
+
+import { stateLabels } from "@bulkhead/api/conditions";
 import type { Service } from "@bulkhead/core/services";
 import { StateIcon } from "@bulkhead/ui/state.tsx";
 import { clsx } from "clsx";
 import { Link } from "../link.tsx";
 import { servicePath } from "../paths.ts";
-import { stateLabels } from "../services/service-states.ts";
 
 /** More links are folded, but never one whose user fails because of it. */
 const linksMax = 6;

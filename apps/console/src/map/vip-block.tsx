@@ -1,13 +1,11 @@
 /** Draws a virtual IP as a bar of colored shares, each flowing down to its host. */
-import { type WlbsCluster, wlbsClusterCondition } from "@bulkhead/api/conditions";
+import type { WlbsCluster } from "@bulkhead/api/conditions";
 import { plural, rate } from "@bulkhead/core/format";
-import { State } from "@bulkhead/ui/state.tsx";
 import { clsx } from "clsx";
 import { hostColor } from "../charts/host-color.ts";
 import { Link } from "../link.tsx";
-import { useFleet } from "../live/live-provider.tsx";
 import { wlbsPath } from "../paths.ts";
-import { outageOf } from "../services/service-states.ts";
+import { PlaceState } from "../services/place-state.tsx";
 import { bucketCount, type Share } from "../wlbs/buckets/bucket-model.ts";
 import { hostShares } from "../wlbs/cluster-model.ts";
 import { packetsPerS } from "../wlbs/hosts/totals.ts";
@@ -21,8 +19,6 @@ const maxVisibleRules = 4;
 
 /** @param now The current time on the controller. */
 export function VipBlock({ cluster, now }: { cluster: WlbsCluster; now: number }) {
-  const { services = [], problems = [] } = useFleet() ?? {};
-  const condition = outageOf(services, cluster.name) ?? wlbsClusterCondition(cluster, problems);
   const shares = hostShares(cluster);
   const few = cluster.hosts.length <= maxSideBySide;
   const addresses = cluster.vips.map(({ address }) => address);
@@ -49,7 +45,9 @@ export function VipBlock({ cluster, now }: { cluster: WlbsCluster; now: number }
           </span>
           <span className="flex-1" />
           <span className="text-dense text-muted">{rate(packetsPerS(cluster))} packets/s</span>
-          <State role={condition.role} word={condition.word} className="text-dense" />
+          <span className="text-dense">
+            <PlaceState place={cluster} />
+          </span>
         </div>
         <ShareStrip shares={shares} hasTable={cluster.tablesKey !== null} />
       </div>

@@ -1,7 +1,13 @@
 /** The Failover page: all MSCS pairs, or the one named in the query string. */
-import { groupCondition, type MscsCluster, mscsClusterCondition } from "@bulkhead/api/conditions";
+import {
+  type MscsCluster,
+  placeCondition,
+  serviceCondition,
+  unknownLocation,
+} from "@bulkhead/api/conditions";
 import { plural } from "@bulkhead/core/format";
 import { placeOf } from "@bulkhead/core/mscs";
+import type { Service } from "@bulkhead/core/services";
 import { buttonVariants } from "@bulkhead/ui/button-variants.ts";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { EmptyState, LoadingSkeleton, Page } from "@bulkhead/ui/page.tsx";
@@ -12,14 +18,15 @@ import { Link } from "../link.tsx";
 import { useFleet } from "../live/live-provider.tsx";
 import { useSearchParams } from "../navigation.ts";
 import { adoptPath, mscsPath, pairFormPath } from "../paths.ts";
-import { ConditionView } from "../states/condition-view.tsx";
+import { PlaceState } from "../services/place-state.tsx";
+import { useServices } from "../services/service-states.ts";
 import { TextLink } from "../text-link.tsx";
 import { ForeignPairs } from "./adoption/foreign-pairs.tsx";
 import { LastReport } from "./last-report.tsx";
 import { PairPage } from "./pair-page.tsx";
 import { votesShort } from "./quorum/quorum-model.ts";
 
-const columns: Column<MscsCluster>[] = [
+const columnsFor = (services: readonly Service[]): Column<MscsCluster>[] => [
   {
     header: "Pair",
     value: (cluster) => cluster.name,
@@ -27,8 +34,8 @@ const columns: Column<MscsCluster>[] = [
   },
   {
     header: "State",
-    value: (cluster) => mscsClusterCondition(cluster).word,
-    cell: (cluster) => <ConditionView condition={mscsClusterCondition(cluster)} wide />,
+    value: (cluster) => placeCondition(services, cluster.name).word,
+    cell: (cluster) => <PlaceState place={cluster} wide />,
   },
   {
     header: "Nodes",
@@ -53,18 +60,15 @@ const columns: Column<MscsCluster>[] = [
 ];
 
 function Groups({ cluster }: { cluster: MscsCluster }) {
+  const services = useServices();
   const groups = cluster.view?.groups ?? [];
   if (groups.length === 0) return <span className="text-muted">none</span>;
   return (
     <ul className="flex flex-wrap gap-x-4">
       {groups.map((group) => {
-        const { role, word } = groupCondition(cluster, group);
-        const where =
-          role === "unknown"
-            ? "location unknown"
-            : placeOf(group)
-              ? `${word === "Online" ? "" : `${word.toLowerCase()} `}on ${placeOf(group)}`
-              : word.toLowerCase();
+        const { role, word } = serviceCondition(services, cluster.name, group.name);
+        const place = unknownLocation(cluster, group) ? null : placeOf(group);
+        const where = `${word.toLowerCase()}${place ? ` on ${place}` : ""}`;
         return (
           <li key={group.name} className="inline-flex items-center gap-1.5">
             <StateIcon role={role} /> <span className="font-medium">{group.name}</span>{" "}
@@ -105,6 +109,7 @@ export function FailoverPage() {
 }
 
 function PairList({ pairs }: { pairs: readonly MscsCluster[] }) {
+  const services = useServices();
   return (
     <Page
       title="Failover"
@@ -142,7 +147,7 @@ function PairList({ pairs }: { pairs: readonly MscsCluster[] }) {
       ) : (
         <DataTable
           label="MSCS pairs"
-          columns={columns}
+          columns={columnsFor(services)}
           rows={pairs}
           rowKey={(pair) => pair.name}
           initialSort="Pair"

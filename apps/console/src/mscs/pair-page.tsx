@@ -1,5 +1,5 @@
 /** The page for an MSCS pair: problems and running operations at the top, then the selected tab. */
-import { type MscsCluster, mscsClusterCondition, votes } from "@bulkhead/api/conditions";
+import { type MscsCluster, servicesIn, votes } from "@bulkhead/api/conditions";
 import { CopyValue } from "@bulkhead/ui/copy.tsx";
 import { Page, SummaryList } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
@@ -9,13 +9,14 @@ import { Link } from "../link.tsx";
 import { useFleet } from "../live/live-provider.tsx";
 import { useSearchParams } from "../navigation.ts";
 import { type MscsView, mscsViewPath } from "../paths.ts";
+import { PlaceState, ServiceStates } from "../services/place-state.tsx";
+import { useServices } from "../services/service-states.ts";
 import { ViewTabs } from "../shell/view-tabs.tsx";
 import { CommandDialog } from "./actions/command-dialog.tsx";
 import type { PairAction } from "./actions/pair-action.ts";
 import { PairMenu } from "./actions/pair-menu.tsx";
 import { RunningOperations } from "./actions/running-operations.tsx";
 import { GroupsView } from "./groups/groups-view.tsx";
-import { groupsOnlineText } from "./groups/online-count.ts";
 import { HistoryView } from "./history/history-view.tsx";
 import { LastReport } from "./last-report.tsx";
 import { NetworksView } from "./networks/networks-view.tsx";
@@ -44,15 +45,19 @@ const pages: Record<MscsView, (props: PairViewProps) => React.ReactNode> = {
 export function PairPage({ cluster, now }: { cluster: MscsCluster; now: number }) {
   const view = parsePairView(useSearchParams().get("view"));
   const [action, setAction] = useState<PairAction | null>(null);
-  const condition = mscsClusterCondition(cluster);
-  const problems = useFleet()?.problems ?? [];
+  const { services = [], problems = [] } = useFleet() ?? {};
   const View = pages[view];
   return (
     <Page
       title={cluster.name}
       breadcrumb={<Link href="/failover">Failover</Link>}
-      state={<State role={condition.role} word={condition.word} />}
-      lead={<StatusLine cluster={cluster} />}
+      state={<PlaceState place={cluster} />}
+      lead={
+        <>
+          <ServiceStates services={servicesIn(services, cluster.name)} />
+          {statusLineText(cluster)}
+        </>
+      }
       actions={<PairMenu cluster={cluster} onAction={setAction} />}
     >
       <PairNotices cluster={cluster} onAction={setAction} />
@@ -66,17 +71,8 @@ export function PairPage({ cluster, now }: { cluster: MscsCluster; now: number }
   );
 }
 
-/** Always renders a line, so the layout below doesn't shift when a problem appears. */
-function StatusLine({ cluster }: { cluster: MscsCluster }) {
-  const { role } = mscsClusterCondition(cluster);
-  const why = statusLineText(cluster);
-  if (why === null)
-    return <span>Each group runs on one node and moves to the other if that node fails.</span>;
-  return <span className={role === "bad" ? "font-medium text-bad" : "text-text"}>{why}</span>;
-}
-
 function Tabs({ cluster, view }: { cluster: MscsCluster; view: MscsView }) {
-  const roles = pairViewRoles(cluster);
+  const roles = pairViewRoles(cluster, useServices());
   return (
     <ViewTabs
       label={`Views of ${cluster.name}`}
@@ -99,7 +95,6 @@ function PairSummary({ cluster }: { cluster: MscsCluster }) {
     <SummaryList
       items={[
         { term: "Nodes", value: nodes.map(({ name }) => name).join(" and ") },
-        { term: "Groups online", value: isUnknown ? "unknown" : groupsOnlineText(cluster) },
         { term: "Votes", value: isUnknown ? "unknown" : `${cast} of 3` },
         { term: "Fencing", value: <Fencing cluster={cluster} /> },
         { term: "Coordinator", value: isUnknown ? "unknown" : (view.dc ?? "none") },

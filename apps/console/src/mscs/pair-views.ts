@@ -1,12 +1,13 @@
 /** The tabs of a pair's page and their status indicators. */
 
 import {
-  groupCondition,
   type MscsCluster,
   mscsNodeCondition,
   notProtected,
+  placeCondition,
   votes,
 } from "@bulkhead/api/conditions";
+import type { Service } from "@bulkhead/core/services";
 import { type StateRole, worstRole } from "@bulkhead/ui/state.tsx";
 import type { MscsView } from "../paths.ts";
 import { networkRows } from "./networks/network-model.ts";
@@ -28,12 +29,15 @@ export function parsePairView(text: string | null): MscsView {
 }
 
 /** Returns the worst state in each tab. Tabs without a state are omitted. */
-export function pairViewRoles(cluster: MscsCluster): Partial<Record<MscsView, StateRole>> {
+export function pairViewRoles(
+  cluster: MscsCluster,
+  services: readonly Service[],
+): Partial<Record<MscsView, StateRole>> {
   const cast = votes(cluster).map(
     (vote): StateRole => (vote.cast === null ? "unknown" : vote.cast ? "ok" : "bad"),
   );
   return {
-    groups: worstRole((cluster.view?.groups ?? []).map((group) => groupCondition(cluster, group).role)),
+    groups: placeCondition(services, cluster.name).role,
     nodes: worstRole(cluster.nodes.map(({ name }) => mscsNodeCondition(cluster, name).role)),
     networks: worstRole(networkRows(cluster).map(({ condition }) => condition.role)),
     quorum: notProtected(cluster).length > 0 ? "bad" : worstRole(cast),

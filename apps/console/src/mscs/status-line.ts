@@ -1,15 +1,13 @@
 /** Splits a pair's problems between the status line and the notices, so that each appears once. */
-import { absentNode, type MscsCluster, mscsClusterCondition } from "@bulkhead/api/conditions";
+import { absentNode, type MscsCluster } from "@bulkhead/api/conditions";
 import { takeoverObstacle } from "@bulkhead/core/mscs";
 import { type Problem, type ProblemCode, problemsOf } from "@bulkhead/core/problems";
 
-/** Returns the problems that no notice covers as one line, or null if there are none. */
+/** Returns the problems that neither a notice nor the state of a service covers as one line, or null if there are none. */
 export function statusLineText(cluster: MscsCluster): string | null {
-  const condition = mscsClusterCondition(cluster);
-  const isFromCauses = condition.word === "Not protected" || condition.why === cluster.why;
-  if (!isFromCauses) return condition.why;
   const rest = cluster.causes.filter(
-    ({ code, severity }) => severity === "note" && code !== "protection" && code !== "drift",
+    ({ code, severity, about }) =>
+      severity === "note" && about?.kind !== "group" && code !== "protection" && code !== "drift",
   );
   return rest.length === 0 ? null : rest.map(({ text }) => text).join(" ");
 }

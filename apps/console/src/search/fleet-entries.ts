@@ -1,8 +1,10 @@
 /** The palette's entries for a fleet: its clusters, pairs, services and nodes, and the commands on each. */
+
 import type { FleetSnapshot, NodeSnapshot } from "@bulkhead/api";
-import type { MscsCluster, WlbsCluster, WlbsRule } from "@bulkhead/api/conditions";
+import { type MscsCluster, stateLabels, type WlbsCluster, type WlbsRule } from "@bulkhead/api/conditions";
 import type { MscsGroup } from "@bulkhead/core/mscs";
 import { pairCommandSpec, verbsFor } from "@bulkhead/core/mscs";
+import { worstServicesFirst } from "@bulkhead/core/services";
 import { portText, rangesOf, ruleVerbs, type WlbsActionVerb, wlbsCommand } from "@bulkhead/core/wlbs";
 import { Activity, ArrowLeftRight, BellOff, Server, Split, SquareTerminal } from "lucide-react";
 import { groupAction, groupBlockedBy } from "../mscs/actions/group-actions.ts";
@@ -20,10 +22,20 @@ import type { Entry } from "./entry.ts";
 
 export function fleetEntries(fleet: FleetSnapshot): Entry[] {
   const { wlbs, mscs, nodes } = fleet;
+  const troubled = worstServicesFirst(fleet.services.filter(({ state }) => state !== "up"));
+  const withState = (entry: Entry, place: string, name?: string): Entry => {
+    const worst = troubled.find((one) => one.cluster === place && one.name === (name ?? one.name));
+    return worst ? { ...entry, hint: hintOf(stateLabels[worst.state].word, entry.hint ?? "") } : entry;
+  };
   return [
-    ...wlbs.map(clusterEntry),
-    ...mscs.flatMap((pair) => [pairEntry(pair), ...pair.groups.map((group) => groupEntry(pair, group))]),
-    ...wlbs.flatMap((cluster) => cluster.rules.map((rule) => ruleEntry(cluster, rule))),
+    ...wlbs.map((cluster) => withState(clusterEntry(cluster), cluster.name)),
+    ...mscs.flatMap((pair) => [
+      withState(pairEntry(pair), pair.name),
+      ...pair.groups.map((group) => withState(groupEntry(pair, group), pair.name, group.name)),
+    ]),
+    ...wlbs.flatMap((cluster) =>
+      cluster.rules.map((rule) => withState(ruleEntry(cluster, rule), cluster.name, rule.name)),
+    ),
     ...nodes.map((node) => nodeEntry(fleet, node)),
     ...nodes.map(({ name }) => takeOutCommand(name)),
     ...wlbs.flatMap(hostCommands),

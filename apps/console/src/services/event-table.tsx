@@ -1,5 +1,6 @@
 /** Lists the periods in which a service was not up, and its deployments and incidents, newest first. */
 import type { HistoryMarker } from "@bulkhead/api";
+import { stateLabels } from "@bulkhead/api/conditions";
 import { count, duration, instant } from "@bulkhead/core/format";
 import type { StatePeriod } from "@bulkhead/core/history";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
@@ -7,7 +8,6 @@ import { Section } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { TextLink } from "../text-link.tsx";
 import { MarkerIcon, markerLabel, markerPath } from "./markers.tsx";
-import { stateLabel } from "./service-states.ts";
 import { exactTimeText } from "./time-text.ts";
 
 const rowsMax = 200;
@@ -25,7 +25,7 @@ const columns: Column<Row>[] = [
   },
   {
     header: "Event",
-    value: (row) => ("kind" in row ? markerLabel(row) : stateLabel(row).word),
+    value: (row) => ("kind" in row ? markerLabel(row) : stateLabels[row.state].word),
     cell: (row) =>
       "kind" in row ? (
         <TextLink href={markerPath(row)} className="inline-flex items-center gap-1.5">
@@ -33,7 +33,7 @@ const columns: Column<Row>[] = [
           {markerLabel(row)}
         </TextLink>
       ) : (
-        <State {...stateLabel(row)} />
+        <State {...stateLabels[row.state]} />
       ),
   },
   {
@@ -60,7 +60,7 @@ export function EventTable(props: { periods: readonly StatePeriod[]; markers: re
         columns={columns}
         rows={rows.slice(0, rowsMax)}
         rowKey={(row) => ("kind" in row ? `${row.kind} ${row.id}` : `${row.from}`)}
-        empty="The service was up for the whole period, with no deployments or incidents."
+        empty="No outages, deployments or incidents in this period."
         exportable
       />
     </Section>

@@ -1,21 +1,21 @@
 /** The services on the Overview page, worst first, with their availability. */
+
 import type { ServiceAvailability } from "@bulkhead/api";
+import { stateLabels } from "@bulkhead/api/conditions";
 import { duration, plural } from "@bulkhead/core/format";
-import { type Availability, availabilityText } from "@bulkhead/core/history";
+import { type Availability, availabilityText, historyRanges } from "@bulkhead/core/history";
 import { type Service, worstServicesFirst } from "@bulkhead/core/services";
 import { buttonVariants } from "@bulkhead/ui/button-variants.ts";
 import { Section } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
-import { useQuery } from "@tanstack/react-query";
 import { clsx } from "clsx";
 import { useState } from "react";
-import { useTRPC } from "../api/trpc.ts";
 import { servicePath } from "../paths.ts";
 import { TextLink } from "../text-link.tsx";
-import { reasonOf, stateLabels } from "./service-states.ts";
+import { reasonOf } from "./service-states.ts";
 import { Since } from "./since.tsx";
+import { useAvailability } from "./use-availability.ts";
 
-const refreshMs = 15_000;
 /** More services are folded, but never one that fails its clients. */
 const rowsMax = 8;
 
@@ -26,9 +26,8 @@ const rowClass =
 /** @param isStale Whether the console has lost its connection to the controller. */
 export function ServiceList({ services, isStale }: { services: readonly Service[]; isStale: boolean }) {
   const [isExpanded, setExpanded] = useState(false);
-  const trpc = useTRPC();
-  const past = useQuery(trpc.history.availability.queryOptions(undefined, { refetchInterval: refreshMs }));
-  const byService = new Map(past.isError ? [] : past.data?.map((one) => [one.service, one]));
+  const past = useAvailability(services);
+  const byService = new Map(past.list.map((one) => [one.service, one]));
   const dayRatio = ({ id }: Service) => byService.get(id)?.day.ratio ?? 1;
   const sorted = worstServicesFirst(services.toSorted((a, b) => dayRatio(a) - dayRatio(b)));
   const folded = sorted.filter(({ affectsClients }, index) => index < rowsMax || affectsClients);
@@ -67,7 +66,7 @@ export function ServiceList({ services, isStale }: { services: readonly Service[
 
 function ServiceRow({ service, past }: { service: Service; past: ServiceAvailability | undefined }) {
   return (
-    <tr className={clsx(rowClass, service.state === "down" && "bg-bad-soft")}>
+    <tr data-service={service.id} className={clsx(rowClass, service.state === "down" && "bg-bad-soft")}>
       <th scope="row" className="text-left font-normal wrap-anywhere">
         <TextLink href={servicePath(service.id)}>{service.title}</TextLink>
         <p className="text-[12px] text-muted">{service.id}</p>
@@ -79,40 +78,36 @@ function ServiceRow({ service, past }: { service: Service; past: ServiceAvailabi
         </p>
       </td>
       <td className="wrap-anywhere max-md:col-span-2 max-md:empty:hidden">{reasonOf(service)}</td>
-      <AvailabilityCell label="24 hours" availability={past?.day} />
-      <AvailabilityCell label="30 days" availability={past?.month} />
+      <AvailabilityCell label="24 hours" rangeMs={historyRanges.day} availability={past?.day} />
+      <AvailabilityCell label="30 days" rangeMs={historyRanges.month} availability={past?.month} />
     </tr>
   );
 }
 
-function AvailabilityCell({
-  label,
-  availability,
-}: {
+interface AvailabilityCellProps {
   label: string;
+  rangeMs: number;
   availability: Availability | undefined;
-}) {
+}
+
+function AvailabilityCell({ label, rangeMs, availability }: AvailabilityCellProps) {
   return (
     <td className="md:text-right">
       <span aria-hidden className="text-muted md:hidden">
         {label}:{" "}
       </span>
       {availability ? availabilityText(availability) : "–"}
-      {availability ? <Breakdown {...availability} /> : null}
+      <p className="text-[12px] leading-4 text-muted">{availability && breakdown(availability, rangeMs)}</p>
     </td>
   );
 }
 
-/** Time that is not uptime, so that 100 % of a few minutes doesn't pass for a good month. */
-function Breakdown({ partialMs, downMs, offMs, unknownMs }: Availability) {
-  const parts = Object.entries({ down: downMs, partial: partialMs, off: offMs, unknown: unknownMs }).filter(
-    ([, ms]) => ms > 0,
-  );
-  return (
-    <p className="flex flex-wrap gap-x-1 text-[12px] leading-4 text-muted md:justify-end">
-      {parts.map(([state, ms], index) => (
-        <span key={state}>{`${duration(ms)} ${state}${index < parts.length - 1 ? "," : ""}`}</span>
-      ))}
-    </p>
-  );
+/** Time that is not uptime, and the length of a young history, so that 100 % of a few minutes doesn't pass for a good month. */
+function breakdown({ upMs, partialMs, downMs, offMs, unknownMs }: Availability, rangeMs: number): string {
+  const parts = Object.entries({ down: downMs, partial: partialMs, off: offMs, unknown: unknownMs })
+    .filter(([, ms]) => ms > 0)
+    .map(([state, ms]) => `${duration(ms)} ${state}`);
+  const totalMs = upMs + partialMs + downMs + offMs + unknownMs;
+  const span = totalMs > 0 && Math.round(totalMs) < rangeMs ? ` in ${duration(totalMs)}` : "";
+  return `${parts.join(", ")}${span}`;
 }

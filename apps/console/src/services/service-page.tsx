@@ -1,11 +1,14 @@
 /** A service's page: its state now, and its history over an hour, day, week or month. */
+
 import type { FleetSnapshot, ServicePeriods } from "@bulkhead/api";
+import { stateLabels } from "@bulkhead/api/conditions";
 import { proofText } from "@bulkhead/core/drills/text";
 import { count, duration } from "@bulkhead/core/format";
-import { availabilityText, historyRanges } from "@bulkhead/core/history";
+import { availabilityOf, availabilityText, historyRanges } from "@bulkhead/core/history";
 import type { Service } from "@bulkhead/core/services";
 import { EmptyState, LoadingSkeleton, Page, SummaryList } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
+import { useNow } from "@bulkhead/ui/time-ago.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { useLive } from "../live/live-provider.tsx";
 import { useSearchParams } from "../navigation.ts";
@@ -15,7 +18,7 @@ import { TextLink } from "../text-link.tsx";
 import { EventTable } from "./event-table.tsx";
 import { HostCharts } from "./host-charts.tsx";
 import { OutsideChecks } from "./outside-checks.tsx";
-import { reasonOf, stateLabels } from "./service-states.ts";
+import { reasonOf } from "./service-states.ts";
 import { Since } from "./since.tsx";
 import { StateTimeline } from "./state-timeline.tsx";
 import { useServiceHistory } from "./use-service-history.ts";
@@ -69,7 +72,7 @@ function Lead({ service, services }: { service: Service; services: readonly Serv
   const users = services.filter((other) => other.uses?.includes(id)).map((other) => other.id);
   return (
     <>
-      <span className="block text-text wrap-anywhere">
+      <span data-service={id} className="block text-text wrap-anywhere">
         {stateLabels[state].word} <Since at={since} />: {reasonOf(service)}. {rootCause ? null : fix}
       </span>
       <span className="block">
@@ -108,21 +111,27 @@ function LinkedServices({ label, ids }: { label: string; ids: readonly string[] 
 }
 
 function History({ fleet, service, rangeMs }: { fleet: FleetSnapshot; service: Service; rangeMs: number }) {
-  const { data, error } = useServiceHistory(service, rangeMs, fleet.at);
+  const { data, error, dataUpdatedAt, isPlaceholderData } = useServiceHistory(service, rangeMs, fleet.at);
+  const now = useNow();
   if (error) return <ErrorNotice error={error} />;
   if (!data) return <LoadingSkeleton />;
-  const { states, metrics, markers } = data;
+  const { range, metrics, markers } = data;
+  const states = untilNow(data.states, service, isPlaceholderData ? 0 : now - dataUpdatedAt);
   return (
     <>
-      <SummaryList items={totals(states)} />
-      <StateTimeline history={states} markers={markers} />
+      {states.periods.length === 0 ? (
+        <p className="text-muted">The history begins when this service first works.</p>
+      ) : (
+        <SummaryList items={totals(states)} />
+      )}
+      <StateTimeline history={{ ...states, from: range.from }} markers={markers} />
       {service.tier === "wlbs" ? (
         <HostCharts
           key={metrics.stepMs}
           metrics={metrics}
           members={fleet.wlbs.find(({ name }) => name === service.cluster)?.hosts ?? []}
-          range={states}
-          markers={markers.map(({ at }) => at).filter((at) => at >= states.from)}
+          range={range}
+          markers={markers.map(({ at }) => at).filter((at) => at >= range.from)}
         />
       ) : (
         <p className="text-muted">
@@ -136,6 +145,15 @@ function History({ fleet, service, rangeMs }: { fleet: FleetSnapshot; service: S
   );
 }
 
+/** Continues the current period between two loads, so that its length matches the headline. */
+function untilNow(states: ServicePeriods, { state }: Service, ageMs: number): ServicePeriods {
+  const last = states.periods.at(-1);
+  if (last?.state !== state || ageMs <= 0) return states;
+  const to = last.to + ageMs;
+  const periods = [...states.periods.slice(0, -1), { ...last, to }];
+  return { ...states, to, periods, availability: availabilityOf(periods, { from: states.from, to }) };
+}
+
 function totals({ availability, outages }: ServicePeriods) {
   const durationText = (ms: number) => (ms === 0 ? "None" : duration(ms));
   return [
@@ -143,7 +161,7 @@ function totals({ availability, outages }: ServicePeriods) {
     { term: "Outages", value: count(outages.length) },
     { term: "Downtime", value: durationText(availability.downMs) },
     { term: "Partial outages", value: durationText(availability.partialMs) },
-    { term: "Off on purpose (not counted)", value: durationText(availability.offMs) },
+    { term: "Off (not counted)", value: durationText(availability.offMs) },
     { term: "Unknown (not counted)", value: durationText(availability.unknownMs) },
   ];
 }

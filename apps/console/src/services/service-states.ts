@@ -1,31 +1,42 @@
-/** The label and color role of each service state. */
-import type { Condition } from "@bulkhead/api/conditions";
-import { coverageText, type Service, serviceSentence, worstServicesFirst } from "@bulkhead/core/services";
-import type { StateRole } from "@bulkhead/ui/state.tsx";
+/** What the console shows beside the state of a service, cluster or pair. */
+import type { FleetSnapshot } from "@bulkhead/api";
+import {
+  type Condition,
+  type MscsCluster,
+  notProtected,
+  type WlbsCluster,
+  windowText,
+} from "@bulkhead/api/conditions";
+import { plural } from "@bulkhead/core/format";
+import { isAlert, worstFirst } from "@bulkhead/core/problems";
+import { coverageText, type Service } from "@bulkhead/core/services";
+import { problemRole } from "../alerts/problem-display.ts";
+import { useFleet } from "../live/live-provider.tsx";
 
-export const stateLabels: Record<Service["state"], { role: StateRole; word: string }> = {
-  up: { role: "ok", word: "Up" },
-  degraded: { role: "warn", word: "Degraded" },
-  down: { role: "bad", word: "Down" },
-  off: { role: "off", word: "Off on purpose" },
-  unknown: { role: "unknown", word: "Unknown" },
-};
-
-/** A degraded service that fails some of its clients has a partial outage. */
-export function stateLabel({ state, affectsClients }: Pick<Service, "state" | "affectsClients">) {
-  return state === "degraded" && affectsClients
-    ? { ...stateLabels.degraded, word: "Partial outage" }
-    : stateLabels[state];
+export function useServices(): readonly Service[] {
+  return useFleet()?.services ?? [];
 }
 
 export function reasonOf(service: Service): string {
   return [service.reason, coverageText(service)].filter(Boolean).join("; ");
 }
 
-/** Replaces the status of a cluster or pair while its clients fail, because healthy machines would look green. */
-export function outageOf(services: readonly Service[], cluster: string): Condition | null {
-  const [worst] = worstServicesFirst(services.filter((one) => one.cluster === cluster && one.affectsClients));
-  if (!worst) return null;
-  const { role, word } = stateLabel(worst);
-  return { role, word: worst.state === "down" ? "Service down" : word, why: serviceSentence(worst) };
+/** What needs attention in a cluster or pair, whether or not clients notice. It never replaces the state. */
+export function placeRisk(
+  place: WlbsCluster | MscsCluster,
+  problems: FleetSnapshot["problems"],
+): Condition | null {
+  if (place.plannedWork)
+    return { role: "off", word: "Maintenance window", why: windowText(place.plannedWork) };
+  const gaps = "protection" in place ? notProtected(place) : [];
+  if (gaps.length > 0) return { role: "bad", word: "Not protected", why: gaps.join(" ") };
+  const tier = "protection" in place ? "mscs" : "wlbs";
+  const alerts = worstFirst(
+    problems.filter((one) => one.place.kind === tier && one.place.name === place.name && isAlert(one)),
+  );
+  const [worst] = alerts;
+  if (worst) return { role: problemRole(worst), word: plural(alerts.length, "problem"), why: worst.message };
+  return "protection" in place && place.protection.isUnknown
+    ? { role: "unknown", word: "Protection unknown", why: place.why }
+    : null;
 }

@@ -1,12 +1,12 @@
 /** A service's states as a bar, with its deployments and incidents above it. The bar aligns with the charts below. */
 import type { HistoryMarker, ServicePeriods } from "@bulkhead/api";
+import { stateLabels } from "@bulkhead/api/conditions";
 import { duration, plural } from "@bulkhead/core/format";
 import type { StatePeriod } from "@bulkhead/core/history";
 import { clsx } from "clsx";
 import { plotInsetPx } from "../charts/chart-layout.ts";
 import { Link } from "../link.tsx";
 import { MarkerIcon, markerLabel, markerPath } from "./markers.tsx";
-import { stateLabel, stateLabels } from "./service-states.ts";
 import { axisTimeText, exactTimeText } from "./time-text.ts";
 
 /** Height and pattern distinguish the states without color. A short outage is drawn on top, and wide enough to see. */
@@ -76,7 +76,7 @@ export function StateTimeline({
 
 function periodText(period: StatePeriod): string {
   const { reason, from, to } = period;
-  return `${stateLabel(period).word} for ${duration(to - from)} from ${exactTimeText(from)}: ${reason}`;
+  return `${stateLabels[period.state].word} for ${duration(to - from)} from ${exactTimeText(from)}: ${reason}`;
 }
 
 function MarkerLink({ marker, left }: { marker: HistoryMarker; left: string }) {

@@ -6,11 +6,11 @@ import { useTRPCClient } from "../api/trpc.ts";
 const refreshMs = 30_000;
 
 /** @param now The time on the controller, whose clock may differ from the browser's. */
-export function useServiceHistory({ id, state }: Service, rangeMs: number, now: number) {
+export function useServiceHistory({ id, since }: Service, rangeMs: number, now: number) {
   const { history } = useTRPCClient();
   return useQuery({
     // A change of state reloads the history at once.
-    queryKey: ["service-history", id, rangeMs, state],
+    queryKey: ["service-history", id, rangeMs, since],
     async queryFn() {
       const query = { service: id, from: Math.round(now - rangeMs) };
       const [states, metrics, markers] = await Promise.all([
@@ -18,7 +18,7 @@ export function useServiceHistory({ id, state }: Service, rangeMs: number, now: 
         history.metrics.query(query),
         history.markers.query(query),
       ]);
-      return { states, metrics, markers };
+      return { range: { from: query.from, to: states.to }, states, metrics, markers };
     },
     refetchInterval: refreshMs,
     placeholderData: keepPreviousData,

@@ -1,11 +1,6 @@
 /** The status dots in the sidebar. */
 import type { FleetSnapshot } from "@bulkhead/api";
-import {
-  type MscsCluster,
-  mscsClusterCondition,
-  notProtected,
-  wlbsClusterCondition,
-} from "@bulkhead/api/conditions";
+import { type MscsCluster, placeCondition, type WlbsCluster } from "@bulkhead/api/conditions";
 import { isAlert, type Place } from "@bulkhead/core/problems";
 import { type StateRole, worstRole } from "@bulkhead/ui/state.tsx";
 import { problemRole } from "../alerts/problem-display.ts";
@@ -17,19 +12,14 @@ export function sidebarRoles(fleet: FleetSnapshot): Partial<Record<PageId, State
   const alerts = fleet.problems.filter(isAlert);
   const worstIn = (kind: Place["kind"]) =>
     worstRole(alerts.filter(({ place }) => place.kind === kind).map(problemRole));
+  const stateRole = ({ name, plannedWork }: WlbsCluster | MscsCluster) =>
+    plannedWork ? "off" : placeCondition(fleet.services, name).role;
   return {
     overview: worstIn("wall"),
-    "load-balancing": worstRole(
-      fleet.wlbs.map((cluster) => wlbsClusterCondition(cluster, fleet.problems).role),
-    ),
-    failover: worstRole(fleet.mscs.map(pairRole)),
+    "load-balancing": worstRole([worstIn("wlbs"), ...fleet.wlbs.map(stateRole)]),
+    failover: worstRole([worstIn("mscs"), ...fleet.mscs.map(stateRole)]),
     nodes: worstRole(fleet.nodes.map((node) => nodeCondition(node).role)),
     audit: worstIn("audit"),
     alerts: worstRole(alerts.map(problemRole)),
   };
-}
-
-/** An unprotected pair stays red even while one of its groups is moving. */
-export function pairRole(cluster: MscsCluster): StateRole {
-  return notProtected(cluster).length > 0 ? "bad" : mscsClusterCondition(cluster).role;
 }

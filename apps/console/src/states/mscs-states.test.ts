@@ -2,21 +2,18 @@
 
 import {
   type GroupView,
-  groupCondition,
   type MscsCluster,
-  mscsClusterCondition,
   notProtected,
   type ResourceView,
   resourceCondition,
   stuckNodes,
+  stuckText,
 } from "@bulkhead/api/conditions";
 import { sampleView } from "@bulkhead/core/mscs/testing/sample";
 import { expect, test } from "vitest";
-import { groupsOnlineText } from "../mscs/groups/online-count.ts";
 import { nodeGroupsText } from "../mscs/nodes/node-text.ts";
 import { protectionView, statusLineText } from "../mscs/status-line.ts";
 import { samplePairSnapshot } from "../mscs/testing/sample-pair.ts";
-import { pairRole } from "../shell/sidebar-roles.ts";
 
 const cause = (code: MscsCluster["causes"][number]["code"], text: string): MscsCluster["causes"][number] => ({
   code,
@@ -82,17 +79,14 @@ test("a node that cannot be fenced is an error that names the blocked groups", (
   expect(stuckNodes(cluster)).toEqual([
     { node: "db-2", attempts: 2, lastAt: "2026-11-23 06:25:28Z", groups: ["sql"] },
   ]);
-  expect(mscsClusterCondition(cluster)).toEqual({
-    role: "bad",
-    word: "Cannot fence",
-    why: "db-2 is lost and could not be fenced, so sql cannot start on the other node.",
-  });
+  expect(stuckNodes(cluster).map(stuckText)).toEqual([
+    "db-2 is lost and could not be fenced, so sql cannot start on the other node.",
+  ]);
 });
 
 test("a node is not stuck during the first fence attempt or after a successful one", () => {
   const first = pair(lostNode);
   expect(stuckNodes(first)).toEqual([]);
-  expect(mscsClusterCondition(first).word).toBe("Unclean");
   expect(stuckNodes(pair({ ...lostNode, fenceHistory: [fence("success", "2026-11-23 06:25:28Z")] }))).toEqual(
     [],
   );
@@ -114,11 +108,6 @@ test("a running resource with a warning shows that warning", () => {
   const full = resource("db", { warning: "PostgreSQL is alive, but full" });
   const said = { role: "warn", why: "PostgreSQL is alive, but full" };
   expect(resourceCondition(pair({}), full)).toMatchObject(said);
-  const sql = group({ resources: [resource("disk"), full] });
-  expect(groupCondition(pair({}), sql)).toMatchObject({
-    role: "warn",
-    why: "db: PostgreSQL is alive, but full.",
-  });
 });
 
 test("a resource left stopped after a failure is a warning with Pacemaker's message", () => {
@@ -134,22 +123,7 @@ test("a resource left stopped after a failure is a warning with Pacemaker's mess
     role: "warn",
     why: "Bringing it online failed on db-1: not installed",
   });
-  expect(groupCondition(cluster, partial).why).toBe(
-    "broker is not running. Bringing it online failed on db-1: not installed. Fix the cause, then clear its failures.",
-  );
   expect(resourceCondition(cluster, { ...failed, isOrderedOffline: true }).role).toBe("off");
-});
-
-test("a pending group shows its progress", () => {
-  const resources = [
-    resource("disk"),
-    resource("ip", { state: "pending" }),
-    resource("db", { state: "offline" }),
-  ];
-  const moving = group({ state: "pending", resources });
-  expect(groupCondition(pair({ groups: [moving] }), moving).why).toBe(
-    "1 of 3 resources online; ip is starting or stopping.",
-  );
 });
 
 test("the line under the title does not repeat a notice", () => {
@@ -164,23 +138,10 @@ test("the line under the title does not repeat a notice", () => {
     why: `${isPending.text} ${isWeak.text}`,
   });
   expect(statusLineText(cluster)).toBe("Group sql is pending on db-2.");
-  expect(mscsClusterCondition(cluster).role).toBe("active");
-  expect(pairRole(cluster)).toBe("bad");
   expect(notProtected(cluster)).toEqual([`${weak}.`]);
   expect(protectionView(cluster)).toBe("quorum");
   expect(statusLineText(pair({}, { protection, causes: [isWeak], why: isWeak.text }))).toBeNull();
   expect(protectionView(pair(lostNode))).toBe("nodes");
   const drift = cause("drift", "In whatever words.");
   expect(statusLineText(pair({}, { drift: ["one"], causes: [drift], why: drift.text }))).toBeNull();
-  const blind = { engineBlind: "crm_mon is not responding." };
-  expect(statusLineText(pair(blind, { causes: [drift], why: drift.text }))).toBe(blind.engineBlind);
-});
-
-test("a group that has an owner counts as online only if it is", () => {
-  const groups = (["online", "failed", "partial", "pending"] as const).map((state) =>
-    group({ name: state, state }),
-  );
-  expect(groupsOnlineText(pair({ groups }, { groups: [] }))).toBe(
-    "1 of 4, 1 failed, 1 partly online, 1 moving",
-  );
 });

@@ -1,11 +1,9 @@
 /** Every unhealthy state has an explanation, and a silent host is never shown as running. */
 
-import { wlbsClusterCondition, wlbsHostCondition } from "@bulkhead/api/conditions";
+import { wlbsHostCondition } from "@bulkhead/api/conditions";
 import { expect, test } from "vitest";
 import { sampleCluster, sampleHost, sampleMember, sampleRuleView } from "../wlbs/testing/sample-cluster.ts";
-import { sampleProblem } from "./testing/sample-fleet.ts";
 
-const web = { kind: "wlbs", name: "web" } as const;
 const without = (lost: number) => [1, 2, 3].filter((id) => id !== lost).map((hostId) => sampleMember(hostId));
 
 test("a host that is not reporting but still sends heartbeats is shown as still serving", () => {
@@ -15,7 +13,7 @@ test("a host that is not reporting but still sends heartbeats is shown as still 
   expect(condition.why).toContain("still serving");
 });
 
-test("a host that its peers dropped is lost, and the cluster is degraded immediately", () => {
+test("a host that its peers dropped is lost", () => {
   const lost = { ...sampleHost(2), online: false };
   const cluster = sampleCluster([
     sampleHost(1, { members: without(2) }),
@@ -23,8 +21,6 @@ test("a host that its peers dropped is lost, and the cluster is degraded immedia
     sampleHost(3, { members: without(2) }),
   ]);
   expect(wlbsHostCondition(cluster, lost, 0)).toMatchObject({ role: "bad", word: "Lost" });
-  const problem = sampleProblem("host-lost", web, { subject: { kind: "node", name: "web-2" } });
-  expect(wlbsClusterCondition(cluster, [problem])).toMatchObject({ role: "warn", word: "Degraded" });
 });
 
 test.each([
@@ -53,22 +49,7 @@ test("a drain shows the remaining connections, an estimate and the deadline", ()
   );
 });
 
-test("a cluster-wide error turns it red, but problems elsewhere or under maintenance do not", () => {
-  const cluster = sampleCluster([sampleHost(1)]);
-  const conflict = sampleProblem("duplicate-vip", web);
-  expect(wlbsClusterCondition(cluster, [conflict])).toEqual({
-    role: "bad",
-    word: "Degraded",
-    why: conflict.message,
-  });
-  const others = [
-    sampleProblem("duplicate-vip", { ...web, name: "shop" }),
-    { ...conflict, isPlanned: true as const },
-  ];
-  expect(wlbsClusterCondition(cluster, others).role).toBe("ok");
-});
-
-test("a failing probe degrades the host and the cluster, and shows the probe's error", () => {
+test("a failing probe degrades the host, and shows the probe's error", () => {
   const failing = { health: "failing", healthText: "status 502" } as const;
   const host = sampleHost(2, { rules: [sampleRuleView({ ...failing, ownedCount: 0 })] });
   const why = "web-2 takes no new clients of http: status 502.";
@@ -81,27 +62,11 @@ test("a failing probe degrades the host and the cluster, and shows the probe's e
     word: "Probe fails",
     why,
   });
-  const problems = [sampleProblem("probe-fails", web, { message: why })];
-  expect(wlbsClusterCondition(sampleCluster([sampleHost(1), host]), problems)).toMatchObject({
-    word: "Degraded",
-    why,
-  });
 });
 
 test("a host without a lease accepts no traffic, so it is unhealthy", () => {
   const host = sampleHost(1, { leaseAlive: false });
   expect(wlbsHostCondition(sampleCluster([host]), host, 0)).toMatchObject({ role: "bad", word: "No lease" });
-});
-
-test("converged is the only state without a reason", () => {
-  expect(wlbsClusterCondition(sampleCluster([sampleHost(1), sampleHost(2), sampleHost(3)]), [])).toEqual({
-    role: "ok",
-    word: "Converged",
-    why: null,
-  });
-  for (const state of ["converging", "draining", "stopped", "suspended", "split", "unknown"] as const) {
-    expect(wlbsClusterCondition({ ...sampleCluster([sampleHost(1)]), state }, []).why).not.toBeNull();
-  }
 });
 
 test.each([
@@ -114,6 +79,4 @@ test.each([
   const host = sampleHost(2, { state: "converging", findings: [finding] });
   const cluster = { ...sampleCluster([sampleHost(1), host]), state: "converging" as const };
   expect(wlbsHostCondition(cluster, host, 0)).toEqual({ role: "bad", word, why: "Cause. Fix." });
-  const problem = sampleProblem(kind, web, { severity: "warn" });
-  expect(wlbsClusterCondition(cluster, [problem])).toMatchObject({ role: "warn", word: "Degraded" });
 });

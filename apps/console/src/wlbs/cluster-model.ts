@@ -1,8 +1,8 @@
 /** Values derived from a cluster: shares across rules, host names and heartbeat settings as text. */
 
 import type { WlbsCluster, WlbsRule } from "@bulkhead/api/conditions";
-import { duration, plural } from "@bulkhead/core/format";
-import { isParticipating, type Share } from "./buckets/bucket-model.ts";
+import { duration } from "@bulkhead/core/format";
+import type { Share } from "./buckets/bucket-model.ts";
 import { ruleShares } from "./rules/rule-shares.ts";
 
 /** Returns the multiple-host rules, or the single-host rules if the cluster has no others. */
@@ -38,15 +38,6 @@ export function singleRulesOn({ rules }: Pick<WlbsCluster, "rules">, hostId: num
       ({ mode, distribution }) => mode === "single" && distribution.some((part) => part.hostId === hostId),
     )
     .map(({ name }) => name);
-}
-
-/** The status line for a cluster without problems: how many hosts are accepting clients. */
-export function servingHostsText(cluster: WlbsCluster): string {
-  const serving = cluster.hosts.filter((host) => isParticipating(cluster, host)).length;
-  const all = cluster.hosts.length;
-  return serving === all
-    ? `All ${plural(all, "host")} are accepting clients.`
-    : `${serving} of ${plural(all, "host")} ${serving === 1 ? "is" : "are"} accepting clients.`;
 }
 
 /** Returns a lookup from host ID to name, which falls back to the ID for hosts not in the fleet file. */

@@ -1,18 +1,18 @@
 /** The page of one WLBS cluster: its problems, followed by the selected view. */
-import { type WlbsCluster, wlbsClusterCondition } from "@bulkhead/api/conditions";
+import { servicesIn, type WlbsCluster } from "@bulkhead/api/conditions";
 import { type Problem, problemsOf } from "@bulkhead/core/problems";
 import { Page } from "@bulkhead/ui/page.tsx";
-import { State } from "@bulkhead/ui/state.tsx";
 import { useState } from "react";
 import { PlaceProblems } from "../alerts/place-problems.tsx";
 import { Link } from "../link.tsx";
 import { useLiveMetrics } from "../live/use-live-metrics.ts";
 import { useSearchParams } from "../navigation.ts";
 import type { WlbsView } from "../paths.ts";
+import { PlaceState, ServiceStates } from "../services/place-state.tsx";
+import { useServices } from "../services/service-states.ts";
 import type { Action } from "./actions/action.ts";
 import { ActionDialog } from "./actions/action-dialog.tsx";
 import { ClusterMenu } from "./actions/host-menu.tsx";
-import { servingHostsText } from "./cluster-model.ts";
 import { ClusterSummary } from "./cluster-summary.tsx";
 import { CountersView } from "./counters/counters-view.tsx";
 import { HeartbeatsView } from "./heartbeats/heartbeats-view.tsx";
@@ -51,14 +51,14 @@ export function ClusterPage({ cluster, problems, now }: Props) {
   const [action, setAction] = useState<Action | null>(null);
   const [query, setQuery] = useState<Query | null>(null);
   useLiveMetrics(cluster.name);
-  const condition = wlbsClusterCondition(cluster, problems);
+  const services = servicesIn(useServices(), cluster.name);
   const View = pages[view];
   return (
     <Page
       title={cluster.name}
       breadcrumb={<Link href="/load-balancing">Load balancing</Link>}
-      state={<State role={condition.role} word={condition.word} />}
-      lead={<StateLine cluster={cluster} />}
+      state={<PlaceState place={cluster} />}
+      lead={<ServiceStates services={services} />}
       actions={<ClusterMenu cluster={cluster} onAction={setAction} onQuery={setQuery} />}
     >
       <PlaceProblems problems={problemsOf(problems, "wlbs", cluster.name)} />
@@ -69,19 +69,5 @@ export function ClusterPage({ cluster, problems, now }: Props) {
       <ActionDialog action={action} cluster={cluster} onClose={() => setAction(null)} />
       <QueryDialog query={query} onClose={() => setQuery(null)} />
     </Page>
-  );
-}
-
-/**
- * The line under the title: the state of the hosts. A split is explained by its notice instead. The line is always rendered, so that the page
- * does not shift under the pointer when a command changes the state.
- */
-function StateLine({ cluster }: { cluster: WlbsCluster }) {
-  const { why } = wlbsClusterCondition(cluster, []);
-  const isExplained = cluster.state === "split";
-  return why === null || isExplained ? (
-    <span>{servingHostsText(cluster)}</span>
-  ) : (
-    <span className="text-text">{why}</span>
   );
 }

@@ -1,7 +1,7 @@
 /** The Load balancing page: all WLBS clusters, or the one named in the query string. */
-import { type WlbsCluster, wlbsClusterCondition } from "@bulkhead/api/conditions";
+import { placeCondition, type WlbsCluster } from "@bulkhead/api/conditions";
 import { plural, rate } from "@bulkhead/core/format";
-import type { Problem } from "@bulkhead/core/problems";
+import type { Service } from "@bulkhead/core/services";
 import { buttonVariants } from "@bulkhead/ui/button-variants.ts";
 import { CopyValue } from "@bulkhead/ui/copy.tsx";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
@@ -13,13 +13,13 @@ import { Link } from "../link.tsx";
 import { useFleet } from "../live/live-provider.tsx";
 import { useSearchParams } from "../navigation.ts";
 import { clusterFormPath, importKeepalivedPath, wlbsPath } from "../paths.ts";
-import { ConditionView } from "../states/condition-view.tsx";
+import { PlaceState } from "../services/place-state.tsx";
 import { TextLink } from "../text-link.tsx";
 import { ClusterPage } from "./cluster-page.tsx";
 import { openConnections, packetsPerS } from "./hosts/totals.ts";
 import { ruleText } from "./rules/rule-ports.ts";
 
-const columnsFor = (problems: readonly Problem[]): Column<WlbsCluster>[] => [
+const columnsFor = (services: readonly Service[]): Column<WlbsCluster>[] => [
   {
     header: "Cluster",
     value: (cluster) => cluster.name,
@@ -27,8 +27,8 @@ const columnsFor = (problems: readonly Problem[]): Column<WlbsCluster>[] => [
   },
   {
     header: "State",
-    value: (cluster) => wlbsClusterCondition(cluster, problems).word,
-    cell: (cluster) => <ConditionView condition={wlbsClusterCondition(cluster, problems)} wide />,
+    value: (cluster) => placeCondition(services, cluster.name).word,
+    cell: (cluster) => <PlaceState place={cluster} wide />,
   },
   {
     header: "Virtual IPs",
@@ -81,7 +81,7 @@ export function LoadBalancingPage() {
         <LoadingSkeleton />
       </Page>
     );
-  if (name === null) return <ClusterList clusters={fleet.wlbs} problems={fleet.problems} />;
+  if (name === null) return <ClusterList clusters={fleet.wlbs} services={fleet.services} />;
   const cluster = fleet.wlbs.find((each) => each.name === name);
   if (cluster) return <ClusterPage cluster={cluster} problems={fleet.problems} now={fleet.at} />;
   return (
@@ -102,12 +102,12 @@ export function LoadBalancingPage() {
 
 function ClusterList({
   clusters,
-  problems,
+  services,
 }: {
   clusters: readonly WlbsCluster[];
-  problems: readonly Problem[];
+  services: readonly Service[];
 }) {
-  const columns = useMemo(() => columnsFor(problems), [problems]);
+  const columns = useMemo(() => columnsFor(services), [services]);
   const add = (
     <div className="flex flex-wrap gap-2">
       <ActionLink needs="deploy" href={clusterFormPath(null)} variant="primary">

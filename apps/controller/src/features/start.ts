@@ -76,7 +76,7 @@ export async function startFeatures(
     "status",
   );
   const commands = all.add(
-    await startCommands(base, { people, nodes, jobs, services, keyRotation, history }),
+    await startCommands(base, { people, nodes, jobs, services, serviceHistory, keyRotation, history }),
     "commands",
   );
   all.add(startKeepalivedSwitch(base, { nodes, jobs }), "keepalived-switch");

@@ -23,6 +23,6 @@ export function duringMaintenance(work: MaintenanceWindow | undefined, condition
 }
 
 /** For example, "New disk, until 2026-12-23 14:00 (Ada)." */
-function windowText({ reason, until, by }: MaintenanceWindow): string {
+export function windowText({ reason, until, by }: MaintenanceWindow): string {
   return `${reason}, until ${new Date(until).toLocaleString("sv-SE").slice(0, 16)} (${by}).`;
 }

@@ -1,4 +1,4 @@
-/** Status labels for clusters, hosts, pairs, groups and controllers, shared by the console and the CLI. */
+/** Status labels for services, machines and jobs, shared by the console and the CLI. */
 export * from "./condition.ts";
 export * from "./controllers.ts";
 export * from "./deployments.ts";
@@ -6,5 +6,6 @@ export * from "./group-links.ts";
 export * from "./jobs.ts";
 export * from "./mscs.ts";
 export * from "./nodes.ts";
+export * from "./services.ts";
 export * from "./stuck-nodes.ts";
 export * from "./wlbs.ts";

@@ -1,8 +1,8 @@
-/** Status labels for WLBS clusters and hosts. */
+/** Status labels for WLBS hosts. */
 
 import { getOwn } from "@bulkhead/core/fleet";
 import { duration, isKnownTime, plural } from "@bulkhead/core/format";
-import { isAlert, isHostFailure, type Problem, problemsOf, worstFirst } from "@bulkhead/core/problems";
+import { isHostFailure } from "@bulkhead/core/problems";
 import { isMissedByPeers } from "@bulkhead/core/wlbs";
 import type { FleetSnapshot } from "../snapshot.ts";
 import { type Condition, duringMaintenance } from "./condition.ts";
@@ -11,50 +11,6 @@ export type WlbsCluster = FleetSnapshot["wlbs"][number];
 export type WlbsRule = WlbsCluster["rules"][number];
 export type WlbsHost = WlbsCluster["hosts"][number];
 export type WlbsHostStatus = NonNullable<WlbsHost["status"]>;
-
-/** `problems` may be those of the whole fleet. An error that affects the whole cluster outranks a state that an admin asked for. */
-export function wlbsClusterCondition(cluster: WlbsCluster, problems: readonly Problem[]): Condition {
-  const alerts = worstFirst(problemsOf(problems, "wlbs", cluster.name).filter(isAlert));
-  return duringMaintenance(cluster.plannedWork, clusterCondition(cluster, alerts));
-}
-
-function clusterCondition({ state, why }: WlbsCluster, alerts: readonly Problem[]): Condition {
-  const error = alerts.find(({ severity, subject }) => severity === "error" && subject?.kind !== "node");
-  if (error && state !== "split") return { role: "bad", word: "Degraded", why: error.message };
-  switch (state) {
-    case "converged": {
-      const cause = alerts[0]?.message ?? why;
-      return cause
-        ? { role: "warn", word: "Degraded", why: cause }
-        : { role: "ok", word: "Converged", why: null };
-    }
-    case "converging": {
-      // A host without a network converges until it is repaired, while the others serve.
-      const failure = alerts.find(({ code }) => isHostFailure(code));
-      return failure
-        ? { role: "warn", word: "Degraded", why: failure.message }
-        : { role: "active", word: "Converging", why: why ?? "The hosts are redistributing the buckets." };
-    }
-    case "draining":
-      return {
-        role: "active",
-        word: "Draining",
-        why: why ?? "A host is refusing new connections and will stop once its open ones have closed.",
-      };
-    case "stopped":
-      return { role: "off", word: "Stopped", why: why ?? "All hosts are stopped." };
-    case "suspended":
-      return {
-        role: "off",
-        word: "Suspended",
-        why: why ?? "The hosts are suspended. Resume them before you start them.",
-      };
-    case "split":
-      return { role: "bad", word: "Split", why: why ?? "Two hosts are acting as the coordinator." };
-    case "unknown":
-      return { role: "unknown", word: "Not reporting", why: why ?? "No host in this cluster is reporting." };
-  }
-}
 
 /** Whether all hosts are stopped because keepalived has the virtual IPs. */
 export function awaitsSwitch({

@@ -90,7 +90,7 @@ it("lists the problems worst first, with their fixes, place and time", () => {
   const end = messageOf({ what: "end", incident: over, url: null });
   expect(end.title).toBe("Resolved in web: web-2 is lost.");
   expect(messageText(end)).toMatch(
-    /^Resolved after 60 s: web-2 is lost\.\n\nWLBS cluster web\nFrom .+ \(2 min\)$/,
+    /^Resolved after 60 s: web-2 is lost\.\n\nWLBS cluster web\nFrom .+ \(open for 2 min\)$/,
   );
   expect(messageOf({ what: "test", incident: testIncident(1), url: null }).title).toMatch(/^Test/);
 });

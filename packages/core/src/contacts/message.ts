@@ -1,4 +1,5 @@
 /** Writes the text of a notification: the summary, the problems, their fixes, the time and a link. */
+
 import { howToFix } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
 import {
@@ -6,6 +7,7 @@ import {
   isNameless,
   mainProblem,
   placeText,
+  resolvedText,
   summaryLines,
   titleOf,
 } from "../incidents/index.ts";
@@ -48,7 +50,7 @@ export function messageOf({ what, incident, url }: IncidentUpdate): Message {
     placeText(incident),
     endedAt === null
       ? `Since ${timeText(beganAt)}`
-      : `From ${timeText(beganAt)} to ${timeText(endedAt)} (${duration(endedAt - beganAt)})`,
+      : `From ${timeText(beganAt)} to ${timeText(endedAt)} (open for ${duration(endedAt - beganAt)})`,
   ];
   if (what === "test")
     return { state, title: "Test message from Bulkhead", paragraphs: [text], facts: [], url };
@@ -70,9 +72,10 @@ export function messageOf({ what, incident, url }: IncidentUpdate): Message {
   };
 }
 
-function problemText({ text: raw, cure, beganAt, endedAt }: Incident["troubles"][number]): string {
+function problemText(problem: Incident["troubles"][number]): string {
+  const { text: raw, cure, endedAt } = problem;
   const text = oneLine(raw);
-  if (endedAt !== null) return `Resolved after ${duration(endedAt - beganAt)}: ${text}`;
+  if (endedAt !== null) return `${resolvedText(problem)}: ${text}`;
   return cure === null ? text : `${text}\n${howToFix} ${oneLine(cure)}`;
 }
 

@@ -1,5 +1,5 @@
 /** A service's states over time. */
-import type { Service, ServiceState } from "../services/index.ts";
+import type { ServiceState } from "../services/index.ts";
 
 /** Epoch milliseconds. `to` is exclusive. */
 export interface TimeRange {
@@ -13,14 +13,6 @@ export interface StatePeriod extends TimeRange {
   /** Always true if down. If degraded, it means a partial outage: some clients failed. */
   affectsClients: boolean;
   reason: string;
-}
-
-/** A service has no clients to fail until it first works, so its first start is not downtime. */
-export function recordedState(
-  service: Pick<Service, "state" | "affectsClients" | "reason" | "isNew">,
-): Omit<StatePeriod, keyof TimeRange> {
-  if (!service.isNew || !service.affectsClients) return service;
-  return { state: "off", affectsClients: false, reason: `it has not worked yet (${service.reason})` };
 }
 
 const noRecord = {
@@ -69,4 +61,15 @@ export function forEachWithin(
 /** The periods in which no client was served. */
 export function outagesOf(periods: readonly StatePeriod[]): StatePeriod[] {
   return periods.filter(({ state }) => state === "down");
+}
+
+/** A node's clock dates a failover, and may differ a little from the controller's. */
+const clockSlackMs = 2_000;
+
+/** The outage that overlaps most with the range, such as that of a failover. */
+export function outageDuring(periods: readonly StatePeriod[], range: TimeRange): StatePeriod | undefined {
+  const overlapMs = ({ from, to }: TimeRange): number => Math.min(to, range.to) - Math.max(from, range.from);
+  return periods
+    .filter((period) => period.state === "down" && overlapMs(period) > -clockSlackMs)
+    .sort((a, b) => overlapMs(b) - overlapMs(a))[0];
 }

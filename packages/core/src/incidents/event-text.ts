@@ -129,12 +129,10 @@ function ruleText(event: AuditEvent, name: string): string {
 
 function failoverText(event: AuditEvent, name: string): string {
   const [from, to] = [textOf(event, "from"), textOf(event, "to")];
-  const { tookMs } = event.detail;
-  const took = typeof tookMs === "number" ? ` in ${duration(tookMs)}` : "";
   if (event.outcome === "failed") return `${name} could not be brought online${explanation(event)}`;
   if (to === "") return `${name} stopped${from && ` on ${from}`}${explanation(event)}`;
   const route = from === "" || from === to ? `started on ${to}` : `moved from ${from} to ${to}`;
-  return `${name} ${route}${took}${explanation(event)}`;
+  return `${name} ${route}${explanation(event)}`;
 }
 
 function textOf({ detail }: AuditEvent, key: string): string {

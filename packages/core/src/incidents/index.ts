@@ -22,7 +22,7 @@ export {
 export { withRecoveries } from "./recovery.ts";
 export { belongsTo } from "./related-events.ts";
 export { type SummaryFacts, summarize, summaryLines } from "./summary.ts";
-export { type TimelineStep, timelineOf } from "./timeline.ts";
+export { resolvedText, type TimelineStep, timelineOf } from "./timeline.ts";
 export {
   type Incident,
   type IncidentProblem,

@@ -5,6 +5,7 @@ import type { Incident, IncidentProblem, Outage } from "./types.ts";
 
 /** A stretch of time in which a service was in one state. */
 export interface ServicePeriod extends Outage {
+  /** A service state, or `partial` if some of its clients failed. */
   state: string;
 }
 
@@ -49,21 +50,30 @@ export function failoversOf({ troubles }: Incident, { failovers }: IncidentFacts
  * that the controller did not see: a gap in the history must not hide an outage.
  */
 export function outagesOf(incident: Incident, facts: IncidentFacts): Outage[] {
-  const stored = (facts.periods ?? []).flatMap(({ state, ...period }) => (state === "down" ? [period] : []));
-  const seen = incident.troubles
-    .filter(isOutage)
-    .flatMap(({ service, beganAt, endedAt }): Outage[] =>
-      service && !stored.some((outage) => outage.service === service.id)
-        ? [{ service: service.id, title: service.title, reason: service.reason, beganAt, endedAt }]
-        : [],
-    );
-  const known = [...stored, ...seen];
+  const known = failedPeriods(incident, facts, "down");
   const missed = failoversOf(incident, facts).flatMap(({ group, detail, startedAt, endedAt }): Outage[] => {
     const service = groupServiceId(incident, group);
     if (known.some((outage) => outage.service === service)) return [];
     return [{ service, title: group, reason: detail, beganAt: startedAt, endedAt }];
   });
   return [...known, ...missed].toSorted((a, b) => a.beganAt - b.beganAt);
+}
+
+/** The periods in which all or some clients of a service failed. */
+export function failedPeriods(
+  { troubles }: Incident,
+  { periods }: IncidentFacts,
+  kind: "down" | "partial",
+): Outage[] {
+  const stored = (periods ?? []).flatMap(({ state, ...period }) => (state === kind ? [period] : []));
+  const seen = troubles.flatMap(({ service, beganAt, endedAt }): Outage[] =>
+    service &&
+    (service.isPartial ? "partial" : "down") === kind &&
+    !stored.some((one) => one.service === service.id)
+      ? [{ service: service.id, title: service.title, reason: service.reason, beganAt, endedAt }]
+      : [],
+  );
+  return [...stored, ...seen];
 }
 
 export function groupServiceId({ place }: Incident, group: string): string {

@@ -159,7 +159,7 @@ it.each<[AuditEvent, string]>([
     event("mscs.failover", "sql", {
       detail: { from: "db-1", to: "db-2", tookMs: 3_300, said: "db-1 was lost" },
     }),
-    "sql moved from db-1 to db-2 in 3 s: db-1 was lost.",
+    "sql moved from db-1 to db-2: db-1 was lost.",
   ],
   [
     event("wlbs.rule", "http", {

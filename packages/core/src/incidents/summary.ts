@@ -7,6 +7,7 @@ import type { Problem, ProblemCode } from "../problems/index.ts";
 import { mainProblem } from "./headline.ts";
 import {
   downtimesOf,
+  failedPeriods,
   failoversOf,
   groupServiceId,
   type IncidentFacts,
@@ -59,20 +60,18 @@ export function summaryLines({ impact, cause, actions, remaining }: IncidentSumm
   ];
 }
 
-function impactText(
-  { endedAt, troubles }: Incident,
-  outages: readonly Outage[],
-  { periods, now }: SummaryFacts,
-): string {
+function impactText(incident: Incident, outages: readonly Outage[], facts: SummaryFacts): string {
+  const { periods, now } = facts;
   const down = downtimesOf(outages, now).map(({ title, totalMs, count, isOngoing }) => {
     const time = `${duration(totalMs)}${count > 1 ? ` in ${count} outages` : ""}`;
     return isOngoing ? `${title} is down (${time} so far)` : `${title} was down for ${time}`;
   });
-  const partial = troubles.flatMap(({ service, beganAt, endedAt: over }) => {
-    if (!service?.isPartial) return [];
-    const time = duration((over ?? now) - beganAt);
-    return `Some clients of ${service.title} ${over === null ? `fail (${time} so far)` : `failed for ${time}`}`;
-  });
+  const partial = downtimesOf(failedPeriods(incident, facts, "partial"), now).map(
+    ({ title, totalMs, isOngoing }) => {
+      const time = duration(totalMs);
+      return `Some clients of ${title} ${isOngoing ? `fail (${time} so far)` : `failed for ${time}`}`;
+    },
+  );
   const harm = [...down, ...partial];
   const gaps = downtimesOf(periods?.filter(({ state }) => state === "unknown") ?? [], now).filter(
     ({ totalMs }) => totalMs >= unknownMinMs,
@@ -83,7 +82,7 @@ function impactText(
     ? ` The state of ${names} was unknown for ${gaps.length > 1 ? "up to " : ""}${duration(longest.totalMs)}.`
     : "";
   if (periods === null) return paragraph(harm, "Unknown: there is no service history for this incident.");
-  const none = endedAt === null ? "No service has gone down." : "No service went down.";
+  const none = incident.endedAt === null ? "No service has gone down." : "No service went down.";
   return `${paragraph(harm, longest ? "No outage was seen." : none)}${unknown}`;
 }
 

@@ -1,5 +1,7 @@
 /** Merges an incident's problems, audit events, notifications and notes into one timeline. */
+
 import type { AuditEvent } from "../audit/index.ts";
+import { duration } from "../format/format.ts";
 import type { Incident, IncidentProblem } from "./types.ts";
 
 export type TimelineStep<Deed, Notice> =
@@ -32,4 +34,9 @@ export function timelineOf<Deed extends AuditEvent, Notice extends { at: number 
 function oncePerOperation<Deed extends AuditEvent>(deeds: readonly Deed[]): Deed[] {
   const ended = new Set(deeds.flatMap(({ detail }) => (detail["phase"] === "end" ? [detail["id"]] : [])));
   return deeds.filter(({ detail }) => detail["phase"] !== "begin" || !ended.has(detail["id"]));
+}
+
+/** A problem of a service has no duration of its own, because the incident's summary has the one from the history. */
+export function resolvedText({ service, beganAt, endedAt }: IncidentProblem): string {
+  return service || endedAt === null ? "Resolved" : `Resolved after ${duration(endedAt - beganAt)}`;
 }

@@ -45,6 +45,17 @@ export function serviceHistoryStore(client: Client, mayChange: () => Promise<voi
       return rows.map(({ service }) => service);
     },
 
+    /** When each of these services first served clients. One that never has is omitted. */
+    firstWorked(services: readonly string[]): Promise<{ service: string; from: number }[]> {
+      return client.$queryRaw`
+        select given."service", (extract(epoch from first."beganAt") * 1000)::float8 as "from"
+        from unnest(${services}::text[]) as given("service"), lateral (
+          select "beganAt" from "ServicePeriod"
+          where "service" = given."service" and "state" in ('up', 'degraded') and not "isNew"
+          order by "beganAt" limit 1
+        ) as first`;
+    },
+
     /** The periods of these services that overlap the range. */
     async periods(services: readonly string[], { from, to }: TimeRange): Promise<ServicePeriodRow[]> {
       const periods: ServicePeriodRow[] = [];

@@ -1,5 +1,5 @@
 /** Terminal output for pairs, including pairs whose state is unknown. */
-import type { MscsSnapshot } from "@bulkhead/api";
+import type { FleetSnapshot, MscsSnapshot } from "@bulkhead/api";
 import { expect, test } from "vitest";
 import { showText } from "./format.ts";
 
@@ -20,6 +20,8 @@ const pair: MscsSnapshot = {
   why: null,
 };
 
+const fleet = { at: 0, services: [] } as unknown as FleetSnapshot;
+
 /** Only the fields that the formatters read. */
 const view = {
   nodes: [],
@@ -36,7 +38,7 @@ const view = {
 test("shows protection, fencing and quorum as unknown before the first report", () => {
   const text = showText(
     { ...pair, protection: { isProtected: false, isUnknown: true, why: [], warnings: [] } },
-    0,
+    fleet,
   );
   expect(text).toContain("protected: unknown");
   expect(text).toContain("fencing: unknown");
@@ -45,14 +47,14 @@ test("shows protection, fencing and quorum as unknown before the first report", 
 
 test("shows whether a reporting pair is protected", () => {
   const seen = { ...pair, view };
-  expect(showText(seen, 0)).toContain("protected: yes");
+  expect(showText(seen, fleet)).toContain("protected: yes");
   const faulty = { isProtected: false, why: ["There is no witness"], warnings: [] };
-  expect(showText({ ...seen, protection: faulty }, 0)).toContain("NOT PROTECTED\n  There is no witness");
-  expect(showText({ ...pair, protection: faulty }, 0)).toContain("NOT PROTECTED");
+  expect(showText({ ...seen, protection: faulty }, fleet)).toContain("NOT PROTECTED\n  There is no witness");
+  expect(showText({ ...pair, protection: faulty }, fleet)).toContain("NOT PROTECTED");
 });
 
 test("the fixes of a pair's problems are shown, each once", () => {
   const cause = { code: "node", severity: "error", about: null, text: "Lost.", cure: "Fence it." } as const;
-  const text = showText({ ...pair, view, causes: [cause, cause, { ...cause, cure: null }] }, 0);
+  const text = showText({ ...pair, view, causes: [cause, cause, { ...cause, cure: null }] }, fleet);
   expect(text.match(/How to fix: .*/g)).toEqual(["How to fix: Fence it."]);
 });

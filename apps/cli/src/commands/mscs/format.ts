@@ -1,33 +1,38 @@
 /** Formats pairs for the terminal. All times come from the snapshot, never from the clock. */
-import type { DriftAnswer, MscsSnapshot } from "@bulkhead/api";
+
+import type { DriftAnswer, FailoverView, FleetSnapshot, MscsSnapshot } from "@bulkhead/api";
 import {
-  groupCondition,
   groupLinkTexts,
   instanceCondition,
   isAllOnline,
-  mscsClusterCondition,
   placeOf,
   roleText,
+  serviceCondition,
 } from "@bulkhead/api/conditions";
+import { duration } from "@bulkhead/core/format";
 import type { FailoverRecord, ResourceView } from "@bulkhead/core/mscs";
-import { ago, conditionLine, table } from "../../output.ts";
+import { ago, headline, table } from "../../output.ts";
 
-/** The summary: nodes, groups and resources. `at` is the snapshot time in epoch milliseconds. */
-export function groupsText(pair: MscsSnapshot, at: number): string {
-  return [headText(pair), ...ageLine(pair, at), ...conditionLines(pair), groupTable(pair)].join("\n");
+/** The summary: nodes, groups and resources. */
+export function groupsText(pair: MscsSnapshot, fleet: FleetSnapshot): string {
+  return [
+    ...headLines(pair, fleet),
+    ...problemLines(pair, headline(pair.name, fleet)),
+    groupTable(pair, fleet),
+  ].join("\n");
 }
 
 /** The full status of a pair. */
-export function showText(pair: MscsSnapshot, at: number): string {
+export function showText(pair: MscsSnapshot, fleet: FleetSnapshot): string {
+  const { at } = fleet;
   const { protection, view, drift, acts: operations, failovers } = pair;
   return [
-    headText(pair),
-    ...ageLine(pair, at),
+    ...headLines(pair, fleet),
     protectionText(pair),
     ...protection.why.map((line) => `  ${line}`),
-    ...conditionLines(pair, protection.why),
+    ...problemLines(pair, [...headline(pair.name, fleet), ...protection.why]),
     "",
-    groupTable(pair),
+    groupTable(pair, fleet),
     ...linkLines(pair),
     ...failureLogLines(pair),
     "",
@@ -50,11 +55,16 @@ function protectionText({ protection }: MscsSnapshot): string {
   return protection.isProtected ? "protected: yes" : "NOT PROTECTED";
 }
 
-function headText({ name, nodes, witness, view }: MscsSnapshot): string {
+function headLines(pair: MscsSnapshot, fleet: FleetSnapshot): string[] {
+  const { name, nodes, witness, view } = pair;
   const states = nodes.map((node) => `${node.name} ${nodeState(view, node.name)}`);
   const witnessText =
     witness === null ? "no witness" : `witness ${witness.node} ${witness.online ? "online" : "offline"}`;
-  return `${name}: ${states.join(", ")}, ${witnessText}`;
+  return [
+    ...headline(name, fleet),
+    `nodes: ${states.join(", ")}, ${witnessText}`,
+    ...ageLine(pair, fleet.at),
+  ];
 }
 
 function nodeState(view: MscsSnapshot["view"], node: string): string {
@@ -63,14 +73,14 @@ function nodeState(view: MscsSnapshot["view"], node: string): string {
   return seen.pause === null ? seen.state : `${seen.state} (${seen.pause})`;
 }
 
-/** Leaves out the fixes that end one of the lines in `shown`. */
-function conditionLines(pair: MscsSnapshot, shown: readonly string[] = []): string[] {
-  const isListed = (fix: string) => shown.some((line) => `${line}.`.endsWith(fix));
-  const fixes = new Set(pair.causes.flatMap(({ cure }) => cure ?? []).filter((fix) => !isListed(fix)));
-  const condition = mscsClusterCondition(pair);
-  // The lines above already list why a pair is not protected.
-  const lines = condition.word === "Not protected" ? [] : conditionLine(condition);
-  return [...lines, ...[...fixes].map((fix) => `  How to fix: ${fix}`)];
+/** The pair's problems and their fixes, without those that `shown` already lists. */
+function problemLines({ causes }: MscsSnapshot, shown: readonly string[] = []): string[] {
+  const isListed = (text: string) => shown.some((line) => `${line}.`.includes(text));
+  const texts = causes.map(({ text }) => text);
+  const fixes = causes.flatMap(({ cure }) => cure ?? []).filter((fix) => !isListed(fix));
+  return [
+    ...new Set([...texts.filter((text) => !isListed(text)), ...fixes.map((fix) => `  How to fix: ${fix}`)]),
+  ];
 }
 
 /** Nodes report every second. The age of the last report is shown once it exceeds this. */
@@ -81,10 +91,16 @@ function ageLine({ viewAt, viewFrom }: MscsSnapshot, at: number): string[] {
   return [`last report: ${viewFrom}, ${ago(viewAt, at)}`];
 }
 
-function groupTable(pair: MscsSnapshot): string {
+function groupTable(pair: MscsSnapshot, { services = [] }: FleetSnapshot): string {
   const { view, groups } = pair;
   const rows = (view?.groups ?? []).flatMap((group) => [
-    [group.name, "group", groupState(group), placeOf(group) ?? "-", groupCondition(pair, group).why ?? ""],
+    [
+      group.name,
+      "group",
+      groupState(group),
+      placeOf(group) ?? "-",
+      serviceCondition(services, pair.name, group.name).why ?? "",
+    ],
     ...group.resources.flatMap(resourceRows),
   ]);
   const unseen = groups.filter(({ name }) => !view?.groups.some((seen) => seen.name === name));
@@ -198,14 +214,14 @@ function failoverText({ group, cause, from, to, detail }: FailoverRecord): strin
   return `${group} ${from ?? "offline"} -> ${to ?? "offline"} (${cause}): ${detail}`;
 }
 
-export function historyText(cluster: string, rows: readonly FailoverRecord[], withSteps: boolean): string {
+export function historyText(cluster: string, rows: readonly FailoverView[], withSteps: boolean): string {
   if (rows.length === 0) return `${cluster} has had no failovers.`;
   if (withSteps) return rows.map(recordText).join("\n\n");
   return table(
-    ["started", "duration", "group", "from", "to", "cause", "outcome", ""],
-    rows.map(({ startedAt, endedAt, group, from, to, cause, outcome, detail }) => [
+    ["started", "outage", "group", "from", "to", "cause", "outcome", ""],
+    rows.map(({ startedAt, outage, group, from, to, cause, outcome, detail }) => [
       new Date(startedAt).toISOString(),
-      durationText(startedAt, endedAt),
+      outageText(outage),
       group,
       from ?? "-",
       to ?? "-",
@@ -216,20 +232,20 @@ export function historyText(cluster: string, rows: readonly FailoverRecord[], wi
   );
 }
 
-function recordText(record: FailoverRecord): string {
-  const { startedAt, endedAt, outcome, steps } = record;
+function recordText(record: FailoverView): string {
+  const { startedAt, outage, outcome, steps } = record;
   return [
     `${new Date(startedAt).toISOString()} ${failoverText(record)}`,
     ...steps.map(
       ({ at, node, text }) =>
         `  ${`+${((at - startedAt) / 1000).toFixed(2)} s`.padStart(9)}  ${node === null ? "" : `${node}: `}${text}`,
     ),
-    `  ${outcome} after ${durationText(startedAt, endedAt)}`,
+    `  ${outcome}${outage ? `, outage: ${outageText(outage)}` : ""}`,
   ].join("\n");
 }
 
-function durationText(startedAt: number, endedAt: number | null): string {
-  return endedAt === null ? "ongoing" : `${((endedAt - startedAt) / 1000).toFixed(1)} s`;
+function outageText(outage: FailoverView["outage"]): string {
+  return outage ? `${duration(outage.ms)}${outage.isOngoing ? " so far" : ""}` : "-";
 }
 
 export function driftText({ cluster, lines, foreign }: DriftAnswer): string {

@@ -19,7 +19,7 @@ export function addStatusCommands(mscs: Command, session: Session): void {
       print(
         session.json(),
         selected,
-        (list) => list.map((pair) => groupsText(pair, fleet.at)).join("\n\n") || noPairsMessage,
+        (list) => list.map((pair) => groupsText(pair, fleet)).join("\n\n") || noPairsMessage,
       );
     });
   mscs
@@ -36,7 +36,7 @@ export function addStatusCommands(mscs: Command, session: Session): void {
       print(
         session.json(),
         value,
-        () => selected.map((pair) => showText(pair, fleet.at)).join("\n\n") || noPairsMessage,
+        () => selected.map((pair) => showText(pair, fleet)).join("\n\n") || noPairsMessage,
       );
       if (selected.some(({ protection }) => !protection.isProtected)) process.exitCode = 1;
     });

@@ -1,6 +1,8 @@
 /** `bulkhead mscs what-if`: predicts the effect of an event on a pair. */
+
 import type { WhatIfAnswer, WhatIfQuestion } from "@bulkhead/api";
 import { getOwn } from "@bulkhead/core/fleet";
+import { duration } from "@bulkhead/core/format";
 import type { Prediction } from "@bulkhead/core/mscs";
 import { type Command, InvalidArgumentError } from "commander";
 import { Failure } from "../../failure.ts";
@@ -98,7 +100,7 @@ function whatIfText({ prediction, tookLast }: WhatIfAnswer): string {
 }
 
 function pastDurationsText(took: readonly number[]): string {
-  return took.length === 0 ? "-" : took.map((ms) => `${(ms / 1000).toFixed(1)} s`).join(", ");
+  return took.length === 0 ? "-" : took.map(duration).join(", ");
 }
 
 function stepLines({ steps }: Prediction): string[] {

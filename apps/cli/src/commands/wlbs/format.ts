@@ -1,24 +1,25 @@
 /** Formats WLBS clusters for the terminal. All times come from the snapshot, never from the clock. */
 
 import type { FleetSnapshot, HeartbeatCell, WlbsHostSnapshot, WlbsSnapshot } from "@bulkhead/api";
-import { hostFault, wlbsClusterCondition, wlbsHostCondition } from "@bulkhead/api/conditions";
+import { hostFault, placeCondition, wlbsHostCondition } from "@bulkhead/api/conditions";
 import { portText } from "@bulkhead/core/fields";
 import { isAlert, problemsOf, worstFirst } from "@bulkhead/core/problems";
-import { ago, conditionLine, table } from "../../output.ts";
+import { ago, headline, table } from "../../output.ts";
 
-export function queryText(cluster: WlbsSnapshot, { problems, at }: FleetSnapshot): string {
+export function queryText(cluster: WlbsSnapshot, fleet: FleetSnapshot): string {
+  const { services = [], problems, at } = fleet;
   const { name, state, vips, mode, hosts, rules, epoch } = cluster;
   const addresses = vips.map(({ address }) => address).join(", ");
   const rows = hosts.map((host) => hostRow(cluster, host, at));
-  const condition = wlbsClusterCondition(cluster, problems);
-  // The status line already shows the most severe problem.
+  const condition = placeCondition(services, name);
+  // The headline already shows the worst service.
   const others = problemsOf(problems, "wlbs", name).filter(
-    (problem) => isAlert(problem) && problem.message !== condition.why,
+    (problem) => isAlert(problem) && !condition.why?.startsWith(problem.message),
   );
   const errors = worstFirst(others).map(({ severity, message }) => `${severity}: ${message}`);
   return [
-    `${name}: ${state}, ${mode}, virtual IP ${addresses}, epoch ${epoch ?? "none"}`,
-    ...conditionLine(condition),
+    ...headline(name, fleet),
+    `hosts: ${state}, ${mode}, virtual IP ${addresses}, epoch ${epoch ?? "none"}`,
     ...errors,
     table(["id", "host", "state", "", "buckets", "connections", "packets/s", ""], rows),
     ...rules.map((rule) => `rule ${rule.name}: ${ruleText(cluster, rule)}`),

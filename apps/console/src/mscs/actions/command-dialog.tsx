@@ -5,7 +5,7 @@ import type { PairOperation } from "@bulkhead/core/mscs";
 import { linksOf, serviceId, strandedGroups } from "@bulkhead/core/services";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { SelectField } from "@bulkhead/ui/field.tsx";
-import { useMutation } from "@tanstack/react-query";
+import { useMutation, useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { ActionFooter } from "../../actions/action-footer.tsx";
 import { ActionForm } from "../../actions/action-form.tsx";
@@ -15,7 +15,6 @@ import { useTRPC } from "../../api/trpc.ts";
 import { useFleet } from "../../live/live-provider.tsx";
 import { mscsCommandLine } from "../../states/cli.ts";
 import { pastDurationsText } from "../what-if/prediction-text.ts";
-import { failoverDurations } from "./failover-durations.ts";
 import { Forecast } from "./forecast.tsx";
 import { OperationProgress } from "./operation-progress.tsx";
 import type { PairAction } from "./pair-action.ts";
@@ -87,12 +86,14 @@ function CommandForm({ cluster, action, onClose }: CommandDialogProps & { action
 }
 
 function PastDurations({ cluster, groups }: { cluster: MscsCluster; groups: readonly string[] }) {
+  const { data = [] } = useQuery(useTRPC().mscs.history.queryOptions({ cluster: cluster.name }));
   const known = groups.flatMap((group) => {
-    const text = pastDurationsText(failoverDurations(cluster, group));
+    const moves = data.filter((one) => one.group === group && one.outcome === "online" && one.from !== null);
+    const text = pastDurationsText(moves.flatMap(({ outage }) => outage?.ms ?? []).slice(0, 5));
     return text ? [`${group}: ${text}.`] : [];
   });
   if (known.length === 0) return null;
-  return <p className="text-dense text-muted">Duration of previous moves: {known.join(" ")}</p>;
+  return <p className="text-dense text-muted">Outage in previous moves: {known.join(" ")}</p>;
 }
 
 interface RunningOperationProps {

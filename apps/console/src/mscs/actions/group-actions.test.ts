@@ -1,12 +1,6 @@
 /** Confirmation dialogs must describe what Pacemaker will do, and block what it would refuse. */
 
-import {
-  type GroupView,
-  groupCondition,
-  type MscsCluster,
-  mscsClusterCondition,
-  votes,
-} from "@bulkhead/api/conditions";
+import { type GroupView, type MscsCluster, votes } from "@bulkhead/api/conditions";
 import type { ClusterView, PairOperation } from "@bulkhead/core/mscs";
 import {
   sampleCommon,
@@ -83,7 +77,6 @@ test("blocks commands on a group whose location is unknown", () => {
   const unclean = pair({ nodes: [{ name: "db-1", state: "unclean", pause: null }] });
   const unknown: GroupView = { ...group, state: "unknown", owner: null };
   expect(groupBlockedBy("move", unclean, unknown)).toContain("db-1 is lost");
-  expect(groupCondition(unclean, unknown).role).toBe("unknown");
 });
 
 test("blocks a second command on an object while an operation is running", () => {
@@ -158,28 +151,7 @@ test("confirm-off requires typing the name, and a node that is unclean and disco
   expect([typed, lead]).toEqual(["db-1", "Node db-1 in data. The state of its groups is unknown."]);
 });
 
-test("votes and states are unknown while Pacemaker is not responding", () => {
+test("votes are unknown while Pacemaker is not responding", () => {
   const blind = pair({ engineBlind: "crm_mon is not responding", witnessVotes: null });
   expect(votes(blind).map((vote) => vote.cast)).toEqual([null, null, null]);
-  expect(mscsClusterCondition(blind)).toMatchObject({ role: "unknown", word: "Not responding" });
-});
-
-test("a pair that cannot survive another failure is shown as not protected", () => {
-  const weak = pair({}, { protection: { isProtected: false, why: ["There is no witness."], warnings: [] } });
-  expect(mscsClusterCondition(weak)).toEqual({
-    role: "bad",
-    word: "Not protected",
-    why: "There is no witness.",
-  });
-  expect(mscsClusterCondition(pair())).toEqual({ role: "ok", word: "Online", why: null });
-});
-
-test("a group taken offline manually is not a warning, but any other offline group is", () => {
-  const offline: GroupView = { ...group, state: "offline", owner: null };
-  expect(groupCondition(pair(), { ...offline, isOrderedOffline: true }).role).toBe("off");
-  expect(groupCondition(pair(), offline).role).toBe("warn");
-  expect(groupCondition(pair(), { ...offline, failovers: { count: 10, isHalted: true } })).toMatchObject({
-    role: "bad",
-    word: "Halted",
-  });
 });

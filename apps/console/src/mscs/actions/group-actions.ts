@@ -1,6 +1,6 @@
 /** Group actions: when each is available, and the effects listed in its confirmation dialog. */
 
-import { type GroupView, groupCondition, type MscsCluster } from "@bulkhead/api/conditions";
+import { type GroupView, type MscsCluster, unknownLocation } from "@bulkhead/api/conditions";
 import { sentence } from "@bulkhead/core/fleet";
 import {
   dependentGroups,
@@ -51,7 +51,7 @@ function preferredOwner(cluster: MscsCluster, group: GroupView): string | null {
 export function groupBlockedBy(verb: GroupVerb, cluster: MscsCluster, group: GroupView): string | null {
   const blocked = objectBlockedBy(cluster, "group", group.name);
   if (blocked) return blocked;
-  if (group.state === "unknown") return groupCondition(cluster, group).why;
+  if (group.state === "unknown") return unknownLocation(cluster, group);
   // Replicas and resources on both nodes keep running in a group that serves no clients.
   const isStopped =
     group.state === "offline" && group.resources.every((item) => nodesRunning(item).length === 0);

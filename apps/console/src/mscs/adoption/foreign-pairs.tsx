@@ -1,9 +1,9 @@
 /** Lists pairs that agents detected but Bulkhead did not set up. They are read-only until adopted. */
-import { groupCondition, mscsClusterCondition, mscsNodeCondition } from "@bulkhead/api/conditions";
+import { mscsNodeCondition } from "@bulkhead/api/conditions";
 import { placeOf } from "@bulkhead/core/mscs";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { Section } from "@bulkhead/ui/page.tsx";
-import { State, StateIcon } from "@bulkhead/ui/state.tsx";
+import { StateIcon } from "@bulkhead/ui/state.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import { useQuery } from "@tanstack/react-query";
 import { ActionLink } from "../../actions/action-link.tsx";
@@ -31,9 +31,8 @@ const columns: Column<ForeignRow>[] = [
     ),
   },
   {
-    header: "State",
-    value: (row) => mscsClusterCondition(asCluster(row)).word,
-    cell: (row) => <State {...mscsClusterCondition(asCluster(row))} />,
+    header: "Quorum",
+    value: ({ pair: { view } }) => (view && !view.engineBlind ? (view.hasQuorum ? "yes" : "no") : "unknown"),
   },
   { header: "Nodes", value: ({ nodes }) => nodes.join(" "), cell: (row) => <Nodes row={row} /> },
   { header: "Groups", cell: (row) => <Groups row={row} /> },
@@ -75,9 +74,11 @@ export function Groups({ row }: { row: ForeignRow }) {
     <ul className="flex flex-wrap gap-x-4">
       {groups.map((group) => (
         <li key={group.name} className="inline-flex items-center gap-1.5">
-          <StateIcon role={groupCondition(cluster, group).role} />{" "}
           <span className="font-medium">{group.name}</span>{" "}
-          <span className="text-muted">{placeOf(group) ? `on ${placeOf(group)}` : "no owner"}</span>
+          <span className="text-muted">
+            {group.state}
+            {placeOf(group) ? ` on ${placeOf(group)}` : ""}
+          </span>
         </li>
       ))}
     </ul>

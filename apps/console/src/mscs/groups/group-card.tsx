@@ -1,5 +1,11 @@
 /** A group's card: its owner, state, actions and resource tree. */
-import { type GroupView, groupCondition, groupLinkTexts, type MscsCluster } from "@bulkhead/api/conditions";
+import {
+  type GroupView,
+  groupLinkTexts,
+  type MscsCluster,
+  serviceCondition,
+  unknownLocation,
+} from "@bulkhead/api/conditions";
 import { plural } from "@bulkhead/core/format";
 import { isOwnerless, placeOf, verbsFor } from "@bulkhead/core/mscs";
 import { Button } from "@bulkhead/ui/button.tsx";
@@ -13,8 +19,8 @@ import { ActionLink } from "../../actions/action-link.tsx";
 import { useDenialReason } from "../../auth/role.ts";
 import { goTo } from "../../navigation.ts";
 import { groupFormPath, resourceFormPath } from "../../paths.ts";
+import { useServices } from "../../services/service-states.ts";
 import { CommandIcon } from "../actions/command-icon.tsx";
-import { failoverDurations } from "../actions/failover-durations.ts";
 import {
   type GroupVerb,
   groupAction,
@@ -24,7 +30,6 @@ import {
 } from "../actions/group-actions.ts";
 import type { PairAction } from "../actions/pair-action.ts";
 import { LastReport } from "../last-report.tsx";
-import { seconds } from "../what-if/prediction-text.ts";
 import { OwnerTrack } from "./owner-track.tsx";
 import { ResourceTree } from "./resource-tree.tsx";
 import { groupPolicy } from "./start-order.ts";
@@ -36,7 +41,7 @@ export interface GroupProps {
 }
 
 export function GroupCard({ cluster, group, onAction }: GroupProps) {
-  const condition = groupCondition(cluster, group);
+  const condition = serviceCondition(useServices(), cluster.name, group.name);
   const links = groupLinkTexts(cluster, group.name);
   return (
     <article aria-label={`Group ${group.name}`} className="rounded-md border bg-surface">
@@ -80,7 +85,7 @@ export function GroupCard({ cluster, group, onAction }: GroupProps) {
 }
 
 function OwnerText({ cluster, group }: Omit<GroupProps, "onAction">) {
-  if (groupCondition(cluster, group).role === "unknown") return "Location unknown.";
+  if (unknownLocation(cluster, group)) return "Location unknown.";
   const place = placeOf(group);
   if (place === null) return "Not running.";
   if (group.state === "failed") return `Failed on ${group.owner}.`;
@@ -105,8 +110,7 @@ function policyText(cluster: MscsCluster, group: GroupView): string {
     : "No automatic failback.";
   const counted = group.failovers ? `${group.failovers.count} of ` : "Up to ";
   const limit = `${counted}${plural(failover.threshold, "allowed failover")} in ${failover.periodHours} h.`;
-  const last = failoverDurations(cluster, group.name)[0];
-  return `${owners}${back} ${limit}${last === undefined ? "" : ` The last move took ${seconds(last)}.`}`;
+  return `${owners}${back} ${limit}`;
 }
 
 /** Picks the primary action: clear after a failure, bring online if stopped, otherwise move. */

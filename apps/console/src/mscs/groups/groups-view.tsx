@@ -1,19 +1,18 @@
 /** Lists a pair's groups, with failed groups first. */
-import { groupCondition } from "@bulkhead/api/conditions";
+import { serviceCondition } from "@bulkhead/api/conditions";
 import { EmptyState, Section } from "@bulkhead/ui/page.tsx";
-import type { StateRole } from "@bulkhead/ui/state.tsx";
 import { Plus } from "lucide-react";
 import { ActionLink } from "../../actions/action-link.tsx";
 import { groupFormPath } from "../../paths.ts";
+import { useServices } from "../../services/service-states.ts";
 import type { PairViewProps } from "../pair-view-props.ts";
 import { GroupCard } from "./group-card.tsx";
 import { UnreportedGroups } from "./unreported-groups.tsx";
 
 export function GroupsView({ cluster, onAction }: PairViewProps) {
-  const rank = (role: StateRole) => (role === "bad" ? 0 : 1);
-  const groups = (cluster.view?.groups ?? []).toSorted(
-    (a, b) => rank(groupCondition(cluster, a).role) - rank(groupCondition(cluster, b).role),
-  );
+  const services = useServices();
+  const rank = (name: string) => (serviceCondition(services, cluster.name, name).role === "bad" ? 0 : 1);
+  const groups = (cluster.view?.groups ?? []).toSorted((a, b) => rank(a.name) - rank(b.name));
   const add = (
     <ActionLink needs="deploy" href={groupFormPath(cluster.name, null)} size="sm">
       <Plus aria-hidden /> New group

@@ -1,12 +1,20 @@
 /** Shows both nodes with a bar under the group's owner. The bar slides across when the group moves. */
-import { type GroupView, groupCondition, type MscsCluster } from "@bulkhead/api/conditions";
+
+import {
+  type GroupView,
+  type MscsCluster,
+  serviceCondition,
+  unknownLocation,
+} from "@bulkhead/api/conditions";
 import { placeOf, servingNodes } from "@bulkhead/core/mscs";
 import { clsx } from "clsx";
 import { ArrowLeft, ArrowRight } from "lucide-react";
+import { useServices } from "../../services/service-states.ts";
 
 export function OwnerTrack({ cluster, group }: { cluster: MscsCluster; group: GroupView }) {
-  const { role } = groupCondition(cluster, group);
-  const serving = role === "unknown" ? [] : servingNodes(group);
+  const { role } = serviceCondition(useServices(), cluster.name, group.name);
+  const isUnknown = unknownLocation(cluster, group) !== null;
+  const serving = isUnknown ? [] : servingNodes(group);
   const at = cluster.nodes.findIndex(({ name }) => serving.includes(name));
   const target = currentMoveTarget(cluster, group);
   return (
@@ -37,7 +45,7 @@ export function OwnerTrack({ cluster, group }: { cluster: MscsCluster; group: Gr
       <div
         className={clsx(
           "h-1.5 overflow-hidden rounded-full bg-line/70",
-          at < 0 && role === "unknown" && "hatched-dense",
+          at < 0 && isUnknown && "hatched-dense",
         )}
       >
         {at < 0 ? null : (
@@ -45,7 +53,7 @@ export function OwnerTrack({ cluster, group }: { cluster: MscsCluster; group: Gr
             className={clsx(
               "block h-full rounded-full transition-transform duration-200",
               serving.length > 1 ? "w-full" : "w-1/2",
-              role === "bad" ? "bg-bad-fill" : role === "active" ? "bg-active" : "bg-back",
+              target ? "bg-active" : role === "bad" ? "bg-bad-fill" : "bg-back",
             )}
             style={{ transform: `translateX(${at * 100}%)` }}
           />

@@ -1,10 +1,10 @@
 /** Draws a group's resource dependency tree. */
 import {
   type GroupView,
-  groupCondition,
   isAllOnline,
   type MscsCluster,
   resourceCondition,
+  unknownLocation,
 } from "@bulkhead/api/conditions";
 import { plural } from "@bulkhead/core/format";
 import { pairCommandSpec, resourceSummary, resourceTitle } from "@bulkhead/core/mscs";
@@ -143,7 +143,7 @@ function Failures({ resource: { failCount, policy } }: { resource: PlacedResourc
 
 function ResourceMenu({ cluster, group, resource, onAction }: ResourceProps) {
   const about = { cluster, group, resource };
-  const isUnknown = groupCondition(cluster, group).role === "unknown";
+  const isUnknown = unknownLocation(cluster, group) !== null;
   return (
     <Menu
       trigger={

@@ -17,7 +17,7 @@ export function UnreportedGroups({ cluster }: { cluster: MscsCluster }) {
       <h3 className="flex flex-wrap items-baseline gap-x-3 font-semibold">
         {group.name}{" "}
         {group.resources.length === 0 ? (
-          <State role="off" word="Empty" className="font-normal" />
+          <State role="off" word="Off" className="font-normal" />
         ) : (
           <State role="unknown" word="Unknown" className="font-normal" />
         )}

@@ -1,24 +1,24 @@
 /** Shows the steps of one failover, with a slider to replay them. */
+
+import type { FailoverView } from "@bulkhead/api";
 import type { MscsCluster } from "@bulkhead/api/conditions";
-import type { FailoverRecord } from "@bulkhead/core/mscs";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { X } from "lucide-react";
 import { StepReplay } from "../../timeline/step-replay.tsx";
-import { seconds } from "../what-if/prediction-text.ts";
-import { causeLabels, durationMs, outcomeLabels, sourceAndTarget } from "./history-model.ts";
+import { causeLabels, outageText, outcomeLabels, sourceAndTarget } from "./history-model.ts";
 
 /** The lane for steps that don't belong to one node. */
 const pairLane = "pair";
 
 interface FailoverDetailProps {
   cluster: MscsCluster;
-  record: FailoverRecord;
+  record: FailoverView;
   onClose: () => void;
 }
 
 export function FailoverDetail({ cluster, record, onClose }: FailoverDetailProps) {
-  const took = durationMs(record);
+  const outage = outageText(record);
   const steps = record.steps.map(({ at, node, text }) => ({ at, lane: node ?? pairLane, text }));
   const lanes = [
     ...cluster.nodes.map(({ name }) => name),
@@ -38,7 +38,7 @@ export function FailoverDetail({ cluster, record, onClose }: FailoverDetailProps
           <p>{record.detail}</p>
           <p className="text-dense text-muted">
             From {sourceAndTarget(record).from} to {sourceAndTarget(record).to}
-            {took === null ? ", in progress" : `, in ${seconds(took)}`}
+            {outage === null ? "" : `, down for ${outage}`}
             {record.by ? `, requested by ${record.by}` : ""}
           </p>
         </div>
@@ -51,7 +51,7 @@ export function FailoverDetail({ cluster, record, onClose }: FailoverDetailProps
       ) : (
         <StepReplay
           key={record.id}
-          label="Steps"
+          label="Pacemaker's steps"
           lanes={lanes}
           startedAt={record.startedAt}
           endedAt={record.endedAt}

@@ -1,14 +1,14 @@
 /** The table of failovers, newest first. */
+
+import type { FailoverView } from "@bulkhead/api";
 import type { MscsCluster } from "@bulkhead/api/conditions";
 import { instant } from "@bulkhead/core/format";
-import type { FailoverRecord } from "@bulkhead/core/mscs";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import { TwoLines } from "@bulkhead/ui/two-lines.tsx";
 import { durationWidth } from "../../wlbs/history/history-model.ts";
-import { seconds } from "../what-if/prediction-text.ts";
-import { causeLabels, durationMs, isUnplanned, outcomeLabels, sourceAndTarget } from "./history-model.ts";
+import { causeLabels, isUnplanned, outageText, outcomeLabels, sourceAndTarget } from "./history-model.ts";
 
 const clock = new Intl.DateTimeFormat("en", {
   hour: "2-digit",
@@ -17,7 +17,7 @@ const clock = new Intl.DateTimeFormat("en", {
   hour12: false,
 });
 
-function columnsFor(onChoose: (id: string) => void): Column<FailoverRecord>[] {
+function columnsFor(onChoose: (id: string) => void): Column<FailoverView>[] {
   return [
     {
       header: "Time",
@@ -66,8 +66,8 @@ function columnsFor(onChoose: (id: string) => void): Column<FailoverRecord>[] {
       ),
     },
     {
-      header: "Duration",
-      value: (record) => (durationMs(record) ?? 0) / 1000,
+      header: "Outage",
+      value: (record) => (record.outage?.ms ?? 0) / 1000,
       cell: (record) => <DurationBar record={record} />,
       className: "min-w-36",
     },
@@ -80,22 +80,24 @@ function columnsFor(onChoose: (id: string) => void): Column<FailoverRecord>[] {
 }
 
 /** The bar uses a logarithmic scale, so both 0.2 s and 45 s are visible. */
-function DurationBar({ record }: { record: FailoverRecord }) {
-  const took = durationMs(record);
-  if (took === null) return <State role="active" word="in progress" />;
+function DurationBar({ record }: { record: FailoverView }) {
+  if (!record.outage) return "–";
   return (
     <span className="flex items-center gap-2">
       <span aria-hidden className="block h-1.5 w-20 rounded-full bg-line/60">
-        <span className="block h-full rounded-full bg-back" style={{ width: `${durationWidth(took)}%` }} />
+        <span
+          className="block h-full rounded-full bg-back"
+          style={{ width: `${durationWidth(record.outage.ms)}%` }}
+        />
       </span>
-      <span className="whitespace-nowrap">{seconds(took)}</span>
+      <span className="whitespace-nowrap">{outageText(record)}</span>
     </span>
   );
 }
 
 export function FailoverTable(props: {
   cluster: MscsCluster;
-  rows: readonly FailoverRecord[];
+  rows: readonly FailoverView[];
   chosen: string | null;
   onChoose: (id: string) => void;
 }) {

@@ -1,6 +1,8 @@
 /** Derives table rows and ownership spans from failover records. */
 
+import type { FailoverView } from "@bulkhead/api";
 import type { MscsCluster } from "@bulkhead/api/conditions";
+import { duration } from "@bulkhead/core/format";
 import { type FailoverCause, type FailoverRecord, hasOwner } from "@bulkhead/core/mscs";
 import type { StateRole } from "@bulkhead/ui/state.tsx";
 
@@ -42,20 +44,22 @@ export const outcomeLabels: Record<FailoverRecord["outcome"], { role: StateRole;
   failed: { role: "bad", word: "Failed" },
 };
 
-export const durationMs = ({ startedAt, endedAt }: FailoverRecord) =>
-  endedAt === null ? null : endedAt - startedAt;
+/** For example "8 s". Null if the group had no clients to interrupt. */
+export const outageText = ({ outage }: FailoverView): string | null =>
+  outage ? `${duration(outage.ms)}${outage.isOngoing ? " so far" : ""}` : null;
 
 /** Returns the source and destination. A running failover has no destination yet, so it is not "offline". */
 export function sourceAndTarget({ from, to, endedAt }: Pick<FailoverRecord, "from" | "to" | "endedAt">) {
   return { from: from ?? "offline", to: to ?? (endedAt === null ? "not yet known" : "offline") };
 }
 
-/** Merges stored and live records, newest first. Live records win because they are more recent. */
+/** Merges stored and live records, newest first. Live records are more recent, but only stored ones have the outage. */
 export function mergedHistory(
   live: readonly FailoverRecord[],
-  stored: readonly FailoverRecord[],
-): FailoverRecord[] {
-  const byId = new Map([...stored, ...live].map((record) => [record.id, record]));
+  stored: readonly FailoverView[],
+): FailoverView[] {
+  const byId = new Map(stored.map((record) => [record.id, record]));
+  for (const record of live) byId.set(record.id, { ...byId.get(record.id), ...record });
   return [...byId.values()].sort((a, b) => b.startedAt - a.startedAt);
 }
 
@@ -68,7 +72,7 @@ export interface Span {
   from: number;
   to: number;
   /** The failover during this span, or null if the owner did not change. */
-  record: FailoverRecord | null;
+  record: FailoverView | null;
 }
 
 /**
@@ -134,14 +138,14 @@ function clipSpan(span: Span, from: number, to: number): Span[] {
   return [{ ...span, from: Math.max(from, span.from), to: Math.min(to, span.to) }];
 }
 
-/** Counts all and unplanned failovers, and computes the median duration of the successful ones. */
-export function summarizeFailovers(records: readonly FailoverRecord[]): {
+/** Counts all and unplanned failovers, and computes the median outage of the successful ones. */
+export function summarizeFailovers(records: readonly FailoverView[]): {
   all: number;
   unasked: number;
   medianMs: number | null;
 } {
   const took = records
-    .flatMap((record) => (record.outcome === "online" ? (durationMs(record) ?? []) : []))
+    .flatMap((record) => (record.outcome === "online" ? (record.outage?.ms ?? []) : []))
     .sort((a, b) => a - b);
   return {
     all: records.length,

@@ -1,6 +1,6 @@
 /** A pair's History tab: the ownership chart, the failover table and a replay of the selected failover. */
 import type { MscsCluster } from "@bulkhead/api/conditions";
-import { plural } from "@bulkhead/core/format";
+import { duration, plural } from "@bulkhead/core/format";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { SelectField } from "@bulkhead/ui/field.tsx";
 import { LoadingSkeleton, Section } from "@bulkhead/ui/page.tsx";
@@ -9,7 +9,6 @@ import { useState } from "react";
 import { ErrorNotice } from "../../api/error-notice.tsx";
 import { useTRPCClient } from "../../api/trpc.ts";
 import type { PairViewProps } from "../pair-view-props.ts";
-import { seconds } from "../what-if/prediction-text.ts";
 import { FailoverDetail } from "./failover-detail.tsx";
 import { FailoverTable } from "./failover-table.tsx";
 import {
@@ -22,6 +21,7 @@ import {
 import { OwnershipChart } from "./ownership-chart.tsx";
 
 const pageSize = 50;
+const refreshMs = 3_000;
 
 /** Loads failovers page by page, newest first. The controller keeps them indefinitely. */
 function useHistory(cluster: MscsCluster, group: string | null) {
@@ -30,6 +30,7 @@ function useHistory(cluster: MscsCluster, group: string | null) {
     queryKey: ["mscs.history", cluster.name, group],
     queryFn: ({ pageParam }) =>
       client.mscs.history.query({ cluster: cluster.name, group, before: pageParam, limit: pageSize }),
+    refetchInterval: refreshMs,
     initialPageParam: null as number | null,
     getNextPageParam: (last) => (last.length < pageSize ? undefined : (last.at(-1)?.startedAt ?? undefined)),
   });
@@ -89,7 +90,7 @@ export function HistoryView({ cluster, now }: PairViewProps) {
 function Summary({ rows }: { rows: Parameters<typeof summarizeFailovers>[0] }) {
   const { all, unasked, medianMs } = summarizeFailovers(rows);
   if (all === 0) return null;
-  return `${plural(all, "move")} shown, ${unasked} unplanned${medianMs === null ? "" : `; median recovery time ${seconds(medianMs)}`}`;
+  return `${plural(all, "move")} shown, ${unasked} unplanned${medianMs === null ? "" : `; median outage ${duration(medianMs)}`}`;
 }
 
 interface HistoryFiltersProps {

@@ -4,8 +4,7 @@ import type { MscsCluster } from "@bulkhead/api/conditions";
 import { compareNames } from "@bulkhead/core/fleet";
 import { instant } from "@bulkhead/core/format";
 import { cn } from "@bulkhead/ui/cn.ts";
-import { seconds } from "../what-if/prediction-text.ts";
-import { causeLabels, durationMs, isUnplanned, type Span } from "./history-model.ts";
+import { causeLabels, isUnplanned, outageText, type Span } from "./history-model.ts";
 
 interface OwnershipChartProps {
   cluster: MscsCluster;
@@ -91,13 +90,13 @@ function Bar({ span, top, left, width, isChosen, onChoose }: BarProps) {
         {hasRoom ? span.group : ""}
       </span>
     );
-  const took = durationMs(record);
+  const outage = outageText(record);
   return (
     <button
       type="button"
       onClick={() => onChoose(record.id)}
       aria-pressed={isChosen}
-      title={`${record.group}: ${causeLabels[record.cause]}${took === null ? "" : `, ${seconds(took)}`}\n${instant(record.startedAt)}`}
+      title={`${record.group}: ${causeLabels[record.cause]}${outage === null ? "" : `, down for ${outage}`}\n${instant(record.startedAt)}`}
       aria-label={`${record.group}: ${causeLabels[record.cause]}, ${new Date(record.startedAt).toLocaleString()}`}
       className={cn(
         "absolute z-10 min-w-1.5 rounded-sm outline-offset-1 before:absolute before:-inset-1.5 before:content-['']",

@@ -58,7 +58,7 @@ test("concurrent steps share a stage, with fencing first", () => {
 test("durations keep their significant digits", () => {
   expect([seconds(642), seconds(4123), seconds(45_200)]).toEqual(["0.64 s", "4.1 s", "45 s"]);
   expect(pastDurationsText([])).toBeNull();
-  expect(pastDurationsText([640, 1200])).toBe("0.64 s last time, 0.64 s to 1.2 s over the last 2");
+  expect(pastDurationsText([640, 1200])).toBe("0.6 s last time, 0.6 s to 1 s over the last 2");
 });
 
 test("the form's defaults produce a valid query for every event", () => {

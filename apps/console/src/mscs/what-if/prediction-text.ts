@@ -1,6 +1,7 @@
 /** Sorts and formats what-if predictions. */
+
 import { compareNames } from "@bulkhead/core/fleet";
-import { plural } from "@bulkhead/core/format";
+import { duration, plural } from "@bulkhead/core/format";
 import type { GroupOutcome, PredictedStep, Prediction } from "@bulkhead/core/mscs";
 import type { StateRole } from "@bulkhead/ui/state.tsx";
 
@@ -75,8 +76,8 @@ export function groupIntoStages(steps: readonly PredictedStep[]): Stage[] {
 export function pastDurationsText(tookMs: readonly number[] | undefined): string | null {
   const [last] = tookMs ?? [];
   if (tookMs === undefined || last === undefined) return null;
-  if (tookMs.length === 1) return `${seconds(last)} last time`;
-  return `${seconds(last)} last time, ${seconds(Math.min(...tookMs))} to ${seconds(Math.max(...tookMs))} over the last ${tookMs.length}`;
+  if (tookMs.length === 1) return `${duration(last)} last time`;
+  return `${duration(last)} last time, ${duration(Math.min(...tookMs))} to ${duration(Math.max(...tookMs))} over the last ${tookMs.length}`;
 }
 
 /** Formats as "0.62 s", "4.1 s" or "95 s". Failovers are short, so fractions of a second matter. */

@@ -1,9 +1,12 @@
 /** The table of a cluster's port rules: their ports, load distribution and state on the hosts. */
-import type { WlbsCluster, WlbsRule } from "@bulkhead/api/conditions";
+
+import { type Condition, serviceCondition, type WlbsCluster, type WlbsRule } from "@bulkhead/api/conditions";
 import { portText } from "@bulkhead/core/wlbs";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { TwoLines } from "@bulkhead/ui/two-lines.tsx";
 import { wlbsViewPath } from "../../paths.ts";
+import { useServices } from "../../services/service-states.ts";
+import { ConditionView } from "../../states/condition-view.tsx";
 import { TextLink } from "../../text-link.tsx";
 import { RuleMenu } from "../actions/rule-menu.tsx";
 import { DistributionBar } from "../buckets/distribution-bar.tsx";
@@ -18,6 +21,7 @@ import { affinityShort, modeText, probeText, sharingText } from "./rule-text.ts"
 interface Row {
   cluster: WlbsCluster;
   rule: WlbsRule;
+  condition: Condition;
   hosts: RuleOnHost[];
 }
 
@@ -42,6 +46,11 @@ const columns: Column<Row>[] = [
   },
   {
     header: "State",
+    value: ({ condition }) => condition.word,
+    cell: ({ condition }) => <ConditionView condition={condition} />,
+  },
+  {
+    header: "Hosts",
     value: ({ hosts }) =>
       conditionLines(withNodeNames(hosts))
         .map(({ word, who }) => `${word}: ${who}`)
@@ -93,6 +102,7 @@ const columns: Column<Row>[] = [
 
 /** @param current The rule whose details are shown below the table. */
 export function RulesTable({ cluster, onAction, onQuery, current }: ViewProps & { current: string | null }) {
+  const services = useServices();
   const actions: Column<Row> = {
     header: "",
     cell: ({ rule }) => (
@@ -105,7 +115,14 @@ export function RulesTable({ cluster, onAction, onQuery, current }: ViewProps & 
     <DataTable
       label={`Port rules of ${cluster.name}`}
       columns={[...columns, actions]}
-      rows={cluster.rules.map((rule): Row => ({ cluster, rule, hosts: ruleOnHosts(cluster, rule) }))}
+      rows={cluster.rules.map(
+        (rule): Row => ({
+          cluster,
+          rule,
+          condition: serviceCondition(services, cluster.name, rule.name),
+          hosts: ruleOnHosts(cluster, rule),
+        }),
+      )}
       rowKey={({ rule }) => rule.name}
       currentKey={current}
       empty="No port rules, so the default host handles all traffic. Add port rules to the fleet file to balance the load."

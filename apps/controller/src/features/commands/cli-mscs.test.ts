@@ -145,7 +145,9 @@ describe("looks", () => {
     await eventually(async () => expect((await story.snapshot()).mscs[0]?.drift).toHaveLength(1));
     const groups = await mscs("groups data");
     expect(groups.code).toBe(0);
-    expect(groups.out).toMatch(/^data: db-1 up, db-2 up, witness witness-1 online\n/);
+    expect(groups.out).toMatch(
+      /^data: \w+ for .+\n(.+\n)?nodes: db-1 up, db-2 up, witness witness-1 online\n/,
+    );
     expect(groups.out).toMatch(/^sql +group +failed +db-1 +Resource ip failed and could not be restarted/m);
     expect(groups.out).toMatch(/^ {2}ip +ocf:heartbeat:IPaddr2 +failed +db-1 +2: ip: monitor timed out$/m);
     const shown = await mscs("show data");
@@ -173,7 +175,7 @@ describe("looks", () => {
       expect((await mscs("history data")).out).toMatch(/3\.0 s +sql +db-1 +db-2 +node-fenced/),
     );
     expect((await mscs("history data --steps")).out).toContain(
-      "+0.50 s  db-2: db-1 was fenced\n  online after 3.0 s",
+      "+0.50 s  db-2: db-1 was fenced\n  online, outage: 3 s",
     );
     expect((await mscs("history data --group mail")).out).toBe("data has had no failovers.");
   });

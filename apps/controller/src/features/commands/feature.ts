@@ -8,6 +8,7 @@ import type { JobsFeature } from "../jobs/feature.ts";
 import type { KeyRotationFeature } from "../key-rotation/feature.ts";
 import type { NodesFeature } from "../nodes/feature.ts";
 import type { PeopleFeature } from "../people/feature.ts";
+import type { ServiceHistoryFeature } from "../service-history/feature.ts";
 import type { ServicesFeature } from "../services/feature.ts";
 import { mscsService } from "./mscs/service.ts";
 import { runValidation } from "./mscs/validate.ts";
@@ -25,6 +26,7 @@ interface Uses {
   nodes: NodesFeature;
   jobs: JobsFeature;
   services: ServicesFeature;
+  serviceHistory: ServiceHistoryFeature;
   keyRotation: KeyRotationFeature;
   history: HistoryFeature;
 }
@@ -36,6 +38,7 @@ export async function startCommands(
     nodes: { hub, safety },
     jobs: { runner },
     services: { verifier, observers },
+    serviceHistory: { periods },
     keyRotation,
     history,
   }: Uses,
@@ -50,6 +53,7 @@ export async function startCommands(
     runner,
     acts,
     book,
+    periods,
     reviews,
     verifier,
     observers,

@@ -17,7 +17,7 @@ import type { PeriodLog } from "../service-history/period-log.ts";
 import { auditEventsOf } from "./audit-events.ts";
 
 interface Options extends Pick<Base, "db" | "clock" | "log"> {
-  periods: Pick<PeriodLog, "between">;
+  periods: Pick<PeriodLog, "around">;
   failovers: Pick<FailoverHistory, "recent">;
   snapshot(): FleetSnapshot;
 }
@@ -101,19 +101,30 @@ export class Summaries {
     now: number,
   ): Promise<ServicePeriod[]> {
     const start = Math.min(beganAt, ...troubles.map((problem) => problem.beganAt));
-    const periods = await this.#options.periods.between(id, start, endedAt ?? now);
+    const end = endedAt ?? now;
+    const periods = await this.#options.periods.around(id, start, end);
     const current = this.#options.snapshot().services.find((service) => service.id === id);
-    const isDown = endedAt === null && current?.state === "down";
-    const ongoing = isDown
-      ? periods.findLast(({ state, to }) => state === "down" && to > current.since)
-      : null;
-    return periods.map((period) => ({
-      service: id,
-      title,
-      state: period.state,
-      reason: period.reason ?? "",
-      beganAt: period.from,
-      endedAt: period === ongoing ? null : period.to,
-    }));
+    const ongoing =
+      endedAt === null && current?.affectsClients
+        ? periods.findLast(
+            ({ state, affectsClients, to }) =>
+              affectsClients && state === current.state && to > current.since,
+          )
+        : null;
+    return periods
+      .filter(({ from, to }) => to > start && from < end)
+      .map((period) => {
+        const { state, affectsClients, reason, from, to } = period;
+        // Clients can fail before the incident opens. An outage keeps its length, so that every page shows the same one.
+        const [began, ended] = affectsClients ? [from, to] : [Math.max(from, start), Math.min(to, end)];
+        return {
+          service: id,
+          title,
+          state: state === "degraded" && affectsClients ? "partial" : state,
+          reason,
+          beganAt: began,
+          endedAt: period === ongoing ? null : ended,
+        };
+      });
   }
 }

@@ -1,6 +1,6 @@
 /** A maintenance window silences the problems that it covers, and no others. */
 import type { WlbsSnapshot } from "@bulkhead/api";
-import { mscsClusterCondition, wlbsClusterCondition, wlbsHostCondition } from "@bulkhead/api/conditions";
+import { wlbsHostCondition } from "@bulkhead/api/conditions";
 import { isAlert } from "@bulkhead/core/problems";
 import { beforeAll, expect, it } from "vitest";
 import { commandLine } from "../../testing/command-line.ts";
@@ -35,13 +35,10 @@ it("silences the node under maintenance, but not other nodes", async () => {
     role: "off",
     word: "Maintenance window",
   });
-  expect(wlbsClusterCondition(cluster, calm.problems)).toMatchObject({
-    role: "off",
-    why: expect.stringMatching(/^New disk/),
-  });
+  expect(cluster.plannedWork?.reason).toMatch(/^New disk/);
   const both = withMaintenanceWindows(fleet, [work("web"), work("db-2")]);
   expect(wrongOn(both)).toEqual([]);
-  expect(both.mscs.map((pair) => mscsClusterCondition(pair).role)).not.toContain("bad");
+  expect(both.mscs.map(({ plannedWork }) => plannedWork?.name)).toEqual(["db-2"]);
   web2.connect();
   db2.connect();
 });

@@ -14,6 +14,7 @@ function setUp() {
       for (const period of periods) rows.set(period.from, period);
     },
     periods: async () => [...rows.values()],
+    firstWorked: async () => [...rows.values()].filter(({ state, isNew }) => state === "up" && !isNew),
   };
   const clock = { ...systemClock, nowMs: () => world.now, monotonicMs: () => world.now };
   const start = () => new PeriodLog({ db: { serviceHistory }, clock, log: silentLogger });
@@ -75,7 +76,26 @@ it("counts no downtime before a new service first works", async () => {
   await run(8);
   set("up");
   await run(2);
-  expect(await current()).toEqual(["off 0-8", "up 8-10"]);
+  expect(await current()).toEqual(["up 8-10"]);
+});
+
+it("hides a first start that an earlier version stored as an outage, and a second one after a removal", async () => {
+  const { set, run, current } = setUp();
+  set("unknown");
+  await run(2);
+  set("down");
+  await run(7);
+  expect(await current()).toEqual([]);
+  for (const [state, isNew] of [
+    ["up", false],
+    [null, false],
+    ["down", true],
+    ["up", false],
+  ] as const) {
+    set(state, 0, { isNew });
+    await run(1);
+  }
+  expect(await current()).toEqual(["up 9-10", "unknown 10-12", "up 12-13"]);
 });
 
 it("writes once a minute while nothing changes", async () => {
@@ -87,9 +107,11 @@ it("writes once a minute while nothing changes", async () => {
 
 it("loses at most 5 s of an outage if the controller is killed", async () => {
   const { set, run, stored } = setUp();
+  set("up");
+  await run(1);
   set("down");
-  await run(24);
-  expect(await stored()).toEqual(["down 0-20", "unknown 20-24"]);
+  await run(23);
+  expect(await stored()).toEqual(["up 0-1", "down 1-20", "unknown 20-24"]);
 });
 
 it("stores an outage that began and ended while the database was down", async () => {

@@ -2,7 +2,7 @@
  * Records the states of services as periods. An ongoing period is stored with the time of the latest evidence as its end, so a
  * controller that is killed leaves a gap rather than a state that nobody observed.
  */
-import { periodsWithin, recordedState, type StatePeriod, type TimeRange } from "@bulkhead/core/history";
+import { periodsWithin, type StatePeriod, type TimeRange } from "@bulkhead/core/history";
 import type { Service } from "@bulkhead/core/services";
 import type { Db, ServicePeriodRow } from "@bulkhead/db";
 import type { Clock, Logger } from "@bulkhead/runtime";
@@ -16,6 +16,7 @@ const tickGapMsMax = 10_000;
 const unsavedMax = 20_000;
 /** Enough for the reports of a whole cluster that precede an outage. */
 const recentMax = 64;
+const marginMs = 24 * 3_600_000;
 const reasonLengthMax = 300;
 
 interface Change {
@@ -25,8 +26,16 @@ interface Change {
   service: Pick<Service, "state" | "affectsClients" | "reason" | "isNew" | "since"> | null;
 }
 
+/** A service's records, as the input for `periodsWithin`. */
+interface Records {
+  /** When it first served clients; the end of the range if it never has. Earlier time does not count. */
+  workedAt: number;
+  /** The stored periods, and then their newer versions in memory. */
+  periods: StatePeriod[];
+}
+
 export interface PeriodLogOptions {
-  db: { serviceHistory: Pick<Db["serviceHistory"], "putPeriods" | "periods"> };
+  db: { serviceHistory: Pick<Db["serviceHistory"], "putPeriods" | "periods" | "firstWorked"> };
   clock: Clock;
   log: Logger;
 }
@@ -59,8 +68,7 @@ export class PeriodLog {
     const ended = last ? [...(this.#recent.get(id) ?? []), { ...last, to: from }] : [];
     this.#recent.delete(id);
     if (!service) return;
-    const { state, affectsClients, reason } = recordedState(service);
-    const { isNew, since } = service;
+    const { state, affectsClients, reason, isNew, since } = service;
     const row = { service: id, state, affectsClients, reason: reason.slice(0, reasonLengthMax), isNew };
     if (state === "down")
       // Periods are never deleted. The outage overwrites them, and adjacent outages read as one.
@@ -83,21 +91,37 @@ export class PeriodLog {
     this.#writer.check(this.#unsaved.size > 0);
   }
 
-  /** A service's states in the range, without gaps. Rejects while the database is down. */
+  /** A service's states in the range since it first worked, without gaps. Rejects while the database is down. */
   async between(service: string, from: number, to: number): Promise<StatePeriod[]> {
-    const recorded = await this.recorded([service], { from, to });
-    return periodsWithin(recorded.get(service) ?? [], { from, to });
+    const { workedAt = to, periods = [] } = (await this.recorded([service], { from, to })).get(service) ?? {};
+    return periodsWithin(periods, { from: Math.max(from, workedAt), to });
   }
 
-  /** The input for `periodsWithin`, by service: stored periods, and then the newer versions in memory. */
-  async recorded(services: readonly string[], range: TimeRange): Promise<Map<string, StatePeriod[]>> {
+  /** Like `between`, but reads beyond both ends, so that an outage that crosses one keeps its whole length. */
+  around(service: string, from: number, to: number): Promise<StatePeriod[]> {
+    return this.between(service, from - marginMs, Math.min(to + marginMs, this.#options.clock.nowMs()));
+  }
+
+  async recorded(services: readonly string[], range: TimeRange): Promise<Map<string, Records>> {
+    const { serviceHistory } = this.#options.db;
     this.#advance();
-    // Copied before the query, because a period that is saved meanwhile would be in neither.
+    // Copied before the queries, because a period that is saved meanwhile would be in neither.
     const ongoing = [...this.#ongoing.values()].map((period) => ({ ...period, to: this.#seenAt }));
     const recent = [...this.#unsaved.values(), ...ongoing];
-    const stored = await this.#options.db.serviceHistory.periods(services, range);
-    const byService = new Map(services.map((service): [string, StatePeriod[]] => [service, []]));
-    for (const period of [...stored, ...recent]) byService.get(period.service)?.push(period);
+    const [stored, firsts] = await Promise.all([
+      serviceHistory.periods(services, range),
+      serviceHistory.firstWorked(services),
+    ]);
+    const byService = new Map(
+      services.map((id): [string, Records] => [id, { workedAt: range.to, periods: [] }]),
+    );
+    for (const { service, from } of [...firsts, ...recent.filter(hasWorked)]) {
+      const records = byService.get(service);
+      if (records) records.workedAt = Math.min(records.workedAt, from);
+    }
+    // A service that was removed and deployed again is new again.
+    for (const period of [...stored, ...recent])
+      if (!period.isNew) byService.get(period.service)?.periods.push(period);
     return byService;
   }
 
@@ -137,4 +161,8 @@ export class PeriodLog {
     await this.#options.db.serviceHistory.putPeriods(batch.map(([, period]) => period));
     for (const [key, period] of batch) if (this.#unsaved.get(key) === period) this.#unsaved.delete(key);
   }
+}
+
+function hasWorked({ state, isNew }: ServicePeriodRow): boolean {
+  return !isNew && (state === "up" || state === "degraded");
 }

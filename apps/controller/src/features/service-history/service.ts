@@ -57,19 +57,21 @@ export function historyService(options: HistoryServiceOptions): HistoryContext {
     async availability(reader) {
       const ids = visibleTo(reader).map(({ id }) => id);
       const to = clock.nowMs();
-      const day = { from: to - historyRanges.day, to };
       const month = { from: to - historyRanges.month, to };
       const rows: Awaited<ReturnType<HistoryContext["availability"]>> = [];
       while (ids.length > 0) {
         for (const [service, own] of await periods.recorded(ids.splice(0, servicesPerRead), month)) {
           await nextTurn();
-          rows.push({ service, day: availabilityOf(own, day), month: availabilityOf(own, month) });
+          const over = (ms: number) =>
+            availabilityOf(own.periods, { from: Math.max(to - ms, own.workedAt), to });
+          rows.push({ service, day: over(historyRanges.day), month: over(historyRanges.month) });
         }
       }
       return rows;
     },
-    periods: aboutService(async ({ id }, range) => {
-      const found = await periods.between(id, range.from, range.to);
+    periods: aboutService(async ({ id }, { from, to }) => {
+      const found = await periods.between(id, from, to);
+      const range = { from: found[0]?.from ?? to, to };
       await nextTurn();
       const availability = availabilityOf(found, range);
       await nextTurn();

@@ -17,6 +17,7 @@ import type { OperationReviews } from "../../history/operation-reviews.ts";
 import type { JobRunner } from "../../jobs/job-runner.ts";
 import type { AgentHub } from "../../nodes/links/hub.ts";
 import type { SafetyCheck } from "../../nodes/safety-check.ts";
+import type { PeriodLog } from "../../service-history/period-log.ts";
 import type { ServiceVerifier } from "../../services/feature.ts";
 import type { Observers } from "../../services/observers.ts";
 import type { OutcomeLog } from "../outcomes.ts";
@@ -34,6 +35,7 @@ export interface MscsServiceOptions extends OutcomeLog, Pick<Base, "feed" | "log
   observers: Pick<Observers, "check">;
   /** Aborted when the controller stops. */
   stopping: AbortSignal;
+  periods: Pick<PeriodLog, "around">;
   book: Pick<FailoverHistory, "recent">;
 }
 

@@ -1,10 +1,12 @@
 /** Read-only queries about pairs: history, drift, unmanaged pairs, adoption and resource agents. */
+
 import type { ApiContext, ForeignPairRow, InstalledAgent } from "@bulkhead/api";
 import { findName, type Refusal } from "@bulkhead/core/fleet";
 import { enrolledNames, type MscsPolicy } from "@bulkhead/core/mscs";
 import { readAdoption, readAgentForm, readDrift, readInstalledAgents } from "@bulkhead/protocol";
 import { formatPair } from "@bulkhead/spec";
 import { lastInventory } from "../../../base/reports/last-inventory.ts";
+import { failoversWithOutages } from "./failover-outages.ts";
 import {
   askNode,
   askPair,
@@ -23,11 +25,11 @@ type PairQueries = Pick<
 const agentsTimeoutMs = 60_000;
 
 export function pairQueries(options: MscsServiceOptions): PairQueries {
-  const { fleetCache, db } = options;
+  const { fleetCache } = options;
   return {
     async history({ cluster, group, before, limit }) {
       const policy = pairOf(fleetCache, cluster);
-      const rows = await db.mscs.failovers({ pair: cluster, group, before, limit });
+      const rows = await failoversWithOutages(options, { pair: cluster, group, before, limit });
       // A removed pair keeps its history.
       return "missing" in policy && rows.length === 0 ? policy : rows;
     },

@@ -1,5 +1,6 @@
 /** `mscs.whatIf` has Pacemaker's scheduler predict the effect of an event, and core explain the result. */
-import type { ApiContext, Missing, WhatIfAnswer } from "@bulkhead/api";
+
+import type { ApiContext, FailoverView, Missing, WhatIfAnswer } from "@bulkhead/api";
 import type { Refusal } from "@bulkhead/core/fleet";
 import {
   explain,
@@ -15,6 +16,7 @@ import {
 import { readPrediction, readReadiness } from "@bulkhead/protocol";
 import { bestView, nodeReports } from "../../../base/reports/pair-reports.ts";
 import { affectedUsers } from "../affected-users.ts";
+import { failoversWithOutages } from "./failover-outages.ts";
 import { askNode, askPair, type MscsServiceOptions, pairOf, respondingNodes } from "./pairs.ts";
 import { plannedPair } from "./plan-policy.ts";
 
@@ -49,7 +51,7 @@ export async function whatIf(options: MscsServiceOptions, input: Input): Promise
     interrupted.map(({ group }) => group),
   );
   const prediction = { ...explained, warnings: [...users, ...explained.warnings] };
-  const rows = await options.db.mscs.failovers({
+  const rows = await failoversWithOutages(options, {
     pair: policy.cluster,
     group: null,
     before: null,
@@ -150,11 +152,11 @@ function stateUnknown(cluster: string): Refusal {
   };
 }
 
-/** The durations in ms of each group's latest successful failovers, newest first. */
-function tookLast(policy: MscsPolicy, rows: readonly FailoverRecord[]): Record<string, number[]> {
+/** The outages in ms of each group's latest successful failovers, newest first. */
+function tookLast(policy: MscsPolicy, rows: readonly FailoverView[]): Record<string, number[]> {
   const took = (name: string) =>
-    rows.flatMap(({ group, outcome, startedAt, endedAt }) =>
-      group === name && outcome === "online" && endedAt !== null ? [endedAt - startedAt] : [],
+    rows.flatMap(({ group, outcome, outage }) =>
+      group === name && outcome === "online" && outage ? [outage.ms] : [],
     );
   return Object.fromEntries(policy.groups.map(({ name }) => [name, took(name).slice(0, durationsMax)]));
 }

@@ -1,0 +1,60 @@
+/** The state of a cluster or pair, and of the services in it. */
+import { type MscsCluster, placeCondition, stateLabels, type WlbsCluster } from "@bulkhead/api/conditions";
+import { count } from "@bulkhead/core/format";
+import { isAlert } from "@bulkhead/core/problems";
+import { type Service, serviceSentence } from "@bulkhead/core/services";
+import { State } from "@bulkhead/ui/state.tsx";
+import { useFleet } from "../live/live-provider.tsx";
+import { servicePath } from "../paths.ts";
+import { ConditionView } from "../states/condition-view.tsx";
+import { TextLink } from "../text-link.tsx";
+import { placeRisk } from "./service-states.ts";
+import { Since } from "./since.tsx";
+
+const servicesMax = 6;
+
+interface PlaceStateProps {
+  place: WlbsCluster | MscsCluster;
+  /** Shows the reason below the state. */
+  wide?: boolean;
+}
+
+export function PlaceState({ place, wide = false }: PlaceStateProps) {
+  const { services = [], problems = [] } = useFleet() ?? {};
+  const condition = placeCondition(services, place.name);
+  const risk = placeRisk(place, problems);
+  const why = condition.why ?? risk?.why;
+  return (
+    <span className="inline-flex flex-wrap items-baseline gap-x-3">
+      <span data-place-state={place.name} title={condition.why ?? undefined}>
+        <State role={condition.role} word={condition.word} />
+      </span>
+      {risk ? (
+        <span className="rounded-full border px-2 text-[12px]">
+          <ConditionView condition={risk} />
+        </span>
+      ) : null}
+      {wide && why ? <span className="w-full min-w-52 text-[12px] leading-4 text-muted">{why}</span> : null}
+    </span>
+  );
+}
+
+/** One line per service. It includes the reason, unless the service is up or a problem on the page gives it. */
+export function ServiceStates({ services }: { services: readonly Service[] }) {
+  const alerts = useFleet()?.problems.filter(isAlert) ?? [];
+  const isExplained = (service: Service): boolean =>
+    service.state === "up" || alerts.some(({ message }) => message.startsWith(serviceSentence(service)));
+  return (
+    <span className="flex flex-wrap gap-x-6 gap-y-0.5">
+      {services.slice(0, servicesMax).map((service) => (
+        <span key={service.id} data-service={service.id} className="wrap-anywhere">
+          <TextLink href={servicePath(service.id)}>{service.title}</TextLink>{" "}
+          <State {...stateLabels[service.state]} className="mx-1 items-baseline! *:self-center" />{" "}
+          <Since at={service.since} />
+          {isExplained(service) ? null : `: ${service.reason}`}
+        </span>
+      ))}
+      {services.length > servicesMax ? `and ${count(services.length - servicesMax)} more` : null}
+    </span>
+  );
+}
