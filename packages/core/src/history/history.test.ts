@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { availabilityOf, availabilityText } from "./availability.ts";
-import { periodsWithin, type StatePeriod } from "./periods.ts";
+import { outageDuring, periodsWithin, type StatePeriod } from "./periods.ts";
 import { chartStepMs, historyRanges } from "./samples.ts";
 
 const period = (state: StatePeriod["state"], from: number, to: number): StatePeriod => ({
@@ -75,4 +75,11 @@ it("chooses a chart step that is stored", () => {
   const minutes = (from: number, to = now) => chartStepMs({ from, to }, now) / 60_000;
   expect(Object.values(historyRanges).map((ms) => minutes(now - ms))).toEqual([1, 5, 30, 120]);
   expect(minutes(now - historyRanges.month, now - historyRanges.month + historyRanges.hour)).toBe(60);
+});
+
+it("finds the outage of a failover, although their times differ", () => {
+  const periods = [period("down", 0, 9_000), period("up", 9_000, 10_000), period("down", 10_000, 18_000)];
+  expect(outageDuring(periods, { from: 8_500, to: 17_000 })).toBe(periods[2]);
+  expect(outageDuring(periods, { from: 19_000, to: 19_500 })).toBe(periods[2]);
+  expect(outageDuring(periods, { from: 30_000, to: 31_000 })).toBeUndefined();
 });

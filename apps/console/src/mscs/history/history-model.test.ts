@@ -59,11 +59,11 @@ test("a running failover has no final owner, and an offline group has none at al
 
 test("the median covers only successful failovers", () => {
   const rows = [
-    record({}),
-    record({ id: "b", endedAt: 400, cause: "move" }),
-    record({ id: "c", endedAt: 900, outcome: "failed" }),
+    { ...record({}), outage: { ms: 70, isOngoing: false } },
+    { ...record({ id: "b", cause: "move" }), outage: { ms: 400, isOngoing: false } },
+    { ...record({ id: "c", outcome: "failed" }), outage: { ms: 10, isOngoing: false } },
   ];
-  expect(summarizeFailovers(rows)).toEqual({ all: 3, unasked: 2, medianMs: 40 });
+  expect(summarizeFailovers(rows)).toEqual({ all: 3, unasked: 2, medianMs: 70 });
 });
 
 test("the chart defaults to the shortest range that contains a failover", () => {

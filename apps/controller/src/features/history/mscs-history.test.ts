@@ -53,7 +53,7 @@ it("a failover is in the picture while it goes on, and told once with its cause"
   // The other node comes back and remembers less.
   report("db-1", [running]);
   await eventually(async () => must((await story.snapshot()).mscs.length === 1, "a picture"));
-  expect(await history()).toEqual([ended]);
+  expect(await history()).toEqual([{ ...ended, outage: { ms: 3_200, isOngoing: false } }]);
   expect(await picture()).toEqual([ended]);
   const [event] = await story.auditOf("mscs.failover");
   expect(event).toMatchObject({ outcome: "done", object: { kind: "group", name: "sql" } });
@@ -71,7 +71,7 @@ it("the history is there after a restart, though the nodes have forgotten it", a
   report("db-2", []);
   await story.rig.restart();
   expect(await picture()).toEqual([ended]);
-  expect(await history()).toEqual([ended]);
+  expect(await history()).toEqual([{ ...ended, outage: { ms: 3_200, isOngoing: false } }]);
   for (const name of ["db-1", "db-2"]) {
     story.agent(name).baseUrl = story.rig.controller.url;
     await story.agent(name).disconnect();
@@ -100,7 +100,7 @@ it("what is older than is kept is shown as long as a node tells it, but not kept
   };
   report("db-2", [old]);
   await eventually(async () => expect(await picture()).toContainEqual(old));
-  expect(await history()).not.toContainEqual(old);
+  expect((await history()).map(({ id }) => id)).not.toContain(old.id);
   expect(await story.auditOf("mscs.failover")).toHaveLength(2);
 });
 
