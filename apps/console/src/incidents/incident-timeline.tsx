@@ -1,12 +1,14 @@
 /** An incident's timeline: its problems, the actions of users and nodes, and the notifications sent. */
 import { deliveredText, undeliveredText } from "@bulkhead/core/contacts";
-import { howToFix } from "@bulkhead/core/fleet";
 import { instant } from "@bulkhead/core/format";
 import { eventText, resolvedText, type TimelineStep, timelineOf } from "@bulkhead/core/incidents";
+import { type Place, problemId } from "@bulkhead/core/problems";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { StateIcon } from "@bulkhead/ui/state.tsx";
 import { Cog, MessageSquare, Send, UserRound } from "lucide-react";
+import { HowToFix } from "../alerts/how-to-fix.tsx";
 import type { Outputs } from "../api/trpc.ts";
+import { useFleet } from "../live/live-provider.tsx";
 import { clockText, problemRole } from "./incident-text.ts";
 
 export function IncidentTimeline({ view: { incident, deeds, notices, untold } }: { view: View }) {
@@ -14,7 +16,7 @@ export function IncidentTimeline({ view: { incident, deeds, notices, untold } }:
     <div className="grid gap-3">
       <ol aria-label="Timeline" className="grid gap-2">
         {timelineOf(incident, deeds, notices).map((step) => (
-          <StepItem key={stepKey(step)} step={step} />
+          <StepItem key={stepKey(step)} step={step} place={incident.place} />
         ))}
       </ol>
       {untold.map((one) => (
@@ -35,7 +37,12 @@ function stepKey(step: Step): string {
     : `${step.what} ${step.trouble.key} ${step.at}`;
 }
 
-function StepItem({ step }: { step: Step }) {
+interface StepProps {
+  step: Step;
+  place: Place;
+}
+
+function StepItem({ step, place }: StepProps) {
   const { at } = step;
   return (
     <li className="grid grid-cols-[72px_16px_minmax(0,1fr)] gap-x-2">
@@ -46,7 +53,7 @@ function StepItem({ step }: { step: Step }) {
         <StepIcon step={step} />
       </span>
       <div className="min-w-0 break-words">
-        <StepText step={step} />
+        <StepText step={step} place={place} />
       </div>
     </li>
   );
@@ -65,17 +72,20 @@ function StepIcon({ step }: { step: Step }) {
   return <Mark aria-hidden className={classes} />;
 }
 
-function StepText({ step }: { step: Step }) {
+function StepText({ step, place }: StepProps) {
+  const problems = useFleet()?.problems ?? [];
   if (step.what === "told") return <p className="text-dense">{deliveredText(step.notice)}.</p>;
   if (step.what === "done") return <p className="text-dense">{eventText(step.deed)}</p>;
   if (step.what === "response") return <p>{step.text}</p>;
-  const { text, cure, evidence, endedAt } = step.trouble;
+  const { key, text, cure, evidence, endedAt } = step.trouble;
   if (step.what === "ended")
     return (
       <p className="text-dense text-muted">
         {resolvedText(step.trouble)}: {text}
       </p>
     );
+  // An incident stores no actions, so only a current problem has buttons.
+  const current = problems.find((problem) => problemId(problem) === problemId({ place, key }));
   return (
     <>
       <p>{text}</p>
@@ -84,12 +94,7 @@ function StepText({ step }: { step: Step }) {
           {line}
         </p>
       ))}
-      {endedAt === null && cure ? (
-        <p className="text-dense">
-          <span className="font-medium">{howToFix} </span>
-          {cure}
-        </p>
-      ) : null}
+      {endedAt === null ? <HowToFix of={current ?? { fix: cure }} /> : null}
     </>
   );
 }

@@ -17,8 +17,8 @@ import { useFleet } from "../live/live-provider.tsx";
 import { mscsViewPath } from "../paths.ts";
 import { nodeAction, nodeBlockedBy, nodeVerbLabels } from "./actions/node-actions.ts";
 import type { PairAction } from "./actions/pair-action.ts";
+import { protectionView } from "./problem-places.ts";
 import { fencedAt } from "./quorum/quorum-model.ts";
-import { protectionView } from "./status-line.ts";
 
 interface NoticesProps {
   cluster: MscsCluster;

@@ -24,9 +24,9 @@ import { NodesView } from "./nodes/nodes-view.tsx";
 import { PairNotices } from "./pair-notices.tsx";
 import type { PairViewProps } from "./pair-view-props.ts";
 import { pairViewRoles, pairViews, parsePairView } from "./pair-views.ts";
+import { plainProblems } from "./problem-places.ts";
 import { QuorumView } from "./quorum/quorum-view.tsx";
 import { SetupView } from "./setup/setup-view.tsx";
-import { plainProblems, statusLineText } from "./status-line.ts";
 import { ValidationView } from "./validation/validation-view.tsx";
 import { WhatIfView } from "./what-if/what-if-view.tsx";
 
@@ -52,12 +52,7 @@ export function PairPage({ cluster, now }: { cluster: MscsCluster; now: number }
       title={cluster.name}
       breadcrumb={<Link href="/failover">Failover</Link>}
       state={<PlaceState place={cluster} />}
-      lead={
-        <>
-          <ServiceStates services={servicesIn(services, cluster.name)} />
-          {statusLineText(cluster)}
-        </>
-      }
+      lead={<ServiceStates services={servicesIn(services, cluster.name)} />}
       actions={<PairMenu cluster={cluster} onAction={setAction} />}
     >
       <PairNotices cluster={cluster} onAction={setAction} />

@@ -41,9 +41,9 @@ export function PlaceState({ place, wide = false }: PlaceStateProps) {
 
 /** One line per service. It includes the reason, unless the service is up or a problem on the page gives it. */
 export function ServiceStates({ services }: { services: readonly Service[] }) {
-  const alerts = useFleet()?.problems.filter(isAlert) ?? [];
+  const shown = useFleet()?.problems.filter((one) => isAlert(one) || (one.repair && !one.isPlanned)) ?? [];
   const isExplained = (service: Service): boolean =>
-    service.state === "up" || alerts.some(({ message }) => message.startsWith(serviceSentence(service)));
+    service.state === "up" || shown.some(({ message }) => message.startsWith(serviceSentence(service)));
   return (
     <span className="flex flex-wrap gap-x-6 gap-y-0.5">
       {services.slice(0, servicesMax).map((service) => (

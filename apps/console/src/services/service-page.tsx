@@ -9,6 +9,7 @@ import type { Service } from "@bulkhead/core/services";
 import { EmptyState, LoadingSkeleton, Page, SummaryList } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { useNow } from "@bulkhead/ui/time-ago.tsx";
+import { HowToFix } from "../alerts/how-to-fix.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { useLive } from "../live/live-provider.tsx";
 import { useSearchParams } from "../navigation.ts";
@@ -60,6 +61,8 @@ export function ServicePage() {
       state={<State {...state} />}
       lead={<Lead service={service} services={fleet.services} />}
     >
+      {/* The fix for a service that fails because of another is that one's. */}
+      <HowToFix of={fleet.services.find(({ id }) => id === service.rootCause) ?? service} />
       <OutsideChecks service={service} now={fleet.at} />
       <ViewTabs label="Time range" tabs={tabs} here={range} />
       <History key={service.id} fleet={fleet} service={service} rangeMs={historyRanges[range]} />
@@ -68,12 +71,12 @@ export function ServicePage() {
 }
 
 function Lead({ service, services }: { service: Service; services: readonly Service[] }) {
-  const { id, tier, cluster, name, state, fix, since, uses = [], rootCause, proof } = service;
+  const { id, tier, cluster, name, state, since, uses = [], proof } = service;
   const users = services.filter((other) => other.uses?.includes(id)).map((other) => other.id);
   return (
     <>
       <span data-service={id} className="block text-text wrap-anywhere">
-        {stateLabels[state].word} <Since at={since} />: {reasonOf(service)}. {rootCause ? null : fix}
+        {stateLabels[state].word} <Since at={since} />: {reasonOf(service)}.
       </span>
       <span className="block">
         {proofText(service)}{" "}

@@ -12,16 +12,8 @@ import {
 import { sampleView } from "@bulkhead/core/mscs/testing/sample";
 import { expect, test } from "vitest";
 import { nodeGroupsText } from "../mscs/nodes/node-text.ts";
-import { protectionView, statusLineText } from "../mscs/status-line.ts";
+import { protectionView } from "../mscs/problem-places.ts";
 import { samplePairSnapshot } from "../mscs/testing/sample-pair.ts";
-
-const cause = (code: MscsCluster["causes"][number]["code"], text: string): MscsCluster["causes"][number] => ({
-  code,
-  severity: code === "order" ? "note" : "warn",
-  about: null,
-  text,
-  cure: null,
-});
 
 type View = NonNullable<MscsCluster["view"]>;
 type Fence = View["fenceHistory"][number];
@@ -126,22 +118,10 @@ test("a resource left stopped after a failure is a warning with Pacemaker's mess
   expect(resourceCondition(cluster, { ...failed, isOrderedOffline: true }).role).toBe("off");
 });
 
-test("the line under the title does not repeat a notice", () => {
+test("a missing protection links to the tab that explains it", () => {
   const weak = "db-1 is down: there is no node to take over. Bring it back";
-  const protection = { isProtected: false, why: [weak], warnings: [] };
-  const pending = { groups: [group({ state: "pending", owner: "db-2" })] };
-  const isPending = cause("order", "Group sql is pending on db-2.");
-  const isWeak = cause("protection", `${weak}.`);
-  const cluster = pair(pending, {
-    protection,
-    causes: [isPending, isWeak],
-    why: `${isPending.text} ${isWeak.text}`,
-  });
-  expect(statusLineText(cluster)).toBe("Group sql is pending on db-2.");
+  const cluster = pair({}, { protection: { isProtected: false, why: [weak], warnings: [] } });
   expect(notProtected(cluster)).toEqual([`${weak}.`]);
   expect(protectionView(cluster)).toBe("quorum");
-  expect(statusLineText(pair({}, { protection, causes: [isWeak], why: isWeak.text }))).toBeNull();
   expect(protectionView(pair(lostNode))).toBe("nodes");
-  const drift = cause("drift", "In whatever words.");
-  expect(statusLineText(pair({}, { drift: ["one"], causes: [drift], why: drift.text }))).toBeNull();
 });

@@ -1,16 +1,7 @@
-/** Splits a pair's problems between the status line and the notices, so that each appears once. */
+/** Decides where a pair's page shows each problem, so that it appears once. */
 import { absentNode, type MscsCluster } from "@bulkhead/api/conditions";
 import { takeoverObstacle } from "@bulkhead/core/mscs";
 import { type Problem, type ProblemCode, problemsOf } from "@bulkhead/core/problems";
-
-/** Returns the problems that neither a notice nor the state of a service covers as one line, or null if there are none. */
-export function statusLineText(cluster: MscsCluster): string | null {
-  const rest = cluster.causes.filter(
-    ({ code, severity, about }) =>
-      severity === "note" && about?.kind !== "group" && code !== "protection" && code !== "drift",
-  );
-  return rest.length === 0 ? null : rest.map(({ text }) => text).join(" ");
-}
 
 /** Returns the pair's problems, except those that have a dedicated notice with a button. */
 export function plainProblems(cluster: MscsCluster, problems: readonly Problem[]): Problem[] {
