@@ -22,6 +22,7 @@ const allowed: Record<string, readonly string[]> = {
     "types:api",
     "api/changes",
     "api/conditions",
+    "api/usage-text",
     "core",
     "spec/editor",
     "spec/keepalived",
@@ -30,6 +31,7 @@ const allowed: Record<string, readonly string[]> = {
   "apps/cli": [
     "types:api",
     "api/conditions",
+    "api/usage-text",
     "api/drain-progress",
     // `bulkhead server`, loaded when it is asked for.
     "controller/server",

@@ -6,6 +6,7 @@ import { Ellipsis, PackageCheck } from "lucide-react";
 import { useState } from "react";
 import { ActionItem } from "../actions/action-item.tsx";
 import { MaintenanceMenuItem } from "../actions/maintenance-menu-item.tsx";
+import { ServiceButton, ServiceMenuItems } from "../jobs/service-control.tsx";
 import { CommandDialog } from "../mscs/actions/command-dialog.tsx";
 import type { PairAction } from "../mscs/actions/pair-action.ts";
 import { AdvancedNodeItems, nodeRecovery } from "../mscs/nodes/node-menu.tsx";
@@ -19,7 +20,6 @@ import { AdvancedHostItems, hostRecovery } from "../wlbs/actions/host-menu.tsx";
 import { MachineMenuItems } from "./machine-menu-items.tsx";
 import { ReplaceDialog } from "./replace-dialog.tsx";
 import { RevokeDialog } from "./revoke-dialog.tsx";
-import { ServiceButton, ServiceMenuItems } from "./service-control.tsx";
 
 export function NodeCommands({ fleet, node }: { fleet: FleetSnapshot; node: FleetNode }) {
   const { name } = node;

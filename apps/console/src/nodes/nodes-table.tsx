@@ -6,6 +6,7 @@ import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
 import { Menu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import { Ellipsis } from "lucide-react";
+import { ServiceMenuItems } from "../jobs/service-control.tsx";
 import { NodeLink } from "../node-link.tsx";
 import { mscsPath, wlbsPath } from "../paths.ts";
 import { ConditionView } from "../states/condition-view.tsx";
@@ -13,7 +14,6 @@ import { type FleetNode, nodeCondition, roleLabel } from "../states/other-states
 import { TextLink } from "../text-link.tsx";
 import { AgentState } from "./agent-state.tsx";
 import { MachineMenuItems } from "./machine-menu-items.tsx";
-import { ServiceMenuItems } from "./service-control.tsx";
 import { useUsageColumns } from "./usage.tsx";
 
 const columns: Column<FleetNode>[] = [

@@ -16,11 +16,11 @@ import { ErrorNotice } from "../api/error-notice.tsx";
 import { RefusalCard } from "../api/refusal-card.tsx";
 import { type Outputs, useTRPC } from "../api/trpc.ts";
 import { focusOnce } from "../jobs/focus-once.ts";
+import { controlLabels } from "../jobs/job-controls.ts";
 import { useRefreshJobs } from "../jobs/use-job.ts";
 import { useFleet } from "../live/live-provider.tsx";
 import { goTo } from "../navigation.ts";
 import { patchPath } from "../paths.ts";
-import { controlLabels } from "./job-controls.ts";
 import { newForm, PatchFields, requestOf, scriptError } from "./patch-form.tsx";
 
 export interface PatchSubject {

@@ -12,11 +12,11 @@ import { ErrorNotice } from "../api/error-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
 import { useHasPermission } from "../auth/role.ts";
 import { DrillPage } from "../drills/drill-page.tsx";
+import { controlLabels, controlOf } from "../jobs/job-controls.ts";
 import { JobProgress } from "../jobs/job-progress.tsx";
 import { type Job, useJobQuery, useRefreshJobs } from "../jobs/use-job.ts";
 import { patchPath } from "../paths.ts";
 import { TextLink } from "../text-link.tsx";
-import { controlLabels, controlOf } from "./job-controls.ts";
 
 const breadcrumb = <TextLink href={patchPath()}>Patch runs</TextLink>;
 

@@ -2,7 +2,7 @@
 import type { MscsCluster } from "@bulkhead/api/conditions";
 import { AdvancedMenuGroup } from "@bulkhead/ui/menu.tsx";
 import { ActionItem } from "../../actions/action-item.tsx";
-import type { Control } from "../../nodes/service-control.tsx";
+import type { Control } from "../../jobs/service-control.tsx";
 import { CommandIcon } from "../actions/command-icon.tsx";
 import {
   commandVerbs,

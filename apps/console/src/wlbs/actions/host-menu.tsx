@@ -19,8 +19,8 @@ import {
 import type { ReactNode } from "react";
 import { ActionItem } from "../../actions/action-item.tsx";
 import { MaintenanceMenuItem } from "../../actions/maintenance-menu-item.tsx";
+import { type Control, ServiceMenuItems } from "../../jobs/service-control.tsx";
 import { goTo } from "../../navigation.ts";
-import { type Control, ServiceMenuItems } from "../../nodes/service-control.tsx";
 import { wlbsFormPath, wlbsLookupPath } from "../../paths.ts";
 import { macsQuery, type Query, queryLabel } from "../queries/queries.ts";
 import { QueryMenuItems } from "../queries/query-menu-items.tsx";

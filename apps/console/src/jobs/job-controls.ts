@@ -1,5 +1,5 @@
 /** The control that a patch run or maintenance offers in its current state. */
-import type { Job } from "../jobs/use-job.ts";
+import type { Job } from "./use-job.ts";
 
 export const controlLabels = {
   takeOut: "Take out of service",

@@ -9,11 +9,11 @@ import { ActionButton } from "../actions/action-button.tsx";
 import { ActionItem } from "../actions/action-item.tsx";
 import { MaintenanceMenuItem } from "../actions/maintenance-menu-item.tsx";
 import { useTRPC } from "../api/trpc.ts";
-import { useNewestJob, useRefreshJobs } from "../jobs/use-job.ts";
 import { useFleet } from "../live/live-provider.tsx";
 import { goTo } from "../navigation.ts";
-import { controlLabels, controlOf } from "../patching/job-controls.ts";
 import { patchPath, takeOutPath } from "../paths.ts";
+import { controlLabels, controlOf } from "./job-controls.ts";
+import { useNewestJob, useRefreshJobs } from "./use-job.ts";
 
 export interface Control {
   label: string;
