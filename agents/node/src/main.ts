@@ -39,6 +39,7 @@ import { write, writeLine } from "./terminal.ts";
 import { type AgentHealth, changeRelease } from "./update/change-release.ts";
 import { lastFailure } from "./update/failed-updates.ts";
 import { createUpdateHandler } from "./update/update-handler.ts";
+import { withCloseHints } from "./usage-hints.ts";
 import { agentVersion, releaseOf } from "./version.ts";
 import { addWlbsCommands, withWarnings } from "./wlbs-commands.ts";
 
@@ -65,7 +66,11 @@ const system = createSystemReader({
 const program = new Command("bulkhead-agent")
   .description("The Bulkhead agent for this node.")
   .version(agentVersion)
-  .configureOutput({ writeOut: write, writeErr: (text) => write(text, "stderr") })
+  .configureOutput({
+    writeOut: write,
+    writeErr: (text) => write(text, "stderr"),
+    outputError: (text, print) => print(withCloseHints(text)),
+  })
   .exitOverride();
 
 program

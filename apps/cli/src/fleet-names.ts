@@ -1,92 +1,109 @@
-/** The names in the fleet that an argument or option accepts, derived from its placeholder. For completion and "did you mean". */
-import type { FleetSnapshot } from "@bulkhead/api";
-import { isSameName } from "@bulkhead/core/fleet";
+/** Resolves the names on a command line before the command runs, so that every command accepts every spelling. */
+import { parseRuleTarget } from "@bulkhead/core/fields";
+import { findName, isSameName } from "@bulkhead/core/fleet";
+import { candidatesText, type FleetObject, fleetObjects, resolveName } from "@bulkhead/core/names";
+import { TRPCClientError } from "@trpc/client";
 import type { Argument, Command, Option } from "commander";
+import { Failure } from "./failure.ts";
+import { argumentAt, commandPath, type NameInput, nameInputOf } from "./name-arguments.ts";
 import type { Session } from "./session.ts";
 
-/** `first` is the command's first argument, which narrows the others to its cluster or pair. */
-export type NameList = (fleet: FleetSnapshot, first: string) => string[];
-
-type Pair = FleetSnapshot["mscs"][number];
-
-const names = (all: readonly { name: string }[]): string[] => all.map(({ name }) => name);
-const groupsOf = ({ groups }: Pair): string[] => names(groups);
-const nodesOf = ({ nodes }: Pair): string[] => names(nodes);
-const resourcesOf = ({ groups }: Pair): string[] =>
-  groups.flatMap((group) => group.resources.map(({ name }) => `${group.name}/${name}`));
-
-function qualified(partsOf: (pair: Pair) => string[]): NameList {
-  return ({ mscs }) => mscs.flatMap((pair) => partsOf(pair).map((part) => `${pair.name}:${part}`));
-}
-
-function inFirstPair(partsOf: (pair: Pair) => string[]): NameList {
-  return ({ mscs }, first) => mscs.filter(({ name }) => isSameName(name, clusterOf(first))).flatMap(partsOf);
-}
-
-const clusterOf = (argument: string): string => argument.split(":")[0] ?? "";
-
-const byPlaceholder: Record<string, NameList> = {
-  cluster: ({ wlbs }) => names(wlbs),
-  "cluster[:host]": ({ wlbs }) =>
-    wlbs.flatMap(({ name, hosts }) => [name, ...hosts.map(({ node }) => `${name}:${node}`)]),
-  target: ({ wlbs }, first) => [
-    "all",
-    ...wlbs
-      .filter(({ name }) => isSameName(name, clusterOf(first)))
-      .flatMap(({ rules }) => rules.map(({ startPort }) => `all:${startPort}`)),
-  ],
-  pair: ({ mscs }) => names(mscs),
-  "pair:group": qualified(groupsOf),
-  "pair:group/resource": qualified(resourcesOf),
-  "pair:node": qualified(nodesOf),
-  "node of pair": inFirstPair(nodesOf),
-  group: inFirstPair(groupsOf),
-  "group/resource": inFirstPair(resourcesOf),
-  node: ({ nodes }) => names(nodes),
-  service: ({ services }) => services.map(({ id }) => id),
-};
-
-/** Placeholders that mean something else in one command. Each pattern is matched against "COMMAND [OPTION] PLACEHOLDER". */
-const exceptions: readonly [RegExp, string][] = [
-  [/^status name$/, "service|cluster|pair"],
-  [/^(doctor|drill) name$/, "service|cluster|pair|node"],
-  [/^nodes (?!token)\S+ name$/, "node"],
-  [/^work \S+ name$/, "node|cluster|pair"],
-  [/ --(only|cluster) names?$/, "cluster|pair"],
-  [/^mscs \S+ --\S+ node$/, "node of pair"],
-  [/^patch .*cluster/, "cluster|pair|node"],
-];
-
-/** For example `file` for `--ca <file>`. */
-export function placeholderOf(input: Argument | Option): string {
-  return "flags" in input ? (/[<[](.*?)(\.\.\.)?[>\]]$/.exec(input.flags)?.[1] ?? "") : input.name();
-}
-
-/** The words after `bulkhead` that select this command. */
-export function commandPath(command: Command): string[] {
-  return command.parent ? [...commandPath(command.parent), command.name()] : [];
-}
-
-/** Null if the input is not a name in the fleet. */
-export function nameListFor(command: Command, input: Argument | Option): NameList | null {
-  const placeholder = placeholderOf(input);
-  const key = [...commandPath(command), ...("flags" in input ? [input.long] : []), placeholder].join(" ");
-  const kinds = exceptions.find(([pattern]) => pattern.test(key))?.[1] ?? placeholder;
-  const lists = kinds.split("|").flatMap((kind) => byPlaceholder[kind] ?? []);
-  if (lists.length === 0) return null;
-  return (fleet, first) => [...new Set(lists.flatMap((list) => list(fleet, first)))];
-}
-
-/** The argument at this position. A variadic one takes all that follow. */
-export function argumentAt({ registeredArguments: all }: Command, index: number): Argument | undefined {
-  return all[index] ?? all.find(({ variadic }) => variadic);
-}
-
-/** Null if the controller is unreachable or slow. A hint is not worth an error or a long wait. */
-export async function fleetIfAvailable(session: Session): Promise<FleetSnapshot | null> {
+export async function loadNames(
+  session: Session,
+  options: { signal?: AbortSignal } = {},
+): Promise<FleetObject[]> {
+  const { fleet } = session.api();
   try {
-    return await session.api().fleet.snapshot.query(undefined, { signal: AbortSignal.timeout(5_000) });
-  } catch {
-    return null;
+    return await fleet.names.query(undefined, options);
+  } catch (error) {
+    // Controller 0.3 lacks the query.
+    if (!(error instanceof TRPCClientError) || error.data?.httpStatus !== 404) throw error;
+    return fleetObjects(await fleet.snapshot.query(undefined, options));
   }
+}
+
+/** Empty if the controller is unreachable or slow. A hint is not worth an error or a long wait. */
+export function namesIfAvailable(session: Session): Promise<FleetObject[]> {
+  return loadNames(session, { signal: AbortSignal.timeout(5_000) }).catch(() => []);
+}
+
+/** The objects that an input chooses from. `first` is the command's first argument. */
+export function objectsInScope(
+  all: readonly FleetObject[],
+  command: Command,
+  { isLocal }: NameInput,
+  first: string,
+): readonly FleetObject[] {
+  const argument = argumentAt(command, 0);
+  const kinds = argument && nameInputOf(command, argument)?.kinds;
+  if (!isLocal || !kinds) return all;
+  const [owner] = resolveName(all, first, kinds);
+  return all.filter(({ cluster }) => cluster === owner?.cluster);
+}
+
+/** Replaces each name by the spelling that its command expects. An unknown name stays, so that the controller reports and audits it. */
+export async function resolveArguments(command: Command, load: () => Promise<FleetObject[]>): Promise<void> {
+  let loaded: FleetObject[] | undefined;
+  const resolve = async (value: unknown, input: Argument | Option): Promise<unknown> => {
+    const takes = nameInputOf(command, input);
+    if (takes === null) return value;
+    if (Array.isArray(value)) {
+      const resolved: unknown[] = [];
+      for (const each of value) resolved.push(await resolve(each, input));
+      return resolved;
+    }
+    if (typeof value !== "string" || isLiteral(command, takes, value)) return value;
+    loaded ??= await load();
+    const found = resolveName(
+      objectsInScope(loaded, command, takes, command.args[0] ?? ""),
+      value,
+      takes.kinds,
+    );
+    const [only, other] = found;
+    // Without a name, these commands list everything.
+    const isOptional = !("flags" in input) && !input.required && !input.variadic;
+    if (!only) return isOptional && isListWord(value) ? undefined : value;
+    // The doctor covers all candidates.
+    if (other && command.name() === "doctor") return value;
+    if (other)
+      throw new Failure(`${value} is ambiguous. Use one of: ${candidatesText(found)}.`, { exitCode: 2 });
+    if (takes.isLocal && only.kind === "rule" && only.target === undefined) throw sharedPort(only);
+    const spelled = takes.spell(only, loaded);
+    return isSameName(spelled, value) ? value : spelled;
+  };
+  for (const [index, argument] of command.registeredArguments.entries())
+    command.processedArgs[index] = await resolve(command.processedArgs[index], argument);
+  for (const option of command.options) {
+    const given: unknown = command.getOptionValue(option.attributeName());
+    const resolved = await resolve(given, option);
+    if (resolved !== given) command.setOptionValue(option.attributeName(), resolved);
+  }
+}
+
+export const isListWord = (word: string | undefined): boolean => word === "list" || word === "ls";
+
+/** Whether the text has a meaning of its own, which a short name must not replace. */
+function isLiteral(command: Command, { kinds, isLocal }: NameInput, text: string): boolean {
+  if (isLocal && kinds.includes("rule")) return parseRuleTarget(text) !== null;
+  const path = commandPath(command).join(" ");
+  // It can be the name of an unused token, and must not select a node with that name and a domain.
+  if (path === "nodes revoke") return /^[\w-]+$/.test(text);
+  // The lab works without a controller, and the audit log outlives its objects.
+  return /^(lab|audit) /.test(path) && !/^[\w-]+[:/][\w./-]+$/.test(text);
+}
+
+function sharedPort({ name, ports = [] }: FleetObject): Failure {
+  return new Failure(
+    `${name} shares its port with another rule, and hosts select rules by port. To include both, use all:${ports[0]?.startPort} or VIP:${ports[0]?.startPort}.`,
+    { exitCode: 2 },
+  );
+}
+
+/** Picks a cluster or pair from a snapshot by its resolved name. */
+export function deployed<T extends { name: string }>(all: readonly T[], name: string, what: string): T {
+  const names = all.map((one) => one.name);
+  const spelled = findName(names, name);
+  const found = all.find((one) => one.name === spelled);
+  if (found) return found;
+  throw new Failure(`There is no ${what} ${name}. Known: ${names.join(", ") || "none"}.`);
 }

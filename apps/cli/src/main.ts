@@ -3,7 +3,7 @@
 import { type Command, CommanderError } from "commander";
 import { loadServer } from "./commands/server.ts";
 import { toFailure } from "./failure.ts";
-import { fleetIfAvailable } from "./fleet-names.ts";
+import { loadNames, namesIfAvailable, resolveArguments } from "./fleet-names.ts";
 import { buildProgram, globalOptions } from "./program.ts";
 import { Session } from "./session.ts";
 import { nameHint } from "./suggestions.ts";
@@ -15,8 +15,9 @@ process.stdout.on("error", () => process.exit(141));
 const session = new Session();
 const program = buildProgram(session, process.argv[2]);
 let running: Command | undefined;
-program.hook("preAction", (_program, action) => {
+program.hook("preAction", async (_program, action) => {
   running = action;
+  await resolveArguments(action, () => loadNames(session));
 });
 try {
   if (process.argv[2] === "__complete") await printCompletions(process.argv[3] ?? "");
@@ -29,7 +30,7 @@ async function printCompletions(line: string): Promise<void> {
   const { complete } = await import("./completion/complete.ts");
   const loadFleet = (command: Command) => {
     session.configure(globalOptions(command));
-    return fleetIfAvailable(session);
+    return namesIfAvailable(session);
   };
   for (const candidate of await complete(program, line, { loadFleet, loadServer })) writeLine(candidate);
 }
@@ -43,7 +44,7 @@ async function reportError(error: unknown): Promise<number> {
   }
   writeLine(failure.message, "stderr");
   if (running && session.contactedUrl() !== null) {
-    const hint = await nameHint(failure.message, running, () => fleetIfAvailable(session));
+    const hint = await nameHint(failure.message, running, () => namesIfAvailable(session));
     if (hint !== null) writeLine(hint, "stderr");
   }
   return failure.exitCode;

@@ -17,25 +17,37 @@ import { addJobs } from "./commands/jobs.ts";
 import { addLab } from "./commands/lab.ts";
 import { addLogin } from "./commands/login.ts";
 import { addMaintenance } from "./commands/maintenance.ts";
+import { addMove } from "./commands/move.ts";
 import { addMscs } from "./commands/mscs.ts";
 import { addNodes } from "./commands/nodes.ts";
+import { addNodesLogs } from "./commands/nodes-logs.ts";
 import { addPatch } from "./commands/patch.ts";
 import { addPlan } from "./commands/plan.ts";
 import { addProblems } from "./commands/problems.ts";
 import { addRevisions } from "./commands/revisions.ts";
 import { addSecrets } from "./commands/secrets.ts";
 import { addServer } from "./commands/server.ts";
+import { addShow } from "./commands/show.ts";
 import { addStatus } from "./commands/status.ts";
 import { addSupportBundle } from "./commands/support-bundle.ts";
 import { addUsers } from "./commands/users.ts";
 import { addWlbs } from "./commands/wlbs.ts";
 import type { GlobalOptions } from "./connect.ts";
 import { detectDataDir, labDataDir } from "./data-dirs.ts";
+import { groupCommands, shortCommandList } from "./help-groups.ts";
+import { acceptListWord } from "./list-word.ts";
 import type { Session } from "./session.ts";
 import { addUsageHints } from "./suggestions.ts";
 import { write } from "./terminal.ts";
 
 const defaultData = process.env.BULKHEAD_DATA ?? detectDataDir();
+
+export const namesHelp = [
+  "Full names look like data/sql, data/sql/ip or web/web-1.",
+  "A colon works like a slash, and case doesn't matter.",
+  "A short name (sql, sql/ip, web-1) or an IP address works if it is unique.",
+  "If a node has the name of a cluster or pair, write node/NAME.",
+];
 
 /** If `firstWord` names a command, setup of the other commands is skipped. */
 export function buildProgram(session: Session, firstWord?: string): Command {
@@ -43,7 +55,8 @@ export function buildProgram(session: Session, firstWord?: string): Command {
     .description("Fleet controller for WLBS front hosts and MSCS back-end pairs")
     .enablePositionalOptions()
     .configureOutput({ writeOut: write, writeErr: (text) => write(text, "stderr") })
-    .configureHelp({ optionDescription })
+    .configureHelp({ optionDescription, ...shortCommandList })
+    .addHelpText("after", `\nNames:\n${namesHelp.map((line) => `  ${line}`).join("\n")}`)
     .exitOverride()
     .version(productVersion());
   program.hook("preAction", (_program, action) => session.configure(globalOptions(action)));
@@ -51,6 +64,9 @@ export function buildProgram(session: Session, firstWord?: string): Command {
   for (const add of [
     addLogin,
     addStatus,
+    addShow,
+    addMove,
+    addNodesLogs,
     addNodes,
     addPlan,
     addDeployments,
@@ -82,6 +98,8 @@ export function buildProgram(session: Session, firstWord?: string): Command {
     if (named) break;
   }
   for (const command of named ? [program, ...allCommands(named)] : allCommands(program)) {
+    groupCommands(command);
+    acceptListWord(command);
     command.exitOverride().showHelpAfterError(helpHint(command));
     addUsageHints(command, () => buildProgram(session).commands);
     for (const option of globals()) {
@@ -112,8 +130,13 @@ const globals = () => [
 function helpHint(command: Command): string {
   const words = [];
   for (let at: Command | null = command; at !== null; at = at.parent) words.unshift(at.name());
-  const verbs = command.commands.map((one) => one.name()).join(", ");
-  return verbs === ""
+  const verbs = command
+    .createHelp()
+    .visibleCommands(command)
+    .map((one) => one.name())
+    .filter((name) => name !== "help")
+    .join(", ");
+  return verbs === "" || command.parent === null
     ? `(See ${words.join(" ")} --help)`
     : `(Available commands: ${verbs}. See ${words.join(" ")} --help)`;
 }

@@ -2,7 +2,7 @@
 import type { Command } from "commander";
 import { expect, it } from "vitest";
 import { detectDataDir } from "./data-dirs.ts";
-import { buildProgram } from "./program.ts";
+import { buildProgram, namesHelp } from "./program.ts";
 import { Session } from "./session.ts";
 
 /** Help strings are plain text: Markdown would hide `<name>` and end a cell at `|`. */
@@ -20,8 +20,24 @@ function table(command: Command): string[] {
   return rows.length === 0 ? [] : ["| argument or option | meaning |", "|---|---|", ...rows, ""];
 }
 
+function visibleCommands(command: Command): Command[] {
+  return command
+    .createHelp()
+    .visibleCommands(command)
+    .filter((one) => one.name() !== "help");
+}
+
+function overview(command: Command, path: string[]): string[] {
+  const grouped = visibleCommands(command).filter((one) => one.helpGroup() !== "");
+  const link = (one: Command) => `[\`${one.name()}\`](#${[...path, one.name()].join("-")})`;
+  const rows = [...new Set(grouped.map((one) => one.helpGroup()))].map((task) => {
+    const links = grouped.filter((one) => one.helpGroup() === task).map(link);
+    return `| ${task.replace(/:$/, "")} | ${links.join(", ")} |`;
+  });
+  return rows.length === 0 ? [] : ["| task | commands |", "|---|---|", ...rows, ""];
+}
+
 function section(command: Command, path: string[]): string[] {
-  const help = command.createHelp();
   const aliases = command.aliases().map((alias) => `\`${alias}\``);
   const description = escaped(command.description()).replace(/^./, (first) => first.toUpperCase());
   return [
@@ -32,10 +48,8 @@ function section(command: Command, path: string[]): string[] {
     `${description.replace(/\.$/, "")}.${aliases.length === 0 ? "" : ` Alias: ${aliases.join(", ")}.`}`,
     "",
     ...table(command),
-    ...help
-      .visibleCommands(command)
-      .filter((one) => one.name() !== "help")
-      .flatMap((one) => section(one, [...path, one.name()])),
+    ...overview(command, path),
+    ...visibleCommands(command).flatMap((one) => section(one, [...path, one.name()])),
   ];
 }
 
@@ -50,7 +64,16 @@ it("docs/reference/cli.md lists every command with its options", async () => {
     "Global options:",
     "",
     ...table(program),
-    ...program.commands.flatMap((command) => section(command, [command.name()])),
+    "## Names",
+    "",
+    ...namesHelp.map((line) => `- ${escaped(line)}`),
+    "",
+    "A command that lists something also takes the word `list` or `ls`.",
+    "",
+    "## Commands by task",
+    "",
+    ...overview(program, []),
+    ...visibleCommands(program).flatMap((command) => section(command, [command.name()])),
   ]
     .join("\n")
     .replace(`; default ${escaped(process.env.BULKHEAD_DATA ?? detectDataDir())}`, "");

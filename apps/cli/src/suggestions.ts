@@ -1,8 +1,10 @@
 /** "Did you mean" hints for mistyped commands, options, choices and names. They are only shown, never run. */
-import type { FleetSnapshot } from "@bulkhead/api";
+import { mscsVerbs, pairCommandSpec } from "@bulkhead/core/fields";
 import { closestNames, didYouMean, isSameName } from "@bulkhead/core/fleet";
+import { type FleetObject, fullName, kindLabels, resolveName } from "@bulkhead/core/names";
 import type { Command } from "commander";
-import { argumentAt, commandPath, nameListFor } from "./fleet-names.ts";
+import { objectsInScope } from "./fleet-names.ts";
+import { argumentAt, commandPath, everyKind, nameInputOf } from "./name-arguments.ts";
 
 /** Replaces Commander's hints, which are too loose: they suggest `stop` for `show`. */
 export function addUsageHints(command: Command, topLevel: () => readonly Command[]): void {
@@ -35,9 +37,46 @@ function wordsLike(written: string, words: readonly string[]): string[] {
   return isAbbreviation ? words.filter((word) => word.startsWith(written)).slice(0, 3) : close;
 }
 
+/** What other tools call a command, or what people guess. Each entry maps the command to those words. */
+const guessesByParent = new Map<string, Record<string, string>>(
+  Object.entries<Record<string, string>>({
+    bulkhead: {
+      status: "list ls services",
+      show: "describe get inspect info",
+      move: "failover switchover",
+      "maintain NODE": "drain cordon",
+      "maintain NODE --done": "undrain uncordon unmaintain",
+      silence: "mute",
+      "silence end NAME": "unsilence unmute",
+    },
+    nodes: {
+      token: "add enroll",
+      revoke: "remove delete rm",
+      "bulkhead maintain NODE": "drain cordon",
+      "bulkhead maintain NODE --done": "undrain uncordon",
+    },
+    wlbs: {
+      "start (for a host)": "undrain undrainstop unstop uncordon online",
+      "enable (for a port rule)": "undrain undisable",
+      resume: "unsuspend unpause",
+    },
+    mscs: Object.fromEntries(
+      mscsVerbs.map(pairCommandSpec).map(({ command, synonyms = [] }) => [command, synonyms.join(" ")]),
+    ),
+  }),
+);
+
+function guessedCommands(word: string, parent: Command): string[] {
+  const guesses = Object.entries(guessesByParent.get(parent.name()) ?? {});
+  return guesses.filter(([, words]) => words.split(" ").includes(word)).map(([command]) => command);
+}
+
 /** Also finds a command that was typed at the wrong level, as in `bulkhead drainstop`. */
 function commandsLike(word: string, parent: Command, topLevel: () => readonly Command[]): string[] {
-  const siblings = parent.commands.flatMap((command) => [command.name(), ...command.aliases()]);
+  const siblings = parent
+    .createHelp()
+    .visibleCommands(parent)
+    .flatMap((command) => [command.name(), ...command.aliases()]);
   const others = [
     ...parent.commands.flatMap(({ commands }) => commands),
     ...(parent.parent ? topLevel() : []),
@@ -48,7 +87,12 @@ function commandsLike(word: string, parent: Command, topLevel: () => readonly Co
       .map((command) => ["bulkhead", ...commandPath(command)].join(" "))
       .slice(0, 3);
   const otherNames = others.map((command) => command.name());
-  const bestFirst = [linesOf([word]), wordsLike(word, siblings), linesOf(closestNames(otherNames, word))];
+  const bestFirst = [
+    guessedCommands(word, parent),
+    linesOf([word]),
+    wordsLike(word, siblings),
+    linesOf(closestNames(otherNames, word)),
+  ];
   return bestFirst.find((found) => found.length > 0) ?? [];
 }
 
@@ -56,7 +100,7 @@ function commandsLike(word: string, parent: Command, topLevel: () => readonly Co
 export async function nameHint(
   message: string,
   command: Command,
-  loadFleet: () => Promise<FleetSnapshot | null>,
+  loadFleet: () => Promise<FleetObject[]>,
 ): Promise<string | null> {
   const given = [
     ...command.args.map((value, index) => ({ value, input: argumentAt(command, index) })),
@@ -66,15 +110,31 @@ export async function nameHint(
   ];
   const isMentioned = (part: string): boolean => part !== "" && message.includes(part);
   const suspects = given.flatMap(({ value, input }) => {
-    const list = input && nameListFor(command, input);
-    return list && typeof value === "string" && partsOf(value).some(isMentioned) ? [{ value, list }] : [];
+    const takes = input && nameInputOf(command, input);
+    return takes && typeof value === "string" && partsOf(value).some(isMentioned) ? [{ value, takes }] : [];
   });
-  const fleet = suspects.length === 0 || message.includes("Did you mean") ? null : await loadFleet();
-  if (fleet === null) return null;
-  const corrections = suspects.map(({ value, list }) =>
-    correctionsOf(value, list(fleet, command.args[0] ?? ""), isMentioned),
-  );
-  return didYouMean(corrections.find((found) => found.length > 0) ?? []);
+  // These messages already say what to run.
+  const all =
+    suspects.length === 0 || /Did you mean|is ambiguous|run: bulkhead maintain|only groups move/.test(message)
+      ? []
+      : await loadFleet();
+  for (const { value, takes } of suspects) {
+    const scope = objectsInScope(all, command, takes, command.args[0] ?? "");
+    if (resolveName(scope, value, takes.kinds).length > 0) continue;
+    const [other, second] = resolveName(all, value, everyKind);
+    if (other && !second) return otherKindText(other);
+    const objects = scope.filter(({ kind }) => takes.kinds.includes(kind));
+    const names = objects.flatMap((object) => [takes.spell(object, all), fullName(object), object.name]);
+    const hint = didYouMean(correctionsOf(value, names, isMentioned));
+    if (hint !== null) return hint;
+  }
+  return null;
+}
+
+function otherKindText(object: FleetObject): string {
+  const { kind, name, cluster } = object;
+  const place = cluster === null || kind === "cluster" || kind === "pair" ? "" : ` in ${cluster}`;
+  return `${name} is a ${kindLabels[kind]}${place}. To see it, run: bulkhead show ${fullName(object)}`;
 }
 
 const partsOf = (name: string): string[] => name.split(/[:/]/);

@@ -1,29 +1,20 @@
 /** Completion and "did you mean", on the real command definitions. */
-import type { FleetSnapshot } from "@bulkhead/api";
+import { closestNames } from "@bulkhead/core/fleet";
+import type { FleetObject } from "@bulkhead/core/names";
 import type { Command } from "commander";
 import { describe, expect, it } from "vitest";
 import { complete } from "./completion/complete.ts";
 import { buildProgram, globalOptions } from "./program.ts";
 import { Session } from "./session.ts";
 import { nameHint } from "./suggestions.ts";
-
-const named = (...names: string[]) => names.map((name) => ({ name }));
-const fleet = {
-  nodes: named("web-1", "web-2", "db-1", "db-2", "mail-1", "$(reboot)"),
-  services: [{ id: "web/http" }, { id: "data/sql" }],
-  wlbs: [{ name: "web", hosts: [{ node: "web-1" }, { node: "web-2" }], rules: [{ startPort: 80 }] }],
-  mscs: [
-    { name: "data", nodes: named("db-1", "db-2"), groups: [{ name: "sql", resources: named("ip", "disk") }] },
-    { name: "mail", nodes: named("mail-1"), groups: [] },
-  ],
-} as unknown as FleetSnapshot;
+import { namedObjects as fleet } from "./testing/named-fleet.ts";
 
 const everyCommand = (command: Command): Command[] => [command, ...command.commands.flatMap(everyCommand)];
 
 describe("completion", () => {
   const completions = async (
     line: string,
-    loadFleet: (command: Command) => Promise<FleetSnapshot | null> = async () => fleet,
+    loadFleet: (command: Command) => Promise<FleetObject[]> = async () => fleet,
   ) => {
     const loadServer = () => Promise.reject(new Error("not needed"));
     const lines = await complete(buildProgram(new Session()), `bulkhead ${line}`, { loadFleet, loadServer });
@@ -32,15 +23,24 @@ describe("completion", () => {
 
   it.each([
     ["wl", "wlbs"],
-    ["--json wlbs dr", "drainstop drain"],
+    ["--json wlbs dr", "drain drainstop"],
     ["help msc", "mscs"],
     ["wlbs drainstop web --t", "--timeout --token-file"],
     ["wlbs drainstop ", "web web:web-1 web:web-2"],
     ["wlbs drainstop --deadline 5m 'web:web-2", "web:web-2"],
     ["wlbs drainstop --deadline ", ""],
     ["wlbs drainstop web ", ""],
-    ["wlbs drain web:web-1 ", "all all:80"],
-    ["mscs restart ", "data:sql data:sql/ip data:sql/disk"],
+    ["wlbs drain web:web-1 ", "all all:80 dns-tcp dns-udp"],
+    ["mscs restart ", "data:sql data:sql/ip data:sql/disk mail:imap mail:imap/ip"],
+    ["move s", "sql"],
+    ["move data/", "data/sql"],
+    ["mscs restart i", "imap imap/ip"],
+    ["wlbs drain web-1 h", "http"],
+    ["show web/h", "web/http"],
+    ["logs db", "db-1 db-2"],
+    ["silence d", "data db-1 db-2"],
+    ["nodes l", "logs list"],
+    ["wo", ""],
     ["mscs move data:sql --to ", "db-1 db-2"],
     ["mscs move data:sql --to=db-2", "--to=db-2"],
     ["mscs pause m", "mail:mail-1"],
@@ -49,7 +49,7 @@ describe("completion", () => {
     ["nodes update web-1 d", "db-1 db-2"],
     ["nodes token w", ""],
     ["patch web d", "data db-1 db-2"],
-    ["status d", "data/sql data"],
+    ["status d", "dns-tcp dns-udp data data/sql"],
     ["apply --only web m", "mail"],
     ["apply -f ", ":files"],
     ["completion ", "bash zsh fish"],
@@ -61,7 +61,7 @@ describe("completion", () => {
     let url: string | undefined;
     const found = await completions("--url=https://a.example wlbs stop ", async (command) => {
       url = globalOptions(command).url;
-      return null;
+      return [];
     });
     expect([url, found]).toEqual(["https://a.example", ""]);
   });
@@ -75,7 +75,17 @@ describe("did you mean", () => {
     ["drainstp web:web-2", "bulkhead wlbs drainstop"],
     ["wlbs status", "bulkhead status"],
     ["wlbs qeury", "query"],
-    ["mscs ofline data:sql", "online or offline"],
+    ["mscs ofline data:sql", "offline"],
+    ["wlbs undrain web", "start (for a host) or enable (for a port rule)"],
+    ["wlbs unsuspend web", "resume"],
+    ["mscs unpause db-1", "resume"],
+    ["mscs stop sql", "offline"],
+    ["undrain web-1", "maintain NODE --done"],
+    ["drain web-1", "maintain NODE"],
+    ["nodes rm web-1", "revoke"],
+    ["wlbs drain web all --no-wait", undefined],
+    ["patch --update", "--update-timeout"],
+    ["users blockk a", undefined],
     ["nodes revok web-1", "revoke"],
     ["incidents akc 12", "ack"],
     ["wlbs drainstop web --dedline=5m", "--deadline"],
@@ -100,16 +110,51 @@ describe("did you mean", () => {
     ["mscs move data:sql --to db2", "db2", "db-2"],
     ["nodes revoke mial-1", "mial-1", "mail-1"],
     ["status web/htp", "web/htp", "web/http"],
+    ["move slq", "slq", "sql"],
     ["wlbs stop WEB:2", "WEB 2", undefined],
     ["wlbs stop web:web2", "the token", undefined],
     ["nodes token web-3", "web-3", undefined],
   ])("for bulkhead %s, if the error mentions %s", async (line, mentioned, expected) => {
-    const program = buildProgram(new Session());
+    const hint = await hintFor(line, mentioned);
+    expect(hint).toBe(expected === undefined ? null : `Did you mean ${expected}?`);
+  });
+
+  it.each([
+    ["wlbs query data", "data is a pair. To see it, run: bulkhead show data"],
+    ["mscs show web-2", "web-2 is a cluster host in web. To see it, run: bulkhead show web-2"],
+    ["silence sql", "sql is a group in data. To see it, run: bulkhead show data/sql"],
+  ])("names the kind for bulkhead %s", async (line, expected) => {
+    expect(await hintFor(line, line)).toBe(expected);
+  });
+
+  it("never offers a command or flag for its negation", async () => {
+    const offered = everyCommand(buildProgram(new Session())).flatMap((command) => {
+      const words = [command.name(), ...command.options.flatMap(({ long }) => long?.slice(2) ?? [])];
+      return words.filter((word) =>
+        ["un", "no-", "de"].some((prefix) => closestNames([word], prefix + word).length > 0),
+      );
+    });
+    expect(offered).toEqual([]);
+  });
+
+  async function hintFor(line: string, mentioned: string): Promise<string | null> {
+    const api = () => ({ fleet: { names: { query: async () => fleet } } });
+    const program = buildProgram(Object.assign(new Session(), { api }));
     const parsed = new Promise<Command>((resolve) => {
       for (const command of everyCommand(program)) command.action(() => resolve(command));
     });
     await program.parseAsync(line.split(" "), { from: "user" });
-    const hint = await nameHint(`Not found: ${mentioned}`, await parsed, async () => fleet);
-    expect(hint).toBe(expected === undefined ? null : `Did you mean ${expected}?`);
-  });
+    return await nameHint(`Not found: ${mentioned}`, await parsed, async () => fleet);
+  }
+});
+
+it.each([
+  ["", "Daily work:\n  status", "Setup:"],
+  ["wlbs", "Show a cluster:\n  query", "Keys and migration:"],
+  ["mscs", "Show a pair:\n  show", "Existing pairs"],
+])("groups the help of bulkhead %s by task", (name, first, last) => {
+  const program = buildProgram(new Session());
+  const help = (program.commands.find((one) => one.name() === name) ?? program).helpInformation();
+  expect(help).toMatch(new RegExp(`\\n\\n${first}.*\\n\\n${last}`, "s"));
+  expect(help).not.toContain("\nCommands:");
 });

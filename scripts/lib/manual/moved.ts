@@ -18,5 +18,10 @@ export const mergedPages: Record<string, string> = {
 
 /** Sections that were renamed or moved: for each released page, the old anchor and its new place. */
 export const movedSections: Record<string, Record<string, string>> = {
+  cli: {
+    work: "reference/cli#silence",
+    "work-begin": "reference/cli#silence",
+    "work-end": "reference/cli#silence-end",
+  },
   changelog: { "030-unreleased": "changelog#030-commit-12d7d249" },
 };

@@ -19,7 +19,7 @@ export function addAvailability(program: Command, session: Session): void {
   program
     .command("availability")
     .description("show the availability of all services, or the states and outages of one")
-    .argument("[service]", "a port rule or group as CLUSTER/NAME, such as web/http")
+    .argument("[service]", "a port rule or group, such as web/http")
     .option(
       "--since <time>",
       `start, such as ${timeExamples} (default: 24 hours before the end)`,

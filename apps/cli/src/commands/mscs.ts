@@ -17,7 +17,7 @@ export function addMscs(program: Command, session: Session): void {
 }
 
 const help = `
-Objects:
+Objects (data/sql works too, and so does an unambiguous short name such as sql):
   PAIR                  the whole pair: data
   PAIR:GROUP            a group: data:sql
   PAIR:GROUP/RESOURCE   a resource in a group: data:sql/ip
@@ -30,8 +30,6 @@ Examples:
   bulkhead mscs groups
   bulkhead mscs move data:sql --to db-2
   bulkhead mscs offline data:sql/ip --yes
-  bulkhead mscs pause data:db-1 --drain --deadline 5m
-  bulkhead mscs maintenance data on
   bulkhead mscs what-if data --node-loss db-1
   bulkhead mscs history data --group sql --steps
   bulkhead mscs validate data --html report.html

@@ -18,18 +18,18 @@ export function addNodesShow(nodes: Command, session: Session): void {
     .command("show")
     .description("show a node's system, interfaces, problems and recent incidents")
     .argument("<node>")
-    .action(async (name: string) => {
-      const api = session.api();
-      const [node, recent] = await Promise.all([
-        api.nodes.get.query({ name }),
-        api.incidents.list.query({ limit: 200 }),
-      ]);
-      const incidents = incidentsOfNode(recent, node.name).slice(0, 5);
-      const usage = (await fetchUsage(session, node.name))(node.name);
-      print(session.json(), { ...node, usage: usage.usage, incidents }, () =>
-        nodeText(node, usage, incidents),
-      );
-    });
+    .action((name: string) => showNode(session, name));
+}
+
+export async function showNode(session: Session, name: string): Promise<void> {
+  const api = session.api();
+  const [node, recent] = await Promise.all([
+    api.nodes.get.query({ name }),
+    api.incidents.list.query({ limit: 200 }),
+  ]);
+  const incidents = incidentsOfNode(recent, node.name).slice(0, 5);
+  const usage = (await fetchUsage(session, node.name))(node.name);
+  print(session.json(), { ...node, usage: usage.usage, incidents }, () => nodeText(node, usage, incidents));
 }
 
 function nodeText(node: NodeDetails, usage: NodeUsage, incidents: readonly Incident[]): string {
@@ -45,7 +45,7 @@ function nodeText(node: NodeDetails, usage: NodeUsage, incidents: readonly Incid
     table(["interface", "addresses"], addresses),
     problemsText(node.problems, Date.now()) || "No problems found.",
     ...(history.length > 0 ? [table(["started", "incident", "summary"], history)] : []),
-    `For commands and other events, run: bulkhead audit --object ${node.name}`,
+    `For commands and other events, run: bulkhead audit list --object ${node.name}`,
   ].join("\n\n");
 }
 

@@ -1,5 +1,5 @@
 /** `bulkhead status`: shows whether clients are served. */
-import type { OutsideAttempt } from "@bulkhead/api";
+import type { FleetSnapshot, OutsideAttempt } from "@bulkhead/api";
 import { proofText } from "@bulkhead/core/drills/text";
 import { escapeControls, findName, formatList, howToFix } from "@bulkhead/core/fleet";
 import { ago, duration, plural } from "@bulkhead/core/format";
@@ -22,32 +22,38 @@ const exitCodes: Record<ServiceState, number> = { up: 0, off: 3, unknown: 4, deg
 export function addStatus(program: Command, session: Session): void {
   program
     .command("status")
-    .argument("[name]", "only this cluster or pair, or one service as CLUSTER/NAME")
+    .argument("[name]", "only this cluster, pair or service")
     .description(
       "show the state of every service; exits by the worst: 0 up, 3 off, 4 unknown, 5 degraded, 6 down",
     )
     .action(async (name: string | undefined) => {
       const fleet = await session.api().fleet.snapshot.query({ brief: true });
-      const services = worstServicesFirst(select(fleet.services, name));
-      const alerts = name === undefined ? fleet.problems.filter(isAlert).length : 0;
-      // A released controller has no outside checks.
-      const [one] = name?.includes("/") && !session.json() ? services.filter(({ outside }) => outside) : [];
-      const attempts = one ? await session.api().history.outsideChecks.query({ service: one.id }) : [];
-      const checks = attempts.length > 0 ? `\n\n${checksText(attempts, fleet.at)}` : "";
-      const proofs =
-        name === undefined
-          ? ""
-          : `\n\n${services.map((each) => `${each.id}: ${proofText(each)}`).join("\n")}`;
-      print(
-        session.json(),
-        services,
-        (list) => `${statusText(list, { at: fleet.at, alerts })}${checks}${proofs}`,
-      );
+      const services = worstServicesFirst(servicesNamed(fleet.services, name));
+      const text = session.json() ? "" : await statusReport(session, fleet, { name, services });
+      print(session.json(), services, () => text);
       process.exitCode = exitCodes[worstState(services) ?? "up"];
     });
 }
 
-function select(services: readonly Service[] | undefined, name: string | undefined): readonly Service[] {
+export async function statusReport(
+  session: Session,
+  fleet: FleetSnapshot,
+  { name, services }: { name: string | undefined; services: readonly Service[] },
+): Promise<string> {
+  const alerts = name === undefined ? fleet.problems.filter(isAlert).length : 0;
+  // A released controller has no outside checks.
+  const [one] = name?.includes("/") ? services.filter(({ outside }) => outside) : [];
+  const attempts = one ? await session.api().history.outsideChecks.query({ service: one.id }) : [];
+  const checks = attempts.length > 0 ? `\n\n${checksText(attempts, fleet.at)}` : "";
+  const proofs =
+    name === undefined ? "" : `\n\n${services.map((each) => `${each.id}: ${proofText(each)}`).join("\n")}`;
+  return `${statusText(services, { at: fleet.at, alerts })}${checks}${proofs}`;
+}
+
+export function servicesNamed(
+  services: readonly Service[] | undefined,
+  name: string | undefined,
+): readonly Service[] {
   if (services === undefined)
     throw new Failure("This controller does not report services. Upgrade it to 0.3 or later.");
   if (name === undefined) return services;

@@ -25,10 +25,11 @@ export function addWlbs(program: Command, session: Session): void {
 const help = `
 Hosts:
   CLUSTER         all hosts in the cluster, in parallel
-  CLUSTER:HOST    one host, by node name or host ID: web:web-2 or web:2
+  CLUSTER:HOST    one host, by node name or host ID: web:web-2, web:2 or just web-2
 
 Targets (port rules; any port in a rule selects the whole rule):
   all             every rule
+  http            the rule with this name
   all:80          the rules for port 80 on any virtual IP
   10.0.0.100:80   the rule for this virtual IP and port; IPv6 in brackets: [fd00::100]:80
 

@@ -1,12 +1,14 @@
 /** Completes a partly typed command line from the command definitions and the fleet's names. */
 import { homedir } from "node:os";
-import type { FleetSnapshot } from "@bulkhead/api";
+import { type FleetObject, resolveName } from "@bulkhead/core/names";
 import type { Argument, Command, Option } from "commander";
-import { argumentAt, nameListFor, placeholderOf } from "../fleet-names.ts";
+import { objectsInScope } from "../fleet-names.ts";
+import { takesListWord } from "../list-word.ts";
+import { argumentAt, type NameInput, nameInputOf, placeholderOf } from "../name-arguments.ts";
 
 interface Sources {
   /** Gets the command with the options that were typed, because they select the controller. */
-  loadFleet(command: Command): Promise<FleetSnapshot | null>;
+  loadFleet(command: Command): Promise<FleetObject[]>;
   /** The commands of `bulkhead server`, which the controller defines. */
   loadServer(): Promise<Command>;
 }
@@ -16,6 +18,8 @@ interface Position {
   operands: string[];
   /** The option that the next word is a value of. */
   option: Option | undefined;
+  /** The start of the value that is being typed. */
+  current: string;
 }
 
 type Candidate = [value: string, description?: string];
@@ -31,7 +35,9 @@ export async function complete(program: Command, line: string, sources: Sources)
   const [assignment = "", flag = ""] = /^(--[^=]+)=/.exec(current) ?? [];
   const option = assignment === "" ? position.option : optionOf(position.command, flag);
   const isFlag = current.startsWith("-") && assignment === "";
-  const found = isFlag ? flagsOf(position.command) : await valuesAt({ ...position, option }, sources);
+  const found = isFlag
+    ? flagsOf(position.command)
+    : await valuesAt({ ...position, option, current: current.slice(assignment.length) }, sources);
   if (found === "files") return [":files"];
   return found
     .map(([value, description]): Candidate => [assignment + value, description?.split("\n")[0] ?? ""])
@@ -45,7 +51,11 @@ function splitWords(line: string): string[] {
   return words.map((word) => word.replace(/^~(?=\/)/, homedir()).replace(/\\(.)|["']/g, "$1"));
 }
 
-async function follow(program: Command, words: readonly string[], sources: Sources): Promise<Position> {
+async function follow(
+  program: Command,
+  words: readonly string[],
+  sources: Sources,
+): Promise<Omit<Position, "current">> {
   let command = program;
   let option: Option | undefined;
   const operands: string[] = [];
@@ -74,12 +84,36 @@ function flagsOf({ options }: Command): Candidate[] {
 async function valuesAt(position: Position, sources: Sources): Promise<Candidate[] | "files"> {
   const { command, operands, option } = position;
   const input: Argument | Option | undefined = option ?? argumentAt(command, operands.length);
-  const subcommands = option || operands.length > 0 ? [] : command.commands;
-  const commands = subcommands.map((each): Candidate => [each.name(), each.description()]);
+  const subcommands = option || operands.length > 0 ? null : command.createHelp().visibleCommands(command);
+  const commands = (subcommands ?? [])
+    .filter((each) => each.name() !== "help")
+    .map((each): Candidate => [each.name(), each.description()]);
+  if (subcommands && takesListWord(command)) commands.push(["list", command.description()]);
   if (input === undefined) return commands;
   if (["file", "dir"].includes(placeholderOf(input))) return "files";
-  const list = nameListFor(command, input);
-  const fleet = list && (await sources.loadFleet(command));
-  const values = input.argChoices ?? (list && fleet ? list(fleet, operands[0] ?? "") : []);
+  const takes = nameInputOf(command, input);
+  const all = takes ? await sources.loadFleet(command) : [];
+  const values = input.argChoices ?? (takes ? namesFor(all, position, takes) : []);
   return [...commands, ...values.map((value): Candidate => [value])];
+}
+
+/** A short name is offered only once the typed word has ruled out the full one, so that nothing is listed twice. */
+function namesFor(
+  all: readonly FleetObject[],
+  { command, operands, current }: Position,
+  takes: NameInput,
+): string[] {
+  const scope = objectsInScope(all, command, takes, operands[0] ?? "");
+  const objects = scope.filter(({ kind }) => takes.kinds.includes(kind));
+  const names = objects.map((object) => {
+    const spelled = takes.spell(object, all);
+    const isShort = () => resolveName(scope, object.name, takes.kinds).every((found) => found === object);
+    const others = [spelled.replace(":", "/"), spelled.replace("/", ":")];
+    return (
+      [spelled, ...others].find((name) => name.startsWith(current)) ??
+      (object.name.startsWith(current) && isShort() ? object.name : spelled)
+    );
+  });
+  const isRuleTarget = takes.isLocal && takes.kinds.includes("rule");
+  return [...new Set([...(isRuleTarget ? ["all"] : []), ...names])];
 }

@@ -1,4 +1,5 @@
 /** `fleet.*`: the snapshot of all nodes, clusters and pairs. */
+import { type FleetObject, fleetObjects } from "@bulkhead/core/names";
 import { tracked } from "@trpc/server";
 import * as z from "zod";
 import { nameInput, resumeInput } from "../inputs.ts";
@@ -13,6 +14,11 @@ export const fleet = router({
       if (!input?.brief) return ctx.fleet.snapshot();
       return { ...ctx.fleet.snapshot({ skipsMetrics: true }), nodes: [], wlbs: [], mscs: [] };
     }),
+
+  /** Every cluster, pair, node, port rule, group and resource, with its addresses and other names. */
+  names: needs("see", "filtered").query(({ ctx }): FleetObject[] =>
+    fleetObjects(ctx.fleet.snapshot({ skipsMetrics: true })),
+  ),
 
   /** Streams a full snapshot on every change. The event ID is the snapshot's time. */
   live: needs("see", "filtered")

@@ -5,6 +5,6 @@ export { asPatchRequest, type DrillPlan, type DrillRequest, planDrill } from "./
 export * from "./proofs.ts";
 export * from "./report.ts";
 export { failoverLimitMs } from "./reset.ts";
-export { withServiceClusters } from "./targets.ts";
+export { drillTarget } from "./targets.ts";
 export * from "./text.ts";
 export { judgeWiring, type WiringVerdict } from "./wiring.ts";

@@ -7,7 +7,7 @@ import { print } from "../../output.ts";
 import type { Session } from "../../session.ts";
 import { writeLine } from "../../terminal.ts";
 import { parseDuration } from "../wlbs/arguments.ts";
-import { objectParser, objectSyntax, type PairObject } from "./object-argument.ts";
+import { objectSyntax, type PairObject, parseObject } from "./object-argument.ts";
 import { resultText, waitForOperation } from "./wait.ts";
 
 interface CommandOptions {
@@ -20,13 +20,16 @@ interface CommandOptions {
 }
 
 export function addControlCommands(mscs: Command, session: Session): void {
-  for (const verb of mscsVerbs) addVerb(mscs, session, verb);
+  for (const verb of mscsVerbs) {
+    const { kinds, command: name, help } = pairCommandSpec(verb);
+    const syntax = kinds.map((kind) => objectSyntax[kind].form.toLowerCase()).join("|");
+    addVerb(mscs.command(name).description(help).argument(`<${syntax}>`), session, verb);
+  }
 }
 
-function addVerb(mscs: Command, session: Session, verb: MscsVerb): void {
-  const { kinds, command: name, help, confirm, toHelp } = pairCommandSpec(verb);
-  const syntax = kinds.map((kind) => objectSyntax[kind].form.toLowerCase()).join("|");
-  const command = mscs.command(name).description(help).argument(`<${syntax}>`, "", objectParser(kinds));
+/** Adds the verb's options and action to a command whose first argument is the target. */
+export function addVerb(command: Command, session: Session, verb: MscsVerb): void {
+  const { kinds, confirm, toHelp } = pairCommandSpec(verb);
   if (verb === "maintenance") command.addArgument(new Argument("<on|off>").choices(["on", "off"]));
   if (toHelp) command.option("--to <node>", toHelp);
   if (verb === "pause") command.option("--drain", "move the node's groups to the other node first");
@@ -40,7 +43,8 @@ function addVerb(mscs: Command, session: Session, verb: MscsVerb): void {
   command
     .addOption(new Option("--deadline <time>", "time limit, for example 30s or 5m").argParser(parseDuration))
     .option("--no-wait", "return as soon as the operation has started")
-    .action((target: PairObject, ...rest: unknown[]) => {
+    .action((name: string, ...rest: unknown[]) => {
+      const target = parseObject(name, kinds);
       const mode = verb === "maintenance" ? String(rest[0]) : undefined;
       const given = rest[verb === "maintenance" ? 1 : 0] as CommandOptions;
       return runCommand(session, verb, { target, mode: mode ?? commandMode(verb, given), given });

@@ -91,7 +91,7 @@ function ageLine({ viewAt, viewFrom }: MscsSnapshot, at: number): string[] {
   return [`last report: ${viewFrom}, ${ago(viewAt, at)}`];
 }
 
-function groupTable(pair: MscsSnapshot, { services = [] }: FleetSnapshot): string {
+export function groupTable(pair: MscsSnapshot, { services = [] }: FleetSnapshot): string {
   const { view, groups } = pair;
   const rows = (view?.groups ?? []).flatMap((group) => [
     [

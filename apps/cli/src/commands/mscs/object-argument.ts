@@ -1,6 +1,6 @@
 /** Parses PAIR, PAIR:GROUP, PAIR:GROUP/RESOURCE and PAIR:NODE arguments. */
 import type { MscsObjectKind } from "@bulkhead/core/mscs";
-import { InvalidArgumentError } from "commander";
+import { Failure } from "../../failure.ts";
 
 export interface PairObject {
   cluster: string;
@@ -15,30 +15,14 @@ export const objectSyntax: Record<MscsObjectKind, { form: string; example: strin
   node: { form: "PAIR:NODE", example: "data:db-1" },
 };
 
-/**
- * Returns a parser for the given kinds. Groups and nodes share a syntax, so a command accepts only one of
- * the two. The parser throws InvalidArgumentError (exit code 2).
- */
-export function objectParser(kinds: readonly MscsObjectKind[]): (text: string) => PairObject {
-  return (text) => {
-    const parsed = parseObject(text, kinds);
-    if (parsed !== null) return parsed;
-    const expected = kinds.map((kind) => `${objectSyntax[kind].form} (${objectSyntax[kind].example})`);
-    throw new InvalidArgumentError(`Expected ${expected.join(" or ")}.`);
-  };
-}
-
-function parseObject(text: string, kinds: readonly MscsObjectKind[]): PairObject | null {
-  const [, cluster = "", name, resource] = /^([^:/]+)(?::([^:/]+)(?:\/([^:/]+))?)?$/.exec(text) ?? [];
-  const kind: MscsObjectKind =
-    name === undefined
-      ? "pair"
-      : resource !== undefined
-        ? "resource"
-        : kinds.includes("node")
-          ? "node"
-          : "group";
-  if (cluster === "" || !kinds.includes(kind)) return null;
-  const full = resource === undefined ? name : `${name}/${resource}`;
-  return { cluster, object: { kind, name: full ?? cluster } };
+/** Groups and nodes share a syntax, so a command accepts only one of the two. A known name has been resolved to this form. */
+export function parseObject(text: string, kinds: readonly MscsObjectKind[]): PairObject {
+  const [cluster = "", ...parts] = text.split(/[:/]/);
+  const kind = (["pair", kinds.includes("node") ? "node" : "group", "resource"] as const)[parts.length];
+  if (kind !== undefined && kinds.includes(kind) && ![cluster, ...parts].includes(""))
+    return { cluster, object: { kind, name: parts.join("/") || cluster } };
+  const expected = kinds.map((each) => `${objectSyntax[each].form} (${objectSyntax[each].example})`);
+  throw new Failure(`There is no ${kinds.join(" or ")} ${text}. Expected ${expected.join(" or ")}.`, {
+    exitCode: 2,
+  });
 }

@@ -1,6 +1,6 @@
 /** Pair status, history and drift. The controller answers these, so they work while nodes are offline. */
 import { type Command, Option } from "commander";
-import { findCluster } from "../../find-cluster.ts";
+import { deployed } from "../../fleet-names.ts";
 import { parseLimit, print } from "../../output.ts";
 import type { Session } from "../../session.ts";
 import { importText, writeNewFile } from "./adopt.ts";
@@ -11,11 +11,12 @@ const noPairsMessage = "No MSCS pairs yet.";
 export function addStatusCommands(mscs: Command, session: Session): void {
   mscs
     .command("groups")
+    .aliases(["list", "ls"])
     .description("show the groups and resources of one or all pairs")
     .argument("[pair]")
     .action(async (name?: string) => {
       const fleet = await session.api().fleet.snapshot.query();
-      const selected = name === undefined ? fleet.mscs : [findCluster(fleet, "mscs", name)];
+      const selected = name === undefined ? fleet.mscs : [deployed(fleet.mscs, name, "MSCS pair")];
       print(
         session.json(),
         selected,
@@ -31,7 +32,7 @@ export function addStatusCommands(mscs: Command, session: Session): void {
     .argument("[pair]")
     .action(async (name?: string) => {
       const fleet = await session.api().fleet.snapshot.query();
-      const selected = name === undefined ? fleet.mscs : [findCluster(fleet, "mscs", name)];
+      const selected = name === undefined ? fleet.mscs : [deployed(fleet.mscs, name, "MSCS pair")];
       const value = name === undefined ? selected : selected[0];
       print(
         session.json(),
@@ -61,7 +62,7 @@ export function addStatusCommands(mscs: Command, session: Session): void {
 }
 
 async function importDrift(session: Session, cluster: string, output: string): Promise<void> {
-  const pair = findCluster(await session.api().fleet.snapshot.query(), "mscs", cluster);
+  const pair = deployed((await session.api().fleet.snapshot.query()).mscs, cluster, "MSCS pair");
   const node = pair.viewFrom ?? pair.nodes[0]?.name ?? "";
   const report = await session.api().mscs.adoption.query({ node });
   if (report.obstacles.length === 0) writeNewFile(output, report.fleetFile);

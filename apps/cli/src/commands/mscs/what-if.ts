@@ -15,7 +15,7 @@ interface WhatIfOptions {
   nodeReturn?: string;
   pause?: string;
   keep: boolean;
-  fail?: { group: string; resource: string };
+  fail?: string;
   times: number;
   linkLoss?: string;
   witnessLoss?: boolean;
@@ -33,7 +33,7 @@ export function addWhatIf(mscs: Command, session: Session): void {
     .option("--node-return <node>", "simulate the node rejoining the pair")
     .option("--pause <node>", "simulate pausing and draining the node")
     .option("--keep", "with --pause, leave the groups on the node", false)
-    .option("--fail <group/resource>", "simulate a resource failure on its current node", parseResource)
+    .option("--fail <group/resource>", "simulate a resource failure on its current node")
     .option("--times <n>", "with --fail, the number of consecutive failures", parseTimes, 1)
     .option("--link-loss <network>", "simulate losing heartbeats on the network")
     .option("--witness-loss", "simulate losing the witness")
@@ -55,7 +55,7 @@ function eventFromOptions(options: WhatIfOptions): WhatIfQuestion {
     nodeLoss === undefined ? null : { kind: "nodeLoss", node: nodeLoss },
     nodeReturn === undefined ? null : { kind: "nodeReturn", node: nodeReturn },
     pause === undefined ? null : { kind: "nodePause", node: pause, mode: options.keep ? "keep" : "drain" },
-    fail === undefined ? null : { kind: "resourceFailure", ...fail, times: options.times },
+    fail === undefined ? null : { kind: "resourceFailure", ...parseResource(fail), times: options.times },
     linkLoss === undefined ? null : { kind: "linkLoss", network: linkLoss },
     witnessLoss === true ? { kind: "witnessLoss" } : null,
     move === undefined || to === undefined ? null : { kind: "move", group: move, to },
@@ -72,7 +72,9 @@ function eventFromOptions(options: WhatIfOptions): WhatIfQuestion {
 function parseResource(text: string): { group: string; resource: string } {
   const [, group, resource] = /^([^/]+)\/([^/]+)$/.exec(text) ?? [];
   if (group !== undefined && resource !== undefined) return { group, resource };
-  throw new InvalidArgumentError("Expected GROUP/RESOURCE, such as sql/db.");
+  throw new Failure(`There is no resource ${text}. Expected GROUP/RESOURCE, such as sql/db.`, {
+    exitCode: 2,
+  });
 }
 
 function parseTimes(text: string): number {

@@ -1,6 +1,7 @@
 /** Parses CLUSTER[:HOST] and duration arguments. */
 import { durationHint, readSeconds } from "@bulkhead/core/fleet";
 import { InvalidArgumentError } from "commander";
+import { Failure } from "../../failure.ts";
 
 export interface HostSelector {
   cluster: string;
@@ -8,11 +9,14 @@ export interface HostSelector {
   host: string | null;
 }
 
-/** Throws InvalidArgumentError (exit code 2). */
+/** `text` has been resolved, so it is in another form only if no cluster or host has that name. */
 export function parseHostSelector(text: string): HostSelector {
-  const [cluster = "", host, ...more] = text.split(":");
+  const [cluster = "", host, ...more] = text.split(/[:/]/);
   if (cluster === "" || host === "" || more.length > 0)
-    throw new InvalidArgumentError("Expected CLUSTER or CLUSTER:HOST, such as web or web:web-2.");
+    throw new Failure(
+      `${text} is not a cluster or host. Expected CLUSTER or CLUSTER:HOST, such as web or web:web-2.`,
+      { exitCode: 2 },
+    );
   return { cluster, host: host ?? null };
 }
 

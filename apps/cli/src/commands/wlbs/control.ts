@@ -3,7 +3,7 @@ import { wlbsActionVerbs, wlbsCommand } from "@bulkhead/core/fields";
 import { type Command, Option } from "commander";
 import { confirmOutage } from "../../confirm-outage.ts";
 import type { Session } from "../../session.ts";
-import { type HostSelector, parseDuration, parseHostSelector } from "./arguments.ts";
+import { parseDuration, parseHostSelector } from "./arguments.ts";
 import { printOutcomes } from "./outcomes.ts";
 import { reportDrain, type Wait } from "./report-drain.ts";
 
@@ -13,8 +13,9 @@ export function addControlCommands(wlbs: Command, session: Session): void {
     const command = wlbs
       .command(verb)
       .description(help)
-      .argument("<cluster[:host]>", "a whole cluster or one of its hosts", parseHostSelector);
-    if (about === "rule") command.argument("<target>", "all, all:PORT, VIP:PORT or [IPV6]:PORT");
+      .argument("<cluster[:host]>", "a whole cluster or one of its hosts");
+    if (about === "rule")
+      command.argument("<target>", "a port rule's name, all, all:PORT, VIP:PORT or [IPV6]:PORT");
     if (stopsServing) command.option("--yes", "confirm that a service may be left without a host");
     if (verb === "drainstop")
       command.addOption(
@@ -25,7 +26,8 @@ export function addControlCommands(wlbs: Command, session: Session): void {
       );
     const isDrain = verb === "drainstop" || verb === "drain";
     if (isDrain) addWaitOptions(command);
-    command.action(async (place: HostSelector, ...rest: unknown[]) => {
+    command.action(async (name: string, ...rest: unknown[]) => {
+      const place = parseHostSelector(name);
       const [target, options] = (about === "rule" ? rest : [null, ...rest]) as [string | null, Options];
       const { yes = false, deadline: deadlineS = null } = options;
       const request = { ...place, verb, target, deadlineS };

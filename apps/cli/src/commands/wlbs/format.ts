@@ -43,7 +43,7 @@ function hostRow(cluster: WlbsSnapshot, host: WlbsHostSnapshot, at: number) {
   ];
 }
 
-function ruleText({ hosts }: WlbsSnapshot, rule: WlbsSnapshot["rules"][number]): string {
+export function ruleText({ hosts }: WlbsSnapshot, rule: WlbsSnapshot["rules"][number]): string {
   const head = `${rule.vip ?? "all"}:${portText(rule)} ${rule.protocol}, ${rule.mode}`;
   const total = rule.distribution.reduce((sum, { buckets }) => sum + buckets, 0);
   const shares = rule.distribution.map(({ hostId, buckets }) => {

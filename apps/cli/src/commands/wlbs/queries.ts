@@ -3,7 +3,7 @@ import { wlbsCommand, wlbsQueryVerbs } from "@bulkhead/core/fields";
 import { type Command, Option } from "commander";
 import { print } from "../../output.ts";
 import type { Session } from "../../session.ts";
-import { type HostSelector, parseHostSelector } from "./arguments.ts";
+import { parseHostSelector } from "./arguments.ts";
 import { printResponses, setExitCode } from "./outcomes.ts";
 
 const protocols = ["tcp", "udp", "icmp", "gre", "esp", "ah"] as const;
@@ -15,9 +15,11 @@ export function addQueryCommands(wlbs: Command, session: Session): void {
     const command = wlbs
       .command(verb)
       .description(help)
-      .argument("<cluster[:host]>", "a whole cluster or one of its hosts", parseHostSelector);
-    if (about === "rule") command.argument("<target>", "all, all:PORT, VIP:PORT or [IPV6]:PORT");
-    command.action(async (selector: HostSelector, argument: unknown) => {
+      .argument("<cluster[:host]>", "a whole cluster or one of its hosts");
+    if (about === "rule")
+      command.argument("<target>", "a port rule's name, all, all:PORT, VIP:PORT or [IPV6]:PORT");
+    command.action(async (name: string, argument: unknown) => {
+      const selector = parseHostSelector(name);
       const target = about === "rule" ? String(argument) : null;
       printResponses(session, await session.api().wlbs.ask.query({ ...selector, verb, target }));
     });

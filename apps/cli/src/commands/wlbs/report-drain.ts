@@ -9,7 +9,7 @@ import {
   rulesForTarget,
   waitUntilDrained,
 } from "@bulkhead/api/drain-progress";
-import { findCluster } from "../../find-cluster.ts";
+import { deployed } from "../../fleet-names.ts";
 import { print } from "../../output.ts";
 import type { Session } from "../../session.ts";
 import { writeLine } from "../../terminal.ts";
@@ -48,7 +48,7 @@ export async function reportDrain(
   const limitS = wait === true ? null : wait;
   const poll = async () => {
     const fleet = await session.api().fleet.snapshot.query();
-    return { at: fleet.at, cluster: findCluster(fleet, "wlbs", place.cluster) };
+    return { at: fleet.at, cluster: deployed(fleet.wlbs, place.cluster, "WLBS cluster") };
   };
   const rows = await waitUntilDrained(poll, drain, {
     limitS,
@@ -69,7 +69,10 @@ async function resolveRules(
   target: string | null,
 ): Promise<Drain["rules"]> {
   if (target === null) return null;
-  return rulesForTarget(findCluster(await session.api().fleet.snapshot.query(), "wlbs", cluster), target);
+  return rulesForTarget(
+    deployed((await session.api().fleet.snapshot.query()).wlbs, cluster, "WLBS cluster"),
+    target,
+  );
 }
 
 function printProgress(session: Session, rows: readonly DrainProgress[]): void {
@@ -109,7 +112,7 @@ async function printOpenConnections(
   { place, target }: Pick<DrainRequest, "place" | "target">,
 ): Promise<void> {
   const fleet = await session.api().fleet.snapshot.query();
-  const cluster = findCluster(fleet, "wlbs", place.cluster);
+  const cluster = deployed(fleet.wlbs, place.cluster, "WLBS cluster");
   const rules = target === null ? null : rulesForTarget(cluster, target);
   const rows = drainProgress(cluster, { nodes, rules }, 0);
   const open = rows.filter(({ left }) => left > 0).map(({ node, left }) => `${left} on ${node}`);

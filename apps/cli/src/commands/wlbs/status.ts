@@ -2,10 +2,10 @@
 import type { FleetSnapshot, WlbsSnapshot } from "@bulkhead/api";
 import { wlbsCommand } from "@bulkhead/core/fields";
 import type { Command } from "commander";
-import { findCluster } from "../../find-cluster.ts";
+import { deployed } from "../../fleet-names.ts";
 import { print } from "../../output.ts";
 import type { Session } from "../../session.ts";
-import { type HostSelector, parseHostSelector } from "./arguments.ts";
+import { parseHostSelector } from "./arguments.ts";
 import { findingsOf, findingsText } from "./findings.ts";
 import { heartbeatsText, historyText, queryText } from "./format.ts";
 import { printResponses } from "./outcomes.ts";
@@ -13,14 +13,15 @@ import { printResponses } from "./outcomes.ts";
 export function addStatusCommands(wlbs: Command, session: Session): void {
   wlbs
     .command("query")
-    .alias("show")
+    .aliases(["show", "list", "ls"])
     .description(wlbsCommand("query").help)
-    .argument("[cluster[:host]]", "a cluster or one of its hosts (default: all clusters)", parseHostSelector)
-    .action(async (place?: HostSelector) => {
+    .argument("[cluster[:host]]", "a cluster or one of its hosts (default: all clusters)")
+    .action(async (name?: string) => {
+      const place = name === undefined ? undefined : parseHostSelector(name);
       if (place && place.host !== null)
         return printResponses(session, await session.api().wlbs.ask.query({ ...place, verb: "query" }));
       const fleet = await session.api().fleet.snapshot.query();
-      const selected = place ? [findCluster(fleet, "wlbs", place.cluster)] : fleet.wlbs;
+      const selected = place ? [deployed(fleet.wlbs, place.cluster, "WLBS cluster")] : fleet.wlbs;
       print(
         session.json(),
         selected,
@@ -69,7 +70,7 @@ function addListCommand(
     .argument("<cluster>")
     .action(async (name: string) => {
       const fleet = await session.api().fleet.snapshot.query();
-      const cluster = findCluster(fleet, "wlbs", name);
+      const cluster = deployed(fleet.wlbs, name, "WLBS cluster");
       print(session.json(), of(cluster, fleet), () => text(cluster, fleet));
       if (isBad?.(cluster, fleet)) process.exitCode = 1;
     });

@@ -1,7 +1,16 @@
-/** Resolves the name in `bulkhead doctor NAME`. */
+/** Selects the places and risks that `bulkhead doctor NAME` covers. */
 import type { FleetSnapshot, Missing } from "@bulkhead/api";
 import type { Risk } from "@bulkhead/core/doctor";
 import { isSameName } from "@bulkhead/core/fleet";
+import {
+  fleetObjects,
+  isNode,
+  isService,
+  nodeKinds,
+  placeKinds,
+  resolveName,
+  serviceKinds,
+} from "@bulkhead/core/names";
 import type { Place } from "@bulkhead/core/problems";
 import { placesOf } from "../status/members.ts";
 
@@ -22,18 +31,15 @@ export function select(fleet: FleetSnapshot, name: string | null, isFleetWide: b
   if (name === null)
     return { places: bare(all), hasController: isFleetWide, isWhole: true, includes: () => true };
   const hasController = isFleetWide && isSameName(name, "controller");
-  const named = all.filter((place) => isSameName(place.name, name));
-  const isWhole = hasController || named.length > 0;
-  const node = isWhole ? undefined : fleet.nodes.find((one) => isSameName(one.name, name))?.name;
-  const services =
-    isWhole || node
-      ? []
-      : fleet.services.filter((one) => isSameName(one.id, name) || isSameName(one.name, name));
-  const places = isWhole
-    ? named
-    : all.filter(
-        (place) => place.nodes.includes(node ?? "") || services.some(({ cluster }) => cluster === place.name),
-      );
+  const others = hasController ? [] : [...nodeKinds, ...serviceKinds];
+  // A report changes nothing, so it covers every candidate of an ambiguous name.
+  const found = resolveName(fleetObjects(fleet), name, [...placeKinds, ...others]);
+  const named = found.filter(isNode).map((node) => node.name);
+  const services = found.filter(isService);
+  const isWhole = named.length + services.length === 0;
+  const places = all.filter((place) =>
+    found.some((one) => (isNode(one) ? place.nodes.includes(one.name) : one.cluster === place.name)),
+  );
   if (places.length === 0 && !hasController) {
     const names = [...all.map((place) => place.name), ...(isFleetWide ? ["controller"] : [])].slice(-20);
     return {
@@ -43,7 +49,7 @@ export function select(fleet: FleetSnapshot, name: string | null, isFleetWide: b
   }
   const includes: Selection["includes"] = ({ place, nodes, service }) => {
     if (place.kind === "controller" || place.kind === "audit") return hasController;
-    if (node !== undefined && nodes.length > 0) return nodes.includes(node);
+    if (named.length > 0 && nodes.length > 0) return nodes.some((node) => named.includes(node));
     if (services.length > 0 && service !== null)
       return services.some((one) => one.cluster === place.name && one.name === service);
     // By its nodes, a pair also gets violations of the wall and the problems of a shared witness.

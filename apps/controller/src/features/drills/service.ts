@@ -4,9 +4,10 @@ import {
   asPatchRequest,
   type DrillPlan,
   type DrillRequest,
+  drillTarget,
   planDrill,
-  withServiceClusters,
 } from "@bulkhead/core/drills";
+import { candidatesText, fleetObjects } from "@bulkhead/core/names";
 import { canDrain } from "@bulkhead/core/patching";
 import { coversCluster } from "@bulkhead/core/people";
 import type { JobRow } from "@bulkhead/db";
@@ -53,9 +54,19 @@ export function drillsService(options: Options): DrillsContext {
 }
 
 async function plan(options: Options, asked: DrillRequest, within: Within): Promise<DrillPlan | Missing> {
-  const { services, clusters } = patchFleet(options, within);
-  const taken = [...clusters, ...options.fleetCache.nodes.map(({ name }) => name)];
-  const request = { ...asked, targets: withServiceClusters(asked.targets, services, taken) };
+  const objects = fleetObjects(options.snapshots.now()).filter(
+    ({ cluster }) => within === null || (cluster !== null && coversCluster({ clusters: within }, cluster)),
+  );
+  const request: DrillRequest = { ...asked, targets: [] };
+  for (const text of asked.targets) {
+    const target = drillTarget(objects, text);
+    if (typeof target !== "string")
+      return {
+        missing: `A single service or node named ${text}`,
+        cure: `Use one of: ${candidatesText(target)}.`,
+      };
+    request.targets.push(target);
+  }
   const facts = planFacts(options, asPatchRequest(request), within);
   if ("missing" in facts) return facts;
   const deployed = options.fleetCache.applied?.plan;

@@ -133,6 +133,7 @@ const requests = (): Record<string, [input: unknown, other: number, own?: number
   "session.factors": [{}, 200],
   "session.me": [{}, 200],
   "fleet.snapshot": [{}, 200],
+  "fleet.names": [{}, 200],
   "fleet.live": [{}, 200],
   "fleet.changes": [{}, 200],
   "fleet.look": [web, 403],
@@ -263,7 +264,14 @@ describe.each(["own", "other"] as const)("limited to %s clusters", (side) => {
     const auditor = await tokenOf("auditor", clusters);
     const textOf = async (path: string) => await (await auditor.fetch(path)).text();
     const log = await textOf("/api/audit/export?format=ndjson");
-    const lists = ["fleet.snapshot", "intent.current", "plans.list", "deployments.list", "audit.list"];
+    const lists = [
+      "fleet.snapshot",
+      "fleet.names",
+      "intent.current",
+      "plans.list",
+      "deployments.list",
+      "audit.list",
+    ];
     const answers = await Promise.all(lists.map(async (path) => (await auditor.query(path)).text));
     for (const text of [
       log,

@@ -2,17 +2,45 @@
 
 /**
  * Up to three names that are equally close to `written`. Case, hyphens and underscores don't count. A short word may differ in only one
- * letter, or `show` would lead to `stop`.
+ * letter, or `show` would lead to `stop`. A name is left out if the word is more like its opposite, as `undrain` is.
  */
 export function closestNames(names: readonly string[], written: string): string[] {
-  const plain = (name: string): string => name.toLowerCase().replace(/[-_ ]/g, "");
   const word = plain(written);
   const distanceMax = word.length > 5 ? 2 : word.length > 1 ? 1 : 0;
   const near = [...new Set(names)]
     .filter((name) => Math.abs(plain(name).length - word.length) <= distanceMax)
-    .map((name) => ({ name, distance: editDistance(word, plain(name)) }));
+    .map((name) => ({ name, distance: editDistance(word, plain(name)) }))
+    .filter(({ name, distance }) => distance <= distanceMax && !meansOpposite(word, name));
   const least = near.reduce((min, { distance }) => Math.min(min, distance), distanceMax);
   return near.flatMap(({ name, distance }) => (distance === least ? [name] : [])).slice(0, 3);
+}
+
+const plain = (name: string): string => name.toLowerCase().replace(/[-_ ]/g, "");
+
+const negations = ["un", "no", "non", "de", "dis"];
+const antonyms = [
+  ["on", "off"],
+  ["online", "offline"],
+  ["enable", "disable"],
+  ["enable", "unable"],
+  ["login", "logout"],
+  ["logon", "logout"],
+  ["import", "export"],
+  ["include", "exclude"],
+];
+
+function meansOpposite(word: string, written: string): boolean {
+  const name = plain(written);
+  const opposites = [
+    ...negations.flatMap((prefix) => [prefix + name, name.replace(new RegExp(`^${prefix}`), "")]),
+    ...antonyms.filter((pair) => pair.includes(name)).flat(),
+  ];
+  const sharedStart = (other: string): number =>
+    [...`${word} `].findIndex((letter, i) => letter !== other[i]);
+  return opposites.some((other) => {
+    const lead = editDistance(word, name) - editDistance(word, other);
+    return lead > 0 || (lead === 0 && sharedStart(other) > sharedStart(name));
+  });
 }
 
 /** For example "Did you mean online or offline?". Null without names. */

@@ -215,6 +215,7 @@ const commandSpecs = {
     cause: "failback",
     event: ["resume", "resumed"],
     menu: { label: "Resume", icon: "play" },
+    synonyms: ["unpause", "undrain", "unstandby", "uncordon"],
     deadlineS: (allS, mode) => 60 + (mode === "immediate" ? allS : 0),
   },
   evict: {
