@@ -12,6 +12,7 @@ import { checkRenumbering } from "./checks/agent-checks.ts";
 import { checkClusterWideChanges, checkR32 } from "./checks/change-checks.ts";
 import { checkPlacement, isBlocking } from "./checks/guard.ts";
 import { checkKeepalived, withoutKeepalivedVips } from "./checks/keepalived-checks.ts";
+import { checkPairRenames } from "./checks/pair-renames.ts";
 import { checkPolicySizes } from "./checks/policy-size.ts";
 import { checkPostgresClashes } from "./checks/postgres-clashes.ts";
 import { checkProtected } from "./checks/protected.ts";
@@ -123,6 +124,7 @@ function buildPlan(input: PlanInput, keys: readonly ClusterKey[], warnings: read
     ...checkPolicySizes(before, compiled),
     ...checkRenumbering(before, policies, inventory),
     ...checkTrials(before, policies, inventory),
+    ...checkPairRenames(deployed, intent),
     ...checkAffectedUsers(deployed, intent),
   ];
   if (isBlocking(refusals)) return refused(refusals);

@@ -70,6 +70,8 @@ const planCodes = {
   "B-outside-check":
     "An observer is a spare node or belongs to the other tier, and the port of an outside check belongs to its rule.",
   "B-replication": "`strict` needs `synchronous`, and `tlsName` needs `tlsCaFile`.",
+  "B-pair-rename":
+    "Warning: a node goes from one pair straight to another, as when a running pair is renamed.",
   "B-trial": "Warning: a new resource cannot be tried without a risk to the running services.",
   "B-ignored": "Warning: a field that the rule's mode ignores.",
   "B-probe": "Warning: a TCP probe for a UDP rule.",
