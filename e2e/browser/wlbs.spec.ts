@@ -67,13 +67,13 @@ test("a host can be drained with a deadline and restarted using only the keyboar
   await allConverged();
 });
 
-/** Presses the down arrow until the item has focus, then Enter. */
+/** Presses the up arrow, which wraps to the advanced items, until the item has focus. Then presses Enter. */
 async function chooseByKeyboard(name: string): Promise<void> {
   const item: Locator = page.getByRole("menuitem", { name });
   await expect(item).toBeVisible();
   await expect(async () => {
     // On a busy machine, the previous key press may have only just taken effect.
-    if ((await item.and(page.locator(":focus")).count()) === 0) await page.keyboard.press("ArrowDown");
+    if ((await item.and(page.locator(":focus")).count()) === 0) await page.keyboard.press("ArrowUp");
     await expect(item).toBeFocused({ timeout: 200 });
   }).toPass({ intervals: [0] });
   await page.keyboard.press("Enter");

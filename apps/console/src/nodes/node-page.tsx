@@ -1,6 +1,6 @@
 /** A node's page: its machine, problems and commands, with tabs for its history and logs. */
 import type { FleetSnapshot } from "@bulkhead/api";
-import { type Condition, mscsNodeCondition, wlbsHostCondition } from "@bulkhead/api/conditions";
+import { type Condition, mscsNodeCondition, windowText, wlbsHostCondition } from "@bulkhead/api/conditions";
 import { problemsOfNode } from "@bulkhead/core/problems";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { EmptyState, LoadingSkeleton, Page } from "@bulkhead/ui/page.tsx";
@@ -21,6 +21,7 @@ import { NodeHistory } from "./node-history.tsx";
 import { NodeLogs } from "./node-logs.tsx";
 import { NodeOverview } from "./node-overview.tsx";
 import { UsageSummary } from "./usage.tsx";
+import { windowNote } from "./window-note.ts";
 
 const views = [
   { id: "overview", label: "Overview" },
@@ -57,7 +58,7 @@ export function NodePage({ name }: { name: string }) {
       title={<span className="wrap-anywhere">{node.name}</span>}
       breadcrumb={nodesLink}
       state={<State {...state} />}
-      lead={why}
+      lead={leadOf(node, why)}
       actions={<NodeCommands fleet={fleet} node={node} />}
     >
       <PlaceProblems problems={problemsOfNode(fleet.problems, node.name)} />
@@ -69,6 +70,13 @@ export function NodePage({ name }: { name: string }) {
       )}
     </Page>
   );
+}
+
+/** A job returns the machine itself, so the advice for a stopped host or paused node does not apply. */
+function leadOf(node: FleetNode, why: string | null): string | null {
+  const { plannedWork } = node;
+  if (!plannedWork || (why !== null && plannedWork.job === undefined)) return why;
+  return `${windowNote(node)}: ${windowText(plannedWork)}`;
 }
 
 /** A connected agent is not enough: a node can be online while it is drained or paused. */

@@ -15,6 +15,7 @@ import { TextLink } from "../text-link.tsx";
 import { AgentState } from "./agent-state.tsx";
 import { MachineMenuItems } from "./machine-menu-items.tsx";
 import { useUsageColumns } from "./usage.tsx";
+import { windowNote } from "./window-note.ts";
 
 const columns: Column<FleetNode>[] = [
   {
@@ -24,10 +25,14 @@ const columns: Column<FleetNode>[] = [
   },
   {
     header: "State",
-    value: (node) => `${nodeCondition(node).word}${node.needsReboot ? ", reboot required" : ""}`,
+    value: (node) =>
+      [nodeCondition(node).word, windowNote(node), node.needsReboot && "reboot required"]
+        .filter(Boolean)
+        .join(", "),
     cell: (node) => (
       <>
         <ConditionView condition={nodeCondition(node)} wide />
+        <p className="text-[12px] leading-4 whitespace-nowrap text-muted">{windowNote(node)}</p>
         {node.online ? null : (
           <p className="text-[12px] leading-4 whitespace-nowrap text-muted">
             Last seen <TimeAgo at={node.lastSeenAt} />

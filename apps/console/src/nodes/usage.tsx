@@ -62,7 +62,9 @@ export function UsageSummary({ node }: { node: FleetNode }) {
         return (
           <div key={term} className="min-h-24 min-w-0 rounded-md border bg-surface px-4 py-3">
             <dt className="text-dense text-muted">{term}</dt>
-            <dd className={cn("text-[17px] leading-7 font-semibold", colorOf(reading))}>{reading.text}</dd>
+            <dd className={cn("text-[15px] leading-7 font-semibold sm:text-[17px]", colorOf(reading))}>
+              {reading.text}
+            </dd>
             {reading.details.map((line) => (
               <dd key={line} className="text-[12px] leading-5 text-muted wrap-anywhere">
                 {line}
