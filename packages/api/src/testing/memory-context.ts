@@ -101,6 +101,7 @@ function fleetParts(
       installCommand: () => "c",
       tokenStatus: async (id) => ({ missing: id, cure: "There is none." }),
       logs: async ({ name }) => ({ missing: name, cure: "There is none." }),
+      usage: async (names) => names.map((name) => ({ name, state: "offline", usage: null })),
       facts: (name) => {
         throw new Error(`There is no node ${name}.`);
       },
