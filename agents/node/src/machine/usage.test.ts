@@ -55,7 +55,7 @@ describe("CPU, memory and disks", () => {
   it.each([
     ["50000 100000", "2000\n", { percent: 80, cores: 0.5 }, 2_000],
     ["max 100000", "max\n", { percent: 20, cores: 2 }, 4_096_000],
-  ])("measures a container against its own limits: %s", (cpuMax, memoryMax, cpu, totalBytes) => {
+  ])("measures a container against its own limits: %s", (...[cpuMax, memoryMax, cpu, totalBytes]) => {
     write({
       ...stat("0 0 0 0"),
       ...meminfo,
@@ -90,7 +90,7 @@ Conf libssl3 (3.0.17-1 Debian-Security:12/stable-security [amd64])`;
       null,
     ],
     ["sles", "var/cache/zypp/raw/update/repodata/repomd.xml", zypper, null],
-  ])("counts them on %s, but not without package lists", async (id, list, output, security) => {
+  ])("counts them on %s, but not without package lists", async (...[id, list, output, security]) => {
     write({ "etc/os-release": `ID=${id}` });
     const read = updateCounter({ root, clock, run: printing(output) });
     expect(read(true)).toEqual({ state: "unknown", reason: expect.stringContaining("No package lists") });

@@ -1,5 +1,6 @@
 /** Adds CPU, memory, disks and updates to the nodes that a command prints. */
 import type { NodeUsage } from "@bulkhead/api";
+import { isRecord } from "@bulkhead/core/fleet";
 import { TRPCClientError } from "@trpc/client";
 import type { Session } from "../session.ts";
 
@@ -10,7 +11,8 @@ export async function fetchUsage(session: Session, name?: string): Promise<(node
     .nodes.usage.query({ name })
     .catch((error: unknown) => {
       // Controllers up to 0.3 lack the procedure.
-      if (error instanceof TRPCClientError && error.data?.httpStatus === 404) return null;
+      const data: unknown = error instanceof TRPCClientError && error.data;
+      if (isRecord(data) && data["httpStatus"] === 404) return null;
       throw error;
     });
   const byName = new Map(answers?.map((each) => [each.name, each]));
