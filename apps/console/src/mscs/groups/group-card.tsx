@@ -31,6 +31,7 @@ import {
 import type { PairAction } from "../actions/pair-action.ts";
 import { LastReport } from "../last-report.tsx";
 import { OwnerTrack } from "./owner-track.tsx";
+import { ReplicationSummary } from "./replication-summary.tsx";
 import { ResourceTree } from "./resource-tree.tsx";
 import { groupPolicy } from "./start-order.ts";
 
@@ -65,6 +66,7 @@ export function GroupCard({ cluster, group, onAction }: GroupProps) {
           <GroupActions cluster={cluster} group={group} onAction={onAction} />
         </div>
       </header>
+      <ReplicationSummary cluster={cluster} group={group.name} className="border-b px-4 py-3" />
       <ResourceTree cluster={cluster} group={group} onAction={onAction} />
       <footer className="flex flex-wrap gap-x-4 border-t px-4 py-2 text-dense">
         <ActionLink
