@@ -111,3 +111,56 @@ test("the last change can be undone, and a discarded draft restored", async () =
   await page.getByRole("button", { name: "Restore draft" }).click();
   await expect(changes()).toHaveCount(3);
 });
+
+test("a rename shows its cost first, and updates the references", async () => {
+  const name = page.getByLabel("Name", { exact: true });
+  await page.goto("/failover/edit?what=resource&cluster=data&group=sql&resource=disk");
+  await name.fill("IP");
+  await addToDraft(page);
+  await expect(page.getByText("ip already exists.")).toBeVisible();
+  await name.fill("volume");
+  await expect(page.getByRole("list", { name: "Effects" })).toContainText("disk stops and starts");
+  await addToDraft(page);
+  await expect(changes().last()).toHaveText("Rename resource data/sql/disk to volume");
+  await expect(diff()).toContainText(/dependsOn: \[[^\]]*volume/);
+
+  await page.getByRole("link", { name: "Group sql" }).click();
+  await name.fill("main");
+  await expect(page.getByRole("list", { name: "Effects" })).toContainText("Clients are interrupted");
+  await addToDraft(page);
+  await expect(changes().last()).toHaveText("Rename group data/sql to main");
+  await page.getByRole("button", { name: "Plan", exact: true }).click();
+  await expect(page.locator("main")).toContainText("Ready to apply: ");
+});
+
+test("a fence password goes into a secret, and never into the draft", async () => {
+  const dialog = page.getByRole("dialog");
+  const store = async (value: string) => {
+    for (const label of ["Value", "Confirm value"])
+      await dialog.getByLabel(label, { exact: true }).fill(value);
+    await dialog.getByRole("button", { name: "Store secret" }).click();
+    await expect(dialog).toHaveCount(0);
+  };
+  await page.getByRole("link", { name: "Edit pair data" }).click();
+  await expect(page.getByLabel("Name", { exact: true }).first()).not.toBeEditable();
+  const parameters = page.getByLabel("Parameters for both nodes");
+  await parameters.fill(`${await parameters.inputValue()}\npasswd=hunter2`);
+  await addToDraft(page);
+  await expect(page.getByText("The fleet file cannot contain passwd.")).toBeVisible();
+  await page.getByRole("button", { name: "Use a secret in Parameters for both nodes" }).click();
+  await dialog.getByLabel("Secret name").fill("bmc");
+  await store("hunter2");
+  await expect(page.getByText("Secret bmc is set.")).toBeVisible();
+  await addToDraft(page);
+  await expect(diff()).toContainText("{secret:bmc}");
+  expect(await page.evaluate(() => JSON.stringify(localStorage))).not.toContain("hunter2");
+
+  await page.goto("/settings");
+  const row = page.getByRole("row", { name: /^bmc data not deployed/ });
+  await row.getByRole("button", { name: "Replace value" }).click();
+  await store("hunter3");
+  await expect(row.getByRole("cell", { name: "2", exact: true })).toBeVisible();
+  await row.getByRole("button", { name: "Remove" }).click();
+  await row.getByRole("button", { name: "Remove: bmc" }).click();
+  await expect(row).toHaveCount(0);
+});

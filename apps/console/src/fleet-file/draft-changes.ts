@@ -2,6 +2,8 @@
 import { formatList } from "@bulkhead/core/fleet";
 import type { Draft, Revision } from "./draft.ts";
 import { type Conflict, mergeFiles, type Side } from "./merge.ts";
+import type { Path } from "./plain-data.ts";
+import { kindAt, withRename } from "./rename.ts";
 
 /** An edit of the fleet file. The draft may have changed since `before` was read. */
 export interface Change {
@@ -9,6 +11,11 @@ export interface Change {
   after: string;
   /** For example, "Add port rule https to web". */
   summary: string;
+}
+
+export interface Rename {
+  path: Path;
+  name: string;
 }
 
 export interface MergedDraft {
@@ -44,6 +51,12 @@ export function withChange(draft: Draft, { before, after, summary }: Change, at:
   const replaced =
     conflicts.length === 0 ? "" : ` (replaces an earlier change to ${conflictPlaces(conflicts)})`;
   return { draft: { ...recorded(draft, summary + replaced), yaml, at }, conflicts };
+}
+
+/** Applies to the latest draft, so that it also covers references that another tab has added. */
+export function withRenamed(draft: Draft, { path, name }: Rename, at: number): Draft {
+  const summary = `Rename ${kindAt(path)} ${path.filter((_, depth) => depth % 2 === 1).join("/")} to ${name}`;
+  return { ...recorded(draft, summary), yaml: withRename(draft.yaml, path, name), at };
 }
 
 const typed = "Edits in the editor";

@@ -1,6 +1,6 @@
 /** Converts between a fleet file's text and its data. Writing changes only the text of the values that differ. */
 import { isSameJson } from "@bulkhead/core/fleet";
-import { type Document, isMap, parseDocument, visit } from "yaml";
+import { type Document, isMap, isScalar, isSeq, parseDocument, visit } from "yaml";
 import {
   isPlainMap,
   keysOfAll,
@@ -13,7 +13,7 @@ import {
   setAt,
   unlessEmpty,
 } from "./plain-data.ts";
-import { blockYaml, findPair, withEntry, withoutEntry } from "./yaml-splice.ts";
+import { blockYaml, findPair, inlineYaml, withEntry, withoutEntry } from "./yaml-splice.ts";
 
 interface Parsed {
   document: Document;
@@ -50,6 +50,34 @@ export function withFleetData(original: string, wanted: PlainMap): string {
     attempts.add(attempt);
   }
   return original.includes("\r\n") ? text.replaceAll("\n", "\r\n") : text;
+}
+
+/** A name in the value at `path`: a key of a map, an item of a list, or the value itself. */
+export interface NameChange {
+  path: Path;
+  from: string;
+  to: string;
+}
+
+/** Replaces names in place. Those that the text does not spell out, because it uses an alias, stay. */
+export function withReplacedNames(text: string, changes: readonly NameChange[]): string {
+  const { document } = parse(text);
+  const edits = new Map<number, { end: number; to: string }>();
+  for (const { path, from, to } of changes) {
+    const node = path.reduce<unknown>(
+      (map, key) => (isMap(map) ? findPair({ map, key })?.value : undefined),
+      document.contents,
+    );
+    for (const item of isMap(node) ? node.items.map(({ key }) => key) : isSeq(node) ? node.items : [node])
+      if (isScalar(item) && item.source === from && item.range)
+        edits.set(item.range[0], { end: item.range[1], to });
+  }
+  return [...edits]
+    .sort(([a], [b]) => b - a)
+    .reduce(
+      (result, [start, { end, to }]) => result.slice(0, start) + inlineYaml(to) + result.slice(end),
+      text,
+    );
 }
 
 /** Returns the value at a path, or undefined. Throws if the text is not valid YAML. */

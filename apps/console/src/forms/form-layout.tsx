@@ -1,21 +1,23 @@
 /** The layout of every form, with the buttons that add its change or a removal to the draft. */
-import { errorText, isSameJson } from "@bulkhead/core/fleet";
+import { errorText, isSameJson, nameProblem } from "@bulkhead/core/fleet";
 import { buttonVariants } from "@bulkhead/ui/button-variants.ts";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { Page } from "@bulkhead/ui/page.tsx";
 import { type ReactNode, useEffect, useRef, useState } from "react";
-import { type FieldValues, FormProvider, type UseFormReturn } from "react-hook-form";
+import { type FieldValues, FormProvider, type UseFormReturn, useFormContext } from "react-hook-form";
 import { ActionButton } from "../actions/action-button.tsx";
 import { ConflictList } from "../fleet-file/conflict-list.tsx";
-import { upToDate, withChange } from "../fleet-file/draft-changes.ts";
+import { type Rename, upToDate, withChange, withRenamed } from "../fleet-file/draft-changes.ts";
 import { withFleetData } from "../fleet-file/fleet-document.ts";
 import type { Conflict } from "../fleet-file/merge.ts";
-import { plainAt } from "../fleet-file/plain-data.ts";
+import { type Path, plainAt } from "../fleet-file/plain-data.ts";
 import { useDraft } from "../fleet-file/use-draft.ts";
 import { Link } from "../link.tsx";
 import { goTo } from "../navigation.ts";
 import { draftPath, mscsPath, wlbsPath } from "../paths.ts";
+import { SecretScope } from "../secrets/field-secrets.tsx";
 import type { Edit } from "./edit.ts";
+import { toFieldText } from "./field-text.ts";
 import { useOpenedDraft } from "./form-page.tsx";
 
 interface Removal {
@@ -34,6 +36,8 @@ interface FormLayoutProps<V extends FieldValues> {
   /** The cluster or pair that is edited, or null for a new one. */
   cluster: string | null;
   form: UseFormReturn<V>;
+  /** The object that the value `name` renames, after `toEdit` has changed it under its old name. */
+  renames?: Path | null;
   /** May throw an error for the user. */
   toEdit: (values: V) => Edit;
   /** The page that follows the form. Default: the draft. */
@@ -50,7 +54,7 @@ const tiers = {
 };
 
 export function FormLayout<V extends FieldValues>(props: FormLayoutProps<V>) {
-  const { title, tier, cluster, form, removal } = props;
+  const { title, tier, cluster, form, removal, renames } = props;
   const { deployedFile } = useOpenedDraft();
   const { add, problem, conflicts } = useEdits();
   const element = useRef<HTMLFormElement>(null);
@@ -69,7 +73,11 @@ export function FormLayout<V extends FieldValues>(props: FormLayoutProps<V>) {
           label: cluster,
           href: plainAt(deployedFile, tier, cluster) ? tiers[tier].pathOf(cluster) : draftPath,
         };
-  const submit = (values: V) => add(() => props.toEdit(values), props.next?.(values));
+  const submit = (values: V) => {
+    const name = toFieldText(values["name"]);
+    const rename = renames && name !== renames.at(-1) ? { path: renames, name } : undefined;
+    add(() => props.toEdit(values), props.next?.(values), rename);
+  };
   return (
     <Page title={title} breadcrumb={<Link href={back.href}>{back.label}</Link>} lead={props.lead}>
       <FormProvider {...form}>
@@ -79,7 +87,7 @@ export function FormLayout<V extends FieldValues>(props: FormLayoutProps<V>) {
           className="grid max-w-2xl grid-cols-[minmax(0,1fr)] gap-6"
           onSubmit={(event) => void form.handleSubmit(submit)(event)}
         >
-          {props.children}
+          <ClusterScope cluster={renames?.length === 2 ? null : cluster}>{props.children}</ClusterScope>
           {problem ? <Notice role="bad" title={problem} live /> : null}
           {conflicts.length > 0 ? (
             <Notice role="warn" title="These settings were changed while this form was open" live>
@@ -117,13 +125,21 @@ export function FormLayout<V extends FieldValues>(props: FormLayoutProps<V>) {
   );
 }
 
+/** @param cluster Null if it is the name in the form. */
+function ClusterScope({ cluster, children }: { cluster: string | null; children: ReactNode }) {
+  const typed = toFieldText(useFormContext().watch("name"));
+  return (
+    <SecretScope value={cluster ?? (nameProblem("cluster", typed) ? "" : typed)}>{children}</SecretScope>
+  );
+}
+
 /** An edit that replaces a change from another tab or user is added only once its conflicts have been shown. */
 function useEdits() {
   const { yaml, deployed } = useOpenedDraft();
   const { update } = useDraft();
   const [problem, setProblem] = useState<string | null>(null);
   const [conflicts, setConflicts] = useState<Conflict[]>([]);
-  const add = (edit: () => Edit, next: string = draftPath) => {
+  const add = (edit: () => Edit, next: string = draftPath, rename?: Rename) => {
     setProblem(null);
     try {
       const { summary, file } = edit();
@@ -132,8 +148,9 @@ function useEdits() {
         const merged = withChange(upToDate(latest, deployed), change, Date.now());
         setConflicts(merged.conflicts);
         if (merged.conflicts.length > 0 && !isSameJson(merged.conflicts, conflicts)) return latest;
+        const draft = rename ? withRenamed(merged.draft, rename, Date.now()) : merged.draft;
         goTo(next);
-        return merged.draft;
+        return draft;
       });
     } catch (error) {
       setProblem(errorText(error));

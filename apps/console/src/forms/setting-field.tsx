@@ -2,6 +2,8 @@
 import type { Field } from "@bulkhead/core/fleet";
 import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
 import { useFormContext } from "react-hook-form";
+import { FieldSecrets } from "../secrets/field-secrets.tsx";
+import { secretSlots } from "../secrets/secret-text.ts";
 import { hasOneItemPerLine } from "./field-text.ts";
 import { FieldRow, FormCheckbox, FormSection, FormSelect, FormText, FormTextarea } from "./fields.tsx";
 import { custom, presetsOf } from "./settings.ts";
@@ -31,6 +33,18 @@ export function MoreSettings({ title, ...props }: Place & { title: string; field
 }
 
 export function SettingField({ field, part = "settings", others = [] }: Place & { field: Field }) {
+  const control = <Control field={field} part={part} others={others} />;
+  // The command of a probe or hook is a path, which cannot refer to a secret.
+  const slot = field.kind === "path" ? undefined : secretSlots.find((each) => each === field.name);
+  if (slot === undefined) return control;
+  return (
+    <FieldSecrets name={`${part}.${field.name}`} label={field.title} slot={slot}>
+      {control}
+    </FieldSecrets>
+  );
+}
+
+function Control({ field, part, others = [] }: Place & { field: Field }) {
   const { watch } = useFormContext();
   const name = `${part}.${field.name}`;
   const validate = (text: string) => validateField(field, text);

@@ -1,10 +1,11 @@
-/** The Settings page: users, sign-in, API tokens, contact points, profile and appearance. */
+/** The Settings page: users, sign-in, API tokens, secrets, contact points, profile and appearance. */
 import { clustersText, type Permission, roles } from "@bulkhead/core/people";
 import { LoadingSkeleton, Page, Section, SummaryList } from "@bulkhead/ui/page.tsx";
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { useTRPC } from "../api/trpc.ts";
 import { useDenialReason, useHasPermission, useMe } from "../auth/role.ts";
+import { SecretList } from "../secrets/secret-list.tsx";
 import { contrastOptions, themeOptions, useContrast, useTheme } from "../shell/theme.ts";
 import { Contacts } from "./contacts.tsx";
 import { Factors } from "./factors.tsx";
@@ -52,6 +53,11 @@ export function SettingsPage() {
       >
         <RequirePermission needs="people">
           <Tokens />
+        </RequirePermission>
+      </Section>
+      <Section title="Secrets" note="Passwords and keys that the fleet file refers to by name.">
+        <RequirePermission needs="deploy">
+          <SecretList />
         </RequirePermission>
       </Section>
       <Section

@@ -11,7 +11,7 @@ const keyName = /token|credential|cookie|bearer|(^|[_.-])(key|auth|authkey|autho
 const aboutSecret =
   /(script|file|path|dir|url|type|mode|prot|empty|stdin|timeout|ttl|ms|[_.-](id|name|env|fd))$|^-*(no|ask|use)[_-]/i;
 
-const isSecretName = (name: string) =>
+export const isSecretName = (name: string) =>
   (passwordName.test(name) || keyName.test(name)) && !aboutSecret.test(name);
 
 function isSecretValue(name: string, value: string): boolean {
@@ -19,6 +19,14 @@ function isSecretValue(name: string, value: string): boolean {
   return (
     passwordName.test(name) ||
     !/^(\/[\w.@-]+){2,}$|^(true|false|yes|no|on|off|none|[01]|md[25]|password)$/i.test(value)
+  );
+}
+
+/** Every release has refused these. Other literal secrets only get a warning, so that existing files still deploy. */
+export function isFencePassword(name: string): boolean {
+  return (
+    /pass|secret|token|community|api_?key|access_?key|private_?key|_kg$/i.test(name) &&
+    !/(script|file|path)$/i.test(name)
   );
 }
 

@@ -1,12 +1,15 @@
 /** The fencing section of the pair form: the fence devices in the order in which they are tried, and the watchdog. */
-import { fencingFields } from "@bulkhead/core/mscs";
+import { fenceDeviceId, fencingFields } from "@bulkhead/core/mscs";
+import { isFencePassword, referencesIn } from "@bulkhead/core/secrets";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { Plus, Trash2 } from "lucide-react";
 import { useFieldArray, useFormContext } from "react-hook-form";
+import { parseParameters } from "../../forms/field-text.ts";
 import { FormSection, FormText, FormTextarea } from "../../forms/fields.tsx";
 import type { Machine } from "../../forms/machines.ts";
-import { validateField, validateParameters } from "../../forms/validators.ts";
+import { type ValidationResult, validateField, validateParameters } from "../../forms/validators.ts";
+import { FieldSecrets } from "../../secrets/field-secrets.tsx";
 import type { PairValues } from "./pair-values.ts";
 import { WatchdogFields } from "./watchdog-fields.tsx";
 
@@ -61,7 +64,7 @@ export function FencingSection({ nodes, isNew }: { nodes: readonly Machine[]; is
 
 function FenceDeviceFields({ index, onRemove }: { index: number; onRemove: () => void }) {
   const { watch } = useFormContext<PairValues>();
-  const [agent, first, second] = watch([`fenceDevices.${index}.agent`, "first", "second"]);
+  const [agent, name, first, second] = watch([`fenceDevices.${index}.agent`, "name", "first", "second"]);
   const label = (text: string) => (index === 0 ? text : `${text} (fallback ${index})`);
   return (
     <>
@@ -75,22 +78,22 @@ function FenceDeviceFields({ index, onRemove }: { index: number; onRemove: () =>
       />
       {agent.trim() === "" ? null : (
         <>
-          <FormTextarea<PairValues>
+          <FenceParameters
             name={`fenceDevices.${index}.all`}
             label={label("Parameters for both nodes")}
-            help="One NAME=VALUE per line. Don't enter passwords here. Refer to a file on the nodes instead, for example with passwd_script."
-            validate={validateParameters}
+            help="One NAME=VALUE per line. For a password, use a secret."
+            stem={fenceDeviceId(name, index)}
           />
-          <FormTextarea<PairValues>
+          <FenceParameters
             name={`fenceDevices.${index}.first`}
             label={label(`Parameters for ${first || "the first node"}`)}
             help="For example, ip=192.0.2.1."
-            validate={validateParameters}
+            stem={fenceDeviceId(first, index)}
           />
-          <FormTextarea<PairValues>
+          <FenceParameters
             name={`fenceDevices.${index}.second`}
             label={label(`Parameters for ${second || "the second node"}`)}
-            validate={validateParameters}
+            stem={fenceDeviceId(second, index)}
           />
         </>
       )}
@@ -103,4 +106,23 @@ function FenceDeviceFields({ index, onRemove }: { index: number; onRemove: () =>
       )}
     </>
   );
+}
+
+function FenceParameters({ stem, ...field }: { name: string; label: string; help?: string; stem: string }) {
+  return (
+    <FieldSecrets name={field.name} label={field.label} slot="parameters" stem={stem}>
+      <FormTextarea {...field} validate={validateFenceParameters} />
+    </FieldSecrets>
+  );
+}
+
+/** The plan would refuse a password too, but the draft would have stored it by then. */
+function validateFenceParameters(text: string): ValidationResult {
+  const result = validateParameters(text);
+  if (result !== true) return result;
+  const [name] =
+    Object.entries(parseParameters(text)).find(
+      ([key, value]) => isFencePassword(key) && referencesIn(value).length === 0,
+    ) ?? [];
+  return name === undefined || `The fleet file cannot contain ${name}. Use a secret for it.`;
 }

@@ -2,10 +2,12 @@
 import { onlyFields } from "@bulkhead/core/fleet";
 import { useForm } from "react-hook-form";
 import { listAt, mapAt, setAt } from "../../fleet-file/plain-data.ts";
+import { groupLinks } from "../../fleet-file/rename.ts";
 import { withOutput } from "../../forms/edit.ts";
 import { FieldRow, FormSection, FormSelect } from "../../forms/fields.tsx";
 import { FormLayout } from "../../forms/form-layout.tsx";
 import { useOpenedDraft } from "../../forms/form-page.tsx";
+import { NameField } from "../../forms/name-field.tsx";
 import { SettingFields } from "../../forms/setting-field.tsx";
 import { type GroupValues, groupFile, groupSettings, groupValues, ownerOrders } from "./group-values.ts";
 
@@ -23,6 +25,7 @@ export function GroupForm({ cluster, name }: { cluster: string; name: string }) 
       tier="mscs"
       cluster={cluster}
       form={form}
+      renames={path}
       toEdit={(values) => ({
         summary: `Change group ${name} of ${cluster}`,
         file: withOutput(file, path, { before: groupFile(before), now: groupFile(values) }),
@@ -32,6 +35,7 @@ export function GroupForm({ cluster, name }: { cluster: string; name: string }) 
         edit: () => ({ summary: `Remove group ${name} from ${cluster}`, file: setAt(file, path, undefined) }),
       }}
     >
+      <NameField parent={path.slice(0, -1)} name={name} />
       <FormSelect<GroupValues>
         name="settings.preferredOwners"
         label="Preferred owners"
@@ -48,7 +52,7 @@ export function GroupForm({ cluster, name }: { cluster: string; name: string }) 
   );
 }
 
-const links = onlyFields(groupSettings, "dependsOn", "startsAfter", "runsWith", "apartFrom");
+const links = onlyFields(groupSettings, ...groupLinks);
 /** Preferred owners have their own control, which lists the pair's nodes. */
 const others = groupSettings.filter(
   ({ kind, name }) =>

@@ -50,7 +50,7 @@ export function GroupWizard({ cluster }: { cluster: string }) {
         ),
       })}
     >
-      <NameField isNew what="group" example="sql" taken={Object.keys(mapAt(pair, "groups"))} />
+      <NameField parent={["mscs", cluster, "groups"]} name={null} example="sql" />
       <FormSelect
         name="group.preferredOwners"
         label="Preferred owners"

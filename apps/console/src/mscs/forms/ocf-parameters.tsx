@@ -1,6 +1,7 @@
 /** Renders a resource agent's parameters as fields, using metadata fetched from the nodes. */
 
 import { type Field, getOwn } from "@bulkhead/core/fleet";
+import { isSecretName } from "@bulkhead/core/secrets";
 import { TextField } from "@bulkhead/ui/field.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
@@ -10,6 +11,7 @@ import { toApiError } from "../../api/errors.ts";
 import { useTRPC } from "../../api/trpc.ts";
 import { parametersText, parseParameters, toFieldText } from "../../forms/field-text.ts";
 import { validateField } from "../../forms/validators.ts";
+import { UseSecretButton } from "../../secrets/field-secrets.tsx";
 import type { ResourceValues } from "./resource-values.ts";
 
 const agentPattern = /^[A-Za-z0-9_-]+(:[A-Za-z0-9_.@-]+){1,2}$/;
@@ -70,7 +72,7 @@ function Parameter({ field }: { field: Field }) {
     const next = value === "" ? others : { ...others, [field.name]: value };
     setValue("settings.parameters", parametersText(next), { shouldDirty: true });
   };
-  return (
+  const input = (
     <TextField
       label={field.isRequired ? field.title : `${field.title} (optional)`}
       help={field.help}
@@ -80,5 +82,17 @@ function Parameter({ field }: { field: Field }) {
       error={verdict === true ? null : verdict}
       onChange={(event) => change(event.target.value)}
     />
+  );
+  if (!isSecretName(field.name)) return input;
+  return (
+    <div className="grid gap-1">
+      {input}
+      <UseSecretButton
+        name="settings.parameters"
+        label={field.title}
+        slot="parameters"
+        parameter={field.name}
+      />
+    </div>
   );
 }

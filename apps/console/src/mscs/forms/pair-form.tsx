@@ -1,7 +1,7 @@
 /** The form for a pair: nodes, witness, networks, fencing and timing. A new pair continues with its first group. */
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { useForm, useFormContext, useWatch } from "react-hook-form";
-import { keysOfAll, mapAt, setAt, textAt } from "../../fleet-file/plain-data.ts";
+import { mapAt, setAt, textAt } from "../../fleet-file/plain-data.ts";
 import { withOutput } from "../../forms/edit.ts";
 import { FieldRow, FormSection, FormSelect } from "../../forms/fields.tsx";
 import { FormLayout } from "../../forms/form-layout.tsx";
@@ -34,9 +34,10 @@ export function PairForm({ name }: { name: string | null }) {
       tier="mscs"
       cluster={name}
       form={form}
+      renames={isNew ? null : ["mscs", name]}
       toEdit={(values) => ({
-        summary: `${isNew ? "Add" : "Change"} pair ${values.name}`,
-        file: withOutput(baseFor(values), ["mscs", values.name], {
+        summary: `${isNew ? "Add" : "Change"} pair ${name ?? values.name}`,
+        file: withOutput(baseFor(values), ["mscs", name ?? values.name], {
           before: pairFile(before),
           now: { ...pairFile(values), groups: isNew ? {} : undefined },
         }),
@@ -54,7 +55,7 @@ export function PairForm({ name }: { name: string | null }) {
       <TooFewMachines machines={machines} role={{ kind: "mscs", cluster: name ?? "" }} needed={2}>
         A pair needs two nodes, plus a third machine as the witness.
       </TooFewMachines>
-      <NameField isNew={isNew} what="pair" example="data" taken={keysOfAll(file["wlbs"], file["mscs"])} />
+      <NameField parent={["mscs"]} name={name} example="data" />
       <NodesSection cluster={name ?? ""} />
       <NetworksSection form={form} machines={machines} />
       <FencingSection nodes={nodes} isNew={isNew} />

@@ -76,12 +76,13 @@ export function ResourceForm({ cluster, group, name }: ResourceFormProps) {
       tier="mscs"
       cluster={cluster}
       form={form}
+      renames={name === null ? null : [...path, name]}
       toEdit={(values) => ({
         summary:
           name === null
             ? `Add resource ${values.name} to group ${group}`
             : `Change resource ${name} of group ${group}`,
-        file: withOutput(file, [...path, values.name], {
+        file: withOutput(file, [...path, name ?? values.name], {
           before: resourceFile(before, nodes),
           now: resourceFile(withFullAddress(values), nodes),
         }),
@@ -103,12 +104,7 @@ export function ResourceForm({ cluster, group, name }: ResourceFormProps) {
             }
       }
     >
-      <NameField
-        isNew={name === null}
-        what="resource"
-        example="ip or disk"
-        taken={siblings.map(([key]) => key)}
-      />
+      <NameField parent={path} name={name} example="ip or disk" />
       {name === null ? <TypeField type={type} onChoose={choose} /> : null}
       {type === "ipAddress" ? (
         <FormSection title="Settings">

@@ -2,7 +2,7 @@
 import { formatList, onlyFields } from "@bulkhead/core/fleet";
 import { clusterFields, ruleFields } from "@bulkhead/core/wlbs";
 import { useForm, useWatch } from "react-hook-form";
-import { keysOfAll, mapAt, type PlainMap, setAt } from "../../fleet-file/plain-data.ts";
+import { mapAt, type PlainMap, setAt } from "../../fleet-file/plain-data.ts";
 import { withOutput } from "../../forms/edit.ts";
 import { FormSection } from "../../forms/fields.tsx";
 import { FormLayout } from "../../forms/form-layout.tsx";
@@ -25,7 +25,7 @@ export function ClusterForm({ name }: { name: string }) {
   const { file } = useOpenedDraft();
   const path = ["wlbs", name];
   const before = toFormValues(clusterSettings, mapAt(file, ...path));
-  const form = useForm({ defaultValues: { settings: before } });
+  const form = useForm({ defaultValues: { name, settings: before } });
   return (
     <FormLayout
       title={`Edit ${name}`}
@@ -33,6 +33,7 @@ export function ClusterForm({ name }: { name: string }) {
       tier="wlbs"
       cluster={name}
       form={form}
+      renames={path}
       toEdit={({ settings }) => ({
         summary: `Change cluster ${name}`,
         file: withOutput(file, path, {
@@ -45,6 +46,7 @@ export function ClusterForm({ name }: { name: string }) {
         edit: () => ({ summary: `Remove cluster ${name}`, file: setAt(file, path, undefined) }),
       }}
     >
+      <NameField parent={["wlbs"]} name={name} />
       <SettingFields fields={clusterSettings} />
     </FormLayout>
   );
@@ -119,7 +121,7 @@ export function NewClusterForm() {
       <TooFewMachines machines={machines} role={newHost} needed={1}>
         A host must be enrolled, and cannot belong to another cluster or to a pair.
       </TooFewMachines>
-      <NameField isNew what="cluster" example="web" taken={keysOfAll(file["wlbs"], file["mscs"])} />
+      <NameField parent={["wlbs"]} name={null} example="web" />
       <MachineCheckboxes
         name="hosts"
         label="Hosts"

@@ -47,7 +47,7 @@ function useRuleForm(cluster: string, name: string | null) {
     others: entriesAt(rules).filter(([other]) => other !== name),
     withRule: (values: RuleValues) => {
       const output = { before: ruleFile(before, written), now: checkRule(ruleFile(values, written)) };
-      return setAt(file, path, withOutput(rules, [values.name], output));
+      return setAt(file, path, withOutput(rules, [name ?? values.name], output));
     },
     withoutRule: () => setAt(file, path, setAt(rules, [name ?? ""], undefined)),
   };
@@ -57,6 +57,7 @@ export function RuleForm({ cluster, name }: { cluster: string; name: string | nu
   const { form, hosts, vips, others, withRule, withoutRule } = useRuleForm(cluster, name);
   const mode = form.watch("settings.mode");
   const isNew = name === null;
+  const parent = ["wlbs", cluster, "rules"];
   return (
     <FormLayout
       title={isNew ? "New port rule" : `Edit port rule ${name}`}
@@ -64,6 +65,7 @@ export function RuleForm({ cluster, name }: { cluster: string; name: string | nu
       tier="wlbs"
       cluster={cluster}
       form={form}
+      renames={isNew ? null : [...parent, name]}
       toEdit={(values) => ({
         summary: isNew
           ? `Add port rule ${values.name} to ${cluster}`
@@ -80,7 +82,7 @@ export function RuleForm({ cluster, name }: { cluster: string; name: string | nu
             }
       }
     >
-      <NameField isNew={isNew} what="port rule" example="https" taken={others.map(([other]) => other)} />
+      <NameField parent={parent} name={name} example="https" others={others.map(([other]) => other)} />
       <PortFields others={others} />
       <FormSelect
         name="settings.vip"

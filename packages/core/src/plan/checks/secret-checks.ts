@@ -5,6 +5,7 @@ import {
   forEachString,
   holdsLiteral,
   holdsMask,
+  isFencePassword,
   isSecretId,
   literalsIn,
   pinSecrets,
@@ -144,14 +145,6 @@ function valuesIn(intent: Intent, isWanted: (text: string) => boolean): FieldVal
       });
     });
   return found;
-}
-
-/** Every release has refused these. Other literal secrets only get a warning, so that existing files still deploy. */
-function isFencePassword(name: string): boolean {
-  return (
-    /pass|secret|token|community|api_?key|access_?key|private_?key|_kg$/i.test(name) &&
-    !/(script|file|path)$/i.test(name)
-  );
 }
 
 interface SecretLocation {
