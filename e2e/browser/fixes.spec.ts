@@ -28,6 +28,8 @@ test("a fix's dialog outlives its problem, and refuses once another admin has fi
   await expect(late.getByRole("button", { name: "Start host" })).toHaveAttribute("aria-disabled", "true");
   await expect(first.getByText("web-2 is stopped")).toHaveCount(0);
   await expect(first.getByRole("dialog")).toContainText("ok 1000");
+  await first.getByRole("dialog").getByRole("button", { name: "Close" }).last().click();
+  await expect(first.getByRole("list", { name: "State summary" })).toContainText("all hosts");
   expect(problems).toEqual([]);
   for (const page of [first, second]) await page.context().close();
 });
