@@ -22,7 +22,9 @@ test("a fix's dialog outlives its problem, and refuses once another admin has fi
     await notices.getByRole("button", { name: "Start web-2" }).click();
     await expect(page.getByRole("dialog")).toContainText("bulkhead wlbs start web:web-2");
   }
-  await first.getByRole("dialog").getByRole("button", { name: "Start host" }).click();
+  const sent: string[] = [];
+  first.on("request", (request) => request.url().includes("wlbs.command") && sent.push(request.url()));
+  await first.getByRole("dialog").getByRole("button", { name: "Start host" }).dblclick();
   const late = second.getByRole("dialog");
   await expect(late).toContainText("This fix no longer applies");
   await expect(late.getByRole("button", { name: "Start host" })).toHaveAttribute("aria-disabled", "true");
@@ -30,6 +32,8 @@ test("a fix's dialog outlives its problem, and refuses once another admin has fi
   await expect(first.getByRole("dialog")).toContainText("ok 1000");
   await first.getByRole("dialog").getByRole("button", { name: "Close" }).last().click();
   await expect(first.getByRole("list", { name: "State summary" })).toContainText("all hosts");
+  // The two calls of a double click would be batched into one request.
+  expect(sent.join().match(/wlbs\.command/g)).toHaveLength(1);
   expect(problems).toEqual([]);
   for (const page of [first, second]) await page.context().close();
 });

@@ -59,6 +59,8 @@ export function ActionForm(props: ActionFormProps) {
           variant={lines.some(({ isDisruptive }) => isDisruptive) ? "danger" : "primary"}
           disabled={command.isPending}
           blockedBy={blockedBy}
+          // The second click of a double click can arrive before `isPending` is rendered.
+          onClick={(event) => event.detail > 1 && event.preventDefault()}
         >
           {command.isPending ? props.waiting : props.button}
         </Button>

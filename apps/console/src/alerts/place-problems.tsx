@@ -12,7 +12,13 @@ function isUndoable({ repair, isPlanned }: Problem): boolean {
 }
 
 export function PlaceProblems({ problems }: { problems: readonly Problem[] }) {
-  const shown = worstFirst(problems.filter((problem) => problem.severity !== "note" || isUndoable(problem)));
+  const notes = problems.filter((problem) => problem.severity === "note" && isUndoable(problem));
+  const shown = worstFirst([
+    ...problems.filter(({ severity }) => severity !== "note"),
+    // A service's button covers all of its hosts, so it comes before theirs.
+    ...notes.filter(({ subject }) => subject?.kind !== "node"),
+    ...notes.filter(({ subject }) => subject?.kind === "node"),
+  ]);
   if (shown.length === 0) return null;
   const notices = shown.map((problem) => <ProblemNotice key={problem.key} problem={problem} />);
   const rest = notices.slice(maxVisible);
