@@ -1,13 +1,15 @@
 /** The fix of a problem, service or risk. Each step that Bulkhead can carry out is a button. */
 import { howToFix } from "@bulkhead/core/fleet";
 import { describeAction, type Fix, type FixAction } from "@bulkhead/core/problems";
-import { type ComponentType, createContext, Suspense, useContext } from "react";
+import { createContext, type ReactNode, Suspense, useContext } from "react";
 
 /** The shell provides the buttons, which depend on the dialogs of every page. */
-export const FixButtonsContext = createContext<ComponentType<{ actions: readonly FixAction[] }>>(FixCommands);
+export const FixButtonsContext = createContext<(actions: readonly FixAction[]) => ReactNode>((actions) => (
+  <FixCommands actions={actions} />
+));
 
 export function HowToFix({ of: { fix, repair } }: { of: Fix }) {
-  const FixButtons = useContext(FixButtonsContext);
+  const renderButtons = useContext(FixButtonsContext);
   if (fix === null) return null;
   const advice = repair ? repair.advice : fix;
   return (
@@ -20,9 +22,7 @@ export function HowToFix({ of: { fix, repair } }: { of: Fix }) {
       )}
       {repair ? (
         <div className="my-1.5 flex min-h-7 flex-wrap items-center gap-2">
-          <Suspense>
-            <FixButtons actions={repair.actions} />
-          </Suspense>
+          <Suspense>{renderButtons(repair.actions)}</Suspense>
         </div>
       ) : null}
     </div>

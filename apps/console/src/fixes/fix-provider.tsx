@@ -9,12 +9,14 @@ import { OpenFixContext } from "./open-fix.ts";
 const FixButtons = lazy(() => import("./fix-buttons.tsx").catch(() => ({ default: FixCommands })));
 const FixDialog = lazy(() => import("./fix-dialog.tsx"));
 
+const renderButtons = (actions: readonly FixAction[]) => <FixButtons actions={actions} />;
+
 export function FixProvider({ children }: { children: ReactNode }) {
   const [action, setAction] = useState<FixAction | null>(null);
   const close = useCallback(() => setAction(null), []);
   return (
     <OpenFixContext value={setAction}>
-      <FixButtonsContext value={FixButtons}>{children}</FixButtonsContext>
+      <FixButtonsContext value={renderButtons}>{children}</FixButtonsContext>
       <Suspense>{action ? <FixDialog action={action} onClose={close} /> : null}</Suspense>
     </OpenFixContext>
   );
