@@ -1,4 +1,4 @@
-/** The example fleet file from the README is valid. */
+/** The example fleet file from the manual is valid. */
 import fs from "node:fs";
 import { parseFleet } from "@bulkhead/spec";
 import { expect, it } from "vitest";

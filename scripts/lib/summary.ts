@@ -25,7 +25,7 @@ export function printSummary({ site, lab, seconds, options }: Summary): void {
   const { data, withLab } = options;
   const command = `${isInstalled ? "" : "npx "}bulkhead${data === defaultData || options.isUsualData ? "" : ` --data ${quoted(data)}`}`;
   const rows = consoleRows(site, options);
-  if (!withLab) rows.push(["Next", `${command} nodes token NAME   (README, "Enroll a real machine")`]);
+  if (!withLab) rows.push(["Next", `${command} nodes token NAME   (see docs/getting-started/install.md)`]);
   else if (lab.isUp) rows.push(...labRows(lab, command, options.pairs));
   else rows.push(["Lab", `is not running. ${lab.why}`]);
   rows.push([

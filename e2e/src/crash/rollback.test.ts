@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { servedBy, webHosts } from "../fleet.ts";
 import { Background } from "../machines/background.ts";
-import { checkout } from "../machines/readme.ts";
+import { checkout } from "../machines/manual.ts";
 import { isControllerUp, startRequests } from "../machines/steps.ts";
 import { data, labData, until, url } from "../system.ts";
 import { acceptedBy, finished, startDeployment, statesSince, untilDeployment } from "../truth/deployments.ts";

@@ -7,8 +7,8 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { Background } from "../machines/background.ts";
 import { bareSystem } from "../machines/bare-system.ts";
+import { checkout, command, nginxSite } from "../machines/manual.ts";
 import { nextRelease } from "../machines/next-release.ts";
-import { checkout, command, nginxSite } from "../machines/readme.ts";
 import {
   expectSuccess,
   installPackages,

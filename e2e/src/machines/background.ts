@@ -1,7 +1,7 @@
 /** A background process that exits when its standard input closes, so that it never outlives the test. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
-import { checkout } from "./readme.ts";
+import { checkout } from "./manual.ts";
 
 const stopTimeoutMs = 60_000;
 

@@ -7,7 +7,7 @@ import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { runProgram } from "../system.ts";
-import { installCommandFor, roles } from "./readme.ts";
+import { installCommandFor, roles } from "./manual.ts";
 
 const base = "systemd,systemd-sysv,dbus,curl,ca-certificates,iproute2,procps,nginx-light";
 

@@ -1,10 +1,10 @@
-/** Follows the README from bare machines behind default-deny firewalls to a replicated database that survives a reboot. */
+/** Follows the manual from bare machines behind default-deny firewalls to a replicated database that survives a reboot. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { owner, snapshot, waitForHealthyPair } from "../fleet.ts";
 import { bulkhead, inNode, outputOf, until } from "../system.ts";
 import type { Background } from "./background.ts";
 import { bareSystem } from "./bare-system.ts";
-import { command, databaseCommands, documentedPorts, unusedCommands } from "./readme.ts";
+import { command, databaseCommands, documentedPorts, unusedCommands } from "./manual.ts";
 import {
   applyFirstFleet,
   bootOnly,

@@ -1,12 +1,13 @@
-/** The life cycle of fresh machines, from installation to uninstall, using only the README's commands. */
+/** The life cycle of fresh machines, from installation to uninstall, using only the manual's commands. */
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { groupOwner, servedBy, steadyTraffic, waitForHealthyPair } from "../fleet.ts";
 import { data, inNode, lab, until, url, vip } from "../system.ts";
+import { runPlaybook } from "./ansible.ts";
 import type { Background } from "./background.ts";
 import { bareSystem } from "./bare-system.ts";
 import { captureState, differences, type MachineState } from "./machine-state.ts";
-import { command, databaseCommands, installCommandFor, roles, unusedCommands } from "./readme.ts";
+import { command, databaseCommands, installCommandFor, roles, unusedCommands } from "./manual.ts";
 import { firstRelease, hasRelease, startRelease } from "./released.ts";
 import {
   apply,
@@ -32,8 +33,8 @@ import {
 } from "./steps.ts";
 
 const front = ["web-1", "web-2"];
-const back = ["db-1", "db-2", "witness-1"];
-const all = [...front, ...back];
+const pair = ["db-1", "db-2"];
+const all = [...front, ...pair, "witness-1"];
 
 /** A fleet file with only a front tier, as written for release 0.1. */
 const frontTierOnly = `
@@ -79,7 +80,7 @@ describe(`fresh machines ${suite}`.trim(), () => {
     await steadyTraffic("stop");
     if (suite !== "") {
       await Promise.all(front.map((node) => installPackages(node, "front", suite)));
-      await Promise.all(["db-1", "db-2"].map((node) => installPackages(node, "pair", suite)));
+      await Promise.all(pair.map((node) => installPackages(node, "pair", suite)));
       await installPackages("witness-1", "witness", suite);
     }
     await Promise.all(front.map(setUpWebServer));
@@ -113,14 +114,27 @@ describe(`fresh machines ${suite}`.trim(), () => {
     },
   );
 
+  it("enrolls machines with the Ansible playbook, which changes nothing the second time", async () => {
+    const output = await runPlaybook(pair);
+    expect(output).toContain("is installed");
+    expect(output, "a token").not.toContain("bh1.");
+    await waitUntilOnline(pair);
+    for (const node of pair)
+      expect((await inNode(node, ["ls", "/run"])).stdout).not.toContain("bulkhead-token");
+    expect((await runPlaybook(pair)).match(/changed=\d+/g)).toEqual(["changed=0", "changed=0"]);
+  });
+
   it("enrolls the other nodes and forms a pair that runs a systemd service", async () => {
-    const others = hasRelease ? back : all;
+    const others = hasRelease ? ["witness-1"] : [...front, "witness-1"];
     await Promise.all(others.map(async (node) => enroll(node, await tokenFromCli(node))));
     await waitUntilOnline(all);
     await applyFirstFleet({ without: ["sql"] });
     await expectSuccess(runInTerminal("web-1", command(/^bulkhead-agent firewall/)));
     await until("both hosts to serve", () => servedBy(front));
     await waitForHealthyPair();
+    const status = await runLocally(`${command(/^bulkhead status/)} --json || true`);
+    const services = (JSON.parse(status) as { id: string }[]).map(({ id }) => id);
+    expect(services.sort()).toEqual(["data/intranet", "web/http"]);
     expect(await groupOwner("intranet")).toBe("db-1");
     expect((await inNode("db-1", ["systemctl", "is-active", "nginx"])).stdout.trim()).toBe("active");
     expect((await inNode("client", ["curl", "-fsS", "http://10.77.0.50/"])).code).toBe(0);

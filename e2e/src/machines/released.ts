@@ -6,7 +6,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readlinkSync, symlinkSync }
 import { join } from "node:path";
 import { type ProcessResult, runProgram } from "../system.ts";
 import { Background } from "./background.ts";
-import { checkout } from "./readme.ts";
+import { checkout } from "./manual.ts";
 
 export const firstRelease = "e8d0f62";
 

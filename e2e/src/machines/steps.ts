@@ -17,7 +17,7 @@ import {
   url,
 } from "../system.ts";
 import { Background } from "./background.ts";
-import { checkout, command, installCommandFor, type Role } from "./readme.ts";
+import { checkout, command, installCommandFor, type Role } from "./manual.ts";
 
 /** The controller's URL as seen from the nodes. */
 export const publicUrl = "http://10.77.9.1:7700";
@@ -144,7 +144,7 @@ export async function applyFirstFleet({ without, adapt = withLabFencing }: Fleet
   await runLocally(command(/ apply /, { fleetFile }));
 }
 
-/** Runs the README's doctor command, and returns the IDs of the risks. A new fleet has no alert contact, so it is not ready. */
+/** Runs the manual's doctor command, and returns the IDs of the risks. A new fleet has no alert contact, so it is not ready. */
 export async function risksFromDoctor(): Promise<string[]> {
   const report = await runLocally(`${command(/^bulkhead doctor/)} --json; [ $? = 1 ]`);
   return (JSON.parse(report) as { risks: { id: string }[] }).risks.map(({ id }) => id);

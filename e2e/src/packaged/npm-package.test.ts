@@ -6,8 +6,8 @@ import { chromium, type Page } from "@playwright/test";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { owner, servedBy, waitForHealthyPair, webHosts } from "../fleet.ts";
 import { Background } from "../machines/background.ts";
+import { checkout, nginxSite } from "../machines/manual.ts";
 import { nextRelease } from "../machines/next-release.ts";
-import { checkout, nginxSite } from "../machines/readme.ts";
 import { expectSuccess, startRequests, waitUntilOnline } from "../machines/steps.ts";
 import { data, inClient, inNode, runProgram, until, url } from "../system.ts";
 

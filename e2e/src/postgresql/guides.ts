@@ -1,7 +1,7 @@
 /** Runs the code blocks of the PostgreSQL guides in the lab. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { checkout } from "../machines/readme.ts";
+import { checkout } from "../machines/manual.ts";
 import { nodes, protectedPair, sh } from "../replicated/pair.ts";
 import { outputOf } from "../system.ts";
 import { command } from "./cluster.ts";

@@ -1,7 +1,7 @@
 /** A pair of VMs with watchdogs and no shared disk, set up with the commands and files in docs/guides/drbd.md. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { checkout } from "../machines/readme.ts";
+import { checkout } from "../machines/manual.ts";
 import { createDatabase, db1, db2, witness } from "./pair-setup.ts";
 import { createDisk, type Vm } from "./vm.ts";
 

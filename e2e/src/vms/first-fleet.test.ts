@@ -1,12 +1,12 @@
 /**
- * The README's steps and docs/first-fleet.yaml, behind a strict router. The tiers take turns, because two cores cannot emulate all five
+ * The manual's steps and docs/first-fleet.yaml, behind a strict router. The tiers take turns, because two cores cannot emulate all five
  * machines at once.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { waitForHealthyPair } from "../fleet.ts";
 import type { Background } from "../machines/background.ts";
-import { command } from "../machines/readme.ts";
+import { command } from "../machines/manual.ts";
 import { applyFirstFleet, risksFromDoctor, runLocally } from "../machines/steps.ts";
 import { vip } from "../system.ts";
 import { bmcLogin, startBmc } from "./bmc.ts";
@@ -26,7 +26,7 @@ const backTier = [...nodes, witness];
 const intranetAddress = "10.77.0.50";
 const spareAddress = "10.77.0.99";
 const login = { user: "app", password: "app-password" };
-/** The README admits the database's clients only from the nodes' subnet, so this one is not behind the router. */
+/** The manual admits the database's clients only from the nodes' subnet, so this one is not behind the router. */
 const ledger = new Ledger("10.77.0.51", login);
 
 /**

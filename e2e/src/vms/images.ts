@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { installCommandFor, type Role } from "../machines/readme.ts";
+import { installCommandFor, type Role } from "../machines/manual.ts";
 import { runProgram } from "../system.ts";
 
 const suite = process.env["BULKHEAD_SUITE"] || "bookworm";

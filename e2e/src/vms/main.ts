@@ -3,7 +3,7 @@
  * nothing outside, and they exit with the command. Usage: main.ts COMMAND...
  */
 import { spawnSync } from "node:child_process";
-import { roles } from "../machines/readme.ts";
+import { roles } from "../machines/manual.ts";
 import { imageFor } from "./images.ts";
 
 const bridges = `

@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Background } from "../machines/background.ts";
-import { command } from "../machines/readme.ts";
+import { command } from "../machines/manual.ts";
 import {
   expectSuccess,
   publicUrl,

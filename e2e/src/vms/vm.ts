@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Role } from "../machines/readme.ts";
+import type { Role } from "../machines/manual.ts";
 import { expectSuccess } from "../machines/steps.ts";
 import { data, runProgram, until } from "../system.ts";
 import { imageFor } from "./images.ts";

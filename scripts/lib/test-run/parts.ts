@@ -78,7 +78,7 @@ export const parts: readonly Part[] = [
   },
   {
     name: "machines",
-    title: "The README on fresh machines",
+    title: "The manual on fresh machines",
     level: "ci",
     needs: "back",
     isBesideNext: true,
@@ -152,6 +152,7 @@ async function canBuildSystems({ tally }: TestRun): Promise<boolean> {
 }
 
 async function machines(run: TestRun): Promise<void> {
+  await installPrograms({ "ansible-playbook": "ansible-core" }, "the enrollment playbook");
   await onOwnMachines(run, "machines");
   await onOwnMachines(run, "crash");
   if (run.isLong && (await canBuildSystems(run)))

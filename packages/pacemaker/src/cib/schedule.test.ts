@@ -1,4 +1,4 @@
-/** Runs compiled policies through Pacemaker's scheduler to verify the mapping in docs/reference/mscs.md. */
+/** Runs compiled policies through Pacemaker's scheduler to verify the mapping in docs/internals/pair-resources.md. */
 import { compileCib, type MscsGroup, type MscsResource, type Restart } from "@bulkhead/core/mscs";
 import { sampleCommon, sampleGroup, samplePair, sampleRestart } from "@bulkhead/core/mscs/testing/sample";
 import { describe, expect, it } from "vitest";

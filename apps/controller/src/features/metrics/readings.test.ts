@@ -5,13 +5,21 @@ import { metrics } from "./readings.ts";
 
 const docs = (name: string) => readFileSync(new URL(`../../../../../docs/${name}`, import.meta.url), "utf8");
 
-it("the manual lists every metric with its help text", () => {
-  const lines = Object.entries(metrics).map(
+it("docs/reference/metrics.md lists every metric with its help text", async () => {
+  const rows = Object.entries(metrics).map(
     ([name, { labels, help }]) =>
       `| \`bulkhead_${name}\` | ${labels.map((label) => `\`${label}\``).join(" ")} | ${help} |`,
   );
-  const manual = docs("guides/monitoring.md").split("\n");
-  expect(lines.filter((line) => !manual.includes(line.replace("|  |", "| |")))).toEqual([]);
+  const page = `# Metrics
+
+The controller serves these at [\`/metrics\`](../guides/monitoring.md#scrape-the-controller), with \`process_*\` and \`nodejs_*\` for its own
+memory, CPU time and delays. This page is generated from \`apps/controller/src/features/metrics\`.
+
+| Metric | Labels | Meaning |
+|---|---|---|
+${rows.join("\n")}
+`;
+  await expect(page).toMatchFileSnapshot("../../../../../docs/reference/metrics.md");
 });
 
 it.each(["monitoring/alerts.yml", "monitoring/dashboard.json"])(

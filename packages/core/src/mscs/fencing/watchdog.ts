@@ -1,4 +1,4 @@
-/** The timers of watchdog fencing, which all follow from the token timeout. docs/guides/fencing.md explains them. */
+/** The timers of watchdog fencing, which all follow from the token timeout. docs/internals/pair-internals.md explains them. */
 import type { MscsPolicy } from "../types.ts";
 import { defaultWatchdogDevice } from "./fields.ts";
 

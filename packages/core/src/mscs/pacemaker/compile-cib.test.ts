@@ -1,4 +1,4 @@
-/** How each property of a pair maps to the CIB (docs/reference/mscs.md, "Groups and resources"). */
+/** How each property of a pair maps to the CIB (docs/internals/pair-resources.md, "Groups and resources"). */
 import { expect, it } from "vitest";
 import { sampleGroup, samplePair } from "../testing/sample.ts";
 import type { MscsGroup } from "../types.ts";

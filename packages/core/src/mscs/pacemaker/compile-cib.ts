@@ -1,6 +1,6 @@
 /**
  * Compiles a pair's policy to a CIB model. The result is deterministic, so either node can write it. The
- * mapping is listed in docs/reference/mscs.md.
+ * mapping is listed in docs/internals/pair-resources.md.
  */
 
 import { isCloned } from "../resources/runs.ts";

@@ -1,4 +1,4 @@
-/** Reads the commands from "Enroll a real machine" in README.md. The tests run exactly these, so an incorrect README fails them. */
+/** Reads the commands from the manual's path to production. The tests run exactly these, so an incorrect page fails them. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -12,25 +12,26 @@ export interface Placeholders {
 }
 
 /** The programs that start a command. Other code spans are names or files. */
-const programs = /^(npm|npx|cp|curl|apt-get|systemctl|echo|runuser|psql|bulkhead|bulkhead-agent) /;
+const programs =
+  /^(npm|npx|cp|curl|apt-get|systemctl|echo|runuser|psql|ansible-playbook|bulkhead|bulkhead-agent) /;
 
-const section = /^## Enroll a real machine\n(.*?)^## /ms;
+const pages = ["install", "first-site", "production"]
+  .map((name) => readFileSync(join(checkout, `docs/getting-started/${name}.md`), "utf8"))
+  .join("\n");
 
-const sectionText = (): string => section.exec(readFileSync(join(checkout, "README.md"), "utf8"))?.[1] ?? "";
+export const playbook = (): string => /^```yaml\n(.*?)^```$/ms.exec(pages)?.[1] ?? "";
 
-/** The ports in the section's table row for a kind of machine, such as "TCP 5403". */
+/** The ports in the table row for a kind of machine, such as "TCP 5403". */
 export function documentedPorts(machine: string): string[] {
-  const row = sectionText()
-    .split("\n")
-    .find((line) => line.includes(`| ${machine} |`));
+  const row = pages.split("\n").find((line) => line.includes(`| ${machine} |`));
   return row?.match(/(TCP|UDP) [\d-]+/g) ?? [];
 }
 
-/** All commands in the section, from code blocks and inline code. */
+/** All commands on the pages, from code blocks and inline code. */
 function commands(): string[] {
-  const code = [...sectionText().matchAll(/^ *```sh\n(.*?)^ *```$|`([^`]+)`/gms)];
+  const code = [...pages.matchAll(/^ *```(\w+)\n(.*?)^ *```$|`([^`]+)`/gms)];
   return code
-    .flatMap(([, block, span]) => (block ?? span ?? "").split("\n"))
+    .flatMap(([, language, block, span]) => ((language === "sh" ? block : span) ?? "").split("\n"))
     .map((line) => line.trim().replace(/\s+#.*$/, ""))
     .filter((line) => programs.test(line));
 }
@@ -43,16 +44,16 @@ const controllerInstallation = /^(npm run package|apt-get install .*\.\/|bulkhea
 /** Commands for the replicated database. `database.long.test.ts` covers them. */
 export const databaseCommands = /postgres|^psql | mscs show /;
 
-/** The section's commands that have not been run. A test that follows the whole section leaves none. */
+/** The commands that have not been run. A test that follows all pages leaves none. */
 export const unusedCommands = (): string[] =>
   commands().filter((line) => !executed.has(line) && !controllerInstallation.test(line));
 
-/** The section's only command that matches `pattern`, with its placeholders replaced. */
+/** The only command that matches `pattern`, with its placeholders replaced. */
 export function command(pattern: RegExp, own: Partial<Placeholders> = {}): string {
   const [found, ...more] = commands().filter((line) => pattern.test(line));
   if (found === undefined || more.length > 0)
     throw new Error(
-      `"Enroll a real machine" in README.md has ${found === undefined ? "no" : "more than one"} command that matches ${pattern}.`,
+      `docs/getting-started has ${found === undefined ? "no" : "more than one"} command that matches ${pattern}.`,
     );
   executed.add(found);
   return found
@@ -70,7 +71,7 @@ const installCommands = {
 export type Role = keyof typeof installCommands;
 export const roles = Object.keys(installCommands) as Role[];
 
-/** The README's command that installs the packages for a role on a Debian release. */
+/** The command that installs the packages for a role on a Debian release. */
 export function installCommandFor(role: Role, suite: string): string {
   const line = command(installCommands[role]);
   // As documented: on later releases, the full set of fence agents takes more than 1 GB.
