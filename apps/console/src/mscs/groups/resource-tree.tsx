@@ -12,29 +12,12 @@ import { Button } from "@bulkhead/ui/button.tsx";
 import { cn } from "@bulkhead/ui/cn.ts";
 import { Menu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
-import {
-  ArrowDown,
-  ArrowUp,
-  Copy,
-  Ellipsis,
-  Eraser,
-  Pencil,
-  Play,
-  RotateCw,
-  Square,
-  Zap,
-} from "lucide-react";
-import type { ReactNode } from "react";
+import { ArrowDown, Ellipsis, Pencil } from "lucide-react";
 import { ActionItem } from "../../actions/action-item.tsx";
 import { goTo } from "../../navigation.ts";
 import { resourceFormPath } from "../../paths.ts";
 import { CommandIcon } from "../actions/command-icon.tsx";
-import {
-  type ResourceVerb,
-  resourceAction,
-  resourceBlockedBy,
-  resourceVerbs,
-} from "../actions/resource-actions.ts";
+import { resourceAction, resourceBlockedBy, resourceVerbs } from "../actions/resource-actions.ts";
 import type { GroupProps } from "./group-card.tsx";
 import { InstanceList } from "./instance-list.tsx";
 import { dependencyLevels } from "./levels.ts";
