@@ -22,7 +22,10 @@ export function parseObject(text: string, kinds: readonly MscsObjectKind[]): Pai
   if (kind !== undefined && kinds.includes(kind) && ![cluster, ...parts].includes(""))
     return { cluster, object: { kind, name: parts.join("/") || cluster } };
   const expected = kinds.map((each) => `${objectSyntax[each].form} (${objectSyntax[each].example})`);
-  throw new Failure(`There is no ${kinds.join(" or ")} ${text}. Expected ${expected.join(" or ")}.`, {
-    exitCode: 2,
-  });
+  throw new Failure(
+    `${text} is not a ${kinds.join(" or ").replace("node", "pair node")}. Expected ${expected.join(" or ")}.`,
+    {
+      exitCode: 2,
+    },
+  );
 }

@@ -112,7 +112,7 @@ describe("orders", () => {
     ["maintenance data perhaps", /Allowed choices are on, off/],
     ["move data:sql --deadline soon", /60s, 5m or 2h/],
     ["what-if data --node-loss db-1 --witness-loss", /Specify exactly one event/],
-    ["what-if data --fail db", /GROUP\/RESOURCE/],
+    ["what-if data --fail nope", /GROUP\/RESOURCE/],
   ])("%s is wrong usage: exit code 2 and the cure", async (line, cure) => {
     expect(await mscs(line)).toMatchObject({ code: 2, err: expect.stringMatching(cure) });
   });
@@ -127,6 +127,30 @@ describe("orders", () => {
       err: expect.stringContaining("Available: sql"),
     });
     expect(await mscs("show shop")).toMatchObject({ code: 1, err: expect.stringContaining("Known: data") });
+  });
+});
+
+describe("without the tier's name", () => {
+  it("moves a service by its short name", async () => {
+    expect((await bulkhead(["move", "sql", "--to", "data/db-2"])).code).toBe(0);
+    expect(lastOrder()).toMatchObject({ verb: "move", object: { kind: "group", name: "sql" }, to: "db-2" });
+  });
+
+  it.each([
+    ["sql", /^data\/sql +up .*^Address: 10\.77\.0\.50$.*^sql +group +online +db-1/ms],
+    ["web:http", /^web\/http .*^Rule: all:80 /ms],
+    ["data", /^nodes: db-1 /m],
+    ["web", /^rule http: /m],
+    ["data/db-1", /^role +MSCS node in data$/m],
+  ])("shows %s", async (name, text) => {
+    expect(await bulkhead(["show", name])).toMatchObject({ code: 0, out: expect.stringMatching(text) });
+  });
+
+  it("silences a node", async () => {
+    const begun = await bulkhead(["silence", "data:db-1", "--for", "1h", "--reason", "disk"]);
+    expect(begun.out).toContain("bulkhead silence end db-1");
+    expect((await bulkhead(["silence", "list"])).out).toMatch(/^db-1 .* disk$/m);
+    expect((await bulkhead(["silence", "end", "db-1"])).code).toBe(0);
   });
 });
 
