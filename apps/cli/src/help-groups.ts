@@ -28,8 +28,8 @@ const groupsByParent = new Map<string, Groups>(
       "Control groups and resources": "move move-back online offline restart clear",
       "Test a pair": "what-if validate validations fail",
       "Pause (advanced; usually, run bulkhead maintain or bulkhead silence)": "pause resume maintenance",
-      Recover: "confirm-off promote recopy rebuild evict drift revert",
       "Existing pairs and resource agents": "foreign adopt agents",
+      Recover: "drift revert confirm-off",
     },
   }),
 );

@@ -151,7 +151,7 @@ describe("did you mean", () => {
 it.each([
   ["", "Daily work:\n  status", "Setup:"],
   ["wlbs", "Show a cluster:\n  query", "Keys and migration:"],
-  ["mscs", "Show a pair:\n  show", "Existing pairs"],
+  ["mscs", "Show a pair:\n  show", "Recover:"],
 ])("groups the help of bulkhead %s by task", (name, first, last) => {
   const program = buildProgram(new Session());
   const help = (program.commands.find((one) => one.name() === name) ?? program).helpInformation();

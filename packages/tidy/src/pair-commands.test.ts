@@ -24,10 +24,14 @@ it.each([
 });
 
 // No other code treats this command specially, so it shows what a new one needs.
-it("recopy is named only in the table, its rules and its plan", () => {
+it("recopy is named only in the table, its rules, its plan and the fix that offers it", () => {
   const naming = files
     // The resource agent has a request of the same name.
     .filter(({ name }) => !name.startsWith("packages/core/src/mscs/replication/"))
+    // A fix offers the command as a button. A new command needs no fix.
+    .filter(
+      ({ name }) => !/^packages\/core\/src\/(fixes\/fix-action|mscs\/live\/replica-fix)\.ts$/.test(name),
+    )
     .filter(({ name, text }) => !name.startsWith("e2e/") && /recopy/i.test(text));
   expect(naming.map(({ name }) => name).sort()).toEqual([
     "agents/mscs/src/operations/plans.ts",
