@@ -1,8 +1,8 @@
 /** Recognizes what Pacemaker logs on a healthy node. It has no setting to omit these notices alone. */
 import type { JournalEntry } from "@bulkhead/protocol";
 
-/** The gate's list of connected clients. */
-const clientList = /^\s*notice: Setting bulkhead-clients-/;
+/** The gate's list of connected clients, and what PostgreSQL needs on the standby. */
+const bookkeeping = /^\s*notice: Setting bulkhead-(clients|postgres)-/;
 const planningState =
   /^\s*notice: State transition (S_IDLE -> S_POLICY_ENGINE|S_TRANSITION_ENGINE -> S_IDLE)\s*$/;
 /** The minutely recheck of the configuration, when it finds nothing to do. */
@@ -14,7 +14,7 @@ const calculated = /^\s*notice: Calculated transition (\d+), saving inputs in /;
 export function routineFilter(): (entry: Pick<JournalEntry, "source" | "message">) => boolean {
   let empty: string | undefined;
   return ({ source, message }) => {
-    if (source === "pacemaker-attrd") return clientList.test(message);
+    if (source === "pacemaker-attrd") return bookkeeping.test(message);
     if (source === "pacemaker-controld") {
       const number = emptyTransition.exec(message)?.[1];
       empty = number ?? empty;
