@@ -1,5 +1,5 @@
 /** Route: Alerts. */
-import { AlertsPage } from "../src/alerts/alerts-page.tsx";
+import { AlertsPage } from "../src/incidents/alerts-page.tsx";
 import { route } from "../src/route.ts";
 
 export default route(AlertsPage, { title: "Alerts" });

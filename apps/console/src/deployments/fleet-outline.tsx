@@ -6,6 +6,7 @@ import { Notice } from "@bulkhead/ui/notice.tsx";
 import { ChevronRight, Plus } from "lucide-react";
 import { type ReactNode, useMemo } from "react";
 import { ActionLink } from "../actions/action-link.tsx";
+import { rulesOf } from "../fleet-file/cluster-rules.ts";
 import { tryReadFleetData } from "../fleet-file/fleet-document.ts";
 import {
   entriesAt,
@@ -26,7 +27,7 @@ import {
   wlbsFormPath,
 } from "../paths.ts";
 import { TextLink } from "../text-link.tsx";
-import { probesAt, rulesOf } from "../wlbs/forms/rule-values.ts";
+import { probesAt } from "../wlbs/forms/rule-values.ts";
 
 /** In a larger fleet, only the clusters and pairs that the draft changes are expanded. */
 const expandedMax = 4;

@@ -15,10 +15,10 @@ import { useDraft } from "../fleet-file/use-draft.ts";
 import { Link } from "../link.tsx";
 import { goTo } from "../navigation.ts";
 import { draftPath, mscsPath, wlbsPath } from "../paths.ts";
-import { SecretScope } from "../secrets/field-secrets.tsx";
 import type { Edit } from "./edit.ts";
 import { toFieldText } from "./field-text.ts";
 import { useOpenedDraft } from "./form-page.tsx";
+import { SecretScope } from "./secrets/field-secrets.tsx";
 
 interface Removal {
   label: string;

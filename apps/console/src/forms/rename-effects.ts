@@ -1,6 +1,7 @@
 /** What a rename costs. The planner has no rename: it removes the old object and creates the new one. */
 import { formatList } from "@bulkhead/core/fleet";
 import { disruptive, type Effect, harmless } from "../actions/effect.ts";
+import { rulesOf } from "../fleet-file/cluster-rules.ts";
 import {
   entriesAt,
   listAt,
@@ -11,7 +12,6 @@ import {
   textAt,
 } from "../fleet-file/plain-data.ts";
 import { kindAt, referencesTo } from "../fleet-file/rename.ts";
-import { rulesOf } from "../wlbs/forms/rule-values.ts";
 
 interface Files {
   file: PlainMap;

@@ -2,10 +2,10 @@
 import type { Field } from "@bulkhead/core/fleet";
 import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
 import { useFormContext } from "react-hook-form";
-import { FieldSecrets } from "../secrets/field-secrets.tsx";
-import { secretSlots } from "../secrets/secret-text.ts";
 import { hasOneItemPerLine } from "./field-text.ts";
 import { FieldRow, FormCheckbox, FormSection, FormSelect, FormText, FormTextarea } from "./fields.tsx";
+import { FieldSecrets } from "./secrets/field-secrets.tsx";
+import { secretSlots } from "./secrets/secret-text.ts";
 import { custom, presetsOf } from "./settings.ts";
 import { validateField } from "./validators.ts";
 

@@ -8,8 +8,8 @@ import { useFieldArray, useFormContext } from "react-hook-form";
 import { parseParameters } from "../../forms/field-text.ts";
 import { FormSection, FormText, FormTextarea } from "../../forms/fields.tsx";
 import type { Machine } from "../../forms/machines.ts";
+import { FieldSecrets } from "../../forms/secrets/field-secrets.tsx";
 import { type ValidationResult, validateField, validateParameters } from "../../forms/validators.ts";
-import { FieldSecrets } from "../../secrets/field-secrets.tsx";
 import type { PairValues } from "./pair-values.ts";
 import { WatchdogFields } from "./watchdog-fields.tsx";
 

@@ -10,8 +10,8 @@ import { useFormContext } from "react-hook-form";
 import { toApiError } from "../../api/errors.ts";
 import { useTRPC } from "../../api/trpc.ts";
 import { parametersText, parseParameters, toFieldText } from "../../forms/field-text.ts";
+import { UseSecretButton } from "../../forms/secrets/field-secrets.tsx";
 import { validateField } from "../../forms/validators.ts";
-import { UseSecretButton } from "../../secrets/field-secrets.tsx";
 import type { ResourceValues } from "./resource-values.ts";
 
 const agentPattern = /^[A-Za-z0-9_-]+(:[A-Za-z0-9_.@-]+){1,2}$/;

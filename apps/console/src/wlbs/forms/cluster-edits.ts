@@ -1,5 +1,6 @@
 /** Edits of a cluster's hosts and virtual IPs, together with the port rules that name them. */
 import { canonicalAddress, isIpv4, isSameName, parseCidr } from "@bulkhead/core/fleet";
+import { rulesOf } from "../../fleet-file/cluster-rules.ts";
 import {
   entriesAt,
   listAt,
@@ -11,7 +12,6 @@ import {
   unlessEmpty,
 } from "../../fleet-file/plain-data.ts";
 import { addressNextTo, type Machine, type OwnAddress } from "../../forms/machines.ts";
-import { rulesOf } from "./rule-values.ts";
 
 export const hostsMax = 32;
 

@@ -1,5 +1,6 @@
 /** Routes to the forms for clusters, hosts, virtual IPs and port rules. */
 import { findName } from "@bulkhead/core/fleet";
+import { rulesOf } from "../../fleet-file/cluster-rules.ts";
 import { listAt, mapAt, plainAt } from "../../fleet-file/plain-data.ts";
 import { FormPage, NotInFile, useOpenedDraft } from "../../forms/form-page.tsx";
 import { useSearchParams } from "../../navigation.ts";
@@ -8,7 +9,6 @@ import { ClusterForm, NewClusterForm } from "./cluster-form.tsx";
 import { HostForm } from "./host-form.tsx";
 import { RemoveHostForm } from "./remove-host-form.tsx";
 import { RuleForm, WeightsForm } from "./rule-form.tsx";
-import { rulesOf } from "./rule-values.ts";
 import { VipForm } from "./vip-form.tsx";
 
 export function EditPage() {

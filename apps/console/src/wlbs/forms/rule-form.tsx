@@ -2,6 +2,7 @@
 import { inSentence, onlyFields, policyFields } from "@bulkhead/core/fleet";
 import { ruleFields } from "@bulkhead/core/wlbs";
 import { useForm } from "react-hook-form";
+import { rulesOf } from "../../fleet-file/cluster-rules.ts";
 import { entriesAt, listAt, mapAt, setAt } from "../../fleet-file/plain-data.ts";
 import { withOutput } from "../../forms/edit.ts";
 import { FormSection, FormSelect } from "../../forms/fields.tsx";
@@ -11,15 +12,7 @@ import { NameField } from "../../forms/name-field.tsx";
 import { MoreSettings, SettingFields } from "../../forms/setting-field.tsx";
 import { addressOf } from "./cluster-edits.ts";
 import { HookSection, LoadSection, PortFields, ProbeSection } from "./rule-sections.tsx";
-import {
-  appliesInMode,
-  checkRule,
-  newRule,
-  type RuleValues,
-  ruleFile,
-  rulesOf,
-  ruleValues,
-} from "./rule-values.ts";
+import { appliesInMode, checkRule, newRule, type RuleValues, ruleFile, ruleValues } from "./rule-values.ts";
 
 const distributionFields = onlyFields(ruleFields, "mode", "affinity");
 const otherFields = policyFields(

@@ -1,14 +1,6 @@
 /** Converts a port rule, with its probes, hooks and weights, between the fleet file and form values. Defaults are not written. */
 import { type Field, findName, onlyFields, policyFields, readFields } from "@bulkhead/core/fleet";
-import {
-  clusterFields,
-  commonPorts,
-  hookFields,
-  overlaps,
-  portText,
-  ruleFields,
-  ruleShape,
-} from "@bulkhead/core/wlbs";
+import { commonPorts, hookFields, overlaps, portText, ruleFields, ruleShape } from "@bulkhead/core/wlbs";
 import {
   entriesAt,
   mapAt,
@@ -55,11 +47,6 @@ const ruleSettings = policyFields(ruleFields, "probe", "hooks");
 export const probeKinds: readonly Field[] = onlyFields(ruleFields, "probe").flatMap(({ fields }) => fields);
 
 const defaultWeight = 50;
-
-/** A cluster without `rules` has the default rule. */
-export function rulesOf(cluster: PlainMap): PlainMap {
-  return mapAt(plainAt(cluster, "rules") ?? onlyFields(clusterFields, "rules")[0]?.fallback);
-}
 
 /** Most services use TCP, and without a probe a broken server would keep its clients. */
 export const newRule: PlainMap = { protocol: "tcp", probe: { tcp: {} } };

@@ -1,6 +1,7 @@
 /** The front tier's forms write only what was chosen, and keep the port rules consistent. */
 import { clusterFields } from "@bulkhead/core/wlbs";
 import { expect, test } from "vitest";
+import { rulesOf } from "../../fleet-file/cluster-rules.ts";
 import { entriesAt, omitUndefined, type PlainMap } from "../../fleet-file/plain-data.ts";
 import { toFileValues, toFormValues } from "../../forms/settings.ts";
 import { validateField } from "../../forms/validators.ts";
@@ -12,7 +13,7 @@ import {
   withoutVip,
   withVip,
 } from "./cluster-edits.ts";
-import { checkRule, ruleFile, rulesOf, ruleValues, validateOverlap } from "./rule-values.ts";
+import { checkRule, ruleFile, ruleValues, validateOverlap } from "./rule-values.ts";
 
 const rules = {
   http: { ports: 80, protocol: "tcp", weights: { "a.example.org": 0, b: 10 } },

@@ -8,17 +8,17 @@ import { SearchField } from "@bulkhead/ui/search-field.tsx";
 import { State, type StateRole, worstRole } from "@bulkhead/ui/state.tsx";
 import { useState } from "react";
 import { ActionButton } from "../actions/action-button.tsx";
-import { IncidentList } from "../incidents/incident-list.tsx";
-import { IncidentPage } from "../incidents/incident-page.tsx";
+import { ControllerProblem } from "../alerts/controller-problem.tsx";
+import { filterAlerts } from "../alerts/filter-alerts.ts";
+import { MaintenanceDialog } from "../alerts/maintenance-dialog.tsx";
+import { MaintenanceWindows } from "../alerts/maintenance-windows.tsx";
+import { problemRole } from "../alerts/problem-display.ts";
+import { ProblemNotice } from "../alerts/problem-notice.tsx";
 import { useLive } from "../live/live-provider.tsx";
 import { goTo, replaceUrl, useSearchParams } from "../navigation.ts";
 import { maintenancePath } from "../paths.ts";
-import { ControllerProblem } from "./controller-problem.tsx";
-import { filterAlerts } from "./filter-alerts.ts";
-import { MaintenanceDialog } from "./maintenance-dialog.tsx";
-import { MaintenanceWindows } from "./maintenance-windows.tsx";
-import { problemRole } from "./problem-display.ts";
-import { ProblemNotice } from "./problem-notice.tsx";
+import { IncidentList } from "./incident-list.tsx";
+import { IncidentPage } from "./incident-page.tsx";
 
 const lead = "Current problems and past incidents in the fleet.";
 

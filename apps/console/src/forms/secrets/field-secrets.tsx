@@ -7,12 +7,12 @@ import { StateIcon } from "@bulkhead/ui/state.tsx";
 import { KeyRound } from "lucide-react";
 import { createContext, type ReactNode, use, useState } from "react";
 import { useFormContext } from "react-hook-form";
-import { ActionButton } from "../actions/action-button.tsx";
-import { useMe } from "../auth/role.ts";
-import { entriesAt } from "../fleet-file/plain-data.ts";
-import { toFieldText } from "../forms/field-text.ts";
-import { useOpenedDraft } from "../forms/form-page.tsx";
-import { validateParameters } from "../forms/validators.ts";
+import { ActionButton } from "../../actions/action-button.tsx";
+import { useMe } from "../../auth/role.ts";
+import { entriesAt } from "../../fleet-file/plain-data.ts";
+import { toFieldText } from "../field-text.ts";
+import { useOpenedDraft } from "../form-page.tsx";
+import { validateParameters } from "../validators.ts";
 import { SecretDialog } from "./secret-dialog.tsx";
 import {
   hasLiteral,

@@ -8,8 +8,8 @@ import { TextField } from "@bulkhead/ui/field.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 import { type FormEvent, type ReactNode, useState } from "react";
-import { ErrorNotice } from "../api/error-notice.tsx";
-import { useTRPC } from "../api/trpc.ts";
+import { ErrorNotice } from "../../api/error-notice.tsx";
+import { useTRPC } from "../../api/trpc.ts";
 import { deploymentEffect } from "./secret-text.ts";
 import { useSecrets } from "./use-secrets.ts";
 

@@ -2,8 +2,8 @@
 import type { SecretView } from "@bulkhead/api";
 import { formatList, isSameName, mask } from "@bulkhead/core/fleet";
 import { literalsIn, maskLiterals, secretReference, secretsUsedBy } from "@bulkhead/core/secrets";
-import { entriesAt, mapAt, type PlainMap } from "../fleet-file/plain-data.ts";
-import { parametersText, parseParameters, splitLines } from "../forms/field-text.ts";
+import { entriesAt, mapAt, type PlainMap } from "../../fleet-file/plain-data.ts";
+import { parametersText, parseParameters, splitLines } from "../field-text.ts";
 
 /** The fields that can refer to a secret: NAME=VALUE lines, one argument per line, or a command line. */
 export const secretSlots = ["parameters", "args", "command"] as const;

@@ -1,7 +1,7 @@
 /** The named secrets that the user may manage, without their values. */
 import { useQuery } from "@tanstack/react-query";
-import { useTRPC } from "../api/trpc.ts";
-import { useHasPermission } from "../auth/role.ts";
+import { useTRPC } from "../../api/trpc.ts";
+import { useHasPermission } from "../../auth/role.ts";
 
 export function useSecrets() {
   const enabled = useHasPermission("deploy");

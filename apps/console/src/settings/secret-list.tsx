@@ -17,11 +17,11 @@ import { tryReadFleetData } from "../fleet-file/fleet-document.ts";
 import { keysOfAll, type PlainMap } from "../fleet-file/plain-data.ts";
 import { useDraft } from "../fleet-file/use-draft.ts";
 import { useFleetFile } from "../fleet-file/use-fleet-file.ts";
+import { SecretDialog } from "../forms/secrets/secret-dialog.tsx";
+import { deploymentEffect, pendingText, placesUsing } from "../forms/secrets/secret-text.ts";
+import { useSecrets } from "../forms/secrets/use-secrets.ts";
 import { draftPath } from "../paths.ts";
-import { ConfirmButton } from "../settings/confirm-button.tsx";
-import { SecretDialog } from "./secret-dialog.tsx";
-import { deploymentEffect, pendingText, placesUsing } from "./secret-text.ts";
-import { useSecrets } from "./use-secrets.ts";
+import { ConfirmButton } from "./confirm-button.tsx";
 
 const keyOf = ({ cluster, name }: SecretView): string => `${cluster ?? ""}/${name}`;
 const scopeText = ({ cluster }: SecretView): string => cluster ?? "Whole fleet";

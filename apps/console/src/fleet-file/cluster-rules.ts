@@ -1,0 +1,9 @@
+/** The port rules of a cluster in the fleet file. */
+import { onlyFields } from "@bulkhead/core/fleet";
+import { clusterFields } from "@bulkhead/core/wlbs";
+import { mapAt, type PlainMap, plainAt } from "./plain-data.ts";
+
+/** A cluster without `rules` has the default rule. */
+export function rulesOf(cluster: PlainMap): PlainMap {
+  return mapAt(plainAt(cluster, "rules") ?? onlyFields(clusterFields, "rules")[0]?.fallback);
+}
