@@ -85,7 +85,7 @@ test("a group is taken offline and brought online again", { tag: "@long" }, asyn
   await choose("Actions for group queue", "Take offline");
   await expect(dialog()).toContainText("10.77.0.51 will be unavailable");
   await submitAndWait("Take offline");
-  await expect(card("queue").getByText("Offline").first()).toBeVisible();
+  await expect(card("queue").getByText("Off", { exact: true })).toBeVisible();
   await expect(card("queue").getByText("Not running.")).toBeVisible();
   expect((await reportedGroup("queue"))?.state).toBe("offline");
   await card("queue").getByRole("button", { name: "Bring online" }).first().click();

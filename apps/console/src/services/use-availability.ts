@@ -1,4 +1,5 @@
 /** Loads the availability of all services, and keeps it in step with their states. */
+import { availabilityKey } from "@bulkhead/core/history";
 import type { ServiceAvailability } from "@bulkhead/api";
 import type { Service } from "@bulkhead/core/services";
 import { useNow } from "@bulkhead/ui/time-ago.tsx";
@@ -28,10 +29,9 @@ export function useAvailability(services: readonly Service[]): {
   const byId = new Map(services.map((service) => [service.id, service]));
   const list = data.list.map((one) => {
     const service = byId.get(one.service);
-    // An outage that continues must not look shorter here than beside the state.
-    if (!service?.affectsClients || one.month.ratio === null || data.starts.get(service.id) !== service.since)
-      return one;
-    const key = service.state === "down" ? "downMs" : "partialMs";
+    // The current state continues between two loads, and must not look shorter here than beside the state.
+    if (!service || one.month.ratio === null || data.starts.get(service.id) !== service.since) return one;
+    const key = availabilityKey(service);
     const ms = Math.max(0, now - dataUpdatedAt);
     return {
       ...one,
