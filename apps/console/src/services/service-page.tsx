@@ -12,6 +12,7 @@ import { useNow } from "@bulkhead/ui/time-ago.tsx";
 import { HowToFix } from "../alerts/how-to-fix.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { useLive } from "../live/live-provider.tsx";
+import { ReplicationSummary } from "../mscs/groups/replication-summary.tsx";
 import { useSearchParams } from "../navigation.ts";
 import { drillPath, mscsPath, mscsViewPath, readinessPath, servicePath, wlbsViewPath } from "../paths.ts";
 import { ViewTabs } from "../shell/view-tabs.tsx";
@@ -53,6 +54,7 @@ export function ServicePage() {
   const { role, word } = stateLabels[service.state];
   const state =
     link === "broken" ? ({ role: "unknown", word: `Last known state: ${word}` } as const) : { role, word };
+  const pair = fleet.mscs.find(({ name }) => name === service.cluster);
   const tabs = ranges.map((tab) => ({ ...tab, href: servicePath(service.id, tab.id), role: undefined }));
   return (
     <Page
@@ -63,6 +65,7 @@ export function ServicePage() {
     >
       {/* The fix for a service that fails because of another is that one's. */}
       <HowToFix of={fleet.services.find(({ id }) => id === service.rootCause) ?? service} />
+      {pair ? <ReplicationSummary cluster={pair} group={service.name} /> : null}
       <OutsideChecks service={service} now={fleet.at} />
       <ViewTabs label="Time range" tabs={tabs} here={range} />
       <History key={service.id} fleet={fleet} service={service} rangeMs={historyRanges[range]} />

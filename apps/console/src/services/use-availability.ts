@@ -1,6 +1,7 @@
 /** Loads the availability of all services, and keeps it in step with their states. */
-import { availabilityKey } from "@bulkhead/core/history";
+
 import type { ServiceAvailability } from "@bulkhead/api";
+import { availabilityKey } from "@bulkhead/core/history";
 import type { Service } from "@bulkhead/core/services";
 import { useNow } from "@bulkhead/ui/time-ago.tsx";
 import { useQuery } from "@tanstack/react-query";

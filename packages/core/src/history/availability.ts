@@ -16,6 +16,15 @@ export interface Availability {
   ratio: number | null;
 }
 
+/** The total to which time in this state adds. */
+export function availabilityKey({
+  state,
+  affectsClients,
+}: Pick<StatePeriod, "state" | "affectsClients">): Exclude<keyof Availability, "ratio"> {
+  if (state === "degraded") return affectsClients ? "partialMs" : "upMs";
+  return `${state}Ms`;
+}
+
 export function availabilityOf(recorded: readonly StatePeriod[], range: TimeRange): Availability {
   const totals = {
     upMs: 0,
@@ -24,13 +33,10 @@ export function availabilityOf(recorded: readonly StatePeriod[], range: TimeRang
     offMs: 0,
     unknownMs: Math.max(0, range.to - range.from),
   };
-  forEachWithin(recorded, range, ({ state, affectsClients }, from, to) => {
-    if (state === "unknown") return;
+  forEachWithin(recorded, range, (period, from, to) => {
+    if (period.state === "unknown") return;
     totals.unknownMs -= to - from;
-    if (state === "off") totals.offMs += to - from;
-    else if (state === "down") totals.downMs += to - from;
-    else if (state === "degraded" && affectsClients) totals.partialMs += to - from;
-    else totals.upMs += to - from;
+    totals[availabilityKey(period)] += to - from;
   });
   const measuredMs = totals.upMs + totals.partialMs + totals.downMs;
   return { ...totals, ratio: measuredMs === 0 ? null : totals.upMs / measuredMs };

@@ -106,7 +106,9 @@ function groupSpans(group: string, { cluster, records, now }: SpanInput): Span[]
   let since = Number.NEGATIVE_INFINITY;
   let owner = groupRecords[0] ? groupRecords[0].from : liveOwner(cluster, group);
   for (const record of groupRecords) {
-    spans.push(steadySpan(group, owner, [since, record.startedAt]));
+    // A group was not offline before its first start: it did not exist.
+    if (spans.length > 0 || record.cause !== "pair-start")
+      spans.push(steadySpan(group, owner, [since, record.startedAt]));
     const end = record.endedAt ?? now;
     spans.push({
       group,

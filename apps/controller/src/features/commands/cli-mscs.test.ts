@@ -172,7 +172,7 @@ describe("looks", () => {
     expect(groups.out).toMatch(
       /^data: \w+ for .+\n(.+\n)?nodes: db-1 up, db-2 up, witness witness-1 online\n/,
     );
-    expect(groups.out).toMatch(/^sql +group +failed +db-1 +Resource ip failed and could not be restarted/m);
+    expect(groups.out).toMatch(/^sql +group +failed +db-1 +sql on data is down: ip failed/m);
     expect(groups.out).toMatch(/^ {2}ip +ocf:heartbeat:IPaddr2 +failed +db-1 +2: ip: monitor timed out$/m);
     const shown = await mscs("show data");
     expect(shown.out).toContain("fencing fence-db-1: NOT WORKING (no route)");
@@ -196,7 +196,7 @@ describe("looks", () => {
     };
     report("db-2", { failovers: [record] });
     await eventually(async () =>
-      expect((await mscs("history data")).out).toMatch(/3\.0 s +sql +db-1 +db-2 +node-fenced/),
+      expect((await mscs("history data")).out).toMatch(/ 3 s +sql +db-1 +db-2 +node-fenced/),
     );
     expect((await mscs("history data --steps")).out).toContain(
       "+0.50 s  db-2: db-1 was fenced\n  online, outage: 3 s",
