@@ -1,6 +1,6 @@
 /** Describes an audit event in an incident's timeline as a sentence. */
 import { type AuditEvent, shortenIds } from "../audit/index.ts";
-import { duration, shortHash } from "../format/format.ts";
+import { shortHash } from "../format/format.ts";
 import { mscsVerbs, pairCommandSpec } from "../mscs/commands/table.ts";
 import type { WlbsActionVerb } from "../wlbs/index.ts";
 
