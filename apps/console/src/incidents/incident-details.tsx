@@ -8,8 +8,8 @@ import { type FormEvent, useState } from "react";
 import { ActionButton } from "../actions/action-button.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
-import { ServiceStates } from "../services/place-state.tsx";
-import { useServices } from "../services/service-states.ts";
+import { ServiceStates } from "../states/place-state.tsx";
+import { useServices } from "../states/service-states.ts";
 import { IncidentTimeline } from "./incident-timeline.tsx";
 
 const refreshMs = 2_000;

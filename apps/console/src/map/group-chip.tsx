@@ -5,7 +5,7 @@ import { instanceObstacle } from "@bulkhead/core/mscs";
 import { StateIcon, type StateRole } from "@bulkhead/ui/state.tsx";
 import { clsx } from "clsx";
 import { currentMoveTarget } from "../mscs/groups/owner-track.tsx";
-import { useServices } from "../services/service-states.ts";
+import { useServices } from "../states/service-states.ts";
 
 const roleStyles: Partial<Record<StateRole, string>> = {
   bad: "border-bad-line bg-bad-soft",

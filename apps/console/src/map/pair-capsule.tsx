@@ -18,7 +18,7 @@ import { LastReport } from "../mscs/last-report.tsx";
 import { votesShort, votesText } from "../mscs/quorum/quorum-model.ts";
 import { NodeLink } from "../node-link.tsx";
 import { mscsPath } from "../paths.ts";
-import { PlaceState } from "../services/place-state.tsx";
+import { PlaceState } from "../states/place-state.tsx";
 import { GroupChip, ReplicaChip } from "./group-chip.tsx";
 import { PairLinks } from "./pair-links.tsx";
 import { useMoveAnimation } from "./use-move-animation.ts";

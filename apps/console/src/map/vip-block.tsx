@@ -5,7 +5,7 @@ import { clsx } from "clsx";
 import { hostColor } from "../charts/host-color.ts";
 import { Link } from "../link.tsx";
 import { wlbsPath } from "../paths.ts";
-import { PlaceState } from "../services/place-state.tsx";
+import { PlaceState } from "../states/place-state.tsx";
 import { bucketCount, type Share } from "../wlbs/buckets/bucket-model.ts";
 import { hostShares } from "../wlbs/cluster-model.ts";
 import { packetsPerS } from "../wlbs/hosts/totals.ts";

@@ -11,9 +11,9 @@ import { State } from "@bulkhead/ui/state.tsx";
 import { clsx } from "clsx";
 import { useState } from "react";
 import { servicePath } from "../paths.ts";
+import { reasonOf } from "../states/service-states.ts";
+import { Since } from "../states/since.tsx";
 import { TextLink } from "../text-link.tsx";
-import { reasonOf } from "./service-states.ts";
-import { Since } from "./since.tsx";
 import { useAvailability } from "./use-availability.ts";
 
 /** More services are folded, but never one that fails its clients. */

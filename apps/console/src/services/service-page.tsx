@@ -16,12 +16,12 @@ import { ReplicationSummary } from "../mscs/groups/replication-summary.tsx";
 import { useSearchParams } from "../navigation.ts";
 import { drillPath, mscsPath, mscsViewPath, readinessPath, servicePath, wlbsViewPath } from "../paths.ts";
 import { ViewTabs } from "../shell/view-tabs.tsx";
+import { reasonOf } from "../states/service-states.ts";
+import { Since } from "../states/since.tsx";
 import { TextLink } from "../text-link.tsx";
 import { EventTable } from "./event-table.tsx";
 import { HostCharts } from "./host-charts.tsx";
 import { OutsideChecks } from "./outside-checks.tsx";
-import { reasonOf } from "./service-states.ts";
-import { Since } from "./since.tsx";
 import { StateTimeline } from "./state-timeline.tsx";
 import { useServiceHistory } from "./use-service-history.ts";
 

@@ -13,7 +13,7 @@ import { Link } from "../link.tsx";
 import { useFleet } from "../live/live-provider.tsx";
 import { useSearchParams } from "../navigation.ts";
 import { clusterFormPath, importKeepalivedPath, wlbsPath } from "../paths.ts";
-import { PlaceState } from "../services/place-state.tsx";
+import { PlaceState } from "../states/place-state.tsx";
 import { TextLink } from "../text-link.tsx";
 import { ClusterPage } from "./cluster-page.tsx";
 import { openConnections, packetsPerS } from "./hosts/totals.ts";

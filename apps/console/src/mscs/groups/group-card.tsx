@@ -18,7 +18,7 @@ import { ActionLink } from "../../actions/action-link.tsx";
 import { useDenialReason } from "../../auth/role.ts";
 import { goTo } from "../../navigation.ts";
 import { groupFormPath, resourceFormPath } from "../../paths.ts";
-import { useServices } from "../../services/service-states.ts";
+import { useServices } from "../../states/service-states.ts";
 import { CommandIcon } from "../actions/command-icon.tsx";
 import {
   type GroupVerb,

@@ -4,7 +4,7 @@ import { EmptyState, Section } from "@bulkhead/ui/page.tsx";
 import { Plus } from "lucide-react";
 import { ActionLink } from "../../actions/action-link.tsx";
 import { groupFormPath } from "../../paths.ts";
-import { useServices } from "../../services/service-states.ts";
+import { useServices } from "../../states/service-states.ts";
 import type { PairViewProps } from "../pair-view-props.ts";
 import { GroupCard } from "./group-card.tsx";
 import { UnreportedGroups } from "./unreported-groups.tsx";

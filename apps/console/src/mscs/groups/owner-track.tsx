@@ -9,7 +9,7 @@ import {
 import { placeOf, servingNodes } from "@bulkhead/core/mscs";
 import { clsx } from "clsx";
 import { ArrowLeft, ArrowRight } from "lucide-react";
-import { useServices } from "../../services/service-states.ts";
+import { useServices } from "../../states/service-states.ts";
 
 export function OwnerTrack({ cluster, group }: { cluster: MscsCluster; group: GroupView }) {
   const { role } = serviceCondition(useServices(), cluster.name, group.name);

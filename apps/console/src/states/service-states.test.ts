@@ -3,9 +3,9 @@ import { placeCondition, serviceCondition } from "@bulkhead/api/conditions";
 import { type Service, serviceStates } from "@bulkhead/core/services";
 import { expect, test } from "vitest";
 import { samplePairSnapshot } from "../mscs/testing/sample-pair.ts";
-import { sampleProblem } from "../states/testing/sample-fleet.ts";
 import { sampleCluster, sampleHost } from "../wlbs/testing/sample-cluster.ts";
 import { placeRisk } from "./service-states.ts";
+import { sampleProblem } from "./testing/sample-fleet.ts";
 
 const service = (cluster: string, name: string, state: Service["state"]): Service => ({
   id: `${cluster}/${name}`,

@@ -6,8 +6,8 @@ import { type Service, serviceSentence } from "@bulkhead/core/services";
 import { State } from "@bulkhead/ui/state.tsx";
 import { useFleet } from "../live/live-provider.tsx";
 import { servicePath } from "../paths.ts";
-import { ConditionView } from "../states/condition-view.tsx";
 import { TextLink } from "../text-link.tsx";
+import { ConditionView } from "./condition-view.tsx";
 import { placeRisk } from "./service-states.ts";
 import { Since } from "./since.tsx";
 
