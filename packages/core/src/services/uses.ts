@@ -37,7 +37,9 @@ const whileDegraded: Inherit = (own, { id, affectsClients, isPlanned }) =>
     : null;
 
 /** A service that nothing checks is not suspect. */
-const whileUnknown: Inherit = (own, { id, state, cause, since }, now) => {
+const whileUnknown: Inherit = (own, { id, state, cause, since, isNew }, now) => {
+  if (isNew && cause === "pending" && isServed(own))
+    return unknown("dependency", `it uses ${id}, which has not started yet`);
   if (state !== "unknown" || !["no-report", "unconfirmed", "dependency"].includes(cause)) return null;
   if (isServed(own)) return unknown("dependency", `it uses ${id}, whose state is unknown`);
   return own.affectsClients && now - since < detectionMs

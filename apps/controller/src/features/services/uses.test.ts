@@ -9,8 +9,8 @@ import { withServiceProblems } from "../status/service-problems.ts";
 import { group, pair, webPolicy } from "./testing/monitor-rig.ts";
 
 describe("a port rule that uses a group", () => {
-  function site() {
-    const rig = pair();
+  function site({ isNew = false } = {}) {
+    const rig = pair(isNew ? ["data/sql"] : []);
     const intent = {
       wlbs: { web: { rules: { http: { uses: ["data/sql"] } } } },
       mscs: { data: { groups: { sql: {} } } },
@@ -32,9 +32,17 @@ describe("a port rule that uses a group", () => {
       }
       return rig.monitor.list();
     };
-    run(5, group("online"));
+    if (!isNew) run(5, group("online"));
     return run;
   }
+
+  it("has not worked before a new group has started", () => {
+    const run = site({ isNew: true });
+    expect(run(5, { groups: [] })[0]).toMatchObject({ state: "unknown", rootCause: "data/sql", isNew: true });
+    expect(run(5, group("pending"))[0]).toMatchObject({ state: "down", isNew: true });
+    const [rule] = run(5, group("online"));
+    expect([rule?.state, rule?.isNew, rule?.lastOutage]).toEqual(["up", false, undefined]);
+  });
 
   it("is down because of it, for exactly as long", () => {
     const run = site();
