@@ -2,7 +2,6 @@
 import type {
   AgentUpdateStatus,
   FleetSnapshot,
-  KeepalivedNode,
   KeyRotation,
   MscsSnapshot,
   NodeSnapshot,
@@ -72,7 +71,6 @@ export class SnapshotBuilder {
   readonly #noReports: LiveFleet;
   readonly #starts = new ProblemStarts();
   readonly #clusters = new Map<string, CachedCluster>();
-  readonly #keepalived = new WeakMap<WlbsPolicy, { stamp: string; nodes: KeepalivedNode[] }>();
   #breaches: { inventories: number; applied: AppliedPlan | null; found: Refusal[] } | null = null;
   #cached: { version: string; snapshot: FleetSnapshot } | null = null;
 
@@ -134,10 +132,13 @@ export class SnapshotBuilder {
     const cloneViolations = failures.guard("check for cloned machines", () => clones.violations(now)) ?? [];
     const breaches =
       failures.guard("check the wall", () => this.#violations()) ?? this.#breaches?.found ?? [];
+    const withKeepalived = failures.guard("look for keepalived", () => this.#withKeepalived());
     const live = this.#noReports;
     const clusters = wlbsClusters(plan).map(
       (policy) =>
-        failures.guard(evaluating("wlbs", policy.cluster), () => this.#cluster(policy, now)) ?? {
+        failures.guard(evaluating("wlbs", policy.cluster), () =>
+          this.#cluster(policy, withKeepalived, now),
+        ) ?? {
           ...wlbsView({ policy, live, keyRotation: null, now }),
           problems: [],
         },
@@ -205,7 +206,7 @@ export class SnapshotBuilder {
     return { pair: { ...pair, acts: pair.acts.map(shownOperation) }, problems };
   }
 
-  #cluster(policy: WlbsPolicy, now: number): WlbsView {
+  #cluster(policy: WlbsPolicy, nodes: readonly NodeRow[] | undefined, now: number): WlbsView {
     const { fleetCache, live, keyRotationOf, failures } = this.#options;
     const keyRotation = keyRotationOf(policy.cluster);
     const hosts = policy.hosts.map(({ node }) => live.get(node));
@@ -213,7 +214,10 @@ export class SnapshotBuilder {
     const cached = this.#clusters.get(policy.cluster);
     const fresh = hosts.map((host) => Number(live.isFresh(host, now))).join("");
     const keepalived =
-      failures.guard("look for keepalived", () => this.#keepalivedOf(policy)) ??
+      (nodes &&
+        failures.guard("look for keepalived", () =>
+          keepalivedNodes(policy, { fleetCache: { nodes }, live }),
+        )) ??
       cached?.view.cluster.keepalived ??
       [];
     const stamp = `${changedAt} ${fresh} ${JSON.stringify([keyRotation, keepalived])}`;
@@ -224,14 +228,10 @@ export class SnapshotBuilder {
     return view;
   }
 
-  /** Cached, because it reads the inventory of every node. */
-  #keepalivedOf(policy: WlbsPolicy): KeepalivedNode[] {
+  /** The few machines that have keepalived. Searching all nodes for each cluster would be quadratic. */
+  #withKeepalived(): NodeRow[] {
     const { fleetCache, live } = this.#options;
-    const stamp = `${live.inventories} ${fleetCache.nodes.length}`;
-    const cached = this.#keepalived.get(policy);
-    const nodes = cached?.stamp === stamp ? cached.nodes : keepalivedNodes(policy, this.#options);
-    this.#keepalived.set(policy, { stamp, nodes });
-    return nodes;
+    return fleetCache.nodes.filter((row) => lastInventory(row, live)?.keepalived);
   }
 
   #violations(): Refusal[] {
