@@ -26,6 +26,8 @@ export interface TrackedService {
 const convergenceMs = 2_000;
 /** A cluster that is starting listens for other hosts before it takes clients. */
 const startMs = 15_000;
+/** When a pair leaves maintenance, Pacemaker shows its resources as changing until their first checks end. */
+const firstChecksMs = 5_000;
 /** A move or start that takes longer is an outage like any other. */
 const plannedOutageMaxMs = 60_000;
 
@@ -146,6 +148,7 @@ function isConvergenceGap({ cause }: ServiceStatus): boolean {
 /** How long the verdict must last before it replaces the current state. */
 function holdMsOf(current: Service, verdict: Verdict): number {
   if (current.affectsClients) return 0;
+  if (current.cause === "unchecked" && verdict.cause === "transition") return firstChecksMs;
   if (isConvergenceGap(verdict)) {
     const isStarting = current.state === "off" || current.cause === "pending";
     const isJoining = verdict.nodes.some(({ health }) => health === "pending");

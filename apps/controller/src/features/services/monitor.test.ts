@@ -390,3 +390,23 @@ describe("a group", () => {
     expect(changes.slice(2)).toEqual(["2000 down planned", "62000 down"]);
   });
 });
+
+describe("a pair that leaves maintenance", () => {
+  function resumed(pendingS: number) {
+    const rig = pair();
+    rig.run(2, group("online"));
+    rig.run(3, { ...group("online"), isMaintenance: true });
+    rig.run(pendingS, group("pending"));
+    rig.run(2, group("online"));
+    return rig.service();
+  }
+
+  it("has no outage while its first checks run", () => {
+    expect([resumed(2)?.state, resumed(2)?.lastOutage]).toEqual(["up", undefined]);
+  });
+
+  it("has an outage from the beginning if its group really has to start", () => {
+    const { startedAt = 0, endedAt = 0 } = resumed(9)?.lastOutage ?? {};
+    expect(endedAt - startedAt).toBe(9_000);
+  });
+});
