@@ -90,7 +90,7 @@ export async function expectOneState(page: Page, service: Service, incident: Inc
   const line = async (start: string, ...args: string[]) =>
     (await bulkhead(...args)).stdout.split("\n").find((text) => text.startsWith(start)) ?? "";
   await expectStateText("bulkhead status", service, () => line(id, "status"));
-  expect(await line(cluster, tier, "show", cluster)).toContain(`${cluster}: ${state} for `);
+  expect(await line("state:", tier, "show", cluster)).toContain(`state: ${state} for `);
 }
 
 interface Outage {

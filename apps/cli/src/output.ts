@@ -70,10 +70,13 @@ export function parseLimit(text: string): number {
   throw new InvalidArgumentError("Expected a number from 1 to 500.");
 }
 
-/** For example "web: down for 51 s", and then the reason. */
-export function headline(place: string, { services = [], at }: FleetSnapshot): string[] {
+/** For example "state: down for 51 s", and then the reason. */
+export function stateLines(place: string, { services = [], at }: FleetSnapshot): string[] {
   const [worst] = servicesIn(services, place);
   const { why } = placeCondition(services, place);
-  const state = worst ? ` ${worst.state} for ${duration(at - worst.since)}` : "";
-  return [`${place}:${state}`, ...(why === null ? [] : [escapeControls(why)])];
+  if (!worst) return [];
+  return [
+    `state: ${worst.state} for ${duration(at - worst.since)}`,
+    ...(why === null ? [] : [escapeControls(why)]),
+  ];
 }

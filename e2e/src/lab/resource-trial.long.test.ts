@@ -52,7 +52,7 @@ describe.skipIf(!tiers.includes("back"))("a new resource that cannot start", { t
     });
     const { stdout } = await bulkhead("mscs", "show", "data");
     console.log(stdout);
-    expect(stdout).toMatch(/^data: degraded for [\s\S]*exporter .* failed \(on trial\)/);
+    expect(stdout).toMatch(/^state: degraded for [\s\S]*exporter .* failed \(on trial\)/m);
     expect(stdout).not.toContain("hunter2");
     await sh("db-1", "crm_resource --wait --timeout 60");
     expect((await sql())?.state).toBe("partial");

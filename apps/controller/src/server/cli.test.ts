@@ -129,7 +129,7 @@ describe("wlbs on the command line", () => {
     const query = await wlbs("query web");
     expect(query.code).toBe(0);
     expect(query.out).toMatch(
-      /^web: \w+ for .+\n(.+\n)?hosts: converged, multicast, virtual IP 10\.77\.0\.100, epoch 3\.1\n/,
+      /^web: converged, multicast, virtual IP 10\.77\.0\.100, epoch 3\.1\nstate: \w+ for /,
     );
     expect(query.out).toContain("web-1 50.0 %, web-2 25.0 %, web-3 25.0 %");
     expect(query.out).toContain("failing on web-1 (connection refused)");

@@ -11,13 +11,13 @@ import {
 } from "@bulkhead/api/conditions";
 import { duration } from "@bulkhead/core/format";
 import type { FailoverRecord, ResourceView } from "@bulkhead/core/mscs";
-import { ago, headline, table } from "../../output.ts";
+import { ago, stateLines, table } from "../../output.ts";
 
 /** The summary: nodes, groups and resources. */
 export function groupsText(pair: MscsSnapshot, fleet: FleetSnapshot): string {
   return [
     ...headLines(pair, fleet),
-    ...problemLines(pair, headline(pair.name, fleet)),
+    ...problemLines(pair, stateLines(pair.name, fleet)),
     groupTable(pair, fleet),
   ].join("\n");
 }
@@ -30,7 +30,7 @@ export function showText(pair: MscsSnapshot, fleet: FleetSnapshot): string {
     ...headLines(pair, fleet),
     protectionText(pair),
     ...protection.why.map((line) => `  ${line}`),
-    ...problemLines(pair, [...headline(pair.name, fleet), ...protection.why]),
+    ...problemLines(pair, [...stateLines(pair.name, fleet), ...protection.why]),
     "",
     groupTable(pair, fleet),
     ...linkLines(pair),
@@ -61,9 +61,9 @@ function headLines(pair: MscsSnapshot, fleet: FleetSnapshot): string[] {
   const witnessText =
     witness === null ? "no witness" : `witness ${witness.node} ${witness.online ? "online" : "offline"}`;
   return [
-    ...headline(name, fleet),
-    `nodes: ${states.join(", ")}, ${witnessText}`,
+    `${name}: ${states.join(", ")}, ${witnessText}`,
     ...ageLine(pair, fleet.at),
+    ...stateLines(name, fleet),
   ];
 }
 

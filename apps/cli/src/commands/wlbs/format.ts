@@ -4,7 +4,7 @@ import type { FleetSnapshot, HeartbeatCell, WlbsHostSnapshot, WlbsSnapshot } fro
 import { hostFault, placeCondition, wlbsHostCondition } from "@bulkhead/api/conditions";
 import { portText } from "@bulkhead/core/fields";
 import { isAlert, problemsOf, worstFirst } from "@bulkhead/core/problems";
-import { ago, headline, table } from "../../output.ts";
+import { ago, stateLines, table } from "../../output.ts";
 
 export function queryText(cluster: WlbsSnapshot, fleet: FleetSnapshot): string {
   const { services = [], problems, at } = fleet;
@@ -12,14 +12,14 @@ export function queryText(cluster: WlbsSnapshot, fleet: FleetSnapshot): string {
   const addresses = vips.map(({ address }) => address).join(", ");
   const rows = hosts.map((host) => hostRow(cluster, host, at));
   const condition = placeCondition(services, name);
-  // The headline already shows the worst service.
+  // The state already describes the worst service.
   const others = problemsOf(problems, "wlbs", name).filter(
     (problem) => isAlert(problem) && !condition.why?.startsWith(problem.message),
   );
   const errors = worstFirst(others).map(({ severity, message }) => `${severity}: ${message}`);
   return [
-    ...headline(name, fleet),
-    `hosts: ${state}, ${mode}, virtual IP ${addresses}, epoch ${epoch ?? "none"}`,
+    `${name}: ${state}, ${mode}, virtual IP ${addresses}, epoch ${epoch ?? "none"}`,
+    ...stateLines(name, fleet),
     ...errors,
     table(["id", "host", "state", "", "buckets", "connections", "packets/s", ""], rows),
     ...rules.map((rule) => `rule ${rule.name}: ${ruleText(cluster, rule)}`),
