@@ -16,6 +16,7 @@ export * from "./commands/guard.ts";
 export * from "./commands/objects.ts";
 export * from "./commands/progress.ts";
 export * from "./commands/replica-commands.ts";
+export { pairCommandRules } from "./commands/rules.ts";
 export * from "./commands/table.ts";
 export * from "./fencing/devices.ts";
 export * from "./fencing/fields.ts";

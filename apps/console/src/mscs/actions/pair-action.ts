@@ -7,7 +7,7 @@ import {
   type MscsPolicy,
   type MscsVerb,
   type PairCommand,
-  pairCommandSpec,
+  pairCommandRules,
   refusePairCommand,
   resolvePairCommand,
   tokenMsMin,
@@ -110,7 +110,7 @@ export function previewCommand(
   if (policy === null) return { to: null, lines: [] };
   const whole: PairCommand = { to: null, mode: null, deadlineS: null, ...given };
   const order = view === null ? whole : resolvePairCommand(policy, view, whole);
-  const consequence = pairCommandSpec(order.verb).consequence?.({ policy, view, order });
+  const consequence = pairCommandRules(order.verb).consequence?.({ policy, view, order });
   return { to: order.to, lines: consequence ? [disruptive(consequence)] : [] };
 }
 

@@ -1,8 +1,9 @@
-/** What the functions in the command table are given, and what its checks return. */
+/** The form of a command's rules, what they are given, and what its checks return. */
 import type { Refusal } from "../../fleet/index.ts";
 import type { ClusterView } from "../live/view.ts";
 import type { MscsPolicy } from "../types.ts";
 import type { PairCommand } from "./command.ts";
+import type { MscsVerb } from "./table.ts";
 
 export interface CommandContext {
   policy: MscsPolicy;
@@ -18,3 +19,14 @@ export interface ConsequenceContext {
 }
 
 export type RefusalText = Pick<Refusal, "message" | "reason" | "cure">;
+
+export interface CommandRules {
+  /** The node that it acts on, or null if there is no single one. */
+  node?(context: CommandContext): string | null;
+  /** The first refusal counts. */
+  checks?: readonly ((context: CommandContext) => RefusalText | null)[];
+  /** What the admin must confirm, or null if nothing needs confirmation now. */
+  consequence?(context: ConsequenceContext): string | null;
+}
+
+export type RulesByVerb = Partial<Record<MscsVerb, CommandRules>>;

@@ -3,21 +3,28 @@ import { formatList } from "../../fleet/index.ts";
 import { isOwnerless, nodesRunning } from "../live/instances.ts";
 import type { MscsPolicy } from "../types.ts";
 import type { PairCommand } from "./command.ts";
-import type { CommandContext, ConsequenceContext, RefusalText } from "./context.ts";
+import type { CommandContext, ConsequenceContext, RefusalText, RulesByVerb } from "./context.ts";
 import { dependentGroups, followingMoves, type GroupMove } from "./group-links.ts";
 import { groupPolicyOf, groupViewOf, namesOf, peerOf, resourceViewOf } from "./objects.ts";
 import { checkTakeover } from "./takeover-guard.ts";
 
-export function otherNode({ policy, view, order }: CommandContext): string | null {
+export const groupRules: RulesByVerb = {
+  move: { node: otherNode, checks: [checkMove] },
+  moveBack: { node: preferredOwner, checks: [checkMove] },
+  offline: { consequence: offlineConsequence },
+  fail: { checks: [checkIsOnline] },
+};
+
+function otherNode({ policy, view, order }: CommandContext): string | null {
   const owner = groupViewOf(view, order.object.name)?.owner ?? null;
   return order.to ?? (owner === null ? null : peerOf(policy, owner));
 }
 
-export function preferredOwner({ policy, order }: CommandContext): string | null {
+function preferredOwner({ policy, order }: CommandContext): string | null {
   return groupPolicyOf(policy, order.object.name)?.preferredOwners[0] ?? null;
 }
 
-export function checkMove({ policy, view, order }: CommandContext): RefusalText | null {
+function checkMove({ policy, view, order }: CommandContext): RefusalText | null {
   const group = order.object.name;
   const seen = groupViewOf(view, group);
   if (seen !== undefined && isOwnerless(seen)) return ownerlessRefusal(policy.cluster, group);
@@ -123,7 +130,7 @@ function wouldFailBack(policy: MscsPolicy, command: PairCommand): boolean {
   return preferred !== undefined && preferred !== command.to;
 }
 
-export function checkIsOnline({ view, order }: CommandContext): RefusalText | null {
+function checkIsOnline({ view, order }: CommandContext): RefusalText | null {
   const seen = resourceViewOf(view, order);
   if (seen?.state === "online" && nodesRunning(seen).length > 0) return null;
   return {
@@ -133,7 +140,7 @@ export function checkIsOnline({ view, order }: CommandContext): RefusalText | nu
   };
 }
 
-export function offlineConsequence({ policy, order }: ConsequenceContext): string {
+function offlineConsequence({ policy, order }: ConsequenceContext): string {
   const { kind, name } = order.object;
   const { group } = namesOf(order);
   const others = dependentGroups(policy, group);

@@ -8,11 +8,13 @@ import type { MscsPolicy } from "../types.ts";
 import type { PairCommand } from "./command.ts";
 import type { CommandContext, RefusalText } from "./context.ts";
 import { groupPolicyOf, groupViewOf, namesOf, peerOf } from "./objects.ts";
+import { pairCommandRules } from "./rules.ts";
 import { pairCommandSpec } from "./table.ts";
 
 /** Fills in a command's default mode and node. Invalid values are left for `refusePairCommand` to reject. */
 export function resolvePairCommand(policy: MscsPolicy, view: ClusterView, order: PairCommand): PairCommand {
-  const { modes, node } = pairCommandSpec(order.verb);
+  const { modes } = pairCommandSpec(order.verb);
+  const { node } = pairCommandRules(order.verb);
   return {
     ...order,
     mode: order.mode ?? modes?.[0] ?? null,
@@ -22,7 +24,7 @@ export function resolvePairCommand(policy: MscsPolicy, view: ClusterView, order:
 
 /** Returns null if the command may start. `order` must come from `resolvePairCommand`. */
 export function refusePairCommand(context: CommandContext): Refusal | null {
-  const { checks = [] } = pairCommandSpec(context.order.verb);
+  const { checks = [] } = pairCommandRules(context.order.verb);
   for (const check of [checkArguments, checkTarget, checkPairState, ...checks]) {
     const refusal = check(context);
     if (refusal !== null)

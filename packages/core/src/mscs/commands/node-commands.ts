@@ -4,12 +4,20 @@ import { servingNodes } from "../live/instances.ts";
 import type { ClusterView } from "../live/view.ts";
 import type { MscsPolicy } from "../types.ts";
 import type { PairCommand } from "./command.ts";
-import type { CommandContext, ConsequenceContext, RefusalText } from "./context.ts";
+import type { CommandContext, ConsequenceContext, RefusalText, RulesByVerb } from "./context.ts";
 import { forcedQuorumText, forcesQuorum, isOutvoted } from "./forced-quorum.ts";
 import { groupsNeedingTwoNodes } from "./group-links.ts";
 import { peerOf } from "./objects.ts";
+import { checkLastCopy, checkStrictDrain } from "./takeover-guard.ts";
 
-export function checkMembership({ policy, view, order }: CommandContext): RefusalText | null {
+export const nodeRules: RulesByVerb = {
+  pause: { checks: [checkStrictDrain, checkLastCopy], consequence: pauseConsequence },
+  evict: { checks: [checkMembership, checkLastCopy], consequence: evictConsequence },
+  rebuild: { checks: [checkMembership, checkLastCopy], consequence: rebuildConsequence },
+  confirmOff: { checks: [checkConfirmOff], consequence: confirmOffConsequence },
+};
+
+function checkMembership({ policy, view, order }: CommandContext): RefusalText | null {
   const node = order.object.name;
   if (policy.engine === "adopted")
     return {
@@ -32,7 +40,7 @@ export function checkMembership({ policy, view, order }: CommandContext): Refusa
  * Confirming that a node is off is risky, so it is allowed only while Pacemaker is waiting for that node to
  * be fenced.
  */
-export function checkConfirmOff(context: CommandContext): RefusalText | null {
+function checkConfirmOff(context: CommandContext): RefusalText | null {
   const { view, order } = context;
   const node = order.object.name;
   if (!view.hasQuorum) return checkForcedQuorum(node, context);
@@ -76,22 +84,22 @@ function peerName({ policy, order }: ConsequenceContext): string {
   return peerOf(policy, order.object.name) ?? "the other node";
 }
 
-export function evictConsequence(context: ConsequenceContext): string {
+function evictConsequence(context: ConsequenceContext): string {
   return `${context.order.object.name} leaves the pair. ${peerName(context)} then runs alone, with no standby if it fails.`;
 }
 
-export function rebuildConsequence(context: ConsequenceContext): string {
+function rebuildConsequence(context: ConsequenceContext): string {
   return `Pacemaker and Corosync on ${context.order.object.name} are stopped and set up again. Until it has rejoined, ${peerName(context)} runs alone.`;
 }
 
-export function confirmOffConsequence(context: ConsequenceContext): string {
+function confirmOffConsequence(context: ConsequenceContext): string {
   const { view, order } = context;
   const [node, peer] = [order.object.name, peerName(context)];
   const forced = view && forcesQuorum(view, order) ? `${forcedQuorumText(peer, node)} ` : "";
   return `${forced}${peer} then starts the groups that ${node} ran. If ${node} is still running, both nodes write to the same disks and destroy the data. Check that the machine is powered off.`;
 }
 
-export function pauseConsequence(context: ConsequenceContext): string | null {
+function pauseConsequence(context: ConsequenceContext): string | null {
   const { policy, view, order } = context;
   return drainWarning(view, order, peerName(context)) ?? apartWarning(policy, view, order);
 }

@@ -2,9 +2,18 @@
 import { instanceOn } from "../live/instances.ts";
 import type { ClusterView, InstanceView } from "../live/view.ts";
 import type { PairCommand } from "./command.ts";
-import type { CommandContext, ConsequenceContext, RefusalText } from "./context.ts";
+import type { CommandContext, ConsequenceContext, RefusalText, RulesByVerb } from "./context.ts";
 import { groupPolicyOf, namesOf, resourceViewOf } from "./objects.ts";
 import type { CommandProgress } from "./progress.ts";
+
+export const replicaRules: RulesByVerb = {
+  promote: {
+    node: nodeToPromote,
+    checks: [checkReplicated, checkPromotion],
+    consequence: promotionConsequence,
+  },
+  recopy: { node: replicaNode, checks: [checkReplicated, checkRecopy], consequence: recopyConsequence },
+};
 
 function targetOf(view: ClusterView, command: PairCommand): InstanceView | undefined {
   const resource = resourceViewOf(view, command);
@@ -20,15 +29,15 @@ function onlyNode({ view, order }: CommandContext, fits: (instance: InstanceView
   return order.to ?? (first === undefined || second !== undefined ? null : first.node);
 }
 
-export function nodeToPromote(context: CommandContext): string | null {
+function nodeToPromote(context: CommandContext): string | null {
   return onlyNode(context, ({ loss }) => loss !== undefined);
 }
 
-export function replicaNode(context: CommandContext): string | null {
+function replicaNode(context: CommandContext): string | null {
   return onlyNode(context, ({ role }) => role !== "primary");
 }
 
-export function checkReplicated({ policy, view, order: command }: CommandContext): RefusalText | null {
+function checkReplicated({ policy, view, order: command }: CommandContext): RefusalText | null {
   const { name } = command.object;
   const { group, resource } = namesOf(command);
   const type = groupPolicyOf(policy, group)?.resources.find((item) => item.name === resource)?.type;
@@ -48,7 +57,7 @@ export function checkReplicated({ policy, view, order: command }: CommandContext
   return null;
 }
 
-export function checkPromotion({ view, order: command }: CommandContext): RefusalText | null {
+function checkPromotion({ view, order: command }: CommandContext): RefusalText | null {
   const primary = primaryOf(view, command);
   const { name } = command.object;
   if (primary !== null)
@@ -85,7 +94,7 @@ export function checkPromotion({ view, order: command }: CommandContext): Refusa
       };
 }
 
-export function checkRecopy({ view, order: command }: CommandContext): RefusalText | null {
+function checkRecopy({ view, order: command }: CommandContext): RefusalText | null {
   const primary = primaryOf(view, command);
   const { name } = command.object;
   if (primary === null)
@@ -118,7 +127,7 @@ export function promotionConsequence({ view, order }: ConsequenceContext): strin
   return `${promotionLoss(view, order)} ${order.to ?? "The replica"} becomes the primary. The other node's data is kept in another directory when it rejoins.`;
 }
 
-export function recopyConsequence({ order }: ConsequenceContext): string {
+function recopyConsequence({ order }: ConsequenceContext): string {
   return `The data on ${order.to ?? "the replica"} is kept in another directory, and replaced by a copy of the primary. Until then, the pair is not protected.`;
 }
 

@@ -1,28 +1,8 @@
 /**
- * The single definition of every command to a pair. The wire format, both CLIs, the checks, the deadline, the
- * event text and the console's menus are derived from it.
+ * The single definition of every command to a pair. The wire format, both CLIs, the deadline, the event text and the
+ * console's menus are derived from it. Every agent loads it, so the commands' own checks are in `rules.ts`.
  */
 import type { FailoverCause } from "../history/failovers.ts";
-import type { CommandContext, ConsequenceContext, RefusalText } from "./context.ts";
-import { checkIsOnline, checkMove, offlineConsequence, otherNode, preferredOwner } from "./group-commands.ts";
-import {
-  checkConfirmOff,
-  checkMembership,
-  confirmOffConsequence,
-  evictConsequence,
-  pauseConsequence,
-  rebuildConsequence,
-} from "./node-commands.ts";
-import {
-  checkPromotion,
-  checkRecopy,
-  checkReplicated,
-  nodeToPromote,
-  promotionConsequence,
-  recopyConsequence,
-  replicaNode,
-} from "./replica-commands.ts";
-import { checkLastCopy, checkStrictDrain } from "./takeover-guard.ts";
 
 export type MscsObjectKind = "group" | "resource" | "node" | "pair";
 
@@ -67,14 +47,8 @@ interface CommandSpec {
   isTyped?: true;
   /** The help of `--to`, if the user may choose the node. */
   toHelp?: string;
-  /** The node that it acts on, or null if there is no single one. */
-  node?(context: CommandContext): string | null;
   /** By default, a command needs quorum, monitoring and Pacemaker. Waiving one also waives those before it. */
   worksWithout?: "quorum" | "monitoring" | "pacemaker";
-  /** The first refusal counts. */
-  checks?: readonly ((context: CommandContext) => RefusalText | null)[];
-  /** What the admin must confirm, or null if nothing needs confirmation now. */
-  consequence?(context: ConsequenceContext): string | null;
   /** `allS` is the sum of the timeouts of all the pair's resources. The default counts only the target's group. */
   deadlineS?(allS: number, mode: string | null): number;
 }
@@ -93,8 +67,6 @@ const commandSpecs = {
     menu: { label: "Move", icon: "swap" },
     synonyms: ["failover", "switchover"],
     toHelp: "the target node",
-    node: otherNode,
-    checks: [checkMove],
   },
   moveBack: {
     kinds: ["group"],
@@ -105,8 +77,6 @@ const commandSpecs = {
     event: ["move % back", "moved % back"],
     menu: { label: "Move back", icon: "undo" },
     synonyms: ["move", "failback"],
-    node: preferredOwner,
-    checks: [checkMove],
   },
   online: {
     kinds: ["group", "resource"],
@@ -129,7 +99,6 @@ const commandSpecs = {
     event: ["take % offline", "took % offline"],
     menu: { label: "Take offline", icon: "stop" },
     synonyms: ["stop"],
-    consequence: offlineConsequence,
   },
   restart: {
     kinds: ["group", "resource"],
@@ -147,7 +116,6 @@ const commandSpecs = {
     cause: "resource-failed",
     event: ["simulate a failure of", "simulated a failure of"],
     menu: { label: "Simulate failure", icon: "bolt" },
-    checks: [checkIsOnline],
   },
   clear: {
     kinds: ["resource", "group", "pair"],
@@ -172,9 +140,6 @@ const commandSpecs = {
     agent: "ocf:bulkhead:replicated-postgresql",
     isTyped: true,
     toHelp: "the node to promote, if both have data",
-    node: nodeToPromote,
-    checks: [checkReplicated, checkPromotion],
-    consequence: promotionConsequence,
   },
   recopy: {
     kinds: ["resource"],
@@ -185,9 +150,6 @@ const commandSpecs = {
     event: ["copy the replica of % again", "copied the replica of % again"],
     menu: { label: "Copy replica again", icon: "copy" },
     agent: "ocf:bulkhead:replicated-postgresql",
-    node: replicaNode,
-    checks: [checkReplicated, checkRecopy],
-    consequence: recopyConsequence,
     deadlineS: () => Number.POSITIVE_INFINITY,
   },
   pause: {
@@ -202,8 +164,6 @@ const commandSpecs = {
     event: ["pause", "paused"],
     menu: { label: "Pause", icon: "pause" },
     synonyms: ["drain", "standby"],
-    checks: [checkStrictDrain, checkLastCopy],
-    consequence: pauseConsequence,
     deadlineS: (allS, mode) => (mode === "keep" ? 60 : 30 + allS),
   },
   resume: {
@@ -230,8 +190,6 @@ const commandSpecs = {
     menu: { label: "Evict from pair", icon: "exit" },
     isTyped: true,
     worksWithout: "pacemaker",
-    checks: [checkMembership, checkLastCopy],
-    consequence: evictConsequence,
     deadlineS: (allS) => rejoinS + allS,
   },
   rebuild: {
@@ -245,8 +203,6 @@ const commandSpecs = {
     menu: { label: "Rebuild", icon: "rotate" },
     isTyped: true,
     worksWithout: "pacemaker",
-    checks: [checkMembership, checkLastCopy],
-    consequence: rebuildConsequence,
     deadlineS: (allS) => rejoinS + allS,
   },
   confirmOff: {
@@ -259,8 +215,6 @@ const commandSpecs = {
     menu: { label: "Confirm powered off", icon: "power" },
     isTyped: true,
     worksWithout: "quorum",
-    checks: [checkConfirmOff],
-    consequence: confirmOffConsequence,
     deadlineS: (allS) => 60 + allS,
   },
   maintenance: {

@@ -9,7 +9,7 @@ import {
   type MscsPolicy,
   namesOf,
   type PairCommand,
-  pairCommandSpec,
+  pairCommandRules,
   servingNodes,
 } from "@bulkhead/core/mscs";
 
@@ -56,7 +56,7 @@ export function unconfirmed(
 ): Refusal | null {
   const effect = confirm
     ? null
-    : (pairCommandSpec(order.verb).consequence?.({ policy, view, order }) ?? null);
+    : (pairCommandRules(order.verb).consequence?.({ policy, view, order }) ?? null);
   if (effect === null) return null;
   const reason = [effect, ...usersOf(stoppedGroups(policy, view, order))].join(" ");
   return {
