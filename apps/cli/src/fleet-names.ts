@@ -1,8 +1,10 @@
 /** Resolves the names on a command line before the command runs, so that every command accepts every spelling. */
+
+import type { AppRouter } from "@bulkhead/api";
 import { parseRuleTarget } from "@bulkhead/core/fields";
 import { findName, isSameName } from "@bulkhead/core/fleet";
 import { candidatesText, type FleetObject, fleetObjects, resolveName } from "@bulkhead/core/names";
-import { TRPCClientError } from "@trpc/client";
+import { isTRPCClientError } from "@trpc/client";
 import type { Argument, Command, Option } from "commander";
 import { Failure } from "./failure.ts";
 import { argumentAt, commandPath, type NameInput, nameInputOf } from "./name-arguments.ts";
@@ -17,7 +19,7 @@ export async function loadNames(
     return await fleet.names.query(undefined, options);
   } catch (error) {
     // Controller 0.3 lacks the query.
-    if (!(error instanceof TRPCClientError) || error.data?.httpStatus !== 404) throw error;
+    if (!isTRPCClientError<AppRouter>(error) || error.data?.httpStatus !== 404) throw error;
     return fleetObjects(await fleet.snapshot.query(undefined, options));
   }
 }
@@ -30,9 +32,8 @@ export function namesIfAvailable(session: Session): Promise<FleetObject[]> {
 /** The objects that an input chooses from. `first` is the command's first argument. */
 export function objectsInScope(
   all: readonly FleetObject[],
-  command: Command,
   { isLocal }: NameInput,
-  first: string,
+  { command, first }: { command: Command; first: string },
 ): readonly FleetObject[] {
   const argument = argumentAt(command, 0);
   const kinds = argument && nameInputOf(command, argument)?.kinds;
@@ -55,7 +56,7 @@ export async function resolveArguments(command: Command, load: () => Promise<Fle
     if (typeof value !== "string" || isLiteral(command, takes, value)) return value;
     loaded ??= await load();
     const found = resolveName(
-      objectsInScope(loaded, command, takes, command.args[0] ?? ""),
+      objectsInScope(loaded, takes, { command, first: command.args[0] ?? "" }),
       value,
       takes.kinds,
     );

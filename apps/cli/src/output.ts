@@ -70,8 +70,11 @@ export function parseLimit(text: string): number {
   throw new InvalidArgumentError("Expected a number from 1 to 500.");
 }
 
+/** A controller before 0.3 reports no services. */
+export type ServicesAt = Pick<FleetSnapshot, "at"> & Partial<Pick<FleetSnapshot, "services">>;
+
 /** For example "state: down for 51 s", and then the reason. */
-export function stateLines(place: string, { services = [], at }: FleetSnapshot): string[] {
+export function stateLines(place: string, { services = [], at }: ServicesAt): string[] {
   const [worst] = servicesIn(services, place);
   const { why } = placeCondition(services, place);
   if (!worst) return [];

@@ -119,7 +119,7 @@ export async function nameHint(
       ? []
       : await loadFleet();
   for (const { value, takes } of suspects) {
-    const scope = objectsInScope(all, command, takes, command.args[0] ?? "");
+    const scope = objectsInScope(all, takes, { command, first: command.args[0] ?? "" });
     if (resolveName(scope, value, takes.kinds).length > 0) continue;
     const [other, second] = resolveName(all, value, everyKind);
     if (other && !second) return otherKindText(other);

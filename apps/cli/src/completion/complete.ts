@@ -103,7 +103,7 @@ function namesFor(
   { command, operands, current }: Position,
   takes: NameInput,
 ): string[] {
-  const scope = objectsInScope(all, command, takes, operands[0] ?? "");
+  const scope = objectsInScope(all, takes, { command, first: operands[0] ?? "" });
   const objects = scope.filter(({ kind }) => takes.kinds.includes(kind));
   const names = objects.map((object) => {
     const spelled = takes.spell(object, all);

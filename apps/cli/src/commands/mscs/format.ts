@@ -11,7 +11,7 @@ import {
 } from "@bulkhead/api/conditions";
 import { duration } from "@bulkhead/core/format";
 import type { FailoverRecord, ResourceView } from "@bulkhead/core/mscs";
-import { ago, stateLines, table } from "../../output.ts";
+import { ago, type ServicesAt, stateLines, table } from "../../output.ts";
 
 /** The summary: nodes, groups and resources. */
 export function groupsText(pair: MscsSnapshot, fleet: FleetSnapshot): string {
@@ -91,7 +91,7 @@ function ageLine({ viewAt, viewFrom }: MscsSnapshot, at: number): string[] {
   return [`last report: ${viewFrom}, ${ago(viewAt, at)}`];
 }
 
-export function groupTable(pair: MscsSnapshot, { services = [] }: FleetSnapshot): string {
+export function groupTable(pair: MscsSnapshot, { services = [] }: ServicesAt): string {
   const { view, groups } = pair;
   const rows = (view?.groups ?? []).flatMap((group) => [
     [

@@ -4,9 +4,12 @@ import type { FleetSnapshot, HeartbeatCell, WlbsHostSnapshot, WlbsSnapshot } fro
 import { hostFault, placeCondition, wlbsHostCondition } from "@bulkhead/api/conditions";
 import { portText } from "@bulkhead/core/fields";
 import { isAlert, problemsOf, worstFirst } from "@bulkhead/core/problems";
-import { ago, stateLines, table } from "../../output.ts";
+import { ago, type ServicesAt, stateLines, table } from "../../output.ts";
 
-export function queryText(cluster: WlbsSnapshot, fleet: FleetSnapshot): string {
+export function queryText(
+  cluster: WlbsSnapshot,
+  fleet: ServicesAt & Pick<FleetSnapshot, "problems">,
+): string {
   const { services = [], problems, at } = fleet;
   const { name, state, vips, mode, hosts, rules, epoch } = cluster;
   const addresses = vips.map(({ address }) => address).join(", ");

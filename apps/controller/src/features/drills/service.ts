@@ -14,7 +14,6 @@ import type { JobRow } from "@bulkhead/db";
 import type { Mutex } from "../../base/mutex.ts";
 import { mscsPairs, wlbsClusters } from "../../base/plan-clusters.ts";
 import { type NewStep, newJob } from "../jobs/job-kind.ts";
-import { patchFleet } from "../patching/live-state.ts";
 import { createRun, type NewRunOptions, planFacts, runInput, type Within } from "../patching/new-run.ts";
 import type { NodeCommandOptions } from "../patching/node-commands.ts";
 import { canDrill, checkWiring } from "./fence-commands.ts";

@@ -36,7 +36,7 @@ function meansOpposite(word: string, written: string): boolean {
     ...antonyms.filter((pair) => pair.includes(name)).flat(),
   ];
   const sharedStart = (other: string): number =>
-    [...`${word} `].findIndex((letter, i) => letter !== other[i]);
+    `${word} `.split("").findIndex((letter, i) => letter !== other[i]);
   return opposites.some((other) => {
     const lead = editDistance(word, name) - editDistance(word, other);
     return lead > 0 || (lead === 0 && sharedStart(other) > sharedStart(name));

@@ -4,7 +4,6 @@ import type { ApiContext, FailoverView, Missing, WhatIfAnswer } from "@bulkhead/
 import type { Refusal } from "@bulkhead/core/fleet";
 import {
   explain,
-  type FailoverRecord,
   type MscsPolicy,
   type Obstacle,
   obstaclesOf,
