@@ -18,7 +18,10 @@ interface Options {
 }
 
 export interface AttributeRestorer {
-  /** Call this for every new pacemaker-controld process, including the first that the agent sees. */
+  /**
+   * Call this after a restart of pacemaker-controld, but not after a boot. A rewrite can undo a concurrent change in the CIB, such
+   * as the first promotion score of a replica that has just joined.
+   */
   schedule(): void;
   /** Call this on every view. Never rejects. */
   restore(view: ClusterView): Promise<void>;

@@ -73,7 +73,7 @@ export interface TrackerOptions {
   pendingLinks?: () => string | null;
   /** Called on every new view, and about once a second in between. */
   onView?: (view: ClusterView) => Promise<void>;
-  /** Called when pacemaker-controld is first seen, and after each of its restarts. */
+  /** Called after each restart of pacemaker-controld, including one from before the agent started. */
   onNewController?: () => void;
   /** Defaults to Pacemaker's subscriptions and alerts. */
   triggers?: Triggers;

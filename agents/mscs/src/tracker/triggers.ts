@@ -62,7 +62,7 @@ export interface TriggerListener {
   onPacemaker(): void;
   /** Called when Corosync's links have changed. */
   onLinks(): void;
-  /** Called when pacemaker-controld is first seen, and after each of its restarts. */
+  /** Called after each restart of pacemaker-controld, including one from before the agent started. */
   onNewController: () => void;
 }
 
@@ -76,10 +76,11 @@ export interface TriggerOptions {
 export function createTriggers({ clock, log, policy, paths = alertPaths }: TriggerOptions): Triggers {
   const spool = createAlertSpool(paths.spool, () => clock.monotonicMs());
   let onNewController = (): void => {};
-  const daemons = createDaemonWatch(
-    () => clock.monotonicMs(),
-    (name) => name === "pacemaker-controld" && onNewController(),
-  );
+  const daemons = createDaemonWatch(() => clock.monotonicMs(), {
+    name: "pacemaker-controld",
+    sibling: "pacemaker-attrd",
+    onRestart: () => onNewController(),
+  });
   const check = createPeriodicCheck(daemons, policy);
   const after = (delayMs: number, wake: () => void) => clock.after(delayMs, wake);
   let subscription: Subscription | null = null;

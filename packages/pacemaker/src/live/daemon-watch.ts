@@ -15,9 +15,19 @@ export type DaemonCheck = (names: readonly string[]) => Promise<DaemonState[]>;
 /** Minimum time between scans for missing daemons. On a large machine, a scan reads thousands of files. */
 const scanIntervalMs = 3_000;
 
-/** `nowMs` must be monotonic. `onFound` is called once for each process, so it also reveals a restart between two checks. */
-export function createDaemonWatch(nowMs: () => number, onFound?: (name: string) => void): DaemonCheck {
+/** pacemakerd starts all its daemons within this many clock ticks, which is a second. */
+const togetherTicks = 100;
+
+/**
+ * `nowMs` must be monotonic. `onRestart` is called once for each process that has replaced an earlier one, also between two
+ * checks. The first one that this watch sees counts unless it started together with `sibling`.
+ */
+export function createDaemonWatch(
+  nowMs: () => number,
+  watched?: { name: string; sibling: string; onRestart(): void },
+): DaemonCheck {
   const pids = new Map<string, string>();
+  let wasSeen = false;
   let searchedAt = Number.NEGATIVE_INFINITY;
 
   return async (names) => {
@@ -28,9 +38,12 @@ export function createDaemonWatch(nowMs: () => number, onFound?: (name: string) 
     const missing = names.filter((name) => !pids.has(name));
     if (missing.length > 0 && nowMs() - searchedAt >= scanIntervalMs) {
       searchedAt = nowMs();
-      for (const [name, pid] of await processesNamed(missing)) {
-        pids.set(name, pid);
-        onFound?.(name);
+      const found = new Map(await processesNamed(missing));
+      for (const [name, pid] of found) pids.set(name, pid);
+      if (watched && found.has(watched.name)) {
+        const apart = Math.abs(startTicks(pids.get(watched.name)) - startTicks(pids.get(watched.sibling)));
+        if (wasSeen || !(apart <= togetherTicks)) watched.onRestart();
+        wasSeen = true;
       }
     }
     return names.map((name) => ({ name, running: pids.has(name) }));
@@ -46,5 +59,15 @@ function isStillRunning(pid: string, name: string): boolean {
     return stat.includes(`(${name.slice(0, 15)})`) && !/\) Z /.test(stat);
   } catch {
     return false;
+  }
+}
+
+/** NaN if the process is gone. */
+function startTicks(pid: string | undefined): number {
+  try {
+    const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
+    return Number(stat.slice(stat.lastIndexOf(")") + 2).split(" ")[19]);
+  } catch {
+    return Number.NaN;
   }
 }
