@@ -69,7 +69,7 @@ const rest: MscsBenchmark = {
   async run(context) {
     await steadyTraffic("stop");
     // The baseline has only the database's group.
-    if (context.hasQueue) await setQueue("offline");
+    if (context.hasQueue) await setQueue("offline", "--yes");
     const rows = await restRows(context, { figure: "rest", baseline: baselinePair, goal: null });
     if (context.hasQueue) await setQueue("online");
     await steadyTraffic("start");
@@ -77,8 +77,8 @@ const rest: MscsBenchmark = {
   },
 };
 
-async function setQueue(state: "online" | "offline"): Promise<void> {
-  const { code, stdout, stderr } = await bulkhead("mscs", state, "data:queue", "--yes");
+async function setQueue(state: "online" | "offline", ...options: string[]): Promise<void> {
+  const { code, stdout, stderr } = await bulkhead("mscs", state, "data:queue", ...options);
   if (code !== 0) throw new Error(`Cannot set the broker's group ${state}: ${stderr || stdout}`);
 }
 
