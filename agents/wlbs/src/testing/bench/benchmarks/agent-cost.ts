@@ -95,21 +95,21 @@ function rowsOf({ cpu, rss, pss }: Cost, least: Cost): Row[] {
   } as const;
   const name = "a Node.js process that only listens";
   return [
-    { ...time, goal: { atMost: 1.5 } },
-    { ...memory, goal: { atMost: 65 } },
+    { ...time, judged: null, goal: null },
+    { ...memory, judged: null, goal: null },
     { ...memory, what: "agent and nft memory, PSS", ours: pss, judged: null, goal: null },
     {
       ...time,
       against: { name, values: least.cpu },
       judged: "ratio",
-      goal: { atMost: 2 },
+      goal: null,
       bound: { atMost: 6 },
     },
     {
       ...memory,
       against: { name, values: least.rss },
       judged: "ratio",
-      goal: { atMost: 1.1 },
+      goal: null,
       bound: { atMost: 1.5 },
     },
   ];

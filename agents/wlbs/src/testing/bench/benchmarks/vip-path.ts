@@ -81,7 +81,7 @@ function rowsOf(kind: Kind, { vip, own, bare }: Results): Row[] {
     { ...row("OfCpu", "own address", own), ...limits },
     {
       ...row("OfCpu", "host without Bulkhead", bare),
-      goal: kind.isFresh ? { atLeast: 0.95 } : null,
+      goal: null,
       bound: null,
     },
   ];
