@@ -37,7 +37,7 @@ function wordsLike(written: string, words: readonly string[]): string[] {
   return isAbbreviation ? words.filter((word) => word.startsWith(written)).slice(0, 3) : close;
 }
 
-/** What other tools call a command, or what people guess. Each entry maps the command to those words. */
+/** Synonyms of each command, from other tools and common guesses. */
 const guessesByParent = new Map<string, Record<string, string>>(
   Object.entries<Record<string, string>>({
     bulkhead: {

@@ -1,4 +1,4 @@
-/** What a rename costs. The planner has no rename: it removes the old object and creates the new one. */
+/** The effects of a rename. The planner has no rename: it removes the old object and creates the new one. */
 import { formatList } from "@bulkhead/core/fleet";
 import { disruptive, type Effect, harmless } from "../actions/effect.ts";
 import { rulesOf } from "../fleet-file/cluster-rules.ts";

@@ -1,4 +1,4 @@
-/** What the console shows beside the state of a service, cluster or pair. */
+/** The badges beside the state of a service, cluster or pair. */
 import type { FleetSnapshot } from "@bulkhead/api";
 import {
   type Condition,
@@ -21,7 +21,7 @@ export function reasonOf(service: Service): string {
   return [service.reason, coverageText(service)].filter(Boolean).join("; ");
 }
 
-/** What needs attention in a cluster or pair, whether or not clients notice. It never replaces the state. */
+/** A cluster's or pair's risk, whether or not clients notice. It never replaces the state. */
 export function placeRisk(
   place: WlbsCluster | MscsCluster,
   problems: FleetSnapshot["problems"],
