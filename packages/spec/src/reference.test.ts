@@ -40,11 +40,11 @@ function sections(fields: readonly Field[], path: readonly string[] = []): strin
 }
 
 /** A resource type's defaults, requirements and resource agent. */
-function typeRow({ type, title, agent, requires, holdsSharedDisk, defaults }: ResourceType): string {
+function typeRow({ type, title, agent, requires, defaults, ...data }: ResourceType): string {
   const { pendingTimeoutS, looksAliveS, isAliveS } = defaults;
   const needs = [
     ...requires.map(({ anyOf }) => anyOf.map((other) => `\`${other}\``).join(" or ")),
-    ...(holdsSharedDisk ? ["a witness and fencing"] : []),
+    ...(data.holdsSharedDisk || data.needsFencing ? ["a witness and fencing"] : []),
   ];
   const runBy = agent === null ? "set in the resource" : `\`ocf:${agent.provider}:${agent.type}\``;
   const seconds = `${pendingTimeoutS} / ${looksAliveS} / ${isAliveS ?? "-"}`;

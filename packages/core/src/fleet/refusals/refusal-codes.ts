@@ -52,7 +52,8 @@ const planCodes = {
     "Fencing lists only the pair's nodes, no two nodes share a fence target, no agent requires unfencing, and watchdog fencing has a witness.",
   "B-fence-fallback":
     "Warning: every fence device loses power with its node, and there is no [second level](../guides/fencing.md#fallbacks).",
-  "B-protection": "A pair with a shared disk has a witness and fencing (a warning if the pair is adopted).",
+  "B-protection":
+    "A pair with shared or replicated data has a witness and fencing (a warning if it is adopted).",
   "B-card":
     "The interface of a group address exists on both nodes, or can be picked by subnet (a warning if the address is already deployed on that interface).",
   "B-limit": "A pair has at most 62 groups with 40 resources each, and a policy is at most 524 kB.",

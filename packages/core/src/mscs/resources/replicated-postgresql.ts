@@ -5,7 +5,7 @@ export const replicatedPostgresql = defineResourceType({
   type: "replicatedPostgresql",
   later: true,
   title: "Replicated PostgreSQL",
-  help: "A PostgreSQL primary on the group's owner and a replica on the other node, each on its own disk. Bulkhead creates the replica. It needs fencing, and PostgreSQL 13 or newer.",
+  help: "A PostgreSQL primary on the group's owner and a replica on the other node, each on its own disk. Bulkhead creates the replica. It needs a witness, fencing and PostgreSQL 13 or newer.",
   fields: [
     {
       name: "dataDir",

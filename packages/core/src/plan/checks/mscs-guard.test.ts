@@ -1,5 +1,6 @@
 /** The checks for pairs, networks, groups and resources (R21 to R29, and Bulkhead's own). */
 import { describe, expect, it } from "vitest";
+import { supportedFeatures } from "../../agent-features.ts";
 import type { MscsResource } from "../../mscs/index.ts";
 import { sampleCommon } from "../../mscs/testing/sample.ts";
 import { checkPlacement } from "../index.ts";
@@ -58,6 +59,15 @@ describe("a pair", () => {
       ["B-protection error"],
       (intent) => {
         pairOf(intent).witness = null;
+      },
+    ],
+    [
+      "no witness, with replicated data",
+      ["B-protection error"],
+      (intent, { nodes }) => {
+        for (const node of nodes) node.understands = [...supportedFeatures];
+        pairOf(intent).witness = null;
+        sqlOf(intent).resources = [{ ...sampleCommon("mirror", []), type: "drbd", resource: "sql" }];
       },
     ],
     [
