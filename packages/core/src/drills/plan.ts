@@ -36,10 +36,13 @@ export interface DrillPlan {
   refusals: Refusal[];
 }
 
+/** `outage` is from the service's history. */
+type Failover = Pick<FailoverRecord, "group" | "cause" | "outcome"> & { outage?: { ms: number } };
+
 interface Facts extends PlanFacts {
   clusters: readonly WlbsPolicy[];
   /** Only those in the drill. `failovers` is newest first. */
-  pairs: readonly { policy: MscsPolicy; wiring: WiringVerdict; failovers: readonly FailoverRecord[] }[];
+  pairs: readonly { policy: MscsPolicy; wiring: WiringVerdict; failovers: readonly Failover[] }[];
   /** The nodes whose agents cannot take part. */
   outdated: readonly string[];
 }
@@ -145,12 +148,12 @@ function nodeEffect(machine: Machine, isHard: boolean, { fleet, pairs }: Facts):
     const last = pair?.failovers.find(
       ({ group, cause, outcome }) => group === name && outcome === "online" && causes.includes(cause),
     );
-    return last?.endedAt ? [last.endedAt - last.startedAt] : [];
+    return last?.outage?.ms ?? [];
   });
   const estimate = isHard
     ? `at least ${duration(pair?.policy.tokenMs ?? 0)}`
     : "the restart, usually seconds";
-  const length = lengths.length === groups.length ? `about ${secondsText(Math.max(...lengths))}` : estimate;
+  const length = lengths.length === groups.length ? `about ${duration(Math.max(...lengths))}` : estimate;
   const ids = groups.map((group) => serviceId(machine.clusters.join(), group));
   const users = fleet.services.filter(({ uses }) => uses?.some((id) => ids.includes(id))).map(({ id }) => id);
   const effect = isHard

@@ -21,6 +21,9 @@ import { type DrillStepData, reportOf } from "./stored-drill.ts";
 
 type Options = NewRunOptions & NodeCommandOptions & { starts: Mutex };
 
+/** How many of a pair's latest failovers the preview searches for its estimates. */
+const failoversMax = 32;
+
 export function drillsService(options: Options): DrillsContext {
   const { db, runner, starts } = options;
   return {
@@ -71,11 +74,12 @@ async function plan(options: Options, asked: DrillRequest, within: Within): Prom
   const deployed = options.fleetCache.applied?.plan;
   const names = facts.machines.filter(canDrain).map(({ name }) => name);
   const policies = mscsPairs(deployed).filter(({ nodes }) => nodes.some(({ node }) => names.includes(node)));
-  const pairs = policies.map(async (policy) => ({
-    policy,
-    failovers: options.snapshots.now().mscs.find(({ name }) => name === policy.cluster)?.failovers ?? [],
-    wiring: await checkWiring(options, policy),
-  }));
+  const pairs = policies.map(async (policy) => {
+    const query = { cluster: policy.cluster, group: null, before: null, limit: failoversMax };
+    const history = await options.commands.mscs.history(query);
+    const failovers = "missing" in history ? [] : history;
+    return { policy, failovers, wiring: await checkWiring(options, policy) };
+  });
   const involved = new Set([...names, ...policies.flatMap(({ nodes }) => nodes.map(({ node }) => node))]);
   const outdated = [...involved].filter((node) => !canDrill(options, node));
   return planDrill(request, {

@@ -1,4 +1,5 @@
 /** Alerts follow the clients: what an errors-only webhook receives from a real controller, and how on-call staff respond. */
+import { duration } from "@bulkhead/core/format";
 import type { Incident } from "@bulkhead/core/incidents";
 import type { ClusterView, FailoverRecord, NodeView } from "@bulkhead/core/mscs";
 import {
@@ -101,6 +102,28 @@ async function pass(seconds: number): Promise<void> {
     });
   }
 }
+
+it("a drill's preview expects the outage that the history has, not Pacemaker's time", async () => {
+  const startedAt = Date.now();
+  const move = { cause: "move", detail: "It was moved", from: "db-2", to: "db-1" } as const;
+  reportPair({
+    owner: null,
+    failovers: [failover(startedAt, { ...move, outcome: "running", endedAt: null })],
+  });
+  await untilStates("up", "down");
+  await pass(6);
+  // A second attempt takes one second, but clients have waited since the first.
+  reportPair({ owner: "db-1", failovers: [failover(Date.now() - 1_000, move)] });
+  await untilStates("up", "up");
+  const outageMs = await eventually(async () => {
+    const { data } = await story.rig.query<Outputs["mscs"]["history"]>("mscs.history", { cluster: "data" });
+    expect(data[0]?.outcome).toBe("online");
+    return data[0]?.outage?.ms ?? 0;
+  });
+  expect(outageMs).toBeGreaterThan(5_000);
+  const plan = await story.rig.mutate<Outputs["drills"]["plan"]>("drills.plan", { targets: ["db-1"] });
+  expect(plan.data.steps[0]?.effect).toContain(`wait for about ${duration(outageMs)}.`);
+});
 
 it("a planned move pages nobody", async () => {
   const startedAt = Date.now();
