@@ -30,18 +30,13 @@ export function wlbsHostCondition(cluster: WlbsCluster, host: WlbsHost, now: num
 
 function hostCondition(cluster: WlbsCluster, host: WlbsHost, now: number): Condition {
   const { status } = host;
-  if (!host.online) return offlineHost(cluster, host);
+  // A host that has lost power looks connected until its link times out.
+  if (!host.online || (status && !host.isFresh)) return silentHost(cluster, host);
   if (!status)
     return {
       role: "unknown",
       word: "Not reporting",
       why: `The agent on ${host.node} is connected but has not reported its state yet.`,
-    };
-  if (!host.isFresh)
-    return {
-      role: "unknown",
-      word: "Not reporting",
-      why: `The agent on ${host.node} is connected but has stopped reporting.`,
     };
   if (status.lastError) return { role: "bad", word: "Failing", why: status.lastError };
   const fault = status.state === "stopped" || status.state === "suspended" ? null : hostFault(status);
@@ -119,7 +114,7 @@ export function drainText(status: WlbsHostStatus, now: number): string {
   return `${left}${guess}. ${cut}`;
 }
 
-function offlineHost(cluster: WlbsCluster, host: WlbsHost): Condition {
+function silentHost(cluster: WlbsCluster, host: WlbsHost): Condition {
   if (isMissedByPeers(cluster.hosts, host.hostId)) {
     return {
       role: "bad",
@@ -128,14 +123,13 @@ function offlineHost(cluster: WlbsCluster, host: WlbsHost): Condition {
     };
   }
   const heard = cluster.hosts.some(
-    (peer) => peer.online && peer.status?.members.some((member) => member.hostId === host.hostId),
+    (peer) => peer.isFresh && peer.status?.members.some((member) => member.hostId === host.hostId),
   );
   const peers = heard ? " The other hosts still receive its heartbeats, so it is still serving." : "";
-  return {
-    role: "unknown",
-    word: "Not reporting",
-    why: `${host.node} is not reporting to the controller.${peers}`,
-  };
+  const why = host.online
+    ? `The agent on ${host.node} is connected but has stopped reporting.`
+    : `${host.node} is not reporting to the controller.${peers}`;
+  return { role: "unknown", word: "Not reporting", why };
 }
 
 function drainingText(status: WlbsHostStatus): string {

@@ -56,12 +56,7 @@ export function hostProblem(
   if (!host.online || (status && !host.isFresh)) {
     const since = (host.online ? host.statusAt : lastSeenAt) ?? Number.POSITIVE_INFINITY;
     const details = { since, fix: host.online ? fix : connectionFix(node) };
-    if (
-      isMissedByPeers(
-        cluster.hosts.filter(({ isFresh }) => isFresh),
-        host.hostId,
-      )
-    ) {
+    if (isMissedByPeers(cluster.hosts, host.hostId)) {
       const message = `${node} is lost. The other hosts have taken over its clients.`;
       return create("host-lost", "silence", { ...details, message });
     }

@@ -1,3 +1,4 @@
+import { wlbsHostCondition } from "@bulkhead/api/conditions";
 import type { ConvergenceRecord, HostProblem, WlbsStatus } from "@bulkhead/core/wlbs";
 import { samplePolicy } from "@bulkhead/core/wlbs/testing/sample";
 import { describe, expect, it } from "vitest";
@@ -44,6 +45,33 @@ describe("state and cause", () => {
     expect(view().why).toContain("web-1 is connected but has stopped reporting (for 5 s)");
     expect(view().hosts.map(({ isFresh }) => isFresh)).toEqual([false, false, false]);
   });
+
+  it.each([
+    ["is still connected", { isConnected: true, arePeersFresh: true }, "host-lost", "Lost"],
+    ["has disconnected", { isConnected: false, arePeersFresh: true }, "host-lost", "Lost"],
+    [
+      "only stale reports miss",
+      { isConnected: false, arePeersFresh: false },
+      "host-not-reporting",
+      "Not reporting",
+    ],
+  ])(
+    "the problem and the badge agree on a silent host that %s",
+    (_, { isConnected, arePeersFresh }, code, word) => {
+      const { clock, live, say } = setUp();
+      const dropHost3 = () =>
+        ["web-1", "web-2"].map((name) => say(name, { members: [memberView(1), memberView(2)] }));
+      say("web-3");
+      dropHost3();
+      clock.turn(5_000);
+      if (arePeersFresh) dropHost3();
+      if (!isConnected) live.offline("web-3");
+      const now = clock.nowMs();
+      const { cluster, problems } = wlbsView({ policy, live, keyRotation: null, now });
+      expect(problems.find(({ subject }) => subject?.name === "web-3")?.code).toBe(code);
+      expect(wlbsHostCondition(cluster, cluster.hosts[2]!, now).word).toBe(word);
+    },
+  );
 
   it("updates the ages in a known view, and keeps all of its problems", () => {
     const { clock, live, say } = setUp();
