@@ -2,8 +2,10 @@
  * Claims the embedded or external database for this controller alone, migrates it, and connects as a role that cannot modify the
  * audit log.
  */
+
 import { join } from "node:path";
 import { errorText } from "@bulkhead/core/fleet";
+import { utcTime } from "@bulkhead/core/format";
 import {
   CannotDecrypt,
   type Claim,
@@ -133,7 +135,7 @@ export class DatabaseTaken extends StartupError {
   readonly holderText: string;
 
   constructor({ who, since }: Holder) {
-    const at = since ? `, since ${since.toISOString().slice(0, 16).replace("T", " ")} UTC` : "";
+    const at = since ? `, since ${utcTime(since)}` : "";
     const holderText = `Another controller is using this database (${who}${at})`;
     super(`${holderText}. Stop it first, or give this controller its own database.`);
     this.holderText = holderText;

@@ -1,5 +1,6 @@
 /** Status labels for the nodes and resources of a pair. If Pacemaker is not responding, every state is unknown. */
 
+import { withPeriod } from "@bulkhead/core/fleet";
 import {
   type InstanceView,
   instanceMessages,
@@ -27,7 +28,7 @@ export function notProtected(cluster: MscsCluster): string[] {
   if (cluster.plannedWork) return [];
   const isKnown = cluster.view !== null && cluster.view.engineBlind === null;
   const { isProtected, isUnknown, why } = cluster.protection;
-  return isKnown && !isProtected && !isUnknown ? why.map((text) => text.replace(/\.?$/, ".")) : [];
+  return isKnown && !isProtected && !isUnknown ? why.map(withPeriod) : [];
 }
 
 const nodeConditions: Record<NodeState, Condition> = {
@@ -84,9 +85,6 @@ export function unknownLocation({ view }: MscsCluster, group: GroupView): string
     ? "Pacemaker is not reporting this group's state."
     : `${lost} is lost, and ${group.name} may still be running there. It starts on the other node once ${lost} is fenced.`;
 }
-
-/** Pacemaker's messages have no final period. */
-const withPeriod = (sentence: string) => (sentence.endsWith(".") ? sentence : `${sentence}.`);
 
 /** True if a failure left the resource offline, so that it will not recover automatically. */
 function isLeftFailed({ state, failCount, isOrderedOffline }: ResourceView): boolean {

@@ -1,5 +1,5 @@
 /** Reads an operation's input from a query string or a JSON body. The procedure validates the values. */
-import { closestNames, didYouMean } from "@bulkhead/core/fleet";
+import { closestNames, didYouMean, isRecord } from "@bulkhead/core/fleet";
 import { TRPCError } from "@trpc/server";
 import { refuseIfTooManyValues } from "../transformer.ts";
 import { alternatives, type JsonSchema } from "./operations.ts";
@@ -27,7 +27,7 @@ function fromBody(body: string): object {
     const [position = ""] = / at position \d+/.exec(String(error)) ?? [];
     refuse(`The body is not valid JSON${position}.`);
   }
-  return isObject(value) ? value : refuse("The body must be a JSON object.");
+  return isRecord(value) ? value : refuse("The body must be a JSON object.");
 }
 
 /** A list is written by repeating its parameter. */
@@ -57,7 +57,7 @@ function refuseUnknownFields(value: unknown, options: readonly JsonSchema[], pat
     for (const [index, item] of value.entries())
       refuseUnknownFields(item, itemSchemas(options), `${path}${index}.`);
   const objects = options.filter(({ type }) => type === "object");
-  if (!isObject(value) || objects.length === 0) return;
+  if (!isRecord(value) || objects.length === 0) return;
   for (const [key, field] of Object.entries(value)) {
     const schemas = fieldSchemas(objects, key);
     if (schemas.length === 0) {
@@ -77,10 +77,6 @@ function fieldSchemas(objects: readonly JsonSchema[], key: string): JsonSchema[]
 
 function itemSchemas(options: readonly JsonSchema[]): JsonSchema[] {
   return options.flatMap(({ items }) => (Array.isArray(items) ? [] : alternatives(items)));
-}
-
-function isObject(value: unknown): value is object {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 function refuse(message: string): never {

@@ -2,7 +2,7 @@
  * Describes what an event changed, in lines such as "viewer → operator". The detail has either `from` and `to` (two values, or two
  * objects with the same fields) or, for a deployment, the plan's changes.
  */
-import { getOwn } from "../fleet/records.ts";
+import { getOwn, isRecord } from "../fleet/records.ts";
 
 /** Empty if the event changed nothing or records no changes. Accepts any detail and never throws. */
 export function differences(detail: Record<string, unknown>): string[] {
@@ -12,14 +12,14 @@ export function differences(detail: Record<string, unknown>): string[] {
 }
 
 function nodeChangeLines(change: unknown): string[] {
-  if (!isObject(change) || typeof change["node"] !== "string") return [];
+  if (!isRecord(change) || typeof change["node"] !== "string") return [];
   const { node, before, after, lines } = change;
   if (Array.isArray(lines)) return lines.map((line) => `${node}: ${valueText(line)}`);
   return [`${node}: ${formatChange(before, after)}`];
 }
 
 function diffValues(from: unknown, to: unknown): string[] {
-  if (!isObject(from) || !isObject(to)) return [formatChange(from, to)];
+  if (!isRecord(from) || !isRecord(to)) return [formatChange(from, to)];
   return Object.keys({ ...from, ...to })
     .filter((key) => valueText(getOwn(from, key)) !== valueText(getOwn(to, key)))
     .map((key) => `${key} ${formatChange(getOwn(from, key), getOwn(to, key))}`);
@@ -33,8 +33,4 @@ function valueText(value: unknown): string {
   if (Array.isArray(value)) return value.length === 0 ? "none" : value.map(valueText).join(", ");
   if (value === null || value === undefined || value === "") return "none";
   return typeof value === "string" ? value : JSON.stringify(value);
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

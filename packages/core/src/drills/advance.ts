@@ -3,6 +3,7 @@
  * of rebooting it, and moves its groups back. A hard step also skips the drain.
  */
 
+import { withPeriod } from "../fleet/index.ts";
 import type { FenceReport } from "../mscs/index.ts";
 import { decide, noteOutage, takeTurn } from "../patching/advance.ts";
 import { groupsOn, type PatchFleet, servicesOf } from "../patching/fleet.ts";
@@ -11,7 +12,7 @@ import { check } from "../patching/take-out.ts";
 import { graceMs, type Turn, type TurnInput, waiting } from "../patching/turn.ts";
 import type { Measurement } from "./client-meter.ts";
 import { refuseDrill, withoutFailedTests } from "./preconditions.ts";
-import { awaitReturn, moveBack, type Operation, rejoin, resumeAbsentNode, withPeriod } from "./put-back.ts";
+import { awaitReturn, moveBack, type Operation, rejoin, resumeAbsentNode } from "./put-back.ts";
 import { type ResetProgress, reset, takeoverNotes } from "./reset.ts";
 
 export interface DrillInput {

@@ -1,11 +1,6 @@
 /** Measures for how long one service takes no new connections, from frequent outside checks. The controller sends them. */
-import {
-  type Attempt,
-  type CheckResult,
-  endpointText,
-  type OutsideCheck,
-  type OutsideTarget,
-} from "../outside/index.ts";
+import { endpointText } from "../fleet/index.ts";
+import type { Attempt, CheckResult, OutsideCheck, OutsideTarget } from "../outside/index.ts";
 import { checkPort, SourcePorts } from "../outside/source-ports.ts";
 import type { BucketTable } from "../wlbs/index.ts";
 

@@ -1,4 +1,5 @@
 /** The last phases of a drill's step: the node rejoins, is resumed, and gets its groups back. Each function returns null if it has nothing to do. */
+import { withPeriod } from "../fleet/index.ts";
 import type { PairOperation } from "../mscs/index.ts";
 import { noteOutage } from "../patching/advance.ts";
 import { groupsOn, pairsOf, servicesOf } from "../patching/fleet.ts";
@@ -11,9 +12,6 @@ export type Operation = Pick<PairOperation, "id" | "state" | "message"> & { orde
 
 /** Reports need this long to follow a change. */
 const settleMs = 5_000;
-
-/** Unlike `sentence`, it keeps the case of a leading name. */
-export const withPeriod = (text: string): string => text.replace(/\.?$/, ".");
 
 export function rejoin(turn: Turn, { isFenced = false }: ResetProgress): Decision | null {
   const { isReporting, standing } = turn.input.machine;

@@ -73,6 +73,11 @@ export function instant(at: number): string {
   return `${date.toLocaleString()} local\n${date.toISOString()} UTC`;
 }
 
+/** For example "2026-03-01 14:05 UTC". */
+export function utcTime(at: number | Date): string {
+  return `${new Date(at).toISOString().slice(0, 16).replace("T", " ")} UTC`;
+}
+
 /** First eight characters of a hash. */
 export function shortHash(hash: string): string {
   return hash.slice(0, 8);

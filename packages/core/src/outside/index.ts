@@ -3,5 +3,5 @@ export type { CheckResult, OutsideCheck } from "./check.ts";
 export { checksPerCommandMax } from "./check.ts";
 export { pairPaths, pairPathTests } from "./pair-paths.ts";
 export { ServiceChecker } from "./service-checker.ts";
-export { endpointText, type OutsideTarget, outsideTargets, pathsOf } from "./targets.ts";
+export { type OutsideTarget, outsideTargets, pathsOf } from "./targets.ts";
 export type { Attempt } from "./votes.ts";

@@ -1,9 +1,9 @@
 /** Validates the paths from the front hosts that use a pair to both of its nodes, before a failover needs them. */
-import { formatList, inSubnet, parseCidr, usersOf } from "../fleet/index.ts";
+import { endpointText, formatList, inSubnet, parseCidr, usersOf } from "../fleet/index.ts";
 import type { MscsPolicy, ValidationTest } from "../mscs/index.ts";
 import { clustersOf, linksIn, type Plan } from "../plan/index.ts";
 import type { CheckResult, OutsideCheck } from "./check.ts";
-import { endpointText, outsideTargets } from "./targets.ts";
+import { outsideTargets } from "./targets.ts";
 
 export interface PairPath {
   service: string;

@@ -1,10 +1,10 @@
 /** Decides when and how one service is checked from outside, and what the results prove. The controller sends the checks. */
-import { inSubnet, parseCidr } from "../fleet/index.ts";
+import { endpointText, inSubnet, parseCidr } from "../fleet/index.ts";
 import type { OutsideEvidence, OutsideFailure, OutsideSummary } from "../services/index.ts";
 import type { BucketTable } from "../wlbs/index.ts";
 import type { CheckResult, OutsideCheck } from "./check.ts";
 import { checkPort, SourcePorts } from "./source-ports.ts";
-import { type Endpoint, endpointText, type OutsideTarget, pathKey, pathsOf } from "./targets.ts";
+import { type Endpoint, type OutsideTarget, pathKey, pathsOf } from "./targets.ts";
 import { type Attempt, type Suspicion, suspicionKey, suspicionsOf, type Vote } from "./votes.ts";
 
 const checkPeriodMs = 4_000;

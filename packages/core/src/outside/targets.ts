@@ -171,7 +171,3 @@ export function pathsOf(target: OutsideTarget): string[] {
     ? []
     : candidates.flatMap((observer) => endpoints.map((endpoint) => pathKey(target, observer, endpoint)));
 }
-
-export function endpointText({ address, port }: Endpoint): string {
-  return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
-}

@@ -1,6 +1,7 @@
 /** Turns the results of one round into failures of the service, and separates them from failures of an observer. */
+import { endpointText } from "../fleet/index.ts";
 import type { CheckResult } from "./check.ts";
-import { type Endpoint, endpointText } from "./targets.ts";
+import type { Endpoint } from "./targets.ts";
 
 export interface Attempt extends Endpoint {
   observer: string;

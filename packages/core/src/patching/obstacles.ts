@@ -1,6 +1,6 @@
 /** The safety check: why a machine cannot be taken out of service now. See docs/guides/jobs.md. */
 
-import { formatList, type Refusal, sentence } from "../fleet/index.ts";
+import { formatList, type Refusal, sentence, withPeriod } from "../fleet/index.ts";
 import { groupsNeedingTwoNodes, possibleOwnersOf } from "../mscs/index.ts";
 import { type Service, serviceSentence } from "../services/index.ts";
 import { groupsOn, type Machine, type PairState, type PatchFleet, pairsOf, servicesOf } from "./fleet.ts";
@@ -184,7 +184,7 @@ function pairObstacles(fleet: PatchFleet, machine: Machine, pair: PairState): Ob
     return [
       {
         message: `Pair ${pair.name} is not protected, so it cannot spare ${name}`,
-        reason: gaps.length > 0 ? gaps.map((gap) => `${gap.replace(/\.$/, "")}.`).join(" ") : (hazard ?? ""),
+        reason: gaps.length > 0 ? gaps.map(withPeriod).join(" ") : (hazard ?? ""),
         cure: `Restore its protection first: bulkhead mscs show ${pair.name}`,
       },
     ];

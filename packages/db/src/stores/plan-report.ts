@@ -3,7 +3,7 @@
  * index: the wall, which grows with the fleet, and a WLBS cluster's policy, which all of its hosts have.
  * Reports from 0.1 repeat them in every policy.
  */
-import { markShared, type Wall } from "@bulkhead/core/fleet";
+import { mapValues, markShared, type Wall } from "@bulkhead/core/fleet";
 import type { Plan, PlanReport } from "@bulkhead/core/plan";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 
@@ -58,8 +58,4 @@ function partOf<T extends object>(parts: readonly T[], number: number): T {
   const part = parts[number];
   if (part === undefined) throw new Error("a stored plan is missing a part that its policies reference");
   return markShared(part);
-}
-
-function mapValues<A, B>(record: Record<string, A>, map: (value: A) => B): Record<string, B> {
-  return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value)]));
 }

@@ -1,5 +1,7 @@
 /** Enrollment refusals. It is safe to reveal a token's state to a client that has the complete token. */
+
 import type { Refusal } from "@bulkhead/core/fleet";
+import { utcTime } from "@bulkhead/core/format";
 
 function refusal(
   rule: string,
@@ -12,11 +14,6 @@ function refusal(
 
 function nodeObject(name: string) {
   return { kind: "node", name } as const;
-}
-
-/** Formats a time for display, for example "2026-03-01 14:05 UTC". */
-function timeText(at: Date): string {
-  return `${at.toISOString().slice(0, 16).replace("T", " ")} UTC`;
 }
 
 interface Token {
@@ -50,7 +47,7 @@ export function tokenUnknown(): Refusal {
 export function tokenUsed(token: Token, at: Date): Refusal {
   const isSingle = token.machines === 1;
   return refusal("B-enrolment-token", token.node, {
-    message: `${tokenText(token)} was ${isSingle ? "already used" : "used up"} at ${timeText(at)}`,
+    message: `${tokenText(token)} was ${isSingle ? "already used" : "used up"} at ${utcTime(at)}`,
     reason: isSingle ? "A token can be used only once." : "That many machines have enrolled with it.",
     cure: newTokenFix(token),
   });
@@ -58,7 +55,7 @@ export function tokenUsed(token: Token, at: Date): Refusal {
 
 export function tokenExpired(token: Token, at: Date): Refusal {
   return refusal("B-enrolment-token", token.node, {
-    message: `${tokenText(token)} expired at ${timeText(at)}`,
+    message: `${tokenText(token)} expired at ${utcTime(at)}`,
     reason: "A token's lifetime is set when it is created.",
     cure: newTokenFix(token),
   });
@@ -66,7 +63,7 @@ export function tokenExpired(token: Token, at: Date): Refusal {
 
 export function tokenRevoked(token: Token, at: Date): Refusal {
   return refusal("B-enrolment-token", token.node, {
-    message: `${tokenText(token)} was revoked at ${timeText(at)}`,
+    message: `${tokenText(token)} was revoked at ${utcTime(at)}`,
     reason: "An admin revoked the token or the node, or the admin who issued the token lost that role.",
     cure: newTokenFix(token),
   });

@@ -143,7 +143,7 @@ async function keysOf(text: string): Promise<webcrypto.CryptoKeyPair> {
 }
 
 /** Positive and 64 bits long. */
-function serialNumber(): string {
+export function serialNumber(): string {
   const bytes = webcrypto.getRandomValues(new Uint8Array(8));
   bytes[0] = (bytes[0] ?? 0) & 0x7f || 1;
   return Buffer.from(bytes).toString("hex");

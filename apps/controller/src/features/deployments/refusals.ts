@@ -1,7 +1,7 @@
 /** Refusals from planning and applying, other than the placement rules. */
 import type { RevertedChanges } from "@bulkhead/api";
 import { formatList, type Refusal } from "@bulkhead/core/fleet";
-import { shortHash } from "@bulkhead/core/format";
+import { shortHash, utcTime } from "@bulkhead/core/format";
 
 type RefusalText = Pick<Refusal, "rule" | "message" | "reason" | "cure">;
 
@@ -91,13 +91,12 @@ export function behindStoppedRollout(node: string, behind: readonly string[]): R
 
 /** Only a warning, so that scripts whose file is the source of truth keep working and log it. */
 export function revertWarning({ places, by, at }: RevertedChanges): Refusal {
-  const time = `${new Date(at).toISOString().slice(0, 16).replace("T", " ")} UTC`;
   return {
     rule: "B-takes-back",
     severity: "warn",
     objects: places.slice(0, 6).map((name) => ({ kind: "fleet", name })),
     message: `This file would undo what ${formatList(by)} deployed: ${formatList(places)}`,
-    reason: `It is based on an earlier revision. The last deployment since then was at ${time}.`,
+    reason: `It is based on an earlier revision. The last deployment since then was at ${utcTime(at)}.`,
     cure: "To keep both changes, apply with --merge, or export the fleet file again and redo your change there.",
   };
 }

@@ -5,7 +5,7 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import type { SwitchResult } from "@bulkhead/api";
-import { errorText, formatList } from "@bulkhead/core/fleet";
+import { errorText, formatList, withPeriod } from "@bulkhead/core/fleet";
 import { hostState } from "@bulkhead/core/patching";
 import { type HostEvidence, judgeRule, ruleIdentity } from "@bulkhead/core/services";
 import type { KeepalivedRole, SwitchPlan, WlbsPolicy } from "@bulkhead/core/wlbs";
@@ -107,7 +107,7 @@ export class SwitchRun {
     const failures = leader === undefined ? [] : await this.#try([leader], { kind: "undo", isFirst: true });
     if (to === "cluster") await this.#try(rest, { kind: "quiet" });
     failures.push(...(await this.#try(rest, { kind: "undo", isFirst: false })));
-    const why = cause.replace(/\.?$/, ".");
+    const why = withPeriod(cause);
     if (failures.length === 0) {
       const owner =
         to === "keepalived"

@@ -6,6 +6,7 @@
 import "reflect-metadata";
 import { webcrypto } from "node:crypto";
 import * as x509 from "@peculiar/x509";
+import { serialNumber } from "../../base/tls/own-authority.ts";
 
 /** PEM; the key is PKCS #8. */
 export interface KeyedCertificate {
@@ -102,11 +103,4 @@ function readKey(text: string): Promise<webcrypto.CryptoKey> {
   const [bytes] = x509.PemConverter.decode(text);
   if (bytes === undefined) throw new Error("The key of the witness authority is damaged");
   return webcrypto.subtle.importKey("pkcs8", bytes, algorithm, false, ["sign"]);
-}
-
-/** Positive and 64 bits long. */
-function serialNumber(): string {
-  const bytes = webcrypto.getRandomValues(new Uint8Array(8));
-  bytes[0] = (bytes[0] ?? 0) & 0x7f || 1;
-  return Buffer.from(bytes).toString("hex");
 }

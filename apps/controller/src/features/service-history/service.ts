@@ -9,7 +9,7 @@ import type {
   OutsideAttempt,
   ServiceQuery,
 } from "@bulkhead/api";
-import { compareNames, getOwn, isSameName } from "@bulkhead/core/fleet";
+import { compareNames, endpointText, getOwn, isSameName } from "@bulkhead/core/fleet";
 import {
   availabilityOf,
   chartStepMs,
@@ -19,7 +19,7 @@ import {
   type TimeRange,
 } from "@bulkhead/core/history";
 import { titleOf } from "@bulkhead/core/incidents";
-import { type Attempt, endpointText } from "@bulkhead/core/outside";
+import type { Attempt } from "@bulkhead/core/outside";
 import { coversCluster, type Grant } from "@bulkhead/core/people";
 import { clustersOfNode } from "@bulkhead/core/plan";
 import type { Service } from "@bulkhead/core/services";

@@ -1,5 +1,5 @@
 /** Turns the state of each service into a problem. No other problem says that a service is down. */
-import { formatList } from "@bulkhead/core/fleet";
+import { formatList, groupBy } from "@bulkhead/core/fleet";
 import {
   createProblem,
   incidentDelayMs,
@@ -17,10 +17,7 @@ export function withServiceProblems(
   now: number,
 ): Problem[] {
   const troubled = services.filter(({ state }) => state !== "up");
-  const victims = new Map<string, Service[]>();
-  for (const service of troubled)
-    if (service.rootCause)
-      victims.set(service.rootCause, [...(victims.get(service.rootCause) ?? []), service]);
+  const victims = groupBy(troubled, ({ rootCause }) => rootCause);
   const problems = troubled.flatMap((service) => {
     const code = codeOf(service, others, now);
     return code === null ? [] : problemOf(service, code, victims.get(service.id));

@@ -28,6 +28,11 @@ export function parseCidr(text: string): Cidr | null {
   return prefixLength < 0 || prefixLength > (isIpv4(address) ? 32 : 128) ? null : { address, prefixLength };
 }
 
+/** For example "10.0.0.1:80" or "[fd00::1]:80". */
+export function endpointText({ address, port }: { address: string; port: number }): string {
+  return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
+}
+
 export function isIpv4(canonical: string): boolean {
   return !canonical.includes(":");
 }
@@ -36,6 +41,13 @@ export function isIpv4(canonical: string): boolean {
 export function inSubnet(address: string, subnet: Cidr): boolean {
   const [ip, base] = [parseAddress(address), parseAddress(subnet.address)];
   return ip !== null && base !== null && ip.kind() === base.kind() && ip.match(base, subnet.prefixLength);
+}
+
+/** Whether two subnets in CIDR notation share an address. False if either is malformed. */
+export function subnetsOverlap(a: string, b: string): boolean {
+  const [one, other] = [parseCidr(a), parseCidr(b)];
+  if (one === null || other === null) return false;
+  return inSubnet(one.address, other) || inSubnet(other.address, one);
 }
 
 /** The network that contains an address: 10.77.0.50/24 gives 10.77.0.0/24. */

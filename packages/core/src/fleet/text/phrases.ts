@@ -6,7 +6,11 @@ export function formatList(names: readonly string[]): string {
   return names.length < 2 ? names.join("") : `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
 }
 
+export function withPeriod(text: string): string {
+  return text.endsWith(".") ? text : `${text}.`;
+}
+
 /** Capitalizes the text and adds a final period. */
 export function sentence(text: string): string {
-  return `${text.charAt(0).toUpperCase()}${text.slice(1)}${text.endsWith(".") ? "" : "."}`;
+  return withPeriod(`${text.charAt(0).toUpperCase()}${text.slice(1)}`);
 }

@@ -1,5 +1,5 @@
 /** Network tests of a pair's validation: redundant links between the nodes, and correct, unused addresses. */
-import { canonicalAddress, inSubnet, networkOf, parseCidr } from "../../fleet/index.ts";
+import { canonicalAddress, inSubnet, parseCidr, subnetsOverlap } from "../../fleet/index.ts";
 import type { MscsNetwork, MscsPolicy } from "../types.ts";
 import {
   failed,
@@ -50,11 +50,10 @@ function twoLinks({ networks }: MscsPolicy): ValidationTest {
 }
 
 function distinctSubnets({ networks }: MscsPolicy): ValidationTest {
-  const cidrs = networks.map(({ name, subnet }) => ({ name, cidr: parseCidr(subnet) }));
-  const faults = cidrs.flatMap(({ name, cidr }, index) =>
-    cidrs
+  const faults = networks.flatMap(({ name, subnet }, index) =>
+    networks
       .slice(0, index)
-      .filter((other) => cidr !== null && other.cidr !== null && overlap(cidr, other.cidr))
+      .filter((other) => subnetsOverlap(subnet, other.subnet))
       .map(
         (other) => `${other.name} and ${name} overlap: the kernel would route both through one interface.`,
       ),
@@ -63,12 +62,6 @@ function distinctSubnets({ networks }: MscsPolicy): ValidationTest {
     fine: networks.map(({ name, subnet }) => `${name} ${subnet}`).join(", ") || "one network",
     cure: "Give each network its own subnet.",
   });
-}
-
-type Cidr = NonNullable<ReturnType<typeof parseCidr>>;
-
-function overlap(a: Cidr, b: Cidr): boolean {
-  return inSubnet(networkOf(a).address, b) || inSubnet(networkOf(b).address, a);
 }
 
 /** The interface that has this address, if any. */

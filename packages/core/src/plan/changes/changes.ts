@@ -1,11 +1,11 @@
 /** Describes what a plan changes on each node. These sentences are part of the plan hash, so their wording must not change. */
+
 import { getOwn, isSameJson, type ServedPair, servedPairs, type WitnessPolicy } from "../../fleet/index.ts";
 import type { Vip, WlbsPolicy } from "../../wlbs/index.ts";
+import type { Policies } from "../clusters.ts";
 import type { NodeChange, NodePolicy } from "../types.ts";
 import { mscsChanges } from "./mscs-changes.ts";
 import { wlbsChanges } from "./wlbs-changes.ts";
-
-type Policies = Record<string, NodePolicy>;
 
 /** The nodes whose policy differs, sorted by name. `before` is null if the node had no policy. */
 export function changesBetween(before: Policies, after: Policies): NodeChange[] {

@@ -1,5 +1,5 @@
 /** Checks for the networks of a pair: heartbeat addresses and paths (R22), roles (R23), and group addresses (R25). */
-import { inSubnet, parseCidr, type Refusal } from "../../fleet/index.ts";
+import { inSubnet, parseCidr, type Refusal, subnetsOverlap } from "../../fleet/index.ts";
 import { addressIn, linkAddress, pairNetworks, witnessAddress } from "../pair-networks.ts";
 import { refusal, warning } from "../refusals.ts";
 import type { Intent, Inventory, MscsIntent } from "../types.ts";
@@ -17,7 +17,7 @@ export function checkNetworks(intent: Intent): Refusal[] {
     Object.entries(networks).flatMap(([name, { subnet }], index) =>
       Object.entries(networks)
         .slice(0, index)
-        .filter(([, other]) => overlap(subnet, other.subnet))
+        .filter(([, other]) => subnetsOverlap(subnet, other.subnet))
         .map(([other]) =>
           refusal("R22", [["mscs-cluster", cluster]], {
             message: `Networks ${other} and ${name} of ${cluster} overlap`,
@@ -27,12 +27,6 @@ export function checkNetworks(intent: Intent): Refusal[] {
         ),
     ),
   );
-}
-
-function overlap(a: string, b: string): boolean {
-  const [one, other] = [parseCidr(a), parseCidr(b)];
-  if (one === null || other === null) return false;
-  return inSubnet(one.address, other) || inSubnet(other.address, one);
 }
 
 /** R22: each node needs an address on every link, and the witness needs at least one address. A single link is a warning. */

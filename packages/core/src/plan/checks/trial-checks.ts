@@ -10,7 +10,7 @@ import {
   noTrials,
   runsOf,
 } from "../../mscs/index.ts";
-import type { Policies } from "../clusters.ts";
+import { type Policies, pairsOf } from "../clusters.ts";
 import { withoutEmptyGroups } from "../empty-groups.ts";
 import { type Objects, warning } from "../refusals.ts";
 import type { Inventory } from "../types.ts";
@@ -26,14 +26,6 @@ export function checkTrials(before: Policies, after: Policies, inventory: Invent
       ...cloneWarnings(was, is),
     ];
   });
-}
-
-function pairsOf(policies: Policies): Map<string, MscsPolicy> {
-  return new Map(
-    Object.values(policies).flatMap((policy) =>
-      policy.service === "mscs" ? [[policy.mscs.cluster, policy.mscs]] : [],
-    ),
-  );
 }
 
 function addsResources(before: MscsPolicy, after: MscsPolicy): boolean {

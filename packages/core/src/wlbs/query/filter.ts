@@ -2,11 +2,11 @@
  * Explains whether this host would accept a packet, using the same logic as the data plane. The counterpart of
  * Get-NlbClusterDriverInfo -Filter.
  */
-import { canonicalAddress, inSubnet, parseCidr } from "../../fleet/index.ts";
+import { canonicalAddress, endpointText, inSubnet, parseCidr } from "../../fleet/index.ts";
 import { bucketOf, clientOf } from "../hash/bucket.ts";
 import { type BucketTable, type DataPlane, MARK, type PlaneRule } from "../types.ts";
 import { type FlowProtocol, ruleFor } from "./match.ts";
-import { type Endpoint, formatEndpoint, parseEndpoint } from "./target.ts";
+import { type Endpoint, parseEndpoint } from "./target.ts";
 
 export interface Packet {
   protocol: FlowProtocol;
@@ -66,7 +66,7 @@ function rejected(text: string, more: Partial<FilterVerdict> = {}): FilterVerdic
 
 export function filterVerdict(context: FilterContext, packet: Packet): FilterVerdict {
   const { plane } = context;
-  const at = formatEndpoint(packet.to);
+  const at = endpointText(packet.to);
   if (!plane) return rejected("This host is stopped: it neither drops nor accepts packets for the cluster.");
   if (packet.to.address === plane.dedicatedIp) {
     return {

@@ -1,7 +1,7 @@
 /**
  * Parses the rule targets of commands: `vip:port`, `all:port` and `all`. A target selects the whole rule that contains the port.
  */
-import { canonicalAddress } from "../../fleet/index.ts";
+import { canonicalAddress, endpointText } from "../../fleet/index.ts";
 import { hasPort, type RulePorts } from "../rule-ports.ts";
 import type { RuleTarget } from "../state/events.ts";
 import type { PortRule } from "../types.ts";
@@ -41,13 +41,9 @@ export function parseRuleTarget(text: string): RuleTarget | null {
 /** The hint for a malformed target. */
 export const ruleTargetHint = "Use all, all:PORT, VIP:PORT or [IPV6-VIP]:PORT.";
 
-export function formatEndpoint({ address, port }: Endpoint): string {
-  return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
-}
-
 export function formatRuleTarget({ vip, port }: RuleTarget): string {
   if (port === null) return "all";
-  return vip === null ? `all:${port}` : formatEndpoint({ address: vip, port });
+  return vip === null ? `all:${port}` : endpointText({ address: vip, port });
 }
 
 /** The rules that match a target, in policy order. `all:port` matches that port on any virtual IP. */

@@ -44,7 +44,7 @@ function missingMember(policy: MscsPolicy, name: string): Missing | null {
   return missing(`Resource ${resourceName} in group ${groupName} of ${where}`, resources);
 }
 
-function missing(what: string, known: readonly string[]): Missing {
+export function missing(what: string, known: readonly string[]): Missing {
   return { missing: what, cure: `Available: ${known.join(", ") || "none"}.` };
 }
 

@@ -15,6 +15,7 @@ import {
 import { readPrediction, readReadiness } from "@bulkhead/protocol";
 import { bestView, nodeReports } from "../../../base/reports/pair-reports.ts";
 import { affectedUsers } from "../affected-users.ts";
+import { missing } from "./command-checks.ts";
 import { failoversWithOutages } from "./failover-outages.ts";
 import { askNode, askPair, type MscsServiceOptions, pairOf, respondingNodes } from "./pairs.ts";
 import { plannedPair } from "./plan-policy.ts";
@@ -98,12 +99,7 @@ async function resolveEvent(
 /** Rejects unknown names, because a prediction for a nonexistent object would wrongly show no effect. */
 function missingName(policy: MscsPolicy, event: WhatIfEvent): Missing | null {
   const among = (what: string, name: string, known: readonly string[]): Missing | null =>
-    known.includes(name)
-      ? null
-      : {
-          missing: `${what} ${name} in pair ${policy.cluster}`,
-          cure: `Available: ${known.join(", ") || "none"}.`,
-        };
+    known.includes(name) ? null : missing(`${what} ${name} in pair ${policy.cluster}`, known);
   const nodes = policy.nodes.map(({ node }) => node);
   const groups = policy.groups.map(({ name }) => name);
   switch (event.kind) {

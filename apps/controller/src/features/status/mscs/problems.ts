@@ -1,5 +1,7 @@
 /** The problems of a pair, worst first. */
+
 import { stuckNodes, stuckText } from "@bulkhead/api/conditions";
+import { withPeriod } from "@bulkhead/core/fleet";
 import { plural } from "@bulkhead/core/format";
 import {
   type ClusterView,
@@ -71,7 +73,7 @@ function drafts(facts: PairFacts): Draft[] {
   }
   const { view, from } = best;
   if (view.engineBlind !== null) {
-    const message = `Pacemaker is not responding on ${from}: ${sentence(view.engineBlind)}`;
+    const message = `Pacemaker is not responding on ${from}: ${withPeriod(view.engineBlind)}`;
     const fix = `Check it on ${from}: systemctl status pacemaker corosync. Services may still be running there, so do not start them elsewhere.`;
     return [{ code: "pacemaker-not-responding", message, fix }, ...offline];
   }
@@ -194,7 +196,7 @@ function resourceProblems(
   const lagging = instances.filter((item) => item.replication === "synchronous" && isLagging(item));
   const fix = `Check ${name} itself. Pacemaker keeps it running.`;
   return [
-    ...warnings.map((text): Draft => ({ code: "resource-warning", subject, message: sentence(text), fix })),
+    ...warnings.map((text): Draft => ({ code: "resource-warning", subject, message: withPeriod(text), fix })),
     ...lagging.map(
       (item): Draft => ({
         code: "replica-lagging",
@@ -220,18 +222,18 @@ function protectionProblems(gap: ProtectionGap, { services }: PairFacts, best: R
         topic: `unready ${node} ${group}`,
         severity,
         message,
-        fix: sentence(fix),
+        fix: withPeriod(fix),
         repair,
       },
     ];
   }
   const code = level === "fault" ? "not-protected" : "protection-unverified";
-  if (missing === undefined) return [{ code, topic, message: sentence(text), ...parts }];
+  if (missing === undefined) return [{ code, topic, message: withPeriod(text), ...parts }];
   const { view, status } = best;
   const isDown = view.nodes.some(({ name, state }) => name === missing && state === "down");
   const message = isDown
     ? nodeDownText(missing, { view, failovers: status.failovers, services })
-    : sentence(text);
+    : withPeriod(text);
   // Lost redundancy is a warning. If clients are affected, the service has its own error.
   return [
     {
@@ -257,7 +259,9 @@ function linkProblems({ policy, live }: PairFacts): Draft[] {
     const entry = live.get(node);
     return (entry?.online && entry.status?.service === "mscs" && entry.status.mscs.pendingLinks) || [];
   });
-  return text === undefined ? [] : [{ code: "links-pending", message: sentence(text), fix: pendingLinksFix }];
+  return text === undefined
+    ? []
+    : [{ code: "links-pending", message: withPeriod(text), fix: pendingLinksFix }];
 }
 
 function clockProblem({ node: name, aheadMs }: { node: string; aheadMs: number }): Draft {
@@ -270,8 +274,4 @@ function driftProblems({ policy: { cluster }, drift }: PairFacts): Draft[] {
   const message = `Pacemaker's configuration has manual changes to ${plural(drift.length, "object")}.`;
   const fix = fixWith`${{ kind: "show", what: "drift", name: cluster }}. Then copy them to the fleet file, or if they are not wanted, ${{ kind: "pair", verb: "revert", cluster }}.`;
   return [{ code: "config-drift", message, ...fix }];
-}
-
-function sentence(text: string): string {
-  return text.endsWith(".") ? text : `${text}.`;
 }

@@ -1,6 +1,6 @@
 /** Merges the findings of a cluster's hosts by kind, keeping each host's evidence. */
 import type { ClusterFinding } from "@bulkhead/api";
-import { formatList } from "@bulkhead/core/fleet";
+import { formatList, groupBy } from "@bulkhead/core/fleet";
 import type { HostProblem, WlbsPolicy } from "@bulkhead/core/wlbs";
 import type { HostReport } from "../../../base/reports/host-reports.ts";
 
@@ -19,13 +19,10 @@ export function clusterFindings(
   hosts: readonly HostReport[],
   split: ClusterFinding | null,
 ): ClusterFinding[] {
-  const byKind = new Map<string, HostFinding[]>();
-  for (const { host, fresh } of hosts) {
-    for (const finding of fresh?.findings ?? []) {
-      const key = findingKey(finding);
-      byKind.set(key, [...(byKind.get(key) ?? []), { finding, node: host.node }]);
-    }
-  }
+  const reported = hosts.flatMap(({ host, fresh }) =>
+    (fresh?.findings ?? []).map((finding) => ({ finding, node: host.node })),
+  );
+  const byKind = groupBy(reported, ({ finding }) => findingKey(finding));
   const joined = [...byKind.values()].map((reports) => joinedFinding(policy, reports));
   return withSplit(joined, split).toSorted((a, b) => rank(a) - rank(b) || a.since - b.since);
 }

@@ -1,5 +1,7 @@
 /** Merges the hosts' convergence histories, so that each convergence is listed once. */
+
 import type { ClusterConvergence } from "@bulkhead/api";
+import { groupBy } from "@bulkhead/core/fleet";
 import type { ConvergenceRecord } from "@bulkhead/core/wlbs";
 import type { HostReport } from "../../../base/reports/host-reports.ts";
 
@@ -12,12 +14,10 @@ interface HostRecord {
 
 /** Newest first. Stale reports are included, because their history is still valid. */
 export function mergedHistory(hosts: readonly HostReport[]): ClusterConvergence[] {
-  const byEpoch = new Map<string, HostRecord[]>();
-  for (const reporter of hosts) {
-    for (const record of reporter.last?.history ?? []) {
-      byEpoch.set(record.epoch, [...(byEpoch.get(record.epoch) ?? []), { record, reporter }]);
-    }
-  }
+  const records = hosts.flatMap((reporter) =>
+    (reporter.last?.history ?? []).map((record) => ({ record, reporter })),
+  );
+  const byEpoch = groupBy(records, ({ record }) => record.epoch);
   return [...byEpoch.values()]
     .map(merged)
     .toSorted((a, b) => b.startedAt - a.startedAt)

@@ -1,6 +1,8 @@
 /** The problems of a WLBS cluster. There are none only if every host has a current report, is converged, and serves every port rule. */
+
 import type { ClusterFinding, WlbsHostSnapshot, WlbsSnapshot } from "@bulkhead/api";
 import { awaitsSwitch, drainText, type WlbsHostStatus, type WlbsRule } from "@bulkhead/api/conditions";
+import { withPeriod } from "@bulkhead/core/fleet";
 import {
   agentFix,
   createProblem,
@@ -70,7 +72,7 @@ export function hostProblem(
     return create("host-waiting", "waiting", { message, fix });
   }
   if (status.lastError) {
-    const message = `${node} reports an error: ${status.lastError.replace(/\.?$/, ".")}`;
+    const message = `${node} reports an error: ${withPeriod(status.lastError)}`;
     return create("host-failing", "error", { message, fix });
   }
   if (status.state !== "converged") {
