@@ -2,7 +2,6 @@
  * Claims the embedded or external database for this controller alone, migrates it, and connects as a role that cannot modify the
  * audit log.
  */
-
 import { join } from "node:path";
 import { errorText } from "@bulkhead/core/fleet";
 import { utcTime } from "@bulkhead/core/format";

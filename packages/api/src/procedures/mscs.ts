@@ -1,5 +1,5 @@
 /** `mscs.*`: commands and queries for MSCS pairs. 404 for an unknown object, 409 for a refusal. */
-import { mscsVerbs } from "@bulkhead/core/mscs";
+import { mscsVerbs, pairCommandSpec } from "@bulkhead/core/mscs";
 import * as z from "zod";
 import { agentInput, idInput, limitInput, nameInput, objectInput } from "../inputs.ts";
 import { pageInput } from "../pages.ts";
@@ -9,13 +9,15 @@ import { timeoutInput, waitForOperation } from "./waiting.ts";
 
 const pairInput = z.strictObject({ cluster: nameInput });
 
+const modes = [...new Set(mscsVerbs.flatMap((verb) => pairCommandSpec(verb).modes ?? []))];
+
 const commandInput = z.strictObject({
   verb: z.enum(mscsVerbs),
   object: objectInput,
   /** The destination of a move, or the node to promote; null means the other node, or the only candidate. */
   to: nameInput.nullable().default(null),
   /** For pause, resume and maintenance; null selects the default. */
-  mode: z.enum(["keep", "drain", "none", "immediate", "policy", "on", "off"]).nullable().default(null),
+  mode: z.enum(modes).nullable().default(null),
   /** Null derives the deadline from the resources' pending timeouts. */
   deadlineS: z.number().int().min(1).max(86_400).nullable().default(null),
 });

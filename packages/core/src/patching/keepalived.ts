@@ -1,14 +1,11 @@
 /** Until a cluster has taken over, keepalived serves its clients, from hosts that are stopped or in no cluster. */
-import { formatList, type Refusal } from "../fleet/index.ts";
+import { formatList, type RefusalText } from "../fleet/index.ts";
 import type { Machine, PatchFleet } from "./fleet.ts";
 
 type Vip = Machine["keepalived"][number];
 
 /** Null if keepalived on another machine can serve each of this machine's virtual IPs. */
-export function keepalivedObstacle(
-  fleet: PatchFleet,
-  machine: Machine,
-): Pick<Refusal, "message" | "reason" | "cure"> | null {
+export function keepalivedObstacle(fleet: PatchFleet, machine: Machine): RefusalText | null {
   for (const vip of machine.keepalived) {
     const reasons = vip.partners.map((name) => whyUnavailable(fleet, name, { machine, vip }));
     // A backup whose partners are all unavailable is master, even if it has not reported that yet.

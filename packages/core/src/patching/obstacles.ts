@@ -1,12 +1,12 @@
 /** The safety check: why a machine cannot be taken out of service now. See docs/guides/jobs.md. */
 
-import { formatList, type Refusal, sentence, withPeriod } from "../fleet/index.ts";
+import { formatList, type Refusal, type RefusalText, sentence, withPeriod } from "../fleet/index.ts";
 import { groupsNeedingTwoNodes, possibleOwnersOf } from "../mscs/index.ts";
 import { type Service, serviceSentence } from "../services/index.ts";
 import { groupsOn, type Machine, type PairState, type PatchFleet, pairsOf, servicesOf } from "./fleet.ts";
 import { keepalivedObstacle } from "./keepalived.ts";
 
-type Obstacle = Pick<Refusal, "message" | "reason" | "cure">;
+type Obstacle = RefusalText;
 
 /** The part of a machine that the work interrupts. */
 export type Disruption = keyof typeof checks;

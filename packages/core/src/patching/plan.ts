@@ -1,6 +1,6 @@
 /** The plan of a patch run: which machines, in which order, what happens to each, and what speaks against it. */
 
-import { formatList, type Refusal } from "../fleet/index.ts";
+import { formatList, type Refusal, type RefusalText } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
 import { canDrain, groupsOn, type Machine, type PatchFleet, pairsOf } from "./fleet.ts";
 import { keepalivedEffect } from "./keepalived.ts";
@@ -104,7 +104,7 @@ function invalidRequest(
   { startAt, endAt, update, script, reboot }: PatchPlan["request"],
   machines: number,
   now: number,
-): Pick<Refusal, "message" | "reason" | "cure"> | null {
+): RefusalText | null {
   const start = Math.max(startAt ?? now, now);
   const clock = `The controller's clock shows ${zonedTime(now, "UTC")}.`;
   const checks: [isInvalid: boolean, message: string, reason: string, cure: string][] = [

@@ -1,9 +1,8 @@
 /** Constructors for refusals and warnings. The checks supply the text. */
-import type { ObjectRef, PlanCode, Refusal } from "../fleet/index.ts";
+import type { ObjectRef, PlanCode, Refusal, RefusalText } from "../fleet/index.ts";
 
 /** The `[kind, name]` of each object that a refusal refers to. */
 export type Objects = [ObjectRef["kind"], string][];
-export type RefusalText = Pick<Refusal, "message" | "reason" | "cure">;
 
 /** Creates a refusal that blocks the plan. */
 export function refusal(rule: PlanCode, objects: Objects, words: RefusalText): Refusal {

@@ -1,8 +1,8 @@
 /** Decides whether a plan deploys the new value of a named secret. The device or service may not have that value yet. */
-import { getOwn, groupBy, type Refusal } from "../fleet/index.ts";
+import { getOwn, groupBy, type Refusal, type RefusalText } from "../fleet/index.ts";
 import { isSecretId, secretNameOf, secretsUsedBy } from "../secrets/index.ts";
 import { type ClusterKey, clustersOf, type Policies, pairsOf } from "./clusters.ts";
-import { type RefusalText, warning } from "./refusals.ts";
+import { warning } from "./refusals.ts";
 import type { Intent, Inventory } from "./types.ts";
 
 type Versions = NonNullable<Inventory["secrets"]>;

@@ -1,5 +1,5 @@
 /** Plans the handover of a cluster's virtual IPs from keepalived, or back to it. */
-import { formatList, type Refusal } from "../fleet/index.ts";
+import { formatList, type Refusal, type RefusalText } from "../fleet/index.ts";
 import { type KeepalivedMachine, type KeepalivedUse, keepalivedUse } from "./keepalived.ts";
 import { addressesOf } from "./rule-traffic.ts";
 import type { HostState, PortRule, RuleView, WlbsPolicy } from "./types.ts";
@@ -51,9 +51,8 @@ export interface SwitchFacts {
 }
 
 type Member = SwitchMachine & { use: KeepalivedUse | null };
-type Words = Pick<Refusal, "message" | "reason" | "cure">;
 type Part = Pick<SwitchPlan, "steps" | "warnings" | "isServedMeanwhile" | "isInPlace" | "returns"> & {
-  refusals: Words[];
+  refusals: RefusalText[];
   first: Member | undefined;
 };
 
@@ -82,7 +81,7 @@ export function planSwitch(facts: SwitchFacts, request: SwitchRequest): SwitchPl
   };
 }
 
-export function switchRefusal(cluster: string, words: Words): Refusal {
+export function switchRefusal(cluster: string, words: RefusalText): Refusal {
   return {
     rule: "B-switch",
     severity: "error",
@@ -91,7 +90,7 @@ export function switchRefusal(cluster: string, words: Words): Refusal {
   };
 }
 
-function obstacleOf(cluster: string, { node, obstacle, hostState }: Member): Words[] {
+function obstacleOf(cluster: string, { node, obstacle, hostState }: Member): RefusalText[] {
   const reason =
     "Every host and every keepalived must take part, or two machines could answer for a virtual IP.";
   if (obstacle !== null)
@@ -155,7 +154,7 @@ function toCluster(
         : `while ${first.node} starts, or longer with a slow heartbeat`
     }.`;
   const started = hosts.filter(isStarted);
-  const refusals: Words[] = [
+  const refusals: RefusalText[] = [
     ...(started.length > 0
       ? [alreadyStarted(cluster, started, live)]
       : strangers.map((one) => noAgent(cluster, one))),
@@ -208,7 +207,7 @@ function hostWarnings(hosts: readonly Member[]): string[] {
   );
 }
 
-function otherDuties({ cluster, vips }: WlbsPolicy, { node, keepalived }: Member): Words[] {
+function otherDuties({ cluster, vips }: WlbsPolicy, { node, keepalived }: Member): RefusalText[] {
   if (!keepalived) return [];
   const reason = `The switch stops all of keepalived on ${node}.`;
   if (keepalived.problem !== undefined) {
@@ -222,7 +221,7 @@ function otherDuties({ cluster, vips }: WlbsPolicy, { node, keepalived }: Member
   return [{ message: `Clients would lose ${extra}, which keepalived on ${node} also serves`, reason, cure }];
 }
 
-function alreadyStarted(cluster: string, started: readonly Member[], live: readonly Member[]): Words {
+function alreadyStarted(cluster: string, started: readonly Member[], live: readonly Member[]): RefusalText {
   const are = started.length === 1 ? "is" : "are";
   return {
     message: `${names(started)} of ${cluster} ${are} already started`,
@@ -237,7 +236,7 @@ function alreadyStarted(cluster: string, started: readonly Member[], live: reado
 const byHand = (cluster: string): string =>
   `If you cannot, stop it yourself, backups first, and run bulkhead wlbs switch ${cluster} --yes right afterward. Clients then wait a few seconds.`;
 
-function noAgent(cluster: string, { vip, mac }: SwitchFacts["strangers"][number]): Words {
+function noAgent(cluster: string, { vip, mac }: SwitchFacts["strangers"][number]): RefusalText {
   return {
     message: `${vip} is in use by ${mac}, which is not a keepalived on an enrolled machine`,
     reason: "Bulkhead cannot stop it, so two machines would answer for the address.",
@@ -245,7 +244,7 @@ function noAgent(cluster: string, { vip, mac }: SwitchFacts["strangers"][number]
   };
 }
 
-function notAUnit(cluster: string, { node }: Member): Words {
+function notAUnit(cluster: string, { node }: Member): RefusalText {
   return {
     message: `keepalived on ${node} does not run as a systemd unit`,
     reason: "Bulkhead could not start it again if the switch fails.",
@@ -302,7 +301,7 @@ function toKeepalived({ policy }: SwitchFacts, members: readonly Member[]): Part
   return { first, steps, warnings, refusals: [], isServedMeanwhile: hosts.length > 0 };
 }
 
-function noWayBack(cluster: string, running: readonly Member[]): Words {
+function noWayBack(cluster: string, running: readonly Member[]): RefusalText {
   const stop = `bulkhead wlbs stop ${cluster} --yes`;
   return running.length > 0
     ? {

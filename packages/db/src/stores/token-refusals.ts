@@ -1,13 +1,8 @@
 /** Enrollment refusals. It is safe to reveal a token's state to a client that has the complete token. */
-
-import type { Refusal } from "@bulkhead/core/fleet";
+import type { Refusal, RefusalText } from "@bulkhead/core/fleet";
 import { utcTime } from "@bulkhead/core/format";
 
-function refusal(
-  rule: string,
-  node: string | null,
-  text: Pick<Refusal, "message" | "reason" | "cure">,
-): Refusal {
+function refusal(rule: string, node: string | null, text: RefusalText): Refusal {
   const object = node === null ? ({ kind: "fleet", name: "enrolment" } as const) : nodeObject(node);
   return { rule, severity: "error", objects: [object], ...text };
 }

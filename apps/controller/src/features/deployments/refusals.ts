@@ -1,11 +1,9 @@
 /** Refusals from planning and applying, other than the placement rules. */
 import type { RevertedChanges } from "@bulkhead/api";
-import { formatList, type Refusal } from "@bulkhead/core/fleet";
+import { formatList, type Refusal, type RefusalText } from "@bulkhead/core/fleet";
 import { shortHash, utcTime } from "@bulkhead/core/format";
 
-type RefusalText = Pick<Refusal, "rule" | "message" | "reason" | "cure">;
-
-function deploymentRefusal(name: string, words: RefusalText): Refusal {
+function deploymentRefusal(name: string, words: RefusalText & Pick<Refusal, "rule">): Refusal {
   return { ...words, severity: "error", objects: [{ kind: "deployment", name }] };
 }
 

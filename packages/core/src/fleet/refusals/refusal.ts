@@ -60,3 +60,5 @@ export interface Refusal extends z.infer<typeof refusal> {
   line?: number;
   column?: number;
 }
+
+export type RefusalText = Pick<Refusal, "message" | "reason" | "cure">;

@@ -6,6 +6,7 @@ export function formatList(names: readonly string[]): string {
   return names.length < 2 ? names.join("") : `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
 }
 
+/** Unlike `sentence`, it keeps the case of a leading name. */
 export function withPeriod(text: string): string {
   return text.endsWith(".") ? text : `${text}.`;
 }

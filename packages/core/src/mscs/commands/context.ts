@@ -1,5 +1,5 @@
 /** The form of a command's rules, what they are given, and what its checks return. */
-import type { Refusal } from "../../fleet/index.ts";
+import type { RefusalText } from "../../fleet/index.ts";
 import type { ClusterView } from "../live/view.ts";
 import type { MscsPolicy } from "../types.ts";
 import type { PairCommand } from "./command.ts";
@@ -17,8 +17,6 @@ export interface ConsequenceContext {
   view: ClusterView | null;
   order: PairCommand;
 }
-
-export type RefusalText = Pick<Refusal, "message" | "reason" | "cure">;
 
 export interface CommandRules {
   /** The node that it acts on, or null if there is no single one. */

@@ -1,9 +1,9 @@
 /** The destinations, checks and consequences of commands to groups and resources. */
-import { formatList } from "../../fleet/index.ts";
+import { formatList, type RefusalText } from "../../fleet/index.ts";
 import { isOwnerless, nodesRunning } from "../live/instances.ts";
 import type { MscsPolicy } from "../types.ts";
 import type { PairCommand } from "./command.ts";
-import type { CommandContext, ConsequenceContext, RefusalText, RulesByVerb } from "./context.ts";
+import type { CommandContext, ConsequenceContext, RulesByVerb } from "./context.ts";
 import { dependentGroups, followingMoves, type GroupMove } from "./group-links.ts";
 import { groupPolicyOf, groupViewOf, namesOf, peerOf, resourceViewOf } from "./objects.ts";
 import { checkTakeover } from "./takeover-guard.ts";

@@ -2,11 +2,11 @@
  * Validates a command to a pair before it starts. The agent, controller and console share this code, so a
  * disabled button, an API error and a node's refusal all give the same reason.
  */
-import type { ObjectRef, Refusal } from "../../fleet/index.ts";
+import type { ObjectRef, Refusal, RefusalText } from "../../fleet/index.ts";
 import type { ClusterView } from "../live/view.ts";
 import type { MscsPolicy } from "../types.ts";
 import type { PairCommand } from "./command.ts";
-import type { CommandContext, RefusalText } from "./context.ts";
+import type { CommandContext } from "./context.ts";
 import { groupPolicyOf, groupViewOf, namesOf, peerOf } from "./objects.ts";
 import { pairCommandRules } from "./rules.ts";
 import { pairCommandSpec } from "./table.ts";

@@ -1,10 +1,10 @@
 /** The checks and consequences of commands to a pair's nodes. */
-import { formatList } from "../../fleet/index.ts";
+import { formatList, type RefusalText } from "../../fleet/index.ts";
 import { servingNodes } from "../live/instances.ts";
 import type { ClusterView } from "../live/view.ts";
 import type { MscsPolicy } from "../types.ts";
 import type { PairCommand } from "./command.ts";
-import type { CommandContext, ConsequenceContext, RefusalText, RulesByVerb } from "./context.ts";
+import type { CommandContext, ConsequenceContext, RulesByVerb } from "./context.ts";
 import { forcedQuorumText, forcesQuorum, isOutvoted } from "./forced-quorum.ts";
 import { groupsNeedingTwoNodes } from "./group-links.ts";
 import { peerOf } from "./objects.ts";

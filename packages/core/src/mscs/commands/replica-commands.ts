@@ -1,8 +1,9 @@
 /** `promote` and `recopy`: the decisions about replicated PostgreSQL that only an admin can make. */
+import type { RefusalText } from "../../fleet/index.ts";
 import { instanceOn } from "../live/instances.ts";
 import type { ClusterView, InstanceView } from "../live/view.ts";
 import type { PairCommand } from "./command.ts";
-import type { CommandContext, ConsequenceContext, RefusalText, RulesByVerb } from "./context.ts";
+import type { CommandContext, ConsequenceContext, RulesByVerb } from "./context.ts";
 import { groupPolicyOf, namesOf, resourceViewOf } from "./objects.ts";
 import type { CommandProgress } from "./progress.ts";
 

@@ -1,10 +1,11 @@
 /** Refuses moves and drains that would hand a group to a node that cannot serve it now. */
+import type { RefusalText } from "../../fleet/index.ts";
 import { servingNodes } from "../live/instances.ts";
 import { gatewayObstacle, instanceObstacle, reachesGateway } from "../live/takeover.ts";
 import type { ClusterView } from "../live/view.ts";
 import type { MscsPolicy } from "../types.ts";
 import type { PairCommand } from "./command.ts";
-import type { CommandContext, RefusalText } from "./context.ts";
+import type { CommandContext } from "./context.ts";
 import { type GroupMove, neededGroups } from "./group-links.ts";
 import { groupViewOf, peerOf } from "./objects.ts";
 

@@ -1,5 +1,4 @@
 /** Describes what a plan changes on each node. These sentences are part of the plan hash, so their wording must not change. */
-
 import { getOwn, isSameJson, type ServedPair, servedPairs, type WitnessPolicy } from "../../fleet/index.ts";
 import type { Vip, WlbsPolicy } from "../../wlbs/index.ts";
 import type { Policies } from "../clusters.ts";

@@ -1,5 +1,5 @@
 /** Network interface checks (R15, B-card): a named interface must exist, and an omitted one must be detectable on each node. */
-import { networkOf, type Refusal } from "../../fleet/index.ts";
+import { networkOf, type Refusal, type RefusalText } from "../../fleet/index.ts";
 import { bareAddress, nodeNamed } from "../intent-queries.ts";
 import {
   deployedInterface,
@@ -90,7 +90,7 @@ function checkDetectedInterface(place: InterfaceContext): Refusal[] {
   const { at, node, resource } = place;
   const subnet = networkOf(resource);
   const subnetText = `${subnet.address}/${subnet.prefixLength}`;
-  const refuse = (words: Pick<Refusal, "message" | "reason" | "cure">) => [
+  const refuse = (words: RefusalText) => [
     refusal("B-card", [...resourceObjects(at, resource.name), ["node", node.name]], words),
   ];
   if (!detectsInterfaces(node))

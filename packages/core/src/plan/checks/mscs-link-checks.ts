@@ -1,5 +1,5 @@
 /** Checks for the order and placement between groups (B-group-link), and for resources on both nodes (B-runs). */
-import { formatList, getOwn, isSameJson, type Refusal } from "../../fleet/index.ts";
+import { formatList, getOwn, isSameJson, type Refusal, type RefusalText } from "../../fleet/index.ts";
 import {
   findCycle,
   hasOwner,
@@ -22,13 +22,12 @@ import {
 
 const linkFields = ["dependsOn", "startsAfter", "runsWith", "apartFrom"] as const;
 type LinkField = (typeof linkFields)[number];
-type Words = Parameters<typeof refusal>[2];
 
 /** Each check assumes that those before it have passed. */
 export function checkGroupLinks(intent: Intent): Refusal[] {
   return eachPair(intent, (cluster, pair) => {
     const groups = Object.entries(pair.groups).map(([name, group]) => ({ cluster, pair, name, group }));
-    const refused = (check: (at: GroupContext) => Words[]) =>
+    const refused = (check: (at: GroupContext) => RefusalText[]) =>
       groups.flatMap((at) => check(at).map((words) => refusal("B-group-link", groupObjects(at), words)));
     const invalid = refused((at) => [...invalidNames(at), ...needsOwner(at)]);
     if (invalid.length > 0) return invalid;
@@ -41,9 +40,9 @@ function linksOf(pair: MscsIntent, name: string, fields: readonly LinkField[]): 
   return fields.flatMap((field) => getOwn(pair.groups, name)?.[field] ?? []);
 }
 
-function invalidNames({ cluster, pair, name, group }: GroupContext): Words[] {
+function invalidNames({ cluster, pair, name, group }: GroupContext): RefusalText[] {
   return linkFields.flatMap((field) =>
-    (group[field] ?? []).flatMap((other): Words[] => {
+    (group[field] ?? []).flatMap((other): RefusalText[] => {
       const listed = `Group ${name} lists ${other} in ${field}`;
       const remove = `remove it from ${field}`;
       const found = getOwn(pair.groups, other);
@@ -68,12 +67,12 @@ function invalidNames({ cluster, pair, name, group }: GroupContext): Words[] {
 }
 
 /** A group whose resources all run on both nodes has no node to choose, and none for others to avoid. */
-function needsOwner({ pair, name, group }: GroupContext): Words[] {
+function needsOwner({ pair, name, group }: GroupContext): RefusalText[] {
   const isEverywhere = (other: string) => {
     const found = getOwn(pair.groups, other);
     return found !== undefined && found.resources.length > 0 && !hasOwner(found);
   };
-  const conflict = (what: string, everywhere: string, cure: string): Words => ({
+  const conflict = (what: string, everywhere: string, cure: string): RefusalText => ({
     message: `Group ${name} cannot ${what}`,
     reason: `Every resource of ${everywhere} runs on both nodes.`,
     cure,
@@ -117,7 +116,7 @@ const cycleKinds = [
   },
 ] as const;
 
-function cycles({ pair, name }: GroupContext): Words[] {
+function cycles({ pair, name }: GroupContext): RefusalText[] {
   return cycleKinds.flatMap(({ fields, what, reason }) => {
     const cycle = findCycle(
       Object.keys(pair.groups).map((each) => ({ name: each, dependsOn: linksOf(pair, each, fields) })),
@@ -132,7 +131,7 @@ function cycles({ pair, name }: GroupContext): Words[] {
 }
 
 /** Placing a group decides the node of every group that is linked to it, so two attempts cover all choices. */
-function noPlacement({ pair, name }: GroupContext): Words[] {
+function noPlacement({ pair, name }: GroupContext): RefusalText[] {
   const links = placementLinks(pair);
   const attempts = pair.nodes.map((first) => {
     const placed = new Map([[name, first]]);
@@ -206,7 +205,7 @@ export function checkRuns(intent: Intent): Refusal[] {
   );
 }
 
-function runsErrors(resource: MscsResource, { pair }: GroupContext): Words[] {
+function runsErrors(resource: MscsResource, { pair }: GroupContext): RefusalText[] {
   const runs = runsOf(resource);
   const unused = [
     ...(runs !== "replicated" ? (["primaries"] as const) : []),

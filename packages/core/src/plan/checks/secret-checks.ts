@@ -1,5 +1,5 @@
 /** B-secret: checks that references to named secrets resolve, and flags secrets that are written directly into the file. */
-import { mapValues, mask, type Refusal } from "../../fleet/index.ts";
+import { mapValues, mask, type Refusal, type RefusalText } from "../../fleet/index.ts";
 import { addressAgent, fenceDeviceId, fenceDevicesOf, fenceTargetParameters } from "../../mscs/index.ts";
 import {
   forEachString,
@@ -187,7 +187,7 @@ function checkReference(target: string, where: SecretLocation, inventory: Invent
   });
 }
 
-function literalSecretText(where: SecretLocation): Pick<Refusal, "message" | "reason" | "cure"> {
+function literalSecretText(where: SecretLocation): RefusalText {
   const { site, place } = where;
   const suffix = place.kind === "parameter" ? place.key : "password";
   const name = `${site.stem}-${suffix}`.slice(0, 63);

@@ -1,5 +1,4 @@
 /** The problems of a pair, worst first. */
-
 import { stuckNodes, stuckText } from "@bulkhead/api/conditions";
 import { withPeriod } from "@bulkhead/core/fleet";
 import { plural } from "@bulkhead/core/format";

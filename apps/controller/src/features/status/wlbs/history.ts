@@ -1,5 +1,4 @@
 /** Merges the hosts' convergence histories, so that each convergence is listed once. */
-
 import type { ClusterConvergence } from "@bulkhead/api";
 import { groupBy } from "@bulkhead/core/fleet";
 import type { ConvergenceRecord } from "@bulkhead/core/wlbs";

@@ -1,5 +1,4 @@
 /** The problems of a WLBS cluster. There are none only if every host has a current report, is converged, and serves every port rule. */
-
 import type { ClusterFinding, WlbsHostSnapshot, WlbsSnapshot } from "@bulkhead/api";
 import { awaitsSwitch, drainText, type WlbsHostStatus, type WlbsRule } from "@bulkhead/api/conditions";
 import { withPeriod } from "@bulkhead/core/fleet";
