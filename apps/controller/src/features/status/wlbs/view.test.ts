@@ -47,17 +47,16 @@ describe("state and cause", () => {
   });
 
   it.each([
-    ["is still connected", { isConnected: true, arePeersFresh: true }, "host-lost", "Lost"],
-    ["has disconnected", { isConnected: false, arePeersFresh: true }, "host-lost", "Lost"],
+    ["is still connected", { isConnected: true, arePeersFresh: true }, ["host-lost", "Lost"]],
+    ["has disconnected", { isConnected: false, arePeersFresh: true }, ["host-lost", "Lost"]],
     [
       "only stale reports miss",
       { isConnected: false, arePeersFresh: false },
-      "host-not-reporting",
-      "Not reporting",
+      ["host-not-reporting", "Not reporting"],
     ],
   ])(
     "the problem and the badge agree on a silent host that %s",
-    (_, { isConnected, arePeersFresh }, code, word) => {
+    (_, { isConnected, arePeersFresh }, [code, word]) => {
       const { clock, live, say } = setUp();
       const dropHost3 = () =>
         ["web-1", "web-2"].map((name) => say(name, { members: [memberView(1), memberView(2)] }));
