@@ -32,8 +32,8 @@ export function registerMetrics(app: FastifyInstance, { readSource, actorOf }: M
 
 /** For a role that is limited to clusters. Each request gets its own registry, so that values never leak between roles. */
 function limitedPage(all: MetricsSource, clusters: readonly string[]): Promise<string> {
-  const placed = Object.entries(metrics).filter(([name]) =>
-    /^(node_|cluster_|pair_|group_|problems$)/.test(name),
+  const placed = Object.entries(metrics).filter(([, { labels }]) =>
+    labels.some((label) => ["cluster", "pair", "node", "place"].includes(label)),
   );
   return metricsPage("bulkhead_", Object.fromEntries(placed)).text({
     ...all,

@@ -283,6 +283,10 @@ describe.each(["own", "other"] as const)("limited to %s clusters", (side) => {
       expect(text).toContain(side === "own" ? "web-1" : "mail-1");
       expect(text).not.toMatch(hidden);
     }
+    const metrics = await textOf("/metrics");
+    expect(metrics).toContain(`bulkhead_service_state{cluster="${clusters[0]}"`);
+    expect(metrics).toContain("bulkhead_replica_lag_bytes");
+    expect(metrics).not.toMatch(/bulkhead_(controller|audit|database|contact|deployments|wall)/);
     expect((await auditor.fetch(`/api/validation/${ids.report}.html`)).status).toBe(
       side === "own" ? 200 : 404,
     );
