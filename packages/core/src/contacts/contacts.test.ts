@@ -140,7 +140,7 @@ it.each([
   [hook({ to: "example.org" }), /https:\/\/HOST\/PATH/],
   [
     { ...hook({ to: "http://hooks.example.org/x" }), kind: "slack" as const },
-    /Invalid value for "To"\. Paste the complete/,
+    /Invalid value for "Webhook URL"\. Paste the complete/,
   ],
   [hook({ to: "https://ann:pw@example.org/" }), /without a user name or password/],
   [hook({ to: "https://example.org:99999/" }), /99999 is not a valid port/],

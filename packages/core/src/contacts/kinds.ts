@@ -47,6 +47,7 @@ const bearer = {
 /** A chat webhook URL is a secret, because anyone who has it can post to the channel. */
 const channel = {
   ...url,
+  title: "Webhook URL",
   isSecret: true,
   pattern: { source: "^https://[^\\s/@]+/", says: "Paste the complete URL, starting with https://." },
 } as const;
