@@ -32,6 +32,8 @@ export interface PairEvidence {
   failovers: readonly FailoverRecord[];
   /** An admin's command is in progress. */
   isOperationRunning: boolean;
+  /** The groups in which a `restart` command is in progress. */
+  restarting?: readonly string[];
 }
 
 type Pair = Pick<MscsPolicy, "cluster" | "tokenMs" | "groups">;
@@ -144,7 +146,10 @@ function statusOf(facts: Facts, seen: GroupView | undefined): ServiceStatus {
   const missing = established(seen).filter(({ state }) => state !== "online");
   if (missing.length === 0 && (seen.state === "online" || established(seen).length > 0))
     return servingStatus(facts, seen);
-  return partialStatus(facts, seen, missing) ?? outageStatus(facts, { view, seen, missing });
+  return (
+    partialStatus(facts, seen, missing) ??
+    withRestart(facts, seen, outageStatus(facts, { view, seen, missing }))
+  );
 }
 
 function stalledStatus(cluster: string, { name: group, resources }: GroupView): ServiceStatus | null {
@@ -228,6 +233,17 @@ interface Outage {
   seen: GroupView;
   /** The established resources that are not online. */
   missing: ResourceView[];
+}
+
+/** A restart takes the group offline for a moment, but nobody wants it off. */
+function withRestart(
+  { group, needed, evidence }: Facts,
+  seen: GroupView,
+  status: ServiceStatus,
+): ServiceStatus {
+  const causes = seen.isOrderedOffline ? [group.name] : [group.name, ...needed];
+  const isRestarting = status.state === "off" && evidence.restarting?.some((name) => causes.includes(name));
+  return isRestarting ? { ...down("transition", "it is restarting"), isPlanned: true } : status;
 }
 
 function outageStatus(facts: Facts, { view, seen, missing }: Outage): ServiceStatus {

@@ -10,7 +10,8 @@ import type {
   ServiceStatus,
   Verdict,
 } from "./service.ts";
-import { down, partlyDown } from "./status.ts";
+import { down, off, partlyDown } from "./status.ts";
+import { recoveryMs } from "./uses.ts";
 
 export interface TrackedService {
   service: Service;
@@ -49,7 +50,10 @@ export function track(before: TrackedService | null, observation: Observation): 
   if (!before) return first(observation);
   const holdMs = holdMsOf(before.service, verdict);
   if (holdMs > 0 && now - (before.heldSince ?? now) < holdMs)
-    return { tracked: { ...before, heldSince: before.heldSince ?? now }, changes: [] };
+    return {
+      tracked: { ...before, service: whileHeld(before.service, verdict), heldSince: before.heldSince ?? now },
+      changes: [],
+    };
   const result: Result = { tracked: before, changes: [] };
   const missed = missedInterruption(before, verdict, now);
   if (missed) enter(result, observation, { status: missed.status, estimate: missed.startedAt });
@@ -145,15 +149,26 @@ function isConvergenceGap({ cause }: ServiceStatus): boolean {
   return cause === "unassigned" || cause === "split";
 }
 
+/** A service that is off is only held while it starts, so its reason and fix no longer apply. */
+function whileHeld(service: Service, { cause }: Verdict): Service {
+  if (service.state !== "off") return service;
+  return { ...service, ...off(cause === "transition" ? cause : service.cause, "it is starting") };
+}
+
 /** How long the verdict must last before it replaces the current state. */
 function holdMsOf(current: Service, verdict: Verdict): number {
   if (current.affectsClients) return 0;
   if (current.cause === "unchecked" && verdict.cause === "transition") return firstChecksMs;
+  // A start interrupts no client.
+  if (current.state === "off" && verdict.cause === "transition" && verdict.isPlanned)
+    return plannedOutageMaxMs;
   if (isConvergenceGap(verdict)) {
     const isStarting = current.state === "off" || current.cause === "pending";
     const isJoining = verdict.nodes.some(({ health }) => health === "pending");
     return isStarting || (current.state === "unknown" && isJoining) ? startMs : convergenceMs;
   }
+  if (current.state === "off" && current.rootCause && verdict.affectsClients && !verdict.rootCause)
+    return recoveryMs;
   const isJoining = verdict.nodes.every(({ health }) => ["works", "off", "pending"].includes(health));
   const isServed = current.state === "up" || (current.state === "degraded" && current.isPlanned);
   return isServed && verdict.cause === "redundancy" && !verdict.isPlanned && isJoining ? startMs : 0;
@@ -189,8 +204,8 @@ function estimatedAt({ service, changedAt }: TrackedService, verdict: Verdict, n
     return Math.min(recorded, now - longestLag(turned(service, verdict, "fails", "lost")));
   }
   const { recordedAt = 0 } = verdict;
-  const isStop = verdict.state === "off";
-  if (recordedAt > changedAt && isStop !== service.affectsClients) return recordedAt;
+  const wasStopped = service.affectsClients || service.state === "off";
+  if (recordedAt > changedAt && (verdict.state === "off") !== wasStopped) return recordedAt;
   if (verdict.state === "unknown") return now - longestLag(turned(service, verdict, "silent"));
   return service.affectsClients ? now - longestLag(turned(service, verdict, "works")) : now;
 }

@@ -6,7 +6,7 @@ import { isServed, type Service, type ServiceStatus, type Verdict } from "./serv
 import { down, off, partlyDown, unknown } from "./status.ts";
 
 /** A probe or request that depends on the used service needs this long to pass again. */
-const recoveryMs = 5_000;
+export const recoveryMs = 5_000;
 /** A probe can fail this long before a pair has declared a node lost. */
 const detectionMs = 10_000;
 
@@ -38,7 +38,9 @@ const whileDegraded: Inherit = (own, { id, affectsClients, isPlanned }) =>
 
 /** A service that nothing checks is not suspect. */
 const whileUnknown: Inherit = (own, { id, state, cause, since, isNew }, now) => {
-  if (isNew && cause === "pending" && isServed(own))
+  // Hosts that start together pass their probes one after another, which must not count as having worked.
+  const isStarting = state === "unknown" && own.state === "degraded" && now - since < detectionMs;
+  if (isNew && (isStarting || (cause === "pending" && isServed(own))))
     return unknown("dependency", `it uses ${id}, which has not started yet`);
   if (state !== "unknown" || !["no-report", "unconfirmed", "dependency"].includes(cause)) return null;
   if (isServed(own)) return unknown("dependency", `it uses ${id}, whose state is unknown`);

@@ -6,6 +6,8 @@ import { ManualClock } from "../../testing/manual-clock.ts";
 import { mscsStatus } from "../../testing/statuses.ts";
 import { pairEvidence } from "./evidence.ts";
 
+const order = { verb: "restart", object: { kind: "resource", name: "sql/ip" } };
+
 it.each([
   ["paused", true],
   ["unclean", false],
@@ -15,7 +17,7 @@ it.each([
   for (const node of ["db-2", "db-1"]) {
     const status = mscsStatus(node);
     if (status.service !== "mscs") throw new Error("Not a pair's status.");
-    status.mscs.acts = node === "db-2" ? [{ id: "1", endedAt: null } as never] : [];
+    status.mscs.acts = node === "db-2" ? [{ id: "1", endedAt: null, order } as never] : [];
     status.mscs.view.nodes = [
       { name: "db-1", state: "up", pause: null },
       { name: "db-2", state, pause: null },
@@ -24,5 +26,8 @@ it.each([
     live.online(node);
     live.status(node, status);
   }
-  expect(pairEvidence(samplePair(), live, clock.nowMs()).isOperationRunning).toBe(expected);
+  expect(pairEvidence(samplePair(), live, clock.nowMs())).toMatchObject({
+    isOperationRunning: expected,
+    restarting: expected ? ["sql"] : [],
+  });
 });

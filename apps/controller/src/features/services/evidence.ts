@@ -1,5 +1,5 @@
 /** Collects what the nodes have reported, in the form that core judges. */
-import { type FailoverRecord, fromReported, type MscsPolicy } from "@bulkhead/core/mscs";
+import { type FailoverRecord, fromReported, type MscsPolicy, namesOf } from "@bulkhead/core/mscs";
 import { type HostEvidence, type PairEvidence, type Verdict, withPeersTimes } from "@bulkhead/core/services";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 import { hostReports } from "../../base/reports/host-reports.ts";
@@ -24,6 +24,9 @@ export function pairEvidence(policy: MscsPolicy, live: LiveFleet, now: number): 
   // A move can keep its node so busy that a few reports are late.
   const isMember = (node: string) =>
     best?.view.nodes.some(({ name, state }) => name === node && (state === "up" || state === "paused"));
+  const running = withoutLost(reports)
+    .filter(({ node, isFresh, isOnline }) => isFresh || (isOnline && isMember(node)))
+    .flatMap(({ status }) => status?.acts.filter(({ endedAt }) => endedAt === null) ?? []);
   return {
     view: best?.view ?? null,
     nodes: reports.map(({ node, isFresh, reportedAt }) => ({
@@ -32,10 +35,8 @@ export function pairEvidence(policy: MscsPolicy, live: LiveFleet, now: number): 
       ageMs: now - (reportedAt ?? now),
     })),
     failovers: best ? newestFailovers(reports, best.from, live) : [],
-    isOperationRunning: withoutLost(reports).some(
-      ({ node, isFresh, isOnline, status }) =>
-        (isFresh || (isOnline && isMember(node))) && status?.acts.some(({ endedAt }) => endedAt === null),
-    ),
+    isOperationRunning: running.length > 0,
+    restarting: running.flatMap(({ order }) => (order.verb === "restart" ? namesOf(order).group : [])),
   };
 }
 

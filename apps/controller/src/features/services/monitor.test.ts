@@ -352,6 +352,38 @@ describe("a group", () => {
     expect(changes.slice(2)).toEqual(["4200 off planned"]);
   });
 
+  it.each([
+    ["works", 3, "online", ["6000 up"]],
+    ["fails", 3, "failed", ["6000 down"]],
+    ["takes too long", 62, "pending", ["3000 down planned", "64000 down"]],
+  ] as const)("stays off during a start that %s", (_, seconds, end, expected) => {
+    const { run, changes, service } = pair();
+    run(2, group("offline", { owner: null, isOrderedOffline: true }));
+    run(1, group("pending"));
+    expect(service()).toMatchObject({ state: "off", reason: "it is starting", fix: null });
+    expect(service()?.repair).toBeUndefined();
+    run(seconds - 1, group("pending"));
+    run(1, group(end));
+    expect(changes.slice(2)).toEqual(expected);
+  });
+
+  it("is down during a restart, not off", () => {
+    const { run, live, service } = pair();
+    run(2, group("online"));
+    const view = sampleView(group("offline", { owner: null, isOrderedOffline: true }));
+    const restart = {
+      id: "1",
+      endedAt: null,
+      order: { verb: "restart", object: { kind: "group", name: "sql" } },
+    };
+    for (const node of ["db-1", "db-2"])
+      live.status(node, {
+        service: "mscs",
+        mscs: { ...samplePairStatus(node, view), acts: [restart as never] },
+      });
+    expect(service()).toMatchObject({ state: "down", reason: "it is restarting", isPlanned: true });
+  });
+
   it("is up from the time of its owner's last step, although the other node reports a later end", () => {
     const { run, changes, start, live } = pair();
     const step = (atMs: number) => ({ at: start + atMs, node: "db-2", text: "ip is online" });

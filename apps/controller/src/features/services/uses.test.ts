@@ -44,6 +44,12 @@ describe("a port rule that uses a group", () => {
     expect([rule?.state, rule?.isNew, rule?.lastOutage]).toEqual(["up", false, undefined]);
   });
 
+  it("has not worked if only some hosts fail before a new group reports", () => {
+    const blind = { engineBlind: "starting" };
+    const [rule] = site({ isNew: true })(4, blind, { ownedCount: 1024 });
+    expect(rule).toMatchObject({ state: "unknown", isNew: true });
+  });
+
   it("is down because of it, for exactly as long", () => {
     const run = site();
     expect(run(5, group("failed"))[0]).toMatchObject({
@@ -71,6 +77,18 @@ describe("a port rule that uses a group", () => {
   it("is off while an admin keeps the group offline", () => {
     const [rule] = site()(5, group("offline", { owner: null, isOrderedOffline: true }));
     expect(rule).toMatchObject({ state: "off", rootCause: "data/sql" });
+  });
+
+  it.each([
+    ["listening", "up"],
+    ["none", "down"],
+  ] as const)("gets time to recover when the group is back online (%s)", (listener, state) => {
+    const run = site();
+    run(5, group("offline", { owner: null, isOrderedOffline: true }), { listener: "none" });
+    expect(run(2, group("pending"), { listener: "none" })[0]?.state).toBe("off");
+    expect(run(2, group("online"), { listener: "none" })[0]?.state).toBe("off");
+    const [rule] = run(5, group("online"), { listener });
+    expect([rule?.state, rule?.lastOutage]).toEqual([state, undefined]);
   });
 
   it("has an outage of its own if it does not recover with the group", () => {
