@@ -5,6 +5,7 @@
 import { hostname, networkInterfaces } from "node:os";
 import { needsGroup } from "@bulkhead/core/fields";
 import { errorText, refusalLine } from "@bulkhead/core/fleet";
+import type { FleetObject } from "@bulkhead/core/names";
 import { createLinkClient, type Environment, type LinkClient, type LinkClientOptions } from "@bulkhead/net";
 import {
   type BundleEnvelope,
@@ -38,6 +39,7 @@ import { KeepalivedSwitch } from "./keepalived/keepalived-switch.ts";
 import { ipvsAddresses } from "./keepalived/network.ts";
 import { switchRecordFile } from "./keepalived/switch-record.ts";
 import { type LinkSession, openLinkSession } from "./link-session.ts";
+import { policyObjects } from "./local-names.ts";
 import { answerLocal } from "./local-requests.ts";
 import { readLogs } from "./logs/read-logs.ts";
 import { runOutsideChecks } from "./outside-checks.ts";
@@ -228,6 +230,10 @@ export class Agent {
       problem: statusProblem(this.#policies.status(), this.#policies.service),
       warnings: this.#health.warnings(),
     };
+  }
+
+  names(): FleetObject[] {
+    return policyObjects(this.#policies.frontPolicy, this.#policies.pairPolicy);
   }
 
   #needsIgmp(): boolean {

@@ -20,6 +20,9 @@ const agent = (...args: string[]) =>
 it.each([
   { typed: ["wlbs", "enable", "192.0.2.100:80"], asked: 'wlbs.enable {"target":"192.0.2.100:80"}' },
   { typed: ["wlbs", "drainstop", "--deadline", "60"], asked: 'wlbs.drainstop {"deadlineS":"60"}' },
+  { typed: ["wlbs", "enable", "web/admin"], asked: 'wlbs.enable {"target":"all:8080"}' },
+  { typed: ["wlbs", "queryport", "HTTP"], asked: 'wlbs.queryport {"target":"[2001:db8::100]:80"}' },
+  { typed: ["wlbs", "enable", "all:80"], asked: 'wlbs.enable {"target":"all:80"}' },
   { typed: ["wlbs", "drainstop"], asked: "wlbs.drainstop {}" },
   {
     typed: ["wlbs", "filter", "--from", "192.0.2.7:40000", "--to", "192.0.2.100:80"],
@@ -40,6 +43,18 @@ it.each([
   },
   { typed: ["offline", "sql/ip"], verb: "offline", object: { kind: "resource", name: "sql/ip" } },
   { typed: ["pause", "db-1", "drain"], verb: "pause", object: { kind: "node", name: "db-1" }, mode: "drain" },
+  {
+    typed: ["move", "data/sql", "--to", "data:DB-2"],
+    verb: "move",
+    object: { kind: "group", name: "sql" },
+    to: "db-2",
+  },
+  { typed: ["online", "data:sql"], verb: "online", object: { kind: "group", name: "sql" } },
+  { typed: ["online", "data/sql"], verb: "online", object: { kind: "group", name: "sql" } },
+  { typed: ["restart", "data/sql/ip"], verb: "restart", object: { kind: "resource", name: "sql/ip" } },
+  { typed: ["restart", "disk"], verb: "restart", object: { kind: "resource", name: "sql/disk" } },
+  { typed: ["restart", "mail/sql"], verb: "restart", object: { kind: "resource", name: "mail/sql" } },
+  { typed: ["resume", "data/db-2"], verb: "resume", object: { kind: "node", name: "db-2" } },
   { typed: ["clear-all", "data"], verb: "clear", object: { kind: "pair", name: "data" } },
   {
     typed: ["restart", "sql", "--deadline", "9"],
@@ -59,6 +74,27 @@ it.each([
   });
   const gaps = { to: null, mode: null, deadlineS: null };
   expect(JSON.parse(args["order"] ?? "")).toEqual({ ...gaps, ...order });
+});
+
+it("lists the candidates of an ambiguous name, and keeps the meaning of GROUP/RESOURCE", async () => {
+  if (mscsForUs.service !== "mscs") throw new Error("Not a pair's policy.");
+  const { mscs } = mscsForUs;
+  const groups = mscs.groups.flatMap((group) => [
+    group,
+    {
+      ...group,
+      name: "data",
+      resources: group.resources.slice(0, 1).flatMap((disk) => [disk, { ...disk, name: "sql" }]),
+    },
+  ]);
+  expect(await fixture.push({ ...mscsForUs, mscs: { ...mscs, groups } }, 1)).toMatchObject({ refusal: null });
+  expect(await agent("mscs", "restart", "disk")).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining("data/sql/disk (resource), data/data/disk (resource)"),
+  });
+  const { stdout } = await agent("mscs", "restart", "data/sql");
+  const { order = "" } = JSON.parse(stdout.slice(11)) as Record<string, string>;
+  expect(JSON.parse(order)).toMatchObject({ object: { kind: "resource", name: "data/sql" } });
 });
 
 it("distinguishes usage errors from refusals by exit code, and prints JSON on request", async () => {

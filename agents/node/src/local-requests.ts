@@ -1,5 +1,5 @@
 /**
- * Requests on the local socket, used only by `bulkhead-agent`: `status`, `query`, `apply` with a signed bundle, and
+ * Requests on the local socket, used only by `bulkhead-agent`: `status`, `query`, `names`, `apply` with a signed bundle, and
  * `command` with any service command, for use while the controller is down. Each returns a `CommandResult`.
  */
 import { escapeControls, refusalLine } from "@bulkhead/core/fleet";
@@ -8,7 +8,7 @@ import * as z from "zod";
 import type { Agent } from "./agent.ts";
 
 const localRequest = z.discriminatedUnion("verb", [
-  z.object({ verb: z.enum(["status", "query", "start", "stop", "drainstop"]) }),
+  z.object({ verb: z.enum(["status", "query", "names", "start", "stop", "drainstop"]) }),
   z.object({ verb: z.literal("apply"), bundle: z.string() }),
   z.object({
     verb: z.literal("command"),
@@ -25,6 +25,7 @@ export async function answerLocal(agent: Agent, request: unknown): Promise<Comma
   if (!outcome.success) return { code: "bad-params", message: "This agent does not support that command." };
   const asked = outcome.data;
   if (asked.verb === "status") return statusResult(agent);
+  if (asked.verb === "names") return { code: "ok", message: "", data: agent.names() };
   if (asked.verb === "apply") return applyResult(agent, asked.bundle);
   if (asked.verb === "query") return queryResult(agent);
   if (asked.verb === "command") return agent.command(asked.command as CommandVerb, asked.args);

@@ -9,7 +9,7 @@ import { wlbsCommand } from "@bulkhead/core/fields";
 import { errorText } from "@bulkhead/core/fleet";
 import type { CommandResult } from "@bulkhead/protocol";
 import { createLogger, requestLocalServer, runCommand, systemClock } from "@bulkhead/runtime";
-import { Command, CommanderError } from "commander";
+import { Command, CommanderError, InvalidArgumentError } from "commander";
 import { Agent } from "./agent.ts";
 import { loadConfig, storeConfig } from "./config.ts";
 import { yesOption } from "./confirm-outage.ts";
@@ -251,16 +251,17 @@ function saveProxy(): void {
     writeLine(`The agent will use the current proxy settings. They are saved in ${paths.environment}.`);
 }
 
-function fail(problem: string): void {
+function fail(problem: string, exitCode: number = exitCodes.failed): void {
   writeLine(`bulkhead-agent: ${problem}`, "stderr");
-  process.exitCode = 1;
+  process.exitCode = exitCode;
 }
 
 // Exit as if by SIGPIPE when the reader closes the pipe, for example with "| head".
 process.stdout.on("error", () => process.exit(141));
 
 program.parseAsync().catch((error: unknown) => {
+  if (error instanceof InvalidArgumentError) fail(error.message, exitCodes.usage);
   // Commander has already printed its error message or the requested help.
-  if (error instanceof CommanderError) process.exitCode = error.exitCode === 0 ? 0 : exitCodes.usage;
+  else if (error instanceof CommanderError) process.exitCode = error.exitCode === 0 ? 0 : exitCodes.usage;
   else fail(errorText(error));
 });

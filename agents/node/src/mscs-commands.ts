@@ -6,6 +6,7 @@ import { type MscsObjectKind, type MscsVerb, mscsVerbs, pairCommandSpec } from "
 import type { Command } from "commander";
 import { yesOption } from "./confirm-outage.ts";
 import { type AskOptions, ask } from "./local-client.ts";
+import { resolveLocal } from "./local-names.ts";
 import type { LocalRequest } from "./local-requests.ts";
 
 /** The agent enforces its own deadline on each command, and databases may need long ones. */
@@ -42,7 +43,10 @@ export function addMscsCommands(program: Command, socket: string): void {
   const mscs = program
     .command("mscs")
     .description("manage the groups, resources and nodes of this node's MSCS pair")
-    .addHelpText("after", "\nSpecify a resource as group/resource.");
+    .addHelpText(
+      "after",
+      "\nNames work as in bulkhead: sql or data/sql for a group, sql/ip or data/sql/ip for a resource.",
+    );
   mscs
     .command("groups")
     .description("list the pair's groups with their state and owner")
@@ -61,9 +65,9 @@ function addVerb(mscs: Command, verb: Verb, socket: string): void {
     .option("--deadline <seconds>", "report the operation as overdue after this time")
     .option("--no-wait", "return as soon as the operation has started")
     .option("--json", "print the full response as JSON")
-    .action((...given: unknown[]) => {
+    .action(async (...given: unknown[]) => {
       const { texts, options } = splitArguments(given);
-      const request = orderRequest(verb, texts, options);
+      const request = await orderRequest(socket, verb, { texts, options });
       const warningsQuery = { ...request, command: "mscs.warnings" };
       return ask(socket, request, {
         ...options,
@@ -85,22 +89,33 @@ function splitArguments(given: unknown[]): { texts: string[]; options: OrderOpti
   return { texts, options: given.at(-2) as OrderOptions };
 }
 
-function orderRequest(verb: Verb, [name = "", mode]: string[], options: OrderOptions): LocalRequest {
+async function orderRequest(
+  socket: string,
+  { verb, kinds }: Verb,
+  { texts: [text = "", mode], options }: ReturnType<typeof splitArguments>,
+): Promise<LocalRequest> {
+  const { to, deadline, wait } = options;
+  const found = await resolveLocal(
+    socket,
+    text,
+    kinds.map((kind) => (kind === "node" ? "pairNode" : kind)),
+  );
+  const name = found?.name ?? text;
   const order = {
-    verb: verb.verb,
-    object: { kind: kindOf(verb, name), name },
-    to: options.to ?? null,
+    verb,
+    object: { kind: kindOf(kinds, name), name },
+    to: to === undefined ? null : ((await resolveLocal(socket, to, ["pairNode"]))?.name ?? to),
     mode: mode ?? null,
-    deadlineS: options.deadline === undefined ? null : Number(options.deadline),
+    deadlineS: deadline === undefined ? null : Number(deadline),
   };
   return {
     verb: "command",
     command: "mscs.order",
-    args: { order: JSON.stringify(order), by: "local", wait: String(options.wait !== false) },
+    args: { order: JSON.stringify(order), by: "local", wait: String(wait !== false) },
   };
 }
 
-function kindOf({ kinds }: Verb, name: string): MscsObjectKind {
+function kindOf(kinds: readonly MscsObjectKind[], name: string): MscsObjectKind {
   const [only] = kinds;
   if (kinds.length === 1 && only !== undefined) return only;
   return name.includes("/") ? "resource" : "group";

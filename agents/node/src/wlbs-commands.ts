@@ -3,10 +3,12 @@
  * running agent validates the arguments and decides which commands are possible on this host.
  */
 import { type WlbsVerb, wlbsCommand, wlbsVerbs } from "@bulkhead/core/fields";
+import { parseEndpoint } from "@bulkhead/core/fleet";
 import { type Command, Option } from "commander";
 import { awaitDrained, readLimit } from "./await-drained.ts";
 import { yesOption } from "./confirm-outage.ts";
 import { type AskOptions, ask, exitCodes } from "./local-client.ts";
+import { resolveLocal } from "./local-names.ts";
 import type { LocalRequest } from "./local-requests.ts";
 
 interface DrainOptions extends AskOptions {
@@ -23,7 +25,7 @@ export function addWlbsCommands(program: Command, socket: string): void {
     .description("query, start, stop or drain this WLBS host and its port rules")
     .addHelpText(
       "after",
-      "\nA target is all, all:PORT, VIP:PORT or [IPV6-VIP]:PORT. It selects the entire rule that contains the port.",
+      "\nA target is a port rule's name, all, all:PORT, VIP:PORT or [IPV6-VIP]:PORT. It selects the entire rule that contains the port.",
     );
   for (const verb of wlbsVerbs) {
     const added = wlbs
@@ -45,11 +47,16 @@ function addPlain(added: Command, verb: WlbsVerb, socket: string): void {
   if (name === null)
     added.action((options: AskOptions) => ask(socket, command(verb), withWarnings(options, verb)));
   else
-    added
-      .argument(`<${name}>`)
-      .action((value: string, options: AskOptions) =>
-        ask(socket, command(verb, { [name]: value }), withWarnings(options, verb, value)),
-      );
+    added.argument(`<${name}>`).action(async (text: string, options: AskOptions) => {
+      const value = name === "target" ? await targetOf(socket, text) : text;
+      await ask(socket, command(verb, { [name]: value }), withWarnings(options, verb, value));
+    });
+}
+
+/** `all` and ports keep their meaning, even if several rules match. */
+async function targetOf(socket: string, text: string): Promise<string> {
+  if (/^all(:\d+)?$/i.test(text) || parseEndpoint(text) !== null) return text;
+  return (await resolveLocal(socket, text, ["rule"]))?.target ?? text;
 }
 
 function addDrain(added: Command, socket: string): void {

@@ -63,6 +63,7 @@ const allowed: Record<string, readonly string[]> = {
     "core/fleet",
     "core/firewall",
     "core/keepalived",
+    "core/names",
     "core/patching/request",
     "core/secrets",
     "protocol",

@@ -112,11 +112,15 @@ export class PolicyManager {
     return policy?.service === "wlbs" ? (policy.wlbs as WlbsPolicy) : null;
   }
 
+  /** The applied policy of a pair's node; otherwise null. */
+  get pairPolicy(): MscsPolicy | null {
+    const policy = this.#state.applied?.payload.policy;
+    return policy?.service === "mscs" ? (policy.mscs as MscsPolicy) : null;
+  }
+
   /** The TCP ports on which the nodes of a pair replicate PostgreSQL. */
   get replicationPorts(): number[] {
-    const policy = this.#state.applied?.payload.policy;
-    if (policy?.service !== "mscs") return [];
-    return (policy.mscs as MscsPolicy).groups
+    return (this.pairPolicy?.groups ?? [])
       .flatMap(({ resources }) => resources)
       .flatMap((resource) => (resource.type === "replicatedPostgresql" ? [resource.port] : []));
   }

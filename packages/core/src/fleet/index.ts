@@ -16,6 +16,7 @@ export * from "./fnv1a.ts";
 export * from "./names.ts";
 export * from "./network/addresses.ts";
 export * from "./network/cluster-mac.ts";
+export * from "./network/endpoint.ts";
 export * from "./network/server-address.ts";
 export type * from "./offered-policy.ts";
 export * from "./platform.ts";

@@ -1,7 +1,7 @@
 /** Lists everything in the fleet that has a name. */
+import { endpointText } from "../fleet/index.ts";
 import type { MscsGroup } from "../mscs/types.ts";
-import { formatRuleTarget, rulesOf } from "../wlbs/query/target.ts";
-import { type PortRange, portText, rangesOf } from "../wlbs/rule-ports.ts";
+import { type PortRange, portText, rangesOf, rulesOf, singlePortsOf } from "../wlbs/rule-ports.ts";
 import type { PortRule } from "../wlbs/types.ts";
 
 /** `host` is a node in a cluster, `pairNode` one in a pair, and `node` a witness or an unassigned node. */
@@ -82,9 +82,11 @@ function clusterObjects({ name, vips, hosts, rules }: NamedFleet["wlbs"][number]
       return {
         ...bare("rule", rule.name, name),
         addresses: vip === null ? addresses : [vip],
-        aliases: [`${vip ?? "all"}:${portText(rule)}`],
+        aliases: [`${vip ?? "all"}:${portText(rule)}`, ...singlePortsOf(rule).map(String)],
         ports,
-        ...(port !== undefined && { target: formatRuleTarget({ vip, port }) }),
+        ...(port !== undefined && {
+          target: vip === null ? `all:${port}` : endpointText({ address: vip, port }),
+        }),
       };
     }),
   ];

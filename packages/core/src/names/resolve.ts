@@ -1,7 +1,6 @@
 /** The one resolver of names that people type. Case doesn't matter, and `:` is the same as `/`. */
-import { canonicalAddress } from "../fleet/index.ts";
+import { canonicalAddress, parseEndpoint } from "../fleet/index.ts";
 import { nodePrefix, nodeTarget } from "../patching/request.ts";
-import { parseEndpoint } from "../wlbs/query/target.ts";
 import {
   type FleetObject,
   fullName,
@@ -90,4 +89,13 @@ export function candidatesText(candidates: readonly FleetObject[]): string {
   const shown = candidates.slice(0, 20).map((object) => `${fullName(object)} (${kindLabels[object.kind]})`);
   const more = candidates.length - shown.length;
   return [...shown, ...(more > 0 ? [`and ${more} more`] : [])].join(", ");
+}
+
+/** Why a command cannot use what `text` resolved to, or null. `isTarget` is set if a port rule is selected by its port. */
+export function whyUnusable(text: string, found: readonly FleetObject[], isTarget = false): string | null {
+  const [only, other] = found;
+  if (other) return `${text} is ambiguous. Use one of: ${candidatesText(found)}.`;
+  if (!isTarget || only?.kind !== "rule" || only.target !== undefined) return null;
+  const port = only.ports?.[0]?.startPort;
+  return `${only.name} shares its port with another rule, and hosts select rules by port. To include both, use all:${port} or VIP:${port}.`;
 }

@@ -51,3 +51,15 @@ export function portText(rule: RulePorts): string {
     .map(({ startPort, endPort }) => (startPort === endPort ? `${startPort}` : `${startPort}-${endPort}`))
     .join(", ");
 }
+
+/** The rules that match a target, in policy order. `all:port` matches that port on any virtual IP. */
+export function rulesOf<Rule extends RulePorts & { vip: string | null }>(
+  rules: readonly Rule[],
+  { vip, port }: { vip: string | null; port: number | null },
+): Rule[] {
+  if (port === null) return [...rules];
+  return rules.filter((rule) => {
+    const hasVip = vip === null || rule.vip === null || rule.vip === vip;
+    return hasVip && hasPort(rule, port);
+  });
+}

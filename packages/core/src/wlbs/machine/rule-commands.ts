@@ -6,7 +6,8 @@
 import { getOwn } from "../../fleet/records.ts";
 import type { RuleVerb } from "../commands.ts";
 import { applyRuleStates, install } from "../plane/plane.ts";
-import { formatRuleTarget, rulesOf } from "../query/target.ts";
+import { formatRuleTarget } from "../query/target.ts";
+import { rulesOf } from "../rule-ports.ts";
 import type { WlbsCode, WlbsEvent } from "../state/events.ts";
 import type { Draft, WlbsState } from "../state/state.ts";
 import type { RuleState } from "../types.ts";

@@ -2,11 +2,17 @@
  * Explains whether this host would accept a packet, using the same logic as the data plane. The counterpart of
  * Get-NlbClusterDriverInfo -Filter.
  */
-import { canonicalAddress, endpointText, inSubnet, parseCidr } from "../../fleet/index.ts";
+import {
+  canonicalAddress,
+  type Endpoint,
+  endpointText,
+  inSubnet,
+  parseCidr,
+  parseEndpoint,
+} from "../../fleet/index.ts";
 import { bucketOf, clientOf } from "../hash/bucket.ts";
 import { type BucketTable, type DataPlane, MARK, type PlaneRule } from "../types.ts";
 import { type FlowProtocol, ruleFor } from "./match.ts";
-import { type Endpoint, parseEndpoint } from "./target.ts";
 
 export interface Packet {
   protocol: FlowProtocol;

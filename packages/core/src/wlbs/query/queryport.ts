@@ -1,9 +1,9 @@
 /** `wlbs queryport`: state and counters of the rules that contain a port. */
 
-import { portText } from "../rule-ports.ts";
+import { portText, rulesOf } from "../rule-ports.ts";
 import type { RuleTarget } from "../state/events.ts";
 import type { RuleView, WlbsPolicy, WlbsStatus } from "../types.ts";
-import { formatRuleTarget, rulesOf } from "./target.ts";
+import { formatRuleTarget } from "./target.ts";
 
 function health({ health: word, healthText }: RuleView): string {
   if (word === "none") return "";

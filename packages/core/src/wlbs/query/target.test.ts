@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
-import { formatRuleTarget, parseEndpoint, parseRuleTarget, rulesOf } from "./target.ts";
+import { parseEndpoint } from "../../fleet/index.ts";
+import { rulesOf } from "../rule-ports.ts";
+import { formatRuleTarget, parseRuleTarget } from "./target.ts";
 
 const rules = [
   { name: "http", vip: null, startPort: 80, endPort: 89 },
