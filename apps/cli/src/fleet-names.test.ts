@@ -30,7 +30,7 @@ const spellings: Record<Exclude<ObjectKind, "node">, string[]> = {
   pair: ["data", "Data"],
   host: ["web-2", "WEB-2", "web:web-2", "web/web-2", "web:2", "node/web-2", "10.0.0.12"],
   pairNode: ["db-2", "data:db-2", "data/db-2", "DATA/DB-2", "node/db-2", "10.0.1.12"],
-  rule: ["web/http", "web:http", "http", "Web/HTTP", "10.0.0.100:80", "all:80", "web port 80"],
+  rule: ["web/http", "web:http", "http", "Web/HTTP", "10.0.0.100:80", "all:80", "80", "web port 80"],
   group: ["data/sql", "data:sql", "sql", "SQL", "10.0.1.100", "sql on data"],
   resource: ["data/sql/disk", "data:sql/disk", "data:sql:disk", "sql/disk", "disk"],
 };

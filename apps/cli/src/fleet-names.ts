@@ -3,7 +3,7 @@
 import type { AppRouter } from "@bulkhead/api";
 import { parseRuleTarget } from "@bulkhead/core/fields";
 import { findName, isSameName } from "@bulkhead/core/fleet";
-import { candidatesText, type FleetObject, fleetObjects, resolveName } from "@bulkhead/core/names";
+import { type FleetObject, fleetObjects, resolveName, whyUnusable } from "@bulkhead/core/names";
 import { isTRPCClientError } from "@trpc/client";
 import type { Argument, Command, Option } from "commander";
 import { Failure } from "./failure.ts";
@@ -66,9 +66,8 @@ export async function resolveArguments(command: Command, load: () => Promise<Fle
     if (!only) return isOptional && isListWord(value) ? undefined : value;
     // The doctor covers all candidates.
     if (other && command.name() === "doctor") return value;
-    if (other)
-      throw new Failure(`${value} is ambiguous. Use one of: ${candidatesText(found)}.`, { exitCode: 2 });
-    if (takes.isLocal && only.kind === "rule" && only.target === undefined) throw sharedPort(only);
+    const why = whyUnusable(value, found, takes.isLocal);
+    if (why !== null) throw new Failure(why, { exitCode: 2 });
     const spelled = takes.spell(only, loaded);
     return isSameName(spelled, value) ? value : spelled;
   };
@@ -91,13 +90,6 @@ function isLiteral(command: Command, { kinds, isLocal }: NameInput, text: string
   if (path === "nodes revoke") return /^[\w-]+$/.test(text);
   // The lab works without a controller, and the audit log outlives its objects.
   return /^(lab|audit) /.test(path) && !/^[\w-]+[:/][\w./-]+$/.test(text);
-}
-
-function sharedPort({ name, ports = [] }: FleetObject): Failure {
-  return new Failure(
-    `${name} shares its port with another rule, and hosts select rules by port. To include both, use all:${ports[0]?.startPort} or VIP:${ports[0]?.startPort}.`,
-    { exitCode: 2 },
-  );
 }
 
 /** Picks a cluster or pair from a snapshot by its resolved name. */

@@ -4,7 +4,6 @@ import type { FleetSnapshot } from "@bulkhead/api";
 import { placeCondition, servicesIn } from "@bulkhead/api/conditions";
 import { type ConflictingUse, escapeControls, howToFix, type Refusal } from "@bulkhead/core/fleet";
 import { ago as agoText, duration } from "@bulkhead/core/format";
-import { InvalidArgumentError } from "commander";
 import { writeLine } from "./terminal.ts";
 
 /** Columns are as wide as their widest cell; the last one is not padded. */
@@ -61,13 +60,6 @@ export function ago(at: number | null, now = Date.now()): string {
 /** Formats local time in a sortable form: 2026-12-22 02:13:05. */
 export function timeText(at: number): string {
   return new Date(at).toLocaleString("sv-SE");
-}
-
-/** Parses a `--limit` option. */
-export function parseLimit(text: string): number {
-  const value = /^[0-9]{1,3}$/.test(text) ? Number(text) : 0;
-  if (value >= 1 && value <= 500) return value;
-  throw new InvalidArgumentError("Expected a number from 1 to 500.");
 }
 
 /** A controller before 0.3 reports no services. */

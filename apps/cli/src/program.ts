@@ -36,6 +36,7 @@ import type { GlobalOptions } from "./connect.ts";
 import { detectDataDir, labDataDir } from "./data-dirs.ts";
 import { groupCommands, shortCommandList } from "./help-groups.ts";
 import { acceptListWord } from "./list-word.ts";
+import { commandPath } from "./name-arguments.ts";
 import type { Session } from "./session.ts";
 import { addUsageHints } from "./suggestions.ts";
 import { write } from "./terminal.ts";
@@ -128,8 +129,7 @@ const globals = () => [
 ];
 
 function helpHint(command: Command): string {
-  const words = [];
-  for (let at: Command | null = command; at !== null; at = at.parent) words.unshift(at.name());
+  const words = ["bulkhead", ...commandPath(command)];
   const verbs = command
     .createHelp()
     .visibleCommands(command)

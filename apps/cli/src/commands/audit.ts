@@ -1,4 +1,5 @@
 /** `bulkhead audit`: searches and exports the audit log. */
+
 import fs from "node:fs";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
@@ -15,7 +16,8 @@ import {
 } from "@bulkhead/core/audit";
 import { type Command, Option } from "commander";
 import { Failure } from "../failure.ts";
-import { parseLimit, print, table, timeText } from "../output.ts";
+import { parseLimit } from "../option-values.ts";
+import { print, table, timeText } from "../output.ts";
 import type { Session } from "../session.ts";
 import { writeFileStream } from "../terminal.ts";
 import { addChecks } from "./audit-checks.ts";
@@ -51,7 +53,9 @@ function addFilterOptions(command: Command): void {
 }
 
 function parseFilter(options: Record<string, unknown>): AuditFilter {
-  const read = readAuditFilter(options, Date.now());
+  // The list shortens an ID with an ellipsis.
+  const object = typeof options.object === "string" ? options.object.replace(/…$/, "*") : undefined;
+  const read = readAuditFilter({ ...options, object }, Date.now());
   if ("problem" in read) throw new Failure(`${read.problem}.`, { exitCode: 2 });
   return read.filter;
 }

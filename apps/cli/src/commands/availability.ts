@@ -1,11 +1,12 @@
 /** `bulkhead availability`: the availability of all services, or the states of one. */
 
 import type { ServiceAvailability, ServicePeriods } from "@bulkhead/api";
-import { parseTimeSpan, timeExamples } from "@bulkhead/core/audit";
+import { timeExamples } from "@bulkhead/core/audit";
 import { duration, plural } from "@bulkhead/core/format";
 import { availabilityText, historyRanges } from "@bulkhead/core/history";
-import { type Command, InvalidArgumentError } from "commander";
+import type { Command } from "commander";
 import { Failure } from "../failure.ts";
+import { timeParser } from "../option-values.ts";
 import { print, table, timeText } from "../output.ts";
 import type { Session } from "../session.ts";
 
@@ -23,9 +24,9 @@ export function addAvailability(program: Command, session: Session): void {
     .option(
       "--since <time>",
       `start, such as ${timeExamples} (default: 24 hours before the end)`,
-      timeOption("from"),
+      timeParser("from"),
     )
-    .option("--until <time>", "end (default: now)", timeOption("until"))
+    .option("--until <time>", "end (default: now)", timeParser("until"))
     .option("--outages", "list only the periods in which the service was down")
     .action(async (service: string | undefined, { since, until, outages }: AvailabilityOptions) => {
       if (service === undefined && (since ?? until ?? outages) !== undefined)
@@ -39,14 +40,6 @@ export function addAvailability(program: Command, session: Session): void {
       print(session.json(), found, () => periodsText(found, outages === true));
     });
 }
-
-const timeOption =
-  (edge: "from" | "until") =>
-  (text: string): number => {
-    const span = parseTimeSpan(text, Date.now());
-    if (!span) throw new InvalidArgumentError(`Expected a time such as ${timeExamples}.`);
-    return Math.max(0, span[edge]);
-  };
 
 const durationText = (ms: number): string => (ms === 0 ? "none" : duration(ms));
 

@@ -1,4 +1,5 @@
 /** `bulkhead deployments`: lists, shows, cancels and undoes deployments. */
+
 import { shortHash } from "@bulkhead/core/format";
 import type { Command } from "commander";
 import {
@@ -9,7 +10,9 @@ import {
   waitForDeployment,
 } from "../deploy.ts";
 import { deploymentsText, deploymentText } from "../deployment-text.ts";
-import { parseLimit, print } from "../output.ts";
+import { idPrefix } from "../ids.ts";
+import { parseLimit } from "../option-values.ts";
+import { print } from "../output.ts";
 import type { Session } from "../session.ts";
 
 const idHelp = "the deployment's ID, or its first characters";
@@ -25,14 +28,14 @@ export function addDeployments(program: Command, session: Session): void {
   deployments
     .command("show")
     .description("show what a deployment changed, and its result")
-    .argument("<id>", idHelp)
+    .argument("<id>", idHelp, idPrefix)
     .action(async (id: string) => {
       print(session.json(), await session.api().deployments.get.query({ id }), deploymentText);
     });
   deployments
     .command("cancel")
     .description("stop sending a deployment to more nodes")
-    .argument("<id>", idHelp)
+    .argument("<id>", idHelp, idPrefix)
     .option("--no-wait", "return without waiting for the deployment to stop")
     .action(async (id: string, { wait }: { wait: boolean }) => {
       const api = session.api();
@@ -42,7 +45,7 @@ export function addDeployments(program: Command, session: Session): void {
   const undo = deployments
     .command("undo")
     .description("revert the changes of one deployment, and keep later ones")
-    .argument("<id>", idHelp);
+    .argument("<id>", idHelp, idPrefix);
   addDeployOptions(undo)
     .addOption(overrideOption())
     .action(async (prefix: string, options: DeployOptions) => {

@@ -2,13 +2,14 @@
 import { existsSync } from "node:fs";
 import type { DrillPlan, DrillReport } from "@bulkhead/core/drills";
 import { actionLabels, interruptionText, provenText, verdictLabels } from "@bulkhead/core/drills/text";
+import { shortHash } from "@bulkhead/core/format";
 import { scheduleText, zonedTime } from "@bulkhead/core/patching/request";
 import { type Command, Option } from "commander";
 import { Failure } from "../failure.ts";
 import { saveHtmlReport } from "../html-report.ts";
+import { findJob, idPrefix } from "../ids.ts";
 import { print, refusalText, table } from "../output.ts";
 import type { Session } from "../session.ts";
-import { findJob } from "./jobs.ts";
 import { followJob } from "./patch/follow.ts";
 import {
   addSchedule,
@@ -74,7 +75,7 @@ async function run(session: Session, targets: string[], options: DrillOptions): 
 }
 
 async function findDrill(session: Session, id: string | true): Promise<string> {
-  if (id !== true) return (await findJob(session.api(), id)).id;
+  if (id !== true) return (await findJob(session.api(), idPrefix(id))).id;
   const drills = await session.api().jobs.list.query({ kind: "drill", limit: 20 });
   const latest = drills.find(({ steps }) => steps.some(({ startedAt }) => startedAt !== null));
   if (!latest) throw new Failure("No drill has run yet. To preview one, run: bulkhead drill --dry-run");
@@ -102,7 +103,7 @@ function reportText({ id, title, by, startedAt, verdict, summary, steps, service
   ]);
   const serviceRows = services.map((one) => [one.service, provenText(one), interruptionText(one)]);
   return [
-    `${title}: ${verdictLabels[verdict].toLowerCase()}\nJob ${id.slice(0, 8)} by ${by}, ${zonedTime(startedAt)}`,
+    `${title}: ${verdictLabels[verdict].toLowerCase()}\nJob ${shortHash(id)} by ${by}, ${zonedTime(startedAt)}`,
     table(["machine", "step", "state", "details"], stepRows),
     ...(services.length > 0 ? [table(["service", "failover", "interruption"], serviceRows)] : []),
     ...(summary === null ? [] : [summary]),

@@ -15,7 +15,8 @@ import {
   titleOf,
 } from "@bulkhead/core/incidents";
 import type { Command } from "commander";
-import { parseLimit, print, table, timeText } from "../output.ts";
+import { parseLimit } from "../option-values.ts";
+import { print, table, timeText } from "../output.ts";
 import type { Session } from "../session.ts";
 
 export function addIncidents(program: Command, session: Session): void {

@@ -1,16 +1,17 @@
 /** `bulkhead jobs`: lists, shows and cancels long-running work, and pauses patch runs. */
+
 import { setTimeout as pause } from "node:timers/promises";
 import type { JobView } from "@bulkhead/api";
 import { patchRunCondition } from "@bulkhead/api/conditions";
+import { shortHash } from "@bulkhead/core/format";
 import { zonedTime } from "@bulkhead/core/patching/request";
 import type { Command } from "commander";
-import type { Api } from "../connect.ts";
-import { Failure } from "../failure.ts";
-import { parseLimit, print, table, timeText } from "../output.ts";
+import { findJob, idPrefix, listJobs } from "../ids.ts";
+import { parseLimit } from "../option-values.ts";
+import { print, table, timeText } from "../output.ts";
 import type { Session } from "../session.ts";
 import { writeLine } from "../terminal.ts";
 
-const maxPageSize = 500;
 const idHelp = "the job's ID, or its first characters";
 
 export function addJobs(program: Command, session: Session): void {
@@ -31,12 +32,12 @@ export function addJobs(program: Command, session: Session): void {
   jobs
     .command("show")
     .description("show a job's steps and result")
-    .argument("<id>", idHelp)
+    .argument("<id>", idHelp, idPrefix)
     .action(async (id: string) => print(session.json(), await findJob(session.api(), id), jobText));
   jobs
     .command("cancel")
     .description("stop a job at the next safe point, and report the state that it leaves behind")
-    .argument("<id>", idHelp)
+    .argument("<id>", idHelp, idPrefix)
     .option("--no-wait", "return without waiting for the job to stop")
     .action(async (prefix: string, { wait }: { wait: boolean }) => {
       const api = session.api();
@@ -55,7 +56,7 @@ export function addJobs(program: Command, session: Session): void {
     jobs
       .command(verb)
       .description(controls[verb])
-      .argument("<id>", idHelp)
+      .argument("<id>", idHelp, idPrefix)
       .action(async (prefix: string) => {
         const api = session.api();
         const { id, isHeld } = await findJob(api, prefix);
@@ -65,7 +66,7 @@ export function addJobs(program: Command, session: Session): void {
   jobs
     .command("output")
     .description("show the output of a machine's update in a patch run")
-    .argument("<id>", idHelp)
+    .argument("<id>", idHelp, idPrefix)
     .argument("<node>")
     .action(async (prefix: string, node: string) => {
       const api = session.api();
@@ -73,23 +74,6 @@ export function addJobs(program: Command, session: Session): void {
       const answer = await api.patch.output.query({ id, node });
       print(session.json(), answer, ({ output }) => output.trimEnd() || `${node} has no output in this job.`);
     });
-}
-
-/** Running jobs come first, however old they are. */
-async function listJobs(api: Api, limit: number): Promise<JobView[]> {
-  const running = await api.jobs.list.query({ state: "running", limit: maxPageSize });
-  const recent = await api.jobs.list.query({ limit });
-  return [...new Map([...running, ...recent].map((job) => [job.id, job])).values()];
-}
-
-export async function findJob(api: Api, prefix: string): Promise<JobView> {
-  const isPartial = /^[0-9a-f-]{1,35}$/.test(prefix);
-  const matches = isPartial
-    ? (await listJobs(api, maxPageSize)).filter(({ id }) => id.startsWith(prefix))
-    : [];
-  if (matches.length > 1)
-    throw new Failure(`${matches.length} job IDs start with ${prefix}. Enter more of the ID.`);
-  return matches[0] ?? (await api.jobs.get.query({ id: prefix }));
 }
 
 function stateText(job: JobView): string {
@@ -107,7 +91,7 @@ function listText(jobs: readonly JobView[]): string {
   const rows = jobs.map((job) => {
     const completed = job.steps.filter(({ state }) => state === "done" || state === "skipped").length;
     const progress = `${completed}/${job.steps.length}`;
-    return [job.id.slice(0, 8), stateText(job), progress, timeText(job.startedAt), job.by, job.title];
+    return [shortHash(job.id), stateText(job), progress, timeText(job.startedAt), job.by, job.title];
   });
   return table(["id", "state", "steps", "started", "by", "job"], rows);
 }

@@ -1,9 +1,11 @@
 /** `bulkhead nodes logs`: prints a node's logs, and optionally follows them. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LogQuery, NodeLogs } from "@bulkhead/api";
-import { parseTimeSpan, timeExamples } from "@bulkhead/core/audit";
+import { timeExamples } from "@bulkhead/core/audit";
 import { type LogLine, logLineText } from "@bulkhead/core/fleet";
-import { type Command, InvalidArgumentError } from "commander";
+import type { Command } from "commander";
+import { countParser, timeParser } from "../option-values.ts";
 import { print, timeText } from "../output.ts";
 import type { Session } from "../session.ts";
 import { writeLine } from "../terminal.ts";
@@ -25,7 +27,7 @@ export function addNodesLogs(nodes: Command, session: Session): void {
     .description("show a node's logs: those of Bulkhead's units and of the units in the fleet file")
     .argument("<node>")
     .option("-u, --unit <unit>", 'only this unit; "bulkhead nodes show" lists them')
-    .option("-n, --lines <n>", `number of lines, up to ${linesMax}`, parseLines, 200)
+    .option("-n, --lines <n>", `number of lines, up to ${linesMax}`, countParser(linesMax), 200)
     .option("--since <time>", `only lines at or after this time: ${timeExamples}`, timeParser("from"))
     .option("--until <time>", "only lines at or before this time", timeParser("until"))
     .addOption(
@@ -59,17 +61,4 @@ async function followLogs(session: Session, query: LogQuery, first: NodeLogs): P
     ({ lines } = next);
     repeated = Math.min(printed, lines.filter(({ at }) => at === since).length);
   }
-}
-
-function parseLines(text: string): number {
-  if (/^[1-9][0-9]*$/.test(text) && Number(text) <= linesMax) return Number(text);
-  throw new InvalidArgumentError(`Expected a number from 1 to ${linesMax}.`);
-}
-
-function timeParser(edge: "from" | "until"): (text: string) => number {
-  return (text) => {
-    const span = parseTimeSpan(text, Date.now());
-    if (span) return span[edge];
-    throw new InvalidArgumentError(`Expected a time such as ${timeExamples}.`);
-  };
 }

@@ -1,9 +1,11 @@
 /** `bulkhead nodes`: lists, inspects, enrolls, replaces and revokes nodes, and announces controller addresses. */
+
 import type { FleetSnapshot, NewToken, NodeSnapshot, NodeUsage } from "@bulkhead/api";
 import { usageReading, usageTerms } from "@bulkhead/api/usage-text";
 import { plural } from "@bulkhead/core/format";
-import { type Command, InvalidArgumentError } from "commander";
+import type { Command } from "commander";
 import { Failure } from "../failure.ts";
+import { countParser } from "../option-values.ts";
 import { ago, print, table } from "../output.ts";
 import type { Session } from "../session.ts";
 import { addNodesLogs } from "./nodes-logs.ts";
@@ -39,6 +41,9 @@ interface TokenOptions {
   ttlMinutes: number;
 }
 
+const parseMinutes = countParser(Infinity, "a number of minutes, such as 60");
+const parseMachines = countParser(Infinity, "a number of machines, such as 5");
+
 function addTokens(nodes: Command, session: Session): void {
   nodes
     .command("token")
@@ -54,11 +59,7 @@ function addTokens(nodes: Command, session: Session): void {
       if ((name === undefined) === (machines === undefined))
         throw new Failure("Give either the node's name or --machines N.", { exitCode: 2 });
       const created = await session.api().nodes.createToken.mutate({ name, machines, ttlMinutes });
-      print(
-        session.json(),
-        created,
-        machines === undefined ? tokenText : () => sharedTokenText(created, machines),
-      );
+      print(session.json(), created, () => tokenText(created, machines));
     });
   nodes
     .command("replace")
@@ -72,42 +73,18 @@ function addTokens(nodes: Command, session: Session): void {
     });
 }
 
-function parseMinutes(text: string): number {
-  if (/^[1-9][0-9]*$/.test(text)) return Number(text);
-  throw new InvalidArgumentError("Expected a number of minutes, such as 60.");
-}
-
-function parseMachines(text: string): number {
-  if (/^[1-9][0-9]*$/.test(text)) return Number(text);
-  throw new InvalidArgumentError("Expected a number of machines, such as 5.");
-}
-
-function sharedTokenText({ id, token, installCommand, expiresAt }: NewToken, machines: number): string {
+/** `machines` is set for a token that is shared. */
+function tokenText({ id, token, installCommand, expiresAt, note }: NewToken, machines?: number): string {
+  const use = machines ? `enrolls ${plural(machines, "machine")}` : "can be used once";
+  const naming = `Each node is named after its machine's short host name. For another name, use "sudo BULKHEAD_NAME=NAME sh".`;
   return [
-    `Run this command on each machine as root:`,
-    ``,
+    ...(note === null ? [] : [note]),
+    `Run this command on ${machines ? "each" : "the"} machine as root:`,
     `  ${installCommand}`,
-    ``,
-    `Paste this token when prompted. It enrolls ${plural(machines, "machine")} and expires at ${new Date(expiresAt).toISOString()}:`,
-    ``,
+    `Paste this token when prompted. It ${use} and expires at ${new Date(expiresAt).toISOString()}:`,
     `  ${token}`,
-    ``,
-    `Each node is named after its machine's short host name. For another name, use "sudo BULKHEAD_NAME=NAME sh".`,
-    `To revoke the token, run: bulkhead credentials revoke ${id}`,
-  ].join("\n");
-}
-
-function tokenText({ token, installCommand, expiresAt, note }: NewToken): string {
-  return [
-    ...(note === null ? [] : [note, ``]),
-    `Run this command on the machine as root:`,
-    ``,
-    `  ${installCommand}`,
-    ``,
-    `Paste this token when prompted. It can be used once and expires at ${new Date(expiresAt).toISOString()}:`,
-    ``,
-    `  ${token}`,
-  ].join("\n");
+    ...(machines ? [`${naming}\nTo revoke the token, run: bulkhead credentials revoke ${id}`] : []),
+  ].join("\n\n");
 }
 
 function addController(nodes: Command, session: Session): void {

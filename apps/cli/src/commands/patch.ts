@@ -1,4 +1,5 @@
 /** `bulkhead patch` and `bulkhead maintain`: show the plan, ask, start the job and follow it. */
+
 import type { JobView } from "@bulkhead/api";
 import { isSameName } from "@bulkhead/core/fleet";
 import type { PatchPlan } from "@bulkhead/core/patching";
@@ -13,6 +14,7 @@ import {
 } from "@bulkhead/core/patching/request";
 import { type Command, Option } from "commander";
 import { Failure } from "../failure.ts";
+import { parseDuration } from "../option-values.ts";
 import { print, refusalText, table } from "../output.ts";
 import type { Session } from "../session.ts";
 import { followRun } from "./patch/follow.ts";
@@ -22,7 +24,6 @@ import {
   confirmAndStart,
   minutes,
   type SharedOptions,
-  seconds,
   sharedRequest,
 } from "./patch/start.ts";
 
@@ -46,7 +47,7 @@ export function addPatch(program: Command, session: Session): void {
   addSchedule(patch).option(
     "--update-timeout <time>",
     `halt if an update takes longer (default: ${minutes(defaultSettings.updateTimeoutS)})`,
-    seconds,
+    parseDuration,
   );
   addSharedOptions(patch).action(async (targets: string[], options: PatchOptions) => {
     const { script = null, reboot, updateTimeout = defaultSettings.updateTimeoutS } = options;

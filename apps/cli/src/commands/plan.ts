@@ -1,12 +1,13 @@
 /** `bulkhead plan`, `apply`, `export` and `schema`: previews, applies and prints the fleet file, and prints its schema. */
 import type { PlanView } from "@bulkhead/api";
 import { formatList, howToFix } from "@bulkhead/core/fleet";
+import { shortHash } from "@bulkhead/core/format";
 import { type Command, Option } from "commander";
 import type { Api } from "../connect.ts";
 import { addDeployOptions, type DeployOptions, deployPlan, overrideOption } from "../deploy.ts";
-import { findRevision } from "../deployed-revisions.ts";
 import { Failure } from "../failure.ts";
 import { fleetFileText } from "../fleet-file.ts";
+import { findRevision, idPrefix } from "../ids.ts";
 import { print } from "../output.ts";
 import { planText, printRemovals } from "../plan-text.ts";
 import type { Session } from "../session.ts";
@@ -23,7 +24,8 @@ export function addPlan(program: Command, session: Session): void {
     .action(async (options: PlanOptions) => {
       const plan = await createPlan(session, options);
       if (!session.json()) printRemovals(plan, "stdout");
-      print(session.json(), plan, planText);
+      const id = plan.report.plan?.changes.length ? `\nPlan ID: ${shortHash(plan.id)}` : "";
+      print(session.json(), plan, () => planText(plan) + id);
       if (plan.report.plan === null) process.exitCode = 1;
     });
   const apply = program
@@ -74,7 +76,7 @@ function onlyOption(): Option {
 function baseOption(): Option {
   const help =
     "the deployment that your file is based on (see bulkhead history), used to detect changes made by others";
-  return new Option("--base <id>", help);
+  return new Option("--base <id>", help).argParser(idPrefix);
 }
 
 async function applyFile(session: Session, options: ApplyOptions): Promise<void> {

@@ -2,8 +2,8 @@
 import { shortHash } from "@bulkhead/core/format";
 import type { Command } from "commander";
 import { addDeployOptions, type DeployOptions, deployPlan } from "../deploy.ts";
-import { deployedRevisions, findRevision } from "../deployed-revisions.ts";
 import { deploymentsText } from "../deployment-text.ts";
+import { deployedRevisions, findRevision, idPrefix } from "../ids.ts";
 import { print } from "../output.ts";
 import type { Session } from "../session.ts";
 
@@ -15,7 +15,7 @@ export function addRevisions(program: Command, session: Session): void {
   const restore = program
     .command("restore")
     .description("plan and apply the whole fleet file of an earlier deployment")
-    .argument("<id>", "the deployment's ID, or its first characters");
+    .argument("<id>", "the deployment's ID, or its first characters", idPrefix);
   addDeployOptions(restore).action(async (prefix: string, options: Omit<DeployOptions, "override">) => {
     const api = session.api();
     const { id, planId } = await findRevision(api, prefix);

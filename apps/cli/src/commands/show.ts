@@ -51,12 +51,8 @@ function partsText(
   { addresses }: FleetObject,
 ): string {
   const address = addresses.length > 0 ? [`Address: ${addresses.join(", ")}`] : [];
-  if (tier === "mscs") {
-    const pair = deployed(fleet.mscs, cluster, "MSCS pair");
-    const isShown = (group: { name: string }): boolean => group.name === name;
-    const view = pair.view && { ...pair.view, groups: pair.view.groups.filter(isShown) };
-    return [...address, groupTable({ ...pair, view, groups: pair.groups.filter(isShown) }, fleet)].join("\n");
-  }
+  if (tier === "mscs")
+    return [...address, groupTable(deployed(fleet.mscs, cluster, "MSCS pair"), fleet, name)].join("\n");
   const front = deployed(fleet.wlbs, cluster, "WLBS cluster");
   const rows = nodes.map(({ node, health, share, detail }) => [
     node,

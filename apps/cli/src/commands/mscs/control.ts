@@ -3,12 +3,12 @@
 import { type MscsVerb, mscsVerbs, pairCommandSpec } from "@bulkhead/core/fields";
 import { Argument, type Command, Option } from "commander";
 import { confirmOutage } from "../../confirm-outage.ts";
+import { parseDuration } from "../../option-values.ts";
 import { print } from "../../output.ts";
 import type { Session } from "../../session.ts";
 import { writeLine } from "../../terminal.ts";
-import { parseDuration } from "../wlbs/arguments.ts";
 import { objectSyntax, type PairObject, parseObject } from "./object-argument.ts";
-import { resultText, waitForOperation } from "./wait.ts";
+import { commandText, resultText, waitForOperation } from "./wait.ts";
 
 interface CommandOptions {
   wait: boolean;
@@ -79,7 +79,7 @@ async function runCommand(
   const operation = given.wait ? await waitForOperation(session.api(), started, { printLine }) : started;
   const isDetached = !given.wait && operation.state === "running";
   print(session.json(), operation, (value) =>
-    isDetached ? `${verb} ${object.name}: started on ${value.node}, ${value.message}` : resultText(value),
+    isDetached ? `${commandText(order)}: started on ${value.node}, ${value.message}` : resultText(value),
   );
   if (!isDetached && operation.state !== "done") process.exitCode = 1;
 }

@@ -11,7 +11,9 @@ import {
 } from "@bulkhead/api/conditions";
 import { duration } from "@bulkhead/core/format";
 import type { FailoverRecord, ResourceView } from "@bulkhead/core/mscs";
+import { serviceId } from "@bulkhead/core/services";
 import { ago, type ServicesAt, stateLines, table } from "../../output.ts";
+import { commandText } from "./wait.ts";
 
 /** The summary: nodes, groups and resources. */
 export function groupsText(pair: MscsSnapshot, fleet: FleetSnapshot): string {
@@ -91,21 +93,21 @@ function ageLine({ viewAt, viewFrom }: MscsSnapshot, at: number): string[] {
   return [`last report: ${viewFrom}, ${ago(viewAt, at)}`];
 }
 
-export function groupTable(pair: MscsSnapshot, { services = [] }: ServicesAt): string {
-  const { view, groups } = pair;
-  const rows = (view?.groups ?? []).flatMap((group) => [
-    [
-      group.name,
-      "group",
-      groupState(group),
-      placeOf(group) ?? "-",
-      serviceCondition(services, pair.name, group.name).why ?? "",
-    ],
-    ...group.resources.flatMap(resourceRows),
-  ]);
-  const unseen = groups.filter(({ name }) => !view?.groups.some((seen) => seen.name === name));
-  const missing = unseen.map(({ name }) => [name, "group", "unknown", "-", ""]);
-  return table(["group", "type", "state", "owner", "reason"], [...rows, ...missing]);
+/** A group has the state of its service. Its resources, and a group that is not a service, have Pacemaker's. */
+export function groupTable(snapshot: MscsSnapshot, { services = [] }: ServicesAt, only?: string): string {
+  const { name: pair, view, groups } = snapshot;
+  const names = only ? [only] : new Set([...(view?.groups ?? []), ...groups].map(({ name }) => name));
+  const rows = [...names].flatMap((name) => {
+    const seen = view?.groups.find((group) => group.name === name);
+    const service = services.find(({ id }) => id === serviceId(pair, name));
+    const state = service?.state ?? (seen ? groupState(seen) : "unknown");
+    const why = serviceCondition(services, pair, name).why ?? "";
+    return [
+      [name, "group", state, (seen && placeOf(seen)) ?? "-", why],
+      ...(seen?.resources.flatMap(resourceRows) ?? []),
+    ];
+  });
+  return table(["group", "type", "state", "owner", "reason"], rows);
 }
 
 /** A resource that runs on both nodes has a further row for each of them. */
@@ -207,7 +209,7 @@ function networkText({
 }
 
 function operationText({ order, by, state, message }: MscsSnapshot["acts"][number]): string {
-  return `${order.verb} ${order.object.name} by ${by}: ${state}, ${message}`;
+  return `${commandText(order)} by ${by}: ${state}, ${message}`;
 }
 
 function failoverText({ group, cause, from, to, detail }: FailoverRecord): string {

@@ -1,7 +1,9 @@
 /** Pair status, history and drift. The controller answers these, so they work while nodes are offline. */
+
 import { type Command, Option } from "commander";
 import { deployed } from "../../fleet-names.ts";
-import { parseLimit, print } from "../../output.ts";
+import { parseLimit } from "../../option-values.ts";
+import { print } from "../../output.ts";
 import type { Session } from "../../session.ts";
 import { importText, writeNewFile } from "./adopt.ts";
 import { driftText, groupsText, historyText, showText } from "./format.ts";

@@ -4,6 +4,7 @@ import { howToFix } from "@bulkhead/core/fleet";
 import type { ValidationReport, ValidationTest } from "@bulkhead/core/mscs";
 import type { Command } from "commander";
 import { saveHtmlReport } from "../../html-report.ts";
+import { findPlanId, idPrefix } from "../../ids.ts";
 import { print, table } from "../../output.ts";
 import type { Session } from "../../session.ts";
 
@@ -12,10 +13,11 @@ export function addValidate(mscs: Command, session: Session): void {
     .command("validate")
     .description("test a pair's inventory, network, storage and configuration; exits with 1 if a test fails")
     .argument("<pair>")
-    .option("--plan <id>", "validate the pair as it would be after applying this plan")
+    .option("--plan <id>", "validate the pair as it would be after applying this plan", idPrefix)
     .option("--html <file>", "also save the report as HTML (the file must not exist)")
     .action(async (cluster: string, { plan, html }: { plan?: string; html?: string }) => {
-      const report = await session.api().mscs.validate.mutate({ cluster, planId: plan ?? null });
+      const planId = plan === undefined ? null : await findPlanId(session.api(), plan);
+      const report = await session.api().mscs.validate.mutate({ cluster, planId });
       print(session.json(), report, reportText);
       if (html !== undefined) await saveHtmlReport(session, `/api/validation/${report.id}.html`, html);
       if (report.result === "fail") process.exitCode = 1;

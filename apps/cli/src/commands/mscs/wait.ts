@@ -1,5 +1,6 @@
 /** Waits for an operation to finish and prints its steps as they happen. */
 import { setTimeout as pause } from "node:timers/promises";
+import { pairCommandSpec } from "@bulkhead/core/fields";
 import type { PairOperation } from "@bulkhead/core/mscs";
 import type { Api } from "../../connect.ts";
 
@@ -36,10 +37,15 @@ export async function waitForOperation(
   }
 }
 
+/** The command as it is typed, such as "move-back sql". */
+export function commandText({ verb, object }: PairOperation["order"]): string {
+  return `${pairCommandSpec(verb).command} ${object.name}`;
+}
+
 /** Formats the result of an operation as one line. */
 export function resultText({ order, state, message, node, startedAt, endedAt }: StartedOperation): string {
   const took = endedAt === null ? "" : ` (${((endedAt - startedAt) / 1000).toFixed(1)} s)`;
-  const what = `${order.verb} ${order.object.name}`;
+  const what = commandText(order);
   if (state === "running")
     return `${what}: result unknown; ${message} Check the pair with bulkhead mscs show before you retry.`;
   return `${what}: ${state}${took}, ${message} (by ${node})`;

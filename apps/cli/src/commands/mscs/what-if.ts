@@ -4,8 +4,10 @@ import type { WhatIfAnswer, WhatIfQuestion } from "@bulkhead/api";
 import { getOwn } from "@bulkhead/core/fleet";
 import { duration } from "@bulkhead/core/format";
 import type { Prediction } from "@bulkhead/core/mscs";
-import { type Command, InvalidArgumentError } from "commander";
+import type { Command } from "commander";
 import { Failure } from "../../failure.ts";
+import { findPlanId, idPrefix } from "../../ids.ts";
+import { countParser } from "../../option-values.ts";
 import { print, table } from "../../output.ts";
 import type { Session } from "../../session.ts";
 
@@ -34,16 +36,17 @@ export function addWhatIf(mscs: Command, session: Session): void {
     .option("--pause <node>", "simulate pausing and draining the node")
     .option("--keep", "with --pause, leave the groups on the node", false)
     .option("--fail <group/resource>", "simulate a resource failure on its current node")
-    .option("--times <n>", "with --fail, the number of consecutive failures", parseTimes, 1)
+    .option("--times <n>", "with --fail, the number of consecutive failures", countParser(1000), 1)
     .option("--link-loss <network>", "simulate losing heartbeats on the network")
     .option("--witness-loss", "simulate losing the witness")
     .option("--move <group>", "simulate moving the group; requires --to")
     .option("--to <node>")
-    .option("--plan <id>", "simulate applying this plan")
+    .option("--plan <id>", "simulate applying this plan", idPrefix)
     .option("--planned", "start from a healthy pair instead of the current state", false)
     .action(async (cluster: string, options: WhatIfOptions) => {
       const from = options.planned ? "planned" : "live";
       const question = eventFromOptions(options);
+      if (question.kind === "plan") question.planId = await findPlanId(session.api(), question.planId);
       const answer = await session.api().mscs.whatIf.query({ cluster, from, question });
       print(session.json(), answer, whatIfText);
     });
@@ -75,12 +78,6 @@ function parseResource(text: string): { group: string; resource: string } {
   throw new Failure(`There is no resource ${text}. Expected GROUP/RESOURCE, such as sql/db.`, {
     exitCode: 2,
   });
-}
-
-function parseTimes(text: string): number {
-  const times = Number(text);
-  if (Number.isInteger(times) && times >= 1 && times <= 1000) return times;
-  throw new InvalidArgumentError("Expected a number from 1 to 1000.");
 }
 
 function whatIfText({ prediction, tookLast }: WhatIfAnswer): string {

@@ -1,7 +1,7 @@
 /** Prints the progress of a patch run, maintenance or drill, until it ends or waits for the admin. */
 import { setTimeout as pause } from "node:timers/promises";
 import type { JobView } from "@bulkhead/api";
-import { plural } from "@bulkhead/core/format";
+import { plural, shortHash } from "@bulkhead/core/format";
 import { TRPCClientError } from "@trpc/client";
 import type { Api } from "../../connect.ts";
 import { Failure, toFailure } from "../../failure.ts";
@@ -55,7 +55,7 @@ async function nextView(session: Session, id: string): Promise<JobView> {
       if (httpStatus < 500) throw error;
       const { message } = toFailure(error, session.contactedUrl());
       if (Date.now() >= giveUpAt)
-        throw new Failure(`${message}\nJob ${id.slice(0, 8)} continues when the controller is back.`);
+        throw new Failure(`${message}\nJob ${shortHash(id)} continues when the controller is back.`);
       if (attempt === 0)
         writeLine("The controller is not responding. The job continues when it is back.", "stderr");
     }
@@ -68,7 +68,7 @@ async function failedOutput(api: Api, { id, steps }: JobView): Promise<string[]>
   if (output === "") return [];
   const lines = output.split("\n").slice(-outputLines);
   return [
-    `The last output of ${node} (bulkhead jobs output ${id.slice(0, 8)} ${node}):`,
+    `The last output of ${node} (bulkhead jobs output ${shortHash(id)} ${node}):`,
     ...lines.map((line) => `  | ${line}`),
     "",
   ];

@@ -1,9 +1,12 @@
 /** The options and the confirmation with which a patch run, maintenance or drill starts. */
+
 import type { JobView } from "@bulkhead/api";
-import { durationHint, type Refusal, readSeconds } from "@bulkhead/core/fleet";
+import type { Refusal } from "@bulkhead/core/fleet";
+import { shortHash } from "@bulkhead/core/format";
 import { defaultSettings, type PatchRequest, zonedTime } from "@bulkhead/core/patching/request";
-import { type Command, InvalidArgumentError } from "commander";
+import type { Command } from "commander";
 import { Failure } from "../../failure.ts";
+import { parseDuration } from "../../option-values.ts";
 import { print } from "../../output.ts";
 import { confirmYes, isInteractive } from "../../prompt.ts";
 import type { Session } from "../../session.ts";
@@ -38,23 +41,17 @@ export function addSharedOptions(command: Command): Command {
     .option(
       "--drain-timeout <time>",
       `close a host's connections after this time (default: ${minutes(drainTimeoutS)})`,
-      seconds,
+      parseDuration,
     )
     .option(
       "--health-timeout <time>",
       `halt if a machine is not back or healthy after this time (default: ${minutes(healthTimeoutS)})`,
-      seconds,
+      parseDuration,
     )
     .option("--reason <text>", "reason for the work, shown to other users")
     .option("--dry-run", "only show the plan")
     .option("--yes", "start without asking")
     .option("--no-wait", "return as soon as the job has started");
-}
-
-export function seconds(text: string): number {
-  const value = readSeconds(text);
-  if (value === null) throw new InvalidArgumentError(durationHint);
-  return value;
 }
 
 export function sharedRequest(
@@ -94,7 +91,7 @@ export async function confirmAndStart(
     throw new Failure("Nothing was started. To start without being asked, add --yes.");
   if (!options.yes && !(await confirmYes('Start? Type "yes":'))) throw new Failure("Nothing was started.");
   const job = await start();
-  const id = job.id.slice(0, 8);
+  const id = shortHash(job.id);
   const { startAt } = plan.request;
   if (startAt !== null || !options.wait) {
     const when = startAt === null ? "has started" : `starts at ${zonedTime(startAt)}`;

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { parseDuration, parseHostSelector } from "./arguments.ts";
+import { parseDuration } from "../../option-values.ts";
+import { parseHostSelector } from "./arguments.ts";
 
 describe("readPlace", () => {
   it.each([

@@ -1,6 +1,4 @@
-/** Parses CLUSTER[:HOST] and duration arguments. */
-import { durationHint, readSeconds } from "@bulkhead/core/fleet";
-import { InvalidArgumentError } from "commander";
+/** Parses CLUSTER[:HOST] arguments. */
 import { Failure } from "../../failure.ts";
 
 export interface HostSelector {
@@ -18,11 +16,4 @@ export function parseHostSelector(text: string): HostSelector {
       { exitCode: 2 },
     );
   return { cluster, host: host ?? null };
-}
-
-/** Parses `60`, `60s`, `5m` or `2h` into seconds, from 1 s to 24 h. Throws InvalidArgumentError. */
-export function parseDuration(text: string): number {
-  const seconds = readSeconds(text);
-  if (seconds === null) throw new InvalidArgumentError(durationHint);
-  return seconds;
 }

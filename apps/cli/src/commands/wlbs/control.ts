@@ -1,9 +1,11 @@
 /** Commands that control hosts and port rules. */
+
 import { wlbsActionVerbs, wlbsCommand } from "@bulkhead/core/fields";
 import { type Command, Option } from "commander";
 import { confirmOutage } from "../../confirm-outage.ts";
+import { parseDuration } from "../../option-values.ts";
 import type { Session } from "../../session.ts";
-import { parseDuration, parseHostSelector } from "./arguments.ts";
+import { parseHostSelector } from "./arguments.ts";
 import { printOutcomes } from "./outcomes.ts";
 import { reportDrain, type Wait } from "./report-drain.ts";
 

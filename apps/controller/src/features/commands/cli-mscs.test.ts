@@ -137,7 +137,7 @@ describe("without the tier's name", () => {
   });
 
   it.each([
-    ["sql", /^data\/sql +up .*^Address: 10\.77\.0\.50$.*^sql +group +online +db-1/ms],
+    ["sql", /^data\/sql +up .*^Address: 10\.77\.0\.50$.*^sql +group +up +db-1/ms],
     ["web:http", /^web\/http .*^Rule: all:80 /ms],
     ["data", /^data: db-1 /],
     ["web", /^rule http: /m],
@@ -170,7 +170,7 @@ describe("looks", () => {
     const groups = await mscs("groups data");
     expect(groups.code).toBe(0);
     expect(groups.out).toMatch(/^data: db-1 up, db-2 up, witness witness-1 online\nstate: \w+ for /);
-    expect(groups.out).toMatch(/^sql +group +failed +db-1 +sql on data is down: ip failed/m);
+    expect(groups.out).toMatch(/^sql +group +down +db-1 +sql on data is down: ip failed/m);
     expect(groups.out).toMatch(/^ {2}ip +ocf:heartbeat:IPaddr2 +failed +db-1 +2: ip: monitor timed out$/m);
     const shown = await mscs("show data");
     expect(shown.out).toContain("fencing fence-db-1: NOT WORKING (no route)");
