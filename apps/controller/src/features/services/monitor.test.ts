@@ -353,10 +353,10 @@ describe("a group", () => {
   });
 
   it.each([
-    ["works", 3, "online", ["6000 up"]],
-    ["fails", 3, "failed", ["6000 down"]],
-    ["takes too long", 62, "pending", ["3000 down planned", "64000 down"]],
-  ] as const)("stays off during a start that %s", (_, seconds, end, expected) => {
+    [3, "online", ["6000 up"]],
+    [3, "failed", ["6000 down"]],
+    [62, "pending", ["3000 down planned", "64000 down"]],
+  ] as const)("stays off during a start of %d s that ends %s", (seconds, end, expected) => {
     const { run, changes, service } = pair();
     run(2, group("offline", { owner: null, isOrderedOffline: true }));
     run(1, group("pending"));
