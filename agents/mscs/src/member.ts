@@ -17,7 +17,7 @@ import { createStartRetrier } from "./reconcilers/start-retries.ts";
 import { createStopWatchdog } from "./reconcilers/stop-watchdog.ts";
 import { createTrialWatcher } from "./reconcilers/trials.ts";
 import { bringUp, rewriteCorosync, type SetupTools } from "./setup/bring-up.ts";
-import { type ConfigureResult, checkDrift, configure } from "./setup/configure.ts";
+import { type ConfigureResult, checkDrift, configure, revertChanges } from "./setup/configure.ts";
 import { readEvicted, writeEvicted } from "./setup/evicted.ts";
 import { removeCib } from "./setup/files.ts";
 import { releaseNode, stopCluster } from "./setup/release.ts";
@@ -200,7 +200,7 @@ function publishDrift(tracker: Tracker, { drift }: ConfigureResult): void {
 }
 
 async function revert(member: Member): Promise<void> {
-  await member.tools.runner.apply(member.active.policy, null);
+  await revertChanges(member.tools, member.active.policy);
   await refreshDrift(member);
 }
 

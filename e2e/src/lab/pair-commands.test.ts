@@ -102,6 +102,23 @@ describe.skipIf(!tiers.includes("back"))("pair commands", () => {
     await mscs(0, "drift", "data");
   });
 
+  it("removes the old address when it changes after its failures were cleared", async () => {
+    const change = (from: string, to: string) =>
+      applyEdited((yaml) => yaml.replace(`${from}/24`, `${to}/24`));
+    const addresses = async () => {
+      const lists = await Promise.all(["db-1", "db-2"].map((node) => inNode(node, ["ip", "-o", "address"])));
+      return lists.flatMap(({ stdout }) => stdout.match(/10\.77\.0\.[56]0\b/g) ?? []);
+    };
+    await mscs(0, "fail", "data:sql/ip");
+    await mscs(0, "clear", "data:sql");
+    await waitForHealthyPair();
+    expect(await change("10.77.0.50", "10.77.0.60")).toMatchObject({ state: "done" });
+    const found = await addresses();
+    expect(await change("10.77.0.60", "10.77.0.50")).toMatchObject({ state: "done" });
+    expect([found, await addresses()]).toEqual([["10.77.0.60"], ["10.77.0.50"]]);
+    expect(await leftovers()).toBe("");
+  });
+
   it("rejects a policy that a node cannot apply, without affecting running groups", async () => {
     const before = await until("an owner", owner);
     const script = "{ type: genericScript, script: /nowhere/script, dependsOn: [ip] }";

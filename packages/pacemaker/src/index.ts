@@ -5,6 +5,7 @@
 
 export * from "./actions.ts";
 export * from "./cib/adopt-cib.ts";
+export * from "./cib/changed-parameters.ts";
 export * from "./cib/edit.ts";
 export * from "./cib/facts.ts";
 export * from "./cib/inspect.ts";

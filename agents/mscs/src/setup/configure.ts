@@ -8,6 +8,7 @@ import { sleep } from "../wait.ts";
 import type { SetupTools } from "./bring-up.ts";
 import { readOrNull, writeIfChanged } from "./files.ts";
 import { refuseToUndo } from "./manual-changes.ts";
+import { releaseChangedResources, stopChangedResources } from "./stop-changed.ts";
 import { stopRemovedResources } from "./stop-removed.ts";
 
 /**
@@ -15,28 +16,55 @@ import { stopRemovedResources } from "./stop-removed.ts";
  */
 const writerGraceMs = 10_000;
 const limitMs = 60_000;
+const retryMs = 500;
 
 export interface ConfigureResult {
   /** Manual changes, one sentence each. They are reported as drift, not as a node or deployment error. */
   drift: string[];
 }
 
-/**
- * `recordFile` holds the digest of the last policy that this node saw in effect. If the digest matches, the
- * node is just restarting, possibly with an older policy than its peer, so it must not write. `before` is the
- * last policy in effect since the agent started, or null.
- */
-export async function configure(
+interface ConfigureOptions {
+  node: string;
+  /**
+   * Holds the digest of the last policy that this node saw in effect. If the digest matches, the node is just
+   * restarting, possibly with an older policy than its peer, so it must not write.
+   */
+  recordFile: string;
+  policy: MscsPolicy;
+  /** The last policy in effect since the agent started. */
+  before: MscsPolicy | null;
+}
+
+export function configure(
   tools: SetupTools,
   model: CibModel,
-  options: { node: string; recordFile: string; policy: MscsPolicy; before: MscsPolicy | null },
+  options: ConfigureOptions,
+): Promise<ConfigureResult> {
+  return writeUnlessInEffect(tools, model, options).finally(() => releaseChangedResources(tools));
+}
+
+/** Overwrites manual changes with the policy. */
+export async function revertChanges(tools: SetupTools, policy: MscsPolicy): Promise<void> {
+  try {
+    await stopChangedResources(tools, policy);
+    await tools.runner.apply(policy, null);
+  } finally {
+    await releaseChangedResources(tools);
+  }
+}
+
+async function writeUnlessInEffect(
+  tools: SetupTools,
+  model: CibModel,
+  options: ConfigureOptions,
 ): Promise<ConfigureResult> {
   const { before, policy } = options;
   // `model` is of revision 0, so an older agent recognizes the record after a rollback and leaves the CIB
   // alone.
   const digest = modelDigest(model);
   const isNew = (await readOrNull(options.recordFile))?.toString("utf8") !== digest;
-  const start = tools.clock.monotonicMs();
+  let start = tools.clock.monotonicMs();
+  let addressCheck: Promise<void> | undefined;
   while (!tools.isStopped()) {
     const inspection = await tools.runner.inspect(policy);
     if (inspection.isSamePolicy) {
@@ -49,12 +77,17 @@ export async function configure(
     const { dc } = await tools.runner.read();
     if (dc === options.node || waitedMs > writerGraceMs) {
       await refuseToUndo(tools.runner, { before, policy });
-      await tools.checkAddresses(policy, () => tools.runner.cib());
+      // Only once, because it takes seconds, and resources may be stopped on a retry.
+      addressCheck ??= tools.checkAddresses(policy, () => tools.runner.cib());
+      await addressCheck;
       await stopRemovedResources(tools, model);
+      await stopChangedResources(tools, policy);
+      // The stops have their own limit, so a slow one counts as a single retry.
+      start = tools.clock.monotonicMs() - waitedMs - retryMs;
       const written = await tools.runner.apply(policy, inspection.epoch);
       tools.log.info({ digest, written, dc }, "wrote the pair's configuration");
     } else {
-      await sleep(tools.clock, 500);
+      await sleep(tools.clock, retryMs);
     }
   }
   return { drift: [] };

@@ -20,7 +20,7 @@ import { waitUntil } from "../wait.ts";
 import type { SetupTools } from "./bring-up.ts";
 
 /** Stopping a database may take its whole timeout. */
-const limitMs = 300_000;
+export const stopLimitMs = 300_000;
 /** A failed stop does not recover unless the node is fenced, so give up after this time. */
 const failedLimitMs = 60_000;
 
@@ -51,7 +51,7 @@ export async function stopRemovedResources(tools: SetupTools, model: CibModel): 
     failedSince = isStuck ? (failedSince ?? clock.monotonicMs()) : null;
     return left.length === 0 || (failedSince !== null && clock.monotonicMs() - failedSince >= failedLimitMs);
   };
-  await waitUntil(tools, limitMs, isOver);
+  await waitUntil(tools, stopLimitMs, isOver);
   if (left.length === 0) return forgetFailedStops(tools, going);
   const ordered = going.filter((id) => !isSetOffline(cib, id));
   await runner.edit((next) =>

@@ -14,6 +14,7 @@ import {
 } from "@bulkhead/core/mscs";
 import { child, childrenNamed, element, type XmlElement } from "../xml.ts";
 import { cibTime, withItems } from "./edit.ts";
+import { histories, onlineStates } from "./histories.ts";
 import { isAsWritten } from "./inspect.ts";
 import { targetOf } from "./kept-settings.ts";
 import { mergeCib, ownedElements, recordedObjects, recordedProperty, sectionItems } from "./merge.ts";
@@ -224,28 +225,6 @@ export function isProbed(live: XmlElement): boolean {
   return (
     outdatedMembers(live).length === 0 &&
     histories(live).every(({ record }) => record?.children.some(hasResult))
-  );
-}
-
-/** Each member of our groups on each online node, with its operation history there. */
-function histories(live: XmlElement): { member: XmlElement; record: XmlElement | undefined }[] {
-  const ours = recordedObjects(live);
-  const members = sectionItems(live, "resources")
-    .filter(({ attributes }) => ours.has(attributes["id"] ?? ""))
-    .flatMap((group) => childrenNamed(group, "primitive"));
-  return onlineStates(live).flatMap((state) => {
-    const records = child(child(state, "lrm"), "lrm_resources")?.children ?? [];
-    return members.map((member) => ({
-      member,
-      record: records.find(({ attributes }) => attributes["id"] === member.attributes["id"]),
-    }));
-  });
-}
-
-/** Since Pacemaker 2.1.7, `crmd` holds a timestamp, or 0 if the node is offline. */
-function onlineStates(live: XmlElement): XmlElement[] {
-  return childrenNamed(child(live, "status"), "node_state").filter(
-    ({ attributes }) => attributes["crmd"] === "online" || Number(attributes["crmd"]) > 0,
   );
 }
 
