@@ -51,6 +51,8 @@ export async function runInTransientUnit<Result extends { stdout: string; stderr
       "--quiet",
       "--service-type=exec",
       "--description=Bulkhead agent helper",
+      // Otherwise systemd logs three lines for every run.
+      "--property=LogLevelMax=notice",
       // A unit outlives the process that waits for it, and gets systemd's environment instead of ours.
       `--property=RuntimeMaxSec=${timeoutMs}ms`,
       "--setenv=LC_ALL=C",
