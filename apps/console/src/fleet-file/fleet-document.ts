@@ -33,7 +33,8 @@ export function tryReadFleetData(text: string): PlainMap | null {
 /** Changes the text until it describes `wanted`. Comments, order, quotes and line endings are preserved. */
 export function withFleetData(original: string, wanted: PlainMap): string {
   const target = mapAt(omitUndefined(wanted));
-  let text = original.replaceAll("\r\n", "\n").replace(/(?<=[^\n])$/, "\n");
+  const newline = newlineOf(original);
+  let text = original.replaceAll(newline, "\n").replace(/(?<=[^\n])$/, "\n");
   let parsed: Parsed | null = parse(text);
   if (isSameJson(parsed.data, target)) return original;
   if (!isMap(parsed.document.contents)) return text + blockYaml(target);
@@ -49,7 +50,12 @@ export function withFleetData(original: string, wanted: PlainMap): string {
       );
     attempts.add(attempt);
   }
-  return original.includes("\r\n") ? text.replaceAll("\n", "\r\n") : text;
+  return text.replaceAll("\n", newline);
+}
+
+/** The controller also accepts a file with only carriage returns. */
+export function newlineOf(text: string): string {
+  return text.includes("\r\n") ? "\r\n" : text.includes("\r") && !text.includes("\n") ? "\r" : "\n";
 }
 
 /** A name in the value at `path`: a key of a map, an item of a list, or the value itself. */
@@ -70,14 +76,16 @@ export function withReplacedNames(text: string, changes: readonly NameChange[]):
     );
     for (const item of isMap(node) ? node.items.map(({ key }) => key) : isSeq(node) ? node.items : [node])
       if (isScalar(item) && item.source === from && item.range)
-        edits.set(item.range[0], { end: item.range[1], to });
+        edits.set(item.range[0], { end: item.range[1], to: inQuotesOf(text.charAt(item.range[0]), to) });
   }
   return [...edits]
     .sort(([a], [b]) => b - a)
-    .reduce(
-      (result, [start, { end, to }]) => result.slice(0, start) + inlineYaml(to) + result.slice(end),
-      text,
-    );
+    .reduce((result, [start, { end, to }]) => result.slice(0, start) + to + result.slice(end), text);
+}
+
+/** A quoted name stays quoted, so that JSON stays JSON. Names need no escapes. */
+function inQuotesOf(first: string, name: string): string {
+  return first === '"' || first === "'" ? first + name + first : inlineYaml(name);
 }
 
 /** Returns the value at a path, or undefined. Throws if the text is not valid YAML. */
@@ -115,7 +123,9 @@ export function addClusters(text: string, part: string): string {
 }
 
 function parse(text: string): Parsed {
-  const document = parseDocument(text, { merge: true });
+  const document = parseDocument(newlineOf(text) === "\r" ? text.replaceAll("\r", "\n") : text, {
+    merge: true,
+  });
   const [problem] = document.errors;
   if (problem) {
     const [summary] = problem.message.split(/:?\n/);

@@ -1,7 +1,7 @@
 /** Three-way merges of fleet files as they are written. Unlike the controller's merge of intents, they keep the text. */
 import { isSameJson, mergeLines } from "@bulkhead/core/fleet";
 import { Lexer } from "yaml";
-import { readFleetData, tryReadFleetData, withFleetData } from "./fleet-document.ts";
+import { newlineOf, readFleetData, tryReadFleetData, withFleetData } from "./fleet-document.ts";
 import { isPlainMap, keysOfAll, mapAt, type Path, type Plain, plainAt } from "./plain-data.ts";
 
 export interface Versions<Value> {
@@ -52,14 +52,14 @@ export function mergeFiles(texts: Versions<string>, winner: Side): { yaml: strin
   );
   const byLines = mergeLines(base, theirs, mine);
   if (byLines !== null && isSameJson(tryReadFleetData(byLines), value))
-    return { yaml: theirs.includes("\r\n") ? byLines.replaceAll("\n", "\r\n") : byLines, conflicts };
+    return { yaml: byLines.replaceAll("\n", newlineOf(theirs)), conflicts };
   const [theirComments, myComments] = [commentsAdded(base, theirs), commentsAdded(base, mine)];
   const yaml = withFleetData(myComments.length > theirComments.length ? mine : theirs, mapAt(value));
   // The other side's comments have no known position in this text, so they go to its end.
   const kept = commentsOf(yaml);
   const displaced = [...theirComments, ...myComments].filter((comment) => !kept.includes(comment));
   return {
-    yaml: displaced.length === 0 ? yaml : `${[yaml.trimEnd(), ...displaced].join("\n")}\n`,
+    yaml: displaced.length === 0 ? yaml : [yaml.trimEnd(), ...displaced, ""].join(newlineOf(yaml)),
     conflicts,
   };
 }
@@ -70,5 +70,7 @@ function commentsAdded(before: string, after: string): string[] {
 }
 
 function commentsOf(text: string): string[] {
-  return [...new Lexer().lex(text)].filter((token) => token.startsWith("#")).map((token) => token.trimEnd());
+  return [...new Lexer().lex(text.replaceAll("\r", "\n"))]
+    .filter((token) => token.startsWith("#"))
+    .map((token) => token.trimEnd());
 }

@@ -43,8 +43,8 @@ const changedLines = (text: string) =>
     .map((line) => line.trim());
 
 it.each<[string, string[]]>([
-  ["wlbs.web", ["x: # front", "- x/http # the site"]],
-  ["wlbs.web.rules.http", ["x: { ports: 80, uses: [Data/SQL, data/sql2] } # public", "- web/x # the site"]],
+  ["wlbs.web", ["x: # front", '- "x/http" # the site']],
+  ["wlbs.web.rules.http", ["x: { ports: 80, uses: [Data/SQL, data/sql2] } # public", '- "web/x" # the site']],
   ["mscs.data", ["http: { ports: 80, uses: [x/sql, x/sql2] } # public", "x:"]],
   [
     "mscs.data.groups.sql",
@@ -73,9 +73,21 @@ it.each(["true", "007", "constructor", "WEB"])("keeps %s a name", (name) => {
   expect(text).toContain("# The shop.");
 });
 
-it("keeps Windows line endings", () => {
-  const crlf = (text: string) => text.replaceAll("\n", "\r\n");
-  expect(withRename(crlf(file), ["mscs", "data"], "x")).toBe(crlf(withRename(file, ["mscs", "data"], "x")));
+it.each<[string, (text: string) => string]>([
+  ["Windows line endings", (text) => text.replaceAll("\n", "\r\n")],
+  ["only carriage returns", (text) => text.replaceAll("\n", "\r")],
+  ["a byte order mark", (text) => `\uFEFF${text}`],
+  ["no final newline", (text) => text.trimEnd()],
+  ["document markers", (text) => `%YAML 1.2\n---\n${text}...\n`],
+  ["quoted keys", (text) => text.replaceAll(/^( *)(\w+):/gm, "$1'$2':")],
+  [
+    "an anchor on every block",
+    (text) => text.replaceAll(/:$/gm, (_, at) => `: &a${text.slice(0, at).split("\n").length}`),
+  ],
+  ["JSON", (text) => JSON.stringify(readFleetData(text))],
+])("keeps the form of a file with %s", (_, save) => {
+  for (const path of ["wlbs.web", "mscs.data", "mscs.data.groups.sql", "mscs.data.groups.sql.resources.ip"])
+    expect(withRename(save(file), path.split("."), "x")).toBe(save(withRename(file, path.split("."), "x")));
 });
 
 it("updates a reference to a default rule", () => {
