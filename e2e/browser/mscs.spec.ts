@@ -99,7 +99,7 @@ test("a group cannot move to a paused node, and the button explains why", { tag:
   const other = owner === "db-1" ? "db-2" : "db-1";
   await open("nodes");
   await choose(`Actions for node ${other}`, "Pause, keep groups");
-  await submitAndWait("Pause");
+  await submitAndWait("Pause, keep groups");
   await expect(nodeCard(other)).toContainText("Paused");
   await open("groups");
   const move = card("sql").getByRole("button", { name: `Move group to ${other}` });

@@ -15,8 +15,8 @@ it.each([
   ["checks", "packages/core/src/mscs/commands/guard.ts"],
   ["deadline", "packages/core/src/mscs/commands/deadline.ts"],
   ["event text", "packages/core/src/incidents/event-text.ts"],
-  ["icon", "apps/console/src/mscs/actions/command-icon.tsx"],
-  ["menu entry", "apps/console/src/mscs/groups/resource-tree.tsx"],
+  ["icon", "apps/console/src/mscs/actions/command-controls.tsx"],
+  ["menu entry", "apps/console/src/mscs/actions/pair-choices.ts"],
 ])("a command's %s comes from the table", (_, file) => {
   expect(verbs).toContain("move|moveBack");
   expect(textOf(file)).toContain("pairCommandSpec(");

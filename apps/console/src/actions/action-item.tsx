@@ -8,10 +8,11 @@ export function ActionItem(props: {
   icon?: ReactNode;
   label: string;
   needs: Permission;
-  reason: string | null;
+  /** Why it is unavailable. */
+  reason?: string | null;
   onSelect: () => void;
 }) {
-  const reason = useDenialReason(props.needs) ?? props.reason;
+  const reason = useDenialReason(props.needs) ?? props.reason ?? null;
   return (
     <MenuItem onSelect={props.onSelect} disabled={reason !== null}>
       {props.icon}

@@ -10,7 +10,6 @@ export function MaintenanceMenuItem({ on }: { on: string }) {
       needs="operate"
       icon={<BellOff aria-hidden />}
       label="Silence alerts"
-      reason={null}
       onSelect={() => goTo(maintenancePath(on))}
     />
   );

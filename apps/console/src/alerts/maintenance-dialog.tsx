@@ -1,12 +1,11 @@
 /** The dialog that starts a maintenance window for a node, cluster or pair. */
+
 import type { FleetSnapshot } from "@bulkhead/api";
-import { Button } from "@bulkhead/ui/button.tsx";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { SelectField, TextField } from "@bulkhead/ui/field.tsx";
 import { useMutation } from "@tanstack/react-query";
 import { type FormEvent, useState } from "react";
-import { ActionButton } from "../actions/action-button.tsx";
-import { ErrorNotice } from "../api/error-notice.tsx";
+import { FormFooter } from "../actions/form-footer.tsx";
 import { useTRPC } from "../api/trpc.ts";
 
 interface MaintenanceDialogProps {
@@ -87,13 +86,7 @@ function MaintenanceForm({ fleet, on, onClose }: MaintenanceDialogProps & { on: 
         maxLength={100}
         autoComplete="off"
       />
-      <ErrorNotice error={begin.error} />
-      <div className="flex justify-end gap-2">
-        <Button onClick={onClose}>Cancel</Button>
-        <ActionButton needs="operate" type="submit" variant="primary" disabled={begin.isPending}>
-          Silence alerts
-        </ActionButton>
-      </div>
+      <FormFooter command={begin} label="Silence alerts" needs="operate" onClose={onClose} />
     </form>
   );
 }

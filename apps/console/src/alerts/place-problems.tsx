@@ -11,6 +11,11 @@ function isUndoable({ repair, isPlanned }: Problem): boolean {
   return !isPlanned && repair !== undefined && repair.actions.some(({ kind }) => kind !== "show");
 }
 
+/** A pair waits for an admin, so this comes before the outages that it causes. */
+function isBlocking({ code }: Problem): number {
+  return Number(code === "fence-failed" || code === "no-quorum");
+}
+
 export function PlaceProblems({ problems }: { problems: readonly Problem[] }) {
   const notes = problems.filter((problem) => problem.severity === "note" && isUndoable(problem));
   const shown = worstFirst([
@@ -18,7 +23,7 @@ export function PlaceProblems({ problems }: { problems: readonly Problem[] }) {
     // A service's button covers all of its hosts, so it comes before theirs.
     ...notes.filter(({ subject }) => subject?.kind !== "node"),
     ...notes.filter(({ subject }) => subject?.kind === "node"),
-  ]);
+  ]).toSorted((a, b) => isBlocking(b) - isBlocking(a));
   if (shown.length === 0) return null;
   const notices = shown.map((problem) => <ProblemNotice key={problem.key} problem={problem} />);
   const rest = notices.slice(maxVisible);

@@ -7,9 +7,9 @@ import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import type { ReactNode } from "react";
+import { HowToFix } from "../how-to-fix.tsx";
 import { Link } from "../link.tsx";
 import { NodeLink } from "../node-link.tsx";
-import { HowToFix } from "./how-to-fix.tsx";
 import { problemLink, problemRole } from "./problem-display.ts";
 
 interface Props {

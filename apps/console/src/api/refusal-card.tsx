@@ -1,7 +1,9 @@
 /** Shows a refusal as a card with its rule, conflicting objects, reason and fix. */
-import { howToFix, type Refusal } from "@bulkhead/core/fleet";
+
+import type { Refusal } from "@bulkhead/core/fleet";
 import { StateIcon } from "@bulkhead/ui/state.tsx";
 import { clsx } from "clsx";
+import { HowToFix } from "../how-to-fix.tsx";
 import { ConflictDrawing, type GoToLine, LineLink } from "./conflict-drawing.tsx";
 
 const kindLabels: Record<Refusal["objects"][number]["kind"], string> = {
@@ -57,10 +59,9 @@ export function RefusalCard({ refusal, onGoTo }: { refusal: Refusal; onGoTo?: Go
         </ul>
       )}
       <p className="pl-6.5 text-text/85">{refusal.reason}</p>
-      <p className="pl-6.5">
-        <span className="font-medium">{howToFix} </span>
-        {refusal.cure}
-      </p>
+      <div className="pl-6.5">
+        <HowToFix of={refusal.cure} />
+      </div>
     </article>
   );
 }

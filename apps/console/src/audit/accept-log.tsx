@@ -1,11 +1,11 @@
 /** Lets an admin accept an audit log that failed its integrity check, with a reason. */
-import { Button } from "@bulkhead/ui/button.tsx";
+
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { TextField } from "@bulkhead/ui/field.tsx";
 import { useMutation } from "@tanstack/react-query";
 import { type FormEvent, useState } from "react";
 import { ActionButton } from "../actions/action-button.tsx";
-import { ErrorNotice } from "../api/error-notice.tsx";
+import { FormFooter } from "../actions/form-footer.tsx";
 import { useTRPC } from "../api/trpc.ts";
 
 export default function AcceptLog({ onDone }: { onDone: () => void }) {
@@ -36,13 +36,7 @@ export default function AcceptLog({ onDone }: { onDone: () => void }) {
             required
             maxLength={500}
           />
-          <ErrorNotice error={accept.error} />
-          <div className="flex justify-end gap-2">
-            <Button onClick={() => setOpen(false)}>Cancel</Button>
-            <Button type="submit" variant="danger" disabled={accept.isPending}>
-              Accept
-            </Button>
-          </div>
+          <FormFooter command={accept} label="Accept" variant="danger" onClose={() => setOpen(false)} />
         </form>
       </Dialog>
     </>

@@ -1,4 +1,5 @@
 /** The dialog for adding or editing an audit log target. */
+
 import {
   readTargetAddress,
   syslogSizeNote,
@@ -8,12 +9,11 @@ import {
   targetTypes,
   targetTypeTitles,
 } from "@bulkhead/core/audit";
-import { Button } from "@bulkhead/ui/button.tsx";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { Field, inputStyles, SelectField, TextField } from "@bulkhead/ui/field.tsx";
 import { useMutation } from "@tanstack/react-query";
 import { type FormEvent, useState } from "react";
-import { ErrorNotice } from "../api/error-notice.tsx";
+import { FormFooter } from "../actions/form-footer.tsx";
 import { type Outputs, useTRPC } from "../api/trpc.ts";
 
 type Target = Outputs["audit"]["targets"][number];
@@ -160,13 +160,7 @@ function TargetForm({ before, headSeq, onClose }: SharedProps & { before: Target
           />
         </>
       ) : null}
-      <ErrorNotice error={save.error} />
-      <div className="flex justify-end gap-2">
-        <Button onClick={onClose}>Cancel</Button>
-        <Button type="submit" variant="primary" disabled={save.isPending}>
-          Save
-        </Button>
-      </div>
+      <FormFooter command={save} label="Save" onClose={onClose} />
     </form>
   );
 }

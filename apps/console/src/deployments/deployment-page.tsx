@@ -1,5 +1,6 @@
 /** A single deployment with live progress: its services, the state of each node and any refusal. */
 
+import { deploymentStatus } from "@bulkhead/api/conditions";
 import { duration, shortHash } from "@bulkhead/core/format";
 import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
@@ -20,9 +21,8 @@ import { auditPath, deploymentPath } from "../paths.ts";
 import { deploymentCondition, rolloutCondition } from "../states/other-states.ts";
 import { TextLink } from "../text-link.tsx";
 import { PlanChanges } from "./plan-changes.tsx";
-import { Restore } from "./restore.tsx";
+import { Restore, Retry, Undo } from "./redeploy.tsx";
 import { ServiceResults } from "./service-results.tsx";
-import { Undo } from "./undo.tsx";
 
 type Deployment = Outputs["deployments"]["get"];
 
@@ -57,6 +57,9 @@ export function DeploymentPage({ id }: { id: string }) {
     );
   const condition = deploymentCondition(deployment);
   const changes = plan.data?.report.plan?.changes ?? [];
+  const isRolledBack = deploymentStatus(deployment) === "rolled back";
+  const hasStopped = !isRunning && deployment.state !== "done" && !isRolledBack;
+  const isIncomplete = hasStopped && deployment.nodes.some(({ state }) => state !== "accepted");
   return (
     <Page
       title={`Deployment ${shortHash(deployment.id)}`}
@@ -66,6 +69,7 @@ export function DeploymentPage({ id }: { id: string }) {
       {deployment.summary ? <p className="font-medium">{deployment.summary}</p> : null}
       {job ? <JobProgress job={job} /> : null}
       {!job && condition.why ? <Notice role={condition.role}>{condition.why}</Notice> : null}
+      {isIncomplete ? <Retry id={deployment.id} /> : null}
       <DeploymentSummary deployment={deployment} />
       <ServiceResults services={deployment.services ?? []} />
       <Section
@@ -83,11 +87,13 @@ export function DeploymentPage({ id }: { id: string }) {
           <PlanChanges changes={changes} />
         </Section>
       ) : null}
-      {!isRunning && changes.length > 0 && condition.word !== "Rolled back" ? (
-        <Undo id={deployment.id} />
-      ) : null}
+      {!isRunning && changes.length > 0 && !isRolledBack ? <Undo id={deployment.id} /> : null}
       {plan.data ? (
-        <Restore id={deployment.id} revision={{ yaml: plan.data.yaml, planHash: deployment.planHash }} />
+        <Restore
+          id={deployment.id}
+          isRolledBack={isRolledBack}
+          revision={{ yaml: plan.data.yaml, planHash: deployment.planHash }}
+        />
       ) : null}
       {plan.data ? (
         <Disclosure summary="Fleet file">

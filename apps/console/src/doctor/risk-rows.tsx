@@ -1,13 +1,15 @@
 /** One open risk with its evidence and fix, and one accepted risk with its reason. */
+
 import type { Risk, RiskAcceptance } from "@bulkhead/core/doctor/risk";
 import { StateIcon, type StateRole } from "@bulkhead/ui/state.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { ActionButton } from "../actions/action-button.tsx";
-import { HowToFix } from "../alerts/how-to-fix.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
+import { HowToFix } from "../how-to-fix.tsx";
+import { useFleet } from "../live/live-provider.tsx";
 import { NodeLink } from "../node-link.tsx";
 import { mscsPath, wlbsPath } from "../paths.ts";
 import { TextLink } from "../text-link.tsx";
@@ -16,6 +18,8 @@ export function RiskRow({ risk, role, onAccept }: { risk: Risk; role: StateRole;
   const { code, source, place, nodes, message, evidence } = risk;
   const pathOf = place.kind === "wlbs" ? wlbsPath : place.kind === "mscs" ? mscsPath : null;
   const blockedBy = source === "problem" ? "A current problem cannot be accepted." : null;
+  // The report is not live, and a fix for a problem that is gone can do harm.
+  const isResolved = useFleet()?.problems.every(({ fix }) => fix !== risk.fix) && source === "problem";
   return (
     <Row
       role={role}
@@ -27,7 +31,7 @@ export function RiskRow({ risk, role, onAccept }: { risk: Risk; role: StateRole;
       }
     >
       <p className="whitespace-pre-line text-dense text-muted">{evidence.join("\n")}</p>
-      <HowToFix of={risk} />
+      {isResolved ? <p>This problem has been resolved, or has changed.</p> : <HowToFix of={risk} />}
       <div className="flex flex-wrap items-baseline gap-x-4 text-dense text-muted">
         {pathOf && <TextLink href={pathOf(place.name)}>{place.name}</TextLink>}
         {nodes.map((name) => (

@@ -1,14 +1,14 @@
 /** Starts a drill in two steps: the options, and then the preview. */
+
 import type { DrillPlan } from "@bulkhead/core/drills";
 import { actionLabels } from "@bulkhead/core/drills/text";
 import { scheduleText } from "@bulkhead/core/patching/request";
-import { Button } from "@bulkhead/ui/button.tsx";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { TextField } from "@bulkhead/ui/field.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { useMutation } from "@tanstack/react-query";
 import { useState } from "react";
-import { ErrorNotice } from "../api/error-notice.tsx";
+import { FormFooter } from "../actions/form-footer.tsx";
 import { RefusalCard } from "../api/refusal-card.tsx";
 import { useTRPC } from "../api/trpc.ts";
 import { focusOnce } from "../jobs/focus-once.ts";
@@ -73,13 +73,12 @@ function Options({ clusters, onClose }: DrillDialogProps) {
           onChange={({ target }) => change({ reason: target.value })}
         />
       </div>
-      <ErrorNotice error={plan.error} />
-      <div className="flex flex-wrap justify-end gap-2">
-        <Button onClick={onClose}>Cancel</Button>
-        <Button type="submit" variant="primary" disabled={plan.isPending} blockedBy={obstacle}>
-          {plan.isPending ? "Checking the machines" : "Show steps"}
-        </Button>
-      </div>
+      <FormFooter
+        command={plan}
+        label={plan.isPending ? "Checking the machines" : "Show steps"}
+        blockedBy={obstacle}
+        onClose={onClose}
+      />
     </form>
   );
 }
@@ -122,18 +121,14 @@ function Preview({
           ))}
         </Notice>
       ) : null}
-      <ErrorNotice error={start.error} />
-      <div className="flex flex-wrap justify-end gap-2">
-        <Button onClick={onBack}>Back</Button>
-        <Button
-          variant="primary"
-          disabled={start.isPending}
-          blockedBy={isRefused ? "Fix what the plan refuses first." : null}
-          onClick={() => start.mutate(request)}
-        >
-          {request.startAt === null ? "Start" : "Schedule"} {request.isHard ? "hard drill" : "drill"}
-        </Button>
-      </div>
+      <FormFooter
+        command={start}
+        label={`${request.startAt === null ? "Start" : "Schedule"} ${request.isHard ? "hard drill" : "drill"}`}
+        blockedBy={isRefused ? "Fix what the plan refuses first." : null}
+        onClick={() => start.mutate(request)}
+        close="Back"
+        onClose={onBack}
+      />
     </div>
   );
 }

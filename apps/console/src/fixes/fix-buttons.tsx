@@ -1,12 +1,21 @@
 /** The buttons of a fix. One that cannot be used now is disabled and shows why. */
-import { describeAction, type FixAction, type PageFixAction } from "@bulkhead/core/problems";
+import { describeAction, type FixAction, type fixPages } from "@bulkhead/core/problems";
 import { useContext } from "react";
 import { ActionButton } from "../actions/action-button.tsx";
 import { ActionLink } from "../actions/action-link.tsx";
+import { OpenFixContext } from "../how-to-fix.tsx";
 import { useFleet } from "../live/live-provider.tsx";
-import { auditIntegrityPath, mscsPath, mscsViewPath, patchPath, wlbsViewPath } from "../paths.ts";
+import {
+  adoptPath,
+  auditIntegrityPath,
+  mscsPath,
+  mscsViewPath,
+  nodePath,
+  patchPath,
+  servicePath,
+  wlbsViewPath,
+} from "../paths.ts";
 import { fixBlockedBy } from "./fix-commands.ts";
-import { OpenFixContext } from "./open-fix.ts";
 
 export default function FixButtons({ actions }: { actions: readonly FixAction[] }) {
   const fleet = useFleet();
@@ -16,7 +25,12 @@ export default function FixButtons({ actions }: { actions: readonly FixAction[] 
       {actions.map((action) => {
         const { command, label, needs } = describeAction(action);
         return action.kind === "show" || action.kind === "acceptAuditLog" ? (
-          <ActionLink key={command} needs={needs} size="sm" href={pathOf(action)}>
+          <ActionLink
+            key={command}
+            needs={needs}
+            size="sm"
+            href={action.kind === "show" ? paths[action.what](action.name) : auditIntegrityPath}
+          >
             {label}
           </ActionLink>
         ) : (
@@ -38,16 +52,13 @@ export default function FixButtons({ actions }: { actions: readonly FixAction[] 
   );
 }
 
-function pathOf(action: PageFixAction): string {
-  if (action.kind === "acceptAuditLog") return auditIntegrityPath;
-  switch (action.what) {
-    case "heartbeats":
-      return wlbsViewPath(action.name, "heartbeats");
-    case "pair":
-      return mscsPath(action.name);
-    case "drift":
-      return mscsViewPath(action.name, "setup");
-    case "job":
-      return patchPath(action.name);
-  }
-}
+const paths: Record<keyof typeof fixPages, (name: string) => string> = {
+  heartbeats: (name) => wlbsViewPath(name, "heartbeats"),
+  pair: mscsPath,
+  drift: (name) => mscsViewPath(name, "setup"),
+  job: patchPath,
+  service: servicePath,
+  problems: () => "/alerts",
+  logs: (name) => nodePath(name, "logs"),
+  adoption: adoptPath,
+};

@@ -6,7 +6,7 @@ import { samplePairSnapshot } from "../mscs/testing/sample-pair.ts";
 import { mscsCommandLine, wlbsCommandLine } from "../states/cli.ts";
 import { sampleFleet, sampleProblem } from "../states/testing/sample-fleet.ts";
 import { sampleCluster, sampleHost } from "../wlbs/testing/sample-cluster.ts";
-import { fixBlockedBy, fixCommand } from "./fix-commands.ts";
+import { fixBlockedBy, fixCommand, isOffered } from "./fix-commands.ts";
 
 const start = { kind: "host", verb: "start", cluster: "web", host: "web-2" } as const;
 const web = (state: "stopped" | "suspended") => [sampleCluster([sampleHost(1), sampleHost(2, { state })])];
@@ -23,8 +23,9 @@ test("a fix sends the command of the menu", () => {
   expect(fixCommand(start, fleet)?.build().action.order).toMatchObject({ verb: "start", host: "web-2" });
 });
 
-test("a fix is blocked once no problem offers it, or its target is gone", () => {
-  expect(fixBlockedBy(start, offering([], { wlbs: web("stopped") }))).toContain("no longer applies");
+test("a fix is outdated once no problem offers it, and blocked once its target is gone", () => {
+  expect([[start], []].map((actions) => isOffered(start, offering(actions, {})))).toEqual([true, false]);
+  expect(fixBlockedBy({ kind: "switch", cluster: "web" }, offering([], {}))).toBe("Deploy web first.");
   expect(fixBlockedBy(start, offering([start], {}))).toContain("no longer in the fleet");
 });
 
@@ -66,6 +67,8 @@ test.each<FixAction>([
   { kind: "rule", verb: "enable", cluster: "web", host: null, rule: "http", target: "all:80" },
   { kind: "group", verb: "online", ...sql },
   { kind: "group", verb: "clear", ...sql },
+  { kind: "group", verb: "offline", ...sql },
+  { kind: "group", verb: "move", ...sql },
   { kind: "resource", verb: "clear", ...sql, resource: "db" },
   { kind: "resource", verb: "recopy", ...sql, resource: "db" },
   { kind: "resource", verb: "promote", ...sql, resource: "db" },
@@ -73,13 +76,21 @@ test.each<FixAction>([
   { kind: "node", verb: "confirmOff", cluster: "data", node: "db-1" },
   { kind: "pair", verb: "maintenanceOff", cluster: "data" },
   { kind: "pair", verb: "revert", cluster: "data" },
-])("the button of $kind $verb sends the command that its fix prints", (action) => {
-  const groups = [sampleGroupView({ name: "sql", resources: [sampleResourceView({ name: "db" })] })];
+])("the button of $kind $verb sends the command that its fix prints, under the same title", (action) => {
+  const groups = [
+    sampleGroupView({
+      name: "sql",
+      resources: [sampleResourceView({ name: "db", type: "ocf:bulkhead:replicated-postgresql" })],
+    }),
+  ];
   const mscs = [samplePairSnapshot({ view: sampleView({ groups }) })];
   const sent = fixCommand(action, sampleFleet({ wlbs: web("stopped"), mscs }))?.build();
   const line =
     sent?.tier === "mscs"
       ? mscsCommandLine("data", sent.action.order, sent.action.confirm)
       : sent && wlbsCommandLine(sent.action.order);
-  expect(line).toContain(describeAction(action).command);
+  const { command, label } = describeAction(action);
+  expect(line).toContain(command);
+  // A dialog's title can add the kind of its target, and the node that a group moves to.
+  if (action.kind !== "rule") expect(sent?.action.title.replace("host ", "")).toContain(label);
 });

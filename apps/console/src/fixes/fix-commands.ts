@@ -5,17 +5,10 @@ import {
   type ClusterFixAction,
   describeAction,
   type FixAction,
+  objectNameOf,
   type PairFixAction,
 } from "@bulkhead/core/problems";
-import { groupAction, groupBlockedBy } from "../mscs/actions/group-actions.ts";
-import {
-  nodeAction,
-  nodeBlockedBy,
-  pairVerbBlockedBy,
-  wholePairAction,
-} from "../mscs/actions/node-actions.ts";
-import type { PairAction } from "../mscs/actions/pair-action.ts";
-import { resourceAction, resourceBlockedBy } from "../mscs/actions/resource-actions.ts";
+import { pairChoice } from "../mscs/actions/pair-choices.ts";
 import type { PendingCommand } from "../search/entry.ts";
 import { allBlockedBy, blockedBy, hostAction } from "../wlbs/actions/host-actions.ts";
 import { ruleAction, ruleAllBlockedBy, ruleBlockedBy } from "../wlbs/actions/rule-actions.ts";
@@ -38,16 +31,21 @@ export function fixCommand(action: FixAction, fleet: Fleet): FixCommand | null {
   return pair ? pairCommand(action, pair) : null;
 }
 
-/** Why the action must not be started now, or null. Readiness and open dialogs can be older than the snapshot. */
+/** Why the action must not be started now, or null. */
 export function fixBlockedBy(action: FixAction, fleet: Fleet): string | null {
-  const isCommand = action.kind === "host" || action.kind === "rule" || isPairAction(action);
-  if (!isCommand && action.kind !== "finishMaintenance") return null;
-  const { command } = describeAction(action);
-  const isCurrent = currentActions(fleet).some((other) => describeAction(other).command === command);
-  if (!isCurrent) return "This fix no longer applies: the problem has been resolved, or has changed.";
-  if (!isCommand) return null;
+  if (action.kind === "switch")
+    return fleet.wlbs.some(({ name, replaces }) => name === action.cluster && replaces)
+      ? null
+      : `Deploy ${action.cluster} first.`;
+  if (action.kind !== "host" && action.kind !== "rule" && !isPairAction(action)) return null;
   const found = fixCommand(action, fleet);
   return found ? (jobBlockedBy(action, fleet) ?? found.blockedBy) : "Its target is no longer in the fleet.";
+}
+
+/** Whether a current problem or service recommends the action. */
+export function isOffered(action: FixAction, fleet: Fleet): boolean {
+  const { command } = describeAction(action);
+  return currentActions(fleet).some((other) => describeAction(other).command === command);
 }
 
 function currentActions({ problems, services }: Fleet): FixAction[] {
@@ -91,24 +89,12 @@ function clusterCommand(action: ClusterFixAction, cluster: WlbsCluster): FixComm
 }
 
 function pairCommand(action: PairFixAction, cluster: MscsCluster): FixCommand | null {
-  const command = (reason: string | null, build: () => PairAction): FixCommand => ({
-    blockedBy: reason,
-    build: () => ({ tier: "mscs", action: build() }),
-  });
-  if (action.kind === "pair")
-    return command(pairVerbBlockedBy(action.verb, cluster), () => wholePairAction(action.verb, cluster));
-  if (action.kind === "node")
-    return command(nodeBlockedBy(action.verb, cluster, action.node), () =>
-      nodeAction(action.verb, cluster, action.node),
-    );
-  const group = cluster.view?.groups.find(({ name }) => name === action.group);
-  if (!group) return null;
-  if (action.kind === "group")
-    return command(groupBlockedBy(action.verb, cluster, group), () =>
-      groupAction(action.verb, cluster, group),
-    );
-  const resource = group.resources.find(({ name }) => name === action.resource);
-  if (!resource) return null;
-  const context = { cluster, group, resource };
-  return command(resourceBlockedBy(action.verb, context), () => resourceAction(action.verb, context));
+  const object = { kind: action.kind, name: objectNameOf(action) };
+  const choice = pairChoice(
+    cluster,
+    action.verb === "maintenanceOff"
+      ? { object, verb: "maintenance", mode: "off" }
+      : { object, verb: action.verb },
+  );
+  return choice && { blockedBy: choice.blockedBy(), build: () => ({ tier: "mscs", action: choice.build() }) };
 }

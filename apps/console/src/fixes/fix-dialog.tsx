@@ -1,4 +1,5 @@
 /** Opens the usual dialog for the action of a fix. */
+
 import { describeAction, type FixAction } from "@bulkhead/core/problems";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
@@ -12,13 +13,14 @@ import { ObstacleContext } from "../actions/obstacle.ts";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
 import { DrillDialog } from "../drills/drill-dialog.tsx";
+import { SecretDialog } from "../forms/secrets/secret-dialog.tsx";
 import { JobProgress } from "../jobs/job-progress.tsx";
 import { useJobQuery, useRefreshJobs } from "../jobs/use-job.ts";
 import { useFleet } from "../live/live-provider.tsx";
 import { UpdateDialog } from "../nodes/update-dialog.tsx";
 import { PendingCommandDialog } from "../search/pending-command-dialog.tsx";
 import { SwitchDialog } from "../wlbs/keepalived/switch-dialog.tsx";
-import { fixBlockedBy, fixCommand } from "./fix-commands.ts";
+import { fixBlockedBy, fixCommand, isOffered } from "./fix-commands.ts";
 
 interface Props<Kind extends FixAction["kind"] = FixAction["kind"]> {
   action: FixAction & { kind: Kind };
@@ -33,13 +35,19 @@ export default function FixDialog({ action, onClose }: Props) {
     events.on("routeChangeComplete", onClose);
     return () => events.off("routeChangeComplete", onClose);
   }, [events, onClose]);
+  const isCurrent = fleet !== null && isOffered(action, fleet);
+  const [wasCurrent] = useState(isCurrent);
+  const obstacle =
+    wasCurrent && !isCurrent
+      ? "This fix no longer applies: the problem has been resolved, or has changed."
+      : fleet && fixBlockedBy(action, fleet);
   const close = (): void => {
     onClose();
     // The readiness report is not part of the live feed.
     void queries.invalidateQueries(trpc.doctor.pathFilter());
   };
   return (
-    <ObstacleContext value={fleet && fixBlockedBy(action, fleet)}>
+    <ObstacleContext value={obstacle}>
       <DialogOf action={action} onClose={close} />
     </ObstacleContext>
   );
@@ -60,6 +68,8 @@ function DialogOf({ action, onClose }: Props) {
       const nodes = fleet?.nodes.filter(({ name }) => name === action.node) ?? [];
       return <UpdateDialog open nodes={nodes} onClose={onClose} />;
     }
+    case "setSecret":
+      return <SecretDialog title={label} name={action.name} cluster={action.cluster} onClose={onClose} />;
     case "job":
       return (
         <Dialog open onOpenChange={onOpenChange} title="Held job" width="lg">

@@ -2,8 +2,7 @@
 
 import type { FixAction } from "@bulkhead/core/problems";
 import { lazy, type ReactNode, Suspense, useCallback, useState } from "react";
-import { FixButtonsContext, FixCommands } from "../alerts/how-to-fix.tsx";
-import { OpenFixContext } from "./open-fix.ts";
+import { FixButtonsContext, FixCommands, OpenFixContext } from "../how-to-fix.tsx";
 
 /** This chunk loads without a click, so its failure, as after a controller update, must not take the page down. */
 const FixButtons = lazy(() => import("./fix-buttons.tsx").catch(() => ({ default: FixCommands })));
@@ -17,7 +16,9 @@ export function FixProvider({ children }: { children: ReactNode }) {
   return (
     <OpenFixContext value={setAction}>
       <FixButtonsContext value={renderButtons}>{children}</FixButtonsContext>
-      <Suspense>{action ? <FixDialog action={action} onClose={close} /> : null}</Suspense>
+      <Suspense>
+        {action ? <FixDialog key={JSON.stringify(action)} action={action} onClose={close} /> : null}
+      </Suspense>
     </OpenFixContext>
   );
 }

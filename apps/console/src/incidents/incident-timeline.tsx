@@ -6,8 +6,8 @@ import { type Place, problemId } from "@bulkhead/core/problems";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { StateIcon } from "@bulkhead/ui/state.tsx";
 import { Cog, MessageSquare, Send, UserRound } from "lucide-react";
-import { HowToFix } from "../alerts/how-to-fix.tsx";
 import type { Outputs } from "../api/trpc.ts";
+import { HowToFix } from "../how-to-fix.tsx";
 import { useFleet } from "../live/live-provider.tsx";
 import { clockText, problemRole } from "./incident-text.ts";
 
@@ -84,7 +84,7 @@ function StepText({ step, place }: StepProps) {
         {resolvedText(step.trouble)}: {text}
       </p>
     );
-  // An incident stores no actions, so only a current problem has buttons.
+  // An incident stores only the text of the fix.
   const current = problems.find((problem) => problemId(problem) === problemId({ place, key }));
   return (
     <>

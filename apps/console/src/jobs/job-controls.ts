@@ -19,3 +19,17 @@ export function controlOf({
   if (kind === "maintenance") return patch.isWaitingForAdmin ? "finish" : null;
   return patch.pausedBy === null ? "pause" : "resume";
 }
+
+/** A limited role sees a job that also has steps on other clusters, but cannot control it. */
+export function outsideRole({ cancel }: Job): string | null {
+  return cancel?.refusal?.rule === "B-role-limit" ? `${cancel.refusal.message}.` : null;
+}
+
+/** Rewords the commands for which the job's page has a button. */
+export function withPageControls(message: string): string {
+  return message
+    .replaceAll(/run: bulkhead deployments undo \w+\.?/g, "undo this deployment.")
+    .replace("apply the fleet file again", "retry this deployment")
+    .replace(/run bulkhead maintain \S+ --done/, `choose ${controlLabels.finish}.`)
+    .replace(/run bulkhead (wlbs rotate-key \S+|nodes update)\./, "start it again.");
+}

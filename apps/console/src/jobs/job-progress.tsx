@@ -12,6 +12,8 @@ import { ActionForm } from "../actions/action-form.tsx";
 import { harmless } from "../actions/effect.ts";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
+import { Advice } from "../how-to-fix.tsx";
+import { outsideRole, withPageControls } from "./job-controls.ts";
 import { type Job, useRefreshJobs } from "./use-job.ts";
 
 const labels: Record<Job["steps"][number]["state"], { role: StateRole; word: string }> = {
@@ -41,7 +43,9 @@ export function JobProgress({ job, details }: JobProgressProps) {
       {job.isHeld ? (
         <HeldNotice job={job} />
       ) : job.message ? (
-        <Notice role={labels[job.state].role}>{job.message}</Notice>
+        <Notice role={labels[job.state].role}>
+          <Advice of={withPageControls(job.message)} />
+        </Notice>
       ) : null}
       <div className="rounded-md border bg-surface">
         <div
@@ -65,7 +69,9 @@ export function JobProgress({ job, details }: JobProgressProps) {
                 {...(step.state === "pending" && job.patch?.isWaitingForAdmin ? waiting : labels[step.state])}
                 className="w-28"
               />
-              <span className="min-w-0 flex-1 basis-52 text-muted wrap-anywhere">{step.message}</span>
+              <div className="min-w-0 flex-1 basis-52 text-muted wrap-anywhere">
+                <Advice of={withPageControls(step.message ?? "")} />
+              </div>
               {details?.(step)}
             </li>
           ))}
@@ -84,7 +90,8 @@ export function JobProgress({ job, details }: JobProgressProps) {
   );
 }
 
-function HeldNotice({ job: { id, kind } }: { job: Job }) {
+function HeldNotice({ job }: { job: Job }) {
+  const { id, kind } = job;
   const resume = useMutation(useTRPC().jobs.resume.mutationOptions({ onSettled: useRefreshJobs() }));
   return (
     <>
@@ -97,6 +104,7 @@ function HeldNotice({ job: { id, kind } }: { job: Job }) {
         <ActionButton
           needs={jobPermissions[kind]}
           disabled={resume.isPending}
+          blockedBy={outsideRole(job)}
           onClick={() => resume.mutate({ id })}
         >
           Resume {kind.replace("-", " ")}

@@ -1,4 +1,5 @@
 /** The Failover page: all MSCS pairs, or the one named in the query string. */
+
 import {
   type MscsCluster,
   placeCondition,
@@ -7,6 +8,7 @@ import {
 } from "@bulkhead/api/conditions";
 import { plural } from "@bulkhead/core/format";
 import { placeOf } from "@bulkhead/core/mscs";
+import { deployFleetWide } from "@bulkhead/core/problems";
 import type { Service } from "@bulkhead/core/services";
 import { buttonVariants } from "@bulkhead/ui/button-variants.ts";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
@@ -132,7 +134,7 @@ function PairList({ pairs }: { pairs: readonly MscsCluster[] }) {
               <ActionLink needs="deploy" href={pairFormPath(null)} variant="primary">
                 New pair
               </ActionLink>
-              <ActionLink needs="deploy" href={adoptPath()}>
+              <ActionLink needs={deployFleetWide} href={adoptPath()}>
                 Adopt an existing pair
               </ActionLink>
             </div>

@@ -1,6 +1,9 @@
 /** The page for an MSCS pair: problems and running operations at the top, then the selected tab. */
-import { type MscsCluster, servicesIn, votes } from "@bulkhead/api/conditions";
-import { CopyValue } from "@bulkhead/ui/copy.tsx";
+
+import { type MscsCluster, servicesIn } from "@bulkhead/api/conditions";
+import { problemsOf } from "@bulkhead/core/problems";
+import { CopyBlock } from "@bulkhead/ui/copy.tsx";
+import { Notice } from "@bulkhead/ui/notice.tsx";
 import { Page, SummaryList } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { useState } from "react";
@@ -21,10 +24,9 @@ import { HistoryView } from "./history/history-view.tsx";
 import { LastReport } from "./last-report.tsx";
 import { NetworksView } from "./networks/networks-view.tsx";
 import { NodesView } from "./nodes/nodes-view.tsx";
-import { PairNotices } from "./pair-notices.tsx";
 import type { PairViewProps } from "./pair-view-props.ts";
 import { pairViewRoles, pairViews, parsePairView } from "./pair-views.ts";
-import { plainProblems } from "./problem-places.ts";
+import { votesShort } from "./quorum/quorum-model.ts";
 import { QuorumView } from "./quorum/quorum-view.tsx";
 import { SetupView } from "./setup/setup-view.tsx";
 import { ValidationView } from "./validation/validation-view.tsx";
@@ -55,14 +57,25 @@ export function PairPage({ cluster, now }: { cluster: MscsCluster; now: number }
       lead={<ServiceStates services={servicesIn(services, cluster.name)} />}
       actions={<PairMenu cluster={cluster} onAction={setAction} />}
     >
-      <PairNotices cluster={cluster} onAction={setAction} />
-      <PlaceProblems problems={plainProblems(cluster, problems)} />
+      <PlaceProblems problems={problemsOf(problems, "mscs", cluster.name)} />
+      <StateUnknown cluster={cluster} />
       <RunningOperations cluster={cluster} />
       <PairSummary cluster={cluster} />
       <Tabs cluster={cluster} view={view} />
       <View key={cluster.name} cluster={cluster} now={now} onAction={setAction} />
       <CommandDialog cluster={cluster} action={action} onClose={() => setAction(null)} />
     </Page>
+  );
+}
+
+/** Shown so that nobody assumes that the groups are stopped, and starts them again. */
+function StateUnknown({ cluster: { view } }: { cluster: MscsCluster }) {
+  if (view?.engineBlind === null) return null;
+  return (
+    <Notice role="unknown" title="The groups may still be running">
+      <p>To see where they are running, run this as root on either node:</p>
+      <CopyBlock label="Command" text="crm_mon --one-shot --inactive" className="mt-1.5 max-w-xl" />
+    </Notice>
   );
 }
 
@@ -83,17 +96,12 @@ function Tabs({ cluster, view }: { cluster: MscsCluster; view: MscsView }) {
 }
 
 function PairSummary({ cluster }: { cluster: MscsCluster }) {
-  const { view, nodes } = cluster;
-  const cast = votes(cluster).filter((vote) => vote.cast === true).length;
-  const isUnknown = view === null || view.engineBlind !== null;
   return (
     <SummaryList
       items={[
-        { term: "Nodes", value: nodes.map(({ name }) => name).join(" and ") },
-        { term: "Votes", value: isUnknown ? "unknown" : `${cast} of 3` },
+        { term: "Nodes", value: cluster.nodes.map(({ name }) => name).join(" and ") },
+        { term: "Quorum", value: votesShort(cluster) },
         { term: "Fencing", value: <Fencing cluster={cluster} /> },
-        { term: "Coordinator", value: isUnknown ? "unknown" : (view.dc ?? "none") },
-        { term: "CIB epoch", value: view?.cibEpoch ? <CopyValue value={view.cibEpoch} /> : "–" },
         { term: "Last report", value: <LastReport cluster={cluster} isTitled /> },
       ]}
     />

@@ -36,11 +36,13 @@ export function pairViewRoles(
   const cast = votes(cluster).map(
     (vote): StateRole => (vote.cast === null ? "unknown" : vote.cast ? "ok" : "bad"),
   );
+  const nodes = worstRole(cluster.nodes.map(({ name }) => mscsNodeCondition(cluster, name).role));
   return {
     groups: placeCondition(services, cluster.name).role,
-    nodes: worstRole(cluster.nodes.map(({ name }) => mscsNodeCondition(cluster, name).role)),
+    nodes,
     networks: worstRole(networkRows(cluster).map(({ condition }) => condition.role)),
-    quorum: notProtected(cluster).length > 0 ? "bad" : worstRole(cast),
+    // A paused node leaves the pair unprotected too, but the Nodes tab explains that.
+    quorum: nodes !== "off" && notProtected(cluster).length > 0 ? "bad" : worstRole(cast),
     setup: cluster.drift.length > 0 || cluster.view?.isMaintenance ? "warn" : "ok",
   };
 }

@@ -1,11 +1,11 @@
 /** The enrollment dialog: name the node or give a number of machines, copy the install command and wait. The token is shown only once. */
+
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { SelectField, TextField } from "@bulkhead/ui/field.tsx";
 import { useMutation } from "@tanstack/react-query";
 import { type FormEvent, useState } from "react";
-import { ActionButton } from "../actions/action-button.tsx";
-import { ErrorNotice } from "../api/error-notice.tsx";
+import { FormFooter } from "../actions/form-footer.tsx";
 import { useTRPC } from "../api/trpc.ts";
 import { SegmentedControl } from "../settings/segmented-control.tsx";
 import type { FleetNode } from "../states/other-states.ts";
@@ -113,13 +113,7 @@ function EnrollForm({ nodes, onClose }: { nodes: readonly FleetNode[]; onClose: 
           </option>
         ))}
       </SelectField>
-      <ErrorNotice error={create.error} />
-      <div className="flex justify-end gap-2">
-        <Button onClick={onClose}>Close</Button>
-        <ActionButton needs="enrol" type="submit" variant="primary" disabled={create.isPending}>
-          Create token
-        </ActionButton>
-      </div>
+      <FormFooter command={create} label="Create token" needs="enrol" close="Close" onClose={onClose} />
     </form>
   );
 }

@@ -10,20 +10,8 @@ interface MachineMenuProps {
 export function MachineMenuItems({ onReplace, onRevoke }: MachineMenuProps) {
   return (
     <>
-      <ActionItem
-        needs="enrol"
-        icon={<Replace aria-hidden />}
-        label="Replace machine"
-        reason={null}
-        onSelect={onReplace}
-      />
-      <ActionItem
-        needs="enrol"
-        icon={<Ban aria-hidden />}
-        label="Revoke node"
-        reason={null}
-        onSelect={onRevoke}
-      />
+      <ActionItem needs="enrol" icon={<Replace aria-hidden />} label="Replace machine" onSelect={onReplace} />
+      <ActionItem needs="enrol" icon={<Ban aria-hidden />} label="Revoke node" onSelect={onRevoke} />
     </>
   );
 }

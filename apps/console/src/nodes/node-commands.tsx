@@ -49,7 +49,6 @@ export function NodeCommands({ fleet, node }: { fleet: FleetSnapshot; node: Flee
           needs="operate"
           icon={<PackageCheck aria-hidden />}
           label="Patch"
-          reason={null}
           onSelect={() => setDialog("patch")}
         />
         <MenuSeparator />

@@ -1,4 +1,5 @@
 /** The Logs tab of a node's page. The newest lines refresh automatically, and older ones are paged. */
+
 import type { NodeDetails } from "@bulkhead/api";
 import type { LogLine } from "@bulkhead/core/fleet";
 import { Button } from "@bulkhead/ui/button.tsx";
@@ -12,6 +13,7 @@ import { clsx } from "clsx";
 import { memo, useLayoutEffect, useRef, useState } from "react";
 import { EquivalentCommand } from "../actions/equivalent-command.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
+import { RefusalCard } from "../api/refusal-card.tsx";
 import { useTRPC } from "../api/trpc.ts";
 import { useDenialReason, useHasPermission } from "../auth/role.ts";
 
@@ -28,12 +30,7 @@ export function NodeLogs({ node }: { node: NodeDetails }) {
         {denial}
       </Notice>
     );
-  if (refusal)
-    return (
-      <Notice role="warn" title={refusal.message}>
-        {refusal.reason} {refusal.cure}
-      </Notice>
-    );
+  if (refusal) return <RefusalCard refusal={refusal} />;
   return isAllowed ? <LogViewer node={node} /> : <LoadingSkeleton />;
 }
 

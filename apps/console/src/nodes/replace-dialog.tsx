@@ -1,11 +1,11 @@
 /** Replaces a node's machine. The new machine inherits the node's name, role and policy. */
-import { Button } from "@bulkhead/ui/button.tsx";
+
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { TextField } from "@bulkhead/ui/field.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { useMutation } from "@tanstack/react-query";
 import { useState } from "react";
-import { ErrorNotice } from "../api/error-notice.tsx";
+import { FormFooter } from "../actions/form-footer.tsx";
 import { useTRPC } from "../api/trpc.ts";
 import { type FleetNode, roleLabel } from "../states/other-states.ts";
 import { InstallSteps } from "./install-steps.tsx";
@@ -74,18 +74,13 @@ function ReplaceBody({ node, nodes, onClose }: BodyProps) {
           />
         </>
       ) : null}
-      <ErrorNotice error={replace.error} />
-      <div className="flex justify-end gap-2">
-        <Button onClick={onClose}>Cancel</Button>
-        <Button
-          variant="primary"
-          blockedBy={!wasOnline || typed === node.name ? null : `Type ${node.name} above first.`}
-          disabled={replace.isPending}
-          onClick={() => replace.mutate({ name: node.name, ttlMinutes, confirm: wasOnline })}
-        >
-          Create token
-        </Button>
-      </div>
+      <FormFooter
+        command={replace}
+        label="Create token"
+        blockedBy={!wasOnline || typed === node.name ? null : `Type ${node.name} above first.`}
+        onClick={() => replace.mutate({ name: node.name, ttlMinutes, confirm: wasOnline })}
+        onClose={onClose}
+      />
     </div>
   );
 }

@@ -1,11 +1,11 @@
 /** Revokes a node's access to the controller. The user must type the node's name to confirm. */
-import { Button } from "@bulkhead/ui/button.tsx";
+
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { TextField } from "@bulkhead/ui/field.tsx";
 import { useToast } from "@bulkhead/ui/toast.tsx";
 import { useMutation } from "@tanstack/react-query";
 import { useState } from "react";
-import { ErrorNotice } from "../api/error-notice.tsx";
+import { FormFooter } from "../actions/form-footer.tsx";
 import { useTRPC } from "../api/trpc.ts";
 import type { FleetNode } from "../states/other-states.ts";
 
@@ -50,18 +50,14 @@ function RevokeBody({ node, onClose }: { node: FleetNode; onClose: () => void })
         autoComplete="off"
         spellCheck={false}
       />
-      <ErrorNotice error={revoke.error} />
-      <div className="flex justify-end gap-2">
-        <Button onClick={onClose}>Cancel</Button>
-        <Button
-          variant="danger"
-          blockedBy={typed === node.name ? null : `Type ${node.name} above first.`}
-          disabled={revoke.isPending}
-          onClick={() => revoke.mutate({ name: node.name })}
-        >
-          Revoke node
-        </Button>
-      </div>
+      <FormFooter
+        command={revoke}
+        label="Revoke node"
+        variant="danger"
+        blockedBy={typed === node.name ? null : `Type ${node.name} above first.`}
+        onClick={() => revoke.mutate({ name: node.name })}
+        onClose={onClose}
+      />
     </div>
   );
 }

@@ -1,4 +1,5 @@
 /** Updates agents to the controller's version and shows progress. */
+
 import { Button } from "@bulkhead/ui/button.tsx";
 import { CopyBlock } from "@bulkhead/ui/copy.tsx";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
@@ -6,6 +7,7 @@ import { Notice } from "@bulkhead/ui/notice.tsx";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
+import { withPageControls } from "../jobs/job-controls.ts";
 import { JobProgress } from "../jobs/job-progress.tsx";
 import { useNewestJob, useRefreshJobs } from "../jobs/use-job.ts";
 import type { FleetNode } from "../states/other-states.ts";
@@ -42,7 +44,7 @@ function UpdateBody({ nodes, onClose }: Omit<UpdateDialogProps, "open">) {
     <div className="grid gap-4">
       {job?.state === "running" ? <JobProgress job={job} /> : null}
       {job?.state !== "running" && job?.message && ready.length > 0 ? (
-        <Notice role="warn">{job.message}</Notice>
+        <Notice role="warn">{withPageControls(job.message)}</Notice>
       ) : null}
       {behind.length === 0 ? <p>All agents are up to date.</p> : null}
       <ul aria-label="Agents to update" className="grid gap-2">

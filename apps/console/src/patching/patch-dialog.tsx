@@ -1,4 +1,5 @@
 /** Starts a patch run or maintenance in two steps: the options, and then the plan. */
+
 import { plural } from "@bulkhead/core/format";
 import {
   nodeTarget,
@@ -7,12 +8,11 @@ import {
   scheduleText,
   zonedTime,
 } from "@bulkhead/core/patching/request";
-import { Button } from "@bulkhead/ui/button.tsx";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { useMutation } from "@tanstack/react-query";
 import { useState } from "react";
 import { EquivalentCommand } from "../actions/equivalent-command.tsx";
-import { ErrorNotice } from "../api/error-notice.tsx";
+import { FormFooter } from "../actions/form-footer.tsx";
 import { RefusalCard } from "../api/refusal-card.tsx";
 import { type Outputs, useTRPC } from "../api/trpc.ts";
 import { focusOnce } from "../jobs/focus-once.ts";
@@ -72,13 +72,13 @@ function Steps({ node, isMaintenance, onClose }: PatchSubject & { onClose: () =>
         choices={node === null ? clusters : null}
         onChange={(change) => setForm({ ...form, ...change })}
       />
-      <ErrorNotice error={plan.error} />
-      <div className="flex flex-wrap justify-end gap-2">
-        <Button onClick={onClose}>Cancel</Button>
-        <Button type="submit" variant="primary" disabled={plan.isPending} blockedBy={obstacle}>
-          {plan.isPending ? "Checking the machines" : "Show plan"}
-        </Button>
-      </div>
+      <FormFooter
+        command={plan}
+        label={plan.isPending ? "Checking the machines" : "Show plan"}
+        needs="operate"
+        blockedBy={obstacle}
+        onClose={onClose}
+      />
     </form>
   );
 }
@@ -120,18 +120,14 @@ function Plan({ plan: { request, work, machines, refusals }, asked, onBack }: Pl
         ))}
       </ol>
       <EquivalentCommand line={patchCommand(asked)} />
-      <ErrorNotice error={start.error} />
-      <div className="flex flex-wrap justify-end gap-2">
-        <Button onClick={onBack}>Back</Button>
-        <Button
-          variant="primary"
-          disabled={start.isPending}
-          blockedBy={isRefused ? "Fix what the plan refuses first." : null}
-          onClick={() => start.mutate(request)}
-        >
-          {start.isPending ? "Starting" : label}
-        </Button>
-      </div>
+      <FormFooter
+        command={start}
+        label={start.isPending ? "Starting" : label}
+        blockedBy={isRefused ? "Fix what the plan refuses first." : null}
+        onClick={() => start.mutate(request)}
+        close="Back"
+        onClose={onBack}
+      />
     </div>
   );
 }

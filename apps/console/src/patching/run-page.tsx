@@ -12,7 +12,7 @@ import { ErrorNotice } from "../api/error-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
 import { useHasPermission } from "../auth/role.ts";
 import { DrillPage } from "../drills/drill-page.tsx";
-import { controlLabels, controlOf } from "../jobs/job-controls.ts";
+import { controlLabels, controlOf, outsideRole } from "../jobs/job-controls.ts";
 import { JobProgress } from "../jobs/job-progress.tsx";
 import { type Job, useJobQuery, useRefreshJobs } from "../jobs/use-job.ts";
 import { patchPath } from "../paths.ts";
@@ -48,6 +48,7 @@ export function RunPage({ id }: { id: string }) {
             needs="operate"
             variant={verb === "pause" ? undefined : "primary"}
             disabled={control.isPending}
+            blockedBy={outsideRole(job)}
             onClick={() => control.mutate({ id })}
           >
             {controlLabels[verb]}

@@ -3,12 +3,11 @@
 import type { FleetSnapshot, NodeSnapshot } from "@bulkhead/api";
 import { type MscsCluster, stateLabels, type WlbsCluster, type WlbsRule } from "@bulkhead/api/conditions";
 import type { MscsGroup } from "@bulkhead/core/mscs";
-import { pairCommandSpec, verbsFor } from "@bulkhead/core/mscs";
+import { pairCommandSpec } from "@bulkhead/core/mscs";
 import { worstServicesFirst } from "@bulkhead/core/services";
 import { portText, rangesOf, ruleVerbs, type WlbsActionVerb, wlbsCommand } from "@bulkhead/core/wlbs";
 import { Activity, ArrowLeftRight, BellOff, Server, Split, SquareTerminal } from "lucide-react";
-import { groupAction, groupBlockedBy } from "../mscs/actions/group-actions.ts";
-import { type NodeVerb, nodeAction, nodeBlockedBy } from "../mscs/actions/node-actions.ts";
+import { pairChoices } from "../mscs/actions/pair-choices.ts";
 import { maintenancePath, mscsPath, nodePath, servicePath, takeOutPath, wlbsPath } from "../paths.ts";
 import {
   allBlockedBy,
@@ -39,7 +38,7 @@ export function fleetEntries(fleet: FleetSnapshot): Entry[] {
     ...nodes.map((node) => nodeEntry(fleet, node)),
     ...nodes.map(({ name }) => takeOutCommand(name)),
     ...wlbs.flatMap(hostCommands),
-    ...mscs.flatMap((pair) => [...groupCommands(pair), ...nodeCommands(pair)]),
+    ...mscs.flatMap(pairCommands),
     ...wlbs.flatMap(ruleCommands),
     ...[...wlbs, ...mscs, ...nodes].map(({ name }) => maintenanceCommand(name)),
   ];
@@ -168,42 +167,29 @@ function ruleCommands(cluster: WlbsCluster): Entry[] {
   });
 }
 
-function groupCommands(pair: MscsCluster): Entry[] {
-  return (pair.view?.groups ?? []).flatMap((group) =>
-    verbsFor("group").map((verb) => ({
-      ...command,
-      label: groupAction(verb, pair, group).title,
-      hint: `Command in ${pair.name}`,
-      names: [group.name, ...pair.groups.filter(({ name }) => name === group.name).flatMap(addressesOf)],
-      keywords: ["mscs", "group"],
-      verbs: [pairCommandSpec(verb).command, ...(pairCommandSpec(verb).synonyms ?? [])],
-      blockedBy: () => groupBlockedBy(verb, pair, group),
-      target: () => ({ tier: "mscs", action: groupAction(verb, pair, group) }),
-    })),
-  );
-}
-
-const nodeWords: Record<NodeVerb, string[]> = {
-  drain: ["drain", "pause"],
-  keep: ["pause"],
-  resume: ["resume"],
-  evict: ["evict"],
-  rebuild: ["rebuild"],
-  confirmOff: ["confirm", "confirm-off"],
-};
-
-function nodeCommands(pair: MscsCluster): Entry[] {
-  return pair.nodes.flatMap(({ name, address }) =>
-    (Object.keys(nodeWords) as NodeVerb[]).map((verb) => ({
-      ...command,
-      label: nodeAction(verb, pair, name).title,
-      hint: `Command in ${pair.name}`,
-      names: [name, address],
-      keywords: ["mscs", "node"],
-      verbs: nodeWords[verb],
-      blockedBy: () => nodeBlockedBy(verb, pair, name),
-      target: () => ({ tier: "mscs", action: nodeAction(verb, pair, name) }),
-    })),
+function pairCommands(pair: MscsCluster): Entry[] {
+  const groups = (pair.view?.groups ?? []).map(({ name }) => ({
+    object: { kind: "group", name } as const,
+    names: [name, ...pair.groups.filter((group) => group.name === name).flatMap(addressesOf)],
+  }));
+  const nodes = pair.nodes.map(({ name, address }) => ({
+    object: { kind: "node", name } as const,
+    names: [name, address],
+  }));
+  return [...groups, ...nodes].flatMap(({ object, names }) =>
+    pairChoices(pair, object).map((choice): Entry => {
+      const { command: verb, synonyms = [], modes } = pairCommandSpec(choice.verb);
+      return {
+        ...command,
+        label: choice.build().title,
+        hint: `Command in ${pair.name}`,
+        names,
+        keywords: ["mscs", object.kind],
+        verbs: [verb, ...synonyms.filter((word) => word === choice.mode || !modes?.includes(word))],
+        blockedBy: choice.blockedBy,
+        target: () => ({ tier: "mscs", action: choice.build() }),
+      };
+    }),
   );
 }
 

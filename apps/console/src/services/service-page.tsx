@@ -9,8 +9,8 @@ import type { Service } from "@bulkhead/core/services";
 import { EmptyState, LoadingSkeleton, Page, SummaryList } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { useNow } from "@bulkhead/ui/time-ago.tsx";
-import { HowToFix } from "../alerts/how-to-fix.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
+import { HowToFix } from "../how-to-fix.tsx";
 import { useLive } from "../live/live-provider.tsx";
 import { ReplicationSummary } from "../mscs/groups/replication-summary.tsx";
 import { useSearchParams } from "../navigation.ts";
@@ -81,7 +81,8 @@ function Lead({ service, services }: { service: Service; services: readonly Serv
       <span data-service={id} className="block text-text wrap-anywhere">
         {stateLabels[state].word} <Since at={since} />: {reasonOf(service)}.
       </span>
-      <span className="block">
+      {/* During an outage, a drill would distract from the fix. */}
+      <span className={state === "down" ? "hidden" : "block"}>
         {proofText(service)}{" "}
         <TextLink href={proof ? drillPath(proof.drill) : readinessPath(cluster)}>
           {proof ? "Show report" : "Check readiness"}

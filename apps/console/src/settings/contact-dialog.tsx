@@ -1,4 +1,5 @@
 /** Adds or edits a contact point. The fields for each kind are defined in core. */
+
 import {
   type ContactField,
   type ContactKind,
@@ -7,12 +8,11 @@ import {
   fieldProblem,
   fieldsOf,
 } from "@bulkhead/core/contacts";
-import { Button } from "@bulkhead/ui/button.tsx";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { Field, inputStyles, SelectField, TextField } from "@bulkhead/ui/field.tsx";
 import { useMutation } from "@tanstack/react-query";
 import { type FormEvent, useState } from "react";
-import { ErrorNotice } from "../api/error-notice.tsx";
+import { FormFooter } from "../actions/form-footer.tsx";
 import { type Outputs, useTRPC } from "../api/trpc.ts";
 
 type Contact = Outputs["alerts"]["contacts"][number];
@@ -105,13 +105,7 @@ function ContactForm({ before, onClose }: { before: Contact | null; onClose: () 
           onChange={(value) => setSettings({ ...settings, [field.name]: value })}
         />
       ))}
-      <ErrorNotice error={save.error} />
-      <div className="flex justify-end gap-2">
-        <Button onClick={onClose}>Cancel</Button>
-        <Button type="submit" variant="primary" disabled={save.isPending}>
-          Save
-        </Button>
-      </div>
+      <FormFooter command={save} label="Save" onClose={onClose} />
     </form>
   );
 }

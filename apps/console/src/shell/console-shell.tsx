@@ -28,10 +28,10 @@ export function ConsoleShell({ children }: { children: ReactNode }) {
           </div>
         </aside>
         <div className="min-w-0">
-          <TopBar />
-          <DraftBar />
-          <StaleNotice />
           <FixProvider>
+            <TopBar />
+            <DraftBar />
+            <StaleNotice />
             <Content>{children}</Content>
           </FixProvider>
         </div>

@@ -12,7 +12,6 @@ import {
 import { sampleView } from "@bulkhead/core/mscs/testing/sample";
 import { expect, test } from "vitest";
 import { nodeGroupsText } from "../mscs/nodes/node-text.ts";
-import { protectionView } from "../mscs/problem-places.ts";
 import { samplePairSnapshot } from "../mscs/testing/sample-pair.ts";
 
 type View = NonNullable<MscsCluster["view"]>;
@@ -118,10 +117,8 @@ test("a resource left stopped after a failure is a warning with Pacemaker's mess
   expect(resourceCondition(cluster, { ...failed, isOrderedOffline: true }).role).toBe("off");
 });
 
-test("a missing protection links to the tab that explains it", () => {
+test("each gap in the protection is a sentence", () => {
   const weak = "db-1 is down: there is no node to take over. Bring it back";
   const cluster = pair({}, { protection: { isProtected: false, why: [weak], warnings: [] } });
   expect(notProtected(cluster)).toEqual([`${weak}.`]);
-  expect(protectionView(cluster)).toBe("quorum");
-  expect(protectionView(pair(lostNode))).toBe("nodes");
 });

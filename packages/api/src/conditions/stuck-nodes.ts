@@ -1,4 +1,4 @@
-/** Detects the two situations in which a pair waits for an admin: failed fencing, and a lone node without quorum. */
+/** Detects a pair that waits for an admin, because fencing has failed. */
 import { formatList } from "@bulkhead/core/fleet";
 import type { MscsCluster } from "./mscs.ts";
 
@@ -31,10 +31,4 @@ export function stuckNodes({ view }: Pick<MscsCluster, "view">): StuckNode[] {
 export function stuckText({ node, groups }: StuckNode): string {
   const effect = groups.length > 0 ? `, so ${formatList(groups)} cannot start on the other node` : "";
   return `${node} is lost and could not be fenced${effect}.`;
-}
-
-/** The node that an admin can confirm as powered off to force quorum; null if the pair has quorum or both agents are connected. */
-export function absentNode({ view, viewFrom, nodes }: MscsCluster): string | null {
-  if (view === null || view.engineBlind !== null || view.hasQuorum) return null;
-  return nodes.find(({ name, online }) => name !== viewFrom && !online)?.name ?? null;
 }

@@ -2,13 +2,16 @@
 import { shellWord } from "../fleet/index.ts";
 import type { Permission } from "../people/roles.ts";
 
+/** Stands for `deploy` on the whole fleet: only admins have this permission, and never with a limit. */
+export const deployFleetWide: Permission = "enrol";
+
 /** A null `host` selects all hosts of the cluster. */
 export type ClusterFixAction =
   | { kind: "host"; verb: "start" | "resume" | "reload"; cluster: string; host: string | null }
   | { kind: "rule"; verb: "enable"; cluster: string; host: string | null; rule: string; target: string };
 
 export type PairFixAction =
-  | { kind: "group"; verb: "online" | "clear"; cluster: string; group: string }
+  | { kind: "group"; verb: "online" | "offline" | "move" | "clear"; cluster: string; group: string }
   | {
       kind: "resource";
       verb: "clear" | "recopy" | "promote";
@@ -21,10 +24,20 @@ export type PairFixAction =
   | { kind: "node"; verb: "resume" | "confirmOff"; cluster: string; node: string }
   | { kind: "pair"; verb: "maintenanceOff" | "revert"; cluster: string };
 
-/** The console opens a page instead of a dialog. `name` is a cluster, a pair, or the ID of a job. */
-export type PageFixAction =
-  | { kind: "show"; what: "heartbeats" | "pair" | "drift" | "job"; name: string }
-  | { kind: "acceptAuditLog" };
+/** The command, the label and the permission of each page. `%` is its name. */
+export const fixPages = {
+  heartbeats: ["wlbs heartbeats %", "View the heartbeats", "see"],
+  pair: ["mscs show %", "View the groups of %", "see"],
+  drift: ["mscs drift %", "View the differences", "see"],
+  job: ["jobs show %", "View the job", "see"],
+  service: ["status %", "View %", "see"],
+  problems: ["problems", "View the problems", "see"],
+  logs: ["nodes logs %", "View the logs of %", "operate"],
+  adoption: ["mscs adopt %", "Adopt the pair of %", deployFleetWide],
+} as const;
+
+/** The console opens a page instead of a dialog. `name` is the argument of the page's command. */
+type PageFixAction = { kind: "show"; what: keyof typeof fixPages; name: string } | { kind: "acceptAuditLog" };
 
 export type FixAction =
   | ClusterFixAction
@@ -35,7 +48,8 @@ export type FixAction =
   | { kind: "updateAgent"; node: string }
   | { kind: "finishMaintenance"; node: string; job: string }
   | { kind: "job"; verb: "resume" | "cancel"; job: string; needs: Permission }
-  | { kind: "testContact"; contact: string };
+  | { kind: "testContact"; contact: string }
+  | { kind: "setSecret"; cluster: string; name: string };
 
 interface FixStep {
   command: string;
@@ -63,7 +77,7 @@ export function describeAction(action: FixAction): FixStep {
     case "acceptAuditLog":
       return step(["audit", "accept", "--reason", "TEXT"], "Review and accept the log", "readLog");
     case "switch":
-      return step(["wlbs", "switch", action.cluster], "Take over from keepalived", "deploy");
+      return step(["wlbs", "switch", action.cluster], "Switch from keepalived", deployFleetWide);
     case "drill":
       return step(["drill", action.target], `Start a drill on ${action.target}`);
     case "updateAgent":
@@ -76,61 +90,62 @@ export function describeAction(action: FixAction): FixStep {
     }
     case "testContact":
       return step(["alerts", "test", action.contact], `Send a test to ${action.contact}`, "sendAlerts");
+    case "setSecret":
+      return step(
+        ["secrets", "set", action.name, "--cluster", action.cluster],
+        `Set secret ${action.name}`,
+        "deploy",
+      );
   }
 }
 
-const hostLabels = { start: "Start", resume: "Resume", reload: "Reload the policy of" };
+/** Both tiers' command tables are above this folder, so a test of the console checks that these titles match theirs. */
+const hostTitles = { start: "Start", resume: "Resume", reload: "Reload policy of" };
+const pairTitles = {
+  online: "Bring % online",
+  offline: "Take % offline",
+  move: "Move %",
+  clear: "Clear the failures of %",
+  recopy: "Copy the replica of % again",
+  promote: "Promote a replica of % by force",
+  resume: "Resume %",
+  confirmOff: "Confirm that % is off",
+  revert: "Revert %",
+};
 
 function clusterStep(action: ClusterFixAction): FixStep {
   const { verb, cluster, host } = action;
   const args = ["wlbs", verb, host === null ? cluster : `${cluster}:${host}`];
   return action.kind === "rule"
     ? step([...args, action.target], `Enable ${action.rule}${host === null ? "" : ` on ${host}`}`)
-    : step(args, `${hostLabels[action.verb]} ${host ?? "all hosts"}`);
+    : step(args, `${hostTitles[action.verb]} ${host ?? "all hosts"}`);
 }
 
 function pairStep(action: PairFixAction): FixStep {
-  const [target, name] = targetOf(action);
-  const to = action.kind === "resource" && action.to ? ["--to", action.to] : [];
-  switch (action.verb) {
-    case "online":
-      return step(["mscs", "online", target], `Bring ${name} online`);
-    case "clear":
-      return step(["mscs", "clear", target], `Clear the failures of ${name}`);
-    case "recopy":
-      return step(["mscs", "recopy", target], `Copy the replica of ${name} again`);
-    case "promote":
-      return step(["mscs", "promote", target, ...to], `Promote ${to[1] ?? "a replica"} by force`);
-    case "resume":
-      return step(["mscs", "resume", target], `Resume ${name}`);
-    case "confirmOff":
-      // The fix states the condition that `--yes` confirms.
-      return step(["mscs", "confirm-off", target, "--yes"], `Confirm that ${name} is off`);
-    case "maintenanceOff":
-      return step(["mscs", "maintenance", target, "off"], "Exit maintenance mode");
-    case "revert":
-      return step(["mscs", "revert", target], `Revert ${name}`);
-  }
+  const { verb, cluster } = action;
+  if (verb === "maintenanceOff")
+    return step(["mscs", "maintenance", cluster, "off"], "Exit maintenance mode");
+  const command = verb === "confirmOff" ? "confirm-off" : verb;
+  const name = objectNameOf(action);
+  const args = ["mscs", command, action.kind === "pair" ? cluster : `${cluster}:${name}`];
+  if (action.kind === "resource" && action.to)
+    return step([...args, "--to", action.to], `Promote ${action.to} by force`);
+  // The fix states the condition that `--yes` confirms.
+  return step(
+    verb === "confirmOff" ? [...args, "--yes"] : args,
+    pairTitles[verb].replace("%", name.replace(/.*\//, "")),
+  );
 }
 
-/** The target as the command line takes it, and its short name. */
-function targetOf(action: PairFixAction): [string, string] {
-  const { cluster } = action;
-  if (action.kind === "pair") return [cluster, cluster];
-  if (action.kind === "resource") return [`${cluster}:${action.group}/${action.resource}`, action.resource];
-  const name = action.kind === "group" ? action.group : action.node;
-  return [`${cluster}:${name}`, name];
+/** The name of the action's target in a command to its pair. */
+export function objectNameOf(action: PairFixAction): string {
+  if (action.kind === "resource") return `${action.group}/${action.resource}`;
+  return action.kind === "pair" ? action.cluster : action.kind === "group" ? action.group : action.node;
 }
 
 function pageStep({ what, name }: FixAction & { kind: "show" }): FixStep {
-  switch (what) {
-    case "heartbeats":
-      return step(["wlbs", "heartbeats", name], "View the heartbeats", "see");
-    case "pair":
-      return step(["mscs", "show", name], `View the groups of ${name}`, "see");
-    case "drift":
-      return step(["mscs", "drift", name], "View the differences", "see");
-    case "job":
-      return step(["jobs", "show", name.slice(0, 8)], "View the job", "see");
-  }
+  const [command, label, needs] = fixPages[what];
+  const argument = what === "job" ? name.slice(0, 8) : name;
+  const args = command.split(" ").map((word) => (word === "%" ? argument : word));
+  return step(args, label.replace("%", name), needs);
 }

@@ -36,6 +36,7 @@ export * from "./live/local-interfaces.ts";
 export * from "./live/merge-views.ts";
 export * from "./live/networks.ts";
 export * from "./live/protection.ts";
+export * from "./live/replica-fix.ts";
 export * from "./live/takeover.ts";
 export * from "./live/trials.ts";
 export type * from "./live/view.ts";

@@ -46,7 +46,8 @@ function CommandForm({ cluster, action, onClose }: CommandDialogProps & { action
   const command = useMutation(trpc.mscs.command.mutationOptions());
   const [deadlineS, setDeadlineS] = useState<number | null>(null);
   const [failback, setFailback] = useState<FailbackMode>("none");
-  const order = { ...action.order, deadlineS, mode: action.hasFailback ? failback : action.order.mode };
+  const hasFailback = action.order.verb === "resume";
+  const order = { ...action.order, deadlineS, mode: hasFailback ? failback : action.order.mode };
   const services = useFleet()?.services ?? [];
   // The forecast names the users itself.
   const interrupted = action.question || order.verb === "online" ? [] : action.groups;
@@ -73,7 +74,7 @@ function CommandForm({ cluster, action, onClose }: CommandDialogProps & { action
     >
       <PastDurations cluster={cluster} groups={action.groups} />
       {action.question ? <Forecast cluster={action.cluster} question={action.question} /> : null}
-      {action.hasFailback ? <FailbackField value={failback} onChange={setFailback} /> : null}
+      {hasFailback ? <FailbackField value={failback} onChange={setFailback} /> : null}
       <DeadlineField
         label="Time limit"
         without="default (the resources' pending timeouts)"

@@ -12,7 +12,7 @@ import {
 import { expect, test } from "vitest";
 import { samplePairSnapshot } from "../testing/sample-pair.ts";
 import { groupAction, groupBlockedBy, moveTarget } from "./group-actions.ts";
-import { nodeAction, nodeBlockedBy, pairVerbBlockedBy } from "./node-actions.ts";
+import { nodeAction, nodeBlockedBy, wholePairBlockedBy } from "./node-actions.ts";
 import { resourceAction, resourceBlockedBy } from "./resource-actions.ts";
 
 const group: GroupView = sampleGroupView({
@@ -127,11 +127,15 @@ test("taking a resource offline lists its dependents", () => {
 });
 
 test("draining lists the groups that move, and evicting requires typing the name", () => {
-  expect(texts(nodeAction("drain", pair(), "db-1").lines)[0]).toContain("sql moves to db-2");
-  expect(nodeAction("evict", pair(), "db-2").typed).toBe("db-2");
-  expect(nodeBlockedBy("resume", pair(), "db-1")).toBe("db-1 is not paused.");
-  expect(nodeBlockedBy("evict", pair({}, { engine: "adopted" }), "db-2")).toContain("adopted");
-  expect(pairVerbBlockedBy("revert", pair())).toContain("already matches the fleet file");
+  expect(texts(nodeAction(pair(), { verb: "pause", mode: "drain", node: "db-1" }).lines)[0]).toContain(
+    "sql moves to db-2",
+  );
+  expect(nodeAction(pair(), { verb: "evict", node: "db-2" }).typed).toBe("db-2");
+  expect(nodeBlockedBy(pair(), { verb: "resume", node: "db-1" })).toBe("db-1 is not paused.");
+  expect(nodeBlockedBy(pair({}, { engine: "adopted" }), { verb: "evict", node: "db-2" })).toContain(
+    "adopted",
+  );
+  expect(wholePairBlockedBy(pair(), { verb: "revert" })).toContain("already matches the fleet file");
 });
 
 test("confirm-off requires typing the name, and a node that is unclean and disconnected", () => {
@@ -142,12 +146,12 @@ test("confirm-off requires typing the name, and a node that is unclean and disco
   const blocked = (online: boolean, patch: Partial<ClusterView> = { nodes }) => {
     const cluster = pair(patch);
     const seen = cluster.nodes.map((node) => (node.name === "db-1" ? { ...node, online } : node));
-    return nodeBlockedBy("confirmOff", { ...cluster, nodes: seen }, "db-1");
+    return nodeBlockedBy({ ...cluster, nodes: seen }, { verb: "confirmOff", node: "db-1" });
   };
   expect(blocked(false)).toBeNull();
   expect(blocked(true)).toBe("db-1 is still running: its agent is connected.");
   expect(blocked(false, {})).toContain("no need to confirm");
-  const { typed, lead } = nodeAction("confirmOff", pair({ nodes }), "db-1");
+  const { typed, lead } = nodeAction(pair({ nodes }), { verb: "confirmOff", node: "db-1" });
   expect([typed, lead]).toEqual(["db-1", "Node db-1 in data. The state of its groups is unknown."]);
 });
 

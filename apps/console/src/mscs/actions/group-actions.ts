@@ -12,17 +12,19 @@ import {
   prerequisiteGroups,
   type VerbFor,
 } from "@bulkhead/core/mscs";
-import { disruptive, disruptiveFirst, type Effect, formatList, harmless } from "../../actions/effect.ts";
+import { disruptive, type Effect, formatList, harmless } from "../../actions/effect.ts";
 import { clientAddresses, groupPolicy, resourcesInStartOrder } from "../groups/start-order.ts";
 import {
+  clearEffects,
   guardBlockedBy,
+  hasFailed,
   objectBlockedBy,
   type PairAction,
   pairAction,
   previewCommand,
 } from "./pair-action.ts";
 
-export type GroupVerb = VerbFor<"group">;
+type GroupVerb = VerbFor<"group">;
 
 /** For example, "Move group to db-2" or "Move back to db-1". */
 export function groupVerbLabel(verb: GroupVerb, cluster: MscsCluster, group: GroupView): string {
@@ -69,10 +71,7 @@ export function groupBlockedBy(verb: GroupVerb, cluster: MscsCluster, group: Gro
 
 /** Whether the group has any failures to clear. */
 export function hasFailures(group: GroupView): boolean {
-  return (
-    group.failovers?.isHalted === true ||
-    group.resources.some(({ failCount, state }) => failCount > 0 || state === "failed")
-  );
+  return group.failovers?.isHalted === true || group.resources.some(hasFailed);
 }
 
 /** Builds the command and the content of its confirmation dialog. */
@@ -84,27 +83,20 @@ export function groupAction(verb: GroupVerb, cluster: MscsCluster, group: GroupV
         ? preferredOwner(cluster, group)
         : null;
   const isMove = verb === "move" || verb === "moveBack";
-  const label = groupVerbLabel(verb, cluster, group);
+  const place = placeOf(group);
   return pairAction(cluster, {
     verb,
     object: { kind: "group", name: group.name },
-    title: isMove ? label.replace("group", group.name) : pairCommandSpec(verb).title(group.name),
-    button: isMove ? "Move group" : label,
-    lead: `${describeGroup(cluster, group)}`,
+    ...(isMove && {
+      title: groupVerbLabel(verb, cluster, group).replace("group", group.name),
+      button: "Move group",
+    }),
+    lead: `Group ${group.name} in ${cluster.name}. It is ${place === null ? "not running" : `running on ${place}`}.`,
     to: verb === "move" ? to : null,
-    lines: disruptiveFirst([
-      ...groupEffects(verb, { cluster, group, to }),
-      ...linkEffects(verb, { cluster, group, to }),
-    ]),
-    confirm: pairCommandSpec(verb).confirm !== undefined,
+    lines: [groupEffects, linkEffects].flatMap((effects) => effects(verb, { cluster, group, to })),
     question: isMove && to !== null ? { kind: "move", group: group.name, to } : null,
     groups: verb === "clear" ? [] : [group.name],
   });
-}
-
-function describeGroup(cluster: MscsCluster, group: GroupView): string {
-  const where = placeOf(group) === null ? "It is not running." : `It is running on ${placeOf(group)}.`;
-  return `Group ${group.name} in ${cluster.name}. ${where}`;
 }
 
 interface GroupContext {
@@ -152,7 +144,10 @@ function groupEffects(verb: GroupVerb, { cluster, group, to }: GroupContext): Ef
         ...haltEffects(group),
       ];
     case "clear":
-      return clearEffects(group);
+      return [
+        ...clearEffects(formatList(group.resources.filter(hasFailed).map(({ name }) => name)) || group.name),
+        ...haltEffects(group),
+      ];
     default:
       return previewCommand(cluster, { verb, object: { kind: "group", name: group.name } }).lines;
   }
@@ -202,16 +197,4 @@ function haltEffects(group: GroupView): Effect[] {
   return group.failovers?.isHalted
     ? [harmless("The group had reached its failover limit. The count is reset to zero.")]
     : [];
-}
-
-function clearEffects(group: GroupView): Effect[] {
-  const failed = group.resources.filter(({ failCount, state }) => failCount > 0 || state === "failed");
-  const names = formatList(failed.map(({ name }) => name));
-  return [
-    harmless(`Failures of ${names || group.name} are cleared on both nodes.`),
-    harmless(
-      "Pacemaker rechecks the resources and starts any that had failed. Running resources are not affected.",
-    ),
-    ...haltEffects(group),
-  ];
 }

@@ -1,22 +1,26 @@
 /** A pair action: the command to send and the content of its confirmation dialog. */
+
 import type { WhatIfQuestion } from "@bulkhead/api";
-import type { MscsCluster } from "@bulkhead/api/conditions";
+import type { MscsCluster, ResourceView } from "@bulkhead/api/conditions";
 import {
   type MscsNodePolicy,
   type MscsObjectKind,
   type MscsPolicy,
   type MscsVerb,
   type PairCommand,
+  pairCommandLabel,
   pairCommandRules,
+  pairCommandSpec,
   refusePairCommand,
   resolvePairCommand,
   tokenMsMin,
 } from "@bulkhead/core/mscs";
-import { disruptive, type Effect } from "../../actions/effect.ts";
+import { fixIn } from "@bulkhead/core/problems";
+import { disruptive, disruptiveFirst, type Effect, harmless } from "../../actions/effect.ts";
 import type { Inputs } from "../../api/trpc.ts";
 import { runningOperations } from "./operations.ts";
 
-type Mode = Inputs["mscs"]["command"]["order"]["mode"];
+export type Mode = Exclude<Inputs["mscs"]["command"]["order"]["mode"], undefined>;
 
 export interface PairAction {
   /** For example, "Move sql to db-2". */
@@ -25,7 +29,7 @@ export interface PairAction {
   button: string;
   lead: string;
   cluster: string;
-  order: PairCommand & { mode: Exclude<Mode, undefined> };
+  order: PairCommand & { mode: Mode };
   /** Confirms a command that would stop a group. */
   confirm: boolean;
   lines: Effect[];
@@ -35,31 +39,45 @@ export interface PairAction {
   question: WhatIfQuestion | null;
   /** The groups whose past failovers indicate how long the command may take. */
   groups: string[];
-  /** Whether to offer a failback choice. Only `resume` does. */
-  hasFailback: boolean;
 }
 
-type PairActionInput = Pick<PairAction, "title" | "button" | "lead" | "lines"> &
+type PairActionInput = Pick<PairAction, "lead" | "lines"> &
   Partial<PairAction> & {
     verb: MscsVerb;
     object: PairCommand["object"];
     to?: string | null;
-    mode?: Exclude<Mode, undefined>;
+    mode?: Mode;
   };
 
-/** Builds an action, with defaults for the optional fields. */
+/** Builds an action, with defaults from the command table. */
 export function pairAction(cluster: MscsCluster, input: PairActionInput): PairAction {
-  const { verb, object, to = null, mode = null, ...rest } = input;
+  const { verb, object, to = null, mode = null, lines, ...rest } = input;
+  const { title, confirm } = pairCommandSpec(verb);
   return {
     cluster: cluster.name,
     order: { verb, object, to, mode, deadlineS: null },
-    confirm: false,
+    title: title(object.name.replace(/.*\//, "")),
+    button: pairCommandLabel(verb, mode),
+    lines: disruptiveFirst(lines),
+    confirm: confirm !== undefined,
     typed: null,
     question: null,
     groups: [],
-    hasFailback: false,
     ...rest,
   };
+}
+
+export function hasFailed({ failCount, state }: ResourceView): boolean {
+  return failCount > 0 || state === "failed";
+}
+
+export function clearEffects(names: string): Effect[] {
+  return [
+    harmless(`Failures of ${names} are cleared on both nodes.`),
+    harmless(
+      "Pacemaker rechecks the resources and starts any that had failed. Running resources are not affected.",
+    ),
+  ];
 }
 
 /** Returns why the pair cannot accept commands right now, or null if it can. */
@@ -97,7 +115,7 @@ export function guardBlockedBy(
   if (view === null || policy === null) return null;
   const whole: PairCommand = { to: null, mode: null, deadlineS: null, ...order };
   const refusal = refusePairCommand({ policy, view, order: resolvePairCommand(policy, view, whole) });
-  return refusal ? `${refusal.message}. ${refusal.cure}` : null;
+  return refusal ? `${refusal.message}. ${fixIn(refusal.cure).repair?.advice ?? refusal.cure}` : null;
 }
 
 /** The node that the command would act on, and what the admin must confirm, according to the command table. */

@@ -1,22 +1,25 @@
 /** Resource actions: when each is available, and the effects listed in its confirmation dialog. */
 
-import type { GroupView, MscsCluster, ResourceView } from "@bulkhead/api/conditions";
-import { failuresOnOwner, nodesRunning, pairCommandSpec, type VerbFor, verbsFor } from "@bulkhead/core/mscs";
-import { disruptive, disruptiveFirst, type Effect, formatList, harmless } from "../../actions/effect.ts";
+import {
+  type GroupView,
+  type MscsCluster,
+  type ResourceView,
+  unknownLocation,
+} from "@bulkhead/api/conditions";
+import { failuresOnOwner, nodesRunning, pairCommandSpec, type VerbFor } from "@bulkhead/core/mscs";
+import { disruptive, type Effect, formatList, harmless } from "../../actions/effect.ts";
 import { dependentsOf, groupPolicy } from "../groups/start-order.ts";
 import {
+  clearEffects,
   guardBlockedBy,
+  hasFailed,
   objectBlockedBy,
   type PairAction,
   pairAction,
   previewCommand,
 } from "./pair-action.ts";
 
-export type ResourceVerb = VerbFor<"resource">;
-
-export function resourceVerbs({ type }: ResourceView): ResourceVerb[] {
-  return verbsFor("resource").filter((verb) => (pairCommandSpec(verb).agent ?? type) === type);
-}
+type ResourceVerb = VerbFor<"resource">;
 
 interface ResourceContext {
   cluster: MscsCluster;
@@ -32,42 +35,31 @@ export function resourceBlockedBy(verb: ResourceVerb, context: ResourceContext):
   const { name, state } = resource;
   const blocked = objectBlockedBy(cluster, "resource", fullName(context));
   if (blocked) return blocked;
-  if (state === "unknown") return `The state of ${name} is unknown.`;
-  if (verb === "clear")
-    return resource.failCount > 0 || state === "failed" ? null : `${name} has no failures to clear.`;
+  if (state === "unknown" || unknownLocation(cluster, group)) return `The state of ${name} is unknown.`;
+  if (verb === "clear") return hasFailed(resource) ? null : `${name} has no failures to clear.`;
   if (verb === "offline")
     return state === "offline" && nodesRunning(resource).length === 0 ? `${name} is already offline.` : null;
   if (state === "pending") return `${name} is starting or stopping. Wait for it to finish.`;
-  if (verb === "online") {
-    const offlineReason = onlineBlockedBy(group, resource);
-    if (offlineReason) return offlineReason;
-  }
+  if (verb === "online" && state === "online") return `${name} is already online.`;
+  if (verb === "online" && group.isOrderedOffline)
+    return `Group ${group.name} is offline. Bring the group online first.`;
   if (verb === "restart" && state !== "online") return `${name} is not online. Bring it online first.`;
   return guardBlockedBy(cluster, { verb, object: { kind: "resource", name: fullName(context) } });
 }
 
-function onlineBlockedBy(group: GroupView, { name, state }: ResourceView): string | null {
-  if (state === "online") return `${name} is already online.`;
-  return group.isOrderedOffline ? `Group ${group.name} is offline. Bring the group online first.` : null;
-}
-
 export function resourceAction(verb: ResourceVerb, context: ResourceContext): PairAction {
   const { cluster, group, resource } = context;
-  const { title, menu, confirm, isTyped } = pairCommandSpec(verb);
   const object = { kind: "resource", name: fullName(context) } as const;
   const { to, lines } = previewCommand(cluster, { verb, object });
   const isFail = verb === "fail";
   return pairAction(cluster, {
     verb,
     object,
-    title: title(resource.name),
-    button: menu.label,
     lead: `Resource ${resource.name} in group ${group.name}${resource.runs ? ", on both nodes" : resource.owner ? `, on ${resource.owner}` : ""}.`,
-    lines: disruptiveFirst(resourceEffects(verb, context) ?? lines),
-    confirm: confirm !== undefined,
+    lines: resourceEffects(verb, context) ?? lines,
     // The confirmation applies to the node that the dialog names.
     to,
-    typed: isTyped ? to : null,
+    typed: pairCommandSpec(verb).isTyped ? to : null,
     question: isFail
       ? {
           kind: "resourceFailure",
@@ -85,10 +77,11 @@ function resourceEffects(verb: ResourceVerb, context: ResourceContext): Effect[]
   const { cluster, group, resource } = context;
   const { name } = resource;
   const dependents = dependentsOf(cluster, group.name, name);
-  const dependentsText =
-    dependents.length > 0
-      ? `${formatList(dependents)}, which ${dependents.length === 1 ? "depends" : "depend"} on it,`
-      : "";
+  const s = dependents.length === 1 ? "s" : "";
+  const alsoAffected = (effect: string): Effect[] =>
+    dependents.length === 0
+      ? []
+      : [disruptive(`${formatList(dependents)}, which depend${s} on it, ${effect}.`)];
   switch (verb) {
     case "online":
       return [
@@ -101,30 +94,19 @@ function resourceEffects(verb: ResourceVerb, context: ResourceContext): Effect[]
         disruptive(
           `${name} goes offline${resource.runs ? " on both nodes" : ""} and stays offline until you bring it online.`,
         ),
-        ...(dependentsText
-          ? [disruptive(`First, ${dependentsText} ${dependents.length === 1 ? "goes" : "go"} offline.`)]
-          : []),
+        ...alsoAffected(`stop${s} first`),
       ];
     case "restart":
       return [
         disruptive(
           `${name} restarts on ${resource.runs ? "both nodes" : "the same node"}. This does not count as a failure.`,
         ),
-        ...(dependentsText
-          ? [
-              disruptive(
-                `${formatList(dependents)} ${dependents.length === 1 ? "depends" : "depend"} on it and ${dependents.length === 1 ? "restarts" : "restart"} too.`,
-              ),
-            ]
-          : []),
+        ...alsoAffected(`restart${s} too`),
       ];
     case "fail":
       return [disruptive(failureEffectText(context)), harmless("This counts as a real failure.")];
     case "clear":
-      return [
-        harmless(`Failures of ${name} are cleared on both nodes.`),
-        harmless("Pacemaker rechecks the resource and starts it if it had failed."),
-      ];
+      return clearEffects(name);
     default:
       return null;
   }

@@ -1,6 +1,8 @@
 /** Lists pairs that agents detected but Bulkhead did not set up. They are read-only until adopted. */
+
 import { mscsNodeCondition } from "@bulkhead/api/conditions";
 import { placeOf } from "@bulkhead/core/mscs";
+import { deployFleetWide } from "@bulkhead/core/problems";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { Section } from "@bulkhead/ui/page.tsx";
 import { StateIcon } from "@bulkhead/ui/state.tsx";
@@ -44,7 +46,7 @@ const columns: Column<ForeignRow>[] = [
   {
     header: "",
     cell: ({ nodes }) => (
-      <ActionLink needs="deploy" href={adoptPath(nodes[0] ?? "")} size="sm">
+      <ActionLink needs={deployFleetWide} href={adoptPath(nodes[0] ?? "")} size="sm">
         Preview adoption
       </ActionLink>
     ),

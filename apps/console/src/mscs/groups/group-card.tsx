@@ -7,7 +7,7 @@ import {
   unknownLocation,
 } from "@bulkhead/api/conditions";
 import { plural } from "@bulkhead/core/format";
-import { isOwnerless, placeOf, verbsFor } from "@bulkhead/core/mscs";
+import { isOwnerless, placeOf, type VerbFor } from "@bulkhead/core/mscs";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Menu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
@@ -19,26 +19,15 @@ import { useDenialReason } from "../../auth/role.ts";
 import { goTo } from "../../navigation.ts";
 import { groupFormPath, resourceFormPath } from "../../paths.ts";
 import { useServices } from "../../states/service-states.ts";
-import { CommandIcon } from "../actions/command-icon.tsx";
-import {
-  type GroupVerb,
-  groupAction,
-  groupBlockedBy,
-  groupVerbLabel,
-  hasFailures,
-} from "../actions/group-actions.ts";
-import type { PairAction } from "../actions/pair-action.ts";
+import { CommandButton, CommandItems, type CommandProps } from "../actions/command-controls.tsx";
+import { groupBlockedBy, hasFailures } from "../actions/group-actions.ts";
 import { LastReport } from "../last-report.tsx";
 import { OwnerTrack } from "./owner-track.tsx";
 import { ReplicationSummary } from "./replication-summary.tsx";
 import { ResourceTree } from "./resource-tree.tsx";
 import { groupPolicy } from "./start-order.ts";
 
-export interface GroupProps {
-  cluster: MscsCluster;
-  group: GroupView;
-  onAction: (action: PairAction) => void;
-}
+export type GroupProps = CommandProps & { group: GroupView };
 
 export function GroupCard({ cluster, group, onAction }: GroupProps) {
   const condition = serviceCondition(useServices(), cluster.name, group.name);
@@ -115,7 +104,7 @@ function policyText(cluster: MscsCluster, group: GroupView): string {
 }
 
 /** Picks the primary action: clear after a failure, bring online if stopped, otherwise move. */
-function primaryVerb(group: GroupView): GroupVerb {
+function primaryVerb(group: GroupView): VerbFor<"group"> {
   if (group.state === "failed" || (group.state === "partial" && hasFailures(group))) return "clear";
   if (isOwnerless(group)) return placeOf(group) === null ? "online" : "restart";
   return group.owner === null && group.state !== "pending" ? "online" : "move";
@@ -124,14 +113,12 @@ function primaryVerb(group: GroupView): GroupVerb {
 /** Shows the most likely action as a button and the rest in a menu. */
 function GroupActions({ cluster, group, onAction }: GroupProps) {
   const first = primaryVerb(group);
-  const rest = verbsFor("group").filter((verb) => verb !== first);
+  const commands = { cluster, onAction, object: { kind: "group", name: group.name } } as const;
   const blocked = useDenialReason("operate") ?? groupBlockedBy(first, cluster, group);
   return (
     <div className="grid justify-items-end gap-1">
       <div className="flex gap-1">
-        <Button onClick={() => onAction(groupAction(first, cluster, group))} blockedBy={blocked}>
-          <CommandIcon verb={first} /> {groupVerbLabel(first, cluster, group)}
-        </Button>
+        <CommandButton {...commands} verb={first} />
         <Menu
           trigger={
             <Button size="icon" aria-label={`Actions for group ${group.name}`}>
@@ -139,22 +126,12 @@ function GroupActions({ cluster, group, onAction }: GroupProps) {
             </Button>
           }
         >
-          {rest.map((verb) => (
-            <ActionItem
-              needs="operate"
-              key={verb}
-              icon={<CommandIcon verb={verb} />}
-              label={groupVerbLabel(verb, cluster, group)}
-              reason={groupBlockedBy(verb, cluster, group)}
-              onSelect={() => onAction(groupAction(verb, cluster, group))}
-            />
-          ))}
+          <CommandItems {...commands} except={first} />
           <MenuSeparator />
           <ActionItem
             needs="deploy"
             icon={<Pencil aria-hidden />}
             label="Edit properties"
-            reason={null}
             onSelect={() => goTo(groupFormPath(cluster.name, group.name))}
           />
         </Menu>

@@ -1,8 +1,19 @@
 /** The instances of a resource that runs on both nodes, with their role and lag. */
-import { instanceCondition, type ResourceView, roleText } from "@bulkhead/api/conditions";
-import { StateIcon } from "@bulkhead/ui/state.tsx";
 
-export function InstanceList({ resource: { name, instances } }: { resource: ResourceView }) {
+import { instanceCondition, type ResourceView, roleText } from "@bulkhead/api/conditions";
+import { replicaFix } from "@bulkhead/core/mscs";
+import { StateIcon } from "@bulkhead/ui/state.tsx";
+import { Advice } from "../../how-to-fix.tsx";
+
+export function InstanceList({
+  resource,
+  ...place
+}: {
+  cluster: string;
+  group: string;
+  resource: ResourceView;
+}) {
+  const { name, instances } = resource;
   if (instances === undefined) return null;
   return (
     <ul
@@ -23,7 +34,7 @@ export function InstanceList({ resource: { name, instances } }: { resource: Reso
                 {[state, roleText(instance)].filter(Boolean).join(", ")}
               </span>
             </p>
-            {why ? <p className="mt-0.5 break-words">{why}</p> : null}
+            {why ? <Advice of={replicaFix(why, place, resource)} /> : null}
           </li>
         );
       })}

@@ -1,7 +1,9 @@
 /** A replicated database at a glance. Renders nothing for a group without one. */
+
 import type { MscsCluster } from "@bulkhead/api/conditions";
 import { SummaryList } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
+import { Advice } from "../../how-to-fix.tsx";
 import { replicationsOf } from "./replication-model.ts";
 
 interface ReplicationSummaryProps {
@@ -23,7 +25,11 @@ export function ReplicationSummary({ cluster, group, className }: ReplicationSum
           { term: "Takeover", value: <State role={takeover.role} word={takeover.word} /> },
         ]}
       />
-      {takeover.why ? <p className="mt-1 text-dense">{takeover.why}</p> : null}
+      {takeover.why ? (
+        <div className="mt-1 text-dense">
+          <Advice of={takeover.why} />
+        </div>
+      ) : null}
     </section>
   ));
 }

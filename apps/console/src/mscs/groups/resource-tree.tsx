@@ -1,13 +1,7 @@
 /** Draws a group's resource dependency tree. */
-import {
-  type GroupView,
-  isAllOnline,
-  type MscsCluster,
-  resourceCondition,
-  unknownLocation,
-} from "@bulkhead/api/conditions";
+import { type GroupView, isAllOnline, type MscsCluster, resourceCondition } from "@bulkhead/api/conditions";
 import { plural } from "@bulkhead/core/format";
-import { pairCommandSpec, resourceSummary, resourceTitle } from "@bulkhead/core/mscs";
+import { resourceSummary, resourceTitle } from "@bulkhead/core/mscs";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { cn } from "@bulkhead/ui/cn.ts";
 import { Menu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
@@ -16,8 +10,7 @@ import { ArrowDown, Ellipsis, Pencil } from "lucide-react";
 import { ActionItem } from "../../actions/action-item.tsx";
 import { goTo } from "../../navigation.ts";
 import { resourceFormPath } from "../../paths.ts";
-import { CommandIcon } from "../actions/command-icon.tsx";
-import { resourceAction, resourceBlockedBy, resourceVerbs } from "../actions/resource-actions.ts";
+import { CommandItems } from "../actions/command-controls.tsx";
 import type { GroupProps } from "./group-card.tsx";
 import { InstanceList } from "./instance-list.tsx";
 import { dependencyLevels } from "./levels.ts";
@@ -97,7 +90,7 @@ function ResourceBox({ cluster, group, resource, onAction }: ResourceProps) {
           {condition.why && !isExplainedByGroup ? (
             <p className="text-[12px] leading-4">{condition.why}</p>
           ) : null}
-          <InstanceList resource={resource} />
+          <InstanceList cluster={cluster.name} group={group.name} resource={resource} />
           {resource.failureLog && !isAllOnline(resource) ? (
             <pre className="mt-1.5 rounded-md border bg-sunken p-2 font-mono text-[12px] leading-4 break-words whitespace-pre-wrap">
               {resource.failureLog.join("\n")}
@@ -125,8 +118,6 @@ function Failures({ resource: { failCount, policy } }: { resource: PlacedResourc
 }
 
 function ResourceMenu({ cluster, group, resource, onAction }: ResourceProps) {
-  const about = { cluster, group, resource };
-  const isUnknown = unknownLocation(cluster, group) !== null;
   return (
     <Menu
       trigger={
@@ -140,22 +131,16 @@ function ResourceMenu({ cluster, group, resource, onAction }: ResourceProps) {
         </Button>
       }
     >
-      {resourceVerbs(resource).map((verb) => (
-        <ActionItem
-          needs="operate"
-          key={verb}
-          icon={<CommandIcon verb={verb} />}
-          label={pairCommandSpec(verb).menu.label}
-          reason={isUnknown ? "The resource's state is unknown." : resourceBlockedBy(verb, about)}
-          onSelect={() => onAction(resourceAction(verb, about))}
-        />
-      ))}
+      <CommandItems
+        cluster={cluster}
+        object={{ kind: "resource", name: `${group.name}/${resource.name}` }}
+        onAction={onAction}
+      />
       <MenuSeparator />
       <ActionItem
         needs="deploy"
         icon={<Pencil aria-hidden />}
         label="Edit properties"
-        reason={null}
         onSelect={() => goTo(resourceFormPath(cluster.name, group.name, resource.name))}
       />
     </Menu>

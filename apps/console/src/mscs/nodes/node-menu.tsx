@@ -1,46 +1,31 @@
 /** The pair's own commands for one node, on its card and on its page. */
-import type { MscsCluster } from "@bulkhead/api/conditions";
 import { AdvancedMenuGroup } from "@bulkhead/ui/menu.tsx";
-import { ActionItem } from "../../actions/action-item.tsx";
 import type { Control } from "../../jobs/service-control.tsx";
-import { CommandIcon } from "../actions/command-icon.tsx";
-import {
-  commandVerbs,
-  type NodeVerb,
-  nodeAction,
-  nodeBlockedBy,
-  nodeVerbLabels,
-} from "../actions/node-actions.ts";
-import type { PairAction } from "../actions/pair-action.ts";
+import { CommandItems, type CommandProps } from "../actions/command-controls.tsx";
+import { pairChoice } from "../actions/pair-choices.ts";
 
-interface NodeProps {
-  cluster: MscsCluster;
-  name: string;
-  onAction: (action: PairAction) => void;
-}
+type NodeProps = CommandProps & { name: string };
 
-function control(verb: NodeVerb, { cluster, name, onAction }: NodeProps): Control {
+/** The command that a paused or unfenced node is waiting for. */
+export function nodeRecovery({ cluster, name, onAction }: NodeProps): Control | null {
+  const state = cluster.view?.nodes.find((node) => node.name === name)?.state;
+  const verb = state === "unclean" ? "confirmOff" : state === "paused" ? "resume" : null;
+  const choice = verb && pairChoice(cluster, { verb, object: { kind: "node", name } });
+  if (!choice) return null;
+  const onSelect = () => onAction(choice.build());
   return {
     needs: "operate",
-    label: nodeVerbLabels[verb],
-    reason: nodeBlockedBy(verb, cluster, name),
-    onSelect: () => onAction(nodeAction(verb, cluster, name)),
+    label: choice.label,
+    reason: choice.blockedBy(),
+    onSelect,
+    isUrgent: state === "unclean",
   };
 }
 
-/** The command that a paused or unfenced node is waiting for. */
-export function nodeRecovery(props: NodeProps): Control | null {
-  const state = props.cluster.view?.nodes.find(({ name }) => name === props.name)?.state;
-  if (state === "unclean") return { ...control("confirmOff", props), isUrgent: true };
-  return state === "paused" ? control("resume", props) : null;
-}
-
-export function AdvancedNodeItems(props: NodeProps) {
+export function AdvancedNodeItems({ name, ...props }: NodeProps) {
   return (
     <AdvancedMenuGroup hint="To place groups or repair the pair by hand. Alerts stay on.">
-      {(["keep", "drain", "resume", "evict", "rebuild", "confirmOff"] as const).map((verb) => (
-        <ActionItem key={verb} {...control(verb, props)} icon={<CommandIcon verb={commandVerbs[verb]} />} />
-      ))}
+      <CommandItems {...props} object={{ kind: "node", name }} />
     </AdvancedMenuGroup>
   );
 }

@@ -1,10 +1,12 @@
 /** A pair's Quorum tab: votes, the witness connection, fence devices and fence history. */
+
 import { type MscsCluster, notProtected } from "@bulkhead/api/conditions";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { Section, SummaryList } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import { ActionLink } from "../../actions/action-link.tsx";
+import { Advice } from "../../how-to-fix.tsx";
 import { pairFormPath } from "../../paths.ts";
 import { LastReport } from "../last-report.tsx";
 import type { PairViewProps } from "../pair-view-props.ts";
@@ -70,7 +72,9 @@ function Protection({ cluster }: { cluster: MscsCluster }) {
       {risks.length > 0 ? (
         <ul aria-label="Protection problems" className="grid list-disc gap-1 pl-9">
           {risks.map((sentence) => (
-            <li key={sentence}>{sentence}</li>
+            <li key={sentence}>
+              <Advice of={sentence} />
+            </li>
           ))}
         </ul>
       ) : null}

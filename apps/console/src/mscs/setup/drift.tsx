@@ -1,5 +1,6 @@
 /** Lists differences between the Pacemaker configuration and the policy, to revert or import. */
 import { plural } from "@bulkhead/core/format";
+import { deployFleetWide } from "@bulkhead/core/problems";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
@@ -11,7 +12,7 @@ import { ErrorNotice } from "../../api/error-notice.tsx";
 import { type Outputs, useTRPC, useTRPCClient } from "../../api/trpc.ts";
 import { mergePairs } from "../../fleet-file/fleet-document.ts";
 import { useAddToDraft } from "../../fleet-file/use-add-to-draft.ts";
-import { pairVerbBlockedBy, wholePairAction } from "../actions/node-actions.ts";
+import { CommandButton } from "../actions/command-controls.tsx";
 import type { PairViewProps } from "../pair-view-props.ts";
 
 type Line = Outputs["mscs"]["drift"]["lines"][number];
@@ -44,7 +45,6 @@ export function Drift({ cluster, onAction }: Pick<PairViewProps, "cluster" | "on
   const drift = useQuery(trpc.mscs.drift.queryOptions({ cluster: cluster.name }));
   const known = drift.data?.lines ?? [];
   const isDrifted = known.length > 0 || cluster.drift.length > 0;
-  const revert = pairVerbBlockedBy("revert", { ...cluster, drift: isDrifted ? ["some"] : [] });
   return (
     <Section
       title="Drift"
@@ -86,13 +86,12 @@ export function Drift({ cluster, onAction }: Pick<PairViewProps, "cluster" | "on
         )}
         {isDrifted ? (
           <div className="flex flex-wrap gap-2">
-            <ActionButton
-              needs="operate"
-              onClick={() => onAction(wholePairAction("revert", cluster))}
-              blockedBy={revert}
-            >
-              Revert to fleet file
-            </ActionButton>
+            <CommandButton
+              cluster={{ ...cluster, drift: ["some"] }}
+              object={{ kind: "pair", name: cluster.name }}
+              verb="revert"
+              onAction={onAction}
+            />
             <ImportDrift node={cluster.viewFrom ?? cluster.nodes[0]?.name ?? ""} name={cluster.name} />
           </div>
         ) : null}
@@ -116,9 +115,9 @@ function ImportDrift({ node, name }: { node: string; name: string }) {
   });
   return (
     <>
-      <Button onClick={() => adopt.mutate()} disabled={adopt.isPending}>
+      <ActionButton needs={deployFleetWide} onClick={() => adopt.mutate()} disabled={adopt.isPending}>
         {adopt.isPending ? "Reading configuration" : "Import into fleet file"}
-      </Button>
+      </ActionButton>
       <ErrorNotice error={adopt.error} />
     </>
   );

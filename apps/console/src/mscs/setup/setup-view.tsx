@@ -6,12 +6,11 @@ import { DefinitionList, Section } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { Pencil } from "lucide-react";
 import type { ReactNode } from "react";
-import { ActionButton } from "../../actions/action-button.tsx";
 import { ActionLink } from "../../actions/action-link.tsx";
 import { yamlSnippetAt } from "../../fleet-file/fleet-document.ts";
 import { useFleetFile } from "../../fleet-file/use-fleet-file.ts";
 import { pairFormPath } from "../../paths.ts";
-import { pairVerbBlockedBy, wholePairAction } from "../actions/node-actions.ts";
+import { CommandButton } from "../actions/command-controls.tsx";
 import type { PairViewProps } from "../pair-view-props.ts";
 import { Drift } from "./drift.tsx";
 import { PolicyTable } from "./policy-table.tsx";
@@ -79,6 +78,7 @@ function parameters(cluster: MscsCluster): { term: string; value: ReactNode }[] 
           .map(({ name, subnet, link }) => `${name} (${subnet}${link === null ? "" : `, link ${link}`})`)
           .join(", ") || "none defined",
     },
+    { term: "CIB epoch", value: cluster.view?.cibEpoch ? <CopyValue value={cluster.view.cibEpoch} /> : "–" },
   ];
 }
 
@@ -93,7 +93,6 @@ function FencingPolicy({ fencing }: { fencing: NonNullable<MscsCluster["fencing"
 
 function Maintenance({ cluster, onAction }: Pick<PairViewProps, "cluster" | "onAction">) {
   const isOn = cluster.view?.isMaintenance === true;
-  const verb = isOn ? "maintenanceOff" : "maintenanceOn";
   return (
     <Section title="Maintenance mode" note="Advanced">
       <div className="flex flex-wrap items-center gap-x-4 gap-y-2">
@@ -103,13 +102,13 @@ function Maintenance({ cluster, onAction }: Pick<PairViewProps, "cluster" | "onA
             ? maintenanceText
             : "Use maintenance mode to update Pacemaker or Corosync while groups keep running. Nothing is monitored while it is on. To work on one machine, take it out of service instead."}
         </p>
-        <ActionButton
-          needs="operate"
-          onClick={() => onAction(wholePairAction(verb, cluster))}
-          blockedBy={pairVerbBlockedBy(verb, cluster)}
-        >
-          {isOn ? "Exit maintenance mode" : "Enter maintenance mode"}
-        </ActionButton>
+        <CommandButton
+          cluster={cluster}
+          object={{ kind: "pair", name: cluster.name }}
+          verb="maintenance"
+          mode={isOn ? "off" : "on"}
+          onAction={onAction}
+        />
       </div>
     </Section>
   );

@@ -1,5 +1,5 @@
 /** Shows a validation report, grouped by category. */
-import { howToFix } from "@bulkhead/core/fleet";
+
 import type { ValidationReport, ValidationTest } from "@bulkhead/core/mscs";
 import { cn } from "@bulkhead/ui/cn.ts";
 import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
@@ -7,6 +7,7 @@ import { Notice } from "@bulkhead/ui/notice.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import { ReportDownloads } from "../../actions/report-downloads.tsx";
+import { HowToFix } from "../../how-to-fix.tsx";
 import {
   byCategory,
   type CategoryTests,
@@ -99,10 +100,9 @@ function Test({ test }: { test: ValidationTest }) {
           </span>
         </p>
         {test.cure ? (
-          <p className="text-dense">
-            <span className="font-medium">{howToFix} </span>
-            {test.cure}
-          </p>
+          <div className="text-dense">
+            <HowToFix of={test.cure} />
+          </div>
         ) : null}
         <p className="text-dense break-words whitespace-pre-line text-muted">{second}</p>
       </div>

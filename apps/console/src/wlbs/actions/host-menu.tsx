@@ -95,7 +95,6 @@ export function HostMenu({ cluster, host, onAction, onQuery }: MenuProps & { hos
           needs="see"
           icon={<CircleHelp aria-hidden />}
           label={queryLabel("filter")}
-          reason={null}
           onSelect={() => goTo(wlbsLookupPath(cluster.name, host.node))}
         />
       </QueryMenuItems>
@@ -104,14 +103,12 @@ export function HostMenu({ cluster, host, onAction, onQuery }: MenuProps & { hos
         needs="deploy"
         icon={<Pencil aria-hidden />}
         label="Edit host"
-        reason={null}
         onSelect={() => goTo(wlbsFormPath(cluster.name, "host", host.node))}
       />
       <ActionItem
         needs="deploy"
         icon={<Trash2 aria-hidden />}
         label="Remove host"
-        reason={null}
         onSelect={() => goTo(wlbsFormPath(cluster.name, "remove-host", host.node))}
       />
       <AdvancedHostItems cluster={cluster} host={host} onAction={onAction} />
@@ -136,7 +133,6 @@ export function ClusterMenu({ cluster, onAction, onQuery }: MenuProps) {
           needs="see"
           icon={<Network aria-hidden />}
           label={queryLabel("ip2mac")}
-          reason={null}
           onSelect={() => onQuery(macsQuery(cluster))}
         />
       </QueryMenuItems>

@@ -63,7 +63,6 @@ export function RuleMenu({ scope, onAction, onQuery }: RuleMenuProps) {
         needs="deploy"
         icon={<Pencil aria-hidden />}
         label="Edit rule"
-        reason={null}
         onSelect={() => goTo(wlbsFormPath(cluster.name, "rule", rule.name))}
       />
     </Menu>

@@ -1,6 +1,8 @@
 /** Shows whether keepalived or the cluster has the virtual IPs, with the button that switches sides. */
+
 import { awaitsSwitch, type WlbsCluster } from "@bulkhead/api/conditions";
 import { formatList } from "@bulkhead/core/fleet";
+import { deployFleetWide } from "@bulkhead/core/problems";
 import { keepalivedLabel, type SwitchTarget } from "@bulkhead/core/wlbs";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { useState } from "react";
@@ -20,7 +22,7 @@ export function KeepalivedNotice({ cluster }: { cluster: WlbsCluster }) {
 function CurrentSide({ cluster, onSwitch }: { cluster: WlbsCluster; onSwitch: (to: SwitchTarget) => void }) {
   const { name, replaces, keepalived = [] } = cluster;
   const button = (to: SwitchTarget, label: string) => (
-    <ActionButton needs="deploy" onClick={() => onSwitch(to)}>
+    <ActionButton needs={deployFleetWide} onClick={() => onSwitch(to)}>
       {label}
     </ActionButton>
   );

@@ -1,4 +1,5 @@
 /** The steps of a switch between keepalived and a cluster, its confirmation, and its result. */
+
 import type { SwitchTarget } from "@bulkhead/core/wlbs";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
@@ -9,6 +10,7 @@ import { ActionForm } from "../../actions/action-form.tsx";
 import { disruptive, harmless } from "../../actions/effect.ts";
 import { ErrorNotice } from "../../api/error-notice.tsx";
 import { useTRPC } from "../../api/trpc.ts";
+import { Advice } from "../../how-to-fix.tsx";
 import { switchLine } from "../../states/cli.ts";
 
 interface Props {
@@ -40,7 +42,7 @@ function SwitchForm({ cluster, to, onClose }: Props) {
       <Closable onClose={onClose}>
         <Notice live role={run.data.state === "switched" ? "ok" : "bad"} title={run.data.message}>
           {run.data.warnings.map((warning) => (
-            <p key={warning}>{warning}</p>
+            <Advice key={warning} of={warning} />
           ))}
         </Notice>
       </Closable>
@@ -58,7 +60,7 @@ function SwitchForm({ cluster, to, onClose }: Props) {
         {plan.data?.refusals.map(({ message, reason, cure }) => (
           <Notice key={message} role="warn" title={`${message}.`}>
             <p>{reason}</p>
-            <p>{cure}</p>
+            <Advice of={cure} />
           </Notice>
         ))}
       </Closable>

@@ -38,7 +38,8 @@ interface CommandSpec {
   cause?: FailoverCause;
   /** The infinitive and the past tense, for timelines. `%` marks the target; without it, the target comes last. */
   event: readonly [todo: string, done: string];
-  menu: { label: string; icon: CommandIcon };
+  /** A mode that is listed in `modes` has an entry of its own, with that label. */
+  menu: { label: string; icon: CommandIcon; modes?: Readonly<Record<string, string>> };
   /** What other tools call it, for search and suggestions. */
   synonyms?: readonly string[];
   /** Menus offer it only for resources with this resource agent. */
@@ -162,7 +163,7 @@ const commandSpecs = {
     confirm: "drain even if the groups have nowhere to go and stop",
     cause: "pause",
     event: ["pause", "paused"],
-    menu: { label: "Pause", icon: "pause" },
+    menu: { label: "Pause", icon: "pause", modes: { keep: "Pause, keep groups", drain: "Pause and drain" } },
     synonyms: ["drain", "standby"],
     deadlineS: (allS, mode) => (mode === "keep" ? 60 : 30 + allS),
   },
@@ -224,7 +225,11 @@ const commandSpecs = {
     title: (name) => `Maintenance of ${name}`,
     modes: ["on", "off"],
     event: ["change the maintenance mode of", "changed the maintenance mode of"],
-    menu: { label: "Maintenance mode", icon: "wrench" },
+    menu: {
+      label: "Maintenance mode",
+      icon: "wrench",
+      modes: { on: "Enter maintenance mode", off: "Exit maintenance mode" },
+    },
     worksWithout: "monitoring",
     deadlineS: (allS, mode) => 60 + (mode === "off" ? allS : 0),
   },
@@ -246,6 +251,11 @@ export const mscsVerbs = Object.keys(commandSpecs) as [MscsVerb, ...MscsVerb[]];
 
 export function pairCommandSpec(verb: MscsVerb): CommandSpec {
   return commandSpecs[verb];
+}
+
+export function pairCommandLabel(verb: MscsVerb, mode: string | null): string {
+  const { label, modes } = pairCommandSpec(verb).menu;
+  return modes?.[mode ?? ""] ?? label;
 }
 
 export type VerbFor<Kind extends MscsObjectKind> = {

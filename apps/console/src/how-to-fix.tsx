@@ -1,6 +1,6 @@
-/** The fix of a problem, service or risk. Each step that Bulkhead can carry out is a button. */
+/** The fix of a problem, service, risk, refusal or job. Each step that Bulkhead can carry out is a button. */
 import { howToFix } from "@bulkhead/core/fleet";
-import { describeAction, type Fix, type FixAction } from "@bulkhead/core/problems";
+import { describeAction, type Fix, type FixAction, fixIn } from "@bulkhead/core/problems";
 import { createContext, type ReactNode, Suspense, useContext } from "react";
 
 /** The shell provides the buttons, which depend on the dialogs of every page. */
@@ -8,15 +8,29 @@ export const FixButtonsContext = createContext<(actions: readonly FixAction[]) =
   <FixCommands actions={actions} />
 ));
 
-export function HowToFix({ of: { fix, repair } }: { of: Fix }) {
+export const OpenFixContext = createContext<(action: FixAction) => void>(() => {});
+
+interface AdviceProps {
+  /** Plain text gets the buttons of the commands that it names. */
+  of: Fix | string;
+  lead?: ReactNode;
+}
+
+export function HowToFix({ of }: AdviceProps) {
+  return <Advice of={of} lead={<span className="font-medium">{howToFix} </span>} />;
+}
+
+export function Advice({ of, lead }: AdviceProps) {
   const renderButtons = useContext(FixButtonsContext);
+  const { fix, repair: given }: Fix = typeof of === "string" ? { fix: of } : of;
   if (fix === null) return null;
+  const repair = given ?? fixIn(fix).repair;
   const advice = repair ? repair.advice : fix;
   return (
     <div>
       {advice === null ? null : (
         <p className="break-words whitespace-pre-line">
-          <span className="font-medium">{howToFix} </span>
+          {lead}
           {advice}
         </p>
       )}
