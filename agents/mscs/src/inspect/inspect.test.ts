@@ -65,6 +65,21 @@ it("treats a refused connection as a response from the peer", async () => {
   expect(peer).toMatchObject({ network: "service", address: "127.0.0.1", isReachable: true });
 });
 
+it.each([
+  ["connected", true],
+  ["disconnected", false],
+])("judges a peer behind a firewall by its Corosync link: %s", async (state, isReachable) => {
+  const [first, second] = samplePair().nodes;
+  const policy = samplePair({ nodes: [first, { ...second, address: "127.0.0.1" }] });
+  const links = prints(
+    `nodeid: 2 reachable\n   LINK: 0 udp (10.77.0.11->127.0.0.1) enabled ${state} mtu: 1397\n`,
+  );
+  const [peer] = await peerFacts(links, { policy, node: "db-1", interfaces: [] }, () =>
+    Promise.resolve(null),
+  );
+  expect(peer).toMatchObject({ address: "127.0.0.1", isReachable });
+});
+
 it("finds an address's MAC in the ARP table", () => {
   const table = `IP address       HW type     Flags       HW address            Mask     Device
 10.77.0.50       0x1         0x2         02:00:00:00:00:07     *        eth0

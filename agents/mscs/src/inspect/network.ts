@@ -19,7 +19,7 @@ import {
 } from "@bulkhead/core/mscs";
 import { testUdpPort } from "@bulkhead/net/port-test";
 import { triggerNeighborLookup, tryConnect } from "@bulkhead/net/reachability";
-import { type Execute, missingPrograms } from "@bulkhead/pacemaker";
+import { type Execute, missingPrograms, readLinks } from "@bulkhead/pacemaker";
 import { unsandboxed } from "../outside-sandbox.ts";
 import { firstOutputLine, readTextOrEmpty } from "./machine.ts";
 
@@ -58,11 +58,13 @@ export async function interfaceFacts(run: Execute): Promise<InterfaceFact[]> {
 
 /**
  * Tests the peer on each heartbeat network. Any response counts as reachable: a refused connection, a ping
- * reply, or a reply from the peer's own test of the heartbeat port.
+ * reply, a reply from the peer's own test of the heartbeat port, or Corosync's heartbeats. Behind a strict
+ * firewall, a running pair has only the last.
  */
 export async function peerFacts(
   run: Execute,
   { policy, node, interfaces }: { policy: MscsPolicy; node: string; interfaces: readonly InterfaceFact[] },
+  timeOf = connectTime,
 ): Promise<PeerFact[]> {
   const peer = policy.nodes.find((item) => item.node !== node);
   const own = policy.nodes.find((item) => item.node === node);
@@ -73,14 +75,18 @@ export async function peerFacts(
       ? []
       : [{ network: name, address, from: from ?? "", port: corosyncPort + link }];
   });
+  const links = readLinks(run);
   return Promise.all(
     tries.map(async ({ network, address, from, port }) => {
       const testing = testUdpPort({ address: from, port }, { address, port }, portTestMs(policy));
-      const roundTripMs = await connectTime(address, port);
+      const roundTripMs = await timeOf(address, port);
       const mtu = interfaces.find((item) => item.addresses.some((own) => own.address === from))?.mtu ?? null;
       const isFullSizeHeard = mtu === null ? null : await passesFullMtu(run, address, mtu);
       const isPortOpen = await testing;
-      const isReachable = roundTripMs !== null || isPortOpen === true || isFullSizeHeard !== null;
+      const isLinked = (await links).some(
+        ({ remote, isConnected }) => isConnected && canonicalAddress(remote) === canonicalAddress(address),
+      );
+      const isReachable = isLinked || roundTripMs !== null || isPortOpen === true || isFullSizeHeard !== null;
       return { network, address, isReachable, roundTripMs, isFullSizeHeard, isPortOpen };
     }),
   );
