@@ -41,7 +41,7 @@ const executed = new Set<string>();
 /** Commands that install the controller. The test in `src/installed` covers them. */
 const controllerInstallation = /^(npm run package|apt-get install .*\.\/|bulkhead server )/;
 
-/** Commands for the replicated database. `database.long.test.ts` covers them. */
+/** Commands for the replicated database. `production.long.test.ts` covers them. */
 export const databaseCommands = /postgres|^psql | mscs show /;
 
 /** The commands that have not been run. A test that follows all pages leaves none. */

@@ -53,10 +53,10 @@ export function startMachines(...options: string[]): Background {
   return new Background(process.execPath, [join(checkout, "apps/lab/src/main.ts"), ...args]);
 }
 
-/** Waits for these back-tier nodes to boot, and turns off the front tier and its traffic. */
+/** Waits for these nodes to boot, and turns off the other front hosts and the traffic. */
 export async function bootOnly(machines: Background, nodes: readonly string[]): Promise<void> {
   await machines.waitForLine('"ready":true');
-  for (const node of webHosts) await lab({ verb: "kill", node });
+  for (const node of webHosts) if (!nodes.includes(node)) await lab({ verb: "kill", node });
   await Promise.all(
     [...nodes, "client"].map((node) => inNode(node, ["systemctl", "is-system-running", "--wait"])),
   );

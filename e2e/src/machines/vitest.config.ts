@@ -2,6 +2,6 @@
 import { sequenceConfig } from "./sequence-config.ts";
 
 // Only `--long` builds bare systems.
-const onBareSystem = process.env["BULKHEAD_SUITE"] ? ["database.long.test.ts"] : [];
+const onBareSystem = process.env["BULKHEAD_SUITE"] ? ["production.long.test.ts"] : [];
 
 export default sequenceConfig(import.meta.dirname, ["life-cycle.test.ts", ...onBareSystem]);

@@ -1,7 +1,12 @@
-/** Follows the manual from bare machines behind default-deny firewalls to a replicated database that survives a reboot. */
+/** Follows the manual from bare machines behind default-deny firewalls to a site that the doctor finds ready. */
+import { once } from "node:events";
+import { readFileSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { owner, snapshot, waitForHealthyPair } from "../fleet.ts";
-import { bulkhead, inNode, outputOf, until } from "../system.ts";
+import { owner, servedBy, snapshot, waitForHealthyPair } from "../fleet.ts";
+import { bulkhead, data, inNode, outputOf, until, vip } from "../system.ts";
 import type { Background } from "./background.ts";
 import { bareSystem } from "./bare-system.ts";
 import { command, databaseCommands, documentedPorts, unusedCommands } from "./manual.ts";
@@ -14,6 +19,7 @@ import {
   reboot,
   runInTerminal,
   runLocally,
+  setUpWebServer,
   startController,
   startMachines,
   tokenFromCli,
@@ -23,7 +29,13 @@ import {
 const suite = process.env["BULKHEAD_SUITE"] ?? "";
 const pair = ["db-1", "db-2"];
 const witness = "witness-1";
-const all = [...pair, witness];
+const front = ["web-1", "web-2"];
+const all = [...front, ...pair, witness];
+const ports = {
+  front: [...documentedPorts("Front host"), "TCP 80"],
+  pair: documentedPorts("Node of a pair"),
+  witness: documentedPorts("Witness"),
+};
 const password = "correct-horse";
 
 const sh = (node: string, line: string, input = ""): Promise<string> =>
@@ -71,7 +83,15 @@ async function expectProtected(): Promise<string> {
   return primary;
 }
 
-describe(`a replicated database on fresh machines ${suite}`, () => {
+/** The IDs of the risks that keep the fleet from being ready. */
+async function seriousRisks(): Promise<string[]> {
+  const report = await runLocally(`${command(/^bulkhead doctor/)} --json || true`);
+  const { risks } = JSON.parse(report) as { risks: { id: string; severity: string }[] };
+  return risks.filter(({ severity }) => ["serious", "unchecked"].includes(severity)).map(({ id }) => id);
+}
+
+describe(`the path to production on fresh machines ${suite}`, () => {
+  const webhook = createServer((_, response) => response.end());
   let machines: Background | undefined;
   let controller: Background | undefined;
 
@@ -83,6 +103,7 @@ describe(`a replicated database on fresh machines ${suite}`, () => {
     await sh(witness, "apt-get install --no-install-recommends nftables");
   });
   afterAll(async () => {
+    webhook.close();
     await controller?.stop();
     await machines?.stop();
   });
@@ -90,28 +111,59 @@ describe(`a replicated database on fresh machines ${suite}`, () => {
   it("installs the packages, and enrolls the machines behind their firewalls", async () => {
     await Promise.all(
       all.map(async (node) => {
-        await installPackages(node, node === witness ? "witness" : "pair", suite);
-        await allowOnly(node, documentedPorts(node === witness ? "Witness" : "Node of a pair"));
+        const role = front.includes(node) ? "front" : node === witness ? "witness" : "pair";
+        await installPackages(node, role, suite);
+        await allowOnly(node, ports[role]);
         await enroll(node, await tokenFromCli(node));
       }),
     );
     await waitUntilOnline(all);
   });
 
-  it("installs PostgreSQL on both nodes", async () => {
+  it("prepares the web servers and PostgreSQL", async () => {
+    await Promise.all(front.map(setUpWebServer));
     for (const step of [/install \S+ postgresql$/, /disable postgresql/, /pg_hba/])
       await Promise.all(pair.map((node) => expectSuccess(runInTerminal(node, command(step)))));
   });
 
   it("deploys the example, and serves a client", async () => {
-    await applyFirstFleet({ without: ["wlbs", "intranet"] });
+    await applyFirstFleet({ without: ["intranet"] });
     const primary = await expectProtected();
+    const services = await runLocally(command(/^bulkhead status/));
+    expect(services.match(/^\S+\/\S+/gm)?.sort()).toEqual(["data/sql", "web/http"]);
+    expect(await sh("client", `curl -fsS http://${vip}/whoami`)).toMatch(/^web-[12]/);
     await sh(primary, `setsid --wait ${command(/createuser/)}`, `${password}\n${password}\n`);
     await sh(primary, command(/createdb/));
     await asClient("CREATE TABLE orders (id serial)");
     expect(await addRow()).toBe("1");
     for (const node of all) await sh(node, command(/^bulkhead-agent firewall/));
     expect(unusedCommands().filter((line) => databaseCommands.test(line))).toEqual([]);
+  });
+
+  it("names the site when its database is off", async () => {
+    const file = join(data, "my-fleet.yaml");
+    writeFileSync(file, readFileSync(file, "utf8").replace("http: { ports: 80,", "$& uses: [data/sql],"));
+    await runLocally(command(/ apply /, { fleetFile: file }));
+    await expectSuccess(bulkhead("mscs", "offline", "sql", "--yes"));
+    const site = async () => (await bulkhead("status", "web/http")).stdout;
+    await expect.poll(site, { timeout: 10_000 }).toContain("data/sql");
+    await expectSuccess(bulkhead("mscs", "online", "sql"));
+    await expectProtected();
+  });
+
+  it("is ready for production after a test message, a backup and a drill", async () => {
+    await once(webhook.listen(0, "127.0.0.1"), "listening");
+    const to = `http://127.0.0.1:${(webhook.address() as AddressInfo).port}/`;
+    await runLocally(`bulkhead alerts add webhook duty --to ${to}`);
+    await runLocally("bulkhead alerts test duty");
+    const phrase = join(data, "passphrase");
+    writeFileSync(phrase, "a long passphrase for the test", { mode: 0o600 });
+    await runLocally(`bulkhead server backup ${data}.backup --passphrase-file ${phrase}`);
+    expect(await seriousRisks()).toEqual(pair.map((node) => `data:fencing-unproven:${node}:never`));
+    console.log(await runLocally(`${command(/^bulkhead drill/)} --yes`));
+    await expectProtected();
+    await until("both hosts to serve", () => servedBy(front));
+    console.log(await runLocally(command(/^bulkhead doctor/)));
   });
 
   it("serves again after both nodes reboot at once", async () => {
@@ -124,7 +176,7 @@ describe(`a replicated database on fresh machines ${suite}`, () => {
 
   it("serves from the other node after a move", async () => {
     const before = await owner();
-    await expectSuccess(bulkhead("mscs", "move", "data:sql"));
+    await expectSuccess(bulkhead("move", "sql"));
     expect(await expectProtected()).not.toBe(before);
     expect(await addRow()).toBe("3");
     const problems = async () => (await snapshot()).problems.filter(({ place }) => place.kind === "mscs");
