@@ -29,7 +29,7 @@ export function addLogin(program: Command, session: Session): void {
       print(
         session.json(),
         { url: login.url, email: login.email },
-        () => `Signed in to ${login.url} as ${login.email}. The session lasts 12 hours.`,
+        () => `Signed in to ${login.url} as ${login.email}. The session ends after 12 idle hours.`,
       );
     });
   program

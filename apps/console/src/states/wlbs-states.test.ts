@@ -38,7 +38,7 @@ test.each([
 test.each([0, 60_000])("a host that has been stopped since %i shows no duration", (since) => {
   const host = sampleHost(1, { state: "stopped", since });
   const { why } = wlbsHostCondition(sampleCluster([host]), host, Date.UTC(2026, 11, 26));
-  expect(why).toBe("Stopped. Start it when maintenance is done.");
+  expect(why).toBe("Stopped.");
 });
 
 test("a drain shows the remaining connections, an estimate and the deadline", () => {

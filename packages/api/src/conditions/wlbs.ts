@@ -50,7 +50,7 @@ function hostCondition(cluster: WlbsCluster, host: WlbsHost, now: number): Condi
         word: "Stopped",
         why: awaitsSwitch(cluster)
           ? "Waiting for the switch from keepalived."
-          : `Stopped${ago}. Start it when maintenance is done.`,
+          : `Stopped${ago}.`,
       };
     case "suspended":
       return {

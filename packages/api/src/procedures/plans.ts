@@ -28,7 +28,7 @@ export const plans = router({
     .input(z.object({ id: idInput, brief: briefInput }))
     .query(async ({ ctx, input: { id, brief } }) => {
       const plan = await ctx.plans.get(id);
-      if (plan === null) notFound(`Plan ${id}`, "List the plans, or create a new one from the fleet file.");
+      if (plan === null) notFound(`Plan ${id}`, "Create a new one from the fleet file.");
       return planResponse(plan, brief);
     }),
 

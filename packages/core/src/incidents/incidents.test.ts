@@ -219,6 +219,7 @@ it("matches audit events by whole names", () => {
   expect(belongsTo(record("mscs.move", "sql", { cluster: "data" }), incident)).toBe(true);
   expect(belongsTo(record("mscs.failover", "sql", { said: "It fenced db-1." }), incident)).toBe(true);
   expect(belongsTo(record("node.offline", "db-10"), incident)).toBe(false);
+  expect(belongsTo(record("people.end", "ann", { role: "operator of data" }), incident)).toBe(false);
   expect(belongsTo(record("incident.begin", "data"), incident)).toBe(false);
   const said = record("node.event", "data", { message: "db-1 of data is fine" });
   expect(belongsTo({ ...said, actor: { kind: "node", name: "db-2" } }, incident)).toBe(true);

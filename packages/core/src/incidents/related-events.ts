@@ -8,12 +8,12 @@ interface AuditEvent {
   detail: Record<string, unknown>;
 }
 
-/** These events would only repeat the incident's own problems. */
-const redundantActions = /^(incident|violation)\./;
+/** These events would only repeat the incident's own problems, or name its place in a user's role. */
+const ignoredActions = /^(incident|violation|people)\./;
 
 /** True if the event concerns the incident's place or one of its nodes. */
 export function belongsTo(record: AuditEvent, { place }: Pick<Incident, "place">): boolean {
-  if (redundantActions.test(record.action)) return false;
+  if (ignoredActions.test(record.action)) return false;
   // Plans change nothing, and a "sent" event is followed by the node's result.
   if (
     record.action === "plan.create" ||
