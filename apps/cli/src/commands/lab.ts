@@ -44,9 +44,8 @@ export function addLab(program: Command, session: Session): void {
         verb === "status" ? "show the power state of each node" : "show the lab client's connection counts",
       )
       .action(async () => {
-        // The counts of each second would scroll the totals off the screen.
         print(session.json(), await callLab(session.dataDir(), { verb }), (response) =>
-          JSON.stringify(response, (key, value: unknown) => (key === "history" ? undefined : value), 2),
+          JSON.stringify(response, null, 2),
         );
       });
   }
