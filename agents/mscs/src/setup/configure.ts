@@ -35,12 +35,16 @@ interface ConfigureOptions {
   before: MscsPolicy | null;
 }
 
-export function configure(
+export async function configure(
   tools: SetupTools,
   model: CibModel,
   options: ConfigureOptions,
 ): Promise<ConfigureResult> {
-  return writeUnlessInEffect(tools, model, options).finally(() => releaseChangedResources(tools));
+  try {
+    return await writeUnlessInEffect(tools, model, options);
+  } finally {
+    await releaseChangedResources(tools);
+  }
 }
 
 /** Overwrites manual changes with the policy. */

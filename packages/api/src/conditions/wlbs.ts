@@ -48,9 +48,7 @@ function hostCondition(cluster: WlbsCluster, host: WlbsHost, now: number): Condi
       return {
         role: "off",
         word: "Stopped",
-        why: awaitsSwitch(cluster)
-          ? "Waiting for the switch from keepalived."
-          : `Stopped${ago}.`,
+        why: awaitsSwitch(cluster) ? "Waiting for the switch from keepalived." : `Stopped${ago}.`,
       };
     case "suspended":
       return {

@@ -22,8 +22,8 @@ function policyWith(parameters: Record<string, string>): MscsPolicy {
 }
 const model = compileCib(policyWith({ state: "/a", fake: "1" }), latestRevision);
 
-const record = (slot: string, operation: string, code: number, more = "") =>
-  `<lrm_rsc_op id="g.db_${slot}_0" operation="${operation}" interval="0" rc-code="${code}" ${more}/>`;
+const record = (slot: string, operation: string, code: number) =>
+  `<lrm_rsc_op id="g.db_${slot}_0" operation="${operation}" interval="0" rc-code="${code}"/>`;
 const found = record("last_failure", "monitor", 0) + record("last", "monitor", 0);
 
 function toStop(history: string, parameters: Record<string, string>): string[] {
@@ -58,7 +58,7 @@ describe("a resource whose parameters change", () => {
   });
 
   it("keeps running if its agent can reload the change", () => {
-    const reloads = record("last", "monitor", 0, 'op-force-restart="  state  "');
+    const reloads = record("last", "monitor", 0).replace("/>", ' op-force-restart="  state  "/>');
     expect(toStop(reloads, { state: "/a", fake: "2" })).toEqual([]);
     expect(toStop(reloads, { state: "/b", fake: "1" })).toEqual(["g.db"]);
   });

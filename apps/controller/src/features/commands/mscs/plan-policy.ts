@@ -19,8 +19,7 @@ export async function plannedPair(
   planId: string,
 ): Promise<PlannedPair | { refusals: Refusal[] } | Missing> {
   const row = await db.plans.get(planId);
-  if (!row)
-    return { missing: `Plan ${planId}`, cure: "Create a new one from the fleet file." };
+  if (!row) return { missing: `Plan ${planId}`, cure: "Create a new one from the fleet file." };
   const plan = row.report.plan;
   if (!plan)
     return { refusals: row.report.refusals.length > 0 ? row.report.refusals : [planUnreadable(planId)] };
