@@ -1,5 +1,6 @@
 /** Shared by all browser tests: the first administrator's account and a watcher for page errors. */
 import { type Browser, expect, type Page } from "@playwright/test";
+import { connectAsOwner } from "../src/database.ts";
 
 const url = new URL(process.env.BULKHEAD_URL ?? "http://127.0.0.1:7700");
 /** False if the machine cannot create namespaces. Tests that need the lab are then skipped. */
@@ -21,6 +22,10 @@ export function watch(page: Page, problems: string[]): void {
 
 /** Opens a watched window, signs in as the first administrator, and waits for the overview. */
 export async function signIn(browser: Browser, problems: string[]): Promise<Page> {
+  // The tests sign in more often than the controller allows one address to.
+  const database = await connectAsOwner();
+  await database.query('delete from "RateLimit"');
+  await database.end();
   const page = await (await browser.newContext()).newPage();
   watch(page, problems);
   await page.goto("/sign-in");
