@@ -83,6 +83,7 @@ async function main(): Promise<void> {
   seen.afterKill = { tables: hasTables(), vip: hasVip() };
   controller.frames.length = 0;
   agent = startAgent();
+  await controller.frame("hello");
   await converged(controller);
   seen.afterRestart = { tables: hasTables(), vip: hasVip() };
   seen.query = sh(`${process.execPath} ${agentFile} query`);
