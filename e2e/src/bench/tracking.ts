@@ -50,7 +50,8 @@ async function startsSince(from: number): Promise<Start[]> {
     for (const line of stdout.split("\n")) {
       const [, time, kind, , where = "", resource = "", task, rc] = line.split("\t");
       const at = Number(time) * 1000;
-      const isOurs = kind === "resource" && resource.startsWith("sql.");
+      // The console doesn't show gates.
+      const isOurs = kind === "resource" && resource.startsWith("sql.") && !resource.endsWith(".gate");
       if (isOurs && task === "start" && rc === "0" && at >= from) starts.push({ at, resource, node: where });
     }
   }
