@@ -21,6 +21,8 @@ export function suiteConfig(root: string, { timeoutMs, isSequence = false }: Sui
       bail: isSequence ? 1 : 0,
       testTimeout: timeoutMs,
       hookTimeout: timeoutMs,
+      // The summary of a run has only a failure's message, which by default omits values longer than 40 characters.
+      chaiConfig: { truncateThreshold: 1_000 },
     },
   });
 }

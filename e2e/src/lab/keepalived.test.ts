@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { applyEdited, hosts, restoreLab } from "../fleet.ts";
+import { applyEdited, hosts, restoreLab, waitUntilOffline } from "../fleet.ts";
 import { bulkhead, inClient, inNode, lab, outputOf, query, tiers, until, vip } from "../system.ts";
 
 const [master, backup] = ["web-1", "web-2"];
@@ -244,6 +244,8 @@ describe.skipIf(!tiers.includes("front") || process.getuid?.() !== 0)(
       await untilReported(["master", "backup"]);
       await expectCommand(0, /web now has/, "wlbs", "switch", "web", "--yes");
       await lab({ verb: "kill", node: master });
+      // The node boots in two seconds, so its last reports would pass for those after the reboot.
+      await waitUntilOffline(master);
       await lab({ verb: "heal", node: master });
       await reach(clusterServes);
       await untilReported(["replaced", "replaced"]);

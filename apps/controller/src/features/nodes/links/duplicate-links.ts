@@ -42,6 +42,8 @@ export class DuplicateLinks {
   add(session: LinkSession, node: string): void {
     const cancel = this.#clock.after(listenMs, () => this.#decide(session));
     this.#newcomers.set(session, { node, sinceMs: this.#clock.monotonicMs(), frames: [], cancel });
+    // A rebooted machine resets its old link. Otherwise the next command would find that out, and fail.
+    void this.#handlers.holder(node)?.ping();
   }
 
   /** Closes all waiting links of this node. */
