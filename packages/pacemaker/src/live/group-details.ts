@@ -6,6 +6,7 @@ import {
   type ResourceView,
   resourceNameOf,
   unguardedName,
+  unknownGroup,
   withHeldAddresses,
   withTrials,
 } from "@bulkhead/core/mscs";
@@ -18,14 +19,27 @@ const stopNotePrefix = "bulkhead-stop-";
  * the operation.
  */
 const unitPollMs = 4_000;
+/**
+ * While resources are probed again for a new revision, Pacemaker lists them as stopped, or as starting on
+ * either node.
+ */
+const probedStates: readonly string[] = ["partial", "pending", "offline"];
 
-/** `last` is the previous view. */
+/** What a reader remembers from its previous poll. */
+export interface LastPoll {
+  view: ClusterView | null;
+  /** The IDs of the gates. */
+  gates: readonly string[];
+}
+
 export function withDetails(
   group: GroupView,
-  { cib, data, last }: { cib: CibFacts; data: CrmMonData; last: ClusterView | null },
+  { cib, data, last }: { cib: CibFacts; data: CrmMonData; last: LastPoll },
 ): GroupView {
-  const before = last?.groups.find(({ name }) => name === group.name);
-  if (cib.isHeld && before?.state === "online" && isBeingProbed(group, before.owner, data)) return before;
+  const before = last.view?.groups.find(({ name }) => name === group.name);
+  const isProbed = cib.isHeld === true && probedStates.includes(group.state);
+  const isOwnerUp = data.nodes.some(({ name, online }) => name === before?.owner && online);
+  if (isProbed && before?.state === "online" && isOwnerUp) return before;
   const members = data.groups.find(({ id }) => id === group.name)?.resources ?? [];
   const resources = group.resources.map((resource) => {
     const member = members.find(({ id }) => resourceNameOf(group.name, id) === resource.name);
@@ -36,16 +50,15 @@ export function withDetails(
     members.filter(({ id }) => ids.includes(id)).map(({ id }) => resourceNameOf(group.name, id));
   const trials = { isolated: namesOf(cib.trials?.isolated), essential: namesOf(cib.trials?.essential) };
   const detailed = { ...group, resources, ...(cib.pinned.includes(group.name) ? { isPinned: true } : {}) };
-  return withTrials(withHeldAddresses(detailed, { data, before, nowMs: Date.now() }), trials);
+  if (isProbed && hasMissedStart(before, group)) return unknownGroup(detailed);
+  const evidence = { data, before, gatesBefore: last.gates, nowMs: Date.now() };
+  return withTrials(withHeldAddresses(detailed, evidence), trials);
 }
 
-/**
- * While resources are probed again for a new revision, Pacemaker lists them as stopped, or as starting on
- * either node.
- */
-function isBeingProbed({ state }: GroupView, owner: string | null, { nodes }: CrmMonData): boolean {
-  const isOwnerUp = nodes.some(({ name, online }) => name === owner && online);
-  return isOwnerUp && ["partial", "pending", "offline"].includes(state);
+/** A hold begins only when no group is starting, so such a previous view is too old to say whether the group runs. */
+function hasMissedStart(before: GroupView | undefined, { state }: GroupView): boolean {
+  if (before?.state === "offline") return state !== "offline";
+  return before === undefined || before.state === "pending" || before.state === "unknown";
 }
 
 /** The attribute persists after a stop, so it is used only if it was set during the latest one. */

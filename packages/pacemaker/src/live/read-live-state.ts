@@ -25,7 +25,7 @@ import { type QuorumState, readQuorumTool } from "../corosync/quorum-tool.ts";
 import type { Execute } from "../machine/execute.ts";
 import { crmMonArguments, readCrmMon } from "./crm-mon.ts";
 import { createFullReasonLookup } from "./full-reason.ts";
-import { withDetails } from "./group-details.ts";
+import { type LastPoll, withDetails } from "./group-details.ts";
 import { createSharedReasons } from "./shared-reasons.ts";
 
 const minTimeoutMs = 5_000;
@@ -62,15 +62,16 @@ export function createLiveReader(given: LiveReaderOptions) {
     witness: { votes: null, isTls: null, why: null },
     isQuorumForced: false,
   };
-  let last: ClusterView | null = null;
+  let last: LastPoll = { view: null, gates: [] };
 
   const readFacts = factsKeeper(options.run);
   const sharedReasons = createSharedReasons(options.run);
   let newest: Promise<ClusterView> | null = null;
 
   async function readPacemaker(): Promise<ClusterView> {
-    last = await readView({ ...options, wholeReasons, sharedReasons, readFacts }, corosync, last);
-    return last;
+    const poll = await readView({ ...options, wholeReasons, sharedReasons, readFacts }, corosync, last);
+    last = poll;
+    return poll.view;
   }
 
   function read(): Promise<ClusterView> {
@@ -107,8 +108,8 @@ async function readView(
     sharedReasons: ReturnType<typeof createSharedReasons>;
   },
   corosync: CorosyncFacts,
-  last: ClusterView | null,
-): Promise<ClusterView> {
+  last: LastPoll,
+): Promise<LastPoll & { view: ClusterView }> {
   try {
     const [cib, done] = await Promise.all([
       readFacts(),
@@ -133,16 +134,18 @@ async function readView(
         hasWatchdog: cib.hasWatchdog === true,
       },
     );
-    return {
+    const detailed = {
       ...view,
       isQuorumForced: corosync.isQuorumForced,
       ...(cib.epoch === null ? {} : { floating: cib.floating }),
       groups: view.groups.map((group) => withDetails(group, { cib, data, last })),
     };
+    return { view: detailed, gates: (data.gates ?? []).map(({ id }) => id) };
   } catch (error) {
     // Networks and votes come from Corosync, which may still be healthy.
     const witnessVotes = corosync.witness.votes;
-    return { ...unresponsiveView(cluster, unresponsiveReason(error), last), ...corosync, witnessVotes };
+    const unknown = unresponsiveView(cluster, unresponsiveReason(error), last.view);
+    return { view: { ...unknown, ...corosync, witnessVotes }, gates: last.gates };
   }
 }
 

@@ -104,7 +104,7 @@ export function unresponsiveView(cluster: string, why: string, last: ClusterView
   };
 }
 
-function unknownGroup(group: GroupView): GroupView {
+export function unknownGroup(group: GroupView): GroupView {
   return {
     ...group,
     ...(group.gateways && { gateways: group.gateways.map(({ node }) => ({ node, isReachable: null })) }),

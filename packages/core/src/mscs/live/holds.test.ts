@@ -8,27 +8,44 @@ const address = sampleResourceView({ name: "ip", type: "ocf:bulkhead:ip-address"
 const group = sampleGroupView({ name: "sql", state: "online", owner: "db-1", resources: [address] });
 
 describe("a group whose resources are all running", () => {
-  function stateOf(action: string, { ageS = 1, gate = {}, wasServing = false } = {}) {
+  function stateOf(
+    action: string,
+    { ageS = 1, gate = {}, was = "offline", gatesBefore = ["sql.ip.gate"] } = {},
+  ) {
     const [resource, task] = action.split(" ");
     const data = {
       groups: [{ id: "sql", resources: [{ id: "sql.ip" }] }],
       gates: [{ id: "sql.ip.gate", active: false, pending: null, ...gate }],
       operations: [{ node: "db-1", resource, task, at: 0 }],
     } as unknown as CrmMonData;
-    return withHeldAddresses(group, { data, before: wasServing ? group : undefined, nowMs: ageS * 1000 })
-      .state;
+    const before = {
+      ...group,
+      resources: was === "absent" ? [] : [{ ...address, state: was }],
+    } as typeof group;
+    return withHeldAddresses(group, { data, before, gatesBefore, nowMs: ageS * 1000 }).state;
   }
 
   it("is pending while its gate is closed", () => {
     expect(stateOf("sql.ip start")).toBe("pending");
     expect(stateOf("sql.ip start", { gate: { active: true, pending: "Starting" } })).toBe("pending");
-    expect(stateOf("sql.ip.gate stop", { wasServing: true })).toBe("pending");
+    expect(stateOf("sql.ip.gate stop", { was: "online" })).toBe("pending");
   });
 
   it("is online if the gate is open, the hold has expired, or an upgrade has just added the gate", () => {
     expect(stateOf("sql.ip start", { gate: { active: true } })).toBe("online");
     expect(stateOf("sql.ip.gate stop", { ageS: 63 })).toBe("online");
-    expect(stateOf("sql.ip start", { wasServing: true })).toBe("online");
+    expect(stateOf("sql.ip start", { was: "online" })).toBe("online");
+  });
+
+  it.each(["offline", "pending", "unknown"])(
+    "is online if the last view before the upgrade had it %s",
+    (was) => {
+      expect(stateOf("sql.ip start", { was, gatesBefore: [] })).toBe("online");
+    },
+  );
+
+  it("is pending if its address was added together with the gate", () => {
+    expect(stateOf("sql.ip start", { was: "absent", gatesBefore: [] })).toBe("pending");
   });
 });
 

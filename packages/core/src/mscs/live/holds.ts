@@ -12,6 +12,8 @@ interface HoldEvidence {
   data: CrmMonData;
   /** The group in the previous view. */
   before: GroupView | undefined;
+  /** The IDs of the gates at that time. */
+  gatesBefore: readonly string[];
   nowMs: number;
 }
 
@@ -27,7 +29,7 @@ export function withHeldAddresses(group: GroupView, evidence: HoldEvidence): Gro
 }
 
 function isHeld(id: string, { name, state, owner }: ResourceView, evidence: HoldEvidence): boolean {
-  const { data, before, nowMs } = evidence;
+  const { data, before, gatesBefore, nowMs } = evidence;
   const gate = data.gates?.find((item) => item.id === gateId(id));
   if (state !== "online" || gate === undefined) return false;
   if (gate.active && gate.pending !== "Starting") return false;
@@ -39,11 +41,11 @@ function isHeld(id: string, { name, state, owner }: ResourceView, evidence: Hold
         item.task === task &&
         nowMs - (item.at ?? 0) < holdMs,
     );
-  // An upgrade adds the gate to an address that is already serving.
-  const wasServing = before?.resources.some(
-    (item) => item.name === name && item.state === "online" && item.owner === owner,
-  );
-  return isRecent(gate.id, "stop") || (isRecent(id, "start") && wasServing !== true);
+  const was = before?.resources.find((item) => item.name === name);
+  // An upgrade adds the gate to an address that is already serving, even if the previous view was too early to show that.
+  const isUpgraded = was !== undefined && !gatesBefore.includes(gate.id);
+  const wasServing = isUpgraded || (was?.state === "online" && was.owner === owner);
+  return isRecent(gate.id, "stop") || (isRecent(id, "start") && !wasServing);
 }
 
 /** Sentences for a command's result, if a node could not hold the addresses of these groups. */
