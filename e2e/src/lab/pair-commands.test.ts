@@ -119,6 +119,20 @@ describe.skipIf(!tiers.includes("back"))("pair commands", () => {
     expect(await leftovers()).toBe("");
   });
 
+  it("says that a deployment during maintenance is not in effect yet", async () => {
+    const change = (from: string, to: string) =>
+      applyEdited((yaml) => yaml.replace(`${from}/24`, `${to}/24`));
+    await mscs(0, "maintenance", "data", "on");
+    const deferred = await change("10.77.0.51", "10.77.0.61");
+    await change("10.77.0.61", "10.77.0.51");
+    await mscs(0, "maintenance", "data", "off");
+    expect(deferred).toMatchObject({
+      state: "done",
+      why: expect.stringMatching(/queue could not be verified.* takes effect when maintenance ends/),
+    });
+    await waitForHealthyPair();
+  });
+
   it("rejects a policy that a node cannot apply, without affecting running groups", async () => {
     const before = await until("an owner", owner);
     const script = "{ type: genericScript, script: /nowhere/script, dependsOn: [ip] }";

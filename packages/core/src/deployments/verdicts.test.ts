@@ -3,7 +3,14 @@ import type { MscsPolicy, ResourceView } from "../mscs/index.ts";
 import { sampleCommon, sampleGroup, samplePair, sampleResourceView } from "../mscs/testing/sample.ts";
 import type { NodePolicy } from "../plan/index.ts";
 import type { PortRule, Probe, WlbsPolicy } from "../wlbs/index.ts";
-import { baselineOf, type Comparison, judge, type Observation } from "./verdicts.ts";
+import {
+  baselineOf,
+  type Comparison,
+  combineVerdicts,
+  judge,
+  type Observation,
+  type Verdict,
+} from "./verdicts.ts";
 import { type Watch, watchesFor } from "./watches.ts";
 
 const wall = { vips: [], mscsAddresses: [] };
@@ -132,6 +139,37 @@ describe("a changed probe", () => {
     ["works", "off", {}, null],
   ])("%s, then %s, %o: %s", (...[before, now, times, expected]) => {
     expect(outcome(watch, [seen(before), seen(now)], times)).toBe(expected);
+  });
+});
+
+describe("a deployment to a pair in maintenance", () => {
+  const resultOf = (after: NodePolicy, resources = [sampleResourceView({ name: "ip" })]) => {
+    const [watch] = watchesOf(withExporter, after) as [Watch];
+    const now = { state: "unchecked", reason: "nothing checks it", resources };
+    return combineVerdicts(watch, [
+      { ...(judge({ watch, now } as unknown as Comparison) as Verdict), node: null },
+    ]);
+  };
+  const withUnits = (...units: (typeof exporter)[]) =>
+    pair({ groups: [sampleGroup({ resources: [...sampleGroup().resources, ...units] })] });
+  const changed = withUnits({ ...exporter, unit: "other.service" });
+
+  it("says that the change is not in effect, and that a changed resource can leave its old self behind", () => {
+    const text =
+      "Group sql could not be verified: nothing checks it. The change takes effect when maintenance ends, and is not rolled back if it fails.";
+    expect(resultOf(withUnits(exporter, { ...exporter, name: "more" }))).toMatchObject({
+      text,
+      isNotable: true,
+    });
+    expect(resultOf(changed)).toMatchObject({
+      text: `${text} Then check that no old address, mount or server is left.`,
+      isNotable: true,
+      isFailure: false,
+    });
+  });
+
+  it("is not confused with a group that has no resources yet", () => {
+    expect(resultOf(changed, [])).toMatchObject({ result: "unverified", isNotable: false });
   });
 });
 

@@ -50,6 +50,8 @@ export interface Verdict {
   /** The deployment must not continue, or report success. */
   isFailure: boolean;
   log: string[];
+  /** What is left for the admin to do, as sentences. */
+  advice?: string;
 }
 
 export interface Comparison {
@@ -69,7 +71,7 @@ export interface Comparison {
 export function judge(comparison: Comparison): Verdict | "wait" | null {
   const { watch, now, waitedMs, isRestoring } = comparison;
   if (now.state === "off") return null;
-  if (now.state === "unchecked" && watch.tier === "mscs") return verdict("unverified", now.reason);
+  if (now.state === "unchecked" && watch.tier === "mscs") return judgeUncheckedGroup(watch, now);
   if (now.state === "silent")
     return waitedMs < watch.timeoutMs && comparison.steadyMs < watch.settleMs + missingEvidenceMs
       ? "wait"
@@ -81,6 +83,18 @@ export function judge(comparison: Comparison): Verdict | "wait" | null {
 
 function verdict(result: Verdict["result"], reason: string | null = null, isFailure = false): Verdict {
   return { result, reason, isFailure, log: [] };
+}
+
+/** A group with resources is unchecked only in maintenance, when Pacemaker carries out nothing. */
+function judgeUncheckedGroup(watch: Watch, { reason, resources }: Observation): Verdict {
+  const unverified = verdict("unverified", reason);
+  if (resources.length === 0) return unverified;
+  const deferred = "The change takes effect when maintenance ends, and is not rolled back if it fails.";
+  // Pacemaker stops a resource that it did not start itself with the new parameters.
+  const leftovers = Object.values(watch.resources).includes("changed")
+    ? " Then check that no old address, mount or server is left."
+    : "";
+  return { ...unverified, advice: deferred + leftovers };
 }
 
 /** The verdict on a service whose clients fail although `node` passes its own checks. Null if the change is not to blame. */
@@ -220,7 +234,7 @@ export function combineVerdicts(
   const rank = (each: Verdict) => ranking.indexOf(each.result) + (each.isFailure ? 0 : ranking.length);
   const [worst] = verdicts.toSorted((a, b) => rank(a) - rank(b));
   if (!worst) return null;
-  const { result, reason, isFailure, log } = worst;
+  const { result, reason, isFailure, log, advice } = worst;
   const nodes = verdicts.flatMap((each) => (rank(each) === rank(worst) ? (each.node ?? []) : []));
   const where = nodes.length === 0 ? "" : ` on ${formatList(nodes)}`;
   const phrase = {
@@ -234,7 +248,8 @@ export function combineVerdicts(
     unverified: `could not be verified${where}`,
   }[result];
   const why = reason === null ? "" : `: ${reason}`;
-  const text = sentence(`${tier === "wlbs" ? "port rule" : "group"} ${name} ${phrase}${why}`);
-  const isNotable = isFailure || (result !== "working" && result !== "unverified");
+  const finding = sentence(`${tier === "wlbs" ? "port rule" : "group"} ${name} ${phrase}${why}`);
+  const text = advice === undefined ? finding : `${finding} ${advice}`;
+  const isNotable = isFailure || advice !== undefined || (result !== "working" && result !== "unverified");
   return { cluster, name, previous: previous ?? name, nodes, result, text, log, isFailure, isNotable };
 }
