@@ -15,6 +15,7 @@ const integration = [
     startsController.test(readFileSync(`${root}/${file}`, "utf8")),
   ),
   "apps/controller/src/features/deployments/planning/thread.test.ts",
+  "apps/cli/src/bundle.test.ts",
   "agents/mscs/src/inspect/inspect.test.ts",
   "agents/mscs/src/ocf-!(replicated-rules).test.ts",
   "agents/mscs/src/{operations/operations,readiness/postgres/collector}.test.ts",

@@ -1,5 +1,5 @@
 /**
- * Bundles the CLI into one file, with the controller next to it. In a checkout, `node apps/cli/build.mjs`
+ * Bundles the CLI, with the controller next to it. In a checkout, `node apps/cli/build.mjs`
  * writes both to `dist` along with lists of their inputs. If an input changes, `bin/bulkhead.mjs` runs the
  * source instead.
  */
@@ -48,6 +48,8 @@ export async function bundleProgram({ outdir, place, version, others }) {
       minifyWhitespace: true,
       minifySyntax: true,
       lineLimit: 200,
+      // Two thirds of the code is only for a few commands, and Node would parse it for all.
+      splitting: true,
       plugins: [externalServer, preserveImportMetaUrl(place), modulesOnlyDefine],
     }),
     build({

@@ -1,20 +1,13 @@
 /** Status labels for the nodes and resources of a pair. If Pacemaker is not responding, every state is unknown. */
 
 import { withPeriod } from "@bulkhead/core/fleet";
-import {
-  type InstanceView,
-  instanceMessages,
-  isLagging,
-  lagText,
-  missingPrimary,
-  type NodeState,
-  outageOf,
-  type ResourceState,
-} from "@bulkhead/core/mscs";
+import type { InstanceView, NodeState, ResourceState } from "@bulkhead/core/mscs";
+import { instanceMessages, isLagging, lagText, outageOf } from "@bulkhead/core/mscs/instances";
+import { missingPrimary } from "@bulkhead/core/mscs/takeover";
 import type { FleetSnapshot } from "../snapshot.ts";
 import { type Condition, duringMaintenance } from "./condition.ts";
 
-export { placeOf } from "@bulkhead/core/mscs";
+export { placeOf } from "@bulkhead/core/mscs/instances";
 
 export type MscsCluster = FleetSnapshot["mscs"][number];
 export type GroupView = NonNullable<MscsCluster["view"]>["groups"][number];

@@ -1,11 +1,8 @@
 /** Formats numbers and times for display. The current time is always a parameter. */
 
-let grouping: Intl.NumberFormat | undefined;
-
-/** The formatter is created lazily, because it loads locale data that most commands never need. */
+/** Without `Intl`, whose locale data takes a command as long to load as Node takes to start. */
 function grouped(value: number): string {
-  grouping ??= new Intl.NumberFormat("en", { maximumFractionDigits: 0 });
-  return grouping.format(value);
+  return value.toFixed(0).replace(/\B(?=(\d{3})+$)/g, ",");
 }
 
 /** For example "1,204". A missing value is shown as a dash, never as zero. */
