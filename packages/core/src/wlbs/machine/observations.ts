@@ -31,8 +31,12 @@ export function recordLink(draft: Draft, event: WlbsEvent & { kind: "link" }): v
 }
 
 export function recordSeen(draft: Draft, event: WlbsEvent & { kind: "seen" }): void {
-  draft.s.seen.probesHeardFrom = event.probesHeardFrom;
-  draft.s.seen.claims = event.claims;
+  const { seen } = draft.s;
+  seen.probesHeardFrom = event.probesHeardFrom;
+  seen.claims = event.claims;
+  seen.claimantsHeardAt = new Map(
+    [...seen.claimantsHeardAt].filter(([mac]) => event.claims.some((claim) => claim.mac === mac)),
+  );
 }
 
 export function recordBlocked(draft: Draft, event: WlbsEvent & { kind: "blocked" }): void {

@@ -139,6 +139,8 @@ export function recordHeartbeat(draft: Draft, beat: Heartbeat, readAt: number): 
   });
   if (beat.mac !== null && others.macs.get(beat.hostId) !== beat.mac)
     others.macs = new Map(others.macs).set(beat.hostId, beat.mac);
+  if (beat.mac !== null && s.seen.claims.some(({ mac }) => mac === beat.mac))
+    s.seen.claimantsHeardAt = new Map(s.seen.claimantsHeardAt).set(beat.mac, heardAt);
   if (beat.view) {
     s.standing.maxCounter = Math.max(s.standing.maxCounter, beat.view.epoch.counter);
     others.establishedAt = heardAt;

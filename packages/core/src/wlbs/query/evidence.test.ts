@@ -57,17 +57,41 @@ test("only an unknown sender is reported as forging; a cluster host with another
   expect(kinds(machines, "web-1")).toContain("forged-beats");
 });
 
-test("a cluster host that answers for the virtual IP is named, but only while it is not heard", () => {
+/** web-1 lists a claim from web-2, which it then stops hearing. */
+function lostClaimant() {
   const machines = new Machines(policy).boot();
   const [first, second] = [machines.host("web-1"), machines.host("web-2")];
   const mac = "02:00:00:00:00:02";
+  const list = (isListed: boolean) =>
+    machines.tell(first, { kind: "seen", probesHeardFrom: null, claims: isListed ? [{ vip, mac }] : [] });
+  const conflictAfter = (ms: number) => {
+    machines.run(ms);
+    return first.state.journal.findings.list.find(({ kind }) => kind === "duplicate-vip")?.text;
+  };
   machines.tell(second, { kind: "link", up: true, mac });
   machines.run(1_000);
-  machines.tell(first, { kind: "seen", probesHeardFrom: null, claims: [{ vip, mac }] });
+  list(true);
   machines.run(2_000);
   expect(kinds(machines, "web-1")).toEqual([]);
   second.isCut = true;
-  machines.run(5_000);
-  const found = first.state.journal.findings.list.find(({ kind }) => kind === "duplicate-vip");
-  expect(found?.text).toBe(`web-2 also answers for the virtual IP ${vip}, although web-1 does not hear it.`);
+  return { list, conflictAfter };
+}
+
+const conflict = `web-2 also answers for the virtual IP ${vip}, although web-1 does not hear it.`;
+
+test("a lost host is named for a claim from before its loss only if it has renewed it", () => {
+  const { conflictAfter } = lostClaimant();
+  expect([conflictAfter(5_000), conflictAfter(6_000), conflictAfter(3_000)]).toEqual([
+    undefined,
+    undefined,
+    conflict,
+  ]);
+});
+
+test("a lost host is named at once for a new claim", () => {
+  const { list, conflictAfter } = lostClaimant();
+  list(false);
+  expect(conflictAfter(3_000)).toBeUndefined();
+  list(true);
+  expect(conflictAfter(2_000)).toBe(conflict);
 });

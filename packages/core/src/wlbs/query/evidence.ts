@@ -54,13 +54,17 @@ function heardHosts(s: WlbsState, now: number): HeardHost[] {
   });
 }
 
-/** Ignores claims from a member that is heard again, since they are left over from before it rejoined. */
+/** The kernel lists a claim for 10 s, and it is read once a second. */
+const CLAIM_MS = 12_000;
+
+/** Ignores a member's claims that may be left over from before it last joined, even if it has been lost since. */
 function foreignClaims(s: WlbsState, now: number): Evidence["claims"] {
   const isHeard = (hostId: number): boolean => livePeers(s, now).some(({ beat }) => beat.hostId === hostId);
   return s.seen.claims.flatMap(({ vip, mac }): Evidence["claims"] => {
     const owner = s.policies.newest?.policy.hosts.find(({ hostId }) => s.others.macs.get(hostId) === mac);
     if (owner === undefined) return [{ vip, mac, host: null }];
-    return isHeard(owner.hostId) ? [] : [{ vip, mac, host: owner.node }];
+    const isLeftOver = now - (s.seen.claimantsHeardAt.get(mac) ?? Number.NEGATIVE_INFINITY) < CLAIM_MS;
+    return isHeard(owner.hostId) || isLeftOver ? [] : [{ vip, mac, host: owner.node }];
   });
 }
 

@@ -13,6 +13,8 @@ export interface Observations {
   unproven: ReadonlyMap<string, "due" | "asked">;
   link: (Link & { since: number }) | null;
   claims: { vip: string; mac: string }[];
+  /** When a host was last heard while a claim from its MAC was listed, by that MAC. */
+  claimantsHeardAt: ReadonlyMap<string, number>;
   probesHeardFrom: string[] | null;
   /** The hosts that are heard only through the copies that this host requests. */
   blockedFrom: readonly BlockedHost[];
@@ -32,6 +34,7 @@ export function initialObservations(): Observations {
     unproven: new Map(),
     link: null,
     claims: [],
+    claimantsHeardAt: new Map(),
     probesHeardFrom: null,
     blockedFrom: [],
     unheard: [],
