@@ -9,18 +9,24 @@ import { evidenceOf } from "./evidence.ts";
 /** Diagnosing costs more than an idle step, so it is rate-limited. */
 const CHECK_PERIOD_MS = { underWay: 250, atRest: 1_000 } as const;
 
+/** Hosts notice an arrival or a loss up to a heartbeat apart, which looks like these faults for that long. */
+const TRANSIENT_KINDS: readonly string[] = ["one-way", "partial-mesh"];
+
 /** The current problems. Returns the previous list while it is still fresh. */
 export function currentProblems(s: WlbsState, now: number): Journal["findings"] {
   const { journal } = s;
   if (now - journal.findings.at < (isIdle(s) ? CHECK_PERIOD_MS.atRest : CHECK_PERIOD_MS.underWay))
     return journal.findings;
   const evidence = evidenceOf(s, now);
-  const known = new Map(journal.findings.list.map((finding) => [keyOf(finding), finding]));
-  const list = (evidence ? diagnose(evidence) : []).map((diagnosis) => ({
+  const { list, suspected } = journal.findings;
+  const known = new Map([...list, ...suspected].map((finding) => [keyOf(finding), finding]));
+  const found = (evidence ? diagnose(evidence) : []).map((diagnosis) => ({
     ...diagnosis,
     since: known.get(keyOf(diagnosis))?.since ?? now,
   }));
-  return { at: now, list };
+  const isTooNew = ({ kind, since }: HostProblem): boolean =>
+    TRANSIENT_KINDS.includes(kind) && now - since < (evidence?.detectMs ?? 0);
+  return { at: now, list: found.filter((one) => !isTooNew(one)), suspected: found.filter(isTooNew) };
 }
 
 /** Identifies a problem by its kind and text, so that it stays the same when its evidence changes. */

@@ -18,8 +18,8 @@ export interface Journal {
   /** The conflicting epochs seen in the last minute. */
   clashes: EpochConflict[];
   shown: { state: HostState; since: number };
-  /** The problems found by the last check (see `query/problems.ts`), and its time. */
-  findings: { at: number; list: HostProblem[] };
+  /** The problems found by the last check (see `query/problems.ts`), and its time. `suspected` ones are too new to report. */
+  findings: { at: number; list: HostProblem[]; suspected: HostProblem[] };
 }
 
 export function emptyJournal(): Journal {
@@ -29,6 +29,6 @@ export function emptyJournal(): Journal {
     lastChange: null,
     clashes: [],
     shown: { state: "stopped", since: 0 },
-    findings: { at: 0, list: [] },
+    findings: { at: 0, list: [], suspected: [] },
   };
 }
