@@ -120,16 +120,20 @@ describe.skipIf(!tiers.includes("back"))("pair commands", () => {
   });
 
   it("says that a deployment during maintenance is not in effect yet", async () => {
-    const change = (from: string, to: string) =>
-      applyEdited((yaml) => yaml.replace(`${from}/24`, `${to}/24`));
+    const node = await until("an owner", owner);
+    const change = (from: number, to: number) =>
+      applyEdited((yaml) => yaml.replace(`10.77.0.50/${from}`, `10.77.0.50/${to}`));
     await mscs(0, "maintenance", "data", "on");
-    const deferred = await change("10.77.0.51", "10.77.0.61");
-    await change("10.77.0.61", "10.77.0.51");
-    await mscs(0, "maintenance", "data", "off");
-    expect(deferred).toMatchObject({
-      state: "done",
-      why: expect.stringMatching(/queue could not be verified.* takes effect when maintenance ends/),
-    });
+    try {
+      expect(await change(24, 25)).toMatchObject({
+        state: "done",
+        why: expect.stringMatching(/sql could not be verified.* takes effect when maintenance ends/),
+      });
+      expect((await inNode(node, ["ip", "-o", "address"])).stdout).toContain("10.77.0.50/24");
+      expect(await change(25, 24)).toMatchObject({ state: "done" });
+    } finally {
+      await mscs(0, "maintenance", "data", "off");
+    }
     await waitForHealthyPair();
   });
 
