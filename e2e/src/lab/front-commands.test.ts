@@ -188,5 +188,6 @@ describe.skipIf(!tiers.includes("front"))("front tier commands", () => {
       });
       expect(Object.keys(byHost).sort()).toEqual(webHosts);
     }
+    expect(JSON.stringify((await snapshot()).problems)).not.toContain("claims the virtual IP");
   });
 });

@@ -60,6 +60,9 @@ export function usePolicy(draft: Draft, held: StoredPolicy): void {
     const marks = keeps ? kernel.slots[keys.indexOf(ruleKey(rule))] : undefined;
     return marks ?? (keeps ? ALL_FOREIGN : ALL_DRAINING);
   });
+  const mac = policies.active?.policy.clusterMac;
+  if (mac && mac !== held.policy.clusterMac)
+    policies.formerMacs = new Map(policies.formerMacs).set(mac, draft.now);
   policies.active = held;
   kernel.drainingSince = Number.POSITIVE_INFINITY;
   kernel.owners = null;

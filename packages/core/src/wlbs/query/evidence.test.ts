@@ -95,3 +95,27 @@ test("a lost host is named at once for a new claim", () => {
   list(true);
   expect(conflictAfter(2_000)).toBe(conflict);
 });
+
+test("a change of the cluster MAC is not an address conflict, but a machine that keeps the old one is", () => {
+  const machines = new Machines(policy).boot();
+  const [old, next, stranger] = [policy.clusterMac ?? "", "02:bf:c0:00:02:64", "02:00:00:00:00:99"];
+  const deploy = (node: string) =>
+    machines.tell(machines.host(node), {
+      kind: "policy",
+      policy: { ...policy, mode: "unicast", clusterMac: next },
+      node,
+      resume: null,
+    });
+  const blamedAfter = (ms: number, macs: string[]) => {
+    const first = machines.host("web-1");
+    machines.tell(first, { kind: "seen", probesHeardFrom: null, claims: macs.map((mac) => ({ vip, mac })) });
+    machines.run(ms);
+    return macs.filter((mac) => first.state.journal.findings.list.some(({ text }) => text.includes(mac)));
+  };
+  deploy("web-1");
+  expect(blamedAfter(2_000, [old, next, stranger])).toEqual([stranger]);
+  deploy("web-2");
+  machines.run(500);
+  expect(blamedAfter(9_000, [old, next, stranger])).toEqual([stranger]);
+  expect(blamedAfter(5_000, [old])).toEqual([old]);
+});

@@ -57,13 +57,19 @@ function heardHosts(s: WlbsState, now: number): HeardHost[] {
 /** The kernel lists a claim for 10 s, and it is read once a second. */
 const CLAIM_MS = 12_000;
 
-/** Ignores a member's claims that may be left over from before it last joined, even if it has been lost since. */
+/**
+ * Ignores the cluster's own claims: those from a change of its MAC, which hosts make a moment apart, and a member's from before it
+ * last joined, even if it has been lost since.
+ */
 function foreignClaims(s: WlbsState, now: number): Evidence["claims"] {
   const isHeard = (hostId: number): boolean => livePeers(s, now).some(({ beat }) => beat.hostId === hostId);
+  const ownMacs = [s.policies.newest, s.policies.active].map((held) => held?.policy.clusterMac);
+  const isRecent = (at: number | undefined): boolean => at !== undefined && now - at < CLAIM_MS;
   return s.seen.claims.flatMap(({ vip, mac }): Evidence["claims"] => {
+    if (ownMacs.includes(mac) || isRecent(s.policies.formerMacs.get(mac))) return [];
     const owner = s.policies.newest?.policy.hosts.find(({ hostId }) => s.others.macs.get(hostId) === mac);
     if (owner === undefined) return [{ vip, mac, host: null }];
-    const isLeftOver = now - (s.seen.claimantsHeardAt.get(mac) ?? Number.NEGATIVE_INFINITY) < CLAIM_MS;
+    const isLeftOver = isRecent(s.seen.claimantsHeardAt.get(mac));
     return isHeard(owner.hostId) || isLeftOver ? [] : [{ vip, mac, host: owner.node }];
   });
 }

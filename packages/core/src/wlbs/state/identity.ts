@@ -24,6 +24,8 @@ export interface Policies {
   active: StoredPolicy | null;
   /** Earlier policies that an epoch in progress may still use, newest first. See `policyFor`. */
   earlier: StoredPolicy[];
+  /** When each cluster MAC that an earlier policy had went out of use. */
+  formerMacs: ReadonlyMap<string, number>;
 }
 
 /** The number of open connections at one point during a drain. */
@@ -47,7 +49,7 @@ export interface Intent {
 }
 
 export function initialPolicies(): Policies {
-  return { newest: null, active: null, earlier: [] };
+  return { newest: null, active: null, earlier: [], formerMacs: new Map() };
 }
 
 export function initialIntent(): Intent {
