@@ -292,10 +292,15 @@ describe.skipIf(!canBuildSegments())("two hosts", () => {
       const each = "nft list sets netdev | grep -o 'sticky[46]_[a-f0-9]*'";
       for (const host of hosts) host.sh(`for n in $(${each}); do nft flush set netdev bulkhead $n; done`);
     };
-    beforeEach(forget);
 
     const rule = (elsewhere: string[]): PlaneRule =>
       planeRule({ affinity: "single", sticky: { timeoutMin: 5, elsewhere } });
+
+    // A host that still owned the client would remember it again from a late packet of the previous test.
+    beforeEach(async () => {
+      await put(() => ({ rules: [rule([])], tables: [tables.none] }));
+      forget();
+    });
 
     test.each([vip4, vip6])("a client of %s stays on its host while the host remembers it", async (vip) => {
       const address = vip === vip4 ? client.ipv4 : client.ipv6;
