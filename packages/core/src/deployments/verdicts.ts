@@ -50,7 +50,7 @@ export interface Verdict {
   /** The deployment must not continue, or report success. */
   isFailure: boolean;
   log: string[];
-  /** What is left for the admin to do, as sentences. */
+  /** Next steps for the admin, as sentences. */
   advice?: string;
 }
 

@@ -1,6 +1,6 @@
 /** Formats numbers and times for display. The current time is always a parameter. */
 
-/** Without `Intl`, whose locale data takes a command as long to load as Node takes to start. */
+/** Avoids `Intl`, because loading its locale data slows down the start of a command. */
 function grouped(value: number): string {
   return value.toFixed(0).replace(/\B(?=(\d{3})+$)/g, ",");
 }

@@ -25,7 +25,7 @@ const unitPollMs = 4_000;
  */
 const probedStates: readonly string[] = ["partial", "pending", "offline"];
 
-/** What a reader remembers from its previous poll. */
+/** The result of the previous poll. */
 export interface LastPoll {
   view: ClusterView | null;
   /** The IDs of the gates. */
