@@ -25,7 +25,6 @@ import { InteractiveNft, type NftShell } from "./nft-shell.ts";
 import { Observer } from "./observer.ts";
 import { type OpenLoopback, PacketRenewals } from "./packet-renewals.ts";
 import { type HostFacts, isIpv6 } from "./ruleset/facts.ts";
-import { withoutGuardMark } from "./ruleset/guard-mark.ts";
 import { announcing } from "./ruleset/neighbors.ts";
 import { renderRuleset } from "./ruleset/render.ts";
 import { type Ruleset, tableName } from "./ruleset/table.ts";
@@ -202,9 +201,6 @@ export class NftBackend implements DataPlaneBackend {
     const notes = change.noted.map(noteOf);
     const isNextPlane = this.#applied !== null && this.#applied.generation < plane.generation;
     const wanted = renderRuleset(plane, this.#factsOf(plane), notes);
-    // After a flush, open the guard last, or it would pass a segment that arrived just before the filter.
-    const wasFlushed = this.#applied?.generation === plane.generation && this.#tables.current === null;
-    if (wasFlushed) await this.#tables.change(withoutGuardMark(wanted));
     const isChanged = await this.#tables.change(wanted, isNextPlane ? onRestored : undefined);
     await this.#guard.cover(vipsOf(plane));
     for (const item of change.added) await addItem(item);

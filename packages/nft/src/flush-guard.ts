@@ -4,11 +4,15 @@
  * our rules have not marked (docs/internals/decisions/0023).
  */
 import type { OnUnsupported } from "./kernel-features.ts";
+import { otherMarks } from "./ruleset/context.ts";
 import { withScript } from "./script-file.ts";
 import { firstErrorLine, runTool } from "./tool.ts";
 
 /** The priority identifies our policies. */
 const ours = "dir in action block priority 2504";
+
+/** The draining mark does not count: during a flush, ingress still sets it when nothing drops strays any more. */
+const isUnmarked = `mark 0 mask ${otherMarks}`;
 
 /** The policies expire, so that one left by a dead agent cannot block the address for good. */
 const lifetimeS = 60;
@@ -43,8 +47,7 @@ export class FlushGuard {
     this.#vips = vips.join();
     this.#renewedAt = performance.now();
     const lines = vips.map(
-      (vip) =>
-        `xfrm policy update dst ${vip} proto tcp ${ours} mark 0 mask 0xffffffff limit time-hard ${lifetimeS}`,
+      (vip) => `xfrm policy update dst ${vip} proto tcp ${ours} ${isUnmarked} limit time-hard ${lifetimeS}`,
     );
     const problem = await withScript(lines, (path) => runTool("ip", ["-batch", path])).then(
       (result) => (result.status === 0 ? null : firstErrorLine(result)),

@@ -1,8 +1,8 @@
 /** `nft flush ruleset` breaks no connection. No agent runs here, so the rules stay missing until the test repairs them. */
 import { clusterMacOf } from "@bulkhead/core/fleet";
-import { BUCKET_COUNT, type DataPlane, type DeliveryMode } from "@bulkhead/core/wlbs";
+import { BUCKET_COUNT, type DataPlane, type DeliveryMode, MARK } from "@bulkhead/core/wlbs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { samplePlane, shareOf } from "./testing/planes.ts";
+import { planeTable, samplePlane, shareOf } from "./testing/planes.ts";
 import { canBuildSegments, type Machine, Segment, until } from "./testing/segment.ts";
 
 const [vip4, vip6] = ["10.9.0.100", "fd09::100"];
@@ -94,6 +94,20 @@ describe.skipIf(!canBuildSegments())("a flushed ruleset", () => {
     ]);
   });
 
+  test("the guard also stops a draining host's strays, while only the ingress table is left", async () => {
+    await client.ask("drop");
+    await install("multicast");
+    const drained = planeTable((bucket) => (owners[bucket] === front.number ? MARK.owned : MARK.draining));
+    planes.set(front, { ...(planes.get(front) as DataPlane), generation: ++generation, tables: [drained] });
+    await repair(front);
+    for (const vip of [vip4, vip6]) await client.ask("hold", vip, 80, 15);
+    front.sh("for family in ip ip6 arp inet; do nft delete table $family bulkhead; done");
+    await client.ask("sendOnHeld");
+    front.sh(stop);
+    await repair(front);
+    expect(await client.ask("heldAlive")).toBe(30);
+  });
+
   test("a saved ruleset still loads", () => {
     front.sh("(echo flush ruleset; nft list ruleset) | nft -f -");
   });
@@ -102,7 +116,8 @@ describe.skipIf(!canBuildSegments())("a flushed ruleset", () => {
     await install("direct");
     front.sh(`nft 'table inet theirs {
       chain pre { type nat hook prerouting priority -100; tcp dport 8000 redirect to :80; }
-      chain in { type filter hook input priority 1000; meta mark set 0; tcp dport 443 meta mark set 7; }; }'`);
+      chain in { type filter hook input priority 1000; meta mark set 0; tcp dport 443 meta mark set 7;
+        tcp dport 80 meta mark set 0x40000000; }; }'`);
     for (const vip of [vip4, vip6])
       for (const port of [443, 8000])
         expect(await client.ask("dial", vip, port, { count: 2 })).toEqual({ front: 2 });

@@ -1,5 +1,6 @@
 /** Manages our tables in the kernel, moving from one ruleset to the next in a single transaction. */
 import type { NftShell } from "./nft-shell.ts";
+import { withoutGuardMark } from "./ruleset/guard-mark.ts";
 import { renderRemoval } from "./ruleset/render.ts";
 import { scriptFor } from "./ruleset/script.ts";
 import { type Ruleset, tableName } from "./ruleset/table.ts";
@@ -41,9 +42,11 @@ export class Tables {
       }
       wasChanged = onRestored !== undefined && answer !== null && !(await this.isIntact());
     }
-    // The kernel's state is not what we expected, so replace everything.
-    const result = await withScript(scriptFor(null, wanted), (path) => runTool("nft", ["-f", path]));
-    if (result.status !== 0) throw new Error(`nft rejected the ruleset: ${firstErrorLine(result)}`);
+    // The kernel's state is not what we expected, so replace everything. Open the flush guard last, or it would pass
+    // a segment that arrived just before the filter.
+    const closed = withoutGuardMark(wanted);
+    await this.#replace(closed);
+    if ((await this.#tryShell(scriptFor(closed, wanted))) !== "") await this.#replace(wanted);
     this.#current = wanted;
     if (wasChanged) onRestored?.();
     return true;
@@ -72,6 +75,12 @@ export class Tables {
     this.#current = null;
     const result = await runTool("nft", [renderRemoval()]);
     if (result.status !== 0) throw new Error(`nft could not remove the tables: ${firstErrorLine(result)}`);
+  }
+
+  async #replace(ruleset: Ruleset): Promise<void> {
+    const result = await withScript(scriptFor(null, ruleset), (path) => runTool("nft", ["-f", path]));
+    if (result.status !== 0) throw new Error(`nft rejected the ruleset: ${firstErrorLine(result)}`);
+    this.#current = ruleset;
   }
 
   /** Returns nft's output, which is empty on success, or null if nft did not respond. */

@@ -33,6 +33,7 @@ export interface Flow {
 
 /** Marks a draining bucket's packet from ingress to prerouting, where the mark is cleared before routing. */
 export const drainingMark = "0x40000000";
+export const otherMarks = "0xbfffffff";
 
 /** Matches the first packet of a TCP connection. */
 export const isSyn = "tcp flags & (fin|syn|rst|ack) == syn";

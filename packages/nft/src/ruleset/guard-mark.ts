@@ -1,4 +1,5 @@
 /** Marks incoming TCP, so that it passes the flush guard for as long as our tables exist (see `flush-guard.ts`). Pure. */
+import { otherMarks } from "./context.ts";
 import { type Ruleset, TableBuilder } from "./table.ts";
 
 const guardChain = "guard";
@@ -7,7 +8,7 @@ const guardChain = "guard";
 const lastInputHook = "{ type filter hook input priority 2147483646; policy accept; }";
 
 /** Every destination is marked, because the guard sees a packet's address from before NAT. */
-const markLine = "meta l4proto tcp meta mark 0 meta mark set 0x10000000";
+const markLine = `meta l4proto tcp meta mark & ${otherMarks} == 0 meta mark set meta mark | 0x10000000`;
 
 /** Not in the inet table: after a downgrade, the older agent would delete the chain there while the guard still blocks. */
 export function guardMarkTables(): TableBuilder[] {

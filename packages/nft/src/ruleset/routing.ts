@@ -10,6 +10,7 @@ import {
   drainingMark,
   flowOf,
   isNoSyn,
+  otherMarks,
   type RenderContext,
   rulesOn,
   type Target,
@@ -36,7 +37,7 @@ export function renderRouting(context: RenderContext): void {
     inet.chain(chain, [
       `${isNoSyn} ct state new,invalid tcp dport != @${untrackedPorts} goto stray_t${vip.index}`,
       `ct status dnat meta l4proto tcp ${inet.counter(dnatCounter)}`,
-      `meta mark & ${drainingMark} != 0 meta mark set meta mark & 0xbfffffff`,
+      `meta mark & ${drainingMark} != 0 meta mark set meta mark & ${otherMarks}`,
       ...arrivalLines(context, vip),
     ]);
   }
