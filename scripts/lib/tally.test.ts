@@ -68,6 +68,12 @@ test("lists each failure with its reason on one line", () => {
   ]);
 });
 
+test("a long reason keeps its beginning and its end", () => {
+  const tally = new Tally();
+  tally.fail("drill", `The plan:\n${"a step\n".repeat(200)}The drill failed.\n    at file.ts:1`);
+  assert.match(tally.failed.join(), /^drill: The plan: a step .{100,200} … .{300,400} The drill failed\.$/);
+});
+
 test("a run without a report has failed", () => {
   assert.equal(new Tally().vitest("/nonexistent"), false);
 });

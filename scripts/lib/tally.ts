@@ -90,15 +90,12 @@ function readJson(file: string): unknown {
 
 const short = (name: string): string => name.replace(`${process.cwd()}/`, "");
 
-/** A failure message on one line, for readers who see only the end of the output. */
+/** A failure message on one line, for readers who see only the end of the output. A quoted program names its error last. */
 function reason(message = ""): string {
   const plain = stripVTControlCharacters(message);
   const lines = plain.split("\n").filter((line) => line.trim() !== "" && !/^\s+at /.test(line));
-  const text = lines
-    .slice(0, 6)
-    .map((line) => line.trim())
-    .join(" ");
-  return text.length > 400 ? `${text.slice(0, 400)}…` : text;
+  const text = lines.join(" ").replace(/\s+/g, " ").trim();
+  return text.length > 600 ? `${text.slice(0, 200)} … ${text.slice(-400)}` : text;
 }
 
 const firstLine = (text = ""): string => text.split("\n")[0] ?? "";

@@ -84,11 +84,9 @@ async function drop(name: string, host: string | null): Promise<unknown> {
     name,
     all.filter((one) => !going.includes(one)),
   );
-  await Promise.all(
-    going.map(
-      ({ socket }) => new Promise<void>((resolve) => void socket.once("close", () => resolve()).end()),
-    ),
-  );
+  const close = ({ socket }: Held): Promise<void> =>
+    new Promise((resolve) => void socket.once("close", () => resolve()).end());
+  await Promise.all(going.filter(({ socket }) => !socket.closed).map(close));
   return { dropped: going.length };
 }
 
