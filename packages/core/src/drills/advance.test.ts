@@ -12,7 +12,7 @@ function drill(
   const model = new ModelFleet();
   const input: DrillInput = { isHard, fence: null, operations: [], measurements: [] };
   const peer = node === "db-1" ? "db-2" : "db-1";
-  let fence: FenceReport = { state: "absent", failedDevices: [], error: "" };
+  let isFenced = false;
   let last: DrillProgress | null = null;
   model.onSend = (action, group) => {
     if (action === "mscs.move") model.owners[group!] = node;
@@ -22,10 +22,12 @@ function drill(
         boots: model.node(switches).boots + 1,
         offUntil: model.now + model.rebootMs,
       });
-    if (switches !== peer) fence = { ...fence, state: "done", ...report };
+    if (switches !== peer) isFenced = true;
   };
   model.advance = (progress, turn) => {
     last = progress as DrillProgress;
+    const result = isFenced ? ({ state: "done", ...report } as const) : ({ state: "absent" } as const);
+    const fence = { failedDevices: [], error: "", ...result };
     return advanceDrill(last, turn, { ...input, fence: model.machine(peer).isReporting ? fence : null });
   };
   const run = (each?: Parameters<ModelFleet["run"]>[2]) => ({
@@ -76,6 +78,22 @@ describe("a gentle step", () => {
       test: { failure: null },
     });
     expect(model.owners).toEqual(home);
+  });
+
+  it("does not blame the peer if the fenced node boots, and reports alone, before the peer has answered", () => {
+    const report = { state: "running" } as Partial<FenceReport>;
+    const { model, run } = drill("db-1", { report });
+    const fleet = model.fleet.bind(model);
+    model.fleet = () => {
+      const now = fleet();
+      const isAlone = model.machine("db-1").bootId === "1" && report.state === "running";
+      for (const node of isAlone ? now.pairs[0]!.view!.nodes : []) node.state = "unclean";
+      return now;
+    };
+    const result = run(() => {
+      if (model.now > model.rebootMs + 10_000) report.state = "done";
+    });
+    expect(result).toMatchObject({ state: "done", test: { failure: null } });
   });
 
   it("lifts the pause of a node that never comes back", () => {

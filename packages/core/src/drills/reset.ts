@@ -119,7 +119,8 @@ function followFencing(turn: Turn, progress: ResetProgress, fence: FenceReport |
   }
   const bootId = fleet.machine(peer)?.bootId ?? null;
   const seen = pairsOf(fleet, machine)[0]?.view?.nodes.find((node) => node.name === peer)?.state;
-  const isLost = machine.isReporting && (seen === "unclean" || seen === "down");
+  // A node that has just booted also sees its peer as lost, and may reach the controller first.
+  const isLost = machine.bootId === progress.bootId && (seen === "unclean" || seen === "down");
   if (isLost || (bootId !== null && bootId !== progress.peerBootId))
     return failTest(
       turn,
