@@ -159,6 +159,13 @@ describe.skipIf(!possible.possible)(
       expect((await inNode("web-2", "cat", "/var/lib/kept/it")).stdout).toBe("yes");
     });
 
+    it("gives the controller's address a MAC that no node's power cut takes away", async () => {
+      await inNode("client", "curl", "-s", "-m", "5", "http://10.77.9.1:7700/healthz");
+      expect((await inNode("client", "ip", "neighbor", "show", "10.77.9.1")).stdout).toContain(
+        "02:bb:0a:4d:09:01",
+      );
+    });
+
     it.skipIf(!possible.root)("supports renaming a directory of the base system", async () => {
       // Not `mv`, which falls back to copying if the rename fails.
       const rename = `require("fs").renameSync("/etc/nginx", "/etc/nginx.kept"); require("fs").renameSync("/etc/nginx.kept", "/etc/nginx")`;

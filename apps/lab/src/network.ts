@@ -24,6 +24,8 @@ export async function buildBridges(): Promise<void> {
     ...bridge(network.heartbeatBridge),
     ...bridge(network.mgmtBridge),
     ...bridge(network.remoteBridge),
+    // A bridge otherwise takes the lowest MAC of its ports, which come and go with the nodes.
+    `link set ${network.mgmtBridge} address ${macAddress(network.controllerAddress)}`,
     `addr add ${network.controllerAddress}/${network.prefixLength} dev ${network.mgmtBridge}`,
   ]);
 }
