@@ -61,7 +61,7 @@ export function usePolicy(draft: Draft, held: StoredPolicy): void {
     return marks ?? (keeps ? ALL_FOREIGN : ALL_DRAINING);
   });
   const mac = policies.active?.policy.clusterMac;
-  if (mac && mac !== held.policy.clusterMac)
+  if (mac !== undefined && mac !== held.policy.clusterMac)
     policies.formerMacs = new Map(policies.formerMacs).set(mac, draft.now);
   policies.active = held;
   kernel.drainingSince = Number.POSITIVE_INFINITY;

@@ -119,3 +119,19 @@ test("a change of the cluster MAC is not an address conflict, but a machine that
   expect(blamedAfter(9_000, [old, next, stranger])).toEqual([stranger]);
   expect(blamedAfter(5_000, [old])).toEqual([old]);
 });
+
+test("frames to a new cluster MAC are missed only after they have had time to arrive", () => {
+  const machines = new Machines({ ...policy, mode: "direct", clusterMac: null }).boot();
+  const first = machines.host("web-1");
+  const isBlockedAfter = (ms: number) => {
+    machines.run(ms);
+    return first.state.journal.findings.list.some(({ kind }) => kind === "cluster-mac-blocked");
+  };
+  expect(isBlockedAfter(20_000)).toBe(false);
+  for (const { node } of policy.hosts)
+    machines.tell(machines.host(node), { kind: "policy", policy, node, resume: null });
+  machines.run(500);
+  machines.tell(first, { kind: "seen", probesHeardFrom: [], claims: [] });
+  expect(isBlockedAfter(2_000)).toBe(false);
+  expect(isBlockedAfter(20_000)).toBe(true);
+});

@@ -74,6 +74,15 @@ function foreignClaims(s: WlbsState, now: number): Evidence["claims"] {
   });
 }
 
+/** Hosts send a probe frame once a second, and it is read as often. */
+const FIRST_PROBES_MS = 5_000;
+
+/** The hosts whose frames to the cluster MAC arrive. Null without that MAC, or if it is too new to tell. */
+export function probeSenders({ policies, seen }: WlbsState, now: number): string[] | null {
+  const isNew = [...policies.formerMacs.values()].some((at) => now - at < FIRST_PROBES_MS);
+  return isNew || policies.active?.policy.mode === "direct" ? null : seen.probesHeardFrom;
+}
+
 function failingEverywhere(s: WlbsState, now: number): Evidence["failingEverywhere"] {
   const policy = s.standing.view ? policyFor(s, s.standing.view.policyDigest)?.policy : undefined;
   if (!policy || !policy.rules.some(({ name }) => s.seen.health.get(name)?.health === "failing")) return [];
@@ -112,7 +121,7 @@ export function evidenceOf(s: WlbsState, now: number): Evidence | null {
     claims: foreignClaims(s, now),
     failingEverywhere: failingEverywhere(s, now),
     unasked: unrunnableProbes(s),
-    probesHeardFrom: policies.active?.policy.mode === "direct" ? null : seen.probesHeardFrom,
+    probesHeardFrom: probeSenders(s, now),
     blockedFrom: seen.blockedFrom,
     deafTo: deafTo(s, now),
     clashes: s.journal.clashes,

@@ -26,6 +26,7 @@ import type {
   WlbsStatus,
 } from "../types.ts";
 import { cause } from "./cause.ts";
+import { probeSenders } from "./evidence.ts";
 
 export type MachineStatus = Omit<WlbsStatus, "traffic" | "openConnections" | "leaseAlive" | "rejectedBeats">;
 
@@ -55,16 +56,15 @@ function memberView(s: WlbsState, now: number, peer: Peer): MemberView {
     ...(beat.waiting && { isWaiting: true }),
     hearsMe: hearsUs(s, beat),
     ...arrivalStats(arrivals),
-    probeHeard: probeHeard(s, beat.hostId),
+    probeHeard: probeHeard(s, now, beat.hostId),
   };
 }
 
-function probeHeard(s: WlbsState, hostId: number): boolean | null {
-  const { probesHeardFrom } = s.seen;
+function probeHeard(s: WlbsState, now: number, hostId: number): boolean | null {
+  const senders = probeSenders(s, now);
   const policy = s.policies.active?.policy;
   const dedicatedIp = policy?.hosts.find((host) => host.hostId === hostId)?.dedicatedIp;
-  if (probesHeardFrom === null || dedicatedIp === undefined || policy?.mode === "direct") return null;
-  return probesHeardFrom.includes(dedicatedIp);
+  return senders === null || dedicatedIp === undefined ? null : senders.includes(dedicatedIp);
 }
 
 function members(s: WlbsState, now: number): MemberView[] {

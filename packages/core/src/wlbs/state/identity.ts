@@ -24,8 +24,8 @@ export interface Policies {
   active: StoredPolicy | null;
   /** Earlier policies that an epoch in progress may still use, newest first. See `policyFor`. */
   earlier: StoredPolicy[];
-  /** When each cluster MAC that an earlier policy had went out of use. */
-  formerMacs: ReadonlyMap<string, number>;
+  /** When each cluster MAC that an earlier policy had went out of use. Direct mode has null. */
+  formerMacs: ReadonlyMap<string | null, number>;
 }
 
 /** The number of open connections at one point during a drain. */
