@@ -69,7 +69,14 @@ function checkTarget({ policy, view, order }: CommandContext): RefusalText | nul
           policy.nodes.map(({ node }) => node),
         )
       : null;
-  if (kind === "pair") return name === policy.cluster ? null : missing("alias", [policy.cluster]);
+  if (kind === "pair")
+    return name === policy.cluster
+      ? null
+      : {
+          message: `${name} is not this node's pair`,
+          reason: `The node belongs to ${policy.cluster}.`,
+          cure: `Specify ${policy.cluster} as the pair.`,
+        };
   const { group, resource } = namesOf(order);
   const found = groupPolicyOf(policy, group);
   if (found === undefined)
