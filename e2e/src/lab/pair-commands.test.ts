@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { applyEdited, groupOwner, owner, pairView, waitForHealthyPair } from "../fleet.ts";
-import { bulkhead, inNode, query, tiers, until } from "../system.ts";
+import { bulkhead, inNode, outputOf, query, tiers, until } from "../system.ts";
 
 /** Runs `bulkhead mscs`, asserts its exit code, and returns its output. */
 async function mscs(expected: number, ...args: string[]): Promise<string> {
@@ -88,6 +88,21 @@ describe.skipIf(!tiers.includes("back"))("pair commands", () => {
       (await pairView())?.nodes.every(({ state }) => state === "up") === true ? true : null,
     );
     expect(await leftovers()).toBe("");
+  });
+
+  it("gets a command to the coordinator from a node that has missed an update", async () => {
+    const dc = await until("a coordinator", async () => (await pairView())?.dc ?? null);
+    const peer = dc === "db-1" ? "db-2" : "db-1";
+    // A joining node misses updates like this one, which reaches only the coordinator.
+    const update = `<node_state id="${dc.at(-1)}" crm-debug-origin="test"/>`;
+    await outputOf(dc, ["cibadmin", "--modify", "--scope", "status", "--node", dc, "--xml-text", update]);
+    try {
+      await outputOf(peer, ["bulkhead-agent", "mscs", "maintenance", "data", "on"]);
+      expect(await outputOf(dc, ["crm_mon", "--one-shot"])).toContain("Resource management is DISABLED");
+    } finally {
+      await mscs(0, "maintenance", "data", "off");
+    }
+    await waitForHealthyPair();
   });
 
   it("shows a manual change as drift, exports it, and reverts it", async () => {

@@ -9,6 +9,7 @@ import {
   type ClusterView,
   type FailoverHistory,
   failoversOf,
+  isSameConfigurationEpoch,
   type MscsPolicy,
   type MscsStatus,
   type PairOperation,
@@ -18,7 +19,7 @@ import {
   withoutTrials,
   withRetriedAsFailed,
 } from "@bulkhead/core/mscs";
-import { isSameConfigurationEpoch, type PacemakerRunner } from "@bulkhead/pacemaker";
+import type { PacemakerRunner } from "@bulkhead/pacemaker";
 import type { ModuleContext } from "@bulkhead/runtime";
 import { createFailoverLimiter } from "../reconcilers/failover-limit.ts";
 import { createHistoryStore } from "./history-store.ts";

@@ -29,6 +29,7 @@ export { type FailoverCause, type FailoverRecord, fromReported } from "./history
 export * from "./history/history.ts";
 export * from "./history/merge.ts";
 export * from "./live/cluster-view.ts";
+export * from "./live/epochs.ts";
 export { simulatedFailureReason } from "./live/failure-messages.ts";
 export { withHeldAddresses } from "./live/holds.ts";
 export * from "./live/instances.ts";

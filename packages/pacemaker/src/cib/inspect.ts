@@ -40,14 +40,6 @@ export function epochOf(cib: XmlElement): string {
   return ["admin_epoch", "epoch", "num_updates"].map((name) => cib.attributes[name] ?? "0").join(".");
 }
 
-/**
- * True if the configuration is unchanged. `num_updates` counts only status changes, such as monitor results.
- */
-export function isSameConfigurationEpoch(a: string, b: string): boolean {
-  const configuration = (epoch: string) => epoch.split(".").slice(0, 2).join(".");
-  return configuration(a) === configuration(b);
-}
-
 function driftLines(live: XmlElement, model: CibModel): string[] {
   return ownedElements(targetOf(live, model).sections).flatMap(({ section, item }) => {
     const id = item.attributes["id"] ?? "";

@@ -1,9 +1,9 @@
 /** Merging into a live CIB preserves foreign objects, and manual changes are detected. */
-import { compileCib } from "@bulkhead/core/mscs";
+import { compileCib, isSameConfigurationEpoch } from "@bulkhead/core/mscs";
 import { expect, it } from "vitest";
 import { pairPolicy, policyWith } from "../testing/policy.ts";
 import { element, parseXml, renderXml, type XmlElement } from "../xml.ts";
-import { inspectCib, isSameConfigurationEpoch } from "./inspect.ts";
+import { inspectCib } from "./inspect.ts";
 import { mergeCib, sectionItems } from "./merge.ts";
 import { newCib } from "./write.ts";
 

@@ -1,5 +1,11 @@
 /** The Pacemaker state as each node of a pair reports it, and the choice of the most reliable view. */
-import { type ClusterView, type MscsPolicy, type MscsStatus, mergeViews } from "@bulkhead/core/mscs";
+import {
+  type ClusterView,
+  compareEpochs,
+  type MscsPolicy,
+  type MscsStatus,
+  mergeViews,
+} from "@bulkhead/core/mscs";
 import type { LiveFleet, LiveNode } from "./live-fleet.ts";
 
 /** Agents poll Pacemaker every second. One slow poll on a busy machine must not make the view stale. */
@@ -64,12 +70,6 @@ export function withoutLost(nodes: readonly NodeReport[]): NodeReport[] {
   return nodes.filter(
     (own) => !quorateView(own) || !nodes.some((peer) => hasLost(peer, own) && !hasLost(own, peer)),
   );
-}
-
-/** Compares CIB epochs (`admin_epoch.epoch.num_updates`). Negative if `a` is older. An unknown epoch is the oldest. */
-export function compareEpochs(a: string | null, b: string | null): number {
-  const [left = [], right = []] = [a, b].map((epoch) => (epoch ?? "0.0.0").split(".").map(Number));
-  return left.map((part, index) => part - (right[index] ?? 0)).find(Boolean) ?? 0;
 }
 
 /**

@@ -3,13 +3,12 @@
  * or recover in place. A change of owner is a failover (`features/history/failover-history.ts`).
  */
 import type { AuditEvent } from "@bulkhead/core/audit";
-import type { ClusterView } from "@bulkhead/core/mscs";
+import { type ClusterView, compareEpochs } from "@bulkhead/core/mscs";
 import type { RuleView } from "@bulkhead/core/wlbs";
 import type { StatusReport } from "@bulkhead/protocol";
 import type { Clock } from "@bulkhead/runtime";
 import { AttemptLimit } from "../../base/attempt-limit.ts";
 import type { AuditBacklog } from "../../base/audit-backlog.ts";
-import { compareEpochs } from "../../base/reports/pair-reports.ts";
 
 export interface StateChangeLogOptions {
   audit: Pick<AuditBacklog, "add">;

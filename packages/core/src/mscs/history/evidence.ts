@@ -7,6 +7,7 @@ import { getOwn } from "../../fleet/records.ts";
 import type { PairOperation } from "../commands/command.ts";
 import { neededGroups, tiedGroups } from "../commands/group-links.ts";
 import { namesOf } from "../commands/objects.ts";
+import { isSameConfigurationEpoch } from "../live/epochs.ts";
 import { instanceOn } from "../live/instances.ts";
 import { reachesGateway } from "../live/takeover.ts";
 import type { ClusterView, GroupView } from "../live/view.ts";
@@ -305,9 +306,7 @@ function isNewPolicy({ at, policySince }: EvidenceInput): boolean {
   return policySince !== null && at - policySince <= policyMs;
 }
 
-/** `admin_epoch.epoch` tracks configuration changes; `num_updates` tracks only status changes. */
 function isEdited(last: ClusterView | null, view: ClusterView): boolean {
-  const configuration = (epoch: string) => epoch.split(".").slice(0, 2).join(".");
   if (last === null || last.cibEpoch === null || view.cibEpoch === null) return false;
-  return configuration(last.cibEpoch) !== configuration(view.cibEpoch);
+  return !isSameConfigurationEpoch(last.cibEpoch, view.cibEpoch);
 }
