@@ -79,10 +79,10 @@ it("writes through stdin, and retries if the CIB has changed", async () => {
 });
 
 it.each([
-  ["waits until its copy has caught up with the coordinator's", "2", [1, 1, 0], 3],
-  ["writes if the coordinator does not answer", "2", [null], 1],
-  ["does not ask itself", "1", [], 0],
-])("%s", async (_, coordinator, aheadBy, questions) => {
+  ["waits until its copy has caught up with the coordinator's", "2", [1, 1, 0]],
+  ["writes if the coordinator does not answer", "2", [null]],
+  ["does not ask itself", "1", []],
+])("%s", async (_, coordinator, aheadBy) => {
   const nodes = '<nodes><node id="1" uname="db-1"/><node id="2" uname="db-2"/></nodes>';
   const own = otherCib.replace("<cib ", `<cib dc-uuid="${coordinator}" `).replace("<nodes/>", nodes);
   const answers = aheadBy.map((updates) =>
@@ -96,7 +96,7 @@ it.each([
     "cibadmin --replace": ok(""),
   });
   expect(await runner.apply(pairPolicy, null)).toBe("written");
-  expect(lines(calls, "cibadmin --query --node db-2")).toHaveLength(questions);
+  expect(lines(calls, "cibadmin --query --node db-2")).toHaveLength(aheadBy.length);
   expect(lines(calls, "cibadmin --replace")).toHaveLength(1);
   expect(calls.at(-1)?.line).toContain("--replace");
 });
