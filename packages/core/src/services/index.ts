@@ -2,7 +2,7 @@
  * Services: what clients connect to. `judgeRule` and `judgeGroup` turn the nodes' reports into a verdict, `withOutside` and `withUses`
  * add what the nodes cannot see, and `track` turns verdicts into changes with times. Nothing else decides whether a service works.
  */
-export { withPeersTimes } from "./failover-times.ts";
+
 export { groupIdentity, judgeGroup, missedReportsMs, type PairEvidence } from "./group.ts";
 export { awaiting, type HostEvidence, judgeChange, judgeHost, noLease } from "./host.ts";
 export { failedMoves, isUndone, movesGroups, type Placement, placementsOf, undoText } from "./moves.ts";
@@ -16,6 +16,7 @@ export {
   outsideVerdictMaxMs,
   withOutside,
 } from "./outside.ts";
+export { withPeersRecord } from "./peers-record.ts";
 export { judgeRule, ruleIdentity } from "./rule.ts";
 export * from "./service.ts";
 export { strandedGroups } from "./stranded-groups.ts";

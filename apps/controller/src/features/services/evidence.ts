@@ -1,6 +1,6 @@
 /** Collects what the nodes have reported, in the form that core judges. */
 import { type FailoverRecord, fromReported, type MscsPolicy, namesOf } from "@bulkhead/core/mscs";
-import { type HostEvidence, type PairEvidence, type Verdict, withPeersTimes } from "@bulkhead/core/services";
+import { type HostEvidence, type PairEvidence, type Verdict, withPeersRecord } from "@bulkhead/core/services";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 import { hostReports } from "../../base/reports/host-reports.ts";
 import type { LiveFleet, LiveNode } from "../../base/reports/live-fleet.ts";
@@ -62,7 +62,7 @@ function newestFailovers(reports: readonly NodeReport[], from: string, live: Liv
         .filter((record, index, all) => all.findIndex(({ group }) => group === record.group) === index)
         .map((record) => byOurClock(record, live.get(node))),
     );
-  return own.map((record) => withPeersTimes(record, peers, from));
+  return own.map((record) => withPeersRecord(record, peers, from));
 }
 
 function byOurClock(record: FailoverRecord, reporter: LiveNode | null): FailoverRecord {

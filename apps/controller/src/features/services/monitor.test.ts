@@ -333,6 +333,28 @@ describe("a group", () => {
     expect(changes.slice(2)).toEqual(["5200 down planned"]);
   });
 
+  it("names who requested a move, although the node that reports it last doesn't know", () => {
+    const { run, start, live, service } = pair();
+    run(5, group("online"));
+    const times = { startedAt: start + 5_200, endedAt: null, steps: [] };
+    const move = {
+      id: "1",
+      group: "sql",
+      cause: "move",
+      from: "db-1",
+      to: null,
+      outcome: "running",
+    } as const;
+    const requested = { ...move, ...times, detail: "It was moved, requested by admin", by: "admin" };
+    const status = samplePairStatus("db-2", sampleView(group("pending")));
+    live.status("db-2", { service: "mscs", mscs: { ...status, failovers: [requested] } });
+    run(1, group("pending"), {
+      nodes: ["db-1"],
+      failovers: [{ ...move, ...times, detail: "It was moved with another tool" }],
+    });
+    expect(service()?.reason).toBe("it is moving (It was moved, requested by admin)");
+  });
+
   it("is off from the moment that it began to stop", () => {
     const { run, changes, start } = pair();
     run(5, group("online"));

@@ -1,11 +1,14 @@
-/** A node learns of its own steps of a failover at once, and of its peer's only from a later view, which can be seconds late. */
+/**
+ * Completes a node's record of a failover from its peer's. A node learns of its peer's steps only from a later view, which can be
+ * seconds late, and never of its peer's commands.
+ */
 import type { FailoverRecord } from "../mscs/history/failovers.ts";
 
 /** A node that was down may reuse the ID of a failover that it missed. */
 const sameFailoverMs = 30_000;
 
 /** Dates `reporter`'s record from the first step that either node saw, to the last step of the new owner. All times share one clock. */
-export function withPeersTimes(
+export function withPeersRecord(
   record: FailoverRecord,
   peerRecords: readonly FailoverRecord[],
   reporter: string,
@@ -16,7 +19,8 @@ export function withPeersTimes(
   if (!peers) return record;
   const isPeerOwner = record.outcome === "online" && record.to !== reporter;
   const endedAt = (isPeerOwner ? ownersEnd(record, peers) : null) ?? record.endedAt;
-  return { ...record, startedAt: Math.min(record.startedAt, peers.startedAt), endedAt };
+  const { detail } = peers.by !== undefined && peers.cause === record.cause ? peers : record;
+  return { ...record, detail, startedAt: Math.min(record.startedAt, peers.startedAt), endedAt };
 }
 
 /** Null if the owner has not reported all of its steps yet. */
