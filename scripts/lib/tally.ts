@@ -90,7 +90,7 @@ function readJson(file: string): unknown {
 
 const short = (name: string): string => name.replace(`${process.cwd()}/`, "");
 
-/** A failure message on one line, for readers who see only the end of the output. A quoted program names its error last. */
+/** A failure message on one line, for readers who see only the end of the output. Keeps its end, where programs print errors. */
 function reason(message = ""): string {
   const plain = stripVTControlCharacters(message);
   const lines = plain.split("\n").filter((line) => line.trim() !== "" && !/^\s+at /.test(line));

@@ -11,7 +11,7 @@ import { firstErrorLine, runTool } from "./tool.ts";
 /** The priority identifies our policies. */
 const ours = "dir in action block priority 2504";
 
-/** The draining mark does not count: during a flush, ingress still sets it when nothing drops strays any more. */
+/** Ignores the draining mark, because during a flush, ingress still sets it after the rule that drops strays is gone. */
 const isUnmarked = `mark 0 mask ${otherMarks}`;
 
 /** The policies expire, so that one left by a dead agent cannot block the address for good. */

@@ -1,4 +1,4 @@
-/** Manages our tables in the kernel, moving from one ruleset to the next in a single transaction. */
+/** Manages our tables in the kernel. An update is one transaction, and a full replacement is two. */
 import type { NftShell } from "./nft-shell.ts";
 import { withoutGuardMark } from "./ruleset/guard-mark.ts";
 import { renderRemoval } from "./ruleset/render.ts";
