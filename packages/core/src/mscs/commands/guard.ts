@@ -73,8 +73,8 @@ function checkTarget({ policy, view, order }: CommandContext): RefusalText | nul
     return name === policy.cluster
       ? null
       : {
-          message: `${name} is not this node's pair`,
-          reason: `The node belongs to ${policy.cluster}.`,
+          message: `This node is not in a pair named ${name}`,
+          reason: `It belongs to ${policy.cluster}.`,
           cure: `Specify ${policy.cluster} as the pair.`,
         };
   const { group, resource } = namesOf(order);
