@@ -24,7 +24,8 @@ interface Incident {
 /** As the product formats a time of less than 90 minutes. */
 export function duration(ms: number): string {
   const s = Math.max(0, ms) / 1000;
-  return s < 1 ? `${s.toFixed(1)} s` : s < 90 ? `${Math.round(s)} s` : `${Math.round(s / 60)} min`;
+  if (Number(s.toFixed(1)) < 1) return `${s.toFixed(1)} s`;
+  return s < 90 ? `${Math.round(s)} s` : `${Math.round(s / 60)} min`;
 }
 
 export const servicePath = (id: string): string => `/service?id=${encodeURIComponent(id)}`;
@@ -61,8 +62,9 @@ export function incidentOf(place: string, since: number): Promise<Incident> {
 async function expectStateText(where: string, { state, since }: Service, read: () => Promise<string>) {
   const before = Date.now();
   const text = (await read()).toLowerCase();
+  const after = Date.now();
   const possible = new Set<string>();
-  for (let at = before - tickMs; at <= Date.now() + 100; at += 100) possible.add(duration(at - since));
+  for (let at = before - tickMs; at <= after + 100; at += 1) possible.add(duration(at - since));
   const [, word, time] = /\b(up|degraded|down|off|unknown)\s+(?:for )?([\d.]+ (?:s|min))/.exec(text) ?? [];
   expect(word, `${where}: ${text}`).toBe(state);
   expect([...possible], `${where}: ${text}`).toContain(time);

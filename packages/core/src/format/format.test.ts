@@ -9,11 +9,14 @@ test("a missing value is a dash, never a zero", () => {
 test.each([
   [rate(0), "0"],
   [rate(0.4), "0.4"],
+  [rate(9.96), "10"],
   [rate(1240.4), "1,240"],
   [percent(1366, 4096), "33.3 %"],
   [bytesPerSecond(999), "999 B/s"],
   [bytesPerSecond(12_400_000), "12.4 MB/s"],
   [bytes(1_500), "1.5 kB"],
+  [bytes(99_960), "100 kB"],
+  [bytes(999_600), "1.0 MB"],
   [plural(1, "host"), "1 host"],
   [plural(1204, "host"), "1,204 hosts"],
 ])("%s", (text, expected) => {
@@ -23,6 +26,9 @@ test.each([
 test.each([
   [0, "0.0 s"],
   [800, "0.8 s"],
+  [949, "0.9 s"],
+  [960, "1 s"],
+  [1_000, "1 s"],
   [14_000, "14 s"],
   [89_000, "89 s"],
   [90_000, "2 min"],

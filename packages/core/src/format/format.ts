@@ -5,6 +5,11 @@ function grouped(value: number): string {
   return value.toFixed(0).replace(/\B(?=(\d{3})+$)/g, ",");
 }
 
+/** The form of a number depends on its rounded value. Otherwise "0.9 s" would be followed by both "1.0 s" and "1 s". */
+function roundsBelow(value: number, limit: number): boolean {
+  return Number(value.toFixed(1)) < limit;
+}
+
 /** For example "1,204". A missing value is shown as a dash, never as zero. */
 export function count(value: number | null | undefined): string {
   return value === null || value === undefined ? "–" : grouped(value);
@@ -18,7 +23,7 @@ export function percent(part: number, whole: number): string {
 /** For example "1,240" or "0.4", without a unit. Small rates keep a decimal, so that they do not round to zero. */
 export function rate(value: number | null | undefined): string {
   if (value === null || value === undefined) return "–";
-  return value > 0 && value < 10 ? value.toFixed(1) : grouped(value);
+  return value > 0 && roundsBelow(value, 10) ? value.toFixed(1) : grouped(value);
 }
 
 const byteUnits = ["B", "kB", "MB", "GB", "TB"];
@@ -26,9 +31,10 @@ const byteUnits = ["B", "kB", "MB", "GB", "TB"];
 /** For example "12.4 MB/s", in decimal units. */
 export function bytesPerSecond(value: number | null | undefined): string {
   if (value === null || value === undefined) return "–";
-  const step = Math.min(byteUnits.length - 1, Math.max(0, Math.floor(Math.log10(Math.max(1, value)) / 3)));
+  let step = 0;
+  while (step < byteUnits.length - 1 && Math.round(value / 1000 ** step) >= 1000) step += 1;
   const scaled = value / 1000 ** step;
-  return `${scaled >= 100 || step === 0 ? scaled.toFixed(0) : scaled.toFixed(1)} ${byteUnits[step]}/s`;
+  return `${scaled.toFixed(step > 0 && roundsBelow(scaled, 100) ? 1 : 0)} ${byteUnits[step]}/s`;
 }
 
 /** For example "12.4 MB", in decimal units. */
@@ -39,7 +45,7 @@ export function bytes(value: number | null | undefined): string {
 /** For example "0.8 s", "3 min" or "5 d". Deliberately coarse, since the exact time is in the tooltip. */
 export function duration(ms: number): string {
   const s = Math.max(0, ms) / 1000;
-  if (s < 1) return `${s.toFixed(1)} s`;
+  if (roundsBelow(s, 1)) return `${s.toFixed(1)} s`;
   if (s < 90) return `${Math.round(s)} s`;
   if (s < 90 * 60) return `${Math.round(s / 60)} min`;
   if (s < 36 * 3600) return `${Math.round(s / 3600)} h`;
