@@ -1,9 +1,10 @@
 /** The summary at the end of a test run: how many tests passed, and why the others failed. */
 import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
 import fs from "node:fs";
 import os from "node:os";
 import path from "node:path";
-import { test } from "vitest";
+import { onTestFinished, test } from "vitest";
 import { Tally } from "./tally.ts";
 
 const reports = {
@@ -23,13 +24,6 @@ const reports = {
             failureMessages: ["Error: \u001b[31mTimed out\u001b[39m\n    at file.ts:1\n"],
           },
         ],
-      },
-      { name: "other.test.ts", status: "failed", message: "no such module\nmore", assertionResults: [] },
-      {
-        name: "hook.test.ts",
-        status: "failed",
-        message: "",
-        assertionResults: [{ status: "passed", fullName: "good", tags: [] }],
       },
     ],
   },
@@ -58,15 +52,37 @@ test("lists each failure with its reason on one line", () => {
   const tally = new Tally();
   assert.ok(tally.vitest(writeReport(reports.vitest), ({ tags }) => !tags.includes("long")));
   assert.ok(tally.playwright(writeReport(reports.playwright)));
-  assert.equal(tally.passed, 2);
+  assert.equal(tally.passed, 1);
   assert.deepEqual(tally.skipped, ["example.test.ts > needs root"]);
   assert.deepEqual(tally.failed, [
     "example.test.ts > bad: Error: Timed out",
-    "other.test.ts: no such module",
-    "hook.test.ts: a hook failed",
     "page.spec.ts > opens: timed out",
   ]);
 });
+
+test("names the errors outside of tests, from a real run", () => {
+  const directory = fs.mkdtempSync(path.join(os.tmpdir(), "bulkhead-tally-"));
+  onTestFinished(() => fs.rmSync(directory, { recursive: true }));
+  const files = {
+    hook: `describe("a", () => { beforeAll(() => { throw new Error("no lab"); }); it("b", () => {}); });`,
+    load: `throw new Error("no module");`,
+    late: `it("c", async () => { Promise.reject(new Error("no handler")); await new Promise(setImmediate); });`,
+  };
+  for (const [name, text] of Object.entries(files))
+    fs.writeFileSync(path.join(directory, `${name}.test.js`), text);
+  const report = path.join(directory, "report.json");
+  const reporter = path.join(import.meta.dirname, "test-run/json-reporter.ts");
+  const vitest = path.join(import.meta.dirname, "../../node_modules/vitest/vitest.mjs");
+  const args = ["run", "--globals", "--no-isolate", `--reporter=${reporter}`, `--outputFile.json=${report}`];
+  spawnSync(process.execPath, [vitest, ...args], { cwd: directory });
+  const tally = new Tally();
+  assert.ok(tally.vitest(report));
+  assert.deepEqual(tally.failed.map((line) => path.basename(line)).sort(), [
+    "hook.test.js: no lab",
+    "load.test.js: no module",
+    "unhandled error: no handler",
+  ]);
+}, 60_000);
 
 test("a long reason keeps its beginning and its end", () => {
   const tally = new Tally();

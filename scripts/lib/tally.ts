@@ -2,7 +2,8 @@
 import fs from "node:fs";
 import { stripVTControlCharacters } from "node:util";
 import type { JSONReport, JSONReportSuite } from "@playwright/test/reporter";
-import type { JsonAssertionResult, JsonTestResults } from "vitest/reporters";
+import type { JsonAssertionResult } from "vitest/reporters";
+import type { VitestReport } from "./test-run/json-reporter.ts";
 
 const playwrightStatus = { expected: "passed", flaky: "passed", skipped: "skipped", unexpected: "failed" };
 
@@ -30,12 +31,10 @@ export class Tally {
    * the tests that were not selected as skipped.
    */
   vitest(file: string, isSelected: (test: JsonAssertionResult) => boolean = () => true): boolean {
-    const report = readJson(file) as Partial<JsonTestResults> | null;
+    const report = readJson(file) as Partial<VitestReport> | null;
     if (report === null) return false;
+    for (const { place, message } of report.errors ?? []) this.fail(short(place), message);
     for (const suite of report.testResults ?? []) {
-      // A file also fails if it cannot be loaded, or in a hook.
-      if (suite.status === "failed" && suite.assertionResults.every(({ status }) => status !== "failed"))
-        this.failed.push(`${short(suite.name)}: ${firstLine(suite.message) || "a hook failed"}`);
       for (const test of suite.assertionResults.filter((one) => one.status !== "skipped" || isSelected(one)))
         this.#count(
           test.status,
@@ -60,7 +59,7 @@ export class Tally {
       }
       for (const child of suite.suites ?? []) walk(child, `${path}${path ? " > " : ""}${child.title}`);
     };
-    for (const error of report.errors ?? []) this.failed.push(firstLine(error.message ?? "browser run"));
+    for (const error of report.errors ?? []) this.fail("browser tests", error.message ?? "");
     walk(report, "");
     return true;
   }
@@ -97,5 +96,3 @@ function reason(message = ""): string {
   const text = lines.join(" ").replace(/\s+/g, " ").trim();
   return text.length > 600 ? `${text.slice(0, 200)} … ${text.slice(-400)}` : text;
 }
-
-const firstLine = (text = ""): string => text.split("\n")[0] ?? "";

@@ -46,7 +46,7 @@ async function vitest(
     path.join(root, "node_modules/vitest/vitest.mjs"),
     "run",
     ...args,
-    "--reporter=json",
+    `--reporter=${path.join(import.meta.dirname, "json-reporter.ts")}`,
     `--outputFile.json=${file}`,
     ...(isLong ? [] : ["--tags-filter=!long"]),
     ...(grep === "" ? [] : [`--testNamePattern=${grep}`]),
