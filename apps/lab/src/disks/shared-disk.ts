@@ -3,7 +3,7 @@
  * attached to each node through a separate loop device. The kernel detaches a loop device when its last user closes it, so none
  * outlives the lab. The own disks of a replicated pair work the same way, without that protection.
  */
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { mkdir, open, rename, truncate } from "node:fs/promises";
 import { hasBroker } from "../broker.ts";
 import { diskImage, type LabPaths } from "../paths.ts";
@@ -28,18 +28,19 @@ export interface AttachedDisks {
 const scratchMount = "/mnt";
 
 /** Attaches the image to a free loop device. */
-async function attachSharedDisk(image: string): Promise<AttachedDisk> {
+export async function attachSharedDisk(image: string): Promise<AttachedDisk> {
   const device = (await runOrThrow(["losetup", "--find", "--show", image])).trim();
   const handle = await open(device, "r");
   // The handle keeps the device busy, so this only marks it to be detached on last close.
   await runOrThrow(["losetup", "--detach", device]);
+  const attachment = attachmentOf(device);
   return {
     device,
     async release() {
       await handle.close();
-      await until(`${device} to be detached`, () => (isAttached(device) ? null : true), {
-        timeoutMs: 10_000,
-      });
+      // Another node or lab may take the device as soon as it is free.
+      const isDetached = () => attachmentOf(device) !== attachment || null;
+      await until(`${device} to be detached`, isDetached, { timeoutMs: 10_000 });
     },
   };
 }
@@ -93,6 +94,14 @@ async function ensureSharedDisk(paths: LabPaths, disk: DiskSpec): Promise<void> 
   await rename(draft, image);
 }
 
-function isAttached(device: string): boolean {
-  return existsSync(`/sys/block/${device.replace("/dev/", "")}/loop/backing_file`);
+/** Identifies the current use of a loop device, by its file and, since Linux 5.15, a sequence number. */
+function attachmentOf(device: string): string {
+  const read = (name: string): string => {
+    try {
+      return readFileSync(`/sys/block/${device.replace("/dev/", "")}/${name}`, "utf8");
+    } catch {
+      return "";
+    }
+  };
+  return read("loop/backing_file") + read("diskseq");
 }
