@@ -188,15 +188,34 @@ export async function healAll(): Promise<void> {
 
 /** Waits until both nodes of the pair are up, all groups are online, and the pair would survive a node failure. */
 export async function waitForHealthyPair(timeoutMs = 180_000): Promise<void> {
-  await until("the pair to be up and protected, with all groups online", isPairHealthy, timeoutMs);
+  await until("the pair to be up and protected, with all groups online", expectHealthyPair, timeoutMs);
 }
 
-export async function isPairHealthy(): Promise<true | null> {
+/** Rejects with the pair's state unless it is healthy. */
+export async function expectHealthyPair(): Promise<true> {
   const { view = null, protection } = (await pair()) ?? {};
-  if (view === null || protection?.isProtected !== true) return null;
+  if (view === null) throw new Error("No node reports the pair.");
   const isUp = view.hasQuorum && view.nodes.every(({ state }) => state === "up");
   const isServing = view.groups.length > 0 && view.groups.every(({ state }) => state === "online");
-  return isUp && isServing ? true : null;
+  if (isUp && isServing && protection?.isProtected) return true;
+  const states = [...view.nodes, ...view.groups].map(({ name, state }) => `${name} is ${state}`);
+  throw new Error([...states, ...(protection?.why ?? [])].join("; "));
+}
+
+/** Waits until a new fleet has settled, so that any later notification is about the test. */
+export async function waitUntilQuiet(): Promise<void> {
+  const isQuiet = async () => {
+    const incidents = await query<{ title: string; endedAt: number | null }[]>("incidents.list", {});
+    const troubles = [
+      ...(await snapshot()).services.flatMap(({ id, state, reason }) =>
+        state === "up" ? [] : `${id} is ${state}: ${reason}`,
+      ),
+      ...incidents.flatMap(({ title, endedAt }) => (endedAt === null ? title : [])),
+    ];
+    if (troubles.length > 0) throw new Error(troubles.join("; "));
+    return true;
+  };
+  await until("all services to be up, without an open incident", isQuiet, 180_000);
 }
 
 /** Starts or stops the client node's background traffic. */
@@ -230,7 +249,8 @@ export async function applyEdited(edit: (yaml: string) => string): Promise<Deplo
     "the deployment to finish",
     async () => {
       const view = await query<DeploymentResult>("deployments.get", { id });
-      return view.state === "running" ? null : view;
+      if (view.state === "running") throw new Error(view.why ?? "It is running.");
+      return view;
     },
     120_000,
   );

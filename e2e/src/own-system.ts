@@ -4,7 +4,7 @@
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, openSync } from "node:fs";
+import { mkdirSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { data, query, until, url } from "./system.ts";
@@ -25,13 +25,17 @@ export class OwnSystem {
       if (ready && problems?.length === 0) return void lab.stdout?.resume();
       if (ready !== undefined) throw new Error(`The lab has problems: ${line}`);
     }
-    throw new Error(`The lab exited. See ${data}/system.log.`);
+    throw new Error(`The lab exited: ${endOfLog()}`);
   }
 
   async startController(): Promise<void> {
     this.#controller = run("apps/controller/src/main.ts", ["--port", new URL(url).port]);
     this.#controller.stdout?.resume();
-    await until("the controller to respond", () => query("jobs.list", {}), 180_000);
+    const responds = () =>
+      query("jobs.list", {}).catch((error: Error) => {
+        throw new Error(`${error.message}. ${endOfLog()}`);
+      });
+    await until("the controller to respond", responds, 180_000);
   }
 
   async killController(): Promise<void> {
@@ -42,6 +46,9 @@ export class OwnSystem {
     for (const child of [this.#lab, this.#controller]) await end(child, ({ stdin }) => stdin?.end());
   }
 }
+
+/** Errors include it, because a test run deletes its logs. */
+const endOfLog = (): string => readFileSync(join(data, "system.log"), "utf8").slice(-600);
 
 function run(program: string, args: string[]): ChildProcess {
   const log = openSync(join(data, "system.log"), "a");

@@ -11,9 +11,9 @@ import {
   groupOwner,
   hosts,
   pair,
-  snapshot,
   steadyTraffic,
   waitForHealthyPair,
+  waitUntilQuiet,
 } from "../fleet.ts";
 import { OwnSystem } from "../own-system.ts";
 import { bulkhead, data, lab, mutate, outputOf, query, until } from "../system.ts";
@@ -64,12 +64,7 @@ describe("a drill", () => {
     await steadyTraffic("stop");
     await waitForHealthyPair();
     for (const service of ["web/http", "data/sql"]) await waitUntilChecked(service);
-    const isQuiet = async () => {
-      const incidents = await query<{ endedAt: number | null }[]>("incidents.list", {});
-      const isUp = (await snapshot()).services.every(({ state }) => state === "up");
-      return (isUp && incidents.every(({ endedAt }) => endedAt !== null)) || null;
-    };
-    await until("all services to be up, without an open incident", isQuiet, 180_000);
+    await waitUntilQuiet();
     await once(webhook.listen(0, "127.0.0.1"), "listening");
     const to = `http://127.0.0.1:${(webhook.address() as AddressInfo).port}/`;
     await mutate("alerts.setContact", { name: "duty", kind: "webhook", least: "warn", settings: { to } });

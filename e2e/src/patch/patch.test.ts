@@ -7,7 +7,15 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { hosts, servedBy, snapshot, steadyTraffic, waitForHealthyPair, webHosts } from "../fleet.ts";
+import {
+  hosts,
+  servedBy,
+  snapshot,
+  steadyTraffic,
+  waitForHealthyPair,
+  waitUntilQuiet,
+  webHosts,
+} from "../fleet.ts";
 import { OwnSystem } from "../own-system.ts";
 import { bulkhead, inClient, inNode, mutate, query, until } from "../system.ts";
 import { unblock, waitUntilChecked } from "../truth/path-faults.ts";
@@ -116,12 +124,7 @@ describe("patching", () => {
     // Only here, so that the run must download the lists on the other machines.
     await sh("web-1", "apt-get update");
     await waitForHealthyPair();
-    const isQuiet = async () => {
-      const incidents = await query<{ endedAt: number | null }[]>("incidents.list", {});
-      const isUp = (await snapshot()).services.every(({ state }) => state === "up");
-      return (isUp && incidents.every(({ endedAt }) => endedAt !== null)) || null;
-    };
-    await until("all services to be up, without an open incident", isQuiet, 180_000);
+    await waitUntilQuiet();
     await once(webhook.listen(0, "127.0.0.1"), "listening");
     const to = `http://127.0.0.1:${(webhook.address() as AddressInfo).port}/`;
     await mutate("alerts.setContact", { name: "duty", kind: "webhook", least: "warn", settings: { to } });

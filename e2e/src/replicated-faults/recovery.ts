@@ -1,5 +1,5 @@
 /** Waits until the pair is protected again, doing only what Bulkhead's problems ask an admin to do. */
-import { groupOwner, isPairHealthy, snapshot } from "../fleet.ts";
+import { expectHealthyPair, groupOwner, snapshot } from "../fleet.ts";
 import { bulkhead, inNode, until } from "../system.ts";
 
 /** How long the pair gets to recover before, and after, an admin helps. */
@@ -11,7 +11,7 @@ const harmlessCommand = /\bmscs (?:clear|online)(?: data[\w:./-]*)?/;
 /** Asks PostgreSQL too, because Bulkhead may not have noticed the latest fault yet. */
 export async function isProtected(): Promise<true | null> {
   const primary = await groupOwner("sql");
-  if (primary === null || (await isPairHealthy()) === null) return null;
+  if (primary === null || !(await expectHealthyPair().catch(() => false))) return null;
   const query = "SELECT sync_state FROM pg_stat_replication WHERE state = 'streaming'";
   const psql = ["runuser", "-u", "postgres", "--", "timeout", "5", "psql", "-XAtc", query];
   return (await inNode(primary, psql)).stdout.trim() === "sync" ? true : null;

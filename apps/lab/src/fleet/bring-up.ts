@@ -155,10 +155,11 @@ interface Deployment {
   why: string | null;
 }
 
-/** Returns null while the deployment is running. */
-async function finishedDeployment(id: string): Promise<Deployment | null> {
+/** Rejects with its progress while the deployment is running. */
+async function finishedDeployment(id: string): Promise<Deployment> {
   const deployment = await query<Deployment>("deployments.get", { id });
-  return deployment.state === "running" ? null : deployment;
+  if (deployment.state === "running") throw new Error(deployment.why ?? "It is running.");
+  return deployment;
 }
 
 async function awaitFront(): Promise<void> {
