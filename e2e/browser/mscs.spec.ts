@@ -18,7 +18,8 @@ const open = (view: string) => page.goto(`/failover?cluster=data&view=${view}`);
 const card = (group: string) => page.getByRole("article", { name: `Group ${group}` });
 const nodeCard = (node: string) => page.getByRole("article", { name: `Node ${node}` });
 const dialog = () => page.getByRole("dialog");
-const ownerText = (group: string, owner: string): Locator => card(group).getByText(`Running on ${owner}`);
+const ownerText = (group: string, owner: string): Locator =>
+  card(group).getByText(new RegExp(`^Running on ${owner}`));
 
 interface Snapshot {
   mscs: { name: string; view: { groups: { name: string; owner: string | null; state: string }[] } | null }[];
