@@ -206,13 +206,13 @@ export async function expectHealthyPair(): Promise<true> {
 export async function waitUntilQuiet(): Promise<void> {
   const isQuiet = async () => {
     const incidents = await query<{ title: string; endedAt: number | null }[]>("incidents.list", {});
-    const troubles = [
+    const reasons = [
       ...(await snapshot()).services.flatMap(({ id, state, reason }) =>
         state === "up" ? [] : `${id} is ${state}: ${reason}`,
       ),
       ...incidents.flatMap(({ title, endedAt }) => (endedAt === null ? title : [])),
     ];
-    if (troubles.length > 0) throw new Error(troubles.join("; "));
+    if (reasons.length > 0) throw new Error(reasons.join("; "));
     return true;
   };
   await until("all services to be up, without an open incident", isQuiet, 180_000);
