@@ -8,7 +8,7 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { commandLine } from "../../testing/command-line.ts";
 import { mailNodes, twoPairsYaml } from "../../testing/fleet-file.ts";
 import type { Outputs } from "../../testing/rig.ts";
-import { mscsStatus } from "../../testing/statuses.ts";
+import { mscsStatus, ruleView, wlbsStatus } from "../../testing/statuses.ts";
 import { eventually, startStory } from "../../testing/story.ts";
 import { Visitor } from "../../testing/visitor.ts";
 
@@ -263,6 +263,22 @@ describe("a literal", () => {
     const { data } = await (await tokenOf("operator")).query<{ yaml: string }>("intent.current");
     expect(errors(await plan(data.yaml))).toEqual(["B-secret", "B-secret", "B-secret"]);
     expect((await root().mutate("secrets.set", { name: "db", value: "********" })).status).toBe(400);
+  });
+
+  it("is masked in every report of a host, not only in the first", async () => {
+    const web = story.agent("web-1");
+    const before = web.status;
+    for (const openConnections of [1, 2, 3]) {
+      const rules = [ruleView({ health: "failing", healthText: "login with Literal-3 failed" })];
+      web.status = wlbsStatus({ rules, openConnections });
+      await eventually(async () =>
+        expect((await story.snapshot()).wlbs[0]?.hosts[0]?.status).toMatchObject({ openConnections }),
+      );
+      expect(JSON.stringify((await story.snapshot()).wlbs[0]?.hosts[0])).toContain(
+        "login with ******** failed",
+      );
+    }
+    web.status = before;
   });
 
   it("is masked before the answer to a command is stored", async () => {

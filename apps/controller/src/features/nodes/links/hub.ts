@@ -267,15 +267,21 @@ export class AgentHub {
   #pulse(session: LinkSession, pulse: UnparsedReport): boolean {
     const { node } = session;
     if (node === null || this.#seats.of(node) !== session) return false;
-    this.#options.live.metricsOnly(node, pulse);
+    const read = (): StatusReport | null => this.#masked(node, pulse.read());
+    this.#options.live.metricsOnly(node, { ...pulse, read });
     return true;
   }
 
   /** `command` masks the literals in answers, because only it knows the verb. */
   #withoutSecrets(node: string, frame: NodeFrame): NodeFrame {
+    return frame.type === "commandResult"
+      ? this.#options.namedSecrets.withoutNamed(node, frame)
+      : this.#masked(node, frame);
+  }
+
+  #masked<T>(node: string, report: T): T {
     const { namedSecrets } = this.#options;
-    const redacted = namedSecrets.withoutNamed(node, frame);
-    return frame.type === "commandResult" ? redacted : namedSecrets.withoutLiterals(node, redacted);
+    return namedSecrets.withoutLiterals(node, namedSecrets.withoutNamed(node, report));
   }
 
   #frame(session: LinkSession, received: NodeFrame): void {
