@@ -54,6 +54,17 @@ it("tells a server's wrong answer from a closed port", async () => {
   expect(await check({ port, request: http })).toMatchObject({ outcome: "refused", isConnected: false });
 });
 
+it("does not reveal what is at the path of a CA file", async () => {
+  const port = await listen(createServer());
+  const ask = (file: string) =>
+    check({ port, request: { ...http, tls: { serverName: "shop", authority: { file } } } });
+  for (const file of ["/nonexistent", import.meta.dirname, process.execPath, "/proc/self/environ"])
+    expect(await ask(file)).toMatchObject({
+      outcome: "skipped",
+      text: "authority is not a readable PEM file of at most 2 MB",
+    });
+});
+
 it.each([null, wallOf("127.0.0.2")])("connects to no address outside its policy", async (wall) => {
   let connections = 0;
   const port = await listen(createServer(() => (connections += 1)));

@@ -86,7 +86,13 @@ async function send(
   { passwordDirectory }: Observer,
 ): Promise<CheckOutcome> {
   if (request.kind === "tcp") return checkQuietly(target);
-  if (request.kind === "http") return checkHttp(target, request);
+  if (request.kind === "http") {
+    const outcome = await checkHttp(target, request);
+    // The admin of the checked cluster may have no role on this node, and must not learn which files it has.
+    return outcome.isUnasked
+      ? { ...outcome, text: "authority is not a readable PEM file of at most 2 MB" }
+      : outcome;
+  }
   const { user, database, passwordFile } = request;
   try {
     const text = passwordFile === null ? "" : await readFile(join(passwordDirectory, passwordFile), "utf8");

@@ -123,6 +123,11 @@ describe("over TLS", () => {
     const empty = join(directory, "empty.pem");
     writeFileSync(empty, "no certificate\n");
     expect(await ask(empty)).toMatchObject({ ...words, text: `${empty} contains no PEM certificate` });
+    const [large, pipe] = [join(directory, "dump"), join(directory, "pipe")];
+    writeFileSync(large, "-----BEGIN CERTIFICATE-----".padEnd(2_000_001));
+    execFileSync("mkfifo", [pipe]);
+    for (const file of [large, pipe, directory, "/dev/zero"])
+      expect(await ask(file)).toMatchObject({ ...words, text: `${file} is not a file of at most 2 MB` });
   });
 
   test("a scheme mismatch in either direction suggests the fix", async () => {

@@ -3,7 +3,6 @@
  * check.
  */
 
-import { readFile } from "node:fs/promises";
 import { type IncomingMessage, request } from "node:http";
 import { type RequestOptions, request as requestTls } from "node:https";
 import { connect, type Socket } from "node:net";
@@ -14,6 +13,7 @@ import {
   expiringCertificate,
   type HttpExpectation,
 } from "@bulkhead/core/fleet";
+import { type AuthorityFile, readAuthorityFile } from "./authority-file.ts";
 
 export interface CheckTarget {
   address: string;
@@ -99,21 +99,11 @@ function certificateOf(socket: Socket): ExpiringCertificate | null {
 
 type Authority = { ca: string };
 
-/** Rereads the CA file each time, because it may be replaced while the agent runs. Null if no file is set. */
-async function authorityOf(tls: TlsExpectation | undefined): Promise<Authority | { why: string } | null> {
-  if (tls === undefined || typeof tls.authority === "string") return null;
-  const { file } = tls.authority;
-  try {
-    const ca = await readFile(file, "utf8");
-    return ca.includes("-----BEGIN ") ? { ca } : { why: `${file} contains no PEM certificate` };
-  } catch (error) {
-    const isMissing = codeOf(error) === "ENOENT";
-    return {
-      why: isMissing
-        ? `CA certificate file ${file} does not exist`
-        : `cannot read the CA certificate: ${(error as Error).message}`,
-    };
-  }
+/** Null if no file is set. */
+async function authorityOf(tls: TlsExpectation | undefined): Promise<AuthorityFile | null> {
+  return tls === undefined || typeof tls.authority === "string"
+    ? null
+    : await readAuthorityFile(tls.authority.file);
 }
 
 interface RequestContext {

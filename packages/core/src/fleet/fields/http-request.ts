@@ -64,7 +64,7 @@ export const tlsFields = [
   {
     name: "authority",
     title: "Certificate authority",
-    help: "any: the certificate is not verified. system: it is verified against the host's trust store. A path: it is verified against that CA file on the host.",
+    help: "any: the certificate is not verified. system: it is verified against the host's trust store. A path: it is verified against that CA file on the host, of at most 2 MB.",
     kind: "text",
     length: [1, 1024],
     pattern: {
