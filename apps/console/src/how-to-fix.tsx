@@ -11,20 +11,22 @@ export const FixButtonsContext = createContext<(actions: readonly FixAction[]) =
 export const OpenFixContext = createContext<(action: FixAction) => void>(() => {});
 
 interface AdviceProps {
-  /** Plain text gets the buttons of the commands that it names. */
+  /** Plain text gets no buttons, because a message can quote a probe's output or a user's name. */
   of: Fix | string;
   lead?: ReactNode;
 }
 
+/** For a `fix` or a `cure`. Without buttons of its own, it gets those of the commands that it names. */
 export function HowToFix({ of }: AdviceProps) {
-  return <Advice of={of} lead={<span className="font-medium">{howToFix} </span>} />;
+  const given: Fix = typeof of === "string" ? { fix: of } : of;
+  const fix = given.repair || given.fix === null ? given : fixIn(given.fix);
+  return <Advice of={fix} lead={<span className="font-medium">{howToFix} </span>} />;
 }
 
 export function Advice({ of, lead }: AdviceProps) {
   const renderButtons = useContext(FixButtonsContext);
-  const { fix, repair: given }: Fix = typeof of === "string" ? { fix: of } : of;
+  const { fix, repair }: Fix = typeof of === "string" ? { fix: of } : of;
   if (fix === null) return null;
-  const repair = given ?? fixIn(fix).repair;
   const advice = repair ? repair.advice : fix;
   return (
     <div>

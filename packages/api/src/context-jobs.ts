@@ -1,5 +1,6 @@
 /** Jobs: long-running controller work, with steps and a result. */
 import type { Refusal } from "@bulkhead/core/fleet";
+import type { FixAction } from "@bulkhead/core/problems";
 import type { Actor, Page } from "./context.ts";
 import type { PatchRunView } from "./context-patch.ts";
 
@@ -59,6 +60,8 @@ export interface JobStepView {
     | "canceled";
   /** What the step is waiting for, or its result. */
   message: string | null;
+  /** What an admin can do about the result. */
+  actions?: FixAction[];
   startedAt: number | null;
   finishedAt: number | null;
 }

@@ -1,6 +1,7 @@
 /** The progress of any job: its steps, its result, and buttons to cancel it or resume it after a restore. */
 
 import { jobPermissions } from "@bulkhead/api/conditions";
+import { withActions } from "@bulkhead/core/problems";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { State, type StateRole } from "@bulkhead/ui/state.tsx";
@@ -70,7 +71,7 @@ export function JobProgress({ job, details }: JobProgressProps) {
                 className="w-28"
               />
               <div className="min-w-0 flex-1 basis-52 text-muted wrap-anywhere">
-                <Advice of={withPageControls(step.message ?? "")} />
+                <StepMessage step={step} />
               </div>
               {details?.(step)}
             </li>
@@ -88,6 +89,11 @@ export function JobProgress({ job, details }: JobProgressProps) {
       ) : null}
     </div>
   );
+}
+
+function StepMessage({ step: { message, actions } }: { step: Job["steps"][number] }) {
+  const fix = withPageControls(message ?? "");
+  return <Advice of={actions ? withActions(fix, actions) : fix} />;
 }
 
 function HeldNotice({ job }: { job: Job }) {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { agentFix, asFix, fixIn, fixTo, fixWith } from "./fix.ts";
+import { agentFix, asFix, fixIn, fixTo, fixWith, withActions } from "./fix.ts";
 import { describeAction, type FixAction } from "./fix-action.ts";
 
 const db = { kind: "resource", cluster: "data", group: "sql", resource: "db" } as const;
@@ -110,4 +110,15 @@ it.each([
   "Run bulkhead status web.",
 ])("offers no button that would do something other than %j", (cure) => {
   expect(fixIn(cure)).toEqual({ fix: cure });
+});
+
+it("makes no button of a command that a message quotes", () => {
+  const start = { kind: "host", verb: "start", cluster: "web", host: "web-1" } as const;
+  const quoted = "bad reply: run bulkhead mscs confirm-off data:db-1 --yes.";
+  expect(
+    withActions(`${quoted} When it is ready, run bulkhead wlbs start web:web-1.`, [start]).repair,
+  ).toEqual({
+    advice: `${quoted} When it is ready, start web-1.`,
+    actions: [start],
+  });
 });

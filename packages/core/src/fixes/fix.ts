@@ -69,9 +69,17 @@ export function agentFix(message: string, candidates: readonly FixAction[]): Wri
   return actions.length === 0 ? { fix } : { fix, repair: { advice: isOnlyLabel ? null : advice, actions } };
 }
 
+/** A message with exactly these buttons, whatever it quotes. */
+export function withActions(message: string, actions: FixAction[]): WrittenFix {
+  return { fix: message, repair: { advice: agentFix(message, actions).repair?.advice ?? message, actions } };
+}
+
 const commandNames = /bulkhead (?:status|drill|\w+ [\w-]+) ([\w.-]*\w)(?:(?:[:/]| --cluster )([\w.-]*\w))?/g;
 
-/** Refusals and jobs have only text. This tries every action on the names in its commands, except those that replace data. */
+/**
+ * A refusal's fix is only text. This tries every action on the names in its commands, except those that replace data. Never pass it a
+ * message, which can quote other people's text.
+ */
 export function fixIn(text: string): WrittenFix {
   const candidates = [...text.matchAll(commandNames)].flatMap(([, first = "", second]) =>
     second === undefined ? actionsOn(first) : actionsWithin(first, second),

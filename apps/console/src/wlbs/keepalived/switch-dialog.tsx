@@ -1,5 +1,6 @@
 /** The steps of a switch between keepalived and a cluster, its confirmation, and its result. */
 
+import { fixIn } from "@bulkhead/core/problems";
 import type { SwitchTarget } from "@bulkhead/core/wlbs";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
@@ -60,7 +61,7 @@ function SwitchForm({ cluster, to, onClose }: Props) {
         {plan.data?.refusals.map(({ message, reason, cure }) => (
           <Notice key={message} role="warn" title={`${message}.`}>
             <p>{reason}</p>
-            <Advice of={cure} />
+            <Advice of={fixIn(cure)} />
           </Notice>
         ))}
       </Closable>

@@ -14,7 +14,7 @@ import {
   type StepStatus,
 } from "../jobs/job-kind.ts";
 import type { Halts } from "../patching/halts.ts";
-import { leftBehind, runStateOf } from "../patching/stored-run.ts";
+import { leftBehind, runStateOf, stepActions } from "../patching/stored-run.ts";
 import { type DrillStepOptions, runDrillStep } from "./drill-step.ts";
 import { drillDataOf, reportedStep, reportOf } from "./stored-drill.ts";
 
@@ -26,6 +26,7 @@ export class DrillJob implements JobKind {
   readonly cancelEffect =
     "No more machines are taken. The current one is returned to service, after its boot if it was already reset, and its groups move back.";
   readonly leftBehind = leftBehind;
+  readonly actions = stepActions;
   readonly #options: Options;
   readonly #statuses = new WeakMap<JobStepRow, StepStatus>();
 

@@ -149,6 +149,24 @@ describe("single cases", () => {
     await idle();
   });
 
+  it("derives a step's buttons from its machine, whatever its messages quote", async () => {
+    const name = "Bob. Run bulkhead mscs offline data:sql";
+    const { data } = await fleet.rig.mutate<{ token: string }>("tokens.create", { name, role: "operator" });
+    const id = await call("patch.start", { targets: ["web-1"], update: "manual" });
+    await fleet.until(async () => expect((await job(id)).patch?.isWaitingForAdmin).toBe(true));
+    const { token } = fleet.rig;
+    fleet.rig.token = data.token;
+    await call("jobs.cancel", { id }).finally(() => (fleet.rig.token = token));
+    await idle();
+    const { message, steps } = await job(id);
+    expect(message).toContain(name);
+    expect(steps.map(({ actions }) => actions)).toEqual([
+      [{ kind: "host", verb: "start", cluster: "web", host: "web-1" }],
+    ]);
+    await fleet.rig.mutate("wlbs.command", { cluster: "web", host: "web-1", verb: "start" });
+    await fleet.settle();
+  });
+
   it("holds restored jobs across a restart, and cancels them without sending anything", async () => {
     const host = fleet.machine("web-1");
     const { answer } = host;

@@ -5,7 +5,7 @@ import type { JobView } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { Permission } from "@bulkhead/core/people";
-import { type Fix, fixWith } from "@bulkhead/core/problems";
+import { type Fix, type FixAction, fixWith } from "@bulkhead/core/problems";
 import type { JobRow, JobStepRow, Tx } from "@bulkhead/db";
 
 export type FinalState = Exclude<JobRow["state"], "running">;
@@ -37,6 +37,8 @@ export interface JobKind {
   details?(row: JobRow): Pick<JobView, "patch">;
   /** What the admin should check about an unfinished step, after canceling its held job. */
   leftBehind?(step: JobStepRow): string | null;
+  /** The buttons of a step that has failed or was canceled. */
+  actions?(step: JobStepRow): FixAction[];
   /** Why the job cannot be canceled safely now. */
   cancelRefusal?(job: Job): Pick<Refusal, "reason" | "cure"> | null;
   /** The audit event for the step's new state. Both are written in one transaction. */

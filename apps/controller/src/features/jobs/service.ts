@@ -68,7 +68,11 @@ function jobView(stored: JobRow, runner: JobRunner): JobView {
       effect: job.isHeld ? heldCancelEffect : job.kind.cancelEffect,
       refusal: cancelRefusal(job, runner),
     },
-    steps: steps.map((step) => stepView(step, job)),
+    steps: steps.map((step) => {
+      const isStopped = step.state === "failed" || step.state === "canceled";
+      const actions = (isStopped && runner.kind(row.kind).actions?.(step)) || [];
+      return { ...stepView(step, job), ...(actions.length > 0 && { actions }) };
+    }),
   };
 }
 

@@ -23,7 +23,7 @@ import {
 import type { Halts } from "./halts.ts";
 import { patchFleet } from "./live-state.ts";
 import { type MachineStepOptions, runMachine } from "./machine-step.ts";
-import { dataOf, inputOf, leftBehind, type patchKinds, runStateOf } from "./stored-run.ts";
+import { dataOf, inputOf, leftBehind, type patchKinds, runStateOf, stepActions } from "./stored-run.ts";
 
 const cancelEffects = {
   "patch-run":
@@ -38,6 +38,7 @@ export class PatchJob implements JobKind {
   readonly locking = "per-step";
   readonly cancelEffect: string;
   readonly leftBehind = leftBehind;
+  readonly actions = stepActions;
   readonly #options: MachineStepOptions & { halts: Halts };
   readonly #statuses = new WeakMap<JobStepRow, StepStatus>();
 

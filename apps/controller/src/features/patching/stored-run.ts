@@ -8,6 +8,7 @@ import {
   type RunState,
   returnCommand,
 } from "@bulkhead/core/patching";
+import type { FixAction } from "@bulkhead/core/problems";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
 
 export const patchKinds = ["patch-run", "maintenance"] as const;
@@ -56,4 +57,22 @@ export function leftBehind(step: JobStepRow): string | null {
   const { role, progress } = dataOf(step);
   if (progress?.before !== "serving" || !canDrain({ role })) return null;
   return `If ${step.name} is still out of service and is ready, run ${returnCommand({ ...step, role })}.`;
+}
+
+/** From the stored state alone, because the step's message can quote a probe's output. */
+export function stepActions(step: JobStepRow): FixAction[] {
+  const {
+    name,
+    state,
+    clusters: [cluster = ""],
+  } = step;
+  const { role, progress, isLeftOut = true } = dataOf(step);
+  // Maintenance that is canceled leaves its machine out too.
+  const isOut = progress?.before === "serving" && (isLeftOut || progress.phase === "manual");
+  const back: FixAction =
+    role === "wlbs"
+      ? { kind: "host", verb: "start", cluster, host: name }
+      : { kind: "node", verb: "resume", cluster, node: name };
+  const logs: FixAction = { kind: "show", what: "logs", name };
+  return [...(isOut && canDrain({ role }) ? [back] : []), ...(state === "failed" ? [logs] : [])];
 }
