@@ -119,6 +119,11 @@ export function createPairModule(context: ModuleContext, overrides: PairModuleOv
         ? { service: "none" }
         : { service: "mscs", mscs: { ...member.tracker.status(), ...readiness.status() } },
 
+    async observe(depth) {
+      if (depth === "health") await Promise.all([readiness.recheck(), member?.tracker.refresh()]);
+      else await member?.tracker.observe();
+    },
+
     command: (verb, args) =>
       member === null
         ? Promise.resolve({

@@ -12,6 +12,8 @@ import {
   type CommandResult,
   type CommandVerb,
   newNonce,
+  stampedVerbs,
+  statusEpoch,
   statusProblem,
   type UsageReport,
 } from "@bulkhead/protocol";
@@ -22,6 +24,7 @@ import {
   type LocalServer,
   type Logger,
   type MetricsAddress,
+  Observations,
   startLocalServer,
   startTaskLoop,
   type TaskLoop,
@@ -127,6 +130,7 @@ export class Agent {
   readonly #instance = newNonce();
   readonly #health: Health;
   readonly #policies: PolicyManager;
+  readonly #observations: Observations;
   readonly #reporter: Reporter;
   readonly #link: LinkSession;
   readonly #foreign: ForeignCluster | null;
@@ -187,6 +191,15 @@ export class Agent {
       systemctl && watchFrontUnits({ paths, systemctl, clock, log, health: this.#health, isFrontHost });
     this.#keepalived = this.#openSwitch();
     this.#link = this.#openLink();
+    this.#observations = new Observations({
+      boot: this.#instance,
+      clock,
+      log,
+      generation: () => this.#policies.generationInEffect,
+      read: () => this.#policies.observe("state"),
+      epoch: () => statusEpoch(this.#policies.status()),
+      onObserved: () => this.#reporter.stampChanged(),
+    });
     this.#reporter = new Reporter({
       clock,
       log,
@@ -202,6 +215,7 @@ export class Agent {
         return (await this.#foreign?.complete(inventory)) ?? inventory;
       },
       status: () => this.#policies.status(),
+      stamp: () => this.#observations.latest,
     });
     for (const warning of this.#health.warnings()) this.#reportWarning(warning);
   }
@@ -248,6 +262,10 @@ export class Agent {
         return { code: "ok", message: "", data: this.#policies.applied?.envelope ?? null };
       if (verb === "node.inspect") return await inspectMachine(args.query ?? "");
       if (verb === "node.logs") return await readLogs(args.query ?? "");
+      if (verb === "node.observe") {
+        if (args.depth === "health") await this.#policies.observe("health");
+        return { code: "ok", message: "" };
+      }
       if (verb === "node.usage")
         return { code: "ok", message: "", data: this.#options.readUsage?.() ?? null };
       if (verb === "outside.check") return await this.#checkFromOutside(args.checks ?? "");
@@ -291,13 +309,18 @@ export class Agent {
   async offer(envelope: BundleEnvelope, from: "link" | "file"): Promise<BundleOutcome> {
     const outcome = await this.#policies.offer(envelope);
     const { generation, accepted, refusal } = outcome;
-    this.#link.send({ type: "bundleResult", generation, accepted, refusal });
+    this.#link.send({
+      type: "bundleResult",
+      generation,
+      accepted,
+      refusal,
+      stamp: this.#observations.next(),
+    });
     if (refusal !== null) {
       const line = refusalLine(refusal);
       this.#options.log.warn({ generation, from, rule: refusal.rule }, line);
       this.#reporter.event("bundle.refused", `from ${from}: ${line}`, refusal.objects);
     } else this.#options.log.info({ generation, from, service: this.#policies.service }, "bundle applied");
-    this.#reporter.policyChanged();
     this.#frontUnits?.nudge();
     if (this.#policies.mustRestart) this.#options.onReleased();
     return outcome;
@@ -305,6 +328,7 @@ export class Agent {
 
   /** Stops the agent and leaves the data plane running. */
   async stop(): Promise<void> {
+    this.#observations.stop();
     await this.#keepalived.stop();
     await Promise.all([
       this.#policies.stop(),
@@ -375,9 +399,10 @@ export class Agent {
       },
       onBundle: (envelope) => void this.offer(envelope, "link"),
       onCommand: ({ id, verb, args }) =>
-        void this.command(verb, args).then((result) =>
-          this.#link.send({ type: "commandResult", id, result }),
-        ),
+        void this.command(verb, args).then((result) => {
+          const stamped = stampedVerbs.includes(verb) && { stamp: this.#observations.next() };
+          this.#link.send({ type: "commandResult", id, result: { ...result, ...stamped } });
+        }),
       onAddresses: (announced) => void this.#updateAddresses(announced),
       onFarewell: (refusal) => this.#health.raise("farewell", refusalLine(refusal)),
     });

@@ -11,8 +11,6 @@ import { writeLine } from "./terminal.ts";
 
 const everyMs = 500;
 const answerMs = 10_000;
-/** The reported state may predate the command for this long. */
-const settleMs = 3_000;
 const endStates: ReadonlySet<string> = new Set(["stopped", "suspended"]);
 
 /** The subset of a host's status used here. The agent core imports no service module code. */
@@ -54,14 +52,12 @@ export async function watchDrain(
   { limitS, json = false }: { limitS: number | null; json?: boolean },
 ): Promise<DrainState> {
   const end = limitS === null ? Number.POSITIVE_INFINITY : Date.now() + limitS * 1_000;
-  const settledAt = Date.now() + settleMs;
   let lastProgress = "";
   for (;;) {
     const seen = await readDrainState(socket);
-    const isDone = endStates.has(seen.state) || (seen.state !== "draining" && Date.now() > settledAt);
-    if (isDone || Date.now() >= end) return seen;
+    if (seen.state !== "draining" || Date.now() >= end) return seen;
     const progress = seen.uncounted ?? `${seen.left} open`;
-    if (!json && seen.problem === null && progress !== lastProgress) writeLine(progress);
+    if (!json && progress !== lastProgress) writeLine(progress);
     lastProgress = progress;
     await pause(everyMs);
   }

@@ -19,6 +19,7 @@ it("reports a state change promptly, and metrics once a second however often the
     inventoryPeriodMs: 1_000_000,
     readInventory: () => Promise.reject(new Error("unused in this test")),
     addresses: () => "",
+    stamp: () => null,
     status: () => status,
   });
   await settle();
@@ -52,6 +53,7 @@ it.each([100, 500, 750])("keeps its period if a metric changes %i ms after a rep
     inventoryPeriodMs: 1_000_000,
     readInventory: () => Promise.reject(new Error("unused in this test")),
     addresses: () => "",
+    stamp: () => null,
     status: () => ({ service: "witness", witness: { running: true, lastError: `${clock.nowMs()} votes` } }),
   });
   for (let ms = 0; ms < 2_000; ms += 50) {
@@ -77,6 +79,7 @@ it("reports a new address within a second, and reads the inventory only then", a
       return {} as InventoryReport;
     },
     addresses: () => addresses,
+    stamp: () => null,
     status: () => ({ service: "none" }),
   });
   for (const now of ["10.0.0.1", "10.0.0.1", "10.0.0.2"]) {

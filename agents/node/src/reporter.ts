@@ -2,6 +2,7 @@
  * Pushes reports to the controller: the inventory on change, the status on change and once a second, and events.
  * The most recent events are buffered while the link is down.
  */
+import type { Stamp } from "@bulkhead/core/evidence";
 import type { ObjectRef } from "@bulkhead/core/fleet";
 import { type InventoryReport, maskNumbers, type StatusReport, type ToController } from "@bulkhead/protocol";
 import { type Clock, type Logger, startTaskLoop, type TaskLoop } from "@bulkhead/runtime";
@@ -24,6 +25,7 @@ export interface ReporterOptions {
   /** A cheap fingerprint that changes whenever one of the machine's addresses does. */
   addresses(): string;
   status(): StatusReport;
+  stamp(): Stamp | null;
 }
 
 const summaryOf = (status: StatusReport): string => maskNumbers(JSON.stringify(status));
@@ -71,10 +73,9 @@ export class Reporter {
     for (const event of events) this.#sendOrBuffer(event);
   }
 
-  /** Forces a report even if nothing changed, because a deployment is waiting for it. */
-  policyChanged(): void {
-    this.#sentSummary = "";
-    this.statusChanged();
+  /** Reports at once, even if nothing changed, because the controller is waiting for the stamp. */
+  stampChanged(): void {
+    this.#statusLoop.nudge();
   }
 
   inventoryChanged(): void {
@@ -101,7 +102,9 @@ export class Reporter {
   #sendStatus(): void {
     const { clock, send } = this.#options;
     const status = this.#options.status();
-    if (send({ type: "status", at: clock.nowMs(), status })) this.#sentSummary = summaryOf(status);
+    const stamp = this.#options.stamp();
+    if (send({ type: "status", at: clock.nowMs(), status, ...(stamp && { stamp }) }))
+      this.#sentSummary = summaryOf(status);
   }
 
   /** An admin who just configured an address is about to plan with it, and must not see it reported as missing. */

@@ -3,6 +3,7 @@
  * it connection counts and health results, and assembles the status.
  */
 
+import type { Depth } from "@bulkhead/core/evidence";
 import { errorText } from "@bulkhead/core/fleet";
 import { resolveSecrets } from "@bulkhead/core/secrets";
 import {
@@ -15,7 +16,7 @@ import {
   type WlbsStatus,
 } from "@bulkhead/core/wlbs";
 import type { CommandResult, HeartbeatKey } from "@bulkhead/protocol";
-import { type ModuleContext, startTaskLoop, type TaskLoop } from "@bulkhead/runtime";
+import { type ModuleContext, NextRead, startTaskLoop, type TaskLoop } from "@bulkhead/runtime";
 import { type Args, runCommand } from "./commands.ts";
 import type { SupervisedDriver, WlbsDependencies } from "./dependencies.ts";
 import type { DriverStatus, KernelSample, MainThreadEvent } from "./driver/driver-types.ts";
@@ -55,6 +56,7 @@ export class WlbsHost {
   readonly #listeners: ListenerWatch;
   readonly #clients: ClientWatch;
   readonly #traffic = new TrafficTotals();
+  readonly #samples = new NextRead();
   #policy: WlbsPolicy | null = null;
   #driverStatus: DriverStatus | null = null;
   #openConnections = 0;
@@ -168,6 +170,17 @@ export class WlbsHost {
       rejectedBeats,
       traffic: this.#traffic.total,
     };
+  }
+
+  async observe(depth: Depth): Promise<void> {
+    await this.#driver.report();
+    if (depth === "state" || this.#loop === null) return;
+    // A hook may start or stop a server.
+    await this.#hooks.idle();
+    await this.#probes.recheck();
+    await this.#driver.report();
+    this.#listeners.expire();
+    await this.#samples.wait();
   }
 
   #withClientEvidence(view: RuleView): RuleView {
@@ -292,6 +305,7 @@ export class WlbsHost {
   }
 
   async #sample(): Promise<void> {
+    const onSampled = this.#samples.begin();
     this.#store.retry();
     try {
       await this.#readKernel();
@@ -300,6 +314,7 @@ export class WlbsHost {
     }
     if (this.#driverStatus) await this.#listeners.check(this.#driverStatus.machine);
     this.#onChange();
+    onSampled();
   }
 
   async #readKernel(): Promise<void> {

@@ -31,6 +31,7 @@ export function wlbsModule(context: ModuleContext, dependencies: WlbsDependencie
       const wlbs = host.status();
       return wlbs === null || wlbs.cluster === "" ? { service: "none" } : { service: "wlbs", wlbs };
     },
+    observe: (depth) => host.observe(depth),
     command: (verb, args) => host.command(verb, args),
     async stop({ keepDataPlane }) {
       await (await metrics)?.close();

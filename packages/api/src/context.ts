@@ -52,6 +52,8 @@ export interface CommandOutcome {
   /** The machine-readable result, if the command has one. */
   data?: unknown;
   refusal?: Refusal;
+  /** With the code `timeout`: the host has carried out the command, but no report has shown the result. */
+  isUnconfirmed?: true;
   /** The services that the command has left without a working host. Absent if there are none. */
   warnings?: string[];
 }

@@ -7,8 +7,6 @@ import type { WlbsHostSnapshot, WlbsSnapshot } from "./snapshot.ts";
 const pollIntervalMs = 1_000;
 /** Hosts don't report when a rule has drained, so it must stay idle this long to cover pending handshakes. */
 const quietMs = 2_000;
-/** A report sent just before the command still shows the host accepting new connections. */
-const settleMs = 3_000;
 /** Stop waiting for a host that is silent this long. It may be powered off or unreachable. */
 const silenceLimitMs = 60_000;
 
@@ -94,7 +92,7 @@ export async function waitUntilDrained(
     if (!isDrained) quietSince = null;
     else quietSince ??= at;
     const isQuiet = quietSince !== null && (drain.rules === null || at - quietSince >= quietMs);
-    const isCanceled = rows.some(({ state }) => state === "ended") && at - since > settleMs;
+    const isCanceled = rows.some(({ state }) => state === "ended");
     if (isQuiet || isCanceled) return rows;
     if (rows.every(({ state }) => state !== "unknown")) lastReportAt = Date.now();
     const isTimedOut = !isDrained && limitS !== null && Date.now() - start >= limitS * 1_000;

@@ -1,5 +1,6 @@
 /** The schemas of all policies and agent reports. `protocol` uses them to parse messages. */
 export * from "./doctor/machine-report.ts";
+export * from "./evidence/stamp.ts";
 export * from "./fleet/offered-policy.ts";
 export * from "./fleet/refusals/refusal.ts";
 export * from "./fleet/schema-parts.ts";

@@ -78,29 +78,6 @@ it("writes through stdin, and retries if the CIB has changed", async () => {
   expect(calls[1]?.stdin).toContain("10.77.0.50");
 });
 
-it.each([
-  ["waits until its copy has caught up with the coordinator's", "2", [1, 1, 0]],
-  ["writes if the coordinator does not answer", "2", [null]],
-  ["does not ask itself", "1", []],
-])("%s", async (_, coordinator, aheadBy) => {
-  const nodes = '<nodes><node id="1" uname="db-1"/><node id="2" uname="db-2"/></nodes>';
-  const own = otherCib.replace("<cib ", `<cib dc-uuid="${coordinator}" `).replace("<nodes/>", nodes);
-  const answers = aheadBy.map((updates) =>
-    updates === null
-      ? { code: 124, stdout: "", stderr: "Timer expired" }
-      : ok(`<cib admin_epoch="0" epoch="0" num_updates="${updates}"/>`),
-  );
-  const { runner, calls } = bench({
-    "cibadmin --query": ok(own),
-    "cibadmin --query --node": () => answers.shift()!,
-    "cibadmin --replace": ok(""),
-  });
-  expect(await runner.apply(pairPolicy, null)).toBe("written");
-  expect(lines(calls, "cibadmin --query --node db-2")).toHaveLength(aheadBy.length);
-  expect(lines(calls, "cibadmin --replace")).toHaveLength(1);
-  expect(calls.at(-1)?.line).toContain("--replace");
-});
-
 it("does not write over a configuration that is not the expected one", async () => {
   const { runner, calls } = bench({ "cibadmin --query": ok(newCib(model)) });
   expect(await runner.apply(pairPolicy, "0.4.0")).toBe("outdated");

@@ -1,5 +1,5 @@
 /** The commands and queries that a controller can send to an agent. */
-import { wlbsVerbs } from "@bulkhead/core/fields";
+import { wlbsActionVerbs, wlbsVerbs } from "@bulkhead/core/fields";
 
 const pairVerbs = [
   "mscs.groups",
@@ -40,6 +40,8 @@ const patchVerbs = ["patch.check", "patch.start", "patch.status", "patch.reboot"
  * - `node.bundle`: returns the applied `BundleEnvelope`. Only for agents whose hello includes `appliedDigest`.
  * - `node.inspect`: `query` is a `MachineQuery` as JSON. Returns a `MachineReport`. Only for agents that support `nodeInspection`.
  * - `node.logs`: `query` is a `JournalQuery` as JSON. Returns a `JournalPage`. Only for agents that support `nodeLogs`.
+ * - `node.observe`: does nothing but name a stamp. With `depth` "health", it first runs its checks again. Only for agents whose
+ *   reports have stamps.
  * - `node.update`: `order` is the signed update command as JSON. Only for agents whose inventory includes `release`.
  *   The response confirms that the update has started, and the next inventory has the outcome.
  * - `node.usage`: returns a `UsageReport`. Only for agents that support `nodeUsage`.
@@ -55,9 +57,18 @@ export const commandVerbs = [
   "node.bundle" as const,
   "node.inspect" as const,
   "node.logs" as const,
+  "node.observe" as const,
   "node.update" as const,
   "node.usage" as const,
   "outside.check" as const,
 ];
 
 export type CommandVerb = (typeof commandVerbs)[number];
+
+/** The commands whose results name a stamp. */
+export const stampedVerbs: readonly CommandVerb[] = [
+  ...wlbsActionVerbs.map((verb) => `wlbs.${verb}` as const),
+  "mscs.move",
+  "mscs.order",
+  "node.observe",
+];

@@ -1,4 +1,5 @@
 /** The protocol between controller and agents: messages, bundles, sealed secrets, tokens and keys. */
+// Use `export *`: a named export would pull both tiers into every bundle of the agent.
 export * from "./bundles/bundle.ts";
 export type { BundlePayload } from "./bundles/bundle-payload.ts";
 export type { BundleSecrets } from "./bundles/bundle-secrets.ts";
@@ -6,7 +7,7 @@ export * from "./bundles/mscs-node-policy.ts";
 export * from "./bundles/seal.ts";
 export * from "./bundles/wlbs-node-policy.ts";
 export * from "./challenge.ts";
-export type { CommandVerb } from "./command-verbs.ts";
+export * from "./command-verbs.ts";
 export * from "./fence-reports.ts";
 export * from "./heartbeat/index.ts";
 export * from "./keepalived.ts";
@@ -26,6 +27,7 @@ export * from "./parsed.ts";
 export * from "./patch-report.ts";
 export * from "./short-reports.ts";
 export * from "./signed-commands.ts";
+export * from "./status-epoch.ts";
 export * from "./status-header.ts";
 export * from "./status-problem.ts";
 export * from "./token.ts";

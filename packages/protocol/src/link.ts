@@ -20,6 +20,7 @@ import {
   sentence,
   service,
   signature,
+  stampSchema,
   wlbsStatus,
 } from "@bulkhead/core/schema";
 import * as z from "zod";
@@ -127,6 +128,8 @@ const commandResult = z.object({
   message: z.string().max(65_536),
   data: z.unknown().exactOptional(),
   refusal: refusal.exactOptional(),
+  /** Of the first observation that shows the effect. Absent for a query, and from agents up to 0.4. */
+  stamp: stampSchema.exactOptional(),
 });
 export type CommandResult = z.infer<typeof commandResult>;
 export type CommandCode = CommandResult["code"];
@@ -219,12 +222,19 @@ export const toController = z.discriminatedUnion("type", [
     problem: sentence.nullable(),
   }),
   z.object({ type: z.literal("inventory"), inventory: inventoryReport }),
-  z.object({ type: z.literal("status"), at: count, status: statusReport }),
+  /** `stamp` is absent until the agent's first observation, and from agents up to 0.4. */
+  z.object({
+    type: z.literal("status"),
+    at: count,
+    status: statusReport,
+    stamp: stampSchema.exactOptional(),
+  }),
   z.object({
     type: z.literal("bundleResult"),
     generation: reportedGeneration,
     accepted: z.boolean(),
     refusal: refusal.nullable(),
+    stamp: stampSchema.exactOptional(),
   }),
   z.object({ type: z.literal("commandResult"), id: idText, result: commandResult }),
   z.object({

@@ -5,12 +5,14 @@
 
 /** Matches only WLBS reports. Pair reports are always parsed, because there an unchanged timestamp is significant. */
 const headerPattern = /^\{"type":"status","at":(\d+),"status":\{"service":"wlbs",/;
+const stampPattern = /"stamp":\{[^}]*\}\}$/;
+const stampLengthMax = 400;
 export const numberPattern = /[\d.]+/g;
 
 export interface StatusHeader {
   /** According to the node's clock. */
   sentAt: number;
-  /** The raw text of the host's cluster, state, cause and epoch. */
+  /** The raw text of the host's cluster, state, cause and epoch, and of the report's stamp. */
   standing: string;
 }
 
@@ -18,7 +20,9 @@ export interface StatusHeader {
 export function readStatusHeader(text: string): StatusHeader | null {
   const found = headerPattern.exec(text);
   const end = found ? text.indexOf('"members":', found[0].length) : -1;
-  return found && end >= 0 ? { sentAt: Number(found[1]), standing: text.slice(found[0].length, end) } : null;
+  if (!found || end < 0) return null;
+  const stamp = text.slice(-stampLengthMax).match(stampPattern)?.[0] ?? "";
+  return { sentAt: Number(found[1]), standing: text.slice(found[0].length, end) + stamp };
 }
 
 /** Masks all numbers, so that reports that differ only in numbers compare equal. */

@@ -6,6 +6,8 @@ export * from "./health.ts";
 export * from "./hook-launcher.ts";
 export * from "./local-socket.ts";
 export * from "./logger.ts";
+export * from "./next-read.ts";
+export * from "./observations.ts";
 export * from "./queue.ts";
 export * from "./run-command.ts";
 export * from "./run-script.ts";

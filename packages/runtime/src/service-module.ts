@@ -2,6 +2,7 @@
  * The contract between the agent core and the one service module that it loads (WLBS, MSCS or witness). The core
  * verifies, checks and stores a policy before passing it on. The module only applies it and reports its status.
  */
+import type { Depth } from "@bulkhead/core/evidence";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import type { BundleSecrets, CommandResult, CommandVerb, StatusReport } from "@bulkhead/protocol";
 import type { Clock } from "./clock.ts";
@@ -18,6 +19,8 @@ export interface ServiceModule {
   apply(policy: NodePolicy, secrets: BundleSecrets, options?: { isNew: boolean }): Promise<void>;
   /** Returns the latest known state immediately, without querying the system. */
   status(): StatusReport;
+  /** Resolves once `status()` comes from a read that began after this call. */
+  observe(depth: Depth): Promise<void>;
   /** Returns a result code for any verb: `bad-params` if this module does not support it. */
   command(verb: CommandVerb, args: Record<string, string>): Promise<CommandResult>;
   /**

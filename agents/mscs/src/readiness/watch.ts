@@ -14,6 +14,8 @@ type Status = Pick<MscsStatus, "readiness" | "readinessError">;
 export interface ReadinessWatch {
   /** Checks immediately and then periodically. Never rejects. */
   watch(policy: MscsPolicy): Promise<void>;
+  /** Checks again now. Never rejects. */
+  recheck(): Promise<void>;
   status(): Status;
   stop(): void;
 }
@@ -46,6 +48,9 @@ export function createReadinessWatch(
       watched = policy;
       postgres.watch(policy);
       return refresh(policy);
+    },
+    async recheck() {
+      if (watched !== null) await Promise.all([refresh(watched), postgres.recheck()]);
     },
     status() {
       const { facts, error } = postgres.status();

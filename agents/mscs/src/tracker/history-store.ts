@@ -70,7 +70,7 @@ export function createHistoryStore({
 
 /** Omits the time of the last poll, which changes constantly and should not trigger a write. */
 function withoutPollTimes(groups: FailoverHistory["groups"]): unknown {
-  return Object.entries(groups).map(([name, settled]) => [name, { ...settled, at: 0 }]);
+  return Object.entries(groups).map(([name, settled]) => [name, { ...settled, at: 0, readAt: 0 }]);
 }
 
 function parseStoredHistory(plain: unknown): Parsed<StoredHistory> {

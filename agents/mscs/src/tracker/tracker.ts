@@ -20,7 +20,7 @@ import {
   withRetriedAsFailed,
 } from "@bulkhead/core/mscs";
 import type { PacemakerRunner } from "@bulkhead/pacemaker";
-import type { ModuleContext } from "@bulkhead/runtime";
+import { type ModuleContext, NextRead } from "@bulkhead/runtime";
 import { createFailoverLimiter } from "../reconcilers/failover-limit.ts";
 import { createHistoryStore } from "./history-store.ts";
 import { checkPeriodMs, createTriggers, daemonNames, type Triggers } from "./triggers.ts";
@@ -48,6 +48,8 @@ export interface Tracker {
   status(): MscsStatus;
   /** Polls immediately, for example after a command. */
   refresh(): Promise<ClusterView>;
+  /** Resolves after a poll that begins later. Unlike `refresh`, it shares that poll with other triggers. */
+  observe(): Promise<void>;
   setError(message: string | null): void;
   /** Sets the differences between the policy and the CIB, one sentence each. */
   setDrift(lines: string[]): void;
@@ -90,6 +92,7 @@ class PairTracker implements Tracker {
   readonly #triggers: Triggers;
   readonly #historyStore: ReturnType<typeof createHistoryStore>;
   readonly #enforceLimits: ReturnType<typeof createFailoverLimiter>;
+  readonly #nextPoll = new NextRead();
   #history: FailoverHistory;
   #status: MscsStatus;
   #error: string | null = null;
@@ -132,6 +135,12 @@ class PairTracker implements Tracker {
     return this.#poll("all");
   }
 
+  observe(): Promise<void> {
+    const polled = this.#nextPoll.wait();
+    this.#pollSoon("pacemaker");
+    return polled;
+  }
+
   setError(message: string | null): void {
     this.#error = message;
     this.#update({});
@@ -164,6 +173,7 @@ class PairTracker implements Tracker {
   stop(): void {
     this.#isRunning = false;
     this.#cancel();
+    this.#nextPoll.release();
     this.#triggers.stop();
     this.#historyStore.close(this.#history);
   }
@@ -226,12 +236,15 @@ class PairTracker implements Tracker {
     const before = this.#status.view;
     this.#polledAt = this.#now();
     if (what === "all") this.#fullPollAt = this.#polledAt;
+    const onPolled = this.#nextPoll.begin();
+    const readAt = this.#options.context.clock.nowMs();
     const ended = (this.#options.operations?.() ?? []).filter(({ endedAt }) => endedAt !== null);
     const seen = what === "all" ? await runner.readAll() : await runner.read();
-    const view = await this.#updateHistory(withRetriedAsFailed(seen, before));
+    const view = await this.#updateHistory(withRetriedAsFailed(seen, before), readAt);
     const acts = this.#status.acts.map((act) => ended.find(({ id }) => id === act.id) ?? act);
     this.#update({ view, acts, failovers: failoversOf(this.#history) });
     this.#markSeen();
+    onPolled();
     if (await this.#enforceLimits(this.#policy(), view)) this.#pollSoon("pacemaker");
     if (isReconfigured(before, view)) await onConfiguration?.();
     await onView?.(view);
@@ -239,14 +252,21 @@ class PairTracker implements Tracker {
   }
 
   /** Updates the history, and returns the view with its failover counts. */
-  async #updateHistory(seen: ClusterView): Promise<ClusterView> {
+  async #updateHistory(seen: ClusterView, readAt: number): Promise<ClusterView> {
     const at = this.#options.context.clock.nowMs();
     const policy = this.#policy();
     for (const alert of await this.#triggers.alerts())
       this.#history = stepHistory(this.#history, { kind: "alert", alert });
     const acts = this.#options.operations?.() ?? [];
     // A resource on trial causes no failover, and must not count toward the limit.
-    this.#history = stepHistory(this.#history, { kind: "view", at, view: withoutTrials(seen), policy, acts });
+    this.#history = stepHistory(this.#history, {
+      kind: "view",
+      at,
+      readAt,
+      view: withoutTrials(seen),
+      policy,
+      acts,
+    });
     this.#historyStore.keep(this.#history);
     return withFailoverCounts(seen, policy, { history: this.#history, now: at });
   }

@@ -101,6 +101,7 @@ export function createQnetdModule(
       }
     },
     status: () => ({ service: "witness", witness: status }),
+    observe: async () => update({ running: await isRunning() }),
     async command(verb, args): Promise<CommandResult> {
       if (verb !== "mscs.inspect")
         return { code: "bad-params", message: `${verb} is not supported on a witness` };

@@ -3,6 +3,7 @@
  * Bundles from the link and from files share this path and are processed one at a time.
  */
 
+import type { Depth } from "@bulkhead/core/evidence";
 import { errorText, type OfferedPolicy, type Refusal, refuseBundle, type Wall } from "@bulkhead/core/fleet";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import { isSecretId, namedRedactions, type Redactions, redact, secretsUsedBy } from "@bulkhead/core/secrets";
@@ -81,6 +82,11 @@ export class PolicyManager {
     return this.#state.applied?.payload.generation ?? 0;
   }
 
+  /** 0 until this process has applied the last good policy. */
+  get generationInEffect(): number {
+    return this.#isApplied ? this.appliedGeneration : 0;
+  }
+
   /** The most recently applied bundle; null before the first. */
   get applied(): { envelope: BundleEnvelope; digest: string } | null {
     return this.#state.applied;
@@ -131,6 +137,10 @@ export class PolicyManager {
 
   status(): StatusReport {
     return this.#module?.status() ?? { service: "none" };
+  }
+
+  async observe(depth: Depth): Promise<void> {
+    await this.#module?.observe(depth);
   }
 
   async command(verb: CommandVerb, args: Record<string, string>): Promise<CommandResult> {

@@ -212,6 +212,7 @@ export class ModuleRecorder {
         if (problem !== null) throw new Error(problem);
         context.onStatus();
       },
+      observe: () => Promise.resolve(),
       status: () => ({ service: "witness", witness: { running: true, lastError: null } }),
       command: async (verb, args) =>
         verb === "mscs.groups"

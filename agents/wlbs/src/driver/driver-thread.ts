@@ -117,6 +117,10 @@ export class DriverThread implements Driver {
     return this.#call("sample") as Promise<KernelSample | null>;
   }
 
+  async report(): Promise<void> {
+    await this.#call("report");
+  }
+
   plane(): Promise<DataPlane | null> {
     return this.#call("plane") as Promise<DataPlane | null>;
   }

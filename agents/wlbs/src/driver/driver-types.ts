@@ -76,6 +76,8 @@ export interface Driver {
   dispatch(event: MainThreadEvent): Promise<void>;
   /** Returns null without a data plane. Also feeds claims, probes and sticky clients to the state machine. */
   sample(): Promise<KernelSample | null>;
+  /** Waits for the kernel to finish its pending changes, and then reports the status. */
+  report(): Promise<void>;
   /** The data plane that the kernel has confirmed. */
   plane(): Promise<DataPlane | null>;
   counted(counted: ConnectionCounts): Promise<void>;

@@ -153,6 +153,11 @@ export class WlbsDriver implements Driver {
     return { traffic, clients, sorting: classifierOf(plane), hasDnat };
   }
 
+  async report(): Promise<void> {
+    await this.#kernel.idle();
+    this.#statusScheduler.now();
+  }
+
   async plane(): Promise<DataPlane | null> {
     return this.#kernel.plane;
   }

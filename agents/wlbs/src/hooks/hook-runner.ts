@@ -111,6 +111,14 @@ export class HookRunner {
     this.#save();
   }
 
+  /** Resolves when no hook is running. */
+  async idle(): Promise<void> {
+    const finishing = this.#rules.map(async (each) => {
+      while (each.running) await each.running.finished;
+    });
+    await Promise.all(finishing);
+  }
+
   /** Continues like a host that has never started, so that stopping it runs no hook. */
   forget(): void {
     for (const each of this.#rules) each.progress = noHookProgress;
@@ -148,12 +156,9 @@ export class HookRunner {
       this.#startNext(each);
     }
     this.#save();
-    const finishing = this.#rules.map(async (each) => {
-      while (each.running) await each.running.finished;
-    });
     await new Promise<void>((resolve) => {
       const cancel = this.#context.clock.after(limitMs, resolve);
-      void Promise.all(finishing).then(cancel).then(resolve);
+      void this.idle().then(cancel).then(resolve);
     });
     this.#mayStart = false;
   }

@@ -70,12 +70,17 @@ export class ListenerWatch {
   use(policy: WlbsPolicy, dedicatedIp: string): void {
     this.#rules = policy.rules;
     this.#dedicatedIp = dedicatedIp;
-    this.#listedAt = Number.NEGATIVE_INFINITY;
+    this.expire();
     this.#newest = new Map(
       policy.rules.map((rule) => [rule.name, targetOf(addressesOf(policy, rule), rule)]),
     );
     this.#disabled = policy.rules.filter(({ mode }) => mode === "disabled").map(({ name }) => name);
     this.#connected = policy.rules.filter(probesOwnPort).map(({ name }) => name);
+  }
+
+  /** Makes the next check list the sockets. */
+  expire(): void {
+    this.#listedAt = Number.NEGATIVE_INFINITY;
   }
 
   sampled({ sorting: { vips, rules }, hasDnat }: Pick<KernelSample, "sorting" | "hasDnat">): void {

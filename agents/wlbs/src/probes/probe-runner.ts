@@ -20,7 +20,7 @@ import {
   type RuleVerdict,
   ruleVerdict,
 } from "@bulkhead/core/wlbs";
-import type { Clock, Logger } from "@bulkhead/runtime";
+import { type Clock, type Logger, NextRead } from "@bulkhead/runtime";
 import type { ProbeTarget, WlbsDependencies } from "../dependencies.ts";
 
 export interface ProbeVerdict extends RuleVerdict {
@@ -53,6 +53,7 @@ interface RunningProbe extends ProbeConfig, Trust {
   state: ProbeState;
   /** From the last attempt that got a response. */
   certificate?: ExpiringCertificate | undefined;
+  attempts: NextRead;
   cancel(): void;
 }
 
@@ -119,6 +120,15 @@ export class ProbeRunner {
     }
   }
 
+  /** Resolves once every probe has made a new attempt, and that attempt agrees with its verdict. */
+  async recheck(): Promise<void> {
+    const probes = [...this.#running.values()].flat().map(async (running) => {
+      do await running.attempts.wait();
+      while (this.#isCurrent(running) && running.state.against > 0 && running.state.unasked === null);
+    });
+    await Promise.all(probes);
+  }
+
   /** The current verdicts, omitting those that are still unknown. */
   verdicts(): ProbeVerdict[] {
     return [...this.#reported].map(([rule, verdict]) => ({ rule, ...verdict }));
@@ -161,7 +171,15 @@ export class ProbeRunner {
   #start({ probe, target, isOnTrial, passed }: ProbeConfig & Trust): RunningProbe {
     const isAwaited = this.#awaited.has(target.rule);
     const state = isAwaited ? { ...initialProbeState, against: probe.fall - 1 } : initialProbeState;
-    const running: RunningProbe = { probe, target, isOnTrial, passed, state, cancel: () => undefined };
+    const running: RunningProbe = {
+      probe,
+      target,
+      isOnTrial,
+      passed,
+      state,
+      attempts: new NextRead(),
+      cancel: () => undefined,
+    };
     this.#schedule(running, isAwaited ? 0 : this.#options.random() * probe.periodMs);
     return running;
   }
@@ -169,12 +187,19 @@ export class ProbeRunner {
   #replace(rule: string, probes: RunningProbe[]): void {
     const before = this.#running.get(rule) ?? [];
     if (before.length === probes.length && before.every((each, index) => each === probes[index])) return;
-    for (const old of before) if (!probes.includes(old)) old.cancel();
+    for (const old of before.filter((each) => !probes.includes(each))) {
+      old.cancel();
+      old.attempts.release();
+    }
     this.#reported.delete(rule);
     if (probes.length === 0) this.#running.delete(rule);
     else this.#running.set(rule, probes);
     // The remaining probes may already have a verdict.
     this.#report(rule);
+  }
+
+  #isCurrent(running: RunningProbe): boolean {
+    return this.#running.get(running.target.rule)?.includes(running) ?? false;
   }
 
   #schedule(running: RunningProbe, delayMs: number): void {
@@ -184,16 +209,18 @@ export class ProbeRunner {
   async #run(running: RunningProbe): Promise<void> {
     const { clock, log, runCheck } = this.#options;
     const { probe, target } = running;
-    const isCurrent = (): boolean => this.#running.get(target.rule)?.includes(running) ?? false;
+    const onRecorded = running.attempts.begin();
     const startedAt = clock.monotonicMs();
     try {
       const outcome = await runCheck(probe.check, target);
       if (outcome.ok) running.certificate = outcome.certificate;
-      if (isCurrent()) this.#record(running, outcome);
+      if (this.#isCurrent(running)) this.#record(running, outcome);
     } catch (error) {
       log.error({ rule: target.rule, problem: errorText(error) }, "could not evaluate a health probe");
     }
-    if (isCurrent()) this.#schedule(running, Math.max(0, probe.periodMs - (clock.monotonicMs() - startedAt)));
+    onRecorded();
+    if (this.#isCurrent(running))
+      this.#schedule(running, Math.max(0, probe.periodMs - (clock.monotonicMs() - startedAt)));
   }
 
   #record(running: RunningProbe, outcome: ProbeOutcome): void {

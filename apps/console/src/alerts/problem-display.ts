@@ -48,6 +48,7 @@ const pairViews: Partial<Record<ProblemCode, MscsView>> = {
   "clock-wrong": "nodes",
   "network-down": "networks",
   "links-pending": "networks",
+  "cib-copies-differ": "setup",
   "config-drift": "setup",
 };
 

@@ -1,9 +1,11 @@
 /** An event through which a feature calls the features above it, without importing them. */
 export class Hook<Args extends unknown[], Result extends void | Promise<void> = void> {
-  readonly #listeners: ((...args: Args) => Result)[] = [];
+  readonly #listeners = new Set<(...args: Args) => Result>();
 
-  add(listener: (...args: Args) => Result): void {
-    this.#listeners.push(listener);
+  /** Returns a function that removes the listener. */
+  add(listener: (...args: Args) => Result): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
   }
 
   /** Calls every listener, and only then throws the first error. */

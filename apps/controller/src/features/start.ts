@@ -81,7 +81,7 @@ export async function startFeatures(
   );
   all.add(startKeepalivedSwitch(base, { nodes, jobs }), "keepalived-switch");
   const patching = all.add(
-    await startPatching(base, { secrets, nodes, jobs, maintenance, status, commands }),
+    await startPatching(base, { secrets, nodes, services, jobs, maintenance, status, commands }),
     "patching",
   );
   all.add(startDrills(base, { people, services, history, maintenance, patching }), "drills");

@@ -10,9 +10,19 @@ import { missingEvidenceMs, type Watch } from "./watches.ts";
 export interface Observation {
   /**
    * `faltering`: it fails in a way that a busy host recovers from. `pending`: a verdict is due. `deferred`: the new policy is not in
-   * effect yet. `silent`: the node is not reporting. `unchecked`: its agent has no evidence to offer.
+   * effect yet. `silent`: the node is not reporting. `unchecked`: its agent has no evidence to offer. `outdated`: the view of a group
+   * may predate the policy.
    */
-  state: "works" | "fails" | "faltering" | "off" | "pending" | "deferred" | "silent" | "unchecked";
+  state:
+    | "works"
+    | "fails"
+    | "faltering"
+    | "off"
+    | "pending"
+    | "deferred"
+    | "silent"
+    | "unchecked"
+    | "outdated";
   reason: string | null;
   /** For a port rule, if the host reports it. */
   listener?: RuleView["listener"];
@@ -147,8 +157,6 @@ function judgeRule({ watch, before, now, waitedMs, steadyMs, isRestoring }: Comp
 const retriesMs = 5_000;
 /** The agent clears the failures of a resource that can start again, but not at once. */
 const recoveryMs = 60_000;
-/** For a new group to appear in a report. */
-const firstReportMs = 3_000;
 
 function judgeGroup(comparison: Comparison): Verdict | "wait" {
   const { watch, before, now, waitedMs, steadyMs, isRestoring } = comparison;
@@ -166,8 +174,8 @@ function judgeGroup(comparison: Comparison): Verdict | "wait" {
   if (cause) return failure("harmed", cause);
 
   const isOverdue = waitedMs >= watch.timeoutMs;
-  if (now.state === "deferred")
-    return steadyMs < firstReportMs && !isOverdue ? "wait" : verdict("unverified", now.reason);
+  if (now.state === "outdated") return isOverdue ? verdict("unverified", "no report yet", true) : "wait";
+  if (now.state === "deferred") return verdict("unverified", now.reason);
   const isIncomplete = resources.length < Object.keys(watch.resources).length;
   const isBusy = resources.some(({ state }) => state === "pending" || state === "unknown");
   if (notOnline.length === 0 && !isIncomplete && now.state === "works")

@@ -105,7 +105,9 @@ function continueStep(turn: Turn, progress: DrillProgress, drill: DrillInput): D
       return resumeAbsentNode(turn, progress) ?? decide(turn, progress);
     case "verify":
       return (
-        awaitReturn(turn, progress) ?? moveBack(turn, progress, drill.operations) ?? decide(turn, progress)
+        awaitReturn(turn, progress, drill.operations) ??
+        moveBack(turn, progress, drill.operations) ??
+        decide(turn, progress)
       );
     default:
       return decide(turn, progress);

@@ -10,12 +10,12 @@ import type { ResetProgress } from "./reset.ts";
 
 export type Operation = Pick<PairOperation, "id" | "state" | "message"> & { order: { verb: string } };
 
-/** Reports need this long to follow a change. */
-const settleMs = 5_000;
+/** A node that has booted starts Pacemaker, which may only then learn that it was fenced, and exit. */
+const shutOutMs = 5_000;
 
 export function rejoin(turn: Turn, { isFenced = false }: ResetProgress): Decision | null {
   const { isReporting, standing } = turn.input.machine;
-  const isShutOut = turn.hasHeld("shut out", isFenced && isReporting && standing === "unknown", settleMs);
+  const isShutOut = turn.hasHeld("shut out", isFenced && isReporting && standing === "unknown", shutOutMs);
   const next = isShutOut ? turn.send("drill.rejoin") : null;
   return next?.kind === "send" ? next : null;
 }
@@ -31,12 +31,17 @@ export function resumeAbsentNode(turn: Turn, progress: Progress): Decision | nul
 }
 
 /** A failed drill must alert soon, so it does not wait long for its machine. */
-export function awaitReturn(turn: Turn, progress: Progress): Decision | null {
+export function awaitReturn(
+  turn: Turn,
+  progress: Progress,
+  operations: readonly Operation[],
+): Decision | null {
   const { fleet, machine } = turn.input;
   const { name, role, standing } = machine;
   if (progress.halt === null || standing === "serving") return null;
   // The first command is lost if the node that accepted it has failed since.
-  const isPaused = turn.hasHeld("paused", role === "mscs" && standing !== "unknown", settleMs);
+  const isIdle = operations.every(({ state }) => state !== "running");
+  const isPaused = turn.isConfirmed("paused", role === "mscs" && standing !== "unknown" && isIdle, "state");
   const next = isPaused ? turn.sendToPair("mscs.resume") : null;
   // An outage alerts anyway, and may need this machine.
   const limitMs = turn.unserved(progress) === null ? reconnectMs : turn.input.settings.healthTimeoutS * 1000;

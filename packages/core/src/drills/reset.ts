@@ -95,7 +95,7 @@ function start(turn: Turn, progress: ResetProgress, { isHard, fence }: ResetInpu
   if (isCanceled) return turn.enter(progress, "return", { isCanceled, isFailingOver: false });
   const hazard =
     bootId === progress.bootId ? turn.hazard(progress) : `${name} went down before the drill reset it.`;
-  const obstacle = hazard !== null ? blocked(hazard) : isHard ? null : gate(turn, progress, 0);
+  const obstacle = hazard !== null ? blocked(hazard) : isHard ? null : gate(turn, progress);
   const next =
     obstacle ?? turn.send(role === "wlbs" ? "drill.crash" : "drill.fence") ?? waiting("Resetting.");
   const halt = progress.halt ?? turn.refusal ?? stalled(turn, next);

@@ -153,10 +153,17 @@ describe("a machine stays out of service", () => {
 
   it("if the update breaks it, although the reports show that late", () => {
     const node = model.node("db-1");
-    const each = () => void (node.isBroken = model.now >= (node.updateEndsAt ?? never) + 3_000);
-    const result = model.run("db-1", { reboot: "never" }, each);
+    model.onHealthCheck = () => void (node.isBroken = model.now >= (node.updateEndsAt ?? never));
+    const result = model.run("db-1", { reboot: "never" });
     expect(result.message).toContain("db-1 is not healthy after 15 min. db-1 has no server.");
     expect(actions()).not.toContain("mscs.resume");
+  });
+
+  it("if its health after the update is unconfirmed", () => {
+    const fallSilent = during("update", () => (model.unconfirmed = "web-1"));
+    const result = model.run("web-1", { reboot: "never" }, fallSilent);
+    expect(result.message).toContain("Unconfirmed: web-1 has not reported its current state.");
+    expect(actions()).toEqual(["wlbs.drainstop", "patch.start"]);
   });
 });
 

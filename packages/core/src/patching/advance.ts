@@ -34,9 +34,14 @@ export function takeTurn(
   choose: (turn: Turn) => Decision,
 ): { decision: Decision; watch: Watch } {
   const turn = new Turn(input);
-  const decision = choose(turn);
-  const isNewPhase = decision.kind === "store" && decision.progress.phase !== progress?.phase;
-  return { decision, watch: isNewPhase ? emptyWatch : { ...input.watch, streaks: turn.streaks } };
+  const chosen = choose(turn);
+  const { wanted, outage, streaks } = turn;
+  const decision = chosen.kind === "wait" && wanted ? { ...chosen, observe: wanted } : chosen;
+  if (decision.kind !== "store" || decision.progress.phase === progress?.phase)
+    return { decision, watch: { ...input.watch, streaks, outage } };
+  // An outage that has just begun keeps its first symptom.
+  const begun = streaks["outage"];
+  return { decision, watch: { ...emptyWatch, streaks: begun ? { outage: begun } : {}, outage } };
 }
 
 /** If clients of the machine's own cluster fail at any point, the run halts, even if they recover. */
@@ -50,6 +55,10 @@ export function noteOutage(turn: Turn, progress: Progress): Decision | null {
     ({ id, tier, state }) => tier === "wlbs" && state === "off" && progress.served.includes(id),
   );
   // The first text names the cause. A later one may only describe the recovery, such as a move back.
-  const halt = turn.firstText("outage", fault?.text ?? (stopped ? serviceSentence(stopped) : null), outageMs);
-  return halt === null ? null : turn.note(progress, { halt });
+  turn.outage ??= turn.firstText(
+    "outage",
+    fault?.text ?? (stopped ? serviceSentence(stopped) : null),
+    outageMs,
+  );
+  return turn.outage === null ? null : turn.note(progress, { halt: turn.outage });
 }

@@ -15,12 +15,14 @@ export function recover(turn: Turn, progress: Progress): Decision {
   if (isCanceled && settings.update === "manual") return turn.leave(progress, "Canceled.", "canceled");
   const defect = newDefect(machine, progress);
   // An agent checks everything when it starts. Otherwise its reports may predate the update. A halt cannot wait for that.
-  const lagMs = progress.isRebooted || progress.halt !== null ? 0 : machine.defectLagMs;
-  if (turn.hasHeld("healthy", defect === null, lagMs)) return turn.enter(progress, "return");
+  const isCurrent = progress.isRebooted || progress.halt !== null;
+  if (defect === null && (isCurrent || turn.isConfirmed("healthy", true, "health")))
+    return turn.enter(progress, "return");
   const limitMs = settings.healthTimeoutS * 1000;
-  if (defect === null) return waiting("Checking its health.");
-  if (!turn.isOverdue(progress, limitMs)) return waiting(`Waiting for it to be healthy. ${defect}`);
-  return turn.leave(progress, `${machine.name} is not healthy after ${duration(limitMs)}. ${defect}`);
+  const why = defect ?? turn.unconfirmed;
+  if (why === null) return waiting("Checking its health.");
+  if (!turn.isOverdue(progress, limitMs)) return waiting(`Waiting for it to be healthy. ${why}`);
+  return turn.leave(progress, `${machine.name} is not healthy after ${duration(limitMs)}. ${why}`);
 }
 
 function newDefect({ name, isReporting, standing, defects }: Machine, progress: Progress): string | null {
@@ -60,7 +62,7 @@ export function verify(turn: Turn, progress: Progress): Decision {
   if (fault !== null && turn.hasHeld("fault", true, graceMs))
     return end("failed", fault, backText(turn, progress));
   const missing = isBack ? (fault ?? shortfall(turn, progress)) : `${machine.name} is not in service yet.`;
-  if (turn.hasHeld("steady", missing === null, steadyMs))
+  if (turn.isConfirmed("done", turn.hasHeld("steady", missing === null, steadyMs), "state"))
     return isCanceled
       ? end(
           "canceled",
@@ -69,9 +71,10 @@ export function verify(turn: Turn, progress: Progress): Decision {
         )
       : end("done", backText(turn, progress));
   const limitMs = settings.healthTimeoutS * 1000;
-  if (missing === null) return waiting("Checking that everything stays healthy.");
-  if (!turn.isOverdue(progress, limitMs)) return waiting(`Returning it. ${missing}`);
-  const late = `${machine.name} is not healthy ${duration(limitMs)} after its return. ${missing}`;
+  const why = missing ?? turn.unconfirmed;
+  if (why === null) return waiting("Checking that everything stays healthy.");
+  if (!turn.isOverdue(progress, limitMs)) return waiting(`Returning it. ${why}`);
+  const late = `${machine.name} is not healthy ${duration(limitMs)} after its return. ${why}`;
   return turn.leave(progress, halt === null ? late : `${halt} ${late}`);
 }
 

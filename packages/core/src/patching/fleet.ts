@@ -13,7 +13,6 @@ import {
 } from "../mscs/index.ts";
 import { type HostEvidence, judgeHost, ruleIdentity, type Service } from "../services/index.ts";
 import type { HostState, WlbsPolicy } from "../wlbs/index.ts";
-import { detectionMs } from "../wlbs/probe/rule-probes.ts";
 
 /**
  * `out`: a stopped host, or a paused node without groups. `holding`: a paused node that keeps its groups. `unknown`: not reporting, or
@@ -27,8 +26,6 @@ export interface MachineState {
   openConnections: number;
   /** Why the machine could not serve if it were in service, as sentences by a stable key. */
   defects: Record<string, string>;
-  /** How long a new defect can take to appear in the reports. */
-  defectLagMs: number;
 }
 
 export interface Machine extends MachineState {
@@ -76,13 +73,7 @@ export const unknownState: MachineState = {
   standing: "unknown",
   openConnections: 0,
   defects: {},
-  defectLagMs: 0,
 };
-
-/** A report is sent, and listeners are checked, once a second. */
-const reportLagMs = 2_000;
-/** A node of a pair checks its readiness every 30 s. */
-const readinessLagMs = 35_000;
 
 const hostStandings: Record<HostState, Standing> = {
   converged: "serving",
@@ -103,12 +94,10 @@ export function hostState(policy: Pick<WlbsPolicy, "cluster" | "rules">, host: H
     if (health === "works" || health === "off") return [];
     return [[id, `${host.node} does not serve ${title}: ${detail}.`]];
   });
-  const lags = policy.rules.map(detectionMs);
   return {
     standing: hostStandings[status.state],
     openConnections: status.drain?.openConnections ?? 0,
     defects: Object.fromEntries(defects),
-    defectLagMs: Math.max(0, ...lags) + reportLagMs,
   };
 }
 
@@ -129,7 +118,6 @@ export function pairNodeState(
     standing: pairNodeStanding(view, node),
     openConnections: 0,
     defects: Object.fromEntries(defects),
-    defectLagMs: readinessLagMs,
   };
 }
 
@@ -145,7 +133,7 @@ function pairNodeStanding(view: ClusterView, node: string): Standing {
 
 export function witnessState(node: string, isRunning: boolean): MachineState {
   const defects = isRunning ? {} : { qnetd: `corosync-qnetd is not running on ${node}.` };
-  return { standing: "serving", openConnections: 0, defects, defectLagMs: reportLagMs };
+  return { standing: "serving", openConnections: 0, defects };
 }
 
 export function canDrain({ role }: Pick<Machine, "role">): boolean {

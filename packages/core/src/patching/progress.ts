@@ -1,4 +1,5 @@
 /** The state of one machine in a patch run, and what the run can do next. `advance.ts` has the transitions. */
+import type { Depth } from "../evidence/index.ts";
 import type { Standing } from "./fleet.ts";
 
 /** `manual` replaces `update` and `reboot` in maintenance. `recover` waits for health before the return, and `verify` after it. `withdraw` takes a host out again whose clients fail. */
@@ -79,6 +80,20 @@ export interface Watch {
   report: UpdateReport | null;
   /** The conditions that are true, by name. */
   streaks: Readonly<Record<string, Streak>>;
+  /** The last observation that a decision asked for, once it has ended. */
+  observation: Observation | null;
+  /** The first symptom of an outage that halts the run. It outlasts the outage and the phase. */
+  outage: string | null;
+}
+
+/** The machine and its partners have read their state again, and their reports are in. */
+interface Observation {
+  /** When the controller asked for it. */
+  since: number;
+  /** Of the machine itself. Its partners only read their state. */
+  depth: Depth;
+  /** The node that has not reported, if it is unconfirmed. */
+  missing: string | null;
 }
 
 export interface Streak {
@@ -87,10 +102,11 @@ export interface Streak {
   text: string;
 }
 
-export const emptyWatch: Watch = { reply: null, report: null, streaks: {} };
+export const emptyWatch: Watch = { reply: null, report: null, streaks: {}, observation: null, outage: null };
 
 export type Decision =
-  | { kind: "wait"; text: string; isBlocked: boolean }
+  /** `observe` asks for an `Observation`, unless one is in progress. */
+  | { kind: "wait"; text: string; isBlocked: boolean; observe?: Depth }
   | { kind: "send"; action: Action; group?: string }
   | { kind: "store"; progress: Progress }
   /** `pending` gives up the cluster's lock, to continue later or never. `isLeftOut`: the run leaves the machine out of service. */

@@ -59,14 +59,16 @@ export function drain(turn: Turn, progress: Progress): Decision {
   const pending = drainStep(turn, progress);
   const obstacle = hazard ?? turn.unserved(progress);
   // The probes of a host can change when it gives up its virtual IPs.
-  const settleMs = machine.role === "wlbs" ? machine.defectLagMs : 0;
-  if (turn.hasHeld("drained", pending === null, settleMs) && obstacle === null) {
+  const depth = machine.role === "wlbs" ? "health" : "state";
+  if (turn.isConfirmed("drained", pending === null, depth) && obstacle === null) {
     const defects = Object.keys(machine.defects);
     return turn.enter(progress, settings.update === "manual" ? "manual" : "update", { defects });
   }
-  const next = pending ?? waiting(obstacle ?? "Drained. Checking the other machines.");
+  const why = obstacle ?? turn.unconfirmed;
+  const next = pending ?? (why === null ? null : waiting(why));
+  if (next === null) return waiting("Drained. Checking the other machines.");
   const limitMs = settings.drainTimeoutS * 1000;
-  if (next.kind === "wait" && turn.isOverdue(progress, limitMs + settleMs + reconnectMs))
+  if (next.kind === "wait" && turn.isOverdue(progress, limitMs + reconnectMs))
     return giveUp(`${machine.name} was not drained within ${duration(limitMs)}. ${next.text}`);
   return next;
 }

@@ -1,5 +1,6 @@
 /** One evaluation of a machine in a patch run: its inputs, and the questions and answers that all phases share. */
 
+import type { Depth } from "../evidence/index.ts";
 import { getOwn } from "../fleet/records.ts";
 import { isServed, serviceSentence } from "../services/index.ts";
 import { type Fault, faultsOf } from "./faults.ts";
@@ -48,9 +49,29 @@ export class Turn {
   readonly input: TurnInput;
   /** The streaks for the next turn. A condition that is not asked about starts over. */
   readonly streaks: Record<string, Streak> = {};
+  /** The observation that this turn is missing. */
+  wanted: Depth | null = null;
+  outage: string | null;
 
   constructor(input: TurnInput) {
     this.input = input;
+    this.outage = input.watch.outage;
+  }
+
+  /** Whether the condition has been true without a break since before the last confirmed observation. Asks for one if not. */
+  isConfirmed(name: string, isTrue: boolean, depth: Depth): boolean {
+    if (!this.hasHeld(name, isTrue, 0)) return false;
+    const { observation } = this.input.watch;
+    const isEnough = observation?.missing === null && (depth === "state" || observation.depth === depth);
+    if (isEnough && observation.since >= (this.streaks[name]?.since ?? 0)) return true;
+    this.wanted = depth;
+    return false;
+  }
+
+  /** Why the last observation does not count. */
+  get unconfirmed(): string | null {
+    const missing = this.input.watch.observation?.missing;
+    return missing ? `Unconfirmed: ${missing} has not reported its current state.` : null;
   }
 
   /** Whether the condition has been true for this long without a break. */

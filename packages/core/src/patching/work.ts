@@ -6,9 +6,6 @@ import type { Decision, Progress, UpdateReport } from "./progress.ts";
 import { updateUnit } from "./request.ts";
 import { blocked, graceMs, leftOutText, type Turn, waiting } from "./turn.ts";
 
-/** An update may restart a daemon as its last act, and the reports need a moment to show that. */
-const settleMs = 3_000;
-
 export function update(turn: Turn, progress: Progress): Decision {
   const { machine, settings, watch } = turn.input;
   const { name } = machine;
@@ -48,7 +45,7 @@ export function update(turn: Turn, progress: Progress): Decision {
 function startUpdate(turn: Turn, progress: Progress): Decision {
   const { isCanceled } = turn.input;
   if (isCanceled) return turn.enter(progress, "return", { isCanceled });
-  const next = gate(turn, progress, 0) ?? turn.send("patch.start") ?? working(turn);
+  const next = gate(turn, progress) ?? turn.send("patch.start") ?? working(turn);
   const halt = progress.halt ?? turn.refusal ?? stalled(turn, next);
   return halt === null ? next : turn.enter(noted(progress, "Not updated."), "return", { halt });
 }
@@ -95,20 +92,26 @@ export function reboot(turn: Turn, progress: Progress): Decision {
       : `${name} did not come back within ${duration(limitMs)} of its reboot. Check its console, power and network.`;
     return turn.leave(progress, why);
   }
-  const next = gate(turn, progress, settleMs) ?? turn.send("patch.reboot") ?? waiting("Rebooting.");
+  const next =
+    gate(turn, progress) ?? awaitObservation(turn) ?? turn.send("patch.reboot") ?? waiting("Rebooting.");
   const halt = progress.halt ?? turn.refusal ?? stalled(turn, next);
   return halt === null ? next : turn.enter(noted(progress, "Not rebooted."), "recover", { halt });
 }
 
-/** Null once the machine has been out of service, and the rest of the fleet as before, for `forMs`. */
-export function gate(turn: Turn, progress: Progress, forMs: number): Decision | null {
+/** Null if the machine is out of service, and the rest of the fleet as before. */
+export function gate(turn: Turn, progress: Progress): Decision | null {
   const { machine } = turn.input;
   const isInService = canDrain(machine) && machine.standing !== "out" && machine.standing !== "unknown";
   const obstacle = isInService
     ? `Another command changed the state of ${machine.name} during the run.`
     : (turn.hazard(progress) ?? turn.unserved(progress));
-  if (obstacle !== null) return blocked(obstacle);
-  return turn.hasHeld("safe", true, forMs) ? null : waiting("Checking the other machines.");
+  return obstacle === null ? null : blocked(obstacle);
+}
+
+/** An update may restart a daemon as its last act, so only later reports count. */
+function awaitObservation(turn: Turn): Decision | null {
+  if (turn.isConfirmed("safe", true, "state")) return null;
+  return turn.unconfirmed === null ? waiting("Checking the other machines.") : blocked(turn.unconfirmed);
 }
 
 /** The reason, once a step has been blocked or retried for too long. */

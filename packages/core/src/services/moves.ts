@@ -30,7 +30,7 @@ export function placementsOf(services: readonly Service[]): Placement[] {
 }
 
 function isVerdictDue({ cause, outside }: Service): boolean {
-  return cause === "transition" || outside?.state === "pending";
+  return cause === "transition" || cause === "no-report" || outside?.state === "pending";
 }
 
 /** The moved groups whose clients fail. Null while a verdict is due. */

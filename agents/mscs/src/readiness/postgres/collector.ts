@@ -37,6 +37,11 @@ export class Collector {
     this.#databases = new Databases(asPostgres(options.run));
   }
 
+  /** Makes the next poll look for changes that leave no trace in a file, too. */
+  expire(): void {
+    this.#roundAtMs = Number.NEGATIVE_INFINITY;
+  }
+
   /** `mounts` are the directories that move with a group. Returns null while there is nothing to compare. */
   async poll(
     layout: Layout,

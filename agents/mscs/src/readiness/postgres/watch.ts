@@ -10,7 +10,7 @@ import {
   resourceId,
 } from "@bulkhead/core/mscs";
 import { type Execute, execute } from "@bulkhead/pacemaker";
-import type { ModuleContext } from "@bulkhead/runtime";
+import { type ModuleContext, NextRead } from "@bulkhead/runtime";
 import { hiddenBySandbox, shell } from "./access.ts";
 import { Collector } from "./collector.ts";
 import { attributeExchange } from "./needs.ts";
@@ -25,6 +25,8 @@ type Facts = Required<Pick<Readiness, "postgres">> & Pick<Readiness, "hiddenPost
 interface PostgresWatch {
   /** Null stops it. */
   watch(policy: MscsPolicy | null): void;
+  /** Resolves after a full poll that begins later. */
+  recheck(): Promise<void>;
   /** `facts` is null if the pair has no PostgreSQL. */
   status(): { facts: Facts | null; error: string | null };
 }
@@ -34,6 +36,7 @@ export function createPostgresWatch(
   run: Execute = execute,
 ): PostgresWatch {
   const collectors = new Map<string, Collector>();
+  const nextPoll = new NextRead();
   let watched: MscsPolicy | null = null;
   let facts: Facts = { postgres: [] };
   let failure = { count: 0, text: "" };
@@ -67,6 +70,7 @@ export function createPostgresWatch(
 
   async function poll(policy: MscsPolicy): Promise<void> {
     isPolling = true;
+    const onPolled = nextPoll.begin();
     try {
       facts = await collect(policy);
       failure = { count: 0, text: "" };
@@ -74,6 +78,8 @@ export function createPostgresWatch(
       failure = { count: failure.count + 1, text: `PostgreSQL: ${errorText(error).slice(0, 500)}` };
     }
     isPolling = false;
+    // A tolerated failure leaves the old facts.
+    if (failure.count === 0 || failure.count > failuresTolerated) onPolled();
     schedule(periodMs);
   }
 
@@ -86,7 +92,15 @@ export function createPostgresWatch(
   return {
     watch(policy) {
       watched = policy !== null && postgresResources(policy).length > 0 ? policy : null;
+      if (watched === null) nextPoll.release();
       schedule(0);
+    },
+    async recheck() {
+      if (watched === null) return;
+      for (const collector of collectors.values()) collector.expire();
+      const polled = nextPoll.wait();
+      schedule(0);
+      await polled;
     },
     status: () =>
       watched === null

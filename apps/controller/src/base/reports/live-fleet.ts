@@ -1,12 +1,27 @@
 /** Each agent's latest inventory, status and connection state. Kept in memory only: agents resend it when they reconnect. */
+import { covers, type Stamp } from "@bulkhead/core/evidence";
+import { isSameConfigurationEpoch, type PairCommand } from "@bulkhead/core/mscs";
 import type { InventoryReport, StatusReport } from "@bulkhead/protocol";
 import type { Clock } from "@bulkhead/runtime";
 import type { ChangeFeed } from "../change-feed.ts";
+import { Hook } from "../hook.ts";
 import { ClockSkew } from "./clock-skew.ts";
 import { RateWindow } from "./rates.ts";
 
 /** Three missed one-second reports, plus a margin. */
 export const staleAfterMs = 4_000;
+
+/** A node's result, as it arrived. `receipts.ts` compares it with later reports. */
+export interface Receipt {
+  node: string;
+  /** Null if the agent stamps nothing. The other fields then stand in for it. */
+  stamp: Stamp | null;
+  at: number;
+  /** How many of the node's reports don't show it. */
+  reports: number;
+  /** The ID of the operation that has ended. */
+  operation?: string;
+}
 
 export interface LiveNode {
   name: string;
@@ -20,11 +35,19 @@ export interface LiveNode {
   statusAt: number | null;
   /** The send time by the node's clock, for comparison with other times in the report. */
   statusSentAt: number | null;
-  /** `status` predates the node's response to its latest bundle, so it does not reflect that policy. */
-  isStatusOutdated: boolean;
+  /** The stamp of `status`, if that came over the current link. */
+  stamp: Stamp | null;
+  /** The number of reports so far. */
+  reports: number;
+  /** The node's response to its latest bundle, until a report has covered its stamp. */
+  bundleReceipt: Receipt | null;
+  /** The commands that were sent to the node, until its reports show them. Its peer may report their effect first. */
+  sentOrders: Set<PairCommand>;
   clockSkew: ClockSkew;
   /** When the node began to report continuously that it is the converged default host (coordinator). */
   coordinatorSince: number | null;
+  /** When the node of a pair first reported its present configuration of the CIB. */
+  configurationSince: number;
   rates: RateWindow;
   /** The value of the fleet's change counter at this node's latest change. */
   changedAt: number;
@@ -33,6 +56,8 @@ export interface LiveNode {
 }
 
 export class LiveFleet {
+  /** Fires after every report, including one in which only the metrics changed. */
+  readonly onReport = new Hook<[node: string]>();
   readonly #nodes = new Map<string, LiveNode>();
   #changes = 0;
   #inventories = 0;
@@ -58,6 +83,8 @@ export class LiveFleet {
   }
 
   online(name: string): void {
+    // So a stamp of another boot is always later than the results on this link.
+    this.#entry(name).stamp = null;
     this.#presence(name, true);
   }
 
@@ -83,12 +110,16 @@ export class LiveFleet {
     this.#feed.notify();
   }
 
-  status(name: string, status: StatusReport, sentAt: number | null = null): void {
+  status(name: string, status: StatusReport, { at, stamp }: { at?: number; stamp?: Stamp } = {}): void {
     const node = this.#entry(name);
-    this.#heard(node, sentAt);
+    this.#heard(node, at ?? null);
     node.unread = null;
+    node.stamp = stamp ?? null;
+    const awaited = node.bundleReceipt?.stamp;
+    if (awaited && covers(node.stamp, awaited)) node.bundleReceipt = null;
     this.#take(node, status, this.#clock.monotonicMs());
     this.#feed.notify();
+    this.onReport.emit(name);
   }
 
   /** Records a report in which only the metrics changed. */
@@ -97,10 +128,26 @@ export class LiveFleet {
     this.#heard(node, sentAt);
     node.unread = { read, atMs: this.#clock.monotonicMs() };
     this.#feed.notify();
+    this.onReport.emit(name);
   }
 
-  answeredBundle(name: string): void {
-    this.#entry(name).isStatusOutdated = true;
+  /** Call it as soon as a result has arrived. */
+  receipt(node: string, { stamp }: { stamp?: Stamp } = {}): Receipt {
+    return { node, stamp: stamp ?? null, at: this.#clock.nowMs(), reports: this.get(node)?.reports ?? 0 };
+  }
+
+  answeredBundle(name: string, result: { stamp?: Stamp } = {}): void {
+    this.#entry(name).bundleReceipt = this.receipt(name, result);
+  }
+
+  /** Returns the function that takes it back. */
+  expectOrder(name: string, order: PairCommand): () => void {
+    const node = this.#entry(name);
+    node.sentOrders.add(order);
+    return () => {
+      node.sentOrders.delete(order);
+      node.changedAt = ++this.#changes;
+    };
   }
 
   /** Parses the pending metrics of these nodes. */
@@ -118,7 +165,7 @@ export class LiveFleet {
   #heard(node: LiveNode, sentAt: number | null): void {
     const now = this.#clock.nowMs();
     node.statusAt = now;
-    node.isStatusOutdated = false;
+    node.reports += 1;
     node.statusSentAt = sentAt;
     if (sentAt !== null) node.clockSkew.add(sentAt - now);
     node.lastSeenAt = now;
@@ -127,6 +174,10 @@ export class LiveFleet {
   /** `atMs` is the time of receipt on the monotonic clock. */
   #take(node: LiveNode, status: StatusReport, atMs: number): void {
     const now = this.#clock.nowMs();
+    const [before, after] = [node.status, status].map(
+      (each) => each?.service === "mscs" && each.mscs.view.cibEpoch,
+    );
+    if (!before || !after || !isSameConfigurationEpoch(before, after)) node.configurationSince = now;
     node.status = status;
     node.changedAt = ++this.#changes;
     const isCoordinator =
@@ -171,9 +222,13 @@ export class LiveFleet {
       status: null,
       statusAt: null,
       statusSentAt: null,
-      isStatusOutdated: false,
+      stamp: null,
+      reports: 0,
+      bundleReceipt: null,
+      sentOrders: new Set(),
       clockSkew: new ClockSkew(),
       coordinatorSince: null,
+      configurationSince: 0,
       rates: new RateWindow(),
       changedAt: ++this.#changes,
       unread: null,

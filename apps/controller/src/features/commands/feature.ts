@@ -35,7 +35,7 @@ export async function startCommands(
   base: Base,
   {
     people,
-    nodes: { hub, safety },
+    nodes: { hub, confirmations, safety },
     jobs: { runner },
     services: { verifier, observers },
     serviceHistory: { periods },
@@ -49,6 +49,7 @@ export async function startCommands(
   const pairOptions = {
     ...base,
     hub,
+    confirmations,
     safety,
     runner,
     acts,
@@ -60,7 +61,7 @@ export async function startCommands(
     stopping: stop.signal,
   };
   const services = {
-    wlbs: wlbsService({ ...base, hub, verifier, rotations: keyRotation.rotations }),
+    wlbs: wlbsService({ ...base, hub, confirmations, verifier, rotations: keyRotation.rotations }),
     mscs: mscsService(pairOptions),
   };
   return {

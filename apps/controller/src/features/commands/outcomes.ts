@@ -85,6 +85,10 @@ const refusedCodes = new Set<CommandResult["code"]>([
   "suspended",
 ]);
 
+export function isDone({ code, refusal }: CommandResult): boolean {
+  return auditOutcomeOf(code, refusal) === "done";
+}
+
 function auditOutcomeOf(code: CommandResult["code"], refusal: Refusal | undefined): AuditOutcome {
   if (refusal || refusedCodes.has(code)) return "refused";
   return code === "failed" || code === "timeout" ? "failed" : "done";

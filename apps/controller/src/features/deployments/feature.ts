@@ -41,6 +41,7 @@ export async function startDeployments(
     ...fleet,
     runner,
     hub,
+    confirmations: nodes.confirmations,
     verifier,
     roster: controllers.roster,
     startRollback: (job, step) => startRollback(applier, job, step),

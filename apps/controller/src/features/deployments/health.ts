@@ -3,6 +3,7 @@ import type { NodePolicy } from "@bulkhead/core/plan";
 import { statusProblem } from "@bulkhead/protocol";
 import type { LiveFleet } from "../../base/reports/live-fleet.ts";
 import { bestView, nodeReports } from "../../base/reports/pair-reports.ts";
+import { isStatusOutdated } from "../../base/reports/receipts.ts";
 
 interface ReportSource {
   live: LiveFleet;
@@ -32,7 +33,7 @@ export function healthProblem(
   if (service === "none" || service === "witness") return null;
   const entry = live.get(node);
   if (!live.isFresh(entry, now)) return `${node} is not reporting`;
-  if (entry.isStatusOutdated) return `${node} has not reported since it accepted its policy`;
+  if (isStatusOutdated(entry)) return `${node} has not reported since it accepted its policy`;
   if (mayBeConverging && entry.status.service === "wlbs" && entry.status.wlbs.lastError === null) return null;
   const problem = statusProblem(entry.status, service);
   return problem === null ? null : `${node} ${problem}`;

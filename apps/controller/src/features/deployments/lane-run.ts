@@ -3,6 +3,7 @@
  * healthy, and watches the services. It halts at the first refusal, timeout or harm. A lane is one step of the deployment's job.
  */
 import type { WatchResult } from "@bulkhead/core/deployments";
+import { releasedLagMs } from "@bulkhead/core/evidence";
 import { formatList, getOwn, type Refusal, refusalLine } from "@bulkhead/core/fleet";
 import { shortHash } from "@bulkhead/core/format";
 import { pendingLinksFix } from "@bulkhead/core/mscs";
@@ -11,8 +12,10 @@ import { outsideVerdictMaxMs, serviceId } from "@bulkhead/core/services";
 import { sourcesVerdictMs } from "@bulkhead/core/wlbs";
 import type { DeploymentRow } from "@bulkhead/db";
 import { staleAfterMs } from "../../base/reports/live-fleet.ts";
+import { isStatusOutdated, receiptOfReport } from "../../base/reports/receipts.ts";
 import type { ControllerRegistry } from "../controllers/registry.ts";
 import type { Job } from "../jobs/job-kind.ts";
+import { type Confirmation, type Confirmations, confirmWithinMs } from "../nodes/confirmations.ts";
 import type { AgentHub } from "../nodes/links/hub.ts";
 import type { NewestBundles } from "../nodes/newest-bundles.ts";
 import type { BundleRow, Delivery } from "./delivery.ts";
@@ -28,8 +31,6 @@ const connectWithinMs = 600_000;
 export const reconnectWithinMs = 15_000;
 /** Moving to other heartbeat networks takes up to three steps, each about as long as the token timeout. */
 const linksWithinMs = 60_000;
-/** For all hosts to install a policy that they have accepted. */
-const switchMs = 1_000;
 
 interface Halt {
   state: "refused" | "failed";
@@ -49,6 +50,7 @@ export interface LaneOptions extends WatchOptions {
   delivery: Delivery;
   bundles: Pick<NewestBundles, "of">;
   hub: Pick<AgentHub, "isOnline">;
+  confirmations: Pick<Confirmations, "confirm">;
   roster: Pick<ControllerRegistry, "isRegrouping">;
   job: Pick<Job, "row" | "until" | "updateStep">;
   /** How long to wait for the nodes to connect first. */
@@ -101,11 +103,10 @@ export class LaneRun {
     };
   }
 
-  /** Judges a host's report as it arrives, because the next one may replace it before the lane wakes up. Pairs count their failures. */
+  /** Judges a report as it arrives, because the next one may replace it before the lane wakes up. */
   onStatus(node: string): void {
     const row = this.#rows.get(node);
-    if (row && getOwn(this.#options.plan.policies, node)?.service === "wlbs" && this.#isApplied(row))
-      this.#watch.update([node]);
+    if (row && this.#isApplied(row)) this.#watch.update([node]);
   }
 
   /** True as soon as the node has accepted the bundle, whereas its response counts only once it is stored. */
@@ -145,8 +146,28 @@ export class LaneRun {
           false,
         )
       : this.#linksHalt(waves));
-    if (!lastHalt) await this.#watchFromOutside();
-    return lastHalt;
+    const finalHalt = lastHalt ?? (await this.#unconfirmedHalt(waves));
+    if (!finalHalt) await this.#watchFromOutside();
+    return finalHalt;
+  }
+
+  /** Each node has shown the policy by now, but its partners may not have reported the same epoch yet. */
+  async #unconfirmedHalt(waves: readonly Wave[]): Promise<Halt | null> {
+    const { confirmations, live, clock } = this.#options;
+    const nodes = waves
+      .flatMap(({ service, nodes }) => (service === "wlbs" || service === "mscs" ? nodes : []))
+      .filter((node) => !this.#isWallUpdate(node) && live.isFresh(live.get(node), clock.nowMs()));
+    const lagMs = this.#watch.observable().length > 0 ? releasedLagMs.policySwitch : releasedLagMs.result;
+    const results = new Map<string, Confirmation>();
+    for (const node of nodes)
+      void confirmations
+        .confirm(receiptOfReport(live, node), lagMs)
+        .then((result) => results.set(node, result));
+    await this.#waitFor(() => nodes.filter((node) => !results.has(node)), "to report", 2 * confirmWithinMs);
+    const missing = [...results.values()].flatMap((result) => (result.state === "done" ? [] : result.node));
+    if (missing.length === 0) return null;
+    const message = `unconfirmed, because ${formatList([...new Set(missing)])} did not report the change. Check bulkhead problems, then apply again.`;
+    return { state: "failed", message };
   }
 
   /** A front cluster switches to a policy only when all hosts have it, so clients cannot judge a canary. */
@@ -155,12 +176,11 @@ export class LaneRun {
     const watches = this.#watch.observable();
     if (watches.length === 0) return;
     const goal = "to be checked from outside";
-    const settleMs = watches.some(({ hasNewSources }) => hasNewSources) ? sourcesVerdictMs : switchMs;
     const all = () => {
       this.#watch.updateFromOutside();
       return watches.map(({ name }) => name);
     };
-    await this.#waitFor(all, goal, settleMs);
+    if (watches.some(({ hasNewSources }) => hasNewSources)) await this.#waitFor(all, goal, sourcesVerdictMs);
     for (const { cluster, name } of watches) verifier.recheck(serviceId(cluster, name));
     await this.#waitFor(() => this.#watch.updateFromOutside(), goal, outsideVerdictMaxMs);
   }
@@ -238,7 +258,7 @@ export class LaneRun {
     const { live, clock } = this.#options;
     return nodes.filter((node) => {
       const entry = live.get(node);
-      return entry?.online && (entry.isStatusOutdated || !live.isFresh(entry, clock.nowMs()));
+      return entry?.online && (isStatusOutdated(entry) || !live.isFresh(entry, clock.nowMs()));
     });
   }
 

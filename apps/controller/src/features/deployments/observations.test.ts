@@ -16,7 +16,7 @@ it("dates a delayed report from when it was sent, even if the host's clock is wr
   live.online("web-1");
   for (const delayMs of [0, 0, 0, 3_000]) {
     clock.turn(delayMs);
-    live.status("web-1", wlbsStatus(), sentAt + 60_000);
+    live.status("web-1", wlbsStatus(), { at: sentAt + 60_000 });
   }
   const seen = observe({ live, now: clock.nowMs() }, { node: "web-1", policy, name: "http" });
   expect(seen).toMatchObject({ state: "works", at: sentAt });

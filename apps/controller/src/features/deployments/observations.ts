@@ -1,11 +1,13 @@
 /** Asks core whether a service works, under the policy that a node runs. During a rollout, that is not the active plan's. */
 import type { Observation } from "@bulkhead/core/deployments";
+import { releasedLagMs } from "@bulkhead/core/evidence";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import { awaiting, judgeChange, judgeGroup, noLease, type Verdict } from "@bulkhead/core/services";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 import type { LiveFleet, LiveNode } from "../../base/reports/live-fleet.ts";
 import { bestView, nodeReports } from "../../base/reports/pair-reports.ts";
+import { isStatusOutdated } from "../../base/reports/receipts.ts";
 import { hostEvidence, pairEvidence } from "../services/evidence.ts";
 
 interface Source {
@@ -45,7 +47,7 @@ function observeRule(
   const { health, detail, listener, isInEffect } = judgeChange(rule, host);
   const seen = { reason: detail, listener, resources: [], at: now - host.ageMs - delayMs(live.get(node)) };
   if (health === "silent" || health === "lost") return { ...seen, state: "silent", at: now };
-  if (live.get(node)?.isStatusOutdated) return { ...seen, state: "pending", reason: "no report yet" };
+  if (isStatusOutdated(live.get(node))) return { ...seen, state: "pending", reason: "no report yet" };
   if (detail === noLease) return { ...seen, state: "faltering" };
   // A host whose cluster has not switched to its newest policy says so in `cause`.
   if (detail === awaiting.policy) return { ...seen, state: host.status?.cause ? "deferred" : "unchecked" };
@@ -67,7 +69,12 @@ function observeGroup({ live, now }: Source, policy: MscsPolicy, name: string): 
   const evidence = pairEvidence(policy, live, now);
   const verdict = judgeGroup(policy, group, evidence);
   const resources = evidence.view?.groups.find((each) => each.name === name)?.resources;
-  const state = groupState(verdict, resources?.length);
+  const seen = groupState(verdict, resources?.length);
+  const lagMs = seen === "deferred" ? releasedLagMs.newGroup : releasedLagMs.result;
+  const isOutdated = policy.nodes
+    .map(({ node }) => live.get(node))
+    .some((entry) => live.isFresh(entry, now) && isStatusOutdated(entry, lagMs));
+  const state = isOutdated && seen !== "silent" ? "outdated" : seen;
   const best = state === "silent" ? null : bestView(nodeReports(policy, live, now));
   const at = best ? best.at - delayMs(live.get(best.from)) : now;
   return { state, reason: state === "works" ? null : verdict.reason, resources: resources ?? [], at };

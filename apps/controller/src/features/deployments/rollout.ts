@@ -23,6 +23,7 @@ import {
   type StepStatus,
 } from "../jobs/job-kind.ts";
 import type { JobRunner } from "../jobs/job-runner.ts";
+import type { Confirmations } from "../nodes/confirmations.ts";
 import type { AgentHub, BundleResult } from "../nodes/links/hub.ts";
 import type { NewestBundles } from "../nodes/newest-bundles.ts";
 import type { ServiceVerifier } from "../services/feature.ts";
@@ -39,6 +40,7 @@ export interface RolloutOptions extends ProgressSources {
   bundles: NewestBundles;
   runner: JobRunner;
   hub: Pick<AgentHub, "pushBundle" | "isOnline">;
+  confirmations: Pick<Confirmations, "confirm">;
   roster: Pick<ControllerRegistry, "isRegrouping">;
   live: LiveFleet;
   verifier: ServiceVerifier;

@@ -188,7 +188,9 @@ export class ServiceWatch {
         isRestoring: this.#isRestoring(subject),
       });
       const isRecovering = subject.outsideVerdict !== null && this.#isRestoring(subject);
-      if (isRecovering || service.outside?.state === "pending") undecided.add(watch.name);
+      // Nobody checks a service from outside while its node is silent.
+      const isSilent = service.cause === "no-report" && wasServing(this.#baseline(subject));
+      if (isRecovering || isSilent || service.outside?.state === "pending") undecided.add(watch.name);
     }
     return [...undecided];
   }

@@ -6,7 +6,7 @@ import {
   serviceFingerprints,
 } from "@bulkhead/core/drills";
 import { refusalLine } from "@bulkhead/core/fleet";
-import { peerOf } from "@bulkhead/core/mscs";
+import { type FenceReport, peerOf } from "@bulkhead/core/mscs";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import type { Proofs } from "../history/proofs.ts";
 import type { StepResult } from "../jobs/job-kind.ts";
@@ -55,20 +55,22 @@ function drillWork(
   const pair = policy?.service === "mscs" ? policy.mscs : null;
   const peer = (pair && peerOf(pair, node)) ?? "";
   const id = `${job.row.id}.${step.position}`;
+  let fence: FenceReport | null = null;
   return {
     async prepare() {
       const { progress } = drillDataOf(step);
       const isFencing = pair && progress?.phase === "reboot" && !progress.isFenced;
-      const fence = isFencing ? await askAboutFencing(options, peer, id) : null;
-      return (input) => {
-        const operations = snapshots.now().mscs.find(({ name }) => name === pair?.cluster)?.acts ?? [];
-        return advanceDrill(progress, input, {
-          isHard,
-          fence,
-          operations,
-          measurements: sampler.measurements,
-        });
-      };
+      fence = isFencing ? await askAboutFencing(options, peer, id) : null;
+    },
+    decide(progress, input) {
+      const operations = snapshots.now().mscs.find(({ name }) => name === pair?.cluster)?.acts ?? [];
+      const { measurements } = sampler;
+      return advanceDrill(progress as DrillProgress | null, input, {
+        isHard,
+        fence,
+        operations,
+        measurements,
+      });
     },
     async send(action, target) {
       // Again, because the preview of a scheduled drill may be weeks old.

@@ -8,12 +8,15 @@ import type { Db } from "@bulkhead/db";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import { AttemptLimit } from "../../base/attempt-limit.ts";
 import { Mutex } from "../../base/mutex.ts";
+import type { LiveFleet, Receipt } from "../../base/reports/live-fleet.ts";
+import { receiptOfReport } from "../../base/reports/receipts.ts";
 import type { OperationReviews } from "./operation-reviews.ts";
 import { recordOnce } from "./record-once.ts";
 
 export interface OperationLogOptions {
   db: Pick<Db, "mscs" | "change">;
   reviews: Pick<OperationReviews, "settle" | "shown">;
+  live: LiveFleet;
   clock: Clock;
   log: Logger;
 }
@@ -41,23 +44,25 @@ export class OperationLog {
 
   /** Call this with every status report from a pair's node. */
   seen(node: string, { cluster, acts }: MscsStatus): void {
-    for (const act of acts) this.ended({ pair: cluster, node, act });
+    const receipt = receiptOfReport(this.#options.live, node);
+    for (const act of acts) this.ended({ pair: cluster, node, act }, receipt);
   }
 
   /** Also called with a node's immediate response. Ignores running operations. */
-  ended(row: { pair: string; node: string; act: PairOperation }): void {
+  ended(row: { pair: string; node: string; act: PairOperation }, receipt: Receipt): void {
     const { act, node } = row;
     const key = `${node} ${act.id}`;
+    const { reviews } = this.#options;
+    const review = reviews.settle(act, receipt);
     if (act.state === "running" || this.#told.has(key) || !this.#limit.allows(node)) return;
     this.#told.add(key);
     if (this.#told.size > auditedMax) this.#told.delete([...this.#told][0] ?? "");
-    const { reviews } = this.#options;
     const tell = () =>
       this.#mutex.run(() => {
         const shown = reviews.shown(act);
         return this.#tell({ ...row, act: shown }, outcomes[shown.state as keyof typeof outcomes]);
       });
-    (reviews.settle(act)?.then(tell) ?? tell()).catch((error: unknown) => {
+    (review?.then(tell) ?? tell()).catch((error: unknown) => {
       this.#told.delete(key);
       this.#options.log.error({ node, err: error }, "could not audit the result of a command");
     });

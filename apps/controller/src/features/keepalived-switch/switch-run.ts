@@ -6,9 +6,13 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import type { SwitchResult } from "@bulkhead/api";
 import { errorText, formatList, withPeriod } from "@bulkhead/core/fleet";
-import { hostState } from "@bulkhead/core/patching";
 import { type HostEvidence, judgeRule, ruleIdentity } from "@bulkhead/core/services";
-import type { KeepalivedRole, SwitchPlan, WlbsPolicy } from "@bulkhead/core/wlbs";
+import {
+  type KeepalivedRole,
+  type SwitchPlan,
+  slowestDetectionMs,
+  type WlbsPolicy,
+} from "@bulkhead/core/wlbs";
 import { type SwitchStep, switchLeaseMs } from "@bulkhead/protocol";
 import { hostReports } from "../../base/reports/host-reports.ts";
 import { keepalivedNodes } from "../../base/reports/keepalived-nodes.ts";
@@ -24,6 +28,7 @@ const checkEveryMs = 500;
 const patienceMs = 15_000;
 /** Long enough for a forgotten backup to become master, and for the default host to notice it. */
 const conflictLagMs = 6_000;
+const notifyScriptMs = 2_000;
 
 export class SwitchRun {
   readonly #services: SwitchServices & { stop: AbortSignal };
@@ -75,7 +80,7 @@ export class SwitchRun {
       this.#haveClientsMoved = true;
     }
     await this.#send([first], { kind: "start-host", isQuiet: isServed });
-    await this.#verify([first], isServed ? this.#defectLagMs(first) : 0);
+    await this.#verify([first], isServed ? this.#notifyMs : 0);
     // A backup would take over as soon as the master stops.
     await this.#send(rest, { kind: "stop-backup" });
     await this.#send(rest, { kind: "yield" });
@@ -84,7 +89,7 @@ export class SwitchRun {
     await this.#send(rest, { kind: "start-host", isQuiet: false });
     // A client may have asked for the address just before keepalived stopped.
     await this.#send(this.#hosts, { kind: "announce" });
-    await this.#verify(this.#hosts, Math.max(conflictLagMs, this.#defectLagMs(first)));
+    await this.#verify(this.#hosts, Math.max(conflictLagMs, this.#notifyMs));
   }
 
   async #toKeepalived(): Promise<void> {
@@ -216,10 +221,9 @@ export class SwitchRun {
     return (this.#haveClientsMoved && hosts.map((node) => this.#conflicts.get(node)).find(Boolean)) || null;
   }
 
-  /** A notify script of the stopping keepalived may stop a server, and that takes this long to be reported. */
-  #defectLagMs(node: string): number {
-    const host = this.#evidence().find((each) => each.node === node);
-    return host ? hostState(this.#policy, host).defectLagMs : 0;
+  /** A notify script of the stopping keepalived may stop a server, and no result says when it has ended. */
+  get #notifyMs(): number {
+    return notifyScriptMs + slowestDetectionMs(this.#policy.rules);
   }
 
   #warnings(): string[] {

@@ -7,6 +7,7 @@ import { keyPin } from "../../base/tls/certificate.ts";
 import type { SecretsFeature } from "../secrets/feature.ts";
 import { registerAgent } from "./agent-routes.ts";
 import { CloneTracker } from "./cloned-machines.ts";
+import { Confirmations } from "./confirmations.ts";
 import { ControllerAddresses } from "./controller-addresses.ts";
 import type { Enroller } from "./enroll.ts";
 import { AgentHub } from "./links/hub.ts";
@@ -17,6 +18,7 @@ import { nodesService } from "./service.ts";
 
 export interface NodesFeature extends Feature {
   hub: AgentHub;
+  confirmations: Confirmations;
   bundles: NewestBundles;
   clones: CloneTracker;
   safety: SafetyCheck;
@@ -47,12 +49,14 @@ export async function startNodes(
     signingKey,
     onClones: () => feed.notify(),
   });
+  const confirmations = new Confirmations({ ...base, hub });
   // Behind a proxy, machines see the proxy's certificate.
   const certificate = base.trustedProxies.length === 0 ? base.certificate : null;
   const pin = certificate?.authority ? keyPin(certificate) : null;
   return {
     ...state,
     hub,
+    confirmations,
     services: (baseUrl) => ({
       nodes: nodesService({ ...base, ...secrets, ...state, hub, signingKey, baseUrl, keyPin: pin }),
     }),
@@ -67,7 +71,9 @@ export async function startNodes(
     tick() {
       state.addresses.remind();
       hub.storeLastSeen();
+      confirmations.tick();
     },
+    stop: async () => confirmations.stop(),
     flush: () => hub.settled(),
   };
 }

@@ -7,6 +7,7 @@ import type { JobsFeature } from "../jobs/feature.ts";
 import type { MaintenanceFeature } from "../maintenance/feature.ts";
 import type { NodesFeature } from "../nodes/feature.ts";
 import type { SecretsFeature } from "../secrets/feature.ts";
+import type { ServicesFeature } from "../services/feature.ts";
 import type { StatusFeature } from "../status/feature.ts";
 import { Halts } from "./halts.ts";
 import { patchFleet } from "./live-state.ts";
@@ -24,6 +25,7 @@ export interface PatchingFeature extends Feature {
 interface Uses {
   secrets: SecretsFeature;
   nodes: NodesFeature;
+  services: ServicesFeature;
   jobs: JobsFeature;
   maintenance: MaintenanceFeature;
   status: StatusFeature;
@@ -32,10 +34,18 @@ interface Uses {
 
 export async function startPatching(
   base: Base,
-  { secrets, nodes: { hub, safety }, jobs: { runner }, maintenance, status: { snapshots }, commands }: Uses,
+  {
+    secrets,
+    nodes: { hub, confirmations, safety },
+    services: { monitor },
+    jobs: { runner },
+    maintenance,
+    status: { snapshots },
+    commands,
+  }: Uses,
 ): Promise<PatchingFeature> {
   const secretsOn = (node: string) => secrets.namedSecrets.valuesOn(node);
-  const options = { ...base, hub, runner, snapshots, commands, secretsOn };
+  const options = { ...base, hub, confirmations, monitor, runner, snapshots, commands, secretsOn };
   safety.answerWith((node, disruption) => {
     const fleet = patchFleet(options, null);
     const machine = fleet.machine(node);

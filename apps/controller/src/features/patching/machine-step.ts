@@ -4,18 +4,19 @@ import {
   advance,
   changeSince,
   type Decision,
-  emptyWatch,
   needsReport,
   type Progress,
   runVerdict,
   type TurnInput,
+  type UpdateReport,
   type Watch,
 } from "@bulkhead/core/patching";
 import { allows, coversCluster, type Grant } from "@bulkhead/core/people";
 import type { Db, JobRow, JobStepRow } from "@bulkhead/db";
 import type { Job, StepResult, StepStatus } from "../jobs/job-kind.ts";
 import { type CredentialsOptions, currentGrant } from "../people/credentials.ts";
-import { type LiveStateOptions, patchFleet } from "./live-state.ts";
+import { type LiveStateOptions, machineOf, patchFleet } from "./live-state.ts";
+import { MachineWatch, type MachineWatchOptions } from "./machine-watch.ts";
 import {
   type ActionTarget,
   type NodeCommandOptions,
@@ -25,7 +26,7 @@ import {
 } from "./node-commands.ts";
 import { dataOf, inputOf, runStateOf } from "./stored-run.ts";
 
-export interface MachineStepOptions extends LiveStateOptions, NodeCommandOptions {
+export interface MachineStepOptions extends LiveStateOptions, NodeCommandOptions, MachineWatchOptions {
   db: Pick<Db, "jobs"> & CredentialsOptions["db"];
 }
 
@@ -37,13 +38,15 @@ export interface MachineStep {
 
 /** The parts of a step that differ between a patch run and a drill. */
 export interface MachineWork {
-  /** Asks the nodes what the next decision needs, and returns the function that makes it. */
-  prepare(): Promise<(input: TurnInput) => { decision: Decision; watch: Watch }>;
+  /** Asks the nodes what the next decision needs. */
+  prepare(): Promise<void>;
+  decide(progress: Progress | null, input: TurnInput): { decision: Decision; watch: Watch };
   send(action: Action, target: ActionTarget): Promise<Outcome>;
   /** Returns more data to store with the progress. */
   beforeStore?(progress: Progress): Promise<object>;
 }
 
+/** For deadlines, and for what only a query shows, such as the end of an update. */
 const pollMs = 1_000;
 
 export async function runMachine(
@@ -64,32 +67,49 @@ export async function runMachine(
     known: knownFaults(row),
     watchedSince: clock.nowMs(),
   };
-  let watch: Watch = emptyWatch;
+  const watch = new MachineWatch(options, dataOf(step).progress ?? null, (progress, seen) => {
+    const fleet = patchFleet(options, within);
+    const machine = fleet.machine(step.name);
+    const now = clock.nowMs();
+    return (
+      machine &&
+      work.decide(progress, {
+        ...fixed,
+        fleet,
+        machine,
+        now,
+        watch: seen,
+        isHeld: runVerdict(runStateOf(row), now).kind !== "go",
+        isCanceled: row.canceledBy !== null,
+        isFinished: inputOf(row).isFinished,
+      })
+    );
+  });
+  try {
+    return await carryOut(options, { job, step, onStatus }, { work, watch });
+  } finally {
+    watch.stop();
+  }
+}
+
+async function carryOut(
+  options: MachineStepOptions,
+  { job, step, onStatus }: MachineStep,
+  { work, watch }: { work: MachineWork; watch: MachineWatch },
+): Promise<StepResult> {
+  const { settings, actor } = inputOf(job.row);
   for (;;) {
     const data = dataOf(step);
     const { progress } = data;
-    const decide = await work.prepare();
-    const fleet = patchFleet(options, within);
-    const machine = fleet.machine(step.name);
+    await work.prepare();
+    const machine = machineOf(options, step.name);
     if (!machine) return { state: progress ? "failed" : "skipped", message: `${step.name} was removed.` };
     // Replacing the machine may be the purpose of its maintenance.
     const { machineId = machine.machineId } = progress && settings.update === "manual" ? machine : data;
     const change = changeSince({ machineId, role: data.role, clusters: step.clusters }, machine);
     if (change !== null) return { state: progress ? "failed" : "refused", message: change };
-    const now = clock.nowMs();
-    const next = decide({
-      ...fixed,
-      fleet,
-      machine,
-      now,
-      watch,
-      isHeld: runVerdict(runStateOf(row), now).kind !== "go",
-      isCanceled: row.canceledBy !== null,
-      isFinished: inputOf(row).isFinished,
-    });
-    const { decision } = next;
-    watch = next.watch;
-    switch (decision.kind) {
+    const decision = watch.decide(machine);
+    switch (decision?.kind) {
       case "end":
         return {
           state: decision.state,
@@ -103,29 +123,38 @@ export async function runMachine(
       }
       case "send": {
         const { action, group } = decision;
-        const target = { machine, settings, actor, group, jobId: row.id, bootId: progress?.bootId ?? null };
+        const target = {
+          machine,
+          settings,
+          actor,
+          group,
+          jobId: job.row.id,
+          bootId: progress?.bootId ?? null,
+        };
         const outcome = await work.send(action, target);
-        watch = { ...watch, reply: { ...outcome, action, group, at: clock.nowMs() } };
+        watch.replied({ ...outcome, action, group, at: options.clock.nowMs() });
         break;
       }
-      case "wait":
-        onStatus(decision);
+      default:
+        if (decision) onStatus({ text: decision.text, isBlocked: decision.isBlocked });
         // Core decides what a cancellation means in each phase.
-        await job.until(() => false, { withinMs: pollMs, everyMs: pollMs, ignoresCancel: true });
+        await job.until(() => watch.isDue, { withinMs: pollMs, ignoresCancel: true });
     }
   }
 }
 
 function patchWork(options: MachineStepOptions, step: JobStepRow): MachineWork {
   let storedOutput = "";
+  let report: UpdateReport | null = null;
   return {
     async prepare() {
       const { progress } = dataOf(step);
-      const report = needsReport(progress) ? await readReport(options, step.name, step.jobId) : null;
-      if (report && report.output !== storedOutput)
-        await options.db.jobs.putOutput(step, (storedOutput = report.output));
-      return (input) => advance(progress, { ...input, watch: { ...input.watch, report } });
+      const answer = needsReport(progress) ? await readReport(options, step.name, step.jobId) : null;
+      report = answer;
+      if (answer && answer.output !== storedOutput)
+        await options.db.jobs.putOutput(step, (storedOutput = answer.output));
     },
+    decide: (progress, input) => advance(progress, { ...input, watch: { ...input.watch, report } }),
     send: (action, target) => sendAction(options, action, target),
   };
 }

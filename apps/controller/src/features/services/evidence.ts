@@ -26,7 +26,10 @@ export function pairEvidence(policy: MscsPolicy, live: LiveFleet, now: number): 
     best?.view.nodes.some(({ name, state }) => name === node && (state === "up" || state === "paused"));
   const running = withoutLost(reports)
     .filter(({ node, isFresh, isOnline }) => isFresh || (isOnline && isMember(node)))
-    .flatMap(({ status }) => status?.acts.filter(({ endedAt }) => endedAt === null) ?? []);
+    .flatMap(({ node, status }) => [
+      ...(status?.acts ?? []).filter(({ endedAt }) => endedAt === null).map(({ order }) => order),
+      ...(live.get(node)?.sentOrders ?? []),
+    ]);
   return {
     view: best?.view ?? null,
     nodes: reports.map(({ node, isFresh, reportedAt }) => ({
@@ -36,7 +39,7 @@ export function pairEvidence(policy: MscsPolicy, live: LiveFleet, now: number): 
     })),
     failovers: best ? newestFailovers(reports, best.from, live) : [],
     isOperationRunning: running.length > 0,
-    restarting: running.flatMap(({ order }) => (order.verb === "restart" ? namesOf(order).group : [])),
+    restarting: running.flatMap((order) => (order.verb === "restart" ? namesOf(order).group : [])),
   };
 }
 

@@ -60,6 +60,8 @@ const tickMs = 1_000;
 export class ServiceMonitor {
   /** The first change of each service fires on the first tick or report, when all features have started. */
   readonly onChange = new Hook<[change: ServiceChange]>();
+  /** Anything about a service has changed, such as the state of one of its nodes. */
+  readonly onUpdate = new Hook<[]>();
   readonly #options: Options;
   #applied: AppliedPlan | null;
   #places = new Map<string, Place>();
@@ -69,6 +71,7 @@ export class ServiceMonitor {
   #users = new Map<string, string[]>();
   #list: Service[] | null = null;
   #unannounced: ServiceChange[] = [];
+  #isUpdated = false;
   readonly #reporting = new Set<string>();
   #cancelJudging: (() => void) | null = null;
   #cancelDeadlines: (() => void)[] = [];
@@ -165,6 +168,9 @@ export class ServiceMonitor {
   #announce(): void {
     for (const change of this.#unannounced.splice(0))
       this.#options.failures.guard("record a service's state", () => this.onChange.emit(change));
+    if (!this.#isUpdated) return;
+    this.#isUpdated = false;
+    this.#options.failures.guard("follow the services", () => this.onUpdate.emit());
   }
 
   #refresh(places: Iterable<Place>): void {
@@ -275,6 +281,7 @@ export class ServiceMonitor {
     place.services[before ? index : place.services.length] = entry;
     if (!isSame) {
       this.#list = null;
+      this.#isUpdated = true;
       this.#options.feed.notify();
     }
     for (const change of changes) {

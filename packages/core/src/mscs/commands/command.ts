@@ -32,5 +32,7 @@ export const pairOperationSchema = z.object({
   steps: rows(z.object({ at: count, text: sentence })),
   /** The result, or the condition that the operation is waiting for, in one sentence. */
   message: sentence,
+  /** With the state `timeout`: the node has finished it, but no report has shown the result. */
+  isUnconfirmed: z.literal(true).exactOptional(),
 });
 export type PairOperation = z.infer<typeof pairOperationSchema>;

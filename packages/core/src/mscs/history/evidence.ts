@@ -89,8 +89,8 @@ export const noEvidence: Evidence = {
 
 /** Maximum time between a command and its first visible effect. */
 const commandEffectMs = 30_000;
-/** Maximum time between the end of an operation and the view that shows its result. */
-const viewLagMs = 1_000;
+/** An alert dates the start of a change by the coordinator's clock, which may be behind this node's. */
+const clockSkewMs = 1_000;
 /**
  * Maximum time for a new policy to take effect. It includes waiting for the other node to write it, and
  * stopping removed resources.
@@ -207,7 +207,7 @@ function explains(operation: PairOperation, input: EvidenceInput): boolean {
   const { group, settled, startedAt } = input;
   const { order, state, startedAt: given } = operation;
   if (state === "refused" || isOver(operation, settled)) return false;
-  if (startedAt - given > commandEffectMs || given - startedAt > viewLagMs) return false;
+  if (startedAt - given > commandEffectMs || given - startedAt > clockSkewMs) return false;
   // Clearing failures can start an offline group, but never moves a running one.
   if (order.verb === "clear" && settled.owner !== null) return false;
   const { kind, name } = order.object;
@@ -223,7 +223,7 @@ function explains(operation: PairOperation, input: EvidenceInput): boolean {
  */
 function isOver({ endedAt, order }: PairOperation, settled: StableState): boolean {
   if (order.verb === "resume" || order.verb === "clear") return false;
-  return endedAt !== null && settled.at > endedAt + viewLagMs;
+  return endedAt !== null && (settled.readAt ?? settled.at) > endedAt;
 }
 
 function isKeepingPause({ verb, mode }: PairOperation["order"]): boolean {

@@ -73,6 +73,8 @@ export type HistoryEvent =
   | {
       kind: "view";
       at: number;
+      /** When the read began. Default: `at`. */
+      readAt?: number;
       view: ClusterView;
       policy: MscsPolicy | null;
       acts: readonly PairOperation[];

@@ -13,6 +13,8 @@ export interface StableState {
    */
   since: number | null;
   at: number;
+  /** When the read of that view began. Absent in the files of agents up to 0.4. */
+  readAt?: number;
   isOrderedOffline: boolean;
   isHalted: boolean;
   /** The cause of the group's last failover, if known. */
@@ -26,16 +28,18 @@ export interface StableState {
 /** A view and the time it was read, in epoch milliseconds. */
 interface TimedView {
   at: number;
+  readAt?: number;
   view: ClusterView;
 }
 
-export function stableStateOf({ at }: TimedView, group: GroupView): StableState {
+export function stableStateOf({ at, readAt = at }: TimedView, group: GroupView): StableState {
   const isServing = group.state === "online" || group.state === "partial";
   return {
     state: group.state,
     owner: isServing ? group.owner : null,
     since: group.since,
     at,
+    readAt,
     isOrderedOffline: group.isOrderedOffline,
     isHalted: group.failovers?.isHalted === true,
     cause: null,

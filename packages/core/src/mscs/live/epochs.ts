@@ -6,7 +6,12 @@ export function compareEpochs(a: string | null, b: string | null): number {
   return left.map((part, index) => part - (right[index] ?? 0)).find(Boolean) ?? 0;
 }
 
+/** Like `compareEpochs`, but ignores status changes. */
+export function compareConfigurationEpochs(a: string | null, b: string | null): number {
+  const configuration = (epoch: string | null) => (epoch ?? "0.0").split(".").slice(0, 2).join(".");
+  return compareEpochs(configuration(a), configuration(b));
+}
+
 export function isSameConfigurationEpoch(a: string, b: string): boolean {
-  const configuration = (epoch: string) => epoch.split(".").slice(0, 2).join(".");
-  return configuration(a) === configuration(b);
+  return compareConfigurationEpochs(a, b) === 0;
 }

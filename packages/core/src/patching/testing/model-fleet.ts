@@ -44,6 +44,10 @@ export class ModelFleet {
   pendingReboot: UpdateReport["reboot"]["state"] = "required";
   /** Overrides parts of every update report. */
   reported: Partial<UpdateReport> = {};
+  /** A node whose observations never arrive. */
+  unconfirmed: string | null = null;
+  /** Called when a node runs its health checks on request. */
+  onHealthCheck: () => void = () => {};
   isCanceled = false;
   isFinished = false;
   /** Every action that changed something, such as `patch.start web-1`. */
@@ -91,7 +95,6 @@ export class ModelFleet {
       standing: this.#isOn(name) ? standing : "unknown",
       openConnections: connections,
       defects: isBroken ? { server: `${name} has no server.` } : {},
-      defectLagMs: 4_000,
     };
   }
 
@@ -132,7 +135,13 @@ export class ModelFleet {
       if (decision.kind === "store")
         this.#store(name, JSON.parse(JSON.stringify(decision.progress)) as Progress);
       else if (decision.kind === "send") watch = { ...watch, reply: this.#obey(name, decision) };
-      else this.#tick();
+      else {
+        this.#tick();
+        const { observe: depth } = decision;
+        const missing = this.unconfirmed ?? (this.#isOn(name) ? null : name);
+        if (depth === "health") this.onHealthCheck();
+        if (depth) watch = { ...watch, observation: { since: now, depth, missing } };
+      }
     }
     throw new Error(`The run never ended: ${JSON.stringify(this.progress)}`);
   }

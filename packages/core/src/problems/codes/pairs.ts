@@ -229,6 +229,15 @@ export const pairCodes = {
     causes: "The node or the controller has no working time synchronization.",
     fix: "Synchronize the clock with NTP (chrony or systemd-timesyncd).",
   },
+  "cib-copies-differ": {
+    title: "The nodes of a pair have different configurations",
+    severity: "error",
+    impact: "Pacemaker acts on the coordinator's copy, so a change may be ignored until the next failover.",
+    causes:
+      "A node changed its copy of the CIB while it had missed an update, for example just after it joined.",
+    fix: "Compare `cibadmin --query` on both nodes. If the newer one is right, run `cibadmin --query | cibadmin --replace --xml-pipe` on its node.",
+    sideEffectOf: "services",
+  },
   "config-drift": {
     title: "Pacemaker's configuration was changed manually",
     severity: "warn",

@@ -25,3 +25,7 @@ export function probesOwnPort(rule: Probed & RulePorts & { protocol: Protocol })
 export function detectionMs(rule: Probed): number {
   return Math.max(0, ...probesOf(rule).map(({ fall, periodMs, timeoutMs }) => fall * periodMs + timeoutMs));
 }
+
+export function slowestDetectionMs(rules: readonly Probed[]): number {
+  return Math.max(0, ...rules.map(detectionMs));
+}

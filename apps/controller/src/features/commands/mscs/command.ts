@@ -139,7 +139,7 @@ interface CheckedCommand {
 }
 
 async function begin(options: MscsServiceOptions, actor: Actor, begun: CheckedCommand): Promise<Answer> {
-  const { db, clock, acts, reviews } = options;
+  const { db, clock, live, acts, reviews, confirmations } = options;
   const { policy, order, entry, isAwaited, isUndo } = begun;
   const { all, counts } = await recipients(options, policy, order);
   const at = clock.nowMs();
@@ -155,21 +155,27 @@ async function begin(options: MscsServiceOptions, actor: Actor, begun: CheckedCo
   const run = (undo: PairCommand) => runUndo(options, policy.cluster, undo);
   const isPossible = (undo: PairCommand) =>
     refusalOf(options, policy, { cluster: policy.cluster, order: undo, confirm: true }) === null;
-  const review = isUndo ? null : reviewOf(options, { policy, id: act.id, order, run, isPossible });
-  if (review) reviews.add(act.id, review);
+  const review = isUndo ? null : reviewOf(options, { policy, order, run, isPossible });
+  reviews.add(act.id, review);
   const args = { order: JSON.stringify(order), by: actor.name, id: act.id, wait: String(isAwaited) };
   const timeoutMs = isAwaited ? endTimeoutMs : beginTimeoutMs;
+  const forgetOrder = live.expectOrder(counts, order);
   const results = await Promise.all(
     all.map(async (node) => {
       const verb = "mscs.order" as const;
-      return { node, result: await options.hub.command({ node, verb, args, timeoutMs }) };
+      const result = await options.hub.command({ node, verb, args, timeoutMs });
+      return { result, receipt: live.receipt(node, result) };
     }),
   );
-  const result = results.find(({ node }) => node === counts)?.result;
-  const answered = operationFromResult(act, result ?? noAnswer, clock.nowMs());
-  acts.ended({ pair: policy.cluster, node: counts, act: answered });
-  if (result?.refusal) return { refusals: [result.refusal] };
-  if (isAwaited) await reviews.settle(answered);
+  const { result, receipt } = results.at(-1) ?? { result: noAnswer, receipt: live.receipt(counts) };
+  const answered = operationFromResult(act, result, clock.nowMs());
+  acts.ended({ pair: policy.cluster, node: counts, act: answered }, receipt);
+  const hasBegun = ["running", "done"].includes(answered.state);
+  const shown = (hasBegun ? confirmations.confirm(receipt) : Promise.resolve()).then(forgetOrder);
+  if (result.refusal) return { refusals: [result.refusal] };
+  // The caller's next look must find a running operation in the reports.
+  if (answered.state !== "running") await reviews.settle(answered, receipt);
+  else if (result.stamp) await shown;
   return { ...reviews.shown(answered), node: counts };
 }
 

@@ -2,21 +2,18 @@ import { samplePair } from "@bulkhead/core/mscs/testing/sample";
 import { outsideVerdictMaxMs } from "@bulkhead/core/services";
 import { expect, it } from "vitest";
 import { ChangeFeed } from "../../../base/change-feed.ts";
-import { LiveFleet } from "../../../base/reports/live-fleet.ts";
 import { ManualClock } from "../../../testing/manual-clock.ts";
-import { mscsStatus } from "../../../testing/statuses.ts";
 import { reviewOf } from "./move-review.ts";
 
 /** Reviews a move of sql from db-1 to db-2, after which the service differs by `change`, and by `back` after an undo. */
 async function review(change: object, back: object = {}, verb = "move") {
   const clock = new ManualClock();
   const feed = new ChangeFeed(clock);
-  const live = new LiveFleet(clock, feed);
   const identity = { id: "data/sql", name: "sql", title: "sql on data", reason: "as modeled" };
   const on = (node: string) => ({ ...identity, state: "up", cause: "serving", nodes: [{ node, share: 1 }] });
   let service = on("db-1");
   const verifier = { of: () => [service], hasWorked: () => true };
-  const options = { verifier, live, clock, feed, stopping: new AbortController().signal };
+  const options = { verifier, clock, feed, stopping: new AbortController().signal };
   const undone: unknown[] = [];
   let isPaused = verb === "pause";
   const run = ({ to }: { to: unknown }) => {
@@ -38,16 +35,11 @@ async function review(change: object, back: object = {}, verb = "move") {
   };
   const start = reviewOf(options as never, {
     policy: samplePair(),
-    id: "1",
     order: { verb, mode: "drain" } as never,
     run,
     isPossible: () => !isPaused,
   });
   service = { ...on("db-2"), ...change };
-  const status = mscsStatus("db-2");
-  if (status.service === "mscs") status.mscs.acts = [{ id: "1", endedAt: 1 } as never];
-  live.online("db-2");
-  live.status("db-2", status);
   const result = start?.().then((failure) => ({ failure, undone, owner: service.nodes[0]?.node }));
   for (const ms of [1_000, 1_000, 1_000, 1_000, outsideVerdictMaxMs]) {
     await new Promise((resolve) => setImmediate(resolve));

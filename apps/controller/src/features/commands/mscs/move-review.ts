@@ -10,13 +10,11 @@ import {
   placementsOf,
   undoText,
 } from "@bulkhead/core/services";
-import { nodeReports } from "../../../base/reports/pair-reports.ts";
 import type { Review } from "../../history/operation-reviews.ts";
 import type { MscsServiceOptions } from "./pairs.ts";
 
 interface Move {
   policy: MscsPolicy;
-  id: string;
   order: PairCommand;
   /** Runs a command to its end, without a review. Resolves to its error, or to null. */
   run(order: PairCommand): Promise<string | null>;
@@ -42,16 +40,9 @@ async function review(
   move: Move,
   before: readonly Placement[],
 ): Promise<string | null> {
-  const { verifier, live, clock } = options;
-  const { policy, id, order } = move;
-  // The node's response can arrive before the report that shows the move.
-  const isReported = () =>
-    nodeReports(policy, live, clock.nowMs()).some(({ status }) =>
-      status?.acts.some((act) => act.id === id && act.endedAt !== null),
-    );
-  const failed = await firstOf(options, () =>
-    isReported() ? failedMoves(before, verifier.of(policy.cluster)) : null,
-  );
+  const { verifier } = options;
+  const { policy, order } = move;
+  const failed = await firstOf(options, () => failedMoves(before, verifier.of(policy.cluster)));
   if (!failed)
     return `The move has finished, but no outside check has confirmed it. Run bulkhead status ${policy.cluster}.`;
   const [first] = failed;

@@ -30,5 +30,6 @@ export async function move(
     });
   }
   const { node, ...act } = answer;
-  return outcomeOf(node, { code: codeOf(act), message: act.message, data: act });
+  const outcome = outcomeOf(node, { code: codeOf(act), message: act.message, data: act });
+  return act.isUnconfirmed ? { ...outcome, isUnconfirmed: true } : outcome;
 }

@@ -15,6 +15,7 @@ import type { FailoverHistory } from "../../history/failover-history.ts";
 import type { OperationLog } from "../../history/operation-log.ts";
 import type { OperationReviews } from "../../history/operation-reviews.ts";
 import type { JobRunner } from "../../jobs/job-runner.ts";
+import type { Confirmations } from "../../nodes/confirmations.ts";
 import type { AgentHub } from "../../nodes/links/hub.ts";
 import type { SafetyCheck } from "../../nodes/safety-check.ts";
 import type { PeriodLog } from "../../service-history/period-log.ts";
@@ -27,6 +28,7 @@ export interface MscsServiceOptions extends OutcomeLog, Pick<Base, "feed" | "log
   fleetCache: FleetCache;
   live: LiveFleet;
   hub: Pick<AgentHub, "command" | "isOnline" | "ping">;
+  confirmations: Pick<Confirmations, "confirm">;
   acts: Pick<OperationLog, "ended">;
   safety: SafetyCheck;
   runner: Pick<JobRunner, "withLock">;

@@ -1,5 +1,6 @@
 /** The `wlbs` part of the API context. Commands and queries go to hosts in parallel, and each command is audited per host. */
 import type { Actor, ApiContext, CommandOutcome, Missing, WlbsCommandRequest } from "@bulkhead/api";
+import { unconfirmedText } from "@bulkhead/core/evidence";
 import { findName, formatList, type Refusal } from "@bulkhead/core/fleet";
 import {
   commandedRules,
@@ -14,11 +15,12 @@ import { wlbsClusters, wlbsPolicyOf } from "../../../base/plan-clusters.ts";
 import { hostReports, isRunning } from "../../../base/reports/host-reports.ts";
 import { keepalivedNodes } from "../../../base/reports/keepalived-nodes.ts";
 import type { KeyRotations } from "../../key-rotation/key-rotation.ts";
+import type { Confirmations } from "../../nodes/confirmations.ts";
 import type { AgentHub } from "../../nodes/links/hub.ts";
 import { newestTables, tablesOf } from "../../status/wlbs/tables.ts";
 import { hostSummary } from "../../status/wlbs/view.ts";
 import { affectedUsers } from "../affected-users.ts";
-import { auditCommand, auditRefusals, type OutcomeLog, outcomeOf } from "../outcomes.ts";
+import { auditCommand, auditRefusals, isDone, type OutcomeLog, outcomeOf } from "../outcomes.ts";
 import { logRequest, type WlbsAuditOptions } from "./command-audit.ts";
 import { commandArgs, commandRefusals, packetRefusal, targetRefusal } from "./command-checks.ts";
 import { filterAnswer } from "./filter.ts";
@@ -29,6 +31,7 @@ const timeoutMs = 10_000;
 
 export interface WlbsServiceOptions extends WlbsAuditOptions, WarningSources {
   hub: Pick<AgentHub, "command">;
+  confirmations: Pick<Confirmations, "confirm">;
   rotations: Pick<KeyRotations, "rotate">;
 }
 
@@ -107,11 +110,30 @@ async function command(options: WlbsServiceOptions, actor: Actor, order: WlbsCom
   const logAnswer = await logRequest(options, actor, { action, nodes: place.nodes, args });
   return await Promise.all(
     place.nodes.map(async (node) => {
-      const result = await send(options, place, { node, verb: action, args: commandArgs(order) });
+      const answer = await send(options, place, { node, verb: action, args: commandArgs(order) });
+      const unconfirmed = await unconfirmedResult(options, node, answer);
+      const result = unconfirmed ?? answer;
       await logAnswer(node, result);
-      return { ...outcomeOf(node, result), ...(warnings.length > 0 && { warnings }) };
+      return {
+        ...outcomeOf(node, result),
+        ...(unconfirmed && { isUnconfirmed: true as const }),
+        ...(warnings.length > 0 && { warnings }),
+      };
     }),
   );
+}
+
+/** Null once the reports show the result, or if the host has not carried out the command. */
+async function unconfirmedResult(
+  { confirmations, live }: WlbsServiceOptions,
+  node: string,
+  result: CommandResult,
+): Promise<CommandResult | null> {
+  if (!isDone(result)) return null;
+  const confirmation = await confirmations.confirm(live.receipt(node, result));
+  return confirmation.state === "done"
+    ? null
+    : { code: "timeout", message: unconfirmedText(confirmation.node) };
 }
 
 /** An agent checks only its own machine. A cluster that already serves may start more hosts. */

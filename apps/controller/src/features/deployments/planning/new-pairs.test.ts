@@ -27,7 +27,7 @@ function fleetWith(aheadMs: number): LiveFleet {
   for (const node of ["db-1", "db-2", "witness-1"]) {
     live.online(node);
     const sentAt = clock.nowMs() + (node === "witness-1" ? aheadMs : 0);
-    for (let times = 0; times < 3; times++) live.status(node, { service: "none" }, sentAt);
+    for (let times = 0; times < 3; times++) live.status(node, { service: "none" }, { at: sentAt });
   }
   return live;
 }

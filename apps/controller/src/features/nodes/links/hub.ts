@@ -292,7 +292,7 @@ export class AgentHub {
     if (node === null || this.#seats.of(node) !== session) return;
     switch (frame.type) {
       case "status":
-        this.#options.live.status(node, frame.status, frame.at);
+        this.#options.live.status(node, frame.status, frame);
         return this.#options.failures.guard("record a node's report", () =>
           this.onStatus.emit(node, memberStatus(this.#options.fleetCache.policyOf(node), frame.status)),
         );
@@ -303,7 +303,7 @@ export class AgentHub {
       case "commandResult":
         return this.#commands.settle(node, frame.id, frame.result);
       case "bundleResult":
-        this.#options.live.answeredBundle(node);
+        this.#options.live.answeredBundle(node, frame);
         return this.#bundleResult({
           node,
           generation: frame.generation,

@@ -32,6 +32,7 @@ export const causeCodes: Record<PairCode, PairCause["code"]> = {
   "network-down": "network",
   "links-pending": "network",
   "clock-wrong": "clock",
+  "cib-copies-differ": "drift",
   "config-drift": "drift",
 };
 

@@ -61,6 +61,22 @@ function setUp() {
   return { clock, live, report, look };
 }
 
+it.each([
+  ["a different configuration", "0.6.0", ["cib-copies-differ"]],
+  ["fewer status updates", "0.7.1", []],
+])("a copy of the CIB that keeps %s", (_, older, codes) => {
+  const { clock, live, report, look } = setUp();
+  report();
+  const codesAfter = (seconds: number) => {
+    clock.turn(seconds * 1000);
+    for (const [node, cibEpoch] of Object.entries({ "db-1": older, "db-2": "0.7.4" }))
+      live.status(node, { service: "mscs", mscs: samplePairStatus(node, sampleView({ cibEpoch })) });
+    live.status("witness-1", { service: "witness", witness: { running: true, lastError: null } });
+    return look().problems.map(({ code }) => code);
+  };
+  expect([codesAfter(0), codesAfter(10), codesAfter(15)]).toEqual([[], [], codes]);
+});
+
 describe("why", () => {
   it("is null for a healthy, protected pair", () => {
     const { report, look } = setUp();
@@ -88,7 +104,7 @@ describe("why", () => {
     const nodeClock = 5_000_000_000;
     for (const node of ["db-1", "db-2"]) {
       const status = { ...samplePairStatus(node), seenAt: nodeClock - 30_000 };
-      live.status(node, { service: "mscs", mscs: status }, nodeClock);
+      live.status(node, { service: "mscs", mscs: status }, { at: nodeClock });
     }
     expect(look().viewAt).toBe(clock.nowMs() - 30_000);
     expect(look().why).toBe("The state of data is unknown: neither node has a current report (for 30 s).");
@@ -99,7 +115,7 @@ describe("why", () => {
     report();
     for (let times = 0; times < 3; times++) {
       const mscs = samplePairStatus("db-2");
-      live.status("db-2", { service: "mscs", mscs }, clock.nowMs() + 42_000);
+      live.status("db-2", { service: "mscs", mscs }, { at: clock.nowMs() + 42_000 });
     }
     expect(look().why).toMatch(/^The clock of db-2 is 42\.0 s ahead of the controller's/);
     expect(look().causes[0]?.cure).toContain("chrony");

@@ -27,15 +27,17 @@ import {
 } from "@bulkhead/core/problems";
 import type { Service } from "@bulkhead/core/services";
 import type { LiveFleet } from "../../../base/reports/live-fleet.ts";
-import type { ReportedView } from "../../../base/reports/pair-reports.ts";
+import type { NodeReport, ReportedView } from "../../../base/reports/pair-reports.ts";
 import { wrongClocks } from "../../../base/reports/wrong-clocks.ts";
 import { connectionFix } from "../node-problems.ts";
 import { causeCodes } from "./causes.ts";
+import { differingCopies } from "./cib-copies.ts";
 import { nodeDownText } from "./node-down.ts";
 
 export interface PairFacts {
   policy: MscsPolicy;
   live: LiveFleet;
+  nodes: readonly NodeReport[];
   best: ReportedView | null;
   gaps: readonly ProtectionGap[];
   reports: readonly NodeReadiness[];
@@ -85,6 +87,7 @@ function drafts(facts: PairFacts): Draft[] {
     ...linkProblems(facts),
     ...wrongClocks(policy, live).map(clockProblem),
     ...offline,
+    ...copyProblems(facts),
     ...driftProblems(facts),
   ];
 }
@@ -266,6 +269,14 @@ function linkProblems({ policy, live }: PairFacts): Draft[] {
 function clockProblem({ node: name, aheadMs }: { node: string; aheadMs: number }): Draft {
   const message = `The clock of ${name} is ${clockSkewText(aheadMs)} the controller's, so its history and failback windows use the wrong time.`;
   return { code: "clock-wrong", subject: { kind: "node", name }, message, fix: clockSkewFix };
+}
+
+function copyProblems({ nodes, live }: PairFacts): Draft[] {
+  const copies = differingCopies(nodes, live);
+  if (!copies) return [];
+  const message = `A change may not be in effect, or may take effect at the next failover: ${copies.newer} has a newer configuration of Pacemaker than ${copies.older}.`;
+  const fix = `Compare cibadmin --query on both nodes. If the newer one is right, run this on ${copies.newer}: cibadmin --query | cibadmin --replace --xml-pipe`;
+  return [{ code: "cib-copies-differ", topic: "copies", message, fix }];
 }
 
 function driftProblems({ policy: { cluster }, drift }: PairFacts): Draft[] {

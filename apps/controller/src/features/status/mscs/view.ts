@@ -74,6 +74,7 @@ export function mscsView({ policy, live, services, failovers, failedTests = [], 
     problems: pairProblems({
       policy,
       live,
+      nodes,
       best,
       gaps,
       reports: quorateReports(nodes),

@@ -1,0 +1,3 @@
+/** Which reports show the effect of a result. See docs/internals/evidence.md. */
+export { releasedLagMs, releasedObservationMs } from "./released-agents.ts";
+export { covers, type Depth, type Stamp, unconfirmedText } from "./stamp.ts";
