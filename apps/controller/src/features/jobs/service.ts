@@ -69,7 +69,8 @@ function jobView(stored: JobRow, runner: JobRunner): JobView {
       refusal: cancelRefusal(job, runner),
     },
     steps: steps.map((step) => {
-      const isStopped = step.state === "failed" || step.state === "canceled";
+      // The step of canceled maintenance stays pending.
+      const isStopped = row.state === "running" ? step.state === "failed" : step.state !== "done";
       const actions = (isStopped && runner.kind(row.kind).actions?.(step)) || [];
       return { ...stepView(step, job), ...(actions.length > 0 && { actions }) };
     }),
