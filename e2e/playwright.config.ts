@@ -7,7 +7,7 @@ const executablePath = process.env.CHROMIUM_PATH;
 export default defineConfig({
   testDir: "browser",
   ...(process.env.BULKHEAD_LONG !== "1" && { testIgnore: "*.long.spec.ts", grepInvert: /@long/ }),
-  outputDir: process.env.BULKHEAD_DATA ? `${process.env.BULKHEAD_DATA}/logs/browser` : "../test-results",
+  outputDir: "../test-results",
   workers: 1,
   fullyParallel: false,
   timeout: 60_000,

@@ -84,6 +84,7 @@ async function main(): Promise<number> {
   if (tier === "controller") return benchController(rest);
   if (tier === "console") return benchConsole(rest);
   if (tier === "lab") return benchLab(rest);
+  if (tier === "keepalived") return benchKeepalived(rest);
   if (tier === "truth") return benchTruth(rest);
   const { args, assumeYes, isList } = readWlbsOptions(tier, rest);
   stopOnSignals(async () => {});
@@ -147,6 +148,13 @@ function benchLab(rest: string[]): Promise<number> {
   const { pairs } = parseArgumentsOrHelp(options, usageLab, rest);
   const startArguments = ["--pairs", pairs];
   return runOnTemporarySystem({ program: "e2e/src/at-rest/main.ts", args: [], startArguments });
+}
+
+async function benchKeepalived(rest: string[]): Promise<number> {
+  parseArgumentsOrHelp({}, "Usage: npm run bench:keepalived\n", rest);
+  if (!["/usr/sbin/keepalived", "/usr/bin/killall"].every((file) => existsSync(file)))
+    throw new UserError("The benchmark needs keepalived and psmisc.", "Install them.", 3);
+  return await runOnTemporarySystem({ program: "e2e/src/keepalived/main.ts", args: [], startArguments: [] });
 }
 
 /** Runs a benchmark that starts its own PostgreSQL. */
@@ -226,7 +234,7 @@ function readWlbsOptions(tier: string | undefined, rest: string[]) {
   if (tier !== "wlbs")
     throw new UserError(
       `Unknown benchmark "${tier ?? ""}".`,
-      "Choose from: wlbs, mscs, audit, controller, console, lab, truth.",
+      "Choose from: wlbs, mscs, audit, controller, console, lab, keepalived, truth.",
       2,
     );
   const args = rest.filter((word) => word !== "--yes");

@@ -11,31 +11,29 @@ import { errorMessage } from "./lib/errors.ts";
 import { interrupted, stopOnSignals, throwIfInterrupted } from "./lib/interrupt.ts";
 import { setUpControllerBuilds, setUpPackages } from "./lib/setup.ts";
 import { print, reportError, UserError } from "./lib/steps.ts";
-import { type Level, type Part, parts } from "./lib/test-run/parts.ts";
+import type { Part } from "./lib/test-run/part.ts";
+import { ciParts, quickParts } from "./lib/test-run/parts.ts";
+import { slices } from "./lib/test-run/slices.ts";
 import { TestRun } from "./lib/test-run/test-run.ts";
 
-const partsOf = (level: Level): string =>
-  parts
-    .flatMap((part) => (part.level === level ? `  ${part.name.padEnd(12)}  ${part.title}` : []))
-    .join("\n");
+const listOf = (parts: readonly Part[], indent = "  "): string =>
+  parts.map(({ name, title }) => `${indent}${name.padEnd(21)}  ${title}`).join("\n");
 
 const usage = `Usage: npm test -- [options]
 
   --ci          run the parts that CI adds to the quick check
-  --long        run all parts with their long tests, at full size and with every version (several hours)
-  --only LIST   run these parts, comma separated
+  --long        run all slices: the long tests, at full size and with every version (several hours)
+  --list        name the slices of --long
+  --only LIST   run these parts or slices, comma separated
   --grep REGEX  run only the tests with a matching name (static checks and browser tests are not filtered)
-  --keep        keep the data directories and logs
+  --keep        keep the data directories and logs, as a failed run does
   --help        show this help
 
 The quick check:
-${partsOf("quick")}
+${listOf(quickParts)}
 
 With --ci:
-${partsOf("ci")}
-
-Only with --long:
-${partsOf("long")}
+${listOf(ciParts)}
 `;
 
 interface Options {
@@ -43,6 +41,7 @@ interface Options {
   grep: string;
   keep: boolean;
   long: boolean;
+  list: boolean;
 }
 
 function readOptions(): Options {
@@ -52,20 +51,23 @@ function readOptions(): Options {
     grep: { type: "string", default: "" },
     ci: flag,
     long: flag,
+    list: flag,
     keep: flag,
   } as const;
-  const { only, grep, ci, long, keep } = parseArgumentsOrHelp(options, usage);
-  const known = parts.map(({ name }) => name);
-  const unknown = only?.split(",").filter((name) => !known.includes(name)) ?? [];
+  const { only, ci, long, ...rest } = parseArgumentsOrHelp(options, usage);
+  if (only === undefined) return { ...rest, long, selected: long ? slices : ci ? ciParts : quickParts };
+  const usual = [...quickParts, ...ciParts];
+  const all = [...new Set([...usual, ...slices])];
+  const names = only.split(",");
+  const unknown = names.filter((name) => !all.some((part) => part.name === name));
   if (unknown.length > 0)
     throw new UserError(
       `Unknown part "${unknown.join(", ")}" in --only.`,
-      `Choose from: ${known.join(", ")}.`,
+      "--help names the parts, and --list the slices.",
       2,
     );
-  const isSelected = ({ name, level }: Part) =>
-    only?.split(",").includes(name) ?? (long || level === (ci ? "ci" : "quick"));
-  return { selected: parts.filter(isSelected), grep, keep, long };
+  const selected = all.filter(({ name }) => names.includes(name));
+  return { ...rest, selected, long: long || selected.some((part) => !usual.includes(part)) };
 }
 
 /** A part that throws has failed, and the next one still runs. Resolves with its line in the summary. */
@@ -85,13 +87,17 @@ async function runPart(run: TestRun, part: Part): Promise<string> {
 }
 
 async function main(): Promise<number> {
-  const { selected, grep, keep, long } = readOptions();
+  const { selected, grep, keep, long, list } = readOptions();
+  if (list) {
+    print(listOf(slices, ""));
+    return 0;
+  }
   const run = new TestRun({ isLong: long, grep });
   const cleanUp = async () => {
     await run.system?.stop(60_000);
     // Overlayfs leaves its work directories with mode 000, which only root can delete.
     if (process.getuid?.() !== 0) spawnSync("chmod", ["-R", "u+rwX", run.work]);
-    if (keep) print(`\n  Data and logs are in ${run.work}.`);
+    if (keep || run.tally.failed.length > 0) print(`\n  Data and logs are in ${run.work}.`);
     else fs.rmSync(run.work, { recursive: true, force: true });
   };
   stopOnSignals(cleanUp);
@@ -121,8 +127,9 @@ async function main(): Promise<number> {
   }
   const durations = await Promise.all(started);
   throwIfInterrupted();
+  print(`\n${durations.join("\n")}`);
   await cleanUp();
-  print(`\n${durations.join("\n")}\n`);
+  print("");
   run.tally.print();
   return run.tally.failed.length === 0 ? 0 : 1;
 }

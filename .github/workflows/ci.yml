@@ -30,3 +30,7 @@ jobs:
           package-manager-cache: false
       # The lab needs root for its namespaces and system packages.
       - run: sudo env "PATH=$PATH" CI=true .ci/run
+      - if: failure()
+        uses: ./.github/actions/keep-logs
+        with:
+          name: ci

@@ -4,11 +4,11 @@
  */
 import { type BrowserContext, expect, type Page, test } from "@playwright/test";
 import { editor, editorText, setEditorText } from "./editor.ts";
-import { account, hasLab, watch } from "./session.ts";
+import { account, hasLab, inLab, watch } from "./session.ts";
 
 test.describe.configure({ mode: "serial" });
 
-/** The quick check runs only these tests. CI runs all. */
+/** The quick check runs only these tests. */
 const quick = { tag: "@quick" };
 
 let context: BrowserContext;
@@ -55,13 +55,13 @@ test("the setup link creates the first administrator and works only once", quick
 test("the overview is live", quick, async () => {
   await expect(page.getByText("live", { exact: true }).first()).toBeVisible();
   await expect(page.getByText("The wall is intact", { exact: false })).toBeVisible();
-  test.skip(!hasLab, "the tiers are empty without the lab");
+  if (!hasLab) return;
   for (const node of ["web-1", "web-2", "web-3", "db-1", "db-2", "witness-1"]) {
     await expect(page.getByText(node, { exact: true }).first()).toBeVisible();
   }
 });
 
-test("the overview leads with services, and each has a history", async () => {
+test("the overview leads with services, and each has a history", inLab, async () => {
   test.skip(!hasLab, "needs the lab");
   const sql = page.getByRole("table", { name: "Services" }).getByRole("row").filter({ hasText: "data/sql" });
   await expect(sql).toContainText(/Up.*\d %/);
@@ -78,7 +78,7 @@ test("the overview leads with services, and each has a history", async () => {
   await expect(page).toHaveURL(/\/deployments\?id=/);
 });
 
-test("a cluster page shows every host with its share of the traffic", async () => {
+test("a cluster page shows every host with its share of the traffic", inLab, async () => {
   test.skip(!hasLab, "needs the lab");
   await page.goto("/load-balancing?cluster=web");
   for (const node of ["web-1", "web-2", "web-3"]) {
@@ -89,7 +89,7 @@ test("a cluster page shows every host with its share of the traffic", async () =
   }
 });
 
-test("a pair page shows which node owns the group", async () => {
+test("a pair page shows which node owns the group", inLab, async () => {
   test.skip(!hasLab, "needs the lab");
   await page.goto("/failover?cluster=data");
   const sql = page.getByRole("article", { name: "Group sql" });
@@ -97,7 +97,9 @@ test("a pair page shows which node owns the group", async () => {
   await expect(sql.getByRole("button", { name: /Move group to db-[12]/ })).toBeEnabled();
 });
 
-test("a node shows its usage, one way to take it out, and one to silence its alerts", async () => {
+test("a node shows its usage, one way to take it out, and one to silence its alerts", {
+  tag: "@long",
+}, async () => {
   test.skip(!hasLab, "there are no nodes without the lab");
   await page.goto("/nodes");
   for (const name of ["web-1", "db-1", "witness-1"])
@@ -181,7 +183,6 @@ test("a draft survives leaving the page", async () => {
 });
 
 test("a plan that removes a pair warns about it and requires typing its name", async () => {
-  test.skip(!hasLab, "nothing is deployed without the lab");
   const [withoutPairs = ""] = (await editorText(page)).split("mscs:");
   await setEditorText(page, withoutPairs.replace(/(, |\n +)uses: \[data\/sql\]/, ""));
   await page.getByRole("button", { name: "Plan", exact: true }).click();

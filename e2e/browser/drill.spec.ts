@@ -1,10 +1,12 @@
 /** Previews, schedules and cancels a drill from the Readiness page. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "@playwright/test";
+import { resetLab } from "../src/reset.ts";
 import { tiers } from "../src/system.ts";
 import { hasLab, signIn } from "./session.ts";
 
 test.skip(!hasLab || !tiers.includes("back"), "needs the whole lab");
+test.beforeAll(resetLab);
 
 test("a drill is previewed with its risks, scheduled, canceled and exported", async ({ browser }) => {
   const problems: string[] = [];

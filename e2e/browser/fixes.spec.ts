@@ -1,12 +1,13 @@
 /** The buttons of fixes: in a race between two admins, for limited roles, in a refusal, and after a stopped deployment. */
 import { type Browser, expect, type Page, test } from "@playwright/test";
-import { groupOwner, restoreLab } from "../src/fleet.ts";
+import { groupOwner } from "../src/fleet.ts";
+import { resetLab } from "../src/reset.ts";
 import { bulkhead, mutate, query, tiers, until } from "../src/system.ts";
 import { hasLab, signIn, watch } from "./session.ts";
 
 test.skip(!hasLab, "needs a lab");
 
-test.afterEach(restoreLab);
+test.beforeEach(resetLab);
 
 test("a fix's dialog outlives its problem, and refuses once another admin has fixed it", async ({
   browser,

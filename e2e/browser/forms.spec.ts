@@ -1,9 +1,8 @@
-/** The forms and the draft that they share, on the lab's fleet. Nothing is applied: `day-one.long.spec.ts` does that. */
+/** The forms and the draft that they share, on fake agents with the lab's fleet file. Nothing is applied: `day-one.long.spec.ts` does that. */
 import { expect, type Page, test } from "@playwright/test";
-import { hasLab, signIn } from "./session.ts";
+import { signIn } from "./session.ts";
 
 test.describe.configure({ mode: "serial", timeout: 180_000 });
-test.skip(!hasLab, "needs the lab");
 
 let page: Page;
 const problems: string[] = [];

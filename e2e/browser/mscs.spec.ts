@@ -3,12 +3,14 @@
  * what-if, validation and a form. What the page shows is compared with the pair's actual state.
  */
 import { expect, type Locator, type Page, test } from "@playwright/test";
+import { resetLab } from "../src/reset.ts";
 import { query } from "../src/system.ts";
-import { hasLab, signIn } from "./session.ts";
+import { hasLab, inLab, signIn } from "./session.ts";
 
 // A generous timeout, so that a busy machine doesn't cause failures.
 test.describe.configure({ mode: "serial", timeout: 300_000 });
 test.skip(!hasLab, "needs the lab");
+test.beforeAll(resetLab);
 
 const operationMs = 120_000;
 let page: Page;
@@ -56,23 +58,27 @@ test.afterAll(async () => {
   await page.context().close();
 });
 
-test("moving a group shows a prediction and progress, and the group ends up where the page says", async () => {
-  await open("groups");
-  await expect(card("sql").getByText(/Running on db-[12]/)).toBeVisible({ timeout: operationMs });
-  const from = (await reportedGroup("sql"))?.owner;
-  const to = from === "db-1" ? "db-2" : "db-1";
-  await card("sql")
-    .getByRole("button", { name: `Move group to ${to}` })
-    .click();
-  await expect(dialog()).toContainText("Clients of 10.77.0.50 are disconnected");
-  await expect(dialog().getByRole("region", { name: "Expected effect" })).toContainText("sql");
-  await expect(dialog()).toContainText(`bulkhead mscs move data:sql --to ${to}`);
-  await submitAndWait("Move group");
-  await expect(ownerText("sql", to)).toBeVisible();
-  expect(await reportedGroup("sql")).toMatchObject({ owner: to, state: "online" });
-});
+test(
+  "moving a group shows a prediction and progress, and the group ends up where the page says",
+  inLab,
+  async () => {
+    await open("groups");
+    await expect(card("sql").getByText(/Running on db-[12]/)).toBeVisible({ timeout: operationMs });
+    const from = (await reportedGroup("sql"))?.owner;
+    const to = from === "db-1" ? "db-2" : "db-1";
+    await card("sql")
+      .getByRole("button", { name: `Move group to ${to}` })
+      .click();
+    await expect(dialog()).toContainText("Clients of 10.77.0.50 are disconnected");
+    await expect(dialog().getByRole("region", { name: "Expected effect" })).toContainText("sql");
+    await expect(dialog()).toContainText(`bulkhead mscs move data:sql --to ${to}`);
+    await submitAndWait("Move group");
+    await expect(ownerText("sql", to)).toBeVisible();
+    expect(await reportedGroup("sql")).toMatchObject({ owner: to, state: "online" });
+  },
+);
 
-test("the history lists the move and its steps", async () => {
+test("the history lists the move and its steps", inLab, async () => {
   await open("history");
   const table = page.getByRole("table", { name: "Failovers of data" });
   const row = table.getByRole("row").filter({ hasText: "sql" }).filter({ hasText: "Move" }).first();
@@ -81,7 +87,7 @@ test("the history lists the move and its steps", async () => {
   await expect(page.getByRole("article", { name: "Failover of sql" })).toContainText(/down for [0-9.]+ s/);
 });
 
-test("a group is taken offline and brought online again", { tag: "@long" }, async () => {
+test("a group is taken offline and brought online again", async () => {
   await open("groups");
   await choose("Actions for group queue", "Take offline");
   await expect(dialog()).toContainText("10.77.0.51 will be unavailable");
@@ -94,7 +100,7 @@ test("a group is taken offline and brought online again", { tag: "@long" }, asyn
   await expect(card("queue").getByText(/Running on db-[12]/)).toBeVisible();
 });
 
-test("a group cannot move to a paused node, and the button explains why", { tag: "@long" }, async () => {
+test("a group cannot move to a paused node, and the button explains why", async () => {
   await open("groups");
   const owner = (await reportedGroup("sql"))?.owner;
   const other = owner === "db-1" ? "db-2" : "db-1";
@@ -158,7 +164,7 @@ test("a form changes only its own value in the fleet file, and the result can be
   await expect(difference).toHaveCount(0);
 });
 
-test("every tab of the pair fits on a phone", { tag: "@long" }, async () => {
+test("every tab of the pair fits on a phone", async () => {
   await page.setViewportSize({ width: 390, height: 844 });
   const views = ["groups", "nodes", "networks", "quorum", "history", "what-if", "setup", "validation"];
   for (const path of [

@@ -1,14 +1,16 @@
 /** Finds a hidden defect on the Readiness page, accepts it, withdraws that, and sees it go after the repair. */
 import { expect, test } from "@playwright/test";
+import { resetLab } from "../src/reset.ts";
 import { outputOf, tiers } from "../src/system.ts";
-import { hasLab, signIn } from "./session.ts";
+import { hasLab, inLab, signIn } from "./session.ts";
 
 test.skip(!hasLab || !tiers.includes("back"), "needs a lab with systemd");
+test.beforeAll(resetLab);
 
 const setAgent = (verb: string) => outputOf("web-2", ["systemctl", verb, "--no-reload", "bulkhead-agent"]);
 test.afterAll(() => setAgent("enable"));
 
-test("a risk is listed with its fix, and can be accepted with a reason", async ({ browser }) => {
+test("a risk is listed with its fix, and can be accepted with a reason", inLab, async ({ browser }) => {
   const problems: string[] = [];
   const page = await signIn(browser, problems);
   const rowIn = (name: string) =>

@@ -3,7 +3,8 @@
  * duration. Where Bulkhead can undo the fault, the test does so with buttons alone.
  */
 import { expect, type Page, test } from "@playwright/test";
-import { groupOwner, hasBroker, restoreLab, webHosts } from "../src/fleet.ts";
+import { groupOwner, hasBroker, webHosts } from "../src/fleet.ts";
+import { resetLab } from "../src/reset.ts";
 import { bulkhead, lab, tiers, until } from "../src/system.ts";
 import { startClient } from "../src/truth/observers.ts";
 import { blockPort, unblock, waitUntilChecked } from "../src/truth/path-faults.ts";
@@ -18,13 +19,12 @@ import {
   servicePath,
   waitForState,
 } from "./one-state.ts";
-import { hasLab, signIn } from "./session.ts";
+import { hasLab, inLab, signIn } from "./session.ts";
 
 test.describe.configure({ timeout: 300_000 });
 test.skip(!hasLab || !tiers.includes("back"), "needs the whole lab");
 
 const pairNodes = ["db-1", "db-2"];
-const long = { tag: "@long" };
 let page: Page;
 const problems: string[] = [];
 
@@ -32,10 +32,9 @@ test.beforeAll(async ({ browser }) => {
   page = await signIn(browser, problems);
 });
 
-test.beforeEach(allUp);
+test.beforeEach(resetLab);
 
-test.afterEach(async () => {
-  await restoreLab();
+test.afterEach(() => {
   expect(problems).toEqual([]);
 });
 
@@ -92,7 +91,7 @@ test("no history includes the time before its service first worked", async () =>
   }
 });
 
-test("every web server is stopped", async () => {
+test("every web server is stopped", inLab, async () => {
   await systemctl(webHosts, "stop", "nginx");
   try {
     await expectState("web/http", "down", "web");
@@ -114,24 +113,24 @@ test("every host is stopped, and a button starts them", async () => {
   await repair("web/http", "Start all hosts");
 });
 
-test("a rule is disabled, and a button enables it", long, async () => {
+test("a rule is disabled, and a button enables it", async () => {
   await command("wlbs", "disable", "web", "all:80");
   await expectState("web/http", "off", null);
   await repair("web/http", "Enable http", "Enable rule on all hosts");
 });
 
-test("a pair is in maintenance mode, and a button ends it", long, async () => {
+test("a pair is in maintenance mode, and a button ends it", async () => {
   await command("mscs", "maintenance", "data", "on");
   await expectState("data/sql", "unknown", null);
   await repair("data/sql", "Exit maintenance mode");
 });
 
-test("a host loses power", long, async () => {
+test("a host loses power", async () => {
   await lab({ verb: "kill", node: "web-3" });
   await expectState("web/http", "degraded", "web");
 });
 
-test("the database's node loses power, and the outage is as long as a client's", long, async () => {
+test("the database's node loses power, and the outage is as long as a client's", async () => {
   const node = await until("sql to have an owner", () => groupOwner("sql"));
   const stopClient = await startClient(["sql"]);
   const killedAt = Date.now();
@@ -160,7 +159,7 @@ test("the database's node loses power, and the outage is as long as a client's",
   for (const ms of offsets) expect(Math.abs(ms)).toBeLessThan(2_000);
 });
 
-test("a group starts on neither node, and a button starts it again", long, async () => {
+test("a group starts on neither node, and a button starts it again", async () => {
   test.skip(!(await hasBroker()), "needs Mosquitto");
   const node = await until("queue to have an owner", () => groupOwner("queue"));
   await shell(pairNodes, "mount --bind /bin/false /usr/sbin/mosquitto");
@@ -175,23 +174,19 @@ test("a group starts on neither node, and a button starts it again", long, async
   await expectOutage("data/queue", "data");
 });
 
-test(
-  "a firewall blocks the database, which only outside checks notice, and the site that uses it is down too",
-  long,
-  async () => {
-    await waitUntilChecked("data/sql");
-    await blockPort(pairNodes, 5432);
-    try {
-      await expectState("data/sql", "down", "data");
-      await expectState("web/http", "down", null);
-    } finally {
-      await unblock(pairNodes);
-    }
-    await expectOutage("data/sql", "data");
-  },
-);
+test("a firewall blocks the database, which only outside checks notice, and the site that uses it is down too", async () => {
+  await waitUntilChecked("data/sql");
+  await blockPort(pairNodes, 5432);
+  try {
+    await expectState("data/sql", "down", "data");
+    await expectState("web/http", "down", null);
+  } finally {
+    await unblock(pairNodes);
+  }
+  await expectOutage("data/sql", "data");
+});
 
-test("every agent of a pair is silent", long, async () => {
+test("every agent of a pair is silent", async () => {
   await systemctl(pairNodes, "stop", "bulkhead-agent");
   try {
     await waitForState("data/sql", ({ reason }) => reason.includes("neither node"));

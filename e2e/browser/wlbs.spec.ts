@@ -3,12 +3,14 @@
  * pulled cable and key rotation. What the page shows is compared with the cluster's actual behavior.
  */
 import { expect, type Locator, type Page, test } from "@playwright/test";
+import { resetLab } from "../src/reset.ts";
 import { inClient, lab, vip } from "../src/system.ts";
-import { hasLab, signIn } from "./session.ts";
+import { hasLab, inLab, signIn } from "./session.ts";
 
 // A generous timeout, so that a busy machine doesn't cause failures.
 test.describe.configure({ mode: "serial", timeout: 240_000 });
 test.skip(!hasLab, "needs the lab");
+test.beforeAll(resetLab);
 
 let page: Page;
 const problems: string[] = [];
@@ -43,7 +45,7 @@ test.afterAll(async () => {
   await page.context().close();
 });
 
-test("a host can be drained with a deadline and restarted using only the keyboard", async () => {
+test("a host can be drained with a deadline and restarted using only the keyboard", inLab, async () => {
   await open("hosts");
   await page.getByRole("button", { name: "Actions for web-2" }).focus();
   await page.keyboard.press("Enter");
@@ -201,7 +203,7 @@ test("the heartbeat key is rotated without losing a host", async () => {
   await allConverged();
 });
 
-test("every tab fits on a phone", { tag: "@long" }, async () => {
+test("every tab fits on a phone", async () => {
   await page.setViewportSize({ width: 390, height: 844 });
   for (const view of ["hosts", "rules", "heartbeats", "history", "ask", "counters", "setup"]) {
     await open(view);

@@ -54,7 +54,7 @@ export interface Snapshot {
   }[];
   mscs: {
     name: string;
-    protection: { isProtected: boolean; why: string[] };
+    protection: { isProtected: boolean; why: string[]; failedTests?: string[] };
     view: {
       hasQuorum: boolean;
       dc: string | null;

@@ -47,7 +47,6 @@ export class OwnSystem {
   }
 }
 
-/** Errors include it, because a test run deletes its logs. */
 const endOfLog = (): string => readFileSync(join(data, "system.log"), "utf8").slice(-600);
 
 function run(program: string, args: string[]): ChildProcess {

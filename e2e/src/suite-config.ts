@@ -8,15 +8,18 @@ interface SuiteOptions {
   timeoutMs: number;
   /** Each test depends on the previous one, so the first failure ends the run. */
   isSequence?: boolean;
+  setupFiles?: string[];
 }
 
-export function suiteConfig(root: string, { timeoutMs, isSequence = false }: SuiteOptions): ViteUserConfig {
+export function suiteConfig(root: string, options: SuiteOptions): ViteUserConfig {
+  const { timeoutMs, isSequence = false, setupFiles = [] } = options;
   return defineConfig({
     test: {
       root,
       include: ["*.test.ts"],
       exclude: process.env["BULKHEAD_LONG"] === "1" ? [] : ["*.long.test.ts"],
       tags,
+      setupFiles,
       fileParallelism: false,
       bail: isSequence ? 1 : 0,
       testTimeout: timeoutMs,

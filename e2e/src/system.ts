@@ -44,21 +44,35 @@ interface TrpcResponse {
   error?: { json: { message: string; data: { refusals?: Refusal[] } } };
 }
 
-async function call(path: string, init: RequestInit): Promise<unknown> {
+/** Set `node` if the controller was installed on a lab node. Its API and its command line are then used from there. */
+export const installed: { node: string | null } = { node: null };
+
+async function request(path: string, body: string | undefined): Promise<string> {
+  if (installed.node !== null) {
+    const curl = 'curl -sSk --oauth2-bearer "$(cat /var/lib/bulkhead-server/cli-token)" "$@"';
+    const args = [`https://127.0.0.1:7700${path}`, ...(body === undefined ? [] : ["--json", "@-"])];
+    return await outputOf(installed.node, ["sh", "-c", curl, "-", ...args], body);
+  }
   const token = readFileSync(join(data, "cli-token"), "utf8").trim();
   const headers = { authorization: `Bearer ${token}`, "content-type": "application/json" };
-  const answer = (await (await fetch(`${url}/trpc/${path}`, { ...init, headers })).json()) as TrpcResponse;
+  return await (
+    await fetch(url + path, { headers, ...(body !== undefined && { method: "POST", body }) })
+  ).text();
+}
+
+async function call(path: string, body?: string): Promise<unknown> {
+  const answer = JSON.parse(await request(`/trpc/${path}`, body)) as TrpcResponse;
   if (answer.error) throw new ApiError(answer.error.json.message, answer.error.json.data.refusals ?? []);
   return answer.result?.data.json;
 }
 
 export async function query<T>(procedure: string, input?: unknown): Promise<T> {
   const suffix = input === undefined ? "" : `?input=${encodeURIComponent(JSON.stringify({ json: input }))}`;
-  return (await call(`${procedure}${suffix}`, { method: "GET" })) as T;
+  return (await call(`${procedure}${suffix}`)) as T;
 }
 
 export async function mutate<T>(procedure: string, input: unknown): Promise<T> {
-  return (await call(procedure, { method: "POST", body: JSON.stringify({ json: input }) })) as T;
+  return (await call(procedure, JSON.stringify({ json: input }))) as T;
 }
 
 /** Sends one request to the lab's control socket. Rejects if the lab reports an error. */
@@ -129,6 +143,7 @@ export async function runScriptOn<T>(node: string, program: string, args: string
 
 /** Runs the `bulkhead` CLI. */
 export function bulkhead(...args: string[]): Promise<ProcessResult> {
+  if (installed.node !== null) return inNode(installed.node, ["bulkhead", ...args]);
   const main = join(import.meta.dirname, "../../apps/cli/bin/bulkhead.mjs");
   return runProgram(process.execPath, [main, "--data", data, ...args]);
 }

@@ -1,5 +1,6 @@
 /** Runs a command to completion, without a shell, and keeps its output for error messages. */
 import { spawn } from "node:child_process";
+import { createInterface } from "node:readline";
 import { killOnInterrupt, throwIfInterrupted } from "./interrupt.ts";
 import { UserError } from "./steps.ts";
 
@@ -14,6 +15,8 @@ export interface RunOptions {
   /** Neither the terminal's Ctrl-C nor a signal to this process kills the command. */
   ignoreInterrupt?: boolean;
   onStart?: (pid: number) => void;
+  /** Called for each line of standard output and standard error. */
+  onLine?: (line: string) => void;
 }
 
 export interface RunResult {
@@ -55,6 +58,8 @@ export function attempt(file: string, args: string[], options: RunOptions = {}):
     child.stderr?.setEncoding("utf8").on("data", (chunk: string) => {
       output += chunk;
     });
+    for (const input of [child.stdout, child.stderr])
+      if (input && options.onLine) createInterface({ input }).on("line", options.onLine);
     child.on("error", (error) => resolve({ code: 127, stdout, output: String(error) }));
     child.on("close", (code, signal) => resolve({ code: code ?? signal, stdout, output }));
   });

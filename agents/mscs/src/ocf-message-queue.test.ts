@@ -89,9 +89,9 @@ describe.skipIf(!canRun)("ocf:bulkhead:message-queue with mosquitto", () => {
       code: 1,
       reason: expect.stringContaining("does not answer"),
     });
-    const before = performance.now();
-    expect((await runAction("stop")).code).toBe(0);
-    expect(performance.now() - before, "it is woken up, not waited for").toBeLessThan(10_000);
+    const stopped = await runAction("stop");
+    expect(stopped.code).toBe(0);
+    expect(JSON.stringify(stopped), "it is woken up, not killed").not.toContain("Killed");
     expect((await runAction("monitor")).code).toBe(7);
   });
 

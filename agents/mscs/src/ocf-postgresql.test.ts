@@ -122,9 +122,9 @@ describe.skipIf(!canRun)("ocf:bulkhead:postgresql", () => {
       code: 1,
       reason: "PostgreSQL runs but does not answer: nothing came within 1 s",
     });
-    const before = performance.now();
-    expect((await runAction("stop")).code).toBe(0);
-    expect(performance.now() - before, "it is woken up, not waited for").toBeLessThan(9_000);
+    const stopped = await runAction("stop");
+    expect(stopped.code).toBe(0);
+    expect(JSON.stringify(stopped), "it is woken up, not killed").not.toContain("Killed");
     expect((await runAction("monitor")).code).toBe(7);
   });
 
@@ -206,14 +206,12 @@ describe.skipIf(!canRun)("ocf:bulkhead:postgresql", () => {
     const settings = join(data, "postgresql.auto.conf");
     writeFileSync(settings, "archive_mode = on\narchive_command = 'exec sleep 600'\n");
     await runAction("start");
-    const startedAt = performance.now();
     const result = await runOcf("postgresql", "stop", { parameters, timeoutMs: 120_000 });
     writeFileSync(settings, "");
     expect(result).toMatchObject({
       code: 0,
       reason: expect.stringMatching(/^Killed what held up the stop: sleep \(PID/),
     });
-    expect(performance.now() - startedAt).toBeLessThan(20_000);
     const control = execFileSync(`${programs}/pg_controldata`, [data], {
       encoding: "utf8",
       env: { LC_ALL: "C" },

@@ -58,16 +58,18 @@ async function createScenario(cluster: TestCluster, { count, ...settings }: Row)
 const all = (count: number): number[] => Array.from({ length: count }, (_, index) => index + 1);
 const modes: WlbsPolicy["mode"][] = ["unicast", "multicast", "igmp", "direct"];
 const serve = "serve" as const;
-const rows: Row[] = [
-  ...modes.map((mode) => ({ count: 2, mode, partition: serve })),
-  { count: 3, mode: "multicast", partition: serve },
+const usual: Row[] = [
   { count: 3, mode: "direct", partition: serve, heartbeatTransport: "unicast" },
   { count: 2, mode: "multicast", partition: "majority" },
+];
+const variants: Row[] = [
+  ...modes.map((mode) => ({ count: 2, mode, partition: serve })),
+  { count: 3, mode: "multicast", partition: serve },
   { count: 3, mode: "multicast", partition: "majority" },
   { count: 5, mode: "multicast", partition: "majority" },
 ];
 
-test.each(rows)(
+test.each(process.env["BULKHEAD_LONG"] === "1" ? [...usual, ...variants] : usual)(
   "$count hosts, $mode, $partition: a deaf host accepts no new clients, and one serves if all are deaf",
   async (row) => {
     using cluster = new TestCluster();

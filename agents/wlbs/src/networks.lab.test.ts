@@ -3,7 +3,9 @@ import { describe, expect, test } from "vitest";
 import { canRunScenarios, runScenario } from "./testing/run-scenario.ts";
 
 describe.skipIf(!canRunScenarios)("real packets", { timeout: 600_000 }, () => {
-  test("without multicast, a cluster converges and takes over as fast as with it", async () => {
+  test("without multicast, a cluster converges and takes over as fast as with it", {
+    tags: "long",
+  }, async () => {
     const results = (await runScenario("faults/no-multicast-scenario.ts", { WLBS_MODE: "direct" })) as Record<
       "multicast" | "unicast",
       { atLeast: number; atMost: number }[]

@@ -1,4 +1,4 @@
-/** Clients that measure a drill independently of Bulkhead. */
+/** Clients that measure a drill or a patch run independently of Bulkhead. */
 import { inClient, outputOf, until } from "../system.ts";
 
 interface Attempt {
@@ -14,6 +14,7 @@ export interface ClientRecord {
 
 export async function withClients(action: () => Promise<unknown>): Promise<ClientRecord> {
   const stops = ["/run/stop-recorder", "/run/stop-ledger"] as const;
+  await outputOf("client", ["rm", "-f", ...stops.flatMap((file) => [file, `${file}.running`])]);
   const clients = Promise.all([
     inClient<ClientRecord["attempts"]>("recorder.mjs", stops[0], "http", "sql"),
     inClient<ClientRecord["ledger"]>("ledger-writer.mjs", "10.77.0.50", stops[1], "50"),

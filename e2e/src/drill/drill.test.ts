@@ -6,6 +6,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { cli } from "../cli.ts";
 import {
   applyEdited,
   groupOwner,
@@ -16,47 +17,16 @@ import {
   waitUntilQuiet,
 } from "../fleet.ts";
 import { OwnSystem } from "../own-system.ts";
-import { bulkhead, data, lab, mutate, outputOf, query, until } from "../system.ts";
+import { bulkhead, data, lab, mutate, query, until } from "../system.ts";
 import { blockPort, unblock, waitUntilChecked } from "../truth/path-faults.ts";
-import { longestInterruptionMs, withClients } from "./clients.ts";
-
-interface Report {
-  id: string;
-  verdict: string;
-  summary: string;
-  steps: {
-    node: string;
-    action: string;
-    startedAt: number;
-    finishedAt: number;
-    bootIds: { before: string; after: string } | null;
-    services: { service: string; longestMs: number; connections: number; hasGaps: boolean }[];
-  }[];
-}
+import { withClients } from "./clients.ts";
+import { beforeSwitching, bootOf, expectClientTimes, lastReport, type Report, sh } from "./steps.ts";
 
 const system = new OwnSystem();
 const notifications: string[] = [];
 const webhook = createServer((request, response) => {
   void text(request).then((body) => response.end(String(notifications.push(body))));
 });
-
-const sh = async (node: string, script: string) => (await outputOf(node, ["sh", "-ec", script])).trim();
-/** Lab nodes share the kernel, so the start time of their first process identifies a boot. */
-const bootOf = (node: string) => sh(node, "cut -d ' ' -f 22 /proc/1/stat");
-const lastReport = async () => JSON.parse((await bulkhead("drill", "--report", "--json")).stdout) as Report;
-
-/** Runs `command` in the fence agent before it switches the power. An empty one repairs the agent. */
-async function beforeSwitching(command: string): Promise<void> {
-  const edit = `s/^  on | off | reboot).*/  on | off | reboot) ${command}/`;
-  for (const node of ["db-1", "db-2"]) await sh(node, `sed -i '${edit}' $(which fence_bulkhead_lab)`);
-}
-
-async function cli(exitCode: number, ...args: string[]): Promise<string> {
-  const { code, stdout, stderr } = await bulkhead(...args);
-  console.log(`$ bulkhead ${args.join(" ")}\n${stdout}${stderr}`);
-  expect(code, stdout + stderr).toBe(exitCode);
-  return stdout + stderr;
-}
 
 describe("a drill", () => {
   beforeAll(async () => {
@@ -91,14 +61,7 @@ describe("a drill", () => {
       "fence",
       "fence-active",
     ]);
-    for (const { node, action, startedAt, finishedAt, services } of steps) {
-      const name = node.startsWith("web") ? "http" : "sql";
-      const measured = services.find(({ service }) => service.endsWith(name))!;
-      const seenMs = longestInterruptionMs(attempts[name], startedAt, finishedAt);
-      console.log(`${action} ${node}: ${measured.longestMs} ms, and ${seenMs} ms for the client`);
-      expect(measured.connections).toBeGreaterThan(0);
-      expect(Math.abs(measured.longestMs - seenMs), `${action} ${node}`).toBeLessThan(1_000);
-    }
+    expectClientTimes(steps, attempts);
     const gentle = (name: "http" | "sql") =>
       attempts[name].filter(({ doneAt }) => doneAt < steps[5]!.startedAt).map(({ result }) => result);
     expect(new Set(gentle("http"))).toEqual(new Set(["served"]));

@@ -1,4 +1,4 @@
-/** Kills the controller, so it starts a lab of its own. Run by `npm test -- --only drill`. */
+/** Kills the controller, so it starts a lab of its own. */
 import { suiteConfig } from "../suite-config.ts";
 
 export default suiteConfig(import.meta.dirname, { timeoutMs: 1_200_000 });

@@ -2,26 +2,28 @@
  * A controller installed from its Debian package, without a checkout. It manages two hosts, is restored from a backup on a second
  * machine, and gets a standby on a third.
  */
-import { copyFileSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { copyFileSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { Background } from "../machines/background.ts";
 import { bareSystem } from "../machines/bare-system.ts";
+import {
+  buildPackage,
+  enrollAsPrinted,
+  installController,
+  pointHostName,
+  restoreElsewhere,
+  runOn,
+  sharedFile,
+} from "../machines/installed.ts";
 import { checkout, command, nginxSite } from "../machines/manual.ts";
 import { nextRelease } from "../machines/next-release.ts";
-import {
-  expectSuccess,
-  installPackages,
-  runInTerminal,
-  setUpWebServer,
-  startRequests,
-} from "../machines/steps.ts";
-import { inNode, lab, labData, type ProcessResult, runProgram, until, vip } from "../system.ts";
+import { installPackages, setUpWebServer, startRequests } from "../machines/steps.ts";
+import { inNode, labData, until, vip } from "../system.ts";
 
 const suite = process.env["BULKHEAD_SUITE"] ?? "trixie";
 const [first, second, standby] = ["web-3", "db-1", "db-2"];
 const hosts = ["web-1", "web-2"];
-const passphrase = "/root/passphrase";
 
 const fleet = (weight: number) => `
 version: 1
@@ -33,27 +35,6 @@ wlbs:
       web-2: { id: 2, interface: eth0, dedicatedIp: 10.77.0.2/24 }
     rules: { http: { ports: 80, protocol: tcp, affinity: none, weights: { web-1: ${weight} } } }
 `;
-
-/** The host path of a file in a node's /run/lab. */
-const sharedFile = (node: string, name: string) => join(labData, "lab/nodes", node, "share", name);
-
-/** Runs a command line as root on the node. The timeout allows for installing PostgreSQL. */
-async function runOn(node: string, line: string): Promise<string> {
-  const argv = ["sh", "-c", `cd /run/lab && ${line}`];
-  return await expectSuccess(
-    lab({ verb: "exec", node, argv, timeoutMs: 600_000 }) as unknown as Promise<ProcessResult>,
-  );
-}
-
-async function install(node: string, file: string): Promise<void> {
-  copyFileSync(join(labData, "packages", file), sharedFile(node, file));
-  await runOn(node, `DEBIAN_FRONTEND=noninteractive ${command(/^apt-get install .*\.\//)} --yes`);
-}
-
-async function pointHostName(node: string, name: string, to: string): Promise<void> {
-  const address = (await runOn(to, "hostname -I | tr ' ' '\\n' | grep 10.77.0.")).trim();
-  await runOn(node, `sed -i 's/^.* ${name}$/${address} ${name}/' /etc/hosts`);
-}
 
 async function online(node: string): Promise<void> {
   await until(`${hosts.join(" and ")} to be online`, async () => {
@@ -75,12 +56,7 @@ describe(`an installed controller on ${suite}`, () => {
   let file = "";
 
   beforeAll(async () => {
-    const packages = join(labData, "packages");
-    mkdirSync(packages, { recursive: true });
-    await expectSuccess(
-      runProgram(process.execPath, [join(checkout, "scripts/package.ts"), "--out", packages]),
-    );
-    file = readdirSync(packages).find((name) => name.endsWith(".deb")) ?? "";
+    file = await buildPackage();
     const system = await bareSystem(suite);
     const args = ["up", "--data", labData, "--no-fleet", "--lifeline", "--system", system];
     machines = new Background(process.execPath, [join(checkout, "apps/lab/src/main.ts"), ...args]);
@@ -93,7 +69,7 @@ describe(`an installed controller on ${suite}`, () => {
   afterAll(() => machines.stop());
 
   it("is running after one apt command, and shows its setup link only to root", async () => {
-    await install(first, file);
+    await installController(first, file);
     const output = await runOn(first, command(/^bulkhead server setup-link/));
     const [, address, token = ""] = /(https:\S+)\/setup\?token=(\S+)/.exec(output) ?? [];
     expect(address).toBe(`https://${first}:7700`);
@@ -116,12 +92,7 @@ describe(`an installed controller on ${suite}`, () => {
   });
 
   it("enrolls two hosts that pin its key from the first request, and deploys", async () => {
-    for (const node of hosts) {
-      const output = await runOn(first, command(/nodes token/, { node }));
-      const [install = ""] = /curl .*$/m.exec(output) ?? [];
-      expect(install).toContain("--pinnedpubkey sha256//");
-      await expectSuccess(runInTerminal(node, install, /^ *(bh1\.\S+)$/m.exec(output)?.[1] ?? ""));
-    }
+    for (const node of hosts) await enrollAsPrinted(first, node);
     await online(first);
     await deploy(first, 50);
     expect((await inNode("client", ["curl", "-fsS", `http://${vip}/whoami`])).stdout).toMatch(/^web-[12]$/m);
@@ -140,24 +111,7 @@ describe(`an installed controller on ${suite}`, () => {
   });
 
   it("manages the same fleet from another machine after a restore", async () => {
-    const secret = `echo "correct horse battery" > ${passphrase}`;
-    await runOn(first, `${secret}; bulkhead server backup fleet.backup --passphrase-file ${passphrase}`);
-    copyFileSync(sharedFile(first, "fleet.backup"), sharedFile(second, "fleet.backup"));
-    await lab({ verb: "kill", node: first });
-
-    await install(second, file);
-    await runOn(second, "systemctl stop bulkhead");
-    const restored = await runOn(
-      second,
-      `${secret}; bulkhead server restore fleet.backup --passphrase-file ${passphrase}`,
-    );
-    expect(restored).toContain("with 2 nodes");
-    expect(restored).toContain(`Add publicUrl: https://${first}:7700 to the settings.`);
-    await runOn(
-      second,
-      `sed -i 's,^publicUrl:.*,publicUrl: https://${first}:7700,' /etc/bulkhead/server.yaml`,
-    );
-    await runOn(second, "systemctl start bulkhead");
+    expect(await restoreElsewhere(first, second, file)).toContain("with 2 nodes");
     for (const node of hosts) await pointHostName(node, first, second);
     await online(second);
     await deploy(second, 80);
@@ -196,9 +150,11 @@ describe(`an installed controller on ${suite}`, () => {
     await online(second);
     await pointHostName(standby, first, second);
 
-    copyFileSync(join(labData, "packages", file), sharedFile(standby, file));
+    copyFileSync(file, sharedFile(standby, basename(file)));
     const apt = "DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends";
-    expect(await runOn(standby, `${apt} postgresql-client ./${file}`)).toContain("Bulkhead needs PostgreSQL");
+    expect(await runOn(standby, `${apt} postgresql-client ./${basename(file)}`)).toContain(
+      "Bulkhead needs PostgreSQL",
+    );
     await runOn(second, "tar -C /var/lib/bulkhead-server -cf secrets.tar secrets");
     copyFileSync(sharedFile(second, "secrets.tar"), sharedFile(standby, "secrets.tar"));
     await runOn(standby, "install -d -o bulkhead -g bulkhead -m 0700 /var/lib/bulkhead-server");

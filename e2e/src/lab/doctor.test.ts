@@ -2,8 +2,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { owner, restoreLab, snapshot, waitUntilOffline } from "../fleet.ts";
+import { resetLab } from "../reset.ts";
 import { bulkhead, data, mutate, query, tiers, until } from "../system.ts";
 import { addContacts } from "../truth/observers.ts";
 import { shell } from "../truth/scenarios.ts";
@@ -124,13 +125,13 @@ async function plantInTurn(place: string, defects: readonly Defect[]): Promise<v
 }
 
 describe.skipIf(!tiers.includes("back"))("the doctor", () => {
-  beforeAll(restoreLab);
+  beforeEach(resetLab);
 
   it("names defects of front hosts", () => plantInTurn("web", frontDefects));
 
   it("names defects of a pair", () => plantInTurn("data", pairDefects));
 
-  it("names a database disk that is nearly full, which is also a problem", async () => {
+  it("names a database disk that is nearly full, which is also a problem", { tags: "long" }, async () => {
     const node = (await owner()) ?? "";
     const found = new RegExp(`The disk of /srv/sql on ${node} is 9\\d % full`);
     const problems = () =>
@@ -151,7 +152,7 @@ describe.skipIf(!tiers.includes("back"))("the doctor", () => {
     await problems().not.toMatch(found);
   });
 
-  it("names contact points that were never tested", async () => {
+  it("names contact points that were never tested", { tags: "long" }, async () => {
     const contacts = await addContacts();
     onTestFinished(contacts.close);
     expect(await doctor("controller")).toMatch(/^warning: Alerts may reach nobody/m);
@@ -159,7 +160,7 @@ describe.skipIf(!tiers.includes("back"))("the doctor", () => {
     expect(await doctor("controller")).not.toMatch(/contact point/);
   });
 
-  it("names a missing backup", async () => {
+  it("names a missing backup", { tags: "long" }, async () => {
     const directory = mkdtempSync(join(tmpdir(), "bulkhead-doctor-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
     const passphrase = join(directory, "passphrase");
@@ -182,7 +183,7 @@ describe.skipIf(!tiers.includes("back"))("the doctor", () => {
     expect(await doctor("controller")).not.toMatch(/backup/);
   });
 
-  it("names a host that has paused", async () => {
+  it("names a host that has paused", { tags: "long" }, async () => {
     const pauses = async (): Promise<number> =>
       Number(/web-3 has paused .*? has (\d+) such/.exec(await doctor("web-3"))?.[1] ?? 0);
     const before = await pauses();
@@ -193,7 +194,7 @@ describe.skipIf(!tiers.includes("back"))("the doctor", () => {
     await until("the pause to be listed", async () => (await pauses()) > before || null);
   });
 
-  it("does not reuse the inspection of a node that has gone silent", async () => {
+  it("does not reuse the inspection of a node that has gone silent", { tags: "long" }, async () => {
     try {
       await shell(["web-3"], "systemctl stop bulkhead-agent");
       await waitUntilOffline("web-3");

@@ -30,7 +30,7 @@ async function stateOf(node: string): Promise<string | undefined> {
   return (await hosts()).find((host) => host.node === node)?.status?.state;
 }
 
-describe.skipIf(!tiers.includes("front"))("front tier commands", () => {
+describe.skipIf(!tiers.includes("front"))("front tier commands", { tags: "long" }, () => {
   beforeAll(async () => {
     await inNode("client", ["sh", "-c", "rm -f /tmp/stop-hold /tmp/held"]);
     await restoreLab();

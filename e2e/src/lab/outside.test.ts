@@ -1,14 +1,15 @@
 /** Faults between clients and servers, which the nodes' own checks miss. */
 import { randomFrom } from "@bulkhead/testkit/random";
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { applyEdited, owner, restoreLab, snapshot, steadyTraffic, webHosts } from "../fleet.ts";
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { applyEdited, owner, snapshot, steadyTraffic, webHosts } from "../fleet.ts";
+import { resetLab } from "../reset.ts";
 import { bulkhead, inClient, inNode, outputOf, query, tiers, vip } from "../system.ts";
 import { scenarioNamed } from "../truth/catalog.ts";
 import { finished, startDeployment } from "../truth/deployments.ts";
 import { judge, roundText } from "../truth/judge.ts";
 import { addContacts, type Contacts, waitForNoIncident } from "../truth/observers.ts";
-import { blockPort, unblock, waitUntilChecked } from "../truth/path-faults.ts";
-import { currentFile, runRound, waitUntilUp } from "../truth/round.ts";
+import { blockPort, waitUntilChecked } from "../truth/path-faults.ts";
+import { currentFile, runRound } from "../truth/round.ts";
 import { replacing, shell } from "../truth/scenarios.ts";
 
 const pairNodes = ["db-1", "db-2"];
@@ -36,6 +37,8 @@ describe.skipIf(!tiers.includes("back"))("outside checks", () => {
   let file: string;
 
   async function run(name: string) {
+    await waitForNoIncident();
+    contacts.received.length = 0;
     const recording = await runRound(scenarioNamed(name), randomFrom(1), contacts);
     const verdict = judge(recording);
     console.log(roundText(recording, verdict));
@@ -44,21 +47,14 @@ describe.skipIf(!tiers.includes("back"))("outside checks", () => {
   }
 
   beforeAll(async () => {
-    await restoreLab();
-    await waitForNoIncident();
     contacts = await addContacts();
+  });
+  beforeEach(async () => {
+    await shell(webHosts, "systemctl stop 'outside-*'");
+    await resetLab();
     file = await currentFile();
   });
-  afterEach(async () => {
-    await unblock([...webHosts, ...pairNodes]);
-    await shell(webHosts, "systemctl stop 'outside-*'");
-    if ((await currentFile()) !== file) await applyEdited(() => file);
-    await waitUntilUp(["http", "sql"]);
-  });
-  afterAll(async () => {
-    await contacts.close();
-    await steadyTraffic("start");
-  });
+  afterAll(() => contacts.close());
 
   it("report a firewalled database in one incident, with the site as its victim, and move nothing", async () => {
     const before = await owner();
@@ -74,7 +70,7 @@ describe.skipIf(!tiers.includes("back"))("outside checks", () => {
     expect(await owner()).toBe(before);
   });
 
-  it("name the one host whose firewall drops its clients", async () => {
+  it("name the one host whose firewall drops its clients", { tags: "long" }, async () => {
     const { name, samples } = await run("firewall-one");
     const reasons = samples.flatMap(({ services }) => services.map(({ reason }) => reason));
     expect(reasons).toContainEqual(
@@ -82,7 +78,7 @@ describe.skipIf(!tiers.includes("back"))("outside checks", () => {
     );
   });
 
-  it("raise no alarm if the tiers are firewalled from each other later", async () => {
+  it("raise no alarm if the tiers are firewalled from each other later", { tags: "long" }, async () => {
     await run("tier-firewalled");
   });
 
@@ -107,7 +103,7 @@ describe.skipIf(!tiers.includes("back"))("outside checks", () => {
     await stateOf("data/sql").toMatch(/^up/);
   });
 
-  it("roll back sources that exclude every client", async () => {
+  it("roll back sources that exclude every client", { tags: "long" }, async () => {
     const edit = replacing("ports: 80,", 'ports: 80, sources: [10.7.0.0/24, "fd77::/64"],');
     await steadyTraffic("start");
     await waitUntilChecked("web/http");

@@ -2,8 +2,9 @@
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { applyEdited, groupOwner, owner, pairView, waitForHealthyPair } from "../fleet.ts";
+import { resetLab } from "../reset.ts";
 import { bulkhead, inNode, outputOf, query, tiers, until } from "../system.ts";
 
 /** Runs `bulkhead mscs`, asserts its exit code, and returns its output. */
@@ -51,14 +52,13 @@ describe.skipIf(!tiers.includes("back"))("pair commands", () => {
   let scratch = "";
   beforeAll(async () => {
     scratch = await mkdtemp(join(tmpdir(), "bulkhead-pair-"));
-    await waitForHealthyPair();
   });
-  afterAll(async () => {
-    await rm(scratch, { recursive: true, force: true });
-    await waitForHealthyPair();
-  });
+  beforeEach(resetLab);
+  afterAll(() => rm(scratch, { recursive: true, force: true }));
 
-  it("moves a group and restarts it in place, and records only the move in the history", async () => {
+  it("moves a group and restarts it in place, and records only the move in the history", {
+    tags: "long",
+  }, async () => {
     const begin = Date.now();
     const first = await until("an owner", owner);
     const peer = first === "db-1" ? "db-2" : "db-1";
@@ -77,7 +77,7 @@ describe.skipIf(!tiers.includes("back"))("pair commands", () => {
     expect(await leftovers()).toBe("");
   });
 
-  it("moves no group to a paused node until it is resumed", async () => {
+  it("moves no group to a paused node until it is resumed", { tags: "long" }, async () => {
     const first = await until("an owner", owner);
     const peer = first === "db-1" ? "db-2" : "db-1";
     await mscs(0, "pause", `data:${peer}`);
@@ -105,7 +105,7 @@ describe.skipIf(!tiers.includes("back"))("pair commands", () => {
     await waitForHealthyPair();
   });
 
-  it("shows a manual change as drift, exports it, and reverts it", async () => {
+  it("shows a manual change as drift, exports it, and reverts it", { tags: "long" }, async () => {
     await changeByHand();
     expect(await mscs(1, "drift", "data")).toMatch(/primitive sql\.ip: cidr_netmask .*24 +25/);
     const part = join(scratch, "part.yaml");
@@ -117,7 +117,9 @@ describe.skipIf(!tiers.includes("back"))("pair commands", () => {
     await mscs(0, "drift", "data");
   });
 
-  it("removes the old address when it changes after its failures were cleared", async () => {
+  it("removes the old address when it changes after its failures were cleared", {
+    tags: "long",
+  }, async () => {
     const change = (from: string, to: string) =>
       applyEdited((yaml) => yaml.replace(`${from}/24`, `${to}/24`));
     const addresses = async () => {
@@ -134,7 +136,7 @@ describe.skipIf(!tiers.includes("back"))("pair commands", () => {
     expect(await leftovers()).toBe("");
   });
 
-  it("says that a deployment during maintenance is not in effect yet", async () => {
+  it("says that a deployment during maintenance is not in effect yet", { tags: "long" }, async () => {
     const node = await until("an owner", owner);
     const change = (from: number, to: number) =>
       applyEdited((yaml) => yaml.replace(`10.77.0.50/${from}`, `10.77.0.50/${to}`));
@@ -152,7 +154,9 @@ describe.skipIf(!tiers.includes("back"))("pair commands", () => {
     await waitForHealthyPair();
   });
 
-  it("rejects a policy that a node cannot apply, without affecting running groups", async () => {
+  it("rejects a policy that a node cannot apply, without affecting running groups", {
+    tags: "long",
+  }, async () => {
     const before = await until("an owner", owner);
     const script = "{ type: genericScript, script: /nowhere/script, dependsOn: [ip] }";
     const refused = await applyEdited((yaml) =>

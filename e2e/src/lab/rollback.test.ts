@@ -1,10 +1,11 @@
 /** Faults during a deployment's watch and its rollback. Each ends in a stated, stable state. */
 import { setTimeout as delay } from "node:timers/promises";
-import { afterEach, beforeAll, describe, expect, it } from "vitest";
-import { applyEdited, restoreLab, webHosts } from "../fleet.ts";
+import { beforeEach, describe, expect, it } from "vitest";
+import { applyEdited, webHosts } from "../fleet.ts";
+import { resetLab } from "../reset.ts";
 import { bulkhead, lab, tiers, until } from "../system.ts";
 import { acceptedBy, finished, startDeployment, statesSince, untilDeployment } from "../truth/deployments.ts";
-import { currentFile, waitUntilUp } from "../truth/round.ts";
+import { currentFile } from "../truth/round.ts";
 import { replacing, shell, systemctl } from "../truth/scenarios.ts";
 
 /** Longer than a watch, so a loop would have started another deployment. */
@@ -13,20 +14,12 @@ const untilCanary = (id: string) =>
   untilDeployment(id, "to reach a host", (one) => acceptedBy(one).length > 0);
 const withProbe = (probe: string) => replacing("{ http: { path: /healthz } }", probe);
 
-describe.skipIf(!tiers.includes("front"))("a deployment with real agents", () => {
+describe.skipIf(!tiers.includes("front"))("a deployment with real agents", { tags: "long" }, () => {
   let file: string;
 
-  beforeAll(async () => {
-    await restoreLab();
-    await waitUntilUp(["http"]);
+  beforeEach(async () => {
+    await resetLab();
     file = await currentFile();
-  });
-  afterEach(async () => {
-    await lab({ verb: "heal", node: "web-1" });
-    await systemctl(["web-1"], "start", "shop");
-    await restoreLab();
-    expect(await applyEdited(() => file)).toMatchObject({ state: "done" });
-    await waitUntilUp(["http"]);
   });
 
   it("stops if its first host goes offline during the watch, and continues when it is applied again", async () => {

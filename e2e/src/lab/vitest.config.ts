@@ -1,4 +1,4 @@
-/** Needs the default lab. Run by `npm test -- --only lab`. */
+/** Needs the default lab. */
 import { suiteConfig } from "../suite-config.ts";
 
-export default suiteConfig(import.meta.dirname, { timeoutMs: 300_000 });
+export default suiteConfig(import.meta.dirname, { timeoutMs: 300_000, setupFiles: ["setup.ts"] });

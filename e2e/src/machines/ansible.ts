@@ -1,7 +1,7 @@
 /** Runs the manual's playbook with the real Ansible. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { data, runProgram } from "../system.ts";
+import { data, installed, runProgram } from "../system.ts";
 import { checkout, command, playbook } from "./manual.ts";
 import { expectSuccess } from "./steps.ts";
 
@@ -9,12 +9,14 @@ import { expectSuccess } from "./steps.ts";
 export function runPlaybook(nodes: readonly string[]): Promise<string> {
   const directory = join(data, "ansible");
   mkdirSync(directory, { recursive: true });
-  const writeProgram = (name: string, script: string): void =>
-    writeFileSync(join(directory, name), `#!/bin/sh\nexec '${process.execPath}' '${script}' "$@"\n`, {
+  const writeProgram = (name: string, script: string, args = '"$@"'): void =>
+    writeFileSync(join(directory, name), `#!/bin/sh\nexec '${process.execPath}' '${script}' ${args}\n`, {
       mode: 0o755,
     });
-  writeProgram("bulkhead", join(checkout, "apps/cli/bin/bulkhead.mjs"));
-  writeProgram("ssh", join(import.meta.dirname, "ssh-program.ts"));
+  const ssh = join(import.meta.dirname, "ssh-program.ts");
+  writeProgram("ssh", ssh);
+  if (installed.node === null) writeProgram("bulkhead", join(checkout, "apps/cli/bin/bulkhead.mjs"));
+  else writeProgram("bulkhead", ssh, `${installed.node} "bulkhead $*" </dev/null`);
   writeFileSync(join(directory, "enroll.yml"), playbook());
   writeFileSync(join(directory, "inventory"), nodes.join("\n"));
   const env = {

@@ -1,5 +1,7 @@
 /** A background process that exits when its standard input closes, so that it never outlives the test. */
 import { type ChildProcess, spawn } from "node:child_process";
+import { appendFileSync } from "node:fs";
+import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { checkout } from "./manual.ts";
 
@@ -14,7 +16,7 @@ export class Background {
     this.#process = spawn(file, args, { cwd, stdio: ["pipe", "pipe", "pipe"], detached: true });
     this.#process.stdin?.on("error", () => undefined);
     for (const stream of [this.#process.stdout, this.#process.stderr])
-      if (stream) createInterface({ input: stream }).on("line", (line) => this.#lines.push(line));
+      if (stream) createInterface({ input: stream }).on("line", (line) => this.#record(line));
     this.#ended = new Promise((resolve) => {
       this.#process.on("close", () => resolve());
       this.#process.on("error", (error) => {
@@ -22,6 +24,12 @@ export class Background {
         resolve();
       });
     });
+  }
+
+  #record(line: string): void {
+    const logs = process.env["BULKHEAD_TEST_LOGS"];
+    this.#lines.push(line);
+    if (logs) appendFileSync(join(logs, `process-${this.#process.pid}.log`), `${line}\n`);
   }
 
   /** Waits for the first output line that contains `text`. Rejects with the last lines if the process exits first. */

@@ -6,20 +6,28 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { owner, servedBy, snapshot, waitForHealthyPair } from "../fleet.ts";
-import { bulkhead, data, inNode, outputOf, until, vip } from "../system.ts";
+import { bulkhead, data, inNode, until, vip } from "../system.ts";
 import type { Background } from "./background.ts";
 import { bareSystem } from "./bare-system.ts";
-import { command, databaseCommands, documentedPorts, unusedCommands } from "./manual.ts";
+import {
+  all,
+  allowOnly,
+  asClient,
+  createDatabase,
+  front,
+  pair,
+  prepareMachine,
+  prepareServers,
+  sh,
+} from "./first-site.ts";
+import { command, databaseCommands, unusedCommands } from "./manual.ts";
 import {
   applyFirstFleet,
   bootOnly,
   enroll,
   expectSuccess,
-  installPackages,
   reboot,
-  runInTerminal,
   runLocally,
-  setUpWebServer,
   startController,
   startMachines,
   tokenFromCli,
@@ -27,45 +35,6 @@ import {
 } from "./steps.ts";
 
 const suite = process.env["BULKHEAD_SUITE"] ?? "";
-const pair = ["db-1", "db-2"];
-const witness = "witness-1";
-const front = ["web-1", "web-2"];
-const all = [...front, ...pair, witness];
-const ports = {
-  front: [...documentedPorts("Front host"), "TCP 80"],
-  pair: documentedPorts("Node of a pair"),
-  witness: documentedPorts("Witness"),
-};
-const password = "correct-horse";
-
-const sh = (node: string, line: string, input = ""): Promise<string> =>
-  outputOf(node, ["sh", "-ec", line], input);
-
-/** Drops all other incoming traffic, even ping, now and after a reboot. */
-async function allowOnly(node: string, ports: readonly string[]): Promise<void> {
-  const rules = `table inet filter
-flush table inet filter
-table inet filter {
-  chain input {
-    type filter hook input priority filter; policy drop
-    iif lo accept
-    ct state established,related accept
-    ${ports.map((port) => `${port.toLowerCase().replace(" ", " dport ")} accept`).join("\n")}
-  }
-}
-`;
-  await sh(
-    node,
-    "cat > /etc/nftables.conf; systemctl enable nftables; systemctl reload-or-restart nftables",
-    rules,
-  );
-}
-
-async function asClient(statements: string): Promise<string> {
-  const psql = command(/^psql /).replace("192.0.2.", "10.77.0.");
-  const line = `PGPASSWORD=${password} timeout 30 ${psql} -qAt -v ON_ERROR_STOP=1`;
-  return (await sh("client", line, statements)).trim();
-}
 
 /** Resolves with the number of rows. */
 const addRow = (): Promise<string> =>
@@ -100,7 +69,6 @@ describe(`the path to production on fresh machines ${suite}`, () => {
     controller = await startController();
     await bootOnly(machines, all);
     await sh("client", "apt-get install --no-install-recommends postgresql-client");
-    await sh(witness, "apt-get install --no-install-recommends nftables");
   });
   afterAll(async () => {
     webhook.close();
@@ -111,20 +79,14 @@ describe(`the path to production on fresh machines ${suite}`, () => {
   it("installs the packages, and enrolls the machines behind their firewalls", async () => {
     await Promise.all(
       all.map(async (node) => {
-        const role = front.includes(node) ? "front" : node === witness ? "witness" : "pair";
-        await installPackages(node, role, suite);
-        await allowOnly(node, ports[role]);
+        await prepareMachine(node, suite);
         await enroll(node, await tokenFromCli(node));
       }),
     );
     await waitUntilOnline(all);
   });
 
-  it("prepares the web servers and PostgreSQL", async () => {
-    await Promise.all(front.map(setUpWebServer));
-    for (const step of [/install \S+ postgresql$/, /disable postgresql/, /pg_hba/])
-      await Promise.all(pair.map((node) => expectSuccess(runInTerminal(node, command(step)))));
-  });
+  it("prepares the web servers and PostgreSQL", prepareServers);
 
   it("deploys the example, and serves a client", async () => {
     await applyFirstFleet({ without: ["intranet"] });
@@ -132,8 +94,7 @@ describe(`the path to production on fresh machines ${suite}`, () => {
     const services = await runLocally(command(/^bulkhead status/));
     expect(services.match(/^\S+\/\S+/gm)?.sort()).toEqual(["data/sql", "web/http"]);
     expect(await sh("client", `curl -fsS http://${vip}/whoami`)).toMatch(/^web-[12]/);
-    await sh(primary, `setsid --wait ${command(/createuser/)}`, `${password}\n${password}\n`);
-    await sh(primary, command(/createdb/));
+    await createDatabase(primary);
     await asClient("CREATE TABLE orders (id serial)");
     expect(await addRow()).toBe("1");
     for (const node of all) await sh(node, command(/^bulkhead-agent firewall/));

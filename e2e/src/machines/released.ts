@@ -10,18 +10,6 @@ import { checkout } from "./manual.ts";
 
 export const firstRelease = "e8d0f62";
 
-const parts = [
-  "apps/cli",
-  "apps/controller",
-  "agents",
-  "packages",
-  "prisma",
-  "scripts",
-  "prisma.config.ts",
-  "package.json",
-  "tsconfig.base.json",
-];
-
 /** False in a shallow clone or a copy without git history. */
 export const hasRelease =
   (await runProgram("git", ["-C", checkout, "cat-file", "-e", `${firstRelease}^{commit}`])).code === 0;
@@ -39,9 +27,9 @@ export const releasedFile = (release: string, path: string): Promise<string> =>
   succeed(runProgram("git", ["-C", checkout, "show", `${release}:${path}`]));
 
 /** Extracts the release into `directory` and builds it. */
-async function extractRelease(release: string, directory: string): Promise<void> {
+export async function extractRelease(release: string, directory: string): Promise<void> {
   mkdirSync(directory, { recursive: true });
-  const archive = `git -C "$1" archive ${release} ${parts.join(" ")} | tar -x -C "$2"`;
+  const archive = `git -C "$1" archive ${release} | tar -x -C "$2"`;
   await succeed(runProgram("sh", ["-c", archive, "-", checkout, directory]));
   linkPackages(directory);
   if (release === firstRelease) await fetchPostgres(directory);

@@ -1,5 +1,5 @@
 /** The steps that an admin takes from bare machines to a running fleet, with their expected results. */
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
 import { applyEdited, snapshot, steadyTraffic, waitUntilOffline, webHosts } from "../fleet.ts";
@@ -8,6 +8,7 @@ import {
   inClient,
   inNode,
   inNodeWith,
+  installed,
   lab,
   labData,
   mutate,
@@ -111,8 +112,9 @@ export async function tokenFromApi(name: string): Promise<string> {
   return made.token;
 }
 
-/** Runs a command on the controller's machine, using this checkout instead of the package. */
+/** Runs a command on the controller's machine. If that is this one, the checkout stands in for the package. */
 export function runLocally(line: string): Promise<string> {
+  if (installed.node !== null) return expectSuccess(inNode(installed.node, ["sh", "-c", `cd && ${line}`]));
   const typedHere = line
     .replace(/^bulkhead /, `npx bulkhead --data ${data} `)
     .replace("/usr/share/doc/bulkhead/", "docs/");
@@ -134,12 +136,12 @@ interface FleetEdits {
 
 /** Fills in the example fleet file's addresses, and deploys it with the documented commands. */
 export async function applyFirstFleet({ without, adapt = withLabFencing }: FleetEdits): Promise<void> {
-  const fleetFile = join(data, "my-fleet.yaml");
+  const fleetFile = join(installed.node === null ? data : ".", "my-fleet.yaml");
   await runLocally(command(/^cp /, { fleetFile }));
-  const text = readFileSync(fleetFile, "utf8")
+  const text = (await runLocally(`cat ${fleetFile}`))
     .replaceAll(new RegExp(`^( *)(?:${without.join("|")}):.*\\n(?:\\1 .*\\n)*`, "gm"), "")
     .replaceAll("192.0.2.", "10.77.0.");
-  writeFileSync(fleetFile, adapt(text));
+  await runLocally(`cat > ${fleetFile} <<'END'\n${adapt(text)}END`);
   await runLocally(command(/ plan /, { fleetFile }));
   await runLocally(command(/ apply /, { fleetFile }));
 }
@@ -153,7 +155,7 @@ export async function risksFromDoctor(): Promise<string[]> {
 const fencing =
   "    fencing: { agent: fence_bulkhead_lab, nodes: { db-1: { plug: db-1 }, db-2: { plug: db-2 } } }";
 
-const withLabFencing = (text: string): string =>
+export const withLabFencing = (text: string): string =>
   text.replace(/^ +fencing:.*?(?=^ +groups:)/ms, `${fencing}\n`);
 
 const installCommand = () => command(/install\.sh/, { controller: publicUrl });

@@ -1,7 +1,4 @@
-/** Tests the whole life cycle on fresh machines, from enrollment to uninstall. Run by `npm test -- --only machines`. */
+/** Tests the whole life cycle on fresh machines, from enrollment to uninstall. */
 import { sequenceConfig } from "./sequence-config.ts";
 
-// Only `--long` builds bare systems.
-const onBareSystem = process.env["BULKHEAD_SUITE"] ? ["production.long.test.ts"] : [];
-
-export default sequenceConfig(import.meta.dirname, ["life-cycle.test.ts", ...onBareSystem]);
+export default sequenceConfig(import.meta.dirname, ["life-cycle.test.ts", "production.long.test.ts"]);

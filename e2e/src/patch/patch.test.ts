@@ -1,12 +1,11 @@
 /** Patch runs with real apt upgrades and reboots, under real clients. Every update and reboot happens inside a lab node. */
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { cli } from "../cli.ts";
 import {
   hosts,
   servedBy,
@@ -17,8 +16,9 @@ import {
   webHosts,
 } from "../fleet.ts";
 import { OwnSystem } from "../own-system.ts";
-import { bulkhead, inClient, inNode, mutate, query, until } from "../system.ts";
+import { inClient, inNode, mutate, query, until } from "../system.ts";
 import { unblock, waitUntilChecked } from "../truth/path-faults.ts";
+import { bootOf, publish, sh, traces, tracesOn } from "./steps.ts";
 
 const machines = [...webHosts, "db-1", "db-2", "witness-1"];
 const system = new OwnSystem();
@@ -34,15 +34,6 @@ interface Job {
   steps: { name: string; state: string; message: string | null; startedAt: number | null }[];
 }
 
-async function sh(node: string, script: string, input = ""): Promise<string> {
-  const { code, stdout, stderr } = await inNode(node, ["sh", "-ec", script], input);
-  expect(code, `${node}: ${script}\n${stdout}${stderr}`).toBe(0);
-  return stdout.trim();
-}
-
-const repository = readFileSync(join(import.meta.dirname, "apt-repository.sh"), "utf8");
-const publish = (node: string, version: number) =>
-  sh(node, `cat > /tmp/repository.sh; sh /tmp/repository.sh ${version}`, repository);
 const updatesOf = async (name: string) =>
   (await query<{ usage: { updates: object } | null }[]>("nodes.usage", { name }))[0]?.usage?.updates;
 const addScript = (node: string, name: string, body: string) =>
@@ -53,19 +44,10 @@ const addScript = (node: string, name: string, body: string) =>
   );
 /** Replaces a library of nginx by renaming a new file over it, as dpkg does. */
 const replaceLibrary = `file=$(grep -m1 -o '/.*/libssl[.]so.*' /proc/$(pgrep -o -x nginx)/maps); cp -p $file $file.new; mv $file.new $file`;
-const bootOf = (node: string) => sh(node, "cat /proc/sys/kernel/random/boot_id");
 const lastJob = async () => (await query<Job[]>("jobs.list", { limit: 1 }))[0]!;
 const hostStates = async () => (await hosts()).map(({ online, status }) => online && status?.state);
 const problems = async () =>
   (await query<{ problems: { code: string }[] }>("fleet.snapshot")).problems.map(({ code }) => code);
-
-/** Returns everything that the command printed. */
-async function cli(exitCode: number, ...args: string[]): Promise<string> {
-  const { code, stdout, stderr } = await bulkhead(...args);
-  console.log(`$ bulkhead ${args.join(" ")}\n${stdout}${stderr}`);
-  expect(code, stdout + stderr).toBe(exitCode);
-  return stdout + stderr;
-}
 
 async function startAgain(host: string): Promise<void> {
   await cli(0, "wlbs", "start", `web:${host}`);
@@ -153,8 +135,7 @@ describe("patching", () => {
     expect(notifications).toEqual([]);
     for (const [index, node] of machines.entries()) {
       expect(await bootOf(node), node).not.toBe(boots[index]);
-      const files = await sh(node, "cat /srv/updates /srv/answer /etc/lab-settings.conf");
-      expect(files.split("\n"), node).toEqual(["ran", "blue", "edited by the admin"]);
+      expect(await tracesOn(node), node).toEqual(traces);
     }
     await expect.poll(() => updatesOf("web-1"), slowly).toMatchObject({ state: "counted", count: 0 });
     const { id } = await lastJob();
@@ -163,7 +144,6 @@ describe("patching", () => {
 
   it.each(["db-1", "witness-1"])(
     "lets the admin reboot %s during maintenance, without a notification",
-    { tags: "long" },
     async (node) => {
       expect(await cli(0, "maintain", node, "--yes")).toContain("ready for your work");
       expect(await cli(1, "patch", "db-2", "--yes")).toContain(`db-2 must wait for ${node}`);
@@ -176,9 +156,7 @@ describe("patching", () => {
     },
   );
 
-  it("leaves stopped and suspended hosts as they were, and refuses the last host", {
-    tags: "long",
-  }, async () => {
+  it("leaves stopped and suspended hosts as they were, and refuses the last host", async () => {
     await cli(0, "wlbs", "drainstop", "web:web-2", "--wait");
     await cli(0, "wlbs", "suspend", "web:web-3");
     await expect.poll(hostStates, slowly).toEqual(["converged", "stopped", "suspended"]);
@@ -194,9 +172,7 @@ describe("patching", () => {
     expect(notifications).toEqual([]);
   });
 
-  it("halts at a package that insists on an answer, and shows its output as text", {
-    tags: "long",
-  }, async () => {
+  it("halts at a package that insists on an answer, and shows its output as text", async () => {
     await publish("web-1", 3);
     const output = await cli(1, "patch", "web", "--yes");
     expect(output).toContain("apt-get exited with code 100. It seems to have asked a question");
@@ -209,7 +185,7 @@ describe("patching", () => {
     await startAgain("web-1");
   });
 
-  it("halts at an update that hangs, and leaves it to the admin to stop", { tags: "long" }, async () => {
+  it("halts at an update that hangs, and leaves it to the admin to stop", async () => {
     await publish("web-3", 4);
     await sh("web-3", "touch /srv/hold-update; rm -f /srv/updates");
     const output = await cli(1, "patch", "web-3", "--update-timeout", "3s", "--yes");
@@ -242,7 +218,7 @@ describe("patching", () => {
     expect(await cli(0, "jobs", "output", (await lastJob()).id, "web-3")).toContain("Could not get lock");
   });
 
-  it("reboots only while a process uses a replaced library", { tags: "long" }, async () => {
+  it("reboots only while a process uses a replaced library", async () => {
     await sh("web-2", replaceLibrary);
     expect(await cli(0, "patch", "web-2", "--no-update", "--yes")).toMatch(/Rebooted[^]*Patched 1 machine/);
     expect(await cli(0, "patch", "web-2", "--no-update", "--yes")).toMatch(
@@ -276,7 +252,7 @@ describe("patching", () => {
     await startAgain("web-1");
   });
 
-  it("halts at a machine that does not come back", { tags: "long" }, async () => {
+  it("halts at a machine that does not come back", async () => {
     for (const node of webHosts) await addScript(node, "strand", "systemctl disable bulkhead-agent");
     const options = ["--script", "strand", "--reboot", "always", "--health-timeout", "60s", "--yes"];
     expect(await cli(1, "patch", "web", ...options)).toContain("web-1 did not come back within 60 s");

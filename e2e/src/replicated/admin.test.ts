@@ -1,7 +1,7 @@
 /** Replicated PostgreSQL during ordinary database work, and after an administrator's mistakes. */
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { applyEdited, owner } from "../fleet.ts";
-import { bulkhead, lab, outputOf } from "../system.ts";
+import { lab, outputOf } from "../system.ts";
 import {
   asAdmin,
   commits,
@@ -11,7 +11,6 @@ import {
   inBackground,
   reload,
   restoreSettings,
-  rows,
   saveSettings,
   scratch,
   serviceStatus,
@@ -32,6 +31,7 @@ import {
   sql,
   whileWriting,
 } from "./pair.ts";
+import { restoreToPointInTime } from "./scenarios.ts";
 
 let primary = "";
 let replica = "";
@@ -80,7 +80,7 @@ describe("a replica whose replay", () => {
     await expectTakeover({ primary, replica });
   });
 
-  it("hangs is named, and takes over with every row", { tags: "long" }, async () => {
+  it("hangs is named, and takes over with every row", async () => {
     await sh(replica, "pkill -STOP -f '^postgres: .*startup'");
     expect(await commits(unique())).toBe(true);
     await expectUnprotected("makes no progress");
@@ -90,31 +90,7 @@ describe("a replica whose replay", () => {
 
 describe("a restore to a point in time", () => {
   it("stops at its target, which the new replica ignores", async () => {
-    const [wanted, unwanted] = [`wanted ${unique()}`, `unwanted ${unique()}`];
-    for (const node of nodes)
-      await asAdmin(node, "echo 'local replication postgres trust' >>$etc/pg_hba.conf");
-    await reload(primary);
-    await asAdmin(primary, `pg_basebackup -D ${scratch}/backup --checkpoint=fast --no-sync`);
-    expect(await commits(wanted)).toBe(true);
-    const target = await sql(primary, "SELECT now()");
-    expect(await commits(unwanted)).toBe(true);
-    await sql(primary, "SELECT pg_switch_wal()");
-    await mscs("offline", "data:sql", "--yes");
-    // The backup keeps its bulkhead.state, and the target stays in a file that Bulkhead never edits.
-    await asAdmin(
-      primary,
-      `mv $data/pg_wal ${scratch}; rm -r $data; mv ${scratch}/backup $data; touch $data/recovery.signal`,
-    );
-    await configure(
-      nodes,
-      `restore_command = 'cp ${scratch}/pg_wal/%f %p'\nrecovery_target_time = '${target}'`,
-    );
-    await mscs("online", "data:sql", "--no-wait");
-    const promote = async () =>
-      (await bulkhead("mscs", "promote", "data:sql/db", "--to", primary, "--yes")).code;
-    // The command is refused until `online` has given up.
-    await expect.poll(promote, patience).toBe(0);
-    expect([await rows(primary, wanted), await rows(primary, unwanted)]).toEqual(["1", "0"]);
+    await restoreToPointInTime(primary);
     await expectTakeover(await protectedPair());
   });
 });
@@ -131,7 +107,7 @@ describe("commits continue without the replica", () => {
     expect(await sql(primary, settings)).toBe(before);
   });
 
-  it("while postgresql.auto.conf has a typo", { tags: "long" }, async () => {
+  it("while postgresql.auto.conf has a typo", async () => {
     await asAdmin(primary, "echo 'work_mem = 8 MB' >>$data/postgresql.auto.conf");
     await expectUnprotected("postgresql.auto.conf");
     await lose(replica);
@@ -167,7 +143,7 @@ describe("commits continue without the replica", () => {
   });
 });
 
-it("names a replica that refuses the check, and promotes it without a login", { tags: "long" }, async () => {
+it("names a replica that refuses the check, and promotes it without a login", async () => {
   await askForPassword(replica);
   await expectUnprotected("no password supplied");
   await expectTakeover({ primary, replica });
@@ -184,7 +160,7 @@ describe("a restart", () => {
     for (const node of nodes) await expect.poll(() => sql(node, "SHOW max_connections"), patience).toBe("40");
   });
 
-  it("raises the replica's limits if only the primary has higher ones", { tags: "long" }, async () => {
+  it("raises the replica's limits if only the primary has higher ones", async () => {
     await configure([primary], "max_connections = 90\nmax_prepared_transactions = 5");
     await mscs("restart", "data:sql/db");
     await expect.poll(() => instance(replica), patience).toMatchObject({ replication: "synchronous" });
@@ -211,7 +187,7 @@ describe("a restart", () => {
     }
   });
 
-  it("with pg_ctl on either node loses nothing", { tags: "long" }, async () => {
+  it("with pg_ctl on either node loses nothing", async () => {
     await whileWriting(async () => {
       for (const node of [replica, primary]) {
         await asAdmin(node, "pg_ctl -s -W -l /dev/null -D $data restart || true");
@@ -222,7 +198,7 @@ describe("a restart", () => {
   });
 });
 
-it("closes the gap in the archive that a move leaves while archiving fails", { tags: "long" }, async () => {
+it("closes the gap in the archive that a move leaves while archiving fails", async () => {
   for (const node of nodes)
     await asAdmin(node, `echo "ARCHIVE = '${scratch}/the archive' # a comment" >$etc/environment`);
   await configure(nodes, `archive_mode = on\narchive_command = 'gzip -1 <%p >"$ARCHIVE/%f"'`);
@@ -239,14 +215,14 @@ it("closes the gap in the archive that a move leaves while archiving fails", { t
   await mscs("restart", "data:sql/db");
 });
 
-it("does not wait for an unreachable archive in a takeover", { tags: "long" }, async () => {
+it("does not wait for an unreachable archive in a takeover", async () => {
   await configure(nodes, `restore_command = 'while [ -e ${scratch}/hangs ]; do sleep 1; done; false'`);
   await restart();
   await sh(replica, `touch ${scratch}/hangs`);
   await expectTakeover({ primary, replica });
 });
 
-it("keeps a working replica if there is no room for a new copy", { tags: "long" }, async () => {
+it("keeps a working replica if there is no room for a new copy", async () => {
   const started = await startTime(replica);
   await sh(replica, `fallocate -l $(($(stat -f -c '%a * %S' ${scratch}) - 70 * 1048576)) ${scratch}/filler`);
   expect(await refusal("recopy", "data:sql/db", "--yes")).toContain("MB free");
@@ -281,7 +257,7 @@ describe("options", () => {
     await setOptions("");
   });
 
-  it("tlsCaFile accepts only the primary's certificate", { tags: "long" }, async () => {
+  it("tlsCaFile accepts only the primary's certificate", async () => {
     const certificate = (name: string) =>
       asAdmin(
         primary,

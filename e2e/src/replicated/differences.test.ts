@@ -75,7 +75,7 @@ it("warns about an unlogged table, and stays protected with harmless differences
   await expect.poll(problems, within(10)).not.toContain("unlogged");
 });
 
-it("warns while archiving fails", { tags: "long" }, async () => {
+it("warns while archiving fails", async () => {
   const finishSegment = () => sql(primary, "SELECT txid_current(); SELECT pg_switch_wal()");
   for (const node of nodes)
     await configure(

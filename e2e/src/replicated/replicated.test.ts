@@ -22,6 +22,7 @@ import {
   sql,
   whileWriting,
 } from "./pair.ts";
+import { returnInWrongOrder, strandReplica } from "./scenarios.ts";
 
 /** Stops the replica's resource while `change` runs on its node. */
 async function changeReplica(node: string, change: string): Promise<void> {
@@ -29,19 +30,6 @@ async function changeReplica(node: string, change: string): Promise<void> {
   await expect.poll(() => sh(node, "pgrep -x postgres || true"), patience).toBe("");
   await sh(node, `cd ${home}; programs=/usr/lib/postgresql/\${PWD##*/}/bin; ${change}`);
   await mscs("resume", `data:${node}`);
-}
-
-/** Leaves the replica running alone, without a row that the lost primary has acknowledged. */
-async function strandReplica(visitor: string): Promise<{ primary: string; replica: string }> {
-  const { primary, replica } = await protectedPair();
-  await lose(replica);
-  expect(await sql(primary, `INSERT INTO visits VALUES ('${visitor}', 1)`)).toBe("");
-  await lose(primary);
-  await heal(replica);
-  await expect
-    .poll(() => needs(replica), patience)
-    .toContain(`${primary} may have commits that ${replica} lacks`);
-  return { primary, replica };
 }
 
 const visits = (node: string, visitor: string) =>
@@ -104,7 +92,7 @@ describe("failover", () => {
     expect(await keptData(primary)).toBe("");
   });
 
-  it("continues without a hanging replica", { tags: "long" }, async () => {
+  it("continues without a hanging replica", async () => {
     const { primary, replica } = await protectedPair();
     await whileWriting(async () => {
       await lab({ verb: "kill-process", node: replica, name: "postgres", signal: "SIGSTOP" });
@@ -113,9 +101,7 @@ describe("failover", () => {
     });
   });
 
-  it("is protected again after Pacemaker's controller has restarted on the replica", {
-    tags: "long",
-  }, async () => {
+  it("is protected again after Pacemaker's controller has restarted on the replica", async () => {
     const { replica } = await protectedPair();
     const before = await sh(replica, "pidof pacemaker-controld");
     await lab({ verb: "kill-process", node: replica, name: "pacemaker-controld" });
@@ -130,7 +116,7 @@ describe("failover", () => {
     await protectedPair();
   });
 
-  it("replaces a replica that was promoted by hand", { tags: "long" }, async () => {
+  it("replaces a replica that was promoted by hand", async () => {
     const { primary, replica } = await protectedPair();
     await sql(replica, "SELECT pg_promote(false)");
     await expect.poll(() => keptData(replica), patience).not.toBe("");
@@ -138,7 +124,7 @@ describe("failover", () => {
   });
 });
 
-describe("an evicted primary", { tags: "long" }, () => {
+describe("an evicted primary", () => {
   it("hands over, runs nothing, and is the replica after a rebuild", async () => {
     const { primary, replica } = await protectedPair();
     await whileWriting(async () => {
@@ -156,14 +142,7 @@ describe("an evicted primary", { tags: "long" }, () => {
 });
 
 describe("nodes that return in the wrong order", () => {
-  it("leaves an outdated replica read-only until the primary is back", async () => {
-    const { primary, replica } = await strandReplica("waited");
-    await expect.poll(problems, patience).toContain(`bulkhead mscs promote data:sql/db --to ${replica}`);
-    await expect.poll(() => isReadOnly(replica), patience).toBe("t");
-    await heal(primary);
-    expect((await protectedPair()).primary).toBe(primary);
-    expect(await visits(primary, "waited")).toBe("1");
-  });
+  it("leaves an outdated replica read-only until the primary is back", returnInWrongOrder);
 
   it("does not start a former primary alone, but the node that took over", async () => {
     const { primary, replica } = await protectedPair();
@@ -184,9 +163,7 @@ describe("nodes that return in the wrong order", () => {
     await expect.poll(() => sh(primary, ownStart).catch(String), patience).toBe("t");
   });
 
-  it("promotes an outdated replica only on a confirmed command, and keeps the other's data", {
-    tags: "long",
-  }, async () => {
+  it("promotes an outdated replica only on a confirmed command, and keeps the other's data", async () => {
     const { primary, replica } = await strandReplica("sacrificed");
     const loss = `Every commit that ${primary} acknowledged after it lost contact with ${replica} is lost`;
     await expect.poll(async () => (await instance(replica))?.loss, patience).toContain(loss);
@@ -204,7 +181,7 @@ describe("nodes that return in the wrong order", () => {
   });
 });
 
-describe("bad input", { tags: "long" }, () => {
+describe("bad input", () => {
   it("does not touch data that is already on the replica until it is told to", async () => {
     const { replica } = await protectedPair();
     await changeReplica(
@@ -324,7 +301,7 @@ describe("bad input", { tags: "long" }, () => {
   });
 });
 
-describe("an asynchronous replica", { tags: "long" }, () => {
+describe("an asynchronous replica", () => {
   it("takes over in a switchover, but not after a failure", async () => {
     const setMode = (line: string) =>
       applyEdited((yaml) => yaml.replace(/type: replicatedPostgresql(, synchronous: false)?/, line));

@@ -1,4 +1,4 @@
-/** Needs a lab that was started with `--pairs replicated`. Run by `npm test -- --only replicated`. */
+/** Needs a lab that was started with `--pairs replicated`. */
 import { suiteConfig } from "../suite-config.ts";
 
 export default suiteConfig(import.meta.dirname, { timeoutMs: 900_000 });

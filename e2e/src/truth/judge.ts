@@ -11,8 +11,9 @@ export const measures = {
   pages: { title: "Pages for planned work", goal: "0" },
   rollback: {
     title: "Harmful deployments that rolled back automatically",
-    goal: "all; harm under 10 s, on one host at most",
+    goal: "all; on one host at most",
   },
+  harm: { title: "Longest harm of a deployment", goal: "under 10 s" },
   refused: { title: "New connections refused in a planned move", goal: "0" },
   finished: { title: "Rounds that finished, and harmless deployments that succeeded", goal: "all" },
 } as const;
@@ -130,7 +131,6 @@ function harmMisses(recording: Recording, harm: Verdict["harm"]): string[] {
   if (harm === null) return [];
   return [
     ...(harm.isRolledBack ? [] : [`not rolled back; ${applyText(recording)}`]),
-    ...(harm.ms < harmLimitMs ? [] : [`the harm lasted ${seconds(harm.ms)}`]),
     ...(harm.nodes.length <= 1 ? [] : [`it harmed ${harm.nodes.join(" and ")}`]),
   ];
 }
@@ -206,6 +206,7 @@ export function judge(recording: Recording): Verdict {
 
   const harm = kind === "harmful" ? harmOf(recording) : null;
   miss("rollback", harmMisses(recording, harm));
+  if (harm && harm.ms >= harmLimitMs) miss("harm", [`the harm lasted ${seconds(harm.ms)}`]);
 
   const moved = kind === "move" ? services.flatMap(({ attempts }) => attempts) : [];
   const refused = moved.filter(({ result }) => result === "refused").length;

@@ -75,7 +75,8 @@ function resultTexts(verdicts: Verdict[]): Record<keyof typeof measures, string>
     green: `${missed("green")} of ${sum(({ outages }) => outages)}`,
     downtime: `${downtimes.length - missed("downtime")} of ${downtimes.length}; at most ${seconds(worstMs)} apart`,
     pages: `${sum(({ pages }) => pages)}`,
-    rollback: `${harms.filter(({ isRolledBack }) => isRolledBack).length} of ${harms.length}; at most ${seconds(harmMs)}, on ${harmed}`,
+    rollback: `${harms.filter(({ isRolledBack }) => isRolledBack).length} of ${harms.length}; on at most ${harmed}`,
+    harm: seconds(harmMs),
     refused: `${sum(({ refused }) => refused)} of ${sum(({ connections }) => connections)}`,
     finished: `${verdicts.length - missed("finished")} of ${verdicts.length}`,
   };

@@ -1,4 +1,4 @@
-/** Tests the upgrade from a released version. Run by `npm test -- --only upgrades`. */
+/** Tests the upgrade from a released version. */
 import { hasFile } from "../machines/released.ts";
 import { sequenceConfig } from "../machines/sequence-config.ts";
 

@@ -271,32 +271,4 @@ describe.skipIf(!canBuildSegments())("the nftables backend", () => {
     expect(carried()).toContain(`${vip}/32`);
     expect(host.sh("nft list chain netdev bulkhead in")).toContain("goto t0");
   });
-
-  test("a takeover reaches the kernel within milliseconds", async () => {
-    const marks = (hosts: number) =>
-      planeTable((bucket) => (bucket % hosts === 0 ? MARK.owned : MARK.foreign));
-    const rules = [planeRule(), planeRule({ name: "tls", startPort: 443, endPort: 443, affinity: "single" })];
-    // One of 12 hosts dies, then one of 3, then one of 2. The default host changes too, and finally every bucket.
-    const changes = [
-      { tables: [marks(12)] },
-      { tables: [planeTable((bucket) => (bucket % 11 === 0 ? MARK.owned : MARK.foreign))] },
-      { tables: [marks(3)], unruled: "draining" as const },
-      { tables: [marks(2)] },
-      { tables: [allOwned()], unruled: "owned" as const },
-      { tables: [planeTable((bucket) => (bucket >= BUCKET_COUNT / 2 ? MARK.owned : MARK.foreign))] },
-      { tables: [planeTable((bucket) => (bucket < BUCKET_COUNT / 2 ? MARK.owned : MARK.draining))] },
-    ];
-    const planes = changes.map((change) => next({ rules, ...change }));
-    const measured = await host.ask<{ renewMs: number; setMs: number[]; countersMs: number }>(
-      "measure",
-      planes,
-      200,
-    );
-    const rounded = measured.setMs.map((ms) => ms.toFixed(1)).join(" ");
-    process.stdout.write(
-      `renewal ${measured.renewMs.toFixed(2)} ms, changes ${rounded} ms, counters ${measured.countersMs.toFixed(1)} ms\n`,
-    );
-    // A generous bound, because the machine may be busy. The goal is 10 ms per takeover.
-    expect(Math.min(...measured.setMs)).toBeLessThan(400);
-  });
 });

@@ -104,7 +104,7 @@ describe.skipIf(!hasRelease || !canBuildSegments())("the tc filter of a released
     expect(tcState()).toBe(original);
   });
 
-  test("is removed from the previous interface", async () => {
+  test("is removed from the previous interface", { tags: "long" }, async () => {
     const original = tcState();
     await update();
     host.sh("ip link add eth1 up type veth peer name eth2");
@@ -118,15 +118,21 @@ describe.skipIf(!hasRelease || !canBuildSegments())("the tc filter of a released
     ["clsact", "egress"],
     ["ingress", "ingress"],
   ];
-  test.each(otherFilters)("leaves another program's filter alone: qdisc %s, %s", async (qdisc, position) => {
-    host.sh(`tc qdisc add dev eth0 ${qdisc} && tc filter add dev eth0 ${position} ${passAll}`);
-    const original = tcState();
-    await update();
-    await install();
-    expect(tcState()).toBe(original);
-  });
+  test.each(otherFilters)(
+    "leaves another program's filter alone: qdisc %s, %s",
+    { tags: "long" },
+    async (qdisc, position) => {
+      host.sh(`tc qdisc add dev eth0 ${qdisc} && tc filter add dev eth0 ${position} ${passAll}`);
+      const original = tcState();
+      await update();
+      await install();
+      expect(tcState()).toBe(original);
+    },
+  );
 
-  test("is not confused with another program's filter that has the same priority and handle", async () => {
+  test("is not confused with another program's filter that has the same priority and handle", {
+    tags: "long",
+  }, async () => {
     host.sh(
       `tc qdisc add dev eth0 clsact && tc filter add dev eth0 ingress protocol ip pref 65000 handle 0xb01c ${passAll}`,
     );

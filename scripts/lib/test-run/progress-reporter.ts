@@ -1,25 +1,37 @@
-/** A Vitest reporter for runs with many files. It prints a line after each tenth of them, and names a failed file at once. */
-import type { Reporter, TestModule, TestSpecification } from "vitest/node";
+/** A Vitest reporter that shows each failure at once. It names every test of a lab, and otherwise counts files. */
+import type { Reporter, SerializedError, TestCase, TestModule, TestSpecification } from "vitest/node";
+import { showFailure, showProgress, showResult } from "./progress.ts";
+
+function errorText({ message, diff, stacks = [] }: SerializedError): string {
+  const place = stacks.slice(0, 1).map(({ file, line }) => `at ${file}:${line}`);
+  return [message, ...place, typeof diff === "string" ? diff : ""].join("\n");
+}
 
 export default class ProgressReporter implements Reporter {
   #files = 0;
   #done = 0;
-  #failed = 0;
+  #namesEachTest = false;
 
   onTestRunStart(files: readonly TestSpecification[]): void {
     this.#files = files.length;
+    this.#namesEachTest = files.every(({ moduleId }) => moduleId.includes("/e2e/src/"));
+  }
+
+  onTestCaseResult(test: TestCase): void {
+    const { state, errors = [] } = test.result();
+    const name = `${test.module.relativeModuleId} > ${test.fullName}`;
+    if (state === "failed") showFailure(name, errors.map(errorText).join("\n"));
+    else if (state === "passed" && this.#namesEachTest)
+      showResult(test.fullName, test.diagnostic()?.duration ?? 0);
   }
 
   onTestModuleEnd(file: TestModule): void {
-    const tenths = () => Math.floor((10 * this.#done) / this.#files);
-    const before = tenths();
+    for (const error of [file, ...file.children.allSuites()].flatMap((suite) => suite.errors()))
+      showFailure(file.relativeModuleId, errorText(error));
+    const quarters = (): number => Math.floor((4 * this.#done) / this.#files);
+    const before = quarters();
     this.#done += 1;
-    if (file.state() === "failed") {
-      this.#failed += 1;
-      console.log(`  ✗ ${file.relativeModuleId}`);
-    }
-    if (tenths() === before) return;
-    const failed = this.#failed === 0 ? "" : `, ${this.#failed} failed`;
-    console.log(`    ${this.#done} of ${this.#files} files${failed}`);
+    if (!this.#namesEachTest && quarters() > before)
+      showProgress(`    ${this.#done} of ${this.#files} files`);
   }
 }

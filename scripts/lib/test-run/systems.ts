@@ -1,8 +1,10 @@
 /** Gives end-to-end tests a system of their own, and checks that it leaves nothing behind. */
 import fs from "node:fs";
 import path from "node:path";
-import { setUpConsole } from "../setup.ts";
-import { print } from "../steps.ts";
+import { root } from "../../bootstrap.mjs";
+import { Child } from "../child.ts";
+import { runtimeNode, setUpConsole } from "../setup.ts";
+import { print, UserError } from "../steps.ts";
 import { freePort, startProduct } from "../temporary-system.ts";
 import { runSuite, type VitestOptions } from "./runners.ts";
 import type { TestRun } from "./test-run.ts";
@@ -44,7 +46,40 @@ export async function onProduct(
   }
 }
 
-interface MachineOptions extends VitestOptions {
+/** Starts the product, with a lab if this machine can run one. */
+export async function withConsole(
+  run: TestRun,
+  tests: (env: NodeJS.ProcessEnv) => Promise<void>,
+): Promise<void> {
+  const { possible, why } = await run.prepareMachine();
+  if (!possible) run.tally.skip("the lab", why ?? "not possible here");
+  await onProduct(run, { pairs: possible ? "one" : null }, tests);
+}
+
+/** Runs `tests` against the product without a lab. Fake agents hold the lab's fleet file. */
+export function onFakeFleet(run: TestRun, tests: (env: NodeJS.ProcessEnv) => Promise<void>): Promise<void> {
+  return onProduct(run, { pairs: null }, async (env) => {
+    const { promise: deployed, resolve } = Promise.withResolvers<string>();
+    const agents = new Child({
+      name: "fake agents",
+      file: runtimeNode(),
+      args: ["apps/controller/src/testing/fake-fleet-program.ts"],
+      cwd: root,
+      env,
+      logFile: path.join(run.logDirectory("fake-agents"), "output.log"),
+      onLine: resolve,
+    });
+    try {
+      await Promise.race([deployed, agents.exited]);
+      if (!agents.isRunning) throw new UserError(`The fake agents exited.\n${agents.tail(20)}`);
+      await tests(env);
+    } finally {
+      await agents.stop();
+    }
+  });
+}
+
+export interface MachineOptions extends VitestOptions {
   /** The Debian release that the machines run (default: this machine's system), or the commit that an upgrade starts from. */
   variant?: string;
   /** Whether the controller and the lab use one data directory, as under `npm start`. */
@@ -55,10 +90,11 @@ interface MachineOptions extends VitestOptions {
 export async function onOwnMachines(
   run: TestRun,
   folder: string,
-  { variant = "", sharesData = false, env: more = {}, wrapper = [] }: MachineOptions = {},
+  { variant = "", sharesData = false, env: more = {}, ...options }: MachineOptions = {},
 ): Promise<void> {
   await setUpConsole();
-  const directory = path.join(run.work, `${folder}-${variant}`);
+  const directory = fs.mkdtempSync(path.join(run.work, `${folder}-`));
+  fs.chmodSync(directory, 0o755);
   const env = {
     BULKHEAD_DATA: path.join(directory, "data"),
     BULKHEAD_LAB_DATA: path.join(directory, sharesData ? "data" : "lab"),
@@ -66,7 +102,7 @@ export async function onOwnMachines(
     BULKHEAD_SUITE: variant,
     ...more,
   };
-  await runSuite(run, folder, { env, wrapper });
+  await runSuite(run, folder, { ...options, env });
   run.tally.record(`${`${folder} ${variant}`.trim()}: leaves nothing behind`, leavesNothing(directory));
 }
 

@@ -27,6 +27,15 @@ export class TestRun {
     fs.chmodSync(this.work, 0o755);
   }
 
+  /** A new directory for the output and the report of one test runner. */
+  logDirectory(name: string): string {
+    const logs = path.join(this.work, "logs");
+    fs.mkdirSync(logs, { recursive: true });
+    const directory = path.join(logs, `${fs.readdirSync(logs).length + 1}-${name}`);
+    fs.mkdirSync(directory);
+    return directory;
+  }
+
   /** Installs PostgreSQL and the lab's packages once, and resolves with what the lab can do here. */
   prepareMachine(): Promise<LabCheck> {
     this.#machine ??= setUpPostgres().then(() => prepareLab({ assumeYes: true }));

@@ -69,7 +69,7 @@ it("follows a failover, with one alert and one resolution, and stays away from t
   expect(agent.closes).toEqual([]);
 });
 
-it("names an unreachable database and one that returns as a standby", async () => {
+it("names an unreachable database and one that returns as a standby", { tags: "long" }, async () => {
   const { first, urlOf, start } = await setUp();
   const { rig, readiness, write } = await start(urlOf(first));
   await first.control("stop");
@@ -103,7 +103,7 @@ it("reloads its state when the new primary lacks committed changes", async () =>
   expect((await write("web-2")).status).toBe(200);
 });
 
-it("says what to do when btree_gist cannot be created", async () => {
+it("says what to do when btree_gist cannot be created", { tags: "long" }, async () => {
   const { first, urlOf, start } = await setUp();
   await first.sql("revoke create on database fleet from owner");
   await expect(start(urlOf(first))).rejects.toThrow("The extension btree_gist cannot be created");

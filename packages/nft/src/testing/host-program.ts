@@ -85,21 +85,6 @@ serveCommands({
     return backend.renew(() => endsAt - performance.now());
   },
   /** Times renewals and changes, in ms each. */
-  measure: async (planes: DataPlane[], renewals: number) => {
-    const ready = planes.map(planeOf);
-    const began = performance.now();
-    for (let round = 0; round < renewals; round += 1) await backend.renew(() => 60_000);
-    const renewMs = (performance.now() - began) / renewals;
-    const setMs: number[] = [];
-    for (const plane of ready) {
-      const start = performance.now();
-      await backend.set(plane, () => 60_000);
-      setMs.push(performance.now() - start);
-    }
-    const reading = performance.now();
-    for (let round = 0; round < 10; round += 1) await backend.counters();
-    return { renewMs, setMs, countersMs: (performance.now() - reading) / 10 };
-  },
   /** How much earlier than requested the kernel expires a lease of `leaseMs`. */
   leaseEndsEarlyMs: async (leaseMs: number) => {
     const endsAt = performance.now() + leaseMs;

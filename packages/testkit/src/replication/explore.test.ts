@@ -29,6 +29,6 @@ const weakened = [...new Set(tables.flatMap(([, table]) => table))].flatMap((rul
   ];
 });
 
-it.each(weakened)("finds a violation without %s", (_, changed) => {
+it.each(weakened)("finds a violation without %s", { tags: "long" }, (_, changed) => {
   expect(["two primaries", "a lost commit"]).toContain(explore(changed).violation);
 });

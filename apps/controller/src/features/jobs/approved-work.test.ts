@@ -14,10 +14,7 @@ import { RandomAdmin } from "./testing/random-admin.ts";
 import { members, simulatedYaml } from "./testing/simulated-fleet.ts";
 
 const firstSeed = Number(process.env["SEED"] ?? 1);
-const seeds = Array.from(
-  { length: process.env["BULKHEAD_LONG"] === "1" ? 20 : 1 },
-  (_, index) => firstSeed + index,
-);
+const seeds = Array.from({ length: 12 }, (_, index) => firstSeed + index);
 const jobKinds = Object.keys(jobPermissions) as JobView["kind"][];
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 180_000 });
 let server: TestServer;
@@ -45,7 +42,7 @@ describe("interleaved with commands, faults, restarts and restores", () => {
   afterEach(close);
 
   // The seed fixes the admin's actions. How far each job gets in between depends on the machine, and must not matter.
-  it.each(seeds)("seed %i", { timeout: 600_000 }, async (seed) => {
+  it.each(seeds)("seed %i", { tags: "long", timeout: 600_000 }, async (seed) => {
     const admin = new RandomAdmin(fleet, seed);
     const missing = (): string[] => [
       ...jobKinds.filter((kind) => !admin.started.has(kind)),

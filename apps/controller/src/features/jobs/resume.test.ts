@@ -127,7 +127,9 @@ async function resumeHeldJobs(): Promise<void> {
   }
 }
 
-it("a standby finishes the jobs of a killed controller, although the job tables contain no keys", async () => {
+it("a standby finishes the jobs of a killed controller, although the job tables contain no keys", {
+  tags: "long",
+}, async () => {
   const dataDir = join(root, "standby");
   await cp(join(rig.dataDir, "secrets"), join(dataDir, "secrets"), { recursive: true });
   const standby = await start(dataDir);
@@ -186,7 +188,9 @@ it("a killed controller finishes its jobs when it restarts", async () => {
   });
 });
 
-it("a restored backup of version 0.2 holds its jobs until an admin resumes them", async () => {
+it("a restored backup of version 0.2 holds its jobs until an admin resumes them", {
+  tags: "long",
+}, async () => {
   const optionsFor = (dataDir: string) => {
     const settings = { dataDir, databaseUrl: database.url, isDurable: false, publicUrl: null };
     return { ...settings, nowMs: Date.now, log: silentLogger, onDatabaseLost: () => {} };

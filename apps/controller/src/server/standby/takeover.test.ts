@@ -164,7 +164,7 @@ it("forgets one that is gone, and so do the agents", async () => {
   await eventually(() => expect(story.agent("web-1").controllers).toEqual([second.url]));
 });
 
-describe("with faults that take their time", () => {
+describe("with faults that take their time", { tags: "long" }, () => {
   let active: ControllerProcess;
   const isActive = async (one: ControllerProcess) => {
     await eventually(async () => expect(await readiness(one)).toEqual({ ok: true, role: "active" }));

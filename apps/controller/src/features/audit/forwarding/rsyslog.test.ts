@@ -74,7 +74,9 @@ async function start(driver: string, authentication: string) {
 
 const status = async () => (await story.rig.query<Outputs["audit"]["targets"]>("audit.targets")).data[0];
 
-describe.runIf(installed("rsyslogd")).each(["gtls", "ossl"])("rsyslog with %s", (driver) => {
+const drivers = process.env["BULKHEAD_LONG"] === "1" ? ["gtls", "ossl"] : ["ossl"];
+
+describe.runIf(installed("rsyslogd")).each(drivers)("rsyslog with %s", (driver) => {
   it.each(modes)("authentication $mode", async ({ mode, peers, refused, accepted }) => {
     const authMode = mode === "default" ? "" : `streamDriver.authMode="${mode}"`;
     const { target, send, stored } = await start(driver, `${authMode} ${peers()}`);

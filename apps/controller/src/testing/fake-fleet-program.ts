@@ -1,0 +1,51 @@
+/**
+ * Enrolls fake agents in the controller at BULKHEAD_URL, and deploys the lab's fleet file to them, for browser tests without a lab.
+ * It then prints one line, and exits when its input closes.
+ */
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { supportedFeatures } from "@bulkhead/core/fields";
+import { FakeAgent } from "./fake-agent.ts";
+import { addressOf, nodeNames } from "./fleet-file.ts";
+import { must } from "./rig.ts";
+import { reportHealthy } from "./story.ts";
+import { waitFor } from "./wait-for.ts";
+
+const { BULKHEAD_URL: baseUrl = "", BULKHEAD_DATA: data = "" } = process.env;
+const token = readFileSync(join(data, "cli-token"), "utf8").trim();
+
+async function post<Result>(route: string, input: object): Promise<Result> {
+  const headers = { authorization: `Bearer ${token}`, "content-type": "application/json" };
+  const body = JSON.stringify({ json: input });
+  const response = await fetch(`${baseUrl}/trpc/${route}`, { method: "POST", headers, body });
+  if (!response.ok) throw new Error(`${route}: ${await response.text()}`);
+  return ((await response.json()) as { result: { data: { json: Result } } }).result.data.json;
+}
+
+async function enroll(name: string): Promise<FakeAgent> {
+  const address = addressOf(name);
+  const agent = new FakeAgent({ baseUrl, machineId: `machine-${name}`, address, statusEveryMs: 1_000 });
+  const heartbeat = { interface: "hb0", address: address.replace("10.77.", "10.78."), prefixLength: 24 };
+  agent.understands = [...supportedFeatures];
+  agent.machine = { addresses: [...agent.inventory.addresses, heartbeat] };
+  await agent.enrol((await post<{ token: string }>("nodes.createToken", { name, ttlMinutes: 5 })).token);
+  agent.connect();
+  await waitFor(() => must(agent.isWelcome, `${name} is connected`));
+  return agent;
+}
+
+const agents = await Promise.all(nodeNames.map(enroll));
+reportHealthy(new Map(agents.map((agent) => [agent.name, agent])));
+const yaml = readFileSync(join(import.meta.dirname, "../../../lab/fleet.yaml"), "utf8");
+const { id, hash } = await post<{ id: string; hash: string }>("plans.create", { yaml });
+await post("deployments.start", { planId: id, hash });
+await waitFor(() =>
+  must(
+    agents.every(({ generation }) => generation > 0),
+    "every agent has its policy",
+  ),
+);
+console.log("deployed");
+await once(process.stdin.resume(), "end");
+await Promise.all(agents.map((agent) => agent.disconnect()));

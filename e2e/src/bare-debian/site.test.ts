@@ -1,0 +1,236 @@
+/**
+ * A site on bare Debian, at the manual's settings. It is installed with the last release, upgraded by the package, and then put
+ * through failures and restores.
+ */
+import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { cli } from "../cli.ts";
+import { applyEdited, owner, pairView, servedBy, waitForHealthyPair } from "../fleet.ts";
+import { keepJournalsOnFailure } from "../journals.ts";
+import { runPlaybook } from "../machines/ansible.ts";
+import type { Background } from "../machines/background.ts";
+import { bareSystem } from "../machines/bare-system.ts";
+import {
+  all,
+  asClient,
+  createDatabase,
+  front,
+  pair,
+  prepareMachine,
+  prepareServers,
+  sh,
+  witness,
+} from "../machines/first-site.ts";
+import {
+  buildPackage,
+  enrollAsPrinted,
+  installController,
+  pointHostName,
+  restoreElsewhere,
+  runOn,
+} from "../machines/installed.ts";
+import { command, unusedCommands } from "../machines/manual.ts";
+import { extractRelease, hasRelease } from "../machines/released.ts";
+import {
+  applyFirstFleet,
+  bootOnly,
+  risksFromDoctor,
+  runLocally,
+  startMachines,
+  startRequests,
+  uninstall,
+  waitUntilOnline,
+  withLabFencing,
+} from "../machines/steps.ts";
+import { asAdmin, commits, restoreSettings, saveSettings } from "../replicated/admin.ts";
+import { heal, home, keptData, patience, protectedPair, whileWriting } from "../replicated/pair.ts";
+import { restoreToPointInTime, returnInWrongOrder } from "../replicated/scenarios.ts";
+import { data, installed, lab, until, vip } from "../system.ts";
+
+const { BULKHEAD_SUITE: suite = "trixie", BULKHEAD_RELEASE: release = "" } = process.env;
+const controller = "web-3";
+/** The lab's clients expect the database here. */
+const address = "10.77.0.50";
+
+let machines: Background | undefined;
+let releasedPackage = "";
+let currentPackage: Promise<string>;
+let isDeployed = false;
+
+async function packageRelease(): Promise<void> {
+  const directory = join(data, "released");
+  await extractRelease(release, directory);
+  releasedPackage = await buildPackage([
+    join(import.meta.dirname, "../machines/package-program.ts"),
+    directory,
+  ]);
+}
+
+async function bootMachines(): Promise<void> {
+  machines = startMachines("--system", await bareSystem(suite));
+  await bootOnly(machines, [...all, controller]);
+}
+
+/** What the lab's clients and the scenarios need. */
+async function addShop(primary: string): Promise<void> {
+  const rules = "1i local all all trust\\nhost shop shop samenet trust";
+  for (const node of pair)
+    await asAdmin(node, `sed -i '${rules}' $etc/pg_hba.conf; pg_ctl -s -D $data reload`);
+  const tables =
+    "CREATE TABLE visits (host text PRIMARY KEY, count bigint); CREATE TABLE ledger (seq bigint PRIMARY KEY)";
+  await asAdmin(primary, `createuser shop; createdb -O shop shop; psql -U shop -c '${tables}'`);
+}
+
+/** Each postmaster's process ID and start time, and the failures that Pacemaker has counted. */
+const servers = async () => [
+  await Promise.all(pair.map((node) => sh(node, `head -n 3 ${home}/main/postmaster.pid`))),
+  (await pairView())?.groups.flatMap(({ resources }) => resources.map(({ failCount }) => failCount)),
+];
+
+async function expectNoDisruption(change: () => Promise<unknown>): Promise<void> {
+  const before = await servers();
+  const visited = await startRequests();
+  const writing = whileWriting(async () => {
+    await change();
+    await waitUntilOnline(all);
+    // A standby's agent would write to Pacemaker after 10 s.
+    await pause(12_000);
+    await protectedPair();
+  });
+  await Promise.allSettled([writing]);
+  const visits = await visited();
+  await writing;
+  expect(visits).toMatch(/^0 of /);
+  expect(await servers()).toEqual(before);
+  await cli(0, "mscs", "drift", "data");
+}
+
+describe.skipIf(!hasRelease)(suite, () => {
+  beforeAll(async () => {
+    await Promise.all([packageRelease(), bootMachines()]);
+    installed.node = controller;
+  });
+  beforeEach(keepJournalsOnFailure);
+  afterAll(async () => {
+    await currentPackage;
+    await machines?.stop();
+  });
+
+  it("the manual's steps and playbook build a site with the last release", async () => {
+    await Promise.all([
+      installController(controller, releasedPackage),
+      sh("client", "apt-get install --no-install-recommends postgresql"),
+      ...all.map((node) => prepareMachine(node, suite)),
+    ]);
+    expect(await runLocally(command(/^bulkhead server setup-link/))).toContain(
+      `https://${controller}:7700/setup?`,
+    );
+    const [output] = await Promise.all([
+      runPlaybook(pair),
+      ...[...front, witness].map((node) => enrollAsPrinted(controller, node)),
+    ]);
+    expect(output, "a token").not.toContain("bh1.");
+    await Promise.all([waitUntilOnline(all), prepareServers()]);
+    currentPackage = buildPackage();
+    await applyFirstFleet({
+      without: ["intranet"],
+      adapt: (text) => withLabFencing(text).replace("10.77.0.51", address),
+    });
+    await waitForHealthyPair();
+    const primary = await until("a primary", owner);
+    await createDatabase(primary);
+    expect(await asClient("CREATE TABLE orders AS SELECT 7; TABLE orders", address)).toBe("7");
+    await addShop(primary);
+    isDeployed = true;
+  });
+
+  describe("the site", () => {
+    beforeEach(async ({ skip }) => {
+      skip(!isDeployed, "there is no site");
+      for (const node of all) await heal(node);
+      if ((await pairView())?.groups.some(({ state }) => state === "offline"))
+        await cli(0, "mscs", "online", "data:sql");
+      await protectedPair();
+      await until("both hosts to serve", () => servedBy(front));
+      expect(await commits(`reset ${Date.now()}`)).toBe(true);
+      expect(await sh("client", `curl -fsS http://${vip}/whoami`)).toMatch(/^web-[12]/);
+    });
+
+    it("the package upgrades the controller, and then one agent of each tier", async () => {
+      const [file, { replica }] = await Promise.all([currentPackage, protectedPair()]);
+      await runOn(
+        controller,
+        "cp -a /usr/lib/bulkhead /opt/released; sed s,/usr/lib/bulkhead,/opt/released,g /usr/bin/bulkhead > /opt/released/cli",
+      );
+      await expectNoDisruption(async () => {
+        await installController(controller, file);
+        await waitUntilOnline(all);
+        await protectedPair();
+        expect(await cli(0, "nodes")).toContain("outdated");
+        await cli(0, "nodes", "update", "web-1", replica);
+      });
+    });
+
+    it("the released command line reads the old data, and moves the database between versions", async () => {
+      const released = (line: string) => runOn(controller, `sh /opt/released/cli ${line}`);
+      expect(await released("export")).toBe(await runLocally("cat my-fleet.yaml"));
+      await released("audit export -o audit.ndjson");
+      expect(JSON.parse(await released("--json audit verify audit.ndjson"))).toMatchObject({ ok: true });
+      const { primary, replica } = await protectedPair();
+      await whileWriting(async () => void (await released("mscs move data:sql")));
+      expect(await protectedPair()).toEqual({ primary: replica, replica: primary });
+    });
+
+    it("the other agents are updated without a restart", async () => {
+      await expectNoDisruption(() => cli(0, "nodes", "update"));
+      expect(await cli(0, "nodes")).not.toContain("outdated");
+    });
+
+    it("the manual's other commands work", async () => {
+      await runLocally(command(/ mscs show /));
+      const services = await runLocally(command(/^bulkhead status/));
+      expect(services.match(/^\S+\/\S+/gm)?.sort()).toEqual(["data/sql", "web/http"]);
+      await Promise.all(all.map((node) => sh(node, command(/^bulkhead-agent firewall/))));
+      const risks = (await risksFromDoctor()).join("\n");
+      expect(risks).toContain("fencing-unproven");
+      expect(risks).not.toMatch(/timers-short|not-checked/);
+      expect(await runLocally(`${command(/^bulkhead drill/)} --dry-run`)).toContain("db-2");
+      await enrollAsPrinted(controller, "client");
+      await waitUntilOnline(["client"]);
+      await uninstall("client");
+      expect(unusedCommands()).toEqual([]);
+    });
+
+    it("the replica takes over after a power loss, with every commit", async () => {
+      const { primary, replica } = await protectedPair();
+      await whileWriting(async () => {
+        await lab({ verb: "kill", node: primary });
+        await expect.poll(owner, patience).toBe(replica);
+      });
+      expect(await protectedPair()).toEqual({ primary: replica, replica: primary });
+      expect(await keptData(primary), "rejoins without a new copy").toBe("");
+    });
+
+    it("an outdated replica stays read-only until the primary is back", returnInWrongOrder);
+
+    it("the database is restored to a point in time", async () => {
+      await saveSettings();
+      onTestFinished(restoreSettings);
+      await restoreToPointInTime((await protectedPair()).primary);
+    });
+
+    it("the controller is restored on another machine, which then manages the fleet", async () => {
+      await restoreElsewhere(controller, "client", await currentPackage);
+      installed.node = "client";
+      await Promise.all(all.map((node) => pointHostName(node, controller, "client")));
+      await waitUntilOnline(all);
+      const { state } = await applyEdited((yaml) =>
+        yaml.replace("affinity: none,", "$& weights: { web-1: 73 },"),
+      );
+      expect(state).toBe("done");
+      expect(await sh("web-1", "bulkhead-agent wlbs params")).toContain("load weight 73");
+      expect(await asClient("TABLE orders", address)).toBe("7");
+    });
+  });
+});

@@ -1,0 +1,66 @@
+/** The scenarios of a replicated pair that run both on this machine's system and on bare Debian. */
+import { expect } from "vitest";
+import { bulkhead } from "../system.ts";
+import { asAdmin, commits, configure, reload, rows, scratch } from "./admin.ts";
+import {
+  heal,
+  isReadOnly,
+  lose,
+  mscs,
+  needs,
+  nodes,
+  patience,
+  problems,
+  protectedPair,
+  sql,
+} from "./pair.ts";
+
+/** Leaves the replica running alone, without a row that the lost primary has acknowledged. */
+export async function strandReplica(visitor: string): Promise<{ primary: string; replica: string }> {
+  const { primary, replica } = await protectedPair();
+  await lose(replica);
+  expect(await sql(primary, `INSERT INTO visits VALUES ('${visitor}', 1)`)).toBe("");
+  await lose(primary);
+  await heal(replica);
+  await expect
+    .poll(() => needs(replica), patience)
+    .toContain(`${primary} may have commits that ${replica} lacks`);
+  return { primary, replica };
+}
+
+export async function returnInWrongOrder(): Promise<void> {
+  const { primary, replica } = await strandReplica("waited");
+  await expect.poll(problems, patience).toContain(`bulkhead mscs promote data:sql/db --to ${replica}`);
+  await expect.poll(() => isReadOnly(replica), patience).toBe("t");
+  await heal(primary);
+  expect((await protectedPair()).primary).toBe(primary);
+  expect(await rows(primary, "waited")).toBe("1");
+}
+
+/** Needs `saveSettings` before, and `restoreSettings` afterward. */
+export async function restoreToPointInTime(primary: string): Promise<void> {
+  const [wanted, unwanted] = [`wanted ${Date.now()}`, `unwanted ${Date.now()}`];
+  for (const node of nodes) await asAdmin(node, "echo 'local replication postgres trust' >>$etc/pg_hba.conf");
+  await reload(primary);
+  await asAdmin(primary, `pg_basebackup -D ${scratch}/backup --checkpoint=fast --no-sync`);
+  expect(await commits(wanted)).toBe(true);
+  const target = await sql(primary, "SELECT now()");
+  expect(await commits(unwanted)).toBe(true);
+  await sql(primary, "SELECT pg_switch_wal()");
+  await mscs("offline", "data:sql", "--yes");
+  // The backup keeps its bulkhead.state, and the target stays in a file that Bulkhead never edits.
+  await asAdmin(
+    primary,
+    `mv $data/pg_wal ${scratch}; rm -r $data; mv ${scratch}/backup $data; touch $data/recovery.signal`,
+  );
+  await configure(
+    nodes,
+    `restore_command = 'cp ${scratch}/pg_wal/%f %p'\nrecovery_target_time = '${target}'`,
+  );
+  await mscs("online", "data:sql", "--no-wait");
+  const promote = async () =>
+    (await bulkhead("mscs", "promote", "data:sql/db", "--to", primary, "--yes")).code;
+  // The command is refused until `online` has given up.
+  await expect.poll(promote, patience).toBe(0);
+  expect([await rows(primary, wanted), await rows(primary, unwanted)]).toEqual(["1", "0"]);
+}
