@@ -112,7 +112,7 @@ export async function tokenFromApi(name: string): Promise<string> {
   return made.token;
 }
 
-/** Runs a command on the controller's machine. If that is this one, the checkout stands in for the package. */
+/** Runs a command on the controller's machine. If that is this one, it uses the checkout instead of the package. */
 export function runLocally(line: string): Promise<string> {
   if (installed.node !== null) return expectSuccess(inNode(installed.node, ["sh", "-c", `cd && ${line}`]));
   const typedHere = line

@@ -13,7 +13,7 @@ export const publish = (node: string, version: number): Promise<string> =>
 
 export const bootOf = (node: string): Promise<string> => sh(node, "cat /proc/sys/kernel/random/boot_id");
 
-/** What the update to version 2 leaves: it ran once, took a default answer, and kept the admin's file. */
+/** The evidence of the update to version 2: it ran once, took a default answer, and kept the admin's file. */
 export const traces = ["ran", "blue", "edited by the admin"];
 export const tracesOn = async (node: string): Promise<string[]> =>
   (await sh(node, "cat /srv/updates /srv/answer /etc/lab-settings.conf")).split("\n");

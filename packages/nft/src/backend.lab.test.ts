@@ -1,7 +1,7 @@
 /** The nftables backend against the real kernel: leases, changes, repairs, restarts and removals. */
-import { BUCKET_COUNT, type DataPlane, MARK, type Observation } from "@bulkhead/core/wlbs";
+import { type DataPlane, MARK, type Observation } from "@bulkhead/core/wlbs";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { allOwned, planeRule, planeTable, samplePlane, shareOf } from "./testing/planes.ts";
+import { planeTable, samplePlane, shareOf } from "./testing/planes.ts";
 import { canBuildSegments, type Machine, Segment } from "./testing/segment.ts";
 
 let generation = 0;

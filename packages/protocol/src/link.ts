@@ -128,7 +128,7 @@ const commandResult = z.object({
   message: z.string().max(65_536),
   data: z.unknown().exactOptional(),
   refusal: refusal.exactOptional(),
-  /** Of the first observation that shows the effect. Absent for a query, and from agents up to 0.4. */
+  /** The stamp of the first observation that shows the effect. Absent for a query, and from agents up to 0.4. */
   stamp: stampSchema.exactOptional(),
 });
 export type CommandResult = z.infer<typeof commandResult>;

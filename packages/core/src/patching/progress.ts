@@ -90,7 +90,7 @@ export interface Watch {
 interface Observation {
   /** When the controller asked for it. */
   since: number;
-  /** Of the machine itself. Its partners only read their state. */
+  /** Applies to the machine itself. Its partners only read their state. */
   depth: Depth;
   /** The node that has not reported, if it is unconfirmed. */
   missing: string | null;

@@ -14,7 +14,7 @@ export const staleAfterMs = 4_000;
 /** A node's result, as it arrived. `receipts.ts` compares it with later reports. */
 export interface Receipt {
   node: string;
-  /** Null if the agent stamps nothing. The other fields then stand in for it. */
+  /** Null if the agent stamps nothing. The other fields are then used instead. */
   stamp: Stamp | null;
   at: number;
   /** How many of the node's reports don't show it. */

@@ -18,7 +18,7 @@ import type { World } from "./world.ts";
 
 export type Args = Record<string, string>;
 
-/** What a tier adds to its agents. */
+/** The tier's part of an agent. */
 export interface Tier {
   /** The true state, as this machine would find it now. */
   read(agent: ModelAgent): StatusReport;

@@ -28,7 +28,7 @@ export class ModelPair implements Tier {
   onFence: (node: string) => void = () => {};
   readonly #world: World;
   readonly #agents = new Map<string, ModelAgent>();
-  /** As the members see each node. */
+  /** Each node's state, as the members see it. */
   readonly #members = new Map<string, "up" | "unclean" | "down">(pairNodes.map((node) => [node, "up"]));
   readonly #acts = new Map<string, PairOperation[]>();
   readonly #fences = new Map<string | undefined, FenceReport["state"]>();

@@ -1,4 +1,4 @@
-/** What an admin does in the simulation, and what must hold afterward. Each compares a result with the model's true state. */
+/** The simulation's scenarios. Each compares a result with the model's true state. */
 import type { PairCommand } from "@bulkhead/core/mscs";
 import { defaultSettings, type PatchRequest } from "@bulkhead/core/patching";
 import { expect } from "vitest";
