@@ -60,6 +60,7 @@ function ask() {
     isRunning ||= status !== null;
   };
   open.add(probe);
+  call.on("socket", (socket) => socket.on("connect", () => (probe.isConnected = true)));
   call.on("error", (error) => {
     probe.error ??= error.code ?? error.message;
     end(null, null);

@@ -111,10 +111,14 @@ interface Request {
   doneAt: number;
   status: number | null;
   error?: string;
+  isConnected?: true;
 }
 
 export interface ClientRecord {
+  /** The errors of the requests that got no connection. */
   errors: string[];
+  /** The share of the requests that failed on an open connection. */
+  brokenShare: number;
   /** The longest time from a request to the next successful one. */
   longestWaitMs: number;
 }
@@ -134,6 +138,8 @@ export async function underTraffic(change: () => Promise<unknown>): Promise<Clie
   const waits = requests.map(
     ({ at }) => Math.min(...good.filter((later) => later.at >= at).map(({ doneAt }) => doneAt)) - at,
   );
-  const errors = requests.flatMap(({ status, error }) => (status === 200 ? [] : String(status ?? error)));
-  return { errors, longestWaitMs: Math.max(...waits) };
+  const failed = requests.filter(({ status }) => status !== 200);
+  const errors = failed.flatMap(({ isConnected, error }) => (isConnected ? [] : String(error)));
+  const brokenShare = (failed.length - errors.length) / requests.length;
+  return { errors, brokenShare, longestWaitMs: Math.max(...waits) };
 }

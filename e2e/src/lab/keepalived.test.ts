@@ -37,15 +37,13 @@ async function restartInOrder(configOf: (node: string) => string): Promise<void>
   }
 }
 
-/** A request that is in flight may be reset, but none may be refused or go unanswered. `npm run bench:keepalived` judges the wait. */
+/** Every new connection succeeds, but one that is open at the handover can break. `npm run bench:keepalived` judges the wait. */
 async function expectServed(what: string, change: () => Promise<void>): Promise<void> {
-  const { errors, longestWaitMs } = await underTraffic(change);
-  console.log(`${what}: longest wait ${longestWaitMs} ms, errors: ${errors.join()}`);
-  expect(
-    errors.filter((error) => error !== "ECONNRESET"),
-    what,
-  ).toEqual([]);
-  expect(longestWaitMs, "the last request is served").not.toBe(Number.POSITIVE_INFINITY);
+  const record = await underTraffic(change);
+  console.log(what, record);
+  expect(record.errors, what).toEqual([]);
+  expect(record.brokenShare, what).toBeLessThan(0.02);
+  expect(record.longestWaitMs, "the last request is served").not.toBe(Number.POSITIVE_INFINITY);
 }
 
 async function expectCommand(code: number, text: RegExp, ...args: string[]): Promise<void> {
