@@ -89,7 +89,7 @@ async function runPart(run: TestRun, part: Part): Promise<string> {
 async function main(): Promise<number> {
   const { selected, grep, keep, long, list } = readOptions();
   if (list) {
-    print(listOf(slices, ""));
+    console.log(listOf(slices, ""));
     return 0;
   }
   const run = new TestRun({ isLong: long, grep });
