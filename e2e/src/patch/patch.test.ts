@@ -205,7 +205,8 @@ describe("patching", () => {
   });
 
   it("waits for apt's lock, and names a server that still uses a replaced library", async () => {
-    await sh("web-3", replaceLibrary);
+    // An earlier update may have asked for a reboot, which would be named instead.
+    await sh("web-3", `rm -f /run/reboot-required; ${replaceLibrary}`);
     // The other apt holds the lock until the update has run into it.
     const hold =
       "touch /srv/locked; until grep -qs ^Waiting /var/lib/bulkhead/patches/*.log; do sleep 0.2; done";
