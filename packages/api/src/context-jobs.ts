@@ -60,7 +60,7 @@ export interface JobStepView {
     | "canceled";
   /** What the step is waiting for, or its result. */
   message: string | null;
-  /** What an admin can do about the result. */
+  /** The actions that an admin can take after this result. */
   actions?: FixAction[];
   startedAt: number | null;
   finishedAt: number | null;
