@@ -1,4 +1,5 @@
 /** Moving in from a real keepalived under traffic: import, switch, switch back, and switches that fail halfway. */
+import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hosts, waitUntilOffline } from "../fleet.ts";
 import {
@@ -18,7 +19,7 @@ import {
   underTraffic,
   untilReported,
 } from "../keepalived/steps.ts";
-import { bulkhead, lab, tiers, vip } from "../system.ts";
+import { bulkhead, inClient, lab, tiers, until, vip } from "../system.ts";
 
 const checkFile = "/etc/keepalived/check.sh";
 
@@ -37,13 +38,34 @@ async function restartInOrder(configOf: (node: string) => string): Promise<void>
   }
 }
 
-/** Every new connection succeeds, but one that is open at the handover can break. `npm run bench:keepalived` judges the wait. */
-async function expectServed(what: string, change: () => Promise<void>): Promise<void> {
+/** No request fails, except that the way back closes open connections. `npm run bench:keepalived` judges the wait. */
+async function expectServed(what: string, change: () => Promise<void>, brokenShareMax = 0): Promise<void> {
   const record = await underTraffic(change);
   console.log(what, record);
   expect(record.errors, what).toEqual([]);
-  expect(record.brokenShare, what).toBeLessThan(0.02);
+  expect(record.brokenShare, what).toBeLessThanOrEqual(brokenShareMax);
   expect(record.longestWaitMs, "the last request is served").not.toBe(Number.POSITIVE_INFINITY);
+}
+
+/** Streams that are open before `change` still get their data after it. */
+async function expectKept(change: () => Promise<void>): Promise<void> {
+  await sh("client", "rm -f /tmp/held");
+  const holding = inClient<{ broken: boolean; lastAt: number }[]>(
+    "hold.mjs",
+    "40",
+    "/tmp/stop-hold",
+    "/tmp/held",
+  );
+  let changedAt = 0;
+  try {
+    await until("the connections to open", () => sh("client", "ls /tmp/held"));
+    await change();
+    changedAt = Date.now();
+    await pause(2_000);
+  } finally {
+    await sh("client", "touch /tmp/stop-hold");
+  }
+  expect((await holding).filter(({ broken, lastAt }) => broken || lastAt < changedAt)).toEqual([]);
 }
 
 async function expectCommand(code: number, text: RegExp, ...args: string[]): Promise<void> {
@@ -57,13 +79,15 @@ async function expectCommand(code: number, text: RegExp, ...args: string[]): Pro
 
 async function switchAndBack(what: string): Promise<void> {
   await untilReported(["master", "backup"]);
-  await expectServed(`switch, ${what}`, () =>
-    expectCommand(0, /web now has/, "wlbs", "switch", "web", "--yes"),
+  await expectKept(() =>
+    expectServed(`switch, ${what}`, () => expectCommand(0, /web now has/, "wlbs", "switch", "web", "--yes")),
   );
   expect(await sides()).toEqual(clusterServes);
   await untilReported(["replaced", "replaced"]);
-  await expectServed(`switch back, ${what}`, () =>
-    expectCommand(0, /keepalived now has/, "wlbs", "switch-back", "web", "--yes"),
+  await expectServed(
+    `switch back, ${what}`,
+    () => expectCommand(0, /keepalived now has/, "wlbs", "switch-back", "web", "--yes"),
+    0.02,
   );
   await reach(keepalivedServes);
 }

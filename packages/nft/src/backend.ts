@@ -24,10 +24,12 @@ import { removeLegacyFilter } from "./legacy-tc-filter.ts";
 import { InteractiveNft, type NftShell } from "./nft-shell.ts";
 import { Observer } from "./observer.ts";
 import { type OpenLoopback, PacketRenewals } from "./packet-renewals.ts";
+import { adoptionCommands } from "./ruleset/adopted.ts";
 import { type HostFacts, isIpv6 } from "./ruleset/facts.ts";
 import { announcing } from "./ruleset/neighbors.ts";
 import { renderRuleset } from "./ruleset/render.ts";
 import { type Ruleset, tableName } from "./ruleset/table.ts";
+import { withScript } from "./script-file.ts";
 import { Tables } from "./tables.ts";
 import { scaleToolLimit, toolLimitMs } from "./tool.ts";
 
@@ -169,12 +171,19 @@ export class NftBackend implements DataPlaneBackend {
     this.#presence = change.noted;
     this.#applied = plane;
     await this.renew(how.leaseLeft);
+    // Errors are ignored: new clients must be served even if the old connections cannot be kept.
+    if (!old) void this.#adoptConnections(plane).catch(() => undefined);
     // Any host may become the front host, and all clients then wait for its announcement.
     if (plane.mode === "direct") this.#requester.prepare();
     // Without its rules, the host may have answered for a VIP with its own MAC.
     const isNew = isRestored || hasMoved || change.added.some(({ kind }) => kind === "address");
     if (!plane.isQuiet && (isNew || hasAnswerChanged(plane, before))) this.#announce(plane);
     return isChanged || change.added.length > 0 || change.gone.length > 0;
+  }
+
+  async #adoptConnections(plane: DataPlane): Promise<void> {
+    for (const command of adoptionCommands(await readConnections(vipsOf(plane))))
+      await withScript([command], (path) => this.#shell.request([`include "${path}"`]));
   }
 
   async #presenceChange(plane: DataPlane, isRepair: boolean): Promise<PresenceChange> {

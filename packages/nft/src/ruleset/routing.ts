@@ -1,8 +1,9 @@
 /**
  * The rules that need conntrack. Strays, which are packets of another host's connections, must never get an RST,
  * because that would kill the connection. Conntrack sees them as `new`, so prerouting drops "new, but not SYN".
- * Under `notrack`, only the TCP stack can recognize a stray, so its RST is dropped instead. Pure.
+ * Under `notrack` and for adopted connections, only the TCP stack can recognize a stray, so its RST is dropped instead. Pure.
  */
+import { declareAdopted } from "./adopted.ts";
 import { answerLines, arrivalLines, misaddressedLines } from "./client-counters.ts";
 import {
   anyOf,
@@ -34,8 +35,9 @@ export function renderRouting(context: RenderContext): void {
     const chain = `t${vip.index}`;
     inet.chain(`stray_t${vip.index}`, strayLines(context, vip, "sa"));
     inet.chain(`straydrain_t${vip.index}`, strayLines(context, vip, "sd"));
+    const { isOther } = declareAdopted(context, vip.isIpv6);
     inet.chain(chain, [
-      `${isNoSyn} ct state new,invalid tcp dport != @${untrackedPorts} goto stray_t${vip.index}`,
+      `${isNoSyn} ct state new,invalid tcp dport != @${untrackedPorts} ${isOther} goto stray_t${vip.index}`,
       `ct status dnat meta l4proto tcp ${inet.counter(dnatCounter)}`,
       `meta mark & ${drainingMark} != 0 meta mark set meta mark & ${otherMarks}`,
       ...arrivalLines(context, vip),
@@ -58,9 +60,11 @@ function renderReplies(context: RenderContext): void {
   const spec = "{ type inet_service; size 65536; flags dynamic; }";
   inet.set({ kind: "set", name: untrackedPorts, spec, elements: null });
   const drop = `${inet.counter("stray")} drop`;
+  const families = new Set(targetsOf(plane).map(({ isIpv6 }) => isIpv6));
   inet.chain("reply", [
     `ct state untracked add @${untrackedPorts} { tcp sport }`,
     `${isStrayReset} tcp sport @${untrackedPorts} ${drop}`,
+    ...[...families].map((isIpv6) => `${isStrayReset} ${declareAdopted(context, isIpv6).isReply} ${drop}`),
     `${isStrayReset} ct state invalid ${drop}`,
     ...answerLines(context),
   ]);

@@ -6,7 +6,7 @@
 import type { HostVerb } from "../commands.ts";
 import { isWaiting, stopWaiting } from "../membership/failback.ts";
 import { removeVoter } from "../membership/majority.ts";
-import { removePlane } from "../plane/plane.ts";
+import { release, removePlane } from "../plane/plane.ts";
 import { forgetSessions } from "../plane/sessions.ts";
 import { allLingering } from "../plane/sticky.ts";
 import { isSticky } from "../policy.ts";
@@ -47,6 +47,8 @@ export function beginJoining(draft: Draft, run: "started" | "draining" = "starte
   s.standing.stageSince = now;
   s.others.establishedAt = null;
   s.kernel.fault = null;
+  // Connections may have been opened while the host was stopped, for example under keepalived.
+  release(draft, null);
   awaitAllProbes(s);
   // Listen first. In a partitioned cluster, the host would otherwise join whichever side it hears first.
   beats.listensUntil = now + timing(s).periodMs;

@@ -44,6 +44,20 @@ test("one host takes the traffic that matches no rule, and the others keep their
   expect(unruled()).toEqual([null, "owned", "draining"]);
 });
 
+test("a host that starts again keeps the connections that were opened while it was stopped", () => {
+  const lab = cluster();
+  lab.command("web-1", "stop");
+  lab.run(500);
+  lab.command("web-1", "start");
+  lab.run(900);
+  const [table] = lab.host("web-1").plane?.tables ?? [];
+  expect([MARK.owned, MARK.draining, MARK.foreign].map((mark) => has(table, mark))).toEqual([
+    true,
+    true,
+    false,
+  ]);
+});
+
 test("ICMP echo is answered by all hosts, or only by the default host", () => {
   expect(cluster().hosts.map(({ plane }) => plane?.answersEcho)).toEqual([true, true, true]);
   expect(cluster({ filterIcmp: true }).hosts.map(({ plane }) => plane?.answersEcho)).toEqual([
