@@ -32,8 +32,10 @@ let isProbing = false;
 /** The timeout for requests that must succeed, even on an overloaded machine. TCP retries after 1, 2, 4 and 8 s. */
 const timeoutMs = 30_000;
 const askAgainMs = 300;
-/** TCP retries after one second, so a reply before then means that the first SYN was accepted, even under load. */
+/** TCP retries after one second, so a handshake before then means that the first SYN was accepted. */
 const unheardMs = 900;
+/** The kernels complete a handshake even under load, but the reply needs the server's process and this one. */
+const replyMs = 5_000;
 
 function question(socket: Socket, limitMs: number): Promise<string | null> {
   if (socket.destroyed) return Promise.resolve(null);
@@ -102,10 +104,10 @@ function dropSilently(name: string, host: string): unknown {
   return { dropped: going.length };
 }
 
-async function probe(port: number, everyMs: number, limitMs: number): Promise<void> {
+async function probe(port: number, everyMs: number, mayRetry: boolean): Promise<void> {
   isProbing = true;
   for (let index = 0; isProbing; index += 1) {
-    probing.push(probeOnce(port, sources[index % sources.length] ?? "", limitMs));
+    probing.push(probeOnce(port, sources[index % sources.length] ?? "", mayRetry));
     await new Promise((resolve) => setTimeout(resolve, everyMs));
   }
 }
@@ -117,10 +119,12 @@ async function keepBusy(name: string): Promise<void> {
   }
 }
 
-async function probeOnce(port: number, localAddress: string, limitMs: number): Promise<void> {
+async function probeOnce(port: number, localAddress: string, mayRetry: boolean): Promise<void> {
   const at = monotonicNowMs();
   const socket = connect({ host: vip, port, localAddress });
-  const host = await question(socket, limitMs);
+  // After a stall, timers run first. Only the events that follow them tell whether the kernel has connected.
+  if (!mayRetry) setTimeout(() => setImmediate(() => socket.connecting && socket.destroy()), unheardMs);
+  const host = await question(socket, mayRetry ? timeoutMs : replyMs);
   // Close cleanly where possible, so that the server sees a normal shutdown.
   if (host === null) socket.destroy();
   else socket.end();
@@ -172,7 +176,7 @@ async function answer(question: Record<string, unknown>): Promise<unknown> {
   if (verb === "probe" || verb === "traffic") {
     probes = [];
     probing = [];
-    void probe(port, 10, verb === "probe" ? unheardMs : timeoutMs);
+    void probe(port, 10, verb === "traffic");
     if (verb === "traffic") probing.push(keepBusy(name));
     return {};
   }

@@ -87,8 +87,14 @@ export async function acceptCounts(port = 80, many = 60): Promise<Record<string,
   return count(connections.map(({ host }) => host));
 }
 
+function repeatedSyns(): number {
+  return Number(/SynRetrans +(\d+)/.exec(inside(clientNamespace, "nstat -asz TcpExtTCPSynRetrans"))?.[1]);
+}
+let repeatedBefore = 0;
+
 /** Starts opening short connections at a steady rate. */
 export async function beginProbing(port = 80): Promise<void> {
+  repeatedBefore = repeatedSyns();
   await Promise.all(both.map((client) => client.ask({ verb: "probe", port })));
 }
 
@@ -99,7 +105,7 @@ export async function beginTraffic(name: string): Promise<void> {
 
 /** Returns the number of short connections that failed. */
 export async function endTraffic(): Promise<number> {
-  return (await endProbing(monotonicNowMs())).lost;
+  return (await stopProbes()).filter(({ host }) => host === null).length;
 }
 
 interface Probe {
@@ -107,9 +113,14 @@ interface Probe {
   host: string | null;
 }
 
+async function stopProbes(): Promise<Probe[]> {
+  const stopped = await Promise.all(both.map((client) => client.ask({ verb: "stop-probing" })));
+  return stopped.flatMap((answer) => answer["probes"] as Probe[]);
+}
+
 export interface Probed {
   probes: number;
-  /** The number of probes that timed out. */
+  /** The number of probes that timed out, or whose SYN was repeated because a stalled client gave up too late. */
   lost: number;
   /** When the last lost probe started, in ms after `since`. */
   lastLostMs: number;
@@ -118,13 +129,13 @@ export interface Probed {
 }
 
 export async function endProbing(since: number): Promise<Probed> {
-  const stopped = await Promise.all(both.map((client) => client.ask({ verb: "stop-probing" })));
-  const probes = stopped.flatMap((answer) => answer["probes"] as Probe[]);
+  const probes = await stopProbes();
   const lost = probes.filter(({ host }) => host === null);
   const last = Math.max(since, ...lost.map(({ at }) => at));
   const times = probes.map(({ at }) => at).sort((a, b) => a - b);
   const stalledMs = Math.round(Math.max(...times.map((at, index) => at - (times[index - 1] ?? at))));
-  return { probes: probes.length, lost: lost.length, lastLostMs: Math.round(last - since), stalledMs };
+  const lostCount = Math.max(lost.length, repeatedSyns() - repeatedBefore);
+  return { probes: probes.length, lost: lostCount, lastLostMs: Math.round(last - since), stalledMs };
 }
 
 /** Waits until the surviving hosts own all buckets. Returns the time elapsed since `since`. */
