@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import fs from "node:fs";
 import os from "node:os";
 import path from "node:path";
-import { onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { Tally } from "./tally.ts";
 
 const reports = {
@@ -60,11 +60,12 @@ test("lists each failure with its reason on one line", () => {
   ]);
 });
 
-test("names the errors outside of tests, from a real run", () => {
+test("names the errors outside of tests, and the values that differ, from a real run", () => {
   const directory = fs.mkdtempSync(path.join(os.tmpdir(), "bulkhead-tally-"));
   onTestFinished(() => fs.rmSync(directory, { recursive: true }));
   const files = {
     hook: `describe("a", () => { beforeAll(() => { throw new Error("no lab"); }); it("b", () => {}); });`,
+    diff: `it("d", () => expect({ a: { x: 1, y: 2 }, b: { lost: 3, z: [] }, c: 1 }).toMatchObject({ a: { x: 1 }, b: { lost: 0 } }));`,
     load: `throw new Error("no module");`,
     late: `it("c", async () => { Promise.reject(new Error("no handler")); await new Promise(setImmediate); });`,
   };
@@ -77,7 +78,8 @@ test("names the errors outside of tests, from a real run", () => {
   spawnSync(process.execPath, [vitest, ...args], { cwd: directory });
   const tally = new Tally();
   assert.ok(tally.vitest(report));
-  assert.deepEqual(tally.failed.map((line) => path.basename(line)).sort(), [
+  expect(tally.failed.map((line) => path.basename(line)).sort()).toEqual([
+    expect.stringMatching(/^diff\.test\.js > d: expected .* "b": { - "lost": 0, \+ "lost": 3,$/),
     "hook.test.js: no lab",
     "load.test.js: no module",
     "unhandled error: no handler",
