@@ -26,11 +26,11 @@ const integration = [
 /** Integration tests that need a fresh process. Most of them create namespaces. */
 const integrationAlone = [
   "{agents,packages}/*/src/**/*.{lab,lab.long}.test.ts",
-  "apps/lab/src/lab.test.ts",
-  "scripts/{bootstrap,package,start}.test.ts",
+  "apps/lab/src/lab.long.test.ts",
+  "scripts/{bootstrap,package.long,start}.test.ts",
 ];
 
-/** Simulations that go through every state or every combination of settings. CI runs them beside the integration tests. */
+/** Simulations that go through every state or every combination of settings. CI runs them beside a lab, which mostly waits. */
 const exploration = [
   "packages/testkit/src/replication/explore.test.ts",
   "agents/wlbs/src/{blocked-heartbeats,deaf-hosts}.test.ts",

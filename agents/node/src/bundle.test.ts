@@ -100,7 +100,7 @@ describe("the bundle", () => {
       for (const { path } of imports) expect(path.endsWith(".mjs") || isBuiltin(path), path).toBe(true);
   });
 
-  it("is reproducible, and the manifest has its digest", async () => {
+  it("is reproducible, and the manifest has its digest", { tags: "long" }, async () => {
     const digests = [];
     for (const out of ["one", "two"]) {
       const { exitCode, stderr } = await runProgram(process.execPath, [

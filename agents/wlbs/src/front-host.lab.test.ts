@@ -2,7 +2,9 @@
 import { test } from "vitest";
 import { canRunScenarios, runScenario } from "./testing/run-scenario.ts";
 
-test.skipIf(!canRunScenarios).concurrent.for(["2", "3"])(
+const hostCounts = process.env["BULKHEAD_LONG"] === "1" ? ["2", "3"] : ["3"];
+
+test.skipIf(!canRunScenarios).concurrent.for(hostCounts)(
   "clients of %s hosts outlast the forwarding host",
   { timeout: 600_000 },
   async (count, { expect }) => {

@@ -2,6 +2,9 @@
 import { describe, expect, test } from "vitest";
 import { canRunScenarios, runScenario } from "./testing/run-scenario.ts";
 
+const modes =
+  process.env["BULKHEAD_LONG"] === "1" ? ["unicast", "multicast", "igmp", "direct"] : ["multicast", "direct"];
+
 describe.skipIf(!canRunScenarios)("real packets", { timeout: 600_000 }, () => {
   test("without multicast, a cluster converges and takes over as fast as with it", {
     tags: "long",
@@ -34,17 +37,14 @@ describe.skipIf(!canRunScenarios)("real packets", { timeout: 600_000 }, () => {
     });
   });
 
-  test.each(["unicast", "multicast", "igmp", "direct"])(
-    "%s mode serves virtual IPs from other subnets",
-    async (mode) => {
-      const both = ["host-1", "host-2"];
-      expect(
-        await runScenario("faults/outside-subnet-scenario.ts", { WLBS_MODE: mode, WLBS_HARD_HOSTS: "2" }),
-      ).toEqual({
-        served: { onLink: both, inSubnet: both, routed: both },
-        conflict: "Another machine claims the virtual IP 10.88.0.100: 02:00:00:00:00:fe.",
-        "routes after stop": ["", "10.89.0.0/24 dev eth0 scope link metric 2504"],
-      });
-    },
-  );
+  test.each(modes)("%s mode serves virtual IPs from other subnets", async (mode) => {
+    const both = ["host-1", "host-2"];
+    expect(
+      await runScenario("faults/outside-subnet-scenario.ts", { WLBS_MODE: mode, WLBS_HARD_HOSTS: "2" }),
+    ).toEqual({
+      served: { onLink: both, inSubnet: both, routed: both },
+      conflict: "Another machine claims the virtual IP 10.88.0.100: 02:00:00:00:00:fe.",
+      "routes after stop": ["", "10.89.0.0/24 dev eth0 scope link metric 2504"],
+    });
+  });
 });

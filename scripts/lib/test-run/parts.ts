@@ -30,14 +30,14 @@ export const quickParts: readonly Part[] = [
 ];
 
 export const ciParts: readonly Part[] = [
+  { name: "integration", title: "Controllers, resource agents and packets", run: integration },
+  { name: "forms", title: "The console without a lab", covers: ["browser/forms.spec.ts"], run: forms },
   {
     name: "exploration",
     title: "Exhaustive simulations",
     isBesideNext: true,
     run: (run) => runProjects(run, "exploration", { inBackground: true }),
   },
-  { name: "integration", title: "Controllers, resource agents and packets", run: integration },
-  { name: "forms", title: "The console without a lab", covers: ["browser/forms.spec.ts"], run: forms },
   {
     name: "shared-disk",
     title: "A lab with a shared disk, on this machine's system",

@@ -31,18 +31,16 @@ export async function staticChecks(run: TestRun): Promise<void> {
   const knip = path.join(root, "node_modules/knip/bin/knip.js");
   // The root is all code that runs in Node. Core is also checked without Node's types, and the UI with the browser's.
   const types = turbo("types", "//", "@bulkhead/core", "@bulkhead/ui", "@bulkhead/console");
-  const typesAndShell = async () => {
+  const others = async () => {
     // Every checker thread computes the same types, so one thread is as fast and takes half the CPU time.
     await check(run, "Types", [[...types, "--", "--checkers", "1"]]);
     await check(run, "Format", [[bin("biome"), "ci", "--reporter=summary", "."]]);
     if (hasShellCheck) await check(run, "Shell", await shellCommands());
     else run.tally.skip("Shell", "ShellCheck is missing");
-  };
-  const lint = async () => {
-    await check(run, "Lint", [turbo("lint", "//")]);
     await check(run, "Unused code", [[runtimeNode(), knip, "--no-progress", "--no-config-hints"]]);
   };
-  await Promise.all([typesAndShell(), lint()]);
+  // The lint takes as long as all the others.
+  await Promise.all([others(), check(run, "Lint", [turbo("lint", "//")])]);
 }
 
 async function shellCommands(): Promise<Command[]> {

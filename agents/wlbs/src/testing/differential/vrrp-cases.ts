@@ -161,7 +161,6 @@ const weights: Case[] = [
   },
   {
     name: "weights: too small to move the address",
-    isQuick: true,
     files: hosts([120, 100], tracksApp, check("app", "weight -20")),
     steps: [
       ...bootsInOrder,
@@ -318,7 +317,6 @@ const delays: Case[] = [
   },
   {
     name: "delays: preempt_delay ends when the other host dies",
-    isQuick: true,
     files: hosts([150, 100], "preempt_delay 600"),
     steps: [...bootsInOrder, ["a dies", "b"], ["a boots", "b"], ["b dies", "a"]],
   },

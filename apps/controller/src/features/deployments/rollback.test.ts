@@ -201,7 +201,7 @@ describe("is no reason to roll back:", () => {
     });
   });
 
-  it("a host that goes offline during the watch, but the deployment stops", async () => {
+  it("a host that goes offline during the watch, but the deployment stops", { tags: "long" }, async () => {
     hosts[0].onAccepted = () => void hosts[0].agent.disconnect().then(() => hosts[0].probe());
     const id = await start(withProbe("/ok-3"));
     await eventually(async () => expect((await view(id)).nodes[0]?.state).toBe("accepted"));

@@ -292,7 +292,7 @@ describe.skipIf(!possible.possible)(
       await expectNoLeftovers(lab);
     }, 240_000);
 
-    it("starts again with the same disks", { tags: "long", timeout: 240_000 }, async () => {
+    it("starts again with the same disks", { timeout: 240_000 }, async () => {
       lab = await startLab(data);
       expect((await inNode("web-2", "cat", "/var/lib/kept/it")).stdout).toBe("yes");
     });
