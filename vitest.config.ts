@@ -30,6 +30,13 @@ const integrationAlone = [
   "scripts/{bootstrap,package.long,start}.test.ts",
 ];
 
+/** Each starts many agents with real-time priority, which would starve other tests. So they run last, and two files at a time. */
+const realTime = {
+  include: ["agents/wlbs/src/**/*.{lab,lab.long}.test.ts"],
+  maxWorkers: 2,
+  sequence: { groupOrder: 1 },
+};
+
 /** Simulations that go through every state or every combination of settings. CI runs them beside a lab, which mostly waits. */
 const exploration = [
   "packages/testkit/src/replication/explore.test.ts",
@@ -59,6 +66,7 @@ const experimental = { viteModuleRunner: false, nodeLoader: false };
 
 /** A file belongs to the first project that includes it. Files that share a process load their imports only once. */
 const projects = [
+  { name: "integration in real time", ...realTime, experimental },
   { name: "integration alone", include: integrationAlone, experimental },
   { name: "integration", include: integration, experimental, isolate: false },
   { name: "exploration", include: exploration, experimental, isolate: false, testTimeout: 1_800_000 },

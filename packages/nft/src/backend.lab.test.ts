@@ -80,8 +80,8 @@ describe.skipIf(!canBuildSegments())("the nftables backend", () => {
     });
 
     test("an expired lease can be renewed", async () => {
-      expect(await host.ask("renew", 300)).toBe(true);
-      await expect.poll(isAlive).toBe(false);
+      expect(await host.ask("renew", 2_000)).toBe(true);
+      await expect.poll(isAlive, { timeout: 10_000 }).toBe(false);
       expect(await host.ask("renew", 5_000)).toBe(true);
       expect(await isAlive()).toBe(true);
     });
