@@ -4,6 +4,7 @@
  */
 import { type BrowserContext, expect, type Page, test } from "@playwright/test";
 import { editor, editorText, setEditorText } from "./editor.ts";
+import { nodeRow } from "./rows.ts";
 import { account, hasLab, inLab, watch } from "./session.ts";
 
 test.describe.configure({ mode: "serial" });
@@ -82,7 +83,7 @@ test("a cluster page shows every host with its share of the traffic", inLab, asy
   test.skip(!hasLab, "needs the lab");
   await page.goto("/load-balancing?cluster=web");
   for (const node of ["web-1", "web-2", "web-3"]) {
-    const row = page.getByRole("row").filter({ hasText: node }).first();
+    const row = nodeRow(page.getByRole("table", { name: "Hosts of web" }), node);
     await expect(row).toContainText("33.3 %");
     await expect(row).toContainText("Converged");
     await expect(row).toContainText(/[1-9][0-9.,]* packets\/s/);
@@ -103,7 +104,7 @@ test("a node shows its usage, one way to take it out, and one to silence its ale
   test.skip(!hasLab, "there are no nodes without the lab");
   await page.goto("/nodes");
   for (const name of ["web-1", "db-1", "witness-1"])
-    await expect(page.getByRole("row", { name })).toContainText(/\d+ %\d+ %/);
+    await expect(nodeRow(page, name)).toContainText(/\d+ %\d+ %/);
   await page.getByRole("button", { name: "Actions for web-1" }).click();
   await page.getByRole("menuitem", { name: "Take out of service" }).click();
   const takeOut = page.getByRole("dialog", { name: "Take web-1 out of service" });

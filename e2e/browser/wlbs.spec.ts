@@ -5,6 +5,7 @@
 import { expect, type Locator, type Page, test } from "@playwright/test";
 import { resetLab } from "../src/reset.ts";
 import { inClient, lab, vip } from "../src/system.ts";
+import { nodeRow } from "./rows.ts";
 import { hasLab, inLab, signIn } from "./session.ts";
 
 // A generous timeout, so that a busy machine doesn't cause failures.
@@ -15,8 +16,7 @@ test.beforeAll(resetLab);
 let page: Page;
 const problems: string[] = [];
 const open = (view: string) => page.goto(`/load-balancing?cluster=web&view=${view}`);
-const hostRow = (node: string) =>
-  page.getByRole("table", { name: "Hosts of web" }).getByRole("row", { name: node });
+const hostRow = (node: string) => nodeRow(page.getByRole("table", { name: "Hosts of web" }), node);
 const dialog = () => page.getByRole("dialog");
 
 /** Checks the hosts' response and closes the dialog. */
@@ -107,13 +107,13 @@ test("a rule is disabled on one host, and its share moves", async () => {
   await expect(dialog()).toContainText("bulkhead wlbs disable web:web-3 all:80");
   await dialog().getByRole("button", { name: "Disable rule on web-3" }).click();
   await expectResponse("ok 1000");
-  await expect(detail.getByRole("row", { name: "web-3" })).toContainText("Disabled");
-  await expect(detail.getByRole("row", { name: "web-1" })).toContainText("50.0 %");
+  await expect(nodeRow(detail, "web-3")).toContainText("Disabled");
+  await expect(nodeRow(detail, "web-1")).toContainText("50.0 %");
   await page.getByRole("button", { name: "Actions for rule http on web-3" }).click();
   await page.getByRole("menuitem", { name: "Enable rule on this host" }).click();
   await dialog().getByRole("button", { name: "Enable rule on web-3" }).click();
   await expectResponse("ok 1000");
-  await expect(detail.getByRole("row", { name: "web-3" })).toContainText("33.3 %");
+  await expect(nodeRow(detail, "web-3")).toContainText("33.3 %");
 });
 
 test("client lookup agrees with the hosts and with a real connection", async () => {
@@ -126,7 +126,7 @@ test("client lookup agrees with the hosts and with a real connection", async () 
     await expect(page.getByText(`--from 10.77.0.200:${port}`)).toBeVisible();
     await expect(verdicts.getByRole("row", { name: "Accepts" })).toHaveCount(1);
     const servingHost = await inClient<string>("ask.mjs", vip, "80", "10.77.0.200", port);
-    await expect(verdicts.getByRole("row", { name: servingHost })).toContainText("Accepts");
+    await expect(nodeRow(verdicts, servingHost)).toContainText("Accepts");
     await expect(page.getByText(`owned by ${servingHost}`)).toBeVisible();
   }
 });
