@@ -57,6 +57,8 @@ async function peer(): Promise<void> {
 }
 
 async function main(): Promise<void> {
+  // `ip link` complains about other tests' files in /run/netns, whose mounts don't reach this namespace.
+  sh("mount -t tmpfs none /run");
   const child = spawn("unshare", ["-n", process.execPath, process.argv[1] ?? "", "peer"], {
     stdio: ["pipe", "pipe", "inherit"],
   });
