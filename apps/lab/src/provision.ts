@@ -5,6 +5,7 @@
 import { createHash, randomBytes } from "node:crypto";
 import { constants, existsSync } from "node:fs";
 import { chmod, copyFile, mkdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
+import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { debianClusterScript } from "./disks/disk-content.ts";
 import { type LabPaths, nodePaths } from "./paths.ts";
@@ -69,15 +70,17 @@ export async function finishDisk(paths: LabPaths, spec: NodeSpec): Promise<void>
 
 /** Runs on every start, so that the programs match this version of the lab. */
 async function writePrograms({ paths, spec, runsSystemd }: Disk, usr: string): Promise<void> {
-  const place = async (file: string, path: string) => {
+  const place = async (file: string, path: string, mode = 0o755) => {
     await mkdir(join(usr, path, ".."), { recursive: true });
     await copyFile(join(paths.files, file), join(usr, path), constants.COPYFILE_FICLONE);
-    await chmod(join(usr, path), 0o755);
+    await chmod(join(usr, path), mode);
   };
   // With systemd, use the real systemctl. A disk from a rootless lab may still contain the substitute.
   if (runsSystemd) await rm(join(usr, "bin/systemctl"), { force: true });
   else await place("systemctl", "bin/systemctl");
   if (spec.kind === "db") await place("fence_bulkhead_lab", "sbin/fence_bulkhead_lab");
+  if (spec.kind === "db" && availableParallelism() <= 2)
+    await place("corosync-on-two-cores.conf", "lib/systemd/system/corosync.service.d/lab.conf", 0o644);
   // On a separately built system, the install script installs the runtime, as on a real machine.
   if (paths.system !== "/") return;
   await mkdir(join(usr, "local/bin"), { recursive: true });
