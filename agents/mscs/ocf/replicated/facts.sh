@@ -27,6 +27,7 @@ derive_facts() {
   flag fact_startable is_startable
   derive_request
   derive_wait "$1"
+  derive_term_facts "$1"
   derive_record_facts
   derive_replica_facts
   derive_primary_facts
@@ -99,6 +100,7 @@ derive_primary_facts() {
   case "$standing:${peer_session:--}" in
     *:-) fact_peer_session=none ;;
     "shared:$token") fact_peer_session=shared ;;
+    "sole:$token") fact_peer_session=excluded ;;
     *) fact_peer_session=new ;;
   esac
   case "$offer" in
@@ -109,7 +111,7 @@ derive_primary_facts() {
   esac
   fact_awaited=nobody fact_barrier=none
   recall sync sync || return 0
-  [ "$peer_standing:$peer_session" = "replica:$sync" ] && fact_awaited=peer || fact_awaited=gone
+  [ "$peer_standing:$peer_session" = "replica:$sync" ] && [ "$fact_peer_session" != excluded ] && fact_awaited=peer || fact_awaited=gone
   recall barrier barrier || return 0
   recall barrier "$barrier"
   case "$barrier" in '') fact_barrier=pending ;; failed) fact_barrier=failed ;; *) fact_barrier=found ;; esac

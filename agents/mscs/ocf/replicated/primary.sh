@@ -17,7 +17,11 @@ check_primary() {
   case "$decision" in
     refused)
       show master ""
-      reason "$peer was promoted while Pacemaker was not running here"
+      if [ "$fact_term" = none ]; then
+        reason "$peer was promoted while Pacemaker was not running here"
+      else
+        reason "$peer may have been promoted while the nodes had no contact"
+      fi
       return "$failed_promoted"
       ;;
     failed)
@@ -36,6 +40,10 @@ check_primary() {
     need=$(full_disk)
     [ "$standing:$peer_ready" != shared:yes ] || eligible=
   fi
+  [ "$fact_term" = none ] || keep_lease
+  poll_witness
+  ! recall lease_error lease-error ||
+    risk="$me cannot silence its addresses if it is cut off: $lease_error. Check that nftables works there."
   limit_slot
   write_settings
   [ "$has_our_setting" != f ] || { remove_overrides; disable_broken_override; reload_server; }
@@ -136,6 +144,8 @@ explain_commits() {
   esac
   if [ -n "$is_mute" ]; then
     outage="PostgreSQL on $me does not respond. Check the node's load and its disk."
+  elif [ "$fact_offer:$fact_term" = revoked:agreed ]; then
+    outage="Commits are waiting, because $peer does not respond and the witness has not let $me continue alone. Check that $me reaches the witness on TCP port $term_port."
   elif [ "$fact_offer" = revoked ]; then
     outage="Commits are waiting, because $peer does not respond and has not been fenced. If it is powered off, run: bulkhead mscs confirm-off $pair:$peer"
   elif [ "$OCF_RESKEY_strict:$fact_awaited" = yes:nobody ]; then

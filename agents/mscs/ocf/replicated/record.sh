@@ -2,7 +2,7 @@
 
 record_attribute="bulkhead-record-$instance"
 # Fields are only ever appended. A record without a version has version 1.
-protocol_version=2
+protocol_version=3
 
 record_of() {
   prefix="host=\"$1\" value=\"" quote='"' record=
@@ -19,14 +19,20 @@ read_records() {
   # 78 or 105, depending on Pacemaker's version: no node has the attribute.
   case $? in 0 | 78 | 105) missing=absent ;; *) missing=unknown ;; esac
   record_of "$peer"
-  read -r peer_standing peer_token peer_session peer_offer peer_role peer_ready peer_content peer_major peer_lag peer_lag_seconds _ peer_replay _ <<END
+  read -r peer_standing peer_token peer_session peer_offer peer_role peer_ready peer_content peer_major peer_lag peer_lag_seconds _ peer_replay peer_term _ <<END
 ${record:-$missing}
 END
   record_of "$me"
   published=$record
   [ -n "$published" ] || [ "$missing" = unknown ] || rm -f "$state"/shown-*
   peer_node=lost
-  [ "$peer_standing" != absent ] || ! is_holder || [ "$role:$standing" = primary:sole ] || read_peer_node
+  recall_term
+  case "$peer_standing:$term_state:$role:$standing:$arbiter" in
+    *:agreed:primary:*) recall offer offer; [ "${offer#*:}" != revoked ] || read_quorum ;;
+    *:primary:sole:*) ;;
+    absent:none:*:replica:witness) read_peer_node ;;
+    absent:*) ! is_holder || read_peer_node ;;
+  esac
 }
 
 # Sets $peer_node to `online`, to `off` if the node is fenced or has shut down, or else to `lost`.
@@ -52,8 +58,11 @@ END
 compose_record() {
   recall offer offer
   [ "$standing:${offer%:*}" = "shared:$token" ] || offer=
-  record="$standing $token ${session:--} ${offer:--} $role ${ready:-no} $content ${major:--}"
-  record="$record ${replica_lag:-0} ${replica_lag_seconds:-0} $protocol_version ${replay:-free}"
+  # The winner of a term revokes its offer until the replica has a new session.
+  case "$standing:$token" in sole:-) stated=- ;; sole:*) stated=$token:revoked ;; *) stated=${offer:--} ;; esac
+  recall_term
+  record="$standing $token ${session:--} $stated $role ${ready:-no} $content ${major:--}"
+  record="$record ${replica_lag:-0} ${replica_lag_seconds:-0} $protocol_version ${replay:-free} ${term:--}"
 }
 
 publish() {
@@ -62,7 +71,7 @@ publish() {
   if timeout 5 attrd_updater --private --name "$record_attribute" --update "$record" >/dev/null 2>&1; then
     published=$record
   else
-    peer_standing=unknown peer_session='' peer_offer='' peer_role='' peer_content=''
+    peer_standing=unknown peer_session='' peer_offer='' peer_role='' peer_content='' peer_term=''
   fi
 }
 
@@ -70,13 +79,13 @@ note_interruption() { : >"$state/restarted"; }
 note_continuity() { forget restarted; }
 
 begin_session() {
-  forget grant position
+  forget grant position term
   session=$(new_token)
   echo "$session" >"$state/session"
 }
 
 end_session() {
-  forget grant position session
+  forget grant position session term
   session=
 }
 
@@ -87,4 +96,8 @@ take_grant() {
 
 offer_barrier() { echo "$token:$barrier" >"$state/offer"; }
 offer_wal_end() { echo "$token:$wal_end" >"$state/offer"; }
-revoke_offer() { echo "$token:revoked" >"$state/offer"; }
+
+revoke_offer() {
+  forget since-revoked
+  echo "$token:revoked" >"$state/offer"
+}

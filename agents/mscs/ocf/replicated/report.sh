@@ -27,8 +27,12 @@ report() {
   # A server that is full has answered, so waiting would prove nothing more.
   case "$silence" in *'too many clients'*) tolerance=0 ;; esac
   [ -z "$silence" ] || [ "$server" = recovering ] || ! has_lasted silent "$tolerance" || explain_silence
-  # Both nodes use the same score, so that only Pacemaker's own preferences move the primary.
-  show master "${eligible:+1000}"
+  # Both nodes use the same score, so that only Pacemaker's own preferences move the primary. The winner of a term has a
+  # higher one, because a former primary that was not fenced can return with its role.
+  case "$arbiter:$role:$standing" in witness:primary:sole | witness:primary:forced) score=2000 ;; *) score=1000 ;; esac
+  show master "${eligible:+$score}"
+  explain_witness
+  show bulkhead-witness "$witness"
   show bulkhead-outage "$outage"
   show bulkhead-risk "$risk"
   show bulkhead-start-error "$start_error"

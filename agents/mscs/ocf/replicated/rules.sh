@@ -11,8 +11,8 @@ decide() {
 
 rules_peer_grant() {
   case "$fact_peer:$fact_peer_session" in replica:none | replica:new | stale:none | stale:new | damaged:none | damaged:new) decision='released'; return ;; esac
-  case "$fact_peer:$fact_peer_node:$fact_membership" in absent:off:continuous) decision='lapsed'; return ;; esac
-  case "$fact_peer:$fact_membership" in none:continuous) decision='lapsed'; return ;; esac
+  case "$fact_peer:$fact_peer_node:$fact_membership:$fact_term" in absent:off:continuous:none) decision='lapsed'; return ;; esac
+  case "$fact_peer:$fact_membership:$fact_term" in none:continuous:none) decision='lapsed'; return ;; esac
   decision='possible'
 }
 
@@ -25,7 +25,11 @@ rules_right() {
   case "$fact_standing" in sole | forced) decision='yes'; return ;; esac
   case "$fact_standing:$fact_peer_grant" in shared:released) decision='yes'; return ;; esac
   case "$fact_standing:$fact_peer" in shared:replica) decision='after_revoking'; return ;; esac
-  case "$fact_standing:$fact_grant" in replica:valid) decision='yes'; return ;; esac
+  case "$fact_standing:$fact_grant:$fact_peer" in replica:valid:shared) decision='yes'; return ;; esac
+  case "$fact_standing:$fact_grant:$fact_term:$fact_arbiter" in replica:valid:none:fencing) decision='yes'; return ;; esac
+  case "$fact_standing:$fact_grant:$fact_term:$fact_peer_node" in replica:valid:none:off) decision='yes'; return ;; esac
+  case "$fact_standing:$fact_grant:$fact_term:$fact_witness" in replica:valid:agreed:won) decision='yes'; return ;; esac
+  case "$fact_standing:$fact_grant:$fact_term:$fact_witness" in replica:valid:agreed:unknown | replica:valid:agreed:open) decision='after_claiming'; return ;; esac
   case "$fact_content:$fact_peer_content" in data:empty | data:missing | data:standby) decision='yes'; return ;; esac
   case "$fact_content:$fact_peer_content" in empty:empty | empty:missing) decision='yes'; return ;; esac
   decision='no'
@@ -52,6 +56,9 @@ rules_primary() {
   case "$fact_membership:$fact_standing" in interrupted:sole | interrupted:forced) decision='note_continuity'; return ;; esac
   case "$fact_offer:$fact_awaited:$fact_peer_grant" in revoked:peer:released | revoked:peer:lapsed | revoked:gone:released | revoked:gone:lapsed) decision='release_commits'; return ;; esac
   case "$fact_offer:$fact_peer_grant" in revoked:released | revoked:lapsed) decision='mark_sole'; return ;; esac
+  case "$fact_offer:$fact_term:$fact_witness" in revoked:agreed:won) decision='mark_winner'; return ;; esac
+  case "$fact_offer:$fact_term:$fact_witness:$fact_quorum" in revoked:agreed:unknown:own | revoked:agreed:open:own) decision='claim_term'; return ;; esac
+  case "$fact_offer:$fact_term:$fact_witness:$fact_peer" in revoked:agreed:closed:absent) decision='refused'; return ;; esac
   case "$fact_offer:$fact_waited" in revoked:briefly) decision='wait_a_moment'; return ;; esac
   case "$fact_offer" in revoked) decision='eligible'; return ;; esac
   case "$fact_standing:$fact_awaited" in shared:nobody) decision='revoke_offer'; return ;; esac
@@ -67,6 +74,7 @@ rules_primary() {
   case "$fact_standing:$fact_peer:$fact_peer_session:$fact_lineage:$fact_mode:$fact_awaited:$fact_stream:$fact_steering" in sole:replica:new:same:synchronous:nobody:current:confirmed | forced:replica:new:same:synchronous:nobody:current:confirmed) decision='hold_commits'; return ;; esac
   case "$fact_barrier:$fact_awaited:$fact_steering" in none:peer:confirmed) decision='find_barrier'; return ;; esac
   case "$fact_standing:$fact_peer:$fact_peer_session:$fact_lineage:$fact_barrier" in sole:replica:new:same:found | forced:replica:new:same:found) decision='mark_shared'; return ;; esac
+  case "$fact_peer_session:$fact_peer_term:$fact_arbiter" in shared:other:witness) decision='accept_term'; return ;; esac
   case "$fact_standing:$fact_offer:$fact_barrier" in shared:none:found) decision='offer_barrier'; return ;; esac
   decision='eligible'
 }
@@ -83,6 +91,9 @@ rules_standby() {
   case "$fact_standing:$fact_peer_grant" in shared:released) decision='mark_sole'; return ;; esac
   case "$fact_standing:$fact_grant:$fact_peer_offer" in replica:none:replayed) decision='take_grant'; return ;; esac
   case "$fact_grant:$fact_peer_offer" in valid:ahead) decision='take_grant'; return ;; esac
+  case "$fact_session:$fact_peer_role:$fact_arbiter:$fact_witness" in yes:primary:witness:won | yes:primary:witness:closed) decision='propose_term'; return ;; esac
+  case "$fact_term:$fact_grant:$fact_peer_term" in proposed:valid:same) decision='confirm_term'; return ;; esac
+  case "$fact_term:$fact_peer_role:$fact_arbiter" in proposed:primary:fencing | agreed:primary:fencing) decision='end_session'; return ;; esac
   case "$fact_request:$fact_right:$fact_startable" in restore:yes:yes) decision='mark_forced'; return ;; esac
   case "$fact_launch:$fact_startable" in outdated:yes) decision='stop_server'; return ;; esac
   case "$fact_server:$fact_standing" in foreign:sole | foreign:forced | foreign:shared | foreign:replica | foreign:stale) decision='stop_server'; return ;; esac
@@ -96,7 +107,8 @@ rules_standby() {
   case "$fact_startable" in no) decision='done'; return ;; esac
   case "$fact_standing:$fact_server" in sole:recovering | forced:recovering | shared:recovering) decision='done'; return ;; esac
   case "$fact_right" in yes | after_revoking) decision='eligible'; return ;; esac
-  case "$fact_standing:$fact_grant" in replica:valid) decision='eligible'; return ;; esac
+  case "$fact_right:$fact_witness" in after_claiming:open) decision='eligible'; return ;; esac
+  case "$fact_standing:$fact_grant:$fact_peer_role" in replica:valid:primary) decision='eligible'; return ;; esac
   decision='done'
 }
 
@@ -114,6 +126,7 @@ rules_promote() {
   case "$fact_grant:$fact_peer_offer" in valid:ahead) decision='take_grant'; return ;; esac
   case "$fact_right:$fact_offer" in after_revoking:none | after_revoking:open | after_revoking:final) decision='revoke_offer'; return ;; esac
   case "$fact_right:$fact_record" in after_revoking:outdated | after_revoking:missing) decision='publish'; return ;; esac
+  case "$fact_right" in after_claiming) decision='claim_term'; return ;; esac
   case "$fact_right:$fact_waited" in after_revoking:briefly | not_now:briefly | no:briefly) decision='wait_a_moment'; return ;; esac
   case "$fact_right" in after_revoking | not_now | no | diverged) decision='refused'; return ;; esac
   case "$fact_launch" in outdated) decision='stop_server'; return ;; esac

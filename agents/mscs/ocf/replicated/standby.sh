@@ -17,6 +17,7 @@ check_standby() {
     inspect_standby
     check_settings
   fi
+  poll_witness
   carry_out_rules standby
   [ "$decision" != failed ] || { explain_failure; return "$error"; }
   [ "$decision" != eligible ] || eligible=yes
@@ -157,7 +158,7 @@ follow_primary() {
 await_primary() {
   forget need since-detached since-retry
   case "$fact_right" in
-    yes | after_revoking)
+    yes | after_revoking | after_claiming)
       forget since-waiting
       [ -z "$eligible" ] || has_lasted standby 0
       [ "$standing" != replica ] || replication=synchronous lag=0 lag_seconds=0

@@ -1,6 +1,7 @@
 # The node's standing, in bulkhead.state in its data directory.
 
-# Sets $standing and $token: the session of `shared`, or the forced promotion that the data descends from.
+# Sets $standing and $token: the session of `shared`, the one that `sole` has won the term against, or the forced
+# promotion that the data descends from.
 read_standing() {
   standing_file=$data/bulkhead.state owner=
   [ ! -r "$standing_file" ] || read -r owner standing token _ <"$standing_file"
@@ -23,6 +24,7 @@ write_standing() {
   printf '%-511s\n' "$me $1 ${2:--}" | as_user dd of="$standing_file" bs=512 iflag=fullblock conv=notrunc,fdatasync status=none ||
     fail "Cannot write $standing_file" || return
   [ -z "$is_new" ] || sync "${standing_file%/*}" || return
+  forget term
   [ "$standing" = "$1" ] || log_event "standing: $1"
   standing=$1 token=${2:--} content=-
 }
@@ -50,6 +52,7 @@ read_content() {
 }
 
 mark_sole() { mark_alone sole; }
+mark_winner() { mark_alone sole "$token"; }
 mark_shared() { write_standing shared "$peer_session"; }
 mark_replica() { write_standing replica; }
 mark_stale() { write_standing stale && observe_server; }
@@ -60,7 +63,7 @@ mark_forced() {
 
 mark_alone() {
   [ "$role" = primary ] || [ ! -e "$data/backup_label" ] || create_file bulkhead.restoring || return
-  write_standing "$@"
+  write_standing "$@" && end_lease
 }
 
 # A backup that the pair has taken over is replayed to its recovery target, until its first promotion.

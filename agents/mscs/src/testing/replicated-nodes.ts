@@ -1,4 +1,7 @@
-/** Two nodes of replicated PostgreSQL in namespaces, with real servers. The test makes Pacemaker's calls, and files hold its attributes. */
+/**
+ * Two nodes of replicated PostgreSQL in namespaces, with real servers. The test makes Pacemaker's calls, and files hold its
+ * attributes. A third namespace has their switch, and the address of the witness and the clients.
+ */
 import { execFile } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -31,10 +34,14 @@ export interface ReplicatedNode {
 export interface ReplicatedNodes {
   first: ReplicatedNode;
   second: ReplicatedNode;
+  /** The directory of the nodes' files. Its name, followed by `-1` to `-3`, names the namespaces. */
+  home: string;
+  /** Ends or restores the contact between the nodes. Both still reach the third machine. */
+  split(isSplit: boolean): Promise<void>;
   end(): Promise<void>;
 }
 
-function sh(script: string, env: Record<string, string> = {}): Promise<Result> {
+export function sh(script: string, env: Record<string, string> = {}): Promise<Result> {
   return new Promise((resolve) => {
     const options = { cwd: "/", env: { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", ...env } };
     const child = execFile("sh", ["-ec", script], options, (_, stdout, stderr) =>
@@ -50,7 +57,7 @@ for word; do
 done
 case "$*" in
   *--delete*) rm -f "$name@$NODE" ;;
-  *--query*) for file in "$name"@\${only:-*}; do [ -e "$file" ] || exit 78; echo "host=\\"\${file#*@}\\" value=\\"$(cat "$file")\\""; done ;;
+  *--query*) [ ! -e split ] || only=$NODE; for file in "$name"@\${only:-*}; do [ -e "$file" ] || exit 78; echo "host=\\"\${file#*@}\\" value=\\"$(cat "$file")\\""; done ;;
 esac`;
 
 function nodeIn(home: string, number: number): ReplicatedNode {
@@ -93,12 +100,16 @@ export async function replicatedNodes(): Promise<ReplicatedNodes> {
   const home = mkdtempSync("/var/tmp/bulkhead-pg-");
   const space = basename(home);
   await shellProgram(home, "bin/attrd_updater", attributeProgram);
+  // The worst case: in a split, both nodes believe that they have quorum.
+  await shellProgram(home, "bin/corosync-quorumtool", "echo 'Nodes:  1'; echo 'Quorate:  Yes'");
   for (const name of ["crm_mon", "logger"]) await shellProgram(home, `bin/${name}`, "");
   const { code, output } =
     await sh(`cd ${home}; chmod 755 .; mkdir attributes corosync node; echo ${space} >corosync/authkey
-    for n in 1 2; do ip netns add ${space}-$n; done
-    ip -n ${space}-1 link add eth0 type veth peer name eth0 netns ${space}-2
+    for n in 1 2 3; do ip netns add ${space}-$n; done
+    printf '%s\\n' "link add eth0 type bridge" "addr add 10.0.0.3/24 dev eth0" "link set eth0 up" | ip -n ${space}-3 -batch -
+    echo 'host: 10.0.0.3' >corosync/corosync.conf
     for n in 1 2; do
+      ip -n ${space}-3 link add port$n up master eth0 type veth peer name eth0 netns ${space}-$n
       install -d -o postgres $n $n/postgresql
       printf 'node {\\nname: db-%s\\nring0_addr: 10.0.0.%s\\n}\\n' $n $n >>corosync/corosync.conf
       printf '%s\\n' "addr add 10.0.0.$n/24 dev eth0" "link set eth0 up" "link set lo up" | ip -n ${space}-$n -batch -
@@ -107,10 +118,16 @@ export async function replicatedNodes(): Promise<ReplicatedNodes> {
   return {
     first: nodeIn(home, 1),
     second: nodeIn(home, 2),
+    home,
+    async split(isSplit) {
+      const ports = `for n in 1 2; do bridge -n ${space}-3 link set dev port$n isolated ${isSplit ? "on" : "off"}; done`;
+      const result = await sh(`${ports}; ${isSplit ? "touch" : "rm"} ${home}/attributes/split`);
+      if (result.code !== 0) throw new Error(result.output);
+    },
     async end() {
       for (const number of [1, 2]) await nodeIn(home, number).admin("pg_ctl -D data -m immediate stop");
       await sh(
-        `for n in 1 2; do kill -KILL $(ip netns pids ${space}-$n) || true; ip netns del ${space}-$n; done; rm -rf ${home}`,
+        `for n in 1 2 3; do kill -KILL $(ip netns pids ${space}-$n) || true; ip netns del ${space}-$n; done; rm -rf ${home}`,
       );
     },
   };

@@ -10,23 +10,36 @@ import {
 } from "@bulkhead/core/mscs/replication";
 import { effects, isFollower, isRunning, observe, poweredOff, type SimNode } from "./node.ts";
 
+export interface Setup {
+  /** With `witness`, a call can still have the other setting, as it does while an admin changes it. */
+  arbiter: Observations["arbiter"];
+  isStrict?: true;
+  /** An admin may promote a node by force while the other one is off. */
+  mayForce?: true;
+}
+
+/** `witness`: it needs the witness's answer. `return`: a lost node comes back. Recovery must not depend on a `fault`. */
+export const eventKinds = ["usual", "witness", "return", "fault"] as const;
+export type EventKind = (typeof eventKinds)[number];
+
 export interface NodeEvent {
   name: string;
-  /** Recovery must not depend on it. */
-  isFault: boolean;
+  kind: EventKind;
   change: Partial<SimNode>;
 }
 
 /** The facts about the peer that the node's events depend on. */
 export interface Surroundings {
+  isPeerOff: boolean;
+  isPeerForced: boolean;
   isPeerMember: boolean;
   isPeerPromoted: boolean;
   isPeerWritable: boolean;
   peerHasAllCommits: boolean;
 }
 
-const usual = (name: string, change: Partial<SimNode>): NodeEvent => ({ name, isFault: false, change });
-const fault = (name: string, change: Partial<SimNode>): NodeEvent => ({ name, isFault: true, change });
+const usual = (name: string, change: Partial<SimNode>): NodeEvent => ({ name, kind: "usual", change });
+const fault = (name: string, change: Partial<SimNode>): NodeEvent => ({ name, kind: "fault", change });
 const isStep = (decision: Step | Outcome): decision is Step => decision in effects;
 
 /** Conditions that can begin and end between any two steps, so they need no state. */
@@ -42,6 +55,7 @@ function passingFaults({
     peerContent: "-",
     peerSession: "none",
     peerOffer: "none",
+    peerTerm: "none",
     peerNode: "lost",
     awaited: awaited === "peer" ? "gone" : awaited,
   } as const;
@@ -62,25 +76,76 @@ function passingFaults({
   ];
 }
 
+/** The witness forgets, or a cached answer is old. Both also happen while the other setting is in effect. */
+function witnessFaults(facts: Observations, { isPeerMember }: Surroundings): Observations[] {
+  const peerNode = isPeerMember ? facts.peerNode : "off";
+  return [
+    facts,
+    { ...facts, witness: "closed" },
+    { ...facts, witness: "open" },
+    { ...facts, peerNode },
+    { ...facts, peerNode, arbiter: "fencing" },
+  ];
+}
+
 /** The same observations after every timer has expired. */
 function later(facts: Observations): Observations {
   return { ...facts, waited: "very_long", offer: facts.offer === "open" ? "final" : facts.offer };
 }
 
-/**
- * Pacemaker may cut off any call after any step, and begin another one. That also stands for a step that fails. It
- * guarantees only that it promotes no node until the other one is demoted, stopped or gone.
- */
+/** Pacemaker may cut off any call after any step, and begin another one. That also stands for a step that fails. */
 function possibleCalls({ isPromoted, role, seen }: SimNode, around: Surroundings): [Call, ...Call[]] {
   if (isPromoted) return [role === "primary" ? "primary" : "promote", "demote", "stop"];
-  const calls: [Call, ...Call[]] = ["standby", "answer", "stop"];
-  if (around.isPeerWritable && seen?.role === "primary") calls.push("rejoin");
   // A promotion score can be out of date.
-  if (!around.isPeerPromoted) calls.push("promote", "demote");
+  const calls: [Call, ...Call[]] = ["standby", "answer", "stop", "promote", "demote"];
+  if (around.isPeerWritable && seen?.role === "primary") calls.push("rejoin");
   return calls;
 }
 
-export function nodeEvents(rules: Rules): (node: SimNode, around: Surroundings) => NodeEvent[] {
+/**
+ * If Pacemaker waits for fencing, it promotes no node until the other one is demoted, stopped or gone. Otherwise it
+ * guarantees nothing, which covers every pause and partition.
+ */
+function mayPromote(facts: Observations, around: Surroundings): boolean {
+  // The admin keeps a superseded primary from starting on its own, or has to choose between the two afterward.
+  if (around.isPeerForced && facts.standing === "sole" && facts.peer !== "forced") return false;
+  return facts.arbiter === "witness" || !around.isPeerPromoted;
+}
+
+/** The observations of a healthy node, by the kind of event that they lead to. */
+function healthyFacts(
+  node: SimNode,
+  around: Surroundings,
+  { arbiter }: Setup,
+): [EventKind, Observations[]][] {
+  const lost = arbiter === "fencing" ? "off" : "lost";
+  const now: Observations = { ...observe(node, arbiter), peerNode: around.isPeerMember ? "online" : lost };
+  const unanswered: Observations = { ...now, witness: "silent" };
+  const withoutWitness: [EventKind, Observations[]] = ["usual", [unanswered, later(unanswered)]];
+  return arbiter === "fencing" ? [withoutWitness] : [withoutWitness, ["witness", [now, later(now)]]];
+}
+
+function faultyFacts(now: Observations, around: Surroundings, { arbiter }: Setup): Observations[] {
+  const waited = later(now);
+  const differs = (variant: object): boolean =>
+    Object.entries(variant).some(([name, value]) => Reflect.get(waited, name) !== value);
+  const variants = passingFaults(now)
+    .filter(differs)
+    .map((variant) => ({ ...waited, ...variant }));
+  if (arbiter === "fencing") return variants;
+  const split = variants.filter(({ peer }) => peer === "absent");
+  return [...variants, ...[waited, ...split].flatMap((facts) => witnessFaults(facts, around))];
+}
+
+/** `bulkhead mscs promote`, once in the life of a pair. */
+function forcedFacts(node: SimNode, now: Observations, around: Surroundings): Observations[] {
+  const isPossible =
+    around.isPeerOff && !around.isPeerForced && !node.descendsFromForced && node.seen === null;
+  const needsForce = ["shared", "replica", "stale"].includes(node.standing);
+  return isPossible && needsForce ? [{ ...now, request: "promote" }] : [];
+}
+
+export function nodeEvents(rules: Rules, setup: Setup): (node: SimNode, around: Surroundings) => NodeEvent[] {
   const deciders: Partial<Record<Call, Decide>> = {};
   function decide(call: Call, facts: Observations): Step | Outcome {
     deciders[call] ??= decider(call, rules);
@@ -91,42 +156,44 @@ export function nodeEvents(rules: Rules): (node: SimNode, around: Surroundings) 
   }
 
   function agentEvents(node: SimNode, around: Surroundings): NodeEvent[] {
-    const now: Observations = { ...observe(node), peerNode: around.isPeerMember ? "online" : "off" };
-    const waited = later(now);
-    const healthy = [now, waited];
-    const differs = (variant: object): boolean =>
-      Object.entries(variant).some(([name, value]) => Reflect.get(waited, name) !== value);
-    const variants = [
-      ...healthy,
-      ...passingFaults(now)
-        .filter(differs)
-        .map((variant) => ({ ...waited, ...variant })),
-    ];
+    const healthy = healthyFacts(node, around, setup);
+    const now = healthy.at(-1)?.[1][0] as Observations;
+    const forced = setup.mayForce ? forcedFacts(node, now, around) : [];
+    const cases: typeof healthy = [...healthy, ["fault", [...faultyFacts(now, around, setup), ...forced]]];
     const calls = possibleCalls(node, around);
-    const outcomes = healthy.map((facts) => decide(calls[0], facts));
-    const hasFailed = outcomes.includes("failed") || outcomes.includes("refused");
-    const hasScore = outcomes.includes("eligible");
-    return calls.flatMap((call) => {
-      const isLeaving = call === "demote" || call === "stop";
-      const isWanted = isLeaving ? hasFailed : call !== "promote" || node.isPromoted || hasScore;
-      const taken = new Set<string>();
-      return variants.flatMap((facts) => {
-        const decision = decide(call, facts);
-        if (taken.has(decision) && facts.launch === "current") return [];
-        taken.add(decision);
-        const ending = isLeaving ? [{ isPromoted: false }] : [];
-        const changes = isStep(decision) ? effects[decision](node, around.peerHasAllCommits, facts) : ending;
-        const isUsual = healthy.includes(facts) && isWanted;
-        return changes.map((change, index) =>
-          (isUsual && index === 0 ? usual : fault)(`${call}: ${decision}`, change),
-        );
+    const taken = new Set<string>();
+    return cases.flatMap(([kind, variants]) => {
+      const outcomes = kind === "fault" ? [] : variants.map((facts) => decide(calls[0], facts));
+      const hasFailed = outcomes.includes("failed") || outcomes.includes("refused");
+      const isChosen = node.isPromoted || (outcomes.includes("eligible") && !around.isPeerPromoted);
+      return calls.flatMap((call) => {
+        const isLeaving = call === "demote" || call === "stop";
+        const isWanted = isLeaving ? hasFailed : call !== "promote" || isChosen;
+        const needsRight = !node.isPromoted && (call === "promote" || call === "demote");
+        return variants.flatMap((facts) => {
+          if (needsRight && !mayPromote(facts, around)) return [];
+          const decision = decide(call, facts);
+          const name = `${call}: ${decision}`;
+          if (taken.has(`${kind} ${name}`) && facts.launch === "current") return [];
+          taken.add(`${kind} ${name}`);
+          const ending = isLeaving ? [{ isPromoted: false }] : [];
+          const changes = isStep(decision)
+            ? effects[decision](node, around.peerHasAllCommits, facts)
+            : ending;
+          return changes.map((change, index) => ({
+            name,
+            kind: isWanted && index === 0 ? kind : "fault",
+            change,
+          }));
+        });
       });
     });
   }
 
   return (node, around) => {
-    if (node.status === "off") return [];
-    const events = [fault("loses power", poweredOff(node))];
+    const events = witnessEvents(node);
+    if (node.status === "off") return events;
+    events.push(fault("loses power", poweredOff(node)));
     if (isRunning(node)) events.push(fault("has a server crash", { server: "crashed", inForce: 0 }));
     if (node.server === "writable") events.push(usual("reloads its settings", { inForce: node.awaited }));
     if (node.status === "detached") return events;
@@ -134,4 +201,16 @@ export function nodeEvents(rules: Rules): (node: SimNode, around: Surroundings) 
       events.push(fault("loses Pacemaker", { status: "detached", published: null, seen: null }));
     return [...events, ...agentEvents(node, around)];
   };
+}
+
+/** The worst case: a claim for the current term can arrive at any time, whether or not the node has ever sent one. */
+function witnessEvents({ term, openTerm }: SimNode): NodeEvent[] {
+  if (openTerm === 0) return [];
+  return [
+    fault("has a late or repeated claim granted", {
+      openTerm: 0,
+      ...(term === openTerm && { hasWon: true }),
+    }),
+    fault("has a witness that loses its record", { openTerm: 0 }),
+  ];
 }

@@ -1,13 +1,25 @@
 /** Explores the rules that the resource agent of replicated PostgreSQL runs, as they are and with each safety rule removed. */
 import { type Rule, rules } from "@bulkhead/core/mscs/replication";
 import { expect, it } from "vitest";
+import type { Setup } from "./events.ts";
 import { explore } from "./explore.ts";
 
-it("never has two primaries, loses no commit, and resumes writes, in every reachable state", () => {
-  const { states, violation, trace } = explore(rules);
+function expectNoViolation(setup: Setup) {
+  const { states, violation, trace } = explore(rules, setup);
   expect(violation, trace.join("\n")).toBeNull();
   expect(states).toBeGreaterThan(100_000);
-});
+}
+
+it.each<Setup>([{ arbiter: "fencing" }, { arbiter: "witness" }])(
+  "never has two primaries, loses no commit, and resumes writes, in every reachable state with %j",
+  expectNoViolation,
+);
+
+it.each<Setup>([
+  { arbiter: "fencing", isStrict: true },
+  { arbiter: "witness", isStrict: true },
+  { arbiter: "fencing", mayForce: true },
+])("does the same with %j", { tags: "long" }, expectNoViolation);
 
 const tables = Object.entries<readonly Rule<string>[]>(rules);
 
@@ -29,6 +41,22 @@ const weakened = [...new Set(tables.flatMap(([, table]) => table))].flatMap((rul
   ];
 });
 
+const winning = rules.primary.find(({ result }) => result === "mark_winner") as Rule<string>;
+const releasing = {
+  ...winning,
+  when: { ...winning.when, awaited: ["peer", "gone"] as const },
+  result: "release_commits",
+};
+weakened.push(
+  [
+    "the winner's record of the session that has lost",
+    replaced(winning, [{ ...winning, result: "mark_sole" }]),
+  ],
+  ["the winner's standing on disk before its commits", replaced(winning, [releasing, winning])],
+);
+
 it.each(weakened)("finds a violation without %s", { tags: "long" }, (_, changed) => {
-  expect(["two primaries", "a lost commit"]).toContain(explore(changed).violation);
+  const violation =
+    explore(changed, { arbiter: "fencing" }).violation ?? explore(changed, { arbiter: "witness" }).violation;
+  expect(["two primaries", "a lost commit"]).toContain(violation);
 });

@@ -1,7 +1,8 @@
 /** Visits every reachable state of a replicated pair under the given rules, and checks the invariants. */
 import type { Rules } from "@bulkhead/core/mscs/replication";
+import type { EventKind, Setup } from "./events.ts";
 import type { SimNode } from "./node.ts";
-import { canCommit, type EventKind, isMember, pairSimulation, type SimPair } from "./pair.ts";
+import { canCommit, isMember, pairSimulation, type SimPair } from "./pair.ts";
 
 export interface Exploration {
   states: number;
@@ -14,38 +15,68 @@ type Test = (node: SimNode, peer: SimNode) => boolean;
 const holdsForEither = ({ node, peer }: SimPair, test: Test): boolean =>
   test(node.state, peer.state) || test(peer.state, node.state);
 
-/** A primary that has run without Pacemaker cannot be stopped in time. It must only be unable to commit. */
-const isPrimary: Test = (node, peer) =>
-  canCommit(node, peer) || (node.server === "writable" && node.published !== null && !node.isInterrupted);
-
-const forbidden: readonly [string, Test][] = [
-  ["two primaries", (node, peer) => isPrimary(node, peer) && isPrimary(peer, node)],
-  ["two primaries", (node, peer) => node.standing === "sole" && peer.standing === "sole"],
-  ["a lost commit", (node, peer) => !node.hasAllCommits && (canCommit(node, peer) || !peer.hasAllCommits)],
-];
-
-const serves: Test = (node, peer) => isMember(node) && node.role === "primary" && canCommit(node, peer);
+function forbiddenStates(setup: Setup): [string, Test][] {
+  const commits: Test = (node, peer) => canCommit(node, peer, setup);
+  // A primary that is not fenced, or has run without Pacemaker, cannot be stopped in time. It must only be unable to commit.
+  const isManaged: Test = (node) =>
+    setup.arbiter === "fencing" &&
+    node.server === "writable" &&
+    node.published !== null &&
+    !node.isInterrupted;
+  const isPrimary: Test = (node, peer) => commits(node, peer) || isManaged(node, peer);
+  return [
+    ["two primaries", (node, peer) => isPrimary(node, peer) && isPrimary(peer, node)],
+    ["two primaries", (node, peer) => node.standing === "sole" && peer.standing === "sole"],
+    ["a lost commit", (node, peer) => !node.hasAllCommits && (commits(node, peer) || !peer.hasAllCommits)],
+  ];
+}
 
 /** From each state in `from`, some sequence of these events must lead to `goal`. */
-const recoveries: readonly { name: string; from: Test; through: readonly EventKind[]; goal: Test }[] = [
-  {
-    name: "no protected primary after the faults have ended",
-    from: () => true,
-    through: ["usual", "return"],
-    goal: (node, peer) => serves(node, peer) && node.offer === "reached" && peer.grant === "reached",
-  },
-  {
-    name: "no writes after the loss of one node",
-    from: (node, peer) =>
-      peer.status === "off" &&
-      isMember(node) &&
-      node.published !== null &&
-      ((node.standing === "replica" && node.grant === "reached") ||
-        (node.server === "writable" && !node.isInterrupted)),
-    through: ["usual"],
-    goal: serves,
-  },
-];
+interface Recovery {
+  name: string;
+  from: Test;
+  through: readonly EventKind[];
+  goal: Test;
+}
+
+function recoveriesOf(setup: Setup): Recovery[] {
+  const hasWitness = setup.arbiter === "witness";
+  const isPrimary: Test = (node) => isMember(node) && node.role === "primary" && node.server === "writable";
+  const serves: Test = (node, peer) => isPrimary(node, peer) && canCommit(node, peer, setup);
+  const isInSync: Test = (node, peer) =>
+    serves(node, peer) && node.offer === "reached" && peer.grant === "reached";
+  const canWin: Test = ({ term, isTermAgreed, openTerm, hasWon }) =>
+    !hasWitness || (isTermAgreed && (term === openTerm || hasWon));
+  const needsNoAdmin = (node: SimNode, peer: SimNode): boolean =>
+    ![node, peer].some(({ standing }) => standing === "forced") ||
+    ![node, peer].some(({ standing }) => standing === "sole");
+  return [
+    {
+      name: "no protected primary after the faults have ended",
+      from: needsNoAdmin,
+      through: ["usual", "witness", "return"],
+      goal: (node, peer) => isInSync(node, peer) && canWin(node, peer) && canWin(peer, node),
+    },
+    {
+      name: "no synchronous replica while the witness is lost",
+      from: needsNoAdmin,
+      through: ["usual", "return"],
+      goal: isInSync,
+    },
+    {
+      name: "no writes after the loss of one node",
+      from: (node, peer) =>
+        peer.status === "off" &&
+        isMember(node) &&
+        node.published !== null &&
+        (canWin(node, peer) || node.standing === "sole") &&
+        ((node.standing === "replica" && node.grant === "reached") ||
+          (node.server === "writable" && !node.isInterrupted)),
+      through: ["usual", "witness"],
+      goal: setup.isStrict ? isPrimary : serves,
+    },
+  ];
+}
 
 interface Visited extends SimPair {
   parent: Visited | null;
@@ -54,6 +85,7 @@ interface Visited extends SimPair {
   isMirrored: boolean;
   /** The states that lead here without a fault. */
   usual: Visited[];
+  witness: Visited[];
   return: Visited[];
 }
 
@@ -67,18 +99,16 @@ function traceOf(last: Visited): string[] {
   });
 }
 
-function stuckState(
-  all: readonly Visited[],
-  { from, through, goal }: (typeof recoveries)[number],
-): Visited | undefined {
+function stuckState(all: readonly Visited[], { from, through, goal }: Recovery): Visited | undefined {
   const recovers = new Set(all.filter((state) => holdsForEither(state, goal)));
   for (const state of recovers)
     for (const kind of through) if (kind !== "fault") for (const source of state[kind]) recovers.add(source);
   return all.find((state) => !recovers.has(state) && holdsForEither(state, from));
 }
 
-export function explore(rules: Rules): Exploration {
-  const simulation = pairSimulation(rules);
+export function explore(rules: Rules, setup: Setup): Exploration {
+  const simulation = pairSimulation(rules, setup);
+  const forbidden = forbiddenStates(setup);
   const all: Visited[] = [];
   const known: Map<number, Visited>[] = [];
 
@@ -91,7 +121,7 @@ export function explore(rules: Rules): Exploration {
     while (known.length <= row) known.push(new Map());
     const found = known[row]?.get(key);
     if (found) return found;
-    const state: Visited = { node, peer, parent, event, isMirrored, usual: [], return: [] };
+    const state: Visited = { node, peer, parent, event, isMirrored, usual: [], witness: [], return: [] };
     known[row]?.set(key, state);
     all.push(state);
     return state;
@@ -115,7 +145,7 @@ export function explore(rules: Rules): Exploration {
     for (const afterFault of all.slice(queuedUpTo)) queue.add(afterFault);
     queuedUpTo = all.length;
   }
-  for (const recovery of recoveries) {
+  for (const recovery of recoveriesOf(setup)) {
     const stuck = stuckState(all, recovery);
     if (stuck) return { states: all.length, violation: recovery.name, trace: traceOf(stuck) };
   }

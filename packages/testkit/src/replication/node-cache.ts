@@ -1,5 +1,5 @@
 /** Stores each state of a simulated node once, with what was computed from it. Most pairs repeat the same few nodes. */
-import { isFollower, type NodeRecord, type SimNode } from "./node.ts";
+import { isFollower, type NodeRecord, recordOf, type SimNode } from "./node.ts";
 
 export interface CachedNode {
   id: number;
@@ -7,6 +7,8 @@ export interface CachedNode {
   /** Identifies the sessions that can still appear in a record. */
   sessionsId: number;
   publishedId: number;
+  /** A bit for each term that it may still use or send. */
+  terms: number;
 }
 
 /** Caches a function of a node and one more argument, which `keyOf` identifies. */
@@ -42,13 +44,14 @@ export function nodeCache(): NodeCache {
     const key = JSON.stringify(Object.values(state));
     const known = nodes.get(key);
     if (known) return known;
-    const { session, published, seen } = state;
+    const { session, term, published, seen } = state;
     const record = JSON.stringify(published);
     const node = {
       id: nodes.size,
       state,
       sessionsId: session * 100 + (published?.session ?? 0) * 10 + (seen?.session ?? 0),
       publishedId: records.get(record) ?? records.size,
+      terms: ((1 << term) | (1 << (published?.term ?? 0)) | (1 << (seen?.term ?? 0))) & ~1,
     };
     records.set(record, node.publishedId);
     nodes.set(key, node);
@@ -78,21 +81,27 @@ function simplified(node: SimNode, peer: SimNode): SimNode {
   const isOffered = seen?.offeredTo === node.session;
   const offer = position(node.offer, node.sharedWith);
   const isRead = (session: number): boolean => session !== 0 && session === peer.session;
+  // An excluded session that has ended is forgotten.
+  const isPast = node.standing === "sole" && theirs(node.sharedWith) === endedSession;
+  const sharedWith = isPast ? 0 : theirs(node.sharedWith);
+  const next = recordOf({ ...node, offer, sharedWith });
   const mine: NodeRecord | null = published && {
     ...published,
     session: own(published.session),
     offeredTo: theirs(published.offeredTo),
     // An offer that nobody reads counts as published.
     ...(!isRead(published.offeredTo) &&
-      !isRead(node.sharedWith) && { offer, offeredTo: offer === "none" ? 0 : theirs(node.sharedWith) }),
+      !isRead(node.sharedWith) && { offer: next.offer, offeredTo: next.offeredTo }),
   };
+  const readsTerm =
+    node.session !== 0 || (node.role === "primary" && node.standing === "shared" && node.offer !== "revoked");
   const isSteering = node.server === "writable";
   return {
     ...node,
     // A follower's stopped server is a passing fault.
     server: isFollower(node.standing) && node.server !== "writable" ? "readonly" : node.server,
     session: own(node.session),
-    sharedWith: theirs(node.sharedWith),
+    sharedWith,
     awaited: isSteering ? theirs(node.awaited) : 0,
     inForce: theirs(node.inForce),
     barrier: isSteering ? position(node.barrier, offer === "none" ? node.awaited : -1) : "none",
@@ -105,6 +114,7 @@ function simplified(node: SimNode, peer: SimNode): SimNode {
       session: theirs(seen.session),
       offer: isOffered ? seen.offer : "none",
       offeredTo: isOffered ? own(seen.offeredTo) : 0,
+      term: readsTerm ? seen.term : 0,
     },
   };
 }

@@ -7,6 +7,8 @@ import type { Observations, Role, Standing, Step } from "@bulkhead/core/mscs/rep
 type Position = "none" | "ahead" | "reached";
 /** Sessions are numbered from 1. */
 type Session = number;
+/** The witness's terms are numbered from 1, the newest first. */
+type Term = number;
 
 export interface NodeRecord {
   standing: Standing;
@@ -14,6 +16,8 @@ export interface NodeRecord {
   session: Session;
   offer: Position | "revoked";
   offeredTo: Session;
+  term: Term;
+  descendsFromForced: boolean;
 }
 
 export interface SimNode {
@@ -26,7 +30,9 @@ export interface SimNode {
   seen: NodeRecord | null;
 
   standing: Standing;
+  /** For `sole`: the session that it has won the term against. */
   sharedWith: Session;
+  descendsFromForced: boolean;
   hasAllCommits: boolean;
   server: "clean" | "crashed" | "readonly" | "writable";
   /** The session that commits really wait for. It follows `awaited` at the next reload. */
@@ -40,12 +46,18 @@ export interface SimNode {
   awaited: Session;
   barrier: Position;
   offer: Position | "revoked";
+  term: Term;
+  isTermAgreed: boolean;
+
+  /** The witness's record. Both nodes have the same `openTerm`, which is 0 if neither knows the current one. */
+  openTerm: Term;
+  hasWon: boolean;
 }
 
-/** Only the data directory survives. */
-export function poweredOff(
-  disk: Pick<SimNode, "standing" | "sharedWith" | "hasAllCommits" | "server">,
-): SimNode {
+type Lasting = "standing" | "sharedWith" | "descendsFromForced" | "hasAllCommits" | "server" | "openTerm";
+
+/** Only the data directory and the witness survive. */
+export function poweredOff(disk: Pick<SimNode, Lasting>): SimNode {
   return {
     status: "off",
     isPromoted: false,
@@ -53,6 +65,7 @@ export function poweredOff(
     seen: null,
     standing: disk.standing,
     sharedWith: disk.sharedWith,
+    descendsFromForced: disk.descendsFromForced,
     hasAllCommits: disk.hasAllCommits,
     server: disk.server === "clean" ? "clean" : "crashed",
     inForce: 0,
@@ -63,6 +76,10 @@ export function poweredOff(
     awaited: 0,
     barrier: "none",
     offer: "none",
+    term: 0,
+    isTermAgreed: false,
+    openTerm: disk.openTerm,
+    hasWon: false,
   };
 }
 
@@ -70,18 +87,39 @@ export const isRunning = ({ server }: SimNode): boolean => server !== "clean" &&
 
 export const isFollower = (standing: Standing): boolean => ["replica", "stale", "damaged"].includes(standing);
 
-function recordOf({ standing, role, session, offer, sharedWith }: SimNode): NodeRecord {
-  return { standing, role, session, offer, offeredTo: offer === "none" ? 0 : sharedWith };
+export function recordOf(node: SimNode): NodeRecord {
+  const { standing, role, session, sharedWith, term, descendsFromForced } = node;
+  const offer = standing === "sole" && sharedWith !== 0 ? "revoked" : node.offer;
+  const offeredTo = offer === "none" ? 0 : sharedWith;
+  return { standing, role, session, offer, offeredTo, term, descendsFromForced };
+}
+
+function lineageOf({ standing, descendsFromForced, seen }: SimNode): Observations["lineage"] {
+  if (descendsFromForced === (seen?.descendsFromForced ?? false)) return "same";
+  if (seen?.standing === "forced") return "superseded";
+  return standing === "forced" ? "supersedes" : "same";
+}
+
+function termFacts(node: SimNode): Pick<Observations, "term" | "peerTerm" | "witness"> {
+  const { term, isTermAgreed, openTerm, hasWon } = node;
+  const peerTerm = node.seen?.term ?? 0;
+  const answer = hasWon ? "won" : term === openTerm ? "open" : "closed";
+  return {
+    term: term === 0 ? "none" : isTermAgreed ? "agreed" : "proposed",
+    peerTerm: peerTerm === 0 ? "none" : peerTerm === term ? "same" : "other",
+    witness: term === 0 ? "closed" : answer,
+  };
 }
 
 /** The observations of a healthy node. */
-export function observe(node: SimNode): Observations {
+export function observe(node: SimNode, arbiter: Observations["arbiter"]): Observations {
   const { seen, published, standing, server } = node;
   const peerSession = seen?.session ?? 0;
   const isCurrent = JSON.stringify(published) === JSON.stringify(recordOf(node));
   const offered = node.session !== 0 && seen?.offeredTo === node.session ? seen.offer : "none";
-  const awaited = node.awaited === peerSession && seen?.standing === "replica" ? "peer" : "gone";
-  const sharing = peerSession === node.sharedWith ? "shared" : "new";
+  const sharing = peerSession !== node.sharedWith ? "new" : standing === "sole" ? "excluded" : "shared";
+  const isAwaited = node.awaited === peerSession && seen?.standing === "replica" && sharing !== "excluded";
+  const awaited = isAwaited ? "peer" : "gone";
   const [content, peerContent] = node.hasAllCommits
     ? (["data", "empty"] as const)
     : (["empty", "data"] as const);
@@ -99,7 +137,7 @@ export function observe(node: SimNode): Observations {
     peerContent: seen?.standing === "none" ? peerContent : "-",
     peerReady: "no",
     peerNode: "online",
-    lineage: "same",
+    lineage: lineageOf(node),
     server: !isRunning(node) ? "stopped" : server === "writable" ? "writable" : "readonly",
     startable: "yes",
     clean: server === "clean" ? "yes" : "no",
@@ -114,19 +152,30 @@ export function observe(node: SimNode): Observations {
     steering: node.inForce === node.awaited ? "confirmed" : "ignored",
     stream: "current",
     barrier: node.barrier === "none" ? "none" : "found",
+    arbiter,
+    ...termFacts(node),
+    quorum: "own",
     history: "follows",
   };
 }
 
 /** Higher than any number in use, because sessions are renumbered after each step. */
 const newSession = 9;
+/** The witness's current term, while it has no number. */
+export const newTerm = 9;
+
+const noTerm = { term: 0, isTermAgreed: false, hasWon: false } as const;
 
 function marked(standing: Standing, sharedWith = 0): Partial<SimNode> {
   // The worst case: a node that begins to follow lacks commits.
-  return { standing, sharedWith, offer: "none", ...(isFollower(standing) && { hasAllCommits: false }) };
+  const commits = isFollower(standing) && { hasAllCommits: false };
+  return { standing, sharedWith, descendsFromForced: false, offer: "none", ...noTerm, ...commits };
 }
 
 const released = { awaited: 0, barrier: "none" } as const;
+const steppedDown = ({ role }: SimNode): Partial<SimNode>[] => [
+  { role: "standby", isInterrupted: false, ...released, ...(role === "primary" && noTerm) },
+];
 
 /** The possible effects of each step. The first is the usual one. */
 export const effects: Record<
@@ -137,7 +186,7 @@ export const effects: Record<
   note_interruption: () => [{ isInterrupted: true }],
   note_continuity: () => [{ isInterrupted: false }],
   begin_session: () => [{ session: newSession }],
-  end_session: () => [{ session: 0, grant: "none" }],
+  end_session: () => [{ session: 0, grant: "none", ...noTerm }],
   take_grant: ({ seen }) => [{ grant: seen?.offer === "ahead" ? "ahead" : "reached" }],
   hold_commits: ({ seen }) => [{ awaited: seen?.session ?? 0, barrier: "none" }],
   find_barrier: () => [{ barrier: "ahead" }],
@@ -148,8 +197,14 @@ export const effects: Record<
     ...(peerHasAllCommits ? [{ offer: "reached" } as const] : []),
   ],
   revoke_offer: () => [{ offer: "revoked" }],
+  propose_term: ({ openTerm }) => [{ ...noTerm, term: openTerm || newTerm, openTerm: openTerm || newTerm }],
+  accept_term: ({ seen }) => [{ term: seen?.term ?? 0, isTermAgreed: true, hasWon: false }],
+  confirm_term: () => [{ isTermAgreed: true }],
+  claim_term: ({ term, openTerm }) => (term === openTerm ? [{ openTerm: 0, hasWon: true }] : []),
   mark_sole: () => [marked("sole")],
-  mark_forced: () => [marked("forced")],
+  mark_winner: ({ sharedWith }) => [marked("sole", sharedWith)],
+  // The admin has accepted the loss of every commit that it lacks.
+  mark_forced: () => [{ ...marked("forced"), descendsFromForced: true, hasAllCommits: true }],
   mark_shared: ({ seen }) => [marked("shared", seen?.session)],
   mark_replica: () => [marked("replica")],
   mark_stale: () => [marked("stale")],
@@ -165,9 +220,11 @@ export const effects: Record<
   ],
   stop_server: ({ server }) => [{ server: server === "writable" ? "clean" : "crashed", inForce: 0 }],
   become_primary: () => [{ role: "primary" }],
-  become_standby: () => [{ role: "standby", isInterrupted: false, ...released }],
-  become_stopped: () => [{ role: "standby", isInterrupted: false, ...released }],
+  become_standby: steppedDown,
+  become_stopped: steppedDown,
   rewind: () => [marked("replica"), marked("damaged")],
-  copy: () => [{ ...marked("replica"), session: 0, grant: "none" }],
+  copy: ({ seen }) => [
+    { ...marked("replica"), descendsFromForced: seen?.standing === "forced", session: 0, grant: "none" },
+  ],
   wait_a_moment: () => [],
 };

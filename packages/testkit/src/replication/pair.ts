@@ -1,30 +1,27 @@
 /** The interactions of two simulated nodes: records, WAL, commits and membership. */
 import type { Rules } from "@bulkhead/core/mscs/replication";
-import { nodeEvents, type Surroundings } from "./events.ts";
-import { isRunning, type NodeRecord, poweredOff, type SimNode } from "./node.ts";
+import { type EventKind, eventKinds, nodeEvents, type Setup, type Surroundings } from "./events.ts";
+import { isFollower, isRunning, type NodeRecord, poweredOff, type SimNode } from "./node.ts";
 import { type CachedNode, cached, nodeCache } from "./node-cache.ts";
+import { termNumbering } from "./terms.ts";
 
 export interface SimPair {
   node: CachedNode;
   peer: CachedNode;
 }
 
-/** `return`: a lost node comes back. */
-export type EventKind = "usual" | "return" | "fault";
 type Visit = (name: string, kind: EventKind, next: SimPair) => void;
 
 export const isMember = ({ status }: SimNode): boolean => status === "member";
 
 function streams(node: SimNode, peer: SimNode): boolean {
   const isReceiving = peer.session !== 0 && isRunning(peer) && peer.server !== "writable";
-  return isReceiving && isRunning(node) && (node.standing === "sole" || node.standing === "shared");
+  return isReceiving && isRunning(node) && !isFollower(node.standing) && node.standing !== "none";
 }
 
-export function canCommit(node: SimNode, peer: SimNode): boolean {
-  return (
-    node.server === "writable" &&
-    (node.inForce === 0 || (node.inForce === peer.session && streams(node, peer)))
-  );
+export function canCommit(node: SimNode, peer: SimNode, { isStrict }: Setup): boolean {
+  if (node.server !== "writable") return false;
+  return node.inForce === 0 ? !isStrict : node.inForce === peer.session && streams(node, peer);
 }
 
 const reached = <Other extends string>(position: Other): Other | "reached" =>
@@ -39,9 +36,10 @@ export interface PairSimulation {
   events(pair: SimPair, visit: Visit): void;
 }
 
-export function pairSimulation(rules: Rules): PairSimulation {
+export function pairSimulation(rules: Rules, setup: Setup): PairSimulation {
   const cache = nodeCache();
-  const eventsOf = nodeEvents(rules);
+  const eventsOf = nodeEvents(rules, setup);
+  const renumberTerms = termNumbering(cache);
   const changed = (node: CachedNode, change: Partial<SimNode>): CachedNode =>
     cache.store({ ...node.state, ...change });
   const edit = (change: (state: SimNode) => Partial<SimNode>): ((node: CachedNode) => CachedNode) => {
@@ -50,14 +48,16 @@ export function pairSimulation(rules: Rules): PairSimulation {
   };
   const ownEvents = cached(
     (around: Surroundings) =>
+      +around.isPeerForced * 32 +
+      +around.isPeerOff * 16 +
       +around.isPeerMember * 8 +
       +around.isPeerPromoted * 4 +
       +around.isPeerWritable * 2 +
       +around.peerHasAllCommits,
     (node, around) =>
       eventsOf(node.state, around)
-        .map(({ name, isFault, change }) => ({ name, isFault, next: changed(node, change) }))
-        .sort((a, b) => +a.isFault - +b.isFault)
+        .map(({ name, kind, change }) => ({ name, kind, next: changed(node, change) }))
+        .sort((a, b) => eventKinds.indexOf(a.kind) - eventKinds.indexOf(b.kind))
         .filter(({ next }, index, all) => all.findIndex((other) => other.next === next) === index),
   );
   const informed = cached(
@@ -74,29 +74,40 @@ export function pairSimulation(rules: Rules): PairSimulation {
   }));
   const received = edit(({ grant, seen }) => ({ grant: reached(grant), seen: withReached(seen) }));
   const fresh = (hasAllCommits: boolean): CachedNode =>
-    cache.store(poweredOff({ standing: "none", sharedWith: 0, hasAllCommits, server: "clean" }));
+    cache.store(
+      poweredOff({
+        standing: "none",
+        sharedWith: 0,
+        descendsFromForced: false,
+        hasAllCommits,
+        server: "clean",
+        openTerm: 0,
+      }),
+    );
 
   /** The worst case: a client commits at once whenever the peer's commits don't wait. */
   function settled(node: CachedNode, peer: CachedNode): CachedNode {
     const { server, inForce } = peer.state;
-    return cache.simplify(server === "writable" && inForce === 0 ? outdated(node) : node, peer);
+    const commitsAlone = server === "writable" && inForce === 0 && !setup.isStrict;
+    return cache.simplify(commitsAlone ? outdated(node) : node, peer);
   }
 
   function events({ node, peer }: SimPair, visit: Visit): void {
     const [own, other] = [node.state, peer.state];
     const emit = (name: string, kind: EventKind, [first, second]: [CachedNode, CachedNode]): void => {
       if (first === node && second === peer) return;
-      const next = { node: settled(first, second), peer: settled(second, first) };
-      if (next.node !== node || next.peer !== peer) visit(name, kind, next);
+      const next = renumberTerms(settled(first, second), settled(second, first));
+      if (next && (next[0] !== node || next[1] !== peer)) visit(name, kind, { node: next[0], peer: next[1] });
     };
     const around: Surroundings = {
+      isPeerOff: other.status === "off",
+      isPeerForced: other.standing === "forced",
       isPeerMember: isMember(other),
       isPeerPromoted: isMember(other) && other.isPromoted,
       isPeerWritable: other.server === "writable",
       peerHasAllCommits: other.hasAllCommits,
     };
-    for (const { name, isFault, next } of ownEvents(node, around))
-      emit(name, isFault ? "fault" : "usual", [next, peer]);
+    for (const { name, kind, next } of ownEvents(node, around)) emit(name, kind, [next, peer]);
     if (streams(own, other))
       emit("sends its WAL", "usual", [sent(node), received(own.hasAllCommits ? complete(peer) : peer)]);
     if (isMember(own)) emit("gets the peer's record", "usual", [informed(node, peer), peer]);

@@ -33,6 +33,11 @@ const usual: Observations = {
   steering: "unknown",
   stream: "behind",
   barrier: "none",
+  arbiter: "fencing",
+  term: "none",
+  peerTerm: "none",
+  witness: "unknown",
+  quorum: "unsure",
   history: "unknown",
 };
 const outdated = { standing: "replica", server: "readonly", peer: "absent" } as const;

@@ -58,8 +58,8 @@ export interface Observations {
   /** An offer that it has taken. `pending`: it lacks the WAL. */
   grant: "none" | "pending" | "valid";
 
-  /** `shared`: the one that this node has shared its standing with. */
-  peerSession: "none" | "shared" | "new";
+  /** `shared`: the one that this node has shared its standing with. `excluded`: it has won the term against that one. */
+  peerSession: "none" | "shared" | "excluded" | "new";
   /** This node's offer to that session. `final`: for the end of its WAL. */
   offer: "none" | "open" | "final" | "revoked";
   /** The session that commits are set to wait for. */
@@ -71,6 +71,17 @@ export interface Observations {
   /** The WAL position after which every commit has waited. */
   barrier: "none" | "pending" | "found" | "failed";
 
+  /** The way to choose the node that continues after a loss of contact. A call keeps the setting that it was scheduled with. */
+  arbiter: "fencing" | "witness";
+  /** The witness's term that this node may claim. The replica proposes it, and the primary accepts it. */
+  term: "none" | "proposed" | "agreed";
+  /** The term in the peer's record, against this node's. */
+  peerTerm: "none" | "same" | "other";
+  /** The witness's last answer about this node's term. `closed`: it is not the current one, and this node has not won it. */
+  witness: "unknown" | "silent" | "open" | "won" | "closed";
+  /** `own`: Corosync has settled that this node keeps running. */
+  quorum: "own" | "unsure";
+
   /** This node's WAL against the running primary's. `broken`: the WAL that connects them is gone. */
   history: "unknown" | "foreign" | "follows" | "diverged" | "broken";
 }
@@ -78,7 +89,7 @@ export interface Observations {
 /** The observations, and the conclusions that promotion.ts draws from them. */
 export interface Facts extends Observations {
   peerGrant: "possible" | "released" | "lapsed";
-  right: "yes" | "after_revoking" | "not_now" | "diverged" | "no";
+  right: "yes" | "after_revoking" | "after_claiming" | "not_now" | "diverged" | "no";
 }
 
 export type Conditions = { readonly [Name in keyof Facts]?: Facts[Name] | readonly Facts[Name][] };
@@ -98,3 +109,5 @@ export const alone = ["sole", "forced"] as const;
 /** The node was the last primary that it knows of. */
 export const holder = [...alone, "shared"] as const;
 export const follower = ["replica", "stale", "damaged"] as const;
+/** As far as the node knows, its term is still open. */
+export const winnable = ["unknown", "open"] as const;

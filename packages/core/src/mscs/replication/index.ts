@@ -3,3 +3,10 @@ export { type Call, conditionsOf, type Decide, decider, type Rules, rules } from
 export type { Observations, Role, Rule, Standing } from "./facts.ts";
 export { factVariable, rulesAsShell } from "./shell.ts";
 export { type Outcome, type Step, steps } from "./steps.ts";
+export {
+  answerTermRequest,
+  parseTermRequest,
+  type TermRecord,
+  type TermRequest,
+  termPort,
+} from "./witness.ts";

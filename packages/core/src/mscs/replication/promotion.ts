@@ -1,8 +1,10 @@
 /** When a node of replicated PostgreSQL may be promoted, and when it knows that its peer cannot be. */
-import { alone, type Facts, follower, type Rule } from "./facts.ts";
+import { alone, type Conditions, type Facts, follower, type Rule, winnable } from "./facts.ts";
+
+const granted: Conditions = { standing: "replica", grant: "valid" };
 
 export const right: readonly Rule<Facts["right"]>[] = [
-  { when: { peerRole: "primary" }, result: "not_now" },
+  { when: { peerRole: "primary" }, isSafeguard: true, result: "not_now" },
   { when: { peer: "unknown" }, result: "not_now" },
   // The admin has confirmed the loss.
   { when: { request: ["promote", "restore", "claimed"] }, result: "yes" },
@@ -15,7 +17,13 @@ export const right: readonly Rule<Facts["right"]>[] = [
   { when: { standing: "shared" }, onlyIf: { peerGrant: "released" }, result: "yes" },
   { when: { standing: "shared", peer: "replica" }, result: "after_revoking" },
 
-  { when: { standing: "replica" }, onlyIf: { grant: "valid" }, result: "yes" },
+  // Only a running primary has a term, so one that has stepped down cannot continue alone.
+  { when: { standing: "replica" }, onlyIf: { grant: "valid", peer: "shared" }, result: "yes" },
+  // Without a term, the primary cannot continue alone either, but it must be fenced first.
+  { when: granted, onlyIf: { term: "none", arbiter: "fencing" }, result: "yes" },
+  { when: granted, onlyIf: { term: "none", peerNode: "off" }, result: "yes" },
+  { when: { ...granted, term: "agreed" }, onlyIf: { witness: "won" }, result: "yes" },
+  { when: { ...granted, term: "agreed", witness: winnable }, result: "after_claiming" },
 
   // The first primary is the node that has data. If neither has any, Pacemaker chooses.
   { when: { content: "data", peerContent: ["empty", "missing", "standby"] }, result: "yes" },
@@ -27,8 +35,12 @@ export const right: readonly Rule<Facts["right"]>[] = [
 export const peerGrant: readonly Rule<Facts["peerGrant"]>[] = [
   // The peer says that it was not promoted, and no longer has the session.
   { when: {}, onlyIf: { peer: follower, peerSession: ["none", "new"] }, result: "released" },
-  // Only a running primary can rely on these two, because Pacemaker promotes no second node beside it.
-  { when: { peer: "absent" }, onlyIf: { peerNode: "off", membership: "continuous" }, result: "lapsed" },
-  { when: { peer: "none", membership: "continuous" }, result: "lapsed" },
+  // Only a running primary without a term can rely on these two, because no second node is promoted beside it.
+  {
+    when: { peer: "absent" },
+    onlyIf: { peerNode: "off", membership: "continuous", term: "none" },
+    result: "lapsed",
+  },
+  { when: { peer: "none", membership: "continuous", term: "none" }, result: "lapsed" },
   { when: {}, result: "possible" },
 ];

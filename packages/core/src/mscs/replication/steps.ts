@@ -2,7 +2,7 @@
  * The next step of a node of replicated PostgreSQL, with one table for each call from Pacemaker. The resource agent carries
  * out the step, observes its effect and decides again, until it gets an outcome.
  */
-import { alone, type Conditions, follower, holder, type Rule } from "./facts.ts";
+import { alone, type Conditions, follower, holder, type Rule, winnable } from "./facts.ts";
 
 /** Each is a function of the resource agent. */
 export const steps = [
@@ -18,7 +18,12 @@ export const steps = [
   "offer_barrier",
   "offer_wal_end",
   "revoke_offer",
+  "propose_term",
+  "accept_term",
+  "confirm_term",
+  "claim_term",
   "mark_sole",
+  "mark_winner",
   "mark_forced",
   "mark_shared",
   "mark_replica",
@@ -67,6 +72,17 @@ const takeGrant: Table = [
   { when: { grant: "valid", peerOffer: "ahead" }, result: "take_grant" },
 ];
 
+/** The replica gives up its term before the primary changes its own, so the two never claim different ones. */
+const agreeOnTerm: Table = [
+  {
+    when: { session: "yes", peerRole: "primary", arbiter: "witness", witness: ["won", "closed"] },
+    result: "propose_term",
+  },
+  { when: { term: "proposed" }, onlyIf: { grant: "valid", peerTerm: "same" }, result: "confirm_term" },
+  // The setting was turned off, and only a new session has no term.
+  { when: { term: ["proposed", "agreed"], peerRole: "primary", arbiter: "fencing" }, result: "end_session" },
+];
+
 /** Once the replica has given up its grant, a former primary no longer needs it to start. */
 const reclaim: Table = [
   { when: { standing: "shared" }, onlyIf: { peerGrant: "released" }, result: "mark_sole" },
@@ -104,6 +120,11 @@ const primary: Table = [
     result: "release_commits",
   },
   { when: { offer: "revoked" }, onlyIf: { peerGrant: voidGrant }, result: "mark_sole" },
+  // This replica keeps its grant, so the standing is on disk before any commit is released.
+  { when: { offer: "revoked", term: "agreed" }, onlyIf: { witness: "won" }, result: "mark_winner" },
+  // If the node that loses quorum won the term, neither could run.
+  { when: { offer: "revoked", term: "agreed", witness: winnable, quorum: "own" }, result: "claim_term" },
+  { when: { offer: "revoked", term: "agreed", witness: "closed", peer: "absent" }, result: "refused" },
   { when: { offer: "revoked", waited: "briefly" }, result: "wait_a_moment" },
   { when: { offer: "revoked" }, result: "eligible" },
   { when: { standing: "shared", awaited: "nobody" }, result: "revoke_offer" },
@@ -122,6 +143,7 @@ const primary: Table = [
   },
   { when: { barrier: "none", awaited: "peer" }, onlyIf: { steering: "confirmed" }, result: "find_barrier" },
   { when: { ...newReplica, barrier: "found" }, result: "mark_shared" },
+  { when: { peerSession: "shared", peerTerm: "other", arbiter: "witness" }, result: "accept_term" },
   { when: { standing: "shared", offer: "none", barrier: "found" }, result: "offer_barrier" },
   { when: {}, result: "eligible" },
 ];
@@ -136,6 +158,7 @@ const standby: Table = [
   ...answer.slice(0, -1),
   ...reclaim,
   ...takeGrant,
+  ...agreeOnTerm,
   // A restore can take longer than Pacemaker allows for a promotion.
   { when: { request: "restore", right: "yes", startable: "yes" }, result: "mark_forced" },
 
@@ -159,7 +182,8 @@ const standby: Table = [
   // A server that is still recovering leaves the promotion to a peer that is ready.
   { when: { standing: holder, server: "recovering" }, result: "done" },
   { when: { right: ["yes", "after_revoking"] }, result: "eligible" },
-  { when: { standing: "replica", grant: "valid" }, result: "eligible" },
+  { when: { right: "after_claiming", witness: "open" }, result: "eligible" },
+  { when: { standing: "replica", grant: "valid", peerRole: "primary" }, result: "eligible" },
   { when: {}, result: "done" },
 ];
 
@@ -176,6 +200,7 @@ const promote: Table = [
   ...takeGrant,
   { when: { right: "after_revoking", offer: ["none", "open", "final"] }, result: "revoke_offer" },
   { when: { right: "after_revoking", record: ["outdated", "missing"] }, result: "publish" },
+  { when: { right: "after_claiming" }, isSafeguard: true, result: "claim_term" },
   { when: { right: ["after_revoking", "not_now", "no"], waited: "briefly" }, result: "wait_a_moment" },
   { when: { right: ["after_revoking", "not_now", "no", "diverged"] }, isSafeguard: true, result: "refused" },
 

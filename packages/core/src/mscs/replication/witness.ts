@@ -1,0 +1,44 @@
+/** How the witness answers the nodes of replicated PostgreSQL (docs/internals/decisions/0024). */
+
+/** Corosync's qnetd has the port before it. */
+export const termPort = 5404;
+
+export interface TermRecord {
+  /** The current term. It is random, so a witness that has lost its record never grants an earlier one. */
+  term: string;
+  /** The term before it, and the node that won it. */
+  won: { term: string; node: string } | null;
+}
+
+export interface TermRequest {
+  verb: "read" | "claim";
+  resource: string;
+  /** `-` if the node has none. */
+  term: string;
+  node: string;
+}
+
+export type TermAnswer = "open" | "won" | "closed";
+
+/** The line is `VERB RESOURCE TERM NODE`. Further words are ignored, so that later versions can add some. */
+export function parseTermRequest(line: string): TermRequest | null {
+  const [verb, resource = "", term = "", node = ""] = line.split(" ");
+  const isValid = [resource, term, node].every((word) => /^[\w.-]{1,253}$/.test(word));
+  return isValid && (verb === "read" || verb === "claim") ? { verb, resource, term, node } : null;
+}
+
+/** A compare-and-swap: only the first claim of the current term changes the record, and repeating it has the same answer. */
+export function answerTermRequest(
+  stored: TermRecord | undefined,
+  { verb, term, node }: TermRequest,
+  newTerm: string,
+): { record: TermRecord; answer: TermAnswer } {
+  if (stored === undefined) return { record: { term: newTerm, won: null }, answer: "closed" };
+  if (term !== stored.term)
+    return {
+      record: stored,
+      answer: stored.won?.term === term && stored.won.node === node ? "won" : "closed",
+    };
+  if (verb === "read") return { record: stored, answer: "open" };
+  return { record: { term: newTerm, won: { term, node } }, answer: "won" };
+}
