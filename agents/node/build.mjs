@@ -28,6 +28,7 @@ const entryPoints = {
   mscs: join(checkout, "agents/mscs/src/index.ts"),
   "mscs-policy": join(checkout, "agents/mscs/src/read-policy.ts"),
   "mscs-foreign": join(checkout, "agents/mscs/src/foreign/foreign-program.ts"),
+  "mscs-terms": join(checkout, "agents/mscs/src/witness/term-program.ts"),
 };
 
 /** The agent needs only counters. All of prom-client (push gateway, `cluster`, OpenTelemetry) costs 5 MB per host. */

@@ -3,7 +3,13 @@
  * first CIB. It is idempotent, so it changes nothing on a node that is already set up.
  */
 
-import { type CibModel, compileCib, type MscsPolicy, scaledToToken } from "@bulkhead/core/mscs";
+import {
+  type CibModel,
+  compileCib,
+  type MscsPolicy,
+  scaledToToken,
+  waitsForFencing,
+} from "@bulkhead/core/mscs";
 import {
   corosyncConf,
   corosyncConfHeader,
@@ -23,6 +29,7 @@ import type { Triggers } from "../tracker/triggers.ts";
 import { type WaitContext, waitUntil } from "../wait.ts";
 import type { WritePolicy } from "../watchdog/handover.ts";
 import { type WatchdogFencing } from "../watchdog/watchdog-fencing.ts";
+import { writeTermKeys } from "../witness/term-keys.ts";
 import type { installWitnessKeys } from "../witness/witness-keys.ts";
 import { writeBootDelay } from "./boot-delay.ts";
 import type { CorosyncConf } from "./corosync-conf.ts";
@@ -151,6 +158,7 @@ async function writeFiles(
   }
   const place = { directory: paths.qdeviceKeys, nickname: "Cluster Cert" } as const;
   const keys = policy.witness !== null && (await installKeys(place, secrets));
+  if (!policy.groups.every(waitsForFencing)) await writeTermKeys(paths, secrets);
   const before = (await readOrNull(paths.corosyncConf))?.toString("utf8") ?? "";
   await tools.corosyncConf.write({ policy, evicted }, isKeyNew);
   return { device: keys || deviceSettings(before) !== deviceSettings(corosyncConf(policy)) };

@@ -36,6 +36,10 @@ export interface ClusterPaths {
   /** The NSS certificate databases on a pair's node and on the witness. */
   qdeviceKeys: string;
   qnetdKeys: string;
+  /** The same certificates in one PEM file, on a node and on the witness, and the unit and record of the witness's terms. */
+  termKeys: string;
+  termsUnit: string;
+  terms: string;
   /** The directory for Bulkhead's own resource agents. */
   ocfAgents: string;
   /** The alert agent and its spool. */
@@ -58,6 +62,9 @@ export function clusterPaths(stateDir: string, distribution = thisDistribution()
     corosyncState: "/var/lib/corosync",
     qdeviceKeys: "/etc/corosync/qdevice/net/nssdb",
     qnetdKeys: "/etc/corosync/qnetd/nssdb",
+    termKeys: "/etc/corosync/bulkhead-witness.pem",
+    termsUnit: "/etc/systemd/system/bulkhead-terms.service",
+    terms: join(stateDir, "terms", "terms"),
     ocfAgents: "/usr/lib/ocf/resource.d/bulkhead",
     alerts: alertDirectory,
     cibDirectory: "/var/lib/pacemaker/cib",

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { corosyncConfHeader, removeKeys, renderXml } from "@bulkhead/pacemaker";
 import { removeOcfAgents } from "../ocf-agents.ts";
 import { alertPathsIn, removeAlerts } from "../tracker/alert-agent.ts";
+import { removeTermKeys } from "../witness/term-keys.ts";
 import { removeBootDelay } from "./boot-delay.ts";
 import type { SetupTools } from "./bring-up.ts";
 import { readOrNull, removeCib, removeRingState, restoreOriginal } from "./files.ts";
@@ -43,6 +44,7 @@ async function removeCluster(tools: SetupTools): Promise<void> {
   await removeRingState(paths);
   await rm(paths.authkey, { force: true });
   await removeKeys(paths.qdeviceKeys);
+  await removeTermKeys(paths);
   // Also remove the two parent directories that were created for it, if they are empty.
   for (const parent of ["..", "../.."]) await rmdir(join(paths.qdeviceKeys, parent)).catch(() => undefined);
   await restoreOriginal(paths, paths.corosyncConf);

@@ -3,8 +3,8 @@
  * agent. Usage: `term-program KEYS TERMS PAIR...`, where KEYS has the witness's certificate, its key and the CA certificate.
  */
 import { readFileSync } from "node:fs";
-import { errorText } from "@bulkhead/core/fleet";
-import { parseTermRequest, termPort } from "@bulkhead/core/mscs/replication";
+import { errorText, termPort } from "@bulkhead/core/fleet";
+import { parseTermRequest } from "@bulkhead/core/mscs/replication";
 import { serveTlsLines } from "@bulkhead/net/tls-line-server";
 import { systemClock } from "@bulkhead/runtime";
 import { openTermStore } from "./term-store.ts";

@@ -1,8 +1,8 @@
 /**
  * The service module for a witness. It runs corosync-qnetd, which provides the third vote. One witness can
- * serve many pairs, and it stores no data.
+ * serve many pairs. It stores only the terms of databases that don't wait for fencing.
  */
-import { errorText } from "@bulkhead/core/fleet";
+import { errorText, pairsWithTerms } from "@bulkhead/core/fleet";
 import {
   createUnits,
   execute,
@@ -25,6 +25,7 @@ import {
   restoreOriginal,
   writeIfChanged,
 } from "../setup/files.ts";
+import { removeTerms, serveTerms } from "./term-service.ts";
 import { installWitnessKeys } from "./witness-keys.ts";
 
 const pollMs = 2000;
@@ -90,6 +91,7 @@ export function createQnetdModule(
         throw new Error(`A witness cannot apply a policy for ${policy.service}`);
       try {
         await bringUp(secrets);
+        await serveTerms({ units, paths }, pairsWithTerms(policy.witness), secrets);
         update({ lastError: null });
       } catch (error) {
         update({ lastError: errorText(error) });
@@ -111,6 +113,7 @@ export function createQnetdModule(
       isStopped = true;
       cancel();
       if (keepDataPlane) return;
+      await removeTerms({ units, paths });
       await units.stop("corosync-qnetd");
       await restoreOriginal(paths, paths.qnetdDefaults);
       await removeKeys(paths.qnetdKeys);

@@ -4,7 +4,15 @@
  */
 
 import type { Depth } from "@bulkhead/core/evidence";
-import { errorText, type OfferedPolicy, type Refusal, refuseBundle, type Wall } from "@bulkhead/core/fleet";
+import {
+  errorText,
+  type OfferedPolicy,
+  pairsWithTerms,
+  type Refusal,
+  refuseBundle,
+  termPort,
+  type Wall,
+} from "@bulkhead/core/fleet";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import { isSecretId, namedRedactions, type Redactions, redact, secretsUsedBy } from "@bulkhead/core/secrets";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
@@ -124,8 +132,10 @@ export class PolicyManager {
     return policy?.service === "mscs" ? (policy.mscs as MscsPolicy) : null;
   }
 
-  /** The TCP ports on which the nodes of a pair replicate PostgreSQL. */
+  /** The TCP ports that replicated PostgreSQL needs on a pair's node or on its witness. */
   get replicationPorts(): number[] {
+    const policy = this.#state.applied?.payload.policy;
+    if (policy?.service === "witness") return pairsWithTerms(policy.witness).length > 0 ? [termPort] : [];
     return (this.pairPolicy?.groups ?? [])
       .flatMap(({ resources }) => resources)
       .flatMap((resource) => (resource.type === "replicatedPostgresql" ? [resource.port] : []));

@@ -27,7 +27,7 @@ export function DrillDialog({ isOpen, ...props }: DrillDialogProps & { isOpen: b
       open={isOpen}
       onOpenChange={(open) => !open && props.onClose()}
       title="Run a drill"
-      lead="One machine at a time is drained and returned, and each node of a pair is really fenced. The drill stops at the first surprise."
+      lead="One machine at a time is drained and returned, and each node of a pair is really reset. The drill stops at the first surprise."
       width="lg"
     >
       {isOpen ? <Options {...props} /> : null}

@@ -1,6 +1,7 @@
 /** The page for an MSCS pair: problems and running operations at the top, then the selected tab. */
 
 import { type MscsCluster, servicesIn } from "@bulkhead/api/conditions";
+import { needsFencing } from "@bulkhead/core/mscs";
 import { problemsOf } from "@bulkhead/core/problems";
 import { CopyBlock } from "@bulkhead/ui/copy.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
@@ -108,9 +109,9 @@ function PairSummary({ cluster }: { cluster: MscsCluster }) {
   );
 }
 
-function Fencing({ cluster: { view } }: { cluster: MscsCluster }) {
+function Fencing({ cluster: { view, groups } }: { cluster: MscsCluster }) {
   if (view === null || view.engineBlind !== null) return "unknown";
-  if (!view.fencingEnabled) return <State role="bad" word="Off" />;
+  if (!view.fencingEnabled) return needsFencing(groups) ? <State role="bad" word="Off" /> : "not needed";
   const broken = view.fencing.filter(({ working }) => working === false);
   if (view.fencing.length === 0) return <State role="bad" word="Not active" />;
   if (broken.length === 0) return "on";

@@ -1,7 +1,7 @@
 /** Finds fencing and failovers that no drill has proven. */
 
 import { fixTo, fixWith } from "../fixes/fix.ts";
-import { fencingSummary } from "../mscs/index.ts";
+import { fencingSummary, lacksFencing, needsFencing } from "../mscs/index.ts";
 import type { Service } from "../services/index.ts";
 import { createRisk } from "./create.ts";
 import type { Member } from "./member.ts";
@@ -43,20 +43,22 @@ export function fencingRisks(
   tests: readonly FenceTest[],
   now: number,
 ): Risk[] {
-  // A pair without fencing is not protected, which is a problem. An adopted pair has its own devices.
-  if (role !== "node" || (policy.fencing === null && policy.engine === "made")) return [];
+  // If such a pair needs fencing, it is not protected, which is a problem.
+  if (role !== "node" || lacksFencing(policy)) return [];
   const doubt = doubtAbout(
     tests.find((test) => test.node === node),
     now,
   );
   if (doubt === null) return [];
   const drill = { kind: "drill", target: place.name } as const;
+  const isNeeded = needsFencing(policy.groups);
+  const effect = isNeeded ? `nothing takes over from ${node}` : `${node} is not reset when it hangs`;
   return [
     createRisk("fencing-unproven", place, {
       node,
       key: doubt.key,
-      severity: doubt.key === "old" ? "warning" : "serious",
-      message: `Fencing of ${node} ${doubt.text}. If it does not work, nothing takes over from ${node}.`,
+      severity: doubt.key === "old" || !isNeeded ? "warning" : "serious",
+      message: `Fencing of ${node} ${doubt.text}. If it does not work, ${effect}.`,
       evidence: [doubt.evidence, ...(policy.fencing ? [`Fenced by ${fencingSummary(policy.fencing)}.`] : [])],
       ...(doubt.key === "failed"
         ? fixWith`Repair the fence device, then ${drill}.`

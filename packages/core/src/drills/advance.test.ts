@@ -7,10 +7,15 @@ import { unmeasured } from "./report.ts";
 /** `switches`: the node that the fence device really resets. */
 function drill(
   node: string,
-  { isHard = false, switches = node as string | null, report = {} as Partial<FenceReport> } = {},
+  {
+    isHard = false,
+    isCrashed = false,
+    switches = node as string | null,
+    report = {} as Partial<FenceReport>,
+  } = {},
 ) {
   const model = new ModelFleet();
-  const input: DrillInput = { isHard, fence: null, operations: [], measurements: [] };
+  const input: DrillInput = { isHard, isCrashed, fence: null, operations: [], measurements: [] };
   const peer = node === "db-1" ? "db-2" : "db-1";
   let isFenced = false;
   let last: DrillProgress | null = null;
@@ -183,16 +188,25 @@ describe("a gentle step", () => {
   });
 });
 
+it("crashes the drained node of a pair without fencing, which tests no fencing", () => {
+  const { model, run } = drill("db-1", { isCrashed: true });
+  expect(run()).toMatchObject({ state: "done", test: undefined });
+  expect(model.actions).toEqual(["mscs.pause db-1", "drill.crash db-1", "mscs.resume db-1"]);
+  expect(model.owners).toEqual(home);
+});
+
 describe.each([
-  ["db-1", false],
-  ["db-1", true],
-  ["web-1", true],
-])("on %s (hard: %s), at any turn,", (node, isHard) => {
+  ["db-1", { isHard: false }],
+  ["db-1", { isHard: true }],
+  ["db-1", { isHard: false, isCrashed: true }],
+  ["db-1", { isHard: true, isCrashed: true }],
+  ["web-1", { isHard: true }],
+])("on %s with %o, at any turn,", (node, options) => {
   const turns = Array.from({ length: 80 }, (_, index) => index);
 
   it("a restart of the controller causes exactly one reset", () => {
     for (const at of turns) {
-      const { model, run } = drill(node, { isHard });
+      const { model, run } = drill(node, options);
       let turn = 0;
       expect(run(() => turn++ === at).state, `turn ${at}`).toBe("done");
       expect(model.node(node)).toMatchObject({ boots: 1, standing: "serving" });
@@ -201,7 +215,7 @@ describe.each([
 
   it("a cancellation puts everything back, and resets nothing afterward", () => {
     for (const at of turns) {
-      const { model, run } = drill(node, { isHard });
+      const { model, run } = drill(node, options);
       let [turn, boots] = [0, 1];
       const { state } = run(() => {
         if (turn++ === at) [model.isCanceled, boots] = [true, model.node(node).boots];

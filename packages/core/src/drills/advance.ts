@@ -17,6 +17,8 @@ import { type ResetProgress, reset, takeoverNotes } from "./reset.ts";
 
 export interface DrillInput {
   isHard: boolean;
+  /** The node resets itself, because its pair has no fencing. */
+  isCrashed: boolean;
   /** The other node's answer, while this one is being fenced. */
   fence: FenceReport | null;
   /** The pair's running and recent operations. */

@@ -6,6 +6,7 @@ import {
   fenceDevicesOf,
   fenceParameters,
   isFabricAgent,
+  lacksFencing,
   type MscsPolicy,
   needsUnfencing,
 } from "../mscs/index.ts";
@@ -77,12 +78,13 @@ export function planDrill(request: DrillRequest, facts: Facts): DrillPlan {
     ...new Map(unhealthy.map((refusal) => [refusal.message, refusal])).values(),
   ];
   const { targets, reviewed, endAt } = run.request;
+  const unfenced = facts.pairs.flatMap(({ policy }) => (lacksFencing(policy) ? [policy.cluster] : []));
   return {
     request: { ...request, targets, reviewed, endAt },
     steps: steps.map(({ machine, isHard }) => ({
       node: machine.name,
       cluster: machine.clusters.join(),
-      action: drillAction(machine.role, isHard),
+      action: drillAction(machine.role, isHard, unfenced.includes(machine.clusters.join())),
       isHard,
       effect:
         machine.role === "wlbs"
@@ -172,7 +174,7 @@ function risksOf({ isHard }: DrillRequest, machines: readonly Machine[], { fleet
     .map(({ id }) => id);
   return [
     pairs.length > 0 &&
-      "Fencing resets a node, with everything else that runs on it. Its pair has no standby until it is back.",
+      `${pairs.some(({ policy }) => lacksFencing(policy)) ? "The drill" : "Fencing"} resets a node, with everything else that runs on it. Its pair has no standby until it is back.`,
     unconfirmed &&
       `The fence devices of ${unconfirmed} cannot confirm which machine they switch. If their plugs or addresses are swapped, the drill resets the serving node, and clients fail until a node is back.`,
     isHard &&

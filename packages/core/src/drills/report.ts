@@ -5,8 +5,8 @@ import type { Measurement } from "./client-meter.ts";
 export interface DrillStep {
   node: string;
   cluster: string;
-  /** `drain` and `fence` are gentle. `crash` and `fence-active` hit a machine that is serving. */
-  action: "drain" | "fence" | "crash" | "fence-active";
+  /** `drain`, `fence` and `drain-crash` are gentle. `crash` and `fence-active` hit a machine that is serving. */
+  action: "drain" | "fence" | "drain-crash" | "crash" | "fence-active";
 }
 
 export interface ReportedStep extends DrillStep {
@@ -41,8 +41,10 @@ export interface DrillReport {
   services: DrilledService[];
 }
 
-export function drillAction(role: string | null, isHard: boolean): DrillStep["action"] {
+/** `isCrashed`: the node's pair has no fencing, so the node resets itself, as a host does. */
+export function drillAction(role: string | null, isHard: boolean, isCrashed = false): DrillStep["action"] {
   if (role === "wlbs") return isHard ? "crash" : "drain";
+  if (isCrashed) return isHard ? "crash" : "drain-crash";
   return isHard ? "fence-active" : "fence";
 }
 

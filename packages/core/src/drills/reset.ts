@@ -1,4 +1,4 @@
-/** The phase of a drill that fences a node or crashes a host. Only a new boot ID counts as a reset. */
+/** The phase of a drill that fences or crashes a machine. Only a new boot ID counts as a reset. */
 import { formatList, sentence } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
 import type { FenceReport } from "../mscs/index.ts";
@@ -22,6 +22,7 @@ export interface ResetProgress extends Progress {
 
 interface ResetInput {
   isHard: boolean;
+  isCrashed: boolean;
   fence: FenceReport | null;
 }
 
@@ -33,23 +34,21 @@ const servedMs = 5_000;
 export function reset(turn: Turn, progress: ResetProgress, input: ResetInput): Decision {
   const { machine, settings } = turn.input;
   const { name, role, bootId, standing } = machine;
-  if (!progress.isUnderway) return start(turn, progress, input);
+  const isCrashed = role === "wlbs" || input.isCrashed;
+  if (!progress.isUnderway) return start(turn, progress, { ...input, isCrashed });
   const next =
-    (role === "mscs" ? followFencing(turn, progress, input.fence) : null) ?? followFailover(turn, progress);
+    (isCrashed ? null : followFencing(turn, progress, input.fence)) ?? followFailover(turn, progress);
   if (next) return next;
-  const hasRun = role === "wlbs" || progress.isFenced === true;
+  const hasRun = isCrashed || progress.isFenced === true;
   if (hasRun && !progress.isRebooted && bootId !== null && bootId !== progress.bootId)
     return turn.note(progress, {
       isRebooted: true,
       newBootId: bootId,
-      notes: [
-        ...progress.notes,
-        `${name} ${role === "wlbs" ? "crashed" : "was fenced"}, and has a new boot ID.`,
-      ],
-      ...(role === "mscs" && { fenceTest: { failure: null } }),
+      notes: [...progress.notes, `${name} ${isCrashed ? "crashed" : "was fenced"}, and has a new boot ID.`],
+      ...(!isCrashed && { fenceTest: { failure: null } }),
     });
   if (turn.hasHeld("survived", hasRun && bootId === progress.bootId, graceMs))
-    return role === "wlbs"
+    return isCrashed
       ? stop(turn, progress, `${name} accepted the reset, but kept running.`)
       : failTest(
           turn,
@@ -80,24 +79,22 @@ export function reset(turn: Turn, progress: ResetProgress, input: ResetInput): D
 }
 
 /** The nodes remember the command, so a controller that restarts here causes no second reset. */
-function start(turn: Turn, progress: ResetProgress, { isHard, fence }: ResetInput): Decision {
+function start(turn: Turn, progress: ResetProgress, { isHard, isCrashed, fence }: ResetInput): Decision {
   const { machine, watch, isCanceled, watchedSince } = turn.input;
-  const { name, role, bootId } = machine;
+  const { name, bootId } = machine;
   const mayBeSent = watch.reply !== null || watchedSince >= progress.since;
-  const isSilent = role === "wlbs" ? bootId === null : fence === null;
+  const isSilent = isCrashed ? bootId === null : fence === null;
   const isAccepted = watch.reply?.outcome === "accepted";
   if (mayBeSent && isSilent && !isAccepted && progress.halt === null && !turn.isOverdue(progress, graceMs))
     return waiting("Waiting for the nodes to answer.");
-  // A host can go down before its answer is sent.
-  const hasBegun =
-    role === "wlbs" ? mayBeSent && bootId !== progress.bootId : fence && fence.state !== "absent";
+  // A machine can go down before its answer is sent.
+  const hasBegun = isCrashed ? mayBeSent && bootId !== progress.bootId : fence && fence.state !== "absent";
   if (isAccepted || hasBegun) return turn.enter(progress, "reboot", { isUnderway: true });
   if (isCanceled) return turn.enter(progress, "return", { isCanceled, isFailingOver: false });
   const hazard =
     bootId === progress.bootId ? turn.hazard(progress) : `${name} went down before the drill reset it.`;
   const obstacle = hazard !== null ? blocked(hazard) : isHard ? null : gate(turn, progress);
-  const next =
-    obstacle ?? turn.send(role === "wlbs" ? "drill.crash" : "drill.fence") ?? waiting("Resetting.");
+  const next = obstacle ?? turn.send(isCrashed ? "drill.crash" : "drill.fence") ?? waiting("Resetting.");
   const halt = progress.halt ?? turn.refusal ?? stalled(turn, next);
   return halt === null ? next : stop(turn, progress, halt);
 }

@@ -7,6 +7,7 @@ import type { DrilledService, DrillReport, DrillStep } from "./report.ts";
 export const actionLabels: Record<DrillStep["action"], string> = {
   drain: "Drain",
   fence: "Drain and fence",
+  "drain-crash": "Drain and crash",
   crash: "Crash while serving",
   "fence-active": "Fence while serving",
 };

@@ -16,7 +16,12 @@ export const wall = z.strictObject({
 export type Wall = z.infer<typeof wall>;
 
 /** A pair that a witness serves. A witness with several interfaces may use a different address for each pair. */
-const servedPair = z.strictObject({ cluster: name, address });
+const servedPair = z.strictObject({
+  cluster: name,
+  address,
+  /** The pair has a database that doesn't wait for fencing. */
+  needsTerms: z.literal(true).exactOptional(),
+});
 export type ServedPair = z.infer<typeof servedPair>;
 
 /** The pairs that a witness serves. The first is inlined, for compatibility with policies from earlier versions. */

@@ -2,6 +2,14 @@
 import type { ServedPair, WitnessPolicy } from "./offered-policy.ts";
 
 /** All pairs that the witness serves, in order. */
-export function servedPairs({ cluster, address, others = [] }: WitnessPolicy): ServedPair[] {
-  return [{ cluster, address }, ...others];
+export function servedPairs({ others = [], ...first }: WitnessPolicy): ServedPair[] {
+  return [first, ...others];
 }
+
+/** The names of the pairs whose takeovers it decides. */
+export function pairsWithTerms(witness: WitnessPolicy): string[] {
+  return servedPairs(witness).flatMap(({ cluster, needsTerms }) => (needsTerms ? [cluster] : []));
+}
+
+/** Where a witness serves terms. Corosync's qnetd has the port before it. */
+export const termPort = 5404;

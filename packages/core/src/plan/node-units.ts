@@ -1,4 +1,5 @@
 /** The systemd units whose logs Bulkhead shows for a node. */
+import { pairsWithTerms } from "../fleet/witness-policy.ts";
 import { probesOf } from "../wlbs/probe/rule-probes.ts";
 import type { NodePolicy } from "./types.ts";
 
@@ -15,7 +16,8 @@ function serviceUnits(policy: NodePolicy | null): string[] {
     const probed = checks.flatMap((check) => (check.kind === "unit" ? [check.name] : []));
     return ["bulkhead-drain", "bulkhead-nonlocal-bind", ...probed];
   }
-  if (policy?.service === "witness") return ["corosync-qnetd"];
+  if (policy?.service === "witness")
+    return ["corosync-qnetd", ...(pairsWithTerms(policy.witness).length > 0 ? ["bulkhead-terms"] : [])];
   if (policy?.service !== "mscs") return [];
   const { witness, groups } = policy.mscs;
   const named = groups

@@ -1,6 +1,12 @@
 /** Compiles a validated intent into one policy per node. Policies are complete, so nodes make no decisions. */
 import { markShared, type ServedPair, valuesOf, type Wall, type WitnessPolicy } from "../fleet/index.ts";
-import { groupFields, type MscsPolicy, orderByDependency, pairFields } from "../mscs/index.ts";
+import {
+  groupFields,
+  type MscsPolicy,
+  orderByDependency,
+  pairFields,
+  waitsForFencing,
+} from "../mscs/index.ts";
 import type { WlbsPolicy } from "../wlbs/index.ts";
 import { withPinnedSecrets } from "./checks/secret-checks.ts";
 import { floatingAddresses, virtualIps } from "./intent-queries.ts";
@@ -36,7 +42,8 @@ export function compilePolicies(
     for (const node of mscs.nodes) policies.set(node, { service: "mscs", mscs: policy, wall: back });
     if (policy.witness === null) continue;
     const { node, address } = policy.witness;
-    const witness = withPair(policies.get(node), { cluster, address });
+    const terms = policy.groups.every(waitsForFencing) ? {} : { needsTerms: true as const };
+    const witness = withPair(policies.get(node), { cluster, address, ...terms });
     policies.set(node, { service: "witness", witness, wall: back });
   }
   return Object.fromEntries([...policies].sort(([a], [b]) => (a < b ? -1 : 1)));

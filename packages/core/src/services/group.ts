@@ -4,6 +4,7 @@ import { type Fix, fixTo, fixWith } from "../fixes/fix.ts";
 import type { FixAction } from "../fixes/fix-action.ts";
 import { formatList } from "../fleet/index.ts";
 import { prerequisiteGroups } from "../mscs/commands/group-links.ts";
+import { waitsForFencing } from "../mscs/fencing/needs.ts";
 import type { FailoverCause, FailoverRecord } from "../mscs/history/failovers.ts";
 import { causeAndFix, isOutOfConnections, outageOf, placeOf, servingNodes } from "../mscs/live/instances.ts";
 import { replicaFix } from "../mscs/live/replica-fix.ts";
@@ -266,7 +267,7 @@ function outageStatus(facts: Facts, { view, seen, missing }: Outage): ServiceSta
       : unknown("no-report", "one node has no quorum, and the other is not reporting", fix);
   }
   const unclean = view.nodes.find(({ state }) => state === "unclean");
-  if (unclean && failed.length === 0)
+  if (unclean && failed.length === 0 && waitsForFencing(facts.group))
     return down("node-lost", `${unclean.name} failed, and must be fenced before the other node takes over`);
   const primary = missingPrimary(seen);
   const replicated = seen.resources.find(({ name }) => name === primary?.resource);

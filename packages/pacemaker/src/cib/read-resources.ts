@@ -98,7 +98,13 @@ const failureActions = ["block", "ignore", "stop", "demote"] as const;
 /** Null for an operation that the model has no name for, that is disabled, or that checks a stopped resource. */
 function readOperation(op: XmlElement, timeoutS: number): CibOperation | null {
   const options = operationOptions(op);
-  const { interval, timeout, "start-delay": delay, enabled = "true" } = options;
+  const {
+    interval,
+    timeout,
+    "start-delay": delay,
+    enabled = "true",
+    bulkhead_scheduled_for: scheduledFor,
+  } = options;
   const name = operationNames.find((known) => known === op.attributes["name"]);
   const role = roleOf(options["role"]);
   if (name === undefined || role === "Stopped" || !isTrue(enabled)) return null;
@@ -111,6 +117,7 @@ function readOperation(op: XmlElement, timeoutS: number): CibOperation | null {
     timeoutS: Math.ceil(secondsOf(timeout)) || timeoutS,
     ...((role === "Promoted" || role === "Unpromoted") && { role }),
     ...(checkLevel > 0 && { checkLevel }),
+    ...(scheduledFor !== undefined && { scheduledFor }),
     ...(onFail && { onFail }),
     ...(delay !== undefined && { startDelayMs: parsePacemakerDuration(delay) ?? 0 }),
     ...(Object.keys(meta).length > 0 && { meta }),

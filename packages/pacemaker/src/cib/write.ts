@@ -148,9 +148,12 @@ export function operationElement(owner: string, operation: CibOperation): XmlEle
     ...(operation.startDelayMs === undefined ? {} : { "start-delay": `${operation.startDelayMs}ms` }),
   };
   const level = operation.checkLevel;
-  const depth = level === undefined ? {} : { OCF_CHECK_LEVEL: String(level) };
+  const parameters = {
+    ...(level !== undefined && { OCF_CHECK_LEVEL: String(level) }),
+    ...(operation.scheduledFor !== undefined && { bulkhead_scheduled_for: operation.scheduledFor }),
+  };
   return element("op", attributes, [
-    ...attributeSet("instance_attributes", `${id}-params`, depth),
+    ...attributeSet("instance_attributes", `${id}-params`, parameters),
     ...attributeSet("meta_attributes", `${id}-meta`, operation.meta ?? {}),
   ]);
 }

@@ -6,7 +6,7 @@ import { PacemakerError } from "../errors.ts";
 import { type Execute, executeOk } from "./execute.ts";
 import { thisDistribution } from "./this-distribution.ts";
 
-export type ClusterUnit = "corosync" | "corosync-qdevice" | "pacemaker" | "corosync-qnetd";
+export type ClusterUnit = "corosync" | "corosync-qdevice" | "pacemaker" | "corosync-qnetd" | "bulkhead-terms";
 
 /** Active while an update of the agent can still be rolled back. */
 export const agentUpdateUnit = "bulkhead-agent-update";

@@ -29,7 +29,7 @@ function PredictedEffects({ answer }: { answer: Outputs["mscs"]["whatIf"] }) {
   const affected = worstFirst(groups).filter(isAffected);
   return (
     <>
-      {fenced.length > 0 ? <p className="text-dense">{fenced.join(" and ")} is fenced first.</p> : null}
+      {fenced.length > 0 ? <p className="text-dense">{fenced.join(" and ")} is fenced.</p> : null}
       {affected.length === 0 ? <p className="text-dense">No groups will move or stop.</p> : null}
       <ul className="grid gap-1.5 text-dense">
         {affected.map((outcome) => (

@@ -53,7 +53,7 @@ export function FencingSection({ nodes, isNew }: { nodes: readonly Machine[]; is
       ) : null}
       <WatchdogFields nodes={nodes} isNew={isNew} />
       {hasWatchdog || hasAgent.includes(true) ? null : (
-        <Notice role="warn" title="Without fencing, the pair is not protected">
+        <Notice role="warn" title="Without fencing, only replicated PostgreSQL is protected">
           An unresponsive node could keep writing while its groups start on the other node, so shared disks
           are not allowed.
         </Notice>

@@ -1,6 +1,7 @@
 /** A pair's Quorum tab: votes, the witness connection, fence devices and fence history. */
 
 import { type MscsCluster, notProtected } from "@bulkhead/api/conditions";
+import { needsFencing } from "@bulkhead/core/mscs";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { Section, SummaryList } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
@@ -117,6 +118,8 @@ function NoDevices({ cluster }: { cluster: MscsCluster }) {
   if (agent === "watchdog")
     return <span>Watchdog fencing is not active. It begins when sbd runs on both nodes.</span>;
   if (agent) return <span>{agent} is deployed, but Pacemaker has not reported a device yet.</span>;
+  if (!needsFencing(cluster.groups))
+    return <span>No fence devices, and none are needed: the witness decides which node continues.</span>;
   return (
     <span>
       No fence devices. Without fencing, an unresponsive node could keep writing while its groups run on the

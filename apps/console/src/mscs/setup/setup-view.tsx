@@ -1,5 +1,7 @@
 /** A pair's Configuration tab: its policy, maintenance mode, drift and fleet file section. */
+
 import { type MscsCluster, maintenanceText } from "@bulkhead/api/conditions";
+import { needsFencing } from "@bulkhead/core/mscs";
 import { CopyBlock, CopyValue } from "@bulkhead/ui/copy.tsx";
 import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
 import { DefinitionList, Section } from "@bulkhead/ui/page.tsx";
@@ -68,7 +70,10 @@ function parameters(cluster: MscsCluster): { term: string; value: ReactNode }[] 
       value: fencing ? (
         <FencingPolicy fencing={fencing} />
       ) : (
-        <State role="bad" word="none: shared disks are not allowed" />
+        <State
+          role={needsFencing(cluster.groups) ? "bad" : "off"}
+          word="none: shared disks are not allowed"
+        />
       ),
     },
     {

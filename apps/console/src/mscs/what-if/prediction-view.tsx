@@ -36,9 +36,7 @@ export function PredictionView({ title, answer, nodes }: PredictionViewProps) {
         <p className={prediction.hasQuorum ? undefined : "font-medium text-bad"}>
           {predictionSummary(prediction)}
         </p>
-        {prediction.fenced.length > 0 ? (
-          <p>{prediction.fenced.join(" and ")} is fenced before its groups start on the other node.</p>
-        ) : null}
+        {prediction.fenced.length > 0 ? <p>{prediction.fenced.join(" and ")} is fenced.</p> : null}
       </header>
       <BeforeAfter nodes={nodes} prediction={prediction} />
       <DataTable

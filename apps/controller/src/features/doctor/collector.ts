@@ -5,6 +5,7 @@ import {
   type FenceTest,
   failoverRisks,
   fencingRisks,
+  fencingWaitRisks,
   type Member,
   membersOf,
   problemRisk,
@@ -105,6 +106,7 @@ function liveRisks(
   const rules = first?.role === "host" ? first.policy.rules : [];
   return [
     ...members.flatMap((member) => fencingRisks(member, tests, at)),
+    ...(first?.role === "node" ? fencingWaitRisks(first.policy) : []),
     ...timerRisks(members, (node) => nodes.find(({ name }) => name === node)?.platform),
     ...services
       .filter(({ cluster }) => cluster === first?.place.name)

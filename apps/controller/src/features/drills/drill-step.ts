@@ -51,7 +51,12 @@ function drillWork(
   const { fleetCache, snapshots, proofs, clock } = options;
   const { name: node } = step;
   const policy = fleetCache.policyOf(node);
-  const { isHard, machineId = "", tested = configurationOf(policy, machineId) } = drillDataOf(step);
+  const {
+    isHard,
+    isCrashed = false,
+    machineId = "",
+    tested = configurationOf(policy, machineId),
+  } = drillDataOf(step);
   const pair = policy?.service === "mscs" ? policy.mscs : null;
   const peer = (pair && peerOf(pair, node)) ?? "";
   const id = `${job.row.id}.${step.position}`;
@@ -59,7 +64,7 @@ function drillWork(
   return {
     async prepare() {
       const { progress } = drillDataOf(step);
-      const isFencing = pair && progress?.phase === "reboot" && !progress.isFenced;
+      const isFencing = pair && !isCrashed && progress?.phase === "reboot" && !progress.isFenced;
       fence = isFencing ? await askAboutFencing(options, peer, id) : null;
     },
     decide(progress, input) {
@@ -67,6 +72,7 @@ function drillWork(
       const { measurements } = sampler;
       return advanceDrill(progress as DrillProgress | null, input, {
         isHard,
+        isCrashed,
         fence,
         operations,
         measurements,

@@ -4,6 +4,7 @@ import {
   asPatchRequest,
   type DrillPlan,
   type DrillRequest,
+  drillAction,
   drillTarget,
   planDrill,
 } from "@bulkhead/core/drills";
@@ -95,11 +96,12 @@ function jobOf(
   by: { actor: Actor; within: Within; startedAt: number },
 ): JobRow {
   const { reviewed = [], endAt } = request;
-  const newSteps = steps.flatMap(({ node, isHard }) =>
+  const newSteps = steps.flatMap(({ node, isHard, action }) =>
     reviewed
       .filter(({ name }) => name === node)
       .map(({ name, role, machineId, clusters }): NewStep => {
         const data: DrillStepData = { role, machineId, isHard, progress: null };
+        if (action !== drillAction(role, isHard)) data.isCrashed = true;
         return { name, clusters, nodes: [name], data };
       }),
   );

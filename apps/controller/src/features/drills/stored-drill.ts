@@ -14,6 +14,8 @@ import { inputOf, type StepData } from "../patching/stored-run.ts";
 
 export interface DrillStepData extends StepData {
   isHard: boolean;
+  /** Only on a node of a pair without fencing. */
+  isCrashed?: true;
   progress: DrillProgress | null;
   measurements?: Measurement[];
   /** The configuration when the machine was taken: its fingerprints, and the machines of its cluster or pair. */
@@ -24,12 +26,12 @@ export const drillDataOf = ({ data }: JobStepRow): DrillStepData => data as Dril
 
 export function reportedStep(step: JobStepRow): ReportedStep {
   const { name, clusters, state, message, startedAt, finishedAt } = step;
-  const { role, isHard, progress, measurements = [] } = drillDataOf(step);
+  const { role, isHard, isCrashed, progress, measurements = [] } = drillDataOf(step);
   const { bootId: before, newBootId: after, served = [] } = progress ?? {};
   return {
     node: name,
     cluster: clusters.join(),
-    action: drillAction(role, isHard),
+    action: drillAction(role, isHard, isCrashed),
     state,
     message,
     startedAt,

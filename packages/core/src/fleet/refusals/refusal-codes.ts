@@ -70,7 +70,8 @@ const planCodes = {
     "`uses` names other services of the fleet, and forms no cycle. Warning: the plan changes a service that others use.",
   "B-outside-check":
     "An observer is a spare node or belongs to the other tier, and the port of an outside check belongs to its rule.",
-  "B-replication": "`strict` needs `synchronous`, and `tlsName` needs `tlsCaFile`.",
+  "B-replication":
+    "`strict` needs `synchronous`, and `tlsName` needs `tlsCaFile`. A database that doesn't wait for fencing has only addresses in its group, and no group depends on it.",
   "B-pair-rename":
     "Warning: a node goes from one pair straight to another, as when a running pair is renamed.",
   "B-trial": "Warning: a new resource cannot be tried without a risk to the running services.",

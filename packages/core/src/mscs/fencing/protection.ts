@@ -5,12 +5,21 @@ import type { ClusterView } from "../live/view.ts";
 import { needsUnfencing, powerFencingFix, unfencingText } from "../pacemaker/fence-agents.ts";
 import type { MscsPolicy } from "../types.ts";
 import { fenceDevicesOf, fenceOrder, watchdogId } from "./devices.ts";
+import { needsFencing } from "./needs.ts";
 
 type DeviceView = ClusterView["fencing"][number];
 
 const fault = (key: string, text: string): ProtectionGap[] => [{ level: "fault", text, key }];
 
+/** If no group waits for fencing, the pair needs none, and a broken device only fails to reset a lost node. */
 export function fencingGaps(policy: MscsPolicy, view: ClusterView | null): ProtectionGap[] {
+  if (needsFencing(policy.groups)) return gapsIfNeeded(policy, view);
+  return policy.fencing === null
+    ? []
+    : gapsIfNeeded(policy, view).map(({ text }) => ({ level: "warning", text }));
+}
+
+function gapsIfNeeded(policy: MscsPolicy, view: ClusterView | null): ProtectionGap[] {
   const { fencing, engine, nodes } = policy;
   if (fencing === null)
     return fault(

@@ -8,6 +8,7 @@ import type { CrmMonData, CrmMonFailure, CrmMonNode, CrmMonResource } from "../p
 import { failureBanSuffix } from "../pacemaker/trial.ts";
 import { failureMessage, fencingView } from "./failure-messages.ts";
 import { bothSummary, instancesOf, isChanging, isOwnBan, replicatedSummary } from "./instance-view.ts";
+import { withoutReplacedCopies } from "./replaced-copies.ts";
 import type {
   ClusterView,
   GroupState,
@@ -49,7 +50,8 @@ export function retryAttribute(id: string): string {
   return `bulkhead-retry-${id}`;
 }
 
-export function toClusterView(data: CrmMonData, extras: ViewExtras): ClusterView {
+export function toClusterView(listed: CrmMonData, extras: ViewExtras): ClusterView {
+  const data = withoutReplacedCopies(listed);
   return {
     cluster: extras.cluster,
     engineBlind: null,

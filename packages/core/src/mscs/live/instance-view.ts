@@ -1,7 +1,13 @@
 /** The state of a resource that runs on both nodes, from the instances of its Pacemaker clone. */
 import { promotionScoreAttribute } from "../pacemaker/cib-model.ts";
 import type { CrmMonData, CrmMonNode, CrmMonResource } from "../pacemaker/crm-mon-data.ts";
-import { type InstanceView, type ResourceState, type ResourceView, replicationStates } from "./view.ts";
+import {
+  type InstanceView,
+  type ResourceState,
+  type ResourceView,
+  replicationStates,
+  witnessStates,
+} from "./view.ts";
 
 type Clone = NonNullable<CrmMonResource["clone"]>;
 
@@ -103,9 +109,11 @@ function reportedBy({ attributes }: CrmMonNode, id: string): Reported {
   const text = (kind: string) => attributes[`bulkhead-${kind}-${id}`]?.trim().slice(0, 2000) ?? "";
   const number = (kind: string) => (/^\d{1,15}$/.test(text(kind)) ? Number(text(kind)) : null);
   const replication = replicationStates.find((state) => state === text("replication"));
+  const witness = witnessStates.find((state) => state === text("witness"));
   const [lagBytes, lagS, needs, note] = [number("lag"), number("lag-seconds"), text("needs"), text("note")];
   return {
     ...(replication && { replication }),
+    ...(witness && { witness }),
     ...(lagBytes !== null && { lagBytes }),
     ...(lagS !== null && { lagS }),
     ...(needs !== "" && { needs }),

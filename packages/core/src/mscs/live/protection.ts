@@ -5,7 +5,9 @@
 
 import { type Fix, fixWith } from "../../fixes/fix.ts";
 import { formatList, inSubnet, parseCidr } from "../../fleet/index.ts";
+import { needsFencing } from "../fencing/needs.ts";
 import { fencingGaps } from "../fencing/protection.ts";
+import { termGaps } from "../fencing/term-gaps.ts";
 import { possibleOwnersOf } from "../pacemaker/compile-group.ts";
 import { type NodeReadiness, obstaclesOf, obstacleText } from "../readiness/obstacles.ts";
 import { uncomparedServers } from "../readiness/postgres-servers.ts";
@@ -106,7 +108,10 @@ export function protectionGaps(policy: MscsPolicy, evidence: ProtectionEvidence)
       isFailedTest: true,
     }),
   );
-  return [...failedTests, ...(at("fault").length > 0 ? at("fault") : at("unknown")), ...at("warning")];
+  const gaps = [...(at("fault").length > 0 ? at("fault") : at("unknown")), ...at("warning")];
+  return needsFencing(policy.groups)
+    ? [...failedTests, ...gaps]
+    : [...gaps, ...failedTests.map(({ text }) => warning(text))];
 }
 
 function missingViewGap(view: ClusterView | null): ProtectionGap {
@@ -281,7 +286,9 @@ function groupGaps(policy: MscsPolicy, view: ClusterView, group: MscsGroup): Pro
           ]
         : [];
     });
-  const all = [...primaryGaps(seen), ...gaps];
+  // A replica that is not ready has no term either, and neither has a pair whose witness is down.
+  const terms = gaps.length > 0 || view.witness.votes === false ? [] : termGaps(policy, group, seen);
+  const all = [...primaryGaps(seen), ...gaps, ...terms];
   return [...(seen.state === "online" ? all : all.map(consequence)), ...designWarnings(group, seen)];
 }
 

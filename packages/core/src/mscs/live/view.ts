@@ -18,6 +18,8 @@ export const replicationStates = [
   "disconnected",
 ] as const;
 
+export const witnessStates = ["ready", "waiting", "silent"] as const;
+
 /** One node's instance of a resource that runs on both. */
 const instanceView = z.object({
   node: name,
@@ -28,6 +30,8 @@ const instanceView = z.object({
   canBePromoted: z.boolean().exactOptional(),
   /** This and the following fields are present only if the resource agent reports them. */
   replication: z.enum(replicationStates).exactOptional(),
+  /** Whether it could win the witness's term. Only if it doesn't wait for fencing. */
+  witness: z.enum(witnessStates).exactOptional(),
   /** How far the replica is behind its primary. */
   lagBytes: count.exactOptional(),
   lagS: count.exactOptional(),

@@ -109,6 +109,8 @@ export interface CibOperation {
   timeoutS: number;
   /** OCF_CHECK_LEVEL of a thorough monitor; absent = 0. */
   checkLevel?: number;
+  /** A running monitor keeps the meta attributes that it was scheduled with. Changing this schedules it again. */
+  scheduledFor?: string;
   /**
    * `block`: do not recover from a failure. `ignore`: only record it. `stop`: stop it and start it nowhere.
    * `demote`: demote it without a restart. By default, Pacemaker recovers the resource, and fences the node after a failed stop.

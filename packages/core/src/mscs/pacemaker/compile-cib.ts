@@ -13,6 +13,7 @@ import {
   gateConstraintId,
   resourceId,
 } from "./cib-model.ts";
+import { withWitnessArbiter } from "./compile-arbiter.ts";
 import { compileClones, hasMembers } from "./compile-clone.ts";
 import { fenceDevices, fenceLevels, fenceTimeoutS, selfFencingBans } from "./compile-fencing.ts";
 import { gateOrders, withGates } from "./compile-gates.ts";
@@ -44,6 +45,10 @@ const alert: CibAlert = {
  * planner rejects first (R26).
  */
 export function compileCib(policy: MscsPolicy, revision = 0, recorded: Trials = noTrials): CibModel {
+  return withWitnessArbiter(compileRevision(policy, revision, recorded), policy);
+}
+
+function compileRevision(policy: MscsPolicy, revision: number, recorded: Trials): CibModel {
   if (revision < 2) return compileModel(policy, revision, noTrials);
   const ids = policy.groups.flatMap((group) =>
     group.resources

@@ -13,6 +13,7 @@ import {
   type CibPrimitive,
   resourceNameOf,
 } from "./cib-model.ts";
+import { arbiterMeta } from "./compile-arbiter.ts";
 import { leadPart } from "./compile-clone.ts";
 import { possibleOwnersOf } from "./compile-group.ts";
 import { settingsOf } from "./decompile-agent.ts";
@@ -107,6 +108,8 @@ function readResources(
         ? cloneFieldsOf(parent, type)
         : { dependsOn: dependenciesOf(model, parent, primitive).map(nameOf) };
     const resource: MscsResource = { ...common, ...placed, ...settings };
+    const hasArbiter = primitive.operations.some(({ meta }) => meta?.[arbiterMeta] === "witness");
+    if (resource.type === "replicatedPostgresql" && hasArbiter) resource.waitForFencing = false;
     read.resources.push(resource);
   };
   for (const clone of clones) add(clone.primitive, clone);

@@ -8,5 +8,4 @@ export {
   parseTermRequest,
   type TermRecord,
   type TermRequest,
-  termPort,
 } from "./witness.ts";

@@ -1,8 +1,5 @@
 /** How the witness answers the nodes of replicated PostgreSQL (docs/internals/decisions/0024). */
 
-/** Corosync's qnetd has the port before it. */
-export const termPort = 5404;
-
 export interface TermRecord {
   /** The current term. It is random, so a witness that has lost its record never grants an earlier one. */
   term: string;

@@ -1,11 +1,14 @@
 /** The replicated PostgreSQL resource type (docs/guides/replicated-postgresql.md). */
 import { defineResourceType } from "./descriptor.ts";
 
+/** The name of the feature, which the witness's agent must support too. */
+export const takeoverWithoutFencing = "takeovers without fencing";
+
 export const replicatedPostgresql = defineResourceType({
   type: "replicatedPostgresql",
   later: true,
   title: "Replicated PostgreSQL",
-  help: "A PostgreSQL primary on the group's owner and a replica on the other node, each on its own disk. Bulkhead creates the replica. It needs a witness, fencing and PostgreSQL 13 or newer.",
+  help: "A PostgreSQL primary on the group's owner and a replica on the other node, each on its own disk. Bulkhead creates the replica. It needs a witness, PostgreSQL 13 or newer, and fencing unless waitForFencing is off.",
   fields: [
     {
       name: "dataDir",
@@ -59,6 +62,15 @@ export const replicatedPostgresql = defineResourceType({
       fallback: false,
       isRequired: false,
       later: true,
+    },
+    {
+      name: "waitForFencing",
+      title: "Wait for fencing",
+      help: "If this is off, the witness decides which node continues, so a takeover needs no fence device. The group can then have only addresses beside the database, and the witness needs TCP port 5404. Changing it restarts nothing.",
+      kind: "flag",
+      fallback: true,
+      isRequired: false,
+      later: takeoverWithoutFencing,
     },
     {
       name: "tlsCaFile",

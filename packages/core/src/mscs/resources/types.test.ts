@@ -7,7 +7,8 @@ it("lists every type once, and maps every field to an agent parameter", () => {
   expect(new Set(resourceTypes.map(({ type }) => type)).size).toBe(resourceTypes.length);
   for (const { type, fields, agent, optionalAgent } of resourceTypes) {
     if (agent === null) continue;
-    const told = [...Object.keys(agent.parameters), optionalAgent?.flag];
+    // A change of a parameter would restart the resource, so compile-arbiter.ts passes waitForFencing with each operation.
+    const told = [...Object.keys(agent.parameters), optionalAgent?.flag, "waitForFencing"];
     const rest = fields.map(({ name }) => name).filter((name) => !told.includes(name));
     // The remaining parameters come from the type's `write` function.
     expect(rest.length === 0 || agent.write !== undefined, type).toBe(true);

@@ -1,6 +1,7 @@
 /** Configuration tests of a pair's validation: quorum, fencing, and services that start outside Pacemaker. */
 
 import { fenceDevicesOf, fencingSummary } from "../fencing/devices.ts";
+import { needsFencing } from "../fencing/needs.ts";
 import { possibleOwnersOf } from "../pacemaker/compile-group.ts";
 import { needsUnfencing, powerFencingFix, unfencingText } from "../pacemaker/fence-agents.ts";
 import { holdsSharedDisk } from "../resources/types.ts";
@@ -53,6 +54,8 @@ function hasFencing(policy: MscsPolicy): ValidationTest {
   const test = subject("fencing", "The pair has fencing for both nodes");
   if (policy.engine === "adopted" && policy.fencing === null)
     return notApplicable(test, "Bulkhead does not manage the fencing of an adopted pair.");
+  if (policy.fencing === null && !needsFencing(policy.groups))
+    return notApplicable(test, "No group waits for fencing.");
   if (policy.fencing === null)
     return missingProtection(policy, test, {
       found: "A lost node cannot be proven dead, so both nodes may run the same group.",

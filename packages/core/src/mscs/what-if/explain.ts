@@ -4,6 +4,7 @@
  */
 
 import { getOwn } from "../../fleet/records.ts";
+import { waitsForFencing } from "../fencing/needs.ts";
 import type { Obstacle } from "../readiness/facts.ts";
 import { obstacleText } from "../readiness/obstacles.ts";
 import type { MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
@@ -70,7 +71,7 @@ function applyObstacles(
       item.isCertain &&
       item.effect === undefined &&
       item.node === to &&
-      (item.group === null ? fenced.length > 0 : item.group === group.name),
+      (item.group === null ? fenced.length > 0 && waitsForFencing(group) : item.group === group.name),
   );
   if (obstacle === undefined) return outcome;
   const cause = `${obstacleText(obstacle)}.`;

@@ -1,6 +1,7 @@
 /** Warnings that accompany a what-if outcome, such as lost protection and nearly exhausted limits. */
 
 import { getOwn } from "../../fleet/records.ts";
+import { needsFencing } from "../fencing/needs.ts";
 import { watchdogOf } from "../fencing/watchdog.ts";
 import { failsBackImmediately } from "../pacemaker/compile-cib.ts";
 import type { GroupOutcome } from "./prediction.ts";
@@ -47,7 +48,7 @@ function splitWarnings({ policy, membership, event }: WarningsInput): string[] {
 }
 
 function fencingWarnings({ policy, state, membership }: WarningsInput): string[] {
-  if (membership.lost.length === 0 || !membership.hasQuorum) return [];
+  if (membership.lost.length === 0 || !membership.hasQuorum || !needsFencing(policy.groups)) return [];
   if (policy.fencing === null) {
     return membership.lost.map(
       (node) =>
@@ -71,7 +72,7 @@ function watchdogWarnings({ policy, state, membership }: WarningsInput): string[
   // A node that has had no quorum since it started only waits.
   const hadQuorum = state.hasWitness || policy.nodes.every(({ node }) => isUp(node));
   const resetting = [...(hasQuorum ? [] : members), ...cutOff].filter((node) => hadQuorum && isUp(node));
-  const waitedFor = hasQuorum && policy.fencing?.agent === null ? lost : [];
+  const waitedFor = hasQuorum && policy.fencing?.agent === null && needsFencing(policy.groups) ? lost : [];
   return [
     ...resetting.map((node) => `${node} loses quorum, so its watchdog resets it.`),
     ...waitedFor

@@ -1,5 +1,13 @@
 /** Describes what a plan changes on each node. These sentences are part of the plan hash, so their wording must not change. */
-import { getOwn, isSameJson, type ServedPair, servedPairs, type WitnessPolicy } from "../../fleet/index.ts";
+import {
+  getOwn,
+  isSameJson,
+  pairsWithTerms,
+  type ServedPair,
+  servedPairs,
+  termPort,
+  type WitnessPolicy,
+} from "../../fleet/index.ts";
 import type { Vip, WlbsPolicy } from "../../wlbs/index.ts";
 import type { Policies } from "../clusters.ts";
 import type { NodeChange, NodePolicy } from "../types.ts";
@@ -51,12 +59,19 @@ function describe(before: NodePolicy | undefined, after: NodePolicy): string[] {
   return orWallChange([]);
 }
 
-/** Lists the pairs that were added or removed. The witness service itself does not change. */
+/** Lists the pairs that were added or removed, and those that begin or cease to need terms. */
 function witnessChanges(before: WitnessPolicy, after: WitnessPolicy): string[] {
   const [old, present] = [before, after].map(servedPairs);
   const isIn = (pairs: ServedPair[] | undefined, { cluster }: ServedPair) =>
     pairs?.some((pair) => pair.cluster === cluster) ?? false;
+  const [hadTerms, hasTerms] = [pairsWithTerms(before), pairsWithTerms(after)];
   return [
+    ...hasTerms.flatMap((pair) =>
+      hadTerms.includes(pair) ? [] : [`decides the takeovers of ${pair}, on TCP port ${termPort}`],
+    ),
+    ...hadTerms.flatMap((pair) =>
+      hasTerms.includes(pair) ? [] : [`no longer decides the takeovers of ${pair}`],
+    ),
     ...(present ?? []).flatMap((pair) => (isIn(old, pair) ? [] : [`serves MSCS pair ${pair.cluster}, too`])),
     ...(old ?? []).flatMap((pair) =>
       isIn(present, pair) ? [] : [`no longer serves MSCS pair ${pair.cluster}`],

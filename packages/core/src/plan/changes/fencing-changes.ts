@@ -11,8 +11,9 @@ import {
   watchdogOf,
 } from "../../mscs/index.ts";
 
-export function fencingChanges(before: Fencing | null, after: Fencing | null): string[] {
-  if (after === null) return before === null ? [] : ["fencing is removed: the pair is not protected"];
+export function fencingChanges(before: Fencing | null, after: Fencing | null, isNeeded = true): string[] {
+  const effect = isNeeded ? "the pair is not protected" : "a lost node is no longer reset";
+  if (after === null) return before === null ? [] : [`fencing is removed: ${effect}`];
   if (before === null) return [`fencing by ${fencingSummary(after)} is added`];
   const [old, present] = [fenceDevicesOf(before), fenceDevicesOf(after)];
   return [

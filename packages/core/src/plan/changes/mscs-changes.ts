@@ -8,6 +8,7 @@ import {
   policyFields,
   valueText,
 } from "../../fleet/index.ts";
+import { needsFencing } from "../../mscs/fencing/needs.ts";
 import {
   groupFields,
   type MscsGroup,
@@ -27,7 +28,7 @@ export function mscsChanges(before: MscsPolicy, after: MscsPolicy): string[] {
   return [
     ...pairChanges(before, after),
     ...networkChanges(before, after),
-    ...fencingChanges(before.fencing, after.fencing),
+    ...fencingChanges(before.fencing, after.fencing, needsFencing(after.groups)),
     ...fencingPause(before, after),
     ...diffByName(before.groups, after.groups, {
       added: (group) => `group ${group.name} is added with ${resourceList(group)}`,

@@ -2,7 +2,7 @@
 
 import { namedSecrets, renumbering } from "../../agent-features.ts";
 import { getOwn, type Refusal, type Shape, usedFeatures } from "../../fleet/index.ts";
-import { linksOf, pairShape } from "../../mscs/index.ts";
+import { linksOf, pairShape, takeoverWithoutFencing, waitsForFencing } from "../../mscs/index.ts";
 import { secretsUsedBy } from "../../secrets/index.ts";
 import { clusterShape } from "../../wlbs/index.ts";
 import type { Policies } from "../clusters.ts";
@@ -65,10 +65,17 @@ function requiredFeatures(intent: Intent): RequiredFeature[] {
     users: pair.nodes,
     features: [...featuresUsedBy(pairShape, pair), ...secretFeatures(pair)],
   }));
-  const all = [...clusters, ...pairs];
+  const witnesses = Object.values(intent.mscs).flatMap(({ witness, groups }) =>
+    witness === null || Object.values(groups).every(waitsForFencing)
+      ? []
+      : [{ users: [witness], features: [takeoverWithoutFencing] }],
+  );
+  const all = [...clusters, ...pairs, ...witnesses];
   return [...new Set(all.flatMap(({ features }) => features))].map((feature) => ({
     feature,
-    users: all.filter(({ features }) => features.includes(feature)).flatMap(({ users }) => users),
+    users: [
+      ...new Set(all.filter(({ features }) => features.includes(feature)).flatMap(({ users }) => users)),
+    ],
   }));
 }
 

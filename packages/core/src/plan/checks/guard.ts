@@ -20,6 +20,7 @@ import {
   checkReplication,
   checkUnfencing,
   checkWatchdog,
+  checkWitnessTerms,
 } from "./mscs-pair-checks.ts";
 import {
   checkNames as checkNetworkNames,
@@ -99,6 +100,7 @@ const checks: readonly Check[] = [
   checkR25,
   checkGroupInterfaces,
   checkProtection,
+  checkWitnessTerms,
   checkReplication,
   checkFencing,
   checkWatchdog,

@@ -6,11 +6,14 @@ import {
   holdsSharedDisk,
   isDrbdDevice,
   isFabricAgent,
+  needsFencing,
   needsUnfencing,
   powerFencingFix,
   resourceType,
   sharedPowerReason,
+  termObstacles,
   unfencingText,
+  usesWitnessTerm,
 } from "../../mscs/index.ts";
 import { nodeRoles } from "../intent-queries.ts";
 import { refusal, warning } from "../refusals.ts";
@@ -70,7 +73,9 @@ function otherRole(intent: Intent, cluster: string, witness: string): string | n
  */
 export function checkProtection(intent: Intent): Refusal[] {
   return eachResource(intent, (resource, at) => {
-    const missing = missingProtection(at.pair);
+    const missing = missingProtection(at.pair).filter(
+      (field) => field === "witness" || !usesWitnessTerm(resource),
+    );
     const isReplicated = resourceType(resource.type).needsFencing === true;
     if (missing.length === 0 || !(isReplicated || holdsSharedDisk(resource))) return [];
     const report = at.pair.engine === "made" ? refusal : warning;
@@ -104,6 +109,35 @@ export function checkReplication(intent: Intent): Refusal[] {
         ? [lacks("tlsName", "tlsCaFile", "Without a CA certificate, the primary is not verified.")]
         : []),
     ];
+  });
+}
+
+export function checkWitnessTerms(intent: Intent): Refusal[] {
+  return eachResource(intent, (resource, at) => {
+    if (!usesWitnessTerm(resource)) return [];
+    const refuse = (problem: string, reason: string, cure: string): Refusal =>
+      refusal("B-replication", resourceObjects(at, resource.name), {
+        message: `Resource ${resource.name} of group ${at.name} does not wait for fencing, but ${problem}`,
+        reason,
+        cure: `${cure}, or omit waitForFencing.`,
+      });
+    if (at.pair.engine === "adopted")
+      return [
+        refuse(
+          "its pair is adopted",
+          "Bulkhead does not manage the witness of an adopted pair.",
+          "Use a pair that Bulkhead sets up",
+        ),
+      ];
+    const groups = Object.entries(at.pair.groups).map(([name, group]) => ({ ...group, name }));
+    const reason = "Only the database and its addresses are safe on a lost node that is not fenced.";
+    return termObstacles(resource.name, { ...at.group, name: at.name }, groups).map(({ kind, name }) => {
+      if (kind === "resource")
+        return refuse(`the group also has ${name}`, reason, `Move ${name} to another group`);
+      return kind === "dependent"
+        ? refuse(`group ${name} depends on it`, reason, `Use startsAfter and runsWith in ${name}`)
+        : refuse(`the group is tied to ${name}`, reason, "Remove that link");
+    });
   });
 }
 
@@ -155,9 +189,9 @@ export function checkWatchdog(intent: Intent): Refusal[] {
 
 /** A power loss must leave a way to fence the node. */
 export function checkFenceFallback(intent: Intent): Refusal[] {
-  return eachPair(intent, (cluster, { engine, fencing, witness }) => {
+  return eachPair(intent, (cluster, { engine, fencing, witness, groups }) => {
     const agents = [...new Set(fenceDevicesOf(fencing).map(({ agent }) => agent))];
-    if (fencing?.watchdog || !allShareNodePower(agents)) return [];
+    if (fencing?.watchdog || !allShareNodePower(agents) || !needsFencing(Object.values(groups))) return [];
     return [
       warning("B-fence-fallback", [["mscs-cluster", cluster]], {
         message: `Pair ${cluster} does not fail over if a server loses power: it is fenced only by ${agents.join(" and ")}`,

@@ -37,6 +37,14 @@ export const riskCodes = {
     fix: "Run `bulkhead drill PAIR`.",
     incident: "never",
   },
+  "waits-for-fencing": {
+    title: "A replicated database waits for fencing",
+    severity: "warn",
+    impact: "If a node is lost together with its fence device, commits wait for a fallback or for an admin.",
+    causes: "`waitForFencing` is on by default.",
+    fix: "[Turn it off](../guides/replicated-postgresql.md#take-over-without-fencing).",
+    incident: "never",
+  },
   "failover-unproven": {
     title: "A service's failover has not been proven",
     severity: "warn",

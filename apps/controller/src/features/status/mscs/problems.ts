@@ -10,6 +10,7 @@ import {
   lagText,
   type MscsPolicy,
   type NodeReadiness,
+  needsFencing,
   type ProtectionGap,
   peerOf,
   pendingLinksFix,
@@ -137,7 +138,7 @@ function viewProblems({ policy }: PairFacts, view: ClusterView): Draft[] {
     ...fixWith`When the work is done, ${{ kind: "pair", verb: "maintenanceOff", cluster }}.`,
   };
   return [
-    ...view.nodes.flatMap((node) => nodeProblems(cluster, node, view)),
+    ...view.nodes.flatMap((node) => nodeProblems(policy, node, view)),
     ...groups,
     ...(view.isMaintenance ? [maintenance] : []),
   ];
@@ -145,7 +146,7 @@ function viewProblems({ policy }: PairFacts, view: ClusterView): Draft[] {
 
 /** A node that is down is reported as a gap in the pair's protection. */
 function nodeProblems(
-  pair: string,
+  { cluster: pair, groups }: MscsPolicy,
   { name, state, pause }: ClusterView["nodes"][number],
   view: ClusterView,
 ): Draft[] {
@@ -155,7 +156,7 @@ function nodeProblems(
     const fix = fixTo("resume it", { kind: "node", verb: "resume", cluster: pair, node: name });
     return [{ code: "node-paused", subject, message: `${name} is paused: it ${effect}.`, ...fix }];
   }
-  if (state !== "unclean") return [];
+  if (state !== "unclean" || !needsFencing(groups)) return [];
   const stuck = stuckNodes({ view }).find(({ node }) => node === name);
   if (stuck)
     return [

@@ -1,0 +1,25 @@
+/** Which groups wait for fencing before a takeover, and which let the witness decide (docs/internals/decisions/0024). */
+import type { MscsPolicy, MscsResource } from "../types.ts";
+
+interface Group {
+  resources: readonly MscsResource[];
+}
+
+export function usesWitnessTerm(resource: MscsResource): boolean {
+  return resource.type === "replicatedPostgresql" && resource.waitForFencing === false;
+}
+
+/** The planner allows only addresses beside such a database. */
+export function waitsForFencing({ resources }: Group): boolean {
+  return !resources.some(usesWitnessTerm);
+}
+
+/** A pair without groups needs fencing for those that it will get. */
+export function needsFencing(groups: readonly Group[]): boolean {
+  return groups.length === 0 || groups.some(waitsForFencing);
+}
+
+/** An adopted pair has its own devices. */
+export function lacksFencing({ engine, fencing }: Pick<MscsPolicy, "engine" | "fencing">): boolean {
+  return engine === "made" && fencing === null;
+}
