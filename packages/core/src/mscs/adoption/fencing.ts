@@ -36,7 +36,9 @@ function devicesFor(node: string, model: CibModel, nodes: readonly string[]): Ci
   const { fencing, fenceLevels = [] } = model;
   const levels = fenceLevels.filter(({ target }) => target === node).sort((a, b) => a.index - b.index);
   if (levels.length > 0)
-    return levels.flatMap(({ device }) => fencing.filter(({ id }) => id === device.split(",")[0]));
+    return [
+      ...new Set(levels.flatMap(({ device }) => fencing.filter(({ id }) => id === device.split(",")[0]))),
+    ];
   const able = fencing.filter((item) => targetsOf(item, model, nodes).includes(node));
   return able.slice(0, 1);
 }

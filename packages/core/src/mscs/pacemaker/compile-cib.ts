@@ -116,7 +116,7 @@ function compileModel(policy: MscsPolicy, revision: number, trials: Trials): Cib
       alerts: [],
       ...(policy.keepSettings && { keepsSettings: true }),
     };
-  const levels = fenceLevels(policy);
+  const levels = fenceLevels(policy, revision);
   return {
     properties: { ...clusterProperties(policy, revision), ...noted },
     resourceDefaults: { "resource-stickiness": String(stickiness) },

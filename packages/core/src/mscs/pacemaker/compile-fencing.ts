@@ -1,11 +1,13 @@
 /** The fence devices of a pair: each is defined once per node, and run by the other node. */
 
+import { shortAttemptS } from "../fencing/attempts.ts";
 import {
   type FenceDevice,
   fenceDeviceId,
   fenceDevicesOf,
   fenceOrder,
   fenceParameters,
+  watchdogId,
 } from "../fencing/devices.ts";
 import { watchdogOf } from "../fencing/watchdog.ts";
 import type { MscsPolicy } from "../types.ts";
@@ -14,6 +16,8 @@ import { configuredHostArgument } from "./fence-agents.ts";
 
 /** Longer than a slow management board takes to cut the power. */
 const headStart = "15s";
+/** Pacemaker's limit. */
+const levelCount = 9;
 const delayParameters = ["pcmk_delay_base", "pcmk_delay_max", "delay"];
 
 /**
@@ -32,10 +36,17 @@ export function favoredNode({ engine, witness, fencing, nodes }: MscsPolicy): st
 
 export function fenceDevices(policy: MscsPolicy, revision: number): CibPrimitive[] {
   return eachDevice(policy).map(({ id, node, device }) => {
+    const attemptS = revision >= 3 ? shortAttemptS(policy, node, id) : null;
     const primitive: CibPrimitive = {
       id,
       agent: { class: "stonith", provider: null, type: device.agent },
-      attributes: { pcmk_host_list: node, pcmk_host_check: "static-list", ...fenceParameters(device, node) },
+      attributes: {
+        pcmk_host_list: node,
+        pcmk_host_check: "static-list",
+        // Despite its name, the first one counts attempts rather than retries.
+        ...(attemptS !== null && { pcmk_reboot_retries: "1", pcmk_reboot_timeout: `${attemptS}s` }),
+        ...fenceParameters(device, node),
+      },
       meta: {},
       operations: [{ name: "monitor", intervalS: 60, timeoutS: 30 }],
     };
@@ -82,9 +93,9 @@ export function selfFencingBans(policy: MscsPolicy): CibLocation[] {
 }
 
 /** Empty if there is only one way to fence a node. */
-export function fenceLevels({ fencing, nodes }: MscsPolicy): CibFenceLevel[] {
-  return nodes.flatMap(({ node }) => {
-    const order = fenceOrder(fencing, node);
+export function fenceLevels(policy: MscsPolicy, revision: number): CibFenceLevel[] {
+  return policy.nodes.flatMap(({ node }) => {
+    const order = revision >= 3 ? paddedOrder(policy, node) : fenceOrder(policy.fencing, node);
     return (order.length < 2 ? [] : order).map((device, at) => ({
       id: `fence.level-${at + 1}.${node}`,
       target: node,
@@ -95,7 +106,18 @@ export function fenceLevels({ fencing, nodes }: MscsPolicy): CibFenceLevel[] {
 }
 
 /**
- * The time that each device gets. Before 2.1.7, Pacemaker gives up after 1.2 times the devices' timeouts, so
+ * Before 2.1.7, Pacemaker gives up after 1.2 times the devices' timeouts, which short attempts would not stretch over the wait for
+ * the watchdog. It counts a device once per level but runs it only once, so the free levels repeat one. The watchdog must be last.
+ */
+function paddedOrder(policy: MscsPolicy, node: string): string[] {
+  const order = fenceOrder(policy.fencing, node);
+  const short = order.find((id) => shortAttemptS(policy, node, id) !== null);
+  if (short === undefined || !order.includes(watchdogId)) return order;
+  return order.toSpliced(-1, 0, ...Array.from({ length: levelCount - order.length }, () => short));
+}
+
+/**
+ * The time that each device gets, unless its attempt is short. Before 2.1.7, Pacemaker gives up after 1.2 times the devices' timeouts, so
  * the wait for the watchdog must fit into the extra fifth.
  */
 export function fenceTimeoutS(policy: MscsPolicy): number {

@@ -11,9 +11,9 @@ import type { CibModel } from "./cib-model.ts";
 
 /**
  * 0: written by agents without revision support. 1: Bulkhead's resource agent stops and monitors disks.
- * 2: addresses have gates, and new resources are on trial.
+ * 2: addresses have gates, and new resources are on trial. 3: a fence device gets one short attempt if another level follows.
  */
-export const latestRevision = 2;
+export const latestRevision = 3;
 
 /** The cluster property that stores the CIB revision. Absent in revision 0. */
 export const revisionProperty = "bulkhead-revision";
