@@ -69,7 +69,7 @@ export const pairCodes = {
     severity: "error",
     impact: "The node's groups cannot move until it is fenced.",
     causes: "The node crashed, lost power or lost its network.",
-    fix: "Wait for fencing. If it fails, see `fence-failed`.",
+    fix: "Wait for fencing. If the fence device has lost power too, verify that the node is off, and only then confirm that.",
     sideEffectOf: "links",
   },
   "fence-failed": {

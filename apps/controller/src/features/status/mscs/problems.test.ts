@@ -232,13 +232,16 @@ describe("why", () => {
     expect(look().why).toMatch(/^db-2 is not a member of the pair .* Rebuild it/);
   });
 
-  it("says how to confirm that a node is off once fencing has failed", () => {
+  it("says how to confirm that a node is off, while fencing runs and once it has failed", () => {
     const { report, look } = setUp();
     const nodes = sampleView().nodes.map((node) =>
       node.name === "db-2" ? { ...node, state: "unclean" as const } : node,
     );
     report({ nodes });
-    expect(look().problems[0]?.code).toBe("node-unclean");
+    expect(look().problems[0]).toMatchObject({
+      code: "node-unclean",
+      fix: expect.stringContaining("bulkhead mscs confirm-off data:db-2 --yes"),
+    });
     report({
       nodes,
       fenceHistory: [{ target: "db-2", action: "off", status: "failed", completed: "2026-11-23 06:25:28Z" }],

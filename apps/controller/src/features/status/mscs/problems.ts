@@ -168,7 +168,9 @@ function nodeProblems(
       },
     ];
   const message = `${name} is lost: it must be fenced before its groups can move.`;
-  return [{ code: "node-unclean", subject, message, fix: "Wait for Pacemaker to fence it." }];
+  // Pacemaker can take minutes to report that a dead device has failed.
+  const fix = fixWith`Pacemaker is trying that. If its fence device has lost power too, verify on site that ${name} is powered off, and only then ${confirmOff(pair, name)}.`;
+  return [{ code: "node-unclean", subject, message, ...fix }];
 }
 
 /** The state of a group in the fleet file is reported for its service. */
