@@ -16,7 +16,7 @@ const integration = [
   ),
   "apps/controller/src/features/deployments/planning/thread.test.ts",
   "apps/cli/src/bundle.test.ts",
-  "agents/mscs/src/inspect/inspect.test.ts",
+  "agents/mscs/src/{clients/client-mirror,inspect/inspect}.test.ts",
   "agents/mscs/src/ocf-!(replicated-rules).test.ts",
   "agents/mscs/src/{operations/operations,readiness/postgres/collector}.test.ts",
   "agents/node/src/{await-drained,bundle,install,local-commands}.test.ts",

@@ -9,6 +9,7 @@ import { type CommandRunner, createCommandRunner } from "./operations/command-ru
 import { createMembership, type LocalCluster } from "./operations/membership.ts";
 import { createOperationStore, type OperationStore } from "./operations/operation-store.ts";
 import { createCibUpgrader } from "./reconcilers/cib-upgrade.ts";
+import { createDaemonRestarter } from "./reconcilers/crashed-daemons.ts";
 import { createAttributeRestorer } from "./reconcilers/node-attributes.ts";
 import { enforcePause } from "./reconcilers/pause.ts";
 import { superviseQdevice } from "./reconcilers/qdevice.ts";
@@ -121,6 +122,7 @@ function createMemberTracker(parts: {
   const retryStarts = createStartRetrier({ node, clock, log, actions: runner.actions });
   const watchTrials = createTrialWatcher({ node, clock, log, runner });
   const watchStops = createStopWatchdog({ node, clock, log, ocfAgents: tools.paths.ocfAgents });
+  const restartDaemons = createDaemonRestarter({ clock, log, runner });
   const restoreQuorum = createQuorumRestorer(tools);
   const attributes = createAttributeRestorer({ node, clock, log, actions: runner.actions });
   return createTracker({
@@ -136,8 +138,10 @@ function createMemberTracker(parts: {
     onView: async (view) => {
       const active = member().model === null ? null : member().active.policy;
       void restoreQuorum(view);
+      void restartDaemons(member().active.policy, member().tracker.status().daemons);
       void attributes.restore(view);
       void tools.watchdog.supervise(view);
+      if (active !== null) void tools.clientMirror.maintain(active);
       // While a new policy is being applied, the resources that it removes are stopping, so use the previous
       // policy.
       watchStops(active ?? member().lastApplied, view);
@@ -170,6 +174,7 @@ async function applyPolicy(node: string, member: Member, records: StateFiles): P
   member.model = model;
   member.lastApplied = active.policy;
   publishDrift(tracker, found);
+  await tools.clientMirror.maintain(active.policy);
   await resetOfflineGroups(member);
 }
 

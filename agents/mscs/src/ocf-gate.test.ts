@@ -179,7 +179,8 @@ describe.skipIf(!canRunOcf || !hasNft)("gate", { timeout: 60_000 }, () => {
     const errors = python(client, "-c", waiting).stderr.toArray();
     await once(server, "exit");
     nft(node, firewall);
-    const tickle = python(node, join(import.meta.dirname, "../ocf/.tickle"), address, `9/${from}:20000`);
+    const tickle = python(node, join(import.meta.dirname, "../ocf/.tickle"), address);
+    tickle.stdin.end(`9/${from}:20000`);
     expect((await errors).join("")).toContain("ConnectionResetError");
     tickle.kill();
   });

@@ -16,6 +16,7 @@ import {
   withFleetNames,
 } from "@bulkhead/pacemaker";
 import type { ModuleContext, ServiceModule } from "@bulkhead/runtime";
+import { createClientMirror } from "./clients/client-mirror.ts";
 import { handleMemberCommand } from "./commands.ts";
 import { setCpuWeight } from "./cpu-weight.ts";
 import { type ActivePolicy, createMember, type Member, releaseMember } from "./member.ts";
@@ -40,6 +41,7 @@ export interface PairModuleOverrides {
   installKeys?: SetupTools["installKeys"];
   checkAddresses?: SetupTools["checkAddresses"];
   answers?: SetupTools["answers"];
+  clientMirror?: SetupTools["clientMirror"];
   /** Defaults to Pacemaker's subscriptions and alerts. */
   triggers?: SetupTools["triggers"];
   /** Defaults to checking the real machine. */
@@ -57,6 +59,7 @@ export function createPairModule(context: ModuleContext, overrides: PairModuleOv
   let isStopped = false;
   const paths = overrides.paths ?? clusterPaths(context.stateDir);
   const readiness = createReadinessWatch(context, overrides.readiness ?? readinessOf);
+  const clientMirror = overrides.clientMirror ?? createClientMirror({ ...context, run: execute });
 
   /** Reuses the member for a new policy of the same pair, which preserves its operations and history. */
   function enter(active: ActivePolicy): Member {
@@ -90,7 +93,16 @@ export function createPairModule(context: ModuleContext, overrides: PairModuleOv
     const corosyncConf = new CorosyncConf({ ...common, node: context.node });
     const services = { sbd: createSbdService(execute), fencer: createFencer(execute) };
     const watchdog = new WatchdogFencing({ ...common, node: context.node, ...services });
-    return { ...common, corosyncConf, watchdog, installKeys, checkAddresses, answers, triggers };
+    return {
+      ...common,
+      corosyncConf,
+      watchdog,
+      clientMirror,
+      installKeys,
+      checkAddresses,
+      answers,
+      triggers,
+    };
   }
 
   return {

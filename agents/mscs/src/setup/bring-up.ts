@@ -22,6 +22,7 @@ import {
 } from "@bulkhead/pacemaker";
 import type { BundleSecrets } from "@bulkhead/protocol";
 import type { Logger } from "@bulkhead/runtime";
+import type { ClientMirror } from "../clients/client-mirror.ts";
 import { installOcfAgents } from "../ocf-agents.ts";
 import type { AddressProbe } from "../operations/running-peer.ts";
 import { restartQdevice } from "../reconcilers/qdevice.ts";
@@ -53,6 +54,7 @@ export interface SetupTools extends WaitContext {
   runner: PacemakerRunner;
   corosyncConf: CorosyncConf;
   watchdog: WatchdogFencing;
+  clientMirror: ClientMirror;
   /** Installs the witness certificates. Returns true if they changed. */
   installKeys: typeof installWitnessKeys;
   /** Rejects if another machine is already using one of the pair's new addresses. */

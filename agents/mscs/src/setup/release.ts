@@ -39,6 +39,7 @@ async function removeCluster(tools: SetupTools): Promise<void> {
   const { paths } = tools;
   await stopCluster(tools);
   await tools.watchdog.release();
+  await tools.clientMirror.remove();
   await removeBootDelay(paths);
   await removeCib(paths);
   await removeRingState(paths);

@@ -159,6 +159,7 @@ export async function createHarness(node = "db-1"): Promise<Harness> {
       triggers: quietTriggers(),
       paths,
       checkAddresses: () => Promise.resolve(),
+      clientMirror: { maintain: () => Promise.resolve(), remove: () => Promise.resolve() },
       answers: (address) => Promise.resolve(answering.has(address)),
       installKeys: (place) => Promise.resolve(place.directory === ""),
       preflight: (given) => Promise.resolve(given),

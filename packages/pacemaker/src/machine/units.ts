@@ -42,6 +42,14 @@ export function createUnits(run: Execute) {
       // harmless if nothing failed.
       await run("systemctl", ["reset-failed", unit]);
     },
+    /** Kills only the unit's main process, if there is one. Unlike a stop, this leaves Pacemaker's resources running. */
+    async killMain(unit: ClusterUnit) {
+      await run("systemctl", ["kill", "--kill-who=main", "--signal=KILL", unit]);
+    },
+    /** For example `active`, `deactivating` or `failed`. */
+    async stateOf(unit: ClusterUnit) {
+      return (await run("systemctl", ["is-active", unit])).stdout.trim();
+    },
     async reload() {
       await executeOk(run, ["systemctl", "daemon-reload"], { timeoutMs: startTimeoutMs });
     },

@@ -40,6 +40,8 @@ export class FakePacemakerRunner implements PacemakerRunner {
     start: (unit) => this.#unit("start", unit),
     restart: (unit) => this.#unit("restart", unit),
     stop: (unit) => this.#unit("stop", unit),
+    killMain: (unit) => this.#unit("stop", unit),
+    stateOf: (unit) => Promise.resolve(this.running.has(unit) ? "active" : "inactive"),
     reload: () => Promise.resolve(),
     isActive: (unit) => Promise.resolve(this.running.has(unit)),
   };
