@@ -2,11 +2,13 @@
 
 import { withPeriod } from "@bulkhead/core/fleet";
 import type { InstanceView, NodeState, ResourceState } from "@bulkhead/core/mscs";
+import { needsFencing } from "@bulkhead/core/mscs/fencing-needs";
 import { instanceMessages, isLagging, lagText, outageOf } from "@bulkhead/core/mscs/instances";
 import { missingPrimary } from "@bulkhead/core/mscs/takeover";
 import type { FleetSnapshot } from "../snapshot.ts";
 import { type Condition, duringMaintenance } from "./condition.ts";
 
+export { needsFencing } from "@bulkhead/core/mscs/fencing-needs";
 export { placeOf } from "@bulkhead/core/mscs/instances";
 
 export type MscsCluster = FleetSnapshot["mscs"][number];
@@ -59,6 +61,11 @@ export function mscsNodeCondition(cluster: MscsCluster, node: string): Condition
 function nodeCondition(cluster: MscsCluster, node: string): Condition {
   if (!cluster.view || cluster.view.engineBlind) return nodeConditions.unknown;
   const seen = cluster.view.nodes.find((each) => each.name === node);
+  if (seen?.state === "unclean" && !needsFencing(cluster.groups))
+    return {
+      ...nodeConditions.unclean,
+      why: "Lost unexpectedly, and not reset yet. No group waits for that.",
+    };
   if (seen?.state !== "paused") return nodeConditions[seen?.state ?? "unknown"];
   const base = seen.pause === "drain" ? drained : nodeConditions.paused;
   const by = cluster.acts.find(

@@ -5,6 +5,7 @@ import {
   groupLinkTexts,
   instanceCondition,
   isAllOnline,
+  needsFencing,
   placeOf,
   roleText,
   serviceCondition,
@@ -172,7 +173,7 @@ function nodeTable({ nodes, view }: MscsSnapshot, at: number): string {
   return table(["node", "state", "", "agent", "addresses", "reported", ""], rows);
 }
 
-function quorumText({ witness, view }: MscsSnapshot): string {
+function quorumText({ witness, view, groups }: MscsSnapshot): string {
   const quorum = view === null ? "unknown" : view.isQuorumForced ? "FORCED" : view.hasQuorum ? "yes" : "NO";
   const votes = view?.witness.votes ?? view?.witnessVotes ?? null;
   const vote = votes === null ? "vote unknown" : votes ? "voting" : "NOT VOTING";
@@ -187,7 +188,7 @@ function quorumText({ witness, view }: MscsSnapshot): string {
     view === null
       ? ["fencing: unknown"]
       : isOff
-        ? ["fencing is OFF"]
+        ? [needsFencing(groups) ? "fencing is OFF" : "fencing is not needed"]
         : devices.length === 0
           ? ["fencing is NOT ACTIVE"]
           : devices;

@@ -19,6 +19,10 @@ export function isChanging({ pending, role }: CrmMonResource): boolean {
   return pending !== null || pendingRoles.includes(role);
 }
 
+export function isPrimary({ pending, role }: CrmMonResource): boolean {
+  return primaryRoles.includes(role) || primaryRoles.includes(pending);
+}
+
 /** The bans that implement a pause, or that only repeat a missing promotion score. */
 export function isOwnBan(id: string): boolean {
   return id.startsWith("bulkhead-run-") || id.includes(".unscored");
@@ -41,8 +45,7 @@ export function instancesOf(
       : stoppedState(data, node, isWanted && hasGivenUp(node.name));
     const instance = { node: node.name, state, ...reportedBy(node, id) };
     if (!clone.isPromotable) return running ? { ...instance, role: "copy" } : instance;
-    if (running && [running.role, running.pending].some((role) => primaryRoles.includes(role)))
-      return { ...instance, role: "primary" };
+    if (running && isPrimary(running)) return { ...instance, role: "primary" };
     // With two primaries, an instance serves only once it is promoted.
     if (clone.hasTwoPrimaries && state === "online")
       return { ...instance, state: "pending", role: "replica" };
