@@ -29,8 +29,8 @@ Requires root, for network namespaces and nftables. Exits with 1 if a result is 
 const usageMscs = `Usage: npm run bench:mscs -- [options]
 
   --list            list the metrics, one per line
-  --only LIST       metrics to measure, comma separated (default all but "replicated", which runs alone)
-  --yes             install Patroni and etcd for "replicated" without asking
+  --only LIST       metrics to measure, comma separated (default all but "replicated" and "host-loss", which have their own lab)
+  --yes             install Patroni and etcd for those two without asking
   --rounds N        how many times to inject each fault into each pair (default 10)
   --json FILE       where to write the results (default .bulkhead/bench/mscs.json in the checkout)
   --help            show this help
@@ -181,9 +181,14 @@ async function benchMscs(rest: string[]): Promise<number> {
   const json = userPath(values.json);
   const only = values.only ? ["--only", values.only] : [];
   const args = ["--rounds", values.rounds, "--json", json, ...only];
-  const isReplicated = values.only?.split(",").includes("replicated") ?? false;
-  if (isReplicated && values.only !== "replicated")
-    throw new UserError('"replicated" needs a different lab than the other metrics.', "Run it alone.", 2);
+  const needPatroni = values.only?.split(",").map((name) => ["replicated", "host-loss"].includes(name)) ?? [];
+  const isReplicated = needPatroni.includes(true);
+  if (isReplicated && needPatroni.includes(false))
+    throw new UserError(
+      '"replicated" and "host-loss" need a different lab than the other metrics.',
+      "Run them separately.",
+      2,
+    );
   if (isReplicated) await installPatroni(values.yes);
   const startArguments = ["--pairs", isReplicated ? "replicated-and-by-hand" : "by-hand"];
   return runOnTemporarySystem({ program: benchProgram, args, startArguments });

@@ -13,7 +13,8 @@ import { runOnTemporarySystem } from "./lib/temporary-system.ts";
 const usage = `Usage: npm run faults:mscs -- [options]
 
   --rounds N     how many times to inject each fault (default 5)
-  --replicated   mix random faults and admin actions on replicated PostgreSQL instead
+  --replicated   mix random faults and admin actions on replicated PostgreSQL instead, without a fence device
+  --fencing      with --replicated: keep the fence device, and wait for it
   --count N      with --replicated: how many faults and admin actions in total (default 200)
   --seed N       with --replicated: repeat the faults of the run that printed this seed (default random)
   --only LIST    faults and admin actions to use, comma separated (default all)
@@ -29,6 +30,7 @@ async function main(): Promise<number> {
   const options = {
     rounds: { type: "string", default: "5" },
     replicated: { type: "boolean", default: false },
+    fencing: { type: "boolean", default: false },
     count: { type: "string", default: "200" },
     seed: { type: "string", default: String(randomInt(1, 1_000_000)) },
     "token-ms": { type: "string", default: "1000" },
@@ -38,6 +40,7 @@ async function main(): Promise<number> {
   const {
     rounds,
     replicated,
+    fencing,
     count,
     seed,
     only,
@@ -54,7 +57,7 @@ async function main(): Promise<number> {
     });
   return runOnTemporarySystem({
     program: "e2e/src/replicated-faults/main.ts",
-    args: ["--count", count, "--seed", seed, ...common],
+    args: ["--count", count, "--seed", seed, ...(fencing ? ["--fencing"] : []), ...common],
     startArguments: ["--pairs", "replicated", "--token-ms", tokenMs],
   });
 }

@@ -5,4 +5,4 @@
         failover: { threshold: 100 }
         resources:
           ip: { type: ipAddress, address: 10.77.0.50/24 }
-          db: { type: replicatedPostgresql, dependsOn: [ip] }
+          db: { type: replicatedPostgresql, dependsOn: [ip], waitForFencing: false }

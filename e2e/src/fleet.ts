@@ -180,6 +180,12 @@ async function startAll(): Promise<void> {
       await bulkhead("wlbs", verb, `web:${node}`);
 }
 
+/** The node keeps its memory, and answers no packet, like a paused virtual machine. */
+export async function pauseNode(node: string): Promise<void> {
+  await lab({ verb: "cut", node, link: "all" });
+  await lab({ verb: "freeze", node });
+}
+
 /** Clears all faults on all nodes. */
 export async function healAll(): Promise<void> {
   const { nodes } = (await lab({ verb: "status" })) as unknown as { nodes: { name: string }[] };
@@ -254,4 +260,14 @@ export async function applyEdited(edit: (yaml: string) => string): Promise<Deplo
     },
     120_000,
   );
+}
+
+/** An edit that deletes the fencing of every pair. */
+export const withoutFencing = (yaml: string): string =>
+  yaml.replaceAll(/^( *)fencing:.*\n(?:\1 .*\n)*/gm, "");
+
+/** Like `applyEdited`, but rejects unless the deployment succeeds. */
+export async function deploy(edit: (yaml: string) => string): Promise<void> {
+  const { state, why } = await applyEdited(edit);
+  if (state !== "done") throw new Error(`The deployment has ${state}: ${why}`);
 }

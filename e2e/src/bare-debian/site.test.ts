@@ -6,7 +6,16 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { cli } from "../cli.ts";
-import { applyEdited, owner, pairView, servedBy, waitForHealthyPair } from "../fleet.ts";
+import {
+  applyEdited,
+  deploy,
+  owner,
+  pairView,
+  pauseNode,
+  servedBy,
+  waitForHealthyPair,
+  withoutFencing,
+} from "../fleet.ts";
 import { keepJournalsOnFailure } from "../journals.ts";
 import { runPlaybook } from "../machines/ansible.ts";
 import type { Background } from "../machines/background.ts";
@@ -44,7 +53,15 @@ import {
   withLabFencing,
 } from "../machines/steps.ts";
 import { asAdmin, commits, restoreSettings, saveSettings } from "../replicated/admin.ts";
-import { heal, home, keptData, patience, protectedPair, whileWriting } from "../replicated/pair.ts";
+import {
+  heal,
+  home,
+  keptData,
+  patience,
+  protectedPair,
+  startEndlessQuery,
+  whileWriting,
+} from "../replicated/pair.ts";
 import { restoreToPointInTime, returnInWrongOrder } from "../replicated/scenarios.ts";
 import { data, installed, lab, until, vip } from "../system.ts";
 
@@ -52,6 +69,8 @@ const { BULKHEAD_SUITE: suite = "trixie", BULKHEAD_RELEASE: release = "" } = pro
 const controller = "web-3";
 /** The lab's clients expect the database here. */
 const address = "10.77.0.50";
+/** The last release doesn't have this field. */
+const skipFencing = ", waitForFencing: false";
 
 let machines: Background | undefined;
 let releasedPackage = "";
@@ -135,7 +154,7 @@ describe.skipIf(!hasRelease)(suite, () => {
     currentPackage = buildPackage();
     await applyFirstFleet({
       without: ["intranet"],
-      adapt: (text) => withLabFencing(text).replace("10.77.0.51", address),
+      adapt: (text) => withLabFencing(text).replace("10.77.0.51", address).replace(skipFencing, ""),
     });
     await waitForHealthyPair();
     const primary = await until("a primary", owner);
@@ -194,6 +213,7 @@ describe.skipIf(!hasRelease)(suite, () => {
       await Promise.all(all.map((node) => sh(node, command(/^bulkhead-agent firewall/))));
       const risks = (await risksFromDoctor()).join("\n");
       expect(risks).toContain("fencing-unproven");
+      expect(risks).toContain("waits-for-fencing");
       expect(risks).not.toMatch(/timers-short|not-checked/);
       expect(await runLocally(`${command(/^bulkhead drill/)} --dry-run`)).toContain("db-2");
       await enrollAsPrinted(controller, "client");
@@ -202,17 +222,31 @@ describe.skipIf(!hasRelease)(suite, () => {
       expect(unusedCommands()).toEqual([]);
     });
 
-    it("the replica takes over after a power loss, with every commit", async () => {
+    it("the witness replaces the fence device without a restart", async () => {
+      const before = await servers();
+      await whileWriting(async () => {
+        await deploy((yaml) =>
+          withoutFencing(yaml).replace("type: replicatedPostgresql", `$&${skipFencing}`),
+        );
+        await protectedPair();
+      });
+      expect(await servers()).toEqual(before);
+    });
+
+    it("the replica takes over after a power loss, with every commit, and resets the newest client", async () => {
       const { primary, replica } = await protectedPair();
       await whileWriting(async () => {
+        const query = await startEndlessQuery();
         await lab({ verb: "kill", node: primary });
         await expect.poll(owner, patience).toBe(replica);
+        expect(await query.error).toContain("server closed the connection");
       });
+      await heal(primary);
       expect(await protectedPair()).toEqual({ primary: replica, replica: primary });
       expect(await keptData(primary), "rejoins without a new copy").toBe("");
     });
 
-    it("an outdated replica stays read-only until the primary is back", returnInWrongOrder);
+    it("an outdated replica stays read-only until the primary is back", () => returnInWrongOrder(pauseNode));
 
     it("the database is restored to a point in time", async () => {
       await saveSettings();

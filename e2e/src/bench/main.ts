@@ -13,10 +13,11 @@ import { hasBroker } from "../fleet.ts";
 import { inNode } from "../system.ts";
 import { baselineNodes, setUpBaseline } from "./baseline-pair.ts";
 import { sharedDiskBenchmarks } from "./benchmarks.ts";
+import { hostLoss } from "./host-loss.ts";
 import type { MscsBenchmark } from "./measure.ts";
 import { replicated } from "./replicated.ts";
 
-const benchmarks = [...sharedDiskBenchmarks, replicated];
+const benchmarks = [...sharedDiskBenchmarks, replicated, hostLoss];
 
 const { values } = parseArgs({
   options: {
@@ -70,7 +71,7 @@ async function main(): Promise<void> {
   const selected = selectedBenchmarks();
   const hasBaseline =
     (await inNode(baselineNodes[0], ["test", "-s", "/etc/corosync/corosync.conf"])).code === 0;
-  if (!hasBaseline && !selected.includes(replicated)) {
+  if (!hasBaseline && selected.some((one) => sharedDiskBenchmarks.includes(one))) {
     log("\n  Setting up the baseline pair");
     await setUpBaseline();
   }

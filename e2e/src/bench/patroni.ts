@@ -62,8 +62,9 @@ CREATE TABLE ledger (seq bigint PRIMARY KEY, written timestamptz NOT NULL DEFAUL
 CREATE TABLE visits (host text PRIMARY KEY, count bigint NOT NULL);
 `;
 
-/** Starts etcd and Patroni, and creates the shop's tables. */
+/** Starts etcd and Patroni, and creates the shop's tables, unless an earlier benchmark has. */
 export async function setUpPatroni(): Promise<void> {
+  if ((await leader()) !== null) return;
   for (const [node, address] of Object.entries(etcdMembers)) {
     await outputOf(node, ["tee", "/etc/default/etcd"], etcdSettings(address));
     await outputOf(node, ["systemctl", "enable", "--now", "--no-block", "etcd"]);
@@ -79,8 +80,8 @@ export async function setUpPatroni(): Promise<void> {
     await outputOf(node, ["tee", "/etc/patroni/config.yml"], settings);
     await outputOf(node, ["systemctl", "enable", "--now", "patroni"]);
   }
-  const leader = await until("Patroni to have a synchronous replica", protectedLeader, 180_000);
-  await outputOf(leader, ["psql", "-U", "postgres", "-v", "ON_ERROR_STOP=1"], shopSchema);
+  const primary = await until("Patroni to have a synchronous replica", protectedLeader, 180_000);
+  await outputOf(primary, ["psql", "-U", "postgres", "-v", "ON_ERROR_STOP=1"], shopSchema);
 }
 
 /** The body of a successful response of a node's REST API, or null. */

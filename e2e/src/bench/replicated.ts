@@ -4,18 +4,15 @@ import { steadyTraffic } from "../fleet.ts";
 import { outputOf } from "../system.ts";
 import { restRows } from "./at-rest.ts";
 import { type BenchContext, type MscsBenchmark, measureAlternating, ratio, rowOf } from "./measure.ts";
-import { type Disruption, ourReplicated, plannedMove, powerLoss } from "./pairs.ts";
+import { ourReplicated, plannedMove } from "./pairs.ts";
 import { patroniAddress, setUpPatroni, tightestPatroni } from "./patroni.ts";
 
 const figure = "replicated";
 
-async function outageRow(
-  context: BenchContext,
-  disruption: Disruption,
-  { what, ...limits }: { what: string; goal: number; limit: number },
-): Promise<Row> {
-  const samples = await measureAlternating([ourReplicated, tightestPatroni], context, disruption);
-  return rowOf({ figure, what, note: "", baseline: tightestPatroni.name }, samples, ratio(limits));
+async function switchoverRow(context: BenchContext): Promise<Row> {
+  const samples = await measureAlternating([ourReplicated, tightestPatroni], context, plannedMove);
+  const label = { figure, what: "switchover", note: "", baseline: tightestPatroni.name };
+  return rowOf(label, samples, ratio({ goal: 0.4, limit: 1 }));
 }
 
 /** Each client updates its own row, so the table doesn't grow and no client waits for another. */
@@ -63,7 +60,7 @@ async function commitRow({ rounds, log }: BenchContext): Promise<Row> {
 
 export const replicated: MscsBenchmark = {
   name: figure,
-  title: "replicated PostgreSQL against Patroni: cost at rest, commits per second, switchover and power loss",
+  title: "replicated PostgreSQL against Patroni: cost at rest, commits per second and switchover",
   async run(context) {
     // The web application would load only Bulkhead's database.
     await steadyTraffic("stop");
@@ -71,8 +68,7 @@ export const replicated: MscsBenchmark = {
     return [
       ...(await restRows(context, { figure, baseline: tightestPatroni, goal: { atMost: 1 } })),
       await commitRow(context),
-      await outageRow(context, plannedMove, { what: "switchover", goal: 0.4, limit: 1 }),
-      await outageRow(context, powerLoss, { what: "primary loses power", goal: 0.15, limit: 0.5 }),
+      await switchoverRow(context),
     ];
   },
 };

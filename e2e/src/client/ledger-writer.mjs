@@ -1,9 +1,11 @@
 /**
- * Usage: HOST STOP EVERY_MS [pooled]. Inserts sequentially numbered rows into the shop's ledger, one per transaction, until the file STOP
+ * Usage: HOST STOP EVERY_MS [pooled [NODE...]]. Inserts sequentially numbered rows into the shop's ledger, one per transaction, until the file STOP
  * exists. Then prints the acknowledgment times (epoch ms) and the acknowledged rows that are missing from the table.
  * A transaction with an unknown outcome is not retried. STOP.running contains the time of the latest answer.
  * While STOP.idle exists, it only asks whether the server is a primary. `pooled` adds a session that never gives up on a
- * commit, and so keeps its connection while the server accepts no new ones.
+ * commit, and so keeps its connection while the server accepts no new ones. Each NODE gets such a session too, which bypasses HOST,
+ * so that it also reaches a primary that has been replaced. `overlaps` counts the commits that one of those sessions had acknowledged
+ * between two commits of another.
  */
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -16,6 +18,7 @@ const [host, stop, everyMs] = [process.argv[2], process.argv[3], Number(process.
 const first = Date.now() * 1000;
 const acknowledged = [];
 const answeredAt = [];
+const direct = [];
 let unknown = 0;
 let seq = first;
 
@@ -61,12 +64,46 @@ async function repeat(own, pauseMs) {
   }
 }
 
+async function commitOn(node) {
+  const own = session({
+    host: node,
+    connectionTimeoutMillis: 3000,
+    keepAlive: true,
+    keepAliveInitialDelayMillis: 1000,
+  });
+  sessions.push(own);
+  while (!existsSync(stop)) {
+    await own
+      .connected()
+      .then(async (connection) => {
+        if (existsSync(`${stop}.idle`) || existsSync(stop)) return;
+        const sent = { seq: (seq += 1), node, connection, sentAt: Date.now() };
+        await connection.query("INSERT INTO ledger (seq) VALUES ($1)", [sent.seq]);
+        direct.push({ ...sent, at: Date.now() });
+      })
+      // A replica refuses the row, and may be promoted at any moment.
+      .catch(({ code }) => code === "25006" || own.drop());
+    await delay(100);
+  }
+}
+
+function countOverlaps() {
+  const spans = [...Map.groupBy(direct, ({ connection }) => connection).values()];
+  return direct.filter(({ node, sentAt, at }) =>
+    spans.some((span) => span[0].node !== node && span[0].at < sentAt && at < span.at(-1).sentAt),
+  ).length;
+}
+
 const main = session({ connectionTimeoutMillis: 250, query_timeout: 1000 });
 const pooled = process.argv[5] === "pooled" ? session({ connectionTimeoutMillis: 3000 }) : null;
+const sessions = pooled ? [pooled] : [];
+const dropAll = () => sessions.forEach(({ drop }) => drop());
 await Promise.all([
-  repeat(main, everyMs).then(pooled?.drop),
-  pooled && repeat(pooled, 200).then(pooled.drop),
+  repeat(main, everyMs).then(dropAll),
+  pooled && repeat(pooled, 200),
+  ...process.argv.slice(6).map(commitOn),
 ]);
+dropAll();
 rmSync(stop);
 rmSync(`${stop}.running`, { force: true });
 
@@ -83,8 +120,8 @@ for (let left = 200; rows === null; left -= 1) {
   if (left === 0) break;
   if (rows === null) await delay(250);
 }
-const missing = rows === null ? null : acknowledged.filter((entry) => !rows.has(entry.seq));
-console.log(
-  JSON.stringify({ acknowledgedAt: acknowledged.map(({ at }) => at), answeredAt, unknown, missing }),
-);
+const all = [...acknowledged, ...direct.map((entry) => ({ seq: entry.seq, at: entry.at }))];
+const missing = rows === null ? null : all.filter((entry) => !rows.has(entry.seq));
+const acknowledgedAt = acknowledged.map(({ at }) => at);
+console.log(JSON.stringify({ acknowledgedAt, answeredAt, unknown, missing, overlaps: countOverlaps() }));
 main.drop();

@@ -21,5 +21,12 @@ export async function saveLogs(
       }));
       writeFileSync(join(directory, `${node}-${log.split("/").at(-1)}`), stdout);
     }
+    const journal = await inNode(node, [
+      "journalctl",
+      "--merge",
+      "--lines=3000",
+      "--output=short-precise",
+    ]).catch(() => null);
+    writeFileSync(join(directory, `${node}-journal.log`), journal?.stdout ?? "");
   }
 }

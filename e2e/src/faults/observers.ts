@@ -14,9 +14,11 @@ export interface WriterReport {
   missing: { seq: number; at: number }[] | null;
 }
 
-interface LedgerReport extends WriterReport {
+export interface LedgerReport extends WriterReport {
   /** The times of the acknowledgments, and of a primary's answers while the writer was idle. */
   answeredAt: number[];
+  /** The commits that one node acknowledged while the other was acknowledging commits too. */
+  overlaps: number;
 }
 
 export interface Watcher {
@@ -71,11 +73,11 @@ const stopFileFor = (group: string): string => `/tmp/stop-writer-${group}-${Date
 export const startWriter = (group: keyof typeof writers): Promise<Writer> =>
   launchWriter(group, stopFileFor(group));
 
-/** A writer to PostgreSQL that also keeps one connection open, as an application's pool does. */
+/** A writer to PostgreSQL that also keeps one connection open, as an application's pool does, and one to each node. */
 export async function startPooledWriter(): Promise<PooledWriter> {
   const stop = stopFileFor("sql");
   return {
-    ...(await launchWriter<LedgerReport>("sql", stop, "pooled")),
+    ...(await launchWriter<LedgerReport>("sql", stop, "pooled", "10.77.0.11", "10.77.0.12")),
     setIdle: (isIdle) => outputOf("client", [...(isIdle ? ["touch"] : ["rm", "-f"]), `${stop}.idle`]),
   };
 }

@@ -1,7 +1,7 @@
 /** "Protected" on the running lab: a standby that cannot take over, and fence_ipmilan against simulated BMCs. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { applyEdited, owner, pair, waitForHealthyPair } from "../fleet.ts";
+import { applyEdited, deploy, expectHealthyPair, owner, pair, waitForHealthyPair } from "../fleet.ts";
 import { bulkhead, inNode, lab, mutate, query, tiers, until } from "../system.ts";
 
 const nodes = ["db-1", "db-2"];
@@ -245,5 +245,55 @@ describe.skipIf(!tiers.includes("back"))("a fallback fence device", () => {
       new RegExp(`targeting ${first} using fence2-${first} returned 0`),
     );
     await waitForHealthyPair();
+  }, 700_000);
+});
+
+const hasSbd = tiers.includes("back") && (await inNode("db-1", ["which", "sbd"])).code === 0;
+
+describe.skipIf(!hasSbd)("a fence device that has lost power with its node", () => {
+  /** A node without power needs no reset, so sbd can feed /dev/null. */
+  const dropIn = "/etc/systemd/system/sbd.service.d/null.conf";
+  const standIn = `echo 'c /dev/watchdog - - - - 1:3' > /etc/tmpfiles.d/watchdog.conf; mknod /dev/watchdog c 1 3
+mkdir -p $(dirname ${dropIn})
+printf '[Service]\\nExecStart=\\nExecStart=/usr/sbin/sbd $SBD_OPTS -w /dev/null -p /run/sbd.pid watch\\n' > ${dropIn}
+systemctl daemon-reload`;
+  const edit = (node: string, command: string) =>
+    shell(node, `sed -i '${command}' $(which fence_bulkhead_lab)`);
+
+  it("gets one short attempt, and then Pacemaker waits for the watchdog", async () => {
+    const { yaml } = await query<{ yaml: string }>("intent.current");
+    const lost = await until("an owner", owner);
+    onTestFinished(async () => {
+      await edit(peerOf(lost), "/# no power/d");
+      await lab({ verb: "heal", node: lost });
+      await until(
+        "both nodes to be up",
+        async () => {
+          await mscs("clear", "data");
+          return await expectHealthyPair();
+        },
+        180_000,
+      );
+      await deploy(() => yaml);
+      for (const node of nodes)
+        await shell(node, `rm -f ${dropIn} /etc/tmpfiles.d/watchdog.conf /dev/watchdog`);
+      await waitForHealthyPair();
+    }, 400_000);
+    for (const node of nodes) await shell(node, standIn);
+    await deploy(() => yaml.replace(fencingBlock, "$&      watchdog: true\n"));
+    await waitForHealthyPair();
+    await edit(peerOf(lost), "/^ask() {/a sleep 100 # no power");
+    const lostAt = Date.now();
+    await lab({ verb: "kill", node: lost });
+    await until("a takeover", async () => ((await owner()) === peerOf(lost) ? true : null), 180_000);
+    console.log(`The disk moved after ${Date.now() - lostAt} ms`);
+    const log = await shell(
+      peerOf(lost),
+      `journalctl -t pacemaker-fenced --since @${Math.floor(lostAt / 1000)}`,
+    );
+    expect(log.match(/Operation 'reboot' .* using fence-.*/g)).toEqual([
+      expect.stringContaining("within 10s"),
+    ]);
+    expect(log).toMatch(/Self-fencing .* assumed complete/);
   }, 700_000);
 });

@@ -89,7 +89,7 @@ describe(`the path to production on fresh machines ${suite}`, () => {
   it("prepares the web servers and PostgreSQL", prepareServers);
 
   it("deploys the example, and serves a client", async () => {
-    await applyFirstFleet({ without: ["intranet"] });
+    await applyFirstFleet({ without: ["intranet", "fencing"] });
     const primary = await expectProtected();
     const services = await runLocally(command(/^bulkhead status/));
     expect(services.match(/^\S+\/\S+/gm)?.sort()).toEqual(["data/sql", "web/http"]);
@@ -120,7 +120,7 @@ describe(`the path to production on fresh machines ${suite}`, () => {
     const phrase = join(data, "passphrase");
     writeFileSync(phrase, "a long passphrase for the test", { mode: 0o600 });
     await runLocally(`bulkhead server backup ${data}.backup --passphrase-file ${phrase}`);
-    expect(await seriousRisks()).toEqual(pair.map((node) => `data:fencing-unproven:${node}:never`));
+    expect(await seriousRisks()).toEqual([]);
     console.log(await runLocally(`${command(/^bulkhead drill/)} --yes`));
     await expectProtected();
     await until("both hosts to serve", () => servedBy(front));

@@ -7,10 +7,11 @@ import { dirname, join } from "node:path";
 import { parseArgs } from "node:util";
 import { randomFrom } from "@bulkhead/testkit/random";
 import { saveLogs } from "../faults/logs.ts";
-import { applyEdited, steadyTraffic, webHosts } from "../fleet.ts";
+import { deploy, steadyTraffic, webHosts, withoutFencing } from "../fleet.ts";
 import { lab } from "../system.ts";
 import { adminActions, enableArchiving } from "./admin-actions.ts";
 import { faults, pairNodes } from "./faults.ts";
+import { recoverByReboot } from "./recovery.ts";
 import { hiddenWaitLimitMs, type RunResult, runScenario } from "./run.ts";
 import { type Choices, drawScenario } from "./scenario.ts";
 
@@ -20,6 +21,7 @@ const { values } = parseArgs({
     seed: { type: "string", default: "1" },
     only: { type: "string" },
     json: { type: "string" },
+    fencing: { type: "boolean", default: false },
   },
 });
 
@@ -31,12 +33,16 @@ function selectedChoices(): Choices {
   if (unknown.length > 0)
     throw new Error(`Unknown fault "${unknown.join(", ")}". Choose from: ${known.join(", ")}.`);
   const isSelected = ({ name }: { name: string }): boolean => names.includes(name);
-  return { faults: faults.filter(isSelected), actions: adminActions.filter(isSelected) };
+  const possible = faults.filter(({ needsTerms }) => !(needsTerms && values.fencing));
+  return { faults: possible.filter(isSelected), actions: adminActions.filter(isSelected) };
 }
 
 /** Raises the failover limit, which hundreds of faults would reach, and turns off the front tier, which takes no part. */
 async function prepareLab(): Promise<void> {
-  await applyEdited((yaml) => yaml.replace(/threshold: 100\b/, "threshold: 1000"));
+  const withArbiter = values.fencing
+    ? (yaml: string): string => yaml.replace(", waitForFencing: false", "")
+    : withoutFencing;
+  await deploy((yaml) => withArbiter(yaml).replace(/threshold: 100\b/, "threshold: 1000"));
   await steadyTraffic("stop");
   for (const node of webHosts) await lab({ verb: "kill", node });
   await enableArchiving();
@@ -90,7 +96,8 @@ function summary(results: readonly RunResult[]): string {
     `Failed takeovers after "protected": ${failedTakeovers(true)}`,
     `Failed takeovers after "not protected": ${failedTakeovers(false)}`,
     `Acknowledged rows lost: ${lost} of ${sum((run) => run.rows)}`,
-    `Polls that found two primaries: ${sum((run) => run.twoPrimaries)} of ${sum((run) => run.polls)}`,
+    `Commits that a node acknowledged while the other did too: ${sum((run) => run.overlaps)}`,
+    `Polls that found two primaries${values.fencing ? "" : ", as expected until a replaced one returns"}: ${sum((run) => run.twoPrimaries)} of ${sum((run) => run.polls)}`,
     `Protected again without help: ${runs(({ help, stuck }) => help === null && stuck === null)}`,
     `Protected again after a suggested command: ${runs(({ help, stuck }) => help !== null && stuck === null)}`,
     `Failed runs: ${runs(({ problems }) => problems.length > 0)}`,
@@ -103,14 +110,14 @@ async function main(): Promise<number> {
   await prepareLab();
   const results: RunResult[] = [];
   for (let left = Number(values.count); left > 0; ) {
-    const result = await runScenario(drawScenario(random, selected));
+    const result = await runScenario(drawScenario(random, selected), values.fencing);
     const count = result.faults.length + (result.adminAction === null ? 0 : 1);
     if (count === 0) throw new Error("The lab could not inject a fault into a healthy pair.");
     results.push(result);
     left -= count;
     console.error(`  ${describeRun(result)}`);
     if (values.json !== undefined) await saveResults(values.json, results);
-    if (result.stuck !== null) break;
+    if (result.stuck !== null && !(await recoverByReboot())) break;
   }
   console.log(`\n${summary(results)}`);
   return results.some(({ problems }) => problems.length > 0) ? 1 : 0;

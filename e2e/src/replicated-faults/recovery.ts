@@ -1,6 +1,7 @@
 /** Waits until the pair is protected again, doing only what Bulkhead's problems ask an admin to do. */
 import { expectHealthyPair, groupOwner, snapshot } from "../fleet.ts";
-import { bulkhead, inNode, until } from "../system.ts";
+import { bulkhead, inNode, lab, until } from "../system.ts";
+import { pairNodes } from "./faults.ts";
 
 /** How long the pair gets to recover before, and after, an admin helps. */
 const patienceMs = 75_000;
@@ -40,4 +41,10 @@ export async function recover(): Promise<Recovery> {
   const command = harmlessCommand.exec(help ?? "")?.[0].replace(/\.$/, "");
   if (command !== undefined) await bulkhead(...command.split(" "));
   return { help, stuck: (await becomesProtected()) ? null : await pairProblems() };
+}
+
+/** After a run that has failed, so that the others can still run. */
+export async function recoverByReboot(): Promise<boolean> {
+  for (const verb of ["kill", "heal"] as const) for (const node of pairNodes) await lab({ verb, node });
+  return (await recover()).stuck === null;
 }

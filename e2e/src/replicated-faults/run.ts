@@ -2,11 +2,11 @@
 import { loadavg } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
 import {
+  type LedgerReport,
   longestGap,
   type PooledWriter,
   startPooledWriter,
   startWatcher,
-  type WriterReport,
 } from "../faults/observers.ts";
 import type { WatchReport } from "../faults/watched-resources.ts";
 import { groupOwner, pair, pairView } from "../fleet.ts";
@@ -40,6 +40,8 @@ export interface RunResult extends Recovery {
   rows: number;
   /** Null = the database did not respond after the run. */
   lostRows: number | null;
+  /** The commits that one node acknowledged while the other was acknowledging commits too. */
+  overlaps: number;
   polls: number;
   /** The number of polls that found two primaries. */
   twoPrimaries: number;
@@ -69,7 +71,7 @@ const nodeOf = (role: Role, primary: string): string => (role === "primary" ? pr
 const findPrimary = (): Promise<string> => until("sql to have an owner", () => groupOwner("sql"));
 
 /** Rejects only if the pair is not protected at the start, or the lab or the controller fails. */
-export async function runScenario(scenario: Scenario): Promise<RunResult> {
+export async function runScenario(scenario: Scenario, isFenced: boolean): Promise<RunResult> {
   await clearFailures();
   const [watcher, writer] = await Promise.all([startWatcher(pairNodes), startPooledWriter()]);
   await until("the pair to be protected", isProtected, 180_000);
@@ -110,9 +112,10 @@ export async function runScenario(scenario: Scenario): Promise<RunResult> {
     durationMs: Date.now() - at,
     rows: written.acknowledgedAt.length,
     lostRows: written.missing?.length ?? null,
+    overlaps: written.overlaps,
     polls: watched.looks,
     twoPrimaries: watched.doubles.filter(({ thing }) => thing === "primary").length,
-    problems: [...problems, ...brokenPromises(promises), ...safetyProblems(written, watched)],
+    problems: [...problems, ...brokenPromises(promises), ...safetyProblems(written, watched, isFenced)],
   };
 }
 
@@ -265,10 +268,17 @@ async function clearFailures(): Promise<void> {
   if (resources.some(({ failCount }) => failCount > 0)) await bulkhead("mscs", "clear", "data");
 }
 
-function safetyProblems({ missing }: WriterReport, { seen, doubles }: WatchReport): string[] {
-  // Both nodes run PostgreSQL.
-  const doubled = new Set(doubles.map(({ thing }) => thing).filter((thing) => thing !== "postgres"));
+function safetyProblems(
+  { missing, overlaps }: LedgerReport,
+  { seen, doubles }: WatchReport,
+  isFenced: boolean,
+): string[] {
+  // Both nodes run PostgreSQL. Without fencing, a replaced primary also keeps its role and its silenced address for a while.
+  const doubled = new Set(
+    doubles.map(({ thing }) => thing).filter((thing) => isFenced && thing !== "postgres"),
+  );
   return [
+    ...(overlaps > 0 ? [`both nodes acknowledged commits at once, ${overlaps} times`] : []),
     ...(missing === null ? ["the database did not respond after the run"] : []),
     ...(missing !== null && missing.length > 0 ? [`${missing.length} acknowledged rows were lost`] : []),
     ...(seen.some(({ thing }) => thing === "primary") ? [] : ["the watcher never saw a primary"]),

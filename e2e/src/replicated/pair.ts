@@ -75,6 +75,22 @@ export async function lose(node: string): Promise<void> {
   await lab({ verb: "kill", node });
 }
 
+/** Resolves as soon as a new client waits for an answer, and so sends nothing. */
+export async function startEndlessQuery(): Promise<{ error: Promise<string> }> {
+  const psql = [
+    "psql",
+    "-X",
+    "host=10.77.0.50 user=shop application_name=endless",
+    "-c",
+    "SELECT pg_sleep(600)",
+  ];
+  const error = inNode("client", ["timeout", "50", ...psql]).then(({ stderr }) => stderr);
+  const primary = (await owner()) ?? "";
+  const state = "SELECT wait_event FROM pg_stat_activity WHERE application_name = 'endless'";
+  await expect.poll(() => sql(primary, state), { timeout: 30_000 }).toBe("PgSleep");
+  return { error };
+}
+
 export const heal = (node: string) => lab({ verb: "heal", node });
 
 /** The directories with previous data. */

@@ -142,7 +142,7 @@ describe("an evicted primary", () => {
 });
 
 describe("nodes that return in the wrong order", () => {
-  it("leaves an outdated replica read-only until the primary is back", returnInWrongOrder);
+  it("leaves an outdated replica read-only until the primary is back", () => returnInWrongOrder(lose));
 
   it("does not start a former primary alone, but the node that took over", async () => {
     const { primary, replica } = await protectedPair();

@@ -16,9 +16,12 @@ import {
 } from "./pair.ts";
 
 /** Leaves the replica running alone, without a row that the lost primary has acknowledged. */
-export async function strandReplica(visitor: string): Promise<{ primary: string; replica: string }> {
+export async function strandReplica(
+  visitor: string,
+  remove = lose,
+): Promise<{ primary: string; replica: string }> {
   const { primary, replica } = await protectedPair();
-  await lose(replica);
+  await remove(replica);
   expect(await sql(primary, `INSERT INTO visits VALUES ('${visitor}', 1)`)).toBe("");
   await lose(primary);
   await heal(replica);
@@ -28,8 +31,8 @@ export async function strandReplica(visitor: string): Promise<{ primary: string;
   return { primary, replica };
 }
 
-export async function returnInWrongOrder(): Promise<void> {
-  const { primary, replica } = await strandReplica("waited");
+export async function returnInWrongOrder(removeReplica: typeof lose): Promise<void> {
+  const { primary, replica } = await strandReplica("waited", removeReplica);
   await expect.poll(problems, patience).toContain(`bulkhead mscs promote data:sql/db --to ${replica}`);
   await expect.poll(() => isReadOnly(replica), patience).toBe("t");
   await heal(primary);

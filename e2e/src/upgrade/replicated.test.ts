@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { longestGap, startWriter } from "../faults/observers.ts";
-import { owner, pairView } from "../fleet.ts";
+import { deploy, owner, pairView, withoutFencing } from "../fleet.ts";
 import type { Background } from "../machines/background.ts";
 import { releasedFile, startRelease } from "../machines/released.ts";
 import {
@@ -42,6 +42,9 @@ async function releasedFleet(): Promise<string> {
     .replace(/^wlbs:.*?(?=^mscs:)/ms, "")
     .replace(/^ {4}groups:.*/ms, `    tokenMs: 3000\n${groups}`);
 }
+
+const withoutWaiting = (yaml: string): string =>
+  withoutFencing(yaml).replace("type: replicatedPostgresql", "$&, waitForFencing: false");
 
 const onBoth = (script: string): Promise<string[]> => Promise.all(nodes.map((node) => sh(node, script)));
 
@@ -128,6 +131,10 @@ describe(`an upgrade of a replicated pair from ${release}`, () => {
     }),
   );
 
+  it("keeps waiting for fencing while the agents differ", async () => {
+    await expect(deploy(withoutWaiting)).rejects.toThrow("B-agent");
+  });
+
   it("updates the primary's node without restarting a server", async () => {
     expect(await resourceAgentVersions()).toBe(2);
     await expectNoRestart(() => expectSuccess(bulkhead("nodes", "update", "db-1", "witness-1")));
@@ -135,4 +142,7 @@ describe(`an upgrade of a replicated pair from ${release}`, () => {
   });
 
   it("moves a primary that the released agent promoted", () => moveTo("db-2"));
+
+  it("stops waiting for fencing without restarting a server", () =>
+    expectNoRestart(() => deploy(withoutWaiting)));
 });

@@ -31,14 +31,14 @@ const ledger = new Ledger("10.77.0.51", login);
 
 /**
  * Emulated CPUs cannot run every check once a second, and stall a front host's agent for over 3 s. The simulated BMC needs a fixed
- * cipher suite.
+ * cipher suite, and its fence agent needs more than a short attempt.
  */
 function forEmulation(fleetFile: string): string {
   return fleetFile
     .replaceAll(/type: \w+,/g, "$& looksAliveS: 10,")
     .replace("heartbeat: virtual", "heartbeat: nlb")
     .replace("path: /", "$&, periodMs: 5000, timeoutMs: 5000")
-    .replace("lanplus: true", "$&, cipher: 3");
+    .replace("lanplus: true", "$&, cipher: 3, pcmk_reboot_timeout: 234s");
 }
 
 async function createServer(vm: Vm): Promise<void> {

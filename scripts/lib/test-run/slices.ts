@@ -56,8 +56,8 @@ function inLab(name: string, title: string, files: readonly string[]): Part {
 async function installLabPrograms(): Promise<true> {
   await installKeepalived();
   await installPrograms(
-    { ipmi_sim: "openipmi", ipmitool: "ipmitool", fence_ipmilan: "fence-agents" },
-    "IPMI",
+    { ipmi_sim: "openipmi", ipmitool: "ipmitool", fence_ipmilan: "fence-agents", sbd: "sbd" },
+    "fencing",
   );
   return true;
 }
@@ -215,5 +215,5 @@ export const slices: readonly Part[] = [
   ),
   ...["bookworm", "trixie"].flatMap(onBareSystem),
   { name: "npm-package", title: "The npm package", needs: "back", covers: ["src/packaged"], run: npmPackage },
-  ...["first-fleet", "front", "pair", "watchdog-drbd"].map(onVirtualMachines),
+  ...["first-fleet", "front", "pair", "replicated", "watchdog-drbd"].map(onVirtualMachines),
 ];

@@ -19,6 +19,7 @@ it.each<Setup>([
   { arbiter: "fencing", isStrict: true },
   { arbiter: "witness", isStrict: true },
   { arbiter: "fencing", mayForce: true },
+  { arbiter: "witness", mayForce: true },
 ])("does the same with %j", { tags: "long" }, expectNoViolation);
 
 const tables = Object.entries<readonly Rule<string>[]>(rules);
