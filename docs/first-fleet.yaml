@@ -19,6 +19,7 @@ mscs:
     nodes: [db-1, db-2]
     witness: witness-1
     timing: virtual # on physical servers: metal; with live migration or snapshots: liveMigration
+    # Only the group intranet needs fencing. If the pair runs just the database, delete both.
     fencing: # how to power off each node, here through its BMC; for virtual machines, see docs/guides/fencing.md
       agent: fence_ipmilan
       # passwd_script prints the password. Put it on both nodes, owned by root with mode 700.
@@ -33,4 +34,5 @@ mscs:
       sql:
         resources:
           ip: { type: ipAddress, address: 192.0.2.51/24 } # always on the primary
-          db: { type: replicatedPostgresql, dependsOn: [ip] } # each node keeps a copy on its own disk
+          # Each node keeps a copy on its own disk, and the witness decides which one continues.
+          db: { type: replicatedPostgresql, dependsOn: [ip], waitForFencing: false }

@@ -10,7 +10,6 @@ import { fullAddress, machinesNamed } from "../../forms/machines.ts";
 import { NameField } from "../../forms/name-field.tsx";
 import { AddressField } from "../../forms/network-fields.tsx";
 import { MoreSettings, SettingFields } from "../../forms/setting-field.tsx";
-import { toFormValues } from "../../forms/settings.ts";
 import { ownerOrders } from "./group-values.ts";
 import {
   diskFields,
@@ -19,10 +18,12 @@ import {
   newGroupValues,
   serviceTypes,
   validateParts,
+  withService,
 } from "./new-group.ts";
 import { OcfParameters } from "./ocf-parameters.tsx";
 
-const isEssential = ({ isRequired, kind }: Field) => isRequired || kind === "choice";
+const isEssential = ({ isRequired, kind, name }: Field) =>
+  isRequired || kind === "choice" || name === "waitForFencing";
 const isOptional = (field: Field) => !isEssential(field);
 
 export function GroupWizard({ cluster }: { cluster: string }) {
@@ -100,9 +101,7 @@ function ServiceSection({ cluster }: { cluster: string }) {
           { value: "none", text: "none" },
         ]}
         validate={() => validateParts(getValues())}
-        onChoose={(type) =>
-          reset({ ...getValues(), settings: toFormValues(serviceNamed(type)?.fields ?? [], {}) })
-        }
+        onChoose={(type) => reset(withService(getValues(), type))}
       />
       {service ? (
         <div key={service.type} className="grid gap-4">

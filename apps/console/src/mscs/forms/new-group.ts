@@ -51,6 +51,14 @@ export function newGroupValues({
   };
 }
 
+/** Replicated PostgreSQL uses the nodes' own disks, and is best off without waiting for fencing. */
+export function withService(values: NewGroupValues, type: string): NewGroupValues {
+  const fields = serviceTypes.find((service) => service.type === type)?.fields ?? [];
+  return type === "replicatedPostgresql"
+    ? { ...values, hasDisk: false, settings: toFormValues(fields, { waitForFencing: false }) }
+    : { ...values, settings: toFormValues(fields, {}) };
+}
+
 /** Explains why these parts do not make a group, or returns true. */
 export function validateParts({ hasAddress, hasDisk, service }: NewGroupValues): true | string {
   if (service === "") return "Choose a service, or none.";

@@ -6,7 +6,13 @@ import { mapAt } from "../../fleet-file/plain-data.ts";
 import { withOutput } from "../../forms/edit.ts";
 import { validateField, validateName, validateNumber, validateParameters } from "../../forms/validators.ts";
 import { groupFile, groupValues } from "./group-values.ts";
-import { type NewGroupValues, newGroupFile, newGroupValues, validateParts } from "./new-group.ts";
+import {
+  type NewGroupValues,
+  newGroupFile,
+  newGroupValues,
+  validateParts,
+  withService,
+} from "./new-group.ts";
 import { pairFile, pairValues } from "./pair-values.ts";
 import {
   missingDependencies,
@@ -157,6 +163,17 @@ test("a new group has an address, a disk and a service that depends on both", ()
       disk: { type: "filesystem", device: "/dev/sdb", mount: "/srv/sql", quickMount: true },
       ip: { type: "ipAddress", address: "10.77.0.50/24" },
       service: { type: "postgresql", dataDir: "/srv/sql/data", dependsOn: ["disk", "ip"] },
+    },
+  });
+});
+
+test("a new replicated database has no shared disk, and doesn't wait for fencing", () => {
+  const values = { ...newGroupValues({ hasDisk: true, isAdopted: false }), address: "10.77.0.50/24" };
+  const service = "replicatedPostgresql";
+  expect(cleaned(newGroupFile(withService({ ...values, service }, service)))).toEqual({
+    resources: {
+      ip: { type: "ipAddress", address: "10.77.0.50/24" },
+      service: { type: service, waitForFencing: false, dependsOn: ["ip"] },
     },
   });
 });
