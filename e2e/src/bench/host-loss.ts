@@ -3,7 +3,7 @@
  * started with `--pairs replicated-and-by-hand`.
  */
 import type { Row } from "@bulkhead/testkit/results/rows";
-import { deploy, steadyTraffic, withoutFencing } from "../fleet.ts";
+import { deploy, steadyTraffic, webHosts, withoutFencing } from "../fleet.ts";
 import { inNode, lab } from "../system.ts";
 import { type MscsBenchmark, measureAlternating, ratio, rowOf } from "./measure.ts";
 import { type Disruption, ourReplicated, powerLoss } from "./pairs.ts";
@@ -30,6 +30,8 @@ export const hostLoss: MscsBenchmark = {
   title: "replicated PostgreSQL without a fence device against Patroni: a host loses power",
   async run(context) {
     await steadyTraffic("stop");
+    // The front tier takes no part, and would use a fifth of two cores.
+    for (const node of webHosts) await lab({ verb: "kill", node });
     await setUpPatroni();
     // Patroni's time follows from its timers, so one series serves for all rows.
     const [theirs = []] = await measureAlternating([tightestPatroni], context, powerLoss);

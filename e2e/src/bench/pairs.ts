@@ -29,6 +29,8 @@ export interface BenchPair {
 async function restoreOurPair(): Promise<void> {
   await healAll();
   await waitForHealthyPair();
+  const resources = (await pairView())?.groups.flatMap((group) => group.resources) ?? [];
+  if (resources.every(({ failCount }) => failCount === 0)) return;
   const { code, stdout, stderr } = await bulkhead("mscs", "clear", "data");
   if (code !== 0) throw new Error(`Cannot clear the pair's failures: ${stderr || stdout}`);
   await waitForHealthyPair();
