@@ -1,6 +1,6 @@
 /** Keeps the rules of mirror-rules.ts in the kernel, also after a firewall's reload. They work while the agent is down. */
 import { errorText } from "@bulkhead/core/fleet";
-import type { MscsPolicy } from "@bulkhead/core/mscs";
+import { groupAddresses, type MscsPolicy } from "@bulkhead/core/mscs";
 import { type Execute, executeOk } from "@bulkhead/pacemaker";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import { type Family, mirrorRules, removal, tableOf } from "./mirror-rules.ts";
@@ -64,8 +64,7 @@ export function createClientMirror({ node, clock, log, run }: Options): ClientMi
 
 /** The addresses of an adopted pair have no gates. */
 function gatedAddresses({ engine, groups }: MscsPolicy): string[] {
-  const resources = engine === "made" ? groups.flatMap((group) => group.resources) : [];
-  return resources.flatMap((resource) => (resource.type === "ipAddress" ? [resource.address] : []));
+  return engine === "made" ? groupAddresses(groups) : [];
 }
 
 async function install(

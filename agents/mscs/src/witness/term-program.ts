@@ -26,6 +26,6 @@ function respond(pair: string, line: string): string | null {
   }
 }
 
-// As for Corosync, the name in a certificate is that of its pair.
+// A node's certificate has its pair's name, as Corosync requires.
 await serveTlsLines({ port: termPort, keys: readFileSync(keysFile), clients: pairs, respond });
 console.log(`Listening on port ${termPort} for ${pairs.join(", ")}`);

@@ -17,7 +17,7 @@ export function openTermStore(path: string, clock: Pick<Clock, "monotonicMs">): 
   const found = file.read();
   // The previous copy of a corrupt file has a term that a node may have won since. New terms are always safe.
   let records = new Map(found.kind === "good" ? found.value : []);
-  // What was read may not have reached the disk yet, so the first answer writes it again.
+  // The file may be only in the page cache, so the first answer writes it again.
   let writtenAt = Number.NEGATIVE_INFINITY;
 
   return (pair, request) => {

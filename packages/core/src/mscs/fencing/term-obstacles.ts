@@ -1,4 +1,4 @@
-/** What keeps a replicated database from taking over without fencing. */
+/** Finds the resources and links that prevent a takeover without fencing. */
 import type { MscsGroup } from "../types.ts";
 
 type Group = Pick<MscsGroup, "name" | "resources" | "dependsOn" | "runsWith">;

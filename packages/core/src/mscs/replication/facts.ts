@@ -109,5 +109,5 @@ export const alone = ["sole", "forced"] as const;
 /** The node was the last primary that it knows of. */
 export const holder = [...alone, "shared"] as const;
 export const follower = ["replica", "stale", "damaged"] as const;
-/** As far as the node knows, its term is still open. */
+/** The answers with which a node may still claim its term. */
 export const winnable = ["unknown", "open"] as const;
