@@ -23,7 +23,8 @@ mscs:
     fencing: # how to power off each node, here through its BMC; for virtual machines, see docs/guides/fencing.md
       agent: fence_ipmilan
       # passwd_script prints the password. Put it on both nodes, owned by root with mode 700.
-      parameters: { lanplus: true, username: bulkhead, passwd_script: /etc/bulkhead/ipmi-password }
+      # After pcmk_reboot_timeout, the watchdog takes over from a BMC that doesn't respond.
+      parameters: { lanplus: true, username: bulkhead, passwd_script: /etc/bulkhead/ipmi-password, pcmk_reboot_timeout: 10s }
       nodes: { db-1: { ip: 192.0.2.211 }, db-2: { ip: 192.0.2.212 } }
       watchdog: true # fences a node whose BMC or hypervisor has lost power too; needs /dev/watchdog
     groups:

@@ -280,7 +280,9 @@ systemctl daemon-reload`;
       await waitForHealthyPair();
     }, 400_000);
     for (const node of nodes) await shell(node, standIn);
-    await deploy(() => yaml.replace(fencingBlock, "$&      watchdog: true\n"));
+    await deploy(() =>
+      yaml.replace(fencingBlock, "$&      parameters: { pcmk_reboot_timeout: 10s }\n      watchdog: true\n"),
+    );
     await waitForHealthyPair();
     await edit(peerOf(lost), "/^ask() {/a sleep 100 # no power");
     const lostAt = Date.now();

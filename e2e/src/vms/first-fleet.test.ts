@@ -38,7 +38,7 @@ function forEmulation(fleetFile: string): string {
     .replaceAll(/type: \w+,/g, "$& looksAliveS: 10,")
     .replace("heartbeat: virtual", "heartbeat: nlb")
     .replace("path: /", "$&, periodMs: 5000, timeoutMs: 5000")
-    .replace("lanplus: true", "$&, cipher: 3, pcmk_reboot_timeout: 234s");
+    .replace("pcmk_reboot_timeout: 10s", "pcmk_reboot_timeout: 234s, cipher: 3");
 }
 
 async function createServer(vm: Vm): Promise<void> {

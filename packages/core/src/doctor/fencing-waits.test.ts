@@ -20,3 +20,16 @@ it.each([
     expect(fencingWaitRisks(samplePair({ groups }))).toHaveLength(count);
   },
 );
+
+it.each([
+  { name: "is the only level", watchdog: false, parameters: {}, fixes: [] },
+  { name: "has a limit", watchdog: true, parameters: { pcmk_reboot_timeout: "40s" }, fixes: [] },
+  { name: "delays the watchdog", watchdog: true, parameters: {}, fixes: ["pcmk_reboot_timeout: 20s"] },
+])(
+  "suggests a time limit only where it helps: a fence device that $name",
+  ({ watchdog, parameters, fixes }) => {
+    const fencing = { agent: "fence_ipmilan", parameters, nodes: {}, watchdog };
+    const risks = fencingWaitRisks(samplePair({ fencing, groups: [], tokenMs: 10_000 }));
+    expect(risks.map(({ fix }) => fix)).toEqual(fixes.map((fix) => expect.stringContaining(fix)));
+  },
+);

@@ -18,6 +18,7 @@ export * from "./commands/progress.ts";
 export * from "./commands/replica-commands.ts";
 export { pairCommandRules } from "./commands/rules.ts";
 export * from "./commands/table.ts";
+export * from "./fencing/attempts.ts";
 export * from "./fencing/devices.ts";
 export * from "./fencing/fields.ts";
 export * from "./fencing/needs.ts";

@@ -1,5 +1,5 @@
 /** The fencing section of the pair form: the fence devices in the order in which they are tried, and the watchdog. */
-import { fenceDeviceId, fencingFields } from "@bulkhead/core/mscs";
+import { attemptParameter, fenceDeviceId, fencingFields } from "@bulkhead/core/mscs";
 import { isFencePassword, referencesIn } from "@bulkhead/core/secrets";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
@@ -14,6 +14,8 @@ import type { PairValues } from "./pair-values.ts";
 import { WatchdogFields } from "./watchdog-fields.tsx";
 
 const [agentField, , , fallbacksField] = fencingFields;
+
+const limitHelp = ` With ${attemptParameter}=10s, a dead device hands over to the next level sooner.`;
 
 const commonAgents = [
   "fence_ipmilan",
@@ -65,6 +67,7 @@ export function FencingSection({ nodes, isNew }: { nodes: readonly Machine[]; is
 function FenceDeviceFields({ index, onRemove }: { index: number; onRemove: () => void }) {
   const { watch } = useFormContext<PairValues>();
   const [agent, name, first, second] = watch([`fenceDevices.${index}.agent`, "name", "first", "second"]);
+  const isFollowed = watch("hasWatchdog") || index < watch("fenceDevices").length - 1;
   const label = (text: string) => (index === 0 ? text : `${text} (fallback ${index})`);
   return (
     <>
@@ -81,7 +84,7 @@ function FenceDeviceFields({ index, onRemove }: { index: number; onRemove: () =>
           <FenceParameters
             name={`fenceDevices.${index}.all`}
             label={label("Parameters for both nodes")}
-            help="One NAME=VALUE per line. For a password, use a secret."
+            help={`One NAME=VALUE per line. For a password, use a secret.${isFollowed ? limitHelp : ""}`}
             stem={fenceDeviceId(name, index)}
           />
           <FenceParameters

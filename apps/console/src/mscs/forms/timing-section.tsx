@@ -25,7 +25,7 @@ export function TimingSection({ nodes, isNew }: { nodes: readonly Machine[]; isN
   return (
     <FormSection
       title="Failure detection"
-      note="A node that is silent for too long is fenced. A longer timeout tolerates longer pauses, but delays a failover."
+      note="A node that is silent for too long counts as lost. A longer timeout tolerates longer pauses, but delays a failover."
     >
       <FormSelect<PairValues>
         name="timing"

@@ -60,15 +60,15 @@ function LinkSummary({ rows }: { rows: readonly NetworkRow[] }) {
     return (
       <p className="flex gap-2">
         <StateIcon role="warn" className="mt-0.75" />
-        Only one link carries heartbeats. If it fails, one node will be fenced even though both are healthy.
-        Add a second network.
+        Only one link carries heartbeats. If it fails, the pair loses a node even though both are healthy. Add
+        a second network.
       </p>
     );
   return (
     <p className={cn(up < all && "font-medium text-warn")}>
       {up === all
         ? `${plural(all, "link")} carry heartbeats, so the pair can survive the loss of one.`
-        : `Only ${up} of ${all} links is carrying heartbeats. If it also fails, one node will be fenced.`}
+        : `Only ${up} of ${all} links is carrying heartbeats. If it also fails, the pair loses a node.`}
     </p>
   );
 }

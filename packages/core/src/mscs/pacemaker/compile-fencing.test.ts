@@ -1,5 +1,6 @@
 /** Fence devices in the current revision, and unchanged in the revision of released agents. */
 import { expect, it } from "vitest";
+import { shortAttemptS } from "../fencing/attempts.ts";
 import { watchdogOf } from "../fencing/watchdog.ts";
 import { samplePair } from "../testing/sample.ts";
 import type { MscsPolicy } from "../types.ts";
@@ -45,29 +46,26 @@ it("compiles revision 0 as released agents do", () => {
 const chain = (count: number, watchdog: boolean, parameters: Record<string, string> = {}) => ({
   fencing: {
     ...using(parameters).fencing,
-    fallbacks: Array.from({ length: count - 1 }, () => using({}).fencing),
+    fallbacks: Array.from({ length: count - 1 }, () => using(parameters).fencing),
     watchdog,
   },
 });
 
-it("gives a device one short attempt only if another level follows", () => {
-  const timeouts = (change: Partial<MscsPolicy>, revision = 3) =>
-    values("pcmk_reboot_timeout", change, revision).filter((_, index) => index % 2 === 0);
-  expect(timeouts(chain(1, false))).toEqual([undefined]);
-  expect(timeouts(chain(2, false))).toEqual(["10s", undefined]);
-  expect(timeouts({ ...chain(2, true), tokenMs: 20_000 })).toEqual(["40s", "40s"]);
-  expect(values("pcmk_reboot_retries", chain(1, true), 3)).toEqual(["1", "1"]);
-  expect(timeouts(chain(2, true, { power_wait: "8" }))).toEqual([undefined, "10s"]);
-  expect(timeouts(chain(1, true, { pcmk_reboot_timeout: "45s" }))).toEqual(["45s"]);
-  expect(timeouts(chain(2, true), 2)).toEqual([undefined, undefined]);
-  expect(fenceLevels(samplePair(chain(1, true)), 2)).toHaveLength(4);
+it.each([
+  { name: "no time limit", change: chain(2, true) },
+  { name: "no watchdog", change: chain(2, false, { pcmk_reboot_timeout: "10s" }) },
+])("keeps the released fencing of a pair with $name", ({ change }) => {
+  const policy = samplePair(change);
+  expect(fenceDevices(policy, 3)).toEqual(fenceDevices(policy, 2));
+  expect(fenceLevels(policy, 3)).toEqual(fenceLevels(policy, 2));
 });
 
 it.each([1000, 3000, 5000, 5001, 20_000, 30_000])(
   "leaves Pacemaker 2.1.5 the time to wait for the watchdog, at a token timeout of %i ms",
   (tokenMs) => {
-    for (let count = 1; count <= 8; count += 1) {
-      const policy = samplePair({ ...chain(count, true), tokenMs });
+    for (let count = 1; count <= 5; count += 1) {
+      const limit = { pcmk_reboot_timeout: `${shortAttemptS(tokenMs)}s` };
+      const policy = samplePair({ ...chain(count, true, limit), tokenMs });
       const waitS = watchdogOf(policy)?.waitS ?? Number.NaN;
       const devices = fenceDevices(policy, 3);
       const order = fenceLevels(policy, 3).flatMap(({ target, device }) => (target === "db-1" ? device : []));

@@ -1,6 +1,6 @@
 /** The fence devices of a pair: each is defined once per node, and run by the other node. */
 
-import { shortAttemptS } from "../fencing/attempts.ts";
+import { limitedAttempts } from "../fencing/attempts.ts";
 import {
   type FenceDevice,
   fenceDeviceId,
@@ -36,15 +36,12 @@ export function favoredNode({ engine, witness, fencing, nodes }: MscsPolicy): st
 
 export function fenceDevices(policy: MscsPolicy, revision: number): CibPrimitive[] {
   return eachDevice(policy).map(({ id, node, device }) => {
-    const attemptS = revision >= 3 ? shortAttemptS(policy, node, id) : null;
     const primitive: CibPrimitive = {
       id,
       agent: { class: "stonith", provider: null, type: device.agent },
       attributes: {
         pcmk_host_list: node,
         pcmk_host_check: "static-list",
-        // Despite its name, the first one counts attempts rather than retries.
-        ...(attemptS !== null && { pcmk_reboot_retries: "1", pcmk_reboot_timeout: `${attemptS}s` }),
         ...fenceParameters(device, node),
       },
       meta: {},
@@ -111,13 +108,13 @@ export function fenceLevels(policy: MscsPolicy, revision: number): CibFenceLevel
  */
 function paddedOrder(policy: MscsPolicy, node: string): string[] {
   const order = fenceOrder(policy.fencing, node);
-  const short = order.find((id) => shortAttemptS(policy, node, id) !== null);
+  const short = order[limitedAttempts(policy.fencing, node).indexOf(true)];
   if (short === undefined || !order.includes(watchdogId)) return order;
   return order.toSpliced(-1, 0, ...Array.from({ length: levelCount - order.length }, () => short));
 }
 
 /**
- * The time that each device gets, unless its attempt is short. Before 2.1.7, Pacemaker gives up after 1.2 times the devices' timeouts, so
+ * The time that each device gets, unless the admin has limited it. Before 2.1.7, Pacemaker gives up after 1.2 times the devices' timeouts, so
  * the wait for the watchdog must fit into the extra fifth.
  */
 export function fenceTimeoutS(policy: MscsPolicy): number {

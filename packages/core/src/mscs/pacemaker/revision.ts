@@ -11,7 +11,7 @@ import type { CibModel } from "./cib-model.ts";
 
 /**
  * 0: written by agents without revision support. 1: Bulkhead's resource agent stops and monitors disks.
- * 2: addresses have gates, and new resources are on trial. 3: a fence device gets one short attempt if another level follows.
+ * 2: addresses have gates, and new resources are on trial. 3: the watchdog also works after a fence device with a short time limit.
  */
 export const latestRevision = 3;
 

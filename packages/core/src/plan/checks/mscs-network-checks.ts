@@ -84,7 +84,7 @@ function checkSinglePath(intent: Intent, inventory: Inventory, cluster: string):
     warning("R22", [["mscs-cluster", cluster]], {
       message: `Pair ${cluster} has only one heartbeat path`,
       reason:
-        "If that network fails, each node considers the other dead, and a healthy node is fenced (KB 176320).",
+        "If that network fails, each node considers the other dead, and the pair loses a healthy node (KB 176320).",
       cure: `Connect the nodes with a second network and list both networks under mscs.${cluster}.networks.`,
     }),
   ];

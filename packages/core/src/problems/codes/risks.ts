@@ -45,6 +45,15 @@ export const riskCodes = {
     fix: "[Turn it off](../guides/replicated-postgresql.md#take-over-without-fencing).",
     incident: "never",
   },
+  "slow-fence-fallback": {
+    title: "A dead fence device delays the next level",
+    severity: "note",
+    impact:
+      "If a node is lost together with its fence device, its groups move a minute or more later than they could.",
+    causes: "A fence device has no short time limit by default, because some need their time.",
+    fix: "[Limit its time](../guides/fencing.md#fallbacks).",
+    incident: "never",
+  },
   "failover-unproven": {
     title: "A service's failover has not been proven",
     severity: "warn",
