@@ -34,6 +34,19 @@ export function connect(urlNow: () => string, term?: string): Connections {
 export const afterRow = (id: string | null): { cursor?: { id: string }; skip?: number } =>
   id === null ? {} : { cursor: { id }, skip: 1 };
 
+/** A page by time includes every row with the time of its last one, because the next page begins before that time. */
+export async function pageWithTies<Row>(
+  limit: number,
+  timeOf: (row: Row) => Date,
+  find: (query: { take?: number; since?: { gte: Date } }) => Promise<Row[]>,
+): Promise<Row[]> {
+  const rows = await find({ take: limit + 1 });
+  const [last, next] = rows.slice(limit - 1).map(timeOf);
+  return last && last.getTime() === next?.getTime()
+    ? await find({ since: { gte: last } })
+    : rows.slice(0, limit);
+}
+
 /** Conversions between timestamp columns and epoch milliseconds. */
 export const toMs = (at: Date): number => at.getTime();
 export const toMsOrNull = (at: Date | null): number | null => at?.getTime() ?? null;

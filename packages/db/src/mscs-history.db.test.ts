@@ -94,6 +94,14 @@ describe("failovers", () => {
     expect(await page({ group: "mail" })).toEqual([]);
   });
 
+  it("are all on one page if they began at the same time as its last one", async () => {
+    for (const [id, at] of Object.entries({ a: 30, b: 20, c: 20, d: 20, e: 10 }))
+      await db.mscs.noteFailover("tied", failover(at, { id }));
+    const page = async (before: number | null) =>
+      (await db.mscs.failovers({ pair: "tied", group: null, before, limit: 2 })).map(({ id }) => id).join("");
+    expect([await page(null), await page(20)]).toEqual(["adcb", "e"]);
+  });
+
   it("are deleted by age, along with finished operations", async () => {
     for (const at of [1_000, 2_000]) await db.mscs.noteFailover("old", failover(at));
     await change((tx) =>

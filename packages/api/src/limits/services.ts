@@ -67,7 +67,8 @@ function ownIncidents({ incidents, audit }: Services, clusters: readonly string[
         if (page.length < pageMax) break;
         before = page.at(-1)?.beganAt ?? 0;
       }
-      return found.slice(0, query.limit);
+      const last = found[query.limit - 1];
+      return found.filter(({ beganAt }) => last === undefined || beganAt >= last.beganAt);
     },
     async get(id) {
       const view = await ownView(id);

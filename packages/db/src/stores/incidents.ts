@@ -1,6 +1,6 @@
 /** Stores the fleet's incidents. */
 import type { Incident } from "@bulkhead/core/incidents";
-import { type Client, toDate, toJson } from "../client.ts";
+import { type Client, pageWithTies, toDate, toJson } from "../client.ts";
 import { openNotices } from "./contacts.ts";
 
 interface Page {
@@ -16,11 +16,17 @@ export function incidentReads(client: Client) {
     },
     /** Newest first. */
     async list({ before, limit }: Page) {
-      const rows = await client.incident.findMany({
-        ...(before === null ? {} : { where: { beganAt: { lt: toDate(before) } } }),
-        orderBy: [{ beganAt: "desc" }, { id: "desc" }],
-        take: limit,
-      });
+      const until = before === null ? {} : { lt: toDate(before) };
+      const rows = await pageWithTies<{ beganAt: Date; body: unknown }>(
+        limit,
+        ({ beganAt }) => beganAt,
+        ({ since, ...size }) =>
+          client.incident.findMany({
+            where: { beganAt: { ...until, ...since } },
+            orderBy: [{ beganAt: "desc" }, { id: "desc" }],
+            ...size,
+          }),
+      );
       return rows.map(fromRow);
     },
     async get(id: string) {

@@ -3,7 +3,7 @@
  * a deleted pair. Bodies come from reports that have already been validated.
  */
 import type { FailoverRecord, PairOperation, ValidationReport } from "@bulkhead/core/mscs";
-import { afterRow, type Client, toDate, toJson, toJsonOrNull } from "../client.ts";
+import { type Client, pageWithTies, toDate, toJson, toJsonOrNull } from "../client.ts";
 import type { ValidationReport as ValidationModel } from "../generated/client.ts";
 
 /** The user or token that issued a command, as named in the audit log. */
@@ -50,16 +50,22 @@ export function mscsHistoryReads(client: Client) {
   return {
     /** Newest first. */
     async failovers({ pair, group, before, limit }: FailoverQuery) {
-      const rows = await client.mscsFailover.findMany({
-        where: {
-          pair,
-          ...(group === null ? {} : { groupName: group }),
-          ...(before === null ? {} : { startedAt: { lt: toDate(before) } }),
-        },
-        orderBy: [{ startedAt: "desc" }, { id: "desc" }],
-        take: limit,
-      });
-      return rows.map(({ body }) => body as unknown as FailoverRecord);
+      const until = before === null ? {} : { lt: toDate(before) };
+      const rows = await pageWithTies<{ startedAt: Date; body: unknown }>(
+        limit,
+        ({ startedAt }) => startedAt,
+        ({ since, ...size }) =>
+          client.mscsFailover.findMany({
+            where: {
+              pair,
+              ...(group === null ? {} : { groupName: group }),
+              startedAt: { ...until, ...since },
+            },
+            orderBy: [{ startedAt: "desc" }, { id: "desc" }],
+            ...size,
+          }),
+      );
+      return rows.map(({ body }) => body as FailoverRecord);
     },
     async act(id: string): Promise<OperationRow | null> {
       const row = await client.mscsAct.findUnique({ where: { id } });
@@ -74,11 +80,22 @@ export function mscsHistoryReads(client: Client) {
     },
     /** Newest first. */
     async validations({ pair, limit, before = null }: ValidationQuery) {
+      // The previous page can end with another pair's report, which a cursor would not find.
+      const last =
+        before === null
+          ? null
+          : await client.validationReport.findUnique({
+              where: { id: before },
+              select: { id: true, at: true },
+            });
+      if (before !== null && last === null) return [];
       const rows = await client.validationReport.findMany({
-        ...(pair === null ? {} : { where: { pair } }),
+        where: {
+          ...(pair === null ? {} : { pair }),
+          ...(last && { OR: [{ at: { lt: last.at } }, { at: last.at, id: { lt: last.id } }] }),
+        },
         orderBy: [{ at: "desc" }, { id: "desc" }],
         take: limit,
-        ...afterRow(before),
       });
       return rows.map(validationFromRow);
     },
