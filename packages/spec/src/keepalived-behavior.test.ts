@@ -74,3 +74,18 @@ it("lets a probe fail for as long as the retries took, and warns if it must take
     expect.stringMatching(/^a:3: .* 29 s longer/),
   );
 });
+
+it.each([
+  [100, 50, 1],
+  [150, 110, 1],
+  [100, 100, 0],
+  [150, 50, 0],
+])(
+  "with one file whose instances have the priorities %i and %i, gives %i warnings",
+  (first, second, count) => {
+    const instance = (priority: number, id: number) =>
+      `vrrp_instance V${id} {\nvirtual_router_id ${id}\npriority ${priority}\nvirtual_ipaddress { 10.20.0.${id}/24 }\n}\n`;
+    const { warnings } = run([hostFile("lb-1=a", instance(first, 100) + instance(second, 101))]);
+    expect(warnings.filter((warning) => warning.includes("may prefer another host"))).toHaveLength(count);
+  },
+);

@@ -68,8 +68,9 @@ function fleetText(clusters: readonly ImportedCluster[]): string {
     for (const host of hosts) if (host.todo !== null) comment(["hosts", host.name], `TODO: ${host.todo}`);
     const comments = new Set([""]);
     for (const rule of rules) {
-      if (!comments.has(rule.comment) || rule.comment.startsWith("TODO"))
-        comment(["rules", rule.name], rule.comment, "commentBefore");
+      if (rule.fields["ports"] === null)
+        comment(["rules", rule.name], "TODO: fill in the ports that the firewall marks", "commentBefore");
+      else if (!comments.has(rule.comment)) comment(["rules", rule.name], rule.comment, "commentBefore");
       comments.add(rule.comment);
     }
   }

@@ -9,7 +9,7 @@ import { type Document, isMap } from "yaml";
 import { coerceValues, type OmittedFields } from "./coercion.ts";
 import { type Issue, issueKey, outdatedWarning } from "./deployed-values.ts";
 import { readDocument } from "./document.ts";
-import { emptyContainsWarnings } from "./empty-contains.ts";
+import { emptyFieldWarnings } from "./empty-fields.ts";
 import { explain, problemsMax } from "./explain.ts";
 import { detectOtherFormat } from "./other-formats.ts";
 import type { Problem } from "./problem.ts";
@@ -39,7 +39,7 @@ export function parseFleet(text: string, deployed: readonly string[] = []): Pars
   if (problems.length > 0 || errors.length > 0)
     return failed([...problems, ...explain({ issues: errors }, context)]);
   const warnings = [
-    ...emptyContainsWarnings(leftOut),
+    ...emptyFieldWarnings(leftOut),
     ...[...outdated, ...explain({ issues }, context)].map(truncateProblem).map(outdatedWarning),
   ];
   return { ok: true, intent: readFields(fleetFields, data), ...(warnings.length > 0 ? { warnings } : {}) };

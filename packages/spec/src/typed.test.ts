@@ -81,6 +81,17 @@ describe("unambiguous input is accepted:", () => {
     });
   });
 
+  it.each([
+    ["mode: multicast", "mode:", "wlbs.web.mode"],
+    ["mode: multicast", "mode: #direct", "wlbs.web.mode"],
+    ["protocol: tcp", "protocol: ~", "wlbs.web.rules.http.protocol"],
+  ])("an emptied field, with a warning: %s becomes %s", (from, to, name) => {
+    expect(parseFleet(changed(from, to))).toMatchObject({
+      ok: true,
+      warnings: [{ rule: "B-empty", objects: [{ name: "web" }, { name }] }],
+    });
+  });
+
   it("an empty section", () => {
     const web = sample.slice(0, sample.indexOf("mscs:"));
     expect(intentOf(`${web}mscs:\n`)).toEqual(intentOf(web));

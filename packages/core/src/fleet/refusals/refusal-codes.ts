@@ -47,6 +47,7 @@ const planCodes = {
     "Every [named secret](../guides/secrets.md) is set for its cluster, and the file has neither a fence password nor a masked value. Warning: another value that looks like a secret.",
   "B-secret-version":
     "Warning: a secret has a new value, which the plan [deploys or holds back](../guides/secrets.md#change-a-secret).",
+  "B-empty": "Warning: a field has no value, so its default applies.",
   "B-outdated": "Warning: a deployed value that is no longer valid in a new fleet file.",
   "B-fencing":
     "Fencing lists only the pair's nodes, no two nodes share a fence target, no agent requires unfencing, and watchdog fencing has a witness.",

@@ -20,6 +20,7 @@ import {
   ranked,
   type VrrpService,
   vrrpDrafts,
+  warnOfSplitPriorities,
 } from "./rules.ts";
 import type { Conversion, ImportedCluster, ImportRequest } from "./types.ts";
 import { readVirtualServers, type VirtualServer } from "./virtual-servers.ts";
@@ -207,6 +208,7 @@ function toCluster(
     ...servers.flatMap((server) => lvsDrafts(server, ruleContext)),
     ...vrrp.flatMap((service) => vrrpDrafts(service, servers, ruleContext)),
   ];
+  warnOfSplitPriorities(vrrp, report);
   const addresses = distinct(vips.map(({ address }) => address));
   const stem = members.every(({ name }) => name !== null)
     ? commonStem(entries.map(({ name }) => name))

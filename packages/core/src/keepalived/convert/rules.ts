@@ -122,6 +122,24 @@ export function vrrpDrafts(
   }));
 }
 
+/** Instances with different priorities in one file usually have different masters, which that file alone may not show. */
+export function warnOfSplitPriorities(services: readonly VrrpService[], report: Report): void {
+  const guessed = services.flatMap(({ unit, members }) => {
+    const [only, other] = byHost(unit);
+    return only && !other && unit.instances[0]
+      ? [{ ...unit.instances[0], first: ranked(unit, members)[0] }]
+      : [];
+  });
+  for (const { statement, config, priority, first } of guessed)
+    if (
+      guessed.some((other) => other.config === config && other.first === first && other.priority > priority)
+    )
+      report.warn(
+        statement,
+        "Another instance has a higher priority here, so this one may prefer another host. The import lets the same host serve both. Import the other hosts' files too, or correct the priorities.",
+      );
+}
+
 /** Reports the checks and scripts of a unit that needs no rule. */
 export function dropDirector({ instances }: Unit, why: string, report: Report): void {
   const keywords = [
@@ -215,7 +233,7 @@ export function lvsDrafts(server: VirtualServer, context: RuleContext): Draft[] 
     if (ports === null) report.missing.add(`Rule ${name}: fill in the ports that the firewall marks.`);
     return {
       name,
-      comment: ports === null ? "TODO: fill in the ports that the firewall marks" : "",
+      comment: "",
       vips: targets.slice(0, 1).map(({ vip }) => vip),
       fields: {
         ports,
