@@ -1,6 +1,7 @@
 /** The readiness report: problems, validation, plan warnings and risks in one list. See docs/guides/readiness.md. */
 export * from "./controller.ts";
 export * from "./disks.ts";
+export * from "./expiry.ts";
 export * from "./fencing-waits.ts";
 export * from "./machine.ts";
 export type * from "./machine-report.ts";

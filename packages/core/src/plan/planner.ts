@@ -2,6 +2,7 @@
  * Computes the next plan and its report from intent, inventory and the previous plan. The result is deterministic, so the hash
  * that the admin reviewed is the hash that is applied.
  */
+
 import { findName, getOwn, isSameJson, type Refusal, type Wall } from "../fleet/index.ts";
 import { excuseDeployed } from "./already-deployed.ts";
 import { checkKeptAddresses, excuseBystanders, keepDeployed } from "./bystanders.ts";
@@ -18,6 +19,7 @@ import { checkPostgresClashes } from "./checks/postgres-clashes.ts";
 import { checkProtected } from "./checks/protected.ts";
 import { checkMasks } from "./checks/secret-checks.ts";
 import { checkAffectedUsers } from "./checks/service-checks.ts";
+import { checkSizes } from "./checks/sizes.ts";
 import { checkControlCharacters } from "./checks/text-checks.ts";
 import { checkTrials } from "./checks/trial-checks.ts";
 import { type ClusterKey, isInClusters, type Policies } from "./clusters.ts";
@@ -51,6 +53,8 @@ const nothingDeployed: Plan = { parent: null, intent: { wlbs: {}, mscs: {} }, po
 export function planFleet(input: PlanInput): PlanReport {
   const { inventory: reported, only } = input;
   const deployed = input.parent?.plan ?? nothingDeployed;
+  const oversized = excuseDeployed(checkSizes, input.intent, () => [deployed.intent]);
+  if (isBlocking(oversized)) return refused(oversized);
   const inForce = { ...deployedAddresses(deployed.policies), names: namesIn(deployed.intent) };
   const written = withEnrolledNames(input.intent, reported);
   const unchanged = exceptNamed(unchangedClusters(written, deployed, reported), only ?? []);
@@ -131,7 +135,7 @@ function buildPlan(input: PlanInput, keys: readonly ClusterKey[], warnings: read
   const described = changesBetween(before, policies).map((change) =>
     observers.includes(change.node) ? { ...change, lines: [observerText] } : change,
   );
-  const changes = withStrays(described, { before, policies, inventory });
+  const changes = withResent(described, { before, policies, inventory });
   const plan: Plan = { parent: parent?.hash ?? null, intent, policies: sorted(policies), changes };
   const endings = removalsBetween(before, policies);
   const summary =
@@ -191,8 +195,8 @@ function withLegacyWall(
   );
 }
 
-/** A stray node always gets the planned policy, even if the diff is empty. The sentence below is part of the plan hash. */
-function withStrays(
+/** Some nodes get the planned policy even if the diff is empty. The sentences below are part of the plan hash. */
+function withResent(
   changes: NodeChange[],
   {
     before,
@@ -201,10 +205,14 @@ function withStrays(
   }: { before: Record<string, NodePolicy>; policies: Record<string, NodePolicy>; inventory: Inventory },
 ): NodeChange[] {
   const described = new Set(changes.map(({ node }) => node));
-  const rest = inventory.nodes.flatMap(({ name, isStray }): NodeChange[] => {
+  const rest = inventory.nodes.flatMap(({ name, isStray, needsCertificate }): NodeChange[] => {
     const policy = getOwn(policies, name);
-    if (!isStray || described.has(name) || policy === undefined) return [];
-    const lines = ["runs a policy that this controller does not know, and gets this one"];
+    if (!(isStray || needsCertificate) || described.has(name) || policy === undefined) return [];
+    const lines = [
+      isStray
+        ? "runs a policy that this controller does not know, and gets this one"
+        : "gets a renewed certificate for the witness",
+    ];
     return [{ node: name, before: getOwn(before, name)?.service ?? null, after: policy.service, lines }];
   });
   return [...changes, ...rest].sort((a, b) => (a.node < b.node ? -1 : 1));

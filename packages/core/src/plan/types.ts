@@ -40,6 +40,8 @@ export interface InventoryNode {
   online: boolean;
   /** The node runs a policy that this controller has no record of. */
   isStray?: boolean;
+  /** Its certificate for the witness is due for renewal, which takes a new bundle. */
+  needsCertificate?: boolean;
 }
 
 export interface Inventory {
@@ -70,6 +72,8 @@ export interface NodeChange {
 /** Something that clients use now and that a plan removes. */
 export interface Removal {
   object: ObjectRef;
+  /** The cluster or pair that loses it. Absent in reports up to version 0.4. */
+  cluster?: string;
   /** Its name in a confirmation prompt, such as "pair data". */
   what: string;
   /** A sentence that includes the effect on clients, without a final period. */

@@ -1,4 +1,5 @@
 /** Which nodes get a bundle when a plan is applied, and why. */
+
 import { isSameName } from "@bulkhead/core/fleet";
 import {
   clustersOfNode,
@@ -9,6 +10,7 @@ import {
   type Plan,
 } from "@bulkhead/core/plan";
 import type { FleetCache } from "../../base/fleet-cache.ts";
+import { type ClusterSecrets } from "../secrets/cluster-secrets.ts";
 import { acceptedPolicy, isLagging, type ProgressSources } from "./node-progress.ts";
 import type { Rollouts } from "./rollout.ts";
 
@@ -35,6 +37,7 @@ export interface Recipients {
 
 export interface RecipientSources extends ProgressSources {
   rollouts: Pick<Rollouts, "isUnderWay">;
+  clusterSecrets: Pick<ClusterSecrets, "dueCertificate">;
 }
 
 export async function recipientsOf(
@@ -49,7 +52,10 @@ export async function recipientsOf(
     const before = fleetCache.policyOf(node);
     const isChanged =
       changes.has(node) &&
-      (before === null || !hasSameService(before, policy) || isStrayIn(fleetCache, scope, node));
+      (before === null ||
+        !hasSameService(before, policy) ||
+        isStrayIn(fleetCache, scope, node) ||
+        needsCertificateIn(sources, scope, node));
     const isUnderWay = rollouts.isUnderWay(node);
     const isOwn = () => mayRetry(sources, scope, { node, policy });
     if (isChanged || node === scope?.reissued) recipients.changed.push(node);
@@ -68,6 +74,16 @@ export function isStrayIn(fleetCache: FleetCache, scope: Scope | null, node: str
   if (scope.reissued !== undefined) return node === scope.reissued;
   const policy = stray.policy ?? fleetCache.policyOf(node);
   return isInClusters(policy, scope.clusters) && isWithin(policy, scope);
+}
+
+/** The node's witness certificate is due, and the deployment may renew it. That restarts its witness daemons, so it goes in turn. */
+export function needsCertificateIn(
+  { fleetCache, clusterSecrets }: Pick<RecipientSources, "fleetCache" | "clusterSecrets">,
+  scope: Scope | null,
+  node: string,
+): boolean {
+  const policy = fleetCache.policyOf(node);
+  return clusterSecrets.dueCertificate(policy) !== null && (scope === null || isWithin(policy, scope));
 }
 
 async function mayRetry(

@@ -1,11 +1,21 @@
-/** The readiness report, accepted risks, and the problem of nearly full disks. */
+/** The readiness report, accepted risks, and the problems of nearly full disks and expiring credentials. */
 import type { Base, Feature } from "../../base/feature.ts";
 import { DiskWatch } from "./disk-watch.ts";
+import { ExpiryWatch } from "./expiry-watch.ts";
 import { doctorService } from "./service.ts";
 import type { Uses } from "./sources.ts";
 
 export function startDoctor(base: Base, uses: Uses): Feature {
   const disks = new DiskWatch(base);
-  const services = { doctor: doctorService({ ...base, ...uses }, disks) };
-  return { services: () => services, tick: () => disks.check(), problems: () => disks.problems() };
+  const sources = { ...base, ...uses };
+  const expiries = new ExpiryWatch(sources);
+  const services = { doctor: doctorService(sources, disks) };
+  return {
+    services: () => services,
+    tick() {
+      disks.check();
+      expiries.check();
+    },
+    problems: () => [...disks.problems(), ...expiries.problems],
+  };
 }

@@ -17,7 +17,7 @@ export async function deployedWarnings(sources: Sources): Promise<Refusal[] | nu
   if (yaml === undefined) return [];
   const parsed = await readFleet(yaml, [yaml]);
   if (!parsed.ok) return null;
-  const planner = { ...sources, namedSecrets: sources.secrets.namedSecrets };
+  const planner = { ...sources, ...sources.secrets };
   const { report } = await planIntent(planner, parsed.intent, {
     actor,
     override: ["R32"],

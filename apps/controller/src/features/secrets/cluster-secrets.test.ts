@@ -56,6 +56,32 @@ it("makes them anew in their last year", async () => {
   expect(new Date(after.validTo).getTime()).toBeGreaterThan(nowMs + 9 * year);
 });
 
+it("renews them so that a node with the former ones and a renewed witness trust each other", async () => {
+  let nowMs = Date.now() - 9.5 * year;
+  await using it = await bench(() => nowMs);
+  const secrets = await it.open();
+  const old = (await secrets.forPolicy(pair("data")))?.witnessTls;
+  await secrets.forPolicy(witness);
+  expect(secrets.dueCertificate(pair("data"))).toBeNull();
+  nowMs = Date.now();
+  const renewed = (await secrets.forPolicy(witness))?.witnessTls;
+  expect(renewed?.caCert).not.toBe(old?.caCert);
+  for (const [own, other] of [
+    [old, renewed],
+    [renewed, old],
+  ]) {
+    const [authority, cert] = [
+      new X509Certificate(own?.caCert ?? ""),
+      new X509Certificate(other?.cert ?? ""),
+    ];
+    expect([cert.checkIssued(authority), cert.verify(authority.publicKey)]).toEqual([true, true]);
+  }
+  expect([witness, pair("data")].map((policy) => secrets.dueCertificate(policy))).toEqual([
+    null,
+    expect.any(Number),
+  ]);
+});
+
 it("gives a pair without a witness, or one that was adopted, no certificate", async () => {
   await using it = await bench();
   const secrets = await it.open();

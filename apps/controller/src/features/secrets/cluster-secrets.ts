@@ -13,6 +13,7 @@ import { readIfPresent, writeSecret } from "../../base/secret-files.ts";
 import { StartupError } from "../../base/startup-error.ts";
 import {
   expiresSoon,
+  expiryOf,
   type KeyedCertificate,
   makeAuthority,
   makeCertificate,
@@ -92,7 +93,7 @@ export class ClusterSecrets {
     await this.#saved.catch(() => this.#save());
     if (policy.service === "wlbs") return { heartbeatKeys: await this.#heartbeatKeys(policy.wlbs.cluster) };
     if (policy.service === "witness")
-      return { witnessTls: await this.#witnessTls(`witness ${policy.witness.address}`, qnetdName) };
+      return { witnessTls: await this.#witnessTls(ownerOf(policy), qnetdName) };
     if (policy.service !== "mscs") return null;
     const { cluster, witness, engine } = policy.mscs;
     if (engine === "adopted") return null;
@@ -103,7 +104,13 @@ export class ClusterSecrets {
       await this.#save();
     }
     if (witness === null) return { corosyncAuthkey };
-    return { corosyncAuthkey, witnessTls: await this.#witnessTls(`pair ${cluster}`, cluster) };
+    return { corosyncAuthkey, witnessTls: await this.#witnessTls(ownerOf(policy), cluster) };
+  }
+
+  /** When the witness certificate of a node with this policy expires, if it is due for renewal. Otherwise null. */
+  dueCertificate(policy: NodePolicy | null): number | null {
+    const certificate = getOwn(this.#stored.witnessTls?.certificates, ownerOf(policy));
+    return certificate && expiresSoon(certificate, this.#nowMs()) ? expiryOf(certificate) : null;
   }
 
   /** Generates and stores a new Corosync authkey. Returns a function that restores the old one. */
@@ -163,14 +170,17 @@ export class ClusterSecrets {
     return this.#certificates.run(async () => {
       const now = this.#nowMs();
       const present = this.#stored.witnessTls;
-      const isUsable = present !== undefined && !expiresSoon(present.authority, now);
-      const tls = isUsable ? present : { authority: await makeAuthority(now), certificates: {} };
+      const tls =
+        present === undefined || expiryOf(present.authority) === null
+          ? { authority: await makeAuthority(now), certificates: {} }
+          : { ...present };
+      if (expiresSoon(tls.authority, now)) tls.authority = await makeAuthority(now, tls.authority);
       const known = getOwn(tls.certificates, owner);
       const own =
         known === undefined || expiresSoon(known, now)
           ? await makeCertificate(tls.authority, name, now)
           : known;
-      if (own !== known) {
+      if (own !== known || tls.authority !== present?.authority) {
         this.#stored.witnessTls = { ...tls, certificates: { ...tls.certificates, [owner]: own } };
         await this.#save();
       }
@@ -200,6 +210,13 @@ export class ClusterSecrets {
       });
     return this.#saved;
   }
+}
+
+/** The key of a node's witness certificate. Empty if it has none. */
+function ownerOf(policy: NodePolicy | null): string {
+  if (policy?.service === "witness") return `witness ${policy.witness.address}`;
+  const hasOne = policy?.service === "mscs" && policy.mscs.engine === "made" && policy.mscs.witness !== null;
+  return hasOne ? `pair ${policy.mscs.cluster}` : "";
 }
 
 function newHeartbeatKey(id: number): { id: number; key: string } {

@@ -15,7 +15,7 @@ export interface KeyedCertificate {
 }
 
 const lifetimeYears = 10;
-/** A certificate with less time left than this is renewed with the next bundle. */
+/** A certificate with less time left than this is renewed with the next deployment. */
 const renewMs = 365 * 24 * 3600 * 1000;
 /** Certificates are backdated to tolerate clock skew. */
 const slackMs = 24 * 3600 * 1000;
@@ -27,8 +27,9 @@ const algorithm = {
   modulusLength: 2048,
 };
 
-export async function makeAuthority(now: number): Promise<KeyedCertificate> {
-  const keys = await makeKeys();
+/** A renewed CA keeps the key and name of the `former` one, so that nodes with either of them trust each other. */
+export async function makeAuthority(now: number, former?: KeyedCertificate): Promise<KeyedCertificate> {
+  const keys = former ? await keysOf(former) : await makeKeys();
   const cert = await x509.X509CertificateGenerator.createSelfSigned({
     serialNumber: serialNumber(),
     name: [{ CN: ["Bulkhead witness CA"] }],
@@ -73,11 +74,16 @@ export async function makeCertificate(
 }
 
 /** True if the certificate expires soon or cannot be parsed. */
-export function expiresSoon({ cert }: KeyedCertificate, now: number): boolean {
+export function expiresSoon(certificate: KeyedCertificate, now: number): boolean {
+  return (expiryOf(certificate) ?? 0) - now < renewMs;
+}
+
+/** Null if the certificate cannot be parsed. */
+export function expiryOf({ cert }: KeyedCertificate): number | null {
   try {
-    return new x509.X509Certificate(cert).notAfter.getTime() - now < renewMs;
+    return new x509.X509Certificate(cert).notAfter.getTime();
   } catch {
-    return true;
+    return null;
   }
 }
 
@@ -95,6 +101,11 @@ function makeKeys(): Promise<webcrypto.CryptoKeyPair> {
   return webcrypto.subtle.generateKey(algorithm, true, ["sign", "verify"]);
 }
 
+async function keysOf({ cert, key }: KeyedCertificate): Promise<webcrypto.CryptoKeyPair> {
+  const publicKey = await new x509.X509Certificate(cert).publicKey.export(algorithm, ["verify"]);
+  return { publicKey, privateKey: await readKey(key) };
+}
+
 async function keyText(key: webcrypto.CryptoKey): Promise<string> {
   return x509.PemConverter.encode(await webcrypto.subtle.exportKey("pkcs8", key), "PRIVATE KEY");
 }
@@ -102,5 +113,5 @@ async function keyText(key: webcrypto.CryptoKey): Promise<string> {
 function readKey(text: string): Promise<webcrypto.CryptoKey> {
   const [bytes] = x509.PemConverter.decode(text);
   if (bytes === undefined) throw new Error("The key of the witness authority is damaged");
-  return webcrypto.subtle.importKey("pkcs8", bytes, algorithm, false, ["sign"]);
+  return webcrypto.subtle.importKey("pkcs8", bytes, algorithm, true, ["sign"]);
 }

@@ -7,7 +7,7 @@ import { refusal, warning } from "../refusals.ts";
 import type { Intent, RuleIntent, WlbsIntent } from "../types.ts";
 import { equalLoadWeight } from "../wlbs-policy.ts";
 
-const rulesMax = 32;
+export const rulesMax = 32;
 
 /** R10: a cluster has at most 32 rules, none overlap on a virtual IP and protocol, and each uses one of the cluster's virtual IPs. */
 export function checkR10(intent: Intent): Refusal[] {

@@ -15,7 +15,7 @@ import type { Intent, Inventory, WlbsIntent } from "../types.ts";
 import { deliveryOf } from "../wlbs-policy.ts";
 import { whyUnusable } from "./usable-address.ts";
 
-const vipsMax = 32;
+export const vipsMax = 32;
 
 /** R7: a virtual IP is listed once, in one cluster. */
 export function checkR7(intent: Intent): Refusal[] {

@@ -31,6 +31,15 @@ export const controllerCodes = {
     causes: "Logs or other files have used up its space or its inodes.",
     fix: "Free some space on that disk.",
   },
+  "credential-expiring": {
+    title: "A certificate or an API token expires soon",
+    severity: "warn",
+    impact:
+      "None yet. Afterward it is an error: a pair loses its witness, the agents lose the controller, or a script is refused.",
+    causes:
+      "A witness certificate or the controller's own authority has 180 days left, the controller's certificate 21 days, or a token that is in use 14 days.",
+    fix: "Apply the fleet file again, [renew the authority](../guides/controller.md#renew-the-authority), replace the certificate, or create a new token.",
+  },
   "job-held": {
     title: "A job from a restored backup is waiting for an admin",
     severity: "warn",

@@ -1,4 +1,5 @@
 /** Turns a fleet file into a stored plan with a hash. Refused plans are stored and audited too. */
+
 import { randomUUID } from "node:crypto";
 import type { Actor, OverridableRule, PlanRequest, PlanView } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
@@ -12,9 +13,10 @@ import { eventBy, refusalDetail } from "../../../base/audit-events.ts";
 import type { FleetCache } from "../../../base/fleet-cache.ts";
 import type { LiveFleet } from "../../../base/reports/live-fleet.ts";
 import type { NewestBundles } from "../../nodes/newest-bundles.ts";
+import { type ClusterSecrets } from "../../secrets/cluster-secrets.ts";
 import type { NamedSecrets } from "../../secrets/named-secrets.ts";
 import { isLagging, type ProgressSources } from "../node-progress.ts";
-import { isStrayIn, recipientsOf, type Scope } from "../recipients.ts";
+import { isStrayIn, needsCertificateIn, recipientsOf, type Scope } from "../recipients.ts";
 import { notInFile, retryWarning, revertWarning } from "../refusals.ts";
 import type { Rollouts } from "../rollout.ts";
 import { inventoryOf } from "./inventory.ts";
@@ -30,6 +32,7 @@ export interface Planner extends ProgressSources {
   bundles: Pick<NewestBundles, "of">;
   live: LiveFleet;
   namedSecrets: NamedSecrets;
+  clusterSecrets: ClusterSecrets;
   clock: Clock;
 }
 
@@ -192,7 +195,13 @@ export async function validatedView(
 
 /** Used both to plan and to apply, so that the checks always run on the current inventory. */
 export function planIntent(
-  { fleetCache, live, namedSecrets, clock }: Pick<Planner, "fleetCache" | "live" | "namedSecrets" | "clock">,
+  {
+    fleetCache,
+    live,
+    namedSecrets,
+    clusterSecrets,
+    clock,
+  }: Pick<Planner, "fleetCache" | "live" | "namedSecrets" | "clusterSecrets" | "clock">,
   intent: Intent,
   { actor, override, scope, earlier, keepsSecrets }: PlanLimits,
 ): Promise<PlanResult> {
@@ -208,7 +217,12 @@ export function planIntent(
   const latest = namedSecrets
     .availableTo(actor, intent)
     .filter(({ cluster }) => !pinned.some((secret) => secret.cluster === cluster));
-  const inventory = { ...reported, secrets: [...latest, ...pinned] };
+  const nodes = reported.nodes.map((node) =>
+    needsCertificateIn({ fleetCache, clusterSecrets }, scope, node.name)
+      ? { ...node, needsCertificate: true }
+      : node,
+  );
+  const inventory = { ...reported, nodes, secrets: [...latest, ...pinned] };
   return inThread("makePlan", {
     intent,
     // Overriding R32 hides the converging clusters from the planner.
