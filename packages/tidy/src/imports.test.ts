@@ -198,6 +198,7 @@ it("inside core, wlbs and mscs never meet, and only plan sees both", () => {
     drills: ["fleet", "format", "mscs", "names", "outside", "patching", "services", "wlbs"],
     audit: ["fleet"],
     people: ["fleet"],
+    released: ["fixes", "fleet", "mscs", "outside", "plan", "secrets", "wlbs"],
     problems: ["fixes", "fleet"],
     incidents: ["audit", "fleet", "format", "mscs", "problems", "services", "wlbs"],
     contacts: ["fleet", "format", "incidents"],

@@ -1,15 +1,13 @@
 /** The fleet file, plans and deployments for a limited role, which can change only its own clusters and their current nodes. */
 import { isSameJson, isSameName, type Refusal } from "@bulkhead/core/fleet";
 import { coversCluster, outOfScope, type RoleScope } from "@bulkhead/core/people";
-import type { Intent } from "@bulkhead/core/plan";
+import { type Intent, observerFilesOf, observersOf, servicesIn } from "@bulkhead/core/plan";
+import { clusterOfRemoval } from "@bulkhead/core/released";
 import type { DeploymentView, PlanView, Services } from "../context.ts";
 import { forbid } from "../refusal-error.ts";
 import { isOwnObject, type Members, scopeAmong } from "./fleet.ts";
 
 const emptyIntent: Intent = { wlbs: {}, mscs: {} };
-
-/** A list ends after this many rows in a row that concern only other clusters. */
-const skippedMax = 100;
 
 export function scopedDeployServices(
   all: Services,
@@ -43,7 +41,7 @@ export function scopedDeployServices(
         if (only.length === 0) forbid(outOfScope(own, "This file would remove every cluster"));
         const other = only.find((name) => !coversCluster(own, name));
         if (other !== undefined) forbid(outOfScope(own, `${other} is outside your role`));
-        requireOwnNodes(partOf(wanted, only), await inForce(), own);
+        requireOwnReach(partOf(wanted, only), await inForce(), own);
         const view = await all.plans.create(actor, { ...order, only });
         const { takesBack } = view;
         const merged = takesBack?.merged ? await ownText(takesBack.merged, own) : null;
@@ -66,12 +64,9 @@ export function scopedDeployServices(
       },
       async *list(page) {
         const own = territory();
-        let skipped = 0;
         for await (const view of all.plans.list(page)) {
           const plan = ownPlan(view, own);
-          skipped = plan.report.plan?.changes.length ? 0 : skipped + 1;
-          if (skipped === 0) yield await withText(plan);
-          if (skipped === skippedMax) return;
+          if (plan.report.plan?.changes.length) yield await withText(plan);
         }
       },
     },
@@ -92,7 +87,7 @@ export function scopedDeployServices(
                   : "This plan also changes other clusters",
               ),
             );
-          requireOwnNodes(partOf(wanted, own.clusters), present, own);
+          requireOwnReach(partOf(wanted, own.clusters), present, own);
         }
         const result = await all.deployments.apply(actor, { ...order, within: own.clusters });
         return "refusals" in result
@@ -117,11 +112,16 @@ export function scopedDeployServices(
       },
       async list({ limit, before }) {
         const own = territory();
-        const views = await all.deployments.list({ limit: Math.max(limit, skippedMax), before });
-        return views
-          .map((view) => ownDeployment(view, own))
-          .filter(({ nodes }) => nodes.length > 0)
-          .slice(0, limit);
+        const found: DeploymentView[] = [];
+        for (let last = before; found.length < limit; ) {
+          const views = await all.deployments.list({ limit: 100, before: last });
+          found.push(
+            ...views.map((view) => ownDeployment(view, own)).filter(({ nodes }) => nodes.length > 0),
+          );
+          last = views.at(-1)?.id ?? null;
+          if (last === null) break;
+        }
+        return found.slice(0, limit);
       },
       async *live(id, signal) {
         for await (const view of all.deployments.live(id, signal)) yield shown(view);
@@ -151,25 +151,38 @@ function membersOf({ wlbs, mscs }: Intent): Members[] {
   ];
 }
 
-/** Adding a machine to a cluster allows running code on it as root, so a limited role cannot add machines. */
-function requireOwnNodes(wanted: Intent, deployed: Intent, own: RoleScope): void {
+/** A limited role cannot run code on other machines, or make them read files or connect. What is deployed can stay. */
+function requireOwnReach(wanted: Intent, deployed: Intent, own: RoleScope): void {
+  const present = partOf(deployed, own.clusters);
   const nodesOf = (intent: Intent) => membersOf(intent).flatMap(({ nodes }) => nodes);
-  const given = nodesOf(partOf(deployed, own.clusters));
-  const taken = nodesOf(wanted).find((node) => !given.some((name) => isSameName(name, node)));
+  const isAmong = (names: string[]) => (node: string) => names.some((name) => isSameName(name, node));
+  const isGiven = isAmong(nodesOf(present));
+  const taken = nodesOf(wanted).find((node) => !isGiven(node));
   if (taken !== undefined) forbid(outOfScope(own, `Node ${taken} is not in any of your clusters`));
+  const before = new Map(servicesIn(present).map((service) => [service.id, service]));
+  for (const service of servicesIn(wanted)) {
+    const [old, observers] = [before.get(service.id) ?? {}, observersOf(service)];
+    const others = observers.filter((node) => !isAmong([...own.nodes])(node));
+    const added = others.find((node) => !isAmong(observersOf(old))(node));
+    if (added !== undefined) forbid(outOfScope(own, `Observer ${added} is not in any of your clusters`));
+    // Without named observers, the other tier's nodes read the files.
+    const isSameReader = observers.length > 0 || observersOf(old).length === 0;
+    const isAllowed = (file: string) => isSameReader && observerFilesOf(old).includes(file);
+    const file = observerFilesOf(service).find((each) => !isAllowed(each));
+    if (file !== undefined && (observers.length === 0 || others.length > 0))
+      forbid(
+        outOfScope(own, `The outside check of ${service.id} would read ${file} on nodes outside your role`),
+      );
+  }
 }
 
 /** A conflict with another cluster still blocks the plan, but does not reveal that cluster's name. */
 export function hideOtherClusters(refusals: readonly Refusal[], own: RoleScope): Refusal[] {
   return refusals.flatMap((refusal) => {
-    const owners = refusal.objects.map((object) => isOwnObject(own, object));
-    // Some rules mention names in their message that are not in `objects`.
-    const named = [
-      ...`${refusal.message} ${refusal.cure}`.matchAll(
-        /(?<=\b(?:in|of|on|cluster|pair|node|host) )[\w.-]*\w/g,
-      ),
-    ];
-    if (!owners.includes(false) && !named.some(([name]) => own.others.includes(name))) return [refusal];
+    const owners = [...refusal.objects, ...(refusal.mentions ?? [])].map((object) =>
+      isOwnObject(own, object),
+    );
+    if (!owners.includes(false)) return [refusal];
     if (refusal.severity === "warn") return [];
     const names = refusal.objects.filter(
       ({ kind }, at) => owners[at] || (kind === "address" && owners.includes(true)),
@@ -184,9 +197,6 @@ export function hideOtherClusters(refusals: readonly Refusal[], own: RoleScope):
     ];
   });
 }
-
-/** A removal warning names its cluster only in its text. */
-const clusterInRemoval = /(?:cluster|pair|^port rule \S+ of|^resource \S+ of group \S+ in) ([^\s:]+)/;
 
 function ownPlan(view: PlanView, now: RoleScope): Omit<PlanView, "yaml"> {
   const { id, hash, createdAt, createdBy, stale, report, validations } = view;
@@ -211,9 +221,7 @@ function ownPlan(view: PlanView, now: RoleScope): Omit<PlanView, "yaml"> {
       ),
       // Every policy lists the addresses of the other tier.
       plan: report.plan && { parent: report.plan.parent, intent, policies: {}, changes },
-      endings: (report.endings ?? []).filter(({ text }) =>
-        coversCluster(now, clusterInRemoval.exec(text)?.[1] ?? ""),
-      ),
+      endings: (report.endings ?? []).filter((removal) => coversCluster(now, clusterOfRemoval(removal))),
       summary: report.plan ? count : report.summary,
     },
     ...(validations ? { validations: validations.filter(({ pair }) => coversCluster(now, pair)) } : {}),

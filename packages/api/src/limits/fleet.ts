@@ -28,7 +28,6 @@ export function scopeAmong(all: readonly Members[], clusters: readonly string[])
   return {
     clusters,
     nodes: all.flatMap(({ nodes }) => nodes).filter((node) => !theirs.has(node)),
-    others: [...rest.map(({ name }) => name), ...theirs],
   };
 }
 
@@ -38,6 +37,8 @@ export function scopeOf(fleet: FleetSnapshot, clusters: readonly string[]): Role
 
 /** Null if the name does not identify an owner, as with addresses and groups. */
 export function isOwnObject(territory: RoleScope, { kind, name }: ObjectRef): boolean | null {
+  const [, cluster] = (kind === "fleet" && /^(?:wlbs|mscs)\.([^.]+)/.exec(name)) || [];
+  if (cluster !== undefined) return coversCluster(territory, cluster);
   if (kind === "node" || kind === "wlbs-host") return territory.nodes.includes(name);
   return kind === "wlbs-cluster" || kind === "mscs-cluster" ? coversCluster(territory, name) : null;
 }

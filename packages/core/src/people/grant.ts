@@ -41,8 +41,6 @@ export function grantText(grant: Grant): string {
 export interface RoleScope {
   clusters: readonly string[];
   nodes: readonly string[];
-  /** All other clusters and pairs, and their nodes. */
-  others: readonly string[];
 }
 
 /** Restricts an audit log filter to a limited role's scope. Set by the controller, never by the client. */

@@ -21,3 +21,11 @@ export function asAlreadyDeployed(found: Refusal): Refusal {
   const reason = `${found.reason} This is only a warning, because the setting has been deployed before.`;
   return { ...found, severity: "warn", reason };
 }
+
+export function mentioning(found: Refusal, objects: Objects): Refusal {
+  const mentions = [...(found.mentions ?? []), ...objects.map(([kind, name]) => ({ kind, name }))];
+  return mentions.length === 0 ? found : { ...found, mentions };
+}
+
+export const refs = (kind: ObjectRef["kind"], names: readonly string[]): ObjectRef[] =>
+  names.map((name) => ({ kind, name }));

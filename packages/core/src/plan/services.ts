@@ -52,3 +52,12 @@ export function linksIn(intent: Intent): Map<string, string[]> {
 export function observersOf({ outsideCheck }: ServiceSettings): string[] {
   return (outsideCheck && outsideCheck.observers) || [];
 }
+
+/** The files that the service's outside check reads on its observers. */
+export function observerFilesOf({ outsideCheck }: ServiceSettings): string[] {
+  if (!outsideCheck) return [];
+  const { https, postgresql } = outsideCheck;
+  return [https?.authority.startsWith("/") ? https.authority : null, postgresql?.passwordFile].flatMap(
+    (file) => file ?? [],
+  );
+}

@@ -67,6 +67,19 @@ describe("an admin of one cluster", () => {
     expect(log.data).toMatchObject([{ object: { name: started.data.id } }]);
   });
 
+  it.each([
+    ["{ observers: [db-1] }", "B-role-limit"],
+    ["{ observers: [unknown-1] }", "B-role-limit"],
+    ["{ https: { path: /, host: a.example, authority: /root/dump } }", "B-role-limit"],
+    ["{ postgresql: { user: app, passwordFile: mail } }", "B-role-limit"],
+    ["{ https: { path: /, host: a.example, authority: system } }", undefined],
+  ])("makes no other node connect or read a file: %s", async (check, rule) => {
+    const admin = await tokenOf("admin", ["web"]);
+    const yaml = twoPairsYaml().split("mscs:")[0]?.replace("ports: 80", `ports: 81, outsideCheck: ${check}`);
+    const answer = await admin.mutate<PlanView>("plans.create", { yaml });
+    expect([answer.rule ?? undefined, answer.data?.problems ?? []]).toEqual([rule, []]);
+  });
+
   it("takes neither a node nor an address of others, nor applies their plan", async () => {
     const admin = await tokenOf("admin", ["web"]);
     expect((await planOf(admin, "web-3", "db-1")).rule).toBe("B-role-limit");

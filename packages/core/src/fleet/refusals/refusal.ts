@@ -56,9 +56,11 @@ export interface ConflictingUse {
 export interface Refusal extends z.infer<typeof refusal> {
   /** The machine or address that has two uses. The first use is the one that is refused. */
   conflict?: { subject: ObjectRef; uses: [ConflictingUse, ConflictingUse] };
+  /** The clusters and nodes that the text names besides `objects`. A role that may not see them doesn't get the text. */
+  mentions?: ObjectRef[];
   /** The 1-based position in the submitted fleet file. */
   line?: number;
   column?: number;
 }
 
-export type RefusalText = Pick<Refusal, "message" | "reason" | "cure">;
+export type RefusalText = Pick<Refusal, "message" | "reason" | "cure" | "mentions">;

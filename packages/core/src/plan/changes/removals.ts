@@ -57,6 +57,7 @@ function clusterRemoval({ cluster, vips, hosts }: WlbsPolicy, present: ByName<Wl
       : `${formatList([...newOwners])} takes over ${addresses(vips)}`;
   return {
     object: { kind: "wlbs-cluster", name: cluster },
+    cluster,
     what,
     text: `${what} is not in this file: ${then}`,
   };
@@ -77,6 +78,7 @@ function pairRemoval({ cluster, engine, groups, nodes }: MscsPolicy): Removal {
       : `${stopped} on ${nodeNames}`;
   return {
     object: { kind: "mscs-cluster", name: cluster },
+    cluster,
     what,
     text: `${what} is not in this file: ${then}`,
   };
@@ -88,6 +90,7 @@ function removedHosts({ cluster, hosts }: WlbsPolicy, present: WlbsPolicy): Remo
     .filter(({ node }) => !stays.has(node))
     .map(({ node }) => ({
       object: { kind: "wlbs-host", name: node },
+      cluster,
       what: `host ${node} of ${cluster}`,
       text: `host ${node} leaves WLBS cluster ${cluster}: its connections are closed`,
     }));
@@ -105,6 +108,7 @@ function removedVips({ cluster, vips }: WlbsPolicy, present: WlbsPolicy, all: By
           : `it moves to ${newOwner}, and its connections are closed`;
       return {
         object: { kind: "address", name: vip.address },
+        cluster,
         what: `virtual IP ${vip.address}`,
         text: `virtual IP ${vip.address} leaves WLBS cluster ${cluster}: ${then}`,
       };
@@ -121,6 +125,7 @@ function removedRules({ cluster, rules }: WlbsPolicy, present: WlbsPolicy): Remo
       const then = isBlocked ? "is blocked" : "goes only to the default host";
       return {
         object: { kind: "port-rule", name: rule.name },
+        cluster,
         what: `port rule ${rule.name} of ${cluster}`,
         text: `port rule ${rule.name} of ${cluster} no longer applies: ${portsText(rule)} ${then}`,
       };
@@ -133,6 +138,7 @@ function removedNodes({ cluster, nodes }: MscsPolicy, present: MscsPolicy): Remo
     .filter(({ node }) => !stays.has(node))
     .map(({ node }) => ({
       object: { kind: "node", name: node },
+      cluster,
       what: `node ${node} of pair ${cluster}`,
       text: `node ${node} leaves pair ${cluster}: the groups that run on it stop there`,
     }));
@@ -149,7 +155,7 @@ function groupRemoval(cluster: string, { name, resources }: MscsGroup): Removal 
   const what = `group ${name} of pair ${cluster}`;
   const names = resources.map((resource) => resource.name);
   const then = names.length === 0 ? "it was empty" : withVerb(names, "stop");
-  return { object: { kind: "group", name }, what, text: `${what} is not in this file: ${then}` };
+  return { object: { kind: "group", name }, cluster, what, text: `${what} is not in this file: ${then}` };
 }
 
 function removedResources(cluster: string, { name, resources }: MscsGroup, present: MscsGroup): Removal[] {
@@ -158,6 +164,7 @@ function removedResources(cluster: string, { name, resources }: MscsGroup, prese
     .filter((resource) => !stays.has(resource.name))
     .map((resource) => ({
       object: { kind: "resource", name: resource.name },
+      cluster,
       what: `resource ${resource.name} of group ${name}`,
       text: `resource ${resource.name} of group ${name} in ${cluster} is not in this file and stops`,
     }));

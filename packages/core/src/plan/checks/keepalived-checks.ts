@@ -2,7 +2,7 @@
 import { formatList, type Refusal } from "../../fleet/index.ts";
 import { keepalivedLabel, keepalivedUse } from "../../wlbs/index.ts";
 import { bareAddress, nodeNamed, nodeRoles, virtualIps } from "../intent-queries.ts";
-import { refusal, warning } from "../refusals.ts";
+import { refs, refusal, warning } from "../refusals.ts";
 import type { Intent, Inventory, WlbsIntent } from "../types.ts";
 
 /** Hides the virtual IPs that keepalived holds from the address checks. On a node of a pair they still break the wall. */
@@ -41,25 +41,29 @@ function checkCluster({ cluster, wlbs, before }: Cluster, inventory: Inventory):
   if (users.length === 0) return wlbs.replaces ? checkStoppedHosts({ cluster, wlbs, before }) : [];
   const vips = [...new Set(users.flatMap((user) => user.vips))];
   const message = `keepalived has ${formatList(vips)} of ${cluster}, on ${formatList(users.map(keepalivedLabel))}`;
+  const mentions = refs(
+    "node",
+    users.map(({ node }) => node),
+  );
   const isStarted = Object.keys(before?.hosts ?? {}).some((node) =>
     nodeNamed(inventory, node)?.servicesSeen.includes("wlbs"),
   );
   if (wlbs.replaces && !isStarted) {
     const reason = "keepalived keeps serving the clients, and the hosts stay stopped.";
     const cure = `After this deployment, hand the addresses over with: bulkhead wlbs switch ${cluster}`;
-    return [warning("B-keepalived", objects, { message, reason, cure })];
+    return [warning("B-keepalived", objects, { message, reason, cure, mentions })];
   }
   const reason =
     "keepalived and the cluster would both answer for the same address, and connections would fail.";
   const isDeployed = isStarted && vips.every((vip) => before?.vips.map(bareAddress).includes(vip));
   if (isDeployed) {
     const cure = `If the cluster serves the clients, run systemctl disable --now keepalived on ${formatList(users.map(({ node }) => node))}.`;
-    return [warning("B-keepalived", objects, { message, reason, cure })];
+    return [warning("B-keepalived", objects, { message, reason, cure, mentions })];
   }
   const cure = isStarted
     ? `To take it over, put it in a new cluster with replaces: keepalived. Otherwise choose a free virtual IP.`
     : `To take it over, set replaces: keepalived in wlbs.${cluster}. The hosts then wait for bulkhead wlbs switch.`;
-  return [refusal("B-keepalived", objects, { message, reason, cure })];
+  return [refusal("B-keepalived", objects, { message, reason, cure, mentions })];
 }
 
 /** With `replaces`, new hosts stay stopped even if no agent sees a keepalived. */

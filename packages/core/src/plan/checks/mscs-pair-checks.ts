@@ -16,7 +16,7 @@ import {
   usesWitnessTerm,
 } from "../../mscs/index.ts";
 import { nodeRoles } from "../intent-queries.ts";
-import { refusal, warning } from "../refusals.ts";
+import { refs, refusal, warning } from "../refusals.ts";
 import type { Intent, MscsIntent } from "../types.ts";
 import { eachPair, eachResource, resourceObjects } from "./mscs-iteration.ts";
 
@@ -53,6 +53,12 @@ export function checkR24(intent: Intent): Refusal[] {
           reason:
             "The witness breaks ties between the two nodes, so it must not fail with either of them. This version requires a dedicated node for it.",
           cure: "Use a third machine as the witness.",
+          mentions: refs(
+            "mscs-cluster",
+            nodeRoles(intent).flatMap((at) =>
+              at.node === witness && at.role !== "witness" ? at.cluster : [],
+            ),
+          ),
         },
       ),
     ];

@@ -1,7 +1,7 @@
 /** Checks that every node in the intent is enrolled and belongs to only one cluster. */
 import { type Refusal, sentence, similarName } from "../../fleet/index.ts";
 import { nodeRoles } from "../intent-queries.ts";
-import { refusal } from "../refusals.ts";
+import { refs, refusal } from "../refusals.ts";
 import type { Intent, Inventory } from "../types.ts";
 
 /** Every node in the fleet file must be enrolled, because a policy is signed for a machine, not for a name. */
@@ -15,6 +15,7 @@ export function checkEnrolled(intent: Intent, inventory: Inventory): Refusal[] {
       message: `Node ${node} is not enrolled${suggestion === null ? "" : `; did you mean ${suggestion}?`}`,
       reason:
         "A policy is signed for a specific machine, so that machine must first be enrolled under this name.",
+      ...(suggestion !== null && { mentions: refs("node", [suggestion]) }),
       cure:
         suggestion === null ? sentence(`${token}, or correct the name`) : `Use ${suggestion}, or ${token}.`,
     });

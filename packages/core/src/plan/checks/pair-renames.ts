@@ -1,6 +1,6 @@
 /** Warns about a node that goes from one pair straight to another, which is what renaming a pair does. */
 import type { Refusal } from "../../fleet/index.ts";
-import { warning } from "../refusals.ts";
+import { refs, warning } from "../refusals.ts";
 import type { Intent } from "../types.ts";
 
 export function checkPairRenames(deployed: Intent | null, intent: Intent): Refusal[] {
@@ -12,6 +12,7 @@ export function checkPairRenames(deployed: Intent | null, intent: Intent): Refus
         message: `This plan moves ${moved.join(" and ")} from the running pair ${old} to ${name}, which can split the pair and stop its services`,
         reason:
           "Corosync's key and certificates belong to the pair's name. Nodes get them one at a time, so the other node can fence the first one.",
+        mentions: refs("mscs-cluster", [old]),
         cure: `Keep the name ${old}. If its services may stop, remove the pair in one deployment, and add ${name} in the next.`,
       });
     }),

@@ -6,16 +6,25 @@ import {
   formatList,
   getOwn,
   isSameJson,
+  type ObjectRef,
   type Refusal,
   usersOf,
 } from "../../fleet/index.ts";
 import { hasPort, portsOf } from "../../wlbs/index.ts";
-import { type Objects, refusal, warning } from "../refusals.ts";
+import { type Objects, refs, refusal, warning } from "../refusals.ts";
 import { type DeclaredService, linksIn, observersOf, serviceFinder, servicesIn } from "../services.ts";
 import type { Intent, Inventory } from "../types.ts";
 
 function placeOf({ tier, cluster, name }: DeclaredService, ...path: string[]): Objects {
   return [["fleet", [tier, cluster, tier === "wlbs" ? "rules" : "groups", name, ...path].join(".")]];
+}
+
+function clustersOf({ wlbs }: Intent, serviceIds: readonly string[]): ObjectRef[] {
+  const names = new Set(serviceIds.map((id) => id.slice(0, id.indexOf("/"))));
+  return [...names].map((name) => ({
+    kind: Object.hasOwn(wlbs, name) ? "wlbs-cluster" : "mscs-cluster",
+    name,
+  }));
 }
 
 export function checkUses(intent: Intent): Refusal[] {
@@ -26,22 +35,22 @@ export function checkUses(intent: Intent): Refusal[] {
     (service.uses ?? []).filter((name) => find(name) === undefined).map((name) => ({ service, name })),
   );
   return [
-    ...unknown.map(({ service, name }, index) =>
-      refusal("B-uses", placeOf(service, "uses", name), {
+    ...unknown.map(({ service, name }, index) => {
+      // The search for similar names is slow in a large fleet.
+      const similar = index < 10 ? closestNames(ids, name) : [];
+      return refusal("B-uses", placeOf(service, "uses", name), {
         message: `${service.id} uses ${name}, which is not in the fleet file`,
         reason: "A service can use only a port rule or a group of this fleet.",
-        // The search for similar names is slow in a large fleet.
-        cure: [index < 10 && didYouMean(closestNames(ids, name)), `Correct the name, or remove it from uses.`]
-          .filter(Boolean)
-          .join(" "),
-      }),
-    ),
-    ...checkCycle(services, linksIn(intent)),
+        mentions: clustersOf(intent, similar),
+        cure: [didYouMean(similar), `Correct the name, or remove it from uses.`].filter(Boolean).join(" "),
+      });
+    }),
+    ...checkCycle(intent, services),
   ];
 }
 
-function checkCycle(services: readonly DeclaredService[], links: Map<string, string[]>): Refusal[] {
-  const cycle = findCycle(links);
+function checkCycle(intent: Intent, services: readonly DeclaredService[]): Refusal[] {
+  const cycle = findCycle(linksIn(intent));
   const last = services.find(({ id }) => id === cycle.at(-1));
   if (!last) return [];
   return [
@@ -50,6 +59,7 @@ function checkCycle(services: readonly DeclaredService[], links: Map<string, str
         cycle.length === 1
           ? `${last.id} uses itself`
           : `These services use each other: ${[...cycle.slice(0, 10), cycle[0]].join(" → ")}`,
+      mentions: clustersOf(intent, cycle.slice(0, 10)),
       reason: "In a cycle, no service can be the cause of an outage.",
       cure: `Remove ${cycle[0]} from uses in ${last.id}.`,
     }),
@@ -92,6 +102,7 @@ export function checkOutsideChecks(intent: Intent, inventory: Inventory): Refusa
         return refusal("B-not-enrolled", place, {
           message: `Observer ${written} of ${service.id} is not enrolled`,
           reason: "An observer runs the agent.",
+          mentions: refs("node", closestNames(enrolled, written)),
           cure: `${didYouMean(closestNames(enrolled, written)) ?? ""} Enroll it, or remove it from observers.`.trim(),
         });
       if (!members[service.tier].has(node)) return [];
@@ -129,6 +140,7 @@ export function checkAffectedUsers(before: Intent | null, after: Intent): Refusa
     return warning("B-uses", placeOf(service), {
       message: `This plan changes ${service.id}, which ${formatList(users)} ${users.length === 1 ? "uses" : "use"}`,
       reason: `If the change interrupts ${service.id}, their clients fail too.`,
+      mentions: clustersOf(after, users),
       cure: "Deploy it when a short interruption is acceptable.",
     });
   });

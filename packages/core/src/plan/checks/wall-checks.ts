@@ -2,6 +2,7 @@
  * The wall: rules R1 to R5 (KB Q223157). Each rule is a function of intent and inventory that returns its refusals. R1 and R4
  * can never be overridden.
  */
+
 import {
   getOwn,
   type Refusal,
@@ -13,6 +14,7 @@ import {
   strayAddressFix,
 } from "../../fleet/index.ts";
 import { dedicatedIps, floatingAddresses, nodeNamed, nodeRoles, virtualIps } from "../intent-queries.ts";
+import { mentioning, type Objects } from "../refusals.ts";
 import { isOwnAddress } from "../static-addresses.ts";
 import type { Intent, Inventory, InventoryNode } from "../types.ts";
 
@@ -64,21 +66,29 @@ export function checkR4(intent: Intent, inventory: Inventory): Refusal[] {
       const cluster = vips.get(address);
       if (cluster === undefined) return [];
       const refusal = r4AddressIsVip({ address, owner, cluster });
-      return ["node" in holder ? foundOnNode(refusal, address, holder.node) : refusal];
+      return [
+        "node" in holder
+          ? foundOnNode(refusal, address, holder.node)
+          : mentioning(refusal, [["mscs-cluster", holder.cluster]]),
+      ];
     },
   );
 }
 
 /** R5: a floating address is not used elsewhere, whether as a dedicated IP, by another resource, or statically on a node. */
 export function checkR5(intent: Intent, inventory: Inventory): Refusal[] {
-  const taken = new Map<string, string>();
-  for (const { address, node } of dedicatedIps(intent)) taken.set(address, `host ${node} (dedicated IP)`);
+  const taken = new Map<string, { owner: string; object: Objects[number] }>();
+  for (const { address, node } of dedicatedIps(intent))
+    taken.set(address, { owner: `host ${node} (dedicated IP)`, object: ["wlbs-host", node] });
   return floatingAddresses(intent).flatMap(({ address, owner, cluster }) => {
-    const otherOwner = taken.get(address);
-    taken.set(address, otherOwner ?? owner);
-    if (otherOwner !== undefined) return [r5AddressTaken({ address, owner, otherOwner })];
+    const [other, object] = [taken.get(address), ["mscs-cluster", cluster] satisfies Objects[number]];
+    taken.set(address, other ?? { owner, object });
+    if (other)
+      return [
+        mentioning(r5AddressTaken({ address, owner, otherOwner: other.owner }), [object, other.object]),
+      ];
     const holder = holderOf(intent, inventory, { address, cluster });
-    return holder === undefined ? [] : [heldByNode(address, owner, holder)];
+    return holder === undefined ? [] : [mentioning(heldByNode(address, owner, holder), [object])];
   });
 }
 

@@ -2,11 +2,11 @@
 import { type Cidr, getOwn, inSubnet, isIpv4, parseCidr, type Refusal } from "../../fleet/index.ts";
 import { dedicatedIps, nodeNamed, virtualIps } from "../intent-queries.ts";
 import { describeInterfaces } from "../interfaces.ts";
-import { type Objects, refusal, warning } from "../refusals.ts";
+import { mentioning, type Objects, refusal, warning } from "../refusals.ts";
 import type { HostIntent, Intent, Inventory, InventoryNode } from "../types.ts";
 import { whyUnusable } from "./usable-address.ts";
 
-const hostsMax = 32;
+export const hostsMax = 32;
 
 /** R6: dedicated IPs are pairwise distinct and none is a virtual IP. */
 export function checkR6(intent: Intent): Refusal[] {
@@ -17,10 +17,18 @@ export function checkR6(intent: Intent): Refusal[] {
     const other = owners.get(address);
     owners.set(address, node);
     if (cluster !== undefined)
-      return [dedicatedIpConflict({ address, node }, `equals the virtual IP of ${cluster}`)];
+      return [
+        mentioning(dedicatedIpConflict({ address, node }, `equals the virtual IP of ${cluster}`), [
+          ["wlbs-cluster", cluster],
+        ]),
+      ];
     return other === undefined
       ? []
-      : [dedicatedIpConflict({ address, node }, `is also the dedicated IP of ${other}`)];
+      : [
+          mentioning(dedicatedIpConflict({ address, node }, `is also the dedicated IP of ${other}`), [
+            ["wlbs-host", other],
+          ]),
+        ];
   });
 }
 
