@@ -63,7 +63,7 @@ async function run(check: OutsideCheck, source: string, observer: Observer): Pro
       });
     },
   };
-  const { ok, text, refused, isUnasked, ...more } = await send(target, request, observer);
+  const { ok, text, refused, isUnasked, isTimeout = false, ...more } = await send(target, request, observer);
   const endedAt = observer.monotonicMs();
   if (isUnasked || seen.localError)
     return skipped(isUnasked ? text : `cannot open a connection (${seen.localError})`);
@@ -76,6 +76,7 @@ async function run(check: OutsideCheck, source: string, observer: Observer): Pro
     source,
     ms: Math.round(ms * 10) / 10,
     isConnected: seen.connectedAt !== null,
+    ...(!ok && { isTimeout }),
     ...more,
   };
 }

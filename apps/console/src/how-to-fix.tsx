@@ -1,6 +1,6 @@
 /** The fix of a problem, service, risk, refusal or job. Each step that Bulkhead can carry out is a button. */
 import { howToFix } from "@bulkhead/core/fleet";
-import { describeAction, type Fix, type FixAction, fixIn } from "@bulkhead/core/problems";
+import { describeAction, type Fix, type FixAction } from "@bulkhead/core/problems";
 import { createContext, type ReactNode, Suspense, useContext } from "react";
 
 /** The shell provides the buttons, which depend on the dialogs of every page. */
@@ -16,11 +16,8 @@ interface AdviceProps {
   lead?: ReactNode;
 }
 
-/** For a `fix` or a `cure`. Without buttons of its own, it gets those of the commands that it names. */
 export function HowToFix({ of }: AdviceProps) {
-  const given: Fix = typeof of === "string" ? { fix: of } : of;
-  const fix = given.repair || given.fix === null ? given : fixIn(given.fix);
-  return <Advice of={fix} lead={<span className="font-medium">{howToFix} </span>} />;
+  return <Advice of={of} lead={<span className="font-medium">{howToFix} </span>} />;
 }
 
 export function Advice({ of, lead }: AdviceProps) {

@@ -86,7 +86,7 @@ describe.skipIf(!tiers.includes("back"))("a standby that cannot take over", () =
     try {
       expect(await mscs("what-if", "data", "--node-loss", first)).toMatch(/sql is left offline.*UID 1999/);
       expect(await mscs("validate", "data")).toMatch(/FAIL .*\n.*UID 1999/);
-      await notProtectedBy(/cannot take over sql.*UID 1999/);
+      await notProtectedBy(new RegExp(`${standby} cannot start sql.*UID 1999`));
     } finally {
       await renumber(uid);
     }

@@ -18,6 +18,10 @@ const ledger = new Ledger(address, login);
 
 async function createNode(vm: Vm): Promise<void> {
   await vm.create("pair");
+  // With these scripts, enabling or disabling a unit reloads systemd three times, which takes an emulated CPU over 90 s.
+  await vm.sh(
+    "systemctl stop pacemaker; systemctl stop corosync; rm -f /etc/init.d/corosync* /etc/init.d/pacemaker",
+  );
   await vm.sh(`${command(/pg_hba/)}; sync`);
 }
 

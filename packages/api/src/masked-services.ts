@@ -1,13 +1,14 @@
 /** The services for a role that cannot deploy: anything that looks like a secret is masked, including data from earlier versions. */
+
 import type { AuditRecord } from "@bulkhead/core/audit";
 import { mask, maskUrl } from "@bulkhead/core/fleet";
 import type { AdoptionReport } from "@bulkhead/core/mscs";
 import type { Intent } from "@bulkhead/core/plan";
+import { maskChange, maskedLinesOf } from "@bulkhead/core/released";
 import {
   hiddenFile,
   isSecretFact,
   mapStrings,
-  maskChange,
   maskLiterals,
   maskProblem,
   mayHoldSecret,
@@ -81,7 +82,7 @@ async function maskedPlan(all: Services, view: PlanView): Promise<PlanView> {
   const yaml = await maskedFile(all, view.yaml, problems.length > 0 ? null : report.plan?.intent);
   const plan = report.plan && {
     ...maskLiterals(report.plan),
-    changes: report.plan.changes.map((change) => ({ ...change, lines: change.lines.map(maskChange) })),
+    changes: report.plan.changes.map((change) => ({ ...change, lines: maskedLinesOf(report, change) })),
   };
   return {
     ...view,

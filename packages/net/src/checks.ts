@@ -33,6 +33,7 @@ export interface CheckOutcome {
   text: string;
   /** Nothing listens on this address, but the service may listen on another. */
   refused: boolean;
+  isTimeout?: true;
   /** The check could not run, for example because its CA file is missing. The service may still be healthy. */
   isUnasked?: true;
   /** The server's certificate, if the check passed and it expires soon. */
@@ -57,7 +58,7 @@ export function checkTcp(target: CheckTarget): Promise<CheckOutcome> {
       socket.destroy();
       resolve(outcome);
     };
-    const limit = setTimeout(() => done(failed(`no response within ${timeoutMs} ms`)), timeoutMs);
+    const limit = setTimeout(() => done(timedOut(timeoutMs)), timeoutMs);
     socket.on("error", (error) => done(failureOf(error, timeoutMs)));
     socket.on("connect", () => done({ ok: true, text: "connection accepted", refused: false }));
   });
@@ -81,7 +82,7 @@ export async function checkHttp(target: CheckTarget, expected: HttpExpectation):
       ? { ok: true, text: `status ${status}`, refused: false, ...(certificate && { certificate }) }
       : failed(`status ${status}, but the response does not contain "${expected.bodyContains}"`);
   } catch (error) {
-    if (signal.aborted) return failed(`no response within ${target.timeoutMs} ms`);
+    if (signal.aborted) return timedOut(target.timeoutMs);
     const mistake = schemeMismatch(error, expected.tls !== undefined);
     return mistake === null ? failureOf(error, target.timeoutMs) : failed(mistake);
   }
@@ -167,7 +168,11 @@ async function contains(response: IncomingMessage, wanted: string | null): Promi
   return wanted === null || text.includes(wanted);
 }
 
-export function failed(text: string): CheckOutcome {
+export function timedOut(timeoutMs: number): CheckOutcome {
+  return { ...failed(`no response within ${timeoutMs} ms`), isTimeout: true };
+}
+
+function failed(text: string): CheckOutcome {
   return { ok: false, text, refused: false };
 }
 
@@ -186,7 +191,7 @@ const errorMessages: Record<string, string> = {
 
 export function failureOf(error: unknown, timeoutMs: number): CheckOutcome {
   const code = codeOf(error);
-  if (code === "ETIMEDOUT") return failed(`no response within ${timeoutMs} ms`);
+  if (code === "ETIMEDOUT") return timedOut(timeoutMs);
   const text = errorMessages[code] ?? errorText(error);
   return { ok: false, text, refused: code === "ECONNREFUSED" };
 }

@@ -2,7 +2,7 @@
 import { createSocket } from "node:dgram";
 import { connect } from "node:net";
 import { canonicalAddress } from "@bulkhead/core/fleet";
-import { type CheckOutcome, type CheckTarget, connectOptions, failed, failureOf } from "./checks.ts";
+import { type CheckOutcome, type CheckTarget, connectOptions, failureOf, timedOut } from "./checks.ts";
 
 /** How long a server gets to greet, or to close its side. */
 const greetingMs = 250;
@@ -37,7 +37,7 @@ export function checkQuietly(target: CheckTarget): Promise<CheckOutcome & { isGr
       clearTimeout(limit);
       const isGreeted = socket.bytesRead > 0;
       resolve({
-        ...(outcome ?? failed(`no response within ${target.timeoutMs} ms`)),
+        ...(outcome ?? timedOut(target.timeoutMs)),
         ...(isGreeted && { isGreeted }),
       });
     });

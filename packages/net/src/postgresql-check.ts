@@ -2,7 +2,7 @@
 import { Socket } from "node:net";
 import { errorText } from "@bulkhead/core/fleet";
 import pg from "pg";
-import { type CheckOutcome, type CheckTarget, connectOptions, failed, failureOf } from "./checks.ts";
+import { type CheckOutcome, type CheckTarget, connectOptions, failureOf, timedOut } from "./checks.ts";
 
 export interface Login {
   user: string;
@@ -22,9 +22,7 @@ export async function checkPostgresql(target: CheckTarget, login: Login): Promis
     });
     return { ok: true, text: "login accepted", refused: false };
   } catch (error) {
-    return signal.aborted
-      ? failed(`no response within ${target.timeoutMs} ms`)
-      : failureOf(error, target.timeoutMs);
+    return signal.aborted ? timedOut(target.timeoutMs) : failureOf(error, target.timeoutMs);
   }
 }
 

@@ -69,8 +69,6 @@ const writesFixes = ({ name, text }: SourceFile): boolean =>
 
 /** These only read, need input that a button doesn't have, or run on the controller's machine. */
 const commandsWithoutButton = [
-  "status",
-  "problems",
   "controllers",
   "alerts,",
   "drill --report",

@@ -184,18 +184,18 @@ it("the product does not use what is there for tests", () => {
 it("inside core, wlbs and mscs never meet, and only plan sees both", () => {
   const inside: Record<string, readonly string[]> = {
     fleet: [],
-    wlbs: ["fleet"],
+    wlbs: ["fixes", "fleet"],
     fixes: ["fleet", "people"],
-    mscs: ["fixes", "fleet", "format", "secrets"],
+    mscs: ["fixes", "fleet", "format", "released", "secrets"],
     secrets: ["fleet"],
-    plan: ["fleet", "wlbs", "mscs", "secrets", "agent-features.ts"],
-    services: ["fixes", "fleet", "format", "mscs", "wlbs"],
+    plan: ["fixes", "fleet", "wlbs", "mscs", "secrets", "agent-features.ts"],
+    services: ["fixes", "fleet", "format", "mscs", "released", "wlbs"],
     history: ["services"],
     keepalived: ["fleet", "plan", "secrets", "wlbs"],
     evidence: ["fleet", "plan", "wlbs"],
-    patching: ["evidence", "fleet", "format", "mscs", "services", "wlbs"],
+    patching: ["evidence", "fixes", "fleet", "format", "mscs", "services", "wlbs"],
     names: ["fleet", "mscs", "patching", "wlbs"],
-    drills: ["fleet", "format", "mscs", "names", "outside", "patching", "services", "wlbs"],
+    drills: ["fixes", "fleet", "format", "mscs", "names", "outside", "patching", "services", "wlbs"],
     audit: ["fleet"],
     people: ["fleet"],
     released: ["fixes", "fleet", "mscs", "outside", "plan", "secrets", "wlbs"],
@@ -207,14 +207,17 @@ it("inside core, wlbs and mscs never meet, and only plan sees both", () => {
     "schema.ts": ["evidence", "fleet", "wlbs", "mscs", "outside", "doctor"],
     doctor: ["fixes", "fleet", "format", "mscs", "plan", "problems", "services", "wlbs"],
     deployments: ["fleet", "mscs", "plan", "services", "wlbs"],
-    outside: ["fleet", "mscs", "plan", "services", "wlbs", "agent-features.ts"],
+    outside: ["fleet", "mscs", "plan", "released", "services", "wlbs", "agent-features.ts"],
   };
   const wrong = files
     .filter(({ name }) => name.startsWith("packages/core/src/"))
     .flatMap(({ name, imports }) => {
       const part = name.split("/")[3] ?? "";
       const reached = imports
-        .filter(({ target }) => target.startsWith("."))
+        // A refusal carries its buttons.
+        .filter(
+          ({ target, isType }) => target.startsWith(".") && !(isType && target.endsWith("/fixes/fix.ts")),
+        )
         .map(({ target }) => resolved(name, target).split("/")[3] ?? "");
       return reached
         .filter((other) => other !== part)

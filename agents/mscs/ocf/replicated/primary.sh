@@ -148,6 +148,7 @@ explain_commits() {
     outage="Commits are waiting, because $peer does not respond and the witness has not let $me continue alone. Check that $me reaches the witness on TCP port $term_port."
   elif [ "$fact_offer" = revoked ]; then
     outage="Commits are waiting, because $peer does not respond and has not been fenced. If it is powered off, run: bulkhead mscs confirm-off $pair:$peer"
+    advice=confirmOff advised=$outage
   elif [ "$OCF_RESKEY_strict:$fact_awaited" = yes:nobody ]; then
     outage="Commits are waiting, because strict mode needs the replica on $peer. Bring it back, or remove strict from the fleet file."
   elif [ -n "$is_waiting" ]; then

@@ -1,10 +1,15 @@
 # The background job that makes a node a replica of the running primary: it follows
 # the new timeline, is rewound, or is copied. The next check starts the server.
 
-# Ends the job. It is started again after a few seconds, so the message stays until its cause is gone.
+# give_up MESSAGE [ADVICE]: ends the job. It is started again after a few seconds, so the message stays until its cause is gone.
 give_up() {
-  printf '%s\n' "$(printf %s "$*" | tr '\n' ' ')" >"$state/need"
+  echo "${2:-none}" >"$state/advice"
+  printf '%s\n' "$(printf %s "$1" | tr '\n' ' ')" >"$state/need"
   retry_later
+}
+
+recall_need() {
+  recall need need && recall advice advice && advised=$need
 }
 
 retry_later() {
@@ -45,13 +50,13 @@ END
   compare_history
   carry_out_rules rejoin
   case "$decision" in
-    refused) give_up "$me cannot be a replica, because $data already contains other data. Nothing was changed. To keep that data in another directory and copy the primary, run: bulkhead mscs recopy $target" ;;
+    refused) give_up "$me cannot be a replica, because $data already contains other data. Nothing was changed. To keep that data in another directory and copy the primary, run: bulkhead mscs recopy $target" recopy ;;
     failed) give_up "$failure" ;;
   esac
   drop_moved_slots
   [ -n "$is_detached" ] || { forget need; exit; }
   has_lasted detached 2000 || retry_later
-  give_up "$me receives no WAL from $peer: $(last_error). If that cannot be fixed, copy it again with: bulkhead mscs recopy $target"
+  give_up "$me receives no WAL from $peer: $(last_error). If that cannot be fixed, copy it again with: bulkhead mscs recopy $target" recopy
 }
 
 # A former primary's own failover slot would keep it from synchronizing the one that has moved to the new primary.

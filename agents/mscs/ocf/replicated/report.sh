@@ -33,6 +33,10 @@ report() {
   show master "${eligible:+$score}"
   explain_witness
   show bulkhead-witness "$witness"
+  # Advice belongs to the message that it was given with.
+  case "$advised" in '') advice=none ;; "$need" | "$outage") ;; *) advice=none ;; esac
+  [ -n "$need$outage" ] || advice=''
+  show bulkhead-advice "$advice"
   show bulkhead-outage "$outage"
   show bulkhead-risk "$risk"
   show bulkhead-start-error "$start_error"
@@ -86,11 +90,16 @@ explain_wait() {
   esac
 }
 
+offer_promotion() {
+  need="$1, run: $force $me"
+  advice=promote advised=$need
+}
+
 explain_first_start() {
   case "$content:$peer_content" in
     data:data | standby:standby | standby:empty | standby:missing)
       need="Both nodes have a database, so neither was changed. Choose the one to use with: $force NODE. The other's data is kept."
-      [ "$content" = data ] || need="$data on $me is a standby or a backup, so it may be incomplete. To use it anyway, run: $force $me"
+      [ "$content" = data ] || offer_promotion "$data on $me is a standby or a backup, so it may be incomplete. To use it anyway"
       ;;
     missing:missing) need="Neither node has a database in $data. Create one with initdb on one of them." ;;
     unknown:*) need="$data on $me is not empty, but holds no database. Correct dataDir in the fleet file, or move the files away." ;;
@@ -103,9 +112,9 @@ explain_missing_data() {
     absent:none:*) need="$me waits for $peer, to see which of them has the database. Start $peer." ;;
     *:damaged:* | *:none:missing | *:none:empty | *:none:unknown)
       need="$me has no usable copy of the database. If its disk is not mounted, mount it. Otherwise it needs $peer." ;;
-    *:none:*) need="$data on $me was replaced, for example by a backup. To use it instead of the data on $peer, run: $force $me" ;;
-    absent:*) need="$peer may have commits that $me lacks, so $me waits for it. Start $peer. If its data is lost for good, run: $force $me" ;;
-    *) need="$peer had the newest data, but no longer has it. If its disk is not mounted, mount it. If that data is lost for good, run: $force $me" ;;
+    *:none:*) offer_promotion "$data on $me was replaced, for example by a backup. To use it instead of the data on $peer" ;;
+    absent:*) offer_promotion "$peer may have commits that $me lacks, so $me waits for it. Start $peer. If its data is lost for good" ;;
+    *) offer_promotion "$peer had the newest data, but no longer has it. If its disk is not mounted, mount it. If that data is lost for good" ;;
   esac
 }
 

@@ -152,7 +152,7 @@ follow_primary() {
   else
     forget streamed
   fi
-  [ -n "$silence" ] && [ "$server" != recovering ] || recall need need
+  [ -n "$silence" ] && [ "$server" != recovering ] || recall_need
 }
 
 await_primary() {
@@ -174,7 +174,7 @@ await_primary() {
       # The peer is being promoted by force, which takes long in a restore.
       [ "$fact_lineage:$peer_role:$need" != superseded:standby: ] || return 0
       [ -n "$need" ] || [ -z "$loss" ] ||
-        need="$peer has newer data than $me, but is not the primary. Fix what keeps it from running the group. If its data is lost for good, run: $force $me"
+        offer_promotion "$peer has newer data than $me, but is not the primary. Fix what keeps it from running the group. If its data is lost for good"
       ;;
   esac
 }

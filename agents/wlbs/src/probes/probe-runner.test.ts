@@ -85,18 +85,19 @@ test.each([
 });
 
 test("a failure is reported after `fall` attempts, and again when its message changes", async () => {
-  const { clock, seen, runner, fail } = setUp();
+  const { clock, seen, runner, fail, service } = setUp();
   runner.use([ruleWith({})], target);
   await clock.pass(1_000);
   fail("connection refused");
   await clock.pass(1_000);
   expect(seen.verdicts.map(({ health }) => health)).toEqual(["healthy"]);
   await clock.pass(1_000);
-  fail("no response within 500 ms");
+  service.outcome = { ok: false, text: "no response within 500 ms", refused: false, isTimeout: true };
   await clock.pass(1_000);
+  const failing = { rule: "web", health: "failing", unasked: null, isOnTrial: false };
   expect(seen.verdicts.slice(1)).toEqual([
-    { rule: "web", health: "failing", text: "connection refused", unasked: null, isOnTrial: false },
-    { rule: "web", health: "failing", text: "no response within 500 ms", unasked: null, isOnTrial: false },
+    { ...failing, text: "connection refused", failure: { probe: 0, isTimeout: false } },
+    { ...failing, text: "no response within 500 ms", failure: { probe: 0, isTimeout: true } },
   ]);
   expect(runner.verdicts()).toEqual(seen.verdicts.slice(-1));
 });

@@ -1,7 +1,7 @@
 /** `bulkhead problems`: lists everything that is wrong in the fleet now. */
 import { howToFix } from "@bulkhead/core/fleet";
 import { placeText } from "@bulkhead/core/incidents";
-import { isAlert, type Problem, worstFirst } from "@bulkhead/core/problems";
+import { byRootCause, isAlert, type Problem, worstFirst } from "@bulkhead/core/problems";
 import type { Command } from "commander";
 import { ago, print } from "../output.ts";
 import type { Session } from "../session.ts";
@@ -21,15 +21,17 @@ export function addProblems(program: Command, session: Session): void {
 
 /** `at` is the snapshot time in epoch milliseconds. */
 export function problemsText(problems: readonly Problem[], at: number): string {
-  const textOf = (problem: Problem): string => {
+  const textOf = (problem: Problem, root?: Problem): string => {
     const { code, severity, message, fix, evidence, since, nodes, isPlanned } = problem;
     return [
       `${severity} ${code}: ${message}${isPlanned ? " (maintenance window)" : ""}`,
       `  Where:      ${placeText(problem)}${nodes.length > 0 ? ` (${nodes.join(", ")})` : ""}`,
       `  Since:      ${ago(since, at)} (${new Date(since).toISOString()})`,
       ...evidence.map((line) => `  Evidence:   ${line}`),
-      ...(fix === null ? [] : [`  ${howToFix} ${fix}`]),
+      ...(root ? [`  Caused by:  ${root.code}, above`] : fix === null ? [] : [`  ${howToFix} ${fix}`]),
     ].join("\n");
   };
-  return problems.map(textOf).join("\n\n");
+  return byRootCause(problems)
+    .flatMap(({ root, effects }) => [textOf(root), ...effects.map((effect) => textOf(effect, root))])
+    .join("\n\n");
 }

@@ -1,6 +1,6 @@
 /** The errors and warnings of one cluster, pair or node, worst first, and then the notes that a button can resolve. */
 import { plural } from "@bulkhead/core/format";
-import { type Problem, worstFirst } from "@bulkhead/core/problems";
+import { byRootCause, type Problem, worstFirst } from "@bulkhead/core/problems";
 import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
 import { ProblemNotice } from "./problem-notice.tsx";
 
@@ -25,7 +25,9 @@ export function PlaceProblems({ problems }: { problems: readonly Problem[] }) {
     ...notes.filter(({ subject }) => subject?.kind === "node"),
   ]).toSorted((a, b) => isBlocking(b) - isBlocking(a));
   if (shown.length === 0) return null;
-  const notices = shown.map((problem) => <ProblemNotice key={problem.key} problem={problem} />);
+  const notices = byRootCause(shown).map(({ root, effects }) => (
+    <ProblemNotice key={root.key} problem={root} effects={effects} />
+  ));
   const rest = notices.slice(maxVisible);
   return (
     <section aria-label="Problems" className="grid gap-2">

@@ -5,6 +5,7 @@ import type { Problem } from "@bulkhead/core/problems";
 import { buttonVariants } from "@bulkhead/ui/button-variants.ts";
 import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
+import { worstRole } from "@bulkhead/ui/state.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import type { ReactNode } from "react";
 import { HowToFix } from "../how-to-fix.tsx";
@@ -14,13 +15,15 @@ import { problemLink, problemRole } from "./problem-display.ts";
 
 interface Props {
   problem: Problem;
+  /** The problems that it explains. Their fix is its own. */
+  effects?: readonly Problem[];
   /** If true, the notice names the problem's place and links to it. Otherwise, it names the affected nodes. */
   showPlace?: boolean;
   /** Extra items for the line of details. */
   children?: ReactNode;
 }
 
-export function ProblemNotice({ problem, showPlace = false, children }: Props) {
+export function ProblemNotice({ problem, effects = [], showPlace = false, children }: Props) {
   const { code, message, evidence, nodes, since } = problem;
   const link = showPlace && problemLink(problem);
   const action = link && (
@@ -29,7 +32,14 @@ export function ProblemNotice({ problem, showPlace = false, children }: Props) {
     </Link>
   );
   return (
-    <Notice role={problemRole(problem)} title={message} action={action}>
+    <Notice role={worstRole([problem, ...effects].map(problemRole))} title={message} action={action}>
+      {effects.length > 0 ? (
+        <ul aria-label="Effects" className="mb-1 list-disc pl-4">
+          {effects.map((effect) => (
+            <li key={effect.key}>{effect.message}</li>
+          ))}
+        </ul>
+      ) : null}
       <HowToFix of={problem} />
       <div className="mt-1 flex flex-wrap items-start gap-x-4 gap-y-1 text-dense text-muted">
         {showPlace ? (

@@ -60,7 +60,7 @@ export function RefusalCard({ refusal, onGoTo }: { refusal: Refusal; onGoTo?: Go
       )}
       <p className="pl-6.5 text-text/85">{refusal.reason}</p>
       <div className="pl-6.5">
-        <HowToFix of={refusal.cure} />
+        <HowToFix of={{ fix: refusal.cure, repair: refusal.repair }} />
       </div>
     </article>
   );

@@ -5,7 +5,12 @@ import type { Job } from "../jobs/use-job.ts";
 
 export function DrillState({ job }: { job: Job }) {
   const { role, word } = patchRunCondition(job, job.startedAt);
-  const isScheduled = word === "In progress" && job.steps.every(({ state }) => state === "pending");
+  const isScheduled =
+    job.state === "running" &&
+    !job.isHeld &&
+    !job.canceledBy &&
+    !job.patch?.pausedBy &&
+    job.steps.every(({ state }) => state === "pending");
   if (isScheduled) return <State role="off" word="Scheduled" />;
   return <State role={role} word={role === "ok" ? "Passed" : role === "bad" ? "Failed" : word} />;
 }

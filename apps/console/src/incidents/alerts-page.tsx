@@ -1,6 +1,6 @@
 /** The Alerts page: every current problem in the fleet, newest first, with its fix and a link. */
 import { plural } from "@bulkhead/core/format";
-import { isAlert, type Problem, problemId } from "@bulkhead/core/problems";
+import { byRootCause, isAlert, type Problem, problemId } from "@bulkhead/core/problems";
 import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
 import { SelectField } from "@bulkhead/ui/field.tsx";
 import { EmptyState, LoadingSkeleton, Page } from "@bulkhead/ui/page.tsx";
@@ -118,9 +118,9 @@ function Summary({ alerts }: { alerts: readonly Problem[] }) {
 function ProblemList({ label, problems }: { label: string; problems: readonly Problem[] }) {
   return (
     <ul aria-label={label} className="grid gap-2">
-      {problems.map((problem) => (
-        <li key={problemId(problem)}>
-          <ProblemNotice problem={problem} showPlace />
+      {byRootCause(problems).map(({ root, effects }) => (
+        <li key={problemId(root)}>
+          <ProblemNotice problem={root} effects={effects} showPlace />
         </li>
       ))}
     </ul>

@@ -2,7 +2,7 @@
 import type { FleetSnapshot } from "@bulkhead/api";
 import { stateLabels } from "@bulkhead/api/conditions";
 import { plural } from "@bulkhead/core/format";
-import { type Problem, placeId, worstFirst } from "@bulkhead/core/problems";
+import { byRootCause, type Problem, placeId, worstFirst } from "@bulkhead/core/problems";
 import { type Service, worstServicesFirst } from "@bulkhead/core/services";
 import { type StateRole, worstRole } from "@bulkhead/ui/state.tsx";
 import { problemRole } from "../alerts/problem-display.ts";
@@ -15,13 +15,14 @@ interface Status {
 const outsideMaintenance = ({ problems }: FleetSnapshot): Problem[] =>
   problems.filter(({ isPlanned }) => !isPlanned);
 
-/** The worst problem of each place, and how many others it has. Breaches of the wall are left out, because each gets its own card. */
+/** The worst problem of each place, or its root cause, and how many others it has. Breaches of the wall are left out, because each gets its own card. */
 export function worstByPlace(fleet: FleetSnapshot): { worst: Problem; others: number }[] {
   const places = new Map<string, { worst: Problem; others: number }>();
-  for (const problem of worstFirst(outsideMaintenance(fleet))) {
+  for (const { root: problem, effects } of byRootCause(worstFirst(outsideMaintenance(fleet)))) {
     const known = places.get(placeId(problem.place));
-    if (known) known.others += 1;
-    else if (problem.place.kind !== "wall") places.set(placeId(problem.place), { worst: problem, others: 0 });
+    if (known) known.others += 1 + effects.length;
+    else if (problem.place.kind !== "wall")
+      places.set(placeId(problem.place), { worst: problem, others: effects.length });
   }
   return [...places.values()];
 }

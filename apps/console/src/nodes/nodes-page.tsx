@@ -103,7 +103,7 @@ function NodeList() {
 }
 
 function NodeNotices({ nodes, silent }: { nodes: readonly FleetNode[]; silent: readonly FleetNode[] }) {
-  const idle = nodes.filter((node) => nodeCondition(node).word === "Unassigned");
+  const idle = nodes.filter((node) => !node.role && nodeCondition(node).role === "off");
   return (
     <>
       {silent.length > 0 ? (

@@ -1,8 +1,8 @@
 /** The state of a cluster or pair, and of the services in it. */
 import { type MscsCluster, placeCondition, stateLabels, type WlbsCluster } from "@bulkhead/api/conditions";
 import { count } from "@bulkhead/core/format";
-import { isAlert } from "@bulkhead/core/problems";
-import { type Service, serviceSentence } from "@bulkhead/core/services";
+import { isAlert, isStateOf } from "@bulkhead/core/problems";
+import type { Service } from "@bulkhead/core/services";
 import { State } from "@bulkhead/ui/state.tsx";
 import { useFleet } from "../live/live-provider.tsx";
 import { servicePath } from "../paths.ts";
@@ -43,7 +43,7 @@ export function PlaceState({ place, wide = false }: PlaceStateProps) {
 export function ServiceStates({ services }: { services: readonly Service[] }) {
   const shown = useFleet()?.problems.filter((one) => isAlert(one) || (one.repair && !one.isPlanned)) ?? [];
   const isExplained = (service: Service): boolean =>
-    service.state === "up" || shown.some(({ message }) => message.startsWith(serviceSentence(service)));
+    service.state === "up" || shown.some((problem) => isStateOf(problem, service));
   return (
     <span className="flex flex-wrap gap-x-6 gap-y-0.5">
       {services.slice(0, servicesMax).map((service) => (

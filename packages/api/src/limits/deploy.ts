@@ -2,7 +2,7 @@
 import { isSameJson, isSameName, type Refusal } from "@bulkhead/core/fleet";
 import { coversCluster, outOfScope, type RoleScope } from "@bulkhead/core/people";
 import { type Intent, observerFilesOf, observersOf, servicesIn } from "@bulkhead/core/plan";
-import { clusterOfRemoval } from "@bulkhead/core/released";
+import { clusterOfRemoval, maskedLinesOf } from "@bulkhead/core/released";
 import type { DeploymentView, PlanView, Services } from "../context.ts";
 import { forbid } from "../refusal-error.ts";
 import { isOwnObject, type Members, scopeAmong } from "./fleet.ts";
@@ -222,6 +222,11 @@ function ownPlan(view: PlanView, now: RoleScope): Omit<PlanView, "yaml"> {
       // Every policy lists the addresses of the other tier.
       plan: report.plan && { parent: report.plan.parent, intent, policies: {}, changes },
       endings: (report.endings ?? []).filter((removal) => coversCluster(now, clusterOfRemoval(removal))),
+      ...(report.maskedLines && {
+        maskedLines: Object.fromEntries(
+          changes.map((change) => [change.node, maskedLinesOf(report, change)]),
+        ),
+      }),
       summary: report.plan ? count : report.summary,
     },
     ...(validations ? { validations: validations.filter(({ pair }) => coversCluster(now, pair)) } : {}),

@@ -8,6 +8,7 @@ import {
   mainProblem,
   placeText,
   resolvedText,
+  rootCauseOf,
   summaryLines,
   titleOf,
 } from "../incidents/index.ts";
@@ -57,6 +58,7 @@ export function messageOf({ what, incident, url }: IncidentUpdate): Message {
   const label = what === "restored" ? "Service restored" : labels[state];
   const isRecovery = what === "end" || what === "restored";
   const summary = isRecovery && incident.summary ? summaryLines(incident.summary) : [];
+  const open = incident.troubles.filter((trouble) => trouble.endedAt === null);
   const problems = [main, ...incident.troubles.filter((trouble) => trouble !== main)];
   return {
     state,
@@ -65,18 +67,18 @@ export function messageOf({ what, incident, url }: IncidentUpdate): Message {
       ...(summary.length > 0
         ? [summary.map(([term, value]) => `${term}: ${oneLine(value)}`).join("\n")]
         : []),
-      ...problems.flatMap((trouble) => (trouble ? [problemText(trouble)] : [])),
+      ...problems.flatMap((trouble) => (trouble ? [problemText(trouble, open)] : [])),
     ],
     facts,
     url,
   };
 }
 
-function problemText(problem: Incident["troubles"][number]): string {
+function problemText(problem: Incident["troubles"][number], open: Incident["troubles"]): string {
   const { text: raw, cure, endedAt } = problem;
   const text = oneLine(raw);
   if (endedAt !== null) return `${resolvedText(problem)}: ${text}`;
-  return cure === null ? text : `${text}\n${howToFix} ${oneLine(cure)}`;
+  return cure === null || rootCauseOf(problem, open) ? text : `${text}\n${howToFix} ${oneLine(cure)}`;
 }
 
 /** Formats the message as plain text, for email. */

@@ -13,7 +13,7 @@ it.each<[Credential["kind"], number, number, string[]]>([
   ["certificate", 6, 1, ["warn"]],
   ["token", 365, 15, []],
   ["token", 365, 13, ["warn"]],
-])("a %s that is valid for %i days and has %i left gives %j", (kind, days, left, severities) => {
+])("a %s that is valid for %i days and has %i left gives %j", (...[kind, days, left, severities]) => {
   const times = { issuedAt: now + (left - days) * day, expiresAt: now + left * day };
   const problems = expiryProblems(
     [{ kind, id: "", name: "a", place: { kind: "mscs", name: "a" }, ...times }],

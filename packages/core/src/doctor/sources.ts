@@ -87,7 +87,7 @@ const seriousRules = ["R27", "B-fence-fallback", "B-fence-swapped"];
 export function planRisks(place: Place, refusals: readonly Refusal[]): Risk[] {
   return refusals
     .filter(({ rule }) => !isWallRule(rule))
-    .map(({ rule, objects, message, reason, cure }) => ({
+    .map(({ rule, objects, message, reason, cure, repair }) => ({
       id: riskId(place, rule, digest(message)),
       source: "plan",
       code: rule,
@@ -98,6 +98,7 @@ export function planRisks(place: Place, refusals: readonly Refusal[]): Risk[] {
       message: `${message}.`,
       evidence: [reason],
       fix: cure,
+      ...(repair && { repair }),
       acceptance: null,
     }));
 }

@@ -1,4 +1,5 @@
 /** The preview of a drill: its steps, the expected interruptions, its risks, and what speaks against it. */
+import { cureBy } from "../fixes/fix.ts";
 import { formatList, type Refusal } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
 import {
@@ -72,7 +73,7 @@ export function planDrill(request: DrillRequest, facts: Facts): DrillPlan {
       ({ rule }) => rule !== "B-patch-node" && (rule !== "B-patch-unsafe" || unhealthy.length === 0),
     ),
     ...facts.outdated.map((name) =>
-      notReady(name, "Its agent is too old.", `Update it: bulkhead nodes update ${name}`),
+      notReady(name, "Its agent is too old.", cureBy("Update it", { kind: "updateAgent", node: name })),
     ),
     ...facts.pairs.flatMap(({ policy, wiring }) => wiring.refusal ?? refuseFencing(policy) ?? []),
     ...new Map(unhealthy.map((refusal) => [refusal.message, refusal])).values(),

@@ -1,4 +1,5 @@
 /** The requirements of a drill beyond the safety check. */
+import { type Cure, cureBy, showProblems } from "../fixes/fix.ts";
 import type { Refusal } from "../fleet/index.ts";
 import { faultsOf, unprotectedText } from "../patching/faults.ts";
 import { groupsOn, type Machine, type PatchFleet, pairsOf } from "../patching/fleet.ts";
@@ -22,7 +23,7 @@ export function refuseDrill(fleet: PatchFleet, machine: Machine, isHard: boolean
     pairsOf(fleet, machine)
       .filter(({ protection }) => !protection.isProtected)
       .map(unprotectedText)[0];
-  if (fault !== undefined) return notReady(clusters.join(), fault, "Fix that first: bulkhead problems");
+  if (fault !== undefined) return notReady(clusters.join(), fault, cureBy("Fix that first", showProblems));
   if (standing !== "serving")
     return notReady(name, "It is not in service.", "Return it to service, or name only the other machines.");
   const limited = isHard ? groupAtLimit(fleet, machine) : undefined;
@@ -40,7 +41,14 @@ function groupAtLimit(fleet: PatchFleet, machine: Machine): string | undefined {
   });
 }
 
-export function notReady(name: string, reason: string, cure: string): Refusal {
+export function notReady(name: string, reason: string, cure: string | Cure): Refusal {
   const message = `${name} is not ready for a drill`;
-  return { rule: "B-drill", severity: "error", objects: [], message, reason, cure };
+  return {
+    rule: "B-drill",
+    severity: "error",
+    objects: [],
+    message,
+    reason,
+    ...(typeof cure === "string" ? { cure } : cure),
+  };
 }

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { agentFix, asFix, fixIn, fixTo, fixWith, withActions } from "./fix.ts";
+import { asFix, cureBy, fixTo, fixWith, withActions } from "./fix.ts";
 import { describeAction, type FixAction } from "./fix-action.ts";
 
 const db = { kind: "resource", cluster: "data", group: "sql", resource: "db" } as const;
@@ -53,19 +53,6 @@ it("a fix without actions replaces the buttons of an earlier one", () => {
   expect({ ...fixTo("start it", online), ...asFix("Wait.") }).toEqual({ fix: "Wait." });
 });
 
-it("an agent's message gets a button only for the exact command that it recommends", () => {
-  const promote = (to: string): FixAction => ({ ...db, verb: "promote", to });
-  const message = "If its data is lost for good, run: bulkhead mscs promote data:sql/db --to db-10";
-  expect(agentFix(message, [promote("db-1"), promote("db-10"), { ...db, verb: "recopy" }])).toEqual({
-    fix: `${message}.`,
-    repair: {
-      advice: "If its data is lost for good, promote db-10 by force.",
-      actions: [promote("db-10")],
-    },
-  });
-  expect(agentFix(message, [promote("db-1")])).toEqual({ fix: `${message}.` });
-});
-
 it.each([
   [
     "If that cannot be fixed, copy it again with: bulkhead mscs recopy data:sql/db",
@@ -79,37 +66,20 @@ it.each([
     "Correct the hook, then run bulkhead wlbs reload web:web-1.",
     "Correct the hook, then reload policy of web-1.",
   ],
-])("recognizes a released agent's %j", (message, advice) => {
-  const { repair } = agentFix(message, [
+])("shows %j without the command beside its button", (message, advice) => {
+  const { repair } = withActions(`${message.replace(/\.$/, "")}.`, [
     { ...db, verb: "recopy" },
     { kind: "node", verb: "confirmOff", cluster: "data", node: "db-1" },
     { kind: "host", verb: "reload", cluster: "web", host: "web-1" },
   ]);
-  expect(repair).toMatchObject({ advice, actions: { length: 1 } });
+  expect(repair?.advice).toBe(advice);
 });
 
-it.each<[string, string | null, string]>([
-  ["Resume it first: bulkhead mscs resume data:db-1", "Resume it first.", "Resume db-1"],
-  ["Run bulkhead mscs online data:sql first.", "Bring sql online first.", "Bring sql online"],
-  ["To lose no data, run bulkhead mscs move data:sql.", "To lose no data, move sql.", "Move sql"],
-  ["Run bulkhead wlbs resume web:web-1.example.", null, "Resume web-1.example"],
-  ['Update it with "bulkhead nodes update db-1".', "Update it.", "Update the agent on db-1"],
-  ["Run: bulkhead secrets set bmc.1 --cluster data", null, "Set secret bmc.1"],
-  ["Run bulkhead status data/sql for the cause.", "View data/sql for the cause.", "View data/sql"],
-  ["Fix that first: bulkhead problems", "Fix that first.", "View the problems"],
-])("finds the button in the refusal %j", (cure, advice, label) => {
-  const { fix, repair } = fixIn(cure);
-  expect([fix, repair?.advice]).toEqual([cure, advice]);
-  expect(repair?.actions.map((action) => describeAction(action).label)).toEqual([label]);
-});
-
-it.each([
-  "Stop it yourself, and run bulkhead wlbs switch web --yes right afterward.",
-  "Take it offline first: bulkhead mscs offline data:sql/db",
-  "If its data is lost for good, run: bulkhead mscs promote data:sql/db --to db-1",
-  "Run bulkhead status web.",
-])("offers no button that would do something other than %j", (cure) => {
-  expect(fixIn(cure)).toEqual({ fix: cure });
+it("a refusal's fix has its command, and its advice has the button instead", () => {
+  expect(cureBy("Start it first", online)).toEqual({
+    cure: "Start it first: bulkhead mscs online data:queue",
+    repair: { advice: "Start it first.", actions: [online] },
+  });
 });
 
 it("makes no button of a command that a message quotes", () => {

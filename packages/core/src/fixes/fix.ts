@@ -1,5 +1,5 @@
 /** Writes a fix once, and derives both of its forms: a sentence with commands, and advice with buttons. */
-import { describeAction, type FixAction, fixPages } from "./fix-action.ts";
+import { describeAction, type FixAction } from "./fix-action.ts";
 
 /** A fix as the console shows it. */
 export interface Repair {
@@ -47,70 +47,42 @@ export function fixWith(texts: TemplateStringsArray, ...values: (string | FixAct
   };
 }
 
-/**
- * Agents, including released ones, report a fix only as text. The caller lists the actions that such a message can recommend, and
- * gets those whose exact command it names. A message without them stays as it is.
- */
-export function agentFix(message: string, candidates: readonly FixAction[]): WrittenFix {
-  const fix = message.endsWith(".") ? message : `${message}.`;
-  let advice = fix;
-  const actions = candidates.filter((action) => {
-    const { command, label } = describeAction(action);
-    // Agents leave the confirmation to the command line's prompt.
-    const exact = command.replace(/[^\w -]/g, "\\$&").replace(" --yes", "(?: --yes)?");
-    const mention = String.raw`(?:\b([Rr]un|See):?| with:?|:) "?${exact}(?![\w:/-]|\.\w| --)"?`;
-    const before = advice;
-    advice = advice.replace(new RegExp(mention, "g"), (_, verb?: string) =>
-      verb === "run" ? midSentence(label) : verb ? label : "",
-    );
-    return advice !== before;
-  });
-  const isOnlyLabel = actions.some((action) => advice === `${describeAction(action).label}.`);
-  return actions.length === 0 ? { fix } : { fix, repair: { advice: isOnlyLabel ? null : advice, actions } };
+/** A refusal's `cure` with its buttons. */
+export type Cure = { cure: string; repair?: Repair };
+
+/** Like `fixWith`, for a refusal. */
+export function cureWith(texts: TemplateStringsArray, ...values: (string | FixAction)[]): Cure {
+  const { fix, repair } = fixWith(texts, ...values);
+  return { cure: fix, ...(repair && { repair }) };
 }
 
-/** A message with exactly these buttons, whatever it quotes. */
+/** For example "Resume it first: bulkhead mscs resume data:db-1". */
+export function cureBy(advice: string, action: FixAction): Cure {
+  return {
+    cure: `${advice}: ${describeAction(action).command}`,
+    repair: { advice: `${advice}.`, actions: [action] },
+  };
+}
+
+export const showProblems: FixAction = { kind: "show", what: "problems", name: "" };
+
+/** A message from a node or a stored job, with exactly these buttons, whatever it quotes. */
 export function withActions(message: string, actions: FixAction[]): WrittenFix {
-  return { fix: message, repair: { advice: agentFix(message, actions).repair?.advice ?? message, actions } };
+  if (actions.length === 0) return { fix: message };
+  const advice = actions.reduce(withoutCommand, message);
+  const labels = actions.map((action) => `${describeAction(action).label}.`);
+  return { fix: message, repair: { advice: labels.includes(advice) ? null : advice, actions } };
 }
 
-const commandNames = /bulkhead (?:status|drill|\w+ [\w-]+) ([\w.-]*\w)(?:(?:[:/]| --cluster )([\w.-]*\w))?/g;
-
-/**
- * A refusal's fix is only text. This tries every action on the names in its commands, except those that replace data. Never pass it a
- * message, which can quote other people's text.
- */
-export function fixIn(text: string): WrittenFix {
-  const candidates = [...text.matchAll(commandNames)].flatMap(([, first = "", second]) =>
-    second === undefined ? actionsOn(first) : actionsWithin(first, second),
+/** A message reads better beside a button without that button's command. */
+function withoutCommand(message: string, action: FixAction): string {
+  const { command, label } = describeAction(action);
+  // Agents leave the confirmation to the command line's prompt.
+  const exact = command.replace(/[^\w -]/g, "\\$&").replace(" --yes", "(?: --yes)?");
+  const mention = String.raw`(?:\b([Rr]un|See):?| with:?|:) "?${exact}(?![\w:/-]|\.\w| --)"?`;
+  return message.replace(new RegExp(mention, "g"), (_, verb?: string) =>
+    verb === "run" ? midSentence(label) : verb ? label : "",
   );
-  return { ...agentFix(text, [...candidates, { kind: "show", what: "problems", name: "" }]), fix: text };
-}
-
-function actionsOn(name: string): FixAction[] {
-  const pages = (Object.keys(fixPages) as (keyof typeof fixPages)[]).filter((what) => what !== "service");
-  return [
-    ...pages.map((what) => ({ kind: "show", what, name }) as const),
-    { kind: "host", verb: "start", cluster: name, host: null },
-    { kind: "switch", cluster: name },
-    { kind: "drill", target: name },
-    { kind: "updateAgent", node: name },
-  ];
-}
-
-function actionsWithin(cluster: string, name: string): FixAction[] {
-  return [
-    ...(["online", "offline", "move"] as const).map(
-      (verb) => ({ kind: "group", verb, cluster, group: name }) as const,
-    ),
-    ...(["resume", "confirmOff"] as const).map(
-      (verb) => ({ kind: "node", verb, cluster, node: name }) as const,
-    ),
-    { kind: "host", verb: "resume", cluster, host: name },
-    { kind: "show", what: "service", name: `${cluster}/${name}` },
-    // This command names the cluster last.
-    { kind: "setSecret", name: cluster, cluster: name },
-  ];
 }
 
 function midSentence(words: string): string {

@@ -134,8 +134,12 @@ function oldestFirst(problems: readonly IncidentProblem[]): IncidentProblem[] {
 }
 
 function recorded(alert: PlacedAlert): IncidentProblem {
-  const { code, key, severity, message, fix, evidence, since, service, subject } = alert;
-  const about = { ...(service && { service }), ...(subject?.kind === "node" && { node: subject.name }) };
+  const { code, key, severity, message, fix, evidence, since, service, subject, rootCause } = alert;
+  const about = {
+    ...(rootCause !== undefined && { rootCause }),
+    ...(service && { service }),
+    ...(subject?.kind === "node" && { node: subject.name }),
+  };
   return { code, key, ...about, severity, text: message, cure: fix, evidence, beganAt: since, endedAt: null };
 }
 

@@ -13,16 +13,27 @@ import {
 } from "./outages.ts";
 import type { Incident, IncidentProblem } from "./types.ts";
 
-/** A service that is down, then one that was down, then one that fails some clients, then the first error, then the first warning. */
+/**
+ * A service that is down, then the one that was down last, then one that fails some clients. Otherwise the first error or the first
+ * warning, or the problem that explains it.
+ */
 export function mainProblem({ troubles }: Pick<Incident, "troubles">): IncidentProblem | undefined {
-  const outages = troubles.filter(isOutage);
-  return (
-    outages.find(({ endedAt }) => endedAt === null) ??
-    outages[0] ??
+  const [outage] = troubles
+    .filter(isOutage)
+    .toSorted((a, b) => (b.endedAt ?? Number.MAX_SAFE_INTEGER) - (a.endedAt ?? Number.MAX_SAFE_INTEGER));
+  const worst =
+    outage ??
     troubles.find(({ service }) => service) ??
     troubles.find(({ severity }) => severity === "error") ??
-    troubles[0]
-  );
+    troubles[0];
+  return worst && (rootCauseOf(worst, troubles) ?? worst);
+}
+
+export function rootCauseOf(
+  { rootCause }: IncidentProblem,
+  troubles: readonly IncidentProblem[],
+): IncidentProblem | undefined {
+  return troubles.findLast(({ key }) => key === rootCause);
 }
 
 /** Incidents from before version 0.3 have no stored title. */

@@ -2,7 +2,7 @@
 
 export { eventText } from "./event-text.ts";
 export { closeAfterMs, followIncidents, joinMs, type Step } from "./follow.ts";
-export { isNameless, mainProblem, placeText, titleOf, worstFact } from "./headline.ts";
+export { isNameless, mainProblem, placeText, rootCauseOf, titleOf, worstFact } from "./headline.ts";
 export {
   type MaintenanceWindow,
   parseWindowDuration,

@@ -19,6 +19,8 @@ export interface IncidentFacts {
 
 /** A failover's times come from a node's clock, and its problems are detected a little later. */
 const failoverSlackMs = 60_000;
+/** A clock that is further off is a problem of its own. */
+const clockSlackMs = 10_000;
 export const faultCauses: readonly FailoverRecord["cause"][] = [
   "node-lost",
   "node-fenced",
@@ -76,6 +78,18 @@ export function failedPeriods(
   return [...stored, ...seen];
 }
 
+/** The failover that ended this outage, and not an earlier or later one of the same incident. */
+export function failoverDuring(
+  outage: Outage,
+  failovers: readonly FailoverRecord[],
+): FailoverRecord | undefined {
+  const distanceOf = ({ startedAt, endedAt }: FailoverRecord): number =>
+    Math.max(0, outage.beganAt - (endedAt ?? startedAt), startedAt - (outage.endedAt ?? startedAt));
+  return failovers
+    .filter((one) => distanceOf(one) <= clockSlackMs)
+    .toSorted((a, b) => distanceOf(a) - distanceOf(b))[0];
+}
+
 export function groupServiceId({ place }: Incident, group: string): string {
   return serviceId(place.name, group);
 }
@@ -83,7 +97,7 @@ export function groupServiceId({ place }: Incident, group: string): string {
 export interface Downtime {
   service: string;
   title: string;
-  /** The reason of the longest outage. */
+  /** The reason of the last outage. */
   reason: string;
   totalMs: number;
   count: number;
@@ -94,7 +108,7 @@ export interface Downtime {
 export function downtimesOf(outages: readonly Outage[], now: number): Downtime[] {
   const lengthOf = ({ beganAt, endedAt }: Outage): number => Math.max(0, (endedAt ?? now) - beganAt);
   const byService = new Map<string, Downtime>();
-  for (const outage of outages.toSorted((a, b) => lengthOf(b) - lengthOf(a))) {
+  for (const outage of outages.toSorted((a, b) => b.beganAt - a.beganAt)) {
     const { service, title, reason } = outage;
     const sum = byService.get(service) ?? { service, title, reason, totalMs: 0, count: 0, isOngoing: false };
     byService.set(service, {

@@ -193,3 +193,37 @@ it("shows an operation once, and the users' responses in order", () => {
     { text: "Ada acknowledged the incident." },
   ]);
 });
+
+it("names the cause of the last outage, and not an earlier one of the same incident", () => {
+  const periods = [
+    period("sql", "down", [1_000, 4_300]),
+    { ...period("sql", "down", [60_000, 61_000]), reason: "its disk is full" },
+  ];
+  const { title, cause } = described([outage("sql", 4_300), outage("sql", 61_000)], {
+    periods,
+    failovers: [failover("sql")],
+  });
+  expect(title).toBe("sql was down for 4 s: its disk is full.");
+  expect(cause).toBe("its disk is full. db-1 was lost and fenced by db-2.");
+});
+
+it("leads with the problem that explains the worst one, and leaves only its fix to do", () => {
+  const effect = problem({
+    key: "standby",
+    severity: "error",
+    text: "No standby.",
+    cure: "Wait.",
+    rootCause: "disk",
+  });
+  const disk = problem({
+    key: "disk",
+    severity: "error",
+    text: "The disk is full.",
+    cure: "Free some space.",
+  });
+  expect(described([effect, disk])).toMatchObject({
+    title: disk.text,
+    cause: disk.text,
+    remaining: disk.cure,
+  });
+});

@@ -4,10 +4,11 @@ import { compareNames, formatList } from "../fleet/index.ts";
 import { duration, shortHash } from "../format/format.ts";
 import type { FailoverRecord } from "../mscs/index.ts";
 import type { Problem, ProblemCode } from "../problems/index.ts";
-import { mainProblem } from "./headline.ts";
+import { mainProblem, rootCauseOf } from "./headline.ts";
 import {
   downtimesOf,
   failedPeriods,
+  failoverDuring,
   failoversOf,
   groupServiceId,
   type IncidentFacts,
@@ -94,8 +95,14 @@ function causes(
   if (outages.length === 0) return [mainProblem(incident)?.text ?? ""];
   // A failover knows more than the service did when it went down.
   const explained = (outage: Outage) =>
-    failovers.find(({ group }) => groupServiceId(incident, group) === outage.service)?.detail;
-  return outages.map((outage) => explained(outage) ?? outage.reason);
+    failoverDuring(
+      outage,
+      failovers.filter(({ group }) => groupServiceId(incident, group) === outage.service),
+    )?.detail;
+  // A recovery leads with its own cause.
+  return outages
+    .toSorted((a, b) => b.beganAt - a.beganAt)
+    .map((outage) => explained(outage) ?? outage.reason);
 }
 
 function actions(
@@ -157,7 +164,7 @@ function remaining(incident: Incident, failovers: readonly FailoverRecord[], fac
   );
   const failedNodes = failovers.flatMap(({ cause, from }) => (cause !== "resource-failed" && from) || []);
   return [
-    ...[...open.filter(isOutage), ...open.filter((one) => !isOutage(one))].map(
+    ...[...open.filter(isOutage), ...open.filter((one) => !isOutage(one) && !rootCauseOf(one, open))].map(
       ({ text, cure }) => cure ?? text,
     ),
     ...standing.map(({ message, fix }) => `${message} ${fix ?? ""}`),

@@ -29,6 +29,8 @@ export interface IncidentProblem {
   service?: AffectedService;
   /** Present if the problem is about one node. */
   node?: string;
+  /** The key of the problem that explains this one. */
+  rootCause?: string;
   /** The worst severity so far. */
   severity: Alert["severity"];
   /** The latest message. */

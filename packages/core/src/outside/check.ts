@@ -55,6 +55,8 @@ const result = z.object({
   ms: z.number().min(0),
   /** The TCP handshake completed. */
   isConnected: z.boolean(),
+  /** For a failure: the server did not respond in time. Absent from agents up to 0.4. */
+  isTimeout: z.boolean().exactOptional(),
   /** The server sent data without being asked. */
   isGreeted: z.boolean().exactOptional(),
   certificate: expiringCertificate.exactOptional(),

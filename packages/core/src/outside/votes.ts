@@ -1,5 +1,7 @@
 /** Turns the results of one round into failures of the service, and separates them from failures of an observer. */
+
 import { endpointText } from "../fleet/index.ts";
+import { isTimeout } from "../released/outside-checks.ts";
 import type { CheckResult } from "./check.ts";
 import type { Endpoint } from "./targets.ts";
 
@@ -29,8 +31,7 @@ export interface Suspicion extends Endpoint {
 const hasPassed = ({ result }: Attempt): boolean => result.outcome === "passed";
 
 /** Such as a wrong status or a refused login. A timeout after the handshake may be the observer's own MTU. */
-const isServersAnswer = ({ result }: Attempt): boolean =>
-  result.isConnected && !result.text.startsWith("no response");
+const isServersAnswer = ({ result }: Attempt): boolean => result.isConnected && !isTimeout(result);
 
 export function suspicionKey(one: Endpoint & { node: string }): string {
   return `${endpointText(one)} ${one.node}`;

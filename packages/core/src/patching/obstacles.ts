@@ -1,5 +1,6 @@
 /** The safety check: why a machine cannot be taken out of service now. See docs/guides/jobs.md. */
 
+import { cureBy } from "../fixes/fix.ts";
 import { formatList, type Refusal, type RefusalText, sentence, withPeriod } from "../fleet/index.ts";
 import { groupsNeedingTwoNodes, possibleOwnersOf } from "../mscs/index.ts";
 import { type Service, serviceSentence } from "../services/index.ts";
@@ -95,7 +96,7 @@ function roleObstacles(fleet: PatchFleet, machine: Machine): Obstacle[] {
     {
       message: `${name} belongs to a Pacemaker cluster that Bulkhead does not manage`,
       reason: "Bulkhead cannot move that cluster's services off the machine.",
-      cure: `Adopt the cluster first: bulkhead mscs adopt ${name}`,
+      ...cureBy("Adopt the cluster first", { kind: "show", what: "adoption", name }),
     },
   ];
 }
@@ -173,7 +174,7 @@ function pairObstacles(fleet: PatchFleet, machine: Machine, pair: PairState): Ob
       {
         message: `${name} is paused, but keeps its groups`,
         reason: "That pause could not be restored afterward.",
-        cure: `Resume it first: bulkhead mscs resume ${pair.name}:${name}`,
+        ...cureBy("Resume it first", { kind: "node", verb: "resume", cluster: pair.name, node: name }),
       },
     ];
   const gaps = pair.protection.why.filter((text) => !pair.protection.warnings.includes(text));
@@ -185,7 +186,7 @@ function pairObstacles(fleet: PatchFleet, machine: Machine, pair: PairState): Ob
       {
         message: `Pair ${pair.name} is not protected, so it cannot spare ${name}`,
         reason: gaps.length > 0 ? gaps.map(withPeriod).join(" ") : (hazard ?? ""),
-        cure: `Restore its protection first: bulkhead mscs show ${pair.name}`,
+        ...cureBy("Restore its protection first", { kind: "show", what: "pair", name: pair.name }),
       },
     ];
   return [
@@ -202,7 +203,12 @@ function tiedGroups({ name: pair, groups, nodes }: PairState, running: string[],
     .map(({ name }) => ({
       message: `Group ${name} can run only on ${node}`,
       reason: "Its possibleOwners exclude the other node, so a drain would stop it.",
-      cure: `Allow both nodes, or take the group offline first: bulkhead mscs offline ${pair}:${name}`,
+      ...cureBy("Allow both nodes, or take the group offline first", {
+        kind: "group",
+        verb: "offline",
+        cluster: pair,
+        group: name,
+      }),
     }));
 }
 
@@ -210,7 +216,12 @@ function separatedGroups(pair: PairState): Obstacle[] {
   return groupsNeedingTwoNodes(pair, pair.view).map((name) => ({
     message: `Group ${name} cannot run while ${pair.name} has only one node`,
     reason: "It must stay apart from another group, so a drain would stop it.",
-    cure: `Use antiAffinity instead of apartFrom, or take the group offline first: bulkhead mscs offline ${pair.name}:${name}`,
+    ...cureBy("Use antiAffinity instead of apartFrom, or take the group offline first", {
+      kind: "group",
+      verb: "offline",
+      cluster: pair.name,
+      group: name,
+    }),
   }));
 }
 

@@ -1,5 +1,6 @@
 /** The plan of a patch run: which machines, in which order, what happens to each, and what speaks against it. */
 
+import { cureBy } from "../fixes/fix.ts";
 import { formatList, type Refusal, type RefusalText } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
 import { canDrain, groupsOn, type Machine, type PatchFleet, pairsOf } from "./fleet.ts";
@@ -159,7 +160,7 @@ export function refuseAgent({ update }: PatchSettings, { name, canPatch }: Machi
     objects: [{ kind: "node", name }],
     message: `The agent on ${name} is too old for patch runs`,
     reason: "Agents before 0.3 cannot update or reboot their machine.",
-    cure: `Update the agent first: bulkhead nodes update ${name}`,
+    ...cureBy("Update the agent first", { kind: "updateAgent", node: name }),
   };
 }
 

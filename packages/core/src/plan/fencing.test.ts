@@ -1,4 +1,5 @@
 /** Watchdog fencing and fallback devices, from the plan to the verdict on protection. */
+
 import { describe, expect, it } from "vitest";
 import type { FenceDevice } from "../mscs/fencing/devices.ts";
 import { fencingGaps } from "../mscs/fencing/protection.ts";
@@ -12,8 +13,9 @@ import type { WhatIfEvent } from "../mscs/what-if/prediction.ts";
 import { plannedState, stateOf } from "../mscs/what-if/state.ts";
 import { membershipAfter } from "../mscs/what-if/votes.ts";
 import { warningsOf } from "../mscs/what-if/warnings.ts";
-import { maskChange, resolveSecrets } from "../secrets/index.ts";
+import { resolveSecrets } from "../secrets/index.ts";
 import { fencingChanges, fencingPause } from "./changes/fencing-changes.ts";
+import { maskedChanges } from "./changes/masked-changes.ts";
 import { planFleet } from "./index.ts";
 import { changedFleet, pairOf } from "./testing/mscs-change.ts";
 
@@ -163,9 +165,14 @@ describe("a plan", () => {
       "watchdog fencing is turned off",
     ]);
     const withPassword = (passwd: string) => ({ ...ipmi, fallbacks: [{ ...pdu, parameters: { passwd } }] });
-    const [line = ""] = fencingChanges(withPassword("hunter2"), withPassword("hunter3"));
-    expect(line).toMatch(/^fallback 1: value of fence parameter passwd/);
-    expect(maskChange(line)).not.toContain("hunter");
+    const policies = (passwd: string) => {
+      const [mscs, wall] = [samplePair({ fencing: withPassword(passwd) }), { vips: [], mscsAddresses: [] }];
+      return { "db-1": { service: "mscs", mscs, wall } } as const;
+    };
+    expect(maskedChanges(policies("hunter2"), policies("hunter3"))).toEqual({
+      "db-1": ["fallback 1: value of fence parameter passwd changes from ******** to ********"],
+    });
+    expect(maskedChanges(policies("hunter2"), policies("hunter2"))).toEqual({});
   });
 
   it("announces a pause if sbd restarts and no device covers it", () => {

@@ -1,5 +1,6 @@
 /** Intent, inventory, the placement guard and the planner. */
 export { changesBetween, hasSameService } from "./changes/changes.ts";
+export { maskedChanges } from "./changes/masked-changes.ts";
 export { isCovered } from "./changes/port-coverage.ts";
 export {
   type ChangeScope,

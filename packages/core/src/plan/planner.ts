@@ -7,6 +7,7 @@ import { findName, getOwn, isSameJson, type Refusal, type Wall } from "../fleet/
 import { excuseDeployed } from "./already-deployed.ts";
 import { checkKeptAddresses, excuseBystanders, keepDeployed } from "./bystanders.ts";
 import { changesBetween, hasSameService } from "./changes/changes.ts";
+import { maskedChanges } from "./changes/masked-changes.ts";
 import { removalsBetween } from "./changes/removals.ts";
 import { checkAddressConflicts } from "./checks/address-conflicts.ts";
 import { checkRenumbering } from "./checks/agent-checks.ts";
@@ -142,7 +143,8 @@ function buildPlan(input: PlanInput, keys: readonly ClusterKey[], warnings: read
     changes.length === 0 && deployed && !hasSameServiceSettings(deployed, intent)
       ? "No node changes, but uses or outsideCheck does"
       : summarize(changes.length, Object.keys(policies).length);
-  return { refusals, plan, endings, summary, ...(only ? { only } : {}) };
+  const maskedLines = maskedChanges(before, policies);
+  return { refusals, plan, endings, maskedLines, summary, ...(only ? { only } : {}) };
 }
 
 const observerText = "gets the addresses of the services, to check them from outside";

@@ -95,6 +95,8 @@ export interface PlanReport {
   plan: Plan | null;
   /** Shown before all other changes. Absent in reports from earlier versions. */
   endings?: Removal[];
+  /** By node, the lines of its change without secrets, if they may have one. Absent in reports up to version 0.4. */
+  maskedLines?: Record<string, string[]>;
   /** The clusters and pairs that the plan is limited to. Absent for the whole fleet. */
   only?: readonly string[];
   /** The ID of the earlier deployed plan whose settings this plan brings back. */

@@ -3,11 +3,13 @@ import type { Place, Problem } from "./problem.ts";
 import { type ProblemCode, problemCodes } from "./registry.ts";
 
 export type ProblemDetails = Pick<Problem, "key" | "message"> &
-  Partial<Pick<Problem, "severity" | "subject" | "nodes" | "fix" | "repair" | "evidence" | "since">>;
+  Partial<
+    Pick<Problem, "severity" | "subject" | "nodes" | "concerns" | "fix" | "repair" | "evidence" | "since">
+  >;
 
 /** Leave out `since` if the start is unknown. The controller then uses the time at which it first saw the problem. */
 export function createProblem(code: ProblemCode, place: Place, details: ProblemDetails): Problem {
-  const { key, message, subject = null, fix = null, repair, evidence = [] } = details;
+  const { key, message, subject = null, concerns, fix = null, repair, evidence = [] } = details;
   const { severity = problemCodes[code].severity, since = Number.POSITIVE_INFINITY } = details;
   const { nodes = subject?.kind === "node" ? [subject.name] : [] } = details;
   return {
@@ -17,6 +19,7 @@ export function createProblem(code: ProblemCode, place: Place, details: ProblemD
     place,
     subject,
     nodes,
+    ...(concerns !== undefined && { concerns }),
     message,
     fix,
     ...(repair && { repair }),

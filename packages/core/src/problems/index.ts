@@ -6,3 +6,4 @@ export * from "./create.ts";
 export * from "./host-failures.ts";
 export * from "./problem.ts";
 export * from "./registry.ts";
+export * from "./root-causes.ts";

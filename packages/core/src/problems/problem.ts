@@ -23,6 +23,10 @@ export interface Problem extends Fix {
   subject: { kind: "node" | "rule" | "group" | "network"; name: string } | null;
   /** The nodes that have or report the problem. */
   nodes: string[];
+  /** The node that a problem of a whole pair is about. */
+  concerns?: string;
+  /** The key of the problem of the same place that explains this one. */
+  rootCause?: string;
   message: string;
   /** Observations that support the message, one per line. */
   evidence: string[];
@@ -70,4 +74,25 @@ export function worstFirst(problems: readonly Problem[]): Problem[] {
 /** The key of the problem that a violation of the wall causes. */
 export function wallKey({ rule, objects }: Pick<Refusal, "rule" | "objects">): string {
   return `${rule} ${objects.map(({ kind, name }) => `${kind}:${name}`).join(" ")}`;
+}
+
+/** The key of the problem that states a service's state. The keys of groups are stored in the incidents of earlier versions. */
+export function serviceKey({ tier, cluster, name }: ServiceName, isNote: boolean): string {
+  return tier === "wlbs" ? `service ${name}` : `${cluster} ${isNote ? "order" : "group"} group ${name}`;
+}
+
+interface ServiceName {
+  tier: "wlbs" | "mscs";
+  cluster: string;
+  name: string;
+}
+
+export function isStateOf({ place, key, code }: Problem, service: ServiceName): boolean {
+  // A running group's warnings have the same key.
+  const isState = /^(service|group)-/.test(code);
+  return (
+    isState &&
+    place.name === service.cluster &&
+    [true, false].some((isNote) => key === serviceKey(service, isNote))
+  );
 }

@@ -67,6 +67,8 @@ they are a side effect of a deployment in progress.
 | \`place\` | \`kind\` (\`wlbs\`, \`mscs\`, \`node\`, \`wall\`, \`audit\` or \`controller\`) and \`name\`. |
 | \`key\` | An opaque string that identifies the problem within its place. |
 | \`subject\` | The affected node, port rule, group or network; null for the whole place. |
+| \`concerns\` | If present, the node that a problem of a whole pair is about. |
+| \`rootCause\` | If present, the \`key\` of the problem of the same place that explains this one. |
 | \`nodes\` | The nodes that have or report the problem. |
 | \`message\`, \`fix\` | Text for people. The wording may change between versions, and \`fix\` may be null. |
 | \`evidence\` | Supporting observations, one per line. |

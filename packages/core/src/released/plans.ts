@@ -1,9 +1,33 @@
 /** Plans and their reports, as versions up to 0.4 stored them. */
-import type { Removal } from "../plan/index.ts";
+import { getOwn, mask } from "../fleet/index.ts";
+import type { NodeChange, PlanReport, Removal } from "../plan/index.ts";
+import { isSecretName, isSecretValue, secretRanges, withoutReferences } from "../secrets/index.ts";
 
 const clusterInRemoval =
   /^(?:WLBS cluster|pair|(?:host|virtual IP|node|group) \S+ (?:leaves WLBS cluster|leaves pair|of pair)|port rule \S+ of|resource \S+ of group \S+ in) ([^\s:]+)/;
 
 export function clusterOfRemoval({ cluster, text }: Removal): string {
   return cluster ?? clusterInRemoval.exec(text)?.[1] ?? "";
+}
+
+/** A change of a report's plan, without secrets. */
+export function maskedLinesOf({ maskedLines }: PlanReport, { node, lines }: NodeChange): string[] {
+  return maskedLines === undefined ? lines.map(maskChange) : (getOwn(maskedLines, node) ?? lines);
+}
+
+/** Masks the values in a sentence like "parameters of db change from passwd A to passwd B". The old value is in another plan. */
+export function maskChange(line: string): string {
+  const [head = "", verb = "", ...rest] = line.split(/( changes?) from /);
+  const values = rest.join(" ");
+  const name = /(?:^|fence parameter |[;:] )([\w.-]+)(?: for \S+)?$/.exec(head)?.[1] ?? "";
+  const pairs = /\bparameters of /.test(head)
+    ? [...values.matchAll(/(?:^|, | to )([\w.-]+) (?=(\S+))/g)]
+    : [];
+  const isSecret =
+    (isSecretName(name) && !/^(none)? to (none)?\.?$/.test(withoutReferences(values))) ||
+    pairs.some(([, key = "", value = ""]) => isSecretValue(key, value.replace(/,$/, ""))) ||
+    !secretRanges(line).next().done;
+  if (!isSecret) return line;
+  if (verb !== "") return `${head}${verb} from ${mask} to ${mask}`;
+  return line.slice(0, Math.min(line.length, ...[...secretRanges(line)].map(([start]) => start))) + mask;
 }

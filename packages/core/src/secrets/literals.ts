@@ -1,6 +1,6 @@
 /** Detects and masks secrets that are written directly into a fleet file. This is a heuristic, based on the name next to a value. */
 import { mask } from "../fleet/index.ts";
-import { referencesIn, withoutReferences } from "./references.ts";
+import { referencesIn } from "./references.ts";
 import { forEachString, mapStrings, type StringLocation } from "./strings.ts";
 
 const passwordName =
@@ -14,7 +14,7 @@ const aboutSecret =
 export const isSecretName = (name: string) =>
   (passwordName.test(name) || keyName.test(name)) && !aboutSecret.test(name);
 
-function isSecretValue(name: string, value: string): boolean {
+export function isSecretValue(name: string, value: string): boolean {
   if (!isSecretName(name) || value === "" || value === mask || referencesIn(value).length > 0) return false;
   return (
     passwordName.test(name) ||
@@ -61,7 +61,7 @@ const unquoted = (text: string) => text.replace(/^["']+|["']+$/g, "");
 const isIndirect = (text: string) => /^"?(\$\{?\w+\}?"?$|\$\(|`)/.test(text);
 
 /** The ranges of secrets in a command line, URL or option list, in no particular order. */
-function* secretRanges(text: string): Generator<Range> {
+export function* secretRanges(text: string): Generator<Range> {
   let end = 0;
   for (const { 0: name, index } of text.matchAll(/[\w.-]{1,80}/g)) {
     if (index < end || !isSecretName(name)) continue;
@@ -113,8 +113,11 @@ export function literalsIn(part: unknown): string[] {
 
 /** Returns the same object if it contains no secrets. */
 export function maskLiterals<T>(part: T): T {
-  return mapStrings(part, (text, place) => maskRanges(text, rangesAt(text, place)));
+  return mapStrings(part, maskLiteral);
 }
+
+export const maskLiteral = (text: string, place: StringLocation): string =>
+  maskRanges(text, rangesAt(text, place));
 
 /** Masks what looks like a secret in a program's output. */
 export function maskText(text: string): string {
@@ -143,23 +146,6 @@ export function mayHoldSecret(text: string): boolean {
     if (!isReference && !text.endsWith("${secret:", index)) return true;
   }
   return unnamed.some((form) => text.search(form) >= 0);
-}
-
-/** Masks the values in a sentence like "parameters of db change from passwd A to passwd B". The old value is in another plan. */
-export function maskChange(line: string): string {
-  const [head = "", verb = "", ...rest] = line.split(/( changes?) from /);
-  const values = rest.join(" ");
-  const name = /(?:^|fence parameter |[;:] )([\w.-]+)(?: for \S+)?$/.exec(head)?.[1] ?? "";
-  const pairs = /\bparameters of /.test(head)
-    ? [...values.matchAll(/(?:^|, | to )([\w.-]+) (?=(\S+))/g)]
-    : [];
-  const isSecret =
-    (isSecretName(name) && !/^(none)? to (none)?\.?$/.test(withoutReferences(values))) ||
-    pairs.some(([, key = "", value = ""]) => isSecretValue(key, value.replace(/,$/, ""))) ||
-    !secretRanges(line).next().done;
-  if (!isSecret) return line;
-  if (verb !== "") return `${head}${verb} from ${mask} to ${mask}`;
-  return line.slice(0, Math.min(line.length, ...[...secretRanges(line)].map(([start]) => start))) + mask;
 }
 
 /** Whether a CIB value may be a secret. `object` has the form `primitive sql.db: passwd (ID)`. */

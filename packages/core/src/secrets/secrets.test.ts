@@ -3,7 +3,6 @@ import {
   isSecretFact,
   literalRedactions,
   literalsIn,
-  maskChange,
   maskLiterals,
   mayHoldSecret,
   namedRedactions,
@@ -82,21 +81,6 @@ describe("a literal", () => {
       command("/bin/app --password ******** --port 80"),
     );
   });
-
-  it.each([
-    "group sql: parameters of db change from passwd Invented, user a to user a",
-    "group sql: parameters of db change from none to a b, test_passwd x, Invented to y",
-    "group sql: command line of app changes from /bin/app --password Invented to /bin/app",
-    "value of fence parameter pwd for db-1 changes from Invented to none",
-    "http: probe changes from script /bin/check --token Invented every 1 s to none",
-  ])("is masked in: %s", (line) => expect(maskChange(line)).toMatch(/ changes? from \*+ to \*+$/));
-
-  it.each([
-    "token timeout changes from 1000 ms to 2000 ms",
-    "group sql: parameters of db change from user a to user b",
-    `group sql: parameters of db change from passwd ${ref("db@1")} to passwd ${ref("db@2")}`,
-    `value of fence parameter password changes from ${ref("a@1")} to ${ref("a@2")}`,
-  ])("is not detected in: %s", (line) => expect(maskChange(line)).toBe(line));
 
   it("is recognized in the CIB", () => {
     expect(isSecretFact("primitive sql.db: passwd (id)", [ref("db"), "changed by hand"])).toBe(true);

@@ -1,5 +1,7 @@
 /** Adds what the hosts know about a port rule's real clients, beyond probes and sockets. */
+import { fixWith, showProblems } from "../fixes/fix.ts";
 import { formatList } from "../fleet/index.ts";
+import { foreignVipOf } from "../released/hosts.ts";
 import { addressesOf } from "../wlbs/rule-traffic.ts";
 import type { PortRule, RuleView, WlbsPolicy } from "../wlbs/types.ts";
 import { withFailingNodes } from "./failing-nodes.ts";
@@ -105,13 +107,11 @@ function withShutOut(verdict: Verdict, views: readonly HostView[]): Verdict {
 function withAddressConflict(verdict: Verdict, { policy, rule, hosts }: Facts): Verdict {
   const claims = hosts
     .flatMap(({ status, isFresh }) => (isFresh ? (status?.findings ?? []) : []))
-    .filter(({ kind }) => kind === "duplicate-vip");
+    .flatMap((finding) => foreignVipOf(finding) ?? []);
   if (claims.length === 0 || !(isServed(verdict) || verdict.cause === "unchecked")) return verdict;
-  const taken = addressesOf(policy, rule).filter((address) =>
-    claims.some(({ text }) => text.startsWith(`Another machine claims the virtual IP ${address}: `)),
-  );
+  const taken = addressesOf(policy, rule).filter((address) => claims.includes(address));
   if (taken.length === 0) return verdict;
   const reason = `some clients reach another machine that has ${formatList(taken)}`;
-  const fix = "Remove the address from that machine. For its MAC address, run bulkhead problems.";
+  const fix = fixWith`Remove the address from that machine. For its MAC address, ${showProblems}.`;
   return { ...verdict, ...partlyDown("address-conflict", reason, fix) };
 }

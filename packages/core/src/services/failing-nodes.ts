@@ -28,7 +28,9 @@ export function withFailingNodes(
   if (found.length === 0 || verdict.state === "down" || verdict.state === "off") return verdict;
   const nodes = verdict.nodes.map((one): NodeVerdict => {
     const failure = found.find(({ node }) => node === one.node);
-    return failure ? { ...one, health: "fails", detail: failure.detail, lagMs: failure.lagMs } : one;
+    return failure
+      ? { ...one, health: "fails", finding: undefined, detail: failure.detail, lagMs: failure.lagMs }
+      : one;
   });
   const failing = having(nodes, "fails").filter(({ share }) => share > 0);
   const isPartial = found.some((failure) => failure.isPartial);

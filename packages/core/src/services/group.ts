@@ -161,7 +161,12 @@ function stalledStatus(cluster: string, { name: group, resources }: GroupView): 
     return down(
       "stalled",
       `${resource.name} has stalled. ${cause}`,
-      fix && replicaFix(fix, { cluster, group }, resource),
+      fix &&
+        replicaFix(
+          fix,
+          { cluster, group, from: resource.instances?.filter(({ role }) => role === "primary") ?? [] },
+          resource,
+        ),
     );
   }
   return null;
@@ -272,7 +277,11 @@ function outageStatus(facts: Facts, { view, seen, missing }: Outage): ServiceSta
   const primary = missingPrimary(seen);
   const replicated = seen.resources.find(({ name }) => name === primary?.resource);
   if (primary?.needs && replicated) {
-    const fix = replicaFix(primary.needs, { cluster: pair, group: seen.name }, replicated);
+    const fix = replicaFix(
+      primary.needs,
+      { cluster: pair, group: seen.name, from: replicated.instances ?? [] },
+      replicated,
+    );
     return down("no-primary", `${primary.resource} has no primary`, fix);
   }
   if (seen.state === "failed")
@@ -296,7 +305,7 @@ function dependencyStatus({ pair, needed }: Facts, view: ClusterView): ServiceSt
     return down(
       "dependency",
       `it needs ${broken.name}, which is down`,
-      `Run bulkhead status ${pair}/${broken.name} for the cause.`,
+      fixWith`${{ kind: "show", what: "service", name: `${pair}/${broken.name}` }} for the cause.`,
     );
   const stopped = groups.find(({ isOrderedOffline }) => isOrderedOffline);
   if (!stopped) return null;

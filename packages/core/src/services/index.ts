@@ -4,7 +4,7 @@
  */
 
 export { groupIdentity, judgeGroup, missedReportsMs, type PairEvidence } from "./group.ts";
-export { awaiting, type HostEvidence, judgeChange, judgeHost, noLease } from "./host.ts";
+export { findingTexts, type HostEvidence, judgeChange, judgeHost } from "./host.ts";
 export { failedMoves, isUndone, movesGroups, type Placement, placementsOf, undoText } from "./moves.ts";
 export {
   coverageText,

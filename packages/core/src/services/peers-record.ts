@@ -2,7 +2,9 @@
  * Completes a node's record of a failover from its peer's. A node learns of its peer's steps only from a later view, which can be
  * seconds late, and never of its peer's commands.
  */
+
 import type { FailoverRecord } from "../mscs/history/failovers.ts";
+import { isSameStep } from "../mscs/history/steps.ts";
 
 /** A node that was down may reuse the ID of a failover that it missed. */
 const sameFailoverMs = 30_000;
@@ -27,8 +29,6 @@ export function withPeersRecord(
 function ownersEnd({ to, steps }: FailoverRecord, owners: FailoverRecord): number | null {
   if (owners.outcome === "online") return owners.endedAt;
   const starts = steps.filter(({ node }) => node === to);
-  const hasAll = starts.every((step) =>
-    owners.steps.some(({ node, text }) => node === to && text === step.text),
-  );
+  const hasAll = starts.every((step) => owners.steps.some((other) => isSameStep(other, step)));
   return starts.length > 0 && hasAll ? (owners.steps.at(-1)?.at ?? null) : null;
 }

@@ -6,20 +6,10 @@ import { formatRuleTarget } from "../wlbs/query/target.ts";
 import { portText } from "../wlbs/rule-ports.ts";
 import type { PortRule, WlbsPolicy } from "../wlbs/types.ts";
 import { withClientEvidence } from "./clients.ts";
-import {
-  awaiting,
-  forwarded,
-  type HostEvidence,
-  idleOnDemand,
-  judgeHost,
-  noLease,
-  noListener,
-  notOnVirtualIp,
-  probeOnTrial,
-  stalled,
-} from "./host.ts";
+import { type HostEvidence, judgeHost } from "./host.ts";
 import { details, having, names, percent, shareOf } from "./nodes.ts";
 import {
+  type HostFinding,
   type NodeVerdict,
   type ServiceIdentity,
   type ServiceStatus,
@@ -60,7 +50,7 @@ export function judgeRule(policy: Cluster, rule: PortRule, hosts: readonly HostE
 function withOnDemandEvidence(nodes: NodeVerdict[]): NodeVerdict[] {
   if (having(nodes, "works").length === 0) return nodes;
   return nodes.map((node) =>
-    node.detail === idleOnDemand ? { ...node, health: "works", detail: null } : node,
+    node.finding === "idle-on-demand" ? { ...node, health: "works", finding: undefined, detail: null } : node,
   );
 }
 
@@ -77,7 +67,7 @@ function withPeerEvidence(
 ): NodeVerdict {
   const { periodMs, tolerance } = policy.heartbeat;
   // A host without a cable looks like one that is joining, but it will not join.
-  const isOutside = verdict.health === "pending" && !awaitsVerdict(verdict.detail);
+  const isOutside = verdict.health === "pending" && !awaitsVerdict(verdict);
   if (isOutside && host.status?.findings.some(({ severity }) => severity === "error"))
     return { ...verdict, health: "lost", lagMs: periodMs * tolerance };
   if (host.isFresh && host.ageMs <= missedReportMs) return verdict;
@@ -85,7 +75,7 @@ function withPeerEvidence(
   if (verdict.health === "off") {
     const wasStopped = host.status?.state === "stopped" || host.status?.state === "suspended";
     const isBack = wasStopped && witnesses.some((peer) => entryAt(peer)?.state === "converged");
-    return isBack ? { ...verdict, health: "silent", detail: "not reporting" } : verdict;
+    return isBack ? { ...verdict, health: "silent", finding: undefined, detail: "not reporting" } : verdict;
   }
   const peer = witnesses.find((witness) => entryAt(witness) === undefined);
   if (!peer) return verdict;
@@ -128,11 +118,11 @@ const agentFix = "Check the hosts' power and network, then their agents: systemc
 
 function offStatus({ cluster, replaces, rule, nodes }: Facts): ServiceStatus {
   const target = formatRuleTarget({ vip: rule.vip, port: rule.startPort });
-  const all = (...details: string[]): boolean => nodes.every(({ detail }) => details.includes(detail ?? ""));
-  if (all("load weight 0"))
+  const all = (finding: HostFinding): boolean => nodes.every(is(finding));
+  if (all("no-weight"))
     return off("stopped", "every host has load weight 0", "To serve it, raise a weight and deploy.");
-  if (nodes.some(({ detail }) => detail?.startsWith("rule "))) {
-    const reason = all("rule disabled") ? "an admin disabled it on all hosts" : details(nodes);
+  if (nodes.some(is("rule-disabled", "rule-draining"))) {
+    const reason = all("rule-disabled") ? "an admin disabled it on all hosts" : details(nodes);
     return off(
       "stopped",
       reason,
@@ -146,7 +136,7 @@ function offStatus({ cluster, replaces, rule, nodes }: Facts): ServiceStatus {
       fixTo("take over", { kind: "switch", cluster }),
     );
   const start = { kind: "host", verb: "start", cluster, host: null } as const;
-  const fix = nodes.some(({ detail }) => detail === "suspended")
+  const fix = nodes.some(is("suspended"))
     ? fixTo("serve clients again", { ...start, verb: "resume" }, start)
     : fixTo("serve clients again", start);
   const reason = all("stopped") ? "all hosts are stopped" : details(nodes);
@@ -164,8 +154,7 @@ function failureStatus(facts: Facts): ServiceStatus | null {
     const waiting = having(nodes, "pending");
     const isUnserved = owners.length > 0 || waiting.length + having(nodes, "works", "unchecked").length === 0;
     if (failing.length > 0 && isUnserved) return down("hosts-failing", allFailText(facts), repairFix(facts));
-    if (waiting.length > 0 && waiting.every(({ detail }) => awaitsVerdict(detail)))
-      return unknown("pending", details(waiting));
+    if (waiting.length > 0 && waiting.every(awaitsVerdict)) return unknown("pending", details(waiting));
     const missing = nodes.filter(({ health }) => health !== "works");
     const why = missing.length > 0 ? ` (${details(missing)})` : "";
     const fix = waiting.length > 0 || missing.length === 0 ? heartbeatFix : agentFix;
@@ -191,9 +180,9 @@ function allFailText({ rule, nodes }: Facts): string {
   const failing = having(nodes, "fails");
   const isEverywhere = having(nodes, "works", "unchecked", "pending").length === 0;
   const causes = [...new Set(failing.map(({ detail }) => detail))];
-  if (!isEverywhere || [noLease, stalled, notOnVirtualIp].some((cause) => causes.includes(cause)))
+  if (!isEverywhere || failing.some(is("no-lease", "stalled", "not-on-virtual-ip")))
     return `all new clients fail (${details(failing)})`;
-  if (causes.includes(noListener))
+  if (failing.some(is("no-listener")))
     return `nothing listens on ${rule.protocol === "both" ? "the" : `the ${rule.protocol.toUpperCase()}`} port on any host`;
   return `no host passes the health check (${causes.length === 1 ? causes[0] : details(failing)})`;
 }
@@ -201,14 +190,13 @@ function allFailText({ rule, nodes }: Facts): string {
 function repairFix({ rule, nodes }: Facts): string {
   const failing = having(nodes, "fails");
   const where = names(failing);
-  if (failing.every(({ detail }) => detail === noLease))
-    return `Check the agent on ${where}: systemctl status bulkhead-agent.`;
-  if (failing.every(({ detail }) => detail === stalled))
+  if (failing.every(is("no-lease"))) return `Check the agent on ${where}: systemctl status bulkhead-agent.`;
+  if (failing.every(is("stalled")))
     return `Check whether the server on ${where} is hung or has reached its connection limit.`;
-  if (failing.every(({ detail }) => detail === notOnVirtualIp))
+  if (failing.every(is("not-on-virtual-ip")))
     return `Make the server on ${where} listen on the virtual IP, or on all addresses.`;
   const probe = rule.probe ? "a probe that connects to the port" : "a probe on the rule";
-  return failing.some(({ detail }) => detail === noListener)
+  return failing.some(is("no-listener"))
     ? `Start the server on ${where}. With ${probe}, hosts without a server get no clients.`
     : `Start or repair the server on ${where}. If it is running, check the rule's probe.`;
 }
@@ -224,13 +212,13 @@ function unknownStatus({ nodes }: Facts): ServiceStatus | null {
       agentFix,
     );
   const unchecked = having(owners, "unchecked");
-  const onTrial = unchecked.filter(({ detail }) => detail?.startsWith(probeOnTrial));
+  const onTrial = unchecked.filter(is("probe-on-trial"));
   if (onTrial.length > 0) {
     const fix = `If clients can connect, correct the rule's probe. Otherwise, repair the server on ${names(onTrial)}.`;
     return unknown("probe-on-trial", `${onTrial[0]?.detail} on ${names(onTrial)}`, fix);
   }
   if (unchecked.length > 0) {
-    const update = unchecked.every(({ detail }) => detail === forwarded || detail === idleOnDemand)
+    const update = unchecked.every(is("forwarded", "idle-on-demand"))
       ? ""
       : `, or update the agent on ${names(unchecked)}`;
     return unknown("unchecked", unchecked[0]?.detail ?? "", `Add a probe to the rule${update}.`);
@@ -243,14 +231,12 @@ function servingStatus(facts: Facts): ServiceStatus {
   const { nodes } = facts;
   const owners = nodes.filter(({ share }) => share > 0);
   const served = `served by ${owners.length === 1 ? names(owners) : plural(owners.length, "host")}`;
-  const out = having(nodes, "fails", "lost", "silent", "pending").filter(
-    ({ detail }) => !awaitsVerdict(detail),
-  );
+  const out = having(nodes, "fails", "lost", "silent", "pending").filter((node) => !awaitsVerdict(node));
   if (out.length > 0) {
     const fix = having(out, "fails").length > 0 ? repairFix(facts) : agentFix;
     return atRisk("redundancy", `all clients are ${served} (${details(out)})`, fix);
   }
-  const stopped = having(nodes, "off").filter(({ detail }) => detail !== "load weight 0");
+  const stopped = having(nodes, "off").filter(({ finding }) => finding !== "no-weight");
   if (stopped.length === 0) return up("serving", served);
   if (nodes.length - having(nodes, "off").length > 1) return up("serving", `${served} (${details(stopped)})`);
   return {
@@ -260,6 +246,8 @@ function servingStatus(facts: Facts): ServiceStatus {
 }
 
 /** Distinguishes a host that only waits for its policy or first result from one that cannot join the cluster. */
-function awaitsVerdict(detail: string | null): boolean {
-  return Object.values<string | null>(awaiting).includes(detail);
+function is(...findings: HostFinding[]): (node: NodeVerdict) => boolean {
+  return ({ finding }) => finding !== undefined && findings.includes(finding);
 }
+
+const awaitsVerdict = is("awaits-policy", "awaits-probe", "awaits-listener");

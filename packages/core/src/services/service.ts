@@ -68,7 +68,25 @@ export interface ServiceNode {
   detail: string | null;
 }
 
+/** The findings about a front host that further decisions depend on. */
+export type HostFinding =
+  | "no-listener"
+  | "stalled"
+  | "not-on-virtual-ip"
+  | "idle-on-demand"
+  | "no-lease"
+  | "forwarded"
+  | "probe-on-trial"
+  | `awaits-${"policy" | "probe" | "listener"}`
+  | "no-weight"
+  | `rule-${"disabled" | "draining"}`
+  | "stopped"
+  | "suspended"
+  | "draining";
+
 export interface NodeVerdict extends ServiceNode {
+  /** The code of `detail`, which can quote a probe's output. */
+  finding?: HostFinding | undefined;
   /** How long the evidence for `health` trails reality, such as the time that a probe needs to fail. */
   lagMs: number;
 }

@@ -1,6 +1,6 @@
 /** Makes a service's state follow the services that it uses. */
 
-import { asFix } from "../fixes/fix.ts";
+import { fixTo } from "../fixes/fix.ts";
 import type { ServiceLinks } from "../fleet/index.ts";
 import { isServed, type Service, type ServiceStatus, type Verdict } from "./service.ts";
 import { down, off, partlyDown, unknown } from "./status.ts";
@@ -18,7 +18,13 @@ export function withUses(own: Verdict, used: readonly Service[], now: number): V
     for (const service of used) {
       const rootCause = service.rootCause ?? service.id;
       const status = inherit(own, service, now);
-      if (status) return { ...verdict, ...status, ...asFix(`See bulkhead status ${rootCause}.`), rootCause };
+      if (status)
+        return {
+          ...verdict,
+          ...status,
+          ...fixTo("see the cause", { kind: "show", what: "service", name: rootCause }),
+          rootCause,
+        };
     }
   return verdict;
 }

@@ -42,6 +42,8 @@ const rule = z.object({
   health: z.enum(["none", "unknown", "healthy", "failing"]),
   /** The last result of a failing probe, for example "connection refused". */
   healthText: sentence.nullable(),
+  /** The position of the first failing probe, and whether it got no response. Absent from agents up to 0.4. */
+  failure: z.object({ probe: count, isTimeout: z.boolean() }).exactOptional(),
   /** The failing probe replaced a check that passed, and has never passed itself, so the fault may be in the probe. */
   isProbeOnTrial: z.boolean().exactOptional(),
   /**
@@ -81,6 +83,7 @@ const pendingRule = rule.pick({
   name: true,
   health: true,
   healthText: true,
+  failure: true,
   listener: true,
   onDemand: true,
   isBoundToDedicatedIp: true,
@@ -112,6 +115,10 @@ const finding = z.object({
   /** The fix. */
   cure: sentence,
   evidence: z.array(sentence).max(64),
+  /** The other hosts that it concerns. Absent from agents up to 0.4, like `claim`. */
+  peers: z.array(name).max(64).exactOptional(),
+  /** For `duplicate-vip`: the machine that answers for the address too. `host` is set if the reporter doesn't hear one of its peers. */
+  claim: z.object({ vip: name, mac: name, host: name.nullable(), reporter: name }).exactOptional(),
   since: time,
 });
 export type HostProblem = z.infer<typeof finding>;

@@ -1,4 +1,5 @@
 /** Plans the handover of a cluster's virtual IPs from keepalived, or back to it. */
+import { cureWith } from "../fixes/fix.ts";
 import { formatList, type Refusal, type RefusalText } from "../fleet/index.ts";
 import { type KeepalivedMachine, type KeepalivedUse, keepalivedUse } from "./keepalived.ts";
 import { addressesOf } from "./rule-traffic.ts";
@@ -95,8 +96,8 @@ function obstacleOf(cluster: string, { node, obstacle, hostState }: Member): Ref
     "Every host and every keepalived must take part, or two machines could answer for a virtual IP.";
   if (obstacle !== null)
     return [{ message: `${node} cannot take part in the switch`, reason, cure: obstacle }];
-  const cure = `Run bulkhead wlbs resume ${cluster}:${node}.`;
-  return hostState === "suspended" ? [{ message: `${node} is suspended`, reason, cure }] : [];
+  const cure = cureWith`${{ kind: "host", verb: "resume", cluster, host: node }}.`;
+  return hostState === "suspended" ? [{ message: `${node} is suspended`, reason, ...cure }] : [];
 }
 
 function toCluster(
@@ -226,10 +227,11 @@ function alreadyStarted(cluster: string, started: readonly Member[], live: reado
   return {
     message: `${names(started)} of ${cluster} ${are} already started`,
     reason: "A switch starts from a stopped cluster.",
-    cure:
-      live.length > 0
-        ? `If the cluster serves its clients, run systemctl disable --now keepalived on ${names(live)}. Otherwise stop the cluster and switch again.`
-        : `There is nothing to switch. To start the remaining hosts, run bulkhead wlbs start ${cluster}.`,
+    ...(live.length > 0
+      ? {
+          cure: `If the cluster serves its clients, run systemctl disable --now keepalived on ${names(live)}. Otherwise stop the cluster and switch again.`,
+        }
+      : cureWith`There is nothing to switch. To start the remaining hosts, ${{ kind: "host", verb: "start", cluster, host: null }}.`),
   };
 }
 

@@ -1,9 +1,9 @@
 /** Formats WLBS clusters for the terminal. All times come from the snapshot, never from the clock. */
 
 import type { FleetSnapshot, HeartbeatCell, WlbsHostSnapshot, WlbsSnapshot } from "@bulkhead/api";
-import { hostFault, placeCondition, wlbsHostCondition } from "@bulkhead/api/conditions";
+import { hostFault, servicesIn, wlbsHostCondition } from "@bulkhead/api/conditions";
 import { portText } from "@bulkhead/core/fields";
-import { isAlert, problemsOf, worstFirst } from "@bulkhead/core/problems";
+import { isAlert, isStateOf, problemsOf, worstFirst } from "@bulkhead/core/problems";
 import { ago, type ServicesAt, stateLines, table } from "../../output.ts";
 
 export function queryText(
@@ -14,10 +14,10 @@ export function queryText(
   const { name, state, vips, mode, hosts, rules, epoch } = cluster;
   const addresses = vips.map(({ address }) => address).join(", ");
   const rows = hosts.map((host) => hostRow(cluster, host, at));
-  const condition = placeCondition(services, name);
+  const [worst] = servicesIn(services, name);
   // The state already describes the worst service.
   const others = problemsOf(problems, "wlbs", name).filter(
-    (problem) => isAlert(problem) && !condition.why?.startsWith(problem.message),
+    (problem) => isAlert(problem) && !(worst && isStateOf(problem, worst)),
   );
   const errors = worstFirst(others).map(({ severity, message }) => `${severity}: ${message}`);
   return [

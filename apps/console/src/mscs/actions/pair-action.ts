@@ -15,7 +15,6 @@ import {
   resolvePairCommand,
   tokenMsMin,
 } from "@bulkhead/core/mscs";
-import { fixIn } from "@bulkhead/core/problems";
 import { disruptive, disruptiveFirst, type Effect, harmless } from "../../actions/effect.ts";
 import type { Inputs } from "../../api/trpc.ts";
 import { runningOperations } from "./operations.ts";
@@ -115,7 +114,7 @@ export function guardBlockedBy(
   if (view === null || policy === null) return null;
   const whole: PairCommand = { to: null, mode: null, deadlineS: null, ...order };
   const refusal = refusePairCommand({ policy, view, order: resolvePairCommand(policy, view, whole) });
-  return refusal ? `${refusal.message}. ${fixIn(refusal.cure).repair?.advice ?? refusal.cure}` : null;
+  return refusal ? `${refusal.message}. ${refusal.repair?.advice ?? refusal.cure}` : null;
 }
 
 /** The node that the command would act on, and what the admin must confirm, according to the command table. */

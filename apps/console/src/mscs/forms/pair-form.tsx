@@ -1,4 +1,5 @@
 /** The form for a pair: nodes, witness, networks, fencing and timing. A new pair continues with its first group. */
+import { withoutWitness } from "@bulkhead/core/mscs";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { useForm, useFormContext, useWatch } from "react-hook-form";
 import { mapAt, setAt, textAt } from "../../fleet-file/plain-data.ts";
@@ -99,8 +100,7 @@ function NodesSection({ cluster }: { cluster: string }) {
       />
       {witness === "" ? (
         <Notice role="warn" title="Without a witness, the pair is not protected">
-          If one node fails, the other cannot tell whether it is safe to continue, so shared disks are not
-          allowed.
+          Shared disks are not allowed: {withoutWitness}.
         </Notice>
       ) : null}
     </FormSection>

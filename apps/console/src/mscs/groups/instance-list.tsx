@@ -34,7 +34,7 @@ export function InstanceList({
                 {[state, roleText(instance)].filter(Boolean).join(", ")}
               </span>
             </p>
-            {why ? <Advice of={replicaFix(why, place, resource)} /> : null}
+            {why ? <Advice of={replicaFix(why, { ...place, from: [instance] }, resource)} /> : null}
           </li>
         );
       })}

@@ -10,7 +10,7 @@ export interface NetworkRow {
   role: NetworkRole;
   /** The Corosync link number, or null if the network carries no heartbeats. */
   link: 0 | 1 | null;
-  condition: Condition;
+  condition: Condition & { isOneEndOnly?: true };
   /** One endpoint per node, in the pair's node order. */
   ends: { node: string; address: string | null; state: InterfaceState }[];
 }
@@ -71,7 +71,7 @@ function networkCondition(
   state: NetworkState,
   link: NetworkRow["link"],
   ends: NetworkRow["ends"],
-): Condition {
+): NetworkRow["condition"] {
   const base = networkConditions[state];
   const impact = link === null ? "" : ", so it carries no heartbeats";
   const silent = ends.filter((end) => end.state === "unknown" || end.state === "unavailable");
@@ -79,6 +79,7 @@ function networkCondition(
     return {
       role: "unknown",
       word: "One end only",
+      isOneEndOnly: true,
       why: `No report from ${formatList(silent.map(({ node }) => node))}${impact}.`,
     };
   const failed = ends.filter((end) => end.state === "failed").map(({ node }) => node);

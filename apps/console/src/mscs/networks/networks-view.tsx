@@ -49,7 +49,7 @@ export function NetworksView({ cluster }: PairViewProps) {
 
 function LinkSummary({ rows }: { rows: readonly NetworkRow[] }) {
   const { all, up, isKnown } = countLinks(rows);
-  if (!isKnown && up === 0 && rows.some(({ condition }) => condition.word === "One end only"))
+  if (!isKnown && up === 0 && rows.some(({ condition }) => condition.isOneEndOnly))
     return <p className="text-muted">One node is missing, so no link is carrying heartbeats.</p>;
   if (!isKnown) return <p className="text-muted">Neither node is reporting its link status.</p>;
   if (up === 0)

@@ -1,5 +1,6 @@
 /** A pair's Nodes tab: both nodes side by side, and the witness. */
 
+import { withoutWitness } from "@bulkhead/core/mscs";
 import { CopyValue } from "@bulkhead/ui/copy.tsx";
 import { Section } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
@@ -20,10 +21,7 @@ export function NodesView({ cluster, onAction }: PairViewProps) {
       </Section>
       <Section title="Witness" note="The witness casts the third vote and does not run groups.">
         {witness === null ? (
-          <p className="text-muted">
-            No witness. If one node fails, the other loses quorum and stops its groups. Add a witness to the
-            fleet file.
-          </p>
+          <p className="text-muted">No witness: {withoutWitness}. Add a witness to the fleet file.</p>
         ) : (
           <p className="flex flex-wrap items-center gap-x-4 gap-y-1 rounded-md border bg-surface px-4 py-3">
             <NodeLink name={witness.node} className="font-medium" />

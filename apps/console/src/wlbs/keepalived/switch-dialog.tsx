@@ -1,6 +1,5 @@
 /** The steps of a switch between keepalived and a cluster, its confirmation, and its result. */
 
-import { fixIn } from "@bulkhead/core/problems";
 import type { SwitchTarget } from "@bulkhead/core/wlbs";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
@@ -58,10 +57,10 @@ function SwitchForm({ cluster, to, onClose }: Props) {
     return (
       <Closable onClose={onClose}>
         <ErrorNotice error={plan.error} />
-        {plan.data?.refusals.map(({ message, reason, cure }) => (
+        {plan.data?.refusals.map(({ message, reason, cure, repair }) => (
           <Notice key={message} role="warn" title={`${message}.`}>
             <p>{reason}</p>
-            <Advice of={fixIn(cure)} />
+            <Advice of={{ fix: cure, repair }} />
           </Notice>
         ))}
       </Closable>

@@ -2,14 +2,16 @@
  * Applies a plan: verifies the hash that the admin reviewed and repeats the checks on the current inventory. One transaction then
  * activates the plan and stores the signed bundles, the job and the audit event. The job sends the bundles.
  */
+
 import { type KeyObject, randomUUID } from "node:crypto";
 import type { Actor, OverridableRule } from "@bulkhead/api";
 import { summarizeChanges } from "@bulkhead/core/deployments";
 import { getOwn, type Refusal } from "@bulkhead/core/fleet";
 import { shortHash } from "@bulkhead/core/format";
 import { coversCluster, type Grant } from "@bulkhead/core/people";
-import { isInClusters, type NodePolicy, type Plan } from "@bulkhead/core/plan";
-import { maskChange, withoutLiteralsOf } from "@bulkhead/core/secrets";
+import { isInClusters, type NodePolicy, type Plan, type PlanReport } from "@bulkhead/core/plan";
+import { maskedLinesOf } from "@bulkhead/core/released";
+import { withoutLiteralsOf } from "@bulkhead/core/secrets";
 import { type Db, type DeploymentRow, type PlanRow, RefusedByDatabase, type Tx } from "@bulkhead/db";
 import type { BundleSecrets } from "@bulkhead/protocol";
 import { eventBy, refusalDetail } from "../../base/audit-events.ts";
@@ -216,7 +218,7 @@ async function commit(
   // Only the secrets of the nodes that are deployed count, or a limited admin could test guesses of the others.
   const policies = targets.flatMap((node) => [getOwn(plan.policies, node), getOwn(former?.policies, node)]);
   const comment = order.comment && applier.namedSecrets.withoutSecretsOf(policies, order.comment);
-  const changes = withoutLiteralsOf([plan.intent, former?.intent], changesDetail(plan));
+  const changes = withoutLiteralsOf([plan.intent, former?.intent], changesDetail(plan, row.report));
   const wanted = pairsToValidate(plan, former);
   const summary = summaryOf(order, { plan, former, targets });
   return await applier.db.change(async (tx) => {
@@ -284,11 +286,13 @@ function summaryOf(
 /** An oversized audit event would lose all of its detail. */
 const maxLinesLength = 30_000;
 
-function changesDetail({ changes }: Plan): Record<string, unknown>[] {
+function changesDetail({ changes }: Plan, report: PlanReport): Record<string, unknown>[] {
   let left = maxLinesLength;
-  return changes.map(({ node, before, after, lines }) => {
+  return changes.map((change) => {
+    const { node, before, after } = change;
+    const lines = maskedLinesOf(report, change);
     left -= JSON.stringify(lines).length;
-    return { node, before, after, ...(left > 0 ? { lines: lines.map(maskChange) } : {}) };
+    return { node, before, after, ...(left > 0 ? { lines } : {}) };
   });
 }
 

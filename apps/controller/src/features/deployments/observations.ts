@@ -3,7 +3,7 @@ import type { Observation } from "@bulkhead/core/deployments";
 import { releasedLagMs } from "@bulkhead/core/evidence";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import type { NodePolicy } from "@bulkhead/core/plan";
-import { awaiting, judgeChange, judgeGroup, noLease, type Verdict } from "@bulkhead/core/services";
+import { judgeChange, judgeGroup, type Verdict } from "@bulkhead/core/services";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 import type { LiveFleet, LiveNode } from "../../base/reports/live-fleet.ts";
 import { bestView, nodeReports } from "../../base/reports/pair-reports.ts";
@@ -44,13 +44,13 @@ function observeRule(
   const hosts = policy.hosts.filter((host) => host.node === node);
   const [host] = hostEvidence({ ...policy, hosts }, live, now);
   if (!rule || !host) return null;
-  const { health, detail, listener, isInEffect } = judgeChange(rule, host);
+  const { health, finding, detail, listener, isInEffect } = judgeChange(rule, host);
   const seen = { reason: detail, listener, resources: [], at: now - host.ageMs - delayMs(live.get(node)) };
   if (health === "silent" || health === "lost") return { ...seen, state: "silent", at: now };
   if (isStatusOutdated(live.get(node))) return { ...seen, state: "pending", reason: "no report yet" };
-  if (detail === noLease) return { ...seen, state: "faltering" };
+  if (finding === "no-lease") return { ...seen, state: "faltering" };
   // A host whose cluster has not switched to its newest policy says so in `cause`.
-  if (detail === awaiting.policy) return { ...seen, state: host.status?.cause ? "deferred" : "unchecked" };
+  if (finding === "awaits-policy") return { ...seen, state: host.status?.cause ? "deferred" : "unchecked" };
   const isLeftOver = host.status?.pendingProbes?.includes(name) ?? false;
   const earlierFailure = host.status?.probeFailures?.find((each) => each.rule === name)?.text;
   return { ...seen, state: health, isEarly: !isInEffect, isLeftOver, earlierFailure };

@@ -14,7 +14,7 @@ import {
 } from "@bulkhead/core/deployments";
 import { getOwn } from "@bulkhead/core/fleet";
 import type { NodePolicy, Plan } from "@bulkhead/core/plan";
-import { awaiting, isSuspectFromOutside, type Service, serviceId } from "@bulkhead/core/services";
+import { findingTexts, isSuspectFromOutside, type Service, serviceId } from "@bulkhead/core/services";
 import type { JobStepRow } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
 import type { LiveFleet } from "../../base/reports/live-fleet.ts";
@@ -138,7 +138,7 @@ export class ServiceWatch {
       const { at, isEarly = false, ...seen } = observe({ live, now }, { node, policy, name: watch.name });
       const isOverdue = isEarly && this.#isLastWave && seen.state === "works";
       const observation: Observation = isOverdue
-        ? { ...seen, state: "deferred", reason: awaiting.policy }
+        ? { ...seen, state: "deferred", reason: findingTexts["awaits-policy"] }
         : seen;
       subject.isEarly = isEarly;
       subject.isDeferred = watch.tier === "wlbs" && observation.state === "deferred";

@@ -3,6 +3,7 @@
 import type { Actor, JobStepView, JobView, Services } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
 import type { Refusal } from "@bulkhead/core/fleet";
+import { cureBy } from "@bulkhead/core/problems";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
 import { eventBy, refusalDetail } from "../../base/audit-events.ts";
 import type { Base } from "../../base/feature.ts";
@@ -126,6 +127,6 @@ function notHeld({ id, parentId }: JobRow): Refusal {
     message: `Job ${id.slice(0, 8)} cannot be resumed`,
     reason:
       parentId === null ? "It is not held after a restore." : `It is part of job ${parentId.slice(0, 8)}.`,
-    cure: `Check its state: bulkhead jobs show ${(parentId ?? id).slice(0, 8)}`,
+    ...cureBy("Check its state", { kind: "show", what: "job", name: parentId ?? id }),
   };
 }

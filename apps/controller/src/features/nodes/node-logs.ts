@@ -1,8 +1,10 @@
 /** Fetches a node's logs from its agent. Nothing is stored on the controller. */
+
 import type { LogQuery, Missing, NodeLogs } from "@bulkhead/api";
 import { nodeLogs } from "@bulkhead/core/fields";
 import type { Refusal } from "@bulkhead/core/fleet";
 import { fullUnitName, nodeUnits } from "@bulkhead/core/plan";
+import { cureBy } from "@bulkhead/core/problems";
 import { type Masker, secretMasker } from "@bulkhead/core/secrets";
 import { type JournalQuery, parseJournalPage } from "@bulkhead/protocol";
 import type { FleetCache } from "../../base/fleet-cache.ts";
@@ -36,7 +38,7 @@ export function logsRefusal({ hub, live }: LogSources, name: string): Refusal | 
   if (inventory.understands?.includes(nodeLogs)) return null;
   return unavailable(name, {
     reason: `Its agent (${inventory.agentVersion}) is too old to send logs.`,
-    cure: `Update the agent with "bulkhead nodes update ${name}".`,
+    ...cureBy("Update the agent", { kind: "updateAgent", node: name }),
   });
 }
 
@@ -69,7 +71,7 @@ export async function fetchLogs(
   return { refusals: [unavailable(name, { reason, cure: "Try again, or run journalctl on the machine." })] };
 }
 
-function unavailable(name: string, text: Pick<Refusal, "reason" | "cure">): Refusal {
+function unavailable(name: string, text: Pick<Refusal, "reason" | "cure" | "repair">): Refusal {
   const objects = [{ kind: "node" as const, name }];
   return {
     rule: "B-node-logs",

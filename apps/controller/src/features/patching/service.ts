@@ -1,7 +1,9 @@
 /** The `patch` part of the API context. */
+
 import type { Actor, Missing, PatchContext, PatchControl } from "@bulkhead/api";
 import { findName, type Refusal } from "@bulkhead/core/fleet";
 import { type PatchPlan, type PatchRequest, planPatch } from "@bulkhead/core/patching";
+import { cureBy } from "@bulkhead/core/problems";
 import type { JobRow } from "@bulkhead/db";
 import type { Mutex } from "../../base/mutex.ts";
 import { newJob } from "../jobs/job-kind.ts";
@@ -132,7 +134,7 @@ async function control(
       objects: [],
       message: `Job ${row.id.slice(0, 8)} cannot be ${done}`,
       reason: row.kind === kind ? "It has ended or was canceled." : `Only ${only} can be ${done}.`,
-      cure: `Check its state: bulkhead jobs show ${row.id.slice(0, 8)}`,
+      ...cureBy("Check its state", { kind: "show", what: "job", name: row.id }),
     },
   ]);
 }

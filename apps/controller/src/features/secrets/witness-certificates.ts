@@ -102,7 +102,13 @@ function makeKeys(): Promise<webcrypto.CryptoKeyPair> {
 }
 
 async function keysOf({ cert, key }: KeyedCertificate): Promise<webcrypto.CryptoKeyPair> {
-  const publicKey = await new x509.X509Certificate(cert).publicKey.export(algorithm, ["verify"]);
+  const publicKey = await webcrypto.subtle.importKey(
+    "spki",
+    new x509.X509Certificate(cert).publicKey.rawData,
+    algorithm,
+    true,
+    ["verify"],
+  );
   return { publicKey, privateKey: await readKey(key) };
 }
 

@@ -7,6 +7,7 @@ import {
   type Problem,
   type ProblemCode,
   problemCodes,
+  serviceKey,
 } from "@bulkhead/core/problems";
 import { type Service, serviceSentence } from "@bulkhead/core/services";
 
@@ -69,8 +70,6 @@ function missingNodes({ nodes }: Service): string[] {
 function problemOf(service: Service, code: ProblemCode, victims: readonly Service[] = []): Problem {
   const { tier, cluster, name, state, fix, repair, since, nodes, log = [] } = service;
   const isRule = tier === "wlbs";
-  // The keys of groups are stored in the incidents of earlier versions.
-  const topic = problemCodes[code].severity === "note" ? "order" : "group";
   const never = code === "service-never-up" ? " It has not worked since it was deployed." : "";
   const also =
     victims.length > 0 ? ` Clients of ${formatList(victims.map(({ title }) => title))} fail too.` : "";
@@ -79,7 +78,7 @@ function problemOf(service: Service, code: ProblemCode, victims: readonly Servic
     code,
     { kind: tier, name: cluster },
     {
-      key: isRule ? `service ${name}` : `${cluster} ${topic} group ${name}`,
+      key: serviceKey(service, problemCodes[code].severity === "note"),
       subject: { kind: isRule ? "rule" : "group", name },
       nodes: isRule ? ruleNodes : [],
       message: `${serviceSentence(service)}${never}${also}`,

@@ -7,12 +7,11 @@ import type {
   NodeSnapshot,
   StrayPolicy,
 } from "@bulkhead/api";
-import type { Refusal } from "@bulkhead/core/fleet";
+import { getOwn, type Refusal } from "@bulkhead/core/fleet";
 import type { MaintenanceWindow } from "@bulkhead/core/incidents";
 import type { FailoverRecord, MscsPolicy } from "@bulkhead/core/mscs";
-import { changesBetween, type NodePolicy } from "@bulkhead/core/plan";
-import type { Problem } from "@bulkhead/core/problems";
-import { maskChange } from "@bulkhead/core/secrets";
+import { changesBetween, maskedChanges, type NodePolicy } from "@bulkhead/core/plan";
+import { type Problem, withRootCauses } from "@bulkhead/core/problems";
 import type { Service } from "@bulkhead/core/services";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 import type { NodeRow } from "@bulkhead/db";
@@ -120,7 +119,7 @@ export class SnapshotBuilder {
           pair,
       ),
       // Oldest first, so that the change feed only has to append a new problem.
-      problems: fleet.problems.toSorted((a, b) => a.since - b.since),
+      problems: withRootCauses(fleet.problems).toSorted((a, b) => a.since - b.since),
     };
   }
 
@@ -278,12 +277,10 @@ function strayView(fleetCache: FleetCache, name: string): StrayPolicy | null {
   if (!stray) return null;
   const { generation, issuedAt, policy } = stray;
   const given = fleetCache.policyOf(name);
-  const changes = policy && changesBetween(given ? { [name]: given } : {}, { [name]: policy });
-  return {
-    generation,
-    issuedAt,
-    differences: changes && changes.flatMap(({ lines }) => lines.map(maskChange)),
-  };
+  if (!policy) return { generation, issuedAt, differences: null };
+  const sides = [given ? { [name]: given } : {}, { [name]: policy }] as const;
+  const differences = getOwn(maskedChanges(...sides), name) ?? changesBetween(...sides)[0]?.lines ?? [];
+  return { generation, issuedAt, differences };
 }
 
 function clusterOf(policy: NodePolicy | null): string | null {

@@ -3,6 +3,7 @@
  * the same text, so it is written once, by the rule that refuses.
  */
 import * as z from "zod";
+import type { Repair } from "../../fixes/fix.ts";
 import { rows, sentence } from "../schema-parts.ts";
 import type { Service } from "../service.ts";
 
@@ -52,10 +53,12 @@ export interface ConflictingUse {
   line?: number;
 }
 
-/** Only the planner sets the additional fields, so they are not part of the agents' messages. */
+/** The additional fields are not part of the agents' messages, so a node cannot make a button. */
 export interface Refusal extends z.infer<typeof refusal> {
   /** The machine or address that has two uses. The first use is the one that is refused. */
   conflict?: { subject: ObjectRef; uses: [ConflictingUse, ConflictingUse] };
+  /** `cure` as advice with buttons. */
+  repair?: Repair;
   /** The clusters and nodes that the text names besides `objects`. A role that may not see them doesn't get the text. */
   mentions?: ObjectRef[];
   /** The 1-based position in the submitted fleet file. */
@@ -63,4 +66,4 @@ export interface Refusal extends z.infer<typeof refusal> {
   column?: number;
 }
 
-export type RefusalText = Pick<Refusal, "message" | "reason" | "cure" | "mentions">;
+export type RefusalText = Pick<Refusal, "message" | "reason" | "cure" | "repair" | "mentions">;

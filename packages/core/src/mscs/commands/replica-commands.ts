@@ -1,4 +1,5 @@
 /** `promote` and `recopy`: the decisions about replicated PostgreSQL that only an admin can make. */
+import { cureBy, cureWith } from "../../fixes/fix.ts";
 import type { RefusalText } from "../../fleet/index.ts";
 import { instanceOn } from "../live/instances.ts";
 import type { ClusterView, InstanceView } from "../live/view.ts";
@@ -53,7 +54,7 @@ function checkReplicated({ policy, view, order: command }: CommandContext): Refu
     return {
       message: `${name} is offline`,
       reason: "Neither node runs it.",
-      cure: `Run bulkhead mscs online ${policy.cluster}:${group} first.`,
+      ...cureWith`${{ kind: "group", verb: "online", cluster: policy.cluster, group }} first.`,
     };
   return null;
 }
@@ -65,14 +66,14 @@ function checkPromotion({ view, order: command }: CommandContext): RefusalText |
     return {
       message: `${name} already has a primary, on ${primary}`,
       reason: "A forced promotion is only for a database that has none.",
-      cure: `To switch over without losing data, run bulkhead mscs move ${view.cluster}:${namesOf(command).group}.`,
+      ...cureWith`To switch over without losing data, ${{ kind: "group", verb: "move", cluster: view.cluster, group: namesOf(command).group }}.`,
     };
   const lost = view.nodes.find(({ state }) => state === "unclean");
   if (lost !== undefined)
     return {
       message: `${lost.name} has not been fenced`,
       reason: "It may still be the primary.",
-      cure: `If it is powered off, run bulkhead mscs confirm-off ${view.cluster}:${lost.name}.`,
+      ...cureWith`If it is powered off, ${{ kind: "node", verb: "confirmOff", cluster: view.cluster, node: lost.name }}.`,
     };
   const target = targetOf(view, command);
   if (target === undefined)
@@ -86,12 +87,12 @@ function checkPromotion({ view, order: command }: CommandContext): RefusalText |
     ? {
         message: `${target.node} has every commit of ${name}`,
         reason: "It is promoted automatically as soon as the rest of the group can run there.",
-        cure: `See what prevents that: bulkhead mscs show ${view.cluster}.`,
+        ...cureBy("See what prevents that", { kind: "show", what: "pair", name: view.cluster }),
       }
     : {
         message: `${target.node} has no copy of ${name} that could be promoted`,
         reason: target.needs ?? "The resource is not running there, or has only just started.",
-        cure: `See its state: bulkhead mscs show ${view.cluster}.`,
+        ...cureBy("See its state", { kind: "show", what: "pair", name: view.cluster }),
       };
 }
 
@@ -102,7 +103,7 @@ function checkRecopy({ view, order: command }: CommandContext): RefusalText | nu
     return {
       message: `${name} has no primary to copy`,
       reason: "A replica is copied from the running primary.",
-      cure: `See what it needs: bulkhead mscs show ${view.cluster}.`,
+      ...cureBy("See what it needs", { kind: "show", what: "pair", name: view.cluster }),
     };
   if (command.to === primary)
     return {

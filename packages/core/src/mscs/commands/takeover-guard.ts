@@ -1,4 +1,5 @@
 /** Refuses moves and drains that would hand a group to a node that cannot serve it now. */
+import { cureBy } from "../../fixes/fix.ts";
 import type { RefusalText } from "../../fleet/index.ts";
 import { servingNodes } from "../live/instances.ts";
 import { gatewayObstacle, instanceObstacle, reachesGateway } from "../live/takeover.ts";
@@ -46,7 +47,12 @@ export function checkStrictDrain({ policy, view, order }: CommandContext): Refus
   return {
     message: `Commits to ${group.name} would wait for as long as ${order.object.name} is drained`,
     reason: "In strict mode, every commit needs both nodes.",
-    cure: `Remove strict from the fleet file, or take the group offline first: bulkhead mscs offline ${policy.cluster}:${group.name}.`,
+    ...cureBy("Remove strict from the fleet file, or take the group offline first", {
+      kind: "group",
+      verb: "offline",
+      cluster: policy.cluster,
+      group: group.name,
+    }),
   };
 }
 
@@ -70,7 +76,12 @@ export function checkLastCopy({ policy, view, order }: CommandContext): RefusalT
       return {
         message: `${object.name} has the only working copy of ${group.name}: ${obstacle.cause}`,
         reason: `${peer.name} cannot take over, so ${group.name} would stop.`,
-        cure: `${obstacle.fix}. To continue anyway, take the group offline first: bulkhead mscs offline ${policy.cluster}:${group.name}.`,
+        ...cureBy(`${obstacle.fix}. To continue anyway, take the group offline first`, {
+          kind: "group",
+          verb: "offline",
+          cluster: policy.cluster,
+          group: group.name,
+        }),
       };
   }
   return null;

@@ -39,7 +39,15 @@ export const failover = z.object({
   /** Null while the failover is in progress. */
   endedAt: count.nullable(),
   outcome: z.enum(["running", "online", "offline", "failed"]),
-  steps: rows(z.object({ at: count, node: name.nullable(), text: sentence })),
+  steps: rows(
+    z.object({
+      at: count,
+      node: name.nullable(),
+      text: sentence,
+      /** What happened, and to which resource or by which node. Absent in records of agents up to 0.4. */
+      event: z.object({ code: name, subject: name.nullable() }).exactOptional(),
+    }),
+  ),
 });
 export type FailoverRecord = z.infer<typeof failover>;
 export type FailoverCause = FailoverRecord["cause"];

@@ -1,10 +1,7 @@
-/**
- * Builds the steps of a failover. Alerts give exact times but cover only this node; views fill in the rest.
- * Steps are deduplicated by their text, also across the two nodes, so do not reword a step that both nodes
- * can report.
- */
+/** Builds the steps of a failover. Alerts give exact times but cover only this node; views fill in the rest. */
 
 import { getOwn } from "../../fleet/records.ts";
+import { eventOf } from "../../released/failovers.ts";
 import { instanceOn } from "../live/instances.ts";
 import type { ClusterView, GroupView, InstanceView, NodeState, ResourceView } from "../live/view.ts";
 import type { AlertEvent } from "../pacemaker/alerts.ts";
@@ -30,11 +27,16 @@ export function resourcesOf(group: GroupView): Map<string, string> {
   );
 }
 
+/** Whether both report the same, at whatever time. */
+export function isSameStep(a: Step, b: Step): boolean {
+  const [first, second] = [eventOf(a), eventOf(b)];
+  return a.node === b.node && first.code === second.code && first.subject === second.subject;
+}
+
 /** Inserts a step in chronological order. A duplicate keeps the earlier of the two times. */
 export function addStep(steps: readonly Step[], step: Step): Step[] {
   const isSame = (other: Step) =>
-    other.text === step.text &&
-    other.node === step.node &&
+    isSameStep(other, step) &&
     (Math.abs(other.at - step.at) <= sameStepMs || isSameChange(steps, step, other));
   const at = steps.find(isSame)?.at ?? step.at;
   const others = steps.filter((other) => !isSame(other));
@@ -44,11 +46,13 @@ export function addStep(steps: readonly Step[], step: Step): Step[] {
 
 /** A view can show a change long after its alert, for example while an address is held until a promotion. */
 function isSameChange(steps: readonly Step[], a: Step, b: Step): boolean {
-  const [name = ""] = a.text.split(" ");
-  const { online, offline, promoted, demoted } = stepTexts;
-  const isBetween = ({ at, node, text }: Step) =>
-    node === a.node && text.startsWith(`${name} `) && (at - a.at) * (at - b.at) < 0;
-  return [online, offline, promoted, demoted].some((text) => text(name) === a.text) && !steps.some(isBetween);
+  const { code, subject } = eventOf(a);
+  const isBetween = (step: Step) =>
+    step.node === a.node &&
+    eventOf(step).subject === subject &&
+    eventOf(step).code !== "note" &&
+    (step.at - a.at) * (step.at - b.at) < 0;
+  return ["online", "offline", "promoted", "demoted"].includes(code) && !steps.some(isBetween);
 }
 
 interface AlertSubject {
@@ -61,24 +65,23 @@ interface AlertSubject {
 export function addAlertSteps(steps: Step[], alerts: readonly AlertEvent[], about: AlertSubject): Step[] {
   let all = steps;
   for (const alert of alerts) {
-    const text = alertText(alert, about);
-    if (text !== null) all = addStep(all, { at: alert.at, node: alert.node, text });
+    const step = alertStep(alert, about);
+    if (step !== null) all = addStep(all, { at: alert.at, node: alert.node, ...step });
   }
   return all;
 }
 
 /** Returns null for alerts that do not affect the group. */
-function alertText(alert: AlertEvent, { resources, from, replicated = [] }: AlertSubject): string | null {
-  if (alert.kind === "node") return alert.text === "lost" && alert.node === from ? stepTexts.lost : null;
-  if (alert.kind === "fencing") return alert.node === from ? fenceText(alert) : null;
+function alertStep(alert: AlertEvent, { resources, from, replicated = [] }: AlertSubject): Happening | null {
+  if (alert.kind === "node") return alert.text === "lost" && alert.node === from ? happened("lost") : null;
+  if (alert.kind === "fencing") return alert.node === from ? fenceStep(alert) : null;
   const name = resources.get(alert.resource);
   if (name === undefined || alert.status === 1) return null;
-  if (hasFailed(alert)) return failureText(name, alert);
-  if (alert.task === "start")
-    return replicated.includes(name) ? stepTexts.replica(name) : stepTexts.online(name);
-  if (alert.task === "stop") return stepTexts.offline(name);
-  if (alert.task === "promote") return stepTexts.promoted(name);
-  return alert.task === "demote" ? stepTexts.demoted(name) : null;
+  if (hasFailed(alert)) return failureStep(name, alert);
+  if (alert.task === "start") return happened(replicated.includes(name) ? "replica" : "online", name);
+  if (alert.task === "stop") return happened("offline", name);
+  if (alert.task === "promote") return happened("promoted", name);
+  return alert.task === "demote" ? happened("demoted", name) : null;
 }
 
 /** A primary passes its check with code 8. */
@@ -87,9 +90,9 @@ export function hasFailed({ task, rc, status }: AlertEvent): boolean {
 }
 
 /** "Operation reboot of n1 by n2 for pacemaker-controld.48@n2: OK (ref=...)". */
-function fenceText({ rc, text }: AlertEvent): string {
+function fenceStep({ rc, text }: AlertEvent): Happening {
   const by = / by (\S+) for /.exec(text)?.[1];
-  return rc === 0 ? stepTexts.fenced(by ?? null) : stepTexts.notFenced(by ?? null);
+  return happened(rc === 0 ? "fenced" : "not-fenced", by);
 }
 
 export const taskFailures: Readonly<Record<string, string>> = {
@@ -99,10 +102,12 @@ export const taskFailures: Readonly<Record<string, string>> = {
   demote: "failed to become a replica",
 };
 
-function failureText(name: string, { task, text }: AlertEvent): string {
+function failureStep(name: string, { task, text }: AlertEvent): Happening {
   // Pacemaker's own description of a simulated failure is not helpful.
-  if (task === "asyncmon") return `A failure of ${name} was simulated`;
-  return `${name} ${getOwn(taskFailures, task) ?? "failed its health check"}: ${text}`;
+  if (task === "asyncmon") return happened("simulated", name);
+  const failure = getOwn(taskFailures, task);
+  const event = { code: `failed-${failure ? task : "monitor"}`, subject: name };
+  return { text: `${name} ${failure ?? "failed its health check"}: ${text}`, event };
 }
 
 /**
@@ -110,23 +115,31 @@ function failureText(name: string, { task, text }: AlertEvent): string {
  * previous failover.
  */
 export function withoutArrival(steps: Step[], from: string | null): Step[] {
-  const isArrival = ({ node, text }: Step) =>
-    text.endsWith(stepTexts.replica("")) ||
-    (node === from && [stepTexts.online(""), stepTexts.promoted("")].some((end) => text.endsWith(end)));
+  const isArrival = (step: Step) =>
+    (step.node === from ? ["replica", "online", "promoted"] : ["replica"]).includes(eventOf(step).code);
   const first = steps.findIndex((step) => !isArrival(step));
   return from === null || first === 0 ? steps : steps.slice(first < 0 ? steps.length : first);
 }
 
 const stepTexts = {
-  lost: "Lost: no heartbeats received",
-  online: (name: string) => `${name} is online`,
-  offline: (name: string) => `${name} is offline`,
-  replica: (name: string) => `${name} is running as a replica`,
-  promoted: (name: string) => `${name} was promoted to primary`,
-  demoted: (name: string) => `${name} was demoted`,
-  fenced: (by: string | null) => (by === null ? "Fenced" : `Fenced by ${by}`),
-  notFenced: (by: string | null) => (by === null ? "Fencing it failed" : `Fencing it by ${by} failed`),
-};
+  lost: () => "Lost: no heartbeats received",
+  "no-quorum": () => "This side has no quorum",
+  online: (name) => `${name} is online`,
+  offline: (name) => `${name} is offline`,
+  replica: (name) => `${name} is running as a replica`,
+  promoted: (name) => `${name} was promoted to primary`,
+  demoted: (name) => `${name} was demoted`,
+  simulated: (name) => `A failure of ${name} was simulated`,
+  fenced: (by) => (by === null ? "Fenced" : `Fenced by ${by}`),
+  "not-fenced": (by) => (by === null ? "Fencing it failed" : `Fencing it by ${by} failed`),
+} satisfies Record<string, (subject: string | null) => string>;
+
+type StepCode = keyof typeof stepTexts;
+type Happening = Required<Pick<Step, "text" | "event">>;
+
+function happened(code: StepCode, subject: string | null = null): Happening {
+  return { text: stepTexts[code](subject), event: { code, subject } };
+}
 
 export interface ViewStepInput {
   at: number;
@@ -143,7 +156,7 @@ export function addViewSteps(steps: Step[], { at, before, view, group, from }: V
   const was = nodeState(before, from);
   const is = nodeState(view, from);
   if (isMember(was) && (is === "down" || is === "unclean"))
-    found.push({ at, node: from, text: stepTexts.lost });
+    found.push({ at, node: from, ...happened("lost") });
   for (const resource of group.resources) {
     const old = before.groups
       .find(({ name }) => name === group.name)
@@ -154,11 +167,11 @@ export function addViewSteps(steps: Step[], { at, before, view, group, from }: V
     }
     if (old === undefined || (old.state === resource.state && old.owner === resource.owner)) continue;
     if (resource.state === "online")
-      found.push({ at, node: resource.owner, text: stepTexts.online(resource.name) });
+      found.push({ at, node: resource.owner, ...happened("online", resource.name) });
     if (resource.state === "offline" && old.owner !== null)
-      found.push({ at, node: old.owner, text: stepTexts.offline(resource.name) });
+      found.push({ at, node: old.owner, ...happened("offline", resource.name) });
   }
-  if (before.hasQuorum && !view.hasQuorum) found.push({ at, node: null, text: "This side has no quorum" });
+  if (before.hasQuorum && !view.hasQuorum) found.push({ at, node: null, ...happened("no-quorum") });
   return withStopNotes(found.reduce(addStep, steps), { at, group, from });
 }
 
@@ -171,19 +184,19 @@ function instanceSteps(old: ResourceView, { name, instances = [] }: ResourceView
     // An instance on a lost node was not stopped in order.
     return was === undefined || was.state === "unknown" || is.state === "unknown" ? [] : [{ was, is }];
   });
-  const step = ({ node }: InstanceView, text: (name: string) => string): Step => ({
+  const step = ({ node }: InstanceView, code: StepCode): Step => ({
     at,
     node,
-    text: text(name),
+    ...happened(code, name),
   });
   return [
     ...changes
       .filter(({ was, is }) => isPrimary(was) && is.role === "replica")
-      .map(({ is }) => step(is, stepTexts.demoted)),
-    ...changes.filter(({ was, is }) => was.role && !is.role).map(({ is }) => step(is, stepTexts.offline)),
+      .map(({ is }) => step(is, "demoted")),
+    ...changes.filter(({ was, is }) => was.role && !is.role).map(({ is }) => step(is, "offline")),
     ...changes
       .filter(({ was, is }) => !serves(was) && serves(is))
-      .map(({ is }) => step(is, isPrimary(is) ? stepTexts.promoted : stepTexts.online)),
+      .map(({ is }) => step(is, isPrimary(is) ? "promoted" : "online")),
   ];
 }
 
@@ -194,10 +207,17 @@ function withStopNotes(
 ): Step[] {
   const notes = group.resources.flatMap(({ name, stopNote }) => {
     if (stopNote?.node !== from) return [];
-    const stop = steps.findLast(({ node, text }) => node === from && text === stepTexts.offline(name));
-    return [{ at: stop?.at ?? at, node: from, text: `${name}: ${stopNote.text}` }];
+    const stop = steps.findLast((step) => isSameStep(step, { at, node: from, ...happened("offline", name) }));
+    return [
+      {
+        at: stop?.at ?? at,
+        node: from,
+        text: `${name}: ${stopNote.text}`,
+        event: { code: "note", subject: name },
+      },
+    ];
   });
-  return notes.filter((note) => steps.every(({ text }) => text !== note.text)).reduce(addStep, steps);
+  return notes.filter((note) => !steps.some((step) => isSameStep(step, note))).reduce(addStep, steps);
 }
 
 export function nodeState(view: ClusterView | null, name: string | null): NodeState | null {

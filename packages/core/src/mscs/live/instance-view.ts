@@ -1,6 +1,8 @@
 /** The state of a resource that runs on both nodes, from the instances of its Pacemaker clone. */
+
 import { promotionScoreAttribute } from "../pacemaker/cib-model.ts";
 import type { CrmMonData, CrmMonNode, CrmMonResource } from "../pacemaker/crm-mon-data.ts";
+import { replicaAdvice } from "./replica-fix.ts";
 import {
   type InstanceView,
   type ResourceState,
@@ -113,12 +115,14 @@ function reportedBy({ attributes }: CrmMonNode, id: string): Reported {
   const number = (kind: string) => (/^\d{1,15}$/.test(text(kind)) ? Number(text(kind)) : null);
   const replication = replicationStates.find((state) => state === text("replication"));
   const witness = witnessStates.find((state) => state === text("witness"));
+  const advice = replicaAdvice.find((verb) => verb === text("advice"));
   const [lagBytes, lagS, needs, note] = [number("lag"), number("lag-seconds"), text("needs"), text("note")];
   return {
     ...(replication && { replication }),
     ...(witness && { witness }),
     ...(lagBytes !== null && { lagBytes }),
     ...(lagS !== null && { lagS }),
+    ...(advice && { advice }),
     ...(needs !== "" && { needs }),
     ...(text("risk") !== "" && { risk: text("risk") }),
     ...(text("start-error") !== "" && { startError: text("start-error") }),

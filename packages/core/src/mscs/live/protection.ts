@@ -128,14 +128,12 @@ function pairGaps({ hasQuorum, isQuorumForced, isMaintenance }: ClusterView): Pr
   ].map((text) => consequence(fault("pair", text)));
 }
 
+export const withoutWitness =
+  "if the nodes lose contact with each other, the one that is cut off may fence the healthy one";
+
 function witnessGaps({ witness }: MscsPolicy, { view, witnessOnline }: ProtectionEvidence): ProtectionGap[] {
   if (witness === null)
-    return [
-      fault(
-        gapKeys.noWitness,
-        "There is no witness: if the nodes lose contact with each other, the one that is cut off may fence the healthy one. Add a witness to the pair",
-      ),
-    ];
+    return [fault(gapKeys.noWitness, `There is no witness: ${withoutWitness}. Add a witness to the pair`)];
   const { node } = witness;
   const { votes = null, why = null, onlyFor } = view?.witness ?? {};
   const cause = why === null ? "" : `: ${why}`;

@@ -1,19 +1,36 @@
-/** The actions that the resource agent of replicated PostgreSQL can recommend in its messages. */
-import { agentFix, type Fix } from "../../fixes/fix.ts";
+/** The buttons for a message of the resource agent of replicated PostgreSQL. */
+import { type Fix, withActions } from "../../fixes/fix.ts";
 import type { FixAction } from "../../fixes/fix-action.ts";
-import type { ResourceView } from "./view.ts";
+import { withPeriod } from "../../fleet/index.ts";
+import { isAdvised } from "../../released/replicas.ts";
+import type { InstanceView, ResourceView } from "./view.ts";
+
+export const replicaAdvice = ["none", "recopy", "promote", "confirmOff"] as const;
+
+interface Source {
+  cluster: string;
+  group: string;
+  /** The instances whose message it is. */
+  from: readonly InstanceView[];
+}
 
 export function replicaFix(
   message: string,
-  { cluster, group }: { cluster: string; group: string },
+  { cluster, group, from }: Source,
   { name: resource, instances = [] }: ResourceView,
 ): Fix & { fix: string } {
   const target = { kind: "resource", cluster, group, resource } as const;
-  // A choice between two databases gets no button.
-  const [only, other] = instances.filter(({ loss }) => loss !== undefined);
-  return agentFix(message, [
-    { ...target, verb: "recopy" },
-    ...(only && !other ? [{ ...target, verb: "promote", to: only.node } as const] : []),
-    ...instances.map(({ node }): FixAction => ({ kind: "node", verb: "confirmOff", cluster, node })),
-  ]);
+  const actions = from.flatMap((instance) => {
+    const { node, loss } = instance;
+    const others = instances.filter((other) => other.node !== node);
+    // A choice between two databases gets no button.
+    const mayPromote = loss !== undefined && others.every((other) => other.loss === undefined);
+    const candidates: (FixAction & { verb: string })[] = [
+      { ...target, verb: "recopy" },
+      ...(mayPromote ? [{ ...target, verb: "promote", to: node } as const] : []),
+      ...others.map((other) => ({ kind: "node", verb: "confirmOff", cluster, node: other.node }) as const),
+    ];
+    return candidates.filter((action) => isAdvised(instance, action));
+  });
+  return withActions(withPeriod(message), actions);
 }

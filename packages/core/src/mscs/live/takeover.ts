@@ -52,7 +52,9 @@ function obstacleOf(
     outlook: TakeoverObstacle["outlook"],
     usual: Fix | string = inspect,
   ): TakeoverObstacle => {
-    const { fix, repair } = asFix(needs === undefined ? usual : replicaFix(needs, target, resource));
+    const { fix, repair } = asFix(
+      needs === undefined ? usual : replicaFix(needs, { ...target, from: [instance] }, resource),
+    );
     return {
       cause: `${subject} ${predicate}`,
       fix: (fix ?? inspect).replace(/\.$/, ""),
@@ -77,6 +79,7 @@ function obstacleOf(
     const { cause, fix } = causeAndFix(risk);
     return { cause: `${subject} is not ready. ${cause}`, fix: fix ?? inspect, outlook: "stuck" };
   }
+  if (needs !== undefined && replication === "catching-up") return obstacle("cannot catch up", "stuck");
   if (replication === "disconnected") return obstacle("is not connected to the primary", "unclear");
   const lag = lagText(instance);
   if (replication === "catching-up" || instance.canBePromoted)

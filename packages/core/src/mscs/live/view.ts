@@ -2,11 +2,13 @@
  * Schemas for the live state of a pair, in MSCS terms, and for its agents' reports. Unknown fields from newer
  * agents are dropped, and missing fields mean "unknown".
  */
+
 import * as z from "zod";
 import { address, count, name, rows, sentence } from "../../fleet/schema-parts.ts";
 import { pairOperationSchema } from "../commands/command.ts";
 import { failover } from "../history/failovers.ts";
 import { readiness } from "../readiness/facts.ts";
+import { replicaAdvice } from "./replica-fix.ts";
 
 const resourceState = z.enum(["online", "offline", "failed", "pending", "unknown"]);
 
@@ -37,6 +39,8 @@ const instanceView = z.object({
   lagS: count.exactOptional(),
   /** The step that an admin must take before it can continue, and why. */
   needs: sentence.exactOptional(),
+  /** The command that `needs` or `outage` recommends. Absent from agents up to 0.4. */
+  advice: z.enum(replicaAdvice).exactOptional(),
   /** Why a takeover cannot be relied on, although the instance is running. This and the next two end with the fix. */
   risk: sentence.exactOptional(),
   /** Why it could not start again. */

@@ -2,6 +2,7 @@
 
 import { fenceDevicesOf, fencingSummary } from "../fencing/devices.ts";
 import { needsFencing } from "../fencing/needs.ts";
+import { withoutWitness } from "../live/protection.ts";
 import { possibleOwnersOf } from "../pacemaker/compile-group.ts";
 import { needsUnfencing, powerFencingFix, unfencingText } from "../pacemaker/fence-agents.ts";
 import { holdsSharedDisk } from "../resources/types.ts";
@@ -45,7 +46,7 @@ function hasWitness(policy: MscsPolicy): ValidationTest {
   const test = subject("witness", "The pair has a witness");
   if (policy.witness !== null) return passed(test, `${policy.witness.node} (${policy.witness.address})`);
   return missingProtection(policy, test, {
-    found: "Without a third vote, neither node can continue alone.",
+    found: `There is no witness: ${withoutWitness}.`,
     cure: "Add a third machine as the witness in the fleet file.",
   });
 }

@@ -38,6 +38,7 @@ describe("a plan that removes something", () => {
     expect(report.endings).toEqual([
       {
         object: { kind: "mscs-cluster", name: "data" },
+        cluster: "data",
         what: "pair data",
         text: "pair data is not in this file: its group sql stops on db-1 and db-2",
       },

@@ -1,5 +1,6 @@
 /** Checks that compare the new plan with the previous one: R32, and changes that affect a whole cluster. */
 
+import { cureWith } from "../../fixes/fix.ts";
 import { changedValue, isSameJson, type Refusal } from "../../fleet/index.ts";
 import { hasUnicastHeartbeats, type WlbsPolicy } from "../../wlbs/index.ts";
 import { clustersOf, type Policies } from "../clusters.ts";
@@ -16,7 +17,7 @@ export function checkR32(before: Policies, after: Policies, { converging }: Inve
       refusal("R32", [["wlbs-cluster", cluster]], {
         message: `Cluster ${cluster} is converging, and this plan changes it`,
         reason: "A change during convergence restarts it, so all hosts must converge first.",
-        cure: `Wait until "bulkhead wlbs query ${cluster}" shows converged. If it takes long, "bulkhead wlbs heartbeats ${cluster}" shows which host is holding up the others. In an emergency, override the rule in the console or with --override R32.`,
+        ...cureWith`Wait until "bulkhead wlbs query ${cluster}" shows converged. If it takes long, ${{ kind: "show", what: "heartbeats", name: cluster }} to see which host is holding up the others. In an emergency, override the rule in the console or with --override R32.`,
       }),
     );
 }

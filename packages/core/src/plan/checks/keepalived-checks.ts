@@ -1,4 +1,5 @@
 /** Checks for virtual IPs that keepalived has on an enrolled machine (B-keepalived). */
+import { cureBy, cureWith } from "../../fixes/fix.ts";
 import { formatList, type Refusal } from "../../fleet/index.ts";
 import { keepalivedLabel, keepalivedUse } from "../../wlbs/index.ts";
 import { bareAddress, nodeNamed, nodeRoles, virtualIps } from "../intent-queries.ts";
@@ -50,8 +51,8 @@ function checkCluster({ cluster, wlbs, before }: Cluster, inventory: Inventory):
   );
   if (wlbs.replaces && !isStarted) {
     const reason = "keepalived keeps serving the clients, and the hosts stay stopped.";
-    const cure = `After this deployment, hand the addresses over with: bulkhead wlbs switch ${cluster}`;
-    return [warning("B-keepalived", objects, { message, reason, cure, mentions })];
+    const cure = cureBy("After this deployment, hand the addresses over", { kind: "switch", cluster });
+    return [warning("B-keepalived", objects, { message, reason, ...cure, mentions })];
   }
   const reason =
     "keepalived and the cluster would both answer for the same address, and connections would fail.";
@@ -74,7 +75,7 @@ function checkStoppedHosts({ cluster, wlbs, before }: Cluster): Refusal[] {
     warning("B-keepalived", [["wlbs-cluster", cluster]], {
       message: `${formatList(added)} will stay stopped, because ${cluster} has replaces: keepalived`,
       reason: "No enrolled machine runs keepalived for its virtual IPs.",
-      cure: `If keepalived runs on other machines, enroll them, and then run bulkhead wlbs switch ${cluster}. If the cluster has replaced it, remove replaces.`,
+      ...cureWith`If keepalived runs on other machines, enroll them, and then ${{ kind: "switch", cluster }}. If the cluster has replaced it, remove replaces.`,
     }),
   ];
 }

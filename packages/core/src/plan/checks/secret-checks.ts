@@ -1,4 +1,5 @@
 /** B-secret: checks that references to named secrets resolve, and flags secrets that are written directly into the file. */
+import { type Cure, cureWith } from "../../fixes/fix.ts";
 import { mapValues, mask, type Refusal, type RefusalText } from "../../fleet/index.ts";
 import { addressAgent, fenceDeviceId, fenceDevicesOf, fenceTargetParameters } from "../../mscs/index.ts";
 import {
@@ -160,7 +161,7 @@ function fieldText({ site, place: { kind, key } }: SecretLocation): string {
 function checkReference(target: string, where: SecretLocation, inventory: Inventory): Refusal[] {
   const { site, place } = where;
   const name = secretNameOf(target);
-  const refused = (problem: string, words: Pick<Refusal, "reason" | "cure">) => [
+  const refused = (problem: string, words: Pick<Refusal, "reason" | "cure" | "repair">) => [
     refusal("B-secret", site.objects, { message: `${fieldText(where)} ${problem}`, ...words }),
   ];
   if (!takesReferences(place))
@@ -183,7 +184,7 @@ function checkReference(target: string, where: SecretLocation, inventory: Invent
   return refused(`uses secret ${name}, which is not set for ${site.cluster}`, {
     reason:
       "A cluster can use only its own secrets. Only a fleet-wide admin can give it access to a fleet-wide secret.",
-    cure: `Run: bulkhead secrets set ${name} --cluster ${site.cluster}`,
+    ...cureWith`${{ kind: "setSecret", name, cluster: site.cluster }}.`,
   });
 }
 
@@ -191,21 +192,23 @@ function literalSecretText(where: SecretLocation): RefusalText {
   const { site, place } = where;
   const suffix = place.kind === "parameter" ? place.key : "password";
   const name = `${site.stem}-${suffix}`.slice(0, 63);
-  const set = `Run "bulkhead secrets set ${name} --cluster ${site.cluster}" and enter a new value`;
-  const fixes: Partial<Record<string, string>> = {
-    parameter: `${set}, then write ${place.key}: "${secretReference(name)}".`,
-    command: `${set}, then write ${secretReference(name)} in its place and put the whole command in quotes.`,
-    argument: `${set}, then write "${secretReference(name)}" in its place.`,
-    setting:
-      place.key === "options"
-        ? "Put it in a root-only file on both nodes, and refer to that file with credentials=."
-        : "Use a health check that needs no key, or a probe script with a named secret as its argument.",
+  const set = { kind: "setSecret", name, cluster: site.cluster } as const;
+  const fixes: Partial<Record<string, Cure>> = {
+    parameter: cureWith`${set} and enter a new value, then write ${place.key}: "${secretReference(name)}".`,
+    command: cureWith`${set} and enter a new value, then write ${secretReference(name)} in its place and put the whole command in quotes.`,
+    argument: cureWith`${set} and enter a new value, then write "${secretReference(name)}" in its place.`,
+    setting: {
+      cure:
+        place.key === "options"
+          ? "Put it in a root-only file on both nodes, and refer to that file with credentials=."
+          : "Use a health check that needs no key, or a probe script with a named secret as its argument.",
+    },
   };
   return {
     message: `${fieldText(where)} seems to contain a secret`,
     reason:
       "The fleet file is stored unencrypted with every plan. The value is masked for roles that cannot deploy here.",
-    cure: fixes[place.kind] ?? "",
+    ...(fixes[place.kind] ?? { cure: "" }),
   };
 }
 

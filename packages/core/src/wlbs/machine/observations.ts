@@ -8,9 +8,9 @@ const MINUTE_MS = 60_000;
 export function recordHealth(draft: Draft, event: WlbsEvent & { kind: "health" }): void {
   const { s } = draft;
   const { seen } = s;
-  const { rule, health, text, unasked = null, isOnTrial = false } = event;
+  const { rule, health, text, unasked = null, isOnTrial = false, failure } = event;
   const wasFailing = seen.health.get(rule)?.health === "failing";
-  seen.health = new Map(seen.health).set(rule, { health, text, unasked, isOnTrial });
+  seen.health = new Map(seen.health).set(rule, { health, text, unasked, isOnTrial, failure });
   // A probe that cannot run does not mean that the service has failed. The host serves, and reports a problem.
   const isFirst = seen.unproven.has(rule) && (health !== "unknown" || unasked !== null);
   if (isFirst) seen.unproven = new Map([...seen.unproven].filter(([name]) => name !== rule));

@@ -3,12 +3,13 @@
  * consecutive results. The agent runs the probes; this module only evaluates them.
  */
 import { checkName } from "../rule-text.ts";
-import type { Probe, RuleHealth } from "../types.ts";
+import type { Probe, RuleHealth, RuleView } from "../types.ts";
 
 export interface ProbeOutcome {
   ok: boolean;
   /** A description, such as "connection refused". */
   text: string;
+  isTimeout?: true;
   /** The probe could not run, which does not mean that the service has failed. */
   isUnasked?: true;
 }
@@ -21,6 +22,8 @@ export interface ProbeState {
   text: string | null;
   /** Why the probe currently cannot run, or null if it ran. */
   unasked: string | null;
+  /** The result that `text` describes. */
+  isTimeout?: true | undefined;
 }
 
 /** The state before the first result. */
@@ -38,14 +41,12 @@ export function nextProbeState(
   if (outcome.isUnasked) return { ...state, unasked: outcome.text };
   const { health } = state;
   const observed = outcome.ok ? "healthy" : "failing";
-  if (observed === health || (health === "unknown" && outcome.ok)) {
-    return { health: observed, against: 0, text: outcome.text, unasked: null };
-  }
+  const { text, isTimeout } = outcome;
+  const changed = { health: observed, against: 0, text, unasked: null, isTimeout } as const;
+  if (observed === health || (health === "unknown" && outcome.ok)) return changed;
   const against = state.against + 1;
   const needed = outcome.ok ? rise : fall;
-  return against >= needed
-    ? { health: observed, against: 0, text: outcome.text, unasked: null }
-    : { ...state, against, unasked: null };
+  return against >= needed ? changed : { ...state, against, unasked: null };
 }
 
 export interface RuleVerdict {
@@ -55,6 +56,7 @@ export interface RuleVerdict {
   unasked: string | null;
   /** See `RuleView.isProbeOnTrial`. */
   isOnTrial: boolean;
+  failure?: NonNullable<RuleView["failure"]>;
 }
 
 interface JudgedProbe {
@@ -72,7 +74,9 @@ export function ruleVerdict(probes: readonly JudgedProbe[]): RuleVerdict | null 
   const joined = (some: readonly JudgedProbe[], part: "text" | "unasked"): string | null =>
     some.flatMap((each) => named(each, each.state[part], probes)).join("; ") || null;
   const deciding = probes.filter(({ state }) => state.health === health);
+  const [first] = failing;
   return {
+    ...(first && { failure: { probe: probes.indexOf(first), isTimeout: first.state.isTimeout === true } }),
     health,
     text: joined(deciding, "text"),
     unasked: joined(probes, "unasked"),

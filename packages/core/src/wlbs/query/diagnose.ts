@@ -112,6 +112,7 @@ const rejectedHeartbeats: DiagnosticCheck = ({ rejected, policy }) =>
       make(kind, {
         text: `${text}.`,
         cure,
+        peers: isChangingOver ? [host.node] : [],
         evidence: [`${count} since the agent started, the latest from ${from}`],
       }),
     ];
@@ -147,12 +148,13 @@ const openFirewall = (node: string, { heartbeatPort }: WlbsPolicy): string =>
 /** Heartbeats reach the NIC but are dropped on this host, by a firewall or because the interface has lost its address. */
 const deaf: DiagnosticCheck = (e) => {
   if (e.deafTo.length === 0) return [];
-  const names = e.deafTo.map((hostId) => nodeOf(e, hostId)).join(", ");
+  const peers = e.deafTo.map((hostId) => nodeOf(e, hostId));
   return [
     error("deaf", {
       text: `Heartbeats from the other hosts of ${e.policy.cluster} reach the network interface of ${e.node}, but not its agent. ${e.node} takes no new clients as long as another host can.`,
       cure: openFirewall(e.node, e.policy),
-      evidence: [`heartbeats from ${names} reach ${interfaceOf(e)}, but not the agent`],
+      peers,
+      evidence: [`heartbeats from ${peers.join(", ")} reach ${interfaceOf(e)}, but not the agent`],
     }),
   ];
 };
@@ -164,6 +166,7 @@ const oneWay: DiagnosticCheck = (e) =>
       error("one-way", {
         text: `${e.node} receives heartbeats from ${node}, but ${node} receives none from ${e.node}.`,
         cure: `${openFirewall(node, e.policy)} If the port is already open, check for a switch filter on traffic from ${e.node} to ${node}.`,
+        peers: [node],
         evidence: [`heartbeats from ${node} do not acknowledge ${e.node}`],
       }),
     );
@@ -182,6 +185,7 @@ const partialMesh: DiagnosticCheck = (e) => {
     error("partial-mesh", {
       text: `Heartbeats from ${nodeOf(e, id)} reach ${by.join(", ")}, but not ${e.node}.`,
       cure: `Check the cabling, VLAN and multicast filtering between ${e.node} and ${nodeOf(e, id)}.`,
+      peers: [nodeOf(e, id), ...by],
       evidence: by.map((node) => `${node} acknowledges ${nodeOf(e, id)}`),
     }),
   );
@@ -194,6 +198,7 @@ const duplicateId: DiagnosticCheck = (e) =>
       error("duplicate-host-id", {
         text: `Host ID ${hostId} is used by both ${node} and ${sharesIdWith}.`,
         cure: "Give one of them a free host ID in the fleet file and apply it.",
+        peers: [node, sharesIdWith ?? node],
         evidence: [`both send heartbeats as host ${hostId}`],
       }),
     );
@@ -211,12 +216,14 @@ const differingPolicy: DiagnosticCheck = (e) =>
         ? warning("policy-differs", {
             text: `${node} and ${e.node} have different parameters or port rules.`,
             cure,
-            evidence: evidence,
+            evidence,
+            peers: [node],
           })
         : error("rule-count-mismatch", {
             text: `${node} has ${ruleCount} port rules and ${e.node} has ${ours}.`,
             cure,
-            evidence: evidence,
+            evidence,
+            peers: [node],
           });
     });
 
@@ -226,6 +233,7 @@ const unlistedHost: DiagnosticCheck = (e) =>
     .map(({ hostId, node }) =>
       error("unnamed-host", {
         text: `${node} sends heartbeats as host ${hostId}, but the policy on ${e.node} does not list it with that ID.`,
+        peers: [node],
         cure: `Add ${node} to the fleet file. If it is meant to be gone, drain it first (bulkhead-agent drainstop on ${node}).`,
       }),
     );
@@ -242,24 +250,27 @@ const macBlocked: DiagnosticCheck = (e) => {
     error("cluster-mac-blocked", {
       text: `Frames to the cluster MAC ${policy.clusterMac} from the port of ${node} do not reach ${e.node}.`,
       cure: "Make the switch flood this MAC to the ports of all hosts, or add a static entry for these ports. In igmp mode the switch needs a querier.",
+      peers: [node],
       evidence: [`heartbeats from ${node} reach ${e.node}, but its probe frames do not`],
     }),
   );
 };
 
-function blockedNames({ blockedFrom, policy, policyDigest, heard }: Evidence, isAtCard: boolean): string {
+function blockedPeers({ blockedFrom, policy, policyDigest, heard }: Evidence, isAtCard: boolean): string[] {
   const from = blockedFrom.filter((host) => host.isAtCard === isAtCard).map(({ address }) => address);
   const senders = policy.hosts.filter(({ dedicatedIp }) => from.includes(dedicatedIp));
   // Another policy may have the unicast transport.
   const others = heard.filter((host) => host.policyDigest !== policyDigest).map(({ node }) => node);
-  return senders.flatMap(({ node }) => (others.includes(node) ? [] : [node])).join(", ");
+  return senders.flatMap(({ node }) => (others.includes(node) ? [] : [node]));
 }
 
 const blockedByFirewall: DiagnosticCheck = (e) => {
-  const names = blockedNames(e, true);
+  const peers = blockedPeers(e, true);
+  const names = peers.join(", ");
   if (names === "") return [];
   return [
     warning("beats-blocked", {
+      peers,
       text: `The firewall on ${e.node} drops heartbeats from ${names}. The agent receives copies over a fallback path, so clients are not affected yet.`,
       cure: openFirewall(e.node, e.policy),
       evidence: [`heartbeats from ${names} reach ${interfaceOf(e)}, but not the agent`],
@@ -268,11 +279,13 @@ const blockedByFirewall: DiagnosticCheck = (e) => {
 };
 
 const blockedByNetwork: DiagnosticCheck = (e) => {
-  const names = blockedNames(e, false);
+  const peers = blockedPeers(e, false);
+  const names = peers.join(", ");
   if (names === "") return [];
   const { heartbeatGroup, heartbeatPort } = e.policy;
   return [
     warning("beats-blocked", {
+      peers,
       text: `Multicast heartbeats from ${names} do not reach ${e.node}. It requests direct copies instead, so clients are not affected yet.`,
       cure: `Make sure that the switch forwards multicast to ${heartbeatGroup} between ${e.node} and ${names}. IGMP snooping needs a querier. If the network has no multicast, set heartbeatTransport: unicast.`,
       evidence: [`heartbeats from ${names} arrive directly, but not on ${heartbeatGroup}:${heartbeatPort}`],
@@ -284,6 +297,7 @@ const twoCoordinators: DiagnosticCheck = (e) =>
   e.clashes.map(({ node, mine, theirs }) =>
     error("two-coordinators", {
       text: `${e.policy.cluster} was partitioned: ${e.node} and ${node} served clients independently at the same time.`,
+      peers: [node],
       cure: "The smaller side rejoins automatically. Check why the hosts lost contact (switch, cable, multicast).",
       evidence: [
         `${e.node}: epoch ${mine.epoch} with hosts ${mine.members.join(", ")}`,
@@ -292,17 +306,20 @@ const twoCoordinators: DiagnosticCheck = (e) =>
     }),
   );
 
-/** Both `text` values are part of stored incident keys, so their wording must not change. */
 const duplicateVip: DiagnosticCheck = ({ claims, policy, node }) =>
   claims.map(({ vip, mac, host }) => {
+    const claim = { vip, mac, host, reporter: node };
     if (host !== null) {
       return error("duplicate-vip", {
+        claim,
+        peers: [host],
         text: `${host} also answers for the virtual IP ${vip}, although ${node} does not hear it.`,
         cure: `Check the network between ${node} and ${host}. If the agent on ${host} is stopped, remove ${vip} from that host.`,
         evidence: [`${mac}, the MAC of ${host}, answers ${vip}`],
       });
     }
     return error("duplicate-vip", {
+      claim,
       text: `Another machine claims the virtual IP ${vip}: ${mac}.`,
       cure: `Look up the MAC in the switch's address table and remove ${vip} from that machine. Until then, some clients reach it instead of the cluster.`,
       evidence: [

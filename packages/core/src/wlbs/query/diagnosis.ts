@@ -65,18 +65,16 @@ export type Diagnosis = Omit<HostProblem, "since">;
 /** Checks for one kind of problem. */
 export type DiagnosticCheck = (evidence: Evidence) => Diagnosis[];
 
-interface DiagnosisText {
-  text: string;
-  cure: string;
+interface DiagnosisText extends Pick<Diagnosis, "text" | "cure" | "peers" | "claim"> {
   evidence?: string[];
 }
 
-export function error(kind: string, { text, cure, evidence = [] }: DiagnosisText): Diagnosis {
-  return { kind, severity: "error", text, cure, evidence };
+export function error(kind: string, { evidence = [], ...rest }: DiagnosisText): Diagnosis {
+  return { kind, severity: "error", evidence, ...rest };
 }
 
-export function warning(kind: string, { text, cure, evidence = [] }: DiagnosisText): Diagnosis {
-  return { kind, severity: "warn", text, cure, evidence };
+export function warning(kind: string, { evidence = [], ...rest }: DiagnosisText): Diagnosis {
+  return { kind, severity: "warn", evidence, ...rest };
 }
 
 export function nodeOf({ policy }: Evidence, hostId: number): string {

@@ -100,13 +100,20 @@ function shownPolicy(s: WlbsState): WlbsPolicy | undefined {
   return (current ?? s.policies.active ?? s.policies.newest)?.policy;
 }
 
-function healthOf(s: WlbsState, { name, probe }: PortRule): Pick<RuleView, "health" | "healthText"> {
+function healthOf(
+  s: WlbsState,
+  { name, probe }: PortRule,
+): Pick<RuleView, "health" | "healthText" | "failure"> {
   if (probe === null) return { health: "none", healthText: null };
   const verdict = s.seen.health.get(name);
   // The last pass of a probe that can no longer run says nothing about the present.
   if (verdict?.health === "healthy" && verdict.unasked !== null)
     return { health: "unknown", healthText: null };
-  return { health: verdict?.health ?? "unknown", healthText: verdict?.text ?? null };
+  return {
+    health: verdict?.health ?? "unknown",
+    healthText: verdict?.text ?? null,
+    ...(verdict?.failure && { failure: verdict.failure }),
+  };
 }
 
 /** Lets a rollout try a renamed, split or moved rule on one host, although it takes effect only when all hosts have it. */

@@ -11,7 +11,13 @@
 
 import type { HostVerb, RuleVerb } from "../commands.ts";
 import type { Link } from "../data-plane-backend.ts";
-import type { DataPlane, HeartbeatSignal, RuleHealth, WlbsPolicy } from "../types.ts";
+import {
+  type DataPlane,
+  type HeartbeatSignal,
+  type RuleHealth,
+  type RuleView,
+  type WlbsPolicy,
+} from "../types.ts";
 import type { WlbsMessage } from "./messages.ts";
 import type { Voters } from "./votes.ts";
 
@@ -116,6 +122,7 @@ export type WlbsEvent =
       unasked?: string | null;
       /** See `RuleView.isProbeOnTrial`. */
       isOnTrial?: boolean;
+      failure?: RuleView["failure"];
     }
   /** The sticky clients that the kernel remembers, by rule. Sent every second, and in response to `readSticky`. */
   | { kind: "sticky"; now: number; rules: { name: string; clients: string[] }[] }

@@ -1,13 +1,19 @@
 /** The agent's observations: probe results, the cluster interface, other machines on the segment, and missing heartbeats. */
 import type { Link } from "../data-plane-backend.ts";
-import type { RejectedBeats, RuleHealth } from "../types.ts";
+import { type RejectedBeats, type RuleHealth, type RuleView } from "../types.ts";
 import type { BlockedHost, UnheardHost } from "./events.ts";
 
 export interface Observations {
   /** This host's probe results, by rule. */
   health: Map<
     string,
-    { health: RuleHealth; text: string | null; unasked: string | null; isOnTrial: boolean }
+    {
+      health: RuleHealth;
+      text: string | null;
+      unasked: string | null;
+      isOnTrial: boolean;
+      failure?: RuleView["failure"];
+    }
   >;
   /** The rules that take no clients here until their probe has a result, and whether that probe has been requested. */
   unproven: ReadonlyMap<string, "due" | "asked">;

@@ -1,7 +1,7 @@
 /** Resolves a request's pair, and sends queries to its connected nodes. */
 
 import type { Missing } from "@bulkhead/api";
-import type { Refusal } from "@bulkhead/core/fleet";
+import { type Refusal, withPeriod } from "@bulkhead/core/fleet";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import { withoutEmptyGroups } from "@bulkhead/core/plan";
 import type { Db } from "@bulkhead/db";
@@ -157,7 +157,7 @@ function notAnswered(node: string, { code, message }: CommandResult): Refusal {
     severity: "error",
     objects: [{ kind: "node", name: node }],
     message: `The request to ${node} did not succeed (${code})`,
-    reason: /[.!?]$/.test(message) ? message : `${message}.`,
+    reason: withPeriod(message),
     cure: "Check the pair's status, fix the cause, and try again.",
   };
 }

@@ -1,7 +1,9 @@
 /** The `wlbs` part of the API context. Commands and queries go to hosts in parallel, and each command is audited per host. */
+
 import type { Actor, ApiContext, CommandOutcome, Missing, WlbsCommandRequest } from "@bulkhead/api";
 import { unconfirmedText } from "@bulkhead/core/evidence";
 import { findName, formatList, type Refusal } from "@bulkhead/core/fleet";
+import { cureWith } from "@bulkhead/core/problems";
 import {
   commandedRules,
   keepalivedLabel,
@@ -147,7 +149,7 @@ function startRefusals(policy: WlbsPolicy, options: WlbsServiceOptions): Refusal
     switchRefusal(policy.cluster, {
       message: `keepalived has the virtual IPs of ${policy.cluster}, on ${formatList(running.map(keepalivedLabel))}`,
       reason: "A started host would answer for the same addresses, and connections would fail.",
-      cure: `To take over, run bulkhead wlbs switch ${policy.cluster}.`,
+      ...cureWith`To take over, ${{ kind: "switch", cluster: policy.cluster }}.`,
     }),
   ];
 }

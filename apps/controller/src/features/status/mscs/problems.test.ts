@@ -330,7 +330,7 @@ describe("a replica", () => {
       ["standby-not-ready", "warn", message, "Wait until it has caught up."],
     ]);
     expect(problemsWith(primary, { ...catchingUp, needs: "Free some space." })).toEqual([
-      ["standby-not-ready", "error", message, "Free some space."],
+      ["standby-not-ready", "error", message.replace("is catching", "cannot catch"), "Free some space."],
     ]);
   });
 

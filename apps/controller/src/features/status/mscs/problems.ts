@@ -205,6 +205,7 @@ function resourceProblems(
     ...lagging.map(
       (item): Draft => ({
         code: "replica-lagging",
+        concerns: item.node,
         subject,
         message: `A failover of ${group} would take longer: the replica of ${name} on ${item.node} is ${lagText(item)} behind.`,
         fix: `Check the load and the disk of ${item.node}.`,
@@ -224,6 +225,7 @@ function protectionProblems(gap: ProtectionGap, { services }: PairFacts, best: R
     return [
       {
         code: "standby-not-ready",
+        concerns: node,
         topic: `unready ${node} ${group}`,
         severity,
         message,
@@ -245,6 +247,8 @@ function protectionProblems(gap: ProtectionGap, { services }: PairFacts, best: R
       code,
       topic,
       severity: "warn",
+      // A witness is also missing if only its agent is silent, which then explains nothing.
+      ...((isDown || view.witness.votes === false) && { concerns: missing }),
       message,
       ...(isDown && { fix: `Check ${missing} and start it again.` }),
     },

@@ -1,6 +1,8 @@
 /** Merges the findings of a cluster's hosts by kind, keeping each host's evidence. */
+
 import type { ClusterFinding } from "@bulkhead/api";
 import { formatList, groupBy } from "@bulkhead/core/fleet";
+import { findingKey, peersOf } from "@bulkhead/core/released";
 import type { HostProblem, WlbsPolicy } from "@bulkhead/core/wlbs";
 import type { HostReport } from "../../../base/reports/host-reports.ts";
 
@@ -27,11 +29,6 @@ export function clusterFindings(
   return withSplit(joined, split).toSorted((a, b) => rank(a) - rank(b) || a.since - b.since);
 }
 
-/** There is one finding per kind, except that each address conflict is listed separately. */
-export function findingKey({ kind, text }: HostProblem): string {
-  return kind === "duplicate-vip" ? `${kind} ${text}` : kind;
-}
-
 function rank({ severity }: ClusterFinding): number {
   return severity === "error" ? 0 : 1;
 }
@@ -49,7 +46,8 @@ function joinedFinding(policy: WlbsPolicy, reports: readonly HostFinding[]): Clu
     cure: [...new Set(findings.map(({ cure }) => cure))].slice(0, textsMax).join(" "),
     evidence,
     since: Math.min(...findings.map(({ since }) => since)),
-    hosts: affectedHosts(policy, reports, [...texts, ...evidence]),
+    hosts: affectedHosts(policy, reports),
+    ...(first.claim && { claim: first.claim }),
   };
 }
 
@@ -85,15 +83,9 @@ function joinedSentences(texts: readonly string[]): string {
   return sentences.filter((sentence, index) => sentences.lastIndexOf(sentence) === index).join(" ");
 }
 
-/** The hosts that report the finding or are named in it. */
-function affectedHosts(
-  policy: WlbsPolicy,
-  reports: readonly HostFinding[],
-  texts: readonly string[],
-): string[] {
-  const words = new Set(texts.join(" ").split(/[\s,.:;()]+/));
-  const reporters = new Set(reports.map(({ node }) => node));
-  return policy.hosts.map(({ node }) => node).filter((node) => reporters.has(node) || words.has(node));
+function affectedHosts(policy: WlbsPolicy, reports: readonly HostFinding[]): string[] {
+  const affected = new Set(reports.flatMap(({ node, finding }) => [node, ...peersOf(finding)]));
+  return policy.hosts.map(({ node }) => node).filter((node) => affected.has(node));
 }
 
 /** A split that the controller sees now replaces the hosts' finding about a past one, but keeps its evidence. */

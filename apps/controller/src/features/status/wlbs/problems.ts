@@ -1,9 +1,9 @@
 /** The problems of a WLBS cluster. There are none only if every host has a current report, is converged, and serves every port rule. */
+
 import type { ClusterFinding, WlbsHostSnapshot, WlbsSnapshot } from "@bulkhead/api";
 import { awaitsSwitch, drainText, type WlbsHostStatus, type WlbsRule } from "@bulkhead/api/conditions";
 import { withPeriod } from "@bulkhead/core/fleet";
 import {
-  agentFix,
   createProblem,
   type Fix,
   type FixAction,
@@ -14,10 +14,11 @@ import {
   isHostFailure,
   type Problem,
   type ProblemDetails,
+  withActions,
 } from "@bulkhead/core/problems";
+import { findingKey } from "@bulkhead/core/released";
 import { formatRuleTarget, isMissedByPeers } from "@bulkhead/core/wlbs";
 import { connectionFix } from "../node-problems.ts";
-import { findingKey } from "./findings.ts";
 
 type Cluster = Omit<WlbsSnapshot, "why">;
 /** `topic` and the host's name form the key. */
@@ -35,7 +36,7 @@ function creatorFor({ name }: Cluster, node: string): Create {
 export function findingProblem(cluster: string, finding: ClusterFinding): Problem {
   const { kind, text: message, cure, evidence, since, hosts: nodes } = finding;
   const reloads = nodes.map((host): FixAction => ({ kind: "host", verb: "reload", cluster, host }));
-  const fix = kind === "hook-failed" ? agentFix(cure, reloads) : { fix: cure };
+  const fix = kind === "hook-failed" ? withActions(cure, reloads) : { fix: cure };
   const severity = isHostFailure(kind) ? "warn" : finding.severity;
   const details = { key: findingKey(finding), severity, message, ...fix, evidence, since, nodes };
   return createProblem(

@@ -1,0 +1,34 @@
+import { expect, it } from "vitest";
+import { createProblem, type ProblemDetails } from "./create.ts";
+import type { ProblemCode } from "./registry.ts";
+import { byRootCause, withRootCauses } from "./root-causes.ts";
+
+const problem = (code: ProblemCode, details: Partial<ProblemDetails>, name = "data") =>
+  createProblem(code, { kind: "mscs", name }, { key: code, message: "", ...details });
+
+const standby = problem("standby-not-ready", { concerns: "db-2" });
+const disk = (details: Partial<ProblemDetails>, name?: string) =>
+  problem("disk-nearly-full", { nodes: ["db-2"], severity: "error", ...details }, name);
+
+it("lists a replica that is not ready under its full disk, in the replica's position", () => {
+  const trees = byRootCause(withRootCauses([standby, problem("config-drift", {}), disk({})]));
+  expect(trees.map(({ root, effects }) => [root, ...effects].map(({ code }) => code))).toEqual([
+    ["disk-nearly-full", "standby-not-ready"],
+    ["config-drift"],
+  ]);
+});
+
+it.each([
+  ["has space left", disk({ severity: "warn" })],
+  ["is the other node's", disk({ nodes: ["db-1"] })],
+  ["is in another pair", disk({}, "mail")],
+  ["alerts nobody", { ...disk({}), isPlanned: true as const }],
+])("doesn't blame a disk that %s", (_, other) => {
+  expect(withRootCauses([standby, other]).map(({ rootCause }) => rootCause)).toEqual([undefined, undefined]);
+});
+
+it("shows an effect whose cause is not in the list", () => {
+  expect(byRootCause(withRootCauses([standby, disk({})]).slice(0, 1))).toMatchObject([
+    { root: standby, effects: [] },
+  ]);
+});
