@@ -120,6 +120,8 @@ export interface PlanRequest {
   only?: readonly string[];
   /** The hash of the plan that the edit started from. If null, the file is compared with previously deployed plans. */
   base?: string | null;
+  /** From the caller's role, never from the client. The plan is stored with these instead of being computed. */
+  refusals?: Refusal[];
 }
 
 /** Changes deployed by others that this file would revert. */

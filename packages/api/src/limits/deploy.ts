@@ -1,11 +1,13 @@
 /** The fleet file, plans and deployments for a limited role, which can change only its own clusters and their current nodes. */
+
 import { isSameJson, isSameName, type Refusal } from "@bulkhead/core/fleet";
 import { coversCluster, outOfScope, type RoleScope } from "@bulkhead/core/people";
-import { type Intent, observerFilesOf, observersOf, servicesIn } from "@bulkhead/core/plan";
+import type { Intent } from "@bulkhead/core/plan";
 import { clusterOfRemoval, maskedLinesOf } from "@bulkhead/core/released";
 import type { DeploymentView, PlanView, Services } from "../context.ts";
 import { forbid } from "../refusal-error.ts";
 import { isOwnObject, type Members, scopeAmong } from "./fleet.ts";
+import { foreignChecks } from "./outside-checks.ts";
 
 const emptyIntent: Intent = { wlbs: {}, mscs: {} };
 
@@ -41,8 +43,13 @@ export function scopedDeployServices(
         if (only.length === 0) forbid(outOfScope(own, "This file would remove every cluster"));
         const other = only.find((name) => !coversCluster(own, name));
         if (other !== undefined) forbid(outOfScope(own, `${other} is outside your role`));
-        requireOwnReach(partOf(wanted, only), await inForce(), own);
-        const view = await all.plans.create(actor, { ...order, only });
+        const [part, present] = [partOf(wanted, only), await inForce()];
+        requireOwnNodes(part, present, own);
+        const view = await all.plans.create(actor, {
+          ...order,
+          only,
+          refusals: foreignChecks(part, present, own),
+        });
         const { takesBack } = view;
         const merged = takesBack?.merged ? await ownText(takesBack.merged, own) : null;
         const plan = ownPlan(view, own);
@@ -87,7 +94,9 @@ export function scopedDeployServices(
                   : "This plan also changes other clusters",
               ),
             );
-          requireOwnReach(partOf(wanted, own.clusters), present, own);
+          requireOwnNodes(partOf(wanted, own.clusters), present, own);
+          const [foreign] = foreignChecks(partOf(wanted, own.clusters), present, own);
+          if (foreign) forbid(foreign);
         }
         const result = await all.deployments.apply(actor, { ...order, within: own.clusters });
         return "refusals" in result
@@ -151,29 +160,12 @@ function membersOf({ wlbs, mscs }: Intent): Members[] {
   ];
 }
 
-/** A limited role cannot run code on other machines, or make them read files or connect. What is deployed can stay. */
-function requireOwnReach(wanted: Intent, deployed: Intent, own: RoleScope): void {
-  const present = partOf(deployed, own.clusters);
+/** Adding a machine to a cluster allows running code on it as root, so a limited role cannot add machines. */
+function requireOwnNodes(wanted: Intent, deployed: Intent, own: RoleScope): void {
   const nodesOf = (intent: Intent) => membersOf(intent).flatMap(({ nodes }) => nodes);
-  const isAmong = (names: string[]) => (node: string) => names.some((name) => isSameName(name, node));
-  const isGiven = isAmong(nodesOf(present));
-  const taken = nodesOf(wanted).find((node) => !isGiven(node));
+  const given = nodesOf(partOf(deployed, own.clusters));
+  const taken = nodesOf(wanted).find((node) => !given.some((name) => isSameName(name, node)));
   if (taken !== undefined) forbid(outOfScope(own, `Node ${taken} is not in any of your clusters`));
-  const before = new Map(servicesIn(present).map((service) => [service.id, service]));
-  for (const service of servicesIn(wanted)) {
-    const [old, observers] = [before.get(service.id) ?? {}, observersOf(service)];
-    const others = observers.filter((node) => !isAmong([...own.nodes])(node));
-    const added = others.find((node) => !isAmong(observersOf(old))(node));
-    if (added !== undefined) forbid(outOfScope(own, `Observer ${added} is not in any of your clusters`));
-    // Without named observers, the other tier's nodes read the files.
-    const isSameReader = observers.length > 0 || observersOf(old).length === 0;
-    const isAllowed = (file: string) => isSameReader && observerFilesOf(old).includes(file);
-    const file = observerFilesOf(service).find((each) => !isAllowed(each));
-    if (file !== undefined && (observers.length === 0 || others.length > 0))
-      forbid(
-        outOfScope(own, `The outside check of ${service.id} would read ${file} on nodes outside your role`),
-      );
-  }
 }
 
 /** A conflict with another cluster still blocks the plan, but does not reveal that cluster's name. */

@@ -76,8 +76,12 @@ describe("an admin of one cluster", () => {
   ])("makes no other node connect or read a file: %s", async (check, rule) => {
     const admin = await tokenOf("admin", ["web"]);
     const yaml = twoPairsYaml().split("mscs:")[0]?.replace("ports: 80", `ports: 81, outsideCheck: ${check}`);
-    const answer = await admin.mutate<PlanView>("plans.create", { yaml });
-    expect([answer.rule ?? undefined, answer.data?.problems ?? []]).toEqual([rule, []]);
+    const { report } = (await admin.mutate<PlanView>("plans.create", { yaml })).data;
+    const errors = report.refusals.filter(({ severity }) => severity === "error");
+    expect([errors.map((each) => each.rule), report.plan === null]).toEqual([
+      rule ? [rule] : [],
+      rule !== undefined,
+    ]);
   });
 
   it("takes neither a node nor an address of others, nor applies their plan", async () => {

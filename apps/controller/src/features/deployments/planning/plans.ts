@@ -58,7 +58,7 @@ export async function createPlan(
   const lost = parsed.ok
     ? await findRevertedChanges(planner, { yaml, wanted: parsed.intent, base: order.base ?? null })
     : null;
-  const found = [...refusals, ...(lost ? [revertWarning(lost)] : [])];
+  const found = [...(order.refusals ?? []), ...refusals, ...(lost ? [revertWarning(lost)] : [])];
   const { report, hash } = await buildReport(planner, {
     actor,
     override,
@@ -159,15 +159,13 @@ async function buildReport(
   { parsed, refusals, ...limits }: ParsedFile,
 ): Promise<PlanResult> {
   if (!parsed.ok) return { report: unreadableReport(parsed.problems.length), hash: null };
-  if (isBlocking(refusals))
-    return {
-      report: {
-        refusals,
-        plan: null,
-        summary: "Refused: --only names a cluster or pair that is not in the file",
-      },
-      hash: null,
-    };
+  if (isBlocking(refusals)) {
+    const isOutsideRole = refusals.some(({ rule }) => rule === "B-role-limit");
+    const why = isOutsideRole
+      ? "outside your role"
+      : "--only names a cluster or pair that is not in the file";
+    return { report: { refusals, plan: null, summary: `Refused: ${why}` }, hash: null };
+  }
   const { report: planned, hash } = await planIntent(planner, parsed.intent, limits);
   // The parser quotes values.
   const quoted = parsed.warnings ? withoutLiteralsOf(parsed.intent, parsed.warnings) : [];
