@@ -50,10 +50,11 @@ export function fixWith(texts: TemplateStringsArray, ...values: (string | FixAct
 /** A refusal's `cure` with its buttons. */
 export type Cure = { cure: string; repair?: Repair };
 
+export const asCure = ({ fix, repair }: WrittenFix): Cure => ({ cure: fix, ...(repair && { repair }) });
+
 /** Like `fixWith`, for a refusal. */
 export function cureWith(texts: TemplateStringsArray, ...values: (string | FixAction)[]): Cure {
-  const { fix, repair } = fixWith(texts, ...values);
-  return { cure: fix, ...(repair && { repair }) };
+  return asCure(fixWith(texts, ...values));
 }
 
 /** For example "Resume it first: bulkhead mscs resume data:db-1". */

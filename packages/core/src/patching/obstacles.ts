@@ -139,7 +139,7 @@ function withoutTaken({ taken }: PatchFleet, service: Service): Service {
 }
 
 function ruleObstacle(service: Service, host: string): Obstacle | null {
-  const { title, nodes, cause, fix } = service;
+  const { title, nodes, cause, fix, repair } = service;
   const own = nodes.find(({ node }) => node === host);
   const others = nodes.filter((node) => node !== own);
   const has = (health: string): boolean => others.some((node) => node.health === health);
@@ -149,6 +149,7 @@ function ruleObstacle(service: Service, host: string): Obstacle | null {
       message: `The hosts have not settled who serves ${title}`,
       reason: own.detail === null ? serviceSentence(service) : `${host}: ${own.detail}.`,
       cure: fix ?? "Try again in a moment.",
+      ...(repair && { repair }),
     };
   // A host that fails the rule takes nothing away, unless it is the only one that is left to try.
   if (has("works") || (own.health === "fails" && (own.share === 0 || has("fails")))) return null;

@@ -55,7 +55,7 @@ export function doctorService(sources: Sources, disks: DiskWatch): DoctorContext
   };
 }
 
-function refuseProblem({ code, fix }: Risk): Refusal {
+function refuseProblem({ code, fix, repair }: Risk): Refusal {
   return {
     rule: "B-risk",
     severity: "error",
@@ -63,5 +63,6 @@ function refuseProblem({ code, fix }: Risk): Refusal {
     message: `${code} is a current problem, and cannot be accepted`,
     reason: "The acceptance would also hide the next failure of this kind.",
     cure: fix,
+    ...(repair && { repair }),
   };
 }

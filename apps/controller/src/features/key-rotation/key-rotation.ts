@@ -2,8 +2,10 @@
  * Rotates a cluster's heartbeat key without a gap: all hosts accept the new key, then sign with it, then delete the old one. A step
  * starts when every host has confirmed the previous one, so an offline host delays the rotation but is never locked out.
  */
+
 import type { Actor, KeyRotation } from "@bulkhead/api";
 import { formatList, type Refusal } from "@bulkhead/core/fleet";
+import { asCure } from "@bulkhead/core/problems";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
 import { eventBy, refusalDetail, systemEvent } from "../../base/audit-events.ts";
@@ -147,7 +149,7 @@ export class KeyRotations implements JobKind {
         ...stillCanceling(cluster),
         message: `An earlier key rotation of ${cluster} is held`,
         reason: "It was restored from a backup.",
-        cure: heldFix(latest.id).fix,
+        ...asCure(heldFix(latest.id)),
       };
     if (this.#currentStep(cluster)) return null;
     const holder = this.#options.runner.lockHolder({ clusters: [cluster], nodes: [] });

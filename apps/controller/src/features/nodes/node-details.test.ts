@@ -145,7 +145,7 @@ describe("a node", () => {
       reboot: { state: "unknown" },
     });
     expect((await logs({ name: "web-1" })).refusals).toMatchObject([
-      { rule: "B-node-logs", cure: 'Update the agent with "bulkhead nodes update web-1".' },
+      { rule: "B-node-logs", cure: "Update the agent: bulkhead nodes update web-1" },
     ]);
     expect(story.agent("web-1").commands.map(({ verb }) => verb)).not.toContain("node.logs");
     story.agent("db-1").answer = () => ({ code: "ok", message: "", data: { entries: "rubbish" } });

@@ -28,6 +28,7 @@ export function checkTakeover(
     message: `${to} cannot take over ${group} now: ${obstacle.cause}`,
     reason: `The group keeps running on ${seen.owner}.`,
     cure: `${obstacle.fix}.`,
+    ...(obstacle.repair && { repair: obstacle.repair }),
   };
 }
 
