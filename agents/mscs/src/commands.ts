@@ -10,7 +10,7 @@ import { handleFence } from "./drill/fence-test.ts";
 import { handleRejoin } from "./drill/rejoin.ts";
 import { fenceWiringOf } from "./drill/wiring.ts";
 import { driftAdoption } from "./foreign/drift-adoption.ts";
-import { handleAgents, handleInspect, type InspectContext } from "./inspect/handlers.ts";
+import { handleAgents, handleInspect, type InspectContext } from "./inspector/handlers.ts";
 import type { Member } from "./member.ts";
 import type { CommandRequest, Submission } from "./operations/command-runner.ts";
 import { unsandboxed } from "./outside-sandbox.ts";

@@ -3,8 +3,8 @@ import { readdir, readFile, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { execute, executeOk } from "@bulkhead/pacemaker";
+import { readOrNull } from "./files.ts";
 import { unsandboxed } from "./outside-sandbox.ts";
-import { readOrNull } from "./setup/files.ts";
 
 /** The scripts are next to the agent's bundle or, in a checkout, next to its source directory. */
 const shipped = fileURLToPath(

@@ -6,7 +6,7 @@ import { readFile, stat, writeFile } from "node:fs/promises";
 import { secretReference } from "@bulkhead/core/secrets";
 import { renderXml } from "@bulkhead/pacemaker";
 import { expect, it, vi } from "vitest";
-import { readOrNull } from "./setup/files.ts";
+import { readOrNull } from "./files.ts";
 import { authkey, createHarness, healthyView, nodePolicy, policy } from "./testing/harness.ts";
 
 const secrets = { corosyncAuthkey: authkey };

@@ -19,16 +19,19 @@ import type { ModuleContext, ServiceModule } from "@bulkhead/runtime";
 import { createClientMirror } from "./clients/client-mirror.ts";
 import { handleMemberCommand } from "./commands.ts";
 import { setCpuWeight } from "./cpu-weight.ts";
+import { type ClusterPaths, clusterPaths } from "./files.ts";
+import { refuseAddressConflicts } from "./inspector/address-conflicts.ts";
+import { checkPolicy } from "./inspector/checked-policy.ts";
+import { pairPrograms } from "./inspector/machine.ts";
+import { withPostgresPrograms } from "./inspector/postgres/programs.ts";
+import { checkPairNode } from "./inspector/prerequisites/catalog.ts";
+import { readinessOf } from "./inspector/prerequisites/readiness.ts";
+import { createReadinessWatch } from "./inspector/watch.ts";
 import { type ActivePolicy, createMember, type Member, releaseMember } from "./member.ts";
 import { respondsOnNetwork } from "./operations/running-peer.ts";
-import { refuseAddressConflicts } from "./preflight/address-conflicts.ts";
-import { checkPolicy } from "./preflight/checked-policy.ts";
-import { checkPairNode, installPacemakerIfAllowed, withPostgresPrograms } from "./preflight/preflight.ts";
-import { readinessOf } from "./readiness/readiness.ts";
-import { createReadinessWatch } from "./readiness/watch.ts";
+import { installPackages } from "./packages.ts";
 import type { SetupTools } from "./setup/bring-up.ts";
 import { CorosyncConf } from "./setup/corosync-conf.ts";
-import { type ClusterPaths, clusterPaths } from "./setup/files.ts";
 import { createFencer } from "./watchdog/fencer.ts";
 import { createSbdService } from "./watchdog/sbd-service.ts";
 import { WatchdogFencing } from "./watchdog/watchdog-fencing.ts";
@@ -166,7 +169,8 @@ function preflight(context: ModuleContext): (policy: MscsPolicy) => Promise<Mscs
     return withPostgresPrograms(policy);
   };
   return async (policy) => {
-    if (policy.engine === "made") await installPacemakerIfAllowed(mayInstall);
+    if (policy.engine === "made" && mayInstall && (await missingPrograms(pairPrograms)).length > 0)
+      await installPackages(execute, "pair");
     return checkPolicy(policy, { recordFile: join(stateDir, "checked-policy"), log, check });
   };
 }

@@ -6,7 +6,7 @@ import type { MscsPolicy } from "@bulkhead/core/mscs";
 import { resolveSecrets } from "@bulkhead/core/secrets";
 import { execute, type PacemakerRunner, simulate } from "@bulkhead/pacemaker";
 import { type CommandResult, parseWhatIf, type WhatIfArguments } from "@bulkhead/protocol";
-import { withPostgresPrograms } from "./preflight/preflight.ts";
+import { withPostgresPrograms } from "./inspector/postgres/programs.ts";
 
 /**
  * Returns a `Prediction`. `args` has `event`, `policy` and `state` as JSON, and `from`, which is `live` for

@@ -228,9 +228,14 @@ it("inside core, wlbs and mscs never meet, and only plan sees both", () => {
 });
 
 /** Between the folders of each of these, imports go one way: what is at the bottom can be read without what is above it. */
-const layered = ["packages/core/src/wlbs", "apps/console/src"];
+const layered = [
+  "packages/core/src/wlbs",
+  "apps/console/src",
+  "agents/mscs/src",
+  "agents/mscs/src/inspector",
+];
 
-it.each(layered)("no two folders of %s import each other", (base) => {
+it.each(layered)("the folders of %s have no import cycle", (base) => {
   const inBase = files.filter(({ name }) => name.startsWith(`${base}/`) && !isTest(name));
   const between = inBase.flatMap(({ name, imports }) =>
     imports
@@ -239,9 +244,16 @@ it.each(layered)("no two folders of %s import each other", (base) => {
       .filter(({ from, to }) => from !== null && to !== null && from !== to),
   );
   expect(between).not.toEqual([]);
+  const reachedFrom = (start: string | null) => {
+    const reached = new Set([start]);
+    for (const folder of reached) for (const { from, to } of between) if (from === folder) reached.add(to);
+    return reached;
+  };
   const wrong = between
-    .filter(({ from, to }) => between.some((other) => other.from === to && other.to === from))
-    .map(({ name, from, to }) => `${name} imports ${to}, and ${to} imports ${from}: decide which is below`);
+    .filter(({ from, to }) => reachedFrom(to).has(from))
+    .map(
+      ({ name, from, to }) => `${name} imports ${to}, and ${to} leads back to ${from}: decide which is below`,
+    );
   expect(wrong).toEqual([]);
 });
 

@@ -18,8 +18,8 @@ import {
   readTokenMs,
 } from "@bulkhead/pacemaker";
 import { type CommandResult, type CommandVerb } from "@bulkhead/protocol";
-import { handleAgents, handleInspect } from "../inspect/handlers.ts";
-import { firstOutputLine } from "../inspect/machine.ts";
+import { handleAgents, handleInspect } from "../inspector/handlers.ts";
+import { firstOutputLine } from "../inspector/machine.ts";
 import { handleWhatIf } from "../what-if.ts";
 
 export interface ForeignOptions {

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import type { PairOperation } from "@bulkhead/core/mscs";
 import { createSerialQueue } from "@bulkhead/runtime";
-import { readOrNull, writeIfChanged } from "../setup/files.ts";
+import { readOrNull, writeIfChanged } from "../files.ts";
 
 /** Limits imposed by the status report. */
 const maxOperations = 16;

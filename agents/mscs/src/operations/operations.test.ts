@@ -5,7 +5,7 @@ import type { PairCommand, PairOperation } from "@bulkhead/core/mscs";
 import { primary, replica, replicatedGroup, staleReplica } from "@bulkhead/core/mscs/testing/sample-replicas";
 import { renderXml } from "@bulkhead/pacemaker";
 import { expect, it, vi } from "vitest";
-import { readOrNull } from "../setup/files.ts";
+import { readOrNull } from "../files.ts";
 import { authkey, createHarness, type Harness, nodePolicy, policy } from "../testing/harness.ts";
 
 const secrets = { corosyncAuthkey: authkey };

@@ -17,8 +17,8 @@ import {
 } from "@bulkhead/core/mscs";
 import { execute, type PacemakerActions } from "@bulkhead/pacemaker";
 import type { Clock, Logger } from "@bulkhead/runtime";
+import { resolveLocalInterfaces } from "../local-interfaces.ts";
 import { unsandboxed } from "../outside-sandbox.ts";
-import { resolveLocalInterfaces } from "../setup/local-interfaces.ts";
 
 /** Paths are checked only this often, because each check starts a transient unit. */
 const pathsPeriodMs = 4_000;

@@ -23,17 +23,6 @@ import {
 import type { BundleSecrets } from "@bulkhead/protocol";
 import type { Logger } from "@bulkhead/runtime";
 import type { ClientMirror } from "../clients/client-mirror.ts";
-import { installOcfAgents } from "../ocf-agents.ts";
-import type { AddressProbe } from "../operations/running-peer.ts";
-import { restartQdevice } from "../reconcilers/qdevice.ts";
-import type { Triggers } from "../tracker/triggers.ts";
-import { type WaitContext, waitUntil } from "../wait.ts";
-import type { WritePolicy } from "../watchdog/handover.ts";
-import { type WatchdogFencing } from "../watchdog/watchdog-fencing.ts";
-import { writeTermKeys } from "../witness/term-keys.ts";
-import type { installWitnessKeys } from "../witness/witness-keys.ts";
-import { writeBootDelay } from "./boot-delay.ts";
-import type { CorosyncConf } from "./corosync-conf.ts";
 import {
   backUpOriginal,
   type ClusterPaths,
@@ -42,7 +31,18 @@ import {
   removeCib,
   seedCib,
   writeIfChanged,
-} from "./files.ts";
+} from "../files.ts";
+import { installOcfAgents } from "../ocf-agents.ts";
+import type { AddressProbe } from "../operations/running-peer.ts";
+import type { Triggers } from "../tracker/triggers.ts";
+import { type WaitContext, waitUntil } from "../wait.ts";
+import type { WritePolicy } from "../watchdog/handover.ts";
+import { type WatchdogFencing } from "../watchdog/watchdog-fencing.ts";
+import { writeTermKeys } from "../witness/term-keys.ts";
+import type { installWitnessKeys } from "../witness/witness-keys.ts";
+import { writeBootDelay } from "./boot-delay.ts";
+import type { CorosyncConf } from "./corosync-conf.ts";
+import { restartQdevice } from "./qdevice.ts";
 
 /**
  * Two current agents raise a new pair's revision within seconds. If one agent is older, the fence devices

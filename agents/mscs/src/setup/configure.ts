@@ -4,9 +4,9 @@
  */
 import type { CibModel, MscsPolicy } from "@bulkhead/core/mscs";
 import { modelDigest } from "@bulkhead/pacemaker";
+import { readOrNull, writeIfChanged } from "../files.ts";
 import { sleep } from "../wait.ts";
 import type { SetupTools } from "./bring-up.ts";
-import { readOrNull, writeIfChanged } from "./files.ts";
 import { refuseToUndo } from "./manual-changes.ts";
 import { releaseChangedResources, stopChangedResources } from "./stop-changed.ts";
 import { stopRemovedResources } from "./stop-removed.ts";

@@ -14,8 +14,8 @@ import {
 } from "@bulkhead/core/mscs";
 import { corosyncConf, listedNodes, type PacemakerRunner } from "@bulkhead/pacemaker";
 import { createSerialQueue, type Logger } from "@bulkhead/runtime";
+import { type ClusterPaths, readOrNull, writeIfChanged } from "../files.ts";
 import type { WaitContext } from "../wait.ts";
-import { type ClusterPaths, readOrNull, writeIfChanged } from "./files.ts";
 import { preserveQuorumDuring } from "./forced-quorum.ts";
 
 export interface CorosyncConfOptions extends WaitContext {

@@ -8,9 +8,9 @@ import { type Execute, installKeys } from "@bulkhead/pacemaker";
 import { FakePacemakerRunner } from "@bulkhead/pacemaker/testing/fake-runner";
 import { silentLogger, systemClock } from "@bulkhead/runtime";
 import { expect, it } from "vitest";
+import { type ClusterPaths, clusterPaths } from "../files.ts";
 import { authkey, createHarness, nodePolicy } from "../testing/harness.ts";
 import { createQnetdModule } from "../witness/witness-module.ts";
-import { type ClusterPaths, clusterPaths } from "./files.ts";
 
 /** An arbitrary UID for the user that the corosync-qnetd package creates. */
 const qnetdId = 7010;

@@ -5,12 +5,12 @@
 import { rm, rmdir } from "node:fs/promises";
 import { join } from "node:path";
 import { corosyncConfHeader, removeKeys, renderXml } from "@bulkhead/pacemaker";
+import { readOrNull, removeCib, removeRingState, restoreOriginal } from "../files.ts";
 import { removeOcfAgents } from "../ocf-agents.ts";
 import { alertPathsIn, removeAlerts } from "../tracker/alert-agent.ts";
 import { removeTermKeys } from "../witness/term-keys.ts";
 import { removeBootDelay } from "./boot-delay.ts";
 import type { SetupTools } from "./bring-up.ts";
-import { readOrNull, removeCib, removeRingState, restoreOriginal } from "./files.ts";
 
 /**
  * Rejects if a daemon does not stop. Nothing is removed in that case, so it can be retried. A cluster that

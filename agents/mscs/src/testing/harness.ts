@@ -8,8 +8,8 @@ import type { NodePolicy } from "@bulkhead/core/plan";
 import { renderXml } from "@bulkhead/pacemaker";
 import { FakePacemakerRunner } from "@bulkhead/pacemaker/testing/fake-runner";
 import { type Clock, type ServiceModule, silentLogger } from "@bulkhead/runtime";
+import type { ClusterPaths } from "../files.ts";
 import { createPairModule } from "../pair-module.ts";
-import type { ClusterPaths } from "../setup/files.ts";
 import { trackerDelaysMs } from "../tracker/tracker.ts";
 import type { Triggers } from "../tracker/triggers.ts";
 

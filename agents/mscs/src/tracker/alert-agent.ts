@@ -7,7 +7,7 @@
 import { chmod, chown, mkdir, rm, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { alertDirectory, alertFormatVersion, alertScript, alertSpool } from "@bulkhead/core/mscs";
-import { writeIfChanged } from "../setup/files.ts";
+import { writeIfChanged } from "../files.ts";
 
 /**
  * In sh, `ulimit -f` counts 512-byte blocks. Each line is appended with a single write, so lines never

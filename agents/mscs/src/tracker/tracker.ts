@@ -21,7 +21,7 @@ import {
 } from "@bulkhead/core/mscs";
 import type { PacemakerRunner } from "@bulkhead/pacemaker";
 import { type ModuleContext, NextRead } from "@bulkhead/runtime";
-import { createFailoverLimiter } from "../reconcilers/failover-limit.ts";
+import { createFailoverLimiter } from "./failover-limit.ts";
 import { createHistoryStore } from "./history-store.ts";
 import { checkPeriodMs, createTriggers, daemonNames, type Triggers } from "./triggers.ts";
 

@@ -10,7 +10,7 @@ import {
   watchdogOf,
 } from "@bulkhead/core/mscs";
 import { type Execute, missingPrograms, thisDistribution } from "@bulkhead/pacemaker";
-import { readTextOrEmpty } from "../inspect/machine.ts";
+import { readTextOrEmpty } from "../files.ts";
 import { unsandboxed } from "../outside-sandbox.ts";
 
 export interface WatchdogFacts {

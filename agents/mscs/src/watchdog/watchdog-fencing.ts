@@ -31,7 +31,7 @@ import {
   readOrNull,
   restoreOriginal,
   writeIfChanged,
-} from "../setup/files.ts";
+} from "../files.ts";
 import { type WaitContext, waitUntil } from "../wait.ts";
 import { usesDisks } from "./device.ts";
 import { createFencerCheck, type Fencer } from "./fencer.ts";

@@ -13,7 +13,7 @@ import {
 } from "@bulkhead/pacemaker";
 import { type Clock, silentLogger } from "@bulkhead/runtime";
 import { describe, expect, it } from "vitest";
-import { drbdSettingFaults } from "../preflight/drbd.ts";
+import { drbdSettingFaults } from "../inspector/prerequisites/drbd.ts";
 import { createHarness } from "../testing/harness.ts";
 import { driversOf, type WatchdogFacts, watchdogObstacles } from "./device.ts";
 import { createFencerCheck } from "./fencer.ts";

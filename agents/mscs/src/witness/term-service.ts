@@ -3,7 +3,7 @@ import { mkdir, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import type { Units } from "@bulkhead/pacemaker";
 import type { BundleSecrets } from "@bulkhead/protocol";
-import { type ClusterPaths, readOrNull, writeIfChanged } from "../setup/files.ts";
+import { type ClusterPaths, readOrNull, writeIfChanged } from "../files.ts";
 import { removeTermKeys, writeTermKeys } from "./term-keys.ts";
 
 const unit = "bulkhead-terms";

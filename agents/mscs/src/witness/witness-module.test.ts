@@ -6,7 +6,7 @@ import type { NodePolicy } from "@bulkhead/core/plan";
 import { FakePacemakerRunner } from "@bulkhead/pacemaker/testing/fake-runner";
 import { silentLogger, systemClock } from "@bulkhead/runtime";
 import { expect, it } from "vitest";
-import { clusterPaths } from "../setup/files.ts";
+import { clusterPaths } from "../files.ts";
 import { createQnetdModule } from "./witness-module.ts";
 
 const policy: NodePolicy = {

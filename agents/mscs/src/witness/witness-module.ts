@@ -15,8 +15,6 @@ import {
 } from "@bulkhead/pacemaker";
 import type { BundleSecrets, CommandResult, StatusReport } from "@bulkhead/protocol";
 import type { ModuleContext, ServiceModule } from "@bulkhead/runtime";
-import { handleInspect } from "../inspect/handlers.ts";
-import { installPackages } from "../preflight/packages.ts";
 import {
   backUpOriginal,
   type ClusterPaths,
@@ -24,7 +22,9 @@ import {
   readOrNull,
   restoreOriginal,
   writeIfChanged,
-} from "../setup/files.ts";
+} from "../files.ts";
+import { handleInspect } from "../inspector/handlers.ts";
+import { installPackages } from "../packages.ts";
 import { removeTerms, serveTerms } from "./term-service.ts";
 import { installWitnessKeys } from "./witness-keys.ts";
 

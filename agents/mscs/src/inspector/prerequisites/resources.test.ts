@@ -2,8 +2,13 @@
 import { distributionOf } from "@bulkhead/core/fleet";
 import type { MscsResource } from "@bulkhead/core/mscs";
 import { expect, it } from "vitest";
-import { policy } from "../testing/harness.ts";
-import { checkResources, type Machine } from "./resource-preflight.ts";
+import { policy } from "../../testing/harness.ts";
+import type { Machine } from "../machine.ts";
+import { throwIfMissing } from "./catalog.ts";
+import { missingForResources } from "./resources.ts";
+
+const checkResources = (...args: Parameters<typeof missingForResources>) =>
+  missingForResources(...args).then(throwIfMissing);
 
 const distribution = distributionOf("ID=debian");
 const whole: Machine = {

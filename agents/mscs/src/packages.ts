@@ -4,7 +4,7 @@
  */
 import type { Requirement } from "@bulkhead/core/fleet";
 import { type Execute, executeOk, thisDistribution } from "@bulkhead/pacemaker";
-import { unsandboxed } from "../outside-sandbox.ts";
+import { unsandboxed } from "./outside-sandbox.ts";
 
 /** Installing 53 packages took 24 s on a fast connection. A slow mirror can take many times as long. */
 const limitMs = 900_000;

@@ -11,7 +11,7 @@ import {
   unfencingText,
 } from "@bulkhead/core/mscs";
 import { describeFenceAgent, execute, type FenceAgent } from "@bulkhead/pacemaker";
-import type { Machine } from "./resource-preflight.ts";
+import type { Machine } from "../machine.ts";
 
 const snmp = { debian: "snmp", redhat: "net-snmp-utils", suse: "net-snmp" };
 const packages: Readonly<Record<string, PackageNames>> = {

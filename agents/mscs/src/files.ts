@@ -145,3 +145,7 @@ export async function removeCib(paths: ClusterPaths): Promise<void> {
     await Promise.all(entries.map((entry) => rm(join(directory, entry), { recursive: true, force: true })));
   }
 }
+
+export async function readTextOrEmpty(path: string): Promise<string> {
+  return readFile(path, "utf8").catch(() => "");
+}

@@ -5,7 +5,7 @@ import { secretReference } from "@bulkhead/core/secrets";
 import { type Execute, execute } from "@bulkhead/pacemaker";
 import { readNodeFacts, readWitnessFacts } from "@bulkhead/protocol";
 import { expect, it } from "vitest";
-import { handleAgents, handleInspect } from "./handlers.ts";
+import { handleAgents, handleInspect } from "../handlers.ts";
 import { findMac, interfaceFacts, peerFacts } from "./network.ts";
 import { diskFacts, fencingFacts, isInFstab } from "./storage.ts";
 

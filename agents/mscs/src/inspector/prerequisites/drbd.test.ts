@@ -22,7 +22,7 @@ it.each([
   const state = (attributes: string): string => `<node_state id="2" ${attributes} expected="member">`;
   const cibadmin = await script("cibadmin", `echo '${state(written)}' "$2"; exit ${code}`);
   const handler = await script("crm-fence-peer.sh", 'cibadmin "$@"');
-  const compat = join(import.meta.dirname, "../../ocf/.drbd-compat");
+  const compat = join(import.meta.dirname, "../../../ocf/.drbd-compat");
   expect(
     await execute("env", [`PATH=${dirname(cibadmin)}:/usr/bin:/bin`, compat, handler, "-Q", "a b"]),
   ).toEqual({ code, stdout: `${state(read)} a b\n`, stderr: "" });

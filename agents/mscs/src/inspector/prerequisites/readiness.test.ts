@@ -5,8 +5,8 @@ import { join } from "node:path";
 import type { MscsResource, Readiness } from "@bulkhead/core/mscs";
 import { sampleCommon, sampleGroup, samplePair } from "@bulkhead/core/mscs/testing/sample";
 import { afterAll, expect, it } from "vitest";
-import { prerequisitesOf } from "./prerequisites.ts";
 import { readinessOf } from "./readiness.ts";
+import { prerequisitesOf } from "./resource-needs.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "bulkhead ready-"));
 const file = join(directory, "file");

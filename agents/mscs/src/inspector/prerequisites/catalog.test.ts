@@ -3,9 +3,10 @@ import { distributionOf } from "@bulkhead/core/fleet";
 import { sampleCommon, sampleGroup, samplePair } from "@bulkhead/core/mscs/testing/sample";
 import { missingPrograms } from "@bulkhead/pacemaker";
 import { expect, it } from "vitest";
-import { policy } from "../testing/harness.ts";
+import { policy } from "../../testing/harness.ts";
+import { withPostgresPrograms } from "../postgres/programs.ts";
+import { checkPairNode } from "./catalog.ts";
 import { missingHelperPrograms } from "./helper-programs.ts";
-import { checkPairNode, withPostgresPrograms } from "./preflight.ts";
 import { missingPromotion } from "./promotion.ts";
 
 it("names a missing fence agent, or the package to install first", async () => {

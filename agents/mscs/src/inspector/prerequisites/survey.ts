@@ -3,7 +3,7 @@
  * sandbox.
  */
 import { type Execute, executeOk } from "@bulkhead/pacemaker";
-import { unsandboxed } from "../outside-sandbox.ts";
+import { unsandboxed } from "../../outside-sandbox.ts";
 
 interface PathFact {
   isDirectory: boolean;

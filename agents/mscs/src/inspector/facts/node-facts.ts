@@ -10,9 +10,8 @@ import {
 } from "@bulkhead/core/mscs";
 import { holdTcpPort } from "@bulkhead/net/port-test";
 import { isExampleCluster, runningDaemons, thisDistribution } from "@bulkhead/pacemaker";
-import { unsandboxed } from "../outside-sandbox.ts";
-import { withPostgresPrograms } from "../preflight/preflight.ts";
-import { readinessOf } from "../readiness/readiness.ts";
+import { readTextOrEmpty } from "../../files.ts";
+import { unsandboxed } from "../../outside-sandbox.ts";
 import {
   agentFacts,
   bootUnits,
@@ -20,10 +19,11 @@ import {
   type Inspector,
   pairPrograms,
   programFacts,
-  readTextOrEmpty,
   systemFacts,
   versionOf,
-} from "./machine.ts";
+} from "../machine.ts";
+import { withPostgresPrograms } from "../postgres/programs.ts";
+import { readinessOf } from "../prerequisites/readiness.ts";
 import {
   addressFacts,
   interfaceFacts,

@@ -1,7 +1,7 @@
 /** Collects facts about the machine: operating system, programs, resource agents and units. Read-only. */
-import { access, constants, readFile } from "node:fs/promises";
+import { lstat } from "node:fs/promises";
 import { machine, release } from "node:os";
-import { extractVersion } from "@bulkhead/core/fleet";
+import { type Distribution, extractVersion, installCommand, type Requirement } from "@bulkhead/core/fleet";
 import {
   type CibModel,
   type NodeFacts,
@@ -9,7 +9,37 @@ import {
   primitivesOf,
   type SystemFacts,
 } from "@bulkhead/core/mscs";
-import { type Execute, missingPrograms } from "@bulkhead/pacemaker";
+import { type Execute, execute, missingPrograms, thisDistribution } from "@bulkhead/pacemaker";
+import { readTextOrEmpty } from "../files.ts";
+import { unsandboxed } from "../outside-sandbox.ts";
+
+/** Access to the machine, which tests override. */
+export interface Machine {
+  distribution: Distribution;
+  /** Returns the programs (names or absolute paths) that are not installed. */
+  missing(programs: readonly string[]): Promise<string[]>;
+  hasFile(path: string, isExecutable: boolean): Promise<boolean>;
+  hasUser(name: string): Promise<boolean>;
+  /** Returns an empty string if the file does not exist. */
+  text(path: string): Promise<string>;
+}
+
+export const thisMachine: Machine = {
+  distribution: thisDistribution(),
+  missing: missingPrograms,
+  async hasFile(path, isExecutable) {
+    if (!isExecutable) return (await lstat(path).catch(() => null)) !== null;
+    if (await isProgram(path)) return true;
+    // Scripts may be in home directories, which the agent's sandbox hides.
+    return (await unsandboxed(execute)("test", ["-x", path])).code === 0;
+  },
+  hasUser: async (name) => (await execute("id", ["-u", name])).code === 0,
+  text: readTextOrEmpty,
+};
+
+const isProgram = async (path: string): Promise<boolean> => (await missingPrograms([path])).length === 0;
+
+export const installHint = (need: Requirement): string => installCommand(thisDistribution(), [need]);
 
 export interface Inspector {
   run: Execute;
@@ -72,9 +102,9 @@ export async function agentFacts(run: Execute, model: CibModel): Promise<NodeFac
 
 async function isInstalled(run: Execute, agent: string): Promise<boolean> {
   const [kind = "", first = "", second = ""] = agent.split(":");
-  if (kind === "ocf") return isExecutable(`/usr/lib/ocf/resource.d/${first}/${second}`);
-  if (kind === "stonith") return isExecutable(`/usr/sbin/${first}`);
-  if (kind !== "systemd" && (await isExecutable(`/etc/init.d/${first}`))) return true;
+  if (kind === "ocf") return isProgram(`/usr/lib/ocf/resource.d/${first}/${second}`);
+  if (kind === "stonith") return isProgram(`/usr/sbin/${first}`);
+  if (kind !== "systemd" && (await isProgram(`/etc/init.d/${first}`))) return true;
   if (kind === "lsb") return false;
   const done = await run("systemctl", ["cat", "--", first], { timeoutMs: 5_000 }).catch(() => null);
   return done?.code === 0;
@@ -102,15 +132,4 @@ export async function firstOutputLine(
 ): Promise<string> {
   const done = await run(program, args, { timeoutMs: 5_000 }).catch(() => null);
   return done?.stdout.split("\n", 1)[0]?.trim() ?? "";
-}
-
-export async function readTextOrEmpty(path: string): Promise<string> {
-  return readFile(path, "utf8").catch(() => "");
-}
-
-async function isExecutable(path: string): Promise<boolean> {
-  return access(path, constants.X_OK).then(
-    () => true,
-    () => false,
-  );
 }

@@ -20,8 +20,9 @@ import {
 import { testUdpPort } from "@bulkhead/net/port-test";
 import { triggerNeighborLookup, tryConnect } from "@bulkhead/net/reachability";
 import { type Execute, missingPrograms, readLinks } from "@bulkhead/pacemaker";
-import { unsandboxed } from "../outside-sandbox.ts";
-import { firstOutputLine, readTextOrEmpty } from "./machine.ts";
+import { readTextOrEmpty } from "../../files.ts";
+import { unsandboxed } from "../../outside-sandbox.ts";
+import { firstOutputLine } from "../machine.ts";
 
 const responseTimeoutMs = 1_000;
 const qnetdPort = 5403;

@@ -2,8 +2,9 @@
 import { hostname } from "node:os";
 import type { MissingPrerequisite, MscsPolicy } from "@bulkhead/core/mscs";
 import type { Execute } from "@bulkhead/pacemaker";
-import { readTextOrEmpty, versionOf } from "../inspect/machine.ts";
-import { unsandboxed } from "../outside-sandbox.ts";
+import { readTextOrEmpty } from "../../files.ts";
+import { unsandboxed } from "../../outside-sandbox.ts";
+import { versionOf } from "../machine.ts";
 
 type Fault = Pick<MissingPrerequisite, "text" | "fix">;
 

@@ -3,7 +3,7 @@ import { samplePair } from "@bulkhead/core/mscs/testing/sample";
 import { FakePacemakerRunner } from "@bulkhead/pacemaker/testing/fake-runner";
 import { silentLogger } from "@bulkhead/runtime";
 import { expect, it } from "vitest";
-import type { SetupTools } from "../setup/bring-up.ts";
+import type { SetupTools } from "./bring-up.ts";
 import { restartQdevice, superviseQdevice } from "./qdevice.ts";
 
 const restart = "restart corosync-qdevice";

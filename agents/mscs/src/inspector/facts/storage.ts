@@ -14,8 +14,8 @@ import {
 } from "@bulkhead/core/mscs";
 import { secretsUsedBy } from "@bulkhead/core/secrets";
 import type { Execute } from "@bulkhead/pacemaker";
-import { unsandboxed } from "../outside-sandbox.ts";
-import { readTextOrEmpty } from "./machine.ts";
+import { readTextOrEmpty } from "../../files.ts";
+import { unsandboxed } from "../../outside-sandbox.ts";
 
 /** Longer than the fence agents' own 20 s timeout, so that they can report it themselves. */
 const fenceMs = 30_000;

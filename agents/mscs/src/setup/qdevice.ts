@@ -6,7 +6,7 @@
  */
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import { raiseDaemonPriority, runningDaemons } from "@bulkhead/pacemaker";
-import type { SetupTools } from "../setup/bring-up.ts";
+import type { SetupTools } from "./bring-up.ts";
 
 const periodMs = 15_000;
 

@@ -6,9 +6,9 @@ import { networkInterfaces } from "node:os";
 import { canonicalAddress } from "@bulkhead/core/fleet";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import { type Execute, renderXml, type XmlElement } from "@bulkhead/pacemaker";
-import { readTextOrEmpty } from "../inspect/machine.ts";
-import { arpLookup, findMac, isIpv6 } from "../inspect/network.ts";
-import { resolveLocalInterfaces } from "../setup/local-interfaces.ts";
+import { readTextOrEmpty } from "../files.ts";
+import { resolveLocalInterfaces } from "../local-interfaces.ts";
+import { arpLookup, findMac, isIpv6 } from "./facts/network.ts";
 
 export interface AddressCheckOptions {
   run: Execute;

@@ -4,8 +4,8 @@ import { resolveSecrets } from "@bulkhead/core/secrets";
 import { describeAgent, type Execute, execute, installedAgents } from "@bulkhead/pacemaker";
 import { type CommandResult, parseMscsPolicy } from "@bulkhead/protocol";
 import { unsandboxed } from "../outside-sandbox.ts";
-import { readinessOf } from "../readiness/readiness.ts";
-import { type InspectOptions, inspectNode, inspectWitness } from "./index.ts";
+import { type InspectOptions, inspectNode, inspectWitness } from "./facts/node-facts.ts";
+import { readinessOf } from "./prerequisites/readiness.ts";
 
 type Args = Record<string, string>;
 

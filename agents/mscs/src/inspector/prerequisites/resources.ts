@@ -2,7 +2,6 @@
  * Checks that this node has the programs, systemd units, users and scripts that a policy's resources need.
  * Discovering a missing one at start time would cause a failover or an outage of the whole group.
  */
-import { lstat, readFile } from "node:fs/promises";
 import { type Distribution, installCommand, type PackageNames } from "@bulkhead/core/fleet";
 import {
   type MissingPrerequisite,
@@ -12,32 +11,7 @@ import {
   resourceType,
   withDependencies,
 } from "@bulkhead/core/mscs";
-import { execute, missingPrograms, thisDistribution } from "@bulkhead/pacemaker";
-import { unsandboxed } from "../outside-sandbox.ts";
-
-/** Access to the machine, which tests override. */
-export interface Machine {
-  distribution: Distribution;
-  /** Returns the programs (names or absolute paths) that are not installed. */
-  missing(programs: readonly string[]): Promise<string[]>;
-  hasFile(path: string, isExecutable: boolean): Promise<boolean>;
-  hasUser(name: string): Promise<boolean>;
-  /** Returns an empty string if the file does not exist. */
-  text(path: string): Promise<string>;
-}
-
-export const thisMachine: Machine = {
-  distribution: thisDistribution(),
-  missing: missingPrograms,
-  async hasFile(path, isExecutable) {
-    if (!isExecutable) return (await lstat(path).catch(() => null)) !== null;
-    if ((await missingPrograms([path])).length === 0) return true;
-    // Scripts may be in home directories, which the agent's sandbox hides.
-    return (await unsandboxed(execute)("test", ["-x", path])).code === 0;
-  },
-  hasUser: async (name) => (await execute("id", ["-u", name])).code === 0,
-  text: (path) => readFile(path, "utf8").catch(() => ""),
-};
+import type { Machine } from "../machine.ts";
 
 /** Pacemaker starts systemd units through this socket. */
 const busSocket = "/run/dbus/system_bus_socket";
@@ -66,22 +40,6 @@ interface Program {
 
 /** A missing prerequisite. `text` completes a sentence whose subject is the resource. */
 type Missing = Pick<MissingPrerequisite, "text" | "fix">;
-
-/** Rejects with every missing prerequisite, the resource that needs it, and the fix. */
-export async function checkResources(policy: MscsPolicy, machine: Machine = thisMachine): Promise<void> {
-  throwIfMissing(await missingForResources(policy, machine));
-}
-
-/** Throws if anything is missing. A fix that applies to several items is listed once, at the end. */
-export function throwIfMissing(missingItems: readonly MissingPrerequisite[]): void {
-  const fixes = missingItems.map(({ fix }) => fix);
-  const shared = new Set(fixes.filter((fix, index) => fixes.indexOf(fix) < index));
-  const sentences = [
-    ...missingItems.flatMap(({ text, fix }) => (shared.has(fix) ? [text] : [text, fix])),
-    ...shared,
-  ];
-  if (sentences.length > 0) throw new Error(`${sentences.join(". ")}.`);
-}
 
 export async function missingForResources(
   policy: MscsPolicy,

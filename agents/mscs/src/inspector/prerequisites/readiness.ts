@@ -13,13 +13,11 @@ import {
   withDependencies,
 } from "@bulkhead/core/mscs";
 import { type Execute, execute } from "@bulkhead/pacemaker";
-import { firstOutputLine, versionOf } from "../inspect/machine.ts";
-import { missingForDrbd } from "../preflight/drbd.ts";
-import { missingHelperPrograms } from "../preflight/helper-programs.ts";
-import { missingAgents, withPostgresPrograms } from "../preflight/preflight.ts";
-import { missingForResources, thisMachine } from "../preflight/resource-preflight.ts";
-import { isSoftdog, missingForWatchdog } from "../watchdog/device.ts";
-import { type Prerequisites, prerequisitesOf } from "./prerequisites.ts";
+import { isSoftdog } from "../../watchdog/device.ts";
+import { firstOutputLine, thisMachine, versionOf } from "../machine.ts";
+import { withPostgresPrograms } from "../postgres/programs.ts";
+import { missingPrerequisites } from "./catalog.ts";
+import { type Prerequisites, prerequisitesOf } from "./resource-needs.ts";
 import { type Survey, survey } from "./survey.ts";
 
 interface Subject {
@@ -55,11 +53,7 @@ export async function readinessOf(given: MscsPolicy, run: Execute = execute): Pr
   const results = await Promise.all(subjects.map((subject) => examine(subject, found, run)));
   return {
     lacks: [
-      ...(await missingAgents(policy)),
-      ...(await missingForResources(policy, thisMachine)),
-      ...(await missingHelperPrograms(policy, thisMachine)),
-      ...(await missingForWatchdog(run, policy)),
-      ...(await missingForDrbd(run, policy, "takeover")),
+      ...(await missingPrerequisites(policy, run)),
       ...secrets
         .filter((path) => !found.paths.has(path))
         .map((path) => ({
