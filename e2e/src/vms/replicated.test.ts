@@ -1,12 +1,12 @@
 /** The first site's database on three virtual machines, without a fence device. */
 import pg from "pg";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { waitForHealthyPair } from "../fleet.ts";
 import type { Background } from "../machines/background.ts";
 import { command } from "../machines/manual.ts";
 import { applyFirstFleet } from "../machines/steps.ts";
+import { until } from "../system.ts";
 import { Ledger } from "./ledger.ts";
-import { expectNoRestart, ownerOf, peerOf } from "./owners.ts";
+import { expectNoRestart, peerOf } from "./owners.ts";
 import { db1, db2, witness } from "./pair-setup.ts";
 import { enroll, startEmptyController } from "./steps.ts";
 import { slowMs, type Vm } from "./vm.ts";
@@ -16,13 +16,36 @@ const address = "10.77.0.51";
 const login = { user: "app", password: "app-password" };
 const ledger = new Ledger(address, login);
 
-async function createNode(vm: Vm): Promise<void> {
-  await vm.create("pair");
-  // With these scripts, enabling or disabling a unit reloads systemd three times, which takes an emulated CPU over 90 s.
-  await vm.sh(
-    "systemctl stop pacemaker; systemctl stop corosync; rm -f /etc/init.d/corosync* /etc/init.d/pacemaker",
-  );
-  await vm.sh(`${command(/pg_hba/)}; sync`);
+/**
+ * Three emulated machines saturate two slow cores. Reloading systemd then takes longer than the agent waits, so it happens less
+ * often and without generators.
+ */
+const forEmulation = `rm -f /etc/init.d/corosync* /etc/init.d/pacemaker /etc/systemd/system/*.requires/sbd.service
+mkdir -p /run/systemd/system-generators
+for generator in /lib/systemd/system-generators/*; do ln -s /dev/null /run/systemd/system-generators/\${generator##*/}; done
+cat > /usr/local/bin/systemctl <<'END'
+#!/bin/sh
+case "$1" in enable | disable) set -- --no-reload "$@" ;; esac
+exec /bin/systemctl "$@"
+END
+chmod +x /usr/local/bin/systemctl`;
+
+async function create(vm: Vm): Promise<void> {
+  await vm.create(vm === witness ? "witness" : "pair");
+  if (vm !== witness) await vm.sh(`systemctl stop pacemaker; systemctl stop corosync; ${command(/pg_hba/)}`);
+  await vm.sh(`${forEmulation}; sync`);
+}
+
+/** Waits until the replica is synchronous, and both nodes could win the witness's term. */
+function protectedPrimary(): Promise<Vm> {
+  const query =
+    "sleep 5; for name in witness replication; do attrd_updater -QA -n bulkhead-$name-sql.db; done";
+  const find = async () => {
+    const attributes = await db1.sh(query);
+    const replica = [db1, db2].find(({ name }) => attributes.includes(`host="${name}" value="synchronous"`));
+    return replica && attributes.match(/"ready"/g)?.length === 2 ? peerOf(replica) : null;
+  };
+  return until("a protected primary", find, slowMs);
 }
 
 async function connect(host: string): Promise<pg.Client> {
@@ -44,7 +67,7 @@ describe("a replicated database without a fence device", () => {
 
   beforeAll(async () => {
     controller = await startEmptyController();
-    await Promise.all([createNode(db1), createNode(db2), witness.create("witness")]);
+    await Promise.all(machines.map(create));
   });
   afterAll(async () => {
     await ledger.stop();
@@ -59,15 +82,18 @@ describe("a replicated database without a fence device", () => {
       // Emulated CPUs cannot run every check once a second.
       adapt: (text) => text.replaceAll(/type: \w+,/g, "$& looksAliveS: 10,"),
     });
-    await waitForHealthyPair(slowMs);
+    // The agents add the gate, which resets waiting clients, once they know each other's version.
+    await until("the address's gate", () => db1.sh("sleep 5; crm_resource --list-raw | grep gate"), slowMs);
+    // A failover needs no agent. Emulated ones are never idle, and would make the replica's login time out.
+    await Promise.all(machines.map((vm) => vm.sh("systemctl stop bulkhead-agent")));
     const typed = `printf '%s\\n' ${login.password} ${login.password}`;
-    await (await ownerOf("sql")).sh(`${typed} | ${command(/createuser/)}; ${command(/createdb/)}`);
+    await (await protectedPrimary()).sh(`${typed} | ${command(/createuser/)}; ${command(/createdb/)}`);
     await ledger.start();
     expect(await ledger.lostRows()).toEqual([]);
   });
 
   it("replaces a primary that is paused for a minute, which then acknowledges nothing and rejoins", async () => {
-    const former = await ownerOf("sql");
+    const former = await protectedPrimary();
     const [waiting, direct] = await Promise.all([connect(address), connect(former.address)]);
     const endless = outcomeOf(waiting, "SELECT pg_sleep(3600)");
     await direct.query("SELECT pg_sleep(1)");
@@ -79,9 +105,12 @@ describe("a replicated database without a fence device", () => {
       const late = outcomeOf(direct, "INSERT INTO ledger VALUES (-1)");
       await resumed;
       expect([await late, await endless]).toEqual(["failed", "failed"]);
-      await waitForHealthyPair(slowMs);
+      expect(await protectedPrimary()).toBe(peerOf(former));
     });
-    expect(await ownerOf("sql")).toBe(peerOf(former));
+    const { rows } = await (await connect(former.address)).query(
+      "SELECT pg_is_in_recovery() AS replica, count(*) AS late FROM ledger WHERE seq < 0",
+    );
+    expect(rows).toEqual([{ replica: true, late: "0" }]);
     expect(await ledger.lostRows()).toEqual([]);
   });
 });
