@@ -6,11 +6,14 @@ import { connectionErrorText } from "./connection-errors.ts";
 export class Failure extends Error {
   readonly exitCode: 1 | 2;
   readonly refusals: readonly Refusal[];
+  /** False if no mistyped name can be the cause, or if the message already says what to type. */
+  readonly wantsHint: boolean;
 
-  constructor(message: string, options: { exitCode?: 1 | 2; refusals?: readonly Refusal[] } = {}) {
+  constructor(message: string, options: Partial<Pick<Failure, "exitCode" | "refusals" | "wantsHint">> = {}) {
     super(message);
     this.exitCode = options.exitCode ?? 1;
     this.refusals = options.refusals ?? [];
+    this.wantsHint = options.wantsHint ?? true;
   }
 }
 
@@ -18,7 +21,7 @@ export class Failure extends Error {
 export function toFailure(error: unknown, url: string | null): Failure {
   if (error instanceof Failure) return error;
   const connectionError = url !== null && error instanceof Error ? connectionErrorText(error, url) : null;
-  if (connectionError !== null) return new Failure(connectionError);
+  if (connectionError !== null) return new Failure(connectionError, { wantsHint: false });
   if (error instanceof TRPCClientError) {
     const refusals = extractRefusals(error.data);
     const exitCode = isUsageError(error.data) ? 2 : 1;
@@ -27,7 +30,11 @@ export function toFailure(error: unknown, url: string | null): Failure {
         refusals,
         exitCode,
       });
-    return new Failure(validationMessage(error.message) ?? escapeControls(error.message), { exitCode });
+    const wantsHint = !("similar" in Object(error.data));
+    return new Failure(validationMessage(error.message) ?? escapeControls(error.message), {
+      exitCode,
+      wantsHint,
+    });
   }
   return new Failure(errorText(error));
 }

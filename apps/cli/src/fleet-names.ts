@@ -67,7 +67,7 @@ export async function resolveArguments(command: Command, load: () => Promise<Fle
     // The doctor covers all candidates.
     if (other && command.name() === "doctor") return value;
     const why = whyUnusable(value, found, takes.isLocal);
-    if (why !== null) throw new Failure(why, { exitCode: 2 });
+    if (why !== null) throw new Failure(why, { exitCode: 2, wantsHint: false });
     const spelled = takes.spell(only, loaded);
     return isSameName(spelled, value) ? value : spelled;
   };
@@ -82,9 +82,12 @@ export async function resolveArguments(command: Command, load: () => Promise<Fle
 
 export const isListWord = (word: string | undefined): boolean => word === "list" || word === "ls";
 
+export const isPortTarget = ({ kinds, isLocal }: NameInput, text: string): boolean =>
+  isLocal === true && kinds.includes("rule") && parseRuleTarget(text) !== null;
+
 /** Whether the text has a meaning of its own, which a short name must not replace. */
-function isLiteral(command: Command, { kinds, isLocal }: NameInput, text: string): boolean {
-  if (isLocal && kinds.includes("rule")) return parseRuleTarget(text) !== null;
+function isLiteral(command: Command, takes: NameInput, text: string): boolean {
+  if (isPortTarget(takes, text)) return true;
   const path = commandPath(command).join(" ");
   // It can be the name of an unused token, and must not select a node with that name and a domain.
   if (path === "nodes revoke") return /^[\w-]+$/.test(text);

@@ -43,8 +43,8 @@ async function reportError(error: unknown): Promise<number> {
     return failure.exitCode;
   }
   writeLine(failure.message, "stderr");
-  if (running && session.contactedUrl() !== null) {
-    const hint = await nameHint(failure.message, running, () => namesIfAvailable(session));
+  if (running && failure.wantsHint && session.contactedUrl() !== null) {
+    const hint = await nameHint(running, () => namesIfAvailable(session));
     if (hint !== null) writeLine(hint, "stderr");
   }
   return failure.exitCode;

@@ -3,7 +3,7 @@ import { mscsVerbs, pairCommandSpec } from "@bulkhead/core/fields";
 import { closestNames, didYouMean, isSameName } from "@bulkhead/core/fleet";
 import { type FleetObject, fullName, kindLabels, resolveName } from "@bulkhead/core/names";
 import type { Command } from "commander";
-import { objectsInScope } from "./fleet-names.ts";
+import { isPortTarget, objectsInScope } from "./fleet-names.ts";
 import { argumentAt, commandPath, everyKind, nameInputOf } from "./name-arguments.ts";
 
 /** Replaces Commander's hints, which are too loose: they suggest `stop` for `show`. */
@@ -96,9 +96,8 @@ function commandsLike(word: string, parent: Command, topLevel: () => readonly Co
   return bestFirst.find((found) => found.length > 0) ?? [];
 }
 
-/** A hint for a failed command whose error mentions a name that the fleet doesn't have. */
+/** A hint for a failed command that was given a name that the fleet doesn't have. */
 export async function nameHint(
-  message: string,
   command: Command,
   loadFleet: () => Promise<FleetObject[]>,
 ): Promise<string | null> {
@@ -108,16 +107,11 @@ export async function nameHint(
       [command.getOptionValue(input.attributeName()) as unknown].flat().map((value) => ({ value, input })),
     ),
   ];
-  const isMentioned = (part: string): boolean => part !== "" && message.includes(part);
   const suspects = given.flatMap(({ value, input }) => {
     const takes = input && nameInputOf(command, input);
-    return takes && typeof value === "string" && partsOf(value).some(isMentioned) ? [{ value, takes }] : [];
+    return takes && typeof value === "string" && !isPortTarget(takes, value) ? [{ value, takes }] : [];
   });
-  // These messages already say what to run.
-  const all =
-    suspects.length === 0 || /Did you mean|is ambiguous|run: bulkhead maintain|only groups move/.test(message)
-      ? []
-      : await loadFleet();
+  const all = suspects.length === 0 ? [] : await loadFleet();
   for (const { value, takes } of suspects) {
     const scope = objectsInScope(all, takes, { command, first: command.args[0] ?? "" });
     if (resolveName(scope, value, takes.kinds).length > 0) continue;
@@ -125,7 +119,7 @@ export async function nameHint(
     if (other && !second) return otherKindText(other);
     const objects = scope.filter(({ kind }) => takes.kinds.includes(kind));
     const names = objects.flatMap((object) => [takes.spell(object, all), fullName(object), object.name]);
-    const hint = didYouMean(correctionsOf(value, names, isMentioned));
+    const hint = didYouMean(correctionsOf(value, names));
     if (hint !== null) return hint;
   }
   return null;
@@ -140,7 +134,7 @@ function otherKindText(object: FleetObject): string {
 const partsOf = (name: string): string[] => name.split(/[:/]/);
 
 /** Corrects the first unknown part of a name such as `data:sql/ip`, and keeps the rest. */
-function correctionsOf(value: string, names: string[], isMentioned: (part: string) => boolean): string[] {
+function correctionsOf(value: string, names: string[]): string[] {
   let matching = names.map(partsOf);
   let offset = 0;
   for (const [index, part] of partsOf(value).entries()) {
@@ -148,9 +142,7 @@ function correctionsOf(value: string, names: string[], isMentioned: (part: strin
     matching = matching.filter((parts) => isSameName(parts[index] ?? "", part));
     if (matching.length === 0) {
       const [before, after] = [value.slice(0, offset), value.slice(offset + part.length)];
-      return isMentioned(part)
-        ? wordsLike(part, [...new Set(known)]).map((name) => before + name + after)
-        : [];
+      return part === "" ? [] : wordsLike(part, [...new Set(known)]).map((name) => before + name + after);
     }
     offset += part.length + 1;
   }

@@ -104,18 +104,18 @@ describe("did you mean", () => {
   });
 
   it.each([
-    ["wlbs stop wbe:web-1", "wbe", "web:web-1"],
-    ["wlbs stop web:web2", "web2", "web:web-2"],
-    ["mscs restart data:sql/dsik", "dsik", "data:sql/disk"],
-    ["mscs move data:sql --to db2", "db2", "db-2"],
-    ["nodes revoke mial-1", "mial-1", "mail-1"],
-    ["status web/htp", "web/htp", "web/http"],
-    ["move slq", "slq", "sql"],
-    ["wlbs stop WEB:2", "WEB 2", undefined],
-    ["wlbs stop web:web2", "the token", undefined],
-    ["nodes token web-3", "web-3", undefined],
-  ])("for bulkhead %s, if the error mentions %s", async (line, mentioned, expected) => {
-    const hint = await hintFor(line, mentioned);
+    ["wlbs stop wbe:web-1", "web:web-1"],
+    ["wlbs stop web:web2", "web:web-2"],
+    ["mscs restart data:sql/dsik", "data:sql/disk"],
+    ["mscs move data:sql --to db2", "db-2"],
+    ["nodes revoke mial-1", "mail-1"],
+    ["status web/htp", "web/http"],
+    ["move slq", "sql"],
+    ["wlbs stop WEB:2", undefined],
+    ["wlbs drain web all", undefined],
+    ["nodes token web-3", undefined],
+  ])("for the names in bulkhead %s", async (line, expected) => {
+    const hint = await hintFor(line);
     expect(hint).toBe(expected === undefined ? null : `Did you mean ${expected}?`);
   });
 
@@ -124,7 +124,7 @@ describe("did you mean", () => {
     ["mscs show web-2", "web-2 is a cluster host in web. To see it, run: bulkhead show web-2"],
     ["silence sql", "sql is a group in data. To see it, run: bulkhead show data/sql"],
   ])("names the kind for bulkhead %s", async (line, expected) => {
-    expect(await hintFor(line, line)).toBe(expected);
+    expect(await hintFor(line)).toBe(expected);
   });
 
   it("never offers a command or flag for its negation", async () => {
@@ -137,14 +137,14 @@ describe("did you mean", () => {
     expect(offered).toEqual([]);
   });
 
-  async function hintFor(line: string, mentioned: string): Promise<string | null> {
+  async function hintFor(line: string): Promise<string | null> {
     const api = () => ({ fleet: { names: { query: async () => fleet } } });
     const program = buildProgram(Object.assign(new Session(), { api }));
     const parsed = new Promise<Command>((resolve) => {
       for (const command of everyCommand(program)) command.action(() => resolve(command));
     });
     await program.parseAsync(line.split(" "), { from: "user" });
-    return await nameHint(`Not found: ${mentioned}`, await parsed, async () => fleet);
+    return await nameHint(await parsed, async () => fleet);
   }
 });
 

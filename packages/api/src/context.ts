@@ -62,6 +62,8 @@ export interface CommandOutcome {
 export interface Missing {
   missing: string;
   cure: string;
+  /** Names to suggest instead of `cure`. */
+  similar?: string[];
 }
 
 export interface Page {

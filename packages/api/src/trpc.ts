@@ -5,7 +5,7 @@
  * A refused plan is a normal result (`PlanView.report.refusals`), and so is a command that a node refuses (`CommandOutcome.refusal`).
  * Every other refusal is an error with status 409 (conflict with the current state) or 422 (invalid input), listed in `data.refusals`.
  */
-import type { Refusal } from "@bulkhead/core/fleet";
+import { didYouMean, type Refusal } from "@bulkhead/core/fleet";
 import { authStepRefusals, grantText, may, type Permission, refuseRole } from "@bulkhead/core/people";
 import { initTRPC, TRPCError } from "@trpc/server";
 import type { ApiContext, Caller } from "./context.ts";
@@ -32,7 +32,11 @@ const t = initTRPC
       const cause = isInternal ? ctx?.whyUnavailable?.() : null;
       const message = isInternal ? (cause ?? internalMessage) : shape.message;
       const status = cause ? { code: "SERVICE_UNAVAILABLE" as const, httpStatus: 503 } : {};
-      return { ...shape, message, data: { ...data, ...status, refusals } };
+      return {
+        ...shape,
+        message,
+        data: { ...data, ...status, refusals, ...("similar" in error && { similar: error.similar }) },
+      };
     },
   });
 
@@ -146,8 +150,9 @@ export function refuseInput(refusals: readonly Refusal[]): never {
 }
 
 /** Throws 404 with a message that names the missing object and the fix. */
-export function notFound(what: string, cure: string): never {
-  throw new TRPCError({ code: "NOT_FOUND", message: `${what} was not found. ${cure}` });
+export function notFound(what: string, cure: string, similar: readonly string[] = []): never {
+  const message = `${what} was not found. ${didYouMean(similar) ?? cure}`;
+  throw Object.assign(new TRPCError({ code: "NOT_FOUND", message }), similar.length > 0 && { similar });
 }
 
 function refusedOptions(refusals: readonly Refusal[]) {

@@ -20,9 +20,16 @@ interface HookControl {
   onOutput(piece: string): void;
 }
 
+interface HookFailure {
+  text: string;
+  /** Absent if it was killed, or never started. */
+  exitCode?: number;
+  hasStarted: boolean;
+}
+
 export interface HookLauncher {
   /** Resolves with why the hook failed, or null. Never rejects. */
-  run(run: HookRun, control: HookControl): Promise<string | null>;
+  run(run: HookRun, control: HookControl): Promise<HookFailure | null>;
   /** Whether the agent, which is exiting, will be started again. Never rejects. */
   isRestarting(): Promise<boolean>;
 }
@@ -36,21 +43,28 @@ export function createHookLauncher(): HookLauncher {
       cleanup ??= killLeftovers();
       await cleanup;
       const account = await findAccount(run.user, run.group);
-      if ("problem" in account) return account.problem;
-      return runWithOutput(run, control, directory).catch(errorText);
+      if ("problem" in account) return notStarted(account.problem);
+      return runWithOutput(run, control, directory).catch((error: unknown) => notStarted(errorText(error)));
     },
     // Without a job, the agent got a plain signal, and systemd restarts it.
     isRestarting: async () => !/\sstop\s/.test(await systemctl("list-jobs", "bulkhead-agent.service")),
   };
 }
 
-const timedOut = ({ timeoutMs }: HookRun): string => `timed out after ${timeoutMs / 1000} s`;
+const notStarted = (text: string): HookFailure => ({ text, hasStarted: false });
+const killed = (text: string): HookFailure => ({ text, hasStarted: true });
+const exited = (exitCode: number): HookFailure => ({
+  text: `exit code ${exitCode}`,
+  exitCode,
+  hasStarted: true,
+});
+const timedOut = ({ timeoutMs }: HookRun): HookFailure => killed(`timed out after ${timeoutMs / 1000} s`);
 
 /** Without systemd there is no sandbox to leave. */
-async function runAsChild(run: HookRun, control: HookControl): Promise<string | null> {
-  const { exitCode, message } = await runScript({ ...run, ...control });
-  if (exitCode === null) return message.startsWith("timed out") ? timedOut(run) : message;
-  return exitCode === 0 ? null : `exit code ${exitCode}`;
+async function runAsChild(run: HookRun, control: HookControl): Promise<HookFailure | null> {
+  const { exitCode, message, isUnasked, isTimeout } = await runScript({ ...run, ...control });
+  if (exitCode === null) return isTimeout ? timedOut(run) : { text: message, hasStarted: !isUnasked };
+  return exitCode === 0 ? null : exited(exitCode);
 }
 
 const unitPrefix = "bulkhead-hook-";
@@ -78,12 +92,12 @@ async function runWithOutput(
   run: HookRun,
   { signal, onOutput }: HookControl,
   directory: string,
-): Promise<string | null> {
+): Promise<HookFailure | null> {
   const path = join(directory, `${newUnitName()}.sock`);
   const output = await receiveText(path, onOutput);
   const failure = await runInUnit(run, signal, `file:${path}`);
   await Promise.race([output.close(), sleep(lastOutputMs)]);
-  if (failure !== `exit code ${noOutputExit}` || output.hadWriter() || signal.aborted) return failure;
+  if (failure?.exitCode !== noOutputExit || output.hadWriter() || signal.aborted) return failure;
   // The hook has not started. Its output must not go to the journal instead, where secrets would not be masked.
   onOutput("(unavailable: systemd cannot connect to the agent's socket, probably because of SELinux)\n");
   return runInUnit(run, signal, "null");
@@ -91,7 +105,7 @@ async function runWithOutput(
 
 const newUnitName = (): string => `${unitPrefix}${randomBytes(6).toString("hex")}.service`;
 
-async function runInUnit(run: HookRun, signal: AbortSignal, output: string): Promise<string | null> {
+async function runInUnit(run: HookRun, signal: AbortSignal, output: string): Promise<HookFailure | null> {
   const unit = newUnitName();
   const kill = (): void => void systemctl("kill", "--signal=KILL", unit);
   signal.addEventListener("abort", kill);
@@ -110,9 +124,9 @@ async function runInUnit(run: HookRun, signal: AbortSignal, output: string): Pro
   await systemctl("reset-failed", unit);
   const status = /^ExecMainStatus=(\d+)/m.exec(facts)?.[1];
   if (facts.includes("Result=timeout")) return timedOut(run);
-  if (facts.includes("Result=exit-code")) return `exit code ${status}`;
-  if (/Result=(signal|core-dump)/.test(facts)) return `killed by signal ${status}`;
-  return `systemd could not run it: ${startProblem.slice(0, 200)}`;
+  if (facts.includes("Result=exit-code")) return exited(Number(status));
+  if (/Result=(signal|core-dump)/.test(facts)) return killed(`killed by signal ${status}`);
+  return notStarted(`systemd could not run it: ${startProblem.slice(0, 200)}`);
 }
 
 function unitArguments(run: HookRun, unit: string, output: string): string[] {

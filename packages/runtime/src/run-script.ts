@@ -33,6 +33,7 @@ export interface ScriptResult {
   message: string;
   /** The script could not be started, so the result says nothing about the service. */
   isUnasked?: true;
+  isTimeout?: true;
 }
 
 const keptCharacters = 4_096;
@@ -67,7 +68,7 @@ function runAs(run: ScriptRun, account: Partial<Account>): Promise<ScriptResult>
     });
     resetPriority(child);
     const limit = setTimeout(
-      () => end({ exitCode: null, message: `timed out after ${run.timeoutMs} ms` }),
+      () => end({ exitCode: null, message: `timed out after ${run.timeoutMs} ms`, isTimeout: true }),
       run.timeoutMs,
     );
     const end = (result: ScriptResult | Error): void => {

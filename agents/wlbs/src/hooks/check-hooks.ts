@@ -23,10 +23,12 @@ export async function checkHooks(
         { signal: new AbortController().signal, onOutput: () => undefined },
       );
       if (failure === null) continue;
-      const known: Record<string, string> = {
-        [`exit code ${missing}`]: `the file does not exist, or user ${user} cannot reach it`,
-        [`exit code ${notExecutable}`]: `user ${user} cannot execute it`,
+      const known: Record<number, string> = {
+        [missing]: `the file does not exist, or user ${user} cannot reach it`,
+        [notExecutable]: `user ${user} cannot execute it`,
       };
-      throw new Error(`Hook ${command} of rule ${name} cannot run: ${known[failure] ?? failure}.`);
+      throw new Error(
+        `Hook ${command} of rule ${name} cannot run: ${known[failure.exitCode ?? 0] ?? failure.text}.`,
+      );
     }
 }

@@ -204,12 +204,12 @@ export class HookRunner {
     const occasion = hook.when === "changed" ? `${key} ${state}` : key;
     each.failures.delete(occasion);
     if (failure === null) return log.info({ ...fields, tookMs }, "the hook finished");
-    log.warn({ ...fields, tookMs, problem: failure }, "the hook failed");
+    log.warn({ ...fields, tookMs, problem: failure.text }, "the hook failed");
     if (!each.rule.hooks?.map(hookKey).includes(key)) return;
     each.failures.set(occasion, {
       kind: "hook-failed",
       severity: "warn",
-      text: `Hook ${hook.command} of rule ${rule.name} failed on ${node} in state ${state}: ${failure}.`,
+      text: `Hook ${hook.command} of rule ${rule.name} failed on ${node} in state ${state}: ${failure.text}.`,
       cure: `Correct the hook, then run bulkhead wlbs reload ${policy.cluster}:${node}.`,
       evidence: lines.slice(-3),
       since: clock.nowMs(),

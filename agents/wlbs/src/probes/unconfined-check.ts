@@ -4,10 +4,8 @@ import type { CheckOutcome } from "@bulkhead/net";
 import type { HookLauncher } from "@bulkhead/runtime";
 import type { ProbeTarget } from "../dependencies.ts";
 
-/** Any other failure means that the script did not start. */
-const scriptFailure = /^(exit code|killed by|timed out)/;
 /** The launcher's shell cannot find or execute the script. */
-const startFailure = /^exit code 12[67]$/;
+const startFailures = [126, 127];
 const keptCharacters = 4_096;
 
 /** Never rejects. */
@@ -35,8 +33,12 @@ export async function runUnconfined(
   const lastLine = (output.trim().split("\n").at(-1) ?? "").slice(0, 200);
   if (failure === null) return { ok: true, text: lastLine || "exit code 0", refused: false };
   const hasRun =
-    scriptFailure.test(failure) &&
-    !(startFailure.test(failure) && output.startsWith("/bin/sh: ") && output.includes(` ${command}: `));
-  const text = (failure.startsWith("exit code") && lastLine) || failure;
+    failure.hasStarted &&
+    !(
+      startFailures.includes(failure.exitCode ?? 0) &&
+      output.startsWith("/bin/sh: ") &&
+      output.includes(` ${command}: `)
+    );
+  const text = (failure.exitCode !== undefined && lastLine) || failure.text;
   return { ok: false, text, refused: false, ...(!hasRun && { isUnasked: true }) };
 }

@@ -156,8 +156,10 @@ export class TestCluster {
           new Promise((resolve) => {
             hooks.runs.push(run);
             onOutput(hooks.output);
-            hostClock.after(hooks.takesMs, () => resolve(hooks.failure));
-            signal.addEventListener("abort", () => resolve("killed"));
+            hostClock.after(hooks.takesMs, () =>
+              resolve(hooks.failure === null ? null : { text: hooks.failure, hasStarted: true }),
+            );
+            signal.addEventListener("abort", () => resolve({ text: "killed", hasStarted: true }));
           }),
         isRestarting: async () => hooks.isRestarting,
       },

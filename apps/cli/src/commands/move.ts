@@ -22,7 +22,7 @@ async function requireGroup(session: Session, name: string): Promise<void> {
   const [found] = resolveName(all, name, [...placeKinds, ...nodeKinds, "rule", "resource"]);
   if (found === undefined) return;
   const refuse = (message: string): never => {
-    throw new Failure(message, { exitCode: 2 });
+    throw new Failure(message, { exitCode: 2, wantsHint: false });
   };
   if (isNode(found))
     refuse(`${found.name} is a node. To move all its services off it, run: bulkhead maintain ${found.name}`);

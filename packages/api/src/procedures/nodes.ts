@@ -1,5 +1,5 @@
 /** `nodes.*`: inspecting, enrolling, replacing, updating and revoking machines. */
-import { closestNames, didYouMean, findName } from "@bulkhead/core/fleet";
+import { closestNames, findName } from "@bulkhead/core/fleet";
 import { problemsOfNode } from "@bulkhead/core/problems";
 import * as z from "zod";
 import type { NodeDetails } from "../context-nodes.ts";
@@ -51,8 +51,7 @@ function nodeIn({ nodes }: FleetSnapshot, wanted: string): NodeSnapshot {
   const found = findName(names, wanted);
   const node = nodes.find(({ name }) => name === found);
   if (node) return node;
-  const hint = didYouMean(closestNames(names, wanted)) ?? "To list the nodes, run: bulkhead nodes";
-  return notFound(`Node ${wanted}`, hint);
+  return notFound(`Node ${wanted}`, "To list the nodes, run: bulkhead nodes", closestNames(names, wanted));
 }
 
 export const nodes = router({

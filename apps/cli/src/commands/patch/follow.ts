@@ -28,7 +28,7 @@ export async function followJob(session: Session, started: JobView): Promise<Job
     for (const [position, { name, state, message }] of job.steps.entries()) {
       if (message === null || state === "pending" || session.json()) continue;
       // A changing count is not worth a line.
-      const gist = message.replace(/\d+ connections?/, "");
+      const gist = message.replace(/(?<= )\d+ \S+/, "");
       if (printed.get(position) !== gist) writeLine(`${timeText(Date.now()).slice(11)}  ${name}: ${message}`);
       printed.set(position, gist);
     }

@@ -1,6 +1,6 @@
 /** The files of a support bundle that come from nodes: each one's last report and its logs. */
 import type { FleetSnapshot, Missing, SupportBundle } from "@bulkhead/api";
-import { closestNames, didYouMean, isSameName, logLineText } from "@bulkhead/core/fleet";
+import { closestNames, isSameName, logLineText } from "@bulkhead/core/fleet";
 import { nodeUnits } from "@bulkhead/core/plan";
 import type { Masker } from "@bulkhead/core/secrets";
 import { fetchLogs } from "../nodes/node-logs.ts";
@@ -31,7 +31,8 @@ export function chosenNodes(fleet: FleetSnapshot, names: readonly string[]): str
   if (unknown !== undefined)
     return {
       missing: `Node, cluster or pair ${unknown}`,
-      cure: didYouMean(closestNames(known, unknown)) ?? "To list them, run: bulkhead nodes",
+      similar: closestNames(known, unknown),
+      cure: "To list them, run: bulkhead nodes",
     };
   const chosen = choices.filter(
     ({ name }) => names.length === 0 || names.some((each) => isSameName(each, name)),
