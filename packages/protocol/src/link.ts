@@ -11,6 +11,7 @@ import {
   count,
   foreignPair,
   idText,
+  longValue,
   mscsStatus,
   name,
   objectRef,
@@ -82,7 +83,7 @@ const inventoryReport = z.object({
   lowDisks: z
     .array(
       z.object({
-        path: sentence,
+        path: longValue,
         lacks: z.enum(["space", "inodes"]),
         usedPercent: count,
         isFull: z.boolean(),

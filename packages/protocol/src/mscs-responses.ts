@@ -5,6 +5,7 @@
 import type { Field } from "@bulkhead/core/fleet";
 import {
   adoptionAnswer,
+  longValue,
   name,
   nodeFacts,
   pairOperationSchema,
@@ -26,8 +27,8 @@ const reader =
   };
 
 const drift = z.object({
-  lines: rows(z.object({ object: sentence, wanted: sentence.nullable(), found: sentence.nullable() })),
-  foreign: rows(sentence),
+  lines: rows(z.object({ object: longValue, wanted: sentence.nullable(), found: sentence.nullable() })),
+  foreign: rows(longValue),
 });
 
 const installedAgent = z.object({ agent: name, title: sentence });
@@ -56,9 +57,9 @@ const agentForm = installedAgent.extend({
       ]),
       fallback: scalar.nullable(),
       isRequired: z.boolean(),
-      choices: rows(sentence).exactOptional(),
+      choices: rows(longValue).exactOptional(),
       range: z.tuple([z.number(), z.number()]).exactOptional(),
-      pattern: z.object({ source: sentence, says: sentence }).exactOptional(),
+      pattern: z.object({ source: longValue, says: sentence }).exactOptional(),
     }),
   ),
 });

@@ -1,5 +1,5 @@
 /** The response of `node.usage`. */
-import { count, sentence } from "@bulkhead/core/schema";
+import { count, longValue, sentence } from "@bulkhead/core/schema";
 import * as z from "zod";
 import type { Parsed } from "./parsed.ts";
 import { readText } from "./read.ts";
@@ -14,7 +14,7 @@ export type PendingUpdates = z.infer<typeof pendingUpdates>;
 const usageReport = z.object({
   cpu: z.object({ percent: count.max(100), cores: z.number().positive() }),
   memory: z.object({ usedBytes: count, totalBytes: count }),
-  disks: z.array(z.object({ path: sentence, usedBytes: count, totalBytes: count })).max(64),
+  disks: z.array(z.object({ path: longValue, usedBytes: count, totalBytes: count })).max(64),
   updates: pendingUpdates,
 });
 export type UsageReport = z.infer<typeof usageReport>;

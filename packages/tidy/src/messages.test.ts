@@ -6,7 +6,7 @@ import { expect, it } from "vitest";
 import { isTest, sourceFiles } from "./source.ts";
 
 /** The fields that hold Bulkhead's sentences and labels. */
-const field = String.raw`\b(?:message|cure|reason|why|fix|advice|healthText|detail|summary)`;
+const field = String.raw`\b(?:message|cure|reason|why|fix|advice|healthText|detail|summary|cause|failure|lastFailure|lastError|warning|problem)`;
 const words = String.raw`["\`][^"\`]*(?:[A-Z]| )`;
 
 const matching = new RegExp(
@@ -27,21 +27,15 @@ const readingOthers = [
   "apps/cli/src/connection-errors.ts",
   "apps/cli/src/failure.ts",
   "apps/cli/src/request.ts",
+  "apps/cli/src/suggestions.ts",
   "apps/console/src/api/errors.ts",
   "packages/core/src/mscs/live/instances.ts",
   "packages/db/src/refusals.ts",
+  "packages/db/src/wall.ts",
   "packages/pacemaker/src/live/failure-log.ts",
   "packages/pacemaker/src/live/shared-reasons.ts",
   "packages/spec/src/explain.ts",
   "packages/spec/src/syntax-errors.ts",
-];
-
-/** These still read Bulkhead's own. The list may only shrink. */
-const unconverted = [
-  "apps/cli/src/suggestions.ts",
-  "packages/core/src/mscs/what-if/explain.ts",
-  "packages/db/src/wall.ts",
-  "packages/runtime/src/hook-launcher.ts",
 ];
 
 it("no code matches on a message", () => {
@@ -50,7 +44,7 @@ it("no code matches on a message", () => {
     .filter(({ name }) => !/^(packages\/(core\/src\/released|testkit)|apps\/lab)\//.test(name))
     .filter(({ text }) => matchesIn(text).length > 0)
     .map(({ name }) => name);
-  expect(found).toEqual([...readingOthers, ...unconverted].sort());
+  expect(found).toEqual(readingOthers);
 });
 
 it.each([

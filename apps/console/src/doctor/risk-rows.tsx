@@ -1,6 +1,7 @@
 /** One open risk with its evidence and fix, and one accepted risk with its reason. */
 
 import type { Risk, RiskAcceptance } from "@bulkhead/core/doctor/risk";
+import { isSameJson } from "@bulkhead/core/fleet";
 import { StateIcon, type StateRole } from "@bulkhead/ui/state.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
@@ -19,7 +20,10 @@ export function RiskRow({ risk, role, onAccept }: { risk: Risk; role: StateRole;
   const pathOf = place.kind === "wlbs" ? wlbsPath : place.kind === "mscs" ? mscsPath : null;
   const blockedBy = source === "problem" ? "A current problem cannot be accepted." : null;
   // The report is not live, and a fix for a problem that is gone can do harm.
-  const isResolved = useFleet()?.problems.every(({ fix }) => fix !== risk.fix) && source === "problem";
+  const isResolved =
+    useFleet()?.problems.every(
+      (problem) => problem.code !== code || !isSameJson(problem.repair?.actions, risk.repair?.actions),
+    ) && source === "problem";
   return (
     <Row
       role={role}

@@ -1,6 +1,10 @@
 /** The shared fixture for tests against a whole controller: its nodes, their reports and the audit log. */
+
+import { join } from "node:path";
+import { openDatabase, runningPostgres, type Tx } from "@bulkhead/db";
 import { silentLogger } from "@bulkhead/runtime";
 import { afterAll, beforeAll, expect, vi } from "vitest";
+import { systemEvent } from "../base/audit-events.ts";
 import type { FakeAgent } from "./fake-agent.ts";
 import { fleetYaml, nodeNames } from "./fleet-file.ts";
 import { must, type Outputs, type Rig, startRig } from "./rig.ts";
@@ -21,6 +25,8 @@ export interface Story {
   reportHealthy(): void;
   /** Joins all nodes, makes them report as healthy, and deploys `fleetYaml`. */
   deployAll(): Promise<void>;
+  /** Writes rows as an earlier version would have. */
+  store<T>(work: (tx: Tx) => Promise<T>): Promise<T>;
 }
 
 /** Starts one controller for a test file, and fails if it logs an error. Call this at the top of the file. */
@@ -65,6 +71,21 @@ export function storyOn(rigNow: () => Rig): Story {
       for (const name of nodeNames) if (!agents.has(name)) agents.set(name, await rigNow().join(name));
     },
     reportHealthy: () => reportHealthy(agents),
+    async store(work) {
+      const { dataDir } = rigNow();
+      const db = openDatabase(
+        runningPostgres({ dataDir: join(dataDir, "postgres"), secretsDir: join(dataDir, "secrets") }) ?? "",
+      );
+      try {
+        return await db.change((tx) => {
+          const object = { kind: "fleet", name: "test" };
+          tx.audit.append(systemEvent({ at: Date.now(), action: "test.store", object, outcome: "done" }));
+          return work(tx);
+        });
+      } finally {
+        await db.close();
+      }
+    },
     async deployAll() {
       await story.joinAll();
       story.reportHealthy();

@@ -2,7 +2,6 @@
 export * from "./controller.ts";
 export * from "./disks.ts";
 export * from "./expiry.ts";
-export * from "./fencing-waits.ts";
 export * from "./machine.ts";
 export type * from "./machine-report.ts";
 export * from "./member.ts";

@@ -1,6 +1,6 @@
 /** The argument and the response of `node.inspect`. */
 import * as z from "zod";
-import { count, name, rows, sentence } from "../fleet/schema-parts.ts";
+import { count, longValue, name, rows, sentence } from "../fleet/schema-parts.ts";
 
 const unitName = z.string().min(1).max(256);
 
@@ -50,7 +50,7 @@ export const machineReport = z.object({
   disks: part(
     rows(
       z.object({
-        path: sentence,
+        path: longValue,
         totalBytes: count,
         freeBytes: count,
         totalInodes: count,

@@ -1,4 +1,5 @@
 /** Orders risks, applies the admins' acceptances, and gives the verdict. */
+import { acceptedRisk } from "../released/acceptances.ts";
 import {
   type ReadinessReport,
   type Risk,
@@ -8,6 +9,17 @@ import {
 } from "./risk.ts";
 
 const rankOf = ({ severity }: { severity: RiskSeverity }): number => riskSeverities.indexOf(severity);
+
+/** Gives each acceptance of version 0.4 the ID that its risk has now. The others are returned as they are. */
+export function withCurrentIds(
+  acceptances: readonly RiskAcceptance[],
+  found: readonly Risk[],
+): RiskAcceptance[] {
+  return acceptances.map((one) => {
+    const risk = acceptedRisk(one, found);
+    return risk ? { ...one, id: risk.id, formerId: one.id } : one;
+  });
+}
 
 export function judgeReadiness(
   found: readonly Risk[],

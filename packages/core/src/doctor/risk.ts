@@ -9,6 +9,7 @@ export type RiskSeverity = (typeof riskSeverities)[number];
 export interface RiskAcceptance {
   /** The risk's ID. */
   id: string;
+  formerId?: string;
   place: Place;
   /** The acceptance does not apply while the risk is worse than this. */
   severity: RiskSeverity;
@@ -23,6 +24,10 @@ export interface RiskAcceptance {
 export interface Risk extends Fix {
   /** Stable between runs. It begins with the name of the cluster or pair, or with `controller`, and a colon. */
   id: string;
+  /** Its ID in version 0.4, if that differs. Commands accept both. */
+  formerId?: string;
+  /** The values that tell a plan's warning or a validation's finding from the others with its code. */
+  about?: string[];
   /** A `problem` is wrong now, and cannot be accepted. */
   source: "problem" | "check" | "validation" | "plan";
   /** A problem code, the ID of a validation test, or the rule of a plan warning. */

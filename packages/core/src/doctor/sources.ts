@@ -1,12 +1,14 @@
 /** Turns current problems, validation results and plan warnings into entries of the readiness report. */
-import { fnv1a, type Refusal } from "../fleet/index.ts";
-import type { ValidationTest } from "../mscs/index.ts";
+import { fnv1a, groupBy, type Refusal } from "../fleet/index.ts";
+import { type MscsPolicy, pairChecks, type ValidationTest } from "../mscs/index.ts";
 import { isWallRule } from "../plan/index.ts";
 import { type Place, type Problem, type ProblemCode, problemCodes } from "../problems/index.ts";
+import { digest, findingDigest } from "../released/acceptances.ts";
 import { createRisk, riskId, severityOf } from "./create.ts";
 import type { Risk } from "./risk.ts";
 
-const digest = (text: string): string => fnv1a(text).toString(16).padStart(8, "0");
+/** Accepting one finding must not hide the next one with the same code. Too short to be taken for a digest of version 0.4. */
+const fingerprint = (...values: unknown[]): string => fnv1a(JSON.stringify(values)).toString(36);
 
 /** Clients may not notice these, but a service would not survive the next failure. */
 const preventingFailover: readonly ProblemCode[] = [
@@ -57,14 +59,15 @@ export function problemRisk({
 const coveredTests = /^(network\.two-links$|configuration\.owners\.|inventory\.clock$)/;
 
 export function validationRisks(place: Place, tests: readonly ValidationTest[]): Risk[] {
-  return tests.flatMap(({ id, title, result, found, cure, node }): Risk[] => {
+  return tests.flatMap(({ id, title, result, found, cure, node, about = [] }): Risk[] => {
     if (cure === null || result === "pass" || coveredTests.test(id)) return [];
     const isUnchecked = result === "skipped" || id === "inventory.answers";
     const outcome = isUnchecked ? "could not run" : "did not pass";
     return [
       {
-        // Accepting one finding must not hide the test's next one. Timings and versions don't count.
-        id: riskId(place, id, node, digest(found.replaceAll(/\d+(\.\d+)+|\d+ ?m?s\b/g, ""))),
+        id: riskId(place, id, node, fingerprint(result, about)),
+        formerId: riskId(place, id, node, findingDigest(found)),
+        about,
         source: "validation",
         code: id,
         severity: isUnchecked ? "unchecked" : result === "fail" ? "serious" : "warning",
@@ -85,22 +88,35 @@ const seriousRules = ["R27", "B-fence-fallback", "B-fence-swapped"];
 
 /** `refusals` come from planning the deployed file again. Violations of the wall are problems already. */
 export function planRisks(place: Place, refusals: readonly Refusal[]): Risk[] {
-  return refusals
-    .filter(({ rule }) => !isWallRule(rule))
-    .map(({ rule, objects, message, reason, cure, repair }) => ({
-      id: riskId(place, rule, digest(message)),
-      source: "plan",
-      code: rule,
-      severity: seriousRules.includes(rule) ? "serious" : "warning",
-      place,
-      service: null,
-      nodes: objects.filter(({ kind }) => kind === "node").map(({ name }) => name),
-      message: `${message}.`,
-      evidence: [reason],
-      fix: cure,
-      ...(repair && { repair }),
-      acceptance: null,
-    }));
+  const warnings = refusals.filter(({ rule }) => !isWallRule(rule));
+  const alike = groupBy(warnings, ({ rule, objects, about }) => JSON.stringify([rule, objects, about]));
+  return [...alike.values()].flatMap((list) =>
+    list.map(({ rule, objects, about = [], message, reason, cure, repair }, position): Risk => {
+      const values = [...objects.map(({ name }) => name).filter((name) => name !== place.name), ...about];
+      return {
+        id: riskId(place, rule, fingerprint(values, position, list.length)),
+        formerId: riskId(place, rule, digest(message)),
+        about: values,
+        source: "plan",
+        code: rule,
+        severity: seriousRules.includes(rule) ? "serious" : "warning",
+        place,
+        service: null,
+        nodes: objects.filter(({ kind }) => kind === "node").map(({ name }) => name),
+        message: `${message}.`,
+        evidence: [reason],
+        fix: cure,
+        ...(repair && { repair }),
+        acceptance: null,
+      };
+    }),
+  );
+}
+
+export function suggestedRisks(policy: MscsPolicy): Risk[] {
+  return pairChecks
+    .flatMap(({ suggest }) => suggest?.(policy) ?? [])
+    .map(({ code, ...details }) => createRisk(code, { kind: "mscs", name: policy.cluster }, details));
 }
 
 export function uncheckedPart(place: Place, part: "validation" | "plan", why: string): Risk {

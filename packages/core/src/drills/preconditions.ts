@@ -8,7 +8,7 @@ import { groupsOn, type Machine, type PatchFleet, pairsOf } from "../patching/fl
 export function withoutFailedTests(fleet: PatchFleet): PatchFleet {
   const pairs = fleet.pairs.map((pair) => {
     const { failedTests = [], ...protection } = pair.protection;
-    const why = protection.why.filter((text) => !failedTests.includes(text));
+    const why = protection.why.slice(failedTests.length);
     const isProtected = why.length === protection.warnings.length;
     return failedTests.length === 0 ? pair : { ...pair, protection: { ...protection, why, isProtected } };
   });

@@ -47,6 +47,7 @@ function swapped({ pair, node, peer, wrong }: Record<"pair" | "node" | "peer" | 
     rule: "B-fence-swapped",
     severity: "error",
     objects: [{ kind: "mscs-cluster", name: pair }],
+    about: [node],
     message: `Fencing ${node} would reset ${peer}`,
     reason: `A fence device of ${node} points at "${wrong}".`,
     cure: `Correct the addresses or plugs in the fencing of ${pair}. If only a label on the device is wrong, correct that.`,

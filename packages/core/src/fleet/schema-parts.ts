@@ -10,8 +10,10 @@ export const name = z.string().min(1).max(128);
 export const objectName = z.string().min(1).max(256);
 /** An IP address. It is not parsed here; core canonicalizes it before comparing. */
 export const address = z.string().min(2).max(64);
-/** A message, cause, reason or fix. */
+/** Text for people, which can quote a program's output. The controller masks it on arrival, and never decides on it. */
 export const sentence = z.string().max(4096);
+/** A path, version, ID or setting. Unlike a sentence, it may be compared. */
+export const longValue = z.string().max(4096);
 /** Epoch milliseconds, counters, generations. */
 export const count = z.number().int().min(0).max(Number.MAX_SAFE_INTEGER);
 export const prefixLength = z.number().int().min(0).max(128);

@@ -90,6 +90,7 @@ export function pairPathTests(
     return {
       ...test,
       result: isOneSided ? "fail" : "warning",
+      about: own.map(({ observer, check }) => `${observer}:${check.port}`),
       found: own
         .slice(0, 32)
         .map(

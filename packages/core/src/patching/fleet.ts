@@ -3,13 +3,13 @@
 import {
   type ClusterView,
   drainProgress,
+  gapText,
   type MscsGroup,
   type MscsPolicy,
   type NodeReadiness,
-  obstaclesOf,
-  obstacleText,
   type Protection,
   servingNodes,
+  setupGaps,
 } from "../mscs/index.ts";
 import { type HostEvidence, judgeHost, ruleIdentity, type Service } from "../services/index.ts";
 import type { HostState, WlbsPolicy } from "../wlbs/index.ts";
@@ -109,9 +109,9 @@ export function pairNodeState(
 ): MachineState {
   const report = reports.find((each) => each.node === node);
   if (!view || !report) return unknownState;
-  const defects = obstaclesOf(policy, reports)
-    .filter((obstacle) => obstacle.node === node && obstacle.isCertain)
-    .map((obstacle): [string, string] => [obstacleText(obstacle), `${obstacleText(obstacle)}.`]);
+  const defects = setupGaps({ policy, reports })
+    .filter((gap) => gap.node === node && gap.level === "fault")
+    .map((gap): [string, string] => [gapText(gap), `${gapText(gap)}.`]);
   if (report.error !== undefined)
     defects.push(["readiness", `${node} cannot check the prerequisites of its groups: ${report.error}.`]);
   return {

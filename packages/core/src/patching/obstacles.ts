@@ -178,7 +178,8 @@ function pairObstacles(fleet: PatchFleet, machine: Machine, pair: PairState): Ob
         ...cureBy("Resume it first", { kind: "node", verb: "resume", cluster: pair.name, node: name }),
       },
     ];
-  const gaps = pair.protection.why.filter((text) => !pair.protection.warnings.includes(text));
+  const { why, warnings } = pair.protection;
+  const gaps = why.slice(0, why.length - warnings.length);
   // A paused node is itself one gap, which taking it does not widen.
   const isPaused = standing === "out" || standing === "draining";
   const hazard = voteHazard(pair, name);

@@ -1,12 +1,13 @@
 /** Watchdog fencing and fallback devices, from the plan to the verdict on protection. */
 
 import { describe, expect, it } from "vitest";
+import { setupGaps } from "../mscs/checks/catalog.ts";
+import { fencingChecks } from "../mscs/checks/fencing.ts";
+import { prerequisiteChecks } from "../mscs/checks/prerequisites.ts";
 import type { FenceDevice } from "../mscs/fencing/devices.ts";
-import { fencingGaps } from "../mscs/fencing/protection.ts";
 import { watchdogOf } from "../mscs/fencing/watchdog.ts";
 import type { ClusterView } from "../mscs/live/view.ts";
 import { compileCib } from "../mscs/pacemaker/compile-cib.ts";
-import { obstaclesOf } from "../mscs/readiness/obstacles.ts";
 import { samplePair, sampleView } from "../mscs/testing/sample.ts";
 import type { Fencing } from "../mscs/types.ts";
 import type { WhatIfEvent } from "../mscs/what-if/prediction.ts";
@@ -89,15 +90,20 @@ describe("protection", () => {
     { fencing: twoDevices, view: viewWith(four.slice(0, 2)), levels: ["fault"], stuck: [] },
   ])("needs the watchdog if it is set, and one working device per node: case %#", (each) => {
     const policy = samplePair({ fencing: each.fencing });
-    expect(fencingGaps(policy, each.view).map(({ level }) => level)).toEqual(each.levels);
+    const pair = { policy, view: each.view, reports: [], witnessOnline: true };
+    const gaps = fencingChecks.flatMap(({ find, watch }) => [
+      ...(find?.(pair) ?? []),
+      ...(watch?.(pair) ?? []),
+    ]);
+    expect(gaps.map(({ level }) => level)).toEqual(each.levels);
     expect(stateOf(policy, each.view).brokenFencing).toEqual(each.stuck);
   });
 
   it("names softdog as a weakness, not as a fault", () => {
     const readiness = { lacks: [], services: [], mentions: [], hasSoftdog: true };
-    expect(obstaclesOf(samplePair(), [{ node: "db-1", readiness }])).toMatchObject([
-      { isCertain: false, text: expect.stringContaining("softdog") },
-    ]);
+    expect(
+      setupGaps({ policy: samplePair(), reports: [{ node: "db-1", readiness }] }, prerequisiteChecks),
+    ).toMatchObject([{ level: "warning", cause: expect.stringContaining("softdog") }]);
   });
 });
 

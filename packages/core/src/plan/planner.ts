@@ -197,7 +197,7 @@ function withLegacyWall(
   );
 }
 
-/** Some nodes get the planned policy even if the diff is empty. The sentences below are part of the plan hash. */
+/** Some nodes get the planned policy even if the diff is empty. */
 function withResent(
   changes: NodeChange[],
   {

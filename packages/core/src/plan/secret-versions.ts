@@ -33,7 +33,9 @@ export function chooseSecretVersions(
         if (isKept) ids.set(name, deployedId);
         else choice.rotated.push(cluster);
         const text = (isKept ? keptText : rotatedText)(name, cluster);
-        choice.warnings.push(warning("B-secret-version", [[`${tier}-cluster`, cluster]], text));
+        choice.warnings.push(
+          warning("B-secret-version", [[`${tier}-cluster`, cluster]], { ...text, about: [name] }),
+        );
       }
     choice.secrets.push(...[...ids.values()].map((id) => ({ cluster, id })));
   }

@@ -38,3 +38,8 @@ const kindsWithPeers =
 export function peersOf({ kind, peers, text, evidence }: HostProblem): string[] {
   return peers ?? (kindsWithPeers.test(kind) ? [text, ...evidence].join(" ").split(/[\s,.:;()]+/) : []);
 }
+
+/** The command that stopped a host. These two causes are state words of the API. */
+export function stopCommandOf({ cause }: { cause: string | null }): "drainstop" | "stop" | null {
+  return cause === "drained" ? "drainstop" : cause === "stopped by command" ? "stop" : null;
+}

@@ -3,5 +3,6 @@
  * (packages/tidy/src/messages.test.ts). The patterns are those of the releases, so they never follow a rewording.
  */
 
+export * from "./claims.ts";
 export * from "./hosts.ts";
 export * from "./plans.ts";

@@ -1,6 +1,6 @@
 /** Plans and their reports, as versions up to 0.4 stored them. */
 import { getOwn, mask } from "../fleet/index.ts";
-import type { NodeChange, PlanReport, Removal } from "../plan/index.ts";
+import type { NodeChange, Plan, PlanReport, Removal } from "../plan/index.ts";
 import { isSecretName, isSecretValue, secretRanges, withoutReferences } from "../secrets/index.ts";
 
 const clusterInRemoval =
@@ -8,6 +8,12 @@ const clusterInRemoval =
 
 export function clusterOfRemoval({ cluster, text }: Removal): string {
   return cluster ?? clusterInRemoval.exec(text)?.[1] ?? "";
+}
+
+/** A plan's hash covers its sentences, but a stored plan must stay valid if an upgrade rewords them. */
+export function wordedLike(plan: Plan, stored: Plan): Plan {
+  const changes = plan.changes.map((change, at) => ({ ...change, lines: stored.changes[at]?.lines ?? [] }));
+  return { ...plan, changes };
 }
 
 /** A change of a report's plan, without secrets. */

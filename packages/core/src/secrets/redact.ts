@@ -1,7 +1,7 @@
 /** Removes known secret values from what nodes report. Programs repeat their parameters in error messages. */
 import { mask } from "../fleet/index.ts";
 import { escapedForms, secretNameOf, secretReference } from "./references.ts";
-import { mapStrings } from "./strings.ts";
+import { mapStrings, type StringLocation } from "./strings.ts";
 
 /** Maps each secret value to its replacement. */
 export type Redactions = ReadonlyMap<string, string>;
@@ -26,8 +26,9 @@ export function literalRedactions(values: readonly string[]): Redactions {
   return new Map(values.filter(({ length }) => length >= 4).map((value) => [value, mask]));
 }
 
-/** Fields whose whole content may be a secret. In other fields, a single word is a name, state or ID that programs rely on. */
-const freeText = /^(|wanted|found|said|why|detail|warning|output)$|(text|message|failure|error)$/i;
+/** The fields of the type `sentence`, whose whole content may be a secret. In others, a single word is a name, state or ID. */
+const freeText =
+  /^(|wanted|found|said|why|detail|output|cause|reason|cure|problem|needs|risk|outage|loss|note|evidence|obstacles?|failureLog|engineBlind|pendingLinks)$|(text|message|failure|error|warnings?|Fix)$/i;
 /** Values shorter than this match only as whole words. */
 const wholeWordBelow = 8;
 /** Pacemaker truncates long messages, so a prefix of this length also counts as a match. */
@@ -37,10 +38,10 @@ export const prefixMatchLength = 12;
 export function redact<T>(report: T, redactions: Redactions): T {
   if (redactions.size === 0) return report;
   const values = [...redactions.keys()].sort((a, b) => b.length - a.length);
-  return mapStrings(report, (text, { key, kind, parents }) => {
-    if (kind === "other" && !freeText.test(key) && !/\s/.test(text) && !isLog(parents)) return text;
+  return mapStrings(report, (text, place) => {
     const present = values.filter((value) => text.includes(value.slice(0, prefixMatchLength)));
     if (present.length === 0) return text;
+    if (place.kind === "other" && !/\s/.test(text) && !isFreeText(text, place)) return text;
     let result = "";
     for (let at = 0; at < text.length; ) {
       const lengths = present.map((value) => matchLength(text, at, value));
@@ -52,10 +53,13 @@ export function redact<T>(report: T, redactions: Redactions): T {
   });
 }
 
-/** Whether the string is a line of a resource's `failureLog`. */
-function isLog(parents: readonly unknown[]): boolean {
-  const [owner, list] = parents.slice(-2);
-  return list !== undefined && (owner as { failureLog?: unknown }).failureLog === list;
+function isFreeText(word: string, { key, parents }: StringLocation): boolean {
+  // Some objects have a code under these names.
+  if (/^(cause|reason|needs|clientFailure)$/.test(key) && /^[a-z][a-zA-Z-]*$/.test(word)) return false;
+  const [list, owner = {}] = [parents.at(-1), parents.at(-2)];
+  const [field = key] =
+    (Array.isArray(list) && Object.entries(owner).find(([, value]) => value === list)) || [];
+  return freeText.test(field);
 }
 
 function matchLength(text: string, at: number, value: string): number {

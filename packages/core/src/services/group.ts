@@ -3,12 +3,12 @@
 import { type Fix, fixTo, fixWith } from "../fixes/fix.ts";
 import type { FixAction } from "../fixes/fix-action.ts";
 import { formatList } from "../fleet/index.ts";
+import { missingPrimary, missingPrimaryText } from "../mscs/checks/takeover.ts";
 import { prerequisiteGroups } from "../mscs/commands/group-links.ts";
 import { waitsForFencing } from "../mscs/fencing/needs.ts";
 import type { FailoverCause, FailoverRecord } from "../mscs/history/failovers.ts";
 import { causeAndFix, isOutOfConnections, outageOf, placeOf, servingNodes } from "../mscs/live/instances.ts";
 import { replicaFix } from "../mscs/live/replica-fix.ts";
-import { missingPrimary, missingPrimaryText } from "../mscs/live/takeover.ts";
 import { trialFix } from "../mscs/live/trials.ts";
 import type { ClusterView, GroupView, ResourceView } from "../mscs/live/view.ts";
 import type { MscsGroup, MscsPolicy, MscsResource } from "../mscs/types.ts";

@@ -123,10 +123,12 @@ function whyOffOn(
 function probeFinding(rule: PortRule, view: View): Finding {
   if (view.health === "healthy") return passingFinding(rule, view);
   if (view.health !== "failing") return found("pending", "awaits-probe");
-  const why = phrase(view.healthText ?? "the health check fails");
   const probes = probesOf(rule);
   const { probe: index, isTimeout } = probeFailureOf(view, probes);
   const probe = probes[index];
+  const result = phrase(view.healthText ?? "the health check fails");
+  // A script can print anything, which must not read as Bulkhead's own advice.
+  const why = probe?.check.kind === "script" && view.healthText ? JSON.stringify(result) : result;
   if (!view.isProbeOnTrial || view.listener === "none" || view.listener === "stalled")
     return described("fails", why, probe ? failureLagMs(probe, isTimeout) : 0);
   // The probe may be wrong. It still takes the host out of service, but doesn't show that any client has failed.

@@ -1,9 +1,9 @@
 /** The active plan. Applying one is a compare-and-set on the head, and replaces the claims that enforce the wall. */
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { Plan } from "@bulkhead/core/plan";
+import { addressClaims, nodeClaims } from "@bulkhead/core/released";
 import { type Client, toDate, toJsonText } from "../client.ts";
 import type { Node } from "../generated/client.ts";
-import { addressClaims, nodeClaims } from "../wall.ts";
 import { type DeploymentRow, deploymentFromRow, planFromRow } from "./plans.ts";
 import { stalePlan, unknownNode } from "./refusals.ts";
 

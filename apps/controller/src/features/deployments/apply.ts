@@ -10,7 +10,7 @@ import { getOwn, type Refusal } from "@bulkhead/core/fleet";
 import { shortHash } from "@bulkhead/core/format";
 import { coversCluster, type Grant } from "@bulkhead/core/people";
 import { isInClusters, type NodePolicy, type Plan, type PlanReport } from "@bulkhead/core/plan";
-import { maskedLinesOf } from "@bulkhead/core/released";
+import { maskedLinesOf, wordedLike } from "@bulkhead/core/released";
 import { withoutLiteralsOf } from "@bulkhead/core/secrets";
 import { type Db, type DeploymentRow, type PlanRow, RefusedByDatabase, type Tx } from "@bulkhead/db";
 import type { BundleSecrets } from "@bulkhead/protocol";
@@ -18,6 +18,7 @@ import { eventBy, refusalDetail } from "../../base/audit-events.ts";
 import type { Mutex } from "../../base/mutex.ts";
 import type { ClusterSecrets } from "../secrets/cluster-secrets.ts";
 import { makeBundle } from "./bundles.ts";
+import { planHash } from "./planning/make-plan.ts";
 import { clockRefusals } from "./planning/new-pairs.ts";
 import { pairsToValidate, reportFor } from "./planning/plan-validations.ts";
 import { deployedFiles, type Planner, planIntent, removalsDetail } from "./planning/plans.ts";
@@ -164,7 +165,7 @@ async function checkRequest(
   const scope = scopeOf(row, order);
   const again = await planIntent(applier, parsed.intent, { actor, override, scope, earlier, keepsSecrets });
   if (!again.report.plan) return { refusals: again.report.refusals };
-  if (again.hash !== row.hash)
+  if (again.hash !== row.hash && planHash(wordedLike(again.report.plan, plan)) !== row.hash)
     return {
       refusals: [planStale(row.id, "a secret or the nodes' inventory has changed since it was created")],
     };

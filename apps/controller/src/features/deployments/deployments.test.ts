@@ -1,4 +1,5 @@
 /** Refusals, halts and retries of plans and deployments. */
+
 import type { DeploymentView } from "@bulkhead/api";
 import { fleetJsonSchema } from "@bulkhead/spec";
 import { beforeAll, describe, expect, it } from "vitest";
@@ -6,6 +7,7 @@ import { fleetYaml } from "../../testing/fleet-file.ts";
 import { must, type Outputs } from "../../testing/rig.ts";
 import { mscsStatus, wlbsStatus } from "../../testing/statuses.ts";
 import { eventually, startStory } from "../../testing/story.ts";
+import { planHash } from "./planning/make-plan.ts";
 
 const story = startStory();
 beforeAll(() => story.joinAll(), 60_000);
@@ -126,6 +128,23 @@ describe("a deployment", () => {
     );
     // The witness gets only the certificate with which it authenticates to the pair.
     expect(Object.keys(story.agent("witness-1").secrets.at(-1) ?? {})).toEqual(["witnessTls"]);
+  });
+
+  it("of a plan that an earlier version worded differently is accepted", async () => {
+    const made = await story.rig.mutate<{ id: string }>("plans.create", {
+      yaml: fleetYaml({ groupIp: "10.77.0.59" }),
+    });
+    const request = await story.store(async ({ plans }) => {
+      const row = (await plans.get(made.data.id))!;
+      for (const change of row.report.plan!.changes) change.lines = ["lorem"];
+      const [planId, hash] = [crypto.randomUUID(), planHash(row.report.plan!)];
+      expect(hash).not.toBe(row.hash);
+      await plans.create({ ...row, id: planId, hash });
+      return { planId, hash };
+    });
+    const started = await story.rig.mutate<{ id: string }>("deployments.start", request);
+    expect(started.refusals).toEqual([]);
+    expect(await story.rig.ended(started.data.id)).toMatchObject({ state: "done" });
   });
 
   it("of a stale plan is refused, so that two admins do not overwrite each other", async () => {

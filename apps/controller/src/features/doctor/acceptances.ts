@@ -1,7 +1,7 @@
 /** Stores accepted risks, each change in one transaction with its audit event. */
 import type { Actor } from "@bulkhead/api";
-import type { RiskAcceptance } from "@bulkhead/core/doctor";
-import { eventBy } from "../../base/audit-events.ts";
+import { type Risk, type RiskAcceptance, withCurrentIds } from "@bulkhead/core/doctor";
+import { eventBy, systemEvent } from "../../base/audit-events.ts";
 import type { Base } from "../../base/feature.ts";
 import { Mutex } from "../../base/mutex.ts";
 
@@ -17,6 +17,30 @@ export class Acceptances {
 
   async list(): Promise<RiskAcceptance[]> {
     return JSON.parse((await this.#base.db.settings.get(setting)) ?? "[]") as RiskAcceptance[];
+  }
+
+  /** Stores the current IDs of older acceptances, which only the risks themselves reveal. A later rewording then cannot void them. */
+  migrate(risks: readonly Risk[]): Promise<void> {
+    return this.#mutex.run(async () => {
+      const stored = await this.list();
+      const current = withCurrentIds(stored, risks);
+      const renamed = current.filter((one, at) => one !== stored[at]);
+      if (renamed.length === 0) return;
+      const [at, action] = [this.#base.clock.nowMs(), "risk.rename"];
+      await this.#base.db.change(async (tx) => {
+        await tx.settings.set(setting, JSON.stringify(current));
+        for (const { id: name, formerId } of renamed)
+          tx.audit.append(
+            systemEvent({
+              at,
+              action,
+              object: { kind: "risk", name },
+              outcome: "done",
+              detail: { formerId },
+            }),
+          );
+      });
+    });
   }
 
   change(actor: Actor, action: "risk.accept" | "risk.unaccept", acceptance: RiskAcceptance): Promise<void> {

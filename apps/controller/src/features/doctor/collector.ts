@@ -5,12 +5,12 @@ import {
   type FenceTest,
   failoverRisks,
   fencingRisks,
-  fencingWaitRisks,
   type Member,
   membersOf,
   problemRisk,
   type Risk,
   serviceRisks,
+  suggestedRisks,
   timerRisks,
 } from "@bulkhead/core/doctor";
 import type { Refusal } from "@bulkhead/core/fleet";
@@ -106,7 +106,7 @@ function liveRisks(
   const rules = first?.role === "host" ? first.policy.rules : [];
   return [
     ...members.flatMap((member) => fencingRisks(member, tests, at)),
-    ...(first?.role === "node" ? fencingWaitRisks(first.policy) : []),
+    ...(first?.role === "node" ? suggestedRisks(first.policy) : []),
     ...timerRisks(members, (node) => nodes.find(({ name }) => name === node)?.platform),
     ...services
       .filter(({ cluster }) => cluster === first?.place.name)

@@ -71,3 +71,26 @@ it("stores and audits acceptances, and hides them from other roles", async () =>
   expect((await report("controller")).verdict).toBe("not-ready");
   expect(await story.auditOf("risk.unaccept")).toHaveLength(1);
 });
+
+it("keeps an acceptance of version 0.4, and still takes its ID", async () => {
+  const { rig } = story;
+  const id = "data:R22:0a7ac6ce";
+  const stored = {
+    id,
+    place: { kind: "mscs", name: "data" },
+    severity: "warning",
+    message: "Pair data has only one heartbeat path.",
+    reason: "One switch.",
+    by: "admin",
+    at: 0,
+  };
+  await story.store((tx) => tx.settings.set("accepted-risks", JSON.stringify([stored])));
+  const reason = async () =>
+    (await report("data")).risks.find(({ code }) => code === "R22")?.acceptance?.reason;
+  expect(await reason()).toBe("One switch.");
+  expect(await story.auditOf("risk.rename")).toMatchObject([{ detail: { formerId: id } }]);
+  await rig.mutate("doctor.unaccept", { id });
+  expect(await reason()).toBeUndefined();
+  await rig.mutate("doctor.accept", { id, reason: "Again." });
+  expect(await reason()).toBe("Again.");
+});

@@ -10,6 +10,11 @@ import type { Sources } from "./sources.ts";
 
 const listHint = "To list risks with their IDs, run: bulkhead doctor";
 
+const hasId =
+  (wanted: string) =>
+  ({ id, formerId }: Risk | RiskAcceptance): boolean =>
+    [id, formerId].includes(wanted);
+
 export function doctorService(sources: Sources, disks: DiskWatch): DoctorContext {
   const collector = new RiskCollector(sources, disks);
   const acceptances = new Acceptances(sources);
@@ -20,6 +25,7 @@ export function doctorService(sources: Sources, disks: DiskWatch): DoctorContext
     const selection = select(collector.fleetOf(caller), name, caller.clusters === null);
     if ("missing" in selection) return selection;
     const { value, at } = await collector.collect(caller, selection, fresh);
+    await acceptances.migrate(value);
     const { unusedAcceptances: unused, ...judged } = judgeReadiness(value, await acceptedFor(caller));
     return {
       checkedAt: at,
@@ -38,16 +44,25 @@ export function doctorService(sources: Sources, disks: DiskWatch): DoctorContext
     report,
     async accept(caller, { id, reason }) {
       const found = await report(caller, { name: id.split(":")[0] ?? "", fresh: false });
-      const risk = "risks" in found ? found.risks.find((one) => one.id === id) : undefined;
+      const risk = "risks" in found ? found.risks.find(hasId(id)) : undefined;
       if (risk === undefined) return { missing: `Risk ${id}`, cure: listHint };
       if (risk.source === "problem") return { refusals: [refuseProblem(risk)] };
-      const { place, severity, message } = risk;
-      const acceptance = { id, place, severity, message, reason, by: caller.name, at: sources.clock.nowMs() };
+      const { formerId, place, severity, message } = risk;
+      const acceptance = {
+        id: risk.id,
+        ...(formerId && { formerId }),
+        place,
+        severity,
+        message,
+        reason,
+        by: caller.name,
+        at: sources.clock.nowMs(),
+      };
       await acceptances.change(caller, "risk.accept", acceptance);
       return acceptance;
     },
     async unaccept(caller, id) {
-      const acceptance = (await acceptedFor(caller)).find((one) => one.id === id);
+      const acceptance = (await acceptedFor(caller)).find(hasId(id));
       if (acceptance === undefined) return { missing: `Accepted risk ${id}`, cure: listHint };
       await acceptances.change(caller, "risk.unaccept", acceptance);
       return acceptance;

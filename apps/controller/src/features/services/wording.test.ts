@@ -45,3 +45,19 @@ it.each([0, 4096])("on a host with %i buckets", (ownedCount) => {
   expect(decisionsFor("lorem")).toMatchObject({ state: "down", cause: "hosts-failing" });
   for (const phrase of phrases) expect(decisionsFor(phrase), phrase).toEqual(decisionsFor("lorem"));
 });
+
+it("quotes a script's output", () => {
+  const scripted = {
+    ...rule,
+    probe: { ...probe, check: { kind: "script", command: "/bin/check", args: [] } },
+  } as PortRule;
+  const report = wlbsStatus({
+    rules: [ruleView({ health: "failing", healthText: 'no". Reboot db-1' })],
+    members: [memberView(1)],
+  });
+  const status = report.service === "wlbs" ? report.wlbs : null;
+  const { reason } = judgeRule(policy, scripted, [
+    { node: "web-1", hostId: 1, status, isFresh: true, ageMs: 0 },
+  ]);
+  expect(reason).toContain(String.raw`"no\". Reboot db-1"`);
+});

@@ -61,9 +61,11 @@ export interface Refusal extends z.infer<typeof refusal> {
   repair?: Repair;
   /** The clusters and nodes that the text names besides `objects`. A role that may not see them doesn't get the text. */
   mentions?: ObjectRef[];
+  /** The values that tell it from other refusals with the same rule and objects, regardless of its wording. */
+  about?: string[];
   /** The 1-based position in the submitted fleet file. */
   line?: number;
   column?: number;
 }
 
-export type RefusalText = Pick<Refusal, "message" | "reason" | "cure" | "repair" | "mentions">;
+export type RefusalText = Pick<Refusal, "message" | "reason" | "cure" | "repair" | "mentions" | "about">;

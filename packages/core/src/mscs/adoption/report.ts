@@ -1,12 +1,12 @@
 /** Schema of the adoption report for a pair that was set up outside Bulkhead. */
 import * as z from "zod";
-import { count, name, rows, sentence } from "../../fleet/schema-parts.ts";
+import { count, longValue, name, rows, sentence } from "../../fleet/schema-parts.ts";
 import { mscsPolicy } from "../types.ts";
 
 /** A CIB object and the effect that adoption has on it. */
 const adoptionItem = z.object({
   /** For example `group web`, `primitive vip`, `rsc_location loc-1`. */
-  object: sentence,
+  object: longValue,
   /** How the object changes, or why it is left unchanged. */
   text: sentence,
 });

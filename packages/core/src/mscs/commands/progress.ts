@@ -1,8 +1,8 @@
 /** Determines a command's progress from the pair's live state. The agent polls until the command is done. */
 
+import { instanceObstacle, missingPrimary, missingPrimaryText } from "../checks/takeover.ts";
 import { holdNotes } from "../live/holds.ts";
 import { nodesRunning, placeOf } from "../live/instances.ts";
-import { instanceObstacle, missingPrimary, missingPrimaryText } from "../live/takeover.ts";
 import { isEstablished } from "../live/trials.ts";
 import type { ClusterView, GroupView, ResourceView } from "../live/view.ts";
 import type { MscsGroup } from "../types.ts";

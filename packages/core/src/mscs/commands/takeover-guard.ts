@@ -1,8 +1,8 @@
 /** Refuses moves and drains that would hand a group to a node that cannot serve it now. */
 import { cureBy } from "../../fixes/fix.ts";
 import type { RefusalText } from "../../fleet/index.ts";
+import { gatewayObstacle, instanceObstacle, reachesGateway } from "../checks/takeover.ts";
 import { servingNodes } from "../live/instances.ts";
-import { gatewayObstacle, instanceObstacle, reachesGateway } from "../live/takeover.ts";
 import type { ClusterView } from "../live/view.ts";
 import type { MscsPolicy } from "../types.ts";
 import type { PairCommand } from "./command.ts";

@@ -1,6 +1,6 @@
 /** A node's reports about its fence devices during a drill. */
 import * as z from "zod";
-import { name, rows, sentence } from "../../fleet/schema-parts.ts";
+import { longValue, name, rows, sentence } from "../../fleet/schema-parts.ts";
 
 export const fenceReport = z.object({
   /** `absent`: not started, or the agent has restarted since. */
@@ -14,8 +14,8 @@ export type FenceReport = z.infer<typeof fenceReport>;
 
 export const fenceWiring = z.object({
   /** How the machine identifies itself: the addresses of its BMC, and its hardware UUID. */
-  identities: rows(sentence),
+  identities: rows(longValue),
   /** For each device that should fence this node: the addresses, plugs and labels of what it switches. */
-  targets: rows(rows(sentence)),
+  targets: rows(rows(longValue)),
 });
 export type FenceWiring = z.infer<typeof fenceWiring>;

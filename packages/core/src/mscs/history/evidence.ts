@@ -4,12 +4,12 @@
  */
 
 import { getOwn } from "../../fleet/records.ts";
+import { reachesGateway } from "../checks/takeover.ts";
 import type { PairOperation } from "../commands/command.ts";
 import { neededGroups, tiedGroups } from "../commands/group-links.ts";
 import { namesOf } from "../commands/objects.ts";
 import { isSameConfigurationEpoch } from "../live/epochs.ts";
 import { instanceOn } from "../live/instances.ts";
-import { reachesGateway } from "../live/takeover.ts";
 import type { ClusterView, GroupView } from "../live/view.ts";
 import type { AlertEvent } from "../pacemaker/alerts.ts";
 import type { MscsPolicy } from "../types.ts";

@@ -17,7 +17,7 @@ it("reports which node still reaches the witness, regardless of which reported l
   for (const view of both({ witness: cut }, { witness: votes })) {
     expect(view.witnessVotes).toBe(false);
     expect(view.witness).toEqual({ ...cut, onlyFor: "db-2" });
-    expect(protectionGaps(samplePair(), { view, witnessOnline: true, reports: [] })[0]?.text).toBe(
+    expect(protectionGaps(samplePair(), { view, witnessOnline: true, reports: [] })[0]?.cause).toBe(
       "Witness witness-1 is voting only for db-2: db-1 has no connection to it. If db-2 fails now, all groups stop",
     );
   }

@@ -4,7 +4,7 @@
  */
 
 import * as z from "zod";
-import { address, count, name, rows, sentence } from "../../fleet/schema-parts.ts";
+import { address, count, longValue, name, rows, sentence } from "../../fleet/schema-parts.ts";
 import { pairOperationSchema } from "../commands/command.ts";
 import { failover } from "../history/failovers.ts";
 import { readiness } from "../readiness/facts.ts";
@@ -131,7 +131,7 @@ const groupView = z.object({
    * Constraints that ban the group or one of its resources from a node. Absent if there are none or the agent
    * does not report them.
    */
-  bans: rows(z.object({ id: sentence, node: name })).exactOptional(),
+  bans: rows(z.object({ id: longValue, node: name })).exactOptional(),
   /** Whether each node reaches one of the group's gateways; null before its first check. Absent without gateways. */
   gateways: rows(z.object({ node: name, isReachable: z.boolean().nullable() })).exactOptional(),
   resources: rows(resourceView),
@@ -247,7 +247,7 @@ export const mscsStatus = z.object({
   /** Why the latest readiness check failed. `readiness` then holds an earlier result. */
   readinessError: sentence.exactOptional(),
   /** Differences between the policy and the CIB, one sentence each. */
-  drift: rows(sentence).default([]),
+  drift: rows(longValue).default([]),
   /** Why Corosync is not using the policy's heartbeat networks yet. Absent if it is. */
   pendingLinks: sentence.exactOptional(),
   /** Running and recently finished operations, newest first, at most 16. */

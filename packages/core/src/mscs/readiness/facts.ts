@@ -1,9 +1,9 @@
 /**
- * A node's report on its ability to start the groups and to fence its peer. `obstacles.ts` evaluates both
+ * A node's report on its ability to start the groups and to fence its peer. `checks/prerequisites.ts` evaluates both
  * reports together.
  */
 import * as z from "zod";
-import { count, name, rows, sentence } from "../../fleet/schema-parts.ts";
+import { count, longValue, name, rows, sentence } from "../../fleet/schema-parts.ts";
 
 /** A missing prerequisite on this node. `text` and `fix` are sentences without the final period. */
 const missingPrerequisite = z.object({
@@ -20,6 +20,8 @@ export interface Obstacle extends MissingPrerequisite {
   isCertain: boolean;
   /** The consequence, if it is not a failure to start or fence. */
   effect?: string;
+  /** See `Gap`. */
+  about?: string;
 }
 
 /** A resource that runs as its own user on a shared disk. */
@@ -32,7 +34,7 @@ const service = z.object({
   /** Major version of the installed server, or null if the version does not matter. */
   version: name.nullable(),
   /** The data directory, or null if the disk is not mounted on this node. */
-  data: z.object({ path: sentence, uid: count, version: name.nullable() }).nullable(),
+  data: z.object({ path: longValue, uid: count, version: name.nullable() }).nullable(),
 });
 export type ServiceFact = z.infer<typeof service>;
 
@@ -48,16 +50,16 @@ const postgres = z.object({
   /** The versions of the server and of the collation libraries that its databases use. */
   versions: z.record(name, name),
   /** The results of `reportedSetting`. */
-  settings: z.record(name, sentence),
+  settings: z.record(name, longValue),
   /** The settings that come from a shared disk, and so apply on either node. */
   sharedSettings: rows(name),
   rules: z.object({ hba: accessRules, replication: accessRules, ident: accessRules }),
   /** `authorities` has the issuers in its chain, each as `NAME_DIGEST:KEY_ID`. The key ID may be empty. */
-  certificate: z.object({ issuer: sentence, authorities: rows(name), isSelfSigned: z.boolean() }).nullable(),
+  certificate: z.object({ issuer: longValue, authorities: rows(name), isSelfSigned: z.boolean() }).nullable(),
   /** The CAs in ssl_ca_file, or null if they are not compared. */
   clientAuthorities: rows(name).nullable(),
   requirements: rows(
-    z.object({ kind: z.enum(["library", "locale", "tablespace"]), name: sentence, isPresent: z.boolean() }),
+    z.object({ kind: z.enum(["library", "locale", "tablespace"]), name: longValue, isPresent: z.boolean() }),
   ),
   /** Errors in this node's files, regardless of the other node. */
   faults: rows(z.object({ text: sentence, fix: sentence })),
@@ -68,7 +70,7 @@ const postgres = z.object({
   /** Permanent slots other than Bulkhead's. */
   slots: rows(z.object({ name, isActive: z.boolean(), isFailover: z.boolean(), isSynced: z.boolean() })),
   /** The values of synchronous_commit for roles and databases. */
-  commitModes: rows(z.object({ scope: sentence, value: sentence })),
+  commitModes: rows(z.object({ scope: longValue, value: longValue })),
   isArchivingFailing: z.boolean(),
 });
 export type PostgresFacts = z.infer<typeof postgres>;
@@ -77,7 +79,7 @@ export const readiness = z.object({
   lacks: rows(missingPrerequisite),
   services: rows(service),
   /** Paths in arguments and parameters, which a resource may or may not need. */
-  mentions: rows(z.object({ group: name, resource: name, path: sentence, isPresent: z.boolean() })),
+  mentions: rows(z.object({ group: name, resource: name, path: longValue, isPresent: z.boolean() })),
   /** The pair has addresses to hold during a move, but this node has no nft. The text is the fix. */
   nftFix: sentence.exactOptional(),
   /** The pair uses watchdog fencing, and this node's watchdog is the kernel's own. */
@@ -85,6 +87,6 @@ export const readiness = z.object({
   /** Only in status reports, and never from released agents. */
   postgres: rows(postgres).exactOptional(),
   /** The PostgreSQL resources without facts, because the agent's sandbox hides this path. */
-  hiddenPostgres: rows(z.object({ group: name, resource: name, path: sentence })).exactOptional(),
+  hiddenPostgres: rows(z.object({ group: name, resource: name, path: longValue })).exactOptional(),
 });
 export type Readiness = z.infer<typeof readiness>;

@@ -1,8 +1,10 @@
 import { describe, expect, it } from "vitest";
+import { setupGaps } from "../checks/catalog.ts";
+import { gapText } from "../checks/check.ts";
+import { prerequisiteChecks } from "../checks/prerequisites.ts";
 import { sampleCommon, sampleGroup, samplePair } from "../testing/sample.ts";
 import type { MscsResource } from "../types.ts";
 import type { PostgresFacts } from "./facts.ts";
-import { obstaclesOf, obstacleText } from "./obstacles.ts";
 import { postgresProblems } from "./postgres-problems.ts";
 import { uncomparedServers } from "./postgres-servers.ts";
 import { reportedSetting } from "./postgres-settings.ts";
@@ -46,9 +48,7 @@ function judge(type: string, primary: Change, standby: Change | null): string {
     },
   }));
   return [
-    ...obstaclesOf(policy, reports).map(
-      (item) => `${item.isCertain ? "fault" : "warning"}: ${obstacleText(item)}`,
-    ),
+    ...setupGaps({ policy, reports }, prerequisiteChecks).map((item) => `${item.level}: ${gapText(item)}`),
     ...postgresProblems(policy, reports).map(({ code, message, fix }) => `${code}: ${message} ${fix}`),
   ].join("\n");
 }

@@ -1,5 +1,6 @@
 /** The input of `validatePair`, and helpers for building test results. */
 import { distributionOf, installCommand, type Requirement } from "../../fleet/index.ts";
+import { holdsSharedDisk } from "../resources/types.ts";
 import type { MscsPolicy } from "../types.ts";
 import type { NodeFacts, SystemFacts, WitnessFacts } from "./node-facts.ts";
 import type { ValidationCategory, ValidationTest } from "./report.ts";
@@ -45,7 +46,7 @@ interface Subject {
   id: string;
   category: ValidationCategory;
   title: string;
-  node?: string;
+  node?: string | null;
 }
 
 /** Returns a factory for the ID, title and optional node of the tests in one category. */
@@ -62,12 +63,21 @@ export function passed(subject: Subject, found: string): ValidationTest {
   return { ...subject, node: subject.node ?? null, result: "pass", found, cure: null };
 }
 
-export function failed(subject: Subject, found: string, cure: string): ValidationTest {
-  return { ...subject, node: subject.node ?? null, result: "fail", found, cure };
+/** A sentence. If its test can find more than one thing, it comes with the values that tell which. */
+export type Found = string | [about: string, sentence: string];
+
+export function failedFor(subject: Subject, faults: readonly Found[], cure: string): ValidationTest {
+  const found = [...new Set(faults.map((fault) => (Array.isArray(fault) ? fault[1] : fault)))].join("\n");
+  const about = faults.flatMap((fault) => (Array.isArray(fault) ? fault[0] : []));
+  return { ...subject, node: subject.node ?? null, result: "fail", found, cure, about };
 }
 
-export function warned(subject: Subject, found: string, cure: string): ValidationTest {
-  return { ...subject, node: subject.node ?? null, result: "warning", found, cure };
+export function failed(subject: Subject, found: Found, cure: string): ValidationTest {
+  return failedFor(subject, [found], cure);
+}
+
+export function warned(subject: Subject, found: Found, cure: string): ValidationTest {
+  return { ...failed(subject, found, cure), result: "warning" };
 }
 
 /** A test that should have run but could not. */
@@ -84,10 +94,10 @@ export function notApplicable(subject: Subject, why: string): ValidationTest {
 /** Passes with the message `fine` if there are no faults. Otherwise fails with one fault per line. */
 export function passOrFail(
   subject: Subject,
-  faults: readonly string[],
+  faults: readonly Found[],
   texts: { fine: string; cure: string },
 ): ValidationTest {
-  return faults.length === 0 ? passed(subject, texts.fine) : failed(subject, faults.join("\n"), texts.cure);
+  return faults.length === 0 ? passed(subject, texts.fine) : failedFor(subject, faults, texts.cure);
 }
 
 /** Checks that both nodes report the same value, and lists each node's value if they differ. */
@@ -100,7 +110,9 @@ export function sameOnBothNodes(
   if (!first || !second) return skipped(subject, "Both nodes must respond for this comparison.");
   const [a, b] = [texts.of(first), texts.of(second)];
   if (a === b) return passed(subject, a);
-  return failed(subject, `${first.node} has ${a}\n${second.node} has ${b}`, texts.cure);
+  // An update of either node must not void an accepted difference.
+  const about = `${a} ${b}`.replaceAll(/\d+(\.\d+)+/g, "");
+  return failed(subject, [about, `${first.node} has ${a}\n${second.node} has ${b}`], texts.cure);
 }
 
 /** The install command for the machine's distribution. */
@@ -113,4 +125,16 @@ export function resourcesOf(policy: MscsPolicy) {
   return policy.groups.flatMap((group) =>
     group.resources.map((resource) => ({ full: `${group.name}/${resource.name}`, group, resource })),
   );
+}
+
+type NodeTest = (facts: NodeFacts, inspection: Inspection) => ValidationTest | ValidationTest[];
+
+export function perNode(...tests: NodeTest[]): (inspection: Inspection) => ValidationTest[] {
+  return (inspection) =>
+    inspection.known.flatMap((facts) => tests.flatMap((test) => test(facts, inspection)));
+}
+
+/** A split brain would destroy a shared disk. Without one, a service would merely run twice. */
+export function splitBrainResult(policy: MscsPolicy): "fail" | "warning" {
+  return resourcesOf(policy).some(({ resource }) => holdsSharedDisk(resource)) ? "fail" : "warning";
 }

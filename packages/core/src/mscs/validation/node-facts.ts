@@ -6,6 +6,7 @@ import * as z from "zod";
 import {
   address,
   count,
+  longValue,
   name,
   objectName,
   port,
@@ -17,8 +18,8 @@ import { readiness } from "../readiness/facts.ts";
 
 const system = z.object({
   /** `ID` and `VERSION_ID` of /etc/os-release, for example "debian 12". */
-  os: sentence,
-  kernel: sentence,
+  os: longValue,
+  kernel: longValue,
   /** Output of `uname -m`. */
   architecture: name,
   /** Empty if /etc/machine-id is missing. The controller has the ID from enrollment. */
@@ -34,7 +35,7 @@ const system = z.object({
 export type SystemFacts = z.infer<typeof system>;
 
 /** A program and its version, which is null if the program is not installed. */
-const program = z.object({ name, version: sentence.nullable() });
+const program = z.object({ name, version: longValue.nullable() });
 export type ProgramFact = z.infer<typeof program>;
 
 const networkInterface = z.object({
@@ -71,27 +72,27 @@ const groupAddress = z.object({
   /** `self`: this node has the address. `other`: another machine responds to it. */
   heldBy: z.enum(["nobody", "self", "other"]).nullable(),
   /** The MAC address that responded, or the local interface that has the address. Null if it is unused. */
-  where: sentence.nullable(),
+  where: longValue.nullable(),
 });
 export type GroupAddressFact = z.infer<typeof groupAddress>;
 
 /** `heldBy` is the program that is using the port, or null if the port is free. */
-const portUse = z.object({ port, protocol: z.enum(["tcp", "udp"]), heldBy: sentence.nullable() });
+const portUse = z.object({ port, protocol: z.enum(["tcp", "udp"]), heldBy: longValue.nullable() });
 export type PortFact = z.infer<typeof portUse>;
 
 /** A device of a `filesystem` resource. */
 const disk = z.object({
-  device: sentence,
+  device: longValue,
   isPresent: z.boolean(),
   sizeBytes: count.nullable(),
   /**
    * Used to verify that both nodes see the same disk: the WWN, the serial number, or the file system UUID.
    */
-  id: sentence.nullable(),
+  id: longValue.nullable(),
   /** The file system type reported by `blkid`. Null if there is none or it is unreadable. */
-  fs: sentence.nullable(),
+  fs: longValue.nullable(),
   /** Where this node has it mounted now. */
-  mountedAt: rows(sentence),
+  mountedAt: rows(longValue),
   /** /etc/fstab mounts it at boot. */
   isInFstab: z.boolean(),
 });
@@ -130,9 +131,9 @@ export const nodeFacts = z.object({
    * Every resource agent that the policy needs: `ocf:heartbeat:IPaddr2`, `systemd:nginx`,
    * `stonith:fence_ipmilan`.
    */
-  agents: rows(z.object({ agent: sentence, isInstalled: z.boolean() })),
+  agents: rows(z.object({ agent: longValue, isInstalled: z.boolean() })),
   /** Versions of the PostgreSQL servers that the policy's resources would run: `group/resource`. */
-  postgres: rows(z.object({ resource: objectName, version: sentence.nullable() })),
+  postgres: rows(z.object({ resource: objectName, version: longValue.nullable() })),
   interfaces: rows(networkInterface),
   peers: rows(peer),
   groupAddresses: rows(groupAddress),
@@ -146,14 +147,14 @@ export const nodeFacts = z.object({
   /** Null if the policy has no fencing. */
   fencing: rows(fenceDevice).nullable(),
   /** A watchdog device such as /dev/watchdog0, or null if there is none. */
-  watchdog: sentence.nullable(),
+  watchdog: longValue.nullable(),
   /** Null if the policy has no witness. */
   witness: witnessReach.nullable(),
   /**
    * The systemd units of the groups' services, and whether each starts at boot. Null if the node has no
    * systemd.
    */
-  bootUnits: rows(z.object({ unit: sentence, isEnabled: z.boolean() })).nullable(),
+  bootUnits: rows(z.object({ unit: longValue, isEnabled: z.boolean() })).nullable(),
   /** The name of the cluster that is running on this node, or null if there is none. */
   runningPair: name.nullable(),
   /**
@@ -173,7 +174,7 @@ export const witnessFacts = z.object({
   /** At least corosync-qnetd. */
   programs: rows(program),
   /** The program that is using TCP 5403, or null if the port is free. */
-  portHeldBy: sentence.nullable(),
+  portHeldBy: longValue.nullable(),
   isRunning: z.boolean(),
   /** Whether qnetd requires certificates (`-s required`). Null if it is not running. */
   isTls: z.boolean().nullable(),

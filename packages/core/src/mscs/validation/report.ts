@@ -11,6 +11,8 @@ export interface ValidationTest {
   result: ValidationResult;
   /** The test's findings, in a sentence or a few lines. */
   found: string;
+  /** The values that tell these findings from others of the same test, regardless of their wording. */
+  about?: string[];
   /** The fix, or null if the test passed. */
   cure: string | null;
   /** The node that was tested, or null for a test of the whole pair. */

@@ -1,11 +1,11 @@
 /** Validates a planned or running pair from the facts that its agents collected (like Test-Cluster). */
+import { pairChecks } from "../checks/catalog.ts";
+import type { Gap } from "../checks/check.ts";
 import type { MscsPolicy } from "../types.ts";
-import { configurationTests } from "./configuration.ts";
-import { inspectionOf, type PairInspection } from "./facts.ts";
-import { inventoryTests } from "./inventory.ts";
-import { networkTests } from "./network.ts";
-import type { ValidationReport, ValidationTest } from "./report.ts";
-import { storageTests } from "./storage.ts";
+import { type Found, failedFor, inspectionOf, type PairInspection } from "./facts.ts";
+import type { ValidationCategory, ValidationReport, ValidationTest } from "./report.ts";
+
+const categories: readonly ValidationCategory[] = ["inventory", "network", "storage", "configuration"];
 
 /** Runs every test that the collected facts allow, ordered by category. `pathTests` are those that front hosts have run. */
 export function validatePair(
@@ -14,13 +14,27 @@ export function validatePair(
   pathTests: readonly ValidationTest[] = [],
 ): ValidationTest[] {
   const inspection = inspectionOf(policy, found);
-  return [
-    ...inventoryTests(inspection),
-    ...networkTests(inspection),
-    ...pathTests,
-    ...storageTests(inspection),
-    ...configurationTests(inspection),
-  ];
+  const tests = pairChecks.flatMap(({ test, find }) => {
+    const gaps = find?.({ policy, reports: inspection.known }) ?? [];
+    return (test?.(inspection) ?? []).map(({ group, ...row }) => {
+      const isOwn = (gap: Gap): boolean =>
+        (!row.node || gap.node === row.node) && (!group || gap.group === group);
+      return withGaps(row, gaps.filter(isOwn));
+    });
+  });
+  return categories.flatMap((wanted) =>
+    [...tests, ...pathTests].filter(({ category }) => category === wanted),
+  );
+}
+
+function withGaps(row: ValidationTest, gaps: readonly Gap[]): ValidationTest {
+  if (gaps.length === 0 || row.result === "skipped") return row;
+  const faults = gaps.map(
+    ({ cause, found = cause, about }): Found => (about ? [about, `${found}.`] : `${found}.`),
+  );
+  const fixes = new Set(gaps.map(({ fix = "Remove the cause" }) => `${fix}.`));
+  const isFailed = gaps.some(({ level, result }) => (result ? result === "fail" : level === "fault"));
+  return { ...failedFor(row, faults, [...fixes].join("\n")), result: isFailed ? "fail" : "warning" };
 }
 
 /** The overall result. A test that should have run but was skipped counts as a warning. */

@@ -1,6 +1,6 @@
 /** The explanations for the scheduler's placements. The scheduler itself is tested in packages/pacemaker. */
 import { expect, it } from "vitest";
-import type { Obstacle } from "../readiness/facts.ts";
+import type { NodeReadiness } from "../checks/check.ts";
 import {
   sampleGroup,
   sampleGroupView,
@@ -22,14 +22,14 @@ interface Told {
   state?: Partial<PairState>;
   group?: Partial<MscsGroup>;
   pair?: Partial<MscsPolicy>;
-  obstacles?: Obstacle[];
+  reports?: NodeReadiness[];
 }
 
-function explained({ event, from = "db-1", to, stopped = [], state, group, pair, obstacles }: Told) {
+function explained({ event, from = "db-1", to, stopped = [], state, group, pair, reports }: Told) {
   const policy = samplePair({ groups: [sampleGroup(group)], ...pair });
   const outcome = { group: "sql", from, to, verdict: "moves" as const, stopped, why: "" };
   const told = { hasQuorum: true, fenced: [], groups: [outcome], steps: [], warnings: [] };
-  return explain({ policy, state: { ...plannedState(policy), ...state }, event }, told, obstacles);
+  return explain({ policy, state: { ...plannedState(policy), ...state }, event }, told, reports);
 }
 const why = (told: Told) => explained(told).groups[0]?.why;
 
@@ -142,13 +142,14 @@ it("treats unknown states in a live view as down", () => {
 });
 
 it("does not predict a start on a node that cannot run the group", () => {
-  const obstacles = [{ node: "db-2", group: "sql", isCertain: true, text: "UID 1999", fix: "Change it" }];
+  const lacks = [{ group: "sql", text: "UID 1999", fix: "Change it" }];
+  const reports = [{ node: "db-2", readiness: { lacks, services: [], mentions: [] } }];
   const cause = "db-2 cannot start sql: UID 1999. Change it.";
-  expect(explained({ event: lost, to: "db-2", obstacles }).groups).toMatchObject([
+  expect(explained({ event: lost, to: "db-2", reports }).groups).toMatchObject([
     { to: null, verdict: "stops", why: `sql is left offline. ${cause}` },
   ]);
-  expect(explained({ event: move, to: "db-2", obstacles }).groups).toMatchObject([
+  expect(explained({ event: move, to: "db-2", reports }).groups).toMatchObject([
     { to: "db-1", verdict: "restarts", why: `sql is interrupted and returns to db-1. ${cause}` },
   ]);
-  expect(explained({ event: { kind: "witnessLoss" }, to: "db-1", obstacles }).warnings).toContain(cause);
+  expect(explained({ event: { kind: "witnessLoss" }, to: "db-1", reports }).warnings).toContain(cause);
 });

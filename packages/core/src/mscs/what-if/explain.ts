@@ -4,9 +4,9 @@
  */
 
 import { getOwn } from "../../fleet/records.ts";
+import { pairChecks, setupGaps } from "../checks/catalog.ts";
+import { type Gap, gapText, type NodeReadiness } from "../checks/check.ts";
 import { waitsForFencing } from "../fencing/needs.ts";
-import type { Obstacle } from "../readiness/facts.ts";
-import { obstacleText } from "../readiness/obstacles.ts";
 import type { MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
 import { bothNodesText, replicaWarnings } from "./both-nodes.ts";
 import type { GroupOutcome, PairState, Prediction, WhatIfEvent } from "./prediction.ts";
@@ -24,24 +24,29 @@ import {
 import { membershipAfter } from "./votes.ts";
 import { warningsOf } from "./warnings.ts";
 
-/**
- * `told` is the prediction from Pacemaker's scheduler, which is unaware of `obstacles` and assumes that every
- * start succeeds.
- */
+/** The `prediction` of Pacemaker's scheduler assumes that every start succeeds. The nodes' `reports` can show otherwise. */
 export function explain(
   asked: { policy: MscsPolicy; state: PairState; event: WhatIfEvent },
   prediction: Prediction,
-  obstacles: readonly Obstacle[] = [],
+  reports: readonly NodeReadiness[] = [],
 ): Prediction {
   const { state, event } = asked;
   const policy = event.kind === "policy" ? event.policy : asked.policy;
   const scenario = { policy, state, event, membership: membershipAfter(asked.policy, state, event) };
   const optimistic = prediction.groups.map((outcome) => explainGroup(scenario, outcome, prediction));
-  const groups = optimistic.map((outcome) =>
-    applyObstacles(scenario, outcome, { obstacles, fenced: prediction.fenced }),
+  const gaps = setupGaps(
+    { policy, reports },
+    pairChecks.filter(({ whatIf }) => !whatIf),
   );
-  const isUnsaid = (text: string): boolean => !groups.some(({ why }) => why.includes(text));
-  const notes = obstacles.map((obstacle) => `${obstacleText(obstacle)}.`).filter(isUnsaid);
+  const obstacles = optimistic.map(({ group, from, to }) => {
+    const needsFence =
+      prediction.fenced.length > 0 &&
+      policy.groups.some((item) => item.name === group && waitsForFencing(item));
+    const own = gaps.filter(({ node, prevents }) => prevents && node === to && to !== from);
+    return own.find((gap) => (gap.prevents === "fencing" ? needsFence : gap.group === group));
+  });
+  const groups = optimistic.map((outcome, index) => withObstacle(scenario, outcome, obstacles[index]));
+  const notes = gaps.filter((gap) => !obstacles.includes(gap)).map((gap) => `${gapText(gap)}.`);
   const isOffline = (name: string | undefined) =>
     groups.some(
       ({ group, to, instances }, index) =>
@@ -58,23 +63,11 @@ export function explain(
 }
 
 /** The outcome if the node that would get the group cannot start it, or cannot fence its owner. */
-function applyObstacles(
-  scenario: Scenario,
-  outcome: GroupOutcome,
-  { obstacles, fenced }: { obstacles: readonly Obstacle[]; fenced: readonly string[] },
-): GroupOutcome {
-  const { from, to } = outcome;
+function withObstacle(scenario: Scenario, outcome: GroupOutcome, obstacle: Gap | undefined): GroupOutcome {
+  const { from } = outcome;
   const group = scenario.policy.groups.find(({ name }) => name === outcome.group);
-  if (group === undefined || to === null || to === from) return outcome;
-  const obstacle = obstacles.find(
-    (item) =>
-      item.isCertain &&
-      item.effect === undefined &&
-      item.node === to &&
-      (item.group === null ? fenced.length > 0 && waitsForFencing(group) : item.group === group.name),
-  );
-  if (obstacle === undefined) return outcome;
-  const cause = `${obstacleText(obstacle)}.`;
+  if (group === undefined || obstacle === undefined) return outcome;
+  const cause = `${gapText(obstacle)}.`;
   if (from !== null && whyNot({ ...scenario, group, from }, from) === null) {
     const why = `${group.name} is interrupted and returns to ${from}. ${cause}`;
     return { ...outcome, to: from, verdict: "restarts", stopped: [], why };

@@ -52,14 +52,22 @@ function checkCluster({ cluster, wlbs, before }: Cluster, inventory: Inventory):
   if (wlbs.replaces && !isStarted) {
     const reason = "keepalived keeps serving the clients, and the hosts stay stopped.";
     const cure = cureBy("After this deployment, hand the addresses over", { kind: "switch", cluster });
-    return [warning("B-keepalived", objects, { message, reason, ...cure, mentions })];
+    return [warning("B-keepalived", objects, { message, reason, ...cure, mentions, about: vips })];
   }
   const reason =
     "keepalived and the cluster would both answer for the same address, and connections would fail.";
   const isDeployed = isStarted && vips.every((vip) => before?.vips.map(bareAddress).includes(vip));
   if (isDeployed) {
     const cure = `If the cluster serves the clients, run systemctl disable --now keepalived on ${formatList(users.map(({ node }) => node))}.`;
-    return [warning("B-keepalived", objects, { message, reason, cure, mentions })];
+    return [
+      warning("B-keepalived", objects, {
+        message,
+        reason,
+        cure,
+        mentions,
+        about: [...vips, ...users.map(({ node }) => node)],
+      }),
+    ];
   }
   const cure = isStarted
     ? `To take it over, put it in a new cluster with replaces: keepalived. Otherwise choose a free virtual IP.`

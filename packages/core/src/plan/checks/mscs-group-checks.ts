@@ -73,6 +73,7 @@ function checkPossibleOwners(at: GroupContext): Refusal[] {
   if (impossible.length > 0 || possible.length > 1) return impossible;
   return [
     warning("R27", groupObjects(at), {
+      about: [only],
       message: `Group ${at.name} of ${at.cluster} can run only on ${only}`,
       reason: "If that node fails, the group cannot fail over.",
       cure: "Remove possibleOwners from its resources, or list both nodes.",

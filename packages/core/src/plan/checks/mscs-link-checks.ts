@@ -183,6 +183,7 @@ export function checkLinkedFailback(intent: Intent): Refusal[] {
       .slice(0, 1)
       .map(({ to }) =>
         warning("B-group-link", groupObjects(at), {
+          about: [to],
           message: `Group ${name} fails back only when ${to} may fail back too`,
           reason: "The two groups run on the same node, but their failback settings differ.",
           cure: `Give ${name} and ${to} the same failback and preferredOwners.`,

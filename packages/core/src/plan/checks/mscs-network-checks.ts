@@ -167,6 +167,7 @@ function subnetProblem(
     .filter((node) => addressIn(intent, inventory, { node, subnet: `${address}/${prefixLength}` }) === null)
     .map((node) =>
       warning("R25", [...resourceObjects(at, name), ["node", node]], {
+        about: [address],
         message: `${node} has no static address in the subnet of ${address}/${prefixLength}`,
         reason: "The address would come up on an interface that has no other address in that subnet.",
         cure: `Give ${node} a static address in that subnet, or correct the prefix length of ${name}.`,

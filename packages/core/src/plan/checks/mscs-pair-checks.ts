@@ -87,6 +87,7 @@ export function checkProtection(intent: Intent): Refusal[] {
     const report = at.pair.engine === "made" ? refusal : warning;
     return [
       report("B-protection", resourceObjects(at, resource.name), {
+        about: missing,
         message: `Resource ${resource.name} of group ${at.name} ${isReplicated ? "replicates data" : "uses a shared disk"}, but pair ${at.cluster} has no ${missing.join(" and no ")}`,
         reason: isReplicated
           ? "If the nodes lose contact, only a witness and fencing stop both from accepting writes."
@@ -103,6 +104,7 @@ export function checkReplication(intent: Intent): Refusal[] {
     if (resource.type !== "replicatedPostgresql") return [];
     const lacks = (field: string, needed: string, reason: string): Refusal =>
       refusal("B-replication", resourceObjects(at, resource.name), {
+        about: [field],
         message: `Resource ${resource.name} of group ${at.name} has ${field} without ${needed}`,
         reason,
         cure: `Set ${needed}, or omit ${field}.`,
@@ -200,6 +202,7 @@ export function checkFenceFallback(intent: Intent): Refusal[] {
     if (fencing?.watchdog || !allShareNodePower(agents) || !needsFencing(Object.values(groups))) return [];
     return [
       warning("B-fence-fallback", [["mscs-cluster", cluster]], {
+        about: agents,
         message: `Pair ${cluster} does not fail over if a server loses power: it is fenced only by ${agents.join(" and ")}`,
         reason: sharedPowerReason,
         cure:
@@ -225,6 +228,7 @@ function checkFenceAgent(cluster: string, agent: string): Refusal[] {
   if (needsUnfencing(agent))
     return [
       refusal("B-fencing", [["mscs-cluster", cluster]], {
+        about: [agent],
         message: `Pair ${cluster} cannot be fenced with ${agent}`,
         reason: `${unfencingText(agent)}. A fenced node could keep writing to the disk.`,
         cure,
@@ -233,6 +237,7 @@ function checkFenceAgent(cluster: string, agent: string): Refusal[] {
   if (!isFabricAgent(agent)) return [];
   return [
     warning("B-fencing", [["mscs-cluster", cluster]], {
+      about: [agent],
       message: `A node of ${cluster} that is fenced with ${agent} stays cut off until you enable its switch port`,
       reason: "The agent disables a port instead of rebooting the node, and Bulkhead does not unfence.",
       cure,

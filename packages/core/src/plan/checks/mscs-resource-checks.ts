@@ -95,6 +95,7 @@ export function checkWeakDependencies(intent: Intent): Refusal[] {
       .filter(({ name, restart }) => resource.dependsOn.includes(name) && restart.action !== "failover")
       .map(({ name, restart }) =>
         warning("B-weak-dependency", resourceObjects(at, resource.name), {
+          about: [name],
           message: `Resource ${resource.name} of group ${at.name} triggers a failover when it fails, but its dependency ${name} does not`,
           reason: `With restart action ${restart.action}, the group stays where it is, and ${resource.name} is down for as long as ${name} is.`,
           cure: `Set the restart action of ${name} to failover, or that of ${resource.name} to ${restart.action}.`,

@@ -40,6 +40,7 @@ export function checkPostgresClashes(intent: Intent, deployed: Intent | null): R
         const [kept, changed] = oldB && oldA?.resource[field] !== a.resource[field] ? [b, a] : [a, b];
         const report = isCertain && !isDeployed ? refusal : warning;
         return report("B-postgresql-clash", resourceObjects(changed.at, changed.resource.name), {
+          about: [kept.label, field],
           message: `${changed.label} and ${kept.label} of ${a.at.cluster} ${text}`,
           reason: reasons[field],
           cure: isCertain

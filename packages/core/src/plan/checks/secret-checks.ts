@@ -118,6 +118,7 @@ export function checkMasks(intent: Intent, deployed: Intent | null): Refusal[] {
     if (!isMask && !literals.some((literal) => before.get(field)?.includes(literal))) return [];
     const isDeployed = before.get(field) === text;
     return (isDeployed ? warning : refusal)("B-secret", objects, {
+      about: [field],
       message: `${field} has ${mask} in place of a secret`,
       reason:
         "The file is a copy in which secrets are hidden. The nodes would use the asterisks as the password.",
@@ -205,6 +206,7 @@ function literalSecretText(where: SecretLocation): RefusalText {
     },
   };
   return {
+    about: [place.key],
     message: `${fieldText(where)} seems to contain a secret`,
     reason:
       "The fleet file is stored unencrypted with every plan. The value is masked for roles that cannot deploy here.",

@@ -20,7 +20,12 @@ export function checkControlCharacters(deployed: Intent | null, intent: Intent):
   );
   return found.map(({ objects, path, value, character: { name, isWhitespace, reason, cure } }) => {
     const make = isWhitespace || before.get(path) === value ? warning : refusal;
-    return make("B-control-character", objects, { message: `${path} contains ${name}`, reason, cure });
+    return make("B-control-character", objects, {
+      about: [path],
+      message: `${path} contains ${name}`,
+      reason,
+      cure,
+    });
   });
 }
 

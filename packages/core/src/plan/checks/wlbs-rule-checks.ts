@@ -175,6 +175,7 @@ export function checkIgnored(intent: Intent): Refusal[] {
       ...(rule.hooks && rule.mode === "disabled" ? ["hooks"] : []),
     ].map((field) =>
       warning("B-ignored", objectsOf(at), {
+        about: [field],
         message: `Rule ${at.name} of ${at.cluster} has ${field}, which ${rule.mode} mode ignores`,
         reason:
           "Weights apply only in multiple mode, and priorities, failback and forwardLocal only in single mode. A disabled rule has no service to probe.",
@@ -192,6 +193,7 @@ export function checkProbe(intent: Intent): Refusal[] {
     if (rule.protocol !== "udp" || port === undefined) return [];
     return [
       warning("B-probe", objectsOf(at), {
+        about: [`${port}`],
         message: `The probe of rule ${at.name} in ${at.cluster} checks TCP port ${port}, but the rule covers only UDP`,
         reason: "The UDP service can be down while something else answers on the TCP port, and vice versa.",
         cure: "Use a script that checks the UDP service, or make sure that the same program serves both protocols.",
@@ -213,6 +215,7 @@ export function checkProbeText(intent: Intent): Refusal[] {
       if (found === undefined) return [];
       return [
         warning("B-probe-text", objectsOf(at), {
+          about: [codePoint(found)],
           message: `The probe of rule ${at.name} in ${at.cluster} may fail on every host: contains has ${name} (${codePoint(found)})`,
           reason:
             "The response must contain exactly this character. It is common in text copied from word processors and web pages.",

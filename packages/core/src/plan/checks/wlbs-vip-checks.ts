@@ -133,6 +133,7 @@ export function checkVipSubnet(intent: Intent, inventory: Inventory): Refusal[] 
 
 function outsideSubnet(cluster: string, vip: Cidr, nodes: string[]): Refusal {
   return warning("R15", [["address", vip.address], ...clusters([cluster])], {
+    about: nodes,
     message: `Virtual IP ${vip.address} of ${cluster} is outside the subnet of the dedicated IPs of ${nodes.join(", ")}`,
     reason:
       "Only clients on the hosts' segment can reach it, and clients behind a router that has a route for it to that segment.",

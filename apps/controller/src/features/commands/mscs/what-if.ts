@@ -5,8 +5,7 @@ import type { Refusal } from "@bulkhead/core/fleet";
 import {
   explain,
   type MscsPolicy,
-  type Obstacle,
-  obstaclesOf,
+  type NodeReadiness,
   type PairState,
   plannedState,
   stateOf,
@@ -34,16 +33,16 @@ export async function whatIf(options: MscsServiceOptions, input: Input): Promise
   const state = startState(options, input, policy);
   if ("refusals" in state) return state;
   const args = { event: JSON.stringify(event), policy: JSON.stringify(policy), state: JSON.stringify(state) };
-  const [answer, obstacles] = await Promise.all([
+  const [answer, reports] = await Promise.all([
     askPair(options, policy, {
       verb: "mscs.whatIf",
       args: { ...args, from: input.from },
       read: readPrediction,
     }),
-    currentObstacles(options, event.kind === "policy" ? event.policy : policy),
+    currentReadiness(options, event.kind === "policy" ? event.policy : policy),
   ]);
   if ("refusals" in answer) return answer;
-  const explained = explain({ policy, state, event }, answer.value, obstacles);
+  const explained = explain({ policy, state, event }, answer.value, reports);
   const interrupted = explained.groups.filter(({ verdict }) => verdict !== "stays" && verdict !== "starts");
   const users = affectedUsers(
     options.fleetCache,
@@ -67,7 +66,7 @@ export async function whatIf(options: MscsServiceOptions, input: Input): Promise
 }
 
 /** Asks the nodes again, since their reports may be a minute old. Released agents would answer with a whole inspection. */
-async function currentObstacles(options: MscsServiceOptions, policy: MscsPolicy): Promise<Obstacle[]> {
+async function currentReadiness(options: MscsServiceOptions, policy: MscsPolicy): Promise<NodeReadiness[]> {
   const args = { policy: JSON.stringify(policy), only: "readiness" };
   const responding = await respondingNodes(options, policy);
   const nodes = nodeReports(policy, options.live, options.clock.nowMs()).map(async ({ node, status }) => {
@@ -77,7 +76,7 @@ async function currentObstacles(options: MscsServiceOptions, policy: MscsPolicy)
     const { postgres = [] } = reported.readiness;
     return "value" in answer ? { node, readiness: { ...answer.value, postgres } } : reported;
   });
-  return obstaclesOf(policy, await Promise.all(nodes));
+  return Promise.all(nodes);
 }
 
 /** A plan can add a pair that is not deployed yet. Its planned policy then serves as both the old and the new state. */

@@ -6,12 +6,13 @@ import {
   type ClusterView,
   clockSkewFix,
   clockSkewText,
+  type Gap,
+  gapText,
   isLagging,
   lagText,
   type MscsPolicy,
   type NodeReadiness,
   needsFencing,
-  type ProtectionGap,
   peerOf,
   pendingLinksFix,
   postgresProblems,
@@ -40,7 +41,7 @@ export interface PairFacts {
   live: LiveFleet;
   nodes: readonly NodeReport[];
   best: ReportedView | null;
-  gaps: readonly ProtectionGap[];
+  gaps: readonly Gap[];
   reports: readonly NodeReadiness[];
   drift: readonly string[];
   services: readonly Service[];
@@ -215,27 +216,14 @@ function resourceProblems(
 }
 
 /** Gaps that are only warnings either describe how the pair was built, or are reported as network problems. */
-function protectionProblems(gap: ProtectionGap, { services }: PairFacts, best: ReportedView): Draft[] {
-  const { level, text, key: topic = "", isConsequence, missing, unready, parts } = gap;
+function protectionProblems(gap: Gap, { services }: PairFacts, best: ReportedView): Draft[] {
+  const { level, key: topic, isConsequence, missing, node, outlook, cause, fix = "", repair } = gap;
   if (level === "warning" || isConsequence) return [];
-  if (unready) {
-    const { group, node, cause, fix, repair, outlook } = unready;
-    const message = `${node} cannot take over ${group}: ${cause}.`;
-    const severity = outlook === "stuck" ? "error" : "warn";
-    return [
-      {
-        code: "standby-not-ready",
-        concerns: node,
-        topic: `unready ${node} ${group}`,
-        severity,
-        message,
-        fix: withPeriod(fix),
-        repair,
-      },
-    ];
-  }
+  const [text, parts] = [gapText(gap), { message: withPeriod(cause), fix: withPeriod(fix), repair }];
+  const severity = outlook === "stuck" ? "error" : "warn";
+  if (outlook && node) return [{ code: "standby-not-ready", concerns: node, topic, severity, ...parts }];
   const code = level === "fault" ? "not-protected" : "protection-unverified";
-  if (missing === undefined) return [{ code, topic, message: withPeriod(text), ...parts }];
+  if (missing === undefined) return [{ code, topic, message: withPeriod(text), ...(repair && parts) }];
   const { view, status } = best;
   const isDown = view.nodes.some(({ name, state }) => name === missing && state === "down");
   const message = isDown

@@ -1,9 +1,9 @@
 /** Collects the current evidence that core needs to decide whether a pair is protected. */
 import {
+  type Gap,
   type MscsPolicy,
   type NodeReadiness,
   type ProtectionEvidence,
-  type ProtectionGap,
   protectionGaps,
 } from "@bulkhead/core/mscs";
 import type { LiveFleet } from "../../../base/reports/live-fleet.ts";
@@ -16,10 +16,7 @@ interface PairReports extends Required<Pick<ProtectionEvidence, "failedTests">> 
   now: number;
 }
 
-export function gapsOfPair(
-  policy: MscsPolicy,
-  { live, nodes, best, failedTests, now }: PairReports,
-): ProtectionGap[] {
+export function gapsOfPair(policy: MscsPolicy, { live, nodes, best, failedTests, now }: PairReports): Gap[] {
   return protectionGaps(policy, {
     view: best?.isFresh ? best.view : null,
     witnessOnline: witnessOnline(policy, live, now),

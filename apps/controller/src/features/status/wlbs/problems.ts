@@ -16,7 +16,7 @@ import {
   type ProblemDetails,
   withActions,
 } from "@bulkhead/core/problems";
-import { findingKey } from "@bulkhead/core/released";
+import { findingKey, stopCommandOf } from "@bulkhead/core/released";
 import { formatRuleTarget, isMissedByPeers } from "@bulkhead/core/wlbs";
 import { connectionFix } from "../node-problems.ts";
 
@@ -116,8 +116,8 @@ function stateDetails(cluster: Cluster, { node, status }: Host, now: number): Fi
           message: `${node} is stopped until ${cluster.name} takes over from keepalived.`,
           ...fixTo("take over", { kind: "switch", cluster: cluster.name }),
         };
-      const isByCommand = status.cause === "drained" || status.cause === "stopped by command";
-      const message = `${node} is ${status.cause === "drained" ? "drained and " : ""}stopped.${isByCommand ? "" : cause}`;
+      const command = stopCommandOf(status);
+      const message = `${node} is ${command === "drainstop" ? "drained and " : ""}stopped.${command ? "" : cause}`;
       return { message, ...fixTo("serve clients again", start) };
     }
     case "suspended":

@@ -1,23 +1,27 @@
-/**
- * Reasons why a node could not start a group or fence its peer. Validation, what-if and protection share
- * them.
- */
+/** Checks that each node has what it needs to start the groups and to fence its peer. */
+import type { ClusterView } from "../live/view.ts";
 import { possibleOwnersOf } from "../pacemaker/compile-group.ts";
+import type { Obstacle, ServiceFact } from "../readiness/facts.ts";
+import { postgresObstacles } from "../readiness/postgres-differences.ts";
+import { uncomparedServers } from "../readiness/postgres-servers.ts";
 import type { MscsGroup, MscsPolicy } from "../types.ts";
-import type { Obstacle, Readiness, ServiceFact } from "./facts.ts";
-import { postgresObstacles } from "./postgres-differences.ts";
-
-export interface NodeReadiness {
-  node: string;
-  /** Absent if the node has not reported it. Released agents never do. */
-  readiness?: Readiness | undefined;
-  /** Why the node's latest check failed. */
-  error?: string | undefined;
-}
+import { notApplicable, passed, perNode, subjectsOf } from "../validation/facts.ts";
+import type { NodeFacts } from "../validation/node-facts.ts";
+import type { ValidationTest } from "../validation/report.ts";
+import { type Gap, type NodeReadiness, type PairCheck, type PairSetup, unknown, withView } from "./check.ts";
 
 type NodeService = ServiceFact & { node: string };
 
-export function obstaclesOf(policy: MscsPolicy, nodes: readonly NodeReadiness[]): Obstacle[] {
+export const prerequisiteChecks: readonly PairCheck[] = [
+  {
+    find: ({ policy, reports }) => obstaclesOf(policy, reports).map(gapOf),
+    watch: missingReports,
+    test: perNode(isReported),
+  },
+  { watch: withView(missingComparisons) },
+];
+
+function obstaclesOf(policy: MscsPolicy, nodes: readonly NodeReadiness[]): Obstacle[] {
   const lacks = nodes.flatMap(({ node, readiness }) =>
     (readiness?.lacks ?? []).map((lack) => ({ ...lack, node, isCertain: true })),
   );
@@ -36,11 +40,51 @@ export function obstaclesOf(policy: MscsPolicy, nodes: readonly NodeReadiness[])
   ].filter(mayRun);
 }
 
-/** For example "db-2 cannot start sql: ... . Fix", without the final period. */
-export function obstacleText({ node, group, text, fix, isCertain, effect }: Obstacle): string {
-  if (effect !== undefined) return `${node} ${effect}: ${text}. ${fix}`;
-  const what = group === null ? "fence its peer" : `start ${group}`;
-  return `${node} ${isCertain ? "cannot" : "may fail to"} ${what}: ${text}. ${fix}`;
+function gapOf({ node, group, text, fix, isCertain, effect, about }: Obstacle): Gap {
+  const failure = `${isCertain ? "cannot" : "may fail to"} ${group === null ? "fence its peer" : `start ${group}`}`;
+  return {
+    level: isCertain ? "fault" : "warning",
+    key: `obstacle ${node} ${group ?? ""}`,
+    cause: `${node} ${effect ?? failure}: ${text}`,
+    found: text,
+    fix,
+    node,
+    group: group ?? undefined,
+    about: `${group} ${about ?? "missing"}`,
+    ...(isCertain && effect === undefined && { prevents: group === null ? "fencing" : "start" }),
+  };
+}
+
+function isReported({ node, readiness }: NodeFacts): ValidationTest {
+  const test = subjectsOf("inventory")(
+    "readiness",
+    "The node can start every group and fence its peer",
+    node,
+  );
+  return readiness === undefined
+    ? notApplicable(test, `The agent on ${node} does not check this yet. Update it.`)
+    : passed(test, "Programs, files and users are in place.");
+}
+
+/** Only the node itself knows whether it can reach the witness and start the groups. */
+function missingReports({ policy, reports }: PairSetup): Gap[] {
+  return policy.nodes.flatMap(({ node }) => {
+    const report = reports.find((each) => each.node === node);
+    if (!report) return [{ ...unknown(`report ${node}`, `${node} is not reporting its state`), node }];
+    const cause = `${node} cannot check the prerequisites of its groups: ${report.error}`;
+    return report.error === undefined ? [] : [{ ...unknown(`readiness ${node}`, cause), node }];
+  });
+}
+
+function missingComparisons(view: ClusterView, { policy, reports }: PairSetup): Gap[] {
+  return uncomparedServers(policy, reports).flatMap(({ group: { name: group }, resource: { name } }) => {
+    const seen = view.groups
+      .find((item) => item.name === group)
+      ?.resources.find((item) => item.name === name);
+    if (!seen || (seen.instances ?? [seen]).some(({ state }) => state !== "online")) return [];
+    const cause = `The nodes' settings for ${group}/${name} have not been compared yet`;
+    return [{ ...unknown(`comparison ${group}/${name}`, cause), group }];
+  });
 }
 
 function sandboxObstacles({ node, readiness }: NodeReadiness): Obstacle[] {
@@ -58,7 +102,7 @@ function nftObstacles({ node, readiness }: NodeReadiness): Obstacle[] {
   if (readiness?.nftFix === undefined) return [];
   const effect = "refuses new connections while a group moves";
   const text = "Holding connections needs nft, which is not installed on this node";
-  return [{ node, group: null, isCertain: false, effect, text, fix: readiness.nftFix }];
+  return [{ node, group: null, isCertain: false, effect, text, fix: readiness.nftFix, about: "nft" }];
 }
 
 function softdogObstacles({ node, readiness }: NodeReadiness): Obstacle[] {
@@ -66,7 +110,7 @@ function softdogObstacles({ node, readiness }: NodeReadiness): Obstacle[] {
   const effect = "has weaker fencing";
   const text = "Its watchdog is softdog, which runs in the kernel and may not fire if the kernel hangs";
   const fix = "Use a hardware watchdog, or one that the hypervisor emulates";
-  return [{ node, group: null, isCertain: false, effect, text, fix }];
+  return [{ node, group: null, isCertain: false, effect, text, fix, about: "softdog" }];
 }
 
 function serviceObstacles(group: MscsGroup, nodes: readonly NodeReadiness[]): Obstacle[] {
@@ -93,15 +137,32 @@ function serviceObstacles(group: MscsGroup, nodes: readonly NodeReadiness[]): Ob
 function userObstacles(service: NodeService, model: NodeService, type: string): Obstacle[] {
   const { node, group, user, uid, gid } = service;
   const { data } = model;
+  const about = [user, uid, gid, model.uid, model.gid].join();
   const say = (isCertain: boolean, text: string, command: string): Obstacle[] => [
-    { node, group, isCertain, text, fix: `On ${node}, while ${group} is not running there: ${command}` },
+    {
+      node,
+      group,
+      isCertain,
+      text,
+      fix: `On ${node}, while ${group} is not running there: ${command}`,
+      about,
+    },
   ];
   // PostgreSQL must own its data directory. Other programs may work with group permissions alone.
   if (data !== null && data.uid !== uid && (type === "postgresql" || data.uid === model.uid)) {
     const text = `User ${user} has UID ${uid} on ${node}, but ${data.path} belongs to UID ${data.uid}`;
     return data.uid === model.uid
       ? say(true, text, `usermod -u ${data.uid} ${user}, then chown its local files`)
-      : [{ node, group, isCertain: true, text, fix: `On ${model.node}: chown -R ${user}: ${data.path}` }];
+      : [
+          {
+            node,
+            group,
+            isCertain: true,
+            text,
+            fix: `On ${model.node}: chown -R ${user}: ${data.path}`,
+            about,
+          },
+        ];
   }
   if (data?.uid !== uid && uid !== model.uid)
     return say(
@@ -122,7 +183,9 @@ function versionObstacles({ node, group, version }: NodeService, model: NodeServ
   if (version === null || wanted === null || version === wanted) return [];
   const other = model.data?.version ? `${model.data.path} was created by` : `${model.node} has`;
   const text = `It has PostgreSQL ${version}, but ${other} version ${wanted}`;
-  return [{ node, group, isCertain: true, text, fix: `Install PostgreSQL ${wanted} on ${node}` }];
+  return [
+    { node, group, isCertain: true, text, fix: `Install PostgreSQL ${wanted} on ${node}`, about: version },
+  ];
 }
 
 function pathObstacles(nodes: readonly NodeReadiness[]): Obstacle[] {
@@ -133,6 +196,6 @@ function pathObstacles(nodes: readonly NodeReadiness[]): Obstacle[] {
     const holder = all.find((other) => other.path === path && other.isPresent);
     if (isPresent || holder === undefined) return [];
     const text = `Resource ${resource} uses ${path}, which exists only on ${holder.node}`;
-    return [{ node, group, isCertain: false, text, fix: `Copy it to ${node}` }];
+    return [{ node, group, isCertain: false, text, fix: `Copy it to ${node}`, about: path }];
   });
 }

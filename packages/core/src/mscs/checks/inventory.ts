@@ -1,27 +1,29 @@
 /** Inventory tests of a pair's validation: the two machines match, and each has the required software. */
 
 import { checkMinimumVersion, tooOldFix } from "../../fleet/index.ts";
-import { obstaclesOf } from "../readiness/obstacles.ts";
-import { clockSkewFix, clockSkewText, maxClockSkewMs } from "./clock.ts";
+import { clockSkewFix, clockSkewText, maxClockSkewMs } from "../validation/clock.ts";
 import {
+  type Found,
   failed,
   type Inspected,
   type Inspection,
   installHint,
-  notApplicable,
   passed,
   passOrFail,
   sameOnBothNodes,
   skipped,
   subjectsOf,
   warned,
-} from "./facts.ts";
-import type { NodeFacts, WitnessFacts } from "./node-facts.ts";
-import type { ValidationTest } from "./report.ts";
+} from "../validation/facts.ts";
+import type { NodeFacts, WitnessFacts } from "../validation/node-facts.ts";
+import type { ValidationTest } from "../validation/report.ts";
+import type { PairCheck } from "./check.ts";
 
 const subject = subjectsOf("inventory");
 
-export function inventoryTests(inspection: Inspection): ValidationTest[] {
+export const inventoryChecks: readonly PairCheck[] = [{ test: inventoryTests }];
+
+function inventoryTests(inspection: Inspection): ValidationTest[] {
   return [
     ...inspection.nodes.map(inspectionSucceeded),
     ...(inspection.witness === null ? [] : [inspectionSucceeded(inspection.witness)]),
@@ -39,11 +41,7 @@ export function inventoryTests(inspection: Inspection): ValidationTest[] {
       cure: "Install the same versions of corosync and pacemaker on both nodes.",
     }),
     kernels(inspection),
-    ...inspection.known.flatMap((facts) => [
-      programs(inspection, facts),
-      resourceAgents(facts),
-      readiness(inspection, facts),
-    ]),
+    ...inspection.known.flatMap((facts) => [programs(inspection, facts), resourceAgents(facts)]),
     postgresVersions(inspection),
     ...clocks(inspection),
   ];
@@ -52,10 +50,11 @@ export function inventoryTests(inspection: Inspection): ValidationTest[] {
 function inspectionSucceeded({ node, facts, why }: Inspected<NodeFacts | WitnessFacts>): ValidationTest {
   const test = subject("answers", "The machine could be inspected", node);
   if (facts !== null) return passed(test, `${facts.system.os}, kernel ${facts.system.kernel}`);
-  return passOrFail(test, [why ?? "It did not respond."], {
-    fine: "",
-    cure: `Enroll ${node} and wait for its agent to connect, then run the validation again.`,
-  });
+  return failed(
+    test,
+    why ?? "It did not respond.",
+    `Enroll ${node} and wait for its agent to connect, then run the validation again.`,
+  );
 }
 
 function differentMachines({ nodes, witness }: Inspection): ValidationTest {
@@ -63,9 +62,11 @@ function differentMachines({ nodes, witness }: Inspection): ValidationTest {
   const seen = all.flatMap(({ node, facts }) =>
     facts === null ? [] : [{ node, id: facts.system.machineId }],
   );
-  const faults = seen.flatMap(({ node, id }, index) => {
+  const faults = seen.flatMap(({ node, id }, index): Found[] => {
     const counterpart = seen.slice(0, index).find((other) => other.id === id);
-    return counterpart ? [`${counterpart.node} and ${node} are the same machine (machine ID ${id}).`] : [];
+    return counterpart
+      ? [[node, `${counterpart.node} and ${node} are the same machine (machine ID ${id}).`]]
+      : [];
   });
   return passOrFail(subject("machines", "Nodes and witness are different machines"), faults, {
     fine: `${seen.length} machines with different machine IDs`,
@@ -89,10 +90,11 @@ function kernels({ known }: Inspection): ValidationTest {
 function programs({ policy }: Inspection, { node, programs: list, system }: NodeFacts): ValidationTest {
   const test = subject("programs", "Pacemaker and Corosync are installed", node);
   const old = list.flatMap(({ name, version }) => checkMinimumVersion(name, version) ?? []);
-  if (old.length > 0 && policy.engine === "made") return failed(test, lines(old), `${tooOldFix}.`);
+  if (old.length > 0 && policy.engine === "made")
+    return failed(test, old.map((text) => `${text}.`).join("\n"), `${tooOldFix}.`);
   const missing = list
     .filter(({ version }) => version === null)
-    .map(({ name }) => `${name} is not installed.`);
+    .map(({ name }): Found => [name, `${name} is not installed.`]);
   return passOrFail(test, missing, {
     fine: list.map(({ name, version }) => (version === "unknown" ? name : `${name} ${version}`)).join(", "),
     cure: installHint(system, "pair"),
@@ -104,26 +106,11 @@ function resourceAgents({ node, agents, runningPair, system }: NodeFacts): Valid
     runningPair === null && agent.startsWith("ocf:bulkhead:");
   const missing = agents
     .filter(({ agent, isInstalled }) => !isInstalled && !comesWithDeployment(agent))
-    .map(({ agent }) => `${agent} is not installed.`);
+    .map(({ agent }): Found => [agent, `${agent} is not installed.`]);
   return passOrFail(subject("agents", "Resource and fence agents are installed", node), missing, {
     fine: agents.map(({ agent }) => agent).join(", ") || "The policy needs none.",
     cure: `On ${node}, install the package that contains the agent. For the standard agents, run: ${installHint(system, "resourceAgents", "fenceAgents")}`,
   });
-}
-
-function readiness({ policy, known }: Inspection, facts: NodeFacts): ValidationTest {
-  const { node } = facts;
-  const test = subject("readiness", "The node can start every group and fence its peer", node);
-  if (facts.readiness === undefined)
-    return notApplicable(test, `The agent on ${node} does not check this yet. Update it.`);
-  const obstacles = obstaclesOf(policy, known).filter((obstacle) => obstacle.node === node);
-  if (obstacles.length === 0) return passed(test, "Programs, files and users are in place.");
-  const verdict = obstacles.some(({ isCertain }) => isCertain) ? failed : warned;
-  return verdict(test, lines(obstacles.map(({ text }) => text)), lines(obstacles.map(({ fix }) => fix)));
-}
-
-function lines(sentences: readonly string[]): string {
-  return [...new Set(sentences)].map((sentence) => `${sentence}.`).join("\n");
 }
 
 function postgresVersions(inspection: Inspection): ValidationTest {
@@ -133,7 +120,7 @@ function postgresVersions(inspection: Inspection): ValidationTest {
   const missing = inspection.known.flatMap(({ node, postgres }) =>
     postgres
       .filter(({ version }) => version === null)
-      .map(({ resource }) => `${node} has no server for ${resource}.`),
+      .map(({ resource }): Found => [`${node} ${resource}`, `${node} has no server for ${resource}.`]),
   );
   if (missing.length > 0)
     return passOrFail(test, missing, {
@@ -160,7 +147,7 @@ function clocks({ nodes, witness }: Inspection): ValidationTest[] {
     const off = Math.abs(item.clockAheadMs) - item.clockSlackMs;
     const found = clockText(item.clockAheadMs, item.clockSlackMs);
     const cure = clockSkewFix;
-    if (off > maxClockSkewMs) return passOrFail(test, [found], { fine: "", cure });
+    if (off > maxClockSkewMs) return failed(test, found, cure);
     const isKept = item.facts?.system.isClockKept ?? null;
     return isKept === false
       ? warned(test, `${found}, but no time service keeps it in sync.`, cure)

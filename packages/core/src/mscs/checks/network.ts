@@ -1,52 +1,73 @@
-/** Network tests of a pair's validation: redundant links between the nodes, and correct, unused addresses. */
+/** Checks a pair's networks: redundant links between the nodes, and correct, unused addresses. */
 import { canonicalAddress, inSubnet, parseCidr, subnetsOverlap } from "../../fleet/index.ts";
 import type { MscsNetwork, MscsPolicy } from "../types.ts";
 import {
+  type Found,
   failed,
   type Inspection,
   notApplicable,
   passed,
   passOrFail,
+  perNode,
   resourcesOf,
   sameOnBothNodes,
   skipped,
   subjectsOf,
   warned,
-} from "./facts.ts";
-import type { InterfaceFact, NodeFacts } from "./node-facts.ts";
-import type { ValidationTest } from "./report.ts";
+} from "../validation/facts.ts";
+import type { InterfaceFact, NodeFacts } from "../validation/node-facts.ts";
+import type { ValidationTest } from "../validation/report.ts";
+import type { Scenario } from "../what-if/reasons.ts";
+import { linksLeft } from "../what-if/votes.ts";
+import { type Gap, type LivePair, type PairCheck, type PairSetup, warning } from "./check.ts";
 
 const subject = subjectsOf("network");
 
-export function networkTests(inspection: Inspection): ValidationTest[] {
-  const { policy, known } = inspection;
-  return [
-    twoLinks(policy),
-    distinctSubnets(policy),
-    ...known.flatMap((facts) => [
-      heartbeatAddresses(policy, facts),
-      linksUp(policy, facts),
-      staticAddresses(facts),
-      ...reachable(facts),
-      ...heartbeatPorts(inspection, facts),
-      clientNetworks(policy, facts),
-      namesResolve(facts),
-      portsFree(facts),
-    ]),
-    mtuEqual(inspection),
-    groupAddressesFree(inspection),
-  ];
+export const networkChecks: readonly PairCheck[] = [
+  {
+    find: singleLink,
+    watch: brokenLinks,
+    test: ({ policy }) => [
+      passed(subject("two-links", "Two networks carry heartbeats"), linksLeft(policy, []).join(" and ")),
+    ],
+    whatIf: linkWarnings,
+  },
+  { test: ({ policy }) => [distinctSubnets(policy)] },
+  { test: perNode(heartbeatAddresses, linksUp, staticAddresses, reachable, heartbeatPorts) },
+  { test: perNode(clientNetworks, namesResolve, portsFree) },
+  { test: (inspection) => [mtuEqual(inspection), groupAddressesFree(inspection)] },
+];
+
+function singleLink({ policy }: PairSetup): Gap[] {
+  const cause = "Only one network carries heartbeats: its cable or switch is a single point of failure";
+  return linksLeft(policy, []).length < 2 ? [warning("links", cause, "Add a second one")] : [];
 }
 
-function twoLinks({ networks }: MscsPolicy): ValidationTest {
-  const links = networks.filter(({ link }) => link !== null);
-  const test = subject("two-links", "Two networks carry heartbeats");
-  if (links.length > 1) return passed(test, links.map(({ name }) => name).join(" and "));
-  return warned(
-    test,
-    "Only one network carries heartbeats: its cable or switch is a single point of failure.",
-    "Add a second network interface to both nodes, and add that network to the fleet file.",
-  );
+function brokenLinks({ policy, view }: LivePair): Gap[] {
+  const links = linksLeft(policy, []);
+  return (view?.networks ?? [])
+    .filter(
+      ({ name, state }) =>
+        links.length > 1 && links.includes(name) && ["down", "partitioned"].includes(state),
+    )
+    .map(({ name, state }) =>
+      warning("links", `Network ${name} is ${state}: only one other network carries heartbeats`, "Repair it"),
+    );
+}
+
+function linkWarnings({ policy, state, membership, event }: Scenario): string[] {
+  if (event.kind !== "linkLoss" || membership.cutOff.length > 0) return [];
+  const network = policy.networks.find((item) => item.name === event.network);
+  if (network === undefined) return [`The pair has no network ${event.network}.`];
+  if (network.link === null) {
+    return [
+      `${network.name} carries no heartbeats, so no group moves, although clients on it are cut off. Move the groups manually if only one node has lost it.`,
+    ];
+  }
+  const left = linksLeft(policy, [...state.deadNetworks, event.network]);
+  return left.length === 1
+    ? [`${left[0]} is the last network with heartbeats: losing it splits the pair.`]
+    : [];
 }
 
 function distinctSubnets({ networks }: MscsPolicy): ValidationTest {
@@ -55,7 +76,10 @@ function distinctSubnets({ networks }: MscsPolicy): ValidationTest {
       .slice(0, index)
       .filter((other) => subnetsOverlap(subnet, other.subnet))
       .map(
-        (other) => `${other.name} and ${name} overlap: the kernel would route both through one interface.`,
+        (other): Found => [
+          name,
+          `${other.name} and ${name} overlap: the kernel would route both through one interface.`,
+        ],
       ),
   );
   return passOrFail(subject("subnets", "The networks have different subnets"), faults, {
@@ -75,23 +99,25 @@ function heartbeatsOf(policy: MscsPolicy, { node }: NodeFacts): string[] {
   return item ? [item.address, item.secondAddress].filter((address) => address !== null) : [];
 }
 
-function heartbeatAddresses(policy: MscsPolicy, facts: NodeFacts): ValidationTest {
+function heartbeatAddresses(facts: NodeFacts, { policy }: Inspection): ValidationTest {
   const addresses = heartbeatsOf(policy, facts);
   const faults = addresses
     .filter((address) => !interfaceWith(facts, address))
-    .map((address) => `${address} is not assigned to any interface on ${facts.node}.`);
+    .map((address): Found => [address, `${address} is not assigned to any interface on ${facts.node}.`]);
   return passOrFail(subject("addresses", "The node has its heartbeat addresses", facts.node), faults, {
     fine: addresses.map((address) => `${address} on ${interfaceWith(facts, address)?.name}`).join(", "),
     cure: "Configure the address on the node, or correct it in the fleet file.",
   });
 }
 
-function linksUp(policy: MscsPolicy, facts: NodeFacts): ValidationTest {
+function linksUp(facts: NodeFacts, { policy }: Inspection): ValidationTest {
   const nics = heartbeatsOf(policy, facts).flatMap((address) => interfaceWith(facts, address) ?? []);
-  const faults = nics.filter(({ isUp }) => !isUp).map(({ name }) => `${name} is down or has no cable.`);
+  const faults = nics
+    .filter(({ isUp }) => !isUp)
+    .map(({ name }): Found => [name, `${name} is down or has no cable.`]);
   const shared = nics.length > 1 && new Set(nics.map(({ name }) => name)).size === 1;
-  const all = shared
-    ? [...faults, `Both links use ${nics[0]?.name}, which makes it a single point of failure.`]
+  const all: Found[] = shared
+    ? [...faults, ["shared", `Both links use ${nics[0]?.name}, which makes it a single point of failure.`]]
     : faults;
   return passOrFail(subject("cards", "Each link has its own working network interface", facts.node), all, {
     fine: nics.map(({ name }) => name).join(", ") || "none found",
@@ -104,10 +130,11 @@ function staticAddresses({ node, interfaces }: NodeFacts): ValidationTest {
   const leased = interfaces.flatMap(({ name, addresses }) =>
     addresses.filter(({ isDynamic }) => isDynamic).map(({ address }) => `${address} on ${name}`),
   );
+  const nics = interfaces.filter(({ addresses }) => addresses.some(({ isDynamic }) => isDynamic));
   if (leased.length === 0) return passed(test, "No address was assigned by DHCP.");
   return warned(
     test,
-    `Assigned by DHCP or a router: ${leased.join(", ")}.`,
+    [nics.map(({ name }) => name).join(), `Assigned by DHCP or a router: ${leased.join(", ")}.`],
     "Configure static addresses. A pair must not depend on a DHCP server.",
   );
 }
@@ -118,7 +145,7 @@ function reachable({ node, peers }: NodeFacts): ValidationTest[] {
   return peers.map(({ network, address, isReachable, roundTripMs, isFullSizeHeard }) => {
     const test = subject(`reachable.${network}`, `The peer is reachable on network ${network}`, node);
     const cure = "Check the cables, switches, VLANs and firewalls between the nodes on this network.";
-    if (!isReachable) return passOrFail(test, [`${address} does not respond.`], { fine: "", cure });
+    if (!isReachable) return failed(test, `${address} does not respond.`, cure);
     const time = roundTripMs === null ? "" : ` in ${roundTripMs.toFixed(1)} ms`;
     if (isFullSizeHeard === false)
       return warned(
@@ -135,8 +162,8 @@ function reachable({ node, peers }: NodeFacts): ValidationTest[] {
  * front of it.
  */
 function heartbeatPorts(
-  { policy, known }: Inspection,
   { node, peers, runningPair }: NodeFacts,
+  { policy, known }: Inspection,
 ): ValidationTest[] {
   const peer = policy.nodes.find((item) => item.node !== node)?.node ?? "the peer";
   return peers.map(({ network, address, isPortOpen }) => {
@@ -171,22 +198,22 @@ function mtuEqual(inspection: Inspection): ValidationTest {
 }
 
 /** Each group address must be on a network that both nodes are connected to. */
-function clientNetworks(policy: MscsPolicy, facts: NodeFacts): ValidationTest {
-  const faults = resourcesOf(policy).flatMap(({ full, resource }) => {
+function clientNetworks(facts: NodeFacts, { policy }: Inspection): ValidationTest {
+  const faults = resourcesOf(policy).flatMap(({ full, resource }): Found[] => {
     if (resource.type !== "ipAddress") return [];
     const isNear = (held: { address: string }) =>
       held.address !== resource.address && inSubnet(held.address, resource);
     if (resource.interface === null)
       return facts.interfaces.some(({ addresses }) => addresses.some(isNear))
         ? []
-        : [`${full}: ${facts.node} has no interface in the subnet of ${resource.address}.`];
+        : [[full, `${full}: ${facts.node} has no interface in the subnet of ${resource.address}.`]];
     const nic = facts.interfaces.find(({ name }) => name === resource.interface);
-    if (!nic) return [`${full}: ${facts.node} has no interface ${resource.interface}.`];
+    if (!nic) return [[full, `${full}: ${facts.node} has no interface ${resource.interface}.`]];
     const exists = nic.addresses.some((held) => inSubnet(resource.address, held));
     const where = networkFor(policy.networks, resource.address);
     return exists || where !== null
       ? []
-      : [`${full}: ${resource.address} is not in any subnet of ${resource.interface}.`];
+      : [[full, `${full}: ${resource.address} is not in any subnet of ${resource.interface}.`]];
   });
   return passOrFail(subject("clients", "Group addresses match the network interfaces", facts.node), faults, {
     fine: "Every group address has an interface and a subnet on this node.",
@@ -213,8 +240,13 @@ function groupAddressesFree({ known, policy }: Inspection): ValidationTest {
   );
   const faults = facts
     .filter(({ heldBy, address }) => heldBy === "other" && !own.has(canonicalAddress(address)))
-    .map(({ address, where }) => `${address} is used by another machine (${where ?? "unknown"}).`);
-  return passOrFail(test, [...new Set(faults)], {
+    .map(
+      ({ address, where }): Found => [
+        address,
+        `${address} is used by another machine (${where ?? "unknown"}).`,
+      ],
+    );
+  return passOrFail(test, faults, {
     fine: [...new Set(facts.map(({ address }) => address))].join(", "),
     cure: "If the address is new in the fleet file, choose a free one. If the group already serves clients on it, remove it from the other machine.",
   });
@@ -227,7 +259,10 @@ function namesResolve({ node, names }: NodeFacts): ValidationTest {
     return passed(test, names.map(({ name, addresses }) => `${name} ${addresses.join(" ")}`).join(", "));
   return warned(
     test,
-    `Not resolved: ${lost.join(", ")}. Pacemaker uses addresses, but tools and people use names.`,
+    [
+      lost.join(),
+      `Not resolved: ${lost.join(", ")}. Pacemaker uses addresses, but tools and people use names.`,
+    ],
     "Add the names to DNS, or to /etc/hosts on both nodes.",
   );
 }
@@ -239,7 +274,7 @@ function portsFree({ node, ports, runningPair }: NodeFacts): ValidationTest {
   if (runningPair !== null) return passed(test, `Pair ${runningPair} is running and uses its ports.`);
   return passOrFail(
     test,
-    taken.map(({ port, protocol, heldBy }) => `${protocol} ${port} is in use by ${heldBy}.`),
+    taken.map(({ port, protocol, heldBy }) => [`${port}`, `${protocol} ${port} is in use by ${heldBy}.`]),
     {
       fine: ports.map(({ port, protocol }) => `${protocol} ${port}`).join(", "),
       cure: "Find out what the program serves. If nothing needs it, or the pair is to take over its work, stop it and keep it from starting at boot.",

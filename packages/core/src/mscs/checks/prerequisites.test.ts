@@ -1,8 +1,10 @@
 /** Differences between the nodes that keep one of them from starting a group. */
 import { expect, it } from "vitest";
+import type { Readiness, ServiceFact } from "../readiness/facts.ts";
 import { samplePair } from "../testing/sample.ts";
-import type { Readiness, ServiceFact } from "./facts.ts";
-import { obstaclesOf, obstacleText } from "./obstacles.ts";
+import { setupGaps } from "./catalog.ts";
+import { gapText } from "./check.ts";
+import { prerequisiteChecks } from "./prerequisites.ts";
 
 const service: ServiceFact = {
   group: "sql",
@@ -20,7 +22,7 @@ function found(...nodes: Partial<Readiness>[]): string[] {
     node: `db-${index + 1}`,
     readiness: { lacks: [], services: [], mentions: [], ...part },
   }));
-  return obstaclesOf(samplePair(), reports).map(obstacleText);
+  return setupGaps({ policy: samplePair(), reports }, prerequisiteChecks).map(gapText);
 }
 
 const cases: [Partial<ServiceFact>, Partial<ServiceFact>, RegExp][] = [

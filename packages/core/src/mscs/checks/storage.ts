@@ -4,6 +4,8 @@
 
 import { isDrbdDevice } from "../resources/drbd.ts";
 import {
+  type Found,
+  failed,
   type Inspection,
   notApplicable,
   passed,
@@ -12,9 +14,10 @@ import {
   skipped,
   subjectsOf,
   warned,
-} from "./facts.ts";
-import type { DiskFact, NodeFacts } from "./node-facts.ts";
-import type { ValidationTest } from "./report.ts";
+} from "../validation/facts.ts";
+import type { DiskFact, NodeFacts } from "../validation/node-facts.ts";
+import type { ValidationTest } from "../validation/report.ts";
+import type { PairCheck } from "./check.ts";
 
 const subject = subjectsOf("storage");
 
@@ -25,7 +28,9 @@ interface Disk {
   fs: string;
 }
 
-export function storageTests(inspection: Inspection): ValidationTest[] {
+export const storageChecks: readonly PairCheck[] = [{ test: storageTests }];
+
+function storageTests(inspection: Inspection): ValidationTest[] {
   const disks = resourcesOf(inspection.policy).flatMap(({ full, resource }): Disk[] =>
     resource.type === "filesystem"
       ? [{ full, device: resource.device, mount: resource.mount, fs: resource.fs }]
@@ -83,7 +88,7 @@ function fileSystem(disk: Disk, facts: NodeFacts): ValidationTest {
     found.fs === null
       ? `Check that this is the right device (lsblk -f). Only if the disk is new and has no partitions, run mkfs -t ${disk.fs} ${disk.device} on one node. This erases the disk.`
       : `Set fs: ${found.fs} in the fleet file, or correct the device if this is the wrong disk.`;
-  return passOrFail(test, [`The disk contains ${found.fs ?? "no file system"}.`], { fine: "", cure });
+  return failed(test, [`${found.fs}`, `The disk contains ${found.fs ?? "no file system"}.`], cure);
 }
 
 /** If both nodes mount the disk at boot, its file system is corrupted. */
@@ -109,20 +114,25 @@ function sameDisk(disk: Disk, { known }: Inspection): ValidationTest {
   const cure =
     "Attach one disk to both nodes, and use a name that is the same on both, such as /dev/disk/by-id/...";
   if (a.sizeBytes !== b.sizeBytes)
-    return passOrFail(test, [`${a.node} sees ${a.sizeBytes} bytes, ${b.node} sees ${b.sizeBytes}.`], {
-      fine: "",
+    return failed(
+      test,
+      ["size", `${a.node} sees ${a.sizeBytes} bytes, ${b.node} sees ${b.sizeBytes}.`],
       cure,
-    });
+    );
   if (a.id === null || b.id === null)
     return warned(
       test,
       "The size is the same; the disk has no ID to compare.",
       "Create the file system, because its UUID identifies the disk, or use a disk with a WWN or serial number.",
     );
-  return passOrFail(test, a.id === b.id ? [] : [`${a.node} sees ${a.id}, ${b.node} sees ${b.id}.`], {
-    fine: a.id,
-    cure,
-  });
+  return passOrFail(
+    test,
+    a.id === b.id ? [] : [[`${a.id} ${b.id}`, `${a.node} sees ${a.id}, ${b.node} sees ${b.id}.`]],
+    {
+      fine: a.id,
+      cure,
+    },
+  );
 }
 
 /** Only the group's owner may have the disk mounted, and only at the mount point in the policy. */
@@ -133,11 +143,16 @@ function mountedOnce(disk: Disk, { known }: Inspection): ValidationTest {
   );
   const wrong = mounts
     .filter(({ place, facts }) => place !== disk.mount || facts.runningPair === null)
-    .map(({ node, place }) => `It is mounted at ${place} on ${node}, outside of Pacemaker.`);
+    .map(
+      ({ node, place }): Found => [
+        `${node} ${place}`,
+        `It is mounted at ${place} on ${node}, outside of Pacemaker.`,
+      ],
+    );
   const nodes = new Set(mounts.map(({ node }) => node));
-  const twice =
+  const twice: Found[] =
     !isRemote(disk) && nodes.size > 1
-      ? ["It is mounted on both nodes at once, which can corrupt its data."]
+      ? [["both", "It is mounted on both nodes at once, which can corrupt its data."]]
       : [];
   return passOrFail(test, [...twice, ...wrong], {
     fine: mounts.map(({ node, place }) => `${place} on ${node}`).join(", ") || "nowhere",

@@ -1,8 +1,10 @@
 import { expect, it } from "vitest";
-import type { MscsResource } from "../mscs/index.ts";
-import { replicatedPostgresql } from "../mscs/resources/replicated-postgresql.ts";
-import { sampleCommon, sampleGroup, samplePair } from "../mscs/testing/sample.ts";
-import { fencingWaitRisks } from "./fencing-waits.ts";
+import type { MscsPolicy, MscsResource } from "../index.ts";
+import { replicatedPostgresql } from "../resources/replicated-postgresql.ts";
+import { sampleCommon, sampleGroup, samplePair } from "../testing/sample.ts";
+import { fencingChecks } from "./fencing.ts";
+
+const suggestions = (policy: MscsPolicy) => fencingChecks.flatMap(({ suggest }) => suggest?.(policy) ?? []);
 
 const { type, example } = replicatedPostgresql;
 const database = { ...sampleCommon("db"), type, ...example } as MscsResource;
@@ -17,7 +19,7 @@ it.each([
   "suggests the field only where it is accepted: a database that $name",
   ({ resources, dependsOn, count }) => {
     const groups = [sampleGroup({ name: "sql", resources }), sampleGroup({ name: "web", dependsOn })];
-    expect(fencingWaitRisks(samplePair({ groups }))).toHaveLength(count);
+    expect(suggestions(samplePair({ groups }))).toHaveLength(count);
   },
 );
 
@@ -29,7 +31,7 @@ it.each([
   "suggests a time limit only where it helps: a fence device that $name",
   ({ watchdog, parameters, fixes }) => {
     const fencing = { agent: "fence_ipmilan", parameters, nodes: {}, watchdog };
-    const risks = fencingWaitRisks(samplePair({ fencing, groups: [], tokenMs: 10_000 }));
+    const risks = suggestions(samplePair({ fencing, groups: [], tokenMs: 10_000 }));
     expect(risks.map(({ fix }) => fix)).toEqual(fixes.map((fix) => expect.stringContaining(fix)));
   },
 );

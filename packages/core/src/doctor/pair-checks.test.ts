@@ -1,0 +1,49 @@
+import { expect, it, onTestFinished } from "vitest";
+import { fault, type PairCheck } from "../mscs/checks/check.ts";
+import {
+  explain,
+  pairChecks,
+  plannedState,
+  protectionGaps,
+  protectionOf,
+  validatePair,
+} from "../mscs/index.ts";
+import { samplePair, sampleView } from "../mscs/testing/sample.ts";
+import { passed, subjectsOf } from "../mscs/validation/facts.ts";
+import { validationRisks } from "./sources.ts";
+
+it("one entry in the catalog reaches protection, what-if, validation and the doctor", () => {
+  const catalog = pairChecks as PairCheck[];
+  catalog.push({
+    find: () => [
+      { ...fault("memory", "db-2 lacks memory", "Add some"), node: "db-2", group: "sql", prevents: "start" },
+    ],
+    test: () => [passed(subjectsOf("inventory")("memory", "The nodes have enough memory"), "Both do.")],
+  });
+  onTestFinished(() => void catalog.pop());
+  const [policy, text] = [samplePair(), "db-2 lacks memory. Add some"];
+
+  const evidence = { view: sampleView(), witnessOnline: true, reports: [{ node: "db-1" }, { node: "db-2" }] };
+  expect(protectionOf(protectionGaps(policy, evidence))).toMatchObject({
+    isProtected: false,
+    why: expect.arrayContaining([text]),
+  });
+
+  const { groups } = explain(
+    { policy, state: plannedState(policy), event: { kind: "nodeLoss", node: "db-1" } },
+    {
+      hasQuorum: true,
+      fenced: [],
+      groups: [{ group: "sql", from: "db-1", to: "db-2", verdict: "moves", stopped: [], why: "" }],
+      steps: [],
+      warnings: [],
+    },
+  );
+  expect(groups).toMatchObject([{ verdict: "stops", why: expect.stringContaining(text) }]);
+
+  const tests = validatePair(policy, { nodes: [], witness: null }).filter(
+    ({ id }) => id === "inventory.memory",
+  );
+  expect(tests).toMatchObject([{ result: "fail", found: "db-2 lacks memory.", cure: "Add some." }]);
+  expect(validationRisks({ kind: "mscs", name: "data" }, tests)).toMatchObject([{ severity: "serious" }]);
+});

@@ -1,0 +1,27 @@
+/** Every check of a pair, in the order in which its results are shown. Add a check to the list of its topic. */
+import type { Gap, PairCheck, PairSetup } from "./check.ts";
+import { clusterChecks } from "./cluster.ts";
+import { fencingChecks } from "./fencing.ts";
+import { groupChecks } from "./groups.ts";
+import { inventoryChecks } from "./inventory.ts";
+import { networkChecks } from "./network.ts";
+import { prerequisiteChecks } from "./prerequisites.ts";
+import { standbyChecks } from "./standby.ts";
+import { storageChecks } from "./storage.ts";
+import { witnessChecks } from "./witness.ts";
+
+export const pairChecks: readonly PairCheck[] = [
+  ...inventoryChecks,
+  ...clusterChecks,
+  ...fencingChecks,
+  ...witnessChecks,
+  ...groupChecks,
+  ...standbyChecks,
+  ...prerequisiteChecks,
+  ...networkChecks,
+  ...storageChecks,
+];
+
+export function setupGaps(pair: PairSetup, checks = pairChecks): Gap[] {
+  return checks.flatMap(({ find }) => find?.(pair) ?? []);
+}

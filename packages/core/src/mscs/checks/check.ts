@@ -1,0 +1,101 @@
+/** What a check of a pair reads and finds. */
+import type { Fix, Repair } from "../../fixes/fix.ts";
+import type { ClusterView } from "../live/view.ts";
+import type { Readiness } from "../readiness/facts.ts";
+import type { MscsPolicy } from "../types.ts";
+import type { Inspection } from "../validation/facts.ts";
+import type { ValidationTest } from "../validation/report.ts";
+import type { Scenario } from "../what-if/reasons.ts";
+import type { TakeoverObstacle } from "./takeover.ts";
+
+export interface PairCheck {
+  /** Judges how the pair is set up. The gaps reach protection, problems, what-if, patch runs and the rows of `test`. */
+  find?(pair: PairSetup): Gap[];
+  /** Judges the running pair. The gaps reach protection and problems. */
+  watch?(pair: LivePair): Gap[];
+  /** The rows of a validation, which the doctor also reads. A gap from `find` overrides the row of its node or group. */
+  test?(inspection: Inspection): (ValidationTest & { group?: string })[];
+  /** What-if's warnings, if they depend on the event. They replace those from `find`. */
+  whatIf?(scenario: Scenario): string[];
+  /** Improvements that only the doctor suggests. */
+  suggest?(policy: MscsPolicy): Suggestion[];
+}
+
+export interface NodeReadiness {
+  node: string;
+  /** Absent if the node has not reported it. Released agents never do. */
+  readiness?: Readiness | undefined;
+  /** Why the node's latest check failed. */
+  error?: string | undefined;
+}
+
+export interface PairSetup {
+  policy: MscsPolicy;
+  /** The nodes that have a current report and can reach Pacemaker. */
+  reports: readonly NodeReadiness[];
+}
+
+export interface LivePair extends PairSetup {
+  /** Null if neither node has a current view. */
+  view: ClusterView | null;
+  /** False if the witness's agent is offline or reports that qnetd is not running. Null if unknown. */
+  witnessOnline: boolean | null;
+  /** The nodes whose last fence test failed. */
+  failedTests?: readonly { node: string; failure: string }[];
+}
+
+/** A reason why a pair may not survive a failure. */
+export interface Gap {
+  level: "fault" | "unknown" | "warning";
+  /** Identifies the gap in incidents, regardless of its wording. */
+  key: string;
+  /** Like `fix`, one or more sentences without the final period. */
+  cause: string;
+  fix?: string | undefined;
+  repair?: Repair | undefined;
+  /** The node that is not ready, and for which group. */
+  node?: string;
+  group?: string | undefined;
+  /** What that node certainly cannot do. What-if then predicts no takeover. */
+  prevents?: "start" | "fencing";
+  /** A shorter `cause`, for a row of a validation that already names the node and the effect. */
+  found?: string;
+  /** The values that tell it from the other gaps of that row. */
+  about?: string;
+  /** Its result in a validation. By default, only a fault fails. */
+  result?: "fail" | "warning";
+  /** It results from a state that is already reported, such as a pause or lost quorum, so it needs no separate alert. */
+  isConsequence?: true;
+  isFailedTest?: true;
+  /** The node or witness whose absence is the gap. The pair has then lost redundancy, but is built correctly. */
+  missing?: string;
+  /** Present if the node is up, but its replica, its instance or its path to the gateways is not ready. */
+  outlook?: TakeoverObstacle["outlook"];
+}
+
+export interface Suggestion {
+  code: "waits-for-fencing" | "slow-fence-fallback";
+  service: string | null;
+  message: string;
+  evidence: string[];
+  fix: string;
+}
+
+type CreateGap = (key: string, cause: string, fix?: string) => Gap;
+
+export const fault: CreateGap = (key, cause, fix) => ({ level: "fault", key, cause, fix });
+export const unknown: CreateGap = (key, cause, fix) => ({ level: "unknown", key, cause, fix });
+export const warning: CreateGap = (key, cause, fix) => ({ level: "warning", key, cause, fix });
+export const consequence = (gap: Gap): Gap => ({ ...gap, isConsequence: true });
+
+export const gapFix = ({ fix, repair }: Fix): Pick<Gap, "fix" | "repair"> => ({
+  fix: fix?.replace(/\.$/, ""),
+  repair,
+});
+
+export const gapText = ({ cause, fix }: Gap): string => (fix === undefined ? cause : `${cause}. ${fix}`);
+
+/** For a `watch` that needs Pacemaker's state. */
+export function withView(watch: (view: ClusterView, pair: LivePair) => Gap[]): (pair: LivePair) => Gap[] {
+  return (pair) => (pair.view?.engineBlind === null ? watch(pair.view, pair) : []);
+}
