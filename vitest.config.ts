@@ -48,7 +48,7 @@ const simulation = [
   "packages/testkit/src/**/*.test.ts",
   "packages/{core,spec}/src/**/*.fuzz.ts",
   "packages/core/src/wlbs/cases/cases.test.ts",
-  "apps/controller/src/late-reports.test.ts",
+  "apps/controller/src/{late-reports,wording}.test.ts",
 ];
 
 /** Tests that need a fresh process, because they change its state or leave a lot of garbage behind. */
