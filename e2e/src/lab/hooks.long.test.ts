@@ -192,7 +192,8 @@ describe.skipIf(!tiers.includes("back"))("on hosts with systemd", () => {
       await expect
         .poll(async () => [await failure(), await client(8081)], patiently)
         .toEqual([text, "web-2"]);
-      await expect.poll(async () => (await service("admin"))?.reason, patiently).toContain(`web-1: ${text}`);
+      const shown = text === "/bin/sh: daemon" ? `"${text}"` : text;
+      await expect.poll(async () => (await service("admin"))?.reason, patiently).toContain(`web-1: ${shown}`);
       await shell(["web-1"], repair);
       await expect.poll(() => client(8081), patiently).toBe("web-1");
     }

@@ -91,7 +91,7 @@ function programs({ policy }: Inspection, { node, programs: list, system }: Node
   const test = subject("programs", "Pacemaker and Corosync are installed", node);
   const old = list.flatMap(({ name, version }) => checkMinimumVersion(name, version) ?? []);
   if (old.length > 0 && policy.engine === "made")
-    return failed(test, old.map((text) => `${text}.`).join("\n"), `${tooOldFix}.`);
+    return failed(test, ["old", old.map((text) => `${text}.`).join("\n")], `${tooOldFix}.`);
   const missing = list
     .filter(({ version }) => version === null)
     .map(({ name }): Found => [name, `${name} is not installed.`]);

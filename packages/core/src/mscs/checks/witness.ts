@@ -85,7 +85,7 @@ function witnessRuns({ policy, witness, known }: Inspection): ValidationTest {
   if (!program?.version)
     return failed(
       test,
-      "corosync-qnetd is not installed.",
+      ["missing", "corosync-qnetd is not installed."],
       `On ${facts.node}: ${installHint(facts.system, "witness")}`,
     );
   // The Debian package starts qnetd with default settings, which a deployment replaces.
@@ -116,7 +116,9 @@ function witnessReachable({ node, witness, runningPair }: NodeFacts, { policy }:
   const fix = `Open TCP 5403 from ${node} to ${witness.address}, and check that the witness is running.`;
   if (!witness.isReachable) {
     // Nothing listens on that port until the pair is formed.
-    return runningPair === null ? warned(test, witness.said, fix) : failed(test, witness.said, fix);
+    return runningPair === null
+      ? warned(test, witness.said, fix)
+      : failed(test, [witness.address, witness.said], fix);
   }
   if (witness.isTls === false)
     return failed(
