@@ -8,7 +8,6 @@ import { address, count, longValue, name, rows, sentence } from "../../fleet/sch
 import { pairOperationSchema } from "../commands/command.ts";
 import { failover } from "../history/failovers.ts";
 import { readiness } from "../readiness/facts.ts";
-import { replicaAdvice } from "./replica-fix.ts";
 
 const resourceState = z.enum(["online", "offline", "failed", "pending", "unknown"]);
 
@@ -21,6 +20,7 @@ export const replicationStates = [
 ] as const;
 
 export const witnessStates = ["ready", "waiting", "silent"] as const;
+export const replicaAdvice = ["none", "recopy", "promote", "confirmOff"] as const;
 
 /** One node's instance of a resource that runs on both. */
 const instanceView = z.object({
