@@ -2,11 +2,11 @@
 
 import { promotionScoreAttribute } from "../pacemaker/cib-model.ts";
 import type { CrmMonData, CrmMonNode, CrmMonResource } from "../pacemaker/crm-mon-data.ts";
+import { replicaAdvice } from "./replica-fix.ts";
 import {
   type InstanceView,
   type ResourceState,
   type ResourceView,
-  replicaAdvice,
   replicationStates,
   witnessStates,
 } from "./view.ts";

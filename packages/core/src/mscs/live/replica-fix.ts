@@ -5,6 +5,8 @@ import { withPeriod } from "../../fleet/index.ts";
 import { isAdvised } from "../../released/replicas.ts";
 import type { InstanceView, ResourceView } from "./view.ts";
 
+export const replicaAdvice = ["none", "recopy", "promote", "confirmOff"] as const;
+
 interface Source {
   cluster: string;
   group: string;

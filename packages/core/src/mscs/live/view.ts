@@ -20,7 +20,6 @@ export const replicationStates = [
 ] as const;
 
 export const witnessStates = ["ready", "waiting", "silent"] as const;
-export const replicaAdvice = ["none", "recopy", "promote", "confirmOff"] as const;
 
 /** One node's instance of a resource that runs on both. */
 const instanceView = z.object({
@@ -40,7 +39,7 @@ const instanceView = z.object({
   /** The step that an admin must take before it can continue, and why. */
   needs: sentence.exactOptional(),
   /** The command that `needs` or `outage` recommends. Absent from agents up to 0.4. */
-  advice: z.enum(replicaAdvice).exactOptional(),
+  advice: name.exactOptional(),
   /** Why a takeover cannot be relied on, although the instance is running. This and the next two end with the fix. */
   risk: sentence.exactOptional(),
   /** Why it could not start again. */
