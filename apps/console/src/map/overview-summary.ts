@@ -15,7 +15,7 @@ interface Status {
 const outsideMaintenance = ({ problems }: FleetSnapshot): Problem[] =>
   problems.filter(({ isPlanned }) => !isPlanned);
 
-/** The worst problem of each place, or its root cause, and how many others it has. Breaches of the wall are left out, because each gets its own card. */
+/** The worst problem of each place, or its root cause, and how many others it has. Violations of the wall are omitted, because each gets its own card. */
 export function worstByPlace(fleet: FleetSnapshot): { worst: Problem; others: number }[] {
   const places = new Map<string, { worst: Problem; others: number }>();
   for (const { root: problem, effects } of byRootCause(worstFirst(outsideMaintenance(fleet)))) {

@@ -1,4 +1,4 @@
-/** What the controller makes of random reports, inspections and fleet files. */
+/** The controller's decisions for random reports, inspections and fleet files. */
 import { hideOtherClusters, ownFleet } from "@bulkhead/api";
 import { planRisks, problemRisk, validationRisks } from "@bulkhead/core/doctor";
 import type { Refusal } from "@bulkhead/core/fleet";
