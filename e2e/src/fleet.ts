@@ -35,7 +35,14 @@ export interface ServiceSnapshot {
 
 export interface Snapshot {
   services: (ServiceSnapshot & { affectsClients: boolean })[];
-  problems: { place: { kind: string }; message: string; fix: string | null }[];
+  problems: {
+    code: string;
+    severity: string;
+    nodes: string[];
+    place: { kind: string };
+    message: string;
+    fix: string | null;
+  }[];
   nodes: {
     name: string;
     online: boolean;
@@ -63,7 +70,14 @@ export interface Snapshot {
         name: string;
         state: string;
         owner: string | null;
-        resources: { name: string; state: string; owner: string | null; failCount: number }[];
+        resources: {
+          name: string;
+          state: string;
+          owner: string | null;
+          failCount: number;
+          trial?: string;
+          lastFailure: string | null;
+        }[];
       }[];
     } | null;
   }[];

@@ -17,6 +17,9 @@ import { createQuorumRestorer } from "./reconcilers/quorum.ts";
 import { createStartRetrier } from "./reconcilers/start-retries.ts";
 import { createStopWatchdog } from "./reconcilers/stop-watchdog.ts";
 import { createTrialWatcher } from "./reconcilers/trials.ts";
+import { attempt } from "./servers/attempt.ts";
+import { QueueWatch } from "./servers/queue-watch.ts";
+import { ServerWatch } from "./servers/server-watch.ts";
 import { bringUp, rewriteCorosync, type SetupTools } from "./setup/bring-up.ts";
 import { type ConfigureResult, checkDrift, configure, revertChanges } from "./setup/configure.ts";
 import { readEvicted, writeEvicted } from "./setup/evicted.ts";
@@ -34,6 +37,7 @@ export interface Member {
   /** This node. */
   readonly node: string;
   readonly tracker: Tracker;
+  readonly servers: ServerWatch;
   readonly commandRunner: CommandRunner;
   readonly tools: SetupTools;
   active: ActivePolicy;
@@ -78,6 +82,12 @@ export function createMember(context: ModuleContext, tools: SetupTools, active: 
   const member: Member = {
     node: context.node,
     tracker,
+    servers: new ServerWatch({
+      ...context,
+      actions: tools.runner.actions,
+      queueWatch: new QueueWatch(context.clock),
+      attempt,
+    }),
     commandRunner,
     tools,
     active,
@@ -121,7 +131,13 @@ function createMemberTracker(parts: {
   const upgradeCib = createCibUpgrader({ node, clock, log, runner });
   const retryStarts = createStartRetrier({ node, clock, log, actions: runner.actions });
   const watchTrials = createTrialWatcher({ node, clock, log, runner });
-  const watchStops = createStopWatchdog({ node, clock, log, ocfAgents: tools.paths.ocfAgents });
+  const watchStops = createStopWatchdog({
+    node,
+    clock,
+    log,
+    ocfAgents: tools.paths.ocfAgents,
+    isHung: (id) => member().servers.isDeclaredFailed(id),
+  });
   const restartDaemons = createDaemonRestarter({ clock, log, runner });
   const restoreQuorum = createQuorumRestorer(tools);
   const attributes = createAttributeRestorer({ node, clock, log, actions: runner.actions });
@@ -145,10 +161,11 @@ function createMemberTracker(parts: {
       // While a new policy is being applied, the resources that it removes are stopping, so use the previous
       // policy.
       watchStops(active ?? member().lastApplied, view);
+      member().servers.follow(active ?? member().lastApplied, view);
       await enforcePause({ node, actions: runner.actions }, view);
       // Clearing a failure may take seconds, and the tracker must keep reporting meanwhile.
       void retryStarts(active, view);
-      await watchTrials(active, view);
+      await watchTrials(active, member().servers.describe(view));
       if (active !== null) await tools.corosyncConf.advance();
       await superviseQdevice(tools, active);
       // An upgrade takes seconds, and the tracker must keep reporting meanwhile.

@@ -11,6 +11,9 @@ const shipped = fileURLToPath(
   new URL(import.meta.url.endsWith(".ts") ? "../ocf/" : "./ocf/", import.meta.url),
 );
 
+/** Other helpers include it, so an upgrade installs it first. */
+const newestHelper = ".symptoms";
+
 /** Replaces each file atomically, because Pacemaker may be running it. */
 const script = `set -e
 umask 022
@@ -58,5 +61,6 @@ async function agentNames(source: string): Promise<string[]> {
   const entries = await readdir(source, { withFileTypes: true }).catch(() => []);
   return entries
     .filter((entry) => entry.isFile() && !entry.name.slice(1).includes("."))
-    .map((entry) => entry.name);
+    .map((entry) => entry.name)
+    .sort((a, b) => Number(b === newestHelper) - Number(a === newestHelper));
 }

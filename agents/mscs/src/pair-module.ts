@@ -72,6 +72,7 @@ export function createPairModule(context: ModuleContext, overrides: PairModuleOv
       return member;
     }
     member?.tracker.stop();
+    member?.servers.stop();
     return createMember(context, toolsOf(runnerOf(cluster)), active);
   }
 
@@ -129,10 +130,14 @@ export function createPairModule(context: ModuleContext, overrides: PairModuleOv
       }
     },
 
-    status: () =>
-      member === null
-        ? { service: "none" }
-        : { service: "mscs", mscs: { ...member.tracker.status(), ...readiness.status() } },
+    status() {
+      if (member === null) return { service: "none" };
+      const tracked = member.tracker.status();
+      return {
+        service: "mscs",
+        mscs: { ...tracked, view: member.servers.describe(tracked.view), ...readiness.status() },
+      };
+    },
 
     async observe(depth) {
       if (depth === "health") await Promise.all([readiness.recheck(), member?.tracker.refresh()]);
@@ -152,6 +157,7 @@ export function createPairModule(context: ModuleContext, overrides: PairModuleOv
       isStopped = true;
       readiness.stop();
       member?.tracker.stop();
+      member?.servers.stop();
       const tools = member?.tools ?? toolsOf(runnerOf(""));
       if (!keepDataPlane) {
         await releaseMember(context.stateDir, tools);

@@ -21,8 +21,10 @@ import { saveProxySettings } from "./enrollment/proxy-settings.ts";
 import { uninstall } from "./enrollment/uninstall.ts";
 import { addFirewallCommand } from "./firewall/firewall-advice.ts";
 import { type AskOptions, ask, exitCodes } from "./local-client.ts";
-import { lowDiskReader, readDisks } from "./machine/disks.ts";
+import { lowDiskReader, readDisks, readMounts } from "./machine/disks.ts";
+import { outdatedServerReader } from "./machine/outdated-servers.ts";
 import { platformReader } from "./machine/platform.ts";
+import { stalledDiskReader } from "./machine/stalled-disks.ts";
 import { systemFactsReader } from "./machine/system-facts.ts";
 import { watchUsage } from "./machine/usage.ts";
 import { addMscsCommands } from "./mscs-commands.ts";
@@ -32,7 +34,7 @@ import { runUpdate } from "./patch/run-update.ts";
 import { nodePaths } from "./paths.ts";
 import { loaders } from "./service-modules.ts";
 import { createSystemReader } from "./system.ts";
-import { runAtLowPriority } from "./systemd/outside-sandbox.ts";
+import { runAtLowPriority, runOutsideSandbox } from "./systemd/outside-sandbox.ts";
 import { drainForShutdown } from "./systemd/shutdown-drain.ts";
 import { runSystemctl } from "./systemd/systemctl.ts";
 import { write, writeLine } from "./terminal.ts";
@@ -59,7 +61,11 @@ const system = createSystemReader({
   release,
   failedUpdate: () => lastFailure(paths.failedUpdate, release),
   facts,
-  ...(paths.root === "/" && { lowDisks: lowDiskReader(systemClock) }),
+  ...(paths.root === "/" && {
+    lowDisks: lowDiskReader(systemClock),
+    stalledDisks: stalledDiskReader(systemClock, readMounts),
+    outdatedServers: outdatedServerReader(systemClock, runOutsideSandbox),
+  }),
   run: runCommand,
 });
 

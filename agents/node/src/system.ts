@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { hostname, networkInterfaces, release } from "node:os";
 import { supportedFeatures } from "@bulkhead/core/fields";
 import { canonicalAddress, type LowDisk } from "@bulkhead/core/fleet";
+import type { OutdatedServer } from "@bulkhead/core/probes";
 import type { FailedUpdate, InventoryReport, SystemFacts } from "@bulkhead/protocol";
 import type { RunCommand } from "@bulkhead/runtime";
 import { type DetectOptions, ServiceDetector } from "./policy/service-detector.ts";
@@ -22,6 +23,8 @@ export interface SystemReaderOptions {
   facts(): Promise<SystemFacts>;
   /** Omitted in a trial run, whose disks are not a node's. */
   lowDisks?(isShared: boolean): LowDisk[];
+  stalledDisks?(): string[];
+  outdatedServers?(): OutdatedServer[];
   run: RunCommand;
 }
 
@@ -36,6 +39,7 @@ export function createSystemReader(options: SystemReaderOptions): SystemReader {
       agentVersion: options.agentVersion,
       kernel: release(),
       ...(await systemAndDisks(options)),
+      ...(detect?.isRoutine && watchedFaults(options)),
       addresses: localAddresses(),
       cards: networkInterfaceNames(),
       understands: [...supportedFeatures],
@@ -51,6 +55,16 @@ async function systemAndDisks(
   const system = await options.facts();
   const lowDisks = options.lowDisks?.(system.platform?.kind === "container") ?? [];
   return { system, ...(lowDisks.length > 0 && { lowDisks }) };
+}
+
+function watchedFaults(
+  options: SystemReaderOptions,
+): Pick<InventoryReport, "stalledDisks" | "outdatedServers"> {
+  const [stalledDisks, outdatedServers] = [options.stalledDisks?.() ?? [], options.outdatedServers?.() ?? []];
+  return {
+    ...(stalledDisks.length > 0 && { stalledDisks }),
+    ...(outdatedServers.length > 0 && { outdatedServers }),
+  };
 }
 
 function updates({

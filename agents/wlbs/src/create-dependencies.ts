@@ -1,11 +1,14 @@
 /** The production implementations of the WLBS module's dependencies. */
-import { ConnectionReader, readForwardedPorts, readListeners, readUnaccepted } from "@bulkhead/nft";
+
+import { solicit } from "@bulkhead/net/solicit";
+import { ConnectionReader, forgetNeighbors, readForwardedPorts, readNeighbors } from "@bulkhead/nft";
 import { createHookLauncher, runCommand } from "@bulkhead/runtime";
+import { readListeners, readUnaccepted } from "@bulkhead/runtime/probes";
 import type { WlbsDependencies } from "./dependencies.ts";
 import { DriverThread } from "./driver/driver-thread.ts";
+import { ping } from "./link/ping.ts";
 import { startMetricsServer } from "./metrics/metrics-server.ts";
 import { runCheck } from "./probes/run-check.ts";
-import { runUnconfined } from "./probes/unconfined-check.ts";
 import { raiseThreadPriority } from "./process-priority.ts";
 
 /** `program` is the entry point of the driver's thread. */
@@ -21,10 +24,11 @@ export function createDependencies(program: URL): WlbsDependencies {
     readListeners,
     readUnaccepted,
     readForwardedPorts,
-    runCheck: (check, target) =>
-      check.kind === "script" && check.sandbox === false
-        ? runUnconfined(hookLauncher, check, target)
-        : runCheck(check, target),
+    runCheck: (check, target) => runCheck(check, target, hookLauncher),
+    readNeighbors,
+    forgetNeighbors,
+    ping: (address) => ping(hookLauncher, address),
+    solicit,
     hookLauncher,
     startMetricsServer,
   };

@@ -1,13 +1,9 @@
 /** The WLBS module's external dependencies: real implementations in `create-dependencies.ts`, fakes in tests. */
-import type {
-  Connection,
-  DesiredState,
-  Listener,
-  PortRange,
-  ProbeCheck,
-  WlbsStatus,
-} from "@bulkhead/core/wlbs";
+
+import type { Listener, ProbeCheck } from "@bulkhead/core/probes";
+import type { Connection, DesiredState, Echoes, PortRange, WlbsStatus } from "@bulkhead/core/wlbs";
 import type { CheckOutcome } from "@bulkhead/net";
+import type { Neighbors } from "@bulkhead/nft";
 import type { HookLauncher, Logger, MetricsAddress, ModuleContext } from "@bulkhead/runtime";
 import type { Driver, DriverListener } from "./driver/driver-types.ts";
 import type { MetricsServer } from "./metrics/metrics-server.ts";
@@ -44,6 +40,12 @@ export interface WlbsDependencies {
   readForwardedPorts(): Promise<PortRange[] | null>;
   /** Never rejects. */
   runCheck(check: ProbeCheck, endpoint: ProbeTarget): Promise<CheckOutcome>;
+  /** Null if they cannot be listed. Neither this nor the next two ever reject. */
+  readNeighbors(device: string): Promise<Neighbors | null>;
+  forgetNeighbors(device: string): Promise<void>;
+  ping(address: string): Promise<Echoes>;
+  /** Makes the kernel ask for the MAC of an IPv4 address. */
+  solicit(address: string): void;
   hookLauncher: HookLauncher;
   /** Never rejects. */
   startMetricsServer(

@@ -23,6 +23,7 @@ import type { DriverStatus, KernelSample, MainThreadEvent } from "./driver/drive
 import { findOwnHost } from "./find-own-host.ts";
 import { checkHooks } from "./hooks/check-hooks.ts";
 import { HookRunner } from "./hooks/hook-runner.ts";
+import { ReceptionWatch } from "./link/reception-watch.ts";
 import { ClientWatch } from "./probes/client-watch.ts";
 import { ListenerWatch } from "./probes/listener-watch.ts";
 import { ProbeRunner } from "./probes/probe-runner.ts";
@@ -55,6 +56,7 @@ export class WlbsHost {
   readonly #hooks: HookRunner;
   readonly #listeners: ListenerWatch;
   readonly #clients: ClientWatch;
+  readonly #link: ReceptionWatch;
   readonly #traffic = new TrafficTotals();
   readonly #samples = new NextRead();
   #policy: WlbsPolicy | null = null;
@@ -89,6 +91,7 @@ export class WlbsHost {
         onPersist: (wanted) => this.#persist(wanted),
         onRequest: (request) => {
           if (request.kind === "probeNow") this.#probes.probeNow(request.rules);
+          else if (request.kind === "testLink") this.#link.suspect();
           else void this.#countNow();
         },
         onFinalCounters: ({ traffic }) => {
@@ -101,10 +104,20 @@ export class WlbsHost {
     this.#hooks = new HookRunner(context, dependencies.hookLauncher);
     this.#listeners = new ListenerWatch(dependencies, clock);
     this.#clients = new ClientWatch(clock);
+    this.#link = new ReceptionWatch({
+      clock,
+      log,
+      sources: dependencies,
+      driver: this.#driver,
+      onChange: () => this.#sendReception(),
+    });
     this.#probes = new ProbeRunner({
       clock,
       log,
-      runCheck: (check, target) => dependencies.runCheck(check, target),
+      runCheck: async (check, target) =>
+        this.#listeners.disproves(check)
+          ? { ok: false, text: "the server accepts no connections", refused: false }
+          : dependencies.runCheck(check, target),
       random: Math.random,
       onVerdict: (verdict) => this.#dispatch({ kind: "health", ...verdict }),
     });
@@ -122,6 +135,10 @@ export class WlbsHost {
     secrets: Record<string, string>,
   ): Promise<void> {
     const me = findOwnHost(policy, this.#context.node);
+    if (this.#policy === null && this.#store.isReturning) {
+      await this.#link.listen(me.interface);
+      this.#sendReception();
+    }
     await this.#driver.apply({
       policy,
       keys,
@@ -151,6 +168,7 @@ export class WlbsHost {
       rules: described.rules.map((view) => this.#withClientEvidence(view)),
       ...(pendingProbes.length > 0 && { pendingProbes }),
       ...(probeFailures.length > 0 && { probeFailures }),
+      ...(this.#link.loss && { linkLoss: this.#link.loss }),
       // Both sides answer for a moment during a switch, which checks for a lasting conflict itself.
       findings: [
         ...machine.findings.filter((one) => !this.#isOnTrial || !isConflict(one)),
@@ -319,6 +337,7 @@ export class WlbsHost {
 
   async #readKernel(): Promise<void> {
     const sample = await this.#driver.sample();
+    await this.#checkLink(sample);
     if (!sample) {
       this.#openConnections = 0;
       this.#sampleProblem = null;
@@ -334,6 +353,17 @@ export class WlbsHost {
     // The kernel scans its whole socket table for this, which takes longer on machines with more memory.
     const costMs = clock.monotonicMs() - startedAt;
     this.#nextCountAt = startedAt + Math.min(maxCountPauseMs, costMs * countPauseFactor);
+  }
+
+  async #checkLink(sample: KernelSample | null): Promise<void> {
+    const [policy, status] = [this.#policy, this.#driverStatus?.machine];
+    if (!policy || !status) return;
+    const device = status.interface ?? findOwnHost(policy, this.#context.node).interface;
+    await this.#link.check({ policy, status, device }, sample);
+  }
+
+  #sendReception(): void {
+    this.#dispatch({ kind: "reception", reception: this.#link.reception });
   }
 
   /** True while a drain is waiting for connections to close, or shortly after a redistribution. */
@@ -374,6 +404,7 @@ export class WlbsHost {
   }
 
   #resendVerdicts(): void {
+    this.#sendReception();
     for (const verdict of this.#probes.verdicts()) this.#dispatch({ kind: "health", ...verdict });
   }
 }

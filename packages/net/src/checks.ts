@@ -48,19 +48,39 @@ export function connectOptions({ address: host, port, localAddress, localPort }:
   return { host, port, ...(localAddress !== undefined && { localAddress }), ...(localPort && { localPort }) };
 }
 
-/** Checks that a TCP connection is accepted, then closes it. */
-export function checkTcp(target: CheckTarget): Promise<CheckOutcome> {
+/** Checks that a TCP connection is accepted, and that the server sends the expected text. */
+export function checkTcp(
+  target: CheckTarget,
+  { send, expect }: { send?: string; expect?: string } = {},
+): Promise<CheckOutcome> {
   return new Promise((resolve) => {
     const { timeoutMs } = target;
-    const socket = connect(connectOptions(target));
+    const socket = connect(connectOptions(target)).setEncoding("utf8");
+    let response = "";
     const done = (outcome: CheckOutcome): void => {
       clearTimeout(limit);
       socket.destroy();
       resolve(outcome);
     };
-    const limit = setTimeout(() => done(timedOut(timeoutMs)), timeoutMs);
+    const unexpected = (): CheckOutcome =>
+      failed(
+        `expected ${JSON.stringify(expect)}, but got ${response === "" ? "no response" : JSON.stringify(response.slice(0, 100).trim())}`,
+      );
+    const limit = setTimeout(
+      () => done(response === "" ? timedOut(timeoutMs) : { ...unexpected(), isTimeout: true }),
+      timeoutMs,
+    );
     socket.on("error", (error) => done(failureOf(error, timeoutMs)));
-    socket.on("connect", () => done({ ok: true, text: "connection accepted", refused: false }));
+    socket.on("connect", () => {
+      if (expect === undefined) done({ ok: true, text: "connection accepted", refused: false });
+      else if (send !== undefined) socket.write(send);
+    });
+    socket.on("data", (piece: string) => {
+      response += piece;
+      if (response.includes(expect ?? "")) done({ ok: true, text: "expected response", refused: false });
+      else if (response.length > bodyBytesMax) done(unexpected());
+    });
+    socket.on("end", () => done(unexpected()));
   });
 }
 

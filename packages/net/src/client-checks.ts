@@ -7,6 +7,14 @@ import { type CheckOutcome, type CheckTarget, connectOptions, failureOf, timedOu
 /** How long a server gets to greet, or to close its side. */
 const greetingMs = 250;
 
+/** A web server or proxy may answer a client that leaves with an HTTP error, a TLS alert or its HTTP/2 settings. */
+function isGreeting(data: Buffer): boolean {
+  return (
+    !/^(HTTP\/|\s*<)/.test(data.toString("latin1", 0, 16)) &&
+    !/^(1503|0000..0400)/.test(data.toString("hex", 0, 5))
+  );
+}
+
 /** The address that this machine would connect from, or null if it has no route. No packet is sent. */
 export function sourceAddressFor(address: string): Promise<string | null> {
   const socket = createSocket(address.includes(":") ? "udp6" : "udp4");
@@ -23,7 +31,9 @@ export function checkQuietly(target: CheckTarget): Promise<CheckOutcome & { isGr
     const socket = connect(connectOptions(target));
     let outcome: CheckOutcome | null = null;
     let limit = setTimeout(() => socket.destroy(), target.timeoutMs);
+    let isGreeted = false;
     target.onSocket?.(socket);
+    socket.once("data", (data: Buffer) => (isGreeted = isGreeting(data)));
     socket.on("connect", () => {
       outcome = { ok: true, text: "connection accepted", refused: false };
       clearTimeout(limit);
@@ -35,7 +45,6 @@ export function checkQuietly(target: CheckTarget): Promise<CheckOutcome & { isGr
     });
     socket.on("close", () => {
       clearTimeout(limit);
-      const isGreeted = socket.bytesRead > 0;
       resolve({
         ...(outcome ?? timedOut(target.timeoutMs)),
         ...(isGreeted && { isGreeted }),

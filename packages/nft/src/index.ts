@@ -3,9 +3,8 @@
 export * from "./backend.ts";
 export { ConnectionReader } from "./connections/connections.ts";
 export { readForwardedPorts } from "./connections/forwarded-ports.ts";
-export { readListeners, readUnaccepted } from "./connections/listeners.ts";
 export { NetlinkMonitor } from "./interfaces/link-monitor.ts";
+export * from "./interfaces/neighbors.ts";
 export * from "./nft-output.ts";
 export * from "./nft-shell.ts";
-
 export { renderDataPlane } from "./ruleset/render.ts";

@@ -23,6 +23,7 @@ import type { NftShell } from "./nft-shell.ts";
 import { addressesOf, stickyName, targetsOf } from "./ruleset/context.ts";
 import type { HostFacts } from "./ruleset/facts.ts";
 import { beatsSet } from "./ruleset/heartbeats.ts";
+import { solicitedCounter } from "./ruleset/neighbors.ts";
 import { canProbe } from "./ruleset/probes.ts";
 import { dnatCounter } from "./ruleset/routing.ts";
 import { tableName } from "./ruleset/table.ts";
@@ -68,6 +69,7 @@ export class Observer {
       traffic: { ...trafficOf(installed.plane, counts), leaseRenewals },
       clients: clientCountsOf(installed.plane, counts),
       hasDnat: (counts.get(dnatCounter)?.packets ?? 0) > 0,
+      isSolicited: (counts.get(solicitedCounter)?.packets ?? 0) > 0,
       leaseAlive: readLeaseLeftMs(text) > 0,
       probesHeardFrom: canProbe(installed) ? keys("reached").map(([address = ""]) => address) : null,
       claims: [...keys("claims4"), ...keys("claims6")].map(([vip = "", mac = ""]) => ({

@@ -3,6 +3,7 @@
  * single CIB write. If Pacemaker rejects it because of a concurrent change, it is retried on the newer CIB.
  */
 
+import { escapeControls } from "@bulkhead/core/fleet";
 import { retryAttribute } from "@bulkhead/core/mscs";
 import { queryAttribute, reported, request } from "./attributes.ts";
 import {
@@ -27,6 +28,7 @@ import { supportAttribute } from "./cib/upgrade.ts";
 import { minimumWaitAttribute, watchdogAttribute } from "./cib/watchdog.ts";
 import { forceQuorum } from "./corosync/forced-quorum.ts";
 import { PacemakerError } from "./errors.ts";
+import { declaredPrefix } from "./live/shared-reasons.ts";
 import { type Execute, executeOk } from "./machine/execute.ts";
 import { renderXml, type XmlElement } from "./xml.ts";
 
@@ -63,6 +65,17 @@ export function createActions(tools: ActionTools) {
       edit((cib) => withMembersOnline(cib, group, online)),
     /** Reports a resource as failed. Pacemaker reacts to it and counts it like a failed monitor. */
     fail: (id: string, node: string) => simulateFailure(tools, id, node),
+    /** Like `fail`, for a real failure that Pacemaker's checks on this node have missed. */
+    async declareFailed(id: string, node: string, reason: string) {
+      await executeOk(run, [
+        "attrd_updater",
+        "--name",
+        declaredPrefix + id,
+        "--update",
+        `${Date.now()} ${escapeControls(reason).slice(0, 400)}`,
+      ]);
+      await simulateFailure(tools, id, node);
+    },
     /**
      * Clears the failures of a group or resource, and a group's halted marker. With null, clears all of them
      * and the fencing history.
@@ -163,7 +176,6 @@ async function detectColdStart(run: Execute): Promise<boolean> {
 
 async function simulateFailure({ run, cib }: ActionTools, id: string, node: string): Promise<void> {
   const state = simulatedFailureStatus(await cib(), { resource: id, node, nowMs: Date.now() });
-  // Without a monitor record to copy, fall back to crm_resource, which counts the failure twice.
   if (state === null) await executeOk(run, ["crm_resource", "--fail", "--resource", id, "--node", node]);
   else
     await executeOk(run, ["cibadmin", "--modify", "--allow-create", "--scope", "status", "--xml-pipe"], {

@@ -91,6 +91,20 @@ const inventoryReport = z.object({
     )
     .max(64)
     .exactOptional(),
+  /** The mount points whose writes wait. Omitted if there are none, like `outdatedServers`. */
+  stalledDisks: z.array(longValue).max(64).exactOptional(),
+  outdatedServers: z
+    .array(
+      z.object({
+        program: longValue,
+        unit: longValue.nullable(),
+        resource: longValue.nullable(),
+        ports: z.array(count).max(64),
+        file: longValue,
+      }),
+    )
+    .max(64)
+    .exactOptional(),
   servicesSeen: z.array(service).max(2),
   /** Omitted unless keepalived runs, starts at boot, or was stopped by a switch. */
   keepalived: keepalivedFacts.exactOptional(),

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { canonicalJson } from "@bulkhead/core/fleet";
-import type { Probe } from "@bulkhead/core/wlbs";
+import type { Probe } from "@bulkhead/core/probes";
 import { samplePolicy, sampleRule } from "@bulkhead/core/wlbs/testing/sample";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";

@@ -11,6 +11,7 @@ export * from "./observations.ts";
 export * from "./queue.ts";
 export * from "./run-command.ts";
 export * from "./run-script.ts";
+export * from "./server-processes.ts";
 export * from "./service-module.ts";
 export * from "./state-file.ts";
 export * from "./task-loop.ts";

@@ -214,3 +214,33 @@ describe("resources on both nodes, and gateways", () => {
       expect(messages(withGateways(wrong))).toEqual(errorWith("Expected an IP address"));
   });
 });
+
+describe("the probe of a resource", () => {
+  const redis = (probe: string) => withResource(`type: genericService, unit: redis, probe: { ${probe} }`);
+  const probeOf = (text: string) => pairOf(text).groups.g?.resources[0]?.probe;
+
+  it.each([String.raw`"PING\r\n"`, String.raw`'PING\r\n'`, String.raw`PING\r\n`])(
+    "sends a line for %s, also after an export",
+    (send) => {
+      const text = redis(`tcp: { port: 6379, send: ${send}, expect: +PONG }`);
+      expect(probeOf(text)).toMatchObject({
+        fall: 10,
+        check: { kind: "tcp", port: 6379, send: "PING\r\n", expect: "+PONG" },
+      });
+      const parsed = parseFleet(text);
+      expect(parsed.ok && probeOf(formatFleet(parsed.intent))).toEqual(probeOf(text));
+    },
+  );
+
+  it("uses the resource's port", () => {
+    expect(
+      probeOf(withResource("type: replicatedPostgresql, port: 5433, probe: { tcp: {} }"))?.check,
+    ).toEqual({ kind: "tcp", port: 5433 });
+  });
+
+  it.each([
+    [redis("tcp: {}"), "port"],
+    [redis("tcp: { port: 1, send: PING }"), "expects none"],
+    [withResource("type: ipAddress, address: 10.0.0.1/24, probe: { tcp: { port: 1 } }"), "is not a server"],
+  ])("names a mistake (%#)", (text, message) => expect(String(messages(text))).toContain(message));
+});

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { type Field, refusalCodes } from "@bulkhead/core/fleet";
 import { type ResourceType, resourceFields, resourceTypes } from "@bulkhead/core/mscs";
 import { fleetFields } from "@bulkhead/core/plan";
-import { probeFields } from "@bulkhead/core/wlbs";
+import { probeFields } from "@bulkhead/core/probes";
 import { expect, it } from "vitest";
 import { defaultText, valuesText } from "./field-help.ts";
 
@@ -24,6 +24,11 @@ function sections(fields: readonly Field[], path: readonly string[] = []): strin
     const shape = field.item ?? field.options?.find(({ kind }) => kind === "object") ?? field;
     const members = shape.kind === "variants" ? resourceFields : shape.fields;
     if (members === undefined || field.name === "probes") return [];
+    if (field.name === "probe" && path[0] === "mscs")
+      return [
+        "A resource's `probe` has [the fields of a rule's](#probe), with [a few differences](mscs.md#probes).",
+        "",
+      ];
     const place = [...path, field.name, ...(field.kind === "map" ? ["NAME"] : [])];
     return [
       `${path.length === 0 ? "##" : "###"} ${field.title}`,

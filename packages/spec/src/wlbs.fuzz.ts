@@ -1,6 +1,6 @@
 /** Round trip: for any valid cluster, `parseFleet` returns the intent that `formatFleet` was given. */
 import type { RuleIntent, WlbsIntent } from "@bulkhead/core/plan";
-import type { Probe } from "@bulkhead/core/wlbs";
+import type { Probe } from "@bulkhead/core/probes";
 import { heartbeatPresets } from "@bulkhead/core/wlbs";
 import fc from "fast-check";
 import { expect, it } from "vitest";

@@ -1,5 +1,7 @@
 /** The clients' view of simulated hosts: one host across similar rules, sessions across ports, and the first probe. */
-import type { PortRule, Probe } from "@bulkhead/core/wlbs";
+
+import type { Probe } from "@bulkhead/core/probes";
+import type { PortRule } from "@bulkhead/core/wlbs";
 import { sampleRule } from "@bulkhead/core/wlbs/testing/sample";
 import { afterEach, describe, expect, test } from "vitest";
 import type { Flow } from "./sim-kernel.ts";

@@ -7,6 +7,7 @@ observe() {
   read_records
   recall_results
   recall start_error start-error
+  recall_disk_fault
   has_space || is_full=yes
   observe_server
 }

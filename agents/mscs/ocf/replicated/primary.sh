@@ -9,7 +9,11 @@ check_primary() {
   if [ "$server" = writable ]; then
     ! is_due request 250 || take_request
     inspect_primary
-    check_settings
+    check_durability "$flushed"
+    check_handover
+  fi
+  if [ "$server" = writable ]; then
+    [ -n "$disk_fault" ] || check_settings
     ready=no
     [ -n "$silence" ] || ! admit_replica || ready=yes
   fi
@@ -29,7 +33,7 @@ check_primary() {
       risk=${failure:+"$failure on $me. Check its disk."}
       if [ -z "$risk" ]; then
         explain_failure
-        [ -z "$is_full" ] || show master ""
+        [ -z "$is_full" ] && [ ! -e "$state/handover" ] || show master ""
         return "$failed_promoted"
       fi
       ;;
@@ -49,8 +53,20 @@ check_primary() {
   [ "$has_our_setting" != f ] || { remove_overrides; disable_broken_override; reload_server; }
   retry_archiving
   explain_commits
+  ! is_due libraries 300 || check_libraries
   report
   return "$promoted"
+}
+
+# Without a replica that is ready, nothing would be gained by stopping a server that waits for its disk.
+check_handover() {
+  if [ "$stalled" -ge "$handover_after" ] && [ "$standing:$peer_ready" = shared:yes ]; then
+    : >"$state/handover"
+    server=hung
+  else
+    forget handover
+    [ "${disk_fault:+$server}" != hung ] || server=writable
+  fi
 }
 
 # Sets $steering and $stream. Waiting commits show in the process titles, even if the server refuses the check.
@@ -77,19 +93,19 @@ inspect_primary() {
 
 # WAL positions are byte counts. $replica_at is the one that commits wait for.
 read_primary_status() {
-  flushed=
+  flushed='' is_wal_awaited=''
   name_awaited
   query 2 "SELECT pg_is_in_recovery(), own - '0/0', current_setting('synchronous_standby_names') = '$awaited_name', level,
       coalesce(state, '-'), coalesce(CASE level WHEN 'remote_apply' THEN replay_lsn ELSE flush_lsn END - '0/0', 0),
       coalesce(own - replay_lsn, own - restart_lsn, 0), coalesce(extract(epoch FROM replay_lag)::int, 0),
-      coalesce(own - restart_lsn, 0),
+      coalesce(own - restart_lsn, 0), $wal_waiters,
       has_function_privilege(to_regrole('$replication_user')::oid, 'pg_read_binary_file(text)', 'EXECUTE')
     FROM (SELECT CASE WHEN pg_is_in_recovery() THEN '0/0' ELSE pg_current_wal_flush_lsn() END,
       current_setting('synchronous_commit')) AS wal (own, level)
     LEFT JOIN pg_stat_replication ON application_name = 'bulkhead_$peer_session' AND usename = '$replication_user'
     LEFT JOIN pg_replication_slots ON slot_name = '$slot'
     ORDER BY backend_start DESC LIMIT 1" || return
-  read -r in_recovery flushed has_our_setting commit_level sender replica_at behind behind_seconds retained has_privileges <<END
+  read -r in_recovery flushed has_our_setting commit_level sender replica_at behind behind_seconds retained is_wal_awaited has_privileges <<END
 $said
 END
   # They are lost if the database postgres is created again, for example from a dump.
@@ -155,6 +171,7 @@ explain_commits() {
     outage="Commits on $me are waiting for a replica. ${start_error:-Check the logs of PostgreSQL on both nodes.}"
   fi
   lasts outage 400 "${outage:+yes}" || outage=''
+  [ "$stalled" -lt "$stall_limit" ] || outage=$(explain_stall)
 }
 
 # Slots may keep half of the space that would be free without them. PostgreSQL enforces that at checkpoints.

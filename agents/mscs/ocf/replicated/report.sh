@@ -26,7 +26,7 @@ report() {
   forget since-role
   # A server that is full has answered, so waiting would prove nothing more.
   case "$silence" in *'too many clients'*) tolerance=0 ;; esac
-  [ -z "$silence" ] || [ "$server" = recovering ] || ! has_lasted silent "$tolerance" || explain_silence
+  [ -z "$silence" ] || [ -n "$disk_fault" ] || [ "$server" = recovering ] || ! has_lasted silent "$tolerance" || explain_silence
   # Both nodes use the same score, so that only Pacemaker's own preferences move the primary. The winner of a term has a
   # higher one, because a former primary that was not fenced can return with its role.
   case "$arbiter:$role:$standing" in witness:primary:sole | witness:primary:forced) score=2000 ;; *) score=1000 ;; esac
@@ -68,7 +68,7 @@ explain_silence() {
 explain_failure() {
   case "${failure:+step}:$role:$server" in
     step:*) reason "$failure" ;;
-    *:hung) reason "PostgreSQL runs but does not answer" ;;
+    *:hung) if [ -e "$state/handover" ]; then reason "$(explain_stall | sed 's/\. .*//')"; else reason "PostgreSQL runs but does not answer"; fi ;;
     :standby:writable) reason "PostgreSQL was promoted outside the pair" ;;
     :primary:readonly) reason "PostgreSQL is read-only" ;;
     :primary:writable) reason "$standing_file cannot be read" ;;

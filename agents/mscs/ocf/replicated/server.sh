@@ -21,6 +21,7 @@ observe_server() {
     server=foreign
   else
     server=stopped
+    [ -z "$disk_fault" ] || return 0
     read_control
     [ "$cluster_state" = "shut down" ] && [ ! -e "$data/backup_label" ] || return 0
     is_clean=yes wal_end=$(((0x${last_checkpoint%/*} << 32) + 0x${last_checkpoint#*/} + 1))
@@ -82,7 +83,7 @@ restore_script() {
 # Starts the server with these options. It may still be recovering afterward.
 launch_server() {
   remove_overrides
-  forget written since-silent since-detached since-settings
+  forget handover written since-silent since-detached since-settings
   write_settings || return
   prepare_start
   [ ! -e "$data/postmaster.pid" ] || rm -f "$data/postmaster.pid"
@@ -134,11 +135,14 @@ end_read_only_sessions() {
 
 stop_server() {
   if [ "$role" = primary ]; then
-    [ "$server" != writable ] || [ -e "$state/since-silent" ] || checkpoint 2>/dev/null
+    [ "$server" != writable ] || [ -e "$state/since-silent" ] || [ -n "$disk_fault" ] || checkpoint 2>/dev/null
     for address in $own_addresses; do hold_if_closed "$address"; done
   fi
   forget launched layout raised
-  if find_postmaster; then
+  if [ -e "$state/handover" ] || [ "${disk_fault:+$role}" = standby ]; then
+    kill_server
+    forget handover
+  elif find_postmaster; then
     pid=$postmaster
     read_children
     # A stopped process handles no signals until it is continued.

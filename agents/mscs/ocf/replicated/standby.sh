@@ -15,6 +15,7 @@ check_standby() {
     server=busy
   else
     inspect_standby
+    ! { is_our_server || [ -n "$disk_fault" ]; } || check_durability "$received"
     check_settings
   fi
   poll_witness

@@ -23,6 +23,8 @@ export interface StopWatchdogOptions {
   log: Logger;
   /** The directory of Bulkhead's resource agents. */
   ocfAgents: string;
+  /** Such a server is killed even if its unit has its own stop timeout. */
+  isHung?: (id: string) => boolean;
   run?: Execute;
 }
 
@@ -38,7 +40,8 @@ export function createStopWatchdog(
   async function shortenStop(id: string, unit: string, timeoutS: number): Promise<void> {
     dueAt.set(id, Number.POSITIVE_INFINITY);
     const variables = [`OCF_RESOURCE_INSTANCE=${id}`, `OCF_RESKEY_CRM_meta_on_node=${node}`];
-    const script = ["sh", `${ocfAgents}/.stop-unit`, unit, timeoutS > usualS ? "no" : "yes"];
+    const mayKill = options.isHung?.(id) ? "always" : timeoutS > usualS ? "no" : "yes";
+    const script = ["sh", `${ocfAgents}/.stop-unit`, unit, mayKill];
     await run("env", [...variables, ...script], { timeoutMs: timeoutS * 1000 }).catch((error: unknown) =>
       log.warn({ unit, error: errorText(error) }, "cannot monitor a stopping unit"),
     );
@@ -54,7 +57,9 @@ export function createStopWatchdog(
         const id = resourceId(group.name, resource.name, policy.engine);
         const seen = groupViewOf(view, group.name)?.resources.find(({ name }) => name === resource.name);
         const at = dueAt.get(id) ?? now + graceMs;
-        if (!seen || stateOn(seen, node) !== "pending") dueAt.delete(id);
+        const state = seen && stateOn(seen, node);
+        // Pacemaker shows a failed resource as failed until it has stopped.
+        if (state !== "pending" && !(state === "failed" && options.isHung?.(id))) dueAt.delete(id);
         else if (now < at) dueAt.set(id, at);
         else void shortenStop(id, resource.unit, resource.pendingTimeoutS ?? usualS);
       }

@@ -2,8 +2,7 @@
 
 import type { BootUnit, ListeningServer, MachineQuery } from "@bulkhead/core/doctor";
 import { canonicalAddress } from "@bulkhead/core/fleet";
-import type { RunCommand } from "@bulkhead/runtime";
-import { textOf } from "../machine/system-files.ts";
+import { type RunCommand, unitOfProcess } from "@bulkhead/runtime";
 import type { ReadBootUnit } from "./boot-units.ts";
 import { outputOf } from "./output.ts";
 
@@ -34,18 +33,13 @@ export async function listeningServers(
       .replace(/^::ffff:(?=\d+\.)/, "");
     const holders = [...line.matchAll(/\("(.+?)",pid=(\d+)/g)];
     const [, program = "The kernel", pid] = holders.find((holder) => holder[2] !== "1") ?? holders[0] ?? [];
-    const unit = pid === "1" ? await socketUnit(run, port) : unitOfCgroup(textOf(`/proc/${pid}/cgroup`));
+    const unit = pid === "1" ? await socketUnit(run, port) : (unitOfProcess(pid) ?? "unknown");
     const boot: BootUnit = foreignUnits.test(unit)
       ? { unit, state: "unknown", startsAtBoot: null }
       : await bootUnit(unit);
     servers.set(key, { ...boot, protocol, address: canonicalAddress(host) ?? host, port, program });
   }
   return [...servers.values()];
-}
-
-/** The outermost unit, because anything below it is delegated. */
-function unitOfCgroup(text: string): string {
-  return /^\d+:(?:name=systemd)?:.*?\/([^/\n]+\.(?:service|scope))(?:\/|$)/m.exec(text)?.[1] ?? "unknown";
 }
 
 /** Until the first client connects, only systemd holds the port of a socket-activated server. */

@@ -47,11 +47,15 @@ export function watchedMounts(mountinfo: string, ignored: readonly string[]): st
     .slice(0, disksMax);
 }
 
-export function readDisks(): DiskUsage[] {
-  const ignored = process.env["BULKHEAD_IGNORE_DISKS"]?.split(":") ?? [];
-  return watchedMounts(readFileSync("/proc/self/mountinfo", "utf8"), ignored).flatMap(
-    (path) => diskUsageOf(path) ?? [],
+export function readMounts(): string[] {
+  return watchedMounts(
+    readFileSync("/proc/self/mountinfo", "utf8"),
+    process.env["BULKHEAD_IGNORE_DISKS"]?.split(":") ?? [],
   );
+}
+
+export function readDisks(): DiskUsage[] {
+  return readMounts().flatMap((path) => diskUsageOf(path) ?? []);
 }
 
 /** `isShared`: the node is a container, which sees its host's disk. */

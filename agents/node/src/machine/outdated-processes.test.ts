@@ -55,6 +55,8 @@ it.each([
   ["r-xp", "/home/my app/server (deleted)", true],
   ["r-xp", "/home/my app/server;65f1c2aa (deleted)", true],
   ["r-xp", "/home/my app/server.dpkg-new (deleted)", true],
+  // As it appears for a unit with ExecPaths.
+  ["r-xp", "/ (deleted)", true],
   ["r-xp", "/usr/lib64/libssl.so.3.0.7", false],
   ["r--p", "/usr/lib/locale/locale-archive (deleted)", false],
   ["rwxs", "/dev/zero (deleted)", false],

@@ -71,18 +71,19 @@ function mapsOf(directory: string): string {
 }
 
 /** An installed file counts even if its path is gone, because a library's name often contains its version. */
-function replacedFile(root: string, maps: string): string | undefined {
-  return [...maps.matchAll(deletedCode)]
-    .map(([, path = ""]) => path.replace(temporarySuffix, ""))
-    .find(
-      (path) =>
-        (installedPath.test(path) && !scratchPath.test(path)) ||
-        orNull(() => statSync(join(root, path)).isFile()),
-    );
+export function replacedFile(root: string, maps: string): string | undefined {
+  const paths = [...maps.matchAll(deletedCode)].map(([, path = ""]) => path.replace(temporarySuffix, ""));
+  // A unit's ExecPaths makes the file a mount point, which loses its name when it is replaced.
+  if (paths.includes("/")) return "program";
+  return paths.find(
+    (path) =>
+      (installedPath.test(path) && !scratchPath.test(path)) ||
+      orNull(() => statSync(join(root, path)).isFile()),
+  );
 }
 
 /** Distinguishes a process from a later one with the same ID. It is field 22, and field 2 can contain any character. */
-function startTimeOf(directory: string): string | undefined {
+export function startTimeOf(directory: string): string | undefined {
   const stat = textOf(join(directory, "stat"));
   return stat.slice(stat.lastIndexOf(")") + 2).split(" ")[19];
 }

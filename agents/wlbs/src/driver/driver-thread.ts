@@ -8,6 +8,7 @@ import { errorText } from "@bulkhead/core/fleet";
 import {
   type DataPlane,
   type DesiredState,
+  type Echoes,
   type HostVerb,
   type RuleTarget,
   type RuleVerb,
@@ -115,6 +116,10 @@ export class DriverThread implements Driver {
 
   sample(): Promise<KernelSample | null> {
     return this.#call("sample") as Promise<KernelSample | null>;
+  }
+
+  testLink(addresses: readonly string[]): Promise<Echoes[]> {
+    return this.#call("testLink", addresses) as Promise<Echoes[]>;
   }
 
   async report(): Promise<void> {

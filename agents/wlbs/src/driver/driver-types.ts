@@ -7,6 +7,7 @@ import type {
   DataPlane,
   DataPlaneBackend,
   DesiredState,
+  Echoes,
   HostVerb,
   LinkMonitor,
   MachineStatus,
@@ -36,7 +37,10 @@ export interface DriverConfig {
 }
 
 /** A result from the main thread that the state machine needs. */
-export type MainThreadEvent = Extract<UntimedEvent, { kind: "health" | "countFailed" | "announce" }>;
+export type MainThreadEvent = Extract<
+  UntimedEvent,
+  { kind: "health" | "countFailed" | "announce" | "reception" }
+>;
 
 export interface DriverStatus {
   machine: MachineStatus;
@@ -53,6 +57,7 @@ export interface KernelSample {
   /** See `Observation`. */
   clients: Observation["clients"];
   hasDnat: boolean;
+  isSolicited?: boolean;
 }
 
 /** The result of `classifyConnections`, with the generation of the data plane whose rules were used. */
@@ -76,6 +81,8 @@ export interface Driver {
   dispatch(event: MainThreadEvent): Promise<void>;
   /** Returns null without a data plane. Also feeds claims, probes and sticky clients to the state machine. */
   sample(): Promise<KernelSample | null>;
+  /** Sends a burst of echo requests to these dedicated IPs. */
+  testLink(addresses: readonly string[]): Promise<Echoes[]>;
   /** Waits for the kernel to finish its pending changes, and then reports the status. */
   report(): Promise<void>;
   /** The data plane that the kernel has confirmed. */

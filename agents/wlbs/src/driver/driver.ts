@@ -7,6 +7,7 @@ import { errorText } from "@bulkhead/core/fleet";
 import type {
   DataPlane,
   DesiredState,
+  Echoes,
   HostState,
   HostVerb,
   Observation,
@@ -92,6 +93,7 @@ export class WlbsDriver implements Driver {
         this.#scheduleSleep();
       },
       onDeferred: () => this.#sleep(),
+      onComplaint: () => listener.onRequest({ kind: "testLink" }),
     });
     this.#dropDetector = new DroppedHeartbeatDetector({
       clock,
@@ -149,8 +151,12 @@ export class WlbsDriver implements Driver {
     if (!plane) return null;
     const observation = await this.#options.backend.counters();
     this.#forwardObservation(observation);
-    const { traffic, clients, hasDnat } = observation;
-    return { traffic, clients, sorting: classifierOf(plane), hasDnat };
+    const { traffic, clients, hasDnat, isSolicited = false } = observation;
+    return { traffic, clients, sorting: classifierOf(plane), hasDnat, isSolicited };
+  }
+
+  testLink(addresses: readonly string[]): Promise<Echoes[]> {
+    return this.#heartbeats.testLink(addresses);
   }
 
   async report(): Promise<void> {

@@ -7,6 +7,7 @@
 import { errorText } from "@bulkhead/core/fleet";
 import {
   type ClusterHost,
+  type Echoes,
   type HeartbeatSignal,
   hasUnicastHeartbeats,
   type Link,
@@ -42,6 +43,8 @@ export interface HeartbeatChannelOptions {
   onMessages(messages: ReceivedMessage[]): void;
   /** Called when every new datagram repeated an earlier heartbeat and was deferred. */
   onDeferred(): void;
+  /** A peer has measured a loss of packets to or from this host. */
+  onComplaint?: () => void;
 }
 
 /** The parts of the state machine that the heartbeat channel uses. */
@@ -87,10 +90,10 @@ export class HeartbeatChannel {
     this.#options = options;
     this.#wallClock = new SteadyWallClock(options.clock);
     this.rejections = new RejectionCounter(options.clock, options.log);
-    const { openUnicast: open, clock, log } = options;
+    const { openUnicast: open, clock, log, onComplaint } = options;
     const onDatagram = (bytes: Uint8Array, from: string): void =>
       this.#enqueue({ bytes, from, isCopy: true });
-    this.#unicast = open ? new UnicastHeartbeats({ open, clock, log, onDatagram }) : null;
+    this.#unicast = open ? new UnicastHeartbeats({ open, clock, log, onDatagram, onComplaint }) : null;
   }
 
   /** Takes the keys newest first: the first one signs, and all are accepted. Throws if a key is too short. */
@@ -150,6 +153,10 @@ export class HeartbeatChannel {
   /** When each peer was last heard, by dedicated IP. Empty if unicast heartbeats are disabled. */
   heardAt(): ReadonlyMap<string, number> {
     return this.#unicast?.heardAt() ?? new Map();
+  }
+
+  async testLink(addresses: readonly string[]): Promise<Echoes[]> {
+    return (await this.#unicast?.echoes.test(addresses)) ?? [];
   }
 
   /** Sends an unsigned signal for peers whose firewalls drop our heartbeats. */

@@ -16,6 +16,7 @@ import {
 } from "@bulkhead/core/wlbs";
 import type { OpenUnicast, UnicastTransport } from "@bulkhead/net";
 import type { Clock, Logger } from "@bulkhead/runtime";
+import { EchoExchange } from "./echoes.ts";
 
 /** Unauthenticated, because it only gets a cluster host copies of what is multicast anyway. */
 const copyRequest = Buffer.from("bulkhead: I miss your heartbeats");
@@ -40,6 +41,7 @@ export interface UnicastHeartbeatsOptions {
   clock: Clock;
   log: Logger;
   onDatagram(bytes: Uint8Array, from: string): void;
+  onComplaint?: (() => void) | undefined;
 }
 
 /** Monotonic timestamps in ms. */
@@ -50,6 +52,7 @@ interface Peer {
   expectedSince: number;
   lastMulticastAt: number;
   lastUnicastAt: number;
+  lastEchoAt: number;
   /** When we last asked the peer for copies, when it last asked us, and when we last sent it one. */
   requestSentAt: number;
   requestReceivedAt: number;
@@ -57,6 +60,7 @@ interface Peer {
 }
 
 export class UnicastHeartbeats {
+  readonly echoes: EchoExchange;
   readonly #options: UnicastHeartbeatsOptions;
   /** Keyed by dedicated IP. */
   #peers = new Map<string, Peer>();
@@ -71,6 +75,11 @@ export class UnicastHeartbeats {
 
   constructor(options: UnicastHeartbeatsOptions) {
     this.#options = options;
+    this.echoes = new EchoExchange({
+      clock: options.clock,
+      send: (bytes, address) => this.#transport?.send(bytes, address),
+      onComplaint: () => options.onComplaint?.(),
+    });
   }
 
   /** Rejects only if the transport is unicast, because multicast heartbeats work without copies. */
@@ -208,6 +217,10 @@ export class UnicastHeartbeats {
   #receive(bytes: Uint8Array, from: string): void {
     const peer = this.#peers.get(from);
     const now = this.#options.clock.monotonicMs();
+    if (peer && this.echoes.receive(bytes, from)) {
+      peer.lastEchoAt = now;
+      return;
+    }
     if (!copyRequest.equals(bytes)) {
       if (peer) peer.lastUnicastAt = now;
       return this.#options.onDatagram(bytes, from);
@@ -231,9 +244,9 @@ export class UnicastHeartbeats {
   }
 }
 
-/** Requests count too: the NIC's record of heartbeats cannot tell them apart. */
-function lastHeardAt({ lastMulticastAt, lastUnicastAt, requestReceivedAt }: Peer): number {
-  return Math.max(lastMulticastAt, lastUnicastAt, requestReceivedAt);
+/** Requests and echoes count too: the NIC's record of heartbeats cannot tell them apart. */
+function lastHeardAt({ lastMulticastAt, lastUnicastAt, requestReceivedAt, lastEchoAt }: Peer): number {
+  return Math.max(lastMulticastAt, lastUnicastAt, requestReceivedAt, lastEchoAt);
 }
 
 function newPeer(now: number): Peer {
@@ -242,6 +255,7 @@ function newPeer(now: number): Peer {
     expectedSince: now,
     lastMulticastAt: now,
     lastUnicastAt: never,
+    lastEchoAt: never,
     requestSentAt: never,
     requestReceivedAt: never,
     copiedAt: never,

@@ -2,6 +2,8 @@
  * Runs the port rules' hooks as this host's status changes: one at a time for each rule, and rules in parallel. It only follows the
  * status, so nothing that moves clients waits for it.
  */
+
+import type { Probe } from "@bulkhead/core/probes";
 import { literalsIn, resolveSecrets, secretMasker } from "@bulkhead/core/secrets";
 import {
   changeHooks,
@@ -15,7 +17,6 @@ import {
   noHookProgress,
   overlaps,
   type PortRule,
-  type Probe,
   type ServingState,
   trackState,
   type WlbsPolicy,

@@ -1,5 +1,7 @@
 /** A rule without a probe is reported as having no listener only if nothing else can explain the missing socket. */
-import type { ConnectionClassifier, Listener, PortRange, PortRule, RuleView } from "@bulkhead/core/wlbs";
+
+import type { Listener } from "@bulkhead/core/probes";
+import type { ConnectionClassifier, PortRange, PortRule, RuleView } from "@bulkhead/core/wlbs";
 import { samplePolicy } from "@bulkhead/core/wlbs/testing/sample";
 import { systemClock } from "@bulkhead/runtime";
 import { expect, it } from "vitest";

@@ -1,8 +1,9 @@
-/** Checks whether anything listens on the virtual IPs of a port rule, which a probe may not show. It is only evidence for the controller, and moves no clients. */
+/** Checks whether anything listens on the virtual IPs of a port rule, which a probe may not show. Only through a probe does it move clients. */
+
+import { isHandshake, type Listener, type ProbeCheck, probesOf, unacceptedMs } from "@bulkhead/core/probes";
 import {
   addressesOf,
   commonPorts,
-  type Listener,
   listenersOf,
   type MachineStatus,
   nextSeenPorts,
@@ -18,9 +19,9 @@ import {
   type WlbsPolicy,
 } from "@bulkhead/core/wlbs";
 import type { Clock } from "@bulkhead/runtime";
+import { StallWatch } from "@bulkhead/runtime/probes";
 import type { WlbsDependencies } from "../dependencies.ts";
 import type { KernelSample } from "../driver/driver-types.ts";
-import { StallWatch } from "./stall-watch.ts";
 
 type Sources = Pick<WlbsDependencies, "readListeners" | "readUnaccepted" | "readForwardedPorts">;
 type Rules = Pick<MachineStatus, "rules" | "pendingRules">;
@@ -48,6 +49,8 @@ export class ListenerWatch {
   #disabled: string[] = [];
   /** The rules whose probes connect to one of their ports. */
   #connected: string[] = [];
+  /** The ports of the probes that only connect. */
+  #handshakePorts: number[] = [];
   #hasDnat = false;
   /** By key, so that a result never outlives the ports that it is about. Null if the sockets could not be listed. */
   #results = new Map<string, RuleView["listener"] | null>();
@@ -76,6 +79,18 @@ export class ListenerWatch {
     );
     this.#disabled = policy.rules.filter(({ mode }) => mode === "disabled").map(({ name }) => name);
     this.#connected = policy.rules.filter(probesOwnPort).map(({ name }) => name);
+    this.#handshakePorts = policy.rules
+      .flatMap(probesOf)
+      .flatMap(({ check }) => (check.kind === "tcp" && isHandshake(check) ? check.port : []));
+  }
+
+  /** Whether only the kernel answers this probe, while the server hangs. */
+  disproves(check: ProbeCheck): boolean {
+    return (
+      check.kind === "tcp" &&
+      isHandshake(check) &&
+      this.#stalls.stalledMs(check.port, this.#listedAt) >= unacceptedMs
+    );
   }
 
   /** Makes the next check list the sockets. */
@@ -101,12 +116,15 @@ export class ListenerWatch {
     );
     const at = this.#clock.monotonicMs();
     const isDoubted = ({ key }: Target) => !this.#results.has(key) || this.#isMisbound(key);
-    if (watched.length === 0 && at - this.#listedAt < probedPeriodMs && !probed.some(isDoubted)) return;
+    const isUrgent = watched.length > 0 || this.#stalls.hasQueue || probed.some(isDoubted);
+    if (!isUrgent && at - this.#listedAt < probedPeriodMs) return;
     this.#listedAt = at;
     const targets = [...watched, ...probed];
-    const listeners = targets.length > 0 ? await this.#sources.readListeners() : null;
+    const listeners =
+      targets.length + this.#handshakePorts.length > 0 ? await this.#sources.readListeners() : null;
     const socketsOf = ({ addresses, rule }: Target) => listenersOf(addresses, rule, listeners ?? []);
-    await this.#stalls.check(new Set(watched.flatMap(socketsOf)));
+    const unasked = listeners?.filter(({ port }) => this.#handshakePorts.includes(port)) ?? [];
+    await this.#stalls.check(new Set([...watched.flatMap(socketsOf), ...unasked]), at);
     const results = new Map<string, RuleView["listener"] | null>();
     for (const target of targets)
       results.set(target.key, listeners && (await this.#resultOf(target, socketsOf(target))));

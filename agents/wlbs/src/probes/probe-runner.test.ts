@@ -1,4 +1,5 @@
-import type { PortRule, Probe } from "@bulkhead/core/wlbs";
+import type { Probe } from "@bulkhead/core/probes";
+import type { PortRule } from "@bulkhead/core/wlbs";
 import { sampleRule } from "@bulkhead/core/wlbs/testing/sample";
 import type { CheckOutcome } from "@bulkhead/net";
 import { silentLogger } from "@bulkhead/runtime";

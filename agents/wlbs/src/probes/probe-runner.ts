@@ -6,24 +6,20 @@
 import { type ExpiringCertificate, errorText, isSameJson } from "@bulkhead/core/fleet";
 import {
   checkName,
-  forwardsLocal,
-  hasPort,
   initialProbeState,
-  isProbed,
+  type JointVerdict,
+  jointVerdict,
   nextProbeState,
-  overlaps,
-  type PortRule,
   type Probe,
   type ProbeOutcome,
   type ProbeState,
   probesOf,
-  type RuleVerdict,
-  ruleVerdict,
-} from "@bulkhead/core/wlbs";
+} from "@bulkhead/core/probes";
+import { forwardsLocal, hasPort, isProbed, overlaps, type PortRule } from "@bulkhead/core/wlbs";
 import { type Clock, type Logger, NextRead } from "@bulkhead/runtime";
 import type { ProbeTarget, WlbsDependencies } from "../dependencies.ts";
 
-export interface ProbeVerdict extends RuleVerdict {
+export interface ProbeVerdict extends JointVerdict {
   rule: string;
 }
 
@@ -61,7 +57,7 @@ export class ProbeRunner {
   readonly #options: ProbeRunnerOptions;
   /** By rule. */
   readonly #running = new Map<string, RunningProbe[]>();
-  readonly #reported = new Map<string, RuleVerdict>();
+  readonly #reported = new Map<string, JointVerdict>();
   /** Rules whose first verdict the host is waiting for. */
   readonly #awaited = new Set<string>();
   readonly #firstFailures = new Map<string, string>();
@@ -243,7 +239,7 @@ export class ProbeRunner {
 
   #report(rule: string): void {
     const probes = this.#running.get(rule);
-    const verdict = probes && ruleVerdict(probes);
+    const verdict = probes && jointVerdict(probes);
     if (!verdict || isSameJson(verdict, this.#reported.get(rule) ?? null)) return;
     this.#awaited.delete(rule);
     this.#reported.set(rule, verdict);

@@ -1,20 +1,23 @@
 /** Checks against real sockets and processes. 127.0.0.1 is the dedicated IP and 127.0.0.2 the virtual IP. */
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
-import { type AddressInfo, createServer, type Server } from "node:net";
+import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { ProbeCheck } from "@bulkhead/core/probes";
+import { createHookLauncher } from "@bulkhead/runtime";
 import { afterEach, expect, onTestFinished, test } from "vitest";
-import { runCheck } from "./run-check.ts";
-import { checkUnit } from "./unit-check.ts";
+import { runCheck as runWith } from "./run-check.ts";
+
+const runCheck = (check: ProbeCheck, at: typeof target) => runWith(check, at, createHookLauncher());
 
 const servers: Server[] = [];
 afterEach(async () => {
   for (const server of servers.splice(0)) await new Promise((resolve) => server.close(resolve));
 });
 
-async function listenOn(address: string): Promise<number> {
-  const server = createServer();
+async function listenOn(address: string, serve?: (socket: Socket) => void): Promise<number> {
+  const server = createServer((socket) => serve?.(socket.on("error", () => {}).resume()));
   await new Promise<void>((resolve) => server.listen(0, address, () => resolve()));
   servers.push(server);
   return (server.address() as AddressInfo).port;
@@ -31,6 +34,32 @@ test("a virtual IP that is not on this host is not probed elsewhere", async () =
   const port = await listenOn("127.0.0.2");
   const outcome = await runCheck({ kind: "tcp", port }, { ...target, vip: "198.51.100.7" });
   expect(outcome).toMatchObject({ ok: false, text: "connection refused" });
+});
+
+const pong = (socket: Socket) =>
+  socket.on(
+    "data",
+    (line) => String(line) === "PING\r\n" && socket.write("+PO", () => socket.write("NG\r\n")),
+  );
+
+test.each<[string, (socket: Socket) => void, object]>([
+  ["answers in pieces", pong, { ok: true }],
+  ["hangs", () => {}, { ok: false, text: "no response within 1000 ms" }],
+  ["closes", (socket) => socket.end(), { ok: false, text: 'expected "+PONG", but got no response' }],
+  [
+    "has an error",
+    (socket) => socket.write("-LOADING\r\n"),
+    { ok: false, text: 'expected "+PONG", but got "-LOADING"' },
+  ],
+  ["floods", (socket) => socket.write(`${"x".repeat(200_000)}+PONG`), { ok: false }],
+])("a server on only the virtual IP %s", async (_, serve, outcome) => {
+  const check = {
+    kind: "tcp",
+    port: await listenOn("127.0.0.2", serve),
+    send: "PING\r\n",
+    expect: "+PONG",
+  } as const;
+  expect(await runCheck(check, { ...target, timeoutMs: 1_000 })).toMatchObject(outcome);
 });
 
 test("a script receives its rule's name", async () => {
@@ -91,14 +120,4 @@ test("a zombie is not running", async () => {
   await expectProcess(name, "running");
   process.kill(pid, "SIGKILL");
   await expectProcess(name, "not running");
-});
-
-test.each([
-  ["LoadState=loaded\nActiveState=reloading\n", { ok: true, text: "unit web is reloading" }],
-  ["LoadState=loaded\nActiveState=activating\n", { ok: false, text: "unit web is activating" }],
-  ["LoadState=loaded\nActiveState=failed\n", { ok: false, text: "unit web has failed" }],
-  ["LoadState=not-found\nActiveState=inactive\n", { ok: false, text: "unit web does not exist" }],
-  ["", { ok: false, text: "systemd does not respond", isUnasked: true }],
-])("a unit probe reads %j", async (stdout, outcome) => {
-  expect(await checkUnit("web", async () => ({ exitCode: 0, stdout, stderr: "" }))).toEqual(outcome);
 });

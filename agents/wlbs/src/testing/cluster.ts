@@ -16,6 +16,7 @@ import {
 import { samplePolicy, sampleRule } from "@bulkhead/core/wlbs/testing/sample";
 import type { CheckOutcome } from "@bulkhead/net";
 import { createFakeSegment } from "@bulkhead/net/testing/fake-segment";
+import type { Neighbors } from "@bulkhead/nft";
 import type { BundleSecrets } from "@bulkhead/protocol";
 import type { ServiceModule } from "@bulkhead/runtime";
 import { ManualClock } from "@bulkhead/runtime/testing/manual-clock";
@@ -51,7 +52,7 @@ export const connectionTo = (localPort: number, port = 40_000): Connection => ({
   port,
 });
 
-const addressOf = (node: string): string =>
+export const addressOf = (node: string): string =>
   samplePolicy(32).hosts.find((host) => host.node === node)?.dedicatedIp ?? "";
 
 export interface TestHost {
@@ -73,6 +74,8 @@ export interface TestHost {
 export class TestCluster {
   /** The most recent health check run by any host. */
   lastCheck: Parameters<WlbsDependencies["runCheck"]>[0] | null = null;
+  /** The machines that the hosts see besides each other. */
+  neighbors: Neighbors | null = null;
   readonly segment = createFakeSegment();
   readonly clock = new ManualClock();
   readonly #directory = mkdtempSync(join(tmpdir(), "bh-wlbs-"));
@@ -146,6 +149,13 @@ export class TestCluster {
       readConnections: () => kernel.connections(),
       readListeners: async () => null,
       readUnaccepted: async () => [],
+      readNeighbors: async () => this.neighbors,
+      forgetNeighbors: async () => undefined,
+      ping: async (to) =>
+        [...Array(100).keys()].filter(
+          () => !segment.loses(addressOf(node), to) && !segment.loses(to, addressOf(node)),
+        ),
+      solicit() {},
       readForwardedPorts: async () => [],
       runCheck: async (check) => {
         this.lastCheck = check;

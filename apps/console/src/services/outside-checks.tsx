@@ -18,14 +18,16 @@ const roles: Record<OutsideAttempt["outcome"], StateRole> = {
   skipped: "unknown",
 };
 
-const columnsAt = (now: number): Column<OutsideAttempt>[] => [
+const columnsAt = (now: number, isDown: boolean): Column<OutsideAttempt>[] => [
   { header: "Observer", value: ({ observer }) => observer },
   { header: "Target", className: "font-mono", value: ({ target }) => target },
   { header: "Nodes", value: ({ nodes }) => nodes.join(", ") },
   {
     header: "Result",
     value: ({ text }) => text,
-    cell: ({ outcome, text }) => <State role={roles[outcome]} word={text} />,
+    cell: ({ outcome, text }) => (
+      <State role={isDown && outcome === "passed" ? "unknown" : roles[outcome]} word={text} />
+    ),
   },
   {
     header: "Response time",
@@ -42,20 +44,24 @@ const columnsAt = (now: number): Column<OutsideAttempt>[] => [
 ];
 
 /** @param now The time on the controller. */
-export function OutsideChecks({ service: { id, outside }, now }: { service: Service; now: number }) {
+export function OutsideChecks({ service: { id, state, outside }, now }: { service: Service; now: number }) {
   const trpc = useTRPC();
   const { data, error } = useQuery(
     trpc.history.outsideChecks.queryOptions({ service: id }, { refetchInterval: refreshMs }),
   );
+  const isDown = state === "down";
   const isOff = outside?.state === "off";
   return (
     <Section title="Outside checks" note="Other machines of the fleet connect to it as clients do">
       {outside?.hint ? <p className="mb-2 text-muted wrap-anywhere">{outside.hint}</p> : null}
+      {isDown && data?.some(({ outcome }) => outcome === "passed") ? (
+        <p className="mb-2 text-muted">A check that passes shows only that the server can be reached.</p>
+      ) : null}
       {error ? <ErrorNotice error={error} /> : null}
       {data ? (
         <DataTable
           label="Outside checks"
-          columns={columnsAt(now)}
+          columns={columnsAt(now, isDown)}
           rows={data}
           rowKey={({ observer, target, text }) => `${observer} ${target} ${text}`}
           empty={isOff ? "The fleet file turns them off." : "It is not checked from outside."}

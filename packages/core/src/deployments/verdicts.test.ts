@@ -2,7 +2,8 @@ import { describe, expect, it } from "vitest";
 import type { MscsPolicy, ResourceView } from "../mscs/index.ts";
 import { sampleCommon, sampleGroup, samplePair, sampleResourceView } from "../mscs/testing/sample.ts";
 import type { NodePolicy } from "../plan/index.ts";
-import type { PortRule, Probe, WlbsPolicy } from "../wlbs/index.ts";
+import type { Probe } from "../probes/index.ts";
+import type { PortRule, WlbsPolicy } from "../wlbs/index.ts";
 import {
   baselineOf,
   type Comparison,
@@ -186,6 +187,20 @@ describe("a resource that is added to a group", () => {
     expect(after(seen("works", [...running, added({ state: "pending" })]), 60_000)).toBe("wait");
     expect(after(seen("works", [...running, added({})]), 6999)).toBe("wait");
     expect(after(seen("works", [...running, added({})]), 7000)).toBe("working");
+  });
+
+  it.each([
+    [undefined, "wait"],
+    ["starting", "wait"],
+    ["failing", "never-worked!"],
+    ["passing", "working"],
+  ] as const)("with a probe that is %s: %s", (kind, expected) => {
+    const now = seen("works", [
+      ...running,
+      added(kind ? { observations: [{ node: "db-1", kind, text: "" }] } : {}),
+    ]);
+    const probed = watch && { ...watch, probed: ["exporter"] };
+    expect(outcome(probed, [seen("works", running), now], { steadyMs: 60_000 })).toBe(expected);
   });
 
   it("is harm only if its failure stops what ran before", () => {

@@ -1,6 +1,6 @@
 /** Compares a service before and after a change. Whether it works at either time is decided in `services`. */
 import { formatList, getOwn, sentence } from "../fleet/index.ts";
-import type { ResourceView } from "../mscs/index.ts";
+import { observed, type ResourceView } from "../mscs/index.ts";
 import { failsFromOutside, type Service } from "../services/index.ts";
 import type { RuleView } from "../wlbs/index.ts";
 import type { ServiceResult } from "./outcome.ts";
@@ -176,6 +176,8 @@ function judgeGroup(comparison: Comparison): Verdict | "wait" {
   const isOverdue = waitedMs >= watch.timeoutMs;
   if (now.state === "outdated") return isOverdue ? verdict("unverified", "no report yet", true) : "wait";
   if (now.state === "deferred") return verdict("unverified", now.reason);
+  const byProbe = isRestoring ? null : judgeProbes(comparison);
+  if (byProbe) return byProbe;
   const isIncomplete = resources.length < Object.keys(watch.resources).length;
   const isBusy = resources.some(({ state }) => state === "pending" || state === "unknown");
   if (notOnline.length === 0 && !isIncomplete && now.state === "works")
@@ -199,6 +201,26 @@ function judgeGroup(comparison: Comparison): Verdict | "wait" {
     waiting.length > 0 ? `${formatList(waiting)} did not start` : now.reason,
     isBusy,
   );
+}
+
+/** Null if the probes of the resources that the change affects have nothing against it. */
+function judgeProbes({ watch, before, now, waitedMs }: Comparison): Verdict | "wait" | null {
+  for (const resource of now.resources) {
+    const change = getOwn(watch.resources, resource.name) ?? "kept";
+    const found = observed(resource, "starting", "failing", "on-trial", "unable");
+    if (change === "kept" && !wasServing(before)) continue;
+    const isDue = watch.probed?.includes(resource.name) && resource.state === "online";
+    if (!found && isDue && !observed(resource, "passing"))
+      return waitedMs < watch.timeoutMs
+        ? "wait"
+        : verdict("unverified", `the probe of ${resource.name} has no result`, true);
+    if (!found) continue;
+    if (found.kind === "starting" && waitedMs < watch.timeoutMs) return "wait";
+    const reason = `the probe of ${resource.name} fails: ${found.text}`;
+    if (change === "added") return verdict("never-worked", reason, true);
+    return wasServing(before) ? verdict("harmed", reason, true) : verdict("already-broken", reason);
+  }
+  return null;
 }
 
 function failure(

@@ -2,15 +2,8 @@
 import { isSameJson } from "../fleet/index.ts";
 import { type MscsGroup, type MscsPolicy, type MscsResource, resourceType } from "../mscs/index.ts";
 import { isCovered, type NodePolicy } from "../plan/index.ts";
-import {
-  addressesOf,
-  detectionMs,
-  overlaps,
-  type PortRule,
-  probesOf,
-  probesOwnPort,
-  type WlbsPolicy,
-} from "../wlbs/index.ts";
+import { detectionMs, probesOf, slowestDetectionMs } from "../probes/index.ts";
+import { addressesOf, overlaps, type PortRule, probesOwnPort, type WlbsPolicy } from "../wlbs/index.ts";
 
 export interface Watch {
   tier: "wlbs" | "mscs";
@@ -29,6 +22,8 @@ export interface Watch {
   timeoutMs: number;
   /** For a group: its resources, and whether the change adds or changes each. */
   resources: Record<string, "added" | "changed" | "kept">;
+  /** Those that have probes. Absent if the group has none before or after the change. */
+  probed?: string[];
 }
 
 /** For the timers of a busy host, and for its report to arrive. */
@@ -140,6 +135,8 @@ function groupWatches(before: MscsPolicy | null, after: MscsPolicy): Watch[] {
     const settleMs = isSame ? 0 : Math.max(0, ...intervalsS) * 1000 + resourceMarginMs;
     // Each resource may have to stop and start.
     const restartMs = group.resources.reduce((sum, each) => sum + 2000 * timesOf(each).pendingTimeoutS, 0);
+    const probed = group.resources.filter((each) => probesOf(each).length > 0);
+    const hasProbes = probed.length > 0 || old?.resources.some((each) => probesOf(each).length > 0);
     return [
       {
         tier: "mscs",
@@ -147,7 +144,8 @@ function groupWatches(before: MscsPolicy | null, after: MscsPolicy): Watch[] {
         name: group.name,
         previous: old?.name ?? null,
         settleMs,
-        timeoutMs: settleMs + Math.min(restartMs, maxRestartMs),
+        timeoutMs: settleMs + Math.min(restartMs + slowestDetectionMs(probed), maxRestartMs),
+        ...(hasProbes && { probed: probed.map(({ name }) => name) }),
         resources: Object.fromEntries(changes.map(([{ name }, change]) => [name, change])),
       },
     ];

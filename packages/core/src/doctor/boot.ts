@@ -1,12 +1,12 @@
 /** Finds programs that run now, but would be missing after a reboot. */
 import { watchdogOf } from "../mscs/index.ts";
 import { fullUnitName } from "../plan/index.ts";
+import { probedPorts, probesOf } from "../probes/index.ts";
 import {
   addressesOf,
   listenersOf,
   type PortRule,
   portText,
-  probesOf,
   singlePortsOf,
   type WlbsPolicy,
 } from "../wlbs/index.ts";
@@ -36,11 +36,6 @@ export function requiredUnits(member: Member): string[] {
   const probes = member.role === "host" ? activeRules(member.policy).flatMap(probesOf) : [];
   const probed = probes.flatMap(({ check }) => (check.kind === "unit" ? [check.name] : []));
   return [...new Set([agentUnit, ...daemonsOf(member), ...probed].map(fullUnitName))];
-}
-
-/** A host whose probe fails takes no clients, so the programs on these ports are needed too. */
-function probedPorts(rule: PortRule): number[] {
-  return probesOf(rule).flatMap(({ check }) => ("port" in check ? [check.port] : []));
 }
 
 export function unitRisks(member: Member, units: readonly BootUnit[]): Risk[] {

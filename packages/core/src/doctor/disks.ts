@@ -1,4 +1,4 @@
-/** A disk that is filling up is a risk. One that is nearly full is a problem. */
+/** A disk that is filling up is a risk. One that is nearly full or has stalled is a problem. */
 import { type DiskUsage, type LowDisk, systemDirectories, usedPercentOf } from "../fleet/index.ts";
 import { bytes, count } from "../format/format.ts";
 import type { NodePolicy } from "../plan/index.ts";
@@ -56,6 +56,20 @@ export function diskProblem(
     severity: disk.isFull && node !== undefined && isInUse(disk.path, policy) ? "error" : "warn",
     subject: node === undefined ? null : { kind: "node", name: node },
     ...describe(node, disk),
+  });
+}
+
+export function stalledDiskProblem(
+  { place, node }: Required<DiskOwner>,
+  path: string,
+  policy: NodePolicy | null,
+): Problem {
+  return createProblem("disk-stalled", place, {
+    key: `stalled disk ${node} ${path}`,
+    severity: isInUse(path, policy) ? "error" : "warn",
+    subject: { kind: "node", name: node },
+    message: `The disk of ${path} on ${node} does not complete writes.`,
+    fix: "Check its storage, and look for errors with journalctl -k. If a backup has left it frozen, run fsfreeze --unfreeze on it.",
   });
 }
 

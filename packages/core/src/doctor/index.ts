@@ -1,10 +1,13 @@
 /** The readiness report: problems, validation, plan warnings and risks in one list. See docs/guides/readiness.md. */
+
+export { blindSpotRisks } from "./blind-spots.ts";
 export * from "./controller.ts";
 export * from "./disks.ts";
 export * from "./expiry.ts";
 export * from "./machine.ts";
 export type * from "./machine-report.ts";
 export * from "./member.ts";
+export * from "./outdated-servers.ts";
 export * from "./proofs.ts";
 export * from "./report.ts";
 export * from "./risk.ts";

@@ -1,8 +1,9 @@
 /** Finds services whose failure would go unnoticed, or that depend on one host. */
 import { formatList } from "../fleet/index.ts";
+import { probesOf } from "../probes/index.ts";
 import type { Place } from "../problems/index.ts";
 import { isServed, type Service } from "../services/index.ts";
-import { type PortRule, probesOf } from "../wlbs/index.ts";
+import { type PortRule } from "../wlbs/index.ts";
 import { createRisk } from "./create.ts";
 import type { Risk } from "./risk.ts";
 
@@ -45,7 +46,7 @@ function noProbe(service: Service, rule: PortRule): Risk[] {
 
 function noOutsideCheck(service: Service): Risk[] {
   const { name, title, outside } = service;
-  // A service that is not served has a problem, and no checks.
+  // A service that is not served has a problem.
   if (!isServed(service)) return [];
   const { state = "unchecked", uncovered = [], hint = null } = outside ?? {};
   const hasNone = state === "unchecked" || state === "off";
@@ -63,7 +64,7 @@ function noOutsideCheck(service: Service): Risk[] {
       fix:
         state === "off"
           ? "Remove that setting."
-          : "Set its outsideCheck in the fleet file, or monitor it with another tool and accept this risk.",
+          : "Monitor it with another tool and accept this risk. Or set its outsideCheck, unless its server bans clients that don't log in.",
     }),
   ];
 }

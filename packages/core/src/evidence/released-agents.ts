@@ -1,6 +1,6 @@
 /** Agents up to 0.4 stamp nothing. A report of theirs shows a result only if it arrives this much later. */
 import type { NodePolicy } from "../plan/index.ts";
-import { slowestDetectionMs } from "../wlbs/probe/rule-probes.ts";
+import { slowestDetectionMs } from "../probes/index.ts";
 import type { Depth } from "./stamp.ts";
 
 export const releasedLagMs = {

@@ -14,7 +14,7 @@ export type PairFixAction =
   | { kind: "group"; verb: "online" | "offline" | "move" | "clear"; cluster: string; group: string }
   | {
       kind: "resource";
-      verb: "clear" | "recopy" | "promote";
+      verb: "clear" | "restart" | "recopy" | "promote";
       cluster: string;
       group: string;
       resource: string;
@@ -106,6 +106,7 @@ const pairTitles = {
   offline: "Take % offline",
   move: "Move %",
   clear: "Clear the failures of %",
+  restart: "Restart %",
   recopy: "Copy the replica of % again",
   promote: "Promote a replica of % by force",
   resume: "Resume %",

@@ -1,6 +1,7 @@
 /** The schema of a resource. Type-specific fields are in `resources/`. */
 import { type Field, type IntentOf, optional, required, type Shape, valuesOf } from "../fleet/index.ts";
-import { type ResourceType, resourceTypes } from "./resources/types.ts";
+import { portlessProbeFields, serverProbeFields } from "./probe-fields.ts";
+import { type ResourceType, resourceTypes, supportTypes } from "./resources/types.ts";
 
 const secondsPerDay = 86_400;
 
@@ -123,6 +124,7 @@ export const resourceFields = [
     empty: "the type's default",
     ...optional,
   },
+  ...serverProbeFields,
   {
     name: "restart",
     title: "Restarts",
@@ -195,6 +197,8 @@ function whyUnsupported(name: string, { type, isAliveLevel, runs, mayRun }: Reso
   const subject = `a resource of type ${type}`;
   if (name === "isAliveS")
     return isAliveLevel === null ? `${subject} has no thorough check, only looksAlive` : null;
+  if (name === "probe" || name === "probes")
+    return supportTypes.includes(type) || type === "drbd" ? `${subject} is not a server` : null;
   if (name === "runs" && runs !== undefined) return `${subject} always has runs: ${runs}`;
   if (name === "primaries")
     return mayRun?.includes("replicated") ? null : `${subject} cannot have two primaries`;
@@ -207,6 +211,8 @@ export function commonFieldsOf(type: ResourceType): Field[] {
   return resourceFields.map((field): Field => {
     const why = whyUnsupported(field.name, type);
     if (why !== null) return { ...field, kind: "never", error: `${field.name} is not supported: ${why}` };
+    const portless = portlessProbeFields.find(({ name }) => name === field.name);
+    if (portless && !type.fields.some(({ name }) => name === "port")) return portless;
     if (field.name !== "runs" || type.mayRun?.includes("replicated")) return field;
     const error = `expected one or both: a resource of type ${type.type} cannot be promoted, so use type ocf with an agent that can`;
     return { ...field, choices: ["one", "both"], error };

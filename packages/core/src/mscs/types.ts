@@ -6,6 +6,8 @@ import * as z from "zod";
 import { wireShape } from "../fleet/fields/wire.ts";
 import type { ValuesOf } from "../fleet/index.ts";
 import { address, name, prefixLength, rows } from "../fleet/schema-parts.ts";
+import { probesMax } from "../probes/fields.ts";
+import { probe } from "../probes/schema.ts";
 import { groupFields, networkFields, pairFields } from "./fields.ts";
 import { resourceFields } from "./resource-fields.ts";
 import { type ResourceSettings, type ResourceType, resourceTypes } from "./resources/types.ts";
@@ -27,6 +29,8 @@ function resourceSchema({ type, fields }: ResourceType) {
   return z.strictObject({
     ...wireShape(fields),
     ...wireShape(resourceFields),
+    probe: probe.exactOptional(),
+    probes: z.array(probe).max(probesMax).exactOptional(),
     ...(type === "ipAddress" ? { address: z.string().max(4096), prefixLength } : {}),
     type: z.literal(type),
     name,

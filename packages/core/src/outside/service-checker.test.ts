@@ -172,7 +172,6 @@ describe("a failure", () => {
 
   it.each<[string, Network]>([
     ["is firewalled", (observer) => observer === "db-1" && timeout],
-    ["is firewalled from one host", (observer, node) => observer === "db-1" && node === "web-1" && timeout],
     ["gets another answer", (observer) => observer === "db-1" && status503],
     ["is dead", (observer) => observer === "db-1" && null],
     ["is too busy", (observer) => observer === "db-1" && { outcome: "skipped" }],
@@ -250,5 +249,52 @@ describe("a failure", () => {
       state: "unchecked",
       hint: expect.stringContaining("Update the agents"),
     });
+  });
+});
+
+describe("partial faults", () => {
+  const passing = (service: string) => {
+    const rig = watch(service);
+    expect(rig.run(10).state).toBe("passing");
+    return rig;
+  };
+
+  it("one observer that reaches every host but one shows that host's fault", () => {
+    expect(
+      passing("web/http").run(10, (observer, node) => observer === "db-1" && node === "web-2" && timeout)
+        .failing,
+    ).toEqual(["web-2"]);
+  });
+
+  it("an observer whose other connections are slow proves nothing", () => {
+    expect(
+      passing("web/http").run(
+        20,
+        (observer, node) => observer === "db-1" && (node === "web-2" ? timeout : { ms: 1_000 }),
+      ).failing,
+    ).toEqual([]);
+  });
+
+  it.each([
+    ["a third of all", 3, hosts, ["db-1"]],
+    ["2 % of all", 50, hosts, []],
+    ["one observer's", 2, ["web-1"], []],
+  ])("%s handshakes with a group are repeated", (...[, every, observers, failing]) => {
+    const { run } = passing("data/sql");
+    let count = 0;
+    expect(
+      run(12, (observer) => observers.includes(observer) && count++ % every === 0 && { ms: 1_000 }).failing,
+    ).toEqual(failing);
+    expect(run(5).state).toBe("passing");
+  });
+
+  it("keeps checking a service that is down, and shows no earlier result", () => {
+    const { run, checker } = passing("web/http");
+    checker.follow([], hosts);
+    expect(checker.attempts).toEqual([]);
+    expect(run(10, () => timeout).failing).toEqual([]);
+    expect(new Set(checker.attempts.map(({ node, result }) => `${node} ${result.outcome}`))).toEqual(
+      new Set(hosts.map((node) => `${node} failed`)),
+    );
   });
 });

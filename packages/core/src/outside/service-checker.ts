@@ -5,7 +5,15 @@ import type { BucketTable } from "../wlbs/index.ts";
 import type { CheckResult, OutsideCheck } from "./check.ts";
 import { checkPort, SourcePorts } from "./source-ports.ts";
 import { type Endpoint, type OutsideTarget, pathKey, pathsOf } from "./targets.ts";
-import { type Attempt, type Suspicion, suspicionKey, suspicionsOf, type Vote } from "./votes.ts";
+import {
+  type Attempt,
+  isDelayed,
+  lossyEndpoints,
+  type Suspicion,
+  suspicionKey,
+  suspicionsOf,
+  type Vote,
+} from "./votes.ts";
 
 const checkPeriodMs = 4_000;
 const suspectPeriodMs = 1_000;
@@ -18,6 +26,8 @@ const unwatchedMs = 15_000;
 const unprovenPeriodMs = 30_000;
 const eagerRounds = 3;
 const defaultObservers = 3;
+/** The connections of each observer in a round that looks for packet loss. */
+const sampleSize = 16;
 /** FTP, SSH, mail and MySQL. Their servers log, and may ban, a client that connects without logging in. */
 const loggingPorts: readonly number[] = [21, 22, 25, 110, 143, 465, 587, 990, 993, 995, 3306];
 
@@ -42,7 +52,8 @@ export interface RoundEnd {
 interface Streak extends Suspicion {
   since: number;
   seenAt: number;
-  /** It has lasted for two rounds and `confirmMs`. */
+  rounds: number;
+  /** It has lasted for `roundsNeeded` and `confirmMs`. */
   isLasting: boolean;
   /** Real clients connect all the same, so only the observers are blocked. */
   isDisproved: boolean;
@@ -58,7 +69,12 @@ export class ServiceChecker {
   #lastRoundAt = 0;
   #unprovenAt = 0;
   #hasNewSource = false;
-  #isGreeted = false;
+  /** The nodes that take clients, but are known to fail. Their results are only shown. */
+  #failingNodes: readonly string[] = [];
+  /** The ports whose servers log connections without a login. */
+  readonly #loggingPorts = new Set(loggingPorts);
+  /** An endpoint of a group whose last round had a slow connection. Hosts measure their own packet loss. */
+  #sampled: string | null = null;
   /** By observer and destination. */
   readonly #sources = new Map<string, { address: string; ports: SourcePorts | null }>();
   /** The latest of each observer and endpoint, by `pathKey`. */
@@ -78,10 +94,17 @@ export class ServiceChecker {
     );
   }
 
-  /** Sets the nodes that take clients and pass their own checks. Returns true if they have changed. */
-  follow(nodes: readonly string[]): boolean {
-    if (nodes.join() === this.#nodes.join()) return false;
+  /** Sets the nodes that take clients: those that pass their own checks, and the others. Returns true if they have changed. */
+  follow(nodes: readonly string[], failing: readonly string[] = []): boolean {
+    if (nodes.join() === this.#nodes.join() && failing.join() === this.#failingNodes.join()) return false;
     this.#nodes = nodes;
+    this.#failingNodes = failing;
+    this.#sampled = null;
+    for (const [key, list] of this.#attempts)
+      this.#attempts.set(
+        key,
+        list.filter(({ node }) => nodes.includes(node ?? "")),
+      );
     this.#streaks = new Map([...this.#streaks].filter(([, { node }]) => nodes.includes(node)));
     this.recheck();
     return true;
@@ -96,10 +119,11 @@ export class ServiceChecker {
   /** When the next round should begin. Infinity if there is nothing to check. */
   get dueAt(): number {
     const { isOff, obstacle } = this.target;
-    if (isOff || obstacle !== null || this.#nodes.length === 0) return Number.POSITIVE_INFINITY;
+    if (isOff || obstacle !== null || this.#checkedNodes.length === 0) return Number.POSITIVE_INFINITY;
     if (this.#roundsSinceChange === 0 || this.#hasNewSource) return 0;
     const streaks = [...this.#streaks.values()].filter(({ isDisproved }) => !isDisproved);
-    if (streaks.some(({ isLasting }) => !isLasting)) return this.#lastRoundAt + suspectPeriodMs;
+    if (streaks.some(({ isLasting }) => !isLasting) || (this.#sampled && streaks.length === 0))
+      return this.#lastRoundAt + suspectPeriodMs;
     if (streaks.length > 0) return this.#lastRoundAt + failingPeriodMs;
     const isIdle = this.#isOnChangeOnly && this.#observers?.length !== 0;
     return isIdle ? Number.POSITIVE_INFINITY : this.#lastRoundAt + checkPeriodMs;
@@ -107,7 +131,11 @@ export class ServiceChecker {
 
   get #isOnChangeOnly(): boolean {
     const { isConfigured, endpoints } = this.target;
-    return !isConfigured && (this.#isGreeted || endpoints.every(({ port }) => loggingPorts.includes(port)));
+    return !isConfigured && endpoints.every(({ port }) => this.#loggingPorts.has(port));
+  }
+
+  get #checkedNodes(): string[] {
+    return [...this.#nodes, ...this.#failingNodes];
   }
 
   begin(now: number, table: BucketTable | null, isAvailable: (node: string) => boolean): Round {
@@ -120,8 +148,9 @@ export class ServiceChecker {
     const failing = new Set([...this.#streaks.values()].map(endpointText));
     const isWanted = (observer: string, endpoint: Endpoint): boolean => {
       if (!this.#isAllowed(observer, endpoint)) return false;
-      const isLogging = !this.target.isConfigured && loggingPorts.includes(endpoint.port);
-      if (isLogging && !isFirst && !failing.has(endpointText(endpoint))) return false;
+      const isLogging = !this.target.isConfigured && this.#loggingPorts.has(endpoint.port);
+      if (isLogging && !(isFirst && this.#nodes.length > 0) && !failing.has(endpointText(endpoint)))
+        return false;
       return triesUnproven || this.#paths.has(pathKey(this.target, observer, endpoint));
     };
     const checks = observers.map((observer): [string, OutsideCheck[]] => [
@@ -148,11 +177,12 @@ export class ServiceChecker {
   #checksOf(observer: string, endpoint: Endpoint, table: BucketTable | null): OutsideCheck[] {
     const { front, request, timeoutMs } = this.target;
     const hostIds = front?.policy.hosts
-      .filter(({ node }) => this.#nodes.includes(node))
+      .filter(({ node }) => this.#checkedNodes.includes(node))
       .map(({ hostId }) => hostId);
     const known = this.#sources.get(`${observer} ${endpoint.address}`)?.ports;
     const chosen = table && known?.choose(table, new Set(hostIds), this.#rounds);
-    const sourcePorts = chosen ?? [front ? checkPort(this.#rounds) : 0];
+    const length = this.#sampled === endpointText(endpoint) ? sampleSize : 1;
+    const sourcePorts = chosen ?? Array.from({ length }, () => (front ? checkPort(this.#rounds) : 0));
     return sourcePorts.map((sourcePort) => ({ ...endpoint, sourcePort, timeoutMs, request }));
   }
 
@@ -169,17 +199,26 @@ export class ServiceChecker {
       const key = pathKey(this.target, attempt.observer, attempt);
       byPath.set(key, [...(byPath.get(key) ?? []), attempt]);
       if (attempt.result.outcome === "passed") this.#paths.add(key);
-      if (attempt.result.isGreeted && !loggingPorts.includes(attempt.port)) this.#isGreeted = true;
+      if (attempt.result.isGreeted) this.#loggingPorts.add(attempt.port);
     }
     const isCurrent = ([one]: Attempt[]) =>
       one &&
       this.#observers?.includes(one.observer) &&
       (!round.checks.has(one.observer) || results.has(one.observer));
     this.#attempts = new Map([...[...this.#attempts].filter(([, list]) => isCurrent(list)), ...byPath]);
-    this.#updateStreaks(this.#votesOf(attempts), { at: round.at, now, servedAt });
+    const votes = this.#votesOf(attempts);
+    this.#updateStreaks(votes, { at: round.at, now, servedAt });
+    this.#sampled = this.#nextSampled(votes);
     // The first result of an observer only shows its address, so it has not covered every host yet.
     if (!this.#hasNewSource) this.#roundsSinceChange += 1;
     this.#evidence = null;
+  }
+
+  #nextSampled(votes: readonly Vote[]): string | null {
+    if (this.target.front || this.target.request.kind !== "tcp") return null;
+    const slow = votes.filter((vote) => isDelayed(vote) && !this.#loggingPorts.has(vote.port));
+    const [next] = this.#sampled === null ? slow : lossyEndpoints(votes);
+    return next && votes.some(({ result }) => result.isConnected) ? endpointText(next) : null;
   }
 
   #attemptOf(
@@ -223,16 +262,19 @@ export class ServiceChecker {
     const unwatched = [...this.#streaks].filter(
       ([key, { isLasting, seenAt }]) => !voted.has(key) && isLasting && now - seenAt < unwatchedMs,
     );
-    const current = suspicionsOf(votes).map((suspicion): [string, Streak] => {
-      const key = suspicionKey(suspicion);
-      const before = this.#streaks.get(key);
-      const since = before?.since ?? at;
-      const mayBeFirewalled = !hasNamedObservers && suspicion.isUnconnected && !suspicion.isPartial;
-      // A host reports once a second, so its last client can seem a little later than the first failure.
-      const isDisproved = mayBeFirewalled && servedAt(suspicion.node) > since + 1_500;
-      const isLasting = before !== undefined && now - since >= confirmMs;
-      return [key, { ...suspicion, since, seenAt: now, isLasting, isDisproved }];
-    });
+    const current = [...(this.#sampled ? lossyEndpoints(votes) : []), ...suspicionsOf(votes)].map(
+      (suspicion): [string, Streak] => {
+        const key = suspicionKey(suspicion);
+        const before = this.#streaks.get(key);
+        const since = before?.since ?? at;
+        const mayBeFirewalled = !hasNamedObservers && suspicion.isUnconnected && !suspicion.isPartial;
+        // A host reports once a second, so its last client can seem a little later than the first failure.
+        const isDisproved = mayBeFirewalled && servedAt(suspicion.node) > since + 1_500;
+        const rounds = (before?.rounds ?? 0) + 1;
+        const isLasting = before?.isLasting || (rounds >= suspicion.roundsNeeded && now - since >= confirmMs);
+        return [key, { ...suspicion, since, seenAt: now, rounds, isLasting, isDisproved }];
+      },
+    );
     this.#streaks = new Map([...unwatched, ...current]);
   }
 
@@ -243,7 +285,9 @@ export class ServiceChecker {
 
   /** The latest results, for display. */
   get attempts(): Attempt[] {
-    return [...this.#attempts.values()].flat();
+    const slowest = (list: Attempt[]): Attempt[] =>
+      list.toSorted((a, b) => b.result.ms - a.result.ms).slice(0, 1);
+    return [...this.#attempts.values()].flatMap((list) => (this.target.front ? list : slowest(list)));
   }
 
   /** The same object until a round ends or the nodes change. */
@@ -293,7 +337,16 @@ export class ServiceChecker {
     if (this.#isOnChangeOnly)
       return summary(
         "unchecked",
-        "Its server logs every connection, so it is checked only after a change. To check it regularly, set outsideCheck.port.",
+        "Its server logs, and may ban, clients that connect without logging in, so it is checked only after a change.",
+      );
+    if (
+      this.target.request.kind === "tcp" &&
+      this.target.isConfigured &&
+      this.target.endpoints[0]?.port === 3306
+    )
+      return summary(
+        "passing",
+        "MySQL and MariaDB block an observer after 100 of these checks, unless skip_name_resolve is on.",
       );
     const uncovered = this.target.front ? this.#nodes.filter((node) => !covered.has(node)) : [];
     return summary("passing", uncovered.length > 0 ? this.#whyUncovered() : null, uncovered);

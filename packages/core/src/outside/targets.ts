@@ -1,6 +1,6 @@
 /** Derives from a plan how each service is checked from outside: its endpoints, its request and its observers. */
 import { findName, fnv1a, getOwn, httpExpectationOf, type OutsideSettings, usersOf } from "../fleet/index.ts";
-import { groupAddresses, type MscsGroup, type MscsResource } from "../mscs/index.ts";
+import { groupAddresses, type MscsGroup, type MscsResource, serverPorts } from "../mscs/index.ts";
 import {
   clustersOf,
   clustersOfNode,
@@ -11,14 +11,8 @@ import {
   pairsOf,
   servicesIn,
 } from "../plan/index.ts";
-import {
-  addressesOf,
-  hasPort,
-  type PortRule,
-  probesOf,
-  singlePortsOf,
-  type WlbsPolicy,
-} from "../wlbs/index.ts";
+import { probedPorts } from "../probes/index.ts";
+import { addressesOf, hasPort, type PortRule, singlePortsOf, type WlbsPolicy } from "../wlbs/index.ts";
 import type { OutsideRequest } from "./check.ts";
 
 export interface Endpoint {
@@ -81,7 +75,10 @@ export function outsideTargets(plan: Plan): OutsideTarget[] {
 
 const noObserver =
   "The fleet has no node of the other tier. Enroll a spare node, and name it in outsideCheck.observers.";
-const noPort = "Its port is unknown. Set outsideCheck.port.";
+/** These block a machine after 100 connections in a row without a login, and the observers are often their clients. */
+const portAdvice =
+  "Set outsideCheck.port, unless its server bans clients that don't log in, as MySQL and MariaDB do.";
+const noPort = `Its port is unknown. ${portAdvice}`;
 
 /** The endpoints, or why there are none. */
 type Reach = Endpoint[] | string;
@@ -93,9 +90,7 @@ function ruleReach(
   if (rule.protocol === "udp") return "Outside checks use TCP.";
   if (rule.mode === "multiple" && rule.affinityTimeoutMin > 0)
     return "With extended affinity, the checks would keep a drain from finishing.";
-  const probed = probesOf(rule).flatMap(({ check }) =>
-    "port" in check && hasPort(rule, check.port) ? [check.port] : [],
-  );
+  const probed = probedPorts(rule).filter((port) => hasPort(rule, port));
   const ports = portsFor([...singlePortsOf(rule), ...probed], settings);
   const hostsReached = rule.mode === "multiple" && rule.affinity === "none" ? policy.hosts.length : 1;
   const endpoints = endpointsOf(addressesOf(policy, rule), ports);
@@ -107,14 +102,8 @@ function groupReach(group: MscsGroup, settings: OutsideSettings | null): Reach {
   if (addresses.length === 0) return "The group has no IP address.";
   const isLogin = ({ type }: MscsResource) => type === "postgresql" || type === "replicatedPostgresql";
   const servers = settings?.postgresql ? group.resources.filter(isLogin) : group.resources;
-  const ports = portsFor(servers.flatMap(clientPortsOf), settings);
+  const ports = portsFor(servers.flatMap(serverPorts), settings);
   return ports.length === 0 ? noPort : endpointsOf(addresses, ports).slice(0, connectionsMax);
-}
-
-function clientPortsOf(resource: MscsResource): number[] {
-  if (resource.type === "nfsShare") return [2049];
-  if (resource.type === "smbShare") return [445];
-  return "port" in resource ? [resource.port] : [];
 }
 
 /** A request goes to one port, because the others may speak another protocol. */

@@ -1,6 +1,6 @@
 /** Turns the results of one round into failures of the service, and separates them from failures of an observer. */
 
-import { endpointText } from "../fleet/index.ts";
+import { endpointText, groupBy } from "../fleet/index.ts";
 import { isTimeout } from "../released/outside-checks.ts";
 import type { CheckResult } from "./check.ts";
 import type { Endpoint } from "./targets.ts";
@@ -16,7 +16,7 @@ export interface Attempt extends Endpoint {
 
 export type Vote = Attempt & { node: string };
 
-/** An endpoint that no observer could use on one node. */
+/** An endpoint that observers could not use on one node. */
 export interface Suspicion extends Endpoint {
   node: string;
   text: string;
@@ -26,6 +26,8 @@ export interface Suspicion extends Endpoint {
   isUnconnected: boolean;
   /** The node serves another endpoint. */
   isPartial: boolean;
+  /** Chance can look like it, so it counts only after this many rounds in a row. */
+  roundsNeeded: number;
 }
 
 const hasPassed = ({ result }: Attempt): boolean => result.outcome === "passed";
@@ -37,9 +39,53 @@ export function suspicionKey(one: Endpoint & { node: string }): string {
   return `${endpointText(one)} ${one.node}`;
 }
 
-/** `votes` are the attempts on paths that have worked before. */
+/** `votes` are the attempts on paths that have worked before. Of two suspicions with the same key, the later one counts. */
 export function suspicionsOf(votes: readonly Vote[]): Suspicion[] {
-  if (votes.every(hasPassed)) return [];
+  return votes.every(hasPassed) ? [] : [...blockedPaths(votes), ...unusableEndpoints(votes)];
+}
+
+/** TCP repeats a lost packet of a handshake after a second. */
+export const isDelayed = ({ result }: Attempt): boolean => result.ms >= 900;
+
+function partial({ address, port, node }: Vote, text: string, roundsNeeded: number): Suspicion {
+  return {
+    address,
+    port,
+    node,
+    text,
+    isConfirmed: true,
+    isUnconnected: false,
+    isPartial: true,
+    roundsNeeded,
+  };
+}
+
+/** An observer that reaches the other hosts at once has a working network, so this host cannot answer the clients there. */
+function blockedPaths(votes: readonly Vote[]): Suspicion[] {
+  return votes.flatMap((vote) => {
+    if (hasPassed(vote)) return [];
+    const passes = votes.filter(
+      (other) =>
+        hasPassed(other) && other.observer === vote.observer && endpointText(other) === endpointText(vote),
+    );
+    const isBlocked =
+      passes.length > 0 && passes.every((other) => other.node !== vote.node && !isDelayed(other));
+    return isBlocked ? partial(vote, `${vote.result.text}, for an observer that reaches other hosts`, 4) : [];
+  });
+}
+
+/** For a round with many connections to each endpoint. One observer's delays may be its own link's. */
+export function lossyEndpoints(votes: readonly Vote[]): Suspicion[] {
+  return [...groupBy(votes, suspicionKey).values()].flatMap((own) => {
+    const delayed = own.filter(isDelayed);
+    const isLossy = delayed.length >= 3 && observersOf(delayed).length > 1 && own.some(hasPassed);
+    return isLossy && own[0]
+      ? partial(own[0], "packets are lost, so connections take a second or longer", 3)
+      : [];
+  });
+}
+
+function unusableEndpoints(votes: readonly Vote[]): Suspicion[] {
   const passes = votes.filter(hasPassed);
   const cleared = new Set(passes.map(suspicionKey));
   const open = votes.filter((vote) => !cleared.has(suspicionKey(vote)));
@@ -64,6 +110,7 @@ export function suspicionsOf(votes: readonly Vote[]): Suspicion[] {
       isConfirmed,
       isUnconnected: !isConnected,
       isPartial,
+      roundsNeeded: 2,
     };
   });
 }

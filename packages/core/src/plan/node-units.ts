@@ -1,6 +1,6 @@
 /** The systemd units whose logs Bulkhead shows for a node. */
 import { pairsWithTerms } from "../fleet/witness-policy.ts";
-import { probesOf } from "../wlbs/probe/rule-probes.ts";
+import { probesOf } from "../probes/index.ts";
 import type { NodePolicy } from "./types.ts";
 
 const agentUnits = ["bulkhead-agent", "bulkhead-agent-update", "bulkhead-agent-back", "bulkhead-patch"];

@@ -1,7 +1,8 @@
 /** Rules with lists of ports, probes or hooks, and separate rules that should be one: overlaps, older agents, warnings and plan changes. */
 import { expect, test } from "vitest";
 import { supportedFeatures } from "../agent-features.ts";
-import type { Hook, Probe } from "../wlbs/index.ts";
+import type { Probe } from "../probes/index.ts";
+import type { Hook } from "../wlbs/index.ts";
 import { wlbsChanges } from "./changes/wlbs-changes.ts";
 import { ruleChanges } from "./changes/wlbs-rule-changes.ts";
 import { sampleIntent, sampleRuleIntent } from "./testing/sample.ts";

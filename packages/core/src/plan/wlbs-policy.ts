@@ -8,12 +8,12 @@ import {
   parseCidr,
   valuesOf,
 } from "../fleet/index.ts";
+import { probesOf } from "../probes/index.ts";
 import {
   type ClusterHost,
   clusterFields,
   hostFields,
   type PortRule,
-  probesOf,
   ruleFields,
   type WlbsPolicy,
 } from "../wlbs/index.ts";

@@ -13,7 +13,7 @@ interface Explanation {
 /** No effect is also a cause, so a link always leads to a root. */
 const explanations: readonly Explanation[] = [
   {
-    causes: ["disk-nearly-full"],
+    causes: ["disk-nearly-full", "disk-stalled"],
     // A warning is about a disk that still has space, or that nothing uses.
     isCause: ({ severity }) => severity === "error",
     effects: [

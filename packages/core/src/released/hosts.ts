@@ -1,6 +1,8 @@
 /** The reports of front hosts with agents up to version 0.4. */
-import { checkName } from "../wlbs/rule-text.ts";
-import type { HostProblem, Probe, RuleView } from "../wlbs/types.ts";
+
+import type { Probe } from "../probes/index.ts";
+import { checkName } from "../probes/text.ts";
+import type { HostProblem, RuleView } from "../wlbs/types.ts";
 
 export function probeFailureOf(
   { failure, healthText }: Pick<RuleView, "failure" | "healthText">,

@@ -2,11 +2,12 @@
 import { fixWith, showProblems } from "../fixes/fix.ts";
 import { formatList } from "../fleet/index.ts";
 import { foreignVipOf } from "../released/hosts.ts";
+import { hasBadLink } from "../wlbs/link-quality.ts";
 import { addressesOf } from "../wlbs/rule-traffic.ts";
 import type { PortRule, RuleView, WlbsPolicy } from "../wlbs/types.ts";
 import { withFailingNodes } from "./failing-nodes.ts";
 import type { HostEvidence } from "./host.ts";
-import { names } from "./nodes.ts";
+import { linkFix, names } from "./nodes.ts";
 import { isServed, type Verdict } from "./service.ts";
 import { down, partlyDown } from "./status.ts";
 
@@ -30,7 +31,22 @@ export function withClientEvidence(verdict: Verdict, facts: Facts): Verdict {
     (current, add) => add(current, views),
     verdict,
   );
-  return withAddressConflict(judged, facts);
+  return withAddressConflict(withPacketLoss(judged, facts), facts);
+}
+
+/** A host keeps its clients despite a loss if no healthier one can take them, or if nothing shows whose link is at fault. */
+function withPacketLoss(verdict: Verdict, { hosts }: Facts): Verdict {
+  const losses = hosts.flatMap(({ node, status, isFresh }) =>
+    isFresh && status?.linkLoss ? [{ node, ...status.linkLoss }] : [],
+  );
+  const failures = losses
+    .filter(({ place }) => place === (losses.some(hasBadLink) ? "own" : "path"))
+    .map(({ node }) => ({ node, detail: "packets are lost", lagMs: countersLagMs, isPartial: true }));
+  return withFailingNodes(verdict, failures, {
+    cause: "packet-loss",
+    how: " or wait",
+    fix: (failing) => linkFix(names(failing)),
+  });
 }
 
 function failuresOf(views: readonly HostView[], failure: RuleView["clientFailure"], detail: string) {

@@ -11,9 +11,12 @@ import { causeAndFix, isOutOfConnections, outageOf, placeOf, servingNodes } from
 import { replicaFix } from "../mscs/live/replica-fix.ts";
 import { trialFix } from "../mscs/live/trials.ts";
 import type { ClusterView, GroupView, ResourceView } from "../mscs/live/view.ts";
-import type { MscsGroup, MscsPolicy, MscsResource } from "../mscs/types.ts";
+import { supportTypes } from "../mscs/resources/types.ts";
+import type { MscsGroup, MscsPolicy } from "../mscs/types.ts";
+import { detectionMs } from "../probes/index.ts";
 import { samplingLagMs } from "./host.ts";
 import { established, nodeFinding, notReporting } from "./pair-node.ts";
+import { serversStatus } from "./servers.ts";
 import {
   type Interruption,
   type NodeVerdict,
@@ -49,8 +52,8 @@ const plannedCauses: readonly FailoverCause[] = [
   "node-shutdown",
 ];
 
-/** Resources that serve no client without a server. */
-const supportTypes: readonly MscsResource["type"][] = ["ipAddress", "networkName", "filesystem"];
+/** A stall is reported once it has been seen for 5 s, and is first seen about a second late. */
+const stallLagMs = 6_000;
 
 /** An owner that has missed two reports may be dead, although its peer still shows the group online. */
 export const missedReportsMs = 2_200;
@@ -77,6 +80,10 @@ export function judgeGroup(policy: Pair, group: MscsGroup, evidence: PairEvidenc
     ...(isInterruption && { interruption: interruptionOf(record, evidence) }),
     ...(record && recordedAt(status, record)),
     ...(log && { log }),
+    ...(status.cause === "stalled" && { lagMs: stallLagMs }),
+    ...(status.cause === "probe-failing" && {
+      lagMs: Math.min(...group.resources.map(detectionMs).filter(Boolean), 60_000),
+    }),
   };
 }
 
@@ -204,13 +211,15 @@ function partialStatus(
   };
 }
 
-function servingStatus({ pair, nodes }: Facts, seen: GroupView): ServiceStatus {
+function servingStatus({ pair, group, nodes }: Facts, seen: GroupView): ServiceStatus {
   const place = placeOf(seen);
   const serving = nodes.filter(({ share }) => share > 0);
   if (serving.length > 0 && serving.every(({ health }) => health === "silent"))
     return unknown("no-report", `${place} runs it, but has stopped reporting`);
   if (place === null && seen.resources.length > 0)
     return down("unassigned", "neither node runs all of its resources", detailsFix(pair));
+  const sick = serversStatus(group, seen);
+  if (sick) return sick;
   const full = established(seen).find(isOutOfConnections);
   if (full) {
     const reason = `new clients are refused, because ${full.name} on ${place} has no free connection`;

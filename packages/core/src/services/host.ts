@@ -1,12 +1,14 @@
 /** Decides whether one WLBS host serves one port rule. */
+
+import { type Probe, probesOf } from "../probes/index.ts";
 import { probeFailureOf } from "../released/hosts.ts";
 import { runsIn } from "../wlbs/hooks/serving-state.ts";
-import { probesOf, probesOwnPort } from "../wlbs/probe/rule-probes.ts";
+import { hasBadLink } from "../wlbs/link-quality.ts";
+import { probesOwnPort } from "../wlbs/probe/rule-probes.ts";
 import {
   BUCKET_COUNT,
   type PendingRule,
   type PortRule,
-  type Probe,
   type RuleView,
   type WlbsStatus,
 } from "../wlbs/types.ts";
@@ -36,6 +38,7 @@ export const findingTexts: Record<HostFinding, string> = {
   "not-on-virtual-ip": "the server listens on the dedicated IP, but not on the virtual IP",
   "idle-on-demand": "its ports may open on demand, and no client has used one yet",
   "no-lease": "its lease has expired",
+  "bad-link": "its link has been losing packets",
   forwarded: "the port may be forwarded, and there is no health check",
   "probe-on-trial": "the changed health check has never passed",
   "awaits-policy": "the rule is not in effect yet",
@@ -100,6 +103,7 @@ function findingOf(rule: PortRule, host: HostEvidence, view: View | undefined): 
   if (!status || !isFresh) return described("silent", "not reporting", Math.max(0, ageMs - samplingLagMs));
   if (!view) return found("pending", "awaits-policy");
   if (isOwner && !status.leaseAlive) return found("fails", "no-lease", 1_000);
+  if (!isOwner && hasBadLink(status.linkLoss)) return found("fails", "bad-link");
   const finding = view.health === "none" ? listenerFinding(rule, view) : probeFinding(rule, view);
   const isMember = status.members.some((member) => member.hostId === host.hostId && member.isMember);
   const isOutside = status.state === "converging" && !isOwner && !isMember;

@@ -6,6 +6,7 @@
 export { groupIdentity, judgeGroup, missedReportsMs, type PairEvidence } from "./group.ts";
 export { findingTexts, type HostEvidence, judgeChange, judgeHost } from "./host.ts";
 export { failedMoves, isUndone, movesGroups, type Placement, placementsOf, undoText } from "./moves.ts";
+export { linkFix } from "./nodes.ts";
 export {
   coverageText,
   failsFromOutside,
@@ -17,6 +18,7 @@ export {
   withOutside,
 } from "./outside.ts";
 export { withPeersRecord } from "./peers-record.ts";
+export { firstPassMaxMs, hasFailedToStart, isStarting, probedGroups } from "./probed-starts.ts";
 export { judgeRule, ruleIdentity } from "./rule.ts";
 export * from "./service.ts";
 export { strandedGroups } from "./stranded-groups.ts";

@@ -34,3 +34,6 @@ export function details(nodes: readonly ServiceNode[]): string {
 export function servingNodesOf(nodes: readonly NodeVerdict[]): NodeVerdict[] {
   return having(nodes, "works", "unchecked").filter(({ share }) => share > 0);
 }
+
+export const linkFix = (nodes: string): string =>
+  `Check the cable, the network interface and the switch port of ${nodes}.`;

@@ -2,7 +2,7 @@
 import { type ExpiringCertificate, formatList } from "../fleet/index.ts";
 import { withExpiringCertificates } from "./clients.ts";
 import { withFailingNodes } from "./failing-nodes.ts";
-import { names, servingNodesOf } from "./nodes.ts";
+import { having, names, servingNodesOf } from "./nodes.ts";
 import { isServed, type OutsideSummary, type Service, type ServiceCause, type Verdict } from "./service.ts";
 import { unknown } from "./status.ts";
 
@@ -22,10 +22,18 @@ export interface OutsideEvidence {
   certificates: (ExpiringCertificate & { node: string })[];
 }
 
-/** The nodes to check. A node that fails its own checks needs no second opinion. */
-export function nodesToCheck(verdict: Verdict): string[] {
-  if (verdict.state === "down" || verdict.state === "off" || verdict.cause === "pending") return [];
-  return servingNodesOf(verdict.nodes).map(({ node }) => node);
+/**
+ * The nodes whose outside checks can change the verdict, and those that are known to fail. The latter are still checked, so that nobody
+ * sees old results. `isBlocked`: a service that it uses fails, and so would a request, for longer than that outage.
+ */
+export function nodesToCheck(verdict: Verdict, isBlocked: boolean): { serving: string[]; failing: string[] } {
+  const { state, cause, nodes } = verdict;
+  if (state === "off" || cause === "pending" || (state === "down" && verdict.isPlanned))
+    return { serving: [], failing: [] };
+  const serving = state === "down" || isBlocked ? [] : servingNodesOf(nodes);
+  const failing =
+    state === "down" || isBlocked ? nodes : having(nodes, "fails").filter(({ share }) => share > 0);
+  return { serving: serving.map(({ node }) => node), failing: failing.map(({ node }) => node) };
 }
 
 export function withOutside(inside: Verdict, evidence: OutsideEvidence, now: number): Verdict {
@@ -38,7 +46,7 @@ export function withOutside(inside: Verdict, evidence: OutsideEvidence, now: num
       cause: "outside-check",
       how: ", as seen from outside",
       fix: (failing) =>
-        `The checks on ${names(failing)} pass, so look at the firewall, the routes and the server's log there. If the observers are blocked on purpose, change outsideCheck.`,
+        `The checks on ${names(failing)} pass, so look at the link, the firewall, the routes and the server's log there. If the observers are blocked on purpose, change outsideCheck.`,
     },
   );
   const [doubt] = failures;

@@ -7,7 +7,7 @@ import { portText } from "../wlbs/rule-ports.ts";
 import type { PortRule, WlbsPolicy } from "../wlbs/types.ts";
 import { withClientEvidence } from "./clients.ts";
 import { type HostEvidence, judgeHost } from "./host.ts";
-import { details, having, names, percent, shareOf } from "./nodes.ts";
+import { details, having, linkFix, names, percent, shareOf } from "./nodes.ts";
 import {
   type HostFinding,
   type NodeVerdict,
@@ -180,7 +180,7 @@ function allFailText({ rule, nodes }: Facts): string {
   const failing = having(nodes, "fails");
   const isEverywhere = having(nodes, "works", "unchecked", "pending").length === 0;
   const causes = [...new Set(failing.map(({ detail }) => detail))];
-  if (!isEverywhere || failing.some(is("no-lease", "stalled", "not-on-virtual-ip")))
+  if (!isEverywhere || failing.some(is("no-lease", "bad-link", "stalled", "not-on-virtual-ip")))
     return `all new clients fail (${details(failing)})`;
   if (failing.some(is("no-listener")))
     return `nothing listens on ${rule.protocol === "both" ? "the" : `the ${rule.protocol.toUpperCase()}`} port on any host`;
@@ -191,6 +191,7 @@ function repairFix({ rule, nodes }: Facts): string {
   const failing = having(nodes, "fails");
   const where = names(failing);
   if (failing.every(is("no-lease"))) return `Check the agent on ${where}: systemctl status bulkhead-agent.`;
+  if (failing.every(is("bad-link"))) return linkFix(where);
   if (failing.every(is("stalled")))
     return `Check whether the server on ${where} is hung or has reached its connection limit.`;
   if (failing.every(is("not-on-virtual-ip")))

@@ -19,8 +19,15 @@ export type ServiceCause =
   | "failover-limit"
   /** A replicated resource has no replica that can be promoted. */
   | "no-primary"
-  /** A primary is running, but its commits wait or it does not respond. */
+  /** A server is running, but its commits or writes wait, or it does not respond. */
   | "stalled"
+  /** A server is running, but a part of its work fails, for example on a full disk. */
+  | "impaired"
+  /** The probe of a group's server fails, or cannot run. */
+  | "probe-failing"
+  | "probe-unable"
+  /** A node that takes clients loses packets. */
+  | "packet-loss"
   /** A database serves its open connections, but refuses new ones. */
   | "no-connections"
   /** A service that it uses is not served, or a group that it needs is not online. */
@@ -75,6 +82,7 @@ export type HostFinding =
   | "not-on-virtual-ip"
   | "idle-on-demand"
   | "no-lease"
+  | "bad-link"
   | "forwarded"
   | "probe-on-trial"
   | `awaits-${"policy" | "probe" | "listener"}`
@@ -148,6 +156,8 @@ interface ServiceDetails {
 export interface Verdict extends ServiceStatus, ServiceDetails {
   nodes: NodeVerdict[];
   interruption?: Interruption;
+  /** How long clients had been failing when a running server was found to do no work. */
+  lagMs?: number;
   /** By its latest record: when a group that is off began to stop, or when one that runs came online. */
   recordedAt?: number;
 }

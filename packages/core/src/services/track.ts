@@ -201,7 +201,11 @@ function estimatedAt({ service, changedAt }: TrackedService, verdict: Verdict, n
   const { interruption } = verdict;
   if (verdict.affectsClients) {
     const recorded = interruption?.endedAt === null ? Math.max(changedAt, interruption.startedAt) : now;
-    return Math.min(recorded, now - longestLag(turned(service, verdict, "fails", "lost")));
+    return Math.min(
+      recorded,
+      now - (verdict.lagMs ?? 0),
+      now - longestLag(turned(service, verdict, "fails", "lost")),
+    );
   }
   const { recordedAt = 0 } = verdict;
   const wasStopped = service.affectsClients || service.state === "off";

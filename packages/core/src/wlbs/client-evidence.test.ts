@@ -79,3 +79,11 @@ it.each<[string, Rates, Rates, string | undefined]>([
   expect(run(5, after, ["10.7.0.0/24"])).toBe(failure);
   expect(run(1, served, ["10.7.0.0/24"])).toBeUndefined();
 });
+
+it("notices a quiet server that replies from the wrong address, until it replies from the right one", () => {
+  const { run } = host();
+  const once = (rates: Rates) => [run(1, { requests: 1, ...rates }), run(20, {})][1];
+  expect(once({})).toBeUndefined();
+  expect([1, 2, 3].map(() => once({ misaddressed: 1 }))).toEqual([undefined, undefined, "misaddressed"]);
+  expect(once({ replies: 1 })).toBeUndefined();
+});

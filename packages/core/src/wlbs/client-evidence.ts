@@ -37,6 +37,8 @@ export interface ClientHistory {
   sources: readonly string[] | null;
   /** The sample at which `sources` changed, if the rule had clients before and has had none since. */
   shutOut: ClientSample | null;
+  /** The samples in a row whose requests were answered only from the dedicated IP, and when the last one was. */
+  misaddressed: { count: number; at: number };
 }
 
 const windowMs = 6_000;
@@ -44,6 +46,7 @@ const windowMs = 6_000;
 const packetsMin = 6;
 /** How long after a change of `sources` a host can report that it shuts out its clients. */
 export const sourcesVerdictMs = 6_000;
+const misaddressedMs = 600_000;
 const shutOutMs = 2_500;
 
 const arrivals = ({ attempts, requests }: ClientCounts): number => attempts + requests;
@@ -69,13 +72,26 @@ export function nextClientHistory(
     wasUsed: (before?.wasUsed ?? false) || sample.accepts + sample.replies > 0,
     sources,
     shutOut: isChanged ? (sources && hadClients ? sample : null) : earlier,
+    misaddressed: nextMisaddressed(before?.misaddressed, last, sample),
   };
+}
+
+/** A quiet server never has enough packets in one window, but each of its replies follows a request at once. */
+function nextMisaddressed(
+  before: ClientHistory["misaddressed"] | undefined,
+  last: ClientSample,
+  sample: ClientSample,
+): ClientHistory["misaddressed"] {
+  const [requests, wrong] = [sample.requests - last.requests, sample.misaddressed - last.misaddressed];
+  const isUnrelated = sample.replies !== last.replies || wrong > requests || wrong < requests / 2;
+  if (!before || isUnrelated || sample.at - before.at > misaddressedMs) return { count: 0, at: sample.at };
+  return wrong > 0 ? { count: before.count + 1, at: sample.at } : before;
 }
 
 /** Undefined unless the counters show that clients fail. */
 export function clientFailure(
   rule: PortRule,
-  { samples, shutOut }: ClientHistory,
+  { samples, shutOut, misaddressed }: ClientHistory,
 ): RuleView["clientFailure"] {
   const [first, last] = [samples[0], samples.at(-1)];
   if (!first || !last) return undefined;
@@ -83,6 +99,7 @@ export function clientFailure(
   if (shutOut && last.at - shutOut.at >= shutOutMs && gained("blocked") > 0) return "shut-out";
   // A scan of a range hits ports that a firewall drops on purpose.
   const hasOnlyServers = singlePortsOf(rule).length === rangesOf(rule).length;
+  if (hasOnlyServers && misaddressed.count >= 3) return "misaddressed";
   if (!hasOnlyServers || gained("at") < windowMs - 1_500) return undefined;
   if (gained("attempts") >= packetsMin && gained("accepts") + gained("refusals") === 0) return "unanswered";
   const isMisaddressed = gained("misaddressed") >= Math.max(packetsMin, gained("requests") / 2);

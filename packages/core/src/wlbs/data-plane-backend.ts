@@ -29,6 +29,8 @@ export interface Observation {
   leaseAlive: boolean;
   /** DNAT has redirected TCP packets for a virtual IP, so the sockets don't show every connection. */
   hasDnat: boolean;
+  /** A machine has asked for the MAC of a virtual IP while this host did not answer for it. */
+  isSolicited?: boolean;
   /** The dedicated IPs of hosts whose probe frames to the cluster MAC arrived in the last 10 s. Null in direct mode or if unknown. */
   probesHeardFrom: string[] | null;
   /** Other machines on the segment that claimed a virtual IP in the last 10 s. */

@@ -1,6 +1,7 @@
 /** The schema of a port rule's hooks. */
 import { type Field, type IntentOf, optional } from "../fleet/index.ts";
-import { checkCommand, commandFields, groupField, userField } from "./program-fields.ts";
+import { checkCommand, commandFields, groupField, userField } from "../probes/program-fields.ts";
+import { programText } from "../probes/text.ts";
 
 export const hookFields = [
   {
@@ -58,3 +59,10 @@ export const hooksField = {
   ...optional,
   later: "hooks",
 } as const satisfies Field;
+
+/** Part of the plan hash, like the text of a probe. */
+export function hookText(hook: Hook): string {
+  const keepalived = hook.keepalivedArgs ? " with keepalived's arguments" : "";
+  const drain = hook.waitForDrain === false ? ", without waiting for a drain" : "";
+  return `${programText(hook)}${keepalived} when ${hook.when}, within ${hook.timeoutS} s${drain}`;
+}

@@ -2,7 +2,7 @@
  * WLBS: port rules, affinity and hashing, bucket assignment, convergence and draining. Each folder imports only those listed before it:
  *
  * - `hash`, `table`: which bucket a packet maps to, and which host owns that bucket
- * - `probe`: when a service is considered unhealthy
+ * - `probe`: what a rule's probes prove
  * - `state`: a host's state, the messages between hosts, and the state machine's events and effects
  * - `membership`: which peers are reachable, and which may be in the cluster
  * - `plane`: the desired state of the kernel
@@ -19,12 +19,13 @@ export * from "./commands.ts";
 export * from "./data-plane-backend.ts";
 export * from "./fields.ts";
 export { bucketOf, type Client } from "./hash/bucket.ts";
-export { type Hook, hookFields } from "./hook-fields.ts";
+export { type Hook, hookFields, hookText } from "./hook-fields.ts";
 export * from "./hooks/invocation.ts";
 export * from "./hooks/progress.ts";
 export { type ServingState, servingStates } from "./hooks/serving-state.ts";
 export * from "./keepalived.ts";
-export { type Listener, listenersOf } from "./listeners.ts";
+export * from "./link-quality.ts";
+export { listenersOf } from "./listeners.ts";
 export { IdleTracker } from "./machine/idle-tracker.ts";
 export { hangMessage, step } from "./machine/step.ts";
 export { isMissedByPeers } from "./missed-by-peers.ts";
@@ -32,15 +33,6 @@ export * from "./mode-requirements.ts";
 export * from "./on-demand.ts";
 export { forwardsLocal, isProbed } from "./policy.ts";
 export * from "./probe/rule-probes.ts";
-export {
-  initialProbeState,
-  nextProbeState,
-  type ProbeOutcome,
-  type ProbeState,
-  type RuleVerdict,
-  ruleVerdict,
-} from "./probe/verdict.ts";
-export { probeFields } from "./probe-fields.ts";
 export * from "./query/codes.ts";
 export { type ConnectionClassifier, classifierOf, classifyConnections } from "./query/connections.ts";
 export {
@@ -59,11 +51,11 @@ export * from "./query/target.ts";
 export { renderQuery } from "./query/text.ts";
 export * from "./rule-fields.ts";
 export * from "./rule-ports.ts";
-export { checkName, hookText, programText } from "./rule-text.ts";
 export * from "./rule-traffic.ts";
 export type {
   DesiredState,
   ReceivedMessage,
+  Reception,
   RuleConnections,
   RuleTarget,
   UnheardHost,

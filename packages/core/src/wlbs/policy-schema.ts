@@ -3,68 +3,15 @@ import * as z from "zod";
 import { wireShape } from "../fleet/fields/wire.ts";
 import type { ValuesOf } from "../fleet/index.ts";
 import { address, hostId, name, port, prefixLength } from "../fleet/schema-parts.ts";
+import { probesMax } from "../probes/fields.ts";
+import { probe } from "../probes/schema.ts";
 import { clusterFields, hostFields } from "./fields.ts";
-import {
-  plainRequestFields,
-  probeFields,
-  probesMax,
-  processFields,
-  scriptFields,
-  unitFields,
-} from "./probe-fields.ts";
 import { ruleFields } from "./rule-fields.ts";
 import { portRangesMax } from "./rule-ports.ts";
 
 /** A virtual IP: a canonical IPv4 or IPv6 address, and its prefix length. */
 const vip = z.strictObject({ address, prefixLength });
 export type Vip = z.infer<typeof vip>;
-
-/** The TLS settings of a probe. */
-const probeTls = z.strictObject({
-  /** The SNI name, which the certificate must match. Null sends no SNI. */
-  serverName: z.string().min(1).max(253).nullable(),
-  /** The trusted certificates: any (no verification), the host's trust store, or a CA file on the host. */
-  authority: z.union([
-    z.enum(["any", "system"]),
-    z.strictObject({ file: z.string().startsWith("/").max(1024) }),
-  ]),
-});
-
-const httpStatus = z.number().int().min(100).max(599);
-
-/** The check that a health probe performs. Each host runs it against its own service. */
-const probeCheck = z.discriminatedUnion("kind", [
-  /** Passes if a TCP connection to the dedicated IP (or `address`) is accepted. */
-  z.strictObject({ kind: z.literal("tcp"), port }),
-  /** Passes if a GET returns a status in [statusMin, statusMax], and a body that contains `bodyContains` if that is set. */
-  z.strictObject({
-    kind: z.literal("http"),
-    ...wireShape(plainRequestFields),
-    port,
-    statusMin: httpStatus,
-    statusMax: httpStatus,
-    bodyContains: z.string().min(1).max(1024).nullable(),
-    /** Absent for plain HTTP. Agent 0.1 does not support this field; see `agent-features.ts`. */
-    tls: probeTls.exactOptional(),
-  }),
-  /** Passes on exit code 0. The command is an absolute path, and runs without a shell. */
-  z.strictObject({
-    kind: z.literal("script"),
-    ...wireShape(scriptFields),
-    command: z.string().startsWith("/").max(1024),
-    args: z.array(z.string().max(1024)).max(32),
-  }),
-  z.strictObject({ kind: z.literal("unit"), ...wireShape(unitFields) }),
-  z.strictObject({ kind: z.literal("process"), ...wireShape(processFields) }),
-]);
-export type ProbeCheck = z.infer<typeof probeCheck>;
-
-/** A failing probe drains its rule on this host only. */
-const probe = z.strictObject({
-  ...wireShape(probeFields),
-  check: probeCheck,
-});
-export type Probe = z.infer<typeof probe>;
 
 /** A port rule, the same on every host. */
 const portRule = z.strictObject({

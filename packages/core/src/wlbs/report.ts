@@ -205,6 +205,11 @@ export const wlbsStatus = z.object({
   failbackAt: time.exactOptional(),
   /** Set during a switch, while keepalived has the clients and this host does not answer ARP for the virtual IPs. */
   isQuiet: z.boolean().exactOptional(),
+  /**
+   * The share of round trips to the other hosts that fail. `own`: this host's link is at fault. `recovering`: it was, a short while ago.
+   * `path`: the fault is elsewhere, or nothing shows where. Absent without a loss.
+   */
+  linkLoss: z.object({ place: z.enum(["own", "recovering", "path"]), percent: count }).exactOptional(),
   drain: drain.nullable().default(null),
   /** Sums over all rules with a distribution. */
   ownedCount: count,

@@ -12,9 +12,9 @@ import {
   type Shape,
   serviceFields,
 } from "../fleet/index.ts";
+import { probeField, probesField } from "../probes/fields.ts";
 import { hooksField } from "./hook-fields.ts";
 import { readPorts, type WrittenPorts, writePorts } from "./port-list.ts";
-import { probeField, probesField } from "./probe-fields.ts";
 import { portText, type RulePorts } from "./rule-ports.ts";
 
 const portEntry = {

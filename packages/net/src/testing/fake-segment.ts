@@ -21,6 +21,8 @@ export interface FakeSegment {
   readonly probes: { from: string; port: number }[];
   /** Called for every frame that reaches a peer's NIC, regardless of its firewall. `to` is set for unicast. */
   onFrame: (from: string, port: number, to?: string) => void;
+  /** Set this to drop single frames. */
+  loses: (from: string, to: string) => boolean;
   /** Set this to drop all multicast. */
   dropsMulticast: boolean;
 }
@@ -38,7 +40,13 @@ export function createFakeSegment(): FakeSegment {
     segment.onFrame(from.address, from.port);
     for (const to of listeners) {
       const isPeer = to !== from && to.group === from.group && to.port === from.port;
-      if (isPeer && !cut.has(to.address) && !firewalls.has(to.address)) to.onDatagram(bytes, from.address);
+      if (
+        isPeer &&
+        !cut.has(to.address) &&
+        !firewalls.has(to.address) &&
+        !segment.loses(from.address, to.address)
+      )
+        to.onDatagram(bytes, from.address);
     }
   };
   const open: OpenMulticast = async (options) => {
@@ -58,7 +66,12 @@ export function createFakeSegment(): FakeSegment {
     };
     return transport;
   };
-  const openUnicast = createFakeDirect({ cut, firewalls, onFrame: (...frame) => segment.onFrame(...frame) });
+  const openUnicast = createFakeDirect({
+    cut,
+    firewalls,
+    loses: (from, to) => segment.loses(from, to),
+    onFrame: (...frame) => segment.onFrame(...frame),
+  });
   const segment: FakeSegment = {
     open,
     openUnicast,
@@ -67,6 +80,7 @@ export function createFakeSegment(): FakeSegment {
     sent,
     probes,
     onFrame() {},
+    loses: () => false,
     dropsMulticast: false,
   };
   return segment;
@@ -75,8 +89,9 @@ export function createFakeSegment(): FakeSegment {
 function createFakeDirect({
   cut,
   firewalls,
+  loses,
   onFrame,
-}: Pick<FakeSegment, "cut" | "firewalls" | "onFrame">): OpenUnicast {
+}: Pick<FakeSegment, "loses" | "cut" | "firewalls" | "onFrame">): OpenUnicast {
   const listeners = new Map<string, UnicastOptions>();
   /** Outgoing flows, as "from to". The firewall admits replies to them. */
   const opened = new Set<string>();
@@ -90,7 +105,7 @@ function createFakeDirect({
     return {
       send(bytes, to, port = options.port) {
         opened.add(`${address} ${to}`);
-        if (cut.has(address) || cut.has(to)) return;
+        if (cut.has(address) || cut.has(to) || loses(address, to)) return;
         onFrame(address, port, to);
         if (port === options.port && isLetIn(address, to)) listeners.get(to)?.onDatagram(bytes, address);
       },

@@ -67,13 +67,16 @@ function claimLines(context: RenderContext): string[] {
   ];
 }
 
+export const solicitedCounter = "solicited";
+
 function silenceLines(context: RenderContext): string[] {
   if (isAnswering(context)) return [];
+  const drop = `${context.netdev.counter(solicitedCounter)} drop`;
   const ipv4 = addressesOf(context.plane, false);
   return [
-    ...(ipv4.length > 0 ? [`arp operation request arp daddr ip ${anyOf(ipv4)} drop`] : []),
+    ...(ipv4.length > 0 ? [`arp operation request arp daddr ip ${anyOf(ipv4)} ${drop}`] : []),
     ...addressesOf(context.plane, true).map(
-      (address) => `icmpv6 type nd-neighbor-solicit @th,64,128 ${ipv6Number(address)} drop`,
+      (address) => `icmpv6 type nd-neighbor-solicit @th,64,128 ${ipv6Number(address)} ${drop}`,
     ),
   ];
 }

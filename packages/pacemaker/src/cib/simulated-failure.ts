@@ -1,6 +1,6 @@
 /**
  * Simulates a resource failure ("initiate failure") by writing the status record of a failed monitor, so that
- * Pacemaker reacts as it would to a real one. `crm_resource --fail` is not used because it writes two records
+ * Pacemaker reacts as it would to a real one. `crm_resource --fail` is the second choice, because it writes two records
  * and Pacemaker 2.1.5 counts both, which would use up two restarts.
  */
 import { simulatedFailureReason } from "@bulkhead/core/mscs";
@@ -15,9 +15,12 @@ export interface SimulatedFailure {
 
 /**
  * The status fragment to write, which contains one record. Null if no monitor of the resource has succeeded
- * on that node, for example because it has none.
+ * on that node, for example because it has none, or if Pacemaker would discard the record.
  */
 export function simulatedFailureStatus(cib: XmlElement, failure: SimulatedFailure): XmlElement | null {
+  // Since 2.1.7, such a write starts an election, which replaces the history.
+  if ((cib.attributes["crm_feature_set"] ?? "").localeCompare("3.19", "en", { numeric: true }) >= 0)
+    return null;
   const state = childrenNamed(child(cib, "status"), "node_state").find(
     ({ attributes }) => attributes["uname"] === failure.node,
   );

@@ -10,6 +10,8 @@ import type { Execute } from "../machine/execute.ts";
 import { type FailureLog, readFailureLog } from "./failure-log.ts";
 
 const attributePrefix = "bulkhead-reason-";
+/** "EPOCH-MS REASON" of the last failure that an agent has declared. Pacemaker records it as a simulated one. */
+export const declaredPrefix = "bulkhead-declared-";
 /** The journal can lag behind Pacemaker's record, so a lookup that finds nothing is repeated. */
 const maxLookups = 3;
 const limitMs = 5_000;
@@ -30,6 +32,11 @@ export function createSharedReasons(run: Execute) {
     const wanted = new Map<string, string>();
     const explained: CrmMonFailure[] = [];
     for (const failure of failures) {
+      const declared = asDeclared(failure, attributesOf(failure.node));
+      if (declared) {
+        explained.push(declared);
+        continue;
+      }
       const agent = agents.get(failure.resource);
       const [name, stamp] = [attributePrefix + failure.resource, `${failure.at} `];
       const shared = getOwn(attributesOf(failure.node), name) ?? "";
@@ -58,6 +65,13 @@ export function createSharedReasons(run: Execute) {
     await share(run, wanted, attributesOf(node));
     return explained;
   };
+}
+
+function asDeclared(failure: CrmMonFailure, attributes: Record<string, string>): CrmMonFailure | null {
+  const [, at, reason] =
+    /^(\d+) (.*)/.exec(getOwn(attributes, declaredPrefix + failure.resource) ?? "") ?? [];
+  const isSame = isSimulated(failure) && Math.abs(Number(at) - (failure.at ?? 0)) < limitMs;
+  return reason && isSame ? { ...failure, task: "monitor", reason } : null;
 }
 
 /** Other resource agents pick the cause from their program's log themselves. */

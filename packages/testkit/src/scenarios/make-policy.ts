@@ -1,5 +1,7 @@
 /** Generates random policies, and small changes that an admin might apply to a running cluster. */
-import type { Affinity, FilteringMode, PortRule, Probe, WlbsPolicy } from "@bulkhead/core/wlbs";
+
+import type { Probe } from "@bulkhead/core/probes";
+import type { Affinity, FilteringMode, PortRule, WlbsPolicy } from "@bulkhead/core/wlbs";
 import { sampleRule } from "@bulkhead/core/wlbs/testing/sample";
 import { labPolicy } from "../lab-policy.ts";
 import type { Random } from "../random.ts";

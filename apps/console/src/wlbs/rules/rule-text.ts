@@ -2,16 +2,8 @@
 
 import { groupBy } from "@bulkhead/core/fleet";
 import { duration, plural } from "@bulkhead/core/format";
-import {
-  formatRuleTarget,
-  type Hook,
-  type PortRule,
-  type Probe,
-  type ProbeCheck,
-  probesOf,
-  programText,
-  rulesOf,
-} from "@bulkhead/core/wlbs";
+import { type Probe, type ProbeCheck, probesOf, programText } from "@bulkhead/core/probes";
+import { formatRuleTarget, type Hook, type PortRule, rulesOf } from "@bulkhead/core/wlbs";
 
 const affinityDescriptions: Record<PortRule["affinity"], string> = {
   none: "each connection is balanced separately",

@@ -1,6 +1,6 @@
 /** A cluster's Port rules tab: all rules, then the selected rule's hosts and buckets. */
 import type { WlbsRule } from "@bulkhead/api/conditions";
-import { probesOf, programText } from "@bulkhead/core/wlbs";
+import { probesOf, programText } from "@bulkhead/core/probes";
 import { Section } from "@bulkhead/ui/page.tsx";
 import { Plus } from "lucide-react";
 import { ActionLink } from "../../actions/action-link.tsx";

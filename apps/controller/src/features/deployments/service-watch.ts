@@ -115,8 +115,10 @@ export class ServiceWatch {
   /** Call it once the last wave has the policy. From then on, a rule works only if it is in effect. */
   beginLastWatch(): void {
     this.#isLastWave = true;
-    for (const subject of this.#subjects)
+    for (const subject of this.#subjects) {
       if (subject.isEarly || subject.isDeferred) subject.acceptedAt = null;
+      if (subject.watch.probed) subject.activity = null;
+    }
   }
 
   /** Judges the services on the nodes that have accepted the policy. Harm is final, even if the service recovers. */
@@ -141,7 +143,9 @@ export class ServiceWatch {
         ? { ...seen, state: "deferred", reason: findingTexts["awaits-policy"] }
         : seen;
       subject.isEarly = isEarly;
-      subject.isDeferred = watch.tier === "wlbs" && observation.state === "deferred";
+      // A group's probes change only once its owner has the policy.
+      subject.isDeferred =
+        watch.tier === "wlbs" ? observation.state === "deferred" : watch.probed !== undefined;
       const text = activityOf(observation);
       if (subject.activity?.text !== text) subject.activity = { text, since: now };
       subject.verdict = judge({

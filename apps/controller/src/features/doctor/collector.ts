@@ -1,6 +1,7 @@
 /** Gathers the risks of a selection from all sources. Only inspections and the plan are cached. */
 import { type Caller, type FleetSnapshot, hideOtherClusters, ownFleet, scopeOf } from "@bulkhead/api";
 import {
+  blindSpotRisks,
   controllerRisks,
   type FenceTest,
   failoverRisks,
@@ -107,6 +108,7 @@ function liveRisks(
   return [
     ...members.flatMap((member) => fencingRisks(member, tests, at)),
     ...(first?.role === "node" ? suggestedRisks(first.policy) : []),
+    ...(first ? blindSpotRisks(first) : []),
     ...timerRisks(members, (node) => nodes.find(({ name }) => name === node)?.platform),
     ...services
       .filter(({ cluster }) => cluster === first?.place.name)

@@ -1,14 +1,12 @@
-/** The problems of nearly full disks: those that the agents report, and the controller's own. */
+/** The problems of the controller's own disks. */
 import { statSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { diskProblem, diskRisks, type Risk } from "@bulkhead/core/doctor";
 import { ampleBytes, type DiskUsage, type LowDisk, lowDisks } from "@bulkhead/core/fleet";
-import { clustersOfNode } from "@bulkhead/core/plan";
 import type { Place, Problem } from "@bulkhead/core/problems";
 import { diskUsageOf } from "@bulkhead/runtime";
 import type { Base } from "../../base/feature.ts";
-import { lastInventory } from "../../base/reports/last-inventory.ts";
 
 const checkEveryMs = 5_000;
 
@@ -32,35 +30,14 @@ export class DiskWatch {
     if (JSON.stringify(before) !== JSON.stringify(this.#low)) feed.notify();
   }
 
-  /** An offline node keeps its problem, because the full disk may be why it is offline. */
   problems(): Problem[] {
-    const { fleetCache, live, health } = this.#base;
-    const isReported = this.#low.length > 0 && health.problems.some(({ code }) => code.endsWith("disk-full"));
-    const problems = isReported
-      ? []
-      : this.#low.map((disk) => diskProblem({ place: controllerPlace() }, disk));
-    for (const row of fleetCache.nodes)
-      for (const disk of lastInventory(row, live)?.lowDisks ?? [])
-        problems.push(
-          diskProblem(
-            { place: this.#placeOf(row.name), node: row.name },
-            disk,
-            fleetCache.policyOf(row.name),
-          ),
-        );
-    return problems;
+    const isReported =
+      this.#low.length > 0 && this.#base.health.problems.some(({ code }) => code.endsWith("disk-full"));
+    return isReported ? [] : this.#low.map((disk) => diskProblem({ place: controllerPlace() }, disk));
   }
 
   ownRisks(): Risk[] {
     return diskRisks({ place: controllerPlace() }, this.#ownDisks(), this.#low);
-  }
-
-  #placeOf(node: string): Place {
-    const policy = this.#base.fleetCache.policyOf(node);
-    const [name] = clustersOfNode(policy);
-    return name === undefined
-      ? { kind: "node", name: node }
-      : { kind: policy?.service === "wlbs" ? "wlbs" : "mscs", name };
   }
 
   /** The embedded database may have a file system of its own. */

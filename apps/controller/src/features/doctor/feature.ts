@@ -1,7 +1,8 @@
-/** The readiness report, accepted risks, and the problems of nearly full disks and expiring credentials. */
+/** The readiness report, accepted risks, and the problems of disks, outdated servers and expiring credentials. */
 import type { Base, Feature } from "../../base/feature.ts";
 import { DiskWatch } from "./disk-watch.ts";
 import { ExpiryWatch } from "./expiry-watch.ts";
+import { machineProblems } from "./machine-problems.ts";
 import { doctorService } from "./service.ts";
 import type { Uses } from "./sources.ts";
 
@@ -16,6 +17,6 @@ export function startDoctor(base: Base, uses: Uses): Feature {
       disks.check();
       expiries.check();
     },
-    problems: () => [...disks.problems(), ...expiries.problems],
+    problems: () => [...disks.problems(), ...machineProblems(base), ...expiries.problems],
   };
 }

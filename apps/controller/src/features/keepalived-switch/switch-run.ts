@@ -6,13 +6,9 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import type { SwitchResult } from "@bulkhead/api";
 import { errorText, formatList, withPeriod } from "@bulkhead/core/fleet";
+import { slowestDetectionMs } from "@bulkhead/core/probes";
 import { type HostEvidence, judgeRule, ruleIdentity } from "@bulkhead/core/services";
-import {
-  type KeepalivedRole,
-  type SwitchPlan,
-  slowestDetectionMs,
-  type WlbsPolicy,
-} from "@bulkhead/core/wlbs";
+import { type KeepalivedRole, type SwitchPlan, type WlbsPolicy } from "@bulkhead/core/wlbs";
 import { type SwitchStep, switchLeaseMs } from "@bulkhead/protocol";
 import { hostReports } from "../../base/reports/host-reports.ts";
 import { keepalivedNodes } from "../../base/reports/keepalived-nodes.ts";

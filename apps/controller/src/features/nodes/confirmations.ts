@@ -1,7 +1,7 @@
 /** The one place that turns a node's result into "done". See docs/internals/evidence.md. */
 import { type Depth, releasedLagMs, releasedObservationMs } from "@bulkhead/core/evidence";
 import { compareConfigurationEpochs } from "@bulkhead/core/mscs";
-import { slowestDetectionMs } from "@bulkhead/core/wlbs";
+import { slowestDetectionMs } from "@bulkhead/core/probes";
 import type { Base } from "../../base/feature.ts";
 import type { FleetCache } from "../../base/fleet-cache.ts";
 import { Hook } from "../../base/hook.ts";

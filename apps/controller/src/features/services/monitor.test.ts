@@ -1,7 +1,8 @@
 /** From the nodes' reports to each service's state, its changes and its problems. */
 import type { ClusterView } from "@bulkhead/core/mscs";
 import { samplePairStatus, sampleResourceView, sampleView } from "@bulkhead/core/mscs/testing/sample";
-import type { Hook, Probe, RuleView, WlbsStatus } from "@bulkhead/core/wlbs";
+import type { Probe } from "@bulkhead/core/probes";
+import type { Hook, RuleView, WlbsStatus } from "@bulkhead/core/wlbs";
 import { sampleRule } from "@bulkhead/core/wlbs/testing/sample";
 import { describe, expect, it, vi } from "vitest";
 import { memberView, ruleView } from "../../testing/statuses.ts";

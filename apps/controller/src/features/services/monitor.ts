@@ -255,9 +255,8 @@ export class ServiceMonitor {
   }
 
   #withOutside(inside: Verdict, { identity, used, now }: Omit<Judgment, "own">): Verdict {
-    // While a used service fails, so would a request, and for longer than the outage.
     const isBlocked = used.some(({ state, affectsClients }) => affectsClients || state === "off");
-    const evidence = this.#options.outside.evidence(identity.id, isBlocked ? [] : nodesToCheck(inside));
+    const evidence = this.#options.outside.evidence(identity.id, nodesToCheck(inside, isBlocked));
     return evidence ? withOutside(inside, evidence, now) : inside;
   }
 

@@ -8,7 +8,7 @@ import {
   ServiceChecker,
 } from "@bulkhead/core/outside";
 import type { Plan } from "@bulkhead/core/plan";
-import type { OutsideEvidence } from "@bulkhead/core/services";
+import type { nodesToCheck, OutsideEvidence } from "@bulkhead/core/services";
 import { type BucketTable, parseTable } from "@bulkhead/core/wlbs";
 import type { Base } from "../../base/feature.ts";
 import { Hook } from "../../base/hook.ts";
@@ -55,11 +55,13 @@ export class OutsideWatch {
     paths.keepOnly(targets.flatMap(pathsOf));
   }
 
-  /** `nodes` are those that take the service's clients and pass their own checks. */
-  evidence(service: string, nodes: readonly string[]): OutsideEvidence | undefined {
+  evidence(
+    service: string,
+    { serving, failing }: ReturnType<typeof nodesToCheck>,
+  ): OutsideEvidence | undefined {
     const watched = this.#watched.get(service);
-    if (watched?.checker.follow(nodes)) {
-      watched.nodes = nodes;
+    if (watched?.checker.follow(serving, failing)) {
+      watched.nodes = [...serving, ...failing];
       this.#restart(watched);
     }
     return watched?.checker.evidence;

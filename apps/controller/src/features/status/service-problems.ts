@@ -53,6 +53,7 @@ function ruleCode(service: Service, others: readonly Problem[], now: number): Pr
 
 /** An unknown group and a missing standby are problems of the pair. */
 function groupCode({ state, cause, isPlanned, isNew, affectsClients }: Service): ProblemCode | null {
+  if (cause === "probe-on-trial" || cause === "probe-unable") return "service-unchecked";
   if (state === "unknown" || cause === "redundancy") return null;
   if (isPlanned) return cause === "transition" ? "group-pending" : "group-stopped";
   if (!affectsClients) return "service-at-risk";

@@ -8,6 +8,7 @@ import type { CrmMonData, CrmMonFailure, CrmMonNode, CrmMonResource } from "../p
 import { failureBanSuffix } from "../pacemaker/trial.ts";
 import { failureMessage, fencingView } from "./failure-messages.ts";
 import { bothSummary, instancesOf, isChanging, isOwnBan, replicatedSummary } from "./instance-view.ts";
+import { attributeObservations, withObservations } from "./observations.ts";
 import { withoutReplacedCopies } from "./replaced-copies.ts";
 import type {
   ClusterView,
@@ -113,8 +114,9 @@ export function unknownGroup(group: GroupView): GroupView {
     state: "unknown",
     owner: null,
     since: null,
-    resources: group.resources.map(({ instances, ...resource }) => ({
+    resources: group.resources.map(({ instances, observations, ...resource }) => ({
       ...resource,
+      ...(observations && { observations: [] }),
       state: "unknown",
       owner: null,
       ...(instances && { instances: instances.map(({ node }) => ({ node, state: "unknown" as const })) }),
@@ -176,7 +178,9 @@ function groupView(
   group: CrmMonData["groups"][number],
   halted: readonly string[],
 ): GroupView {
-  const views = group.resources.map((resource) => resourceView(data, group.id, resource));
+  const views = group.resources.map((resource) =>
+    withObservations(resourceView(data, group.id, resource), attributeObservations(data, resource.id)),
+  );
   const owner = views.find((resource) => resource.owner !== null)?.owner ?? null;
   const resources = views.map((resource) =>
     resource.runs === "both" ? { ...resource, ...bothSummary(resource.instances ?? [], owner) } : resource,

@@ -1,5 +1,6 @@
 /** Merges the views of both nodes into one. The result does not depend on which node reported last. */
 import { mergeNetworks, type ReportedView } from "./networks.ts";
+import { localObservations, withObservations } from "./observations.ts";
 import type { ClusterView, GroupView, ResourceView, WitnessView } from "./view.ts";
 
 /** `a` is the more reliable view. It supplies all cluster-wide Pacemaker state. */
@@ -46,7 +47,9 @@ function withReasons(group: GroupView, other: ClusterView): GroupView {
     ...group,
     resources: group.resources.map((resource) => {
       const counterpart = theirs.find(({ name }) => name === resource.name);
-      return counterpart === undefined ? resource : withReason(resource, counterpart);
+      return counterpart === undefined
+        ? resource
+        : withObservations(withReason(resource, counterpart), localObservations(counterpart));
     }),
   };
 }

@@ -4,6 +4,7 @@ import { withDependencies } from "../commands/objects.ts";
 import type { Trials } from "../pacemaker/trial.ts";
 import type { MscsGroup } from "../types.ts";
 import { stateOfResources } from "./cluster-view.ts";
+import { observed } from "./observations.ts";
 import type { ClusterView, GroupView, ResourceView } from "./view.ts";
 
 /** How long a resource must run without a failure. Its checks, including the thorough one, begin at once. */
@@ -69,7 +70,8 @@ export function stepTrial(
   since: number | null,
   { seen, node, now }: { seen: ResourceView; node: string; now: number },
 ): { since: number | null; hasPassed: boolean } {
-  if (seen.state !== "online" || seen.owner !== node) return { since: null, hasPassed: false };
+  if (seen.state !== "online" || seen.owner !== node || observed(seen, "starting", "failing"))
+    return { since: null, hasPassed: false };
   return { since: since ?? now, hasPassed: now - (since ?? now) >= trialMs };
 }
 

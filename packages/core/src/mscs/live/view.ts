@@ -53,6 +53,29 @@ const instanceView = z.object({
 });
 export type InstanceView = z.infer<typeof instanceView>;
 
+/**
+ * What a node knows about a running resource beyond Pacemaker's checks.
+ * - `outage`, `impairment`: its resource agent says that all or some clients fail. The text ends with the fix.
+ * - `unaccepted`: its server accepts no connections.
+ * - `passing`, `failing`: the verdict of its probes. `unable`: one cannot run.
+ * - `starting`: they have not passed since its start. `on-trial`: they have not passed since they were changed.
+ */
+const observation = z.object({
+  node: name,
+  kind: z.enum([
+    "outage",
+    "impairment",
+    "unaccepted",
+    "passing",
+    "failing",
+    "unable",
+    "starting",
+    "on-trial",
+  ]),
+  text: sentence,
+});
+export type ServerObservation = z.infer<typeof observation>;
+
 const resourceView = z.object({
   name,
   /** Resource agent, for example `ocf:heartbeat:IPaddr2`. */
@@ -102,6 +125,8 @@ const resourceView = z.object({
   isUnproven: z.boolean().exactOptional(),
   /** A warning from the health check of a running resource, such as a database with no free connections. */
   warning: sentence.exactOptional(),
+  /** Absent if there are none, and from agents up to 0.4. */
+  observations: rows(observation).exactOptional(),
   /** The processes that delayed its last stop, and how they were handled. */
   stopNote: z.object({ node: name, text: sentence }).exactOptional(),
 });

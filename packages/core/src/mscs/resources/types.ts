@@ -144,3 +144,12 @@ export function isExclusive(resource: ResourceSettings): boolean {
   if (resource.type === "ocf" && addressAgent(resource.agent) !== null) return true;
   return holdsSharedDisk(resource) || resource.type === "ipAddress";
 }
+
+/** Resources that serve no client without a server. */
+export const supportTypes: readonly ResourceTypeName[] = ["ipAddress", "networkName", "filesystem"];
+
+export function clientPortsOf(resource: ResourceSettings): number[] {
+  if (resource.type === "nfsShare") return [2049];
+  if (resource.type === "smbShare") return [445];
+  return "port" in resource ? [resource.port] : [];
+}

@@ -7,14 +7,8 @@ import {
   policyFields,
   summarizeFields,
 } from "../../fleet/index.ts";
-import {
-  type ClusterHost,
-  hookText,
-  type PortRule,
-  portText,
-  probesOf,
-  ruleFields,
-} from "../../wlbs/index.ts";
+import { probesOf } from "../../probes/index.ts";
+import { type ClusterHost, hookText, type PortRule, portText, ruleFields } from "../../wlbs/index.ts";
 
 /** The summary has custom wording for the fields named here, or omits them. All other fields appear under their title. */
 const otherFields = policyFields(

@@ -168,7 +168,7 @@ function checkReference(target: string, where: SecretLocation, inventory: Invent
   if (!takesReferences(place))
     return refused("cannot use a secret", {
       reason:
-        "Secrets are supported only in agent parameters, command lines, and the arguments of probe scripts and hooks.",
+        "Secrets are supported only in agent parameters, command lines, the text that a probe sends, and the arguments of probe scripts and hooks.",
       cure: "Write the value directly.",
     });
   if (place.kind === "parameter" && site.addresses.includes(place.key))

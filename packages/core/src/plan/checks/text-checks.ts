@@ -35,7 +35,8 @@ function findControlCharacters(intent: Intent): ControlCharacterMatch[] {
     if (typeof value === "string") {
       const character = controlCharacterIn(value);
       // A block scalar (`key: |`) ends with a line break, and its line breaks are intentional.
-      if (character && !(character.isWhitespace && value.endsWith("\n")))
+      const hasLines = value.endsWith("\n") || /\.check\.(send|expect)$/.test(path);
+      if (character && !(character.isWhitespace && hasLines))
         found.push({
           objects,
           path: path

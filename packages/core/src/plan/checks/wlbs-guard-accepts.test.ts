@@ -1,7 +1,7 @@
 /** WLBS configurations that are accepted, with or without a warning. */
 import { describe, expect, it } from "vitest";
 import { supportedFeatures } from "../../agent-features.ts";
-import type { Probe } from "../../wlbs/index.ts";
+import type { Probe } from "../../probes/index.ts";
 import { isBlocking } from "../index.ts";
 import { sampleIntent, sampleRuleIntent } from "../testing/sample.ts";
 import {

@@ -1,7 +1,8 @@
 /** Checks for port rules: R10 to R14, and the hosts, virtual IPs and probes that a rule refers to. */
 
 import { codePoint, getOwn, oddSpaces, type PlanCode, type Refusal, smartQuotes } from "../../fleet/index.ts";
-import { commonPorts, hasPort, overlaps, portText, probesOf } from "../../wlbs/index.ts";
+import { probedPorts, probesOf } from "../../probes/index.ts";
+import { commonPorts, hasPort, overlaps, portText } from "../../wlbs/index.ts";
 import { bareAddress } from "../intent-queries.ts";
 import { refusal, warning } from "../refusals.ts";
 import type { Intent, RuleIntent, WlbsIntent } from "../types.ts";
@@ -188,7 +189,7 @@ export function checkIgnored(intent: Intent): Refusal[] {
 /** Warns about a TCP or HTTP probe on a UDP rule's port, which does not check the UDP service. */
 export function checkProbe(intent: Intent): Refusal[] {
   return eachRule(intent, (at, rule) => {
-    const ports = probesOf(rule).flatMap(({ check }) => ("port" in check ? [check.port] : []));
+    const ports = probedPorts(rule);
     const port = ports.find((each) => hasPort(rule, each));
     if (rule.protocol !== "udp" || port === undefined) return [];
     return [

@@ -34,6 +34,14 @@ export const hostCodes = {
     fix: "Fix the reported error. `journalctl -u bulkhead-agent` on the host has the details.",
     sideEffectOf: "services",
   },
+  "link-lossy": {
+    title: "A host's link loses packets",
+    severity: "warn",
+    impact:
+      "The host [hands over its clients](wlbs.md#bad-links) if a healthier one can take them. Otherwise they fail or wait.",
+    causes: "A damaged cable, a failing network interface or switch port, or a saturated link.",
+    fix: "Repair the link. The host returns automatically.",
+  },
   "no-lease": {
     title: "A host's kernel lease has expired",
     severity: "warn",

@@ -41,6 +41,22 @@ export const nodeCodes = {
     fix: "Check the machine's power and network, then run `systemctl status bulkhead-agent` on it.",
     incident: "delayed",
   },
+  "disk-stalled": {
+    title: "A disk of a node has stalled",
+    severity: "warn",
+    impact: "Every program that writes to it waits. It is an error for a node's system or data disk.",
+    causes:
+      "The disk, its controller or its storage network has stopped responding, or the file system is frozen.",
+    fix: "Check the storage and `journalctl -k`.",
+  },
+  "server-outdated": {
+    title: "A server runs old code",
+    severity: "warn",
+    impact: "It lacks the update's fixes, and may fail to load modules that were updated too.",
+    causes:
+      "Its program or a library was replaced. Packages don't restart the servers that a pair has started.",
+    fix: "Restart the server, or move its group. A [patch run](../guides/patching.md) does that for you.",
+  },
   "disk-nearly-full": {
     title: "A disk of a node or controller is nearly full",
     severity: "warn",

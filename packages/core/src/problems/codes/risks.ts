@@ -62,6 +62,14 @@ export const riskCodes = {
     fix: "Run `bulkhead drill NAME`.",
     incident: "never",
   },
+  "blind-spot": {
+    title: "A fault of a service would go unnoticed",
+    severity: "note",
+    impact: "The service could be shown as up while its clients fail.",
+    causes: "Without a suitable probe, [some faults are not detected](faults.md).",
+    fix: "Add the probe that the risk suggests.",
+    incident: "never",
+  },
   "no-probe": {
     title: "A port rule has no probe",
     severity: "warn",

@@ -9,6 +9,7 @@ import { electorateOf, isVoter, mayContinue, mayFormWith, missingVoters } from "
 import { isReady } from "../membership/own-heartbeat.ts";
 import { livePeers } from "../membership/peer-tracking.ts";
 import { missing, reached } from "../membership/phases.ts";
+import { awaitsFirstPacket } from "../membership/reception.ts";
 import { rulesDiffer } from "../policy.ts";
 import type { StoredPolicy } from "../state/identity.ts";
 import type { EpochView, Heartbeat } from "../state/messages.ts";
@@ -25,7 +26,7 @@ import {
   type WlbsState,
 } from "../state/state.ts";
 import { isBalanced, nextDistribution } from "../table/distribution.ts";
-import { withoutWaiting } from "../table/shares.ts";
+import { preferredHosts } from "../table/shares.ts";
 import type { ConvergenceCause } from "../types.ts";
 import { hostsToDeferTo, isGoingDeaf } from "./deafness.ts";
 import { adoptEpoch, leaveEpoch } from "./follower.ts";
@@ -98,7 +99,7 @@ function desiredProposal(s: WlbsState, view: EpochView, now: number): Proposal |
 
 function defaultHostOf({ standing }: WlbsState, members: readonly Candidate[]): number {
   const open = members.filter(({ draining }) => !draining);
-  return withoutWaiting(open, (hostId) => hostId === standing.view?.defaultHost)[0]?.hostId ?? 0;
+  return preferredHosts(open, (hostId) => hostId === standing.view?.defaultHost)[0]?.hostId ?? 0;
 }
 
 /** A member that entered the epoch and then reset owns nothing, and needs a new epoch to get its share back. */
@@ -225,7 +226,7 @@ function mayForm(s: WlbsState, now: number): boolean {
   const listened = now - s.standing.stageSince;
   if (listened < detectMs || !isReady(s) || s.seen.link?.up === false || duplicateOf(s, now, self(s)))
     return false;
-  if (hostsToDeferTo(s, now).length > 0 || isLinkSettling(s, now)) return false;
+  if (hostsToDeferTo(s, now).length > 0 || isLinkSettling(s, now) || awaitsFirstPacket(s, now)) return false;
   // Wait two more periods: the old cluster's last host may have renewed its lease after the last heartbeat that we received.
   if (s.others.establishedAt !== null && now - s.others.establishedAt < detectMs + 2 * periodMs) return false;
   const lower = livePeers(s, now).some(

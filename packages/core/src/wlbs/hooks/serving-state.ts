@@ -1,7 +1,8 @@
 /** A host's state for one port rule, as hooks see it. */
+
+import { type Probe, probesOf } from "../../probes/index.ts";
 import type { Hook } from "../hook-fields.ts";
-import { probesOf } from "../probe/rule-probes.ts";
-import type { PortRule, Probe, RuleView, WlbsPolicy, WlbsStatus } from "../types.ts";
+import type { PortRule, RuleView, WlbsPolicy, WlbsStatus } from "../types.ts";
 
 export const servingStates = ["serving", "draining", "standby", "failed", "stopped"] as const;
 export type ServingState = (typeof servingStates)[number];

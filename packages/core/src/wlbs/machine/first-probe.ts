@@ -3,9 +3,9 @@
  * coordinators of every version understand. Reporting it as failing would let `whenAllFail: serve` assign clients too early.
  */
 import { isSameJson } from "../../fleet/index.ts";
+import { probesOf } from "../../probes/index.ts";
 import { isReady } from "../membership/own-heartbeat.ts";
 import { isProbed } from "../policy.ts";
-import { probesOf } from "../probe/rule-probes.ts";
 import { type Draft, hasShare, type WlbsState } from "../state/state.ts";
 import type { PortRule } from "../types.ts";
 

@@ -30,6 +30,17 @@ export function recordLink(draft: Draft, event: WlbsEvent & { kind: "link" }): v
   if (link.up && kernel.fault) kernel.fault = { ...kernel.fault, retryAt: now };
 }
 
+export function recordReception(draft: Draft, { reception, now }: WlbsEvent & { kind: "reception" }): void {
+  const { seen, identity, journal } = draft.s;
+  if (reception === seen.reception) return;
+  // The link has only just begun to work, and heartbeats may follow.
+  if (seen.reception === "silent" && seen.link?.up) seen.link = { ...seen.link, since: now };
+  if (seen.reception !== "silent" && identity.me)
+    journal.lastChange = { hostId: identity.me.hostId, cause: "rule-state" };
+  seen.reception = reception;
+  draft.urgent = true;
+}
+
 export function recordSeen(draft: Draft, event: WlbsEvent & { kind: "seen" }): void {
   const { seen } = draft.s;
   seen.probesHeardFrom = event.probesHeardFrom;

@@ -1,9 +1,10 @@
 /** When a new policy takes effect: which buckets move, which are released, and which hosts must rejoin. */
 import { expect, test } from "vitest";
+import type { Probe } from "../../probes/index.ts";
 import { statusOf } from "../query/status.ts";
 import { type Machine, Machines } from "../testing/machines.ts";
 import { samplePolicy, sampleRule } from "../testing/sample.ts";
-import type { PortRule, Probe, WlbsPolicy } from "../types.ts";
+import type { PortRule, WlbsPolicy } from "../types.ts";
 
 const cluster = (change: Partial<WlbsPolicy> = {}) => new Machines(samplePolicy(3, change)).boot();
 const deliver = (lab: Machines, policy: WlbsPolicy, hosts: Machine[] = lab.hosts) => {

@@ -49,7 +49,14 @@ import {
 } from "../state/state.ts";
 import { command, finishDrain, persistVoters } from "./commands.ts";
 import { requestProbes } from "./first-probe.ts";
-import { recordBlocked, recordHealth, recordLink, recordRejected, recordSeen } from "./observations.ts";
+import {
+  recordBlocked,
+  recordHealth,
+  recordLink,
+  recordReception,
+  recordRejected,
+  recordSeen,
+} from "./observations.ts";
 import { acceptPolicy } from "./policy-arrival.ts";
 import { ruleCommand } from "./rule-commands.ts";
 import { handleStall } from "./stalls.ts";
@@ -122,6 +129,8 @@ function handleEvent(draft: Draft, event: WlbsEvent): void {
       return rememberClients(draft, event.rules);
     case "link":
       return recordLink(draft, event);
+    case "reception":
+      return recordReception(draft, event);
     case "seen":
       return recordSeen(draft, event);
     case "rejected":

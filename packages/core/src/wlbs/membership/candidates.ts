@@ -42,7 +42,7 @@ function whyNotStay(s: WlbsState, peer: Peer, now: number): string | null {
   const { standing } = s;
   const { beat } = peer;
   if (beat.stage === "leaving") return `${beat.node} is leaving`;
-  if (!beat.linkUp && beat.view === null) return `${beat.node} has no link on its cluster interface`;
+  if (!beat.linkUp && beat.view === null) return `${beat.node} has no usable link on its cluster interface`;
   if (beat.stage === "failed") return `the kernel on ${beat.node} rejected its data plane`;
   if ((s.others.shunned.get(memberKey(beat))?.until ?? 0) > now)
     return `${beat.node} did not complete the last redistribution`;
@@ -84,6 +84,7 @@ function selfCandidate(s: WlbsState): Candidate {
     node: s.identity.node,
     draining,
     waiting: isWaiting(s),
+    hasBadLink: s.seen.reception === "lossy",
     policyDigest: digest,
     isMember: s.standing.view !== null,
     beat: null,
@@ -153,6 +154,7 @@ export function candidates(s: WlbsState, now: number): Candidate[] {
     ...flagsOf(s, beat),
     draining: beat.draining,
     waiting: beat.waiting === true,
+    hasBadLink: !beat.linkUp,
     policyDigest: beat.policyDigest,
     isMember: s.standing.view !== null && includes(s.standing.view.members, beat),
     beat,

@@ -4,6 +4,7 @@ import type { Ack, Heartbeat } from "../state/messages.ts";
 import { type Draft, self, type WlbsState } from "../state/state.ts";
 import { isWaiting } from "./failback.ts";
 import { acknowledges, livePeers } from "./peer-tracking.ts";
+import { deniesLink } from "./reception.ts";
 import { ownMasks } from "./rule-flags.ts";
 
 /** How many of our own heartbeats are remembered, to convert acknowledgments into send times. */
@@ -40,7 +41,8 @@ function buildHeartbeat(s: WlbsState, now: number): Omit<Heartbeat, "seq"> {
     ...(isWaiting(s) && { waiting: true }),
     clear: !kernel.present && kernel.confirmed === kernel.asked,
     ready: isReady(s),
-    linkUp: s.seen.link?.up !== false,
+    // A member keeps its clients through a loss of carrier that is shorter than the detection time.
+    linkUp: (standing.stage === "member" || s.seen.link?.up !== false) && !deniesLink(s, now),
     policyDigest: policies.newest.digest,
     ruleCount: policies.newest.policy.rules.length,
     ...ownMasks(s),

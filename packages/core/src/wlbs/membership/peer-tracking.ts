@@ -84,7 +84,10 @@ function recordChange(s: WlbsState, before: Heartbeat | undefined, beat: Heartbe
   if (before.draining !== beat.draining) s.journal.lastChange = { hostId: beat.hostId, cause: "drain" };
   if (before.waiting && !beat.waiting) s.journal.lastChange = { hostId: beat.hostId, cause: "new-member" };
   const sameSlots = before.view?.policyDigest === beat.view?.policyDigest;
-  if (sameSlots && (before.closed !== beat.closed || before.failing !== beat.failing)) {
+  if (
+    sameSlots &&
+    (before.closed !== beat.closed || before.failing !== beat.failing || before.linkUp !== beat.linkUp)
+  ) {
     s.journal.lastChange = { hostId: beat.hostId, cause: "rule-state" };
   }
 }

@@ -9,6 +9,7 @@ import { duplicateOf, policyDifference, refusedNewcomers } from "../membership/c
 import { failbackAt } from "../membership/failback.ts";
 import { hearsUs, livePeers } from "../membership/peer-tracking.ts";
 import { missing } from "../membership/phases.ts";
+import { awaitsFirstPacket, deniesLink } from "../membership/reception.ts";
 import { allLingering } from "../plane/sticky.ts";
 import { hasConverged } from "../state/membership.ts";
 import type { MemberId } from "../state/messages.ts";
@@ -59,6 +60,9 @@ export function whyNoLink(s: WlbsState): string {
 
 function whyJoining(s: WlbsState, now: number): string {
   if (s.seen.link && !s.seen.link.up) return whyNoLink(s);
+  if (awaitsFirstPacket(s, now))
+    return `${interfaceName(s)} has received nothing since the boot; check its switch port`;
+  if (deniesLink(s, now)) return `${interfaceName(s)} loses packets`;
   if (s.votes.majorityMissing) return whyNoMajority(s.votes.majorityMissing);
   const duplicate = duplicateOf(s, now, self(s));
   if (duplicate)

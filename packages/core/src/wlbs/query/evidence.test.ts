@@ -1,8 +1,8 @@
 /** The network and probe problems that a host reports, tested with connected state machines. */
 import { expect, test } from "vitest";
+import type { Probe } from "../../probes/index.ts";
 import { Machines } from "../testing/machines.ts";
 import { samplePolicy, sampleRule } from "../testing/sample.ts";
-import type { Probe } from "../types.ts";
 
 const probe: Probe = {
   check: { kind: "tcp", port: 80 },

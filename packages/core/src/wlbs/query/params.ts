@@ -3,11 +3,12 @@
  */
 
 import { type Field, inSentence, policyFields, properties, summarizeFields } from "../../fleet/index.ts";
+import { probesOf } from "../../probes/index.ts";
+import { probeText } from "../../probes/text.ts";
 import { clusterFields, hasUnicastHeartbeats, hostFields } from "../fields.ts";
-import { probesOf } from "../probe/rule-probes.ts";
+import { hookText } from "../hook-fields.ts";
 import { ruleFields } from "../rule-fields.ts";
 import { portText } from "../rule-ports.ts";
-import { hookText, probeText } from "../rule-text.ts";
 import type { PortRule, WlbsPolicy, WlbsStatus } from "../types.ts";
 import { renderQuery } from "./text.ts";
 

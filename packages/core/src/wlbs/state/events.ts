@@ -78,6 +78,8 @@ export interface RuleConnections {
   moved?: { client: string; bucket: number; id: string }[];
 }
 
+export type Reception = "good" | "silent" | "lossy";
+
 export type WlbsEvent =
   /**
    * `resume` is the state from before a restart, or null to use the policy's initial state. `isReturning` means that the restart
@@ -127,6 +129,8 @@ export type WlbsEvent =
   /** The sticky clients that the kernel remembers, by rule. Sent every second, and in response to `readSticky`. */
   | { kind: "sticky"; now: number; rules: { name: string; clients: string[] }[] }
   | ({ kind: "link"; now: number } & Link)
+  /** `silent`: the cluster interface has received nothing since the boot. `lossy`: see `hasBadLink`. */
+  | { kind: "reception"; now: number; reception: Reception }
   /** The data plane's observations of the segment. See `Observation`. */
   | { kind: "seen"; now: number; probesHeardFrom: string[] | null; claims: { vip: string; mac: string }[] }
   /** The heartbeats rejected since the agent started, by reason. `last` has the latest source for each reason. */
@@ -136,8 +140,8 @@ export type WlbsEvent =
   | { kind: "unheard"; now: number; from: UnheardHost[] }
   | { kind: "wake"; now: number };
 
-/** Effects that need the agent's main thread. */
-export type WlbsRequest = Extract<WlbsEffect, { kind: "countNow" | "probeNow" }>;
+/** Work for the agent's main thread. `testLink` comes from a peer that has measured a loss. */
+export type WlbsRequest = Extract<WlbsEffect, { kind: "countNow" | "probeNow" }> | { kind: "testLink" };
 
 export type WlbsEffect =
   /** `plane.leaseMs` is `leaseUntil` minus the event's `now`. Recompute it when the command actually runs. */

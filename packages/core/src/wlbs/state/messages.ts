@@ -88,7 +88,7 @@ export interface Heartbeat extends Envelope {
   clear: boolean;
   /** Whether a plane is installed and confirmed. A new host is admitted only then, so that no peer waits for its kernel. */
   ready: boolean;
-  /** False while the cluster interface has no link, although heartbeats may still arrive. */
+  /** False while the cluster interface has no link, although heartbeats may still arrive, or a bad one (`deniesLink`). */
   linkUp: boolean;
   /** The digest and rule count of this host's newest policy, which may differ from the active one. */
   policyDigest: string;

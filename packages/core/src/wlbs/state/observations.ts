@@ -1,7 +1,7 @@
 /** The agent's observations: probe results, the cluster interface, other machines on the segment, and missing heartbeats. */
 import type { Link } from "../data-plane-backend.ts";
 import { type RejectedBeats, type RuleHealth, type RuleView } from "../types.ts";
-import type { BlockedHost, UnheardHost } from "./events.ts";
+import type { BlockedHost, Reception, UnheardHost } from "./events.ts";
 
 export interface Observations {
   /** This host's probe results, by rule. */
@@ -18,6 +18,7 @@ export interface Observations {
   /** The rules that take no clients here until their probe has a result, and whether that probe has been requested. */
   unproven: ReadonlyMap<string, "due" | "asked">;
   link: (Link & { since: number }) | null;
+  reception: Reception;
   claims: { vip: string; mac: string }[];
   /** When a host was last heard while a claim from its MAC was listed, by that MAC. */
   claimantsHeardAt: ReadonlyMap<string, number>;
@@ -39,6 +40,7 @@ export function initialObservations(): Observations {
     health: new Map(),
     unproven: new Map(),
     link: null,
+    reception: "good",
     claims: [],
     claimantsHeardAt: new Map(),
     probesHeardFrom: null,

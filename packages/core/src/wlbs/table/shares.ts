@@ -1,6 +1,6 @@
 /**
  * Computes each member's share of a port rule: by weight in multiple mode, and all or nothing by handling priority in single mode.
- * A host gets no share if it is draining, has closed the rule, or fails its probe. During its failback delay it gets one only if
+ * A host gets no share if it is draining, has closed the rule, or fails its probe. During its failback delay, or with a bad link, it gets one only if
  * no other host can take the rule.
  */
 import { BUCKET_COUNT, type PortRule } from "../types.ts";
@@ -14,6 +14,7 @@ export interface MemberState {
   draining: boolean;
   /** The host is in its failback delay. */
   waiting?: boolean;
+  hasBadLink?: boolean;
   /** False for a host that is joining. Buckets under its ID belong to its previous agent. */
   isMember?: boolean;
   /** The rules that a command has disabled or drained on the host, or that are waiting for their first probe. */
@@ -38,15 +39,18 @@ function withoutFailing(rule: PortRule, open: MemberState[]): MemberState[] {
   return healthy.length === 0 && rule.probe.whenAllFail === "serve" ? open : healthy;
 }
 
-/** Excludes waiting hosts, unless there are no others. One that already serves stays, so that clients do not move back and forth. */
-export function withoutWaiting<Member extends MemberState>(
+/** Excludes hosts with a bad link and then waiting ones, unless there are no others. A waiting host that serves keeps its clients. */
+export function preferredHosts<Member extends MemberState>(
   members: Member[],
   isServing: (hostId: number) => boolean,
 ): Member[] {
-  const ready = members.filter(
+  const linked = members.every(({ hasBadLink }) => hasBadLink)
+    ? members
+    : members.filter(({ hasBadLink }) => !hasBadLink);
+  const ready = linked.filter(
     ({ waiting, isMember, hostId }) => !waiting || (isMember !== false && isServing(hostId)),
   );
-  return ready.length > 0 ? ready : members;
+  return ready.length > 0 ? ready : linked;
 }
 
 function bestOf(rule: PortRule, hostIds: ReadonlySet<number>): number | undefined {
@@ -63,7 +67,7 @@ export function sharesOf(
   const open = members.filter(
     ({ hostId, draining, closed }) => !draining && !closed.has(rule.name) && weightOf(rule, hostId) > 0,
   );
-  const willing = withoutWaiting(withoutFailing(rule, open), (hostId) => (present[hostId] ?? 0) > 0);
+  const willing = preferredHosts(withoutFailing(rule, open), (hostId) => (present[hostId] ?? 0) > 0);
   const taking = new Set(willing.map(({ hostId }) => hostId));
   const owner = present.indexOf(BUCKET_COUNT);
   const isStaying = rule.failback === false && taking.has(owner);

@@ -25,6 +25,7 @@ import { auditCommand, auditRefusals } from "../outcomes.ts";
 import { missingObject, refuseIfStillOnline, unconfirmed } from "./command-checks.ts";
 import { reviewOf } from "./move-review.ts";
 import { type MscsServiceOptions, nodesToAsk, pairOf, pairUnreachable, respondingNodes } from "./pairs.ts";
+import { afterProbes } from "./probe-review.ts";
 
 /** The node responds once the operation has started, which can require a Pacemaker query. */
 const beginTimeoutMs = 20_000;
@@ -155,7 +156,9 @@ async function begin(options: MscsServiceOptions, actor: Actor, begun: CheckedCo
   const run = (undo: PairCommand) => runUndo(options, policy.cluster, undo);
   const isPossible = (undo: PairCommand) =>
     refusalOf(options, policy, { cluster: policy.cluster, order: undo, confirm: true }) === null;
-  const review = isUndo ? null : reviewOf(options, { policy, order, run, isPossible });
+  const review = isUndo
+    ? null
+    : afterProbes(options, begun, reviewOf(options, { policy, order, run, isPossible }));
   reviews.add(act.id, review);
   const args = { order: JSON.stringify(order), by: actor.name, id: act.id, wait: String(isAwaited) };
   const timeoutMs = isAwaited ? endTimeoutMs : beginTimeoutMs;

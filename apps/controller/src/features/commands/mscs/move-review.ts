@@ -5,12 +5,12 @@ import {
   failedMoves,
   isUndone,
   movesGroups,
-  outsideVerdictMaxMs,
   type Placement,
   placementsOf,
   undoText,
 } from "@bulkhead/core/services";
 import type { Review } from "../../history/operation-reviews.ts";
+import { firstOf } from "./first-of.ts";
 import type { MscsServiceOptions } from "./pairs.ts";
 
 interface Move {
@@ -72,22 +72,4 @@ async function review(
     errors.length === 0 &&
     (await firstOf(options, () => isUndone(failed, verifier.of(policy.cluster)) || null)) !== null;
   return undoText(services, { from: first.from, errors, isConfirmed });
-}
-
-/** The first result other than null. Null after the time limit, or when the controller stops. */
-async function firstOf<T>(
-  { feed, clock, stopping }: MscsServiceOptions,
-  read: () => T | null,
-): Promise<T | null> {
-  const limit = new AbortController();
-  const cancel = clock.after(outsideVerdictMaxMs, () => limit.abort());
-  try {
-    for await (const _ of feed.ticks(AbortSignal.any([limit.signal, stopping]), 20)) {
-      const result = read();
-      if (result !== null) return result;
-    }
-    return null;
-  } finally {
-    cancel();
-  }
 }

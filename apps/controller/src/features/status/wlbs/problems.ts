@@ -17,7 +17,8 @@ import {
   withActions,
 } from "@bulkhead/core/problems";
 import { findingKey, stopCommandOf } from "@bulkhead/core/released";
-import { formatRuleTarget, isMissedByPeers } from "@bulkhead/core/wlbs";
+import { linkFix } from "@bulkhead/core/services";
+import { formatRuleTarget, hasBadLink, isMissedByPeers } from "@bulkhead/core/wlbs";
 import { connectionFix } from "../node-problems.ts";
 
 type Cluster = Omit<WlbsSnapshot, "why">;
@@ -70,6 +71,18 @@ export function hostProblem(
   if (!status) {
     const message = `${node} is connected but has not reported on ${cluster.name} yet. It may be waiting for its policy.`;
     return create("host-waiting", "waiting", { message, fix });
+  }
+  if (status.linkLoss && hasBadLink(status.linkLoss)) {
+    const { place, percent } = status.linkLoss;
+    return create("link-lossy", "link", {
+      message: `The link of ${node} has been losing packets, so it takes only the clients that no other host can.`,
+      evidence: [
+        place === "own"
+          ? `${percent} % of the round trips to other hosts fail`
+          : "the last test found no loss",
+      ],
+      fix: `${linkFix(node)} The host returns automatically.`,
+    });
   }
   if (status.lastError) {
     const message = `${node} reports an error: ${withPeriod(status.lastError)}`;

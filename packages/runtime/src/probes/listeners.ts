@@ -1,12 +1,23 @@
-/** Lists this host's listening sockets, and the connections that wait on them. */
+/** Lists this node's listening sockets, and the connections that wait on them. */
+
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
 import { canonicalAddress } from "@bulkhead/core/fleet";
-import type { Listener } from "@bulkhead/core/wlbs";
-import { runTool } from "../tool.ts";
+import type { Listener } from "@bulkhead/core/probes";
+
+type RunSs = (args: string[]) => Promise<{ stdout: string; stderr: string }>;
+
+const runSs: RunSs = (args) =>
+  promisify(execFile)("ss", args, {
+    env: { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", LC_ALL: "C" },
+    timeout: 10_000,
+    maxBuffer: 2 ** 28,
+  });
 
 /** Null if the list may be incomplete. With `-l`, the kernel skips its table of connections, so load does not slow this down. */
-export async function readListeners(run = runTool): Promise<Listener[] | null> {
-  const result = await run("ss", ["-Hlntu"]).catch(() => null);
-  return result?.status === 0 && result.stderr === "" ? listenersIn(result.stdout) : null;
+export async function readListeners(run = runSs): Promise<Listener[] | null> {
+  const result = await run(["-Hlntu"]).catch(() => null);
+  return result?.stderr === "" ? listenersIn(result.stdout) : null;
 }
 
 /** The local end is `0.0.0.0:80`, `[::]:80` (IPv6 only), `*:80` (both families) or an address, each with an optional `%interface`. */
@@ -32,10 +43,10 @@ export function listenersIn(listing: string): Listener[] | null {
 }
 
 /** Both endpoints of each connection to a port that no program has accepted, and that therefore has no inode. Null if `ss` fails. */
-export async function readUnaccepted(port: number, run = runTool): Promise<string[] | null> {
+export async function readUnaccepted(port: number): Promise<string[] | null> {
   const filter = ["state", "established", "state", "close-wait", "sport", "=", `:${port}`];
-  const result = await run("ss", ["-Htne", ...filter]).catch(() => null);
-  if (result?.status !== 0 || result.stderr !== "") return null;
+  const result = await runSs(["-Htne", ...filter]).catch(() => null);
+  if (result?.stderr !== "") return null;
   return result.stdout
     .split("\n")
     .filter((line) => / ino:0 /.test(line))

@@ -1,9 +1,10 @@
 /** Script probes outside the sandbox, with real programs. `e2e/src/lab/keepalived.test.ts` covers systemd. */
-import { createHookLauncher } from "@bulkhead/runtime";
+
 import { expect, test } from "vitest";
+import { createHookLauncher } from "../hook-launcher.ts";
 import { runUnconfined } from "./unconfined-check.ts";
 
-const target = { rule: "web", dedicatedIp: "192.0.2.1", vip: "192.0.2.100", timeoutMs: 30_000 };
+const target = { environment: { BULKHEAD_RULE: "web" }, timeoutMs: 30_000 };
 
 test.each([
   ["/bin/sh", 'test "$BULKHEAD_RULE" = web', { ok: true, text: "exit code 0" }],

@@ -20,8 +20,8 @@ udp UNCONN 0 0         0.0.0.0%lo:123 0.0.0.0:*
 
 test.each([
   ["is missing", () => Promise.reject(new Error("ENOENT"))],
-  ["prints an error", async () => ({ status: 0, stdout: "", stderr: "RTNETLINK answers: No buffer space" })],
-  ["prints an unknown format", async () => ({ status: 0, stdout: "tcp LISTEN\n", stderr: "" })],
+  ["prints an error", async () => ({ stdout: "", stderr: "RTNETLINK answers: No buffer space" })],
+  ["prints an unknown format", async () => ({ stdout: "tcp LISTEN\n", stderr: "" })],
 ])("has no result if ss %s", async (_, run) => {
   expect(await readListeners(run)).toBeNull();
 });

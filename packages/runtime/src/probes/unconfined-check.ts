@@ -1,18 +1,23 @@
 /** Runs a script probe outside the agent's sandbox, in the same way as a hook. */
-import type { ProbeCheck } from "@bulkhead/core/wlbs";
+
+import type { ProbeCheck } from "@bulkhead/core/probes";
 import type { CheckOutcome } from "@bulkhead/net";
-import type { HookLauncher } from "@bulkhead/runtime";
-import type { ProbeTarget } from "../dependencies.ts";
+import type { HookLauncher } from "../hook-launcher.ts";
 
 /** The launcher's shell cannot find or execute the script. */
 const startFailures = [126, 127];
 const keptCharacters = 4_096;
 
+export interface ScriptContext {
+  environment: Record<string, string>;
+  timeoutMs: number;
+}
+
 /** Never rejects. */
 export async function runUnconfined(
   launcher: HookLauncher,
   { command, args, user = "nobody", group }: Extract<ProbeCheck, { kind: "script" }>,
-  { rule, timeoutMs }: ProbeTarget,
+  { environment, timeoutMs }: ScriptContext,
 ): Promise<CheckOutcome> {
   let output = "";
   const onOutput = (piece: string): void => {
@@ -25,7 +30,7 @@ export async function runUnconfined(
       user,
       group: group ?? null,
       timeoutMs,
-      environment: { BULKHEAD_RULE: rule },
+      environment,
       isProbe: true,
     },
     { signal: new AbortController().signal, onOutput },

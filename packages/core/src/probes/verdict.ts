@@ -2,8 +2,9 @@
  * Turns individual probe results into a health state. A single result may be a fluke, so the state changes only after `fall` or `rise`
  * consecutive results. The agent runs the probes; this module only evaluates them.
  */
-import { checkName } from "../rule-text.ts";
-import type { Probe, RuleHealth, RuleView } from "../types.ts";
+
+import type { Probe } from "./schema.ts";
+import { checkName } from "./text.ts";
 
 export interface ProbeOutcome {
   ok: boolean;
@@ -15,7 +16,7 @@ export interface ProbeOutcome {
 }
 
 export interface ProbeState {
-  health: Exclude<RuleHealth, "none">;
+  health: "unknown" | "healthy" | "failing";
   /** The number of consecutive results that contradict `health`. */
   against: number;
   /** The description of the last result that matched `health`. */
@@ -49,14 +50,14 @@ export function nextProbeState(
   return against >= needed ? changed : { ...state, against, unasked: null };
 }
 
-export interface RuleVerdict {
+export interface JointVerdict {
   health: ProbeState["health"];
   text: string | null;
   /** Why a probe cannot run; null if all can. */
   unasked: string | null;
   /** See `RuleView.isProbeOnTrial`. */
   isOnTrial: boolean;
-  failure?: NonNullable<RuleView["failure"]>;
+  failure?: { probe: number; isTimeout: boolean };
 }
 
 interface JudgedProbe {
@@ -65,8 +66,8 @@ interface JudgedProbe {
   isOnTrial: boolean;
 }
 
-/** A rule is healthy if all its probes are, and failing if one is. Null while that depends on a probe that has no result yet. */
-export function ruleVerdict(probes: readonly JudgedProbe[]): RuleVerdict | null {
+/** A rule or server is healthy if all its probes are, and failing if one is. Null while that depends on a probe that has no result yet. */
+export function jointVerdict(probes: readonly JudgedProbe[]): JointVerdict | null {
   const failing = probes.filter(({ state }) => state.health === "failing");
   const unknown = probes.filter(({ state }) => state.health === "unknown");
   if (failing.length === 0 && unknown.some(({ state }) => state.unasked === null)) return null;

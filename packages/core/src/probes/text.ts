@@ -1,17 +1,10 @@
-/** Describes a port rule's probes and hooks. This text is part of the plan hash, so its wording must not change. */
-import type { Hook } from "./hook-fields.ts";
-import type { Probe } from "./types.ts";
+/** Describes probes and their programs. This text is part of the plan hash, so its wording must not change. */
+import type { Probe } from "./schema.ts";
 
 export function probeText({ check, periodMs, timeoutMs, rise, fall, whenAllFail, hookState }: Probe): string {
   const timing = `every ${periodMs} ms within ${timeoutMs} ms, up after ${rise}, down after ${fall}`;
   const hooks = hookState ? `, ${hookState} for hooks` : "";
   return `${checkText(check)} ${timing}, ${whenAllFail === "serve" ? "serves" : "stops"} when all fail${hooks}`;
-}
-
-export function hookText(hook: Hook): string {
-  const keepalived = hook.keepalivedArgs ? " with keepalived's arguments" : "";
-  const drain = hook.waitForDrain === false ? ", without waiting for a drain" : "";
-  return `${programText(hook)}${keepalived} when ${hook.when}, within ${hook.timeoutS} s${drain}`;
 }
 
 /** Names a probe in messages. It leaves out arguments and queries, which may hold secrets. */
@@ -45,7 +38,10 @@ function checkText(check: Probe["check"]): string {
   switch (check.kind) {
     case "script":
       return `${programText(check)}${check.sandbox === false ? " outside the sandbox" : ""}`;
-    case "tcp":
+    case "tcp": {
+      const sent = check.send === undefined ? "" : ` sending ${JSON.stringify(check.send)}`;
+      return `${checkName(check)}${sent}${check.expect === undefined ? "" : ` expecting ${JSON.stringify(check.expect)}`}`;
+    }
     case "unit":
     case "process":
       return checkName(check);

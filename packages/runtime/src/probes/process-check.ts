@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { setImmediate as yieldToLoop } from "node:timers/promises";
-import type { ProbeOutcome } from "@bulkhead/core/wlbs";
+import type { ProbeOutcome } from "@bulkhead/core/probes";
 
 interface Process {
   pid: string;

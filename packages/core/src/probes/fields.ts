@@ -1,4 +1,4 @@
-/** The schema of a port rule's health probes, and the codec between their written form and the policy's. */
+/** The schema of health probes, and the codec between their written form and the policy's. */
 import {
   checkServerName,
   type Field,
@@ -15,7 +15,6 @@ import {
   tlsFields,
   valuesOf,
 } from "../fleet/index.ts";
-import type { Probe } from "./policy-schema.ts";
 import {
   checkCommand,
   commandFields,
@@ -24,7 +23,8 @@ import {
   userField,
   type WrittenCommand,
 } from "./program-fields.ts";
-import { probeText } from "./rule-text.ts";
+import type { Probe } from "./schema.ts";
+import { probeText } from "./text.ts";
 
 /** The fields that all probe kinds share. */
 export const probeFields = [
@@ -101,6 +101,38 @@ const [pathField, ...responseFields] = httpFields;
 /** The fields of HTTP and HTTPS probes. */
 const requestFields = [pathField, port, ...responseFields] as const satisfies readonly Field[];
 
+const escapes: Record<string, string> = { r: "\r", n: "\n" };
+
+/** A line break can also be written in single quotes, or in a form. */
+const lines = {
+  kind: "text",
+  length: [1, 1024],
+  codec: {
+    read: (written: string): string =>
+      written.replaceAll(/\\([rn\\])/g, (_, letter: string) => escapes[letter] ?? letter),
+    write: (text: string): string =>
+      text.replaceAll("\\", "\\\\").replaceAll("\r", "\\r").replaceAll("\n", "\\n"),
+  },
+  stored: { kind: "text" },
+  ...optional,
+  later: "TCP probes that send and expect text",
+} as const;
+
+export const dialogFields = [
+  {
+    name: "send",
+    title: "Send",
+    help: "The text to send after connecting. Write a line break as \\r\\n.",
+    ...lines,
+  },
+  {
+    name: "expect",
+    title: "Expect",
+    help: "The text that the server must send within its first 64 kB.",
+    ...lines,
+  },
+] as const satisfies readonly Field[];
+
 const scriptUser = "a user for script probes";
 
 export const scriptFields = [
@@ -148,10 +180,10 @@ const kindFields = [
   {
     name: "tcp",
     title: "TCP probe",
-    help: "Healthy if the port accepts a connection.",
+    help: "Healthy if the port accepts a connection, and the server sends the expected text.",
     kind: "object",
-    fields: [port, ...probeFields],
-    check: checkTimeout,
+    fields: [port, ...dialogFields, ...probeFields],
+    check: (written: Timing & Dialog): FieldError[] => [...checkTimeout(written), ...checkDialog(written)],
     ...optional,
   },
   {
@@ -256,7 +288,11 @@ interface Rule {
 export const plainRequestFields = policyFields(requestFields, "port", "status", "contains");
 
 function readProbe({ tcp, http, https, script, unit, process: named }: Kinds, { startPort }: Rule): Probe {
-  if (tcp) return { ...valuesOf(probeFields, tcp), check: { kind: "tcp", port: tcp.port ?? startPort } };
+  if (tcp)
+    return {
+      ...valuesOf(probeFields, tcp),
+      check: { kind: "tcp", port: tcp.port ?? startPort, ...valuesOf(dialogFields, tcp) },
+    };
   if (unit) return { ...valuesOf(probeFields, unit), check: { kind: "unit", name: unit.name } };
   if (named) return { ...valuesOf(probeFields, named), check: { kind: "process", name: named.name } };
   if (script) {
@@ -277,7 +313,7 @@ function writeProbe({ check, ...timing }: Probe, rule: Rule): Partial<Kinds> {
     return { script: { ...timing, ...check, args: isPlain ? null : check.args } };
   }
   const port = rule.protocol !== "udp" && check.port === rule.startPort ? null : check.port;
-  if (check.kind === "tcp") return { tcp: { ...timing, port } };
+  if (check.kind === "tcp") return { tcp: { ...timing, ...check, port } };
   const status = `${check.statusMin}-${check.statusMax}`;
   const http = { ...timing, ...check, port, status, contains: check.bodyContains };
   if (check.tls === undefined) return { http };
@@ -302,6 +338,17 @@ function checkWhenAllFail(probes: Record<string, { whenAllFail?: string } | unde
   if (new Set(values).size <= 1) return [];
   const cure = "Write the same whenAllFail in each probe. The default is serve.";
   return [{ message: "the probes of a rule must have the same whenAllFail", cure }];
+}
+
+interface Dialog {
+  send?: string;
+  expect?: string;
+}
+
+function checkDialog({ send, expect }: Dialog): FieldError[] {
+  if (!send || expect) return [];
+  const cure = "Set expect to a part of the server's response.";
+  return [{ path: ["send"], message: "the probe sends text, but expects none", cure }];
 }
 
 function checkOneKind(kinds: object): FieldError[] {

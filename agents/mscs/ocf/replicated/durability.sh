@@ -1,0 +1,49 @@
+# Finds out whether this node can make a commit durable. It writes no WAL, so an idle database archives none.
+
+# A primary that has stalled for this many seconds hands over to a replica that is ready.
+handover_after=12
+
+# Overwrites one block in place, as PostgreSQL does with its WAL. That also works on a full disk.
+write_blocks() {
+  set -- "$data/pg_wal"
+  [ ! -L "$1" ] || set -- "$@" "$data"
+  for folder; do
+    as_user dd if=/dev/zero of="$folder/bulkhead.write-test" bs=512 count=1 conv=notrunc,fdatasync status=none || return
+  done
+}
+
+# check_durability WAL-POSITION: sets $stalled, and $disk_fault if the disk is to blame. The position is empty if unknown.
+check_durability() {
+  read_write_result
+  case "$write_fault:$1" in
+    # If the server answers, only the test's own file is inaccessible.
+    read-only:* | broken:* | denied:) cause="cannot be written to ($write_error)" ;;
+    *) is_write_pending && cause="does not complete writes" || cause='' ;;
+  esac
+  [ -z "$1" ] || echo "$1" >"$state/durable"
+  recall durable durable
+  if [ -n "$cause" ] || [ "$is_wal_awaited" = t ]; then time_stall "at $durable"; else time_stall ''; fi
+  # A stall can keep the server from starting, which must not read as progress.
+  if [ -z "$cause" ] || { [ -n "$1" ] && [ "$stalled" -lt "$stall_limit" ]; }; then
+    forget disk-fault
+  elif [ "$stalled" -ge "$stall_limit" ]; then
+    echo "The disk of $data on $me $cause. Check that disk, and look for errors with: journalctl -k" >"$state/disk-fault"
+  fi
+  recall_disk_fault
+  ! is_due write-test 200 || start_write_test write_blocks
+}
+
+# Every step that needs the disk would hang, so the node counts as unusable.
+recall_disk_fault() {
+  ! recall disk_fault disk-fault || [ "$role" = primary ] || unusable=$disk_fault
+}
+
+explain_stall() {
+  echo "${disk_fault:-Commits on $me wait for their WAL to be written. Check its disk, and the processes of PostgreSQL.}"
+}
+
+# A shutdown would wait for the disk. A killed process may wait too, but it never acknowledges another commit.
+kill_server() {
+  ! find_postmaster || kill -KILL "$postmaster"
+  end_orphans
+}

@@ -1,0 +1,105 @@
+/** Decides what a node reports about a running server, and when it asks Pacemaker to restart it. */
+import { type JointVerdict, probesOf, unacceptedMs } from "../../probes/index.ts";
+import { takeoverObstacle } from "../checks/takeover.ts";
+import { groupViewOf } from "../commands/objects.ts";
+import { stateOn } from "../live/instances.ts";
+import type { ClusterView, ResourceView, ServerObservation } from "../live/view.ts";
+import { resourceType } from "../resources/types.ts";
+import type { GroupServer } from "./processes.ts";
+
+/** A server that hangs is restarted once its connections have waited this long. */
+export const hungMs = 10_000;
+/** After a restart that did not help, the other node is more promising than a long wait. */
+const restartGraceMs = 15_000;
+
+export interface ServerFacts extends GroupServer {
+  node: string;
+  view: ClusterView;
+  /** Since the server started, or the agent began to watch it. */
+  ageMs: number;
+  /** Null until its probes have one. */
+  verdict: JointVerdict | null;
+  hasPassed: boolean;
+  /** `changed`: it got other probes while it was running. `restarted`: this agent had it restarted. */
+  origin: "started" | "restarted" | "changed";
+  /** `isStuck`: none of its threads works or waits for a client, so it is not just busy or at its connection limit. */
+  queue: { port: number; stalledMs: number; isStuck: boolean } | null;
+}
+
+function viewOf({ group, resource }: GroupServer, view: ClusterView): ResourceView | undefined {
+  return groupViewOf(view, group.name)?.resources.find(({ name }) => name === resource.name);
+}
+
+/** Changes with every restart after a failure. Null unless the server should serve clients on this node now. */
+export function runOf(server: GroupServer, view: ClusterView, node: string): number | null {
+  const seen = viewOf(server, view);
+  if (!seen || view.isMaintenance || stateOn(seen, node) !== "online") return null;
+  return seen.runs === "replicated" && seen.owner !== node ? null : failuresOn(seen, node);
+}
+
+function failuresOn(seen: ResourceView | undefined, node: string): number {
+  return seen?.failedOn?.find((each) => each.node === node)?.count ?? 0;
+}
+
+export function observeServer(facts: ServerFacts): ServerObservation[] {
+  const { node, verdict, queue } = facts;
+  const found: ServerObservation[] = [];
+  if (verdict?.unasked) found.push({ node, kind: "unable", text: verdict.unasked });
+  else if (verdict?.health === "healthy") found.push({ node, kind: "passing", text: "" });
+  else if (verdict) found.push({ node, kind: failureKind(facts), text: verdict.text ?? "" });
+  if (queue && queue.stalledMs >= unacceptedMs)
+    found.push({ node, kind: "unaccepted", text: `it accepts no connections on port ${queue.port}` });
+  return found;
+}
+
+function failureKind(facts: ServerFacts): ServerObservation["kind"] {
+  const { hasPassed, origin, ageMs, resource } = facts;
+  if (hasPassed) return "failing";
+  if (origin === "changed") return "on-trial";
+  const isHurried = origin === "restarted" && resource.pendingTimeoutS === null && hasStandby(facts);
+  const graceS = resource.pendingTimeoutS ?? resourceType(resource.type).defaults.pendingTimeoutS;
+  return ageMs < (isHurried ? restartGraceMs : graceS * 1_000) ? "starting" : "failing";
+}
+
+function hasStandby(facts: ServerFacts): boolean {
+  const { node, view, group, resource } = facts;
+  const peer = view.nodes.find(({ name, state }) => name !== node && state === "up")?.name;
+  const seen = groupViewOf(view, group.name);
+  if (peer === undefined || !seen || resource.restart.action !== "failover") return false;
+  return (
+    takeoverObstacle(view.cluster, seen, peer) === null &&
+    !seen.bans?.some((ban) => ban.node === peer) &&
+    group.resources.every(
+      (each) =>
+        (each.possibleOwners.length === 0 || each.possibleOwners.includes(peer)) &&
+        failuresOn(viewOf({ ...facts, resource: each }, view), peer) <= each.restart.threshold,
+    )
+  );
+}
+
+/** Null unless Pacemaker should treat the server as failed. */
+export function whyRestart(facts: ServerFacts): string | null {
+  const { node, view, group, resource, queue } = facts;
+  const members = groupViewOf(view, group.name)?.resources ?? [];
+  // A restart repairs no disk, and a stop that waits for one gets the node fenced. Neither helps a server whose dependency is sick.
+  const isExplained = members.some(({ name, observations = [] }) =>
+    observations.some(
+      (one) =>
+        one.node === node &&
+        (one.kind === "outage" ||
+          one.kind === "impairment" ||
+          (isSick(one) && resource.dependsOn.includes(name))),
+    ),
+  );
+  const isLast = failuresOn(viewOf(facts, view), node) >= resource.restart.threshold && !hasStandby(facts);
+  if (isExplained || (isLast && probesOf(resource)[0]?.whenAllFail !== "stop")) return null;
+  const found = observeServer(facts);
+  const failing = found.find(({ kind }) => kind === "failing");
+  if (failing) return `its probe fails: ${failing.text}`;
+  const isHung =
+    queue?.isStuck && queue.stalledMs >= hungMs && !found.some(({ kind }) => kind === "starting");
+  return (isHung && found.find(({ kind }) => kind === "unaccepted")?.text) || null;
+}
+
+const isSick = ({ kind }: ServerObservation): boolean =>
+  kind === "failing" || kind === "starting" || kind === "unaccepted";

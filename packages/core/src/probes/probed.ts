@@ -1,0 +1,38 @@
+/** The probes of a port rule or a resource. */
+import type { Probe } from "./schema.ts";
+
+/** A rule of a policy, which has `moreProbes`, or one of an intent or a resource, which has `probes`. */
+export interface Probed {
+  probe?: Probe | null;
+  moreProbes?: Probe[];
+  probes?: Probe[];
+}
+
+export function probesOf({ probe, moreProbes = [], probes = [] }: Probed): Probe[] {
+  return probe ? [probe, ...moreProbes, ...probes] : probes;
+}
+
+/** The longest time from a fault until the probes report it. 0 without a probe. */
+export function detectionMs(rule: Probed): number {
+  return Math.max(0, ...probesOf(rule).map(({ fall, periodMs, timeoutMs }) => fall * periodMs + timeoutMs));
+}
+
+export function slowestDetectionMs(rules: readonly Probed[]): number {
+  return Math.max(0, ...rules.map(detectionMs));
+}
+
+/** The kernel completes a handshake even for a server that hangs. */
+export function isHandshake(check: Probe["check"]): boolean {
+  return check.kind === "tcp" && check.expect === undefined;
+}
+
+/** Whether a probe makes the server answer. A script is trusted to. */
+export function probesAnswer(probed: Probed): boolean {
+  return probesOf(probed).some(
+    ({ check }) => check.kind !== "unit" && check.kind !== "process" && !isHandshake(check),
+  );
+}
+
+export function probedPorts(probed: Probed): number[] {
+  return probesOf(probed).flatMap(({ check }) => ("port" in check ? [check.port] : []));
+}
