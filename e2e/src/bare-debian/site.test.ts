@@ -6,6 +6,8 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { cli } from "../cli.ts";
+import { database, inject, nodeOf } from "../coverage/cells.ts";
+import { waitUntilHealthy } from "../coverage/judge.ts";
 import {
   applyEdited,
   deploy,
@@ -222,6 +224,27 @@ describe.skipIf(!hasRelease)(suite, () => {
       expect(unusedCommands()).toEqual([]);
     });
 
+    it("a server that hangs is restarted by its probe", async () => {
+      const server =
+        "{ type: genericApplication, command: /usr/local/bin/pages -m http.server, probe: { http: { port: 8000, path: / } } }";
+      const group = `      pages: { resources: { server: ${server} } }\n`;
+      await Promise.all(pair.map((node) => sh(node, "ln -sf /usr/bin/python3 /usr/local/bin/pages")));
+      await deploy((yaml) => yaml.replace(/^ {4}groups:\n/m, `$&${group}`));
+      onTestFinished(() => deploy((yaml) => yaml.replace(group, "")));
+      const pages = {
+        kind: "genericApplication",
+        service: "data/pages",
+        program: "pages",
+        disk: "",
+      } as const;
+      const subject = { ...pages, from: await nodeOf(pages), request: "curl -fsS http://127.0.0.1:8000/" };
+      await waitUntilHealthy(subject);
+      await inject(subject, "hung", "recovered");
+      expect((await pairView())?.groups.find(({ name }) => name === "pages")?.resources).toMatchObject([
+        { failCount: 1, lastFailure: expect.stringContaining("its probe fails") },
+      ]);
+    });
+
     it("the witness replaces the fence device without a restart", async () => {
       const before = await servers();
       await whileWriting(async () => {
@@ -252,6 +275,21 @@ describe.skipIf(!hasRelease)(suite, () => {
       await saveSettings();
       onTestFinished(restoreSettings);
       await restoreToPointInTime((await protectedPair()).primary);
+    });
+
+    it("a primary whose WAL disk stalls hands over, with every commit", async () => {
+      const { primary, replica } = await protectedPair();
+      await cli(0, "mscs", "offline", "data:sql", "--yes");
+      await sh(
+        primary,
+        `mount /dev/disk/by-id/bulkhead-lab-sql /mnt && cd ${home}/main && mv pg_wal /mnt && ln -s /mnt/pg_wal`,
+      );
+      await cli(0, "mscs", "online", "data:sql");
+      expect((await protectedPair()).primary).toBe(primary);
+      await whileWriting(() =>
+        inject({ ...database, kind: "replicatedPostgresql", disk: "/mnt" }, "stalled disk", "recovered"),
+      );
+      expect(await owner()).toBe(replica);
     });
 
     it("the controller is restored on another machine, which then manages the fleet", async () => {

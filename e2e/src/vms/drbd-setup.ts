@@ -22,10 +22,10 @@ export const drbdFleetFile = block("type: drbd")
   .replace(/timing: .*/, "tokenMs: 10000")
   .replaceAll(/type: \w+,/g, "$& looksAliveS: 10,");
 
-export async function createDrbdMachines(): Promise<void> {
+export async function createDrbdMachines(fillDisk = createDatabase): Promise<void> {
   await Promise.all([createNode(db1), createNode(db2), witness.create("witness")]);
   await db1.sh(block("mkfs.ext4"));
-  await db1.sh(`mount /dev/drbd0 /srv/sql\n${createDatabase}\numount /srv/sql`);
+  await db1.sh(`mount /dev/drbd0 /srv/sql\n${fillDisk}\numount /srv/sql`);
   await db1.sh(block("drbdadm secondary"));
 }
 

@@ -53,6 +53,15 @@ function inLab(name: string, title: string, files: readonly string[]): Part {
   return slice(name, title, { folder: "lab", pairs: "one", files, prepare: installLabPrograms });
 }
 
+function ofCoverage(file: string, subject: string, programs: Record<string, string>): Part {
+  return slice(`coverage-${file}`, `Partial faults of ${subject}`, {
+    folder: "coverage",
+    files: [file],
+    pairs: file === "replicated" ? file : "one",
+    prepare: () => installPrograms(programs, "the table of faults").then(() => true),
+  });
+}
+
 async function installLabPrograms(): Promise<true> {
   await installKeepalived();
   await installPrograms(
@@ -172,6 +181,19 @@ export const slices: readonly Part[] = [
   inLab("pair-moves", "Addresses and disks in a move", ["planned-move.long", "shared-disk.long"]),
   inLab("pair-resources", "Clones, and resources on trial", ["clones.long", "resource-trial.long"]),
   inLab("fencing", "Fence devices", ["fencing.long"]),
+  ofCoverage("port-rule", "a port rule", { ping: "iputils-ping" }),
+  ofCoverage("generic", "Redis, MariaDB and HAProxy", {
+    "redis-server": "redis-server",
+    mariadbd: "mariadb-server",
+    haproxy: "haproxy",
+  }),
+  ofCoverage("built-in", "the other resource types", {
+    smbd: "samba",
+    smbclient: "smbclient",
+    cupsd: "cups-daemon",
+    chronyd: "chrony",
+  }),
+  ofCoverage("replicated", "replicated PostgreSQL", {}),
   inBrowser("console", "The console's commands", ["drill", "fixes", "mscs", "readiness", "wlbs"]),
   inBrowser("console-state", "The same state on every page", ["state"]),
   inBrowser("console-day-one", "A fleet that is built with forms", [
@@ -215,5 +237,5 @@ export const slices: readonly Part[] = [
   ),
   ...["bookworm", "trixie"].flatMap(onBareSystem),
   { name: "npm-package", title: "The npm package", needs: "back", covers: ["src/packaged"], run: npmPackage },
-  ...["first-fleet", "front", "pair", "replicated", "watchdog-drbd"].map(onVirtualMachines),
+  ...["coverage", "first-fleet", "front", "pair", "replicated", "watchdog-drbd"].map(onVirtualMachines),
 ];
