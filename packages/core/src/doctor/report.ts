@@ -10,14 +10,14 @@ import {
 
 const rankOf = ({ severity }: { severity: RiskSeverity }): number => riskSeverities.indexOf(severity);
 
-/** Gives each acceptance of version 0.4 the ID that its risk has now. The others are returned as they are. */
+/** Links each acceptance of version 0.4 to its risk. The others are returned as they are. */
 export function withCurrentIds(
   acceptances: readonly RiskAcceptance[],
   found: readonly Risk[],
 ): RiskAcceptance[] {
   return acceptances.map((one) => {
-    const risk = acceptedRisk(one, found);
-    return risk ? { ...one, id: risk.id, formerId: one.id } : one;
+    const risk = one.currentId === undefined && acceptedRisk(one, found);
+    return risk ? { ...one, currentId: risk.id } : one;
   });
 }
 
@@ -25,7 +25,7 @@ export function judgeReadiness(
   found: readonly Risk[],
   acceptances: readonly RiskAcceptance[],
 ): Pick<ReadinessReport, "verdict" | "risks" | "unusedAcceptances"> {
-  const accepted = new Map(acceptances.map((one) => [one.id, one]));
+  const accepted = new Map(acceptances.map((one) => [one.currentId ?? one.id, one]));
   const byId = new Map<string, Risk>();
   for (const risk of found.toSorted((a, b) => rankOf(a) - rankOf(b)))
     if (!byId.has(risk.id)) byId.set(risk.id, withAcceptance(risk, accepted.get(risk.id)));
@@ -37,12 +37,13 @@ export function judgeReadiness(
   return {
     verdict: has("serious") ? "not-ready" : has("unchecked") ? "incomplete" : "ready",
     risks,
-    unusedAcceptances: acceptances.filter(({ id }) => !byId.has(id)),
+    unusedAcceptances: acceptances.filter(({ id, currentId = id }) => !byId.has(currentId)),
   };
 }
 
-function withAcceptance(risk: Risk, acceptance: RiskAcceptance | undefined): Risk {
-  if (acceptance === undefined) return risk;
+function withAcceptance(found: Risk, acceptance: RiskAcceptance | undefined): Risk {
+  if (acceptance === undefined) return found;
+  const risk = acceptance.id === found.id ? found : { ...found, id: acceptance.id, currentId: found.id };
   if (rankOf(risk) >= rankOf(acceptance)) return { ...risk, acceptance };
   return {
     ...risk,

@@ -10,6 +10,7 @@ export interface RiskAcceptance {
   /** The risk's ID. */
   id: string;
   formerId?: string;
+  currentId?: string;
   place: Place;
   /** The acceptance does not apply while the risk is worse than this. */
   severity: RiskSeverity;
@@ -26,6 +27,8 @@ export interface Risk extends Fix {
   id: string;
   /** Its ID in version 0.4, if that differs. Commands accept both. */
   formerId?: string;
+  /** A risk that was accepted under its former ID keeps that one. This is the ID that it has otherwise. */
+  currentId?: string;
   /** The values that tell a plan's warning or a validation's finding from the others with its code. */
   about?: string[];
   /** A `problem` is wrong now, and cannot be accepted. */

@@ -47,7 +47,7 @@ const phrases = new Map<string, Phrase>(
     "patch.resume": ["resume job", "resumed job"],
     "patch.finish": ["finish job", "finished job"],
     "risk.accept": ["accept risk", "accepted risk"],
-    "risk.rename": ["update the ID of accepted risk", "updated the ID of accepted risk"],
+    "risk.migrate": ["migrate accepted risk", "migrated accepted risk"],
     "risk.unaccept": ["withdraw the acceptance of risk", "withdrew the acceptance of risk"],
     "work.begin": ["start a maintenance window for", "started a maintenance window for"],
     "work.end": ["end the maintenance window for", "ended the maintenance window for"],

@@ -24,19 +24,19 @@ export class Acceptances {
     return this.#mutex.run(async () => {
       const stored = await this.list();
       const current = withCurrentIds(stored, risks);
-      const renamed = current.filter((one, at) => one !== stored[at]);
-      if (renamed.length === 0) return;
-      const [at, action] = [this.#base.clock.nowMs(), "risk.rename"];
+      const migrated = current.filter((one, at) => one !== stored[at]);
+      if (migrated.length === 0) return;
+      const [at, action] = [this.#base.clock.nowMs(), "risk.migrate"];
       await this.#base.db.change(async (tx) => {
         await tx.settings.set(setting, JSON.stringify(current));
-        for (const { id: name, formerId } of renamed)
+        for (const { id: name, currentId } of migrated)
           tx.audit.append(
             systemEvent({
               at,
               action,
               object: { kind: "risk", name },
               outcome: "done",
-              detail: { formerId },
+              detail: { currentId },
             }),
           );
       });
@@ -49,7 +49,9 @@ export class Acceptances {
     // `cluster` lets a limited role read the event.
     const detail = { reason, severity, message, ...(place.kind !== "controller" && { cluster: place.name }) };
     return this.#mutex.run(async () => {
-      const others = (await this.list()).filter((one) => one.id !== id);
+      const others = (await this.list()).filter(
+        (one) => (one.currentId ?? one.id) !== (acceptance.currentId ?? id),
+      );
       await db.change(async (tx) => {
         await tx.settings.set(
           setting,

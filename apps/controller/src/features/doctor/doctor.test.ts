@@ -72,7 +72,7 @@ it("stores and audits acceptances, and hides them from other roles", async () =>
   expect(await story.auditOf("risk.unaccept")).toHaveLength(1);
 });
 
-it("keeps an acceptance of version 0.4, and still takes its ID", async () => {
+it("keeps an acceptance of version 0.4, and its ID", async () => {
   const { rig } = story;
   const id = "data:R22:0a7ac6ce";
   const stored = {
@@ -85,12 +85,13 @@ it("keeps an acceptance of version 0.4, and still takes its ID", async () => {
     at: 0,
   };
   await story.store((tx) => tx.settings.set("accepted-risks", JSON.stringify([stored])));
-  const reason = async () =>
-    (await report("data")).risks.find(({ code }) => code === "R22")?.acceptance?.reason;
+  const reason = async () => (await report("data")).risks.find((risk) => risk.id === id)?.acceptance?.reason;
   expect(await reason()).toBe("One switch.");
-  expect(await story.auditOf("risk.rename")).toMatchObject([{ detail: { formerId: id } }]);
+  expect(await story.auditOf("risk.migrate")).toHaveLength(1);
   await rig.mutate("doctor.unaccept", { id });
-  expect(await reason()).toBeUndefined();
+  expect((await report("data")).risks).toContainEqual(
+    expect.objectContaining({ formerId: id, acceptance: null }),
+  );
   await rig.mutate("doctor.accept", { id, reason: "Again." });
   expect(await reason()).toBe("Again.");
 });

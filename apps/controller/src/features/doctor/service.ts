@@ -12,8 +12,8 @@ const listHint = "To list risks with their IDs, run: bulkhead doctor";
 
 const hasId =
   (wanted: string) =>
-  ({ id, formerId }: Risk | RiskAcceptance): boolean =>
-    [id, formerId].includes(wanted);
+  ({ id, formerId, currentId }: Risk | RiskAcceptance): boolean =>
+    [id, formerId, currentId].includes(wanted);
 
 export function doctorService(sources: Sources, disks: DiskWatch): DoctorContext {
   const collector = new RiskCollector(sources, disks);
@@ -47,9 +47,10 @@ export function doctorService(sources: Sources, disks: DiskWatch): DoctorContext
       const risk = "risks" in found ? found.risks.find(hasId(id)) : undefined;
       if (risk === undefined) return { missing: `Risk ${id}`, cure: listHint };
       if (risk.source === "problem") return { refusals: [refuseProblem(risk)] };
-      const { formerId, place, severity, message } = risk;
+      const { formerId, currentId = risk.id, place, severity, message } = risk;
       const acceptance = {
-        id: risk.id,
+        id,
+        ...(id !== currentId && { currentId }),
         ...(formerId && { formerId }),
         place,
         severity,
