@@ -64,7 +64,7 @@ describe.skipIf(!canRunOcf)("smb-share", () => {
     const { one, at, run } = await samba();
     await run("start");
     await rename(at("bin/testparm"), at("testparm"));
-    expect(await run("monitor")).toBe(190);
+    expect(await run("monitor", { hidden: "/usr/bin/testparm" })).toBe(190);
     expect(one.reason()).toContain("there is no testparm");
     await rename(at("testparm"), at("bin/testparm"));
     expect(await run("monitor")).toBe(ocf.success);

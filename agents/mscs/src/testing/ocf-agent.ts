@@ -25,7 +25,7 @@ const agents = fileURLToPath(new URL("../../ocf/", import.meta.url));
 export interface OcfAgent {
   /**
    * Returns the action's exit code. `more` holds extra environment variables, and optionally `netns`, the
-   * network namespace to run in.
+   * network namespace to run in, and `hidden`, a program of this machine that the agent must not find.
    */
   run(action: string, more?: Record<string, string>): Promise<number>;
   /** The exit reason of the last action. */
@@ -58,9 +58,11 @@ async function ocfAgent(name: string, parameters: Record<string, string>): Promi
     directory,
     run: (action, more = {}) =>
       new Promise((resolve) => {
-        const { netns, ...others } = more;
+        const { netns, hidden, ...others } = more;
         // Use a network namespace to isolate the agent's address changes.
         const inside = netns === undefined ? [] : ["ip", "netns", "exec", netns];
+        if (hidden && existsSync(hidden))
+          inside.push("unshare", "--mount", "sh", "-c", 'mount --bind /dev/null "$0" && exec "$@"', hidden);
         const child = execFile(
           "env",
           [...inside, join(agents, name), action],
