@@ -20,7 +20,13 @@ describe("Mosquitto", () => testCells({ ...broker, kind: "messageQueue" }));
 describe("an address", () =>
   testCells({ ...broker, kind: "ipAddress", kill: `ip address del ${address}/24 dev eth0` }));
 describe("a disk", () =>
-  testCells({ ...broker, kind: "filesystem", kill: "fuser -km /srv/queue; umount --lazy /srv/queue" }));
+  testCells({
+    ...broker,
+    kind: "filesystem",
+    from: "db-2",
+    request: "mountpoint /srv/queue",
+    kill: "umount --lazy /srv/queue",
+  }));
 
 testServer("a name", {
   kind: "networkName",

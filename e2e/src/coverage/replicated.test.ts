@@ -21,6 +21,11 @@ it("a primary that cannot use its data directory hands over, with every commit",
     ),
   ));
 
+it("a primary whose postmaster alone hangs is recovered", () => {
+  const kill = `kill -STOP $(head -n 1 ${home}/main/postmaster.pid)`;
+  return whileWriting(() => inject({ ...subject, kill }, "dead", "recovered"));
+});
+
 it("if both disks stall, the service is down, and continues where it was", async () => {
   const { primary } = await protectedPair();
   const onBoth = (verb: string) =>
@@ -54,4 +59,12 @@ it("an idle database writes no WAL for its checks, and hands over when its disk 
   await expect
     .poll(() => shown(subject), { timeout: 60_000 })
     .toMatchObject({ state: "degraded", affectsClients: false });
+});
+
+// This one is last, because the disk stays broken.
+it("a primary whose file system is aborted after a disk error hands over", async () => {
+  const { primary, replica } = await protectedPair();
+  await sh(primary, `mount -o remount,abort ${subject.disk}`);
+  await follow(subject, (wasServed) => wasServed);
+  await expect.poll(owner, { timeout: 30_000 }).toBe(replica);
 });

@@ -58,7 +58,7 @@ it.each([
   {
     fault: "lossy link",
     cause: "outside-check",
-    script: losePackets(20, "'$(ls /sys/class/net | grep -m 1 ^e)'"),
+    script: losePackets(20, "ens3"),
     repair: repairLink,
   },
 ] as const)("nfsShare, $fault: reported", async ({ fault, cause, script, repair }) => {

@@ -28,6 +28,8 @@ const suggestions: readonly [RegExp, string][] = [
   [/nginx|apache|httpd|haproxy|caddy|\b80\b/, "http: { port: 80, path: / }"],
 ];
 
+const nouns: Partial<Record<Fault, string>> = { hung: "a hung server", "replaced code": "replaced code" };
+
 function serversOf({ role, policy }: Member): Server[] {
   if (role === "host")
     return policy.rules
@@ -53,7 +55,7 @@ function serversOf({ role, policy }: Member): Server[] {
 }
 
 function isOpen({ kind, probed }: Server, fault: Fault): boolean {
-  const hasProbe = fault === "lossy link" ? probedPorts(probed).length > 0 : probesAnswer(probed);
+  const hasProbe = fault === "hung" ? probesAnswer(probed) : probedPorts(probed).length > 0;
   return cellOf(kind, fault)?.[hasProbe ? 1 : 0] === "not detected";
 }
 
@@ -75,7 +77,7 @@ export function blindSpotRisks(member: Member): Risk[] {
       (fault) => cellOf(kind, fault)?.[1] !== "not detected" && (fault === "hung" || probe.includes("port:")),
     );
     const list = (some: readonly Fault[]): string =>
-      formatList(some.map((fault) => (fault === "hung" ? "a hung server" : `a ${fault}`)));
+      formatList(some.map((fault) => nouns[fault] ?? `a ${fault}`));
     return createRisk("blind-spot", member.place, {
       service,
       key: name,

@@ -31,7 +31,7 @@ export const coverage: Record<ServiceKind, readonly [Cell, Cell, Cell, Cell, Cel
   genericApplication: [recovered, probeRecovers, reported, reported, probeReports, reported],
   genericScript: [recovered, probeRecovers, reported, reported, probeReports, reported],
   timeService: [recovered, probeRecovers, null, null, undetected, reported],
-  ocf: [recovered, probeRecovers, reported, reported, probeReports, reported],
+  ocf: [recovered, probeRecovers, reported, reported, probeReports, probeReports],
   postgresql: [recovered, recovered, reported, reported, reported, reported],
   replicatedPostgresql: [recovered, recovered, recovered, recovered, reported, reported],
   messageQueue: [recovered, recovered, reported, reported, reported, reported],
