@@ -1,4 +1,4 @@
-/** What Bulkhead does about each fault of each kind of service. The reference, the doctor and the slices `coverage-*` read this table. */
+/** The outcome of each fault for each kind of service. The reference, the doctor and the slices `coverage-*` read this table. */
 import type { ResourceTypeName } from "../mscs/index.ts";
 
 export const faults = ["dead", "hung", "stalled disk", "full disk", "lossy link", "replaced code"] as const;

@@ -1,4 +1,4 @@
-/** What a node knows about a process that may be a server. */
+/** Describes a process that may be a server. */
 
 export interface ServerProcess {
   program: string;

@@ -13,7 +13,7 @@ export function serversStatus(group: MscsGroup, seen: GroupView): ServiceStatus 
   const nodes = servingNodes(seen);
   const found = established(seen).flatMap((view) => {
     const resource = group.resources.find(({ name }) => name === view.name);
-    // As with a failed one, other servers may still have clients.
+    // The group's other servers may still serve clients.
     const isOptional =
       resource?.restart.action !== "failover" &&
       group.resources.some((other) => other !== resource && isServer(other));

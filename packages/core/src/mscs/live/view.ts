@@ -54,7 +54,7 @@ const instanceView = z.object({
 export type InstanceView = z.infer<typeof instanceView>;
 
 /**
- * What a node knows about a running resource beyond Pacemaker's checks.
+ * A node's own observation of a running resource, in addition to Pacemaker's checks.
  * - `outage`, `impairment`: its resource agent says that all or some clients fail. The text ends with the fix.
  * - `unaccepted`: its server accepts no connections.
  * - `passing`, `failing`: the verdict of its probes. `unable`: one cannot run.

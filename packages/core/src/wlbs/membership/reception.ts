@@ -1,4 +1,4 @@
-/** What a host does if its link loses packets, or has not delivered any. */
+/** Handles a link that loses packets, or has not delivered any. */
 import type { WlbsState } from "../state/state.ts";
 import { sharesOf } from "../table/shares.ts";
 import { livePeers } from "./peer-tracking.ts";

@@ -1,4 +1,4 @@
-/** What the results of a port rule's probes say about it. */
+/** Derives a port rule's health from its probe results. */
 
 import { type Probed, probedPorts } from "../../probes/index.ts";
 import { hasPort, type RulePorts } from "../rule-ports.ts";
