@@ -3,9 +3,9 @@ import { readFileSync } from "node:fs";
 import { hostname, networkInterfaces, release } from "node:os";
 import { supportedFeatures } from "@bulkhead/core/fields";
 import { canonicalAddress, type LowDisk } from "@bulkhead/core/fleet";
-import type { OutdatedServer } from "@bulkhead/core/probes";
 import type { FailedUpdate, InventoryReport, SystemFacts } from "@bulkhead/protocol";
 import type { RunCommand } from "@bulkhead/runtime";
+import { type OutdatedServers } from "./machine/outdated-servers.ts";
 import { type DetectOptions, ServiceDetector } from "./policy/service-detector.ts";
 
 export interface SystemReader {
@@ -24,7 +24,7 @@ export interface SystemReaderOptions {
   /** Omitted in a trial run, whose disks are not a node's. */
   lowDisks?(isShared: boolean): LowDisk[];
   stalledDisks?(): string[];
-  outdatedServers?(): OutdatedServer[];
+  outdatedServers?(): OutdatedServers;
   run: RunCommand;
 }
 
@@ -59,11 +59,11 @@ async function systemAndDisks(
 
 function watchedFaults(
   options: SystemReaderOptions,
-): Pick<InventoryReport, "stalledDisks" | "outdatedServers"> {
-  const [stalledDisks, outdatedServers] = [options.stalledDisks?.() ?? [], options.outdatedServers?.() ?? []];
+): Pick<InventoryReport, "stalledDisks"> & OutdatedServers {
+  const stalledDisks = options.stalledDisks?.() ?? [];
   return {
     ...(stalledDisks.length > 0 && { stalledDisks }),
-    ...(outdatedServers.length > 0 && { outdatedServers }),
+    ...options.outdatedServers?.(),
   };
 }
 

@@ -105,6 +105,8 @@ const inventoryReport = z.object({
     )
     .max(64)
     .exactOptional(),
+  /** Present while the agent cannot look for such servers. */
+  outdatedScanError: sentence.exactOptional(),
   servicesSeen: z.array(service).max(2),
   /** Omitted unless keepalived runs, starts at boot, or was stopped by a switch. */
   keepalived: keepalivedFacts.exactOptional(),

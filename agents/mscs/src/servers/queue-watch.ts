@@ -1,4 +1,6 @@
 /** Finds the servers whose clients' connections are never accepted. */
+
+import { errorText } from "@bulkhead/core/fleet";
 import { type GroupServer, groupAddresses, hungMs, type ServerFacts, serverOf } from "@bulkhead/core/mscs";
 import { listensOn, unacceptedMs } from "@bulkhead/core/probes";
 import { execute } from "@bulkhead/pacemaker";
@@ -14,24 +16,33 @@ const stuckIn = /signal|freez|refrigerator|ptrace_stop|nanosleep|futex/;
 export class QueueWatch {
   /** By CIB ID. */
   queues: Queues = new Map();
+  /** Set once the checks have failed for as long as a server may hang. */
+  error: string | null = null;
   readonly #clock: Pick<Clock, "monotonicMs">;
   readonly #run = unsandboxed(execute);
   readonly #stalls = new StallWatch({ readUnaccepted });
   /** The resource and the processes behind each stalled port. Finding them reads every process. */
   #holders = new Map<number, { id: string | undefined; pids: string[] }>();
   #dueAt = 0;
+  #failingSince: number | null = null;
 
   constructor(clock: Pick<Clock, "monotonicMs">) {
     this.#clock = clock;
   }
 
-  /** Call it about once a second, with the servers that run here. */
+  /** Call it about once a second, with the servers that run here. Never rejects. */
   async check(servers: readonly GroupServer[]): Promise<void> {
     const now = this.#clock.monotonicMs();
     if (now < this.#dueAt) return;
     this.#dueAt = Number.POSITIVE_INFINITY;
     try {
       this.queues = await this.#find(servers, now);
+      this.error = null;
+      this.#failingSince = null;
+    } catch (error) {
+      this.queues = new Map();
+      this.#failingSince ??= now;
+      if (now - this.#failingSince >= hungMs) this.error = errorText(error);
     } finally {
       this.#dueAt = now + (this.#stalls.hasQueue ? 1_000 : 2_500);
     }
@@ -39,8 +50,9 @@ export class QueueWatch {
 
   async #find(servers: readonly GroupServer[], now: number): Promise<Queues> {
     const addresses = ["0.0.0.0", "::", ...groupAddresses(servers.map(({ group }) => group))];
-    const listeners =
-      servers.length === 0 ? [] : ((await readListeners()) ?? []).filter((one) => listensOn(one, addresses));
+    const all = servers.length === 0 ? [] : await readListeners();
+    if (all === null) throw new Error("ss does not list the listening sockets");
+    const listeners = all.filter((one) => listensOn(one, addresses));
     await this.#stalls.check(new Set(listeners), now);
     const queues: Queues = new Map();
     const known = this.#holders;

@@ -28,7 +28,7 @@ const failedOn = (first: number, second = 0) => ({
   failedOn: [first, second].map((count, at) => ({ node: `db-${at + 1}`, count, hard: null })),
 });
 
-function node(settings: object = { probe }) {
+function node(settings: object = { probe }, error: string | null = null) {
   const clock = new ManualClock();
   const rig = {
     settings,
@@ -44,7 +44,7 @@ function node(settings: object = { probe }) {
     log: { debug() {}, info() {}, warn() {}, error() {} },
     onStatus() {},
     actions: { declareFailed: async (...[, , reason]) => void declared.push(reason) },
-    queueWatch: { queues: rig.queues, check: async () => undefined },
+    queueWatch: { queues: rig.queues, error, check: async () => undefined },
     attempt: async () => outcome,
   });
   /** Resolves with the reported kinds, and the failures that were declared meanwhile. */
@@ -121,4 +121,9 @@ it("restarts a server that accepts nothing only if it is stuck", async () => {
   expect(await run(20)).toEqual(["unaccepted"]);
   queues.set("sql.app", { port: 6379, stalledMs: 60_000, isStuck: true });
   expect(await run(1)).toEqual(["unaccepted", "it accepts no connections on port 6379"]);
+});
+
+it("reports a queue that cannot be read, unless a probe checks the server", async () => {
+  expect(await node({}, "no ss").run(120)).toEqual(["unwatched"]);
+  expect(await node({ probe }, "no ss").run(120)).toEqual(["passing"]);
 });

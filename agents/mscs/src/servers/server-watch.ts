@@ -19,7 +19,7 @@ import { ServerProbes } from "./server-probes.ts";
 
 interface Options extends Pick<ModuleContext, "node" | "clock" | "log" | "onStatus"> {
   actions: Pick<PacemakerActions, "declareFailed">;
-  queueWatch: Pick<QueueWatch, "queues" | "check">;
+  queueWatch: Pick<QueueWatch, "queues" | "error" | "check">;
   /** Never rejects. */
   attempt(probe: Probe, server: GroupServer): Promise<ProbeOutcome>;
 }
@@ -36,6 +36,7 @@ interface Watched {
 const declareAgainMs = 30_000;
 /** The resource agents of these check for themselves whether the server responds. */
 const selfChecking = ["postgresql", "replicatedPostgresql"];
+const hasWatchedQueue = ({ resource }: GroupServer): boolean => !selfChecking.includes(resource.type);
 
 export class ServerWatch {
   readonly #options: Options;
@@ -53,7 +54,7 @@ export class ServerWatch {
 
   /** Call it on every view. */
   follow(policy: MscsPolicy | null, view: ClusterView): void {
-    const { node, log, queueWatch } = this.#options;
+    const { node, queueWatch } = this.#options;
     this.#view = view;
     const servers = policy && !this.#isStopped ? groupServers(policy) : [];
     for (const id of this.#watched.keys()) if (!servers.some((server) => server.id === id)) this.#end(id);
@@ -63,11 +64,7 @@ export class ServerWatch {
       else this.#watch(server, run);
     }
     const running = [...this.#watched.values()].map(({ server }) => server);
-    queueWatch
-      .check(running.filter(({ resource }) => !selfChecking.includes(resource.type)))
-      .catch((error: unknown) =>
-        log.warn({ error: errorText(error) }, "cannot check for connections that are not accepted"),
-      );
+    void queueWatch.check(running.filter(hasWatchedQueue));
     this.#decide();
   }
 
@@ -128,7 +125,8 @@ export class ServerWatch {
       const found = queueWatch.queues.get(server.id);
       // The queue may be that of the previous run.
       const queue = found ? { ...found, stalledMs: Math.min(found.stalledMs, ageMs) } : null;
-      return { ...server, node, view, ageMs, verdict, hasPassed, origin, queue };
+      const queueError = hasWatchedQueue(server) ? queueWatch.error : null;
+      return { ...server, node, view, ageMs, verdict, hasPassed, origin, queue, queueError };
     });
   }
 

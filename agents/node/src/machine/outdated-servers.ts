@@ -1,9 +1,14 @@
 /** Watches for servers whose program or libraries have been replaced, however that happened. */
-import { groupBy } from "@bulkhead/core/fleet";
+import { errorText, groupBy } from "@bulkhead/core/fleet";
 import type { OutdatedServer } from "@bulkhead/core/probes";
+import { type InventoryReport } from "@bulkhead/protocol";
 import { type Clock, describeProcesses, listeningPorts, type RunCommand } from "@bulkhead/runtime";
 import { replacedFile, startTimeOf } from "./outdated-processes.ts";
 
+export type OutdatedServers = Pick<InventoryReport, "outdatedServers" | "outdatedScanError">;
+
+/** Systemd starts no unit while it is updated, so a single failure is normal. */
+const failedScansMax = 4;
 const scanEveryMs = 15_000;
 const serversMax = 64;
 /** systemd logs every unit that fails. */
@@ -15,15 +20,15 @@ const identityOf = (pid: string): string => `${pid} ${startTimeOf(`/proc/${pid}`
 export function outdatedServerReader(
   clock: Pick<Clock, "monotonicMs">,
   run: RunCommand,
-): () => OutdatedServer[] {
+): () => OutdatedServers {
   let known = new Map<string, { pid: string; server: OutdatedServer }>();
   let dueAt = 0;
+  let errors: string[] = [];
 
   async function refresh(): Promise<void> {
-    const lines = groupBy(
-      (await run("sh", ["-c", scan])).stdout.split("\n"),
-      (line) => line.split("/")[2] ?? "",
-    );
+    const { exitCode, stdout, stderr } = await run("sh", ["-c", scan]);
+    if (exitCode !== 0) throw new Error(stderr.trim().slice(0, 200) || "it did not finish");
+    const lines = groupBy(stdout.split("\n"), (line) => line.split("/")[2] ?? "");
     const files = [...lines].flatMap(([pid, own]) => {
       const file = replacedFile("/", own.join("\n"));
       return file === undefined ? [] : [{ pid, file, identity: identityOf(pid) }];
@@ -43,15 +48,24 @@ export function outdatedServerReader(
     if (clock.monotonicMs() >= dueAt) {
       const next = clock.monotonicMs() + scanEveryMs;
       dueAt = Number.POSITIVE_INFINITY;
-      // If systemd starts no unit now, the next scan makes up for it.
       void refresh()
-        .catch(() => undefined)
+        .then(
+          () => (errors = []),
+          (error: unknown) => (errors = [errorText(error), ...errors].slice(0, failedScansMax)),
+        )
         .finally(() => (dueAt = next));
     }
     const running = [...known].flatMap(([identity, { pid, server }]) =>
       identityOf(pid) === identity ? server : [],
     );
     const distinct = new Map(running.map((server) => [JSON.stringify({ ...server, file: "" }), server]));
-    return [...distinct.values()].sort((a, b) => b.ports.length - a.ports.length).slice(0, serversMax);
+    const outdatedServers = [...distinct.values()]
+      .sort((a, b) => b.ports.length - a.ports.length)
+      .slice(0, serversMax);
+    const outdatedScanError = errors[failedScansMax - 1];
+    return {
+      ...(outdatedServers.length > 0 && { outdatedServers }),
+      ...(outdatedScanError && { outdatedScanError }),
+    };
   };
 }

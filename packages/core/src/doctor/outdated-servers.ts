@@ -36,6 +36,16 @@ export function outdatedServerProblems(
   );
 }
 
+export function failedScanProblem({ place, node }: { place: Place; node: string }, error: string): Problem {
+  return createProblem("server-outdated", place, {
+    key: `old code ${node}`,
+    subject: { kind: "node", name: node },
+    message: `Servers on ${node} may run old code: its agent cannot check that.`,
+    evidence: [error],
+    fix: `Check that "systemd-run --wait true" works on ${node}.`,
+  });
+}
+
 function serves(running: OutdatedServer, rule: PortRule): boolean {
   return (
     running.ports.some((port) => hasPort(rule, port) || probedPorts(rule).includes(port)) ||

@@ -1,4 +1,6 @@
 /** Adds the evidence of outside checks to a verdict. Its texts name no observer, because a reader may be limited to one cluster. */
+
+import { asFix } from "../fixes/fix.ts";
 import { type ExpiringCertificate, formatList } from "../fleet/index.ts";
 import { withExpiringCertificates } from "./clients.ts";
 import { withFailingNodes } from "./failing-nodes.ts";
@@ -49,6 +51,8 @@ export function withOutside(inside: Verdict, evidence: OutsideEvidence, now: num
         `The checks on ${names(failing)} pass, so look at the link, the firewall, the routes and the server's log there. If the observers are blocked on purpose, change outsideCheck.`,
     },
   );
+  // The observers also check the port of a resource that has failed on trial.
+  if (inside.cause === "resource-failed" && confirmed.length > 0) return { ...verdict, ...asFix(inside) };
   const [doubt] = failures;
   if (!doubt || !isServed(verdict)) return verdict;
   const reason = `one observer's check fails (${doubt.detail}), and no other can confirm that`;

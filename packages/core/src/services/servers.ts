@@ -67,6 +67,12 @@ function statusOf(
         `the probe of ${server} cannot run (${text})`,
         `Install what it needs on ${node}, or correct it in the fleet file.`,
       );
+    case "unwatched":
+      return unknown(
+        "probe-unable",
+        `the agent cannot check whether ${server} accepts connections (${text})`,
+        `Repair that on ${node}, or give ${name} a probe.`,
+      );
     case "passing":
       return null;
   }

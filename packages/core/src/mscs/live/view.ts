@@ -56,7 +56,7 @@ export type InstanceView = z.infer<typeof instanceView>;
 /**
  * A node's own observation of a running resource, in addition to Pacemaker's checks.
  * - `outage`, `impairment`: its resource agent says that all or some clients fail. The text ends with the fix.
- * - `unaccepted`: its server accepts no connections.
+ * - `unaccepted`: its server accepts no connections. `unwatched`: the agent cannot check that.
  * - `passing`, `failing`: the verdict of its probes. `unable`: one cannot run.
  * - `starting`: they have not passed since its start. `on-trial`: they have not passed since they were changed.
  */
@@ -66,6 +66,7 @@ const observation = z.object({
     "outage",
     "impairment",
     "unaccepted",
+    "unwatched",
     "passing",
     "failing",
     "unable",

@@ -24,6 +24,8 @@ export interface ServerFacts extends GroupServer {
   origin: "started" | "restarted" | "changed";
   /** `isStuck`: none of its threads works or waits for a client, so it is not just busy or at its connection limit. */
   queue: { port: number; stalledMs: number; isStuck: boolean } | null;
+  /** Why its queue has not been read for a while. */
+  queueError: string | null;
 }
 
 function viewOf({ group, resource }: GroupServer, view: ClusterView): ResourceView | undefined {
@@ -42,13 +44,15 @@ function failuresOn(seen: ResourceView | undefined, node: string): number {
 }
 
 export function observeServer(facts: ServerFacts): ServerObservation[] {
-  const { node, verdict, queue } = facts;
+  const { node, verdict, queue, queueError, resource } = facts;
   const found: ServerObservation[] = [];
   if (verdict?.unasked) found.push({ node, kind: "unable", text: verdict.unasked });
   else if (verdict?.health === "healthy") found.push({ node, kind: "passing", text: "" });
   else if (verdict) found.push({ node, kind: failureKind(facts), text: verdict.text ?? "" });
   if (queue && queue.stalledMs >= unacceptedMs)
     found.push({ node, kind: "unaccepted", text: `it accepts no connections on port ${queue.port}` });
+  if (queueError !== null && probesOf(resource).length === 0)
+    found.push({ node, kind: "unwatched", text: queueError });
   return found;
 }
 
