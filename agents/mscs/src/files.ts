@@ -25,6 +25,7 @@ export interface ClusterPaths {
   /** The options file for corosync-qnetd. */
   qnetdDefaults: string;
   corosyncDropIn: string;
+  pacemakerDropIn: string;
   /** The options file for sbd, the drop-in for its unit, and the file that loads softdog at boot. */
   sbdOptions: string;
   sbdDropIn: string;
@@ -56,6 +57,7 @@ export function clusterPaths(stateDir: string, distribution = thisDistribution()
     qnetdDefaults: distribution.qnetdOptions,
     sbdOptions: distribution.sbdOptions,
     corosyncDropIn: "/etc/systemd/system/corosync.service.d/bulkhead.conf",
+    pacemakerDropIn: "/etc/systemd/system/pacemaker.service.d/bulkhead.conf",
     sbdDropIn: "/etc/systemd/system/sbd.service.d/bulkhead.conf",
     softdogModule: "/etc/modules-load.d/bulkhead-softdog.conf",
     corosyncLogs: distribution.corosyncLogs,

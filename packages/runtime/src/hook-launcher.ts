@@ -4,12 +4,11 @@
  */
 import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorText } from "@bulkhead/core/fleet";
 import type { HookRun } from "@bulkhead/core/wlbs";
-import { findAccount } from "./accounts.ts";
-import { receiveText } from "./local-socket.ts";
+import { type Account, findAccount } from "./accounts.ts";
+import { openOutputPipe } from "./output-pipe.ts";
 import { runCommand } from "./run-command.ts";
 import { runScript, scriptEnvironment } from "./run-script.ts";
 import { serviceDirectory, shellWords } from "./transient-unit.ts";
@@ -35,8 +34,7 @@ export interface HookLauncher {
 }
 
 export function createHookLauncher(): HookLauncher {
-  const directory = serviceDirectory();
-  if (directory === null) return { run: runAsChild, isRestarting: async () => false };
+  if (serviceDirectory() === null) return { run: runAsChild, isRestarting: async () => false };
   let cleanup: Promise<void> | null = null;
   return {
     async run(run, control) {
@@ -44,7 +42,7 @@ export function createHookLauncher(): HookLauncher {
       await cleanup;
       const account = await findAccount(run.user, run.group);
       if ("problem" in account) return notStarted(account.problem);
-      return runWithOutput(run, control, directory).catch((error: unknown) => notStarted(errorText(error)));
+      return runWithOutput(run, control, account).catch((error: unknown) => notStarted(errorText(error)));
     },
     // Without a job, the agent got a plain signal, and systemd restarts it.
     isRestarting: async () => !/\sstop\s/.test(await systemctl("list-jobs", "bulkhead-agent.service")),
@@ -72,8 +70,6 @@ const unitPrefix = "bulkhead-hook-";
 const marginMs = 30_000;
 /** A program that a hook leaves running keeps its output open. */
 const lastOutputMs = 250;
-/** systemd's exit code if it cannot open a unit's standard output. */
-const noOutputExit = 209;
 
 async function systemctl(...args: string[]): Promise<string> {
   return (await runCommand("systemctl", ["--plain", "--no-legend", ...args])).stdout;
@@ -87,26 +83,22 @@ async function killLeftovers(): Promise<void> {
   await systemctl("reset-failed", `${unitPrefix}*`);
 }
 
-/** Output comes through a socket of our own, because `systemd-run --pipe` needs D-Bus, which may be gone at shutdown. */
+/** The output must not go to the journal, where secrets would not be masked. */
 async function runWithOutput(
   run: HookRun,
   { signal, onOutput }: HookControl,
-  directory: string,
+  account: Account,
 ): Promise<HookFailure | null> {
-  const path = join(directory, `${newUnitName()}.sock`);
-  const output = await receiveText(path, onOutput);
-  const failure = await runInUnit(run, signal, `file:${path}`);
-  await Promise.race([output.close(), sleep(lastOutputMs)]);
-  if (failure?.exitCode !== noOutputExit || output.hadWriter() || signal.aborted) return failure;
-  // The hook has not started. Its output must not go to the journal instead, where secrets would not be masked.
-  onOutput("(unavailable: systemd cannot connect to the agent's socket, probably because of SELinux)\n");
-  return runInUnit(run, signal, "null");
+  const output = await openOutputPipe(account, onOutput);
+  try {
+    return await runInUnit(run, signal, output.path);
+  } finally {
+    await Promise.race([output.close(), sleep(lastOutputMs)]);
+  }
 }
 
-const newUnitName = (): string => `${unitPrefix}${randomBytes(6).toString("hex")}.service`;
-
 async function runInUnit(run: HookRun, signal: AbortSignal, output: string): Promise<HookFailure | null> {
-  const unit = newUnitName();
+  const unit = `${unitPrefix}${randomBytes(6).toString("hex")}.service`;
   const kill = (): void => void systemctl("kill", "--signal=KILL", unit);
   signal.addEventListener("abort", kill);
   const startProblem = await new Promise<string | null>((resolve) => {
@@ -130,7 +122,7 @@ async function runInUnit(run: HookRun, signal: AbortSignal, output: string): Pro
 }
 
 function unitArguments(run: HookRun, unit: string, output: string): string[] {
-  const script = `exec ${shellWords([run.command, ...run.args])} </dev/null\n`;
+  const script = `exec ${shellWords([run.command, ...run.args])} </dev/null >${shellWords([output])} 2>&1\n`;
   const properties = [
     // With this type, systemd-run waits for the result.
     "Type=oneshot",
@@ -138,7 +130,7 @@ function unitArguments(run: HookRun, unit: string, output: string): string[] {
     ...(run.group === null ? [] : [`Group=${run.group}`]),
     "StandardInput=data",
     `StandardInputData=${Buffer.from(script).toString("base64")}`,
-    `StandardOutput=${output}`,
+    "StandardOutput=null",
     ...(run.isProbe ? ["LogLevelMax=notice"] : []),
     // Lets it start during a shutdown.
     "DefaultDependencies=no",
@@ -158,6 +150,8 @@ function unitArguments(run: HookRun, unit: string, output: string): string[] {
       ([name, value]) => `--setenv=${name}=${value}`,
     ),
     "--",
+    // See `runInTransientUnit`.
+    "/usr/bin/env",
     "/bin/sh",
   ];
 }

@@ -52,25 +52,6 @@ export async function startLocalServer(options: LocalServerOptions): Promise<Loc
   };
 }
 
-/** Passes on whatever is written to a new socket. `close` resolves once the writers have closed it too. */
-export async function receiveText(
-  path: string,
-  onText: (piece: string) => void,
-): Promise<LocalServer & { hadWriter(): boolean }> {
-  let hadWriter = false;
-  const server = createServer((socket) =>
-    socket
-      .setEncoding("utf8")
-      .on("data", onText)
-      .on("error", () => undefined),
-  );
-  server.once("connection", () => {
-    hadWriter = true;
-  });
-  await once(server.listen(path), "listening");
-  return { hadWriter: () => hadWriter, close: () => new Promise((resolve) => server.close(() => resolve())) };
-}
-
 async function serveOne(socket: Socket, options: LocalServerOptions): Promise<void> {
   socket.on("error", () => socket.destroy());
   try {

@@ -29,7 +29,7 @@ ask_primary() {
 }
 
 ask_through() {
-  said=$(as_user timeout --foreground 60 "$programs/psql" -XqAtw -F ' ' -v ON_ERROR_STOP=1 -d "$1" -c "$2" 2>&1)
+  said=$(as_user "${gnu}timeout" --foreground 60 "$programs/psql" -XqAtw -F ' ' -v ON_ERROR_STOP=1 -d "$1" -c "$2" 2>&1)
 }
 
 rejoin() {
@@ -140,12 +140,12 @@ rewind() {
   stop_server
   # pg_rewind fails at a read-only file, such as a TLS key.
   as_user find "$data" -maxdepth 1 -type f ! -perm -u+w -exec chmod u+w {} +
-  mkdir "$data.rewinding" && sync "${data%/*}/" || retry_later
+  mkdir "$data.rewinding" && "${gnu}sync" "${data%/*}/" || retry_later
   if ! said=$(run_rewind 2>&1); then
     log_event "pg_rewind failed: $(words)"
     exit
   fi
-  make_standby && write_standing replica && rmdir "$data.rewinding" && sync "${data%/*}/"
+  make_standby && write_standing replica && rmdir "$data.rewinding" && "${gnu}sync" "${data%/*}/"
   log_event "rewound to the timeline of $peer"
 }
 
@@ -190,6 +190,11 @@ run_base_backup() {
     as_user xargs -d '\n' "$programs/pg_basebackup" -w -D "$fresh" -d "$connection" --checkpoint=fast --slot="$slot" --no-manifest <"$state/mappings"
 }
 
+# copy_label DIRECTORY: under SELinux, files inherit the label of their directory, and PostgreSQL can read only its own.
+copy_label() {
+  chcon -h --reference="$data" "$1" 2>/dev/null || chcon -h -t postgresql_db_t "$1" 2>/dev/null || :
+}
+
 # Copies the primary into a new directory. The old one is renamed once the copy is complete, and never removed.
 copy() {
   fresh=$data.bulkhead-copy
@@ -203,6 +208,7 @@ copy() {
   ask_primary "SELECT pg_terminate_backend(active_pid), pg_sleep(0.2) FROM pg_replication_slots WHERE slot_name = '$slot' AND active;
     SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = '$slot'; $create_slot" || retry_later
   mkdir -m 700 "$fresh" && chown -h "$OCF_RESKEY_user:" "$fresh" || give_up "Cannot create $fresh on $me."
+  copy_label "$fresh"
   if ! said=$(run_base_backup 2>&1); then
     discard_copy
     give_up "Copying the database from $peer to $me failed: $(echo "$said" | grep -m 1 'error: ' || words)"
@@ -217,7 +223,7 @@ copy() {
     log_event "kept the previous data directory as $kept"
   fi
   said=$(each_tablespace install_tablespace 2>&1) || give_up "Cannot move a new tablespace into place on $me: $(words)"
-  mv -T "$fresh" "$data" && sync "${data%/*}/" || retry_later
+  mv -T "$fresh" "$data" && "${gnu}sync" "${data%/*}/" || retry_later
   [ ! -d "$data.rewinding" ] || rmdir "$data.rewinding"
   forget recopy since-detached
   log_event "copied the database from $peer"

@@ -8,9 +8,9 @@ log_event() {
 show() {
   recall shown "shown-$1" && [ "$shown" = "=$2" ] && return
   if [ -n "$2" ]; then
-    timeout 5 attrd_updater --name "$1-$instance" --update "$(printf '%.700s' "$2" | tr -c '[:print:]' '?')"
+    "${gnu}timeout" 5 attrd_updater --name "$1-$instance" --update "$(printf '%.700s' "$2" | tr -c '[:print:]' '?')"
   else
-    timeout 5 attrd_updater --name "$1-$instance" --delete
+    "${gnu}timeout" 5 attrd_updater --name "$1-$instance" --delete
   fi >/dev/null 2>&1 && printf '=%s\n' "$2" >"$state/shown-$1" || is_unreported=yes
 }
 

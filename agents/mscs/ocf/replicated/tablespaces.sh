@@ -48,7 +48,7 @@ discard_tablespace() {
 
 # Prints the option for pg_basebackup.
 stage_tablespace() {
-  [ -z "$inner" ] || { mkdir -m 700 "$staging" && chown -h "$OCF_RESKEY_user:" "$staging"; } || return
+  [ -z "$inner" ] || { mkdir -m 700 "$staging" && chown -h "$OCF_RESKEY_user:" "$staging" && copy_label "$staging"; } || return
   printf '%s\n' --tablespace-mapping "$location" "$staging" | sed 's/=/\\=/g' | paste -sd =
 }
 
@@ -64,5 +64,5 @@ install_tablespace() {
   fi
   ! find_link "$kept" || as_user ln -sfn "$previous" "$link" || return
   as_user mv "$staging/$subdirectory" "$destination" && rmdir "$staging" &&
-    as_user ln -sfn "$location" "$fresh/pg_tblspc/$oid" && sync "$destination" "$fresh/pg_tblspc"
+    as_user ln -sfn "$location" "$fresh/pg_tblspc/$oid" && "${gnu}sync" "$destination" "$fresh/pg_tblspc"
 }

@@ -40,8 +40,8 @@ import type { WritePolicy } from "../watchdog/handover.ts";
 import { type WatchdogFencing } from "../watchdog/watchdog-fencing.ts";
 import { writeTermKeys } from "../witness/term-keys.ts";
 import type { installWitnessKeys } from "../witness/witness-keys.ts";
-import { writeBootDelay } from "./boot-delay.ts";
 import type { CorosyncConf } from "./corosync-conf.ts";
+import { writeDropIns } from "./drop-ins.ts";
 import { restartQdevice } from "./qdevice.ts";
 
 /**
@@ -102,7 +102,7 @@ export async function bringUp(
   await replaceExampleCluster(tools);
   await watchdog.prepare(wanted.policy, write);
   const changed = await writeFiles(tools, wanted);
-  await writeBootDelay(tools, wanted.policy.tokenMs);
+  await writeDropIns(tools, wanted.policy.tokenMs);
   const isFirst = !(await hasCib(paths));
   if (isFirst) await tools.checkAddresses(wanted.policy, () => Promise.resolve(null));
   if (isFirst) await seedCib(paths, newCib(model, [fenceDelay(tools.clock.nowMs() + fenceDelayMs)]));

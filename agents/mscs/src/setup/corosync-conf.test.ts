@@ -36,6 +36,13 @@ it("changes the only link at once when the other node is offline, and always lea
   expect(it.module.status()).not.toHaveProperty("mscs.pendingLinks");
 });
 
+it("reloads a new token twice, so that the links' timers follow it", async () => {
+  await using it = await createHarness();
+  const files = await running(it);
+  await it.module.apply(nodePolicy({ ...policy, tokenMs: 4_321 }), secrets);
+  expect(files.map((file) => /token: (\d+)/.exec(file)?.[1])).toEqual(["4321", "4321"]);
+});
+
 it("keeps the old link until the other node responds on the new one, and reports that", async () => {
   await using it = await createHarness();
   const files = await running(it);

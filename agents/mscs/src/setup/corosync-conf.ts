@@ -95,7 +95,11 @@ export class CorosyncConf {
     const steps = isAlone ? stepsWithoutPeer(current, policy) : await this.#stepWithPeer(current, policy);
     const last = steps.at(-1) ?? current;
     if (mustReload || text !== this.#text(target, last)) {
-      const load = () => this.#load(target, [current, ...steps]);
+      const load = async (): Promise<void> => {
+        await this.#load(target, [current, ...steps]);
+        // Through 3.1.10, Corosync derives the links' ping timers from the token before the reload.
+        if (!text.includes(`token: ${policy.tokenMs}\n`)) await runner.reloadCorosync();
+      };
       await (quorum?.isForced ? preserveQuorumDuring(this.#options, load) : load());
     }
     this.#pending = areSameLinks(last, wanted) ? null : { target, text: pendingText(node, policy, last) };

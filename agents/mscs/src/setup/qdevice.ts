@@ -1,6 +1,6 @@
 /**
  * Supervises corosync-qdevice and raises its priority. It exits if the witness does not support TLS yet, and
- * nothing else restarts it, so the pair would be one vote short indefinitely. It also reads its settings only
+ * nothing else restarts it, not even after an update of Corosync, so the pair would be one vote short indefinitely. It also reads its settings only
  * at startup, but restarting it on a lone node would lose quorum and stop the groups. A node without quorum
  * can restart it safely.
  */
@@ -40,12 +40,13 @@ export async function superviseQdevice(
 ): Promise<void> {
   const now = tools.clock.monotonicMs();
   const state = stateOf(tools);
-  if (policy === null || policy.witness === null || policy.engine === "adopted") return;
+  if (policy === null || policy.witness === null) return;
   if (now - state.lastCheckMs < periodMs) return;
   state.lastCheckMs = now;
   const [corosync, device] = await running(["corosync", "corosync-qdevice"]);
   if (corosync?.running !== true) return;
   if (device?.running !== true) return startStoppedQdevice(tools);
+  if (policy.engine === "adopted") return;
   raiseDaemonPriority(device);
   if (state.isRestartDue) await restartQdevice(tools);
 }

@@ -9,8 +9,8 @@ import { readOrNull, removeCib, removeRingState, restoreOriginal } from "../file
 import { removeOcfAgents } from "../ocf-agents.ts";
 import { alertPathsIn, removeAlerts } from "../tracker/alert-agent.ts";
 import { removeTermKeys } from "../witness/term-keys.ts";
-import { removeBootDelay } from "./boot-delay.ts";
 import type { SetupTools } from "./bring-up.ts";
+import { removeDropIns } from "./drop-ins.ts";
 
 /**
  * Rejects if a daemon does not stop. Nothing is removed in that case, so it can be retried. A cluster that
@@ -40,7 +40,7 @@ async function removeCluster(tools: SetupTools): Promise<void> {
   await stopCluster(tools);
   await tools.watchdog.release();
   await tools.clientMirror.remove();
-  await removeBootDelay(paths);
+  await removeDropIns(paths);
   await removeCib(paths);
   await removeRingState(paths);
   await rm(paths.authkey, { force: true });

@@ -134,6 +134,7 @@ export async function createHarness(node = "db-1"): Promise<Harness> {
     qnetdDefaults: join(directory, "etc/qnetd"),
     sbdOptions: join(directory, "etc/sbd"),
     corosyncDropIn: join(directory, "etc/corosync.service.d/bulkhead.conf"),
+    pacemakerDropIn: join(directory, "etc/pacemaker.service.d/bulkhead.conf"),
     sbdDropIn: join(directory, "etc/sbd.service.d/bulkhead.conf"),
     softdogModule: join(directory, "etc/softdog.conf"),
     corosyncLogs: join(directory, "log"),

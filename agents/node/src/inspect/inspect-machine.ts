@@ -5,18 +5,24 @@ import { errorText } from "@bulkhead/core/fleet";
 import { type CommandResult, parseMachineQuery } from "@bulkhead/protocol";
 import { runWithLongTimeout as run } from "../firewall/read-firewall.ts";
 import { readDisks } from "../machine/disks.ts";
+import { localAddresses } from "../system.ts";
 import { runOutsideSandbox } from "../systemd/outside-sandbox.ts";
 import { automaticUpdates } from "./automatic-updates.ts";
 import { bootUnitReader } from "./boot-units.ts";
 import { conntrackTable } from "./conntrack.ts";
+import { mergingNics } from "./offloads.ts";
 import { outputOf } from "./output.ts";
 import { loggedPauses } from "./pauses.ts";
+import { selinuxFacts } from "./selinux.ts";
 import { listeningServers } from "./servers.ts";
 
 export async function inspectMachine(text: string): Promise<CommandResult> {
   const query = parseMachineQuery(text);
   if (!query.ok) return { code: "bad-params", message: query.problem };
-  const { units, packages, ports } = query.value;
+  const { units, packages, ports, forwardsFrom, directories = [] } = query.value;
+  const nic = localAddresses()
+    .find(({ address }) => address === forwardsFrom)
+    ?.interface.split(":")[0];
   const bootUnit = bootUnitReader(run);
   // One after the other, to leave CPU time for the heartbeats.
   const data: MachineReport = {
@@ -30,6 +36,8 @@ export async function inspectMachine(text: string): Promise<CommandResult> {
     conntrack: await part(() => conntrackTable("/proc")),
     updates: await part(() => automaticUpdates(run, "/", packages)),
     pauses: await part(() => loggedPauses(run)),
+    merging: await part(() => (nic === undefined ? [] : mergingNics(run, nic))),
+    selinux: await part(() => selinuxFacts(run, "/", directories)),
   };
   return { code: "ok", message: "", data };
 }

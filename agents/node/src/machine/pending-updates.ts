@@ -1,7 +1,7 @@
 /** Counts the updates in the package manager's local lists. It uses no network, and counts only after a change. */
 import { globSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
-import { type Distribution, errorText, knownDistribution } from "@bulkhead/core/fleet";
+import { clusterRepositories, type Distribution, errorText, knownDistribution } from "@bulkhead/core/fleet";
 import type { PendingUpdates } from "@bulkhead/protocol";
 import type { Clock, RunCommand } from "@bulkhead/runtime";
 import { osReleaseOf } from "./system-files.ts";
@@ -48,6 +48,11 @@ const managers: Record<Distribution["family"], PackageManager> = {
       "--cacheonly",
       "--quiet",
       "--setopt=exit_on_lock=1",
+      // Only a machine that has used that repository has its list.
+      ...clusterRepositories.flatMap((id) => [
+        `--setopt=${id}.enabled=1`,
+        `--setopt=${id}.skip_if_unavailable=1`,
+      ]),
       "repoquery",
       "--upgrades",
       "--queryformat=update %{name}.%{arch}\\n",

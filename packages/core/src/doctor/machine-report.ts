@@ -11,6 +11,10 @@ export const machineQuery = z.object({
   packages: rows(name),
   /** The port ranges of a host's rules. Their servers are reported, and all other TCP servers, which may be backends. */
   ports: rows(z.tuple([count, count])),
+  /** An address of the interface that forwards frames to other hosts. */
+  forwardsFrom: name.optional(),
+  /** The data directories of PostgreSQL. */
+  directories: rows(longValue).optional(),
 });
 export type MachineQuery = z.infer<typeof machineQuery>;
 
@@ -66,6 +70,17 @@ export const machineReport = z.object({
   updates: part(automaticUpdates.nullable()),
   /** The pauses that Corosync or the heartbeat thread logged in the last 30 days. */
   pauses: part(rows(z.object({ at: count.max(8.64e15), ms: count }))),
+  /** The NICs that merge received frames (LRO). Without ethtool, those whose driver does by default. Since 0.5, like `selinux`. */
+  merging: part(rows(z.object({ nic: name, isCertain: z.boolean() }))).optional(),
+  /** Null unless SELinux is enforcing. `domain` and `type` are SELinux types. The denials are those of the last day. */
+  selinux: part(
+    z
+      .object({
+        labels: rows(z.object({ path: longValue, type: name })),
+        denials: rows(z.object({ domain: name, type: name, line: sentence })),
+      })
+      .nullable(),
+  ).optional(),
 });
 export type MachineReport = z.infer<typeof machineReport>;
 export type ReportValue<K extends keyof MachineReport> = Extract<

@@ -16,7 +16,9 @@ import type {
   ReportValue,
 } from "./machine-report.ts";
 import type { Member } from "./member.ts";
+import { forwardingAddress, mergingRisks } from "./offloads.ts";
 import type { Risk } from "./risk.ts";
+import { labeledDirectories, selinuxRisks } from "./selinux.ts";
 import { pauseRisks } from "./timers.ts";
 
 export function machineQueryOf(member: Member): MachineQuery {
@@ -25,6 +27,8 @@ export function machineQueryOf(member: Member): MachineQuery {
     units: requiredUnits(member),
     packages: daemonsOf(member),
     ports: ranges.map(({ startPort, endPort }) => [startPort, endPort]),
+    forwardsFrom: forwardingAddress(member),
+    directories: labeledDirectories(member),
   };
 }
 
@@ -40,6 +44,8 @@ const topics: Record<keyof MachineReport, string> = {
   conntrack: "connection tracking table",
   updates: "automatic updates",
   pauses: "past pauses",
+  merging: "offloads of the network interface",
+  selinux: "SELinux labels",
 };
 
 export function machineRisks(member: Member, inspection: MachineInspection): Risk[] {
@@ -79,6 +85,8 @@ export function machineRisks(member: Member, inspection: MachineInspection): Ris
     ...judge("conntrack", report.conntrack, (table) => conntrackRisks(member, table)),
     ...judge("disks", report.disks, (disks) => diskRisks(member, disks, lowDisks)),
     ...judge("clock", report.clock, (isSynchronized) => (isSynchronized ? [] : [driftRisk(member)])),
+    ...judge("merging", report.merging ?? { value: [] }, (nics) => mergingRisks(member, nics)),
+    ...judge("selinux", report.selinux ?? { value: null }, (found) => selinuxRisks(member, found)),
     ...skewRisks(member, clockAheadMs ?? 0),
   ];
 }

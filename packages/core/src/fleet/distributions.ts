@@ -62,11 +62,17 @@ const ubuntu: Distribution = {
   },
 };
 
-/** Pacemaker and Corosync are in the High Availability repository, which is disabled by default. */
+/**
+ * The IDs of the High Availability repository, which is disabled by default. A wider pattern would select its variants for other
+ * subscriptions. They are enabled with --setopt, because --enablerepo fails if one doesn't exist.
+ */
+export const clusterRepositories = ["highavailability", "rhel-*-highavailability-rpms"];
+const withClusterRepository = clusterRepositories.map((id) => `--setopt='${id}.enabled=1'`).join(" ");
+
 const redhat: Distribution = {
   family: "redhat",
-  install: "dnf install --enablerepo='*highavailability*'",
-  installUnattended: "dnf install -y --enablerepo='*highavailability*'",
+  install: `dnf install ${withClusterRepository}`,
+  installUnattended: `dnf install -y ${withClusterRepository}`,
   packages: {
     pair: "pacemaker pacemaker-cli corosync corosync-qdevice resource-agents nftables nss-tools openssl",
     witness: "corosync-qnetd nss-tools openssl",

@@ -42,8 +42,8 @@ export interface SimulateInput {
 export async function simulate(run: Execute, input: SimulateInput): Promise<Prediction> {
   const { policy, state, event, live } = input;
   const membership = membershipAfter(policy, state, event);
-  const start = await runCrmSimulate(run, live ?? newPair(policy), live === null ? nodesUp(policy) : []);
-  const [cib, running] = live === null ? [start.cib, start.after] : [live, start.before];
+  const cib = live ?? (await runCrmSimulate(run, newPair(policy), nodesUp(policy))).cib;
+  const { running } = await runCrmSimulate(run, cib, []);
   const simulation = simulationOf(cib, {
     policy,
     state,
@@ -51,7 +51,9 @@ export async function simulate(run: Execute, input: SimulateInput): Promise<Pred
     membership,
     running: servingNodes(policy, running),
   });
-  const { graph, after } = await runCrmSimulate(run, simulation.cib, simulation.args);
+  const { graph, cib: result } = await runCrmSimulate(run, simulation.cib, simulation.args);
+  // Since Pacemaker 2.1.8, the output ends at an injected event, so only the saved CIB shows the result.
+  const { running: after } = await runCrmSimulate(run, result, []);
   const steps = stepsFromGraph(graph, nameIn(policy, event));
   return {
     hasQuorum: membership.hasQuorum,
@@ -107,8 +109,8 @@ function servingNodes({ groups, engine }: MscsPolicy, running: Running): Map<str
 }
 
 interface SimulationRun {
-  before: Running;
-  after: Running;
+  /** In the CIB that it was given. */
+  running: Running;
   graph: XmlElement;
   /** The resulting CIB. */
   cib: XmlElement;
@@ -132,8 +134,7 @@ async function runCrmSimulate(
     );
     const result = parseXml(output, "pacemaker-result");
     return {
-      before: runningFrom(child(result, "cluster_status")),
-      after: runningFrom(child(result, "revised_cluster_status")),
+      running: runningFrom(child(result, "cluster_status")),
       graph: parseXml(await readFile(graph, "utf8"), "transition_graph"),
       cib: parseXml(await readFile(next, "utf8"), "cib"),
     };

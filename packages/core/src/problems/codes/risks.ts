@@ -119,6 +119,22 @@ export const riskCodes = {
     fix: "Raise `net.netfilter.nf_conntrack_max`.",
     incident: "never",
   },
+  "frames-merged": {
+    title: "A NIC merges the frames that its host forwards",
+    severity: "error",
+    impact: "In direct mode, large requests crawl or stall, while health checks pass.",
+    causes: "Large receive offload (LRO) is on, as it is by default on VMware and Hyper-V.",
+    fix: "Run `ethtool -K NIC lro off`. To keep that, set `large-receive-offload: false` in netplan, or `ethtool.feature-lro off` in NetworkManager.",
+    incident: "never",
+  },
+  "selinux-denies": {
+    title: "SELinux blocks a server",
+    severity: "warn",
+    impact: 'The server can fail with "Permission denied", possibly only after a failover.',
+    causes: "A data directory or a port outside the distribution's defaults has no label.",
+    fix: "Label it on both nodes, with `semanage fcontext` and `restorecon`, or with `semanage port`.",
+    incident: "never",
+  },
   "unattended-upgrades": {
     title: "Automatic updates can restart the cluster",
     severity: "error",

@@ -1,0 +1,40 @@
+/** Bulkhead's additions to the units of Corosync and Pacemaker. They take effect without a restart. */
+import { rm, rmdir } from "node:fs/promises";
+import { dirname } from "node:path";
+import { corosyncConfHeader, type PacemakerRunner } from "@bulkhead/pacemaker";
+import { type ClusterPaths, writeIfChanged } from "../files.ts";
+
+/** In hundredths of a second. It counts from the start of PID 1, because a container shares the kernel's uptime. */
+const bootAge = '$$(($$(cut -d . -f 1 /proc/uptime)00 - $$(cut -d " " -f 22 /proc/1/stat)))';
+
+/**
+ * Keeps Corosync from starting until the peer has noticed this node's reset, which takes 1.5 tokens. A node that is back sooner can win
+ * the witness's vote, which stops the peer's groups, or be shut out by the late result of its own fencing.
+ */
+function bootDelay(tokenMs: number): string {
+  const delayS = Math.ceil((2 * tokenMs) / 1000);
+  return `ExecStartPre=-/bin/sh -c 'while [ ${bootAge} -lt ${delayS * 100} ]; do sleep 0.2; done'`;
+}
+
+/** Servers run in Pacemaker's unit, which systemd would stop when the kernel kills one of their processes. */
+const surviveOutOfMemory = "OOMPolicy=continue";
+
+export async function writeDropIns(
+  { paths, runner }: { paths: ClusterPaths; runner: PacemakerRunner },
+  tokenMs: number,
+): Promise<void> {
+  const write = (path: string, line: string): Promise<boolean> =>
+    writeIfChanged(path, `${corosyncConfHeader}\n[Service]\n${line}\n`, 0o644);
+  const changes = [
+    await write(paths.corosyncDropIn, bootDelay(tokenMs)),
+    await write(paths.pacemakerDropIn, surviveOutOfMemory),
+  ];
+  if (changes.includes(true)) await runner.units.reload();
+}
+
+export async function removeDropIns({ corosyncDropIn, pacemakerDropIn }: ClusterPaths): Promise<void> {
+  for (const path of [corosyncDropIn, pacemakerDropIn]) {
+    await rm(path, { force: true });
+    await rmdir(dirname(path)).catch(() => undefined);
+  }
+}
