@@ -24,6 +24,7 @@ const allowed: Record<string, readonly string[]> = {
     "api/conditions",
     "api/usage-text",
     "core",
+    "spec/document",
     "spec/editor",
     "spec/keepalived",
     "ui",
@@ -52,7 +53,9 @@ const allowed: Record<string, readonly string[]> = {
     "core/secrets",
     "core/services",
     "core/history",
-    // `bulkhead import cib`, loaded when it is asked for.
+    // `bulkhead init` and `bulkhead import cib`, loaded when they are asked for.
+    "core/draft",
+    "core/proposal",
     "pacemaker",
     "spec",
     "types:core",

@@ -1,13 +1,5 @@
 /** The draft without YAML: every cluster and pair, with links to the forms. It includes objects that are not deployed yet. */
 
-import { formatList, isSameJson } from "@bulkhead/core/fleet";
-import { resourceTitle } from "@bulkhead/core/mscs";
-import { Notice } from "@bulkhead/ui/notice.tsx";
-import { ChevronRight, Plus } from "lucide-react";
-import { type ReactNode, useMemo } from "react";
-import { ActionLink } from "../actions/action-link.tsx";
-import { rulesOf } from "../fleet-file/cluster-rules.ts";
-import { tryReadFleetData } from "../fleet-file/fleet-document.ts";
 import {
   entriesAt,
   listAt,
@@ -16,7 +8,15 @@ import {
   type PlainMap,
   plainAt,
   textAt,
-} from "../fleet-file/plain-data.ts";
+} from "@bulkhead/core/draft/plain-data";
+import { formatList, isSameJson } from "@bulkhead/core/fleet";
+import { resourceTitle } from "@bulkhead/core/mscs";
+import { tryReadFleetData } from "@bulkhead/spec/document";
+import { Notice } from "@bulkhead/ui/notice.tsx";
+import { ChevronRight, Plus } from "lucide-react";
+import { type ReactNode, useMemo } from "react";
+import { ActionLink } from "../actions/action-link.tsx";
+import { rulesOf } from "../fleet-file/cluster-rules.ts";
 import { typeOf } from "../mscs/forms/resource-values.ts";
 import {
   clusterFormPath,

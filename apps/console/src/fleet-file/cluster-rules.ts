@@ -1,7 +1,8 @@
 /** The port rules of a cluster in the fleet file. */
+
+import { mapAt, type PlainMap, plainAt } from "@bulkhead/core/draft/plain-data";
 import { onlyFields } from "@bulkhead/core/fleet";
 import { clusterFields } from "@bulkhead/core/wlbs";
-import { mapAt, type PlainMap, plainAt } from "./plain-data.ts";
 
 /** A cluster without `rules` has the default rule. */
 export function rulesOf(cluster: PlainMap): PlainMap {

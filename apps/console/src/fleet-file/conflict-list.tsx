@@ -1,7 +1,8 @@
 /** Lists the values that two edits changed differently. */
+
+import type { Plain } from "@bulkhead/core/draft/plain-data";
+import { inlineYaml } from "@bulkhead/spec/document/yaml-splice";
 import type { Conflict } from "./merge.ts";
-import type { Plain } from "./plain-data.ts";
-import { inlineYaml } from "./yaml-splice.ts";
 
 const valueText = (value: Plain | undefined) => (value === undefined ? "removed" : inlineYaml(value));
 

@@ -1,7 +1,8 @@
 /** No change is lost: neither an earlier one in the draft, nor one that another user has deployed. */
+
+import { readFleetData } from "@bulkhead/spec/document";
 import { expect, test } from "vitest";
 import { emptyDraft, rebase, upToDate, withChange, withoutLastChange } from "./draft-changes.ts";
-import { readFleetData } from "./fleet-document.ts";
 
 const yaml = `version: 1
 wlbs:

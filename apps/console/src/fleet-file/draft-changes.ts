@@ -1,8 +1,9 @@
 /** Adds changes to the draft, and keeps it up to date with what others deploy. */
+
+import type { Path } from "@bulkhead/core/draft/plain-data";
 import { formatList } from "@bulkhead/core/fleet";
 import type { Draft, Revision } from "./draft.ts";
 import { type Conflict, mergeFiles, type Side } from "./merge.ts";
-import type { Path } from "./plain-data.ts";
 import { kindAt, withRename } from "./rename.ts";
 
 /** An edit of the fleet file. The draft may have changed since `before` was read. */

@@ -1,8 +1,16 @@
 /** Three-way merges of fleet files as they are written. Unlike the controller's merge of intents, they keep the text. */
+
+import {
+  isPlainMap,
+  keysOfAll,
+  mapAt,
+  type Path,
+  type Plain,
+  plainAt,
+} from "@bulkhead/core/draft/plain-data";
 import { isSameJson, mergeLines } from "@bulkhead/core/fleet";
+import { newlineOf, readFleetData, tryReadFleetData, withFleetData } from "@bulkhead/spec/document";
 import { Lexer } from "yaml";
-import { newlineOf, readFleetData, tryReadFleetData, withFleetData } from "./fleet-document.ts";
-import { isPlainMap, keysOfAll, mapAt, type Path, type Plain, plainAt } from "./plain-data.ts";
 
 export interface Versions<Value> {
   base: Value;

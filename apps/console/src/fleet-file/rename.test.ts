@@ -1,6 +1,6 @@
+import { mapAt } from "@bulkhead/core/draft/plain-data";
+import { readFleetData, valueAt } from "@bulkhead/spec/document";
 import { expect, it } from "vitest";
-import { readFleetData, valueAt } from "./fleet-document.ts";
-import { mapAt } from "./plain-data.ts";
 import { withRename } from "./rename.ts";
 
 const file = `version: 1

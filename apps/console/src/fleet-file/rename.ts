@@ -1,7 +1,5 @@
 /** Renames a cluster, pair, port rule, group or resource in a fleet file, together with every reference to it. */
-import { findName, isSameName } from "@bulkhead/core/fleet";
-import { resourceTypes } from "@bulkhead/core/mscs";
-import { type NameChange, readFleetData, withFleetData, withReplacedNames } from "./fleet-document.ts";
+
 import {
   entriesAt,
   keysOfAll,
@@ -12,7 +10,10 @@ import {
   plainAt,
   setAt,
   textAt,
-} from "./plain-data.ts";
+} from "@bulkhead/core/draft/plain-data";
+import { findName, isSameName } from "@bulkhead/core/fleet";
+import { resourceTypes } from "@bulkhead/core/mscs";
+import { type NameChange, readFleetData, withFleetData, withReplacedNames } from "@bulkhead/spec/document";
 
 /** The fields of a group that name other groups of its pair. */
 export const groupLinks = ["dependsOn", "startsAfter", "runsWith", "apartFrom"] as const;

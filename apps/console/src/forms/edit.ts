@@ -1,6 +1,7 @@
 /** A form's change to the fleet file. */
+
+import { type Path, type PlainMap, plainAt, setAt } from "@bulkhead/core/draft/plain-data";
 import { mergeData } from "../fleet-file/merge.ts";
-import { type Path, type PlainMap, plainAt, setAt } from "../fleet-file/plain-data.ts";
 
 export interface Edit {
   /** For the draft's list of changes, such as "Add port rule https to web". */

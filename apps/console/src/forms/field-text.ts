@@ -1,6 +1,7 @@
 /** Converts between the text in a form field and its value in the fleet file. */
+
+import type { Plain } from "@bulkhead/core/draft/plain-data";
 import type { Shape } from "@bulkhead/core/fleet";
-import type { Plain } from "../fleet-file/plain-data.ts";
 
 /** Converts a scalar from the fleet file to field text. Anything else yields the fallback. */
 export function toFieldText(value: unknown, fallback = ""): string {

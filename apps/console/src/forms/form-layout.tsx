@@ -1,5 +1,8 @@
 /** The layout of every form, with the buttons that add its change or a removal to the draft. */
+
+import { type Path, plainAt } from "@bulkhead/core/draft/plain-data";
 import { errorText, isSameJson, nameProblem } from "@bulkhead/core/fleet";
+import { withFleetData } from "@bulkhead/spec/document";
 import { buttonVariants } from "@bulkhead/ui/button-variants.ts";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { Page } from "@bulkhead/ui/page.tsx";
@@ -8,9 +11,7 @@ import { type FieldValues, FormProvider, type UseFormReturn, useFormContext } fr
 import { ActionButton } from "../actions/action-button.tsx";
 import { ConflictList } from "../fleet-file/conflict-list.tsx";
 import { type Rename, upToDate, withChange, withRenamed } from "../fleet-file/draft-changes.ts";
-import { withFleetData } from "../fleet-file/fleet-document.ts";
 import type { Conflict } from "../fleet-file/merge.ts";
-import { type Path, plainAt } from "../fleet-file/plain-data.ts";
 import { useDraft } from "../fleet-file/use-draft.ts";
 import { Link } from "../link.tsx";
 import { goTo } from "../navigation.ts";

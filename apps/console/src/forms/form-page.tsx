@@ -1,20 +1,20 @@
 /** Loads the draft for a form. The form keeps the version that it was opened with, and its change is merged on submit. */
 import type { FleetSnapshot } from "@bulkhead/api";
+import { type Machine, machinesOf } from "@bulkhead/core/draft/machines";
+import type { PlainMap } from "@bulkhead/core/draft/plain-data";
 import { errorText } from "@bulkhead/core/fleet";
+import { readFleetData } from "@bulkhead/spec/document";
 import { EmptyState, LoadingSkeleton, Page } from "@bulkhead/ui/page.tsx";
 import { createContext, type ReactNode, use, useState } from "react";
 import { ActionLink } from "../actions/action-link.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import type { Draft, Revision } from "../fleet-file/draft.ts";
 import { upToDate } from "../fleet-file/draft-changes.ts";
-import { readFleetData } from "../fleet-file/fleet-document.ts";
-import type { PlainMap } from "../fleet-file/plain-data.ts";
 import { useDraft } from "../fleet-file/use-draft.ts";
 import { useFleetFile } from "../fleet-file/use-fleet-file.ts";
 import { useFleet } from "../live/live-provider.tsx";
 import { useSearchParams } from "../navigation.ts";
 import { draftPath } from "../paths.ts";
-import { type Machine, machinesOf } from "./machines.ts";
 
 interface Opened {
   yaml: string;

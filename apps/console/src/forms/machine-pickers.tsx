@@ -1,4 +1,6 @@
 /** Pickers for machines. A machine that cannot take the role is listed as unavailable, with the reason. */
+
+import { cidrText, type Machine, type Role, whyUnavailable } from "@bulkhead/core/draft/machines";
 import { cn } from "@bulkhead/ui/cn.ts";
 import { FieldNote } from "@bulkhead/ui/field.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
@@ -6,7 +8,6 @@ import { useId } from "react";
 import { useController } from "react-hook-form";
 import { ActionLink } from "../actions/action-link.tsx";
 import type { SelectOption } from "./fields.tsx";
-import { cidrText, type Machine, type Role, whyUnavailable } from "./machines.ts";
 
 /** Available machines come first. */
 function choicesOf(machines: readonly Machine[], role: Role): { machine: Machine; why: string | null }[] {

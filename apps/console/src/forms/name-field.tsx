@@ -1,10 +1,11 @@
 /** The name field of an object. For an existing one, it shows what a rename costs, or why it is refused. */
+
+import type { Path } from "@bulkhead/core/draft/plain-data";
 import { coversCluster } from "@bulkhead/core/people";
 import { useFormContext } from "react-hook-form";
 import { EffectList } from "../actions/confirmation.tsx";
 import { disruptiveFirst } from "../actions/effect.ts";
 import { useMe } from "../auth/role.ts";
-import type { Path } from "../fleet-file/plain-data.ts";
 import { kindAt, namesTaken } from "../fleet-file/rename.ts";
 import { FormText } from "./fields.tsx";
 import { useOpenedDraft } from "./form-page.tsx";

@@ -1,8 +1,9 @@
 /** Fields for addresses and interfaces, based on the machines' inventory. */
+
+import { commonSubnets, type Machine, userOf, withPrefix } from "@bulkhead/core/draft/machines";
 import { canonicalAddress, formatList, parseCidr } from "@bulkhead/core/fleet";
 import { FormSelect, FormText } from "./fields.tsx";
 import { useOpenedDraft } from "./form-page.tsx";
-import { commonSubnets, type Machine, userOf, withPrefix } from "./machines.ts";
 import type { ValidationResult } from "./validators.ts";
 
 interface AddressFieldProps {

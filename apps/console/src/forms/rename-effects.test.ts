@@ -1,5 +1,5 @@
+import { type PlainMap, setAt } from "@bulkhead/core/draft/plain-data";
 import { expect, it } from "vitest";
-import { type PlainMap, setAt } from "../fleet-file/plain-data.ts";
 import { renameBlockedBy, renameConflict, renameEffects } from "./rename-effects.ts";
 
 const file: PlainMap = {

@@ -1,7 +1,5 @@
 /** The effects of a rename. The planner has no rename: it removes the old object and creates the new one. */
-import { formatList } from "@bulkhead/core/fleet";
-import { disruptive, type Effect, harmless } from "../actions/effect.ts";
-import { rulesOf } from "../fleet-file/cluster-rules.ts";
+
 import {
   entriesAt,
   listAt,
@@ -10,7 +8,10 @@ import {
   type PlainMap,
   plainAt,
   textAt,
-} from "../fleet-file/plain-data.ts";
+} from "@bulkhead/core/draft/plain-data";
+import { formatList } from "@bulkhead/core/fleet";
+import { disruptive, type Effect, harmless } from "../actions/effect.ts";
+import { rulesOf } from "../fleet-file/cluster-rules.ts";
 import { kindAt, referencesTo } from "../fleet-file/rename.ts";
 
 interface Files {

@@ -1,6 +1,7 @@
 /** Converts schema fields to and from form values. Defaults are not written. */
+
+import { mapAt, type Plain, type PlainMap, unlessEmpty } from "@bulkhead/core/draft/plain-data";
 import { type Field, isRecord, type Shape, writtenDefault } from "@bulkhead/core/fleet";
-import { mapAt, type Plain, type PlainMap, unlessEmpty } from "../fleet-file/plain-data.ts";
 import { hasOneItemPerLine, parametersText, parseFieldText, toFieldText } from "./field-text.ts";
 
 /** Values by field name: a boolean, the typed text, or the settings of a nested object. */

@@ -1,4 +1,6 @@
 /** Client-side validation for form fields. The planner does the authoritative validation. */
+
+import { isPlainMap, mapAt, omitUndefined, type Plain } from "@bulkhead/core/draft/plain-data";
 import {
   type Field,
   type FieldError,
@@ -11,7 +13,6 @@ import {
   sentence,
   writtenDefault,
 } from "@bulkhead/core/fleet";
-import { isPlainMap, mapAt, omitUndefined, type Plain } from "../fleet-file/plain-data.ts";
 import { itemsOf, parseFieldText, splitLines } from "./field-text.ts";
 
 export type ValidationResult = true | string;

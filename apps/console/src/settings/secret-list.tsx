@@ -1,6 +1,8 @@
 /** Lists the named secrets with where they are deployed, and adds, replaces and removes them. */
 import type { SecretView } from "@bulkhead/api";
+import { keysOfAll, type PlainMap } from "@bulkhead/core/draft/plain-data";
 import { formatList } from "@bulkhead/core/fleet";
+import { tryReadFleetData } from "@bulkhead/spec/document";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { Field, inputStyles } from "@bulkhead/ui/field.tsx";
@@ -13,8 +15,6 @@ import { ActionLink } from "../actions/action-link.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
 import { useMe } from "../auth/role.ts";
-import { tryReadFleetData } from "../fleet-file/fleet-document.ts";
-import { keysOfAll, type PlainMap } from "../fleet-file/plain-data.ts";
 import { useDraft } from "../fleet-file/use-draft.ts";
 import { useFleetFile } from "../fleet-file/use-fleet-file.ts";
 import { SecretDialog } from "../forms/secrets/secret-dialog.tsx";

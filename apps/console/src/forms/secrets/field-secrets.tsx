@@ -1,4 +1,6 @@
 /** The controls below a form field that can refer to secrets, so that no password is typed into the fleet file. */
+
+import { entriesAt } from "@bulkhead/core/draft/plain-data";
 import { isSameName } from "@bulkhead/core/fleet";
 import { referencesIn, secretsUsedBy } from "@bulkhead/core/secrets";
 import { Button } from "@bulkhead/ui/button.tsx";
@@ -9,7 +11,6 @@ import { createContext, type ReactNode, use, useState } from "react";
 import { useFormContext } from "react-hook-form";
 import { ActionButton } from "../../actions/action-button.tsx";
 import { useMe } from "../../auth/role.ts";
-import { entriesAt } from "../../fleet-file/plain-data.ts";
 import { toFieldText } from "../field-text.ts";
 import { useOpenedDraft } from "../form-page.tsx";
 import { validateParameters } from "../validators.ts";

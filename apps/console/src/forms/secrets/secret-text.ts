@@ -1,8 +1,8 @@
 /** Where a secret is used, and how a reference to it is written into a form field. */
 import type { SecretView } from "@bulkhead/api";
+import { entriesAt, mapAt, type PlainMap } from "@bulkhead/core/draft/plain-data";
 import { formatList, isSameName, mask } from "@bulkhead/core/fleet";
 import { literalsIn, maskLiterals, secretReference, secretsUsedBy } from "@bulkhead/core/secrets";
-import { entriesAt, mapAt, type PlainMap } from "../../fleet-file/plain-data.ts";
 import { parametersText, parseParameters, splitLines } from "../field-text.ts";
 
 /** The fields that can refer to a secret: NAME=VALUE lines, one argument per line, or a command line. */

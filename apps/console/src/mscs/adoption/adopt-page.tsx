@@ -1,6 +1,7 @@
 /** Previews the adoption of an existing pair: what is kept, rewritten or unsupported, and its fleet file. */
 import { plural } from "@bulkhead/core/format";
 import type { AdoptionItem, AdoptionReport } from "@bulkhead/core/mscs";
+import { mergePairs } from "@bulkhead/spec/document";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { CopyBlock } from "@bulkhead/ui/copy.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
@@ -11,7 +12,6 @@ import { useQuery } from "@tanstack/react-query";
 import { ActionLink } from "../../actions/action-link.tsx";
 import { ErrorNotice } from "../../api/error-notice.tsx";
 import { useTRPC } from "../../api/trpc.ts";
-import { mergePairs } from "../../fleet-file/fleet-document.ts";
 import { useAddToDraft } from "../../fleet-file/use-add-to-draft.ts";
 import { Link } from "../../link.tsx";
 import { useSearchParams } from "../../navigation.ts";

@@ -1,5 +1,5 @@
 /** Routes to the forms for pairs, groups and resources. */
-import { plainAt } from "../../fleet-file/plain-data.ts";
+import { plainAt } from "@bulkhead/core/draft/plain-data";
 import { FormPage, NotInFile, useOpenedDraft } from "../../forms/form-page.tsx";
 import { useSearchParams } from "../../navigation.ts";
 import { GroupForm } from "./group-form.tsx";

@@ -1,4 +1,6 @@
 /** The fencing section of the pair form: the fence devices in the order in which they are tried, and the watchdog. */
+
+import type { Machine } from "@bulkhead/core/draft/machines";
 import { attemptParameter, fenceDeviceId, fencingFields } from "@bulkhead/core/mscs";
 import { isFencePassword, referencesIn } from "@bulkhead/core/secrets";
 import { Button } from "@bulkhead/ui/button.tsx";
@@ -7,7 +9,6 @@ import { Plus, Trash2 } from "lucide-react";
 import { useFieldArray, useFormContext } from "react-hook-form";
 import { parseParameters } from "../../forms/field-text.ts";
 import { FormSection, FormText, FormTextarea } from "../../forms/fields.tsx";
-import type { Machine } from "../../forms/machines.ts";
 import { FieldSecrets } from "../../forms/secrets/field-secrets.tsx";
 import { type ValidationResult, validateField, validateParameters } from "../../forms/validators.ts";
 import type { PairValues } from "./pair-values.ts";

@@ -1,7 +1,8 @@
 /** The form for the properties of an existing group. */
+
+import { listAt, mapAt, setAt } from "@bulkhead/core/draft/plain-data";
 import { onlyFields } from "@bulkhead/core/fleet";
 import { useForm } from "react-hook-form";
-import { listAt, mapAt, setAt } from "../../fleet-file/plain-data.ts";
 import { groupLinks } from "../../fleet-file/rename.ts";
 import { withOutput } from "../../forms/edit.ts";
 import { FieldRow, FormSection, FormSelect } from "../../forms/fields.tsx";

@@ -1,7 +1,8 @@
 /** Converts a group between the fleet file and form values. Defaults are not written. */
+
+import { listAt, type Plain, type PlainMap, plainAt } from "@bulkhead/core/draft/plain-data";
 import { policyFields } from "@bulkhead/core/fleet";
 import { groupFields } from "@bulkhead/core/mscs";
-import { listAt, type Plain, type PlainMap, plainAt } from "../../fleet-file/plain-data.ts";
 import { type Settings, toFileValues, toFormValues } from "../../forms/settings.ts";
 
 /** Failback has its own controls. */

@@ -1,12 +1,13 @@
 /** Creates a group together with its address, disk and service, so that it is never empty. */
+
+import { fullAddress, machinesNamed } from "@bulkhead/core/draft/machines";
+import { listAt, mapAt, plainAt, setAt, textAt } from "@bulkhead/core/draft/plain-data";
 import { type Field, formatList } from "@bulkhead/core/fleet";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { useForm, useFormContext, useWatch } from "react-hook-form";
-import { listAt, mapAt, plainAt, setAt, textAt } from "../../fleet-file/plain-data.ts";
 import { FormCheckbox, FormSection, FormSelect } from "../../forms/fields.tsx";
 import { FormLayout } from "../../forms/form-layout.tsx";
 import { useOpenedDraft } from "../../forms/form-page.tsx";
-import { fullAddress, machinesNamed } from "../../forms/machines.ts";
 import { NameField } from "../../forms/name-field.tsx";
 import { AddressField } from "../../forms/network-fields.tsx";
 import { MoreSettings, SettingFields } from "../../forms/setting-field.tsx";

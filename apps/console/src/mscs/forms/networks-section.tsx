@@ -1,9 +1,10 @@
 /** The networks section of the pair form, which suggests subnets that both nodes share. */
+
+import { commonSubnets, type Machine, machinesNamed } from "@bulkhead/core/draft/machines";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Plus, Trash2 } from "lucide-react";
 import { useFieldArray, type useForm } from "react-hook-form";
 import { FormSection, FormSelect, FormText } from "../../forms/fields.tsx";
-import { commonSubnets, type Machine, machinesNamed } from "../../forms/machines.ts";
 import { validateName, validateSubnet } from "../../forms/validators.ts";
 import type { PairValues } from "./pair-values.ts";
 

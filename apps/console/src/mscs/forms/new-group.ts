@@ -1,4 +1,6 @@
 /** Turns the group wizard's values into a group with an address, a disk and a service that depends on both. */
+
+import { type PlainMap, unlessEmpty } from "@bulkhead/core/draft/plain-data";
 import { formatList, onlyFields } from "@bulkhead/core/fleet";
 import {
   groupFields,
@@ -7,7 +9,6 @@ import {
   resourceType,
   resourceTypes,
 } from "@bulkhead/core/mscs";
-import { type PlainMap, unlessEmpty } from "../../fleet-file/plain-data.ts";
 import { type Settings, toFileValues, toFormValues } from "../../forms/settings.ts";
 
 export interface NewGroupValues {

@@ -1,14 +1,15 @@
 /** The form for a pair: nodes, witness, networks, fencing and timing. A new pair continues with its first group. */
+
+import { machinesNamed } from "@bulkhead/core/draft/machines";
+import { mapAt, setAt, textAt } from "@bulkhead/core/draft/plain-data";
 import { withoutWitness } from "@bulkhead/core/mscs";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { useForm, useFormContext, useWatch } from "react-hook-form";
-import { mapAt, setAt, textAt } from "../../fleet-file/plain-data.ts";
 import { withOutput } from "../../forms/edit.ts";
 import { FieldRow, FormSection, FormSelect } from "../../forms/fields.tsx";
 import { FormLayout } from "../../forms/form-layout.tsx";
 import { useOpenedDraft } from "../../forms/form-page.tsx";
 import { machineOptions, TooFewMachines } from "../../forms/machine-pickers.tsx";
-import { machinesNamed } from "../../forms/machines.ts";
 import { NameField } from "../../forms/name-field.tsx";
 import { MoreSettings } from "../../forms/setting-field.tsx";
 import { draftPath, groupFormPath } from "../../paths.ts";

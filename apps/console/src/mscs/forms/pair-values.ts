@@ -1,6 +1,5 @@
 /** Converts a pair between the fleet file and form values. */
-import { onlyFields, policyFields, protectedField } from "@bulkhead/core/fleet";
-import { pairFields } from "@bulkhead/core/mscs";
+
 import {
   entriesAt,
   isPlainMap,
@@ -9,7 +8,9 @@ import {
   type Plain,
   type PlainMap,
   textAt,
-} from "../../fleet-file/plain-data.ts";
+} from "@bulkhead/core/draft/plain-data";
+import { onlyFields, policyFields, protectedField } from "@bulkhead/core/fleet";
+import { pairFields } from "@bulkhead/core/mscs";
 import { parametersText, parseParameters } from "../../forms/field-text.ts";
 import { type Settings, toFileValues, toFormValues } from "../../forms/settings.ts";
 

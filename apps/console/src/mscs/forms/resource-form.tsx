@@ -1,5 +1,7 @@
 /** The form for a resource's properties. Each type's fields come from the registry in core. */
 
+import { fullAddress, machinesNamed } from "@bulkhead/core/draft/machines";
+import { entriesAt, listAt, mapAt, textAt } from "@bulkhead/core/draft/plain-data";
 import { formatList } from "@bulkhead/core/fleet";
 import {
   type ResourceTypeName,
@@ -11,13 +13,11 @@ import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { useState } from "react";
 import { useForm } from "react-hook-form";
-import { entriesAt, listAt, mapAt, textAt } from "../../fleet-file/plain-data.ts";
 import { withOutput } from "../../forms/edit.ts";
 import { toFieldText } from "../../forms/field-text.ts";
 import { FormCheckboxGroup, FormSection } from "../../forms/fields.tsx";
 import { FormLayout } from "../../forms/form-layout.tsx";
 import { useOpenedDraft } from "../../forms/form-page.tsx";
-import { fullAddress, machinesNamed } from "../../forms/machines.ts";
 import { NameField } from "../../forms/name-field.tsx";
 import { AddressField, InterfaceField } from "../../forms/network-fields.tsx";
 import { MoreSettings, SettingField } from "../../forms/setting-field.tsx";

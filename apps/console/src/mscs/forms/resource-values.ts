@@ -1,4 +1,14 @@
 /** Converts a resource between the fleet file and form values. Defaults are not written. */
+
+import {
+  entriesAt,
+  listAt,
+  type Path,
+  type PlainMap,
+  setAt,
+  textAt,
+  unlessEmpty,
+} from "@bulkhead/core/draft/plain-data";
 import { type Field, onlyFields } from "@bulkhead/core/fleet";
 import {
   commonFieldsOf,
@@ -8,15 +18,6 @@ import {
   resourceType,
   resourceTypes,
 } from "@bulkhead/core/mscs";
-import {
-  entriesAt,
-  listAt,
-  type Path,
-  type PlainMap,
-  setAt,
-  textAt,
-  unlessEmpty,
-} from "../../fleet-file/plain-data.ts";
 import { type Settings, toFileValues, toFormValues } from "../../forms/settings.ts";
 
 export interface ResourceValues {

@@ -1,8 +1,9 @@
 /** The timing section of the pair form: a preset, or a token timeout. */
+
+import { type Machine, timersFor } from "@bulkhead/core/draft/machines";
 import { timingPresets } from "@bulkhead/core/mscs";
 import { useFormContext } from "react-hook-form";
 import { FormSection, FormSelect } from "../../forms/fields.tsx";
-import { type Machine, timersFor } from "../../forms/machines.ts";
 import { SettingFields } from "../../forms/setting-field.tsx";
 import { useSuggestion } from "../../forms/use-suggestion.ts";
 import { type PairValues, tokenSettings } from "./pair-values.ts";

@@ -1,8 +1,9 @@
 /** Forms write the chosen values to the fleet file and omit defaults. */
+
+import { mapAt } from "@bulkhead/core/draft/plain-data";
 import { type ResourceTypeName, resourceFields, resourceType, resourceTypes } from "@bulkhead/core/mscs";
+import { readFleetData, valueAt, withFleetData } from "@bulkhead/spec/document";
 import { expect, test } from "vitest";
-import { readFleetData, valueAt, withFleetData } from "../../fleet-file/fleet-document.ts";
-import { mapAt } from "../../fleet-file/plain-data.ts";
 import { withOutput } from "../../forms/edit.ts";
 import { validateField, validateName, validateNumber, validateParameters } from "../../forms/validators.ts";
 import { groupFile, groupValues } from "./group-values.ts";

@@ -1,4 +1,6 @@
 /** The watchdog in the pair form. A new pair gets it as the second level if its fence devices share their node's power. */
+
+import type { Machine } from "@bulkhead/core/draft/machines";
 import { formatList } from "@bulkhead/core/fleet";
 import {
   allShareNodePower,
@@ -9,7 +11,6 @@ import {
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { useFormContext } from "react-hook-form";
 import { FormCheckbox, FormText } from "../../forms/fields.tsx";
-import type { Machine } from "../../forms/machines.ts";
 import { useSuggestion } from "../../forms/use-suggestion.ts";
 import { validateField } from "../../forms/validators.ts";
 import type { PairValues } from "./pair-values.ts";

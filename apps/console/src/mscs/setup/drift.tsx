@@ -1,6 +1,7 @@
 /** Lists differences between the Pacemaker configuration and the policy, to revert or import. */
 import { plural } from "@bulkhead/core/format";
 import { deployFleetWide } from "@bulkhead/core/problems";
+import { mergePairs } from "@bulkhead/spec/document";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
@@ -10,7 +11,6 @@ import { useMutation, useQuery } from "@tanstack/react-query";
 import { ActionButton } from "../../actions/action-button.tsx";
 import { ErrorNotice } from "../../api/error-notice.tsx";
 import { type Outputs, useTRPC, useTRPCClient } from "../../api/trpc.ts";
-import { mergePairs } from "../../fleet-file/fleet-document.ts";
 import { useAddToDraft } from "../../fleet-file/use-add-to-draft.ts";
 import { CommandButton } from "../actions/command-controls.tsx";
 import type { PairViewProps } from "../pair-view-props.ts";

@@ -2,6 +2,7 @@
 
 import { type MscsCluster, maintenanceText } from "@bulkhead/api/conditions";
 import { needsFencing } from "@bulkhead/core/mscs";
+import { yamlSnippetAt } from "@bulkhead/spec/document";
 import { CopyBlock, CopyValue } from "@bulkhead/ui/copy.tsx";
 import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
 import { DefinitionList, Section } from "@bulkhead/ui/page.tsx";
@@ -9,7 +10,6 @@ import { State } from "@bulkhead/ui/state.tsx";
 import { Pencil } from "lucide-react";
 import type { ReactNode } from "react";
 import { ActionLink } from "../../actions/action-link.tsx";
-import { yamlSnippetAt } from "../../fleet-file/fleet-document.ts";
 import { useFleetFile } from "../../fleet-file/use-fleet-file.ts";
 import { pairFormPath } from "../../paths.ts";
 import { CommandButton } from "../actions/command-controls.tsx";

@@ -1,12 +1,12 @@
 /** Predicts how applying a plan would affect each of its pairs. */
 import { shortHash } from "@bulkhead/core/format";
+import { valueAt } from "@bulkhead/spec/document";
 import { SelectField } from "@bulkhead/ui/field.tsx";
 import { LoadingSkeleton } from "@bulkhead/ui/page.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import { useQuery } from "@tanstack/react-query";
 import { ErrorNotice } from "../../api/error-notice.tsx";
 import { useTRPC } from "../../api/trpc.ts";
-import { valueAt } from "../../fleet-file/fleet-document.ts";
 import { PredictionView } from "./prediction-view.tsx";
 
 interface PlanPanelProps {

@@ -1,6 +1,6 @@
 /** Edits of a cluster's hosts and virtual IPs, together with the port rules that name them. */
-import { canonicalAddress, isIpv4, isSameName, parseCidr } from "@bulkhead/core/fleet";
-import { rulesOf } from "../../fleet-file/cluster-rules.ts";
+
+import { addressNextTo, type Machine, type OwnAddress } from "@bulkhead/core/draft/machines";
 import {
   entriesAt,
   listAt,
@@ -10,8 +10,9 @@ import {
   setAt,
   textAt,
   unlessEmpty,
-} from "../../fleet-file/plain-data.ts";
-import { addressNextTo, type Machine, type OwnAddress } from "../../forms/machines.ts";
+} from "@bulkhead/core/draft/plain-data";
+import { canonicalAddress, isIpv4, isSameName, parseCidr } from "@bulkhead/core/fleet";
+import { rulesOf } from "../../fleet-file/cluster-rules.ts";
 
 export const hostsMax = 32;
 

@@ -1,14 +1,15 @@
 /** The forms for a cluster. A new one gets its hosts, virtual IP and first port rule at once. */
+
+import { cidrText, fullAddress, type Machine, machinesNamed, timersFor } from "@bulkhead/core/draft/machines";
+import { mapAt, type PlainMap, setAt } from "@bulkhead/core/draft/plain-data";
 import { formatList, onlyFields } from "@bulkhead/core/fleet";
 import { clusterFields, ruleFields } from "@bulkhead/core/wlbs";
 import { useForm, useWatch } from "react-hook-form";
-import { mapAt, type PlainMap, setAt } from "../../fleet-file/plain-data.ts";
 import { withOutput } from "../../forms/edit.ts";
 import { FormSection } from "../../forms/fields.tsx";
 import { FormLayout } from "../../forms/form-layout.tsx";
 import { useOpenedDraft } from "../../forms/form-page.tsx";
 import { MachineCheckboxes, TooFewMachines } from "../../forms/machine-pickers.tsx";
-import { cidrText, fullAddress, type Machine, machinesNamed, timersFor } from "../../forms/machines.ts";
 import { NameField } from "../../forms/name-field.tsx";
 import { AddressField } from "../../forms/network-fields.tsx";
 import { MoreSettings, SettingFields } from "../../forms/setting-field.tsx";

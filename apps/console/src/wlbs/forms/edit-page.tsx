@@ -1,7 +1,8 @@
 /** Routes to the forms for clusters, hosts, virtual IPs and port rules. */
+
+import { listAt, mapAt, plainAt } from "@bulkhead/core/draft/plain-data";
 import { findName } from "@bulkhead/core/fleet";
 import { rulesOf } from "../../fleet-file/cluster-rules.ts";
-import { listAt, mapAt, plainAt } from "../../fleet-file/plain-data.ts";
 import { FormPage, NotInFile, useOpenedDraft } from "../../forms/form-page.tsx";
 import { useSearchParams } from "../../navigation.ts";
 import { addressOf } from "./cluster-edits.ts";

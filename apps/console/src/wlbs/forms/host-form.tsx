@@ -1,14 +1,15 @@
 /** The form for a cluster's host. Its addresses and interfaces come from the machine's inventory. */
+
+import { cidrText, machinesNamed } from "@bulkhead/core/draft/machines";
+import { entriesAt, listAt, mapAt, setAt, textAt } from "@bulkhead/core/draft/plain-data";
 import { type Field, isIpv4, onlyFields, policyFields } from "@bulkhead/core/fleet";
 import { hostFields } from "@bulkhead/core/wlbs";
 import { useForm, useWatch } from "react-hook-form";
-import { entriesAt, listAt, mapAt, setAt, textAt } from "../../fleet-file/plain-data.ts";
 import { withOutput } from "../../forms/edit.ts";
 import { FormSelect, FormText } from "../../forms/fields.tsx";
 import { FormLayout } from "../../forms/form-layout.tsx";
 import { useOpenedDraft } from "../../forms/form-page.tsx";
 import { machineOptions, TooFewMachines } from "../../forms/machine-pickers.tsx";
-import { cidrText, machinesNamed } from "../../forms/machines.ts";
 import { InterfaceField } from "../../forms/network-fields.tsx";
 import { SettingFields } from "../../forms/setting-field.tsx";
 import { type Settings, toFileValues, toFormValues } from "../../forms/settings.ts";

@@ -1,12 +1,12 @@
 /** Removes a host from its cluster and from the rules that name it, and offers to drain it first. */
 import type { WlbsCluster, WlbsHost } from "@bulkhead/api/conditions";
+import { mapAt, setAt } from "@bulkhead/core/draft/plain-data";
 import { formatList, isSameName } from "@bulkhead/core/fleet";
 import { plural } from "@bulkhead/core/format";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { useState } from "react";
 import { useForm } from "react-hook-form";
 import { ActionButton } from "../../actions/action-button.tsx";
-import { mapAt, setAt } from "../../fleet-file/plain-data.ts";
 import { FormSection } from "../../forms/fields.tsx";
 import { FormLayout } from "../../forms/form-layout.tsx";
 import { useOpenedDraft } from "../../forms/form-page.tsx";

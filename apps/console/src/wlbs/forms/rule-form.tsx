@@ -1,9 +1,10 @@
 /** The form for a port rule, and the shorter one for only its weights or priorities. */
+
+import { entriesAt, listAt, mapAt, setAt } from "@bulkhead/core/draft/plain-data";
 import { inSentence, onlyFields, policyFields } from "@bulkhead/core/fleet";
 import { ruleFields } from "@bulkhead/core/wlbs";
 import { useForm } from "react-hook-form";
 import { rulesOf } from "../../fleet-file/cluster-rules.ts";
-import { entriesAt, listAt, mapAt, setAt } from "../../fleet-file/plain-data.ts";
 import { withOutput } from "../../forms/edit.ts";
 import { FormSection, FormSelect } from "../../forms/fields.tsx";
 import { FormLayout } from "../../forms/form-layout.tsx";

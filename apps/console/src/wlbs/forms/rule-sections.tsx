@@ -1,4 +1,6 @@
 /** The parts of a port rule's form: its ports, its probes and hooks, and each host's weight or priority. */
+
+import type { PlainMap } from "@bulkhead/core/draft/plain-data";
 import { type Field, inSentence, onlyFields, required } from "@bulkhead/core/fleet";
 import { percent } from "@bulkhead/core/format";
 import { hookFields, ruleFields } from "@bulkhead/core/wlbs";
@@ -6,7 +8,6 @@ import { Button } from "@bulkhead/ui/button.tsx";
 import { Plus, Trash2 } from "lucide-react";
 import type { ReactNode } from "react";
 import { useFieldArray, useFormContext } from "react-hook-form";
-import type { PlainMap } from "../../fleet-file/plain-data.ts";
 import { FieldRow, FormSection, FormSelect, FormText } from "../../forms/fields.tsx";
 import { MoreSettings, SettingFields } from "../../forms/setting-field.tsx";
 import { type ValidationResult, validateField } from "../../forms/validators.ts";

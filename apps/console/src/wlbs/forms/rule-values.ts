@@ -1,6 +1,5 @@
 /** Converts a port rule, with its probes, hooks and weights, between the fleet file and form values. Defaults are not written. */
-import { type Field, findName, onlyFields, policyFields, readFields } from "@bulkhead/core/fleet";
-import { commonPorts, hookFields, overlaps, portText, ruleFields, ruleShape } from "@bulkhead/core/wlbs";
+
 import {
   entriesAt,
   mapAt,
@@ -10,7 +9,9 @@ import {
   plainAt,
   textAt,
   unlessEmpty,
-} from "../../fleet-file/plain-data.ts";
+} from "@bulkhead/core/draft/plain-data";
+import { type Field, findName, onlyFields, policyFields, readFields } from "@bulkhead/core/fleet";
+import { commonPorts, hookFields, overlaps, portText, ruleFields, ruleShape } from "@bulkhead/core/wlbs";
 import { withOutput } from "../../forms/edit.ts";
 import { toFieldText } from "../../forms/field-text.ts";
 import { type Settings, toFileValues, toFormValues } from "../../forms/settings.ts";

@@ -1,8 +1,9 @@
 /** The front tier's forms write only what was chosen, and keep the port rules consistent. */
+
+import { entriesAt, omitUndefined, type PlainMap } from "@bulkhead/core/draft/plain-data";
 import { clusterFields } from "@bulkhead/core/wlbs";
 import { expect, test } from "vitest";
 import { rulesOf } from "../../fleet-file/cluster-rules.ts";
-import { entriesAt, omitUndefined, type PlainMap } from "../../fleet-file/plain-data.ts";
 import { toFileValues, toFormValues } from "../../forms/settings.ts";
 import { validateField } from "../../forms/validators.ts";
 import {

@@ -1,11 +1,12 @@
 /** The form for one of a cluster's virtual IPs. */
+
+import { fullAddress, machinesNamed } from "@bulkhead/core/draft/machines";
+import { listAt, mapAt, setAt } from "@bulkhead/core/draft/plain-data";
 import { formatList } from "@bulkhead/core/fleet";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { useForm } from "react-hook-form";
-import { listAt, mapAt, setAt } from "../../fleet-file/plain-data.ts";
 import { FormLayout } from "../../forms/form-layout.tsx";
 import { useOpenedDraft } from "../../forms/form-page.tsx";
-import { fullAddress, machinesNamed } from "../../forms/machines.ts";
 import { AddressField } from "../../forms/network-fields.tsx";
 import { addressOf, rulesForVip, withoutVip, withVip } from "./cluster-edits.ts";
 

@@ -1,6 +1,10 @@
 /** Converts keepalived's configuration in the browser, and adds the result to the draft. The files never reach the controller. */
+
+import type { Machine } from "@bulkhead/core/draft/machines";
+import { mapAt, type PlainMap } from "@bulkhead/core/draft/plain-data";
 import { errorText, escapeControls, findName, formatList, nameProblem } from "@bulkhead/core/fleet";
 import { importLimits } from "@bulkhead/core/keepalived";
+import { addClusters, readFleetData } from "@bulkhead/spec/document";
 import { importKeepalived, type KeepalivedImport } from "@bulkhead/spec/keepalived";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { CopyBlock } from "@bulkhead/ui/copy.tsx";
@@ -11,12 +15,9 @@ import { Plus } from "lucide-react";
 import { useDeferredValue, useMemo, useState } from "react";
 import { ActionButton } from "../../actions/action-button.tsx";
 import { upToDate, withChange } from "../../fleet-file/draft-changes.ts";
-import { addClusters, readFleetData } from "../../fleet-file/fleet-document.ts";
-import { mapAt, type PlainMap } from "../../fleet-file/plain-data.ts";
 import { useDraft } from "../../fleet-file/use-draft.ts";
 import { FormPage, useOpenedDraft } from "../../forms/form-page.tsx";
 import { machineOptions } from "../../forms/machine-pickers.tsx";
-import type { Machine } from "../../forms/machines.ts";
 import { Link } from "../../link.tsx";
 import { goTo } from "../../navigation.ts";
 import { draftPath, newDeploymentPath } from "../../paths.ts";

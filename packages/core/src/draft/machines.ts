@@ -1,5 +1,4 @@
-/** The machines that forms offer: their own addresses, and what already uses them. */
-import type { NodeSnapshot } from "@bulkhead/api";
+/** The machines that forms and proposals offer: their own addresses, and what already uses them. */
 import {
   type Cidr,
   canonicalAddress,
@@ -7,17 +6,18 @@ import {
   isIpv4,
   isSameName,
   networkOf,
+  type Platform,
   parseCidr,
-} from "@bulkhead/core/fleet";
-import { type RecommendedTimers, recommendedTimers } from "@bulkhead/core/plan";
-import { entriesAt, listAt, mapAt, type PlainMap, textAt } from "../fleet-file/plain-data.ts";
+} from "../fleet/index.ts";
+import { type RecommendedTimers, recommendedTimers } from "../plan/index.ts";
+import { entriesAt, listAt, mapAt, type PlainMap, textAt } from "./plain-data.ts";
 
 export interface Role {
-  kind: NonNullable<NodeSnapshot["role"]>;
+  kind: "wlbs" | "mscs" | "witness";
   cluster: string;
 }
 
-export type OwnAddress = NodeSnapshot["addresses"][number];
+export type OwnAddress = Cidr & { interface: string; isDynamic?: boolean };
 
 export interface Machine {
   name: string;
@@ -27,10 +27,14 @@ export interface Machine {
   /** Its roles in the draft. */
   roles: Role[];
   deployedRole: Role | null;
-  platform?: NodeSnapshot["platform"];
+  platform?: Platform | null | undefined;
 }
 
-type Inventory = Pick<NodeSnapshot, "name" | "online" | "addresses" | "role" | "cluster" | "platform">;
+interface Inventory extends Pick<Machine, "name" | "addresses" | "platform"> {
+  online: boolean;
+  role: Role["kind"] | null;
+  cluster: string | null;
+}
 
 export const cidrText = ({ address, prefixLength }: Cidr) => `${address}/${prefixLength}`;
 

@@ -1,5 +1,6 @@
 /** Edits change only their target and preserve the rest of the file exactly. */
 
+import { isPlainMap, type Path, type Plain, setAt } from "@bulkhead/core/draft/plain-data";
 import { awkwardNames } from "@bulkhead/core/plan/testing/names";
 import { expect, test } from "vitest";
 import {
@@ -10,7 +11,6 @@ import {
   withFleetData,
   yamlSnippetAt,
 } from "./fleet-document.ts";
-import { isPlainMap, type Path, type Plain, setAt } from "./plain-data.ts";
 
 const file = `version: 1
 # the front

@@ -1,4 +1,6 @@
 /** Replaces, inserts or removes one key in YAML text, in the style of the text around it. */
+
+import { isPlainMap, type Plain, unlessEmpty } from "@bulkhead/core/draft/plain-data";
 import {
   Document,
   isCollection,
@@ -11,7 +13,6 @@ import {
   type YAMLMap,
   type YAMLSeq,
 } from "yaml";
-import { isPlainMap, type Plain, unlessEmpty } from "./plain-data.ts";
 
 const style = { lineWidth: 0, blockQuote: false, aliasDuplicateObjects: false } as const;
 const inlineWidthMax = 110;

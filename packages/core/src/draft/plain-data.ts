@@ -1,5 +1,5 @@
 /** A fleet file as plain data. The readers accept any content, because a draft may be invalid. */
-import { isRecord } from "@bulkhead/core/fleet";
+import { isRecord } from "../fleet/index.ts";
 
 export type Plain = string | number | boolean | null | Plain[] | PlainMap;
 /** A key whose value is undefined is omitted from the file. */

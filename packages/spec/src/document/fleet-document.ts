@@ -1,6 +1,5 @@
 /** Converts between a fleet file's text and its data. Writing changes only the text of the values that differ. */
-import { isSameJson } from "@bulkhead/core/fleet";
-import { type Document, isMap, isScalar, isSeq, parseDocument, visit } from "yaml";
+
 import {
   isPlainMap,
   keysOfAll,
@@ -12,7 +11,9 @@ import {
   plainAt,
   setAt,
   unlessEmpty,
-} from "./plain-data.ts";
+} from "@bulkhead/core/draft/plain-data";
+import { isSameJson } from "@bulkhead/core/fleet";
+import { type Document, isMap, isScalar, isSeq, parseDocument, visit } from "yaml";
 import { blockYaml, findPair, inlineYaml, withEntry, withoutEntry } from "./yaml-splice.ts";
 
 interface Parsed {
