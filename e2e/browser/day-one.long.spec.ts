@@ -2,29 +2,22 @@
  * Day one and day two, without YAML: from an empty controller and unenrolled machines to both tiers serving a client, and then a new
  * rule, a weight, an undo, two admins' drafts, and a host that leaves and returns. It runs its own controller and lab.
  */
-import { chmodSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, type Page, test } from "@playwright/test";
-import { Background } from "../src/machines/background.ts";
-import { runProgram, until } from "../src/system.ts";
+import { createAdmin, run, startOwnLab, stopOwnLab } from "./own-lab.ts";
 import { account, hasLab } from "./session.ts";
 
 test.describe.configure({ mode: "serial", timeout: 420_000 });
 test.use({ actionTimeout: 60_000 });
 test.skip(!hasLab, "needs the lab");
 
-const root = join(import.meta.dirname, "../..");
-const labProgram = join(root, "apps/lab/src/main.ts");
 const slow = { timeout: 240_000 };
 const hosts = ["web-1", "web-2", "web-3"];
 const machines = [...hosts, "db-1", "db-2", "witness-1"];
 
-let data: string;
 let baseURL: string;
 let page: Page;
-const running: Background[] = [];
 const problems: string[] = [];
 
 const field = (label: string, on = page) => on.getByLabel(label, { exact: true });
@@ -32,17 +25,9 @@ const press = (name: string, on = page) => on.getByRole("button", { name, exact:
 const follow = (name: string, on = page) => on.getByRole("link", { name, exact: true }).first().click();
 const changes = (on = page) => on.getByRole("list", { name: "Changes in your draft" }).getByRole("listitem");
 
-/** Runs a shell command on a machine, and returns its output. */
-async function run(machine: string, line: string): Promise<string> {
-  const args = [labProgram, "exec", "--data", data, machine, "sh", "-c", line];
-  const { code, stdout, stderr } = await runProgram(process.execPath, args);
-  expect(code, `${machine}: ${stdout}${stderr}`).toBe(0);
-  return stdout.trim();
-}
-
 /** Counts which hosts answer the client's requests. A failed request counts as "failed". */
 async function answers(port: number, requests: number): Promise<Record<string, number>> {
-  const script = readFileSync(join(root, "e2e/src/client/spread.mjs")).toString("base64");
+  const script = readFileSync(join(import.meta.dirname, "../src/client/spread.mjs")).toString("base64");
   const line = `echo ${script} | base64 -d | /run/lab/node --input-type=module - ${requests} 10.77.0.100 ${port}`;
   const { byHost, failed } = JSON.parse(await run("client", line)) as {
     byHost: Record<string, number>;
@@ -87,30 +72,9 @@ async function setWeight(host: string, weight: number, on = page): Promise<void>
   await expect(changes(on).last()).toContainText("weights");
 }
 
-async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return port;
-}
-
 test.beforeAll(async ({ browser }) => {
   test.setTimeout(420_000);
-  data = mkdtempSync("/var/tmp/bulkhead-day-one-");
-  chmodSync(data, 0o755);
-  const port = String(await freePort());
-  baseURL = `http://127.0.0.1:${port}`;
-  const start = (...args: string[]) =>
-    new Background(process.execPath, [...args, "--data", data, "--lifeline"], root);
-  const lab = start(labProgram, "up", "--no-fleet");
-  running.push(
-    lab,
-    start("apps/controller/src/main.ts", "--port", port, "--public-url", "http://10.77.9.1:7700"),
-  );
-  await lab.waitForLine('"ready":true');
-  await run("client", "systemctl stop traffic");
-  await until("the controller", async () => (await fetch(`${baseURL}/readyz`)).ok || null, slow.timeout);
+  baseURL = await startOwnLab();
   page = await (await browser.newContext({ baseURL })).newPage();
   page.on("pageerror", (error) => problems.push(error.message));
 });
@@ -121,19 +85,11 @@ test.afterEach(() => {
 
 test.afterAll(async () => {
   test.setTimeout(180_000);
-  for (const program of running) await program.stop();
-  rmSync(data, { recursive: true, force: true });
+  await stopOwnLab();
 });
 
 test("an empty console leads to enrolling all machines with one token", async () => {
-  const { setupUrl } = JSON.parse(readFileSync(join(data, "controller.json"), "utf8")) as {
-    setupUrl: string;
-  };
-  await page.goto(`/setup${new URL(setupUrl).search}`);
-  await page.getByLabel("Name").fill(account.name);
-  await page.getByLabel("Email address").fill(account.email);
-  await page.getByLabel("Password").fill(account.password);
-  await press("Create administrator");
+  await createAdmin(page);
   await expect(page.getByRole("heading", { name: "Set up your fleet" })).toBeVisible();
   await expectToFitAPhone();
   await follow("Enroll machines");
@@ -152,6 +108,7 @@ test("an empty console leads to enrolling all machines with one token", async ()
 });
 
 test("a cluster needs only machines, a virtual IP and ports", async () => {
+  await follow("Load balancing");
   await follow("New cluster");
   await field("Name").fill("web");
   for (const host of hosts) await field(host).check();

@@ -11,6 +11,7 @@ import { handleRejoin } from "./drill/rejoin.ts";
 import { fenceWiringOf } from "./drill/wiring.ts";
 import { driftAdoption } from "./foreign/drift-adoption.ts";
 import { handleAgents, handleInspect, type InspectContext } from "./inspector/handlers.ts";
+import { testDevice } from "./inspector/test-device.ts";
 import type { Member } from "./member.ts";
 import type { CommandRequest, Submission } from "./operations/command-runner.ts";
 import { unsandboxed } from "./outside-sandbox.ts";
@@ -52,6 +53,8 @@ export async function handleMemberCommand(
         return await handleInspect(inspectContext(member), args);
       case "mscs.agents":
         return await handleAgents(args);
+      case "mscs.testDevice":
+        return await testDevice(execute, args);
       case "mscs.fence":
         return await handleFence(member, args);
       case "mscs.rejoin":

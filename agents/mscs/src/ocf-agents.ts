@@ -11,8 +11,8 @@ const shipped = fileURLToPath(
   new URL(import.meta.url.endsWith(".ts") ? "../ocf/" : "./ocf/", import.meta.url),
 );
 
-/** Other helpers include it, so an upgrade installs it first. */
-const newestHelper = ".symptoms";
+/** Other helpers include these, so an upgrade installs them first, beginning with the last. */
+const newHelpers = [".symptoms", ".coreutils"];
 
 /** Replaces each file atomically, because Pacemaker may be running it. */
 const script = `set -e
@@ -62,5 +62,5 @@ async function agentNames(source: string): Promise<string[]> {
   return entries
     .filter((entry) => entry.isFile() && !entry.name.slice(1).includes("."))
     .map((entry) => entry.name)
-    .sort((a, b) => Number(b === newestHelper) - Number(a === newestHelper));
+    .sort((a, b) => newHelpers.indexOf(b) - newHelpers.indexOf(a));
 }

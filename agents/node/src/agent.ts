@@ -37,6 +37,7 @@ import { watchFirewall } from "./firewall/firewall-watch.ts";
 import { type ForeignCluster, watchForeignCluster } from "./foreign-cluster.ts";
 import { identifyController } from "./identify-controller.ts";
 import { inspectMachine } from "./inspect/inspect-machine.ts";
+import { surveyMachine } from "./inspect/survey.ts";
 import { detectKeepalived } from "./keepalived/detect.ts";
 import { KeepalivedSwitch } from "./keepalived/keepalived-switch.ts";
 import { ipvsAddresses } from "./keepalived/network.ts";
@@ -51,6 +52,7 @@ import type { NodePaths } from "./paths.ts";
 import { type BundleOutcome, PolicyManager } from "./policy/policy-manager.ts";
 import { createPolicyStore } from "./policy/policy-store.ts";
 import { Reporter } from "./reporter.ts";
+import { withUnsealed } from "./sealed-arguments.ts";
 import type { LoadModule, ModuleName, ReadPolicy } from "./service-modules.ts";
 import { localAddresses, type SystemReader } from "./system.ts";
 import { watchFrontUnits } from "./systemd/front-units-watch.ts";
@@ -256,11 +258,13 @@ export class Agent {
   }
 
   /** Handles any verb and never rejects. */
-  async command(verb: CommandVerb, args: Record<string, string>): Promise<CommandResult> {
+  async command(verb: CommandVerb, given: Record<string, string>): Promise<CommandResult> {
     try {
+      const args = withUnsealed(given, this.#options.identity);
       if (verb === "node.bundle")
         return { code: "ok", message: "", data: this.#policies.applied?.envelope ?? null };
       if (verb === "node.inspect") return await inspectMachine(args.query ?? "");
+      if (verb === "node.survey") return await surveyMachine(this.#options.paths.root, args.address);
       if (verb === "node.logs") return await readLogs(args.query ?? "");
       if (verb === "node.observe") {
         if (args.depth === "health") await this.#policies.observe("health");

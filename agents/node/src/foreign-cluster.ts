@@ -17,7 +17,13 @@ export interface ForeignCluster {
 }
 
 /** Read-only queries that a node without a service can answer. */
-const queries: readonly CommandVerb[] = ["mscs.adoption", "mscs.whatIf", "mscs.inspect", "mscs.agents"];
+const queries: readonly CommandVerb[] = [
+  "mscs.adoption",
+  "mscs.whatIf",
+  "mscs.inspect",
+  "mscs.agents",
+  "mscs.testDevice",
+];
 
 export interface ForeignClusterOptions {
   /** The service that the node is latched to, even by a policy that it failed to apply. */

@@ -6,10 +6,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { wlbsCommand } from "@bulkhead/core/fields";
-import { errorText } from "@bulkhead/core/fleet";
+import { errorText, type MachineRole, machineRoleNames } from "@bulkhead/core/fleet";
 import type { CommandResult } from "@bulkhead/protocol";
 import { createLogger, requestLocalServer, runCommand, systemClock } from "@bulkhead/runtime";
-import { Command, CommanderError, InvalidArgumentError } from "commander";
+import { Argument, Command, CommanderError, InvalidArgumentError } from "commander";
 import { Agent } from "./agent.ts";
 import { loadConfig, storeConfig } from "./config.ts";
 import { yesOption } from "./confirm-outage.ts";
@@ -17,6 +17,7 @@ import { check } from "./enrollment/check.ts";
 import { enroll } from "./enrollment/enroll.ts";
 import { checkEnrollment, isEnrolled } from "./enrollment/enrollment-status.ts";
 import { loadIdentity } from "./enrollment/identity.ts";
+import { prepare } from "./enrollment/prepare.ts";
 import { saveProxySettings } from "./enrollment/proxy-settings.ts";
 import { uninstall } from "./enrollment/uninstall.ts";
 import { addFirewallCommand } from "./firewall/firewall-advice.ts";
@@ -114,6 +115,16 @@ program
     process.exitCode = enrollment.isEnrolled ? 0 : 1;
   });
 
+program
+  .command("prepare")
+  .description("install the packages and open the ports that a role needs")
+  .addArgument(new Argument("<role>").choices(machineRoleNames))
+  .option("--yes", "do not ask")
+  .option("--controller <url>", "also open this address's port, if the controller runs on this machine")
+  .action((role: MachineRole, options: { yes?: boolean; controller?: string }) =>
+    prepare(role, { ...options, paths, system }),
+  );
+
 program.command("run").description("run the agent (started by systemd)").action(run);
 
 for (const verb of ["query", "start", "stop", "drainstop", "status"] as const) {
@@ -142,8 +153,9 @@ program
 program
   .command("check")
   .description("check the controller connection and this machine's prerequisites")
-  .action(async () => {
-    const { isLinked, lines } = await check(paths);
+  .option("--brief", "omit the packages and the firewall")
+  .action(async ({ brief }: { brief?: boolean }) => {
+    const { isLinked, lines } = await check(paths, brief);
     writeLine(lines.join("\n"));
     process.exitCode = isLinked ? exitCodes.done : exitCodes.failed;
   });

@@ -22,6 +22,8 @@ export interface DeployOptions {
   rollback: boolean;
   comment?: string;
   override: "R32"[];
+  /** Called after the plan has been shown. Rejects to stop. */
+  confirm?: () => Promise<void>;
 }
 
 /** The options of every command that starts a deployment. */
@@ -47,7 +49,7 @@ export function overrideOption(): Option {
 export async function deployPlan(
   session: Session,
   plan: PlanView,
-  { wait, yes, override, rollback, comment }: DeployOptions,
+  { wait, yes, override, rollback, comment, confirm }: DeployOptions,
 ): Promise<void> {
   if (plan.report.plan === null) {
     print(session.json(), plan, planText);
@@ -56,6 +58,7 @@ export async function deployPlan(
   }
   printRemovals(plan, "stderr");
   if (!session.json()) writeLine(`${planText(plan)}\n`);
+  await confirm?.();
   const risks = riskToConfirm(plan);
   if (risks !== null && !yes && isInteractive()) {
     const isConfirmed = await confirmYes(`Type yes to ${risks}:`);

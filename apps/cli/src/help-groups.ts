@@ -8,7 +8,7 @@ const groupsByParent = new Map<string, Groups>(
   Object.entries<Groups>({
     bulkhead: {
       "Daily work": "status show problems incidents logs move maintain silence",
-      "Change the fleet": "plan apply export deployments history restore secrets import schema",
+      "Change the fleet": "init plan apply export deployments history restore secrets import schema",
       "Machines and jobs": "nodes patch jobs",
       "Readiness and reports": "doctor drill availability audit support-bundle",
       "Users and notifications": "login logout users credentials alerts",

@@ -13,6 +13,7 @@ import { addDoctor } from "./commands/doctor.ts";
 import { addDrill } from "./commands/drill.ts";
 import { addImport } from "./commands/import.ts";
 import { addIncidents } from "./commands/incidents.ts";
+import { addInit } from "./commands/init.ts";
 import { addJobs } from "./commands/jobs.ts";
 import { addLab } from "./commands/lab.ts";
 import { addLogin } from "./commands/login.ts";
@@ -69,6 +70,7 @@ export function buildProgram(session: Session, firstWord?: string): Command {
     addMove,
     addNodesLogs,
     addNodes,
+    addInit,
     addPlan,
     addDeployments,
     addRevisions,

@@ -41,6 +41,8 @@ export const wlbsFormPath = (
   name: string | null = null,
 ) => `/load-balancing/edit?${new URLSearchParams({ what, cluster, ...(name === null ? {} : { name }) })}`;
 /** Converts keepalived's configuration to a cluster in the draft. */
+export const newServicePath = "/new-service";
+
 export const importKeepalivedPath = "/load-balancing/import";
 /** The page for an MSCS pair. */
 export const mscsPath = (cluster: string) => `/failover?cluster=${encodeURIComponent(cluster)}`;

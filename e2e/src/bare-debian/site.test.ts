@@ -48,6 +48,7 @@ import {
   bootOnly,
   risksFromDoctor,
   runLocally,
+  setUpWebServer,
   startMachines,
   startRequests,
   uninstall,
@@ -218,8 +219,16 @@ describe.skipIf(!hasRelease)(suite, () => {
       expect(risks).toContain("waits-for-fencing");
       expect(risks).not.toMatch(/timers-short|not-checked/);
       expect(await runLocally(`${command(/^bulkhead drill/)} --dry-run`)).toContain("db-2");
-      await enrollAsPrinted(controller, "client");
-      await waitUntilOnline(["client"]);
+    });
+
+    it("a role prepares a machine, and init makes a website of it", async () => {
+      await setUpWebServer("client");
+      await enrollAsPrinted(controller, "client", "front");
+      await sh("client", "nft --version; ethtool --version");
+      const before = await runLocally("bulkhead export");
+      await runOn(controller, `printf '\\n\\n10.77.0.101\\n\\nyes\\n' | ${command(/^bulkhead init/)}`);
+      expect(await sh(witness, "curl -fsS http://10.77.0.101/whoami")).toBe("client\n");
+      await deploy(() => before);
       await uninstall("client");
       expect(unusedCommands()).toEqual([]);
     });

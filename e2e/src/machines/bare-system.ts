@@ -6,8 +6,10 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import { distributionOf, installCommand, machineRoles } from "@bulkhead/core/fleet";
 import { runProgram } from "../system.ts";
 import { installCommandFor, roles } from "./manual.ts";
+import { standIns } from "./stand-ins.ts";
 
 const base = "systemd,systemd-sysv,dbus,curl,ca-certificates,iproute2,procps,nginx-light";
 
@@ -17,26 +19,48 @@ const cacheDir = join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache")
 const installPackageDependencies =
   "apt-get install --no-install-recommends adduser postgresql postgresql-client";
 
-/** `suite` is a Debian codename, such as `trixie`. Resolves with the root directory. */
-export async function bareSystem(suite: string): Promise<string> {
-  const needs = [...roles.map((role) => installCommandFor(role, suite)), installPackageDependencies];
+/** The test machines fail at once when they look for a mirror. */
+const withoutMirror = `echo 'Acquire { Retries 0; http::Proxy "http://127.0.0.1:9"; https::Proxy "http://127.0.0.1:9"; };' >"$1/etc/apt/apt.conf.d/zz-offline"`;
+
+/** `variant` is a Debian codename, such as `trixie`, or one of `standIns`. Resolves with the root directory. */
+export function bareSystem(variant: string): Promise<string> {
+  const standIn = standIns.get(variant);
+  const suite = standIn ? "trixie" : variant;
+  const distribution = distributionOf(`ID=debian\nVERSION_ID=${suite === "bookworm" ? 12 : 13}`);
+  const forRoles = installCommand(
+    distribution,
+    Object.values(machineRoles).flatMap(({ packages }) => packages),
+  );
+  const needs = [
+    ...roles.map((role) => installCommandFor(role, suite)),
+    installPackageDependencies,
+    `${forRoles} openipmi`,
+  ];
+  return buildSystem(suite, [
+    `--include=${[base, ...(standIn?.packages ?? [])].join()}`,
+    "--skip=cleanup/apt",
+    ...needs.map((line) => `--customize-hook=chroot "$1" ${line} --download-only`),
+    `--customize-hook=${withoutMirror}`,
+  ]);
+}
+
+/** `choices` are options of mmdebstrap. */
+export async function buildSystem(suite: string, choices: readonly string[]): Promise<string> {
+  const options = [
+    "--quiet",
+    "--variant=minbase",
+    '--aptopt=APT::Get::Assume-Yes "true"',
+    "--dpkgopt=force-unsafe-io",
+    ...choices,
+  ];
   const directory = join(
     cacheDir,
-    `${suite}-${createHash("sha256").update(needs.join()).digest("hex").slice(0, 8)}`,
+    `${suite}-${createHash("sha256").update(options.join()).digest("hex").slice(0, 8)}`,
   );
   if (existsSync(directory)) return directory;
   mkdirSync(cacheDir, { recursive: true });
   const partial = `${directory}.new`;
   rmSync(partial, { recursive: true, force: true });
-  const downloads = needs.map((line) => `--customize-hook=chroot "$1" ${line} --download-only`);
-  const options = [
-    "--quiet",
-    "--variant=minbase",
-    `--include=${base}`,
-    '--aptopt=APT::Get::Assume-Yes "true"',
-    "--skip=cleanup/apt",
-    ...downloads,
-  ];
   // mmdebstrap mounts host directories. Private namespaces ensure that no mount is left behind, however it exits.
   const isolated = ["--mount", "--propagation", "private", "--pid", "--fork", "--kill-child", "--mount-proc"];
   const { code, stderr } = await runProgram("unshare", [

@@ -43,12 +43,16 @@ export async function installController(node: string, file: string): Promise<voi
 }
 
 /** Runs the install command that the controller prints with a token. */
-export async function enrollAsPrinted(controller: string, node: string): Promise<void> {
-  const output = await runOn(controller, command(/nodes token/, { node }));
+export async function enrollAsPrinted(controller: string, node: string, role = ""): Promise<void> {
+  const output = await runOn(
+    controller,
+    `${command(/nodes token NAME/, { node })}${role && ` --role ${role}`}`,
+  );
   const [install = ""] = /curl .*$/m.exec(output) ?? [];
   expect(install).toContain("--pinnedpubkey sha256//");
   expect(install).toContain(command(/install\.sh/).replace(/.*(?=\/install\.sh)/, ""));
-  await expectSuccess(runInTerminal(node, install, /^ *(bh1\.\S+)$/m.exec(output)?.[1] ?? ""));
+  const token = /^ *(bh1\.\S+)$/m.exec(output)?.[1] ?? "";
+  await expectSuccess(runInTerminal(node, install, role ? `${token}\ny` : token));
 }
 
 export async function pointHostName(node: string, name: string, to: string): Promise<void> {

@@ -15,8 +15,13 @@ export interface Placeholders {
 const programs =
   /^(npm|npx|cp|curl|apt-get|systemctl|echo|runuser|psql|ansible-playbook|bulkhead|bulkhead-agent) /;
 
-const pages = ["install", "first-site", "production"]
-  .map((name) => readFileSync(join(checkout, `docs/getting-started/${name}.md`), "utf8"))
+const pages = [
+  "getting-started/install",
+  "getting-started/first-site",
+  "getting-started/production",
+  "guides/manual-setup",
+]
+  .map((name) => readFileSync(join(checkout, `docs/${name}.md`), "utf8"))
   .join("\n");
 
 export const playbook = (): string => /^```yaml\n(.*?)^```$/ms.exec(pages)?.[1] ?? "";
@@ -41,16 +46,21 @@ const executed = new Set<string>();
 /** Commands that install the controller. The test in `src/installed` covers them. */
 const controllerInstallation = /^(npm run package|apt-get install .*\.\/|bulkhead server )/;
 
+/** `first-site.long.test.ts` covers these. */
+const guidedSetup = / --role |^bulkhead init/;
+
 /** Commands for the replicated database. `production.long.test.ts` covers them. */
 export const databaseCommands = /postgres|^psql | mscs show /;
 
 /** The commands that have not been run. A test that follows all pages leaves none. */
 export const unusedCommands = (): string[] =>
-  commands().filter((line) => !executed.has(line) && !controllerInstallation.test(line));
+  commands().filter(
+    (line) => !executed.has(line) && !controllerInstallation.test(line) && !guidedSetup.test(line),
+  );
 
 /** The only command that matches `pattern`, with its placeholders replaced. */
 export function command(pattern: RegExp, own: Partial<Placeholders> = {}): string {
-  const [found, ...more] = commands().filter((line) => pattern.test(line));
+  const [found, ...more] = new Set(commands().filter((line) => pattern.test(line)));
   if (found === undefined || more.length > 0)
     throw new Error(
       `docs/getting-started has ${found === undefined ? "no" : "more than one"} command that matches ${pattern}.`,

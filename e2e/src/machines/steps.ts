@@ -77,12 +77,15 @@ const screen = "/run/screen";
 /** Installing packages takes minutes on a busy machine. */
 const terminalLimitMs = 480_000;
 
-/** Runs a command line as root in a terminal on the node. Types `answer` when prompted for a token. */
+/** Runs a command line as root in a terminal on the node. Types the lines of `answer` when asked for a token, and whether to continue. */
 export function runInTerminal(node: string, line: string, answer = ""): Promise<ProcessResult> {
   // Root can omit `sudo` on a machine that does not have it.
   const asRoot = `command -v sudo >/dev/null || sudo() { "$@"; }; set -o pipefail; ${line}`;
-  const waits = `for _ in $(seq 600); do ! grep -qs "token.*: $" ${screen} || break; sleep 0.1; done`;
-  const person = `read -r answer; [ -z "$answer" ] || { ${waits}; echo "$answer"; }`;
+  const waitFor = (prompt: string): string =>
+    `for _ in $(seq 600); do ! grep -qsE "${prompt}|^Script done" ${screen} || break; sleep 0.1; done`;
+  const person = ["token.*: $", "Continue"]
+    .map((prompt) => `read -r answer; [ -z "$answer" ] || { ${waitFor(prompt)}; echo "$answer"; }`)
+    .join("; ");
   const terminal = `script --quiet --flush --return --command "$1" ${screen}`;
   const script = `{ ${person}; } | ${terminal}; code=$?; rm -f ${screen}; exit $code`;
   const argv = ["sh", "-c", script, "-", `bash --norc -c '${asRoot}'`];
@@ -122,7 +125,7 @@ export function runLocally(line: string): Promise<string> {
 }
 
 export async function tokenFromCli(node: string): Promise<string> {
-  const output = await runLocally(command(/nodes token/, { node }));
+  const output = await runLocally(command(/nodes token NAME/, { node }));
   expect(output).toContain(installCommand());
   return /^ *(bh1\.\S+)$/m.exec(output)?.[1] ?? "";
 }

@@ -1,4 +1,8 @@
 /** Tests the whole life cycle on fresh machines, from enrollment to uninstall. */
 import { sequenceConfig } from "./sequence-config.ts";
 
-export default sequenceConfig(import.meta.dirname, ["life-cycle.test.ts", "production.long.test.ts"]);
+export default sequenceConfig(import.meta.dirname, [
+  "first-site.long.test.ts",
+  "life-cycle.test.ts",
+  "production.long.test.ts",
+]);

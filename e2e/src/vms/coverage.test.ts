@@ -5,37 +5,43 @@ import { losePackets, repairLink } from "../coverage/cells.ts";
 import { shown } from "../coverage/judge.ts";
 import { pairView } from "../fleet.ts";
 import type { Background } from "../machines/background.ts";
+import { until } from "../system.ts";
 import { createDrbdMachines, drbdFleetFile } from "./drbd-setup.ts";
 import { ownerOf } from "./owners.ts";
 import { databaseAddress as address, db1, db2, witness } from "./pair-setup.ts";
-import { enroll, startEmptyController, withFleetFile } from "./steps.ts";
-import { slowMs, Vm } from "./vm.ts";
+import { enroll, startEmptyController, startObserver, withFleetFile } from "./steps.ts";
+import { slowMs } from "./vm.ts";
 
-const client = new Vm("edge-1", 21);
-const machines = [db1, db2, witness, client];
+const client = witness;
+const machines = [db1, db2, witness];
+const observers = ["edge-1", "edge-2"];
 const patience = { timeout: slowMs, interval: 1_000 };
 const share =
   "share: { type: nfsShare, directory: /srv/sql, clients: 10.77.0.0/24, fsid: 1, looksAliveS: 30, dependsOn: [disk, ip] }";
 const fleetFile = drbdFleetFile
   .replace(/db: \{.*/, share)
-  .replace(/( +)resources:/, "$1outsideCheck: { observers: [witness-1, edge-1] }\n$&");
+  .replace(/( +)resources:/, `$1outsideCheck: { observers: [${observers.join()}] }\n$&`);
 
 const status = () => shown({ service: "data/sql" });
 const write = () => client.sh("date >/mnt/file && sync /mnt/file");
-let controller: Background | undefined;
+const running: Background[] = [];
 
 beforeAll(async () => {
-  controller = await startEmptyController();
-  await Promise.all([createDrbdMachines("chmod 777 /srv/sql"), client.create("witness")]);
+  running.push(await startEmptyController());
+  for (const name of observers) running.push(await startObserver(name));
+  await createDrbdMachines("chmod 777 /srv/sql");
   await Promise.all(machines.map(enroll));
   await withFleetFile(fleetFile, "apply", "--yes");
+  // A new pair changes its configuration once more, and Pacemaker runs no checks meanwhile.
+  await until("the gate", () => db1.sh("crm_resource -r sql.ip.gate --locate | grep 'running on'"), slowMs);
+  await db1.sh("crm_resource --wait");
   await client.sh(
     `mount -t nfs -o vers=3,addr=${address},proto=tcp,mountproto=tcp,nolock ${address}:/srv/sql /mnt`,
   );
 });
 afterAll(async () => {
   await Promise.all(machines.map((vm) => vm.switchPower("off")));
-  await controller?.stop();
+  await Promise.all(running.map((each) => each.stop()));
 });
 beforeEach(async () => {
   await expect.poll(status, patience).toMatchObject({ state: "up" });

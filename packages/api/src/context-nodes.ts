@@ -1,18 +1,19 @@
 /** The `nodes` and `agentUpdates` parts of the API context. */
-import type { LogLine, Refusal } from "@bulkhead/core/fleet";
+import { type LogLine, type MachineRole, type Refusal } from "@bulkhead/core/fleet";
 import type { Problem } from "@bulkhead/core/problems";
+import { type FenceTestResult, type FencingAnswers, type SurveyedMachine } from "@bulkhead/core/proposal";
 import type { Actor, Missing } from "./context.ts";
 import type { NodeSnapshot } from "./snapshot.ts";
 
 export interface TokenRequest {
   name: string;
   ttlMinutes: number;
+  role?: MachineRole | undefined;
 }
 
 /** A token for new nodes, which get their names from their machines. */
-export interface SharedTokenRequest {
+export interface SharedTokenRequest extends Omit<TokenRequest, "name"> {
   machines: number;
-  ttlMinutes: number;
 }
 
 export interface NewToken {
@@ -108,6 +109,12 @@ interface UpdateStarted {
 export interface NodesContext {
   /** If the name belongs to an offline node, any machine can use the token to replace it. If that node is online, only it can. */
   createToken(actor: Actor, order: TokenRequest | SharedTokenRequest): Promise<NewToken>;
+  survey(names: readonly string[], address: string | null): Promise<SurveyedMachine[]>;
+  /** Each node asks the device for its peer's power state. */
+  testFencing(
+    actor: Actor,
+    request: { nodes: [string, string]; fencing: FencingAnswers },
+  ): Promise<FenceTestResult[]>;
   tokenStatus(id: string): Promise<TokenStatus | Missing>;
   /** Creates a token that lets another machine replace the node. Refusals: B-unknown-node; B-node-reports without `confirm`. */
   replace(actor: Actor, order: TokenRequest & { confirm: boolean }): Promise<NewToken | Refusal>;

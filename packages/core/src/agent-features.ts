@@ -18,6 +18,8 @@ export const nodeLogs = "node logs";
 export const nodeUsage = "node usage";
 /** The command `node.inspect`. */
 export const nodeInspection = "node inspection";
+/** The commands `node.survey` and `mscs.testDevice`. */
+export const nodeSurvey = "node survey";
 /** The `keepalived.*` commands. */
 export const keepalivedSwitch = "the switch from keepalived";
 /** The command `outside.check`. */
@@ -33,6 +35,7 @@ export const supportedFeatures: readonly string[] = [
     nodeLogs,
     nodeUsage,
     nodeInspection,
+    nodeSurvey,
     keepalivedSwitch,
     outsideChecks,
     ...featuresOf(clusterShape),

@@ -14,5 +14,6 @@ export * from "./mscs/types.ts";
 export * from "./mscs/validation/node-facts.ts";
 export * from "./mscs/what-if/prediction.ts";
 export * from "./outside/check.ts";
+export { survey } from "./proposal/survey.ts";
 export * from "./wlbs/policy-schema.ts";
 export * from "./wlbs/report.ts";

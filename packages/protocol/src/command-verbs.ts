@@ -10,6 +10,7 @@ const pairVerbs = [
   "mscs.adoption",
   "mscs.inspect",
   "mscs.agents",
+  "mscs.testDevice",
   "mscs.fence",
   "mscs.wiring",
   "mscs.rejoin",
@@ -42,6 +43,8 @@ const patchVerbs = ["patch.check", "patch.start", "patch.status", "patch.reboot"
  * - `node.logs`: `query` is a `JournalQuery` as JSON. Returns a `JournalPage`. Only for agents that support `nodeLogs`.
  * - `node.observe`: does nothing but name a stamp. With `depth` "health", it first runs its checks again. Only for agents whose
  *   reports have stamps.
+ * - `node.survey` and `mscs.testDevice`: only for agents that support `nodeSurvey`. The first returns a `Survey`, optionally of an
+ *   `address`. The second asks a fence `device`, given as JSON, whether `target` is on. `sealed` has its password.
  * - `node.update`: `order` is the signed update command as JSON. Only for agents whose inventory includes `release`.
  *   The response confirms that the update has started, and the next inventory has the outcome.
  * - `node.usage`: returns a `UsageReport`. Only for agents that support `nodeUsage`.
@@ -58,6 +61,7 @@ export const commandVerbs = [
   "node.inspect" as const,
   "node.logs" as const,
   "node.observe" as const,
+  "node.survey" as const,
   "node.update" as const,
   "node.usage" as const,
   "outside.check" as const,

@@ -1,5 +1,13 @@
-/** Parses the argument and the response of `node.inspect`. */
-import { type MachineQuery, type MachineReport, machineQuery, machineReport } from "@bulkhead/core/schema";
+/** Parses the argument and the response of `node.inspect`, and the response of `node.survey`. */
+
+import { type Survey } from "@bulkhead/core/proposal";
+import {
+  type MachineQuery,
+  type MachineReport,
+  machineQuery,
+  machineReport,
+  survey,
+} from "@bulkhead/core/schema";
 import type { Parsed } from "./parsed.ts";
 import { readText } from "./read.ts";
 
@@ -9,4 +17,8 @@ export function parseMachineQuery(text: string): Parsed<MachineQuery> {
 
 export function parseMachineReport(data: unknown): Parsed<MachineReport> {
   return readText(JSON.stringify(data ?? null), machineReport, { what: "report" });
+}
+
+export function parseSurvey(data: unknown): Parsed<Survey> {
+  return readText(JSON.stringify(data ?? null), survey, { what: "survey" });
 }

@@ -3,7 +3,6 @@
  * the 0600 socket, can connect, so there is no further authentication.
  */
 
-import { once } from "node:events";
 import { chmodSync, mkdirSync, rmSync } from "node:fs";
 import { connect, createServer, type Socket } from "node:net";
 import { dirname } from "node:path";

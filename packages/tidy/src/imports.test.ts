@@ -100,14 +100,15 @@ const allowed: Record<string, readonly string[]> = {
     "pacemaker",
     "types:core",
   ],
-  e2e: ["testkit", "core/doctor/coverage"],
+  e2e: ["testkit", "core/fleet", "core/doctor/coverage"],
   scripts: ["spec"],
 };
 
 /** Tests may also use the test kit, sockets, and the trial of the kernel's rules. */
 const forTests = ["testkit", "net", "nft/testing"];
-/** These tests plan fleet files: the output of the imports, and the examples of each release. */
+/** These tests plan fleet files: the output of the imports, and the examples of each release. The agent's follow its facts to their risks. */
 const forTestsIn: Record<string, readonly string[]> = {
+  "agents/node": ["core/doctor"],
   "agents/wlbs": ["core/fields", "core/plan", "spec"],
   "apps/cli": ["core/mscs", "core/plan"],
   scripts: ["core/fields", "core/plan"],
@@ -221,7 +222,9 @@ it("inside core, wlbs and mscs never meet, and only plan sees both", () => {
     contacts: ["fleet", "format", "incidents"],
     "fields.ts": ["wlbs", "mscs", "agent-features.ts"],
     "agent-features.ts": ["fleet", "wlbs", "mscs"],
-    "schema.ts": ["evidence", "fleet", "wlbs", "mscs", "outside", "doctor"],
+    "schema.ts": ["evidence", "fleet", "wlbs", "mscs", "outside", "doctor", "proposal"],
+    draft: ["fleet", "plan"],
+    proposal: ["draft", "fleet", "mscs", "secrets"],
     doctor: [
       "probes",
       "fixes",

@@ -34,6 +34,7 @@ const places: readonly Place[] = [
     home: [
       "packages/net/",
       "packages/runtime/src/local-socket.ts",
+      "packages/runtime/src/output-pipe.ts",
       "apps/lab/",
       "apps/controller/src/",
       "apps/cli/src/commands/lab.ts",

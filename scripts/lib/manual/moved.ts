@@ -21,13 +21,22 @@ export const mergedPages: Record<string, string> = {
 
 /** Sections that were renamed or moved: for each released page, the old anchor and its new place. */
 export const movedSections: Record<string, Record<string, string>> = {
+  "getting-started/install": {
+    "install-the-nodes-packages": "guides/manual-setup#install-the-nodes-packages",
+    "enroll-with-ansible": "guides/manual-setup#enroll-with-ansible",
+    "open-the-ports": "guides/manual-setup#open-the-ports",
+  },
+  "getting-started/first-site": {
+    "prepare-the-servers": "guides/manual-setup#prepare-postgresql",
+    "describe-the-fleet": "guides/manual-setup#describe-the-fleet",
+  },
   index: {
     "how-to-guides": "index#guides",
     troubleshooting: "guides/troubleshooting",
     "for-developers": "index#internals",
   },
   agent: {
-    ports: "getting-started/install#open-the-ports",
+    ports: "guides/manual-setup#open-the-ports",
   },
   alerts: {
     "reboot-a-node": "guides/alerts#silence-alerts",
@@ -47,7 +56,7 @@ export const movedSections: Record<string, Record<string, string>> = {
     "work-end": "reference/cli#silence-end",
   },
   console: {
-    "set-up-your-first-services": "getting-started/first-site#describe-the-fleet",
+    "set-up-your-first-services": "getting-started/first-site#deploy-it",
     "find-a-form": "guides/deployments#use-the-consoles-forms",
     "your-draft": "guides/deployments#use-the-consoles-forms",
     "if-another-user-deploys-first": "guides/deployments#merge-with-other-peoples-changes",

@@ -31,6 +31,7 @@ export const quickParts: readonly Part[] = [
 
 export const ciParts: readonly Part[] = [
   { name: "integration", title: "Controllers, resource agents and packets", run: integration },
+  { name: "pacemaker", title: "The other major version of Pacemaker", needs: "back", run: otherPacemaker },
   { name: "forms", title: "The console without a lab", covers: ["browser/forms.spec.ts"], run: forms },
   {
     name: "exploration",
@@ -69,6 +70,12 @@ function smoke(run: TestRun): Promise<void> {
 async function integration(run: TestRun): Promise<void> {
   await installIntegrationPrograms(run);
   await runProjects(run, "integration");
+}
+
+async function otherPacemaker(run: TestRun): Promise<void> {
+  const args = ["--project=integration*", "packages/pacemaker/"];
+  if (await canBuildSystems(run))
+    await runProjects(run, "unit", { args, wrapper: ["e2e/src/machines/pacemaker-program.ts"] });
 }
 
 async function forms(run: TestRun): Promise<void> {

@@ -236,6 +236,24 @@ export const slices: readonly Part[] = [
     }),
   ),
   ...["bookworm", "trixie"].flatMap(onBareSystem),
+  ...["trixie", "like-ubuntu", "like-rhel"].map((variant) =>
+    slice(`first-site-${variant}`, `Roles and bulkhead init on ${variant}`, {
+      folder: "machines",
+      files: ["first-site.long"],
+      variant,
+      prepare: canBuildSystems,
+    }),
+  ),
+  {
+    name: "console-first-site",
+    title: "Roles and New service on bare Debian 13",
+    needs: "back",
+    covers: ["browser/first-site.long.spec.ts"],
+    async run(run) {
+      if (await canBuildSystems(run))
+        await onProduct(run, { pairs: null }, (env) => runBrowser(run, env, ["first-site.long"]));
+    },
+  },
   { name: "npm-package", title: "The npm package", needs: "back", covers: ["src/packaged"], run: npmPackage },
   ...["coverage", "first-fleet", "front", "pair", "replicated", "watchdog-drbd"].map(onVirtualMachines),
 ];

@@ -20,6 +20,7 @@ import {
 import { type CommandResult, type CommandVerb } from "@bulkhead/protocol";
 import { handleAgents, handleInspect } from "../inspector/handlers.ts";
 import { firstOutputLine } from "../inspector/machine.ts";
+import { testDevice } from "../inspector/test-device.ts";
 import { handleWhatIf } from "../what-if.ts";
 
 export interface ForeignOptions {
@@ -116,6 +117,7 @@ export async function handleUnpairedCommand(
     if (verb === "mscs.whatIf") return await handleWhatIf(null, args);
     if (verb === "mscs.inspect")
       return await handleInspect({ node: args["node"] ?? "", nowMs: Date.now }, args);
+    if (verb === "mscs.testDevice") return await testDevice(execute, args);
     if (verb === "mscs.agents") return await handleAgents(args);
     if (verb !== "mscs.adoption")
       return { code: "bad-params", message: `${verb} is not supported on a node without a service` };

@@ -83,7 +83,7 @@ it("keeps a forced quorum, and the groups, through a reload", async () => {
   const atReload: boolean[] = [];
   it.runner.reloadCorosync = async () => void atReload.push(isInMaintenance());
   await it.module.apply(nodePolicy({ ...policy, tokenMs: 5000 }), secrets);
-  expect(atReload).toEqual([true]);
+  expect(atReload).toEqual([true, true]);
   expect(it.runner.tools).toContain("corosync-quorumtool -e 1");
   expect(isInMaintenance()).toBe(false);
 });

@@ -1,10 +1,9 @@
 /** Post-install check for anything that would keep this machine from serving: connection, cluster, packages, firewall. */
-import { accessSync, constants } from "node:fs";
-import { join } from "node:path";
 import { distributionOf, installCommand, nodePurposes } from "@bulkhead/core/fleet";
 import { requestLocalServer } from "@bulkhead/runtime";
 import * as z from "zod";
 import { firewallAdvice } from "../firewall/firewall-advice.ts";
+import { preparedServices } from "../machine/software.ts";
 import { osReleaseOf } from "../machine/system-files.ts";
 import type { NodePaths } from "../paths.ts";
 import { awaitJoined } from "./await-joined.ts";
@@ -12,33 +11,15 @@ import { awaitJoined } from "./await-joined.ts";
 /** The first connection takes a second, plus five for each dead address listed before the working one. */
 const linkMsMax = 15_000;
 
-/** The programs by which each purpose's packages are detected. */
-const programs = {
-  wlbs: ["nft"],
-  mscs: ["corosync", "pacemakerd", "corosync-qdevice", "crm_mon"],
-  witness: ["corosync-qnetd"],
-};
-
 /** Returns one line for each tier whose programs are missing below the file system root `root`. */
 export function missingPackages(service: string, root: string): string[] {
   const distribution = distributionOf(osReleaseOf(root));
   return nodePurposes
     .filter((tier) => service === "none" || service === tier.service)
-    .filter((tier) => programs[tier.service].some((program) => !isInstalled(program, root)))
+    .filter((tier) => !preparedServices(root).includes(tier.service))
     .map(
       ({ title, need }) => `To use this machine as a ${title}, run: ${installCommand(distribution, [need])}`,
     );
-}
-
-function isInstalled(program: string, root: string): boolean {
-  return ["usr/sbin", "usr/bin", "sbin", "bin"].some((folder) => {
-    try {
-      accessSync(join(root, folder, program), constants.X_OK);
-      return true;
-    } catch {
-      return false;
-    }
-  });
 }
 
 const factsResult = z.object({
@@ -54,8 +35,8 @@ export interface Check {
   lines: string[];
 }
 
-/** Waits for as long as a normal first connection can take. */
-export async function check({ root, socket }: NodePaths): Promise<Check> {
+/** Waits for as long as a normal first connection can take. A machine that was just prepared for a role needs no advice. */
+export async function check({ root, socket }: NodePaths, isPrepared = false): Promise<Check> {
   const facts = await settledFacts(socket);
   const link = facts.linked
     ? "The agent is connected to the controller."
@@ -63,8 +44,7 @@ export async function check({ root, socket }: NodePaths): Promise<Check> {
   const lines = [
     link,
     ...(facts.service === "wlbs" ? [await awaitJoined(socket)] : []),
-    ...missingPackages(facts.service, root),
-    ...(await firewallAdvice(socket)),
+    ...(isPrepared ? [] : [...missingPackages(facts.service, root), ...(await firewallAdvice(socket))]),
   ];
   return { isLinked: facts.linked, lines };
 }

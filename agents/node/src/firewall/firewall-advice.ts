@@ -47,7 +47,7 @@ const role = z.object({
 });
 
 /** The service is "none" if the agent does not respond, because the machine's tier is then unknown. */
-async function roleOf(socketPath: string): Promise<z.infer<typeof role>> {
+export async function roleOf(socketPath: string): Promise<z.infer<typeof role>> {
   const answer = await requestLocalServer(socketPath, { verb: "status" }, { timeoutMs: 5_000 }).catch(
     () => null,
   );

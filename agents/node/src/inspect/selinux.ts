@@ -31,7 +31,7 @@ export async function selinuxFacts(
       .filter(([, seconds]) => Date.now() - Number(seconds) * 1000 < dayMs)
       .map(([, , line = "", domain = "", type = ""]) => [
         `${domain} ${type}`,
-        { domain, type, line: line.slice(0, 500) },
+        { domain, type, text: line.slice(0, 500) },
       ]),
   );
   return { labels: (await Promise.all(labels)).flat(), denials: [...denials.values()].slice(-denialsMax) };

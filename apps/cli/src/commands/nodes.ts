@@ -1,15 +1,13 @@
 /** `bulkhead nodes`: lists, inspects, enrolls, replaces and revokes nodes, and announces controller addresses. */
 
-import type { FleetSnapshot, NewToken, NodeSnapshot, NodeUsage } from "@bulkhead/api";
+import type { FleetSnapshot, NodeSnapshot, NodeUsage } from "@bulkhead/api";
 import { usageReading, usageTerms } from "@bulkhead/api/usage-text";
-import { plural } from "@bulkhead/core/format";
 import type { Command } from "commander";
-import { Failure } from "../failure.ts";
-import { countParser } from "../option-values.ts";
 import { ago, print, table } from "../output.ts";
 import type { Session } from "../session.ts";
 import { addNodesLogs } from "./nodes-logs.ts";
 import { addNodesShow } from "./nodes-show.ts";
+import { addTokens } from "./nodes-tokens.ts";
 import { addNodesUpdate, agentStateLabels } from "./nodes-update.ts";
 import { fetchUsage } from "./nodes-usage.ts";
 
@@ -34,57 +32,6 @@ export function addNodes(program: Command, session: Session): void {
     });
   addNodesUpdate(nodes, session);
   addController(nodes, session);
-}
-
-interface TokenOptions {
-  machines?: number;
-  ttlMinutes: number;
-}
-
-const parseMinutes = countParser(Infinity, "a number of minutes, such as 60");
-const parseMachines = countParser(Infinity, "a number of machines, such as 5");
-
-function addTokens(nodes: Command, session: Session): void {
-  nodes
-    .command("token")
-    .description("create an enrollment token for one node or several machines, and print the install command")
-    .argument("[name]", "name of the new node, or of a node whose machine no longer exists")
-    .option(
-      "--machines <n>",
-      "instead of a name: enroll this many new nodes under their host names",
-      parseMachines,
-    )
-    .option("--ttl-minutes <n>", "minutes until the token expires", parseMinutes, 60)
-    .action(async (name: string | undefined, { machines, ttlMinutes }: TokenOptions) => {
-      if ((name === undefined) === (machines === undefined))
-        throw new Failure("Give either the node's name or --machines N.", { exitCode: 2 });
-      const created = await session.api().nodes.createToken.mutate({ name, machines, ttlMinutes });
-      print(session.json(), created, () => tokenText(created, machines));
-    });
-  nodes
-    .command("replace")
-    .description("create a token for a replacement machine, which takes over a node's name and policy")
-    .argument("<name>")
-    .option("--ttl-minutes <n>", "minutes until the token expires", parseMinutes, 60)
-    .option("--yes", "replace the node even if the old machine is still running", false)
-    .action(async (name: string, { ttlMinutes, yes }: { ttlMinutes: number; yes: boolean }) => {
-      const created = await session.api().nodes.replace.mutate({ name, ttlMinutes, confirm: yes });
-      print(session.json(), created, tokenText);
-    });
-}
-
-/** `machines` is set for a token that is shared. */
-function tokenText({ id, token, installCommand, expiresAt, note }: NewToken, machines?: number): string {
-  const use = machines ? `enrolls ${plural(machines, "machine")}` : "can be used once";
-  const naming = `Each node is named after its machine's short host name. For another name, use "sudo BULKHEAD_NAME=NAME sh".`;
-  return [
-    ...(note === null ? [] : [note]),
-    `Run this command on ${machines ? "each" : "the"} machine as root:`,
-    `  ${installCommand}`,
-    `Paste this token when prompted. It ${use} and expires at ${new Date(expiresAt).toISOString()}:`,
-    `  ${token}`,
-    ...(machines ? [`${naming}\nTo revoke the token, run: bulkhead credentials revoke ${id}`] : []),
-  ].join("\n\n");
 }
 
 function addController(nodes: Command, session: Session): void {

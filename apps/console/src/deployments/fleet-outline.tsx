@@ -22,6 +22,7 @@ import {
   clusterFormPath,
   groupFormPath,
   newDeploymentPath,
+  newServicePath,
   pairFormPath,
   resourceFormPath,
   wlbsFormPath,
@@ -75,6 +76,9 @@ export function FleetOutline({ yaml, base }: { yaml: string; base: string }) {
         </Card>
       ))}
       <div className="flex flex-wrap gap-2">
+        <ActionLink needs="deploy" href={newServicePath}>
+          <Plus aria-hidden /> New service
+        </ActionLink>
         <ActionLink needs="deploy" href={clusterFormPath(null)}>
           <Plus aria-hidden /> New cluster
         </ActionLink>

@@ -5,7 +5,7 @@ import { Notice } from "@bulkhead/ui/notice.tsx";
 import { LoadingSkeleton, Page, Section } from "@bulkhead/ui/page.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import { useMutation } from "@tanstack/react-query";
-import { useMemo, useState } from "react";
+import { useEffect, useEffectEvent, useMemo, useState } from "react";
 import { ActionButton } from "../actions/action-button.tsx";
 import { EquivalentCommand } from "../actions/equivalent-command.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
@@ -24,7 +24,7 @@ import { OpenFile } from "../fleet-file/open-file.tsx";
 import { useDraft } from "../fleet-file/use-draft.ts";
 import { useFleetFile } from "../fleet-file/use-fleet-file.ts";
 import { Link } from "../link.tsx";
-import { goTo } from "../navigation.ts";
+import { goTo, useSearchParams } from "../navigation.ts";
 import { draftPath, newDeploymentPath } from "../paths.ts";
 import { ViewTabs } from "../shell/view-tabs.tsx";
 import { applyLine, planLine } from "../states/cli.ts";
@@ -76,6 +76,9 @@ function DraftPage({ deployed, view }: { deployed: Revision; view: View }) {
     update(() => next);
     plan.mutate({ yaml: next.yaml, base: next.base.planHash, override, brief: true });
   };
+  const isProposed = useSearchParams().has("propose");
+  const planProposal = useEffectEvent(() => stored && !hasConflicts && startPlan());
+  useEffect(() => void (isProposed && planProposal()), [isProposed]);
   const write = (yaml: string) => {
     setFault(null);
     update((latest) => withTypedText(latest ?? emptyDraft(deployed), yaml, Date.now()));

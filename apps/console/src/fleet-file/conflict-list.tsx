@@ -1,7 +1,7 @@
 /** Lists the values that two edits changed differently. */
 
 import type { Plain } from "@bulkhead/core/draft/plain-data";
-import { inlineYaml } from "@bulkhead/spec/document/yaml-splice";
+import { inlineYaml } from "@bulkhead/spec/document";
 import type { Conflict } from "./merge.ts";
 
 const valueText = (value: Plain | undefined) => (value === undefined ? "removed" : inlineYaml(value));

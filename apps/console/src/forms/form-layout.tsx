@@ -1,18 +1,12 @@
 /** The layout of every form, with the buttons that add its change or a removal to the draft. */
 
 import { type Path, plainAt } from "@bulkhead/core/draft/plain-data";
-import { errorText, isSameJson, nameProblem } from "@bulkhead/core/fleet";
-import { withFleetData } from "@bulkhead/spec/document";
+import { nameProblem } from "@bulkhead/core/fleet";
 import { buttonVariants } from "@bulkhead/ui/button-variants.ts";
-import { Notice } from "@bulkhead/ui/notice.tsx";
 import { Page } from "@bulkhead/ui/page.tsx";
-import { type ReactNode, useEffect, useRef, useState } from "react";
+import { type ReactNode, useEffect, useRef } from "react";
 import { type FieldValues, FormProvider, type UseFormReturn, useFormContext } from "react-hook-form";
 import { ActionButton } from "../actions/action-button.tsx";
-import { ConflictList } from "../fleet-file/conflict-list.tsx";
-import { type Rename, upToDate, withChange, withRenamed } from "../fleet-file/draft-changes.ts";
-import type { Conflict } from "../fleet-file/merge.ts";
-import { useDraft } from "../fleet-file/use-draft.ts";
 import { Link } from "../link.tsx";
 import { goTo } from "../navigation.ts";
 import { draftPath, mscsPath, wlbsPath } from "../paths.ts";
@@ -20,6 +14,7 @@ import type { Edit } from "./edit.ts";
 import { toFieldText } from "./field-text.ts";
 import { useOpenedDraft } from "./form-page.tsx";
 import { SecretScope } from "./secrets/field-secrets.tsx";
+import { useEdits } from "./use-edits.tsx";
 
 interface Removal {
   label: string;
@@ -57,7 +52,7 @@ const tiers = {
 export function FormLayout<V extends FieldValues>(props: FormLayoutProps<V>) {
   const { title, tier, cluster, form, removal, renames } = props;
   const { deployedFile } = useOpenedDraft();
-  const { add, problem, conflicts } = useEdits();
+  const { add, notices } = useEdits();
   const element = useRef<HTMLFormElement>(null);
   const { submitCount } = form.formState;
   // An invalid field may be in a collapsed section.
@@ -89,13 +84,7 @@ export function FormLayout<V extends FieldValues>(props: FormLayoutProps<V>) {
           onSubmit={(event) => void form.handleSubmit(submit)(event)}
         >
           <ClusterScope cluster={renames?.length === 2 ? null : cluster}>{props.children}</ClusterScope>
-          {problem ? <Notice role="bad" title={problem} live /> : null}
-          {conflicts.length > 0 ? (
-            <Notice role="warn" title="These settings were changed while this form was open" live>
-              <ConflictList conflicts={conflicts} theirLabel="Now" />
-              <p>Click the button again to replace them with your values, or cancel to keep them.</p>
-            </Notice>
-          ) : null}
+          {notices}
           <div className="grid gap-3 border-t pt-4">
             <div className="flex flex-wrap items-center gap-2">
               <ActionButton needs="deploy" type="submit" variant="primary" blockedBy={props.blockedBy}>
@@ -132,30 +121,4 @@ function ClusterScope({ cluster, children }: { cluster: string | null; children:
   return (
     <SecretScope value={cluster ?? (nameProblem("cluster", typed) ? "" : typed)}>{children}</SecretScope>
   );
-}
-
-/** An edit that replaces a change from another tab or user is added only once its conflicts have been shown. */
-function useEdits() {
-  const { yaml, deployed } = useOpenedDraft();
-  const { update } = useDraft();
-  const [problem, setProblem] = useState<string | null>(null);
-  const [conflicts, setConflicts] = useState<Conflict[]>([]);
-  const add = (edit: () => Edit, next: string = draftPath, rename?: Rename) => {
-    setProblem(null);
-    try {
-      const { summary, file } = edit();
-      const change = { before: yaml, after: withFleetData(yaml, file), summary };
-      update((latest) => {
-        const merged = withChange(upToDate(latest, deployed), change, Date.now());
-        setConflicts(merged.conflicts);
-        if (merged.conflicts.length > 0 && !isSameJson(merged.conflicts, conflicts)) return latest;
-        const draft = rename ? withRenamed(merged.draft, rename, Date.now()) : merged.draft;
-        goTo(next);
-        return draft;
-      });
-    } catch (error) {
-      setProblem(errorText(error));
-    }
-  };
-  return { add, problem, conflicts };
 }

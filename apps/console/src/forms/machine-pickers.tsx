@@ -10,9 +10,13 @@ import { ActionLink } from "../actions/action-link.tsx";
 import type { SelectOption } from "./fields.tsx";
 
 /** Available machines come first. */
-function choicesOf(machines: readonly Machine[], role: Role): { machine: Machine; why: string | null }[] {
+function choicesOf(
+  machines: readonly Machine[],
+  role: Role,
+  whyNot = whyUnavailable,
+): { machine: Machine; why: string | null }[] {
   return machines
-    .map((machine) => ({ machine, why: whyUnavailable(machine, role) }))
+    .map((machine) => ({ machine, why: whyNot(machine, role) }))
     .sort((a, b) => Number(a.why !== null) - Number(b.why !== null));
 }
 
@@ -32,10 +36,22 @@ interface MachineCheckboxesProps {
   help: string;
   machines: readonly Machine[];
   role: Role;
-  validate: (names: string[]) => true | string;
+  validate?: (names: string[]) => true | string;
+  whyNot?: typeof whyUnavailable;
+  /** Scrolls after about six machines. */
+  isShort?: boolean;
 }
 
-export function MachineCheckboxes({ name, label, help, machines, role, validate }: MachineCheckboxesProps) {
+export function MachineCheckboxes({
+  name,
+  label,
+  help,
+  machines,
+  role,
+  validate = () => true,
+  whyNot,
+  isShort,
+}: MachineCheckboxesProps) {
   const { field, fieldState } = useController({ name, rules: { validate } });
   const id = useId();
   const chosen = field.value as string[];
@@ -46,8 +62,13 @@ export function MachineCheckboxes({ name, label, help, machines, role, validate 
   return (
     <fieldset className="grid min-w-0 gap-1" aria-describedby={`${id}-note`}>
       <legend className="mb-1 text-dense font-medium">{label}</legend>
-      <div className="max-h-[32rem] divide-y overflow-y-auto rounded-md border bg-surface empty:hidden">
-        {choicesOf(machines, role).map(({ machine, why }, i) => (
+      <div
+        className={cn(
+          "divide-y overflow-y-auto rounded-md border bg-surface empty:hidden",
+          isShort ? "max-h-44" : "max-h-[32rem]",
+        )}
+      >
+        {choicesOf(machines, role, whyNot).map(({ machine, why }, i) => (
           <div key={machine.name} className="flex flex-wrap items-start gap-x-4 px-3 py-1.5 text-dense">
             <label
               className={cn(

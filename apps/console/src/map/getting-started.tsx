@@ -6,20 +6,19 @@ import { State } from "@bulkhead/ui/state.tsx";
 import type { ReactNode } from "react";
 import { ActionLink } from "../actions/action-link.tsx";
 import { useDraft } from "../fleet-file/use-draft.ts";
-import { clusterFormPath, draftPath, groupFormPath, pairFormPath } from "../paths.ts";
+import { draftPath, newServicePath } from "../paths.ts";
 
-export function GettingStarted({ fleet: { nodes, mscs } }: { fleet: FleetSnapshot }) {
+export function GettingStarted({ fleet: { nodes } }: { fleet: FleetSnapshot }) {
   const { draft } = useDraft();
   const step = draft ? 3 : nodes.length > 0 ? 2 : 1;
   const variantOf = (own: number) => (own === step ? "primary" : "plain");
-  const [pair] = mscs;
   return (
     <Section title="Set up your fleet">
       <ol className="divide-y rounded-md border bg-surface">
         <Step
           title="1. Enroll your machines"
           done={nodes.length > 0 ? `${plural(nodes.length, "machine")} enrolled` : null}
-          text="Install the agent on each one. A cluster needs one or more hosts. A pair needs two nodes and a witness."
+          text="Run one command on each. A website needs two front hosts. A database needs two nodes and a witness."
         >
           <ActionLink needs="enrol" href="/nodes?enrol" variant={variantOf(1)}>
             Enroll machines
@@ -28,13 +27,10 @@ export function GettingStarted({ fleet: { nodes, mscs } }: { fleet: FleetSnapsho
         <Step
           title="2. Describe a service"
           done={draft ? `${plural(draft.changes.length, "change")} in your draft` : null}
-          text="A cluster spreads the clients of a virtual IP over its hosts. A pair runs a service such as a database on one node, and moves it if that node fails."
+          text="Say what it is, which machines run it, and which address its clients use."
         >
-          <ActionLink needs="deploy" href={clusterFormPath(null)} variant={variantOf(2)}>
-            New cluster
-          </ActionLink>
-          <ActionLink needs="deploy" href={pair ? groupFormPath(pair.name, null) : pairFormPath(null)}>
-            {pair ? `New group in ${pair.name}` : "New pair"}
+          <ActionLink needs="deploy" href={newServicePath} variant={variantOf(2)}>
+            New service
           </ActionLink>
         </Step>
         <Step

@@ -4,11 +4,13 @@ import { plural } from "@bulkhead/core/format";
 import { placeId } from "@bulkhead/core/problems";
 import { LoadingSkeleton, Page } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
+import { ActionLink } from "../actions/action-link.tsx";
 import { ProblemNotice } from "../alerts/problem-notice.tsx";
 import { RefusalCard } from "../api/refusal-card.tsx";
 import { RecentActivity } from "../audit/recent-activity.tsx";
 import { RecentIncidents } from "../incidents/recent-incidents.tsx";
 import { useLive } from "../live/live-provider.tsx";
+import { newServicePath } from "../paths.ts";
 import { ServiceList } from "../services/service-list.tsx";
 import { isBreach } from "../states/breaches.ts";
 import { TextLink } from "../text-link.tsx";
@@ -30,6 +32,13 @@ export function OverviewPage() {
   return (
     <Page
       title="Overview"
+      actions={
+        fleet.services.length > 0 ? (
+          <ActionLink needs="deploy" href={newServicePath}>
+            New service
+          </ActionLink>
+        ) : null
+      }
       state={
         summary ? <State role={summary.role} word={summary.word} className="whitespace-normal!" /> : null
       }

@@ -1,5 +1,6 @@
 /** The enrollment dialog: name the node or give a number of machines, copy the install command and wait. The token is shown only once. */
 
+import { type MachineRole, machineRoleNames, machineRoles } from "@bulkhead/core/fleet";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { SelectField, TextField } from "@bulkhead/ui/field.tsx";
@@ -51,6 +52,7 @@ function EnrollForm({ nodes, onClose }: { nodes: readonly FleetNode[]; onClose: 
   const [mode, setMode] = useState<"one" | "several">("one");
   const [machines, setMachines] = useState("2");
   const [ttlMinutes, setTtlMinutes] = useState(60);
+  const [role, setRole] = useState<MachineRole>();
   const [shown, setShown] = useState(false);
   const create = useMutation(trpc.nodes.createToken.mutationOptions());
   const taken = nodes.map((node) => node.name);
@@ -59,7 +61,7 @@ function EnrollForm({ nodes, onClose }: { nodes: readonly FleetNode[]; onClose: 
     event.preventDefault();
     setShown(true);
     if (problem === null)
-      create.mutate({ ...(mode === "one" ? { name } : { machines: Number(machines) }), ttlMinutes });
+      create.mutate({ ...(mode === "one" ? { name } : { machines: Number(machines) }), ttlMinutes, role });
   };
   const startOver = () => {
     create.reset();
@@ -71,6 +73,7 @@ function EnrollForm({ nodes, onClose }: { nodes: readonly FleetNode[]; onClose: 
       <InstallSteps
         target={create.variables.name ?? Number(create.variables.machines)}
         created={create.data}
+        role={create.variables.role}
         nodes={nodes}
         onClose={onClose}
         action={<Button onClick={startOver}>Enroll another</Button>}
@@ -102,6 +105,21 @@ function EnrollForm({ nodes, onClose }: { nodes: readonly FleetNode[]; onClose: 
           autoComplete="off"
         />
       )}
+      <SelectField
+        label="Role"
+        value={role ?? ""}
+        onChange={({ target }) => setRole(machineRoleNames.find((each) => each === target.value))}
+      >
+        <option value="">none: I prepare the machine myself</option>
+        {machineRoleNames.map((each) => (
+          <option key={each} value={each}>
+            {machineRoles[each].title}
+          </option>
+        ))}
+      </SelectField>
+      <p className="-mt-2 text-dense text-muted">
+        With a role, the install command also installs the packages and opens the ports. It asks first.
+      </p>
       <SelectField
         label="Token expires after"
         value={ttlMinutes}

@@ -1,4 +1,6 @@
 /** The last step of every token dialog: install instructions, and the machines as they enroll. */
+
+import { type MachineRole } from "@bulkhead/core/fleet";
 import { plural } from "@bulkhead/core/format";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { CopyBlock } from "@bulkhead/ui/copy.tsx";
@@ -15,6 +17,7 @@ export interface InstallStepsProps {
   /** Who the token is for: a node's name, or a number of machines. */
   target: string | number;
   created: Outputs["nodes"]["createToken"];
+  role?: MachineRole | undefined;
   nodes: readonly FleetNode[];
   onClose: () => void;
   /** An extra button shown next to Close. */
@@ -24,7 +27,7 @@ export interface InstallStepsProps {
 const refreshMs = 1_000;
 const code = "font-mono text-[12.5px]";
 
-export function InstallSteps({ target, created, nodes, onClose, action }: InstallStepsProps) {
+export function InstallSteps({ target, created, role, nodes, onClose, action }: InstallStepsProps) {
   const trpc = useTRPC();
   const { id, expiresAt } = created;
   const name = typeof target === "string" ? target : null;
@@ -43,9 +46,11 @@ export function InstallSteps({ target, created, nodes, onClose, action }: Instal
       <Arrivals name={name} status={status} nodes={nodes} />
       {status.state === "open" ? (
         <ol className="list-decimal space-y-4 pl-5 marker:text-muted [&>li]:space-y-1.5">
-          <li>
-            <PackagesStep role={nodes.find((node) => node.name === name)?.role ?? null} />
-          </li>
+          {role ? null : (
+            <li>
+              <PackagesStep role={nodes.find((node) => node.name === name)?.role ?? null} />
+            </li>
+          )}
           <li>
             <p>
               Install the agent on {name === null ? "each machine" : `the machine that will become ${name}`}:

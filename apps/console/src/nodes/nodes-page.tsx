@@ -9,7 +9,7 @@ import { ActionLink } from "../actions/action-link.tsx";
 import { RefusalCard } from "../api/refusal-card.tsx";
 import { useFleet } from "../live/live-provider.tsx";
 import { goTo, useSearchParams } from "../navigation.ts";
-import { clusterFormPath, pairFormPath, patchPath } from "../paths.ts";
+import { newServicePath, patchPath } from "../paths.ts";
 import { type FleetNode, nodeCondition } from "../states/other-states.ts";
 import { ControllerDialog } from "./controller-dialog.tsx";
 import { Controllers } from "./controllers.tsx";
@@ -124,14 +124,9 @@ function NodeNotices({ nodes, silent }: { nodes: readonly FleetNode[]; silent: r
           role="off"
           title="No cluster uses these nodes yet"
           action={
-            <>
-              <ActionLink needs="deploy" href={clusterFormPath(null)} size="sm">
-                New cluster
-              </ActionLink>
-              <ActionLink needs="deploy" href={pairFormPath(null)} size="sm">
-                New pair
-              </ActionLink>
-            </>
+            <ActionLink needs="deploy" href={newServicePath} size="sm">
+              New service
+            </ActionLink>
           }
         >
           Add them to a load balancing cluster or a failover pair.

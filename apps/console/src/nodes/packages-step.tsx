@@ -1,5 +1,5 @@
 /** The packages to install before the agent, by the machine's purpose and distribution. */
-import { forAllDistributions, installCommand, nodePurposes, supportedSystems } from "@bulkhead/core/fleet";
+import { installCommand, nodePurposes, supportedSystems } from "@bulkhead/core/fleet";
 import { CopyBlock } from "@bulkhead/ui/copy.tsx";
 import { SelectField } from "@bulkhead/ui/field.tsx";
 import { useState } from "react";
@@ -11,7 +11,7 @@ export function PackagesStep({ role }: { role: FleetNode["role"] }) {
   const [title, setTitle] = useState(supportedSystems[0].title);
   const { need } = nodePurposes.find((purpose) => purpose.service === service) ?? nodePurposes[0];
   const system = supportedSystems.find((each) => each.title === title) ?? supportedSystems[0];
-  const fencing = service === "mscs" ? [forAllDistributions(system.fencing)] : [];
+  const fencing = service === "mscs" ? (["fencing"] as const) : [];
   return (
     <>
       <p>Install the packages, as root:</p>
@@ -32,8 +32,7 @@ export function PackagesStep({ role }: { role: FleetNode["role"] }) {
       <CopyBlock label="Package command" text={installCommand(system.distribution, [need, ...fencing])} />
       {fencing.length > 0 ? (
         <p className="text-dense text-muted">
-          The last two packages are for fencing over IPMI. For another fence device, install its agent
-          instead.
+          The packages from sbd on are for fencing, which replicated PostgreSQL doesn't need.
         </p>
       ) : null}
     </>

@@ -12,6 +12,7 @@ import {
   importKeepalivedPath,
   navPages,
   newDeploymentPath,
+  newServicePath,
   pairFormPath,
   patchPath,
 } from "../paths.ts";
@@ -23,6 +24,7 @@ import { manualPath, pageIcon } from "./sidebar.tsx";
 
 const actions = {
   "New deployment": newDeploymentPath,
+  "New service": newServicePath,
   "New cluster": clusterFormPath(null),
   "Import from keepalived": importKeepalivedPath,
   "New pair": pairFormPath(null),

@@ -1,6 +1,7 @@
 /** `nodes.*`: inspecting, enrolling, replacing, updating and revoking machines. */
-import { closestNames, findName } from "@bulkhead/core/fleet";
+import { closestNames, findName, machineRoleNames } from "@bulkhead/core/fleet";
 import { problemsOfNode } from "@bulkhead/core/problems";
+import { fenceKinds, surveyedMax } from "@bulkhead/core/proposal";
 import * as z from "zod";
 import type { NodeDetails } from "../context-nodes.ts";
 import { lineInput, nameInput, nodeNameInput } from "../inputs.ts";
@@ -24,6 +25,7 @@ const newToken = token
   .extend({
     name: nodeNameInput.optional(),
     machines: z.int(machinesText).min(1, machinesText).max(1000, machinesText).optional(),
+    role: z.enum(machineRoleNames).optional(),
   })
   .refine(({ name, machines }) => (name === undefined) !== (machines === undefined), {
     path: ["name"],
@@ -84,12 +86,41 @@ export const nodes = router({
       return unwrap(await ctx.nodes.logs({ ...input, name }));
     }),
 
-  /** Returns an enrollment token and the install command: for the node `name`, or for that many new `machines`. */
+  /** Returns an enrollment token and the install command: for the node `name`, or for that many new `machines`. With a `role`, the install script prepares the machine for it. */
   createToken: needs("enrol", "fleet")
     .input(newToken)
-    .mutation(({ ctx, input: { name, machines = 1, ttlMinutes } }) =>
-      ctx.nodes.createToken(ctx.actor, name === undefined ? { machines, ttlMinutes } : { name, ttlMinutes }),
+    .mutation(({ ctx, input: { name, machines = 1, ...rest } }) =>
+      ctx.nodes.createToken(ctx.actor, name === undefined ? { machines, ...rest } : { name, ...rest }),
     ),
+
+  /** Asks machines which servers and cluster software they have, and whether another device has `address`. */
+  survey: needs("deploy", "fleet")
+    .input(
+      z.strictObject({
+        names: z.array(nameInput).max(surveyedMax),
+        address: z.union([z.ipv4(), z.ipv6()]).nullable().default(null),
+      }),
+    )
+    .query(({ ctx, input }) => ctx.nodes.survey(input.names, input.address)),
+
+  /** Has each of two nodes ask a fence device for the other's power state. It switches and stores nothing. */
+  testFencing: needs("deploy", "fleet")
+    .input(
+      z.strictObject({
+        nodes: z.tuple([nameInput, nameInput]),
+        fencing: z.strictObject({
+          kind: z.enum(fenceKinds),
+          values: z.record(
+            z.string().max(64),
+            z
+              .string()
+              .max(1024)
+              .regex(/^\P{Cc}*$/u, "Enter one line of text."),
+          ),
+        }),
+      }),
+    )
+    .mutation(({ ctx, input }) => ctx.nodes.testFencing(ctx.actor, input)),
 
   /** Whether an enrollment token still works, and which nodes have used it. */
   tokenStatus: needs("enrol", "fleet")

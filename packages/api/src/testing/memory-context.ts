@@ -99,6 +99,8 @@ function fleetParts(
         return context.refusal ?? [...urls];
       },
       installCommand: () => "c",
+      survey: async () => [],
+      testFencing: async () => [],
       tokenStatus: async (id) => ({ missing: id, cure: "There is none." }),
       logs: async ({ name }) => ({ missing: name, cure: "There is none." }),
       usage: async (names) => names.map((name) => ({ name, state: "offline", usage: null })),

@@ -11,7 +11,6 @@ const row = (...cells: string[]) => `| ${cells.join(" | ")} |`;
 const page = `# Faults
 
 What Bulkhead does when a service fails while its machine keeps running. \`bulkhead doctor\` names the gaps of your own services.
-The rows of DRBD and NFS follow from their checks, but no test has confirmed them.
 
 - **Recovered:** clients are served again without an admin, provided that a healthy node is left.
 - **Reported:** the service is not shown as up, or a problem names the fault.

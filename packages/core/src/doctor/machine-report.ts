@@ -77,7 +77,7 @@ export const machineReport = z.object({
     z
       .object({
         labels: rows(z.object({ path: longValue, type: name })),
-        denials: rows(z.object({ domain: name, type: name, line: sentence })),
+        denials: rows(z.object({ domain: name, type: name, text: sentence })),
       })
       .nullable(),
   ).optional(),

@@ -6,7 +6,7 @@ import type { Risk } from "./risk.ts";
 
 export function forwardingAddress({ node, role, policy }: Member): string | undefined {
   if (role !== "host" || policy.mode !== "direct" || policy.hosts.length < 2) return undefined;
-  return policy.hosts.find((host) => host.node === node)?.dedicatedIp.address;
+  return policy.hosts.find((host) => host.node === node)?.dedicatedIp;
 }
 
 export function mergingRisks({ node, place }: Member, nics: ReportValue<"merging">): Risk[] {

@@ -38,12 +38,12 @@ export function selinuxRisks({ node, place }: Member, found: ReportValue<"selinu
       ),
     ...denials
       .filter(({ domain }) => serverDomains.test(domain))
-      .map(({ domain, type, line }) =>
+      .map(({ domain, type, text }) =>
         createRisk("selinux-denies", place, {
           node,
           key: `${domain}/${type}`,
           message: `SELinux on ${node} has denied ${domain} access to ${type}.`,
-          evidence: [line],
+          evidence: [text],
           fix: `On ${node}, "ausearch -m avc | audit2why" explains it. Label a directory with "semanage fcontext", or a port with "semanage port".`,
         }),
       ),

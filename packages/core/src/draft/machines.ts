@@ -6,10 +6,10 @@ import {
   isIpv4,
   isSameName,
   networkOf,
-  type Platform,
   parseCidr,
 } from "../fleet/index.ts";
-import { type RecommendedTimers, recommendedTimers } from "../plan/index.ts";
+import { type NodePlatform } from "../fleet/platform.ts";
+import { type RecommendedTimers, recommendedTimers } from "../plan/recommended-timers.ts";
 import { entriesAt, listAt, mapAt, type PlainMap, textAt } from "./plain-data.ts";
 
 export interface Role {
@@ -27,7 +27,7 @@ export interface Machine {
   /** Its roles in the draft. */
   roles: Role[];
   deployedRole: Role | null;
-  platform?: Platform | null | undefined;
+  platform?: NodePlatform | null | undefined;
 }
 
 interface Inventory extends Pick<Machine, "name" | "addresses" | "platform"> {

@@ -4,7 +4,15 @@
  */
 
 /** Software that a node may be missing. Resource types list their own packages separately. */
-export type Requirement = "pair" | "witness" | "resourceAgents" | "fenceAgents" | "nftables" | "postgresql";
+export type Requirement =
+  | "pair"
+  | "witness"
+  | "resourceAgents"
+  | "fenceAgents"
+  | "fencing"
+  | "ethtool"
+  | "nftables"
+  | "postgresql";
 
 /** Space-separated package names, by distribution family. */
 export type PackageNames = Readonly<Record<Distribution["family"], string>>;
@@ -18,7 +26,7 @@ export interface Distribution {
   family: "debian" | "redhat" | "suse";
   /** The interactive install command, run as root and followed by package names. */
   install: string;
-  /** The non-interactive install command. */
+  /** The non-interactive install script, which starts no daemon. */
   installUnattended: string;
   /** Space-separated package names. */
   packages: Readonly<Record<Requirement, string>>;
@@ -32,16 +40,33 @@ export interface Distribution {
   corosyncLogs: string;
 }
 
+/**
+ * Debian's packages start their daemons, which would form a cluster of their own. The policy that prevents this applies only to this
+ * command, in case a power loss leaves it behind. The admin's own policy stays. An interrupted installation is completed first.
+ */
+const unattendedApt = `export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 BULKHEAD_INSTALL=1
+policy=/usr/sbin/policy-rc.d
+if [ ! -e $policy ] || grep -q BULKHEAD_INSTALL $policy; then
+  trap 'rm -f $policy' EXIT
+  trap 'exit 130' HUP INT TERM
+  printf '#!/bin/sh\\n[ -z "$BULKHEAD_INSTALL" ] || exit 101\\n' >$policy
+  chmod 755 $policy
+fi
+dpkg --configure --pending --force-confold || true
+apt-get update -qq || true
+apt-get install -q -y -o DPkg::Lock::Timeout=300 --fix-broken --no-remove --no-upgrade --no-install-recommends`;
+
 const debian: Distribution = {
   family: "debian",
   install: "apt-get install --no-install-recommends",
-  installUnattended:
-    "export DEBIAN_FRONTEND=noninteractive; apt-get update -q && apt-get install -q -y --no-install-recommends",
+  installUnattended: unattendedApt,
   packages: {
     pair: "pacemaker pacemaker-cli-utils corosync corosync-qdevice resource-agents kmod psmisc nftables libnss3-tools openssl",
     witness: "corosync-qnetd libnss3-tools openssl",
     resourceAgents: "resource-agents",
     fenceAgents: "fence-agents",
+    fencing: "sbd fence-agents ipmitool openssh-client",
+    ethtool: "ethtool",
     nftables: "nftables",
     postgresql: "postgresql",
   },
@@ -49,6 +74,16 @@ const debian: Distribution = {
   qnetdOptions: "/etc/default/corosync-qnetd",
   sbdOptions: "/etc/default/sbd",
   corosyncLogs: "/var/log/corosync",
+};
+
+/** From Debian 13, all fence agents together take more than 1 GB. */
+const newerDebian: Distribution = {
+  ...debian,
+  packages: {
+    ...debian.packages,
+    fencing:
+      "sbd fence-agents-ipmilan fence-agents-pve fence-agents-vmware-rest fence-agents-virsh ipmitool openssh-client",
+  },
 };
 
 /** Ubuntu splits the resource agents: Filesystem and exportfs are in the second package. */
@@ -78,6 +113,8 @@ const redhat: Distribution = {
     witness: "corosync-qnetd nss-tools openssl",
     resourceAgents: "resource-agents",
     fenceAgents: "fence-agents-all",
+    fencing: "sbd fence-agents-ipmilan fence-agents-vmware-rest fence-agents-virsh ipmitool",
+    ethtool: "ethtool",
     nftables: "nftables",
     postgresql: "postgresql-server",
   },
@@ -97,6 +134,7 @@ const suse: Distribution = {
     pair: "pacemaker pacemaker-cli corosync corosync-qdevice resource-agents nftables mozilla-nss-tools openssl",
     witness: "corosync-qnetd mozilla-nss-tools openssl",
     fenceAgents: "fence-agents",
+    fencing: "sbd fence-agents ipmitool",
   },
 };
 
@@ -118,6 +156,7 @@ export function knownDistribution(osRelease: string): Distribution | null {
   const ids = `${osReleaseField(osRelease, "ID")} ${osReleaseField(osRelease, "ID_LIKE")}`;
   for (const id of ids.toLowerCase().split(/\s+/)) {
     const known = families.find(([form]) => form.test(id));
+    if (known?.[1] === debian && Number(osReleaseField(osRelease, "VERSION_ID")) >= 13) return newerDebian;
     if (known !== undefined) return known[1];
   }
   return null;
@@ -149,21 +188,15 @@ export const nodePurposes = [
 interface SupportedSystem {
   title: string;
   distribution: Distribution;
-  /** The package for watchdog fencing, and the two for IPMI. */
-  fencing: string;
 }
 
 /** The systems to choose from before a machine has reported its own. */
 export const supportedSystems: readonly [SupportedSystem, ...SupportedSystem[]] = [
-  { title: "Debian 12", distribution: debian, fencing: "sbd fence-agents ipmitool" },
-  { title: "Debian 13 or newer", distribution: debian, fencing: "sbd fence-agents-ipmilan ipmitool" },
-  { title: "Ubuntu", distribution: ubuntu, fencing: "sbd fence-agents ipmitool" },
-  {
-    title: "RHEL, AlmaLinux or Rocky Linux",
-    distribution: redhat,
-    fencing: "sbd fence-agents-ipmilan ipmitool",
-  },
-  { title: "SUSE", distribution: suse, fencing: "sbd fence-agents ipmitool" },
+  { title: "Debian 12", distribution: debian },
+  { title: "Debian 13 or newer", distribution: newerDebian },
+  { title: "Ubuntu", distribution: ubuntu },
+  { title: "RHEL, AlmaLinux or Rocky Linux", distribution: redhat },
+  { title: "SUSE", distribution: suse },
 ];
 
 /** The oldest supported versions. Corosync 2 lacks knet, and Pacemaker 2.0 lacks `critical` and degraded results. */

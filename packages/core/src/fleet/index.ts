@@ -13,6 +13,7 @@ export * from "./fields/protected.ts";
 export * from "./fields/service-fields.ts";
 export * from "./fields/values.ts";
 export * from "./fnv1a.ts";
+export * from "./machine-roles.ts";
 export * from "./names.ts";
 export * from "./network/addresses.ts";
 export * from "./network/cluster-mac.ts";

@@ -26,6 +26,7 @@ const phrases = new Map<string, Phrase>(
     "mscs.validate": ["validate", "validated"],
     "node.enrol": ["enroll", "enrolled"],
     "node.revoke": ["remove", "removed"],
+    "node.test-fencing": ["test a fence device from", "tested a fence device from"],
     "node.create-token": ["create an enrollment token for", "created an enrollment token for"],
     "node.update": ["update the agent on", "updated the agent on"],
     "clusters.rotate-key": ["rotate the heartbeat key of", "advanced the heartbeat key rotation of"],

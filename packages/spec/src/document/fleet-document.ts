@@ -16,6 +16,8 @@ import { isSameJson } from "@bulkhead/core/fleet";
 import { type Document, isMap, isScalar, isSeq, parseDocument, visit } from "yaml";
 import { blockYaml, findPair, inlineYaml, withEntry, withoutEntry } from "./yaml-splice.ts";
 
+export { inlineYaml };
+
 interface Parsed {
   document: Document;
   data: PlainMap;

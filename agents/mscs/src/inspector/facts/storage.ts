@@ -109,7 +109,7 @@ export async function fencingFacts(run: Execute, policy: MscsPolicy): Promise<Fe
   );
 }
 
-async function queryDevice(run: Execute, device: FenceDevice, node: string): Promise<FencingFact> {
+export async function queryDevice(run: Execute, device: FenceDevice, node: string): Promise<FencingFact> {
   const parameters = fenceParameters(device, node);
   // Logging in with the unresolved secret reference as the password could lock the device.
   if (secretsUsedBy({ parameters }).length > 0)

@@ -31,6 +31,7 @@ import { machineFacts } from "./machine-facts.ts";
 import { fetchLogs, type LogSources } from "./node-logs.ts";
 import { usageReader } from "./node-usage.ts";
 import type { SafetyCheck } from "./safety-check.ts";
+import { surveyMachine, testFencing } from "./survey.ts";
 
 export interface NodesServiceOptions extends LogSources {
   db: Pick<Db, "change" | "audit" | "nodes">;
@@ -56,6 +57,8 @@ export function nodesService(options: NodesServiceOptions): ApiContext["nodes"] 
       const name = enrolledName(order.name, options.fleetCache);
       return makeToken(options, actor, { order: { ...order, name }, place: enrollmentTarget(name, options) });
     },
+    survey: (names, address) => Promise.all(names.map((name) => surveyMachine(options, name, address))),
+    testFencing: (actor, request) => testFencing(options, actor, request),
     tokenStatus: (id) => tokenStatus(options, id),
     replace: (actor, order) =>
       replace(options, actor, { ...order, name: enrolledName(order.name, options.fleetCache) }),
@@ -118,12 +121,17 @@ async function makeToken(
         action: "node.create-token",
         object: node === null ? { kind: "enrolment-token", name: id } : { kind: "node", name: node },
         outcome: "done",
-        detail: { tokenId: id, expiresAt: new Date(expiresAt).toISOString(), ...gives },
+        detail: {
+          tokenId: id,
+          expiresAt: new Date(expiresAt).toISOString(),
+          ...gives,
+          ...(order.role && { role: order.role }),
+        },
       }),
     );
     return expiresAt;
   });
-  const token = formatToken({ secret, keyId: keyFingerprint(signingKey) });
+  const token = formatToken({ secret, keyId: keyFingerprint(signingKey), role: order.role });
   return {
     id,
     token,

@@ -1,0 +1,43 @@
+/** Handles `node.survey`: what this machine could serve. It changes nothing. */
+
+import { get } from "node:http";
+import { canonicalAddress, inSubnet } from "@bulkhead/core/fleet";
+import type { Survey } from "@bulkhead/core/proposal";
+import type { CommandResult } from "@bulkhead/protocol";
+import { whoAnswers } from "../keepalived/network.ts";
+import { postgresClusters, preparedServices } from "../machine/software.ts";
+import { localAddresses } from "../system.ts";
+import { runOutsideSandbox } from "../systemd/outside-sandbox.ts";
+import { listeningServers } from "./servers.ts";
+
+export async function surveyMachine(root: string, asked = ""): Promise<CommandResult> {
+  const address = canonicalAddress(asked);
+  const nic =
+    address &&
+    localAddresses()
+      .find((own) => inSubnet(address, own))
+      ?.interface.split(":")[0];
+  const [found, answers] = await Promise.all([
+    // TCP servers are reported for any range.
+    listeningServers(runOutsideSandbox, [[0, 0]], async (unit) => ({ unit, state: "", startsAtBoot: null })),
+    nic ? whoAnswers(nic, [address]) : [],
+  ]);
+  const servers = found.filter((server) => ["*", "0.0.0.0", address].includes(server.address));
+  const data: Survey = {
+    preparedFor: preparedServices(root),
+    servers: servers.map(({ port, program }) => ({ port, program })),
+    hasHomePage: servers.some(({ port }) => port === 80) && (await hasHomePage()),
+    postgresql: postgresClusters(root),
+    addressHolder: answers[0]?.mac ?? null,
+  };
+  return { code: "ok", message: "", data };
+}
+
+function hasHomePage(): Promise<boolean> {
+  return new Promise((resolve) => {
+    get("http://127.0.0.1/", { agent: false, signal: AbortSignal.timeout(1_000) }, (response) => {
+      resolve((response.statusCode ?? 500) < 400);
+      response.destroy();
+    }).on("error", () => resolve(false));
+  });
+}

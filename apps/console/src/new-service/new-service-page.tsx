@@ -1,0 +1,171 @@
+/** Asks what a service is, on which machines and at which address. Core proposes the rest, and the draft's plan follows. */
+
+import { machinesNamed } from "@bulkhead/core/draft/machines";
+import {
+  idleMachines,
+  likelyKind,
+  needsFencing,
+  needsWitness,
+  proposeService,
+  type ServiceKind,
+  type Site,
+  serviceKinds,
+  subnetHint,
+  suggestMachines,
+  tierOf,
+  typedAddress,
+  whyUnsuited,
+} from "@bulkhead/core/proposal";
+import { Button } from "@bulkhead/ui/button.tsx";
+import { LoadingSkeleton, Page } from "@bulkhead/ui/page.tsx";
+import { useMutation, useQuery } from "@tanstack/react-query";
+import { type ReactNode, useState } from "react";
+import { FormProvider, useForm, useFormContext, useWatch } from "react-hook-form";
+import { ActionButton } from "../actions/action-button.tsx";
+import { ErrorNotice } from "../api/error-notice.tsx";
+import { useTRPC, useTRPCClient } from "../api/trpc.ts";
+import { FieldRow, FormSelect, FormText } from "../forms/fields.tsx";
+import { FormPage, useOpenedDraft } from "../forms/form-page.tsx";
+import { MachineCheckboxes, machineOptions } from "../forms/machine-pickers.tsx";
+import { useEdits } from "../forms/use-edits.tsx";
+import { draftPath } from "../paths.ts";
+import { FencingStep } from "./fencing-step.tsx";
+import { fencingOf, type ServiceValues } from "./values.ts";
+
+export function NewServicePage(): ReactNode {
+  return (
+    <FormPage>
+      <Surveyed />
+    </FormPage>
+  );
+}
+
+function Surveyed(): ReactNode {
+  const { file, machines } = useOpenedDraft();
+  const [names] = useState(() => idleMachines(machines));
+  const { data: surveys, error } = useQuery(
+    useTRPC().nodes.survey.queryOptions({ names }, { gcTime: 0, staleTime: Infinity }),
+  );
+  return (
+    <Page title="New service" lead="Bulkhead chooses the other settings. You can change them in the draft.">
+      {surveys ? (
+        <ServiceForm site={{ file, machines, surveys }} />
+      ) : error ? (
+        <ErrorNotice error={error} />
+      ) : (
+        <LoadingSkeleton label="Asking the machines" />
+      )}
+    </Page>
+  );
+}
+
+function valuesFor(site: Site, kind: ServiceKind): ServiceValues {
+  return { kind, ...suggestMachines(site, kind), address: "", unit: "", fencing: "ipmi", device: {} };
+}
+
+function ServiceForm({ site }: { site: Site }): ReactNode {
+  const client = useTRPCClient();
+  const form = useForm({ defaultValues: valuesFor(site, likelyKind(site) ?? "website") });
+  const [isFencingStep, setFencingStep] = useState(false);
+  const { add, notices } = useEdits();
+  const [kind, machines] = useWatch({ control: form.control, name: ["kind", "machines"] });
+  const hasNextStep = !isFencingStep && needsFencing(site, { kind, machines });
+  const submit = useMutation({
+    async mutationFn(values: ServiceValues) {
+      const names = [...values.machines, values.witness].filter(Boolean);
+      const surveys = await client.nodes.survey.query({ names, address: typedAddress(values.address) });
+      const result = proposeService({ ...site, surveys }, { ...values, fencing: fencingOf(values) });
+      if (hasNextStep && (!("answer" in result) || result.answer === "fencing")) return setFencingStep(true);
+      if ("answer" in result) {
+        setFencingStep(result.answer === "fencing");
+        return form.setError(result.answer, { message: result.message }, { shouldFocus: true });
+      }
+      if (result.secret) await client.secrets.set.mutate(result.secret);
+      add(() => result, `${draftPath}&propose`);
+    },
+  });
+  return (
+    <FormProvider {...form}>
+      <form
+        aria-label="New service"
+        className="grid max-w-3xl grid-cols-[minmax(0,1fr)] gap-4"
+        onSubmit={(event) => void form.handleSubmit((values) => submit.mutate(values))(event)}
+      >
+        {isFencingStep ? (
+          <FencingStep nodes={machinesNamed(site.machines, machines)} />
+        ) : (
+          <Questions site={site} />
+        )}
+        {notices}
+        <ErrorNotice error={submit.error} />
+        <div className="flex flex-wrap gap-2 border-t pt-4">
+          <ActionButton needs="deploy" type="submit" variant="primary" disabled={submit.isPending}>
+            {submit.isPending ? "Checking" : hasNextStep ? "Next" : "Show the plan"}
+          </ActionButton>
+          {isFencingStep ? <Button onClick={() => setFencingStep(false)}>Back</Button> : null}
+        </div>
+      </form>
+    </FormProvider>
+  );
+}
+
+const machineHelp: Record<ServiceKind, string> = {
+  website: "They share the clients. Your web server or proxy must be running on each.",
+  postgresql: "Two machines. Each keeps a copy of the data on its own disk.",
+  other: "Two machines. One runs the service, and the other takes over. Its files are not copied.",
+};
+
+function Questions({ site }: { site: Site }): ReactNode {
+  const { watch, reset, getValues } = useFormContext<ServiceValues>();
+  const values = watch();
+  const { kind } = values;
+  const chosen = machinesNamed(site.machines, values.machines);
+  return (
+    <>
+      <FieldRow>
+        <FormSelect<ServiceValues>
+          name="kind"
+          label="What is it?"
+          options={serviceKinds.map(({ kind: value, title }) => ({ value, text: title }))}
+          onChoose={() => reset({ ...valuesFor(site, getValues("kind")), address: values.address })}
+        />
+        {kind === "other" ? (
+          <FormText<ServiceValues>
+            name="unit"
+            label="Which systemd unit?"
+            help="Installed and disabled on both machines."
+            mono
+          />
+        ) : null}
+      </FieldRow>
+      <MachineCheckboxes
+        name="machines"
+        label="Which machines?"
+        help={site.machines.length === 0 ? "No machine is enrolled. Begin under Nodes." : machineHelp[kind]}
+        machines={site.machines}
+        role={{ kind: tierOf(kind), cluster: "" }}
+        whyNot={(machine, role) => whyUnsuited(machine, role.kind)}
+        isShort
+      />
+      <FieldRow>
+        <FormText<ServiceValues>
+          name="address"
+          label="Which address?"
+          help={`A free one, for the clients. ${chosen.length > 0 ? subnetHint(chosen) : ""}`}
+          mono
+        />
+        {needsWitness(site, values) ? (
+          <FormSelect<ServiceValues>
+            name="witness"
+            label="Which witness?"
+            help="A third machine, which decides who continues."
+            options={machineOptions(
+              site.machines.filter((machine) => !chosen.includes(machine)),
+              { kind: "witness", cluster: "" },
+            )}
+          />
+        ) : null}
+      </FieldRow>
+    </>
+  );
+}

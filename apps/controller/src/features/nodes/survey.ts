@@ -1,0 +1,74 @@
+/** Asks machines for the facts that a proposed service depends on. */
+import type { Actor } from "@bulkhead/api";
+import { nodeSurvey } from "@bulkhead/core/fields";
+import { mask } from "@bulkhead/core/fleet";
+import {
+  type FenceTestResult,
+  type FencingAnswers,
+  proposedDevice,
+  type SurveyedMachine,
+} from "@bulkhead/core/proposal";
+import type { Db } from "@bulkhead/db";
+import { parseSurvey, readPublicKey, sealSecrets } from "@bulkhead/protocol";
+import { eventBy } from "../../base/audit-events.ts";
+import type { Base } from "../../base/feature.ts";
+import type { AgentHub } from "./links/hub.ts";
+
+interface Sources extends Pick<Base, "fleetCache" | "live" | "clock"> {
+  db: Pick<Db, "audit">;
+  hub: Pick<AgentHub, "command" | "isOnline">;
+}
+
+const timeoutMs = 45_000;
+
+function whyUnasked({ hub, live }: Sources, node: string): string | null {
+  const inventory = live.get(node)?.inventory;
+  if (!hub.isOnline(node) || !inventory) return "It is not connected to the controller.";
+  return inventory.understands?.includes(nodeSurvey) ? null : "Its agent is too old. Update it.";
+}
+
+export async function surveyMachine(
+  sources: Sources,
+  node: string,
+  address: string | null,
+): Promise<SurveyedMachine> {
+  const error = whyUnasked(sources, node);
+  if (error !== null) return { node, error };
+  const args = address === null ? {} : { address };
+  const { code, message, data } = await sources.hub.command({ node, verb: "node.survey", args, timeoutMs });
+  const survey = parseSurvey(data);
+  return survey.ok
+    ? { node, survey: survey.value }
+    : { node, error: code === "ok" ? survey.problem : message };
+}
+
+export async function testFencing(
+  sources: Sources,
+  actor: Actor,
+  { nodes, fencing }: { nodes: [string, string]; fencing: FencingAnswers },
+): Promise<FenceTestResult[]> {
+  const { db, clock, hub, fleetCache } = sources;
+  const { password = "" } = fencing.values;
+  const ask = async (node: string, target: string): Promise<FenceTestResult> => {
+    const key = readPublicKey(fleetCache.node(node)?.sealingKey ?? "", "x25519");
+    const error = whyUnasked(sources, node);
+    if (error !== null || !key.ok) return { node, target, works: false, text: error ?? "Enroll it again." };
+    const detail = { target, device: proposedDevice(fencing, nodes, mask) };
+    const object = { kind: "node", name: node };
+    await db.audit.append(
+      eventBy(actor, { at: clock.nowMs(), action: "node.test-fencing", object, outcome: "done", detail }),
+    );
+    // No bundle has generation 0.
+    const sealed = sealSecrets({ named: { password } }, key.value, { node, generation: 0 });
+    const args = { target, device: JSON.stringify(detail.device), sealed };
+    const { code, message } = await hub.command({ node, verb: "mscs.testDevice", args, timeoutMs });
+    return {
+      node,
+      target,
+      works: code === "ok",
+      text: password === "" ? message : message.replaceAll(password, mask),
+    };
+  };
+  // One after the other, because some devices allow only one session.
+  return [await ask(nodes[0], nodes[1]), await ask(nodes[1], nodes[0])];
+}

@@ -1,0 +1,26 @@
+/** The roles that an enrollment token can carry. A role only decides how the install script prepares the machine. */
+import type { Requirement } from "./distributions.ts";
+import { termPort } from "./witness-policy.ts";
+
+export const machineRoleNames = ["front", "postgresql", "pair", "witness"] as const;
+export type MachineRole = (typeof machineRoleNames)[number];
+
+interface RoleNeeds {
+  title: string;
+  service: "wlbs" | "mscs" | "witness";
+  packages: readonly Requirement[];
+  /** In addition to those of its service. */
+  tcpPorts: readonly number[];
+}
+
+export const machineRoles: Record<MachineRole, RoleNeeds> = {
+  front: { title: "front host", service: "wlbs", packages: ["nftables", "ethtool"], tcpPorts: [80, 443] },
+  postgresql: {
+    title: "PostgreSQL node",
+    service: "mscs",
+    packages: ["pair", "postgresql"],
+    tcpPorts: [5432],
+  },
+  pair: { title: "pair node with fencing", service: "mscs", packages: ["pair", "fencing"], tcpPorts: [] },
+  witness: { title: "witness", service: "witness", packages: ["witness"], tcpPorts: [termPort] },
+};

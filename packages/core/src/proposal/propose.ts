@@ -1,0 +1,170 @@
+/** Adds a service to a fleet file, with the settings that the manual recommends. */
+import {
+  addressNextTo,
+  cidrText,
+  commonSubnets,
+  fullAddress,
+  type Machine,
+  machinesNamed,
+  timersFor,
+} from "../draft/machines.ts";
+import { entriesAt, listAt, mapAt, type PlainMap, setAt, textAt } from "../draft/plain-data.ts";
+import { formatList, getOwn, isIpv4, isSameName } from "../fleet/index.ts";
+import { fenceQuestions, proposedDevice } from "../mscs/fencing/forms.ts";
+import { attemptParameter } from "../mscs/index.ts";
+import { secretReference } from "../secrets/index.ts";
+import { addressProblem, typedAddress } from "./address.ts";
+import { type Answers, type Objection, type Site, surveyOf } from "./answers.ts";
+import {
+  checkMachines,
+  haveWatchdogs,
+  homeOf,
+  needsFencing,
+  needsWitness,
+  servedPorts,
+  tierOf,
+} from "./machines.ts";
+
+export interface Proposal {
+  file: PlainMap;
+  summary: string;
+  /** The file refers to it, so it must be stored before the plan. */
+  secret: { name: string; cluster: string; value: string } | null;
+}
+
+interface Chosen extends Omit<Answers, "machines"> {
+  machines: Machine[];
+  names: string[];
+  cluster: string;
+  /** The cluster or pair as the file has it. Empty if it is new. */
+  present: PlainMap;
+}
+
+/** The surveys of the chosen machines must be about the chosen address. Objections come in the order of the questions. */
+export function proposeService(site: Site, answers: Answers): Proposal | Objection {
+  const { kind } = answers;
+  const machines = machinesNamed(site.machines, answers.machines);
+  const objection = checkMachines(site, answers) ?? checkOthers(site, answers, machines);
+  if (objection) return objection;
+  const [tier, names] = [tierOf(kind), machines.map(({ name }) => name)];
+  const stem = { website: "web", postgresql: "data", other: "apps" }[kind];
+  const cluster =
+    homeOf(site, answers) ?? freeName(stem, { ...mapAt(site.file, "wlbs"), ...mapAt(site.file, "mscs") });
+  const address = fullAddress(typedAddress(answers.address) ?? "", machines);
+  const chosen = { ...answers, machines, names, cluster, address, present: mapAt(site.file, tier, cluster) };
+  const value = needsFencing(site, answers) ? answers.fencing?.values["password"] : undefined;
+  const title = { website: "a website or proxy", postgresql: "PostgreSQL", other: answers.unit.trim() }[kind];
+  return {
+    file: setAt(
+      { version: 1, ...site.file },
+      [tier, cluster],
+      kind === "website" ? withAddress(site, chosen) : withGroup(site, chosen),
+    ),
+    summary: `Add ${title} at ${address} on ${formatList(names)}`,
+    secret: value ? { name: secretName(cluster), cluster, value } : null,
+  };
+}
+
+const secretName = (cluster: string): string => `fence-${cluster}`;
+
+function checkOthers(site: Site, answers: Answers, machines: readonly Machine[]): Objection | null {
+  const { kind, unit, fencing } = answers;
+  const names = machines.map(({ name }) => name);
+  if (commonSubnets(machines).length === 0) {
+    const places = machines.map(({ name, addresses }) => `${name} has ${addresses.map(cidrText).join(", ")}`);
+    return { answer: "machines", message: `The machines must share a subnet, but ${formatList(places)}.` };
+  }
+  const groups = entriesAt(site.file, "mscs", homeOf(site, answers) ?? "", "groups");
+  const isReplicated = groups.some(([, group]) =>
+    entriesAt(group, "resources").some(([, each]) => textAt(each, "type") === "replicatedPostgresql"),
+  );
+  if (kind === "postgresql" && isReplicated)
+    return {
+      answer: "machines",
+      message: `${formatList(names)} already run PostgreSQL. Create another database in it instead.`,
+    };
+  if (kind === "other" && !/^\w[\w@:.-]*$/.test(unit.trim()))
+    return { answer: "unit", message: "Enter the name of a systemd unit, such as redis-server." };
+  const problem = addressProblem(site, machines, answers.address);
+  if (problem !== null) return { answer: "address", message: problem };
+  if (!needsFencing(site, answers)) return null;
+  if (fencing === null)
+    return haveWatchdogs(machines)
+      ? null
+      : {
+          answer: "fencing",
+          message: "Choose a fence device. The watchdog needs /dev/watchdog and sbd on both nodes.",
+        };
+  const missing = fenceQuestions(fencing.kind, names).filter(
+    (each) => each.kind !== "flag" && !getOwn(fencing.values, each.key)?.trim(),
+  );
+  return missing.length === 0
+    ? null
+    : { answer: "fencing", message: `Fill in: ${missing.map(({ title }) => title).join("; ")}.` };
+}
+
+function freeName(stem: string, taken: PlainMap): string {
+  for (let number = 1; ; number += 1) {
+    const name = number === 1 ? stem : `${stem}-${number}`;
+    if (!Object.keys(taken).some((each) => isSameName(each, name))) return name;
+  }
+}
+
+/** An existing cluster keeps its rules. */
+function withAddress(site: Site, { machines, names, address, present }: Chosen): PlainMap {
+  if ("hosts" in present) return { ...present, vips: [...listAt(present, "vips"), address] };
+  const hasHomePage = names.every((name) => surveyOf(site, name)?.hasHomePage);
+  const hosts = machines.map((machine, at): [string, PlainMap] => {
+    const near = addressNextTo(machine, typedAddress(address) ?? "");
+    // Heartbeats use IPv4.
+    const own = [near, ...machine.addresses].find(
+      (each) => each && each.interface === near?.interface && isIpv4(each.address),
+    );
+    return [machine.name, { id: at + 1, dedicatedIp: own && cidrText(own) }];
+  });
+  const rules = servedPorts(site, names).map((port): [string, PlainMap] => [
+    port === 80 ? "http" : port === 443 ? "https" : `port-${port}`,
+    {
+      ports: port,
+      protocol: "tcp",
+      affinity: "none",
+      probe: port === 80 && hasHomePage ? { http: { path: "/" } } : undefined,
+    },
+  ]);
+  return {
+    vips: [address],
+    mode: "direct",
+    heartbeatTransport: "unicast",
+    heartbeat: timersFor(machines).front.preset,
+    hosts: Object.fromEntries(hosts),
+    rules: Object.fromEntries(rules),
+  };
+}
+
+function withGroup(site: Site, chosen: Chosen): PlainMap {
+  const { kind, machines, names, address, present } = chosen;
+  const [choice, unit] = [{ kind, machines: names }, chosen.unit.trim()];
+  const pair = {
+    ...("nodes" in present ? present : { nodes: names, timing: timersFor(machines).pair.preset }),
+    ...(needsWitness(site, choice) && { witness: machinesNamed(site.machines, [chosen.witness])[0]?.name }),
+    ...(needsFencing(site, choice) && { fencing: fencingOf(chosen) }),
+  };
+  const stem =
+    kind === "postgresql" ? "sql" : (/[a-z][a-z\d]{0,19}/.exec(unit.toLowerCase())?.[0] ?? "service");
+  const server: PlainMap =
+    kind === "postgresql"
+      ? { db: { type: "replicatedPostgresql", dependsOn: ["ip"], waitForFencing: false } }
+      : { server: { type: "genericService", unit, dependsOn: ["ip"] } };
+  return setAt(pair, ["groups", freeName(stem, mapAt(present, "groups"))], {
+    resources: { ip: { type: "ipAddress", address }, ...server },
+  });
+}
+
+/** All of these devices can lose power with their node, so the watchdog follows them where it can. */
+function fencingOf({ fencing, machines, names, cluster }: Chosen): PlainMap {
+  if (fencing === null) return { watchdog: true };
+  const device = proposedDevice(fencing, names, secretReference(secretName(cluster)));
+  return haveWatchdogs(machines)
+    ? { ...device, parameters: { ...device.parameters, [attemptParameter]: "10s" }, watchdog: true }
+    : { ...device };
+}

@@ -1,0 +1,17 @@
+/** The response of `node.survey`. */
+import * as z from "zod";
+import { count, name, rows } from "../fleet/schema-parts.ts";
+
+export const survey = z.object({
+  /** The services whose software is installed. */
+  preparedFor: rows(z.enum(["wlbs", "mscs", "witness"])),
+  /** The TCP servers that clients of a new address would reach. */
+  servers: rows(z.object({ port: count, program: name })),
+  /** Whether a request for / on port 80 succeeds. */
+  hasHomePage: z.boolean(),
+  /** The major version of each database cluster. */
+  postgresql: rows(name),
+  /** The MAC address that answers for the address in question. */
+  addressHolder: name.nullable(),
+});
+export type Survey = z.infer<typeof survey>;

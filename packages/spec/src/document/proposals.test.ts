@@ -1,0 +1,88 @@
+/** A proposal is an ordinary fleet file, which the planner accepts. */
+import { supportedFeatures } from "@bulkhead/core/fields";
+import { planFleet } from "@bulkhead/core/plan";
+import { sampleInventory } from "@bulkhead/core/plan/testing/sample";
+import { type Answers, fenceKinds, fenceQuestions, proposeService } from "@bulkhead/core/proposal";
+import { answersFor, sampleSite } from "@bulkhead/core/proposal/testing/site";
+import { expect, it } from "vitest";
+import { parseFleet } from "../parse.ts";
+import { readFleetData, withFleetData } from "./fleet-document.ts";
+
+function withService(yaml: string, answers: Answers): string {
+  const result = proposeService(sampleSite(readFleetData(yaml)), answers);
+  if ("answer" in result) throw new Error(result.message);
+  return withFleetData(yaml, result.file);
+}
+
+function refusedRules(yaml: string): string[] {
+  const parsed = parseFleet(yaml);
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed));
+  const inventory = sampleInventory();
+  for (const node of inventory.nodes) node.understands = [...supportedFeatures];
+  const { refusals } = planFleet({ intent: parsed.intent, inventory, parent: null });
+  return refusals.filter(({ severity }) => severity === "error").map(({ rule }) => rule);
+}
+
+const site = [answersFor("website"), answersFor("postgresql")].reduce(withService, "version: 1 # ours\n");
+
+it("proposes the first site", () => {
+  expect(site).toMatchInlineSnapshot(`
+    "version: 1 # ours
+    wlbs:
+      web:
+        vips: [10.77.0.100/24]
+        mode: direct
+        heartbeatTransport: unicast
+        heartbeat: virtual
+        hosts:
+          web-1:
+            id: 1
+            dedicatedIp: 10.77.0.1/24
+          web-2:
+            id: 2
+            dedicatedIp: 10.77.0.2/24
+        rules:
+          http:
+            ports: 80
+            protocol: tcp
+            affinity: none
+            probe:
+              http:
+                path: /
+          https:
+            ports: 443
+            protocol: tcp
+            affinity: none
+    mscs:
+      data:
+        nodes: [db-1, db-2]
+        timing: virtual
+        witness: witness-1
+        groups:
+          sql:
+            resources:
+              ip:
+                type: ipAddress
+                address: 10.77.0.50/24
+              db:
+                type: replicatedPostgresql
+                dependsOn: [ip]
+                waitForFencing: false
+    "
+  `);
+  expect(refusedRules(site)).toEqual([]);
+});
+
+it("adds an address to an existing cluster", () => {
+  expect(withService(site, { ...answersFor("website"), address: " 10.77.0.101/32 " })).toBe(
+    site.replace("100/24", "$&, 10.77.0.101/24"),
+  );
+});
+
+it.each(fenceKinds)("adds another service to the pair, fenced through %s", (kind) => {
+  const values = Object.fromEntries(fenceQuestions(kind, ["a", "b"]).map(({ key }) => [key, `my-${key}`]));
+  const yaml = withService(site, { ...answersFor("other"), fencing: { kind, values } });
+  expect(yaml).not.toContain("my-password");
+  // The caller stores the secret.
+  expect(refusedRules(yaml)).toEqual("password" in values ? ["B-secret"] : []);
+});
