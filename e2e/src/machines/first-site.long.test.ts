@@ -38,7 +38,7 @@ async function becomeStandIns({ setUp, setUpDatabase }: NonNullable<typeof stand
       const address = (await sh(node, "ip -4 -o address show eth0 | awk '{ print $4 }'")).trim();
       await runOn(node, `set -e; address=${node.endsWith("-2") ? "" : address}\n${setUp}`);
       if (setUpDatabase && pair.includes(node)) await runOn(node, `set -e\n${setUpDatabase}`);
-      await expect.poll(() => sh(node, "ip address show eth0"), { timeout: 30_000 }).toContain(address);
+      await until("the address", () => sh(node, `ip address show eth0 | grep ${address}`));
     }),
   );
 }
@@ -90,6 +90,14 @@ it(`eight commands make a protected site on ${variant}`, async () => {
   await installController(controller, file);
   const tokens = await runOn(controller, command(/nodes token --role/));
   [install = ""] = /curl .*$/m.exec(tokens) ?? [];
+  if (variant === "like-ubuntu") {
+    // Debian's sudo-rs is older than Ubuntu's, and gives a piped script no terminal at all.
+    expect(await runInTerminal(controller, install)).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining("in a root shell"),
+    });
+    install = `sudo sh -c "${install.replace("sudo ", "")}"`;
+  }
   const enroll = async (node: string, role: string) => {
     const screen = await expectSuccess(runInTerminal(node, install, `${tokenIn(tokens, role)}\ny`));
     expect(screen).not.toContain("bh1.");

@@ -39,12 +39,15 @@ const ubuntu: StandIn = {
   setUp: `${clearAtBoot}
 [ -n "$address" ] && settings="addresses: [$address]" || settings="dhcp4: true"
 (umask 077; echo "network: { version: 2, ethernets: { eth0: { $settings } } }" >/etc/netplan/50-eth0.yaml)
+# A lab node runs no udev.
+echo '#!/bin/sh' | install /dev/stdin /usr/local/bin/udevadm
 systemctl enable systemd-networkd
 netplan apply
 ufw --force enable
 ln -s /usr/bin/sudo-rs /usr/local/bin/sudo
 # Like Ubuntu 26.04, which keeps GNU's cp, mv and rm, and has its other programs under a prefix.
-for name in $(ls /usr/lib/cargo/bin/coreutils | grep -vxE 'cp|mv|rm'); do
+# The lab boots systemd through env, which forks in Debian's uutils.
+for name in $(ls /usr/lib/cargo/bin/coreutils | grep -vxE 'cp|mv|rm|env'); do
   grep -qxF "/usr/bin/$name" /var/lib/dpkg/info/coreutils.list || continue
   cp "/usr/bin/$name" "/usr/bin/gnu$name"
   cp -s --remove-destination "/usr/lib/cargo/bin/coreutils/$name" /usr/bin
@@ -68,9 +71,8 @@ nmcli connection add type ethernet con-name service ifname eth0 ipv6.method link
 nmcli connection up service
 firewall-cmd --state`,
   setUpDatabase: `
-mkdir -p /etc/postgresql-common/createcluster.d
-echo 'create_main_cluster = false' >/etc/postgresql-common/createcluster.d/none.conf
 DEBIAN_FRONTEND=noninteractive apt-get install -q --no-install-recommends postgresql
+pg_dropcluster --stop $(ls /etc/postgresql) main
 # The programs find their libraries relative to their real place.
 for programs in /usr/lib/postgresql/*/bin; do mv $programs $programs.real; ln -sf $programs.real/* /usr/bin; done
 rm -rf /etc/postgresql

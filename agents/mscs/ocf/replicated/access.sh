@@ -55,7 +55,7 @@ in_background() {
 create_user() {
   secret=$(password)
   said=$(printf '%s\n' "$secret" "$secret" | as_user PGOPTIONS="$session_options -c synchronous_commit=local -c password_encryption=scram-sha-256" \
-    "${gnu}timeout" 10 setsid -w "$programs/psql" -XqAt -v ON_ERROR_STOP=1 -h "$(place)" -p "$OCF_RESKEY_port" -U "$OCF_RESKEY_user" -d postgres \
+    timeout 10 setsid -w "$programs/psql" -XqAt -v ON_ERROR_STOP=1 -h "$(place)" -p "$OCF_RESKEY_port" -U "$OCF_RESKEY_user" -d postgres \
     -c "DO \$\$ BEGIN CREATE ROLE $replication_user; EXCEPTION WHEN duplicate_object THEN END \$\$;
       ALTER ROLE $replication_user LOGIN REPLICATION;
       ALTER ROLE $replication_user SET statement_timeout = 0;
@@ -82,6 +82,6 @@ write_hba() {
     [ "$(head -n "$(echo "$2" | wc -l)" "$file")" != "$2" ] || exit 0
     cp -p "$file" "$file.new"
     { echo "$2"; sed "/$3\$/d" "$file"; } >"$file.new"
-    "$4" "$file.new"
-    mv "$file.new" "$file"' sh "$hba" "$entries" "$mark" "${gnu}sync" 2>&1)
+    sync "$file.new"
+    mv "$file.new" "$file"' sh "$hba" "$entries" "$mark" 2>&1)
 }

@@ -8,7 +8,7 @@ keep_unarchived_wal() {
     [ -e "$segment" ] || continue
     [ "${archive_mode:=$(setting archive_mode)}" = on ] || return 0
     install -d -m 700 -o "$OCF_RESKEY_user" "$data.unarchived" && as_user mkdir -p "$data.unarchived/archive_status" &&
-      as_user cp --reflink=auto "$segment" "$data.unarchived/" && "${gnu}sync" -f "$data.unarchived" &&
+      as_user cp --reflink=auto "$segment" "$data.unarchived/" && sync -f "$data.unarchived" &&
       as_user cp "$mark" "$data.unarchived/archive_status/" && mv "$mark" "${mark%.ready}.done" ||
       give_up "$me has WAL that was never archived, and cannot save it in $data.unarchived. Free up space or enlarge the disk."
   done
@@ -28,7 +28,7 @@ archive_kept_wal() {
     [ -e "$mark" ] || continue
     segment=${mark##*/}
     segment=${segment%.ready}
-    (as_server "${gnu}timeout" 600 sh -c "$archiver" sh "$segment" "$data.unarchived/$segment") 8>&- || return
+    (as_server timeout 600 sh -c "$archiver" sh "$segment" "$data.unarchived/$segment") 8>&- || return
     as_user rm -f "$mark" "$data.unarchived/$segment"
     log_event "archived $segment"
   done

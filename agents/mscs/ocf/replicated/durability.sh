@@ -8,7 +8,7 @@ write_blocks() {
   set -- "$data/pg_wal"
   [ ! -L "$1" ] || set -- "$@" "$data"
   for folder; do
-    as_user "${gnu}dd" if=/dev/zero of="$folder/bulkhead.write-test" bs=512 count=1 conv=notrunc,fdatasync status=none || return
+    as_user dd if=/dev/zero of="$folder/bulkhead.write-test" bs=512 count=1 conv=notrunc,fdatasync status=none || return
   done
 }
 

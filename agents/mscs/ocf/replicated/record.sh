@@ -15,7 +15,7 @@ record_of() {
 # $peer_standing to `absent` if there is none, and to `unknown` if Pacemaker cannot be asked.
 read_records() {
   # With the first variable set, Pacemaker 2.1 ignores --all.
-  records=$(unset OCF_RESKEY_CRM_meta_on_node OCF_RESKEY_CRM_meta_physical_host; exec "${gnu}timeout" 5 attrd_updater --query --all --name "$record_attribute" 2>/dev/null)
+  records=$(unset OCF_RESKEY_CRM_meta_on_node OCF_RESKEY_CRM_meta_physical_host; exec timeout 5 attrd_updater --query --all --name "$record_attribute" 2>/dev/null)
   # 78 or 105, depending on Pacemaker's version: no node has the attribute.
   case $? in 0 | 78 | 105) missing=absent ;; *) missing=unknown ;; esac
   record_of "$peer"
@@ -37,7 +37,7 @@ END
 
 # Sets $peer_node to `online`, to `off` if the node is fenced or has shut down, or else to `lost`.
 read_peer_node() {
-  status=$("${gnu}timeout" 5 crm_mon --output-as=xml --exclude=all --include=dc,options,nodes 2>/dev/null)
+  status=$(timeout 5 crm_mon --output-as=xml --exclude=all --include=dc,options,nodes 2>/dev/null)
   node=$(echo "$status" | grep -F "<node name=\"$peer\" ")
   peer_node=lost
   case "$node" in *' online="true"'*) peer_node=online; return 0 ;; esac
@@ -68,7 +68,7 @@ compose_record() {
 publish() {
   compose_record
   [ "$record" != "$published" ] || return 0
-  if "${gnu}timeout" 5 attrd_updater --private --name "$record_attribute" --update "$record" >/dev/null 2>&1; then
+  if timeout 5 attrd_updater --private --name "$record_attribute" --update "$record" >/dev/null 2>&1; then
     published=$record
   else
     peer_standing=unknown peer_session='' peer_offer='' peer_role='' peer_content='' peer_term=''

@@ -29,7 +29,7 @@ ask_primary() {
 }
 
 ask_through() {
-  said=$(as_user "${gnu}timeout" --foreground 60 "$programs/psql" -XqAtw -F ' ' -v ON_ERROR_STOP=1 -d "$1" -c "$2" 2>&1)
+  said=$(as_user timeout --foreground 60 "$programs/psql" -XqAtw -F ' ' -v ON_ERROR_STOP=1 -d "$1" -c "$2" 2>&1)
 }
 
 rejoin() {
@@ -140,12 +140,12 @@ rewind() {
   stop_server
   # pg_rewind fails at a read-only file, such as a TLS key.
   as_user find "$data" -maxdepth 1 -type f ! -perm -u+w -exec chmod u+w {} +
-  mkdir "$data.rewinding" && "${gnu}sync" "${data%/*}/" || retry_later
+  mkdir "$data.rewinding" && sync "${data%/*}/" || retry_later
   if ! said=$(run_rewind 2>&1); then
     log_event "pg_rewind failed: $(words)"
     exit
   fi
-  make_standby && write_standing replica && rmdir "$data.rewinding" && "${gnu}sync" "${data%/*}/"
+  make_standby && write_standing replica && rmdir "$data.rewinding" && sync "${data%/*}/"
   log_event "rewound to the timeline of $peer"
 }
 
@@ -223,7 +223,7 @@ copy() {
     log_event "kept the previous data directory as $kept"
   fi
   said=$(each_tablespace install_tablespace 2>&1) || give_up "Cannot move a new tablespace into place on $me: $(words)"
-  mv -T "$fresh" "$data" && "${gnu}sync" "${data%/*}/" || retry_later
+  mv -T "$fresh" "$data" && sync "${data%/*}/" || retry_later
   [ ! -d "$data.rewinding" ] || rmdir "$data.rewinding"
   forget recopy since-detached
   log_event "copied the database from $peer"

@@ -8,9 +8,9 @@ log_event() {
 show() {
   recall shown "shown-$1" && [ "$shown" = "=$2" ] && return
   if [ -n "$2" ]; then
-    "${gnu}timeout" 5 attrd_updater --name "$1-$instance" --update "$(printf '%.700s' "$2" | tr -c '[:print:]' '?')"
+    timeout 5 attrd_updater --name "$1-$instance" --update "$(printf '%.700s' "$2" | tr -c '[:print:]' '?')"
   else
-    "${gnu}timeout" 5 attrd_updater --name "$1-$instance" --delete
+    timeout 5 attrd_updater --name "$1-$instance" --delete
   fi >/dev/null 2>&1 && printf '=%s\n' "$2" >"$state/shown-$1" || is_unreported=yes
 }
 

@@ -6,7 +6,7 @@ tolerance=200
 take_request() {
   # A choice that Pacemaker has not acted on must not surprise anyone later.
   [ ! -e "$state/chosen" ] || ! has_lasted chosen 15000 || forget chosen
-  request=$("${gnu}timeout" 5 attrd_updater --query --node "$me" --name "bulkhead-request-$instance" 2>/dev/null)
+  request=$(timeout 5 attrd_updater --query --node "$me" --name "bulkhead-request-$instance" 2>/dev/null)
   request=${request##*value=\"}
   request=${request%\"}
   case "$role:$request" in
@@ -33,5 +33,5 @@ take_request() {
 }
 
 remove_request() {
-  "${gnu}timeout" 5 attrd_updater --private --name "bulkhead-request-$instance" --delete >/dev/null 2>&1
+  timeout 5 attrd_updater --private --name "bulkhead-request-$instance" --delete >/dev/null 2>&1
 }

@@ -151,7 +151,7 @@ stop_server() {
     [ "$server" != foreign ] || service=$(grep -so -m 1 'postgresql[^/]*\.service$' "/proc/$pid/cgroup")
     shut_down end_other_streams
     # systemd now runs the unit's stop command, which must not hit the next server.
-    [ -z "$service" ] || "${gnu}timeout" 20 systemctl stop "$service"
+    [ -z "$service" ] || timeout 20 systemctl stop "$service"
   fi
   # The postmaster removes this file only after its last child has exited.
   [ ! -e "$data/postmaster.pid" ] && [ "$server" != exited ] || end_orphans
@@ -172,7 +172,7 @@ end_processes() {
 end_restore() {
   [ -e "$data/bulkhead.restoring" ] || return 0
   rm -f "$data/bulkhead.restoring" "$data/recovery.signal"
-  "${gnu}sync" "$data"
+  sync "$data"
   remove_overrides
 }
 
@@ -194,7 +194,7 @@ query() {
   query_seconds=$1
   shift
   for statement; do shift; set -- "$@" -c "$statement"; done
-  said=$(as_user PGOPTIONS="$session_options" "${gnu}timeout" "$query_seconds" "$programs/psql" -XqAt -F ' ' -v ON_ERROR_STOP=1 \
+  said=$(as_user PGOPTIONS="$session_options" timeout "$query_seconds" "$programs/psql" -XqAt -F ' ' -v ON_ERROR_STOP=1 \
     -h "$(place)" -p "$OCF_RESKEY_port" -U "$OCF_RESKEY_user" -d postgres "$@" 2>&1)
 }
 # The checks stay out of the admin's statement log.

@@ -77,7 +77,7 @@ remove_overrides() {
   overrides="^[[:space:]]*(($overrides)[[:space:]=]|synchronized_standby_slots = '$slot')"
   grep -qsiE "$overrides" "$data/postgresql.auto.conf" || return 0
   as_user sed -i -E "/$overrides/Id" "$data/postgresql.auto.conf"
-  as_user "${gnu}sync" "$data/postgresql.auto.conf"
+  as_user sync "$data/postgresql.auto.conf"
   log_event "removed replication settings from $data/postgresql.auto.conf"
   reload_server
 }
@@ -87,7 +87,7 @@ disable_broken_override() {
   line=$(printf %s "$start_error" | sed -n 's/.*postgresql\.auto\.conf" line \([0-9][0-9]*\).*/\1/p')
   [ -n "$line" ] || return 0
   as_user sed -i "${line}s/^/# Disabled by Bulkhead: /" "$data/postgresql.auto.conf"
-  as_user "${gnu}sync" "$data/postgresql.auto.conf"
+  as_user sync "$data/postgresql.auto.conf"
   log_event "disabled line $line of $data/postgresql.auto.conf, which kept commits waiting"
   forget since-settings
 }

@@ -21,9 +21,9 @@ read_standing() {
 write_standing() {
   [ -e "$standing_file" ] && is_new= || is_new=yes
   forget offer
-  printf '%-511s\n' "$me $1 ${2:--}" | as_user "${gnu}dd" of="$standing_file" bs=512 iflag=fullblock conv=notrunc,fdatasync status=none ||
+  printf '%-511s\n' "$me $1 ${2:--}" | as_user dd of="$standing_file" bs=512 iflag=fullblock conv=notrunc,fdatasync status=none ||
     fail "Cannot write $standing_file" || return
-  [ -z "$is_new" ] || "${gnu}sync" "${standing_file%/*}" || return
+  [ -z "$is_new" ] || sync "${standing_file%/*}" || return
   forget term
   [ "$standing" = "$1" ] || log_event "standing: $1"
   standing=$1 token=${2:--} content=-
@@ -72,5 +72,5 @@ is_restoring() {
 }
 
 create_file() {
-  [ -e "$data/$1" ] || as_user "${gnu}dd" if=/dev/null of="$data/$1" conv=fsync status=none || fail "Cannot create $data/$1"
+  [ -e "$data/$1" ] || as_user dd if=/dev/null of="$data/$1" conv=fsync status=none || fail "Cannot create $data/$1"
 }

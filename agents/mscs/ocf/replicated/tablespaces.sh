@@ -64,5 +64,5 @@ install_tablespace() {
   fi
   ! find_link "$kept" || as_user ln -sfn "$previous" "$link" || return
   as_user mv "$staging/$subdirectory" "$destination" && rmdir "$staging" &&
-    as_user ln -sfn "$location" "$fresh/pg_tblspc/$oid" && "${gnu}sync" "$destination" "$fresh/pg_tblspc"
+    as_user ln -sfn "$location" "$fresh/pg_tblspc/$oid" && sync "$destination" "$fresh/pg_tblspc"
 }

@@ -22,7 +22,7 @@ recall_term() {
 # ask_witness VERB SECONDS: sets $reply to the term that it asked about, the answer, and the witness's current term.
 ask_witness() {
   read_witness
-  reply=$(echo "$1 $instance ${term:--} $me" | "${gnu}timeout" "$2" openssl s_client -quiet -connect "$witness_address:$term_port" \
+  reply=$(echo "$1 $instance ${term:--} $me" | timeout "$2" openssl s_client -quiet -connect "$witness_address:$term_port" \
     -cert "$witness_keys" -CAfile "$witness_keys" -verify_return_error -verify_hostname 'Qnetd Server' 2>/dev/null)
   case "$reply" in 'open '* | 'won '* | 'closed '*) ;; *) reply=silent ;; esac
   reply="${term:--} $reply"
@@ -86,7 +86,7 @@ read_quorum() {
   read_witness
   has_lasted revoked $((token_ms / 2)) && members='[0-9]' || members=1
   [ "$members" != 1 ] || [ "$peer_standing" = absent ] || return 0
-  votes=$("${gnu}timeout" 2 corosync-quorumtool -s 2>/dev/null)
+  votes=$(timeout 2 corosync-quorumtool -s 2>/dev/null)
   [ "$(echo "$votes" | grep -cE "^(Nodes: +$members|Quorate: +Yes)\$")" != 2 ] || quorum=own
 }
 

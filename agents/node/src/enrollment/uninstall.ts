@@ -96,6 +96,7 @@ function installedPaths({ root }: NodePaths): string[] {
       : [at("etc/bulkhead")]),
     at("var/lib/bulkhead"),
     at("run/bulkhead"),
+    at("run/bulkhead-coreutils"),
     // A cluster that Bulkhead does not manage keeps running, and may use our resource agents.
     ...(isNamedIn(at("var/lib/pacemaker/cib/cib.xml"), 'provider="bulkhead"')
       ? []
