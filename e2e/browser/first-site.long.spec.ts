@@ -16,14 +16,10 @@ const follow = (name: string) => page.getByRole("link", { name, exact: true }).f
 
 async function submit(name: string): Promise<void> {
   await expect(page.locator("form").last()).toBeInViewport({ ratio: 1 });
-  await page.screenshot({ path: `/tmp/shot-${++shots}.png` });
   await button(name).click();
 }
-let shots = 0;
 
 async function applyAndExpectUp(...services: string[]): Promise<void> {
-  await page.getByRole("button", { name: /^Apply to/ }).waitFor();
-  await page.screenshot({ path: `/tmp/shot-${++shots}.png` });
   await page.getByRole("button", { name: /^Apply to/ }).click();
   await expect(page.locator("main header").first().getByText("Applied", { exact: true })).toBeVisible(slow);
   await follow("Overview");
@@ -56,11 +52,6 @@ test.beforeAll(async ({ browser }) => {
   const baseURL = await startOwnLab("--system", await bareSystem("trixie"));
   page = await (await browser.newContext({ baseURL, viewport: { width: 1366, height: 720 } })).newPage();
   await createAdmin(page);
-  for (const host of ["web-1", "web-2"])
-    await run(
-      host,
-      "systemctl disable --now shop; rm /etc/systemd/system/nginx.service; systemctl reenable nginx; systemctl restart nginx",
-    );
 });
 test.afterAll(stopOwnLab);
 

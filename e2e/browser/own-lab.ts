@@ -43,7 +43,10 @@ export async function startOwnLab(...options: string[]): Promise<string> {
     start("apps/controller/src/main.ts", "--port", port, "--public-url", "http://10.77.9.1:7700"),
   );
   await lab.waitForLine('"ready":true');
-  await run("client", "systemctl is-system-running --wait; systemctl stop traffic");
+  await run(
+    "client",
+    "systemctl is-system-running --wait; ! systemctl is-active traffic || systemctl stop traffic",
+  );
   await until("the controller", async () => (await fetch(`${baseURL}/readyz`)).ok || null, 240_000);
   return baseURL;
 }

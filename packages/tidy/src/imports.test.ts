@@ -224,7 +224,7 @@ it("inside core, wlbs and mscs never meet, and only plan sees both", () => {
     "agent-features.ts": ["fleet", "wlbs", "mscs"],
     "schema.ts": ["evidence", "fleet", "wlbs", "mscs", "outside", "doctor", "proposal"],
     draft: ["fleet", "plan"],
-    proposal: ["draft", "fleet", "mscs", "secrets"],
+    proposal: ["draft", "fleet", "mscs", "plan", "secrets"],
     doctor: [
       "probes",
       "fixes",

@@ -1,7 +1,7 @@
 /** Handles `node.survey`: what this machine could serve. It changes nothing. */
 
 import { get } from "node:http";
-import { canonicalAddress, inSubnet } from "@bulkhead/core/fleet";
+import { canonicalAddress, inSubnet, isIpv4 } from "@bulkhead/core/fleet";
 import type { Survey } from "@bulkhead/core/proposal";
 import type { CommandResult } from "@bulkhead/protocol";
 import { whoAnswers } from "../keepalived/network.ts";
@@ -22,7 +22,8 @@ export async function surveyMachine(root: string, asked = ""): Promise<CommandRe
     listeningServers(runOutsideSandbox, [[0, 0]], async (unit) => ({ unit, state: "", startsAtBoot: null })),
     nic ? whoAnswers(nic, [address]) : [],
   ]);
-  const servers = found.filter((server) => ["*", "0.0.0.0", address].includes(server.address));
+  const wildcard = address === null || isIpv4(address) ? "0.0.0.0" : "::";
+  const servers = found.filter((server) => ["*", wildcard, address].includes(server.address));
   const data: Survey = {
     preparedFor: preparedServices(root),
     servers: servers.map(({ port, program }) => ({ port, program })),

@@ -22,7 +22,13 @@ async function init(session: Session, dialog: Dialog, dryRun: boolean): Promise<
   const api = session.api();
   const current = await api.intent.current.query();
   const { yaml, secrets } = await interview({ api, dialog }, current.yaml);
-  if (dryRun) return writeFileContent(yaml);
+  if (dryRun) {
+    for (const { name, cluster } of secrets)
+      dialog.say(
+        `Before you apply it, store the password: bulkhead secrets set ${name} --cluster ${cluster}`,
+      );
+    return writeFileContent(yaml);
+  }
   for (const secret of secrets) await api.secrets.set.mutate(secret);
   const plan = await api.plans.create.mutate({ yaml, base: current.planHash, brief: true });
   const confirm = async (): Promise<void> => {

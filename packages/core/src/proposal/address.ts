@@ -1,6 +1,14 @@
 /** Checks that a service's address is free, and in a subnet of all its machines. */
-import { addressNextTo, cidrText, commonSubnets, type Machine, userOf } from "../draft/machines.ts";
+import {
+  addressNextTo,
+  cidrText,
+  commonSubnets,
+  fullAddress,
+  type Machine,
+  userOf,
+} from "../draft/machines.ts";
 import { canonicalAddress, formatList, networkOf } from "../fleet/index.ts";
+import { whyUnusable } from "../plan/checks/usable-address.ts";
 import { type Site, surveyOf } from "./answers.ts";
 
 /** Without its prefix length. Null if the text is no address. */
@@ -22,6 +30,8 @@ export function addressProblem(site: Site, machines: readonly Machine[], text: s
     const own = formatList([...new Set(far.addresses.map((each) => cidrText(networkOf(each))))]);
     return `${far.name} is in another subnet than ${address}: it is in ${own}. ${subnetHint(machines)}`;
   }
+  const unusable = whyUnusable(fullAddress(address, machines));
+  if (unusable !== null) return `${address} is ${unusable}. Choose another one.`;
   const user = userOf(address, site.file, site.machines);
   if (user !== null) return `${address} is already ${user}. Choose a free address.`;
   const [holder] = machines.flatMap(({ name }) => surveyOf(site, name)?.addressHolder ?? []);

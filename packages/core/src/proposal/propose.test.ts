@@ -22,6 +22,7 @@ it.each<[Answers["kind"], Partial<Answers>, Record<string, Partial<Survey>>, str
   ["website", { address: "10.77.0.11" }, {}, "address: 10.77.0.11 is already an address of db-1"],
   ["website", {}, { "web-2": { addressHolder: "02:00:00:00:00:01" } }, "address: 10.77.0.100 is taken"],
   ["website", { address: "10.78.0.100/24" }, {}, "address: web-1 is in another subnet"],
+  ["website", { address: "10.77.0.255" }, {}, "address: 10.77.0.255 is the broadcast address"],
   ["website", { address: "www" }, {}, "address: Enter an IP address"],
   ["website", { machines: ["web-1", "constructor"] }, {}, "machines: No machine is enrolled as constructor"],
   ["website", { machines: [] }, {}, "machines: Choose 1 to 32"],

@@ -8,7 +8,7 @@ import {
   machinesNamed,
   timersFor,
 } from "../draft/machines.ts";
-import { entriesAt, listAt, mapAt, type PlainMap, setAt, textAt } from "../draft/plain-data.ts";
+import { entriesAt, keysOfAll, listAt, mapAt, type PlainMap, setAt, textAt } from "../draft/plain-data.ts";
 import { formatList, getOwn, isIpv4, isSameName } from "../fleet/index.ts";
 import { fenceQuestions, proposedDevice } from "../mscs/fencing/forms.ts";
 import { attemptParameter } from "../mscs/index.ts";
@@ -48,8 +48,11 @@ export function proposeService(site: Site, answers: Answers): Proposal | Objecti
   if (objection) return objection;
   const [tier, names] = [tierOf(kind), machines.map(({ name }) => name)];
   const stem = { website: "web", postgresql: "data", other: "apps" }[kind];
-  const cluster =
-    homeOf(site, answers) ?? freeName(stem, { ...mapAt(site.file, "wlbs"), ...mapAt(site.file, "mscs") });
+  const taken = [
+    ...keysOfAll(site.file["wlbs"], site.file["mscs"]),
+    ...site.machines.map(({ name }) => name),
+  ];
+  const cluster = homeOf(site, answers) ?? freeName(stem, taken);
   const address = fullAddress(typedAddress(answers.address) ?? "", machines);
   const chosen = { ...answers, machines, names, cluster, address, present: mapAt(site.file, tier, cluster) };
   const value = needsFencing(site, answers) ? answers.fencing?.values["password"] : undefined;
@@ -103,10 +106,10 @@ function checkOthers(site: Site, answers: Answers, machines: readonly Machine[])
     : { answer: "fencing", message: `Fill in: ${missing.map(({ title }) => title).join("; ")}.` };
 }
 
-function freeName(stem: string, taken: PlainMap): string {
+function freeName(stem: string, taken: readonly string[]): string {
   for (let number = 1; ; number += 1) {
-    const name = number === 1 ? stem : `${stem}-${number}`;
-    if (!Object.keys(taken).some((each) => isSameName(each, name))) return name;
+    const name = number === 1 ? stem : `${stem}${number}`;
+    if (!taken.some((each) => isSameName(each, name))) return name;
   }
 }
 
@@ -155,7 +158,7 @@ function withGroup(site: Site, chosen: Chosen): PlainMap {
     kind === "postgresql"
       ? { db: { type: "replicatedPostgresql", dependsOn: ["ip"], waitForFencing: false } }
       : { server: { type: "genericService", unit, dependsOn: ["ip"] } };
-  return setAt(pair, ["groups", freeName(stem, mapAt(present, "groups"))], {
+  return setAt(pair, ["groups", freeName(stem, keysOfAll(present["groups"]))], {
     resources: { ip: { type: "ipAddress", address }, ...server },
   });
 }

@@ -2,6 +2,7 @@
 import { machinesNamed, machinesOf } from "@bulkhead/core/draft/machines";
 import {
   type Answers,
+  type FencingAnswers,
   fenceForms,
   fenceKinds,
   fenceQuestions,
@@ -18,7 +19,9 @@ import {
   serviceKinds,
   subnetHint,
   suggestMachines,
+  tierOf,
   typedAddress,
+  whyUnsuited,
 } from "@bulkhead/core/proposal";
 import { readFleetData, withFleetData } from "@bulkhead/spec/document";
 import type { Api } from "../../connect.ts";
@@ -84,8 +87,10 @@ type Question = (tools: Tools, site: Site, answers: Answers) => Promise<Partial<
 
 const questions: Record<Objection["answer"], Question> = {
   async machines({ dialog }, site, { kind, machines }) {
-    if (machines.length === 0)
-      dialog.say(`Without a service: ${idleMachines(site.machines).join(" ") || "none"}`);
+    const available = site.machines
+      .filter((each) => whyUnsuited(each, tierOf(kind)) === null)
+      .map(({ name }) => name);
+    if (machines.length === 0) dialog.say(`Available: ${available.join(" ") || "none"}`);
     const typed = await dialog.ask(
       kind === "website" ? "Which machines?" : "Which two machines?",
       machines.join(" "),
@@ -117,17 +122,21 @@ async function askForFencing(
     ...fenceKinds.map((kind) => ({ kind, title: fenceForms[kind].title })),
     ...(haveWatchdogs(machines) ? [{ kind: "watchdog", title: "Only their watchdogs" } as const] : []),
   ];
+  let last = answers.fencing;
   for (;;) {
-    const kind = await dialog.choose(
+    const kind: FencingAnswers["kind"] | "watchdog" = await dialog.choose(
       "Before a takeover, a failed node must be reset. What can do that?",
       choices,
+      last?.kind,
     );
     if (kind === "watchdog") return { fencing: null };
     const values: Record<string, string> = {};
     for (const { key, title, kind: type } of fenceQuestions(kind, [first, second])) {
       if (type === "flag") values[key] = (await dialog.confirm(`${title}?`, false)) ? "true" : "";
       else
-        values[key] = await (type === "password" ? dialog.askSecret(`${title}:`) : dialog.ask(`${title}:`));
+        values[key] = await (type === "password"
+          ? dialog.askSecret(`${title}:`)
+          : dialog.ask(`${title}:`, last?.values[key]));
     }
     const results = await api.nodes.testFencing.mutate({ nodes: [first, second], fencing: { kind, values } });
     const text = results.map(fenceTestText).join("\n");
@@ -136,5 +145,6 @@ async function askForFencing(
       return { fencing: { kind, values } };
     }
     dialog.object(text);
+    last = { kind, values };
   }
 }
