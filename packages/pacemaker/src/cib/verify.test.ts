@@ -71,7 +71,8 @@ it.skipIf(!hasChecker)("accepts a sequence of every type, and every property", a
 it.skipIf(!hasChecker)("gives only the warning from decision 0009 for a tree", async () => {
   const group = sampleGroup({ name: "tree", resources: [ruled("a", {}), ruled("b", {})] });
   const { stderr } = await verify(newCib(compileCib(samplePair({ groups: [group] }))));
-  const lines = stderr.split("\n").filter((line) => line !== "" && !line.includes("config may not be valid"));
+  const summary = /config may not be valid|^Configuration invalid \(with warnings\)$/;
+  const lines = stderr.split("\n").filter((line) => line !== "" && !summary.test(line));
   expect(lines).toHaveLength(1);
   expect(lines[0]).toContain("'ordered' group meta-attribute is deprecated");
 });
