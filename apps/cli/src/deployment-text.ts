@@ -2,6 +2,7 @@
 import type { DeploymentView } from "@bulkhead/api";
 import { deploymentStatus } from "@bulkhead/api/conditions";
 import { shortHash } from "@bulkhead/core/format";
+import { redeployCommands } from "./job-commands.ts";
 import { refusalText, table, timeText } from "./output.ts";
 
 export function deploymentText(view: DeploymentView): string {
@@ -12,6 +13,7 @@ export function deploymentText(view: DeploymentView): string {
   return [
     `deployment ${shortHash(id)}: ${deploymentStatus(view)}`,
     ...(why === null ? [] : [why]),
+    ...(isLeftUnfinished(view) ? redeployCommands(id) : []),
     ...logs,
     ...(summary ? [`Summary: ${summary}`] : []),
     ...(comment ? [`Comment: ${comment}`] : []),
@@ -20,6 +22,13 @@ export function deploymentText(view: DeploymentView): string {
         `  ${node}: ${state}${refusal === null ? "" : `\n${refusalText(refusal)}`}`,
     ),
   ].join("\n");
+}
+
+/** It failed or was canceled, and its change is still in the fleet file. */
+function isLeftUnfinished({ state, rollbackOf, rollbacks = [] }: DeploymentView): boolean {
+  return (
+    state === "failed" && !rollbackOf && (rollbacks.length === 0 || rollbacks.some(({ id }) => id === null))
+  );
 }
 
 export function deploymentsText(views: readonly DeploymentView[]): string {

@@ -200,7 +200,7 @@ it("inside core, wlbs and mscs never meet, and only plan sees both", () => {
     history: ["services"],
     keepalived: ["probes", "fleet", "plan", "secrets", "wlbs"],
     evidence: ["probes", "fleet", "plan", "wlbs"],
-    patching: ["evidence", "fixes", "fleet", "format", "mscs", "services", "wlbs"],
+    patching: ["evidence", "fixes", "fleet", "format", "mscs", "released", "services", "wlbs"],
     names: ["fleet", "mscs", "patching", "wlbs"],
     drills: [
       "probes",

@@ -7,6 +7,7 @@ import { shortHash } from "@bulkhead/core/format";
 import { zonedTime } from "@bulkhead/core/patching/request";
 import type { Command } from "commander";
 import { findJob, idPrefix, listJobs } from "../ids.ts";
+import { jobCommands } from "../job-commands.ts";
 import { parseLimit } from "../option-values.ts";
 import { print, table, timeText } from "../output.ts";
 import type { Session } from "../session.ts";
@@ -105,5 +106,6 @@ function jobText(job: JobView): string {
       : []),
     ...(steps.length > 0 ? [table(["step", "state", "details"], steps)] : []),
     ...(job.message === null ? [] : [job.message]),
+    ...jobCommands(job),
   ].join("\n\n");
 }

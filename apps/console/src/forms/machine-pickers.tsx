@@ -38,7 +38,7 @@ interface MachineCheckboxesProps {
   role: Role;
   validate?: (names: string[]) => true | string;
   whyNot?: typeof whyUnavailable;
-  /** Scrolls after about six machines. */
+  /** Scrolls after about five machines. */
   isShort?: boolean;
 }
 
@@ -65,7 +65,7 @@ export function MachineCheckboxes({
       <div
         className={cn(
           "divide-y overflow-y-auto rounded-md border bg-surface empty:hidden",
-          isShort ? "max-h-44" : "max-h-[32rem]",
+          isShort ? "max-h-52" : "max-h-[32rem]",
         )}
       >
         {choicesOf(machines, role, whyNot).map(({ machine, why }, i) => (

@@ -24,12 +24,3 @@ export function controlOf({
 export function outsideRole({ cancel }: Job): string | null {
   return cancel?.refusal?.rule === "B-role-limit" ? `${cancel.refusal.message}.` : null;
 }
-
-/** Rewords the commands for which the job's page has a button. */
-export function withPageControls(message: string): string {
-  return message
-    .replaceAll(/run: bulkhead deployments undo \w+\.?/g, "undo this deployment.")
-    .replace("apply the fleet file again", "retry this deployment")
-    .replace(/run bulkhead maintain \S+ --done/, `choose ${controlLabels.finish}.`)
-    .replace(/run bulkhead (wlbs rotate-key \S+|nodes update)\./, "start it again.");
-}

@@ -14,7 +14,7 @@ import { harmless } from "../actions/effect.ts";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
 import { Advice } from "../how-to-fix.tsx";
-import { outsideRole, withPageControls } from "./job-controls.ts";
+import { outsideRole } from "./job-controls.ts";
 import { type Job, useRefreshJobs } from "./use-job.ts";
 
 const labels: Record<Job["steps"][number]["state"], { role: StateRole; word: string }> = {
@@ -45,7 +45,7 @@ export function JobProgress({ job, details }: JobProgressProps) {
         <HeldNotice job={job} />
       ) : job.message ? (
         <Notice role={labels[job.state].role}>
-          <Advice of={withPageControls(job.message)} />
+          <Advice of={job.message} />
         </Notice>
       ) : null}
       <div className="rounded-md border bg-surface">
@@ -92,7 +92,7 @@ export function JobProgress({ job, details }: JobProgressProps) {
 }
 
 function StepMessage({ step: { message, actions } }: { step: Job["steps"][number] }) {
-  const fix = withPageControls(message ?? "");
+  const fix = message ?? "";
   return <Advice of={actions ? withActions(fix, actions) : fix} />;
 }
 

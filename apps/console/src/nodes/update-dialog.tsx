@@ -7,7 +7,6 @@ import { Notice } from "@bulkhead/ui/notice.tsx";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
-import { withPageControls } from "../jobs/job-controls.ts";
 import { JobProgress } from "../jobs/job-progress.tsx";
 import { useNewestJob, useRefreshJobs } from "../jobs/use-job.ts";
 import type { FleetNode } from "../states/other-states.ts";
@@ -44,7 +43,7 @@ function UpdateBody({ nodes, onClose }: Omit<UpdateDialogProps, "open">) {
     <div className="grid gap-4">
       {job?.state === "running" ? <JobProgress job={job} /> : null}
       {job?.state !== "running" && job?.message && ready.length > 0 ? (
-        <Notice role="warn">{withPageControls(job.message)}</Notice>
+        <Notice role="warn">{job.message}</Notice>
       ) : null}
       {behind.length === 0 ? <p>All agents are up to date.</p> : null}
       <ul aria-label="Agents to update" className="grid gap-2">

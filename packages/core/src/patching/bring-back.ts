@@ -1,6 +1,7 @@
 /** The last phases of a machine in a patch run: wait until it is healthy, return it, and check that nothing is worse than before. */
 import { formatList } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
+import { wasStoredAsText } from "../released/patch-defects.ts";
 import { failsFromOutside, serviceSentence } from "../services/index.ts";
 import { unprotectedText } from "./faults.ts";
 import { canDrain, type Machine, pairsOf, servicesOf } from "./fleet.ts";
@@ -28,7 +29,11 @@ export function recover(turn: Turn, progress: Progress): Decision {
 function newDefect({ name, isReporting, standing, defects }: Machine, progress: Progress): string | null {
   if (!isReporting) return `${name} is not reporting.`;
   if (standing === "unknown") return `${name} has not rejoined.`;
-  return Object.entries(defects).find(([key]) => !progress.defects.includes(key))?.[1] ?? null;
+  return (
+    Object.entries(defects).find(
+      ([key, text]) => !progress.defects.includes(key) && !wasStoredAsText(progress.defects, text),
+    )?.[1] ?? null
+  );
 }
 
 export function giveBack(turn: Turn, progress: Progress): Decision {

@@ -1,5 +1,6 @@
 /** The live state on which a patch run decides, and how a machine's part of it follows from its reports. */
 
+import { groupBy } from "../fleet/index.ts";
 import {
   type ClusterView,
   drainProgress,
@@ -109,9 +110,11 @@ export function pairNodeState(
 ): MachineState {
   const report = reports.find((each) => each.node === node);
   if (!view || !report) return unknownState;
-  const defects = setupGaps({ policy, reports })
-    .filter((gap) => gap.node === node && gap.level === "fault")
-    .map((gap): [string, string] => [gapText(gap), `${gapText(gap)}.`]);
+  const faults = setupGaps({ policy, reports }).filter((gap) => gap.node === node && gap.level === "fault");
+  // A further missing program has the same key, and counts as a new defect.
+  const defects = [...groupBy(faults, ({ key, about = "" }) => `${key} ${about}`)].flatMap(([key, gaps]) =>
+    gaps.map((gap, at): [string, string] => [`${key} ${at}`, `${gapText(gap)}.`]),
+  );
   if (report.error !== undefined)
     defects.push(["readiness", `${node} cannot check the prerequisites of its groups: ${report.error}.`]);
   return {

@@ -183,7 +183,7 @@ export class AgentUpdates implements JobKind {
       ...sentence("The update failed on", "failed"),
       ...sentence("Updated:", "done"),
       ...sentence("Not started:", "pending"),
-      "To update the remaining nodes, run bulkhead nodes update.",
+      "To update the remaining nodes, start it again.",
     ];
     return { message: sentences.join(" ") };
   }

@@ -89,7 +89,7 @@ function activityText(nodes: Nodes, hasHalted: boolean): string {
 /** The outcome of a change that harmed a service. */
 function aftermathText(job: JobRow, step: JobStepRow, rollbacks: readonly DeploymentRow[]): string[] {
   const { cluster, rollback, services = [] } = laneDataOf(step);
-  const undo = `To revert it, run: bulkhead deployments undo ${shortHash(job.id)}`;
+  const undo = "To revert it, undo this deployment";
   if (!rollback) {
     if (inputOf(job).restores || !services.some(({ isFailure }) => isFailure)) return [];
     const isHarmed = services.some(({ result }) => result === "harmed");
@@ -147,7 +147,7 @@ export function resultText(job: JobRow, all: Nodes, rollbacks: readonly Deployme
       ...about("waiting", "was not sent the new policy.", "were not sent the new policy."),
       ...(unverified.length > 0 ? [`Health was not verified for: ${unverified.join(", ")}.`] : []),
       "The change is still in the fleet file, so the next deployment to these clusters includes it.",
-      `To finish, apply the fleet file again. To revert the change, run: bulkhead deployments undo ${shortHash(job.id)}`,
+      "To finish, retry this deployment. To revert the change, undo it.",
     ].join(" ");
   }
   // In a successful deployment, only follow-ups can be left waiting.

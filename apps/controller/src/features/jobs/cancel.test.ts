@@ -50,7 +50,7 @@ describe("canceling a deployment", () => {
     const job = await finishedJob(story, id);
     expect(job).toMatchObject({ state: "canceled", cancel: null });
     expect(job.message).toMatch(
-      /^Canceled by local CLI\. web-1 and web-3 have the new policy\. web-2 was sent the new policy and may still apply it\. Health was not verified for: WLBS cluster web\..+ apply the fleet file again/,
+      /^Canceled by local CLI\. web-1 and web-3 have the new policy\. web-2 was sent the new policy and may still apply it\. Health was not verified for: WLBS cluster web\..+ retry this deployment/,
     );
     expect(await story.rig.ended(id)).toMatchObject({
       state: "failed",

@@ -117,7 +117,7 @@ export class KeyRotations implements JobKind {
     // Hosts may have begun to sign with the new key after the backup.
     if (state === "canceled" && isHeld)
       return {
-        message: `Canceled by ${row.canceledBy}. No key was discarded. To finish the rotation, run bulkhead wlbs rotate-key ${cluster}.`,
+        message: `Canceled by ${row.canceledBy}. No key was discarded. To finish the rotation, start it again.`,
       };
     if (state === "failed") return { message: row.steps.find(hasFailed)?.message ?? null };
     if (state === "canceled") {

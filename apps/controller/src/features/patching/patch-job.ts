@@ -73,7 +73,7 @@ export class PatchJob implements JobKind {
   status({ row }: Job, step: JobStepRow): StepStatus | null {
     if (step.state === "running") return this.#statuses.get(step) ?? { text: "Checking that it is safe." };
     if (isWaitingForAdmin(row))
-      return { text: `Ready for your work. When you are done, run bulkhead maintain ${step.name} --done` };
+      return { text: "Ready for your work. When you are done, return it to service." };
     const verdict = runVerdict(runStateOf(row), this.#options.clock.nowMs());
     return verdict.kind === "wait" ? { text: verdict.text } : null;
   }
