@@ -61,3 +61,17 @@ it("waits while Corosync is not responding", async () => {
   await lookLater();
   expect(runner.calls).toEqual([restart]);
 });
+
+it.each(["made", "adopted"] as const)(
+  "starts it again after an update has stopped it, in a pair that was %s",
+  async (engine) => {
+    const { runner, tools } = keeper({});
+    const daemons = async () => [true, false].map((running) => ({ running, pid: null }));
+    await superviseQdevice(
+      tools,
+      { ...policy, engine },
+      daemons as unknown as Parameters<typeof superviseQdevice>[2],
+    );
+    expect(runner.calls).toEqual(["start corosync-qdevice"]);
+  },
+);

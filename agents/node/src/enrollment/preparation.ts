@@ -56,7 +56,7 @@ export function preparationFor(role: MachineRole, machine: UnpreparedMachine): P
   const units = daemons[service];
   return [
     {
-      text: `Install these packages, without starting their services: ${names}`,
+      text: `Install these packages, without starting or enabling their services: ${names}`,
       script: `${distribution.installUnattended} ${names}\n${units === null ? "" : disableDaemons(units)}`,
     },
     ...(role === "postgresql" ? postgresqlSteps : []),
