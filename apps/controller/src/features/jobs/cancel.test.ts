@@ -118,7 +118,7 @@ describe("canceling a deployment", () => {
       "WLBS cluster web: running",
     ]);
     both.unpause();
-    expect((await finishedJob(story, both.id)).state).toBe("done");
+    expect(await finishedJob(story, both.id)).toMatchObject({ state: "done", message: null });
 
     const own = await pausedDeployment(story, withToken(2000), "web-1");
     expect((await dataAdmin.mutate("jobs.cancel", own)).status).toBe(404);
