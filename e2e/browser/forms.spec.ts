@@ -163,3 +163,19 @@ test("a fence password goes into a secret, and never into the draft", async () =
   await row.getByRole("button", { name: "Remove: bmc" }).click();
   await expect(row).toHaveCount(0);
 });
+
+test("New service refuses a taken address, and shows the plan for a free one", async ({ browser }) => {
+  const own = await signIn(browser, problems);
+  await own.goto("/new-service");
+  for (const name of ["web-1", "web-2", "web-3"]) await own.getByRole("checkbox", { name }).check();
+  const propose = async (address: string) => {
+    await own.getByLabel("Which address?").fill(address);
+    await own.getByRole("button", { name: "Show the plan" }).click();
+  };
+  await propose("10.77.0.50");
+  await expect(own.getByText("10.77.0.50 is already the address of group sql")).toBeVisible();
+  await propose("10.77.0.101");
+  await expect(own.getByRole("group", { name: "Cluster web" })).toContainText("10.77.0.101/24");
+  await expect(own.locator("main")).toContainText("Ready to apply: ");
+  await own.context().close();
+});

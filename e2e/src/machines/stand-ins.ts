@@ -80,7 +80,6 @@ install -d -m 700 -o postgres -g postgres /var/lib/pgsql /var/lib/pgsql/data
 usermod -d /var/lib/pgsql postgres`,
   chores: [
     "nmcli connection up service",
-    // This also renews a lease.
     "nmcli device reapply eth0",
     "systemctl restart NetworkManager",
     "firewall-cmd --reload",

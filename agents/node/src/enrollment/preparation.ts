@@ -13,7 +13,7 @@ export interface UnpreparedMachine {
   firewall: Firewall | null;
   /** Its version stays. */
   hasPostgresql: boolean;
-  /** It already serves in a cluster or pair, so only its firewall is changed. */
+  /** It already serves in a cluster or pair, so its cluster software stays as it is. */
   isMember: boolean;
   /** The port of a controller on this machine. */
   controllerPort: number | null;
@@ -47,13 +47,13 @@ done`,
 
 export function preparationFor(role: MachineRole, machine: UnpreparedMachine): PreparationStep[] {
   const { distribution, hasPostgresql, isMember } = machine;
-  if (isMember) return firewallSteps(role, machine);
+  if (isMember && (role !== "postgresql" || hasPostgresql)) return firewallSteps(role, machine);
   const { service, packages } = machineRoles[role];
   const names = packages
-    .filter((need) => need !== "postgresql" || !hasPostgresql)
+    .filter((need) => (need === "postgresql" ? !hasPostgresql : !isMember))
     .map((need) => distribution.packages[need])
     .join(" ");
-  const units = daemons[service];
+  const units = isMember ? null : daemons[service];
   return [
     {
       text: `Install these packages, without starting or enabling their services: ${names}`,

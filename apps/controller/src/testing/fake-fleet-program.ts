@@ -29,6 +29,16 @@ async function enroll(name: string): Promise<FakeAgent> {
   const heartbeat = { interface: "hb0", address: address.replace("10.77.", "10.78."), prefixLength: 24 };
   agent.understands = [...supportedFeatures];
   agent.machine = { addresses: [...agent.inventory.addresses, heartbeat] };
+  const { answer } = agent;
+  const survey = {
+    preparedFor: ["wlbs"],
+    servers: [{ port: 80, program: "nginx" }],
+    hasHomePage: true,
+    postgresql: [],
+    addressHolder: null,
+  };
+  agent.answer = (command) =>
+    command.verb === "node.survey" ? { code: "ok", message: "", data: survey } : answer(command);
   await agent.enrol((await post<{ token: string }>("nodes.createToken", { name, ttlMinutes: 5 })).token);
   agent.connect();
   await waitFor(() => must(agent.isWelcome, `${name} is connected`));
