@@ -22,6 +22,7 @@ const checkout = resolve(here, "../..");
  */
 const entryPoints = {
   agent: join(here, "src/main.ts"),
+  pools: join(here, "src/pools/pool-program.ts"),
   wlbs: join(checkout, "agents/wlbs/src/index.ts"),
   "wlbs-policy": join(checkout, "agents/wlbs/src/read-policy.ts"),
   "wlbs-driver": join(checkout, "agents/wlbs/src/driver/thread-program.ts"),

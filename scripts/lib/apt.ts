@@ -26,6 +26,7 @@ const services = [
   "mosquitto",
   "openipmi",
   "pgbackrest",
+  "pgbouncer",
   "rsyslog",
   "webhook",
   "prometheus",

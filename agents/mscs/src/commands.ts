@@ -1,4 +1,5 @@
 /** Handles the commands sent to a node of a pair. Result codes are the same as for WLBS commands. */
+
 import { randomUUID } from "node:crypto";
 import { errorText, refusalLine } from "@bulkhead/core/fleet";
 import type { PairOperation } from "@bulkhead/core/mscs";
@@ -11,9 +12,11 @@ import { handleRejoin } from "./drill/rejoin.ts";
 import { fenceWiringOf } from "./drill/wiring.ts";
 import { driftAdoption } from "./foreign/drift-adoption.ts";
 import { handleAgents, handleInspect, type InspectContext } from "./inspector/handlers.ts";
+import { awaitWrites } from "./inspector/postgres/await-writes.ts";
+import { readBackup } from "./inspector/postgres/backup.ts";
 import { testDevice } from "./inspector/test-device.ts";
 import type { Member } from "./member.ts";
-import type { CommandRequest, Submission } from "./operations/command-runner.ts";
+import type { Submission } from "./operations/command-runner.ts";
 import { unsandboxed } from "./outside-sandbox.ts";
 import { handleDrift, handleWhatIf } from "./what-if.ts";
 
@@ -37,6 +40,14 @@ export async function handleMemberCommand(
         return await handlePairCommand(member, moveArgs(args));
       case "mscs.order":
         return await handlePairCommand(member, args);
+      case "mscs.handover": {
+        const stops = await member.commandRunner.handovers.get(args["id"] ?? "")?.hear(args);
+        return { code: "ok", message: "", data: stops ?? null };
+      }
+      case "mscs.awaitWrites":
+        return await awaitWrites(member.active.policy, args);
+      case "mscs.backup":
+        return await readBackup(member.active.policy, args);
       case "mscs.warnings":
         return handleWarnings(member, args);
       case "mscs.whatIf":
@@ -115,12 +126,21 @@ function moveArgs({ group = "", to, ...args }: Args): Args {
 async function handlePairCommand(member: Member, args: Args): Promise<CommandResult> {
   const command = parsePairCommand(args["order"] ?? "");
   if (!command.ok) return { code: "bad-params", message: command.problem };
-  const request: CommandRequest = {
-    id: args["id"] || randomUUID(),
+  const { commandRunner } = member;
+  const id = args["id"] || randomUUID();
+  const handover = args["handover"] === "true" ? commandRunner.openHandover(id) : undefined;
+  const submitting = commandRunner.submit({
+    id,
     by: args["by"] || "local",
     command: command.value,
+    handover,
+  });
+  const forget = (): void => {
+    handover?.end();
+    commandRunner.handovers.delete(id);
   };
-  const submission = await member.commandRunner.submit(request);
+  submitting.then(({ finished }) => finished).then(forget, forget);
+  const submission = await submitting;
   if (args["wait"] === "true") return finalResult(submission, await submission.finished);
   const { operation } = submission;
   if (submission.refusal !== null) return finalResult(submission, operation);

@@ -2,6 +2,7 @@
  * The running agent: wires up the policy manager, controller link, reporter and local socket. It works without a
  * controller, starting from the last good policy and reconnecting indefinitely.
  */
+
 import { hostname, networkInterfaces } from "node:os";
 import { needsGroup } from "@bulkhead/core/fields";
 import { errorText, refusalLine } from "@bulkhead/core/fleet";
@@ -51,6 +52,7 @@ import type { PatchHandler } from "./patch/patch-handler.ts";
 import type { NodePaths } from "./paths.ts";
 import { type BundleOutcome, PolicyManager } from "./policy/policy-manager.ts";
 import { createPolicyStore } from "./policy/policy-store.ts";
+import { handlePools } from "./pools/pool-handler.ts";
 import { Reporter } from "./reporter.ts";
 import { withUnsealed } from "./sealed-arguments.ts";
 import type { LoadModule, ModuleName, ReadPolicy } from "./service-modules.ts";
@@ -67,6 +69,14 @@ interface AgentPeriods {
 }
 
 const defaultPeriods: AgentPeriods = { resumeMs: 2_000, inventoryMs: 5_000 };
+
+/** These change nothing in the status. */
+const unreportedVerbs: readonly CommandVerb[] = [
+  "outside.check",
+  "node.usage",
+  "node.pools",
+  "mscs.awaitWrites",
+];
 
 const cannotPatch: CommandResult = {
   code: "refused",
@@ -265,6 +275,7 @@ export class Agent {
         return { code: "ok", message: "", data: this.#policies.applied?.envelope ?? null };
       if (verb === "node.inspect") return await inspectMachine(args.query ?? "");
       if (verb === "node.survey") return await surveyMachine(this.#options.paths.root, args.address);
+      if (verb === "node.pools") return await handlePools(args.request ?? "");
       if (verb === "node.logs") return await readLogs(args.query ?? "");
       if (verb === "node.observe") {
         if (args.depth === "health") await this.#policies.observe("health");
@@ -287,7 +298,7 @@ export class Agent {
       this.#options.log.error({ verb, problem: errorText(error) }, "command failed");
       return { code: "failed", message: errorText(error) };
     } finally {
-      if (verb !== "outside.check" && verb !== "node.usage") this.#reporter.statusChanged();
+      if (!unreportedVerbs.includes(verb)) this.#reporter.statusChanged();
     }
   }
 

@@ -1,4 +1,4 @@
-/** Warns before a command that would leave a service without a node, and asks on a terminal. */
+/** Warns before a command that would leave a service without a node or lose something, and asks on a terminal. */
 import { TRPCClientError } from "@trpc/client";
 import { Failure } from "./failure.ts";
 import { confirmYes, isInteractive } from "./prompt.ts";

@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { brokerPath } from "./broker.ts";
 import { errorText } from "./error-text.ts";
+import { poolerPath } from "./pooler.ts";
 import { postgresBinDir } from "./postgres-bin-dir.ts";
 import { type RunResult, run } from "./run.ts";
 import type { Tier } from "./topology.ts";
@@ -61,6 +62,7 @@ const programs: { program: string; package: string; tier: Tier }[] = [
 /** Optional programs: the lab runs without them, but omits the parts that need them. */
 const optionalPrograms: { program: string; package: string; tier: Tier }[] = [
   { program: brokerPath, package: "mosquitto", tier: "back" },
+  { program: poolerPath, package: "pgbouncer", tier: "back" },
 ];
 
 const namespaces =

@@ -2,6 +2,7 @@
  * Creates a node's disk: the overlay layers, with the files that an admin would put on a new machine before running the install
  * script. An existing disk is kept, so that a node retains its identity across power cuts and restarts.
  */
+
 import { createHash, randomBytes } from "node:crypto";
 import { constants, existsSync } from "node:fs";
 import { chmod, copyFile, mkdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
@@ -9,6 +10,7 @@ import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { debianClusterScript } from "./disks/disk-content.ts";
 import { type LabPaths, nodePaths } from "./paths.ts";
+import { hasPooler } from "./pooler.ts";
 import { guestPaths, type NodeSpec, nodeSpecs } from "./topology.ts";
 
 /** Marker file for a disk that has completed its first boot. */
@@ -103,7 +105,12 @@ async function writeConfiguration(paths: LabPaths, spec: NodeSpec, etc: string):
   if (!(await allUsersExist())) await writeFile(join(etc, "default/lab-nginx"), "NGINX_USER=root\n");
   const system = join(etc, "systemd/system");
   await mkdir(join(system, "multi-user.target.wants"), { recursive: true });
-  for (const unit of spec.units) {
+  const isPooled = spec.units.includes("shop") && hasPooler() && (await allUsersExist());
+  if (isPooled) {
+    await mkdir(join(etc, "pgbouncer"), { recursive: true });
+    await writeFile(join(etc, "pgbouncer/pgbouncer.ini"), await readFile(join(paths.files, "pgbouncer.ini")));
+  }
+  for (const unit of [...spec.units, ...(isPooled ? ["pgbouncer"] : [])]) {
     await copyFile(join(paths.files, `${unit}.service`), join(system, `${unit}.service`));
     await symlink(
       `/etc/systemd/system/${unit}.service`,

@@ -9,7 +9,9 @@ const target = { host: "10.77.0.100", port: 80 };
 /** Raw HTTP/1.0, where closing the connection ends the response. Node's HTTP client would use more CPU than all three web servers. */
 const request = `GET / HTTP/1.0\r\nHost: ${target.host}\r\nAccept: application/json\r\n\r\n`;
 const everyMs = 50;
-const timeoutMs = 3000;
+const connectTimeoutMs = 3000;
+/** Longer than the application waits for its database. */
+const timeoutMs = 25_000;
 const file = "/run/lab/traffic.json";
 const sources = Array.from({ length: 16 }, (_, index) => `10.77.0.${200 + index}`);
 /** Seconds of history to keep. */
@@ -73,14 +75,14 @@ function visit(): void {
   total.sent += 1;
   const chunks: Buffer[] = [];
   const socket = connect({ ...target, localAddress });
-  const timer = setTimeout(() => socket.destroy(new Error("timed out")), timeoutMs);
+  socket.setTimeout(connectTimeoutMs, () => socket.destroy(new Error("timed out")));
+  socket.on("connect", () => socket.setTimeout(timeoutMs));
   socket.on("data", (chunk: Buffer) => chunks.push(chunk));
   socket.on("error", (error: NodeJS.ErrnoException) => onFailure(error.code ?? error.message));
   socket.on("end", () => {
     socket.destroy();
     parseResponse(Buffer.concat(chunks).toString(), performance.now() - startedAt);
   });
-  socket.on("close", () => clearTimeout(timer));
   socket.write(request);
 }
 

@@ -5,6 +5,7 @@
  * `/` returns 503 while the database is unavailable, so that a failed request never looks successful. `/healthz` ignores the
  * database, so that a database failover does not take all hosts out of service at once. `/whoami` and `/hold` do not use it either.
  */
+import { existsSync } from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { hostname } from "node:os";
 import pg from "pg";
@@ -12,6 +13,13 @@ import pg from "pg";
 const hostName = hostname();
 /** The address of the `sql` group. Duplicated from topology.ts, so that this program does not depend on the lab's code. */
 const database = { host: "10.77.0.50", port: 5432, user: "shop", database: "shop" };
+/** Queries wait in PgBouncer while the database moves, so they need more time. */
+const pooler = existsSync("/run/postgresql/.s.PGSQL.6432") && {
+  host: "/run/postgresql",
+  port: 6432,
+  connectionTimeoutMillis: 10_000,
+  query_timeout: 10_000,
+};
 const tickMs = 500;
 
 const pool = new pg.Pool({
@@ -21,6 +29,7 @@ const pool = new pg.Pool({
   query_timeout: 1500,
   // A failover drops connections without closing them, so do not keep idle ones for long.
   idleTimeoutMillis: 5000,
+  ...pooler,
 });
 let unavailableSince: Date | null = null;
 pool.on("error", () => undefined);
@@ -32,7 +41,6 @@ const count = `WITH own AS (
 
 async function visit(): Promise<{ here: number; everywhere: number }> {
   const { rows } = await pool.query<{ here: string; everywhere: string }>({
-    name: "count",
     text: count,
     values: [hostName],
   });

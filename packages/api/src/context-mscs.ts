@@ -1,5 +1,5 @@
 /** The `mscs` part of the API context: commands, what-if, history, drift, adoption and validation. */
-import type { Field, Refusal } from "@bulkhead/core/fleet";
+import { type Field, type LongTransactionChoice, type Refusal } from "@bulkhead/core/fleet";
 import type {
   AdoptionReport,
   FailoverRecord,
@@ -71,7 +71,14 @@ export interface MscsContext {
    */
   command(
     actor: Actor,
-    input: { cluster: string; order: PairCommand; confirm: boolean },
+    input: {
+      cluster: string;
+      order: PairCommand;
+      confirm: boolean;
+      longTransactions?: LongTransactionChoice | undefined;
+      /** The answer waits until the pools are paused, so that a job that gives up leaves no command waiting. */
+      isForJob?: true;
+    },
   ): Promise<(PairOperation & { node: string; warnings?: string[] }) | { refusals: Refusal[] } | Missing>;
   warnings(input: { cluster: string; order: PairCommand; confirm: boolean }): string[] | Missing;
   whatIf(input: {

@@ -4,15 +4,16 @@
  */
 import type { NodePlatform, Refusal, ValuesOf } from "@bulkhead/core/fleet";
 import type { MaintenanceWindow } from "@bulkhead/core/incidents";
-import type {
-  ClusterView,
-  FailoverRecord,
-  MscsGroup,
-  MscsNetwork,
-  MscsPolicy,
-  MscsStatus,
-  PairOperation,
-  Protection,
+import {
+  type ClusterView,
+  type FailoverRecord,
+  type Loss,
+  type MscsGroup,
+  type MscsNetwork,
+  type MscsPolicy,
+  type MscsStatus,
+  type PairOperation,
+  type Protection,
 } from "@bulkhead/core/mscs";
 import type { Problem } from "@bulkhead/core/problems";
 import type { Service } from "@bulkhead/core/services";
@@ -286,6 +287,8 @@ export interface MscsSnapshot {
   viewFrom: string | null;
   /** Whether the pair would survive the loss of a node and, if not, why. */
   protection: Protection;
+  /** What a takeover would lose. Absent if nothing. */
+  losses?: Loss[];
   /** Manual changes to Pacemaker's configuration since the policy was applied, one sentence each. */
   drift: string[];
   /** Running and recently finished operations of both nodes, newest first. */

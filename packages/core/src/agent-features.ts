@@ -24,6 +24,10 @@ export const nodeSurvey = "node survey";
 export const keepalivedSwitch = "the switch from keepalived";
 /** The command `outside.check`. */
 export const outsideChecks = "outside checks";
+/** The commands `node.pools`, `mscs.handover` and `mscs.awaitWrites`. */
+export const poolPauses = "pauses of PgBouncer";
+/** The command `mscs.backup`. */
+export const backupChecks = "backup checks";
 
 /** All features of this version: those above, and everything that the schema marks as `later`. */
 export const supportedFeatures: readonly string[] = [
@@ -38,6 +42,8 @@ export const supportedFeatures: readonly string[] = [
     nodeSurvey,
     keepalivedSwitch,
     outsideChecks,
+    poolPauses,
+    backupChecks,
     ...featuresOf(clusterShape),
     ...featuresOf(pairShape),
   ]),

@@ -14,6 +14,9 @@ const pairVerbs = [
   "mscs.fence",
   "mscs.wiring",
   "mscs.rejoin",
+  "mscs.handover",
+  "mscs.awaitWrites",
+  "mscs.backup",
 ] as const;
 
 const patchVerbs = ["patch.check", "patch.start", "patch.status", "patch.reboot", "patch.crash"] as const;
@@ -36,6 +39,10 @@ const patchVerbs = ["patch.check", "patch.start", "patch.status", "patch.reboot"
  *   for an `id`. Given a `target`, it starts fencing that node, which must be drained unless `isServing` is "true". `mscs.wiring`
  *   returns `FenceWiring`. `mscs.rejoin` starts a Pacemaker that fencing has shut out.
  *   `patch.crash` is `patch.reboot` without a shutdown.
+ * - `node.pools`, `mscs.handover` and `mscs.awaitWrites`: only for agents that support `poolPauses`. The first takes a `PoolRequest` as JSON
+ *   in `request`. The second steers the operation `id`, if its order had `handover`: see `handover.ts` in `agents/mscs`. The third
+ *   returns once the PostgreSQL of `group` accepts writes on that node, or after `limitMs`.
+ * - `mscs.backup`: returns the `BackupReport` of a `group` that runs on the node. Only for agents that support `backupChecks`.
  * - `keepalived.*`: only for agents that understand `keepalivedSwitch`. `keepalived.inspect` takes `ask`, a list of addresses to
  *   send ARP requests for, separated by spaces. `keepalived.switch` takes `step`. See `keepalived.ts`.
  * - `node.bundle`: returns the applied `BundleEnvelope`. Only for agents whose hello includes `appliedDigest`.
@@ -61,6 +68,7 @@ export const commandVerbs = [
   "node.inspect" as const,
   "node.logs" as const,
   "node.observe" as const,
+  "node.pools" as const,
   "node.survey" as const,
   "node.update" as const,
   "node.usage" as const,

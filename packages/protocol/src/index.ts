@@ -25,6 +25,7 @@ export * from "./outside-checks.ts";
 export * from "./parse.ts";
 export * from "./parsed.ts";
 export * from "./patch-report.ts";
+export * from "./pools.ts";
 export * from "./short-reports.ts";
 export * from "./signed-commands.ts";
 export * from "./status-epoch.ts";

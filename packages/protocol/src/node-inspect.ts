@@ -1,7 +1,9 @@
-/** Parses the argument and the response of `node.inspect`, and the response of `node.survey`. */
+/** Parses the argument and the response of `node.inspect`, and the responses of `node.survey` and `mscs.backup`. */
 
+import type { BackupReport } from "@bulkhead/core/mscs";
 import { type Survey } from "@bulkhead/core/proposal";
 import {
+  backupReport,
   type MachineQuery,
   type MachineReport,
   machineQuery,
@@ -21,4 +23,8 @@ export function parseMachineReport(data: unknown): Parsed<MachineReport> {
 
 export function parseSurvey(data: unknown): Parsed<Survey> {
   return readText(JSON.stringify(data ?? null), survey, { what: "survey" });
+}
+
+export function parseBackupReport(data: unknown): Parsed<BackupReport> {
+  return readText(JSON.stringify(data ?? null), backupReport, { what: "backup report" });
 }

@@ -60,7 +60,7 @@ test("the settings survive an export, and change no node's policy", () => {
   const before = plan(fleet()).plan;
   expect(plan(text, before)).toMatchObject({
     plan: { policies: before?.policies, changes: [] },
-    summary: "No node changes, but uses or outsideCheck does",
+    summary: "No node changes, but uses, pgbouncer or outsideCheck does",
   });
 });
 

@@ -222,7 +222,8 @@ it("inside core, wlbs and mscs never meet, and only plan sees both", () => {
     contacts: ["fleet", "format", "incidents"],
     "fields.ts": ["wlbs", "mscs", "agent-features.ts"],
     "agent-features.ts": ["fleet", "wlbs", "mscs"],
-    "schema.ts": ["evidence", "fleet", "wlbs", "mscs", "outside", "doctor", "proposal"],
+    "schema.ts": ["evidence", "fleet", "wlbs", "mscs", "outside", "doctor", "pools", "proposal"],
+    pools: ["fleet", "format", "mscs", "plan"],
     draft: ["fleet", "plan"],
     proposal: ["draft", "fleet", "mscs", "plan", "secrets"],
     doctor: [
@@ -232,6 +233,7 @@ it("inside core, wlbs and mscs never meet, and only plan sees both", () => {
       "format",
       "mscs",
       "plan",
+      "pools",
       "problems",
       "released",
       "services",

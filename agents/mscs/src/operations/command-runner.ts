@@ -16,6 +16,7 @@ import {
 import type { PacemakerRunner } from "@bulkhead/pacemaker";
 import type { Logger } from "@bulkhead/runtime";
 import type { WaitContext } from "../wait.ts";
+import { Handover } from "./handover.ts";
 import { type OperationStore } from "./operation-store.ts";
 import type { OperationPlan, OperationTools } from "./plan.ts";
 import { buildPlan } from "./plans.ts";
@@ -27,6 +28,7 @@ export interface CommandRequest {
   /** A user, `policy` or `local`. */
   by: string;
   command: PairCommand;
+  handover?: Handover | undefined;
 }
 
 export interface Submission {
@@ -51,12 +53,14 @@ export type CommandRunner = ReturnType<typeof createCommandRunner>;
 
 export function createCommandRunner(options: CommandRunnerOptions) {
   const { store, clock, runner, log } = options;
+  const handovers = new Map<string, Handover>();
 
   async function runToCompletion(
     operation: PairOperation,
     plan: OperationPlan,
+    handover: Handover | undefined,
   ): Promise<PairOperation | null> {
-    const outcome = await runPlan(options, operation, plan).catch((error: unknown) => ({
+    const outcome = await runPlan({ ...options, handover }, operation, plan).catch((error: unknown) => ({
       state: "failed" as const,
       message: errorText(error),
     }));
@@ -126,11 +130,26 @@ export function createCommandRunner(options: CommandRunnerOptions) {
       return {
         operation,
         refusal: null,
-        finished: runToCompletion(operation, buildPlan({ tools, command: order, before, deadlineAt })),
+        finished: runToCompletion(
+          operation,
+          buildPlan({ tools, command: order, before, deadlineAt }),
+          request.handover,
+        ),
       };
     },
 
     recover,
+    handovers,
+
+    /** Call it before anything is awaited, because the controller's first question follows its command at once. */
+    openHandover(id: string): Handover {
+      const handover = new Handover(clock, (text) => {
+        if (store.find(id)?.message !== text)
+          store.addStep(id, { at: clock.nowMs(), text }).catch(() => undefined);
+      });
+      handovers.set(id, handover);
+      return handover;
+    },
   };
 }
 

@@ -1,10 +1,19 @@
 /** The plan for a command: its steps, and the cleanup that must always run. */
-import type { CibModel, ClusterView, CommandProgress, MscsPolicy, PairCommand } from "@bulkhead/core/mscs";
+import {
+  type CibModel,
+  type ClusterView,
+  type CommandProgress,
+  type GroupMove,
+  type MscsPolicy,
+  type PairCommand,
+} from "@bulkhead/core/mscs";
 import type { PacemakerActions } from "@bulkhead/pacemaker";
 
 export interface OperationStep {
   /** The description shown to the admin. */
   text: string;
+  /** The groups whose open connections it closes, and where each runs afterward. */
+  stops?: GroupMove[];
   begin(): Promise<void>;
   /** Polled until it reports done. Without it, the step is done as soon as `begin` resolves. */
   progress?(view: ClusterView): CommandProgress | Promise<CommandProgress>;

@@ -27,6 +27,7 @@ import {
   type PairCommand,
   peerOf,
   possibleOwnersOf,
+  postgresResources,
   prerequisiteGroups,
   promotionProgress,
   recopyProgress,
@@ -117,6 +118,7 @@ function moveStep({ tools, command, before, deadlineAt }: PlanInput, move: Group
       : `, which also moves ${formatList(others.map(({ group, to }) => `${group} to ${to}`))}`;
   return {
     text: `Moving group ${move.group} to ${move.to}${also}`,
+    stops: leaving(before, moves),
     begin: () =>
       tools.actions.pin(...moves.map((item) => ({ ...item, by: tools.node, untilMs: deadlineAt }))),
     progress: (view) =>
@@ -126,6 +128,24 @@ function moveStep({ tools, command, before, deadlineAt }: PlanInput, move: Group
         ),
       ),
   };
+}
+
+function leaving(before: ClusterView, moves: readonly GroupMove[]): GroupMove[] {
+  return moves.filter(({ group, to }) => (groupViewOf(before, group)?.owner ?? to) !== to);
+}
+
+/** The restart of another resource leaves a database's clients connected. */
+function restarting(input: PlanInput): GroupMove[] {
+  const { group: own, resource } = namesOf(input.command);
+  const servers = postgresResources(input.tools.policy).filter(({ group }) => group.name === own);
+  const isSpared =
+    resource !== null &&
+    servers.length > 0 &&
+    !servers.some((one) => withDependencies(one.group, one.resource.name).includes(resource));
+  return [...(isSpared ? [] : [own]), ...runningDependents(input)].flatMap((group) => {
+    const to = groupViewOf(input.before, group)?.owner;
+    return to ? { group, to } : [];
+  });
 }
 
 function forGroup(command: PairCommand, name: string): PairCommand {
@@ -212,6 +232,7 @@ function restartPlan(input: PlanInput): OperationPlan {
   const offline = offlineStep(input);
   const pinnedOfflineStep: OperationStep = {
     ...offline,
+    stops: restarting(input),
     async begin() {
       if (to !== null) await tools.actions.pin({ by: tools.node, group, to, untilMs: deadlineAt });
       await offline.begin();
@@ -294,6 +315,7 @@ function pausePlan(input: PlanInput): OperationPlan {
         ...takeoverChecks(input, moves),
         {
           text: `Moving groups off ${node}`,
+          stops: leaving(before, moves),
           begin: () => tools.actions.drain(node),
           progress: (view) => drainProgress(view, node, before.groups),
         },

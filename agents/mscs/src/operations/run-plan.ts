@@ -3,6 +3,7 @@ import { errorText } from "@bulkhead/core/fleet";
 import type { ClusterView, PairOperation } from "@bulkhead/core/mscs";
 import type { PacemakerRunner } from "@bulkhead/pacemaker";
 import { sleep, type WaitContext } from "../wait.ts";
+import type { Handover } from "./handover.ts";
 import type { OperationStore } from "./operation-store.ts";
 import type { OperationPlan, OperationStep } from "./plan.ts";
 
@@ -20,6 +21,7 @@ const standbyWaitMs = 20_000;
 export interface RunContext extends WaitContext {
   runner: Pick<PacemakerRunner, "read" | "newestRead">;
   store: OperationStore;
+  handover?: Handover | undefined;
 }
 
 type Outcome = Pick<PairOperation, "state" | "message">;
@@ -38,7 +40,10 @@ export async function runPlan(
     if (context.isStopped()) return null;
     if (outcome.state !== "done") break;
   }
-  return withCleanup(outcome, plan);
+  const { state, message } = await withCleanup(outcome, plan);
+  await context.handover?.reach(null);
+  const notes = context.handover?.notes;
+  return { state, message: notes ? `${message}. ${notes}`.slice(0, 2_000) : message };
 }
 
 interface RunningStep {
@@ -55,6 +60,8 @@ async function runStep(context: RunContext, running: RunningStep): Promise<Outco
   let failedPolls = 0;
   let acceptAt: number | null = null;
   try {
+    const objection = step.stops?.length ? await context.handover?.reach(step.stops) : null;
+    if (objection) return { state: "failed", message: objection };
     await step.begin();
     if (step.progress === undefined) return { state: "done", message: step.done ?? step.text };
     for (let view = await context.runner.read(); ; view = await nextView(context)) {

@@ -46,7 +46,9 @@ export async function statusReport(
   const attempts = one ? await session.api().history.outsideChecks.query({ service: one.id }) : [];
   const checks = attempts.length > 0 ? `\n\n${checksText(attempts, fleet.at)}` : "";
   const proofs =
-    name === undefined ? "" : `\n\n${services.map((each) => `${each.id}: ${proofText(each)}`).join("\n")}`;
+    name === undefined
+      ? ""
+      : `\n\n${services.map((each) => `${each.id}: ${proofText(each)} ${each.backup?.message ?? ""}`.trim()).join("\n")}`;
   return `${statusText(services, { at: fleet.at, alerts })}${checks}${proofs}`;
 }
 

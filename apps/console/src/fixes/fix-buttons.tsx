@@ -60,5 +60,6 @@ const paths: Record<keyof typeof fixPages, (name: string) => string> = {
   service: servicePath,
   problems: () => "/alerts",
   logs: (name) => nodePath(name, "logs"),
+  maintenance: nodePath,
   adoption: adoptPath,
 };

@@ -83,7 +83,7 @@ function Lead({ service, services }: { service: Service; services: readonly Serv
       </span>
       {/* During an outage, a drill would distract from the fix. */}
       <span className={state === "down" ? "hidden" : "block"}>
-        {proofText(service)}{" "}
+        {service.backup?.message} {proofText(service)}{" "}
         <TextLink href={proof ? drillPath(proof.drill) : readinessPath(cluster)}>
           {proof ? "Show report" : "Check readiness"}
         </TextLink>

@@ -2,10 +2,12 @@
  * The controller's features, in start order. A feature imports only the base and the features that start before it, and calls later
  * ones through a `Hook`. `packages/tidy/src/controller-layers.test.ts` enforces this.
  */
+
 import type { Base } from "../base/feature.ts";
 import { RunningFeatures } from "../base/running-features.ts";
 import { startAgentUpdates } from "./agent-updates/feature.ts";
 import { startAudit } from "./audit/feature.ts";
+import { startBackups } from "./backups/feature.ts";
 import { startCommands } from "./commands/feature.ts";
 import { startControllers } from "./controllers/feature.ts";
 import type { ControllerRegistry } from "./controllers/registry.ts";
@@ -24,6 +26,7 @@ import { type NodesFeature, startNodes } from "./nodes/feature.ts";
 import { type NotificationsFeature, startNotifications } from "./notifications/feature.ts";
 import { startPatching } from "./patching/feature.ts";
 import { type PeopleFeature, startPeople } from "./people/feature.ts";
+import { startPools } from "./pools/feature.ts";
 import { startSecrets } from "./secrets/feature.ts";
 import { startServiceHistory } from "./service-history/feature.ts";
 import { startServices } from "./services/feature.ts";
@@ -50,6 +53,8 @@ export async function startFeatures(
   const nodes = all.add(await startNodes(base, { secrets }), "nodes");
   const services = all.add(await startServices(base, { nodes }), "services");
   const serviceHistory = all.add(startServiceHistory(base, { services }), "service-history");
+  const pools = all.add(startPools(base, { nodes, services }), "pools");
+  const backups = all.add(startBackups(base, { nodes, services }), "backups");
   const controllers = all.add(startControllers(base, { nodes, roster }), "controllers");
   all.add(startHousekeeping(base), "housekeeping");
   const jobs = all.add(startJobs(base), "jobs");
@@ -71,17 +76,27 @@ export async function startFeatures(
       agentUpdates,
       history,
       maintenance,
+      backups,
       problems,
     }),
     "status",
   );
   const commands = all.add(
-    await startCommands(base, { people, nodes, jobs, services, serviceHistory, keyRotation, history }),
+    await startCommands(base, { people, nodes, jobs, services, serviceHistory, pools, keyRotation, history }),
     "commands",
   );
   all.add(startKeepalivedSwitch(base, { nodes, jobs }), "keepalived-switch");
   const patching = all.add(
-    await startPatching(base, { secrets, nodes, services, jobs, maintenance, status, commands }),
+    await startPatching(base, {
+      secrets,
+      nodes,
+      services,
+      serviceHistory,
+      jobs,
+      maintenance,
+      status,
+      commands,
+    }),
     "patching",
   );
   all.add(startDrills(base, { people, services, history, maintenance, patching }), "drills");
@@ -105,6 +120,8 @@ export async function startFeatures(
       commands,
       notifications,
       history,
+      pools,
+      backups,
     }),
     "doctor",
   );

@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { hasBroker } from "../broker.ts";
 import { errorText } from "../error-text.ts";
 import type { LabNode } from "../node.ts";
+import { hasPooler } from "../pooler.ts";
 import { postgresBinDir } from "../postgres-bin-dir.ts";
 import { progress } from "../progress.ts";
 import { isReplicated, network, type PairChoice, type Tier } from "../topology.ts";
@@ -127,6 +128,7 @@ async function applyFleetFile({ files, tiers, pairs, router, tokenMs }: BringUpO
     hasBackTier: tiers.includes("back"),
     hasSecondPair: pairs === "two",
     hasBroker: hasBroker(),
+    hasPooler: hasPooler(),
     hasRouter: router,
     postgresPrograms: postgresBinDir(),
     tokenMs,

@@ -13,6 +13,7 @@ export interface FleetFileOptions {
   hasBroker: boolean;
   /** Whether spare nodes behind a router check the site. */
   hasRouter?: boolean;
+  hasPooler?: boolean;
   /** PostgreSQL's bin directory. If several versions are installed, the pair must use the one that initialized the disk. */
   postgresPrograms: string | null;
   /** Corosync token timeout of the pairs, in ms; null = the default. */
@@ -24,7 +25,8 @@ const remoteCheck = "outsideCheck: { observers: [spare-1, spare-2], http: { path
 export function buildFleetFile(parts: FleetFileOptions): string {
   const file = parts.hasRouter ? parts.file.replace("path: /healthz } }", `$&, ${remoteCheck}`) : parts.file;
   if (!parts.hasBackTier) return file.replace(/^mscs:[\s\S]*$/m, "").replace(", uses: [data/sql]", "");
-  const shared = parts.hasBroker ? file : file.replace(/^ {6}queue:\n(?: {8}.*\n)*/m, "");
+  const pooled = parts.hasPooler ? file.replace("uses: [data/sql]", "$&, pgbouncer: true") : file;
+  const shared = parts.hasBroker ? pooled : pooled.replace(/^ {6}queue:\n(?: {8}.*\n)*/m, "");
   const pair = shared.replace(/^ {4}groups:\n[\s\S]*$/m, (groups) => parts.replicatedGroups ?? groups);
   const all = parts.hasSecondPair ? `${pair}${parts.secondPair}` : pair;
   const timed =

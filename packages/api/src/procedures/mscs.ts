@@ -1,4 +1,5 @@
 /** `mscs.*`: commands and queries for MSCS pairs. 404 for an unknown object, 409 for a refusal. */
+import { longTransactionChoices } from "@bulkhead/core/fleet";
 import { mscsVerbs, pairCommandSpec } from "@bulkhead/core/mscs";
 import * as z from "zod";
 import { agentInput, idInput, limitInput, nameInput, objectInput } from "../inputs.ts";
@@ -22,7 +23,12 @@ const commandInput = z.strictObject({
   deadlineS: z.number().int().min(1).max(86_400).nullable().default(null),
 });
 
-const commandRequest = pairInput.extend({ order: commandInput, confirm: z.boolean().default(false) });
+const commandRequest = pairInput.extend({
+  order: commandInput,
+  confirm: z.boolean().default(false),
+  /** Overrides `pgbouncer.longTransactions` of the services that use the group. */
+  longTransactions: z.enum(longTransactionChoices).optional(),
+});
 
 const move = z.object({
   cluster: nameInput,
@@ -65,7 +71,7 @@ export const mscs = router({
     .input(commandRequest)
     .mutation(async ({ ctx, input }) => unwrap(await ctx.mscs.command(ctx.actor, input))),
 
-  /** Names the groups that a command would leave without a node. It sends nothing. Empty if the command would be refused. */
+  /** Names the groups that a command would leave without a node, and what a move would leave behind. It sends nothing. Empty if the command would be refused. */
   warnings: needs("see", "pair")
     .input(commandRequest)
     .query(({ ctx, input }) => unwrap(ctx.mscs.warnings(input))),

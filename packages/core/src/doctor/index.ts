@@ -1,5 +1,6 @@
 /** The readiness report: problems, validation, plan warnings and risks in one list. See docs/guides/readiness.md. */
 
+export * from "./backups.ts";
 export { blindSpotRisks } from "./blind-spots.ts";
 export * from "./controller.ts";
 export * from "./disks.ts";
@@ -8,6 +9,7 @@ export * from "./machine.ts";
 export type * from "./machine-report.ts";
 export * from "./member.ts";
 export * from "./outdated-servers.ts";
+export * from "./pools.ts";
 export * from "./proofs.ts";
 export * from "./report.ts";
 export * from "./risk.ts";

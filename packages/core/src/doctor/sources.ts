@@ -19,6 +19,10 @@ const preventingFailover: readonly ProblemCode[] = [
   "pair-maintenance",
   "quorum-forced",
   "service-never-up",
+  "backup-missing",
+  "backup-old",
+  "backup-unusable",
+  "backup-unreadable",
 ];
 
 /** A maintenance window silences alerts, but makes nothing ready, so it changes no severity. */

@@ -20,6 +20,8 @@ export interface Measurement {
   totalMs: number;
   /** The observers or the controller missed some of the time, so the interruption may have been longer. */
   hasGaps: boolean;
+  /** It includes time in which a service that this one uses was drilled. That time comes from the records of availability. */
+  isIndirect?: true;
 }
 
 interface Probe {

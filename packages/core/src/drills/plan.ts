@@ -1,4 +1,5 @@
 /** The preview of a drill: its steps, the expected interruptions, its risks, and what speaks against it. */
+
 import { cureBy } from "../fixes/fix.ts";
 import { formatList, type Refusal } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
@@ -12,6 +13,7 @@ import {
   needsUnfencing,
 } from "../mscs/index.ts";
 import { canDrain, groupsOn, type Machine } from "../patching/fleet.ts";
+import { lossesOf } from "../patching/index.ts";
 import { type PlanFacts, patchOrder, planPatch } from "../patching/plan.ts";
 import { defaultSettings, type PatchRequest } from "../patching/request.ts";
 import { isServed, serviceId } from "../services/index.ts";
@@ -90,7 +92,10 @@ export function planDrill(request: DrillRequest, facts: Facts): DrillPlan {
       effect:
         machine.role === "wlbs"
           ? hostEffect(machine, { ...request, isHard }, facts)
-          : nodeEffect(machine, isHard, facts),
+          : [
+              nodeEffect(machine, isHard, facts),
+              ...lossesOf(fleet, machine, { groups: groupsOn(fleet, machine), isFailover: isHard }),
+            ].join(" "),
     })),
     risks: risksOf(request, machines, facts),
     refusals: machines.length === 0 ? [nothingToDrill] : refusals,

@@ -1,5 +1,5 @@
 /** The report of a drill, and the rule for what it proves. */
-import { formatList } from "../fleet/index.ts";
+import { formatList, groupBy } from "../fleet/index.ts";
 import type { Measurement } from "./client-meter.ts";
 
 export interface DrillStep {
@@ -16,7 +16,7 @@ export interface ReportedStep extends DrillStep {
   finishedAt: number | null;
   /** Null unless the drill saw the machine reset. */
   bootIds: { before: string; after: string } | null;
-  /** One for each service that was being served. Without `connections`, no observer could check it. */
+  /** One for each service that was being served, and for each that uses one of those. */
   services: Measurement[];
 }
 
@@ -54,24 +54,24 @@ export function unmeasured(service: string): Measurement {
 
 /** `whole`: the clusters and pairs of which every machine has a step. */
 export function drilledServices(steps: readonly ReportedStep[], whole: readonly string[]): DrilledService[] {
-  return [...new Set(steps.map(({ cluster }) => cluster))].flatMap((cluster) => {
+  const all = steps.flatMap(({ cluster, services }) => services.map((part) => ({ ...part, cluster })));
+  return [...groupBy(all, ({ service }) => service)].map(([service, parts]) => {
+    const direct = parts.filter(({ isIndirect }) => !isIndirect);
+    const cluster = direct[0]?.cluster ?? "";
     const own = steps.filter((step) => step.cluster === cluster);
-    const hasPassed = whole.includes(cluster) && own.every(({ state }) => state === "done");
-    const all = own.flatMap(({ services }) => services);
-    return [...new Set(all.map(({ service }) => service))].map((service) => {
-      const parts = all.filter((part) => part.service === service);
-      const sum = (key: "connections" | "refused" | "totalMs"): number =>
-        parts.reduce((total, part) => total + part[key], 0);
-      return {
-        service,
-        connections: sum("connections"),
-        refused: sum("refused"),
-        longestMs: Math.max(...parts.map(({ longestMs }) => longestMs)),
-        totalMs: sum("totalMs"),
-        hasGaps: parts.some(({ hasGaps }) => hasGaps),
-        isProven: hasPassed && parts.length === own.length,
-      };
-    });
+    const sum = (key: "connections" | "refused" | "totalMs"): number =>
+      parts.reduce((total, part) => total + part[key], 0);
+    return {
+      service,
+      connections: sum("connections"),
+      refused: sum("refused"),
+      longestMs: Math.max(...parts.map(({ longestMs }) => longestMs)),
+      totalMs: sum("totalMs"),
+      hasGaps: parts.some(({ hasGaps }) => hasGaps),
+      ...(direct.length < parts.length && { isIndirect: true as const }),
+      isProven:
+        whole.includes(cluster) && own.every(({ state }) => state === "done") && direct.length === own.length,
+    };
   });
 }
 

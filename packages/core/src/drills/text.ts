@@ -22,8 +22,15 @@ export const verdictLabels: Record<DrillReport["verdict"], string> = {
 export const secondsText = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
 /** For example "longest 1.8 s, total 3.3 s". */
-export function interruptionText({ connections, refused, longestMs, totalMs, hasGaps }: Measurement): string {
-  if (connections === 0) return "not measured";
+export function interruptionText({
+  connections,
+  refused,
+  longestMs,
+  totalMs,
+  hasGaps,
+  isIndirect,
+}: Measurement): string {
+  if (connections === 0 && !isIndirect) return "not measured";
   const several = `longest ${secondsText(longestMs)}, total ${secondsText(totalMs)}`;
   const length = totalMs === 0 ? "none" : totalMs === longestMs ? secondsText(totalMs) : several;
   const refusals = refused > 0 ? `, ${plural(refused, "connection")} refused` : "";

@@ -33,6 +33,7 @@ export const fixPages = {
   service: ["status %", "View %", "see"],
   problems: ["problems", "View the problems", "see"],
   logs: ["nodes logs %", "View the logs of %", "operate"],
+  maintenance: ["maintain %", "Maintain %", "operate"],
   adoption: ["mscs adopt %", "Adopt the pair of %", deployFleetWide],
 } as const;
 

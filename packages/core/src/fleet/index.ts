@@ -9,6 +9,7 @@ export * from "./fields/features.ts";
 export * from "./fields/field.ts";
 export * from "./fields/formatting.ts";
 export * from "./fields/http-request.ts";
+export * from "./fields/pool-fields.ts";
 export * from "./fields/protected.ts";
 export * from "./fields/service-fields.ts";
 export * from "./fields/values.ts";

@@ -1,4 +1,5 @@
 /** The history of services: their states over time, availability, and metrics per host. */
 export * from "./availability.ts";
+export * from "./interruptions.ts";
 export * from "./periods.ts";
 export * from "./samples.ts";

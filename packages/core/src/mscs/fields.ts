@@ -13,6 +13,7 @@ import {
   serviceFields,
 } from "../fleet/index.ts";
 import { checkAdoptedOnly, type WrittenPair } from "./adoption/adopted-only.ts";
+import { backupField } from "./backups/fields.ts";
 import { checkFencingFields, fencingFields } from "./fencing/fields.ts";
 import { resourceShape } from "./resource-fields.ts";
 import { checkTiming, timingField, tokenMsMin, type WrittenTiming } from "./timing-fields.ts";
@@ -177,6 +178,7 @@ export const groupFields = [
     isRequired: false,
     isAlwaysWritten: true,
   },
+  backupField,
   ...serviceFields,
   {
     name: "resources",

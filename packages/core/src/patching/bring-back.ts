@@ -112,7 +112,10 @@ function shortfall(turn: Turn, progress: Progress): string | null {
     return isShort ? [`${machine.name} does not serve ${title} (${own.detail}).`] : [];
   });
   const unprotected = pairsOf(fleet, machine)
-    .filter(({ protection }) => progress.before === "serving" && !protection.isProtected)
+    .filter(
+      ({ protection }) =>
+        progress.before === "serving" && !protection.isProtected && !protection.awaitsUpgrade,
+    )
     .map(unprotectedText);
   return newDefect(machine, progress) ?? failing[0] ?? turn.unserved(progress) ?? unprotected[0] ?? null;
 }
@@ -127,5 +130,8 @@ function backText({ input: { fleet, machine } }: Turn, { before }: Progress): st
       return groups.length === 0 ? [] : [`${node.name} runs ${formatList(groups)}.`];
     }),
   );
-  return [`${name} is back in service.`, ...places].join(" ");
+  const unfinished = pairsOf(fleet, machine)
+    .filter(({ protection }) => protection.awaitsUpgrade)
+    .map(unprotectedText);
+  return [`${name} is back in service.`, ...places, ...unfinished].join(" ");
 }

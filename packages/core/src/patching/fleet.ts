@@ -5,6 +5,7 @@ import {
   type ClusterView,
   drainProgress,
   gapText,
+  type Loss,
   type MscsGroup,
   type MscsPolicy,
   type NodeReadiness,
@@ -57,6 +58,7 @@ export interface PairState {
   groups: readonly MscsGroup[];
   view: ClusterView | null;
   protection: Protection;
+  losses?: readonly Loss[];
 }
 
 export interface PatchFleet {
@@ -66,6 +68,8 @@ export interface PatchFleet {
   pairs: readonly PairState[];
   /** The machines that patch runs and maintenance have taken, with a label for the job. */
   taken: ReadonlyMap<string, string>;
+  /** The services whose clients wait in PgBouncer, by the group that they use. */
+  pooledUsers?(group: string): string[];
   /** Null if no such node is enrolled. */
   machine(name: string): Machine | null;
 }
@@ -110,7 +114,9 @@ export function pairNodeState(
 ): MachineState {
   const report = reports.find((each) => each.node === node);
   if (!view || !report) return unknownState;
-  const faults = setupGaps({ policy, reports }).filter((gap) => gap.node === node && gap.level === "fault");
+  const faults = setupGaps({ policy, reports }).filter(
+    (gap) => gap.node === node && gap.level === "fault" && !gap.awaitsUpgrade,
+  );
   // A further missing program has the same key, and counts as a new defect.
   const defects = [...groupBy(faults, ({ key, about = "" }) => `${key} ${about}`)].flatMap(([key, gaps]) =>
     gaps.map((gap, at): [string, string] => [`${key} ${at}`, `${gapText(gap)}.`]),
@@ -155,6 +161,18 @@ export function pairsOf({ pairs }: PatchFleet, { clusters }: Machine): PairState
 export function groupsOn(fleet: PatchFleet, machine: Machine): string[] {
   const groups = pairsOf(fleet, machine).flatMap(({ view }) => view?.groups ?? []);
   return groups.filter((group) => servingNodes(group).includes(machine.name)).map(({ name }) => name);
+}
+
+/** What these groups of the machine's pair lose when they move, or with `isFailover`, when they fail over. */
+export function lossesOf(
+  fleet: PatchFleet,
+  machine: Machine,
+  { groups, isFailover = false }: { groups: readonly string[]; isFailover?: boolean },
+): string[] {
+  return pairsOf(fleet, machine)
+    .flatMap(({ losses = [] }) => losses)
+    .filter(({ group, lostIn }) => groups.includes(group) && (isFailover || lostIn === "move"))
+    .map(({ message }) => message);
 }
 
 /** The command with which an admin returns a drained machine to service. */

@@ -3,6 +3,7 @@ export { advance } from "./advance.ts";
 export {
   canDrain,
   hostState,
+  lossesOf,
   type Machine,
   type MachineState,
   type PatchFleet,

@@ -2,10 +2,11 @@
 
 import { cureBy } from "../fixes/fix.ts";
 import { formatList, type Refusal, type RefusalText, sentence, withPeriod } from "../fleet/index.ts";
-import { groupsNeedingTwoNodes, possibleOwnersOf } from "../mscs/index.ts";
+import { groupsNeedingTwoNodes, possibleOwnersOf, postgresResources } from "../mscs/index.ts";
 import { type Service, serviceSentence } from "../services/index.ts";
 import { groupsOn, type Machine, type PairState, type PatchFleet, pairsOf, servicesOf } from "./fleet.ts";
 import { keepalivedObstacle } from "./keepalived.ts";
+import { type PatchSettings } from "./request.ts";
 
 type Obstacle = RefusalText;
 
@@ -13,8 +14,11 @@ type Obstacle = RefusalText;
 export type Disruption = keyof typeof checks;
 
 const checks = {
-  /** Everything on the machine: a patch run, maintenance or a replacement. */
+  /** Everything on the machine: a patch run, a drill or a replacement. */
   machine: machineObstacles,
+  /** The same, but it is also how an admin finishes an upgrade of the operating system. */
+  maintenance: (fleet, machine) =>
+    machineObstacles({ ...fleet, pairs: fleet.pairs.map((pair) => forUpgrade(pair, machine)) }, machine),
   /** A host hands its clients over while its agent restarts. Pacemaker and keepalived keep running. */
   agent: (fleet, machine) => [...operationObstacles(machine), ...lastHostObstacles(fleet, machine)],
   /** Evict and rebuild are repairs, so the pair need not be protected. A node that has already left takes nothing away. */
@@ -32,6 +36,21 @@ export function refuseTaking(
   const [obstacle] = checks[disruption](fleet, machine);
   const objects = [{ kind: "node", name: machine.name } as const];
   return obstacle ? { rule: "B-patch-unsafe", severity: "error", objects, ...obstacle } : null;
+}
+
+export function disruptionOf({ update }: Pick<PatchSettings, "update">): Disruption {
+  return update === "manual" ? "maintenance" : "machine";
+}
+
+/** Databases may move to the newer library, but not back. The newer node can be taken while it has none, to undo its upgrade. */
+function forUpgrade(pair: PairState, machine: Machine): PairState {
+  const { awaitsUpgrade, warnings } = pair.protection;
+  const hasDatabase = pair.view?.groups.some(
+    ({ name, owner }) =>
+      owner === machine.name && postgresResources(pair).some(({ group }) => group.name === name),
+  );
+  if (awaitsUpgrade === undefined || (awaitsUpgrade !== machine.name && hasDatabase)) return pair;
+  return { ...pair, protection: { isProtected: true, why: warnings, warnings } };
 }
 
 function machineObstacles(fleet: PatchFleet, machine: Machine): Obstacle[] {
@@ -102,7 +121,11 @@ function roleObstacles(fleet: PatchFleet, machine: Machine): Obstacle[] {
 }
 
 function takenObstacle(message: string, job: string): Obstacle {
-  return { message, reason: `It is part of ${job}.`, cure: "Wait for that job to finish: bulkhead jobs" };
+  return {
+    message,
+    reason: `It is part of ${job}.`,
+    cure: "Wait for that job, or finish it if it is maintenance: bulkhead jobs",
+  };
 }
 
 function hostObstacles(fleet: PatchFleet, machine: Machine): Obstacle[] {
@@ -178,7 +201,7 @@ function pairObstacles(fleet: PatchFleet, machine: Machine, pair: PairState): Ob
         ...cureBy("Resume it first", { kind: "node", verb: "resume", cluster: pair.name, node: name }),
       },
     ];
-  const { why, warnings } = pair.protection;
+  const { why, warnings, awaitsUpgrade } = pair.protection;
   const gaps = why.slice(0, why.length - warnings.length);
   // A paused node is itself one gap, which taking it does not widen.
   const isPaused = standing === "out" || standing === "draining";
@@ -188,7 +211,9 @@ function pairObstacles(fleet: PatchFleet, machine: Machine, pair: PairState): Ob
       {
         message: `Pair ${pair.name} is not protected, so it cannot spare ${name}`,
         reason: gaps.length > 0 ? gaps.map(withPeriod).join(" ") : (hazard ?? ""),
-        ...cureBy("Restore its protection first", { kind: "show", what: "pair", name: pair.name }),
+        ...(awaitsUpgrade
+          ? cureBy("Finish the upgrade first", { kind: "show", what: "maintenance", name: awaitsUpgrade })
+          : cureBy("Restore its protection first", { kind: "show", what: "pair", name: pair.name })),
       },
     ];
   return [

@@ -3,9 +3,10 @@
 import { cureBy } from "../fixes/fix.ts";
 import { formatList, type Refusal, type RefusalText } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
-import { canDrain, groupsOn, type Machine, type PatchFleet, pairsOf } from "./fleet.ts";
+import { reindexText } from "../mscs/index.ts";
+import { canDrain, groupsOn, lossesOf, type Machine, type PatchFleet, pairsOf } from "./fleet.ts";
 import { keepalivedEffect } from "./keepalived.ts";
-import { refuseTaking } from "./obstacles.ts";
+import { disruptionOf, refuseTaking } from "./obstacles.ts";
 import {
   defaultDurationMs,
   horizonMs,
@@ -83,7 +84,7 @@ export function planPatch(request: PatchRequest, facts: PlanFacts): PatchPlan {
     const lasting =
       refuseChanged(request, machine) ?? refuseAgent(request, machine) ?? refuseOverlap(overlapping, machine);
     if (lasting) return [lasting];
-    const unsafe = refuseTaking(fleet, machine);
+    const unsafe = refuseTaking(fleet, machine, disruptionOf(request));
     // The fleet may have recovered by the time a scheduled run starts.
     return unsafe ? [{ ...unsafe, severity: startAt > now ? "warn" : "error" }] : [];
   });
@@ -220,5 +221,12 @@ function effectText(
   const peer = pairsOf(fleet, machine)[0]?.nodes.find((node) => node.name !== name)?.name;
   if (groups.length === 0) return `No group moves, but ${unprotected}`;
   const move = groups.length > 1 ? "move" : "moves";
-  return `${formatList(groups)} ${move} to ${peer}: open connections close, and new ones wait. The pair is not protected meanwhile.`;
+  const pooled = new Set(groups.flatMap((group) => fleet.pooledUsers?.(`${clusters[0]}/${group}`) ?? []));
+  return [
+    `${formatList(groups)} ${move} to ${peer}: open connections close, and new ones wait.`,
+    ...(pooled.size > 0 ? [`The clients of ${formatList([...pooled])} stay connected to PgBouncer.`] : []),
+    "The pair is not protected meanwhile.",
+    ...lossesOf(fleet, machine, { groups }),
+    ...(pairsOf(fleet, machine)[0]?.protection.awaitsUpgrade === name ? [reindexText(peer ?? "")] : []),
+  ].join(" ");
 }

@@ -3,7 +3,7 @@ import { formatList, type Refusal } from "../fleet/index.ts";
 import { duration, plural } from "../format/format.ts";
 import { baselineOf } from "./faults.ts";
 import { canDrain, groupsOn, servicesOf } from "./fleet.ts";
-import { refuseTaking } from "./obstacles.ts";
+import { disruptionOf, refuseTaking } from "./obstacles.ts";
 import { refuseAgent } from "./plan.ts";
 import type { Decision, Progress } from "./progress.ts";
 import { blocked, graceMs, outageMs, reconnectMs, type Turn, waiting } from "./turn.ts";
@@ -16,7 +16,8 @@ export function check(turn: Turn, stricter: Refusal | null = null): Decision {
   };
   if (isHeld) return end("pending", "Not started.");
   if (turn.refusal !== null) return end("refused", turn.refusal);
-  const refusal = refuseAgent(settings, machine) ?? stricter ?? refuseTaking(fleet, machine);
+  const refusal =
+    refuseAgent(settings, machine) ?? stricter ?? refuseTaking(fleet, machine, disruptionOf(settings));
   const worse = known && turn.newFaults(known)[0]?.text;
   const obstacle = refusal
     ? `${refusal.message}. ${refusal.reason} ${refusal.cure}`
@@ -52,6 +53,7 @@ export function drain(turn: Turn, progress: Progress): Decision {
   const giveUp = (halt: string): Decision => turn.enter(progress, "return", { halt });
   if (progress.halt !== null) return giveUp(progress.halt);
   if (isCanceled) return turn.enter(progress, "return", { isCanceled });
+  if (turn.refusal !== null) return giveUp(turn.refusal);
   const hazard = turn.hazard(progress);
   if (hazard !== null && turn.hasHeld("hazard", true, graceMs)) return giveUp(hazard);
   if (turn.hasHeld("needed", isOnlyHostLeft(turn, progress), outageMs))

@@ -6,7 +6,7 @@ import { isServed, serviceSentence } from "../services/index.ts";
 import { type Fault, faultsOf } from "./faults.ts";
 import { canDrain, type Machine, type PatchFleet, pairsOf, returnCommand } from "./fleet.ts";
 import { keepalivedObstacle } from "./keepalived.ts";
-import { refuseTaking, voteHazard } from "./obstacles.ts";
+import { disruptionOf, refuseTaking, voteHazard } from "./obstacles.ts";
 import type { Action, Decision, Phase, Progress, Streak, Watch } from "./progress.ts";
 import type { PatchSettings } from "./request.ts";
 
@@ -116,9 +116,12 @@ export class Turn {
 
   /** The safety check again, because a retry, a restart or a restore can come long after the first one. */
   #refuseStopping(): string | null {
-    const { fleet, machine } = this.input;
+    const { fleet, machine, settings } = this.input;
     const taken = new Map([...fleet.taken].filter(([name]) => name !== machine.name));
-    const refusal = machine.standing === "serving" ? refuseTaking({ ...fleet, taken }, machine) : null;
+    const refusal =
+      machine.standing === "serving"
+        ? refuseTaking({ ...fleet, taken }, machine, disruptionOf(settings))
+        : null;
     return refusal && `${refusal.message}. ${refusal.reason}`;
   }
 

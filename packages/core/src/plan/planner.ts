@@ -141,7 +141,7 @@ function buildPlan(input: PlanInput, keys: readonly ClusterKey[], warnings: read
   const endings = removalsBetween(before, policies);
   const summary =
     changes.length === 0 && deployed && !hasSameServiceSettings(deployed, intent)
-      ? "No node changes, but uses or outsideCheck does"
+      ? "No node changes, but uses, pgbouncer or outsideCheck does"
       : summarize(changes.length, Object.keys(policies).length);
   const maskedLines = maskedChanges(before, policies);
   return { refusals, plan, endings, maskedLines, summary, ...(only ? { only } : {}) };

@@ -16,12 +16,13 @@ export function servicesIn({ wlbs, mscs }: Intent): DeclaredService[] {
     cluster: string,
     services: Record<string, ServiceSettings>,
   ): DeclaredService[] =>
-    Object.entries(services).map(([name, { uses, outsideCheck }]) => ({
+    Object.entries(services).map(([name, { uses, pgbouncer, outsideCheck }]) => ({
       id: `${cluster}/${name}`,
       tier,
       cluster,
       name,
       ...(uses && { uses }),
+      ...(pgbouncer && { pgbouncer }),
       ...(outsideCheck !== undefined && { outsideCheck }),
     }));
   return [

@@ -1,5 +1,6 @@
 /** A service is what clients connect to: a port rule on its virtual IPs, or a group. See docs/reference/services.md. */
 import type { Fix } from "../fixes/fix.ts";
+import type { BackupState } from "../mscs/index.ts";
 
 /** Worst first. */
 export const serviceStates = ["down", "degraded", "unknown", "off", "up"] as const;
@@ -169,6 +170,8 @@ export interface Service extends ServiceIdentity, ServiceStatus, ServiceDetails 
   isNew: boolean;
   /** The last time that the service was down and came back. Absent if this controller has not seen one. */
   lastOutage?: { startedAt: number; endedAt: number };
+  /** The last backup of a database. Absent until a node has reported it. */
+  backup?: BackupState;
   /** The last drill that proved its failover. */
   proof?: {
     at: number;

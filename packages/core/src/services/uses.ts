@@ -32,7 +32,12 @@ export function withUses(own: Verdict, used: readonly Service[], now: number): V
 type Inherit = (own: Verdict, used: Service, now: number) => ServiceStatus | null;
 
 const whileDown: Inherit = (_, { id, state, isPlanned }) =>
-  state === "down" ? { ...down("dependency", `clients fail because ${id} is down`), isPlanned } : null;
+  state === "down"
+    ? {
+        ...down("dependency", `clients ${isPlanned ? "wait or fail" : "fail"} because ${id} is down`),
+        isPlanned,
+      }
+    : null;
 
 const whileOff: Inherit = (_, { id, state }) =>
   state === "off" ? off("dependency", `clients fail because ${id} is off`) : null;

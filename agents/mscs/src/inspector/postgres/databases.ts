@@ -1,9 +1,11 @@
 /** Tracks what each database of a primary contains, and looks into one again only if it may have changed. */
+
 import { basename } from "node:path";
+import { type PostgresFacts } from "@bulkhead/core/mscs";
 import type { Execute } from "@bulkhead/pacemaker";
 import { shell } from "./access.ts";
 import type { CatalogNeeds } from "./needs.ts";
-import { type Database, type Layout, queryCatalog } from "./queries.ts";
+import { type Catalog, type Database, type Layout, queryCatalog } from "./queries.ts";
 
 /** For servers that keep no statistics. */
 const rescanMs = 3_600_000;
@@ -16,7 +18,7 @@ export class Databases {
   readonly #run: Execute;
   readonly #catalogs = new Map<
     string,
-    { atMs: number; writes: number; failures: number; needs: CatalogNeeds | null }
+    { atMs: number; stamp: string; failures: number; needs: Catalog | null }
   >();
   readonly #directories = new Map<string, { atMs: number; stamp: string; hasUnlogged: boolean }>();
 
@@ -28,17 +30,24 @@ export class Databases {
     const oids = new Set(databases.map(({ oid }) => oid));
     for (const oid of this.#catalogs.keys()) if (!oids.has(oid)) this.#catalogs.delete(oid);
     const due = databases
-      .map((database) => ({ ...database, last: this.#catalogs.get(database.oid) }))
-      .filter(({ isOpen, writes, last }) => {
+      .map((database) => ({
+        ...database,
+        stamp: `${database.writes} ${database.collationVersion}`,
+        last: this.#catalogs.get(database.oid),
+      }))
+      .filter(({ isOpen, stamp, last }) => {
         if (!isOpen || last === undefined) return isOpen;
         if (last.failures > 1) return atMs - last.atMs >= retryMs;
-        return last.failures > 0 || writes !== last.writes || atMs - last.atMs >= rescanMs;
+        // Refreshing the version of a collation inserts no row.
+        if (last.needs?.outdated.total) return true;
+        return last.failures > 0 || stamp !== last.stamp || atMs - last.atMs >= rescanMs;
       })
       .sort((a, b) => (a.last?.atMs ?? -1) - (b.last?.atMs ?? -1));
-    for (const { oid, name, writes, last } of due.slice(0, scansPerRound)) {
-      const needs = await queryCatalog(this.#run, layout, name);
+    for (const database of due.slice(0, scansPerRound)) {
+      const { oid, stamp, last } = database;
+      const needs = await queryCatalog(this.#run, layout, database);
       const failures = needs === null ? (last?.failures ?? 0) + 1 : 0;
-      this.#catalogs.set(oid, { atMs, writes, failures, needs: needs ?? last?.needs ?? null });
+      this.#catalogs.set(oid, { atMs, stamp, failures, needs: needs ?? last?.needs ?? null });
     }
   }
 
@@ -76,7 +85,7 @@ export class Databases {
     };
   }
 
-  facts(databases: readonly Database[]): { unloggedIn: string[]; unchecked: string[] } {
+  facts(databases: readonly Database[]): Pick<PostgresFacts, "unloggedIn" | "unchecked" | "outdatedIndexes"> {
     const unlogged = new Set(
       [...this.#directories].flatMap(([path, { hasUnlogged }]) => (hasUnlogged ? basename(path) : [])),
     );
@@ -85,7 +94,12 @@ export class Databases {
         .filter(test)
         .slice(0, 50)
         .map(({ name }) => name);
+    const outdated = databases.flatMap(({ oid, name }) => {
+      const found = this.#catalogs.get(oid)?.needs?.outdated;
+      return found?.total ? { database: name, ...found } : [];
+    });
     return {
+      ...(outdated.length > 0 && { outdatedIndexes: outdated.slice(0, 50) }),
       unloggedIn: names(({ oid }) => unlogged.has(oid)),
       // A single failure may be a lock, or a database that was just dropped.
       unchecked: names(({ oid, isOpen }) => isOpen && (this.#catalogs.get(oid)?.failures ?? 0) > 1),

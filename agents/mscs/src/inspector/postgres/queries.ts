@@ -22,6 +22,8 @@ export interface Database {
   writes: number;
   locales: string[];
   usesIcu: boolean | null;
+  /** The version with which its default collation was recorded. Null before PostgreSQL 15. */
+  collationVersion: string | null;
 }
 
 export interface ServerState
@@ -45,7 +47,8 @@ const serverQuery = `SELECT json_build_object(
       AND (context = 'postmaster' OR source = 'command line' OR sourcefile = current_setting('config_file'))),
   'databases', ARRAY(SELECT json_build_object('oid', oid::text, 'name', datname, 'isOpen', datallowconn AND datconnlimit <> -2,
       'writes', pg_stat_get_db_tuples_inserted(oid) + pg_stat_get_db_tuples_deleted(oid),
-      'locales', ARRAY[datcollate, datctype], 'usesIcu', to_jsonb(d) ->> 'datlocprovider' = 'i')
+      'locales', ARRAY[datcollate, datctype], 'usesIcu', to_jsonb(d) ->> 'datlocprovider' = 'i',
+      'collationVersion', to_jsonb(d) ->> 'datcollversion')
     FROM pg_database d ORDER BY datname),
   'tablespaces', ARRAY(SELECT path FROM pg_tablespace, pg_tablespace_location(oid) path WHERE path LIKE '/%' ORDER BY 1),
   'slots', ARRAY(SELECT json_build_object('name', slot_name, 'isActive', active, 'isFailover', j @> '{"failover": true}',
@@ -62,12 +65,17 @@ const serverQuery = `SELECT json_build_object(
     ELSE false END,
   'invalidHbaLine', (SELECT min(line_number) FROM pg_hba_file_rules WHERE type IS NULL))`;
 
-// OIDs below 16384 belong to PostgreSQL itself, and language 13 is C.
-const catalogQuery = `WITH used AS (SELECT * FROM pg_collation
-  WHERE oid IN (SELECT refobjid FROM pg_depend WHERE refclassid = 'pg_collation'::regclass AND objid >= 16384))
+// OIDs below 16384 belong to PostgreSQL itself, language 13 is C, and collation 100 is the database's default.
+const outdatedDefault = `UNION SELECT 100 FROM pg_database
+  WHERE datname = current_database() AND datcollversion <> pg_database_collation_actual_version(oid)`;
+const catalogQuery = (hasVersion: boolean): string => `WITH used AS (SELECT * FROM pg_collation
+  WHERE oid IN (SELECT refobjid FROM pg_depend WHERE refclassid = 'pg_collation'::regclass AND objid >= 16384)),
+outdated AS (SELECT indexrelid::regclass::text AS name FROM pg_index WHERE indexrelid >= 16384 AND indcollation::oid[] && ARRAY(
+  SELECT oid FROM used WHERE collversion <> pg_collation_actual_version(oid) ${hasVersion ? outdatedDefault : ""}))
 SELECT json_build_object(
   'libraries', ARRAY(SELECT DISTINCT probin FROM pg_proc WHERE oid >= 16384 AND prolang = 13),
   'locales', ARRAY(SELECT DISTINCT unnest(ARRAY[collcollate, collctype]) FROM used WHERE collprovider = 'c'),
+  'outdated', json_build_object('total', (SELECT count(*) FROM outdated), 'names', ARRAY(SELECT name FROM outdated ORDER BY 1 LIMIT 5)),
   'usesIcu', EXISTS (SELECT FROM used WHERE collprovider = 'i'))`;
 
 /** DROP DATABASE and CREATE DATABASE wait 5 s for other sessions, so ours must end sooner. */
@@ -84,7 +92,8 @@ const sessionOptions = [
   "log_min_duration_statement=-1",
 ];
 
-async function query<Row>(
+/** `sql` must return one JSON value. Null if it fails. */
+export async function query<Row>(
   run: Execute,
   layout: Layout,
   [database, sql]: [string, string],
@@ -116,6 +125,15 @@ export function queryServer(run: Execute, layout: Layout): Promise<ServerState |
   return query(run, layout, ["postgres", serverQuery]);
 }
 
-export function queryCatalog(run: Execute, layout: Layout, database: string): Promise<CatalogNeeds | null> {
-  return query(run, layout, [database, catalogQuery]);
+export interface Catalog extends CatalogNeeds {
+  /** The indexes that were built with another collation version. */
+  outdated: { total: number; names: string[] };
+}
+
+export function queryCatalog(
+  run: Execute,
+  layout: Layout,
+  { name, collationVersion }: Database,
+): Promise<Catalog | null> {
+  return query(run, layout, [name, catalogQuery(Boolean(collationVersion))]);
 }

@@ -1,9 +1,8 @@
 /** Keeps the facts about this node's PostgreSQL resources current. */
-import { readFile } from "node:fs/promises";
+
 import { errorText } from "@bulkhead/core/fleet";
 import {
   type MscsPolicy,
-  type PostgresResource,
   possibleOwnersOf,
   postgresResources,
   type Readiness,
@@ -13,6 +12,7 @@ import { type Execute, execute } from "@bulkhead/pacemaker";
 import { type ModuleContext, NextRead } from "@bulkhead/runtime";
 import { hiddenBySandbox, shell } from "./access.ts";
 import { Collector } from "./collector.ts";
+import { layoutOf } from "./layout.ts";
 import { attributeExchange } from "./needs.ts";
 import type { Layout } from "./queries.ts";
 
@@ -125,21 +125,4 @@ function mountsOf({ groups }: MscsPolicy): string[] {
         (item.type === "ocf" && item.agent.endsWith(":Filesystem") && item.parameters?.["directory"]) || []
       );
     });
-}
-
-/** The resource agent of a replicated server writes its layout. Null while that server is not running. */
-async function layoutOf(resource: PostgresResource, id: string): Promise<Layout | null> {
-  const [data, config, programs, major] =
-    resource.type === "postgresql"
-      ? [resource.dataDir, resource.configFile, resource.binDir ?? "/usr/bin"]
-      : (await readFile(`/run/resource-agents/bulkhead-${id}.d/layout`, "utf8").catch(() => "")).split("\n");
-  if (!data || !programs) return null;
-  return {
-    data,
-    config: config || `${data}/postgresql.conf`,
-    programs,
-    port: resource.port,
-    socketDirectory: "/run/postgresql",
-    replicated: major ? { major } : null,
-  };
 }

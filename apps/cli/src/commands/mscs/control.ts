@@ -1,6 +1,7 @@
 /** Commands for pairs, nodes, groups and resources. They wait for completion unless --no-wait is given. */
 
-import { type MscsVerb, mscsVerbs, pairCommandSpec } from "@bulkhead/core/fields";
+import { closesConnections, type MscsVerb, mscsVerbs, pairCommandSpec } from "@bulkhead/core/fields";
+import { type LongTransactionChoice, longTransactionChoices } from "@bulkhead/core/fleet";
 import { Argument, type Command, Option } from "commander";
 import { confirmOutage } from "../../confirm-outage.ts";
 import { parseDuration } from "../../option-values.ts";
@@ -17,6 +18,7 @@ interface CommandOptions {
   to?: string;
   drain?: boolean;
   failback?: string;
+  longTransactions?: LongTransactionChoice;
 }
 
 export function addControlCommands(mscs: Command, session: Session): void {
@@ -39,7 +41,14 @@ export function addVerb(command: Command, session: Session, verb: MscsVerb): voi
         .choices(["none", "immediate", "policy"])
         .default("none"),
     );
-  if (confirm !== undefined) command.option("--yes", confirm);
+  if (confirm !== undefined || closesConnections(verb))
+    command.option("--yes", confirm ?? "do not ask about warnings");
+  if (closesConnections(verb))
+    command.addOption(
+      new Option("--long-transactions <choice>", "what to do if one outlasts the pause of PgBouncer").choices(
+        longTransactionChoices,
+      ),
+    );
   command
     .addOption(new Option("--deadline <time>", "time limit, for example 30s or 5m").argParser(parseDuration))
     .option("--no-wait", "return as soon as the operation has started")
@@ -71,10 +80,15 @@ async function runCommand(
     mode: mode as Mode | null,
     deadlineS: given.deadline ?? null,
   };
-  const { yes = false } = given;
-  const warningsOf = (confirm: boolean) => session.api().mscs.warnings.query({ cluster, order, confirm });
-  const confirm = pairCommandSpec(verb).stopsServing ? await confirmOutage(session, yes, warningsOf) : yes;
-  const started = await session.api().mscs.command.mutate({ cluster, order, confirm });
+  const { yes = false, longTransactions } = given;
+  let shown: string[] = [];
+  const warningsOf = async (confirm: boolean) =>
+    (shown = await session.api().mscs.warnings.query({ cluster, order, confirm }));
+  const mayWarn = pairCommandSpec(verb).stopsServing || closesConnections(verb);
+  const confirm = mayWarn ? await confirmOutage(session, yes, warningsOf) : yes;
+  const started = await session.api().mscs.command.mutate({ cluster, order, confirm, longTransactions });
+  for (const warning of started.warnings ?? [])
+    if (!shown.includes(warning)) writeLine(`Warning: ${warning}`, "stderr");
   const printLine = (line: string) => void (session.json() || writeLine(line));
   const operation = given.wait ? await waitForOperation(session.api(), started, { printLine }) : started;
   const isDetached = !given.wait && operation.state === "running";

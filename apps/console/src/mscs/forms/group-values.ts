@@ -6,7 +6,7 @@ import { groupFields } from "@bulkhead/core/mscs";
 import { type Settings, toFileValues, toFormValues } from "../../forms/settings.ts";
 
 /** Failback has its own controls. */
-export const groupSettings = policyFields(groupFields, "failback");
+export const groupSettings = policyFields(groupFields, "failback", "backup");
 
 export interface GroupValues {
   name: string;

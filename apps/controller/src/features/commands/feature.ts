@@ -8,6 +8,7 @@ import type { JobsFeature } from "../jobs/feature.ts";
 import type { KeyRotationFeature } from "../key-rotation/feature.ts";
 import type { NodesFeature } from "../nodes/feature.ts";
 import type { PeopleFeature } from "../people/feature.ts";
+import { type PoolsFeature } from "../pools/feature.ts";
 import type { ServiceHistoryFeature } from "../service-history/feature.ts";
 import type { ServicesFeature } from "../services/feature.ts";
 import { mscsService } from "./mscs/service.ts";
@@ -27,6 +28,7 @@ interface Uses {
   jobs: JobsFeature;
   services: ServicesFeature;
   serviceHistory: ServiceHistoryFeature;
+  pools: PoolsFeature;
   keyRotation: KeyRotationFeature;
   history: HistoryFeature;
 }
@@ -39,6 +41,7 @@ export async function startCommands(
     jobs: { runner },
     services: { verifier, observers },
     serviceHistory: { periods },
+    pools,
     keyRotation,
     history,
   }: Uses,
@@ -58,6 +61,7 @@ export async function startCommands(
     reviews,
     verifier,
     observers,
+    pools,
     stopping: stop.signal,
   };
   const services = {

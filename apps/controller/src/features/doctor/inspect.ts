@@ -5,6 +5,7 @@ import {
   machineQueryOf,
   machineRisks,
   planRisks,
+  poolRisks,
   type Risk,
   uncheckedPart,
   validationRisks,
@@ -19,7 +20,20 @@ const timeoutMs = 45_000;
 
 export async function inspectMembers(sources: Sources, members: readonly Member[]): Promise<Risk[]> {
   const machines = members.map(async (member) => machineRisks(member, await inspectMachine(sources, member)));
-  return (await Promise.all([validate(sources, members), ...machines])).flat();
+  return (
+    await Promise.all([validate(sources, members), inspectDatabases(sources, members), ...machines])
+  ).flat();
+}
+
+async function inspectDatabases(
+  { pools, backups, nodes: { hub } }: Sources,
+  [first]: readonly Member[],
+): Promise<Risk[]> {
+  if (first === undefined) return [];
+  const { place } = first;
+  // An offline machine has an entry of its own.
+  const answers = (await pools.inspect(place.name)).filter(({ pooler }) => hub.isOnline(pooler.node));
+  return [...answers.flatMap((answer) => poolRisks(place, answer)), ...(await backups.inspect(place.name))];
 }
 
 /** Changes whenever an earlier inspection no longer describes the machines. */

@@ -37,7 +37,7 @@ export function drillPage(report: DrillReport): string {
       ["Reason", reason ?? "none given"],
       [
         "Method",
-        "Other machines connected to each service four times a second. An interruption is a time in which these connections failed or had to wait.",
+        "Other machines connected to each service four times a second. An interruption is a time in which these connections failed or had to wait. A service that uses the drilled one counts with the downtime in its availability.",
       ],
       ["Report", id],
     ],

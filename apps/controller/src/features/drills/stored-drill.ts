@@ -26,7 +26,7 @@ export const drillDataOf = ({ data }: JobStepRow): DrillStepData => data as Dril
 
 export function reportedStep(step: JobStepRow): ReportedStep {
   const { name, clusters, state, message, startedAt, finishedAt } = step;
-  const { role, isHard, isCrashed, progress, measurements = [] } = drillDataOf(step);
+  const { role, isHard, isCrashed, progress, measurements = [], interruptions = [] } = drillDataOf(step);
   const { bootId: before, newBootId: after, served = [] } = progress ?? {};
   return {
     node: name,
@@ -37,7 +37,12 @@ export function reportedStep(step: JobStepRow): ReportedStep {
     startedAt,
     finishedAt,
     bootIds: before && after ? { before, after } : null,
-    services: served.map((id) => measurements.find(({ service }) => service === id) ?? unmeasured(id)),
+    services: [
+      ...served.map((id) => measurements.find(({ service }) => service === id) ?? unmeasured(id)),
+      ...interruptions
+        .filter(({ service }) => !served.includes(service))
+        .map((user): Measurement => ({ ...user, connections: 0, refused: 0, isIndirect: true })),
+    ],
   };
 }
 

@@ -1,4 +1,5 @@
 /** Patch runs, and maintenance of one machine. Core decides every step; see docs/guides/patching.md. */
+
 import { refuseTaking } from "@bulkhead/core/patching";
 import type { Base, Feature } from "../../base/feature.ts";
 import { Mutex } from "../../base/mutex.ts";
@@ -7,6 +8,7 @@ import type { JobsFeature } from "../jobs/feature.ts";
 import type { MaintenanceFeature } from "../maintenance/feature.ts";
 import type { NodesFeature } from "../nodes/feature.ts";
 import type { SecretsFeature } from "../secrets/feature.ts";
+import { type ServiceHistoryFeature } from "../service-history/feature.ts";
 import type { ServicesFeature } from "../services/feature.ts";
 import type { StatusFeature } from "../status/feature.ts";
 import { Halts } from "./halts.ts";
@@ -26,6 +28,7 @@ interface Uses {
   secrets: SecretsFeature;
   nodes: NodesFeature;
   services: ServicesFeature;
+  serviceHistory: ServiceHistoryFeature;
   jobs: JobsFeature;
   maintenance: MaintenanceFeature;
   status: StatusFeature;
@@ -38,6 +41,7 @@ export async function startPatching(
     secrets,
     nodes: { hub, confirmations, safety },
     services: { monitor },
+    serviceHistory: { periods },
     jobs: { runner },
     maintenance,
     status: { snapshots },
@@ -45,7 +49,7 @@ export async function startPatching(
   }: Uses,
 ): Promise<PatchingFeature> {
   const secretsOn = (node: string) => secrets.namedSecrets.valuesOn(node);
-  const options = { ...base, hub, confirmations, monitor, runner, snapshots, commands, secretsOn };
+  const options = { ...base, hub, confirmations, monitor, periods, runner, snapshots, commands, secretsOn };
   safety.answerWith((node, disruption) => {
     const fleet = patchFleet(options, null);
     const machine = fleet.machine(node);

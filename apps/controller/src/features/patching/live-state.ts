@@ -12,7 +12,7 @@ import {
   witnessState,
 } from "@bulkhead/core/patching";
 import { coversCluster } from "@bulkhead/core/people";
-import { clustersOfNode, type NodePolicy } from "@bulkhead/core/plan";
+import { clustersOfNode, type NodePolicy, servicesIn } from "@bulkhead/core/plan";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
 import type { Base } from "../../base/feature.ts";
 import { lastInventory } from "../../base/reports/last-inventory.ts";
@@ -54,6 +54,13 @@ export function patchFleet(options: LiveStateOptions, within: readonly string[] 
     services: services.filter(({ cluster }) => isVisible(cluster)),
     pairs: mscs.filter(({ name }) => isVisible(name)),
     taken: new Map(takenSteps(options.runner).map(({ row, step }) => [step.name, jobLabel(row)])),
+    pooledUsers(group) {
+      const intent = options.fleetCache.applied?.plan.intent;
+      const pooled = new Set(
+        (intent ? servicesIn(intent) : []).flatMap(({ id, pgbouncer }) => (pgbouncer ? id : [])),
+      );
+      return services.filter(({ id, uses }) => pooled.has(id) && uses?.includes(group)).map(({ id }) => id);
+    },
     machine: (name) => machineOf(options, name),
   };
 }

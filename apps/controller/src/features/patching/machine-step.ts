@@ -1,4 +1,6 @@
 /** One step of a patch run: asks core what to do with the machine, and does it, until core ends the step. */
+
+import { interruptionsText } from "@bulkhead/core/history";
 import {
   type Action,
   advance,
@@ -13,9 +15,11 @@ import {
 } from "@bulkhead/core/patching";
 import { allows, coversCluster, type Grant } from "@bulkhead/core/people";
 import type { Db, JobRow, JobStepRow } from "@bulkhead/db";
+import { type Health } from "../../base/health.ts";
 import type { Job, StepResult, StepStatus } from "../jobs/job-kind.ts";
 import { type CredentialsOptions, currentGrant } from "../people/credentials.ts";
-import { type LiveStateOptions, machineOf, patchFleet } from "./live-state.ts";
+import { type InterruptionOptions, interruptionsOf } from "./interruptions.ts";
+import { machineOf, patchFleet } from "./live-state.ts";
 import { MachineWatch, type MachineWatchOptions } from "./machine-watch.ts";
 import {
   type ActionTarget,
@@ -26,7 +30,8 @@ import {
 } from "./node-commands.ts";
 import { dataOf, inputOf, runStateOf } from "./stored-run.ts";
 
-export interface MachineStepOptions extends LiveStateOptions, NodeCommandOptions, MachineWatchOptions {
+export interface MachineStepOptions extends InterruptionOptions, NodeCommandOptions, MachineWatchOptions {
+  health: Pick<Health, "message">;
   db: Pick<Db, "jobs"> & CredentialsOptions["db"];
 }
 
@@ -108,17 +113,27 @@ async function carryOut(
     const { machineId = machine.machineId } = progress && settings.update === "manual" ? machine : data;
     const change = changeSince({ machineId, role: data.role, clusters: step.clusters }, machine);
     if (change !== null) return { state: progress ? "failed" : "refused", message: change };
+    const fault = progress || job.row.canceledBy !== null ? null : options.health.message;
+    // A controller that cannot store its state might not be able to return the machine.
+    if (fault !== null) {
+      onStatus({ text: fault, isBlocked: true });
+      await job.until(() => false, { withinMs: pollMs, ignoresCancel: true });
+      continue;
+    }
     const decision = watch.decide(machine);
     switch (decision?.kind) {
       case "end":
-        return {
-          state: decision.state,
-          message: decision.message,
-          data: { ...data, isLeftOut: decision.isLeftOut },
-        };
+        return await resultOf(options, { job, step }, decision);
       case "store": {
         const more = await work.beforeStore?.(decision.progress);
-        await job.updateStep(step, { data: { ...data, ...more, progress: decision.progress } });
+        await job.updateStep(step, {
+          data: {
+            ...(!progress && { takenAt: options.clock.nowMs() }),
+            ...data,
+            ...more,
+            progress: decision.progress,
+          },
+        });
         break;
       }
       case "send": {
@@ -131,8 +146,12 @@ async function carryOut(
           jobId: job.row.id,
           bootId: progress?.bootId ?? null,
         };
-        const outcome = await work.send(action, target);
+        const { warnings = [], ...outcome } = await work.send(action, target);
         watch.replied({ ...outcome, action, group, at: options.clock.nowMs() });
+        if (warnings.length > 0)
+          await job.updateStep(step, {
+            data: { ...data, warnings: [...new Set([...(data.warnings ?? []), ...warnings])] },
+          });
         break;
       }
       default:
@@ -141,6 +160,22 @@ async function carryOut(
         await job.until(() => watch.isDue, { withinMs: pollMs, ignoresCancel: true });
     }
   }
+}
+
+async function resultOf(
+  options: MachineStepOptions,
+  { job: { row }, step }: Pick<MachineStep, "job" | "step">,
+  { state, message, isLeftOut }: Extract<Decision, { kind: "end" }>,
+): Promise<StepResult> {
+  const { warnings = [], ...data } = dataOf(step);
+  const interruptions = await interruptionsOf(options, step, inputOf(row).within);
+  // A drill's report has a table of them.
+  const cost = row.kind === "drill" ? null : interruptionsText(interruptions);
+  return {
+    state,
+    message: [message, ...warnings, cost].join(" ").trim(),
+    data: { ...data, isLeftOut, interruptions },
+  };
 }
 
 function patchWork(options: MachineStepOptions, step: JobStepRow): MachineWork {

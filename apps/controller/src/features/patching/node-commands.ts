@@ -28,7 +28,8 @@ export interface ActionTarget {
   isHard?: boolean;
 }
 
-export type Outcome = Pick<Reply, "outcome" | "message">;
+/** `warnings` go into the result of the step. */
+export type Outcome = Pick<Reply, "outcome" | "message"> & { warnings?: string[] };
 
 /** An agent asks systemd a few times before it answers. */
 const timeoutMs = 20_000;
@@ -65,10 +66,17 @@ export async function sendAction(
     case "mscs.move": {
       const order = pairCommand(action, { node, group });
       // Unconfirmed, so that a drain is refused if the groups have nowhere to go.
-      const answer = await options.commands.mscs.command(actor, { cluster, order, confirm: false });
+      const answer = await options.commands.mscs.command(actor, {
+        cluster,
+        order,
+        confirm: false,
+        isForJob: true,
+      });
       if (!("state" in answer)) return notSent(answer);
       const isAccepted = answer.state === "running" || answer.state === "done";
-      return { outcome: isAccepted ? "accepted" : "failed", message: answer.message };
+      const { state, message, warnings = [] } = answer;
+      if (isAccepted) return { outcome: "accepted", message, warnings };
+      return { outcome: state === "refused" ? state : "failed", message };
     }
     default: {
       const verb = hostVerbs[action];

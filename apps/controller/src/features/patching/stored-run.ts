@@ -1,5 +1,7 @@
 /** The stored state of a patch run. Its job has one step per machine. */
+
 import type { Actor } from "@bulkhead/api";
+import { type RecordedInterruption } from "@bulkhead/core/history";
 import {
   canDrain,
   type Machine,
@@ -34,6 +36,12 @@ export interface StepData {
   machineId?: string;
   /** Null until the machine is taken. */
   progress: Progress | null;
+  /** What its commands have warned about. */
+  warnings?: string[];
+  /** Of its services and those that use them. Stored when the step ends. */
+  interruptions?: RecordedInterruption[];
+  /** When the machine was taken. */
+  takenAt?: number;
   /** The run halted, and left the machine out of service. */
   isLeftOut?: boolean;
   /** The halt is no longer a problem. */

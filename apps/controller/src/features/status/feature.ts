@@ -1,7 +1,9 @@
 /** The snapshot of the fleet: the applied plan joined with what the nodes report. */
+
 import type { Problem } from "@bulkhead/core/problems";
 import type { Base, Feature } from "../../base/feature.ts";
 import type { AgentUpdatesFeature } from "../agent-updates/feature.ts";
+import { type BackupsFeature } from "../backups/feature.ts";
 import type { DeploymentsFeature } from "../deployments/feature.ts";
 import type { HistoryFeature } from "../history/feature.ts";
 import type { KeyRotationFeature } from "../key-rotation/feature.ts";
@@ -24,6 +26,7 @@ interface Uses {
   keyRotation: KeyRotationFeature;
   agentUpdates: AgentUpdatesFeature;
   history: HistoryFeature;
+  backups: BackupsFeature;
   maintenance: MaintenanceFeature;
   /** The problems that all features contribute. */
   problems: () => readonly Problem[];
@@ -37,7 +40,7 @@ export function startStatus(base: Base, uses: Uses): StatusFeature {
     clones: nodes.clones,
     addresses: nodes.addresses,
     fleetName: "fleet",
-    services: () => history.proofs.withProofs(uses.services.monitor.list()),
+    services: () => uses.backups.withBackups(history.proofs.withProofs(uses.services.monitor.list())),
     failedTestsOf: (pair) => history.proofs.failedTests(pair),
     keyRotationOf: (cluster) => keyRotation.rotations.view(cluster),
     failoversOf: (pair) => history.failovers.recent(pair),

@@ -2,8 +2,10 @@
  * The fields that port rules and groups share. Only the controller reads them, so policies don't have them. Their defaults are omitted
  * from the intent, so that the hashes of older plans still match.
  */
+
 import { type Field, type FieldError, type IntentOf, optional, required } from "./field.ts";
 import { checkServerName, httpFields, tlsFields } from "./http-request.ts";
+import { pgbouncerField } from "./pool-fields.ts";
 
 const loginFields = [
   {
@@ -131,6 +133,7 @@ export const serviceFields = [
       write: (services: string[] | undefined): string[] => services ?? [],
     },
   },
+  pgbouncerField,
   {
     name: "outsideCheck",
     title: "Outside check",

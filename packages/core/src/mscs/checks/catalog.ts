@@ -1,4 +1,5 @@
 /** Every check of a pair, in the order in which its results are shown. Add a check to the list of its topic. */
+import { type Loss } from "../readiness/postgres-problems.ts";
 import type { Gap, PairCheck, PairSetup } from "./check.ts";
 import { clusterChecks } from "./cluster.ts";
 import { fencingChecks } from "./fencing.ts";
@@ -24,4 +25,8 @@ export const pairChecks: readonly PairCheck[] = [
 
 export function setupGaps(pair: PairSetup, checks = pairChecks): Gap[] {
   return checks.flatMap(({ find }) => find?.(pair) ?? []);
+}
+
+export function takeoverLosses(pair: PairSetup): Loss[] {
+  return pairChecks.flatMap(({ loses }) => loses?.(pair) ?? []);
 }

@@ -1,7 +1,9 @@
 /** What a check of a pair reads and finds. */
+
 import type { Fix, Repair } from "../../fixes/fix.ts";
 import type { ClusterView } from "../live/view.ts";
 import type { Readiness } from "../readiness/facts.ts";
+import { type Loss } from "../readiness/postgres-problems.ts";
 import type { MscsPolicy } from "../types.ts";
 import type { Inspection } from "../validation/facts.ts";
 import type { ValidationTest } from "../validation/report.ts";
@@ -9,7 +11,7 @@ import type { Scenario } from "../what-if/reasons.ts";
 import type { TakeoverObstacle } from "./takeover.ts";
 
 export interface PairCheck {
-  /** Judges how the pair is set up. The gaps reach protection, problems, what-if, patch runs and the rows of `test`. */
+  /** Judges how the pair is set up. The gaps reach protection, problems, moves, what-if, patch runs and the rows of `test`. */
   find?(pair: PairSetup): Gap[];
   /** Judges the running pair. The gaps reach protection and problems. */
   watch?(pair: LivePair): Gap[];
@@ -17,6 +19,8 @@ export interface PairCheck {
   test?(inspection: Inspection): (ValidationTest & { group?: string })[];
   /** What-if's warnings, if they depend on the event. They replace those from `find`. */
   whatIf?(scenario: Scenario): string[];
+  /** What a takeover would lose, although the pair is protected. It reaches moves, what-if, and the plans of patch runs and drills. */
+  loses?(pair: PairSetup): Loss[];
   /** Improvements that only the doctor suggests. */
   suggest?(policy: MscsPolicy): Suggestion[];
 }
@@ -67,6 +71,8 @@ export interface Gap {
   /** It results from a state that is already reported, such as a pause or lost quorum, so it needs no separate alert. */
   isConsequence?: true;
   isFailedTest?: true;
+  /** The nodes sort text differently, as in the middle of an upgrade of the operating system. This node has the older library. */
+  awaitsUpgrade?: string;
   /** The node or witness whose absence is the gap. The pair has then lost redundancy, but is built correctly. */
   missing?: string;
   /** Present if the node is up, but its replica, its instance or its path to the gateways is not ready. */

@@ -1,8 +1,10 @@
 /** Checks that each node has what it needs to start the groups and to fence its peer. */
+
 import type { ClusterView } from "../live/view.ts";
 import { possibleOwnersOf } from "../pacemaker/compile-group.ts";
 import type { Obstacle, ServiceFact } from "../readiness/facts.ts";
 import { postgresObstacles } from "../readiness/postgres-differences.ts";
+import { postgresLosses } from "../readiness/postgres-problems.ts";
 import { uncomparedServers } from "../readiness/postgres-servers.ts";
 import type { MscsGroup, MscsPolicy } from "../types.ts";
 import { notApplicable, passed, perNode, subjectsOf } from "../validation/facts.ts";
@@ -19,6 +21,7 @@ export const prerequisiteChecks: readonly PairCheck[] = [
     test: perNode(isReported),
   },
   { watch: withView(missingComparisons) },
+  { loses: ({ policy, reports }) => postgresLosses(policy, reports) },
 ];
 
 function obstaclesOf(policy: MscsPolicy, nodes: readonly NodeReadiness[]): Obstacle[] {
@@ -40,7 +43,7 @@ function obstaclesOf(policy: MscsPolicy, nodes: readonly NodeReadiness[]): Obsta
   ].filter(mayRun);
 }
 
-function gapOf({ node, group, text, fix, isCertain, effect, about }: Obstacle): Gap {
+function gapOf({ node, group, text, fix, isCertain, effect, about, awaitsUpgrade }: Obstacle): Gap {
   const failure = `${isCertain ? "cannot" : "may fail to"} ${group === null ? "fence its peer" : `start ${group}`}`;
   return {
     level: isCertain ? "fault" : "warning",
@@ -51,6 +54,7 @@ function gapOf({ node, group, text, fix, isCertain, effect, about }: Obstacle): 
     node,
     group: group ?? undefined,
     about: `${group} ${about ?? "missing"}`,
+    ...(awaitsUpgrade && { awaitsUpgrade }),
     ...(isCertain && effect === undefined && { prevents: group === null ? "fencing" : "start" }),
   };
 }

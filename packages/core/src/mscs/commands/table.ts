@@ -265,3 +265,8 @@ export type VerbFor<Kind extends MscsObjectKind> = {
 export function verbsFor<Kind extends MscsObjectKind>(kind: Kind): VerbFor<Kind>[] {
   return mscsVerbs.filter((verb): verb is VerbFor<Kind> => pairCommandSpec(verb).kinds.includes(kind));
 }
+
+/** Whether the command can move or restart a group, so that its clients are paused first. */
+export function closesConnections(verb: MscsVerb): boolean {
+  return ["move", "moveBack", "restart", "pause", "resume"].includes(verb);
+}

@@ -13,6 +13,8 @@ export interface Protection {
   warnings: string[];
   /** The entries of `why` that are failed fence tests, which come first. Absent if there are none. */
   failedTests?: string[];
+  /** The node with the older collation library, if nothing else keeps the pair from being protected. */
+  awaitsUpgrade?: string;
 }
 
 export type ProtectionEvidence = Omit<LivePair, "policy">;
@@ -20,10 +22,13 @@ export type ProtectionEvidence = Omit<LivePair, "policy">;
 export function protectionOf(gaps: readonly Gap[]): Protection {
   const warnings = gaps.filter(({ level }) => level === "warning").map(gapText);
   const failedTests = gaps.filter(({ isFailedTest }) => isFailedTest).map(gapText);
-  const isUnknown = gaps.some(({ level }) => level === "unknown");
+  const awaitsUpgrade = gaps.find((gap) => gap.awaitsUpgrade)?.awaitsUpgrade;
+  const isUnknown = !awaitsUpgrade && gaps.some(({ level }) => level === "unknown");
+  const isOtherwiseReady = gaps.every((gap) => gap.awaitsUpgrade || gap.level === "warning");
   return {
     isProtected: warnings.length === gaps.length,
     ...(failedTests.length > 0 ? { failedTests } : isUnknown && { isUnknown }),
+    ...(awaitsUpgrade && isOtherwiseReady && { awaitsUpgrade }),
     why: gaps.map(gapText),
     warnings,
   };
@@ -38,7 +43,8 @@ export function protectionGaps(policy: MscsPolicy, evidence: ProtectionEvidence)
   // Failed tests hide no unknowns, because a drill disregards them and must see the rest.
   const at = (wanted: Gap["level"]): Gap[] =>
     all.filter(({ level, isFailedTest }) => level === wanted && !isFailedTest);
-  const faults = at("fault").length > 0 ? at("fault") : at("unknown");
+  // The same holds for maintenance, and an unfinished upgrade.
+  const faults = [...at("fault"), ...(at("fault").every((gap) => gap.awaitsUpgrade) ? at("unknown") : [])];
   return [...all.filter(({ isFailedTest }) => isFailedTest), ...faults, ...at("warning")];
 }
 

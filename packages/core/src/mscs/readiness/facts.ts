@@ -22,6 +22,7 @@ export interface Obstacle extends MissingPrerequisite {
   effect?: string;
   /** See `Gap`. */
   about?: string;
+  awaitsUpgrade?: string;
 }
 
 /** A resource that runs as its own user on a shared disk. */
@@ -72,6 +73,8 @@ const postgres = z.object({
   /** The values of synchronous_commit for roles and databases. */
   commitModes: rows(z.object({ scope: longValue, value: longValue })),
   isArchivingFailing: z.boolean(),
+  /** The indexes that were built with another collation version. `names` has the first few. */
+  outdatedIndexes: rows(z.object({ database: name, names: rows(longValue), total: count })).exactOptional(),
 });
 export type PostgresFacts = z.infer<typeof postgres>;
 

@@ -12,7 +12,8 @@ import {
 import { postgresSettings, withheldValue } from "./postgres-settings.ts";
 
 /** Certain unless it says otherwise. */
-type Difference = Pick<Obstacle, "node" | "text" | "fix"> & Partial<Pick<Obstacle, "isCertain" | "effect">>;
+type Difference = Pick<Obstacle, "node" | "text" | "fix"> &
+  Partial<Pick<Obstacle, "isCertain" | "effect" | "awaitsUpgrade">>;
 type Both = Servers & { primary: NodeServer; standby: NodeServer };
 
 const comparisons = [versions, settings, customSettings, accessRules, certificates, requirements];
@@ -69,24 +70,28 @@ function durability(server: NodeServer, { resource, primary }: Servers): Differe
 
 /** The major version on a shared disk is compared with its data, in `obstacles.ts`. */
 function versions({ primary, standby }: Both): Difference[] {
-  return Object.entries(primary.versions).flatMap(([name, wanted]) => {
+  return Object.entries(primary.versions).flatMap(([name, wanted]): Difference[] => {
     const {
       node,
       versions: { [name]: found = wanted },
     } = standby;
     if (found === wanted) return [];
-    const risk =
-      name === "PostgreSQL"
-        ? ""
-        : ". With another collation version, indexes on text can return wrong results";
+    const text = `It has ${name} ${found}, but ${primary.node} has ${wanted}`;
+    if (name === "PostgreSQL") return [{ node, text, fix: "Install the same version on both nodes" }];
+    const older = found.localeCompare(wanted, "en", { numeric: true }) < 0 ? node : primary.node;
     return [
       {
         node,
-        text: `It has ${name} ${found}, but ${primary.node} has ${wanted}${risk}`,
-        fix: "Install the same version on both nodes",
+        text: `${text}. With another collation version, indexes on text can return wrong results`,
+        fix: `Upgrade ${older} too, starting with bulkhead maintain ${older}${older === node ? "" : `. ${reindexText(node).slice(0, -1)}`}`,
+        awaitsUpgrade: older,
       },
     ];
   });
+}
+
+export function reindexText(node: string): string {
+  return `As soon as the database runs on ${node}, rebuild its indexes on text there, for example with reindexdb --all --concurrently.`;
 }
 
 function settings(both: Both): Difference[] {

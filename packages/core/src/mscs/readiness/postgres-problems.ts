@@ -17,29 +17,53 @@ interface PostgresProblem {
     | "replication-slot"
     | "archiving-failing"
     | "commits-not-durable"
-    | "replica-limit-lower";
+    | "replica-limit-lower"
+    | "indexes-outdated";
   /** Identifies the problem within its pair. */
   topic: string;
   message: string;
   fix: string;
 }
 
+/** Something that a takeover of the group would lose. */
+export interface Loss {
+  group: string;
+  /** A failover also loses whatever a move does. */
+  lostIn: "move" | "failover";
+  message: string;
+}
+
 export function postgresProblems(policy: MscsPolicy, reports: Reports): PostgresProblem[] {
+  return findAll(policy, reports).map(({ code, topic, message, fix }) => ({ code, topic, message, fix }));
+}
+
+export function postgresLosses(policy: MscsPolicy, reports: Reports): Loss[] {
+  return findAll(policy, reports).flatMap(({ group, lostIn, message }) =>
+    lostIn ? { group, lostIn, message } : [],
+  );
+}
+
+function findAll(policy: MscsPolicy, reports: Reports): (Found[number] & { group: string; topic: string })[] {
   return serversOf(policy, reports).flatMap((servers) => {
     const label = `${servers.group.name}/${servers.resource.name}`;
-    return [archiving, unloggedTables, weakCommits, lowerLimits, slots]
+    return [archiving, unloggedTables, weakCommits, lowerLimits, slots, outdatedIndexes]
       .flatMap((find) => find(servers, label))
-      .map((problem) => ({ ...problem, topic: `${problem.code} ${label} ${problem.topic ?? ""}`.trim() }));
+      .map((problem) => ({
+        ...problem,
+        group: servers.group.name,
+        topic: `${problem.code} ${label} ${problem.topic ?? ""}`.trim(),
+      }));
   });
 }
 
-type Found = (Omit<PostgresProblem, "topic"> & { topic?: string })[];
+type Found = (Omit<PostgresProblem, "topic"> & { topic?: string; lostIn?: Loss["lostIn"] | undefined })[];
 
 function archiving({ all, isReplicated }: Servers, label: string): Found {
   return all
     .filter(({ isArchivingFailing }) => isArchivingFailing)
     .map(({ node }) => ({
       code: "archiving-failing",
+      lostIn: isReplicated ? "move" : undefined,
       message: `WAL archiving of ${label} is failing on ${node}. WAL fills its disk${isReplicated ? ", and a move or failover now leaves a gap in the archive" : ""}.`,
       fix: `Look for the archiver's error in PostgreSQL's log on ${node}.${isReplicated ? " If the group moves before it is fixed, take a new base backup." : ""}`,
     }));
@@ -50,6 +74,7 @@ function unloggedTables({ primary, isReplicated }: Servers, label: string): Foun
   return [
     {
       code: "unlogged-tables",
+      lostIn: isReplicated ? "move" : "failover",
       message: `A ${isReplicated ? "move or failover" : "failover"} of ${label} empties the unlogged tables in ${formatList(primary.unloggedIn)}.`,
       fix: "If their rows must survive, run ALTER TABLE ... SET LOGGED. To list them: SELECT oid::regclass FROM pg_class WHERE relpersistence = 'u'",
     },
@@ -69,6 +94,7 @@ function weakCommits({ primary, resource, isReplicated }: Servers, label: string
   return [
     {
       code: "commits-not-durable",
+      lostIn: "failover",
       message: `A failover of ${label} can lose acknowledged commits: synchronous_commit is ${formatList(lowered.map(({ scope, value }) => `${value} for ${scope}`))}.`,
       fix: "Unless that is intended, reset it, for example with ALTER ROLE or ALTER DATABASE ... RESET synchronous_commit.",
     },
@@ -89,13 +115,27 @@ function lowerLimits({ primary, standby, isReplicated }: Servers, label: string)
     }));
 }
 
+function outdatedIndexes({ primary }: Servers, label: string): Found {
+  return (primary?.outdatedIndexes ?? []).map(({ database, names, total }) => ({
+    code: "indexes-outdated",
+    topic: database,
+    message: `Queries in database ${database} of ${label} can return wrong results. These indexes were built with another collation version: ${formatList([...names, ...(total > names.length ? [`${total - names.length} more`] : [])])}.`,
+    fix: `On ${primary?.node}, rebuild them with REINDEX. Then record the new version with ALTER DATABASE ... REFRESH COLLATION VERSION, or with ALTER COLLATION ... REFRESH VERSION.`,
+  }));
+}
+
 function slots(servers: Servers, label: string): Found {
   return servers.all.flatMap((server) =>
     server.slots.flatMap((slot): Found => {
       const fault = slotFault(slot, server, servers);
       if (fault === null) return [];
       const message = `The replication slot ${slot.name} of ${label} on ${server.node} ${fault.text}.`;
-      return [{ code: "replication-slot", topic: `${server.node} ${slot.name}`, message, fix: fault.fix }];
+      // A client that finds an old slot of its name on the new primary gets rows twice.
+      const isInUse = servers.primary?.slots.some(({ name }) => name === slot.name);
+      const lostIn = servers.isReplicated && isInUse ? "move" : undefined;
+      return [
+        { code: "replication-slot", topic: `${server.node} ${slot.name}`, lostIn, message, fix: fault.fix },
+      ];
     }),
   );
 }
@@ -115,7 +155,7 @@ function slotFault(
           text: "keeps WAL, and keeps the primary's slot of that name from being synchronized",
           fix: `If its client now uses the primary, ${drop}`,
         }
-      : { text: "keeps WAL on the replica", fix: unused };
+      : { text: "keeps WAL on the replica, and would repeat old changes after a move", fix: unused };
   }
   if (!isFailover)
     return {

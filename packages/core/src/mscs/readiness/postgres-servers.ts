@@ -18,7 +18,11 @@ export interface Servers {
   standby: NodeServer | undefined;
 }
 
-export function postgresResources({ groups }: MscsPolicy): Pick<Servers, "group" | "resource">[] {
+export function postgresResources({
+  groups,
+}: {
+  groups: readonly MscsGroup[];
+}): Pick<Servers, "group" | "resource">[] {
   return groups.flatMap((group) =>
     group.resources
       .filter((resource) => resource.type === "postgresql" || resource.type === "replicatedPostgresql")

@@ -4,7 +4,7 @@
  */
 
 import { getOwn } from "../../fleet/records.ts";
-import { pairChecks, setupGaps } from "../checks/catalog.ts";
+import { pairChecks, setupGaps, takeoverLosses } from "../checks/catalog.ts";
 import { type Gap, gapText, type NodeReadiness } from "../checks/check.ts";
 import { waitsForFencing } from "../fencing/needs.ts";
 import type { MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
@@ -47,6 +47,10 @@ export function explain(
   });
   const groups = optimistic.map((outcome, index) => withObstacle(scenario, outcome, obstacles[index]));
   const notes = gaps.filter((gap) => !obstacles.includes(gap)).map((gap) => `${gapText(gap)}.`);
+  const losses = takeoverLosses({ policy, reports })
+    .filter(({ lostIn }) => lostIn === "move" || isFailure(event))
+    .filter((loss) => groups.some(({ group, verdict }) => group === loss.group && verdict === "moves"))
+    .map(({ message }) => message);
   const isOffline = (name: string | undefined) =>
     groups.some(
       ({ group, to, instances }, index) =>
@@ -58,7 +62,7 @@ export function explain(
     steps: prediction.steps.filter(
       ({ action, object }) => !["start", "promote"].includes(action) || !isOffline(object.split("/")[0]),
     ),
-    warnings: [...notes, ...warningsOf(scenario, groups), ...replicaWarnings(scenario, groups)],
+    warnings: [...notes, ...losses, ...warningsOf(scenario, groups), ...replicaWarnings(scenario, groups)],
   };
 }
 

@@ -46,6 +46,15 @@ export function checkUses(intent: Intent): Refusal[] {
       });
     }),
     ...checkCycle(intent, services),
+    ...services
+      .filter(({ pgbouncer, uses }) => pgbouncer && !uses)
+      .map((service) =>
+        warning("B-uses", placeOf(service, "pgbouncer"), {
+          message: `The PgBouncer of ${service.id} is never paused`,
+          reason: "The service uses no database.",
+          cure: "Name the database's group in uses.",
+        }),
+      ),
   ];
 }
 

@@ -110,6 +110,43 @@ export const pairCodes = {
     incident: "delayed",
     sideEffectOf: "services",
   },
+  "backup-missing": {
+    title: "A database has no backup",
+    severity: "warn",
+    impact: "It cannot be restored.",
+    causes: "None was taken yet, or the stanza belongs to another database.",
+    fix: "Correct the stanza, and take a backup.",
+  },
+  "backup-old": {
+    title: "The last backup is too old",
+    severity: "warn",
+    impact: "A restore takes longer, or loses more.",
+    causes: "The scheduled backup fails, or does not run.",
+    fix: "Check its job, or raise `backup.maxAgeHours`.",
+  },
+  "backup-unusable": {
+    title: "The last backup failed, or its WAL has a gap",
+    severity: "warn",
+    impact: "A restore fails, or stops before the present.",
+    causes:
+      "`backup.command` fails, pgBackRest found damaged pages, or a segment is missing from the archive.",
+    fix: "Fix the cause, and take a new backup.",
+  },
+  "backup-unreadable": {
+    title: "The backup repository cannot be read",
+    severity: "warn",
+    impact: "It is unknown whether a restore would work.",
+    causes:
+      "The repository is unreachable from the primary, or `backup.command` prints something other than a time.",
+    fix: "Run `pgbackrest info` or that command on the primary, as `postgres`.",
+  },
+  "indexes-outdated": {
+    title: "Indexes were built with another collation version",
+    severity: "warn",
+    impact: "Queries can miss rows, and unique indexes can accept duplicates.",
+    causes: "An upgrade of the operating system changed glibc or ICU.",
+    fix: "[Rebuild the indexes](../guides/patching.md#upgrade-the-operating-system).",
+  },
   "archiving-failing": {
     title: "PostgreSQL cannot archive its WAL",
     severity: "warn",

@@ -70,6 +70,23 @@ export const riskCodes = {
     fix: "Add the probe that the risk suggests.",
     incident: "never",
   },
+  "no-backup": {
+    title: "A database has no known backup",
+    severity: "error",
+    impact: "A replica or a shared disk keeps no earlier state, so deleted or damaged data is lost.",
+    causes: "`archive_command` does not run pgBackRest, and the group has no `backup`.",
+    fix: "[Set up backups](../guides/postgresql-backups.md), or name your own tool.",
+    incident: "never",
+  },
+  "pool-not-pausable": {
+    title: "PgBouncer cannot be paused",
+    severity: "warn",
+    impact: "Queries through it can fail during planned work.",
+    causes:
+      "It is not running, pools by session, has no database on the group's address, or drops waiting clients too soon.",
+    fix: "[Set up PgBouncer](../guides/pgbouncer.md).",
+    incident: "never",
+  },
   "no-probe": {
     title: "A port rule has no probe",
     severity: "warn",

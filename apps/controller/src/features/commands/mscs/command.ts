@@ -2,13 +2,16 @@
  * `mscs.command` sends a command to a pair and waits for the node's first response. The attempt is audited before anything is sent.
  * The result is audited when a node reports it (`features/history/operation-log.ts`).
  */
+
 import { randomUUID } from "node:crypto";
 import type { Actor, ApiContext, Missing } from "@bulkhead/api";
 import { type Refusal, refusalLine } from "@bulkhead/core/fleet";
 import {
   type ClusterView,
+  closesConnections,
   forcesQuorum,
   type MscsPolicy,
+  moveWarnings,
   type PairCommand,
   type PairOperation,
   promotionLoss,
@@ -20,6 +23,8 @@ import { type CommandResult, readPairOperation } from "@bulkhead/protocol";
 import { eventBy } from "../../../base/audit-events.ts";
 import { bestView, nodeReports } from "../../../base/reports/pair-reports.ts";
 import { controllerActor } from "../../deployments/apply.ts";
+import { type PausedOperation } from "../../pools/paused-operation.ts";
+import { quorateReports } from "../../status/mscs/protection.ts";
 import { affectedUsers, warningsWithUsers } from "../affected-users.ts";
 import { auditCommand, auditRefusals } from "../outcomes.ts";
 import { missingObject, refuseIfStillOnline, unconfirmed } from "./command-checks.ts";
@@ -33,12 +38,14 @@ const beginTimeoutMs = 20_000;
 const endTimeoutMs = 60_000;
 /** Used until the node reports the actual deadline. */
 const defaultDeadlineMs = 600_000;
+/** How long a command waits for long transactions. A job tries again until its drain timeout. */
+const patienceMs = { command: 60_000, job: 15_000 };
 
 type Input = Parameters<ApiContext["mscs"]["command"]>[1] & { isAwaited?: boolean; isUndo?: boolean };
 type Answer = Awaited<ReturnType<ApiContext["mscs"]["command"]>>;
 
 export async function command(options: MscsServiceOptions, actor: Actor, input: Input): Promise<Answer> {
-  const { cluster, order, isAwaited = false, isUndo = false } = input;
+  const { cluster, order } = input;
   const policy = pairOf(options.fleetCache, cluster);
   const entry = {
     action: `mscs.${order.verb}`,
@@ -62,7 +69,7 @@ export async function command(options: MscsServiceOptions, actor: Actor, input: 
     return { refusals: [refusal] };
   }
   const warnings = warningsOf(options, policy, order);
-  const send = () => begin(options, actor, { policy, order, entry, isAwaited, isUndo });
+  const send = () => begin(options, actor, { ...input, policy, entry });
   // Once the operation has begun, the safety check finds it in the nodes' reports.
   const answer = await (changesMembership(order)
     ? options.runner.withLock(
@@ -71,7 +78,9 @@ export async function command(options: MscsServiceOptions, actor: Actor, input: 
         send,
       )
     : send());
-  return "id" in answer && warnings.length > 0 ? { ...answer, warnings } : answer;
+  return "id" in answer && warnings.length > 0
+    ? { ...answer, warnings: [...warnings, ...(answer.warnings ?? [])] }
+    : answer;
 }
 
 /** Empty if the command would be refused. */
@@ -86,9 +95,12 @@ export function commandWarnings(options: MscsServiceOptions, input: Input): stri
 
 function warningsOf(options: MscsServiceOptions, policy: MscsPolicy, order: PairCommand): string[] {
   const view = freshView(options, policy);
-  return view
-    ? warningsWithUsers(options.fleetCache, policy.cluster, strandedGroups(policy, view, order))
-    : [];
+  if (!view) return [];
+  const reports = quorateReports(nodeReports(policy, options.live, options.clock.nowMs()));
+  return [
+    ...warningsWithUsers(options.fleetCache, policy.cluster, strandedGroups(policy, view, order)),
+    ...moveWarnings({ policy, view, order: resolvePairCommand(policy, view, order) }, reports),
+  ];
 }
 
 function changesMembership({ verb }: Pick<PairCommand, "verb">): boolean {
@@ -131,17 +143,14 @@ function refusalOf(options: MscsServiceOptions, policy: MscsPolicy, input: Input
   );
 }
 
-interface CheckedCommand {
+interface CheckedCommand extends Input {
   policy: MscsPolicy;
-  order: PairCommand;
   entry: { action: string; kind: string; name: string; args: Record<string, string> };
-  isAwaited: boolean;
-  isUndo: boolean;
 }
 
 async function begin(options: MscsServiceOptions, actor: Actor, begun: CheckedCommand): Promise<Answer> {
   const { db, clock, live, acts, reviews, confirmations } = options;
-  const { policy, order, entry, isAwaited, isUndo } = begun;
+  const { policy, order, entry, isAwaited = false, isUndo = false } = begun;
   const { all, counts } = await recipients(options, policy, order);
   const at = clock.nowMs();
   const act = newOperation({ id: randomUUID(), order, by: actor.name, at });
@@ -160,17 +169,25 @@ async function begin(options: MscsServiceOptions, actor: Actor, begun: CheckedCo
     ? null
     : afterProbes(options, begun, reviewOf(options, { policy, order, run, isPossible }));
   reviews.add(act.id, review);
-  const args = { order: JSON.stringify(order), by: actor.name, id: act.id, wait: String(isAwaited) };
+  const support = closesConnections(order.verb) ? options.pools.support(policy.cluster, counts) : "no-pools";
+  const args = {
+    order: JSON.stringify(order),
+    by: actor.name,
+    id: act.id,
+    wait: String(isAwaited),
+    ...(support === "ready" && { handover: "true" }),
+  };
   const timeoutMs = isAwaited ? endTimeoutMs : beginTimeoutMs;
   const forgetOrder = live.expectOrder(counts, order);
-  const results = await Promise.all(
+  const sending = Promise.all(
     all.map(async (node) => {
       const verb = "mscs.order" as const;
       const result = await options.hub.command({ node, verb, args, timeoutMs });
       return { result, receipt: live.receipt(node, result) };
     }),
   );
-  const { result, receipt } = results.at(-1) ?? { result: noAnswer, receipt: live.receipt(counts) };
+  const pause = support === "ready" ? accompany(options, begun, { id: act.id, node: counts }) : null;
+  const { result, receipt } = (await sending).at(-1) ?? { result: noAnswer, receipt: live.receipt(counts) };
   const answered = operationFromResult(act, result, clock.nowMs());
   acts.ended({ pair: policy.cluster, node: counts, act: answered }, receipt);
   const hasBegun = ["running", "done"].includes(answered.state);
@@ -179,7 +196,35 @@ async function begin(options: MscsServiceOptions, actor: Actor, begun: CheckedCo
   // The caller's next look must find a running operation in the reports.
   if (answered.state !== "running") await reviews.settle(answered, receipt);
   else if (result.stamp) await shown;
-  return { ...reviews.shown(answered), node: counts };
+  const started = { ...reviews.shown(answered), node: counts };
+  if (support === "old-agent")
+    return { ...started, warnings: [`PgBouncer is not paused, because the agent on ${counts} is too old.`] };
+  return pause && begun.isForJob ? { ...started, ...(await afterPause(pause)) } : started;
+}
+
+function accompany(
+  { pools }: MscsServiceOptions,
+  { policy, order, longTransactions, isForJob, isUndo }: CheckedCommand,
+  operation: { id: string; node: string },
+): PausedOperation {
+  return pools.accompany(policy.cluster, {
+    ...operation,
+    isRestart: order.verb === "restart",
+    // Clients are already failing when a move is undone.
+    choice: isUndo ? "proceed" : longTransactions,
+    patienceMs:
+      order.deadlineS === null ? patienceMs[isForJob ? "job" : "command"] : (order.deadlineS * 1000) / 2,
+  });
+}
+
+async function afterPause({
+  decided,
+  notes,
+}: PausedOperation): Promise<Pick<PairOperation, "state" | "message"> | { warnings: string[] }> {
+  const objection = await decided;
+  return objection
+    ? { state: objection.isFinal ? "refused" : "failed", message: `${objection.text}.` }
+    : { warnings: [...notes] };
 }
 
 async function runUndo(

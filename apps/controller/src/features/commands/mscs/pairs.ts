@@ -18,6 +18,7 @@ import type { JobRunner } from "../../jobs/job-runner.ts";
 import type { Confirmations } from "../../nodes/confirmations.ts";
 import type { AgentHub } from "../../nodes/links/hub.ts";
 import type { SafetyCheck } from "../../nodes/safety-check.ts";
+import { type PoolsFeature } from "../../pools/feature.ts";
 import type { PeriodLog } from "../../service-history/period-log.ts";
 import type { ServiceVerifier } from "../../services/feature.ts";
 import type { Observers } from "../../services/observers.ts";
@@ -35,6 +36,7 @@ export interface MscsServiceOptions extends OutcomeLog, Pick<Base, "feed" | "log
   reviews: OperationReviews;
   verifier: ServiceVerifier;
   observers: Pick<Observers, "check">;
+  pools: Pick<PoolsFeature, "support" | "accompany">;
   /** Aborted when the controller stops. */
   stopping: AbortSignal;
   periods: Pick<PeriodLog, "around">;

@@ -7,6 +7,7 @@ import {
   type PairOperation,
   type ProtectionEvidence,
   protectionOf,
+  takeoverLosses,
   watchdogId,
   withFullReasons,
 } from "@bulkhead/core/mscs";
@@ -42,6 +43,7 @@ export function mscsView({ policy, live, services, failovers, failedTests = [], 
   const best = mergedView(nodes);
   const { witness, fencing } = policy;
   const isWitnessOnline = witness !== null && (live.get(witness.node)?.online ?? false);
+  const losses = takeoverLosses({ policy, reports: quorateReports(nodes) });
   const gaps = gapsOfPair(policy, { live, nodes, best, failedTests, now });
   const drift = best?.status.drift ?? [];
   const acts = operationsOf(nodes, best);
@@ -63,6 +65,7 @@ export function mscsView({ policy, live, services, failovers, failedTests = [], 
     viewAt: best?.at ?? null,
     viewFrom: best?.from ?? null,
     protection: protectionOf(gaps),
+    ...(losses.length > 0 && { losses }),
     drift,
     acts,
     failovers: [...failovers],

@@ -1,0 +1,146 @@
+/** Handles `mscs.backup`. It runs only pgBackRest, or the program in the node's signed policy. */
+import { errorText, escapeControls } from "@bulkhead/core/fleet";
+import {
+  type BackupReport,
+  groupPolicyOf,
+  lastBackupIn,
+  type MscsPolicy,
+  type WalPosition,
+  walGap,
+} from "@bulkhead/core/mscs";
+import { type Execute, execute } from "@bulkhead/pacemaker";
+import type { CommandResult } from "@bulkhead/protocol";
+import { unsandboxed } from "../../outside-sandbox.ts";
+import { asPostgres } from "./access.ts";
+import { layoutsOf } from "./layout.ts";
+import { query } from "./queries.ts";
+
+type Run = (command: string[]) => ReturnType<Execute>;
+
+interface Server extends WalPosition {
+  systemId: string;
+  archiveCommand: string;
+}
+
+const timeoutMs = 30_000;
+
+// It fails on a replica.
+const serverQuery = `SELECT json_build_object(
+  'systemId', (SELECT system_identifier::text FROM pg_control_system()),
+  'archiveCommand', current_setting('archive_command'),
+  'segmentBytes', pg_size_bytes(current_setting('wal_segment_size')),
+  'current', segment,
+  'waiting', (SELECT left(min(name), 24) FROM pg_ls_archive_statusdir() WHERE name ~ '^[0-9A-F]{24}[.]ready$'),
+  'history', coalesce(pg_read_file('pg_wal/' || left(segment, 8) || '.history', 0, 1000000, true), ''))
+FROM pg_walfile_name(pg_current_wal_flush_lsn()) segment`;
+
+/** Keeps only the names from the backup's first segment on, because an archive can have millions of files. */
+const listScript = `first=$1; shift; { "$@" && echo complete; } | awk -F/ -v first="$first" '{ name = substr($NF, 1, 24) }
+  /^complete$|history$/ || substr($NF, 25, 1) == "-" && name "" >= first "" { print name }'`;
+
+/** `source` is the command or stanza that the controller expects, because a new policy may not have arrived yet. */
+export async function readBackup(
+  policy: MscsPolicy,
+  { group = "", source }: Record<string, string>,
+): Promise<CommandResult> {
+  const {
+    stanza = null,
+    command = null,
+    args = null,
+    user = "postgres",
+  } = groupPolicyOf(policy, group)?.backup ?? {};
+  if (source !== (command ?? stanza ?? ""))
+    return { code: "failed", message: "The node has not applied the deployed policy." };
+  // SSH keys and tools are often in directories that the sandbox hides.
+  const run: Run = (words) => unsandboxed(execute)("runuser", ["-u", user, "--", ...words], { timeoutMs });
+  if (command !== null) return resultOf([fromCommand(run, [command, ...(args ?? [])])]);
+  const layouts = await layoutsOf(policy, group);
+  const servers = await Promise.all(
+    layouts.map(
+      async (layout) => layout && query<Server>(asPostgres(execute), layout, ["postgres", serverQuery]),
+    ),
+  );
+  if (!servers.every((server) => server !== null))
+    return { code: "failed", message: `The primary of ${group} cannot be queried on this node.` };
+  return resultOf(servers.map((server) => fromPgBackRest(run, server, stanza)));
+}
+
+const found = (result: BackupReport["result"], text = ""): BackupReport => ({ result, at: null, text });
+
+/** The worst of a group's servers. */
+async function resultOf(reading: Promise<BackupReport>[]): Promise<CommandResult> {
+  const reports = await Promise.all(
+    reading.map((one) => one.catch((error: unknown) => found("unreadable", errorText(error)))),
+  );
+  const [worst = found("unconfigured")] = reports.toSorted(
+    (a, b) => Number(a.result === "ok") - Number(b.result === "ok") || (a.at ?? 0) - (b.at ?? 0),
+  );
+  return {
+    code: "ok",
+    message: "",
+    data: { ...worst, text: escapeControls(worst.text.trim().split("\n")[0] ?? "").slice(0, 300) },
+  };
+}
+
+export async function fromCommand(run: Run, command: string[]): Promise<BackupReport> {
+  const { code, stdout, stderr } = await run(command);
+  if (code !== 0)
+    return found(
+      "failed",
+      `${command[0]} exited with ${code}: ${stderr.trim() || stdout.trim() || "no output"}`,
+    );
+  const line = stdout.trim().split("\n").at(-1)?.trim() ?? "";
+  if (line === "") return found("none", `${command[0]} printed no time`);
+  const at = /^\d{1,10}(\.\d+)?$/.test(line)
+    ? Number(line) * 1000
+    : /^\d{4}-\d\d-\d\d/.test(line)
+      ? Date.parse(line)
+      : Number.NaN;
+  // A time in the future would never become too old.
+  if (at >= 0 && at < Date.now() + 3_600_000) return { result: "ok", at: Math.round(at), text: "" };
+  return found(
+    "unreadable",
+    `${command[0]} must print a past time in ISO 8601 or Unix seconds, but printed: ${line}`,
+  );
+}
+
+async function fromPgBackRest(run: Run, server: Server, named: string | null): Promise<BackupReport> {
+  const [, program = "pgbackrest", words = ""] =
+    /(?:^|[\s"'])((?:\/[\w./-]*\/)?pgbackrest)["']?(\s.*)/.exec(server.archiveCommand) ?? [];
+  const option = (name: string): string | undefined =>
+    new RegExp(`\\s--${name}[= ]+["']?([^\\s"';&|]+)`).exec(words)?.[1];
+  const stanza = named ?? option("stanza");
+  if (stanza === undefined) return found("unconfigured");
+  const paths = ["config", "config-path", "config-include-path"].flatMap((name) =>
+    option(name) ? `--${name}=${option(name)}` : [],
+  );
+  const command = [
+    program,
+    ...paths,
+    `--stanza=${stanza}`,
+    "--io-timeout=10",
+    "--log-level-console=off",
+    "--log-level-stderr=error",
+  ];
+  const info = await run([...command, "--output=json", "info"]);
+  if (info.code !== 0) return found("unreadable", info.stderr || "pgBackRest did not answer");
+  const { report, wal } = lastBackupIn(info.stdout, server.systemId);
+  if (!wal) return report;
+  const list = await run([
+    "sh",
+    "-c",
+    listScript,
+    "sh",
+    wal.start,
+    ...command,
+    `--repo=${wal.repository}`,
+    "--recurse",
+    "repo-ls",
+    wal.path,
+  ]);
+  const archived = new Set(list.stdout.split("\n"));
+  if (!archived.has("complete"))
+    return { ...report, result: "unreadable", text: list.stderr || "pgBackRest did not list the archive" };
+  const gap = walGap(wal, server, archived);
+  return gap === null ? report : { ...report, result: "wal-gap", text: gap };
+}

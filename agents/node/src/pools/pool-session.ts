@@ -1,0 +1,157 @@
+/** Pauses, resumes and reconnects the databases of one PgBouncer process. */
+import { existsSync } from "node:fs";
+import { connect } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { PoolReport, PoolRequest } from "@bulkhead/core/pools";
+import { type ConsoleQuery, ConsoleTimeout, quoteName, withConsole } from "@bulkhead/net/pgbouncer-console";
+import { type Database, readDatabases, readSetting, readTransactions } from "./read-pools.ts";
+import { consoleTimeoutMs, resumeDatabases, type UndoRecord, undo, writeRecord } from "./undo-record.ts";
+
+const usualSockets = ["/run/postgresql", "/run/pgbouncer", "/tmp"].map((path) => `${path}/.s.PGSQL.6432`);
+/** After one failed login, PgBouncer rejects queries for `server_login_retry`, by default 15 s. No command clears that. */
+const quickRetryS = 0.05;
+const portWaitMs = 5_000;
+
+export class PoolSession {
+  readonly #file: string;
+  readonly #record: UndoRecord = { socket: "", paused: [], retryS: null };
+  readonly #report: PoolReport = { databases: [], waitLimitMs: 0 };
+  #databases: Database[] = [];
+  #pausedAt: number | null = null;
+  #deadline: NodeJS.Timeout | undefined;
+
+  /** `file` gets the undo record. */
+  constructor(file: string) {
+    this.#file = file;
+  }
+
+  async run(request: PoolRequest): Promise<PoolReport> {
+    const steps = {
+      open: () => this.#open(request),
+      pause: () => this.#pause(request),
+      resume: () => this.#awaitPorts().then(() => this.#resume(false)),
+      release: () => this.#resume(false),
+      watch: () => this.#watch(),
+      reconnect: () => this.#reconnect(),
+      close: () => this.#resume(false),
+    };
+    await steps[request.step]();
+    return this.#report;
+  }
+
+  /** Keeps the quick retry until every pool has a server again, or until the admin's own delay has passed. */
+  async end(): Promise<void> {
+    const endsAt = performance.now() + Math.min(this.#record.retryS ?? 0, 15) * 1000;
+    const isWaiting = async (query: ConsoleQuery): Promise<boolean> =>
+      (await query("SHOW POOLS")).some(
+        (pool) =>
+          this.#databases.some(({ name }) => name === pool["database"]) &&
+          !pool["sv_active"] &&
+          !pool["sv_idle"],
+      );
+    for (let isDue = true; isDue && performance.now() < endsAt; ) {
+      await sleep(1_000);
+      isDue = await this.#ask(isWaiting).catch(() => false);
+    }
+    await undo(this.#file);
+  }
+
+  async #open({ socket, addresses }: PoolRequest): Promise<void> {
+    const candidates = socket === null ? usualSockets : [socket];
+    const found = candidates.find((path) => existsSync(path));
+    if (found === undefined) throw new Error(`PgBouncer has no socket ${candidates[0]}`);
+    this.#record.socket = found;
+    await this.#ask(async (query) => {
+      this.#databases = await readDatabases(query, addresses);
+      this.#report.databases = this.#databases.map(({ name, state }) => ({ name, state }));
+      this.#report.waitLimitMs = Math.round(Number(await readSetting(query, "query_wait_timeout")) * 1000);
+    });
+  }
+
+  async #pause({ finishMs, maxPauseMs }: PoolRequest): Promise<void> {
+    const names = this.#pausable();
+    this.#store({ paused: names });
+    await this.#ask((query) => this.#retryQuickly(query));
+    this.#pausedAt = performance.now();
+    // If this fails, the process exits, and its successor tries again.
+    this.#deadline = setTimeout(() => void this.#resume(true), maxPauseMs);
+    // PAUSE answers when the last transaction has finished. The database stays paused if its connection closes first.
+    const results = await Promise.allSettled(
+      names.map((name) => withConsole(this.#record.socket, finishMs, (query) => pauseDatabase(query, name))),
+    );
+    const errors = results.flatMap((result) =>
+      result.status === "rejected" ? [result.reason as Error] : [],
+    );
+    for (const error of errors) if (!(error instanceof ConsoleTimeout)) throw error;
+    this.#report.transactions =
+      errors.length === 0 ? [] : await this.#ask((query) => readTransactions(query, names));
+  }
+
+  /** A group drops SYNs until it has started, and the kernel would send PgBouncer's again only after a second. */
+  async #awaitPorts(): Promise<void> {
+    const endsAt = performance.now() + portWaitMs;
+    const servers = new Map(this.#databases.map((one) => [`${one.address} ${one.port}`, one]));
+    for (const { address: host, port } of servers.values()) {
+      const opened = new AbortController();
+      while (!opened.signal.aborted && this.#pausedAt !== null && performance.now() < endsAt) {
+        const socket = connect({ host, port, signal: AbortSignal.timeout(500) }, () => {
+          socket.destroy();
+          opened.abort();
+        }).on("error", () => undefined);
+        await sleep(25, null, opened).catch(() => undefined);
+      }
+    }
+  }
+
+  async #resume(isExpired: boolean): Promise<void> {
+    if (this.#pausedAt === null) return;
+    this.#report.pause = { ms: Math.round(performance.now() - this.#pausedAt), isExpired };
+    this.#pausedAt = null;
+    await this.#ask((query) => resumeDatabases(query, this.#record.paused));
+    clearTimeout(this.#deadline);
+    this.#store({ paused: [] });
+  }
+
+  async #watch(): Promise<void> {
+    const open = await this.#ask((query) => readTransactions(query, this.#pausable()));
+    this.#report.transactions = open.filter(({ text }) =>
+      this.#report.transactions?.some((one) => one.text === text),
+    );
+  }
+
+  #reconnect(): Promise<void> {
+    return this.#ask(async (query) => {
+      await this.#retryQuickly(query);
+      for (const { name } of this.#databases) await query(`RECONNECT ${quoteName(name)}`);
+    });
+  }
+
+  async #retryQuickly(query: ConsoleQuery): Promise<void> {
+    const retryS = Number(await readSetting(query, "server_login_retry"));
+    // Another session may have lowered it, and then restores it.
+    if (retryS <= quickRetryS) return;
+    this.#store({ retryS });
+    await query(`SET server_login_retry = '${quickRetryS}'`);
+  }
+
+  #pausable(): string[] {
+    return this.#databases.filter(({ state }) => state === "pausable").map(({ name }) => name);
+  }
+
+  #store(change: Partial<UndoRecord>): void {
+    writeRecord(this.#file, Object.assign(this.#record, change));
+  }
+
+  #ask<T>(work: (query: ConsoleQuery) => Promise<T>): Promise<T> {
+    return withConsole(this.#record.socket, consoleTimeoutMs, work);
+  }
+}
+
+/** PgBouncer counts a login that PAUSE interrupts as failed, and would reject the first queries after RESUME. */
+async function pauseDatabase(query: ConsoleQuery, name: string): Promise<void> {
+  const isLoggingIn = async (): Promise<boolean> =>
+    (await query("SHOW POOLS")).some((pool) => pool["database"] === name && pool["sv_login"]);
+  for (const endsAt = performance.now() + 500; performance.now() < endsAt && (await isLoggingIn()); )
+    await sleep(5);
+  await query(`PAUSE ${quoteName(name)}`);
+}

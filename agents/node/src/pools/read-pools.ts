@@ -1,0 +1,53 @@
+/** Reads PgBouncer's databases, settings and open transactions. */
+import { lookup } from "node:dns/promises";
+import { canonicalAddress, escapeControls } from "@bulkhead/core/fleet";
+import type { PoolReport } from "@bulkhead/core/pools";
+import type { ConsoleQuery } from "@bulkhead/net/pgbouncer-console";
+
+export type Database = PoolReport["databases"][number] & { address: string; port: number };
+
+export async function readSetting(query: ConsoleQuery, name: string): Promise<string> {
+  return String((await query("SHOW CONFIG")).find(({ key }) => key === name)?.["value"]);
+}
+
+/** A wildcard entry has a row for each database that a client has used. */
+export async function readDatabases(query: ConsoleQuery, addresses: readonly string[]): Promise<Database[]> {
+  const usualMode = await readSetting(query, "pool_mode");
+  const pools = await query("SHOW POOLS");
+  const found = (await query("SHOW DATABASES")).map(async (row): Promise<Database[]> => {
+    const hosts = String(row["host"] ?? "").split(",");
+    const address = (await Promise.all(hosts.map(addressesOf))).flat().find((one) => addresses.includes(one));
+    if (address === undefined) return [];
+    // A user's mode overrides that of the database.
+    const own = pools.filter(({ database }) => database === row["name"]);
+    const isSession = (own.length > 0 ? own : [row]).some(
+      (one) => (one["pool_mode"] ?? usualMode) === "session",
+    );
+    const state = row["paused"] ? "held" : isSession ? "session-mode" : "pausable";
+    return [{ name: String(row["name"]), state, address, port: Number(row["port"]) }];
+  });
+  return (await Promise.all(found)).flat();
+}
+
+async function addressesOf(host: string): Promise<string[]> {
+  if (/^($|[/@])/.test(host)) return [];
+  const found = await lookup(host, { all: true }).catch(() => []);
+  return found.flatMap(({ address }) => canonicalAddress(address) ?? []);
+}
+
+/** In transaction mode, a client is linked to a server for exactly one transaction. */
+export async function readTransactions(
+  query: ConsoleQuery,
+  databases: readonly string[],
+): Promise<{ text: string }[]> {
+  const servers = await query("SHOW SERVERS");
+  const clients = new Map((await query("SHOW CLIENTS")).map((client) => [client["ptr"], client]));
+  return servers
+    .filter(({ database, link }) => link && databases.includes(String(database)))
+    .slice(0, 100)
+    .map(({ user, database, link, remote_pid: pid }) => {
+      const application = clients.get(link)?.["application_name"];
+      const text = `backend ${pid} of user ${user} in ${database}${application ? `, application ${application}` : ""}`;
+      return { text: escapeControls(text).slice(0, 200) };
+    });
+}

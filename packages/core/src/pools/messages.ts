@@ -1,0 +1,36 @@
+/** The requests and responses of `node.pools` and `mscs.handover`. */
+import * as z from "zod";
+import { count, longValue, name, rows, sentence } from "../fleet/schema-parts.ts";
+
+export const poolRequest = z.object({
+  /** Names the session, and its unit. */
+  id: z.string().regex(/^[\w-]{1,40}$/),
+  /**
+   * `open` begins a session, and `close` ends it. `resume` first waits for the server's port, and `release` doesn't. `watch` returns
+   * those of the long transactions that are still open.
+   */
+  step: z.enum(["open", "pause", "resume", "release", "watch", "reconnect", "close"]),
+  /** Null selects the usual one. */
+  socket: longValue.nullable(),
+  /** Only the databases on these addresses are touched. */
+  addresses: rows(name),
+  finishMs: count.max(60_000),
+  maxPauseMs: count.max(600_000),
+});
+export type PoolRequest = z.infer<typeof poolRequest>;
+
+export const poolReport = z.object({
+  /** `held`: another program or the admin has paused it. */
+  databases: rows(z.object({ name, state: z.enum(["pausable", "session-mode", "held"]) })),
+  /** PgBouncer's `query_wait_timeout`. Zero means no limit. */
+  waitLimitMs: count,
+  /** The transactions that did not finish in time. */
+  transactions: rows(z.object({ text: sentence })).optional(),
+  /** The last pause, once it is over. `isExpired`: the machine's own timer has ended it. */
+  pause: z.object({ ms: count, isExpired: z.boolean() }).optional(),
+});
+export type PoolReport = z.infer<typeof poolReport>;
+
+/** The groups that an operation is about to stop, and where each will run. Null once it has no more steps. */
+export const handoverStops = rows(z.object({ group: name, to: name })).nullable();
+export type HandoverStops = z.infer<typeof handoverStops>;
