@@ -28,6 +28,7 @@ const services = [
   "pgbackrest",
   "pgbouncer",
   "rsyslog",
+  "ssh",
   "webhook",
   "prometheus",
   "prometheus-alertmanager",

@@ -1,18 +1,38 @@
 /** Compares replicated PostgreSQL with Patroni, both synchronous. Needs a lab that was started with `--pairs replicated-and-by-hand`. */
+
 import type { Row } from "@bulkhead/testkit/results/rows";
 import { steadyTraffic } from "../fleet.ts";
+import { withPgbench } from "../planned/clients.ts";
 import { outputOf } from "../system.ts";
 import { restRows } from "./at-rest.ts";
 import { type BenchContext, type MscsBenchmark, measureAlternating, ratio, rowOf } from "./measure.ts";
-import { ourReplicated, plannedMove } from "./pairs.ts";
+import { type BenchPair, ourReplicated, plannedMove } from "./pairs.ts";
 import { patroniAddress, setUpPatroni, tightestPatroni } from "./patroni.ts";
 
 const figure = "replicated";
 
-async function switchoverRow(context: BenchContext): Promise<Row> {
-  const samples = await measureAlternating([ourReplicated, tightestPatroni], context, plannedMove);
+/** Clients of PgBouncer see the pause, and direct ones the switchover. */
+async function switchoverRows(context: BenchContext): Promise<Row[]> {
+  const pauses: number[] = [];
+  const pooled: BenchPair = {
+    ...ourReplicated,
+    async move(to) {
+      const { errors, longestMs } = await withPgbench(() => ourReplicated.move(to));
+      if (errors.length > 0) throw new Error(errors.join("\n"));
+      pauses.push(longestMs / 1000);
+    },
+  };
+  const [ours = [], theirs = []] = await measureAlternating([pooled, tightestPatroni], context, plannedMove);
   const label = { figure, what: "switchover", note: "", baseline: tightestPatroni.name };
-  return rowOf(label, samples, ratio({ goal: 0.4, limit: 1 }));
+  return [
+    rowOf(label, [ours, theirs], ratio({ goal: 0.4, limit: 1 })),
+    rowOf({ ...label, what: "pause of PgBouncer" }, [pauses, theirs], ratio({ goal: 0.5, limit: 1 })),
+    rowOf(
+      { ...label, what: "pause of PgBouncer, p99" },
+      [pauses, theirs],
+      ratio({ goal: 0.7, limit: 1.2 }, "p99"),
+    ),
+  ];
 }
 
 /** Each client updates its own row, so the table doesn't grow and no client waits for another. */
@@ -68,7 +88,7 @@ export const replicated: MscsBenchmark = {
     return [
       ...(await restRows(context, { figure, baseline: tightestPatroni, goal: { atMost: 1 } })),
       await commitRow(context),
-      await switchoverRow(context),
+      ...(await switchoverRows(context)),
     ];
   },
 };

@@ -1,9 +1,11 @@
 /** A drill with real fencing, under independent clients. `../drill` has the variants. */
+
 import { expect, it } from "vitest";
 import { cli } from "../cli.ts";
 import { withClients } from "../drill/clients.ts";
 import { beforeSwitching, bootOf, expectClientTimes, lastReport } from "../drill/steps.ts";
 import { owner, pair, steadyTraffic } from "../fleet.ts";
+import { withoutSiteErrors } from "../planned/clients.ts";
 import { tiers, until } from "../system.ts";
 import { waitUntilChecked } from "../truth/path-faults.ts";
 
@@ -25,13 +27,16 @@ it.skipIf(!tiers.includes("back"))(
     await beforeSwitching("");
     await cli(0, "mscs", "clear", "data");
     const boot = await bootOf(node);
-    const { attempts, ledger } = await withClients(() => cli(0, "drill", node, "--yes"));
+    const { attempts, ledger } = await withClients(() =>
+      withoutSiteErrors(() => cli(0, "drill", node, "--yes")),
+    );
     const { steps } = await lastReport();
     expect(steps).toMatchObject([
       { node, action: "fence", bootIds: { after: expect.stringContaining(await bootOf(node)) } },
     ]);
     expect(await bootOf(node)).not.toBe(boot);
     expectClientTimes(steps, attempts);
+    expect(steps[0]?.services.find(({ service }) => service === "web/http")?.longestMs).toBeGreaterThan(0);
     expect(attempts.sql.map(({ result }) => result)).not.toContain("refused");
     expect(ledger.missing).toEqual([]);
     expect([await owner(), (await pair())?.protection.isProtected]).toEqual([node, true]);

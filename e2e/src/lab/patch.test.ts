@@ -1,9 +1,11 @@
 /** A patch run with real apt upgrades and reboots, under real clients. `../patch` has the variants. */
+
 import { expect, it, onTestFinished } from "vitest";
 import { cli } from "../cli.ts";
 import { withClients } from "../drill/clients.ts";
 import { owner, steadyTraffic } from "../fleet.ts";
 import { bootOf, publish, traces, tracesOn } from "../patch/steps.ts";
+import { withoutSiteErrors } from "../planned/clients.ts";
 import { tiers, until } from "../system.ts";
 import { addContacts, waitForNoIncident } from "../truth/observers.ts";
 
@@ -19,7 +21,9 @@ it.skipIf(!tiers.includes("back"))(
     onTestFinished(contacts.close);
 
     const { attempts, ledger } = await withClients(async () =>
-      expect(await cli(0, "patch", ...machines, "--yes")).toContain("Patched 2 machines."),
+      expect(await withoutSiteErrors(() => cli(0, "patch", ...machines, "--yes"))).toMatch(
+        /Clients waited or failed: .*web\/http for.*Patched 2 machines\./s,
+      ),
     );
     expect(new Set(attempts.http.map(({ result }) => result))).toEqual(new Set(["served"]));
     expect(attempts.sql.map(({ result }) => result)).not.toContain("refused");

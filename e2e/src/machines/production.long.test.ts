@@ -55,8 +55,10 @@ async function expectProtected(): Promise<string> {
 /** The IDs of the risks that keep the fleet from being ready. */
 async function seriousRisks(): Promise<string[]> {
   const report = await runLocally(`${command(/^bulkhead doctor/)} --json || true`);
-  const { risks } = JSON.parse(report) as { risks: { id: string; severity: string }[] };
-  return risks.filter(({ severity }) => ["serious", "unchecked"].includes(severity)).map(({ id }) => id);
+  const { risks } = JSON.parse(report) as { risks: { id: string; severity: string; acceptance: unknown }[] };
+  return risks
+    .filter(({ severity, acceptance }) => !acceptance && ["serious", "unchecked"].includes(severity))
+    .map(({ id }) => id);
 }
 
 describe(`the path to production on fresh machines ${suite}`, () => {
@@ -120,6 +122,8 @@ describe(`the path to production on fresh machines ${suite}`, () => {
     const phrase = join(data, "passphrase");
     writeFileSync(phrase, "a long passphrase for the test", { mode: 0o600 });
     await runLocally(`bulkhead server backup ${data}.backup --passphrase-file ${phrase}`);
+    expect(await seriousRisks()).toEqual(["data:no-backup:sql"]);
+    await runLocally("bulkhead doctor --accept data:no-backup:sql --reason 'A test database'");
     expect(await seriousRisks()).toEqual([]);
     console.log(await runLocally(`${command(/^bulkhead drill/)} --yes`));
     await expectProtected();

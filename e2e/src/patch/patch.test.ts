@@ -1,4 +1,5 @@
 /** Patch runs with real apt upgrades and reboots, under real clients. Every update and reboot happens inside a lab node. */
+
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -16,6 +17,7 @@ import {
   webHosts,
 } from "../fleet.ts";
 import { OwnSystem } from "../own-system.ts";
+import { withoutSiteErrors } from "../planned/clients.ts";
 import { inClient, inNode, mutate, query, until } from "../system.ts";
 import { unblock, waitUntilChecked } from "../truth/path-faults.ts";
 import { bootOf, publish, sh, traces, tracesOn } from "./steps.ts";
@@ -127,7 +129,7 @@ describe("patching", () => {
         await sh("web-2", "systemctl restart bulkhead-agent; rm /srv/hold-update");
         await system.startController();
       };
-      const [output] = await Promise.all([cli(0, "patch", "--yes"), interruption()]);
+      const [output] = await Promise.all([withoutSiteErrors(() => cli(0, "patch", "--yes")), interruption()]);
       expect(output).toContain("Patched 6 machines.");
     });
     expect(Object.keys(front)).toEqual(["served"]);

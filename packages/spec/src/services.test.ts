@@ -1,6 +1,8 @@
 /** `uses` and `outsideCheck`, from the fleet file to the plan. */
+
 import { type Intent, type Plan, planFleet } from "@bulkhead/core/plan";
 import { sampleInventory } from "@bulkhead/core/plan/testing/sample";
+import { poolersOf } from "@bulkhead/core/pools";
 import { expect, test } from "vitest";
 import { formatFleet, locateRefusals, parseFleet } from "./index.ts";
 
@@ -90,6 +92,10 @@ test.each([
   ["outsideCheck: { observer: db-1 }", "", /^8: .*observers/],
   ["outsideCheck: { timeoutMs: 2s }", "", /^8: .*timeoutMs.*2000/],
   ["outsideCheck: { http: { status: 200 } }", "", /^8: .*path is missing/],
+  ["pgbouncer: { finishS: 40 }", "", /^8: .*maxPauseS/],
+  ["pgbouncer: { longTransactions: abort }", "", /^8: .*give-up/],
+  ["", "backup: { stanza: a, command: /bin/b }", /^17: .*only one source/],
+  ["", "backup: { stanza: --config }", /^17: .*name of a stanza/],
   ["outsideCheck: sometimes", "", /^8: .*true, false, or settings/],
 ])("%s%s is refused at its line", (rule, group, problem) => {
   expect(problems(fleet(rule, group))).toEqual([expect.stringMatching(problem)]);
@@ -115,3 +121,17 @@ test("a plan that changes a used service names its users", () => {
     );
   expect([messages(5432), messages(5433)]).toEqual([[], ["This plan changes data/sql, which web/http uses"]]);
 });
+
+test.each(["true", "{}", "{ sockets: /run/a, longTransactions: proceed }"])(
+  "pgbouncer: %s survives an export, and names each host",
+  (value) => {
+    const text = fleet(`uses: [Data/SQL]\n        pgbouncer: ${value}`);
+    expect(read(formatFleet(read(text)))).toEqual(read(text));
+    const next = plan(text, plan(fleet()).plan).plan;
+    expect(next?.changes).toEqual([]);
+    expect(poolersOf(next!, (id) => id === "data/sql")).toMatchObject(
+      ["web-1", "web-2"].map((node) => ({ node, addresses: ["10.77.0.50"], settings: { maxPauseS: 30 } })),
+    );
+    expect(poolersOf(next!, (id) => id === "data/other")).toEqual([]);
+  },
+);

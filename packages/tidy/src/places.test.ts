@@ -58,7 +58,13 @@ const places: readonly Place[] = [
   {
     what: "SQL is spoken",
     pattern: /from "pg(-copy-streams)?"/,
-    home: ["packages/db/", "packages/net/src/postgresql-check.ts", "apps/lab/", "e2e/"],
+    home: [
+      "packages/db/",
+      "packages/net/src/postgresql-check.ts",
+      "packages/net/src/pgbouncer-console.ts",
+      "apps/lab/",
+      "e2e/",
+    ],
     cure: "add a method to a store in packages/db",
   },
   {

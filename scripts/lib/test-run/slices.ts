@@ -91,6 +91,7 @@ function integration(name: string, title: string, args: readonly string[]): Part
 const [randomJobs, comparison] = ["approved-work.test.ts", "keepalived.lab.test.ts"];
 const shards = [1, 2, 3];
 const replicatedLab = { folder: "replicated", pairs: "replicated" };
+const plannedLab = { folder: "planned", pairs: "replicated" };
 const postgresqlLab = { folder: "postgresql", pairs: "replicated" };
 
 function onBareSystem(variant: string): Part[] {
@@ -210,6 +211,31 @@ export const slices: readonly Part[] = [
   ]),
   slice("drill", "Hard drills, and broken fencing", { folder: "drill", sharesData: true }),
   slice("patch", "Patch runs that are interrupted or go wrong", { folder: "patch", sharesData: true }),
+  slice("planned-pauses", "Pauses of PgBouncer, what a move leaves behind, and a new glibc", {
+    ...plannedLab,
+    files: ["pauses", "left-behind"],
+  }),
+  slice("planned-replica", "100 moves with a replica", { ...plannedLab, files: ["moves"] }),
+  slice("planned-shared-disk", "100 moves with a shared disk", {
+    ...plannedLab,
+    files: ["moves"],
+    pairs: "one",
+  }),
+  slice("planned-routine", "Checks of backups, and the guide to routine work", {
+    ...plannedLab,
+    files: ["backups", "routine"],
+    prepare: () =>
+      installPrograms(
+        {
+          pgbackrest: "pgbackrest",
+          certbot: "certbot",
+          pebble: "pebble",
+          sshd: "openssh-server",
+          haproxy: "haproxy",
+        },
+        "the guides",
+      ).then(() => true),
+  }),
   slice("crash", "A rollback whose controller is killed", { folder: "crash" }),
   ...halves("replica-faults", "Faults of a replicated pair", {
     ...replicatedLab,

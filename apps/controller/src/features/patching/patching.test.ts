@@ -1,9 +1,11 @@
 /** Patch runs on a real controller with simulated agents. Core tests the decisions, and e2e/src/patch real machines. */
+
 import type { JobView } from "@bulkhead/api";
 import { patchRuns } from "@bulkhead/core/fields";
 import type { PatchPlan } from "@bulkhead/core/patching";
 import type { PatchReport } from "@bulkhead/protocol";
-import { beforeAll, expect, it } from "vitest";
+import { beforeAll, expect, it, onTestFinished, vi } from "vitest";
+import { Health } from "../../base/health.ts";
 import { commandLine } from "../../testing/command-line.ts";
 import { fleetYaml } from "../../testing/fleet-file.ts";
 import { ruleView, wlbsStatus } from "../../testing/statuses.ts";
@@ -86,6 +88,16 @@ it("refuses old agents and missing scripts in the plan, and starts nothing", asy
   expect((await story.rig.mutate("patch.plan", { update: "script", script: "a; reboot" })).status).toBe(400);
   expect((await story.rig.mutate("patch.start", { targets: ["web"], endAt: 1 })).status).toBe(422);
   expect((await story.rig.mutate("patch.plan", { targets: ["wbe"] })).status).toBe(404);
+});
+
+it("takes no machine while the controller cannot store its state", async () => {
+  const fault = vi.spyOn(Health.prototype, "message", "get").mockReturnValue("The disk is full.");
+  onTestFinished(() => fault.mockRestore());
+  const id = await start({ targets: ["web-1"] });
+  await eventually(async () => expect((await job(id)).steps[0]?.message).toBe("The disk is full."));
+  await story.rig.mutate("jobs.cancel", { id });
+  await eventually(async () => expect((await job(id)).state).toBe("canceled"));
+  expect(sent("web-1")).not.toContain("wlbs.drainstop");
 });
 
 it("keeps a scheduled run for the roles that may operate its clusters", async () => {

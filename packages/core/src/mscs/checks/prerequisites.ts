@@ -43,13 +43,14 @@ function obstaclesOf(policy: MscsPolicy, nodes: readonly NodeReadiness[]): Obsta
   ].filter(mayRun);
 }
 
-function gapOf({ node, group, text, fix, isCertain, effect, about, awaitsUpgrade }: Obstacle): Gap {
+function gapOf({ node, group, text, fix, repair, isCertain, effect, about, awaitsUpgrade }: Obstacle): Gap {
   const failure = `${isCertain ? "cannot" : "may fail to"} ${group === null ? "fence its peer" : `start ${group}`}`;
   return {
     level: isCertain ? "fault" : "warning",
     key: `obstacle ${node} ${group ?? ""}`,
     cause: `${node} ${effect ?? failure}: ${text}`,
     found: text,
+    ...(repair && { repair }),
     fix,
     node,
     group: group ?? undefined,

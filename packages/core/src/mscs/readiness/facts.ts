@@ -3,6 +3,7 @@
  * reports together.
  */
 import * as z from "zod";
+import type { Repair } from "../../fixes/fix.ts";
 import { count, longValue, name, rows, sentence } from "../../fleet/schema-parts.ts";
 
 /** A missing prerequisite on this node. `text` and `fix` are sentences without the final period. */
@@ -23,6 +24,7 @@ export interface Obstacle extends MissingPrerequisite {
   /** See `Gap`. */
   about?: string;
   awaitsUpgrade?: string;
+  repair?: Repair | undefined;
 }
 
 /** A resource that runs as its own user on a shared disk. */

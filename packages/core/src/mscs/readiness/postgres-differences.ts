@@ -1,4 +1,5 @@
 /** Finds what would break a PostgreSQL server's clients after a takeover, although the standby has all the data. */
+import { fixWith } from "../../fixes/fix.ts";
 import type { MscsPolicy } from "../types.ts";
 import type { Obstacle } from "./facts.ts";
 import {
@@ -13,7 +14,7 @@ import { postgresSettings, withheldValue } from "./postgres-settings.ts";
 
 /** Certain unless it says otherwise. */
 type Difference = Pick<Obstacle, "node" | "text" | "fix"> &
-  Partial<Pick<Obstacle, "isCertain" | "effect" | "awaitsUpgrade">>;
+  Partial<Pick<Obstacle, "isCertain" | "effect" | "awaitsUpgrade" | "repair">>;
 type Both = Servers & { primary: NodeServer; standby: NodeServer };
 
 const comparisons = [versions, settings, customSettings, accessRules, certificates, requirements];
@@ -79,11 +80,15 @@ function versions({ primary, standby }: Both): Difference[] {
     const text = `It has ${name} ${found}, but ${primary.node} has ${wanted}`;
     if (name === "PostgreSQL") return [{ node, text, fix: "Install the same version on both nodes" }];
     const older = found.localeCompare(wanted, "en", { numeric: true }) < 0 ? node : primary.node;
+    const then = older === node ? "" : ` ${reindexText(node)}`;
+    const { fix, repair } =
+      fixWith`To upgrade ${older} too, ${{ kind: "show", what: "maintenance", name: older }}.${then}`;
     return [
       {
         node,
         text: `${text}. With another collation version, indexes on text can return wrong results`,
-        fix: `Upgrade ${older} too, starting with bulkhead maintain ${older}${older === node ? "" : `. ${reindexText(node).slice(0, -1)}`}`,
+        fix: (fix ?? "").replace(/\.$/, ""),
+        repair,
         awaitsUpgrade: older,
       },
     ];

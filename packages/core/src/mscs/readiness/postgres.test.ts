@@ -3,6 +3,7 @@ import { setupGaps } from "../checks/catalog.ts";
 import { gapText } from "../checks/check.ts";
 import { prerequisiteChecks } from "../checks/prerequisites.ts";
 import { sampleCommon, sampleGroup, samplePair } from "../testing/sample.ts";
+import { samplePostgres as plain } from "../testing/sample-facts.ts";
 import type { MscsResource } from "../types.ts";
 import type { PostgresFacts } from "./facts.ts";
 import { postgresProblems } from "./postgres-problems.ts";
@@ -11,25 +12,6 @@ import { reportedSetting } from "./postgres-settings.ts";
 
 type Change = Partial<PostgresFacts>;
 type Case = [primary: Change, standby: Change | null, expected: RegExp];
-
-const plain: PostgresFacts = {
-  group: "sql",
-  resource: "db",
-  isPrimary: false,
-  versions: {},
-  settings: {},
-  sharedSettings: [],
-  rules: { hba: [], replication: [], ident: [] },
-  certificate: null,
-  clientAuthorities: null,
-  requirements: [],
-  faults: [],
-  unchecked: [],
-  unloggedIn: [],
-  slots: [],
-  commitModes: [],
-  isArchivingFailing: false,
-};
 
 /** A standby of null has a released agent. */
 function judge(type: string, primary: Change, standby: Change | null): string {

@@ -1,4 +1,5 @@
 /** Test fixtures: `mscs.inspect` responses from the healthy machines of the sample pair. */
+import { type PostgresFacts } from "../readiness/facts.ts";
 import type { NodeFacts, SystemFacts, WitnessFacts } from "../validation/node-facts.ts";
 
 function system(node: string, change: Partial<SystemFacts> = {}): SystemFacts {
@@ -81,3 +82,22 @@ export function sampleWitnessFacts(change: Partial<WitnessFacts> = {}): WitnessF
     ...change,
   };
 }
+
+export const samplePostgres: PostgresFacts = {
+  group: "sql",
+  resource: "db",
+  isPrimary: false,
+  versions: {},
+  settings: {},
+  sharedSettings: [],
+  rules: { hba: [], replication: [], ident: [] },
+  certificate: null,
+  clientAuthorities: null,
+  requirements: [],
+  faults: [],
+  unchecked: [],
+  unloggedIn: [],
+  slots: [],
+  commitModes: [],
+  isArchivingFailing: false,
+};

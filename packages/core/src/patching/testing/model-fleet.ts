@@ -48,6 +48,8 @@ export class ModelFleet {
   unconfirmed: string | null = null;
   /** Called when a node runs its health checks on request. */
   onHealthCheck: () => void = () => {};
+  /** Null for the first machine of a job. */
+  known: string[] | null = [];
   isCanceled = false;
   isFinished = false;
   /** Every action that changed something, such as `patch.start web-1`. */
@@ -117,7 +119,11 @@ export class ModelFleet {
     change: Partial<PatchSettings> = {},
     each: (progress: Progress | null) => boolean | void = () => {},
   ): Extract<Decision, { kind: "end" }> {
-    const fixed = { settings: { ...defaultSettings, ...change }, clusters: ["web", "data"], known: [] };
+    const fixed = {
+      settings: { ...defaultSettings, ...change },
+      clusters: ["web", "data"],
+      known: this.known,
+    };
     let [watch, watchedSince] = [emptyWatch, this.now];
     for (let turns = 0; turns < 10_000; turns += 1) {
       if (each(this.progress)) [watch, watchedSince] = [emptyWatch, this.now];

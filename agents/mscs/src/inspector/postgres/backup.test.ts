@@ -1,0 +1,16 @@
+import { expect, it } from "vitest";
+import { fromCommand } from "./backup.ts";
+
+it.each([
+  ["1700000000\n", 0, "ok"],
+  ["\uFEFF2023-11-14T23:13:20+01:00\r\n", 0, "ok"],
+  ["Reading the catalog\n2023-11-14 22:13:20+00\n\n", 0, "ok"],
+  ["", 0, "none"],
+  ["1700000000", 1, "failed"],
+  ["1700000000000", 0, "unreadable"],
+  ["2999-01-01", 0, "unreadable"],
+  ["backup 7", 0, "unreadable"],
+])("reads the output %j with exit code %d as %s", async (stdout, code, result) => {
+  const report = await fromCommand(async () => ({ code, stdout, stderr: "" }), ["/bin/last"]);
+  expect(report).toMatchObject({ result, at: result === "ok" ? 1.7e12 : null });
+});
