@@ -30,7 +30,7 @@ export const isPaused = async (host: string): Promise<boolean> =>
 
 interface Result {
   transactions: number;
-  /** pgbench gives up a client at its first error. */
+  /** pgbench gives up a client at its first error. Newer versions of PgBouncer also send notices, which are left out. */
   errors: string[];
   longestMs: number;
 }
@@ -56,7 +56,7 @@ export async function withPgbench(action: () => Promise<unknown>, hosts = webHos
       ]);
   }
   const errors = (
-    await Promise.all(hosts.map((host) => outputOf(host, ["cat", "/tmp/pgbench.errors"])))
+    await Promise.all(hosts.map((host) => outputOf(host, ["sed", "/^NOTICE:/d", "/tmp/pgbench.errors"])))
   ).filter(Boolean);
   const summary = "awk '$3 > max { max = $3 } END { print NR, max / 1000 - 30 }' /tmp/pgbench_log.*";
   const logs = await Promise.all(

@@ -36,7 +36,8 @@ export class PoolSessions {
   async #ask(pooler: Pooler, step: PoolRequest["step"]): Promise<PoolAnswer> {
     const { hub } = this.#options;
     const { node, socket, addresses, settings } = pooler;
-    if (!hub.isOnline(node)) return { pooler, error: "the agent is unreachable" };
+    const unreachable = { pooler, error: "the agent is unreachable" };
+    if (!hub.isOnline(node)) return unreachable;
     if (!canPausePools(this.#options, node)) return { pooler, error: "the agent is too old" };
     const [finishMs, maxPauseMs] = [settings.finishS * 1000, settings.maxPauseS * 1000];
     const request: PoolRequest = {
@@ -54,6 +55,7 @@ export class PoolSessions {
       args: { request: JSON.stringify(request) },
       timeoutMs,
     });
+    if (code !== "ok" && !hub.isOnline(node)) return unreachable;
     if (code !== "ok")
       return {
         pooler,
