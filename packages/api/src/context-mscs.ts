@@ -1,5 +1,5 @@
 /** The `mscs` part of the API context: commands, what-if, history, drift, adoption and validation. */
-import { type Field, type LongTransactionChoice, type Refusal } from "@bulkhead/core/fleet";
+import type { Field, LongTransactionChoice, Refusal } from "@bulkhead/core/fleet";
 import type {
   AdoptionReport,
   FailoverRecord,

@@ -4,16 +4,16 @@
  */
 import type { NodePlatform, Refusal, ValuesOf } from "@bulkhead/core/fleet";
 import type { MaintenanceWindow } from "@bulkhead/core/incidents";
-import {
-  type ClusterView,
-  type FailoverRecord,
-  type Loss,
-  type MscsGroup,
-  type MscsNetwork,
-  type MscsPolicy,
-  type MscsStatus,
-  type PairOperation,
-  type Protection,
+import type {
+  ClusterView,
+  FailoverRecord,
+  Loss,
+  MscsGroup,
+  MscsNetwork,
+  MscsPolicy,
+  MscsStatus,
+  PairOperation,
+  Protection,
 } from "@bulkhead/core/mscs";
 import type { Problem } from "@bulkhead/core/problems";
 import type { Service } from "@bulkhead/core/services";

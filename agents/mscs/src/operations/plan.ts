@@ -1,11 +1,11 @@
 /** The plan for a command: its steps, and the cleanup that must always run. */
-import {
-  type CibModel,
-  type ClusterView,
-  type CommandProgress,
-  type GroupMove,
-  type MscsPolicy,
-  type PairCommand,
+import type {
+  CibModel,
+  ClusterView,
+  CommandProgress,
+  GroupMove,
+  MscsPolicy,
+  PairCommand,
 } from "@bulkhead/core/mscs";
 import type { PacemakerActions } from "@bulkhead/pacemaker";
 

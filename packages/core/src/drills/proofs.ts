@@ -19,12 +19,15 @@ export interface StoredProofs {
 
 const fingerprintOf = (value: unknown): number => fnv1a(canonicalJson(value));
 
-/** By service ID. A change to another rule or group of the cluster does not count. */
+/** By service ID. A change to another rule or group of the cluster does not count, and neither do settings that no failover reads. */
 export function serviceFingerprints(policy: WlbsPolicy | MscsPolicy): Record<string, number> {
   const shared = fingerprintOf({ ...policy, rules: undefined, groups: undefined });
   const parts = "rules" in policy ? policy.rules : policy.groups;
   return Object.fromEntries(
-    parts.map((part) => [serviceId(policy.cluster, part.name), fingerprintOf([shared, part])]),
+    parts.map((part) => [
+      serviceId(policy.cluster, part.name),
+      fingerprintOf([shared, { ...part, unit: undefined, backup: undefined }]),
+    ]),
   );
 }
 

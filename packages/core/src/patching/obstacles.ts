@@ -6,7 +6,7 @@ import { groupsNeedingTwoNodes, possibleOwnersOf, postgresResources } from "../m
 import { type Service, serviceSentence } from "../services/index.ts";
 import { groupsOn, type Machine, type PairState, type PatchFleet, pairsOf, servicesOf } from "./fleet.ts";
 import { keepalivedObstacle } from "./keepalived.ts";
-import { type PatchSettings } from "./request.ts";
+import type { PatchSettings } from "./request.ts";
 
 type Obstacle = RefusalText;
 

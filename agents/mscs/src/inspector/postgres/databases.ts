@@ -1,7 +1,7 @@
 /** Tracks what each database of a primary contains, and looks into one again only if it may have changed. */
 
 import { basename } from "node:path";
-import { type PostgresFacts } from "@bulkhead/core/mscs";
+import type { PostgresFacts } from "@bulkhead/core/mscs";
 import type { Execute } from "@bulkhead/pacemaker";
 import { shell } from "./access.ts";
 import type { CatalogNeeds } from "./needs.ts";

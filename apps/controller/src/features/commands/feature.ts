@@ -8,7 +8,7 @@ import type { JobsFeature } from "../jobs/feature.ts";
 import type { KeyRotationFeature } from "../key-rotation/feature.ts";
 import type { NodesFeature } from "../nodes/feature.ts";
 import type { PeopleFeature } from "../people/feature.ts";
-import { type PoolsFeature } from "../pools/feature.ts";
+import type { PoolsFeature } from "../pools/feature.ts";
 import type { ServiceHistoryFeature } from "../service-history/feature.ts";
 import type { ServicesFeature } from "../services/feature.ts";
 import { mscsService } from "./mscs/service.ts";

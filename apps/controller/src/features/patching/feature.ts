@@ -8,7 +8,7 @@ import type { JobsFeature } from "../jobs/feature.ts";
 import type { MaintenanceFeature } from "../maintenance/feature.ts";
 import type { NodesFeature } from "../nodes/feature.ts";
 import type { SecretsFeature } from "../secrets/feature.ts";
-import { type ServiceHistoryFeature } from "../service-history/feature.ts";
+import type { ServiceHistoryFeature } from "../service-history/feature.ts";
 import type { ServicesFeature } from "../services/feature.ts";
 import type { StatusFeature } from "../status/feature.ts";
 import { Halts } from "./halts.ts";

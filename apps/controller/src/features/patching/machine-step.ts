@@ -15,7 +15,7 @@ import {
 } from "@bulkhead/core/patching";
 import { allows, coversCluster, type Grant } from "@bulkhead/core/people";
 import type { Db, JobRow, JobStepRow } from "@bulkhead/db";
-import { type Health } from "../../base/health.ts";
+import type { Health } from "../../base/health.ts";
 import type { Job, StepResult, StepStatus } from "../jobs/job-kind.ts";
 import { type CredentialsOptions, currentGrant } from "../people/credentials.ts";
 import { type InterruptionOptions, interruptionsOf } from "./interruptions.ts";

@@ -1,7 +1,7 @@
 /** The stored state of a patch run. Its job has one step per machine. */
 
 import type { Actor } from "@bulkhead/api";
-import { type RecordedInterruption } from "@bulkhead/core/history";
+import type { RecordedInterruption } from "@bulkhead/core/history";
 import {
   canDrain,
   type Machine,

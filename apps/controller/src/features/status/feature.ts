@@ -3,7 +3,7 @@
 import type { Problem } from "@bulkhead/core/problems";
 import type { Base, Feature } from "../../base/feature.ts";
 import type { AgentUpdatesFeature } from "../agent-updates/feature.ts";
-import { type BackupsFeature } from "../backups/feature.ts";
+import type { BackupsFeature } from "../backups/feature.ts";
 import type { DeploymentsFeature } from "../deployments/feature.ts";
 import type { HistoryFeature } from "../history/feature.ts";
 import type { KeyRotationFeature } from "../key-rotation/feature.ts";

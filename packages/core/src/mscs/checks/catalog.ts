@@ -1,5 +1,5 @@
 /** Every check of a pair, in the order in which its results are shown. Add a check to the list of its topic. */
-import { type Loss } from "../readiness/postgres-problems.ts";
+import type { Loss } from "../readiness/postgres-problems.ts";
 import type { Gap, PairCheck, PairSetup } from "./check.ts";
 import { clusterChecks } from "./cluster.ts";
 import { fencingChecks } from "./fencing.ts";

@@ -3,7 +3,7 @@
 import type { Fix, Repair } from "../../fixes/fix.ts";
 import type { ClusterView } from "../live/view.ts";
 import type { Readiness } from "../readiness/facts.ts";
-import { type Loss } from "../readiness/postgres-problems.ts";
+import type { Loss } from "../readiness/postgres-problems.ts";
 import type { MscsPolicy } from "../types.ts";
 import type { Inspection } from "../validation/facts.ts";
 import type { ValidationTest } from "../validation/report.ts";

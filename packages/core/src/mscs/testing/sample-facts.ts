@@ -1,5 +1,5 @@
 /** Test fixtures: `mscs.inspect` responses from the healthy machines of the sample pair. */
-import { type PostgresFacts } from "../readiness/facts.ts";
+import type { PostgresFacts } from "../readiness/facts.ts";
 import type { NodeFacts, SystemFacts, WitnessFacts } from "../validation/node-facts.ts";
 
 function system(node: string, change: Partial<SystemFacts> = {}): SystemFacts {

@@ -23,7 +23,7 @@ import { type CommandResult, readPairOperation } from "@bulkhead/protocol";
 import { eventBy } from "../../../base/audit-events.ts";
 import { bestView, nodeReports } from "../../../base/reports/pair-reports.ts";
 import { controllerActor } from "../../deployments/apply.ts";
-import { type PausedOperation } from "../../pools/paused-operation.ts";
+import type { PausedOperation } from "../../pools/paused-operation.ts";
 import { quorateReports } from "../../status/mscs/protection.ts";
 import { affectedUsers, warningsWithUsers } from "../affected-users.ts";
 import { auditCommand, auditRefusals } from "../outcomes.ts";

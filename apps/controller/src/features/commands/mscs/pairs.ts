@@ -18,7 +18,7 @@ import type { JobRunner } from "../../jobs/job-runner.ts";
 import type { Confirmations } from "../../nodes/confirmations.ts";
 import type { AgentHub } from "../../nodes/links/hub.ts";
 import type { SafetyCheck } from "../../nodes/safety-check.ts";
-import { type PoolsFeature } from "../../pools/feature.ts";
+import type { PoolsFeature } from "../../pools/feature.ts";
 import type { PeriodLog } from "../../service-history/period-log.ts";
 import type { ServiceVerifier } from "../../services/feature.ts";
 import type { Observers } from "../../services/observers.ts";
