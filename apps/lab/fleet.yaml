@@ -10,8 +10,8 @@ wlbs:
       web-2: { id: 2, interface: eth0, dedicatedIp: 10.77.0.2/24 }
       web-3: { id: 3, interface: eth0, dedicatedIp: 10.77.0.3/24 }
     rules:
-      http: { ports: 80, protocol: tcp, affinity: none, probe: { http: { path: /healthz } }, uses: [data/sql] }
-      admin: { ports: 8081, protocol: tcp, mode: single, priorities: { web-1: 1, web-2: 2, web-3: 3 }, forwardLocal: true }
+      http: { ports: 80, protocol: tcp, unit: nginx.service, affinity: none, probe: { http: { path: /healthz } }, uses: [data/sql] }
+      admin: { ports: 8081, protocol: tcp, unit: nginx.service, mode: single, priorities: { web-1: 1, web-2: 2, web-3: 3 }, forwardLocal: true }
 mscs:
   data:
     nodes: [db-1, db-2]

@@ -58,6 +58,7 @@ import { withUnsealed } from "./sealed-arguments.ts";
 import type { LoadModule, ModuleName, ReadPolicy } from "./service-modules.ts";
 import { localAddresses, type SystemReader } from "./system.ts";
 import { watchFrontUnits } from "./systemd/front-units-watch.ts";
+import { restartUnit } from "./systemd/restart-unit.ts";
 import type { Systemctl } from "./systemd/systemctl.ts";
 import type { UpdateHandler } from "./update/update-handler.ts";
 
@@ -110,7 +111,7 @@ export interface AgentOptions {
   /** Omitted if this agent must not update or reboot its machine. */
   handlePatch?: PatchHandler;
   /** Omitted in tests that need no machine. */
-  readUsage?(): UsageReport;
+  readUsage?(skipsUpdates: boolean): UsageReport;
   /** Test override for the link client. */
   connect?: (options: LinkClientOptions) => LinkClient;
   /** Test override for the default intervals. */
@@ -276,13 +277,15 @@ export class Agent {
       if (verb === "node.inspect") return await inspectMachine(args.query ?? "");
       if (verb === "node.survey") return await surveyMachine(this.#options.paths.root, args.address);
       if (verb === "node.pools") return await handlePools(args.request ?? "");
-      if (verb === "node.logs") return await readLogs(args.query ?? "");
+      if (verb === "node.logs") return await readLogs(args.query ?? "", this.#policies.readableUnits);
+      if (verb === "node.restartUnit")
+        return await restartUnit(args.unit ?? "", this.#policies.frontPolicy, this.#options.systemctl);
       if (verb === "node.observe") {
         if (args.depth === "health") await this.#policies.observe("health");
         return { code: "ok", message: "" };
       }
       if (verb === "node.usage")
-        return { code: "ok", message: "", data: this.#options.readUsage?.() ?? null };
+        return { code: "ok", message: "", data: this.#options.readUsage?.(args.updates === "skip") ?? null };
       if (verb === "outside.check") return await this.#checkFromOutside(args.checks ?? "");
       if (verb === "node.update") return await this.#update(args.order ?? "");
       if (verb.startsWith("patch.")) return (await this.#options.handlePatch?.(verb, args)) ?? cannotPatch;

@@ -79,7 +79,7 @@ describe.skipIf(!tiers.includes("front"))("the state of a port rule", () => {
     await expectService("http", "unknown", /has never passed .*404.* on web-1, web-2 and web-3/);
     expect(await servesHttp(80)).toBe(true);
     await systemctl(webHosts, "stop", "nginx");
-    await expectService("http", "down", /no host passes the health check/);
+    await expectService("http", "down", /nginx.service fails the health check on every host/);
   });
 
   it("is unknown, and then an error, while all agents hang", async () => {

@@ -69,7 +69,7 @@ describe.skipIf(!tiers.includes("front"))("front tier commands", { tags: "long" 
       await command(0, "enable", "web", "all:80");
       await until("all hosts to serve", () => servedBy(webHosts));
     });
-    const warning = /Warning: This leaves web port 80 without a working host \(web-1 and web-2: /;
+    const warning = /Warning: This leaves web\/http without a working host \(web-1 and web-2: /;
     for (const host of ["web-1", "web-2"])
       expect(await command(0, "disable", `web:${host}`, "all:80")).not.toContain("Warning");
     await until("only web-3 to serve port 80", async () =>

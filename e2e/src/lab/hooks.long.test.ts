@@ -82,7 +82,7 @@ describe.skipIf(!tiers.includes("back"))("on hosts with systemd", () => {
 
     await expect
       .poll(problems, patiently)
-      .toContain("Hook /root/notify of rule admin failed on web-2 in state serving: timed out after 30 s");
+      .toContain("Hook /root/notify of web/admin failed on web-2 in state serving: timed out after 30 s");
     await expectNotified("MASTER", "MASTER BACKUP", "");
     expect([
       await sleepers(),

@@ -66,7 +66,7 @@ describe.skipIf(!tiers.includes("back"))("outside checks", () => {
     const pages = notifications.filter(
       ({ contact, type }) => contact === "errors" && type === "incident.begin",
     );
-    expect(pages.map(({ title }) => title)).toEqual([expect.stringMatching(/sql on data is down/)]);
+    expect(pages.map(({ title }) => title)).toEqual([expect.stringMatching(/data\/sql is down/)]);
     expect(await owner()).toBe(before);
   });
 

@@ -62,7 +62,7 @@ describe.skipIf(!tiers.includes("front")).each(["multicast", "direct"])("a port 
     const started = sessions(4);
     await inNode("web-3", ["bulkhead-agent", "wlbs", "start"]);
     expect(await started).toEqual({ hosts: ["web-1", "web-2"], strays: [] });
-    await findings(/probe-fails: web-3 takes no new clients of files/);
+    await findings(/probe-fails: web-3 takes no new clients of web\/files/);
     expect(await sessions(1)).toEqual({ hosts: ["web-1", "web-2"], strays: [] });
   }, 120_000);
 

@@ -233,7 +233,7 @@ describe("patching", () => {
     expect(await cli(1, "patch", "web-2", "--script", "break", "--yes")).toContain("break does not exist");
     await addScript("web-2", "break", "systemctl stop nginx");
     const output = await cli(1, "patch", "web-2", "--script", "break", "--health-timeout", "15s", "--yes");
-    expect(output).toContain("web-2 is not healthy after 15 s. web-2 does not serve web port 80");
+    expect(output).toContain("web-2 is not healthy after 15 s. web-2 does not serve web/http");
     expect(await hostStates()).toEqual(["converged", "stopped", "converged"]);
     await sh("web-2", "systemctl start nginx");
     await startAgain("web-2");

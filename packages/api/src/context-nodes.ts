@@ -1,8 +1,8 @@
-/** The `nodes` and `agentUpdates` parts of the API context. */
-import { type LogLine, type MachineRole, type Refusal } from "@bulkhead/core/fleet";
+/** The `nodes`, `units` and `agentUpdates` parts of the API context. */
+import type { LogLine, MachineRole, Refusal } from "@bulkhead/core/fleet";
 import type { Problem } from "@bulkhead/core/problems";
-import { type FenceTestResult, type FencingAnswers, type SurveyedMachine } from "@bulkhead/core/proposal";
-import type { Actor, Missing } from "./context.ts";
+import type { FenceTestResult, FencingAnswers, SurveyedMachine } from "@bulkhead/core/proposal";
+import type { Actor, CommandOutcome, Missing } from "./context.ts";
 import type { NodeSnapshot } from "./snapshot.ts";
 
 export interface TokenRequest {
@@ -132,6 +132,23 @@ export interface NodesContext {
   usage(names: readonly string[]): Promise<NodeUsage[]>;
   /** Refusal: B-node-logs. */
   logs(query: LogQuery): Promise<NodeLogs | { refusals: Refusal[] } | Missing>;
+}
+
+export interface RestartRequest {
+  cluster: string;
+  unit: string;
+  /** Null for all hosts on which the unit fails. */
+  host: string | null;
+  /** Required for a host on which the unit works and has clients. */
+  confirm: boolean;
+}
+
+export interface UnitsContext {
+  /** An outcome is `ok` only once the host's checks pass again. Refusals: B-restart-unit, B-confirm. */
+  restart(
+    actor: Actor,
+    request: RestartRequest,
+  ): Promise<CommandOutcome[] | { refusals: Refusal[] } | Missing>;
 }
 
 export interface AgentUpdatesContext {

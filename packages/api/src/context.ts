@@ -21,7 +21,7 @@ import type { IncidentsContext } from "./context-incidents.ts";
 import type { JobsContext } from "./context-jobs.ts";
 import type { MaintenanceContext } from "./context-maintenance.ts";
 import type { MscsContext } from "./context-mscs.ts";
-import type { AgentUpdatesContext, NodesContext } from "./context-nodes.ts";
+import type { AgentUpdatesContext, NodesContext, UnitsContext } from "./context-nodes.ts";
 import type { PatchContext } from "./context-patch.ts";
 import type { PeopleContext } from "./context-people.ts";
 import type { SecretsContext } from "./context-secrets.ts";
@@ -300,6 +300,7 @@ export interface ApiContext {
   };
   history: HistoryContext;
   nodes: NodesContext;
+  units: UnitsContext;
   agentUpdates: AgentUpdatesContext;
   controllers: ControllersContext;
   doctor: DoctorContext;

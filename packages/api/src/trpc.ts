@@ -5,11 +5,13 @@
  * A refused plan is a normal result (`PlanView.report.refusals`), and so is a command that a node refuses (`CommandOutcome.refusal`).
  * Every other refusal is an error with status 409 (conflict with the current state) or 422 (invalid input), listed in `data.refusals`.
  */
+
 import { didYouMean, type Refusal } from "@bulkhead/core/fleet";
 import { authStepRefusals, grantText, may, type Permission, refuseRole } from "@bulkhead/core/people";
 import { initTRPC, TRPCError } from "@trpc/server";
 import type { ApiContext, Caller } from "./context.ts";
 import { isDisruptive } from "./disruptive-calls.ts";
+import { withoutLogs } from "./limits/logs.ts";
 import { limitedServices, type Reach } from "./limits/reach.ts";
 import { maskedServices } from "./masked-services.ts";
 import { forbid, RefusalError } from "./refusal-error.ts";
@@ -74,8 +76,9 @@ export function needs(permission: Permission, reach: Reach) {
       };
       admit(actor);
       const { clusters } = actor;
-      const services =
+      const own =
         clusters === null ? ctx : limitedServices(ctx, clusters, { reach, input: await getRawInput() });
+      const services = may(actor.role, "operate") ? own : withoutLogs(own);
       // Creating a token or an account would bypass the second-factor check.
       const isAsked = type === "mutation" && actor.owes === "proof";
       if (isAsked && (permission === "people" || (await isDisruptive(ctx, path, await getRawInput()))))

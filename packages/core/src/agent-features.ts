@@ -14,6 +14,8 @@ export const patchRuns = "patch runs";
 export const drills = "drills";
 /** The command `node.logs`. */
 export const nodeLogs = "node logs";
+/** The command `node.restartUnit`. */
+export const unitRestarts = "restarts of units";
 /** The command `node.usage`. */
 export const nodeUsage = "node usage";
 /** The command `node.inspect`. */
@@ -37,6 +39,7 @@ export const supportedFeatures: readonly string[] = [
     patchRuns,
     drills,
     nodeLogs,
+    unitRestarts,
     nodeUsage,
     nodeInspection,
     nodeSurvey,

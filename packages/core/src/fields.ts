@@ -3,6 +3,7 @@ export * from "./agent-features.ts";
 export * from "./mscs/commands/table.ts";
 export * from "./mscs/fields.ts";
 export * from "./mscs/resources/types.ts";
+export * from "./node-units.ts";
 export * from "./wlbs/commands.ts";
 export * from "./wlbs/fields.ts";
 export * from "./wlbs/keepalived.ts";

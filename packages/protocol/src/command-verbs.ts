@@ -50,11 +50,12 @@ const patchVerbs = ["patch.check", "patch.start", "patch.status", "patch.reboot"
  * - `node.logs`: `query` is a `JournalQuery` as JSON. Returns a `JournalPage`. Only for agents that support `nodeLogs`.
  * - `node.observe`: does nothing but name a stamp. With `depth` "health", it first runs its checks again. Only for agents whose
  *   reports have stamps.
+ * - `node.restartUnit`: restarts `unit`, which a port rule of the applied policy must name. Only for agents that support `unitRestarts`.
  * - `node.survey` and `mscs.testDevice`: only for agents that support `nodeSurvey`. The first returns a `Survey`, optionally of an
  *   `address`. The second asks a fence `device`, given as JSON, whether `target` is on. `sealed` has its password.
  * - `node.update`: `order` is the signed update command as JSON. Only for agents whose inventory includes `release`.
  *   The response confirms that the update has started, and the next inventory has the outcome.
- * - `node.usage`: returns a `UsageReport`. Only for agents that support `nodeUsage`.
+ * - `node.usage`: returns a `UsageReport`, without counting updates if `updates` is "skip". Only for agents that support `nodeUsage`.
  * - `outside.check`: `checks` is a list of `OutsideCheck` as JSON. Returns a `CheckResult` for each. Only for agents that
  *   understand `outsideChecks`.
  */
@@ -69,6 +70,7 @@ export const commandVerbs = [
   "node.logs" as const,
   "node.observe" as const,
   "node.pools" as const,
+  "node.restartUnit" as const,
   "node.survey" as const,
   "node.update" as const,
   "node.usage" as const,

@@ -220,7 +220,8 @@ it("inside core, wlbs and mscs never meet, and only plan sees both", () => {
     problems: ["fixes", "fleet"],
     incidents: ["audit", "fleet", "format", "mscs", "problems", "services", "wlbs"],
     contacts: ["fleet", "format", "incidents"],
-    "fields.ts": ["wlbs", "mscs", "agent-features.ts"],
+    "fields.ts": ["wlbs", "mscs", "agent-features.ts", "node-units.ts"],
+    "node-units.ts": ["fleet", "plan", "probes", "wlbs"],
     "agent-features.ts": ["fleet", "wlbs", "mscs"],
     "schema.ts": ["evidence", "fleet", "wlbs", "mscs", "outside", "doctor", "pools", "proposal"],
     pools: ["fleet", "format", "mscs", "plan"],
@@ -299,7 +300,7 @@ function folderIn(base: string, name: string): string | null {
 }
 
 it("reads every kind of import", () => {
-  const text = `import a from "a";\nimport type { B } from "b";\nimport { type C, type D } from "c";\nimport { type E, f } from "e";\nexport * from "g";\nimport "h";\nawait import("i");`;
+  const text = `import a from "a";\nimport type { B } from "b";\nimport type { C, D } from "c";\nimport { type E, f } from "e";\nexport * from "g";\nimport "h";\nawait import("i");`;
   expect(importsOf(text).map(({ target, isType }) => `${target}${isType ? "!" : ""}`)).toEqual([
     "a",
     "b!",

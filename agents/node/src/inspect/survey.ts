@@ -1,7 +1,7 @@
 /** Handles `node.survey`: what this machine could serve. It changes nothing. */
 
 import { get } from "node:http";
-import { canonicalAddress, inSubnet, isIpv4 } from "@bulkhead/core/fleet";
+import { canonicalAddress, inSubnet, isIpv4, isServerUnit } from "@bulkhead/core/fleet";
 import type { Survey } from "@bulkhead/core/proposal";
 import type { CommandResult } from "@bulkhead/protocol";
 import { whoAnswers } from "../keepalived/network.ts";
@@ -26,7 +26,11 @@ export async function surveyMachine(root: string, asked = ""): Promise<CommandRe
   const servers = found.filter((server) => ["*", wildcard, address].includes(server.address));
   const data: Survey = {
     preparedFor: preparedServices(root),
-    servers: servers.map(({ port, program }) => ({ port, program })),
+    servers: servers.map(({ port, program, unit, state }) => ({
+      port,
+      program,
+      ...(state !== "unknown" && isServerUnit(unit) && { unit }),
+    })),
     hasHomePage: servers.some(({ port }) => port === 80) && (await hasHomePage()),
     postgresql: postgresClusters(root),
     addressHolder: answers[0]?.mac ?? null,

@@ -29,7 +29,7 @@ function ask(entries: Buffer[], query: Partial<JournalQuery> = {}, ending = "") 
   writeFileSync(`${program}.out`, Buffer.concat(entries.toReversed()));
   writeFileSync(program, `#!/bin/sh\necho "$@" >"$0.args"\ncat "$0.out"\n${ending}`, { mode: 0o755 });
   const whole = { units: ["app.service"], lines: 100, since: null, until: null, ...query };
-  return readLogs(JSON.stringify(whole), program);
+  return readLogs(JSON.stringify(whole), whole.units, program);
 }
 
 const pageOf = async (...args: Parameters<typeof ask>) => (await ask(...args)).data as JournalPage;
@@ -104,7 +104,9 @@ it("says why journalctl has failed", async () => {
     message: "journalctl failed. No journal files were opened.",
   });
   const query = JSON.stringify({ units: ["a"], lines: 1, since: null, until: null });
-  expect((await readLogs(query, join(folder, "missing"))).message).toContain("Cannot run journalctl");
+  expect((await readLogs(query, JSON.parse(query).units, join(folder, "missing"))).message).toContain(
+    "Cannot run journalctl",
+  );
 });
 
 it("omits Pacemaker's routine notices, which don't count toward the limit", async () => {
@@ -130,4 +132,14 @@ it("omits Pacemaker's routine notices, which don't count toward the limit", asyn
   const { entries, hasMore } = await pageOf([...lines, other], { lines: 4 });
   expect(entries.map(({ at }) => at)).toEqual([0, 2, 3, 99]);
   expect(hasMore).toBe(false);
+});
+
+it("reads only the units that the policy names", async () => {
+  await ask([]);
+  const program = join(folder, "journalctl");
+  const read = (...units: string[]) =>
+    readLogs(JSON.stringify({ units, lines: 1, since: null, until: null }), ["nginx.service"], program);
+  expect((await read("ssh.service")).code).toBe("refused");
+  expect((await read("ssh.service", "nginx.service")).code).toBe("ok");
+  expect(readFileSync(`${program}.args`, "utf8").match(/--unit=\S+/g)).toEqual(["--unit=nginx.service"]);
 });

@@ -21,12 +21,19 @@ const fieldNames = "MESSAGE,PRIORITY,SYSLOG_IDENTIFIER,_COMM,_STREAM_ID,_LINE_BR
 let readers = 0;
 
 /** `query` is a `JournalQuery` as JSON. Never rejects. */
-export async function readLogs(query: string, program = "journalctl"): Promise<CommandResult> {
+export async function readLogs(
+  query: string,
+  allowed: readonly string[],
+  program = "journalctl",
+): Promise<CommandResult> {
   const parsed = parseJournalQuery(query);
   if (!parsed.ok) return { code: "bad-params", message: parsed.problem };
+  // During a deployment, the controller also asks for the units of a policy that has not arrived yet.
+  const units = parsed.value.units.filter((unit) => allowed.includes(unit));
+  if (units.length === 0) return { code: "refused", message: "This node's policy does not name that unit." };
   if (readers >= readersMax) return { code: "failed", message: "Too many requests for logs are running." };
   readers += 1;
-  return await runJournalctl(program, parsed.value).finally(() => {
+  return await runJournalctl(program, { ...parsed.value, units }).finally(() => {
     readers -= 1;
   });
 }

@@ -20,7 +20,7 @@ export interface UsageOptions extends UpdateCounterOptions {
 type Sample = CpuTime & { atMs: number };
 
 /** Runs until the process exits. */
-export function watchUsage(options: UsageOptions): () => UsageReport {
+export function watchUsage(options: UsageOptions): (skipsUpdates?: boolean) => UsageReport {
   const { root, clock, readDisks } = options;
   const updates = updateCounter(options);
   const sample = (): Sample => ({ ...readCpuTime(root), atMs: clock.monotonicMs() });
@@ -40,12 +40,13 @@ export function watchUsage(options: UsageOptions): () => UsageReport {
   repeat(sampleAgeMs.max, cpu);
   // Keeps the count ready for the first request after the daily download of the lists.
   repeat(updatesEveryMs, () => updates(false));
-  return () => ({
+  return (skipsUpdates = false) => ({
     cpu: cpu(),
     memory: readMemory(root),
     disks: readDisks()
       .filter(({ path }) => !hiddenMounts.includes(path))
       .map(({ path, totalBytes, freeBytes }) => ({ path, usedBytes: totalBytes - freeBytes, totalBytes })),
-    updates: updates(true),
+    // The samples for charts must not keep the package manager busy.
+    updates: skipsUpdates ? { state: "counting" } : updates(true),
   });
 }

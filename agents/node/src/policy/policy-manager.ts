@@ -4,6 +4,7 @@
  */
 
 import type { Depth } from "@bulkhead/core/evidence";
+import { readableUnits } from "@bulkhead/core/fields";
 import {
   errorText,
   type OfferedPolicy,
@@ -14,6 +15,7 @@ import {
   type Wall,
 } from "@bulkhead/core/fleet";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
+import type { NodePolicy } from "@bulkhead/core/plan";
 import { isSecretId, namedRedactions, type Redactions, redact, secretsUsedBy } from "@bulkhead/core/secrets";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 import {
@@ -117,6 +119,11 @@ export class PolicyManager {
 
   get wall(): Wall | null {
     return wallOf(this.#state);
+  }
+
+  get readableUnits(): string[] {
+    // It passed the tier's parser before it was applied.
+    return readableUnits((this.#state.applied?.payload.policy ?? null) as NodePolicy | null);
   }
 
   /** The applied policy of a front host; otherwise null. */

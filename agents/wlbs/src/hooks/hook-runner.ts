@@ -210,7 +210,7 @@ export class HookRunner {
     each.failures.set(occasion, {
       kind: "hook-failed",
       severity: "warn",
-      text: `Hook ${hook.command} of rule ${rule.name} failed on ${node} in state ${state}: ${failure.text}.`,
+      text: `Hook ${hook.command} of ${policy.cluster}/${rule.name} failed on ${node} in state ${state}: ${failure.text}.`,
       cure: `Correct the hook, then run bulkhead wlbs reload ${policy.cluster}:${node}.`,
       evidence: lines.slice(-3),
       since: clock.nowMs(),

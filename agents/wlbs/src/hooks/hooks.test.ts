@@ -278,7 +278,7 @@ test("a failed hook is a problem, without its secret, until a reload runs it aga
   expect(host.hooks.runs.splice(0).map(({ args }) => args)).toEqual([["hunter2 $x"], []]);
   const problems = () => host.status().findings.filter(({ kind }) => kind === "hook-failed");
   expect(problems()[0]).toMatchObject({
-    text: "Hook /hook of rule web failed on web-1 in state serving: exit code 3.",
+    text: "Hook /hook of web/web failed on web-1 in state serving: exit code 3.",
     evidence: [expect.stringMatching(/^denied for [^h]+$/)],
   });
   host.hooks.failure = null;

@@ -4,6 +4,7 @@ export * from "./controllers.ts";
 export * from "./deployments.ts";
 export * from "./group-links.ts";
 export * from "./jobs.ts";
+export * from "./machines.ts";
 export * from "./mscs.ts";
 export * from "./nodes.ts";
 export * from "./services.ts";

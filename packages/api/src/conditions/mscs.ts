@@ -9,7 +9,7 @@ import type { FleetSnapshot } from "../snapshot.ts";
 import { type Condition, duringMaintenance } from "./condition.ts";
 
 export { needsFencing } from "@bulkhead/core/mscs/fencing-needs";
-export { placeOf } from "@bulkhead/core/mscs/instances";
+export { lagText, placeOf } from "@bulkhead/core/mscs/instances";
 
 export type MscsCluster = FleetSnapshot["mscs"][number];
 export type GroupView = NonNullable<MscsCluster["view"]>["groups"][number];

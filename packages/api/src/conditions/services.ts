@@ -1,5 +1,7 @@
 /** The state of a service, cluster or pair, as every page and command shows it. Only core decides it; this file names it. */
+
 import { plural } from "@bulkhead/core/format";
+import type { Problem } from "@bulkhead/core/problems";
 import {
   type Service,
   type ServiceState,
@@ -41,4 +43,19 @@ export function placeCondition(services: readonly Service[], place: string): Con
 
 function conditionOf(service: Service): Condition {
   return { ...stateLabels[service.state], why: service.state === "up" ? null : serviceSentence(service) };
+}
+
+/** The service whose `log` belongs beside a problem: that of the unit which its fix reads. */
+export function serviceWithLog(
+  services: readonly Service[],
+  { place, repair }: Problem,
+): Service | undefined {
+  const action = repair?.actions.find((one) => one.kind === "unitLog");
+  return (
+    action &&
+    services.find(
+      ({ cluster, units, logNode }) =>
+        cluster === place.name && logNode === action.node && units?.includes(action.unit),
+    )
+  );
 }

@@ -3,6 +3,7 @@
 import { getOwn } from "@bulkhead/core/fleet";
 import { duration, isKnownTime, plural } from "@bulkhead/core/format";
 import { isHostFailure } from "@bulkhead/core/problems";
+import { serviceId } from "@bulkhead/core/services";
 import { isMissedByPeers } from "@bulkhead/core/wlbs";
 import type { FleetSnapshot } from "../snapshot.ts";
 import { type Condition, duringMaintenance } from "./condition.ts";
@@ -65,7 +66,7 @@ function hostCondition(cluster: WlbsCluster, host: WlbsHost, now: number): Condi
         why: `Converging${lasting}: ${status.cause ?? "agreeing with the other hosts"}.`,
       };
     case "converged":
-      return convergedHost(host, status, now);
+      return convergedHost(cluster.name, { ...host, status }, now);
   }
 }
 
@@ -123,7 +124,7 @@ function silentHost(cluster: WlbsCluster, host: WlbsHost): Condition {
   const heard = cluster.hosts.some(
     (peer) => peer.isFresh && peer.status?.members.some((member) => member.hostId === host.hostId),
   );
-  const peers = heard ? " The other hosts still receive its heartbeats, so it is still serving." : "";
+  const peers = heard ? " The other hosts still receive its heartbeats, so it keeps its clients." : "";
   const why = host.online
     ? `The agent on ${host.node} is connected but has stopped reporting.`
     : `${host.node} is not reporting to the controller.${peers}`;
@@ -137,15 +138,16 @@ function drainingText(status: WlbsHostStatus): string {
     : `Releasing ${buckets} that moved to other hosts.`;
 }
 
-/** With `whenAllFail: serve`, a host keeps serving a rule whose probe fails on every host. */
-function failingText(node: string, failing: WlbsHostStatus["rules"]): string {
-  const names = failing.map(({ name }) => name).join(", ");
+/** With `whenAllFail: serve`, a host keeps the clients of a rule whose probe fails on every host. */
+function failingText(cluster: string, node: string, failing: WlbsHostStatus["rules"]): string {
+  const names = failing.map(({ name }) => serviceId(cluster, name)).join(", ");
   return failing.every(({ ownedCount }) => ownedCount > 0)
-    ? `${node} keeps serving ${names}, because the probe fails on every host`
+    ? `The health check of ${names} fails on every host`
     : `${node} takes no new clients of ${names}`;
 }
 
-function convergedHost(host: WlbsHost, status: WlbsHostStatus, now: number): Condition {
+function convergedHost(cluster: string, host: WlbsHost & { status: WlbsHostStatus }, now: number): Condition {
+  const { status } = host;
   if (!status.leaseAlive) {
     return {
       role: "bad",
@@ -158,12 +160,12 @@ function convergedHost(host: WlbsHost, status: WlbsHostStatus, now: number): Con
     return {
       role: "warn",
       word: "Probe fails",
-      why: `${failingText(host.node, failing)}: ${failing[0]?.healthText ?? "the probe failed"}.`,
+      why: `${failingText(cluster, host.node, failing)}: ${failing[0]?.healthText ?? "the probe failed"}.`,
     };
   }
   const pending = status.rules.filter(({ health, state }) => health === "unknown" && state === "enabled");
   if (pending.length > 0) {
-    const names = pending.map(({ name }) => name).join(", ");
+    const names = pending.map(({ name }) => serviceId(cluster, name)).join(", ");
     const why = pending.some(({ ownedCount }) => ownedCount > 0)
       ? `${host.node} is serving ${names}, but its probe has no result yet.`
       : `${host.node} takes no clients of ${names} until its first probe has passed.`;

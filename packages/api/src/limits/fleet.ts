@@ -4,6 +4,7 @@ import type { Incident } from "@bulkhead/core/incidents";
 import { clustersText, coversCluster, type RoleScope } from "@bulkhead/core/people";
 import { type Problem, wallKey } from "@bulkhead/core/problems";
 import { applyChange, type Change, diffJson } from "../changes/change.ts";
+import type { Services } from "../context.ts";
 import type { FleetSnapshot, FleetUpdate } from "../snapshot.ts";
 
 export interface Members {
@@ -93,9 +94,23 @@ export function ownFleet(fleet: FleetSnapshot, clusters: readonly string[]): Fle
   };
 }
 
-export async function* ownChanges(
+type Filter = (fleet: FleetSnapshot) => FleetSnapshot;
+
+/** Applies the filter to every way of reading the snapshot. */
+export function filteredFleet(fleet: Services["fleet"], filter: Filter): Services["fleet"] {
+  return {
+    ...fleet,
+    snapshot: (options) => filter(fleet.snapshot(options)),
+    changes: (signal) => filteredChanges(fleet.changes(signal), filter),
+    async *live(signal) {
+      for await (const snapshot of fleet.live(signal)) yield filter(snapshot);
+    },
+  };
+}
+
+async function* filteredChanges(
   source: AsyncIterable<FleetUpdate>,
-  clusters: readonly string[],
+  filter: Filter,
 ): AsyncGenerator<FleetUpdate> {
   let whole: FleetSnapshot | null = null;
   let lastSent: FleetSnapshot | null = null;
@@ -105,7 +120,7 @@ export async function* ownChanges(
         ? (JSON.parse(news.picture) as FleetSnapshot)
         : applyChange<FleetSnapshot | null>(whole, JSON.parse(news.change) as Change);
     if (whole === null) continue;
-    const own = ownFleet(whole, clusters);
+    const own = filter(whole);
     const { at } = news;
     yield lastSent
       ? { at, change: JSON.stringify(diffJson(lastSent, own)) }

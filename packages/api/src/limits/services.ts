@@ -7,7 +7,7 @@ import type { Missing, Services } from "../context.ts";
 import type { IncidentView } from "../context-incidents.ts";
 import { forbid } from "../refusal-error.ts";
 import { scopedDeployServices } from "./deploy.ts";
-import { isOwnIncident, ownChanges, ownFleet, scopeOf } from "./fleet.ts";
+import { filteredFleet, isOwnIncident, ownFleet, scopeOf } from "./fleet.ts";
 import { ownJobs } from "./jobs.ts";
 import { ownNodes } from "./nodes.ts";
 
@@ -26,14 +26,7 @@ export function ownServices(all: Services, clusters: readonly string[]): Service
   return {
     ...all,
     ...scopedDeployServices(all, territory),
-    fleet: {
-      ...all.fleet,
-      snapshot: (options) => ownFleet(all.fleet.snapshot(options), clusters),
-      changes: (signal) => ownChanges(all.fleet.changes(signal), clusters),
-      async *live(signal) {
-        for await (const snapshot of all.fleet.live(signal)) yield ownFleet(snapshot, clusters);
-      },
-    },
+    fleet: filteredFleet(all.fleet, (fleet) => ownFleet(fleet, clusters)),
     audit,
     controllers: { ...all.controllers, list: () => [] },
     incidents: ownIncidents({ ...all, audit }, clusters),

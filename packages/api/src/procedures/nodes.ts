@@ -86,6 +86,18 @@ export const nodes = router({
       return unwrap(await ctx.nodes.logs({ ...input, name }));
     }),
 
+  /** Restarts the `unit` of a port rule on one `host`, or on all hosts where it fails. A result is `ok` once that host's checks pass. 409 if the unit works there and has clients, unless confirmed. */
+  restartUnit: needs("operate", "cluster")
+    .input(
+      z.strictObject({
+        cluster: nameInput,
+        unit: lineInput(200),
+        host: nameInput.nullable().default(null),
+        confirm: z.boolean().default(false),
+      }),
+    )
+    .mutation(async ({ ctx, input }) => unwrap(await ctx.units.restart(ctx.actor, input))),
+
   /** Returns an enrollment token and the install command: for the node `name`, or for that many new `machines`. With a `role`, the install script prepares the machine for it. */
   createToken: needs("enrol", "fleet")
     .input(newToken)

@@ -65,6 +65,7 @@ function fleetParts(
       periods: async (_reader, { service }) => ({ missing: service, cure: "There is none." }),
       metrics: async (_reader, { service }) => ({ missing: service, cure: "There is none." }),
       outsideChecks: async () => [],
+      usage: async (_reader, { name }) => ({ missing: name, cure: "There is none." }),
       markers: async (_reader, { service }) => ({ missing: service, cure: "There is none." }),
     },
     fleet: {
@@ -77,6 +78,7 @@ function fleetParts(
       },
       look: (cluster) => note("fleet.look", { cluster }),
     },
+    units: { restart: async () => [] },
     nodes: {
       async createToken(_by, input) {
         note("nodes.createToken", input);

@@ -38,7 +38,7 @@ function serversOf({ role, policy }: Member): Server[] {
         kind: "portRule",
         service: rule.name,
         name: "",
-        title: `rule ${rule.name}`,
+        title: `${policy.cluster}/${rule.name}`,
         probed: rule,
         clues: `${rule.startPort}`,
         isUdp: rule.protocol === "udp",

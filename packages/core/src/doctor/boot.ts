@@ -1,6 +1,6 @@
 /** Finds programs that run now, but would be missing after a reboot. */
+import { fullUnitName } from "../fleet/index.ts";
 import { watchdogOf } from "../mscs/index.ts";
-import { fullUnitName } from "../plan/index.ts";
 import { probedPorts, probesOf } from "../probes/index.ts";
 import {
   addressesOf,
@@ -138,7 +138,7 @@ function unknownServer({ node, place }: Member, { name }: PortRule, why: string)
     node,
     service: name,
     key: "boot",
-    message: `It is unknown whether the server of rule ${name} starts at boot on ${node}.`,
+    message: `It is unknown whether the server of ${place.name}/${name} starts at boot on ${node}.`,
     evidence: [why],
     fix: "If it is down, start it. If a container runtime, a user's systemd or a hook starts it, check that there and accept this entry.",
   });

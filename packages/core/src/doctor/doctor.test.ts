@@ -18,7 +18,11 @@ import {
 
 const dayMs = 86_400_000;
 const now = 1_000 * dayMs;
-const host = membersOf(samplePolicy(2))[0] as Member;
+const front = samplePolicy(2);
+const host = membersOf({
+  ...front,
+  rules: front.rules.map((rule) => ({ ...rule, unit: "nginx" })),
+})[0] as Member;
 const node = membersOf(samplePair({ tokenMs: 3_000 }))[0] as Member;
 const summary = (risks: Risk[]): string => risks.map(({ severity, code }) => `${severity} ${code}`).join();
 
@@ -153,4 +157,15 @@ describe("a disk", () => {
       { severity, message: expect.stringContaining("100 % of its inodes") },
     ]);
   });
+});
+
+it("offers once to add the unit that serves a rule, unless it is a container runtime", () => {
+  const { risks } = judgeReadiness(
+    membersOf(front).flatMap((member) => risksOf(member, {})),
+    [],
+  );
+  const action = { kind: "addUnit", unit: "nginx.service", rules: [front.rules[0]?.name] };
+  expect(risks).toMatchObject([{ code: "no-unit", severity: "note", repair: { actions: [action] } }]);
+  const servers = { value: [{ ...server, unit: "docker.service", startsAtBoot: null }] };
+  expect(summary(risksOf(membersOf(front)[0] as Member, { servers }))).toBe("unchecked not-checked");
 });

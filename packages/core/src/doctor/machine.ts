@@ -20,6 +20,7 @@ import { forwardingAddress, mergingRisks } from "./offloads.ts";
 import type { Risk } from "./risk.ts";
 import { labeledDirectories, selinuxRisks } from "./selinux.ts";
 import { pauseRisks } from "./timers.ts";
+import { unnamedUnitRisks } from "./units.ts";
 
 export function machineQueryOf(member: Member): MachineQuery {
   const ranges = member.role === "host" ? activeRules(member.policy).flatMap(rangesOf) : [];
@@ -78,7 +79,10 @@ export function machineRisks(member: Member, inspection: MachineInspection): Ris
           }),
         ];
   return [
-    ...judge("servers", report.servers, (servers) => serverRisks(member, servers)),
+    ...judge("servers", report.servers, (servers) => [
+      ...serverRisks(member, servers),
+      ...unnamedUnitRisks(member, servers),
+    ]),
     ...judge("units", report.units, (units) => unitRisks(member, units)),
     ...judge("updates", report.updates, (updates) => updateRisks(member, updates)),
     ...judge("pauses", report.pauses, (pauses) => pauseRisks(member, pauses)),

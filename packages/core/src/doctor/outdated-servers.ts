@@ -57,14 +57,14 @@ function serves(running: OutdatedServer, rule: PortRule): boolean {
   );
 }
 
-function ofHost({ rules }: WlbsPolicy, node: string, found: readonly OutdatedServer[]): Outdated[] {
+function ofHost({ cluster, rules }: WlbsPolicy, node: string, found: readonly OutdatedServer[]): Outdated[] {
   const others = found.filter(({ unit }) => unit !== "bulkhead-agent.service");
   return [...groupBy(others, ({ unit, program }) => (unit?.endsWith(".service") ? unit : program))].flatMap(
     ([key, processes]) => {
       const served = rules.filter(
         (rule) => rule.mode !== "disabled" && processes.some((running) => serves(running, rule)),
       );
-      const title = `${key}, the server of ${formatList(served.map(({ name }) => name))},`;
+      const title = `${key}, the server of ${formatList(served.map(({ name }) => `${cluster}/${name}`))},`;
       const fix = `Restart it. To move its clients away first, drain ${node}.`;
       return served.length === 0 ? [] : [{ key, title, processes, fix }];
     },

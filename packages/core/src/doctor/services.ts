@@ -3,7 +3,7 @@ import { formatList } from "../fleet/index.ts";
 import { probesOf } from "../probes/index.ts";
 import type { Place } from "../problems/index.ts";
 import { isServed, type Service } from "../services/index.ts";
-import { type PortRule } from "../wlbs/index.ts";
+import type { PortRule } from "../wlbs/index.ts";
 import { createRisk } from "./create.ts";
 import type { Risk } from "./risk.ts";
 
@@ -38,8 +38,8 @@ function noProbe(service: Service, rule: PortRule): Risk[] {
     createRisk("no-probe", placeOf(service), {
       service: rule.name,
       message: `If the server of ${service.title} fails on a host, that host keeps its clients.`,
-      evidence: [`Rule ${rule.name} has no probe.`],
-      fix: `Add a probe to rule ${rule.name} in the fleet file.`,
+      evidence: [`${service.id} has no probe.`],
+      fix: `Add a probe to ${service.id} in the fleet file.`,
     }),
   ];
 }

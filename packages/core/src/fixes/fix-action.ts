@@ -44,6 +44,11 @@ export type FixAction =
   | ClusterFixAction
   | PairFixAction
   | PageFixAction
+  /** A null `host` selects the hosts on which the unit fails. */
+  | { kind: "restartUnit"; cluster: string; unit: string; host: string | null }
+  | { kind: "unitLog"; node: string; unit: string }
+  /** Sets `unit` on these port rules. */
+  | { kind: "addUnit"; cluster: string; rules: string[]; unit: string }
   | { kind: "switch"; cluster: string }
   | { kind: "drill"; target: string }
   | { kind: "updateAgent"; node: string }
@@ -75,6 +80,10 @@ export function describeAction(action: FixAction): FixStep {
       return pairStep(action);
     case "show":
       return pageStep(action);
+    case "restartUnit":
+    case "unitLog":
+    case "addUnit":
+      return unitStep(action);
     case "acceptAuditLog":
       return step(["audit", "accept", "--reason", "TEXT"], "Review and accept the log", "readLog");
     case "switch":
@@ -121,6 +130,19 @@ function clusterStep(action: ClusterFixAction): FixStep {
   return action.kind === "rule"
     ? step([...args, action.target], `Enable ${action.rule}${host === null ? "" : ` on ${host}`}`)
     : step(args, `${hostTitles[action.verb]} ${host ?? "all hosts"}`);
+}
+
+function unitStep(action: Extract<FixAction, { unit: string }>): FixStep {
+  const { unit } = action;
+  if (action.kind === "unitLog") return step(["nodes", "logs", action.node, "--unit", unit], "View the log");
+  if (action.kind === "addUnit")
+    return step(
+      ["wlbs", "set-unit", action.cluster, unit, ...action.rules],
+      `Add ${unit} to the fleet file`,
+      "deploy",
+    );
+  const { host, cluster } = action;
+  return step(["restart", host ?? cluster, unit], `Restart ${unit}${host === null ? "" : ` on ${host}`}`);
 }
 
 function pairStep(action: PairFixAction): FixStep {

@@ -42,4 +42,5 @@ export * from "./text/lookalikes.ts";
 export * from "./text/masked-url.ts";
 export * from "./text/phrases.ts";
 export * from "./text/shell-word.ts";
+export * from "./unit-names.ts";
 export * from "./witness-policy.ts";

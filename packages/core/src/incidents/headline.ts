@@ -64,9 +64,9 @@ function failoverText(incident: Incident, facts: IncidentFacts, longest: Downtim
   const main = failovers.findLast(({ group }) => groupServiceId(incident, group) === longest.service);
   if (!main?.from || longest.count > 1) return null;
   const { from, to } = main;
-  const groups = [...new Set(failovers.filter((one) => one.to === to).map(({ group }) => group))].sort(
-    compareNames,
-  );
+  const groups = [
+    ...new Set(failovers.filter((one) => one.to === to).map(({ group }) => groupServiceId(incident, group))),
+  ].sort(compareNames);
   const isWithoutStandby = incident.troubles.some(
     ({ code, key, endedAt }) => code === "not-protected" && endedAt === null && key.includes(` ${from} is `),
   );

@@ -21,6 +21,7 @@ export {
 } from "./planned-reboot.ts";
 export { withRecoveries } from "./recovery.ts";
 export { belongsTo } from "./related-events.ts";
+export { withServiceCauses } from "./service-causes.ts";
 export { type SummaryFacts, summarize, summaryLines } from "./summary.ts";
 export { resolvedText, type TimelineStep, timelineOf } from "./timeline.ts";
 export {

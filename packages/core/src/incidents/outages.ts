@@ -56,7 +56,7 @@ export function outagesOf(incident: Incident, facts: IncidentFacts): Outage[] {
   const missed = failoversOf(incident, facts).flatMap(({ group, detail, startedAt, endedAt }): Outage[] => {
     const service = groupServiceId(incident, group);
     if (known.some((outage) => outage.service === service)) return [];
-    return [{ service, title: group, reason: detail, beganAt: startedAt, endedAt }];
+    return [{ service, title: service, reason: detail, beganAt: startedAt, endedAt }];
   });
   return [...known, ...missed].toSorted((a, b) => a.beganAt - b.beganAt);
 }

@@ -89,10 +89,11 @@ it("describes a clean failover by its effect on clients", () => {
   const failovers = [failover("sql"), failover("queue"), failover("old", { startedAt: -9e6, endedAt: -8e6 })];
   const periods = [period("sql", "down", [1_000, 4_300])];
   expect(described([noStandby, outage("sql", 9_000)], { failovers, periods })).toMatchObject({
-    title: "db-1 failed. queue and sql now run on db-2 (3 s interruption). No standby until db-1 is back.",
-    impact: "sql was down for 3 s. queue was down for 3 s.",
+    title:
+      "db-1 failed. data/queue and data/sql now run on db-2 (3 s interruption). No standby until db-1 is back.",
+    impact: "sql was down for 3 s. data/queue was down for 3 s.",
     cause: "db-1 was lost and fenced by db-2.",
-    actions: "Moved queue and sql from db-1 to db-2.",
+    actions: "Moved data/queue and data/sql from db-1 to db-2.",
     remaining: "Bring db-1 back. Find out why db-1 failed.",
   });
   const planned = [failover("sql", { cause: "move" })];
@@ -125,7 +126,7 @@ it("credits Bulkhead only with what no user did, and lists what is left", () => 
     detail: { to: { state: "online", owner: "db-1" } },
   });
   const over = [outage("sql", 5_000)];
-  expect(described(over, { events: [failed, back] }).actions).toBe("Restarted sql on db-1.");
+  expect(described(over, { events: [failed, back] }).actions).toBe("Restarted data/sql on db-1.");
   const cleared = [failed, event("mscs.clear", "sql"), back];
   expect(described(over, { events: cleared })).toMatchObject({
     actions: "No automatic action.",

@@ -113,7 +113,7 @@ function actions(
   const routes = new Map<string, string[]>();
   for (const { group, from, to } of failovers) {
     const route = `${from === null ? "" : `from ${from} `}to ${to}`;
-    routes.set(route, [...(routes.get(route) ?? []), group]);
+    routes.set(route, [...(routes.get(route) ?? []), groupServiceId(incident, group)]);
   }
   const hostsWith = (code: ProblemCode): string[] => [
     ...new Set(incident.troubles.flatMap((one) => (one.code === code && one.node ? [one.node] : []))),
@@ -126,7 +126,7 @@ function actions(
     ...[...routes].map(
       ([route, groups]) => `Moved ${formatList([...new Set(groups)].sort(compareNames))} ${route}`,
     ),
-    ...restarts(events),
+    ...restarts(incident, events),
     ...(lost.length > 0 ? [`Moved the clients of ${formatList(lost)} to the other hosts`] : []),
     ...(failing.length > 0
       ? [`Sent no new clients to ${formatList(failing)} while the health check failed`]
@@ -136,14 +136,16 @@ function actions(
 }
 
 /** Groups that recovered on their node before any user ran a command. */
-function restarts(events: readonly AuditEvent[]): string[] {
+function restarts(incident: Incident, events: readonly AuditEvent[]): string[] {
   const failed = new Set<string>();
   return events.flatMap(({ action, actor, object, outcome, detail }) => {
     if (actor.kind === "user" || actor.kind === "token") failed.clear();
     if (action !== "mscs.group-state") return [];
     const { state, owner } = (detail["to"] ?? {}) as { state?: string; owner?: string };
     if (outcome === "failed") failed.add(object.name);
-    return state === "online" && failed.delete(object.name) ? [`Restarted ${object.name} on ${owner}`] : [];
+    return state === "online" && failed.delete(object.name)
+      ? [`Restarted ${groupServiceId(incident, object.name)} on ${owner}`]
+      : [];
   });
 }
 

@@ -40,12 +40,9 @@ export interface NamedFleet {
     nodes: readonly { name: string }[];
     groups: readonly Pick<MscsGroup, "name" | "resources">[];
   }[];
-  /** Absent before controller 0.3. */
-  services?: readonly { id: string; title: string }[];
 }
 
 export function fleetObjects(fleet: NamedFleet): FleetObject[] {
-  const titles = new Map(fleet.services?.map(({ id, title }) => [id, title]));
   const deployed = [...fleet.wlbs.flatMap(clusterObjects), ...fleet.mscs.flatMap(pairObjects)];
   // A node also reports the virtual IPs that it holds now, but they don't identify it.
   const virtual = new Set(deployed.flatMap(({ addresses }) => addresses));
@@ -58,9 +55,7 @@ export function fleetObjects(fleet: NamedFleet): FleetObject[] {
     ]),
   );
   return [...deployed, ...others.map(({ name, cluster }) => bare("node", name, cluster))].map((object) => {
-    if (isNode(object)) return { ...object, addresses: own.get(object.name) ?? [] };
-    const title = titles.get(fullName(object));
-    return title === undefined ? object : { ...object, aliases: [...object.aliases, title] };
+    return isNode(object) ? { ...object, addresses: own.get(object.name) ?? [] } : object;
   });
 }
 
@@ -82,7 +77,11 @@ function clusterObjects({ name, vips, hosts, rules }: NamedFleet["wlbs"][number]
       return {
         ...bare("rule", rule.name, name),
         addresses: vip === null ? addresses : [vip],
-        aliases: [`${vip ?? "all"}:${portText(rule)}`, ...singlePortsOf(rule).map(String)],
+        aliases: [
+          `${vip ?? "all"}:${portText(rule)}`,
+          ...singlePortsOf(rule).map(String),
+          formerTitle(name, rule, rules),
+        ],
         ports,
         ...(port !== undefined && {
           target: vip === null ? `all:${port}` : endpointText({ address: vip, port }),
@@ -90,6 +89,15 @@ function clusterObjects({ name, vips, hosts, rules }: NamedFleet["wlbs"][number]
       };
     }),
   ];
+}
+
+type NamedRule = NamedFleet["wlbs"][number]["rules"][number];
+
+/** Version 0.4 named services "web port 80" and "sql on data", and commands still accept that. */
+function formerTitle(cluster: string, rule: NamedRule, rules: readonly NamedRule[]): string {
+  const ports = portText(rule);
+  const isAmbiguous = rules.some((other) => other !== rule && portText(other) === ports);
+  return `${cluster} ${/\D/.test(ports) ? "ports" : "port"} ${ports}${isAmbiguous ? ` (${rule.name})` : ""}`;
 }
 
 function pairObjects({ name, nodes, groups }: NamedFleet["mscs"][number]): FleetObject[] {
@@ -100,7 +108,10 @@ function pairObjects({ name, nodes, groups }: NamedFleet["mscs"][number]): Fleet
       {
         ...bare("group", group.name, name),
         addresses: group.resources.flatMap((each) => (each.type === "ipAddress" ? each.address : [])),
-        aliases: group.resources.flatMap((each) => (each.type === "networkName" ? each.hostName : [])),
+        aliases: [
+          ...group.resources.flatMap((each) => (each.type === "networkName" ? each.hostName : [])),
+          `${group.name} on ${name}`,
+        ],
       },
       ...group.resources.map((each) => bare("resource", `${group.name}/${each.name}`, name)),
     ]),

@@ -12,7 +12,6 @@ export { checkPlacement, isBlocking } from "./checks/guard.ts";
 export { clustersOf, clustersOfNode, isInClusters, pairsOf } from "./clusters.ts";
 export { withoutEmptyGroups } from "./empty-groups.ts";
 export { fleetFields } from "./fleet-fields.ts";
-export * from "./node-units.ts";
 export { planText } from "./plan-json.ts";
 export { planFleet } from "./planner.ts";
 export * from "./recommended-timers.ts";

@@ -27,6 +27,8 @@ export interface Problem extends Fix {
   concerns?: string;
   /** The key of the problem of the same place that explains this one. */
   rootCause?: string;
+  /** Like `rootCause`, but as a `problemId`, which can be of another place. Only lists follow it, and incidents do not. */
+  causedBy?: string;
   message: string;
   /** Observations that support the message, one per line. */
   evidence: string[];

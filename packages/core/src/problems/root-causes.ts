@@ -1,6 +1,6 @@
 /** Links each problem to the one that explains it, so that a list can lead with that one and give one fix. */
 import { groupBy } from "../fleet/index.ts";
-import { type Problem, placeId, problemId } from "./problem.ts";
+import { type Problem, placeId, problemId, worstFirst } from "./problem.ts";
 import type { ProblemCode } from "./registry.ts";
 
 interface Explanation {
@@ -37,7 +37,7 @@ const nodesOf = ({ nodes, concerns }: Problem): readonly string[] =>
 
 export function withRootCauses(problems: readonly Problem[]): Problem[] {
   const byPlace = groupBy(problems, ({ place }) => placeId(place));
-  return problems.map((problem) => {
+  const linked = problems.map((problem) => {
     const nodes = nodesOf(problem);
     const explains = ({ causes, effects, isCause }: Explanation, other: Problem): boolean =>
       effects.includes(problem.code) &&
@@ -52,6 +52,24 @@ export function withRootCauses(problems: readonly Problem[]): Problem[] {
       ?.find((other) => explanations.some((each) => explains(each, other)));
     return cause ? { ...problem, rootCause: cause.key } : problem;
   });
+  return withSharedUnits(linked);
+}
+
+const restartOf = ({ repair }: Problem) => repair?.actions.find((action) => action.kind === "restartUnit");
+
+/** One stopped server fails all of its port rules. The worst problem whose restart also repairs the others is their root. */
+function withSharedUnits(problems: readonly Problem[]): Problem[] {
+  const candidates = worstFirst(problems.filter((one) => one.rootCause === undefined && restartOf(one)));
+  const byPlace = groupBy(candidates, ({ place }) => placeId(place));
+  return problems.map((problem) => {
+    const own = problem.rootCause === undefined && restartOf(problem);
+    if (!own) return problem;
+    const root = byPlace.get(placeId(problem.place))?.find((other) => {
+      const { unit, host } = restartOf(other) ?? {};
+      return unit === own.unit && (host === null || host === own.host);
+    });
+    return root && root !== problem ? { ...problem, rootCause: root.key } : problem;
+  });
 }
 
 /** A problem, and those that it explains. */
@@ -63,8 +81,12 @@ export interface ProblemTree {
 /** A root takes the position of the first problem of its tree. An effect whose cause is not in the list is a root. */
 export function byRootCause(problems: readonly Problem[]): ProblemTree[] {
   const byId = new Map(problems.map((problem) => [problemId(problem), problem]));
-  const rootOf = (problem: Problem): Problem =>
-    byId.get(problemId({ ...problem, key: problem.rootCause ?? problem.key })) ?? problem;
+  const rootOf = (problem: Problem): Problem => {
+    const cause = byId.get(
+      problem.causedBy ?? problemId({ ...problem, key: problem.rootCause ?? problem.key }),
+    );
+    return cause && problemId(cause) !== problemId(problem) ? rootOf(cause) : problem;
+  };
   return [...groupBy(problems, rootOf)].map(([root, all]) => ({
     root,
     effects: all.filter((one) => one !== root),

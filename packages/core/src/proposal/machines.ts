@@ -143,3 +143,9 @@ function whyNotTogether(site: Site, choice: Choice): string | null {
     ? `${names[0]} has PostgreSQL ${first}, but ${names[1]} has ${second}. Replication needs the same major version on both.`
     : null;
 }
+
+/** The systemd unit that serves the port on all of these hosts. An agent that reports it also accepts it in a port rule. */
+export function commonUnit(site: Site, hosts: readonly string[], port: number): string | undefined {
+  const units = hosts.map((name) => surveyOf(site, name)?.servers.find((one) => one.port === port)?.unit);
+  return new Set(units).size === 1 ? units[0] : undefined;
+}

@@ -90,3 +90,14 @@ it("lets a node test only the named fields", () => {
     false,
   ]);
 });
+
+it.each([
+  ["nginx.service", true],
+  ["apache2.service", false],
+])("proposes the unit if both hosts have it: %s", (other, isProposed) => {
+  const survey = (unit: string) => ({ servers: [{ port: 80, program: "httpd", unit }] });
+  const site = sampleSite({}, { "web-1": survey("nginx.service"), "web-2": survey(other) });
+  expect(JSON.stringify(proposeService(site, answersFor("website"))).includes('"unit":"nginx.service"')).toBe(
+    isProposed,
+  );
+});

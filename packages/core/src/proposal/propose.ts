@@ -17,6 +17,7 @@ import { addressProblem, typedAddress } from "./address.ts";
 import { type Answers, type Objection, type Site, surveyOf } from "./answers.ts";
 import {
   checkMachines,
+  commonUnit,
   haveWatchdogs,
   homeOf,
   needsFencing,
@@ -131,6 +132,7 @@ function withAddress(site: Site, { machines, names, address, present }: Chosen):
       ports: port,
       protocol: "tcp",
       affinity: "none",
+      unit: commonUnit(site, names, port),
       probe: port === 80 && hasHomePage ? { http: { path: "/" } } : undefined,
     },
   ]);

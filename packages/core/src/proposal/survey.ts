@@ -6,7 +6,7 @@ export const survey = z.object({
   /** The services whose software is installed. */
   preparedFor: rows(z.enum(["wlbs", "mscs", "witness"])),
   /** The TCP servers that clients of a new address would reach. */
-  servers: rows(z.object({ port: count, program: name })),
+  servers: rows(z.object({ port: count, program: name, unit: name.exactOptional() })),
   /** Whether a request for / on port 80 succeeds. */
   hasHomePage: z.boolean(),
   /** The major version of each database cluster. */

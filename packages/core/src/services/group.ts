@@ -2,7 +2,7 @@
 
 import { type Fix, fixTo, fixWith } from "../fixes/fix.ts";
 import type { FixAction } from "../fixes/fix-action.ts";
-import { formatList } from "../fleet/index.ts";
+import { formatList, fullUnitName } from "../fleet/index.ts";
 import { missingPrimary, missingPrimaryText } from "../mscs/checks/takeover.ts";
 import { prerequisiteGroups } from "../mscs/commands/group-links.ts";
 import { waitsForFencing } from "../mscs/fencing/needs.ts";
@@ -62,7 +62,8 @@ export function groupIdentity(
   { cluster }: Pick<MscsPolicy, "cluster">,
   { name }: MscsGroup,
 ): ServiceIdentity {
-  return { id: serviceId(cluster, name), tier: "mscs", cluster, name, title: `${name} on ${cluster}` };
+  const id = serviceId(cluster, name);
+  return { id, tier: "mscs", cluster, name, title: id };
 }
 
 export function judgeGroup(policy: Pair, group: MscsGroup, evidence: PairEvidence): Verdict {
@@ -72,6 +73,9 @@ export function judgeGroup(policy: Pair, group: MscsGroup, evidence: PairEvidenc
   const needed = prerequisiteGroups(policy, group.name);
   const status = statusOf({ pair: policy.cluster, group, needed, evidence, nodes, record }, seen);
   const log = seen?.resources.find(({ state, failureLog }) => state === "failed" && failureLog)?.failureLog;
+  const units = group.resources.flatMap((one) =>
+    one.type === "genericService" ? fullUnitName(one.unit) : [],
+  );
   // A group that was offline or taken offline had no clients to interrupt.
   const isInterruption = record?.from && (record.outcome === "running" || record.outcome === "online");
   return {
@@ -79,6 +83,7 @@ export function judgeGroup(policy: Pair, group: MscsGroup, evidence: PairEvidenc
     nodes,
     ...(isInterruption && { interruption: interruptionOf(record, evidence) }),
     ...(record && recordedAt(status, record)),
+    ...(units.length > 0 && { units }),
     ...(log && { log }),
     ...(status.cause === "stalled" && { lagMs: stallLagMs }),
     ...(status.cause === "probe-failing" && {

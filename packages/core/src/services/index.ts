@@ -24,4 +24,5 @@ export * from "./service.ts";
 export { strandedGroups } from "./stranded-groups.ts";
 export { strandedRules } from "./stranded-rules.ts";
 export { type TrackedService, track } from "./track.ts";
+export { judgeUnit, refuseRestart, type UnitVerdict, unitFix, unitOf } from "./units.ts";
 export { linksOf, withUses } from "./uses.ts";

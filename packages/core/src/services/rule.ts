@@ -1,6 +1,6 @@
 /** Decides the state of a port rule from the reports of its cluster's hosts. */
 
-import { fixTo, fixWith } from "../fixes/fix.ts";
+import { type Fix, fixTo, fixWith } from "../fixes/fix.ts";
 import { plural } from "../format/format.ts";
 import { formatRuleTarget } from "../wlbs/query/target.ts";
 import { portText } from "../wlbs/rule-ports.ts";
@@ -17,18 +17,18 @@ import {
   type Verdict,
 } from "./service.ts";
 import { atRisk, down, off, partlyDown, unknown, up } from "./status.ts";
+import { isServerFailure, unitFix, unitOf } from "./units.ts";
 
 type Cluster = Pick<WlbsPolicy, "cluster" | "heartbeat" | "replaces" | "vips">;
 
 /** A host that its peers have dropped is lost once it misses one report. If it keeps reporting, the cluster is split. */
 const missedReportMs = 1_500;
 
-export function ruleIdentity(policy: Pick<WlbsPolicy, "cluster" | "rules">, rule: PortRule): ServiceIdentity {
-  const { cluster } = policy;
-  const ports = portText(rule);
-  const isAmbiguous = policy.rules.some((other) => other.name !== rule.name && portText(other) === ports);
-  const title = `${cluster} ${/\D/.test(ports) ? "ports" : "port"} ${ports}${isAmbiguous ? ` (${rule.name})` : ""}`;
-  return { id: serviceId(cluster, rule.name), tier: "wlbs", cluster, name: rule.name, title };
+export function ruleIdentity({ cluster }: Pick<WlbsPolicy, "cluster">, rule: PortRule): ServiceIdentity {
+  const id = serviceId(cluster, rule.name);
+  const text = portText(rule);
+  const ports = `${/\D/.test(text) ? "ports" : "port"} ${text}`;
+  return { id, tier: "wlbs", cluster, name: rule.name, title: id, ports };
 }
 
 /** `hosts` has one entry for each host of the cluster. */
@@ -43,7 +43,8 @@ export function judgeRule(policy: Cluster, rule: PortRule, hosts: readonly HostE
     { cluster: policy.cluster, replaces: policy.replaces, rule, nodes, epochs },
     isReporting,
   );
-  return withClientEvidence({ ...status, nodes }, { policy, rule, hosts });
+  const unit = unitOf(rule);
+  return withClientEvidence({ ...status, nodes, ...(unit && { units: [unit] }) }, { policy, rule, hosts });
 }
 
 /** With affinity, a host may go without a client for long, so one host that has served shows how the ports are used. */
@@ -161,7 +162,7 @@ function failureStatus(facts: Facts): ServiceStatus | null {
     return down("unassigned", `no host takes new clients${why}`, fix);
   }
   if (failingOwners.length > 0) {
-    const reason = `${percent(shareOf(failingOwners))} of new clients fail (${details(failingOwners)})`;
+    const reason = `${percent(shareOf(failingOwners))} of new clients fail (${unitDetails(facts.rule, failingOwners)})`;
     return partlyDown("hosts-failing", reason, repairFix(facts));
   }
   const owned = shareOf(owners);
@@ -180,14 +181,26 @@ function allFailText({ rule, nodes }: Facts): string {
   const failing = having(nodes, "fails");
   const isEverywhere = having(nodes, "works", "unchecked", "pending").length === 0;
   const causes = [...new Set(failing.map(({ detail }) => detail))];
+  const unit = unitOf(rule);
   if (!isEverywhere || failing.some(is("no-lease", "bad-link", "stalled", "not-on-virtual-ip")))
-    return `all new clients fail (${details(failing)})`;
+    return `all new clients fail (${unitDetails(rule, failing)})`;
+  if (unit && failing.some(is("no-listener"))) return `${unit} is not listening on any host`;
   if (failing.some(is("no-listener")))
     return `nothing listens on ${rule.protocol === "both" ? "the" : `the ${rule.protocol.toUpperCase()}`} port on any host`;
-  return `no host passes the health check (${causes.length === 1 ? causes[0] : details(failing)})`;
+  const what = unit ? `${unit} fails the health check on every host` : "no host passes the health check";
+  return `${what} (${causes.length === 1 ? causes[0] : details(failing)})`;
 }
 
-function repairFix({ rule, nodes }: Facts): string {
+/** For example "nginx.service on web-1: connection refused". */
+function unitDetails(rule: PortRule, nodes: readonly NodeVerdict[]): string {
+  const unit = unitOf(rule);
+  return unit && nodes.every(isServerFailure) ? `${unit} on ${details(nodes)}` : details(nodes);
+}
+
+function repairFix({ cluster, rule, nodes }: Facts): Fix | string {
+  const unit = unitOf(rule);
+  const broken = nodes.filter(isServerFailure).map(({ node }) => node);
+  if (unit && broken.length > 0) return unitFix(cluster, unit, broken);
   const failing = having(nodes, "fails");
   const where = names(failing);
   if (failing.every(is("no-lease"))) return `Check the agent on ${where}: systemctl status bulkhead-agent.`;
@@ -235,7 +248,7 @@ function servingStatus(facts: Facts): ServiceStatus {
   const out = having(nodes, "fails", "lost", "silent", "pending").filter((node) => !awaitsVerdict(node));
   if (out.length > 0) {
     const fix = having(out, "fails").length > 0 ? repairFix(facts) : agentFix;
-    return atRisk("redundancy", `all clients are ${served} (${details(out)})`, fix);
+    return atRisk("redundancy", `all clients are ${served} (${unitDetails(facts.rule, out)})`, fix);
   }
   const stopped = having(nodes, "off").filter(({ finding }) => finding !== "no-weight");
   if (stopped.length === 0) return up("serving", served);

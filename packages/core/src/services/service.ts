@@ -108,8 +108,10 @@ export interface ServiceIdentity {
   cluster: string;
   /** The port rule or group. */
   name: string;
-  /** For example "web port 80" or "sql on data". */
+  /** The name in messages. It equals `id`, except in the incidents of earlier versions. */
   title: string;
+  /** The ports of a port rule, for example "port 80". */
+  ports?: string;
 }
 
 export interface ServiceStatus extends Fix {
@@ -145,11 +147,15 @@ interface ServiceDetails {
   outside?: OutsideSummary;
   /** The IDs of the services that it uses. */
   uses?: string[];
+  /** The fleet file sets `pgbouncer` for it. */
+  hasPgbouncer?: true;
   /** The ID of the service whose state explains this one's. */
   rootCause?: string;
   /** The certificates that expire soon or have expired, with the earliest date. */
   certificate?: { expiresAt: number; nodes: string[] };
-  /** The last lines of a failed program's log. */
+  /** The systemd units that the fleet file names as its servers. */
+  units?: string[];
+  /** The last lines of a failed program's log. Those of a port rule are only for roles that can read logs. */
   log?: string[];
 }
 
@@ -170,6 +176,8 @@ export interface Service extends ServiceIdentity, ServiceStatus, ServiceDetails 
   isNew: boolean;
   /** The last time that the service was down and came back. Absent if this controller has not seen one. */
   lastOutage?: { startedAt: number; endedAt: number };
+  /** The host that a port rule's `log` is from. */
+  logNode?: string;
   /** The last backup of a database. Absent until a node has reported it. */
   backup?: BackupState;
   /** The last drill that proved its failover. */
@@ -222,7 +230,7 @@ export function worstState(services: readonly Pick<Service, "state">[]): Service
   return serviceStates.find((state) => services.some((service) => service.state === state)) ?? null;
 }
 
-/** For example "web port 80 is down: no host passes the health check (connection refused)." */
+/** For example "web/http is down: no host passes the health check (connection refused)." */
 export function serviceSentence({
   title,
   state,

@@ -23,7 +23,7 @@ export function strandedGroups(pair: Pair, view: ClusterView, order: PairCommand
       if (!causes.has(user) && nodesOf(view, user).length > 0) causes.set(user, `it needs ${name}`);
   return [...causes].map(([name, cause]) => ({
     name,
-    warning: `This stops ${name} on ${pair.cluster}: ${cause}.`,
+    warning: `This stops ${pair.cluster}/${name}: ${cause}.`,
   }));
 }
 

@@ -84,10 +84,10 @@ describe("groups", () => {
   });
 
   it.each(["pause", "evict", "rebuild"] as const)("names a group that cannot move for %s", (verb) => {
-    expect(warnings({ verb }, tied)).toEqual(["This stops sql on data: its possibleOwners exclude db-2."]);
+    expect(warnings({ verb }, tied)).toEqual(["This stops data/sql: its possibleOwners exclude db-2."]);
     const nodes = sampleView().nodes.map((node) =>
       node.name === "db-2" ? { ...node, state: "paused" as const } : node,
     );
-    expect(warnings({ verb }, {}, { nodes })).toEqual(["This stops sql on data: db-2 is paused."]);
+    expect(warnings({ verb }, {}, { nodes })).toEqual(["This stops data/sql: db-2 is paused."]);
   });
 });

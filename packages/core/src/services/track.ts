@@ -137,9 +137,11 @@ function serviceOf(
     since,
     isNew: isNew && !hasServed,
     nodes: verdict.nodes.map(({ node, health, share, detail }) => ({ node, health, share, detail })),
+    ...(verdict.units && { units: verdict.units }),
     ...(verdict.log && { log: verdict.log }),
     ...(verdict.outside && { outside: verdict.outside }),
     ...(verdict.uses && { uses: verdict.uses }),
+    ...(verdict.hasPgbouncer && { hasPgbouncer: true }),
     ...(verdict.rootCause !== undefined && { rootCause: verdict.rootCause }),
     ...(verdict.certificate && { certificate: verdict.certificate }),
   };

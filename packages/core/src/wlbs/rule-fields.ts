@@ -5,6 +5,7 @@ import {
   type Field,
   type FieldError,
   isIpv4,
+  isServerUnit,
   networkOf,
   optional,
   parseCidr,
@@ -153,6 +154,17 @@ export const ruleFields = [
     empty: "the host IDs",
     isCompiled: true,
   },
+  {
+    name: "unit",
+    title: "Server unit",
+    help: "The systemd unit that serves the ports. Alerts name it, and operators can read its log and restart it. It is not a probe.",
+    kind: "text",
+    check: checkUnit,
+    values: "the name of a systemd service or socket, such as `nginx.service`",
+    ...optional,
+    empty: "none",
+    later: "the units of port rules",
+  },
   probeField,
   probesField,
   hooksField,
@@ -170,6 +182,12 @@ function checkVip(text: string): FieldError[] {
   if (text === "all" || canonicalAddress(text) !== null) return [];
   const cure = "Write all, or one of the cluster's virtual IPs without its prefix length.";
   return [{ message: "vip is not an IP address", cure }];
+}
+
+function checkUnit(text: string): FieldError[] {
+  if (isServerUnit(text)) return [];
+  const cure = "Name the service or socket that listens on the rule's ports, for example nginx.service.";
+  return [{ message: `${JSON.stringify(text)} is not the systemd unit of a server`, cure }];
 }
 
 function checkPorts(written: WrittenPorts): FieldError[] {

@@ -170,7 +170,7 @@ describe("looks", () => {
     const groups = await mscs("groups data");
     expect(groups.code).toBe(0);
     expect(groups.out).toMatch(/^data: db-1 up, db-2 up, witness witness-1 online\nstate: \w+ for /);
-    expect(groups.out).toMatch(/^sql +group +down +db-1 +sql on data is down: ip failed/m);
+    expect(groups.out).toMatch(/^sql +group +down +db-1 +data\/sql is down: ip failed/m);
     expect(groups.out).toMatch(/^ {2}ip +ocf:heartbeat:IPaddr2 +failed +db-1 +2: ip: monitor timed out$/m);
     const shown = await mscs("show data");
     expect(shown.out).toContain("fencing fence-db-1: NOT WORKING (no route)");

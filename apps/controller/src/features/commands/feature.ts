@@ -15,6 +15,7 @@ import { mscsService } from "./mscs/service.ts";
 import { runValidation } from "./mscs/validate.ts";
 import { registerValidation } from "./mscs/validation-route.ts";
 import { closeOpenRequests } from "./wlbs/command-audit.ts";
+import { unitsService } from "./wlbs/restart-unit.ts";
 import { wlbsService } from "./wlbs/service.ts";
 
 export interface CommandsFeature extends Feature, Pick<Services, "wlbs" | "mscs"> {
@@ -66,6 +67,7 @@ export async function startCommands(
   };
   const services = {
     wlbs: wlbsService({ ...base, hub, confirmations, verifier, rotations: keyRotation.rotations }),
+    units: unitsService({ ...base, hub, confirmations }),
     mscs: mscsService(pairOptions),
   };
   return {

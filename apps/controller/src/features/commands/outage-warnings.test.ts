@@ -8,7 +8,7 @@ import { eventually, startStory } from "../../testing/story.ts";
 const story = startStory();
 beforeAll(() => story.deployAll(), 60_000);
 
-const warning = "This leaves web port 80 without a working host.";
+const warning = "This leaves web/http without a working host.";
 const drain = ["wlbs", "drain", "web", "all:80"];
 const sent = (verb: string, node = "web-1") =>
   story.agent(node).commands.filter((one) => one.verb === verb).length;
@@ -22,7 +22,7 @@ it("asks on a terminal, and sends nothing without a yes", async () => {
   const offline = await terminal(story)(["mscs", "offline", "data:sql"], "\n");
   expect(offline).toMatchObject({
     code: 1,
-    out: expect.stringMatching(/This stops sql on data.*Nothing was changed/s),
+    out: expect.stringMatching(/This stops data\/sql.*Nothing was changed/s),
   });
   expect(sent("mscs.order", "db-1") + sent("mscs.order", "db-2")).toBe(0);
 });
@@ -49,7 +49,7 @@ it("warns about one host only if it is the last that works", async () => {
   story.agent("web-3").status = wlbsStatus({ hostId: 3, rules: [failing] });
   await eventually(async () =>
     expect(await warnings()).toContain(
-      "This leaves web port 80 without a working host (web-2: stopped; web-3: connection refused).",
+      "This leaves web/http without a working host (web-2: stopped; web-3: connection refused).",
     ),
   );
 });

@@ -144,11 +144,11 @@ it("a service that is down pages at once, and the resolution begins with the sum
   const begun = await lastPage("web", "incident.begin");
   expect(begun).toMatchObject({
     state: "error",
-    title: expect.stringMatching(/^Error in web: .*web port 80/),
+    title: expect.stringMatching(/^Error in web: .*web\/http/),
   });
   await untilStates("down", "up");
   expect((await bulkhead(["incidents"])).out).toContain(
-    "web port 80 is down: no host passes the health check (connection refused).",
+    "web/http is down: no host passes the health check (connection refused).",
   );
   const { id } = begun;
   expect((await bulkhead(["incidents", "ack", id])).out).toMatch(/^Acknowledged by local CLI at /);
@@ -158,7 +158,7 @@ it("a service that is down pages at once, and the resolution begins with the sum
   await untilStates("up", "up");
   await pass(31);
   const ended = await lastPage("web", "incident.end");
-  expect(ended.title).toMatch(/^Resolved in web: web port 80 was down for \d+ s: no host passes/);
+  expect(ended.title).toMatch(/^Resolved in web: web\/http was down for \d+ s: no host passes/);
   expect(ended).toMatchObject({
     acknowledged: { by: "local CLI" },
     summary: { cause: "no host passes the health check (connection refused).", remaining: "Nothing." },
@@ -167,7 +167,7 @@ it("a service that is down pages at once, and the resolution begins with the sum
   expect(others).toEqual([]);
   expect((outage?.endedAt ?? 0) - (outage?.beganAt ?? 0)).toBeGreaterThan(7_000);
   const { out } = await bulkhead(["incidents", id]);
-  expect(out).toMatch(/^web port 80 was down for .*\n\nImpact: +web port 80 was down for \d+ s\./);
+  expect(out).toMatch(/^web\/http was down for .*\n\nImpact: +web\/http was down for \d+ s\./);
   expect(out).toContain("local CLI acknowledged the incident.");
   expect(out).toContain("local CLI added a note: Restarting <b>nginx</b>");
   expect((await story.auditOf("incident.note"))[0]?.detail).toEqual({
@@ -197,14 +197,14 @@ it("a clean failover is reported with its interruption, even if no report showed
   await story.agent("db-1").disconnect();
   const failovers = [failover(Date.now() - 3_300)];
   reportPair({ owner: "db-2", db1: { state: "down" }, failovers });
-  const title = "db-1 failed. sql now runs on db-2 (3 s interruption). No standby until db-1 is back.";
+  const title = "db-1 failed. data/sql now runs on db-2 (3 s interruption). No standby until db-1 is back.";
   expect((await lastPage("data", "incident.begin")).title).toBe(`Error in data: ${title}`);
   await pass(31);
   const restored = await lastPage("data", "incident.restored");
   expect(restored).toMatchObject({
     state: "warn",
     title: `Service restored in data: ${title}`,
-    summary: { impact: "sql on data was down for 3 s.", actions: "Moved sql from db-1 to db-2." },
+    summary: { impact: "data/sql was down for 3 s.", actions: "Moved data/sql from db-1 to db-2." },
   });
   story.agent("db-1").connect();
   reportPair({ owner: "db-2", failovers });

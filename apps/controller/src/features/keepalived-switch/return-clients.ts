@@ -30,7 +30,7 @@ async function moveRule(
       ?.fresh?.rules.find(({ name }) => name === rule.name);
   const hasMoved = (): boolean => (viewOn(master)?.ownedCount ?? 0) > 0;
   const target = formatRuleTarget({ vip: rule.vip, port: rule.startPort });
-  const notMoved = `Clients of rule ${rule.name} have not returned to ${master}. When it can serve, drain ${target} on the other hosts and enable it again.`;
+  const notMoved = `Clients of ${policy.cluster}/${rule.name} have not returned to ${master}. When it can serve, drain ${target} on the other hosts and enable it again.`;
   if (hasMoved()) return [];
   const view = viewOn(master);
   if (view?.state !== "enabled" || (view.health !== "healthy" && view.health !== "none")) return [notMoved];
@@ -49,7 +49,7 @@ async function moveRule(
     const { code } = await send(node, "wlbs.enable");
     if (code !== "ok" && code !== "already")
       warnings.push(
-        `${node} cannot take over rule ${rule.name}. Run bulkhead wlbs enable ${policy.cluster}:${node} ${target}.`,
+        `${node} cannot take over ${policy.cluster}/${rule.name}. Run bulkhead wlbs enable ${policy.cluster}:${node} ${target}.`,
       );
   }
   return warnings;

@@ -1,6 +1,7 @@
 /** Enrollment, agent downloads, and the links to the agents. */
 
 import { join } from "node:path";
+import type { NodesContext } from "@bulkhead/api";
 import type { Base, Feature } from "../../base/feature.ts";
 import { productDir, runtimesDir } from "../../base/paths.ts";
 import { keyPin } from "../../base/tls/certificate.ts";
@@ -12,6 +13,7 @@ import { ControllerAddresses } from "./controller-addresses.ts";
 import type { Enroller } from "./enroll.ts";
 import { AgentHub } from "./links/hub.ts";
 import { NewestBundles } from "./newest-bundles.ts";
+import { fetchLogs } from "./node-logs.ts";
 import { RuntimePacker } from "./runtime-packer.ts";
 import { SafetyCheck } from "./safety-check.ts";
 import { nodesService } from "./service.ts";
@@ -23,6 +25,7 @@ export interface NodesFeature extends Feature {
   clones: CloneTracker;
   safety: SafetyCheck;
   addresses: ControllerAddresses;
+  readLogs: NodesContext["logs"];
 }
 
 export async function startNodes(
@@ -57,6 +60,7 @@ export async function startNodes(
     ...state,
     hub,
     confirmations,
+    readLogs: (query) => fetchLogs({ ...base, ...secrets, hub }, query),
     services: (baseUrl) => ({
       nodes: nodesService({ ...base, ...secrets, ...state, hub, signingKey, baseUrl, keyPin: pin }),
     }),

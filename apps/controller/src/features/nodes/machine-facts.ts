@@ -1,6 +1,7 @@
 /** What a node's latest inventory says about its machine. An offline node shows what it last reported. */
+
 import type { MachineFacts } from "@bulkhead/api";
-import { nodeUnits } from "@bulkhead/core/plan";
+import { nodeUnits } from "@bulkhead/core/fields";
 import type { InventoryReport } from "@bulkhead/protocol";
 import { lastInventory } from "../../base/reports/last-inventory.ts";
 import { type LogSources, logsRefusal } from "./node-logs.ts";

@@ -1,9 +1,8 @@
 /** Fetches a node's logs from its agent. Nothing is stored on the controller. */
 
 import type { LogQuery, Missing, NodeLogs } from "@bulkhead/api";
-import { nodeLogs } from "@bulkhead/core/fields";
-import type { Refusal } from "@bulkhead/core/fleet";
-import { fullUnitName, nodeUnits } from "@bulkhead/core/plan";
+import { nodeLogs, nodeUnits } from "@bulkhead/core/fields";
+import { fullUnitName, type Refusal } from "@bulkhead/core/fleet";
 import { cureBy } from "@bulkhead/core/problems";
 import { type Masker, secretMasker } from "@bulkhead/core/secrets";
 import { type JournalQuery, parseJournalPage } from "@bulkhead/protocol";

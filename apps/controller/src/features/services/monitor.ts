@@ -1,6 +1,6 @@
 /** Keeps the state of every service current, and announces its changes. A cluster is only judged when its hosts' reports change. */
 import type { MscsPolicy } from "@bulkhead/core/mscs";
-import { isCovered, linksIn } from "@bulkhead/core/plan";
+import { isCovered, linksIn, servicesIn } from "@bulkhead/core/plan";
 import {
   groupIdentity,
   judgeGroup,
@@ -69,6 +69,7 @@ export class ServiceMonitor {
   /** By service ID: the services that it uses, and those that use it. */
   #uses = new Map<string, string[]>();
   #users = new Map<string, string[]>();
+  #pooled = new Set<string>();
   #list: Service[] | null = null;
   #unannounced: ServiceChange[] = [];
   #isUpdated = false;
@@ -212,6 +213,8 @@ export class ServiceMonitor {
     this.#uses =
       this.#options.failures.guard("link the services", () => plan && linksIn(plan.intent)) ??
       new Map<string, string[]>();
+    const declared = this.#options.failures.guard("link the services", () => plan && servicesIn(plan.intent));
+    this.#pooled = new Set(declared?.flatMap(({ id, pgbouncer }) => (pgbouncer ? id : [])));
     this.#users = new Map();
     for (const [user, uses] of this.#uses)
       for (const used of uses) this.#users.set(used, [...(this.#users.get(used) ?? []), user]);
@@ -272,7 +275,10 @@ export class ServiceMonitor {
     const before = place.services[index] ?? null;
     const { tracked, changes } = track(before, {
       ...observation,
-      verdict: withUses(own, used, observation.now),
+      verdict: {
+        ...withUses(own, used, observation.now),
+        ...(this.#pooled.has(observation.identity.id) && { hasPgbouncer: true }),
+      },
     });
     // `track` always builds its keys in the same order, and sorting them would cost five times as much as judging.
     const isSame = before && JSON.stringify(before.service) === JSON.stringify(tracked.service);
@@ -296,9 +302,9 @@ export class ServiceMonitor {
       const place = this.#placeOf(id);
       const entry = this.#entryOf(id);
       if (!place || !entry) continue;
-      const { tier, cluster, name, title } = entry.service;
+      const { tier, cluster, name, title, ports } = entry.service;
       const used = this.#usedBy(id).map((service) => (service.id === changed.id ? changed : service));
-      const identity = { id, tier, cluster, name, title };
+      const identity = { id, tier, cluster, name, title, ...(ports && { ports }) };
       this.#track(place, { identity, own: entry.own, used, now: at, isNew: false });
       place.stamp = "";
     }

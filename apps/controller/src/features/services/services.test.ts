@@ -38,7 +38,7 @@ it("a healthy fleet exits with 0, and an unknown name is an error", async () => 
 it("a server that has stopped on all hosts is one error", async () => {
   reportOnAllHosts({ health: "failing", healthText: "connection refused" });
   expect(await expectState("down")).toEqual([
-    "error service-down: web port 80 is down: no host passes the health check (connection refused).",
+    "error service-down: web/http is down: no host passes the health check (connection refused).",
   ]);
   await expectStatus(6, /web\/http \(port 80\) +down .*connection refused/);
   const listed = await commandLine(story)(["status", "data", "--json"]);
@@ -53,7 +53,7 @@ it("a server that has stopped on all hosts is one error", async () => {
 it("a disabled rule is off, which alerts nobody but is not a success", async () => {
   reportOnAllHosts({ state: "disabled", ownedCount: 0 });
   const problems = await expectState("off");
-  expect(problems).toContain("note service-off: web port 80 is off: an admin disabled it on all hosts.");
+  expect(problems).toContain("note service-off: web/http is off: an admin disabled it on all hosts.");
   expect(problems.filter((problem) => !problem.startsWith("note"))).toEqual([]);
   await expectStatus(3, /off .*\n[^]*bulkhead wlbs enable web all:80/);
 });

@@ -70,7 +70,7 @@ describe("a port rule that uses a group", () => {
     const services = site()(5, group("failed"), { listener: "none" });
     expect(withServiceProblems([], services, 0)).toMatchObject([
       { code: "service-dependency", severity: "note" },
-      { place: { name: "data" }, message: expect.stringContaining("Clients of web port 80 fail too.") },
+      { place: { name: "data" }, message: expect.stringContaining("Clients of web/http fail too.") },
     ]);
   });
 

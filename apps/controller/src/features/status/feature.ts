@@ -34,13 +34,14 @@ interface Uses {
 
 export function startStatus(base: Base, uses: Uses): StatusFeature {
   const { nodes, deployments, keyRotation, agentUpdates, history, maintenance } = uses;
+  const { monitor, unitLogs } = uses.services;
   const poller = new MetricsPoller(base);
   const picture = new SnapshotBuilder({
     ...base,
     clones: nodes.clones,
     addresses: nodes.addresses,
     fleetName: "fleet",
-    services: () => uses.backups.withBackups(history.proofs.withProofs(uses.services.monitor.list())),
+    services: () => uses.backups.withBackups(history.proofs.withProofs(unitLogs.withLogs(monitor.list()))),
     failedTestsOf: (pair) => history.proofs.failedTests(pair),
     keyRotationOf: (cluster) => keyRotation.rotations.view(cluster),
     failoversOf: (pair) => history.failovers.recent(pair),

@@ -85,7 +85,8 @@ function problemOf(service: Service, code: ProblemCode, victims: readonly Servic
       message: `${serviceSentence(service)}${never}${also}`,
       fix,
       repair,
-      evidence: log,
+      // Evidence reaches viewers and notifications, which must not get a web server's log.
+      evidence: isRule ? [] : log,
       since,
     },
   );

@@ -8,7 +8,7 @@ import type {
   StrayPolicy,
 } from "@bulkhead/api";
 import { getOwn, type Refusal } from "@bulkhead/core/fleet";
-import type { MaintenanceWindow } from "@bulkhead/core/incidents";
+import { type MaintenanceWindow, withServiceCauses } from "@bulkhead/core/incidents";
 import type { FailoverRecord, MscsPolicy } from "@bulkhead/core/mscs";
 import { changesBetween, maskedChanges, type NodePolicy } from "@bulkhead/core/plan";
 import { type Problem, withRootCauses } from "@bulkhead/core/problems";
@@ -119,7 +119,9 @@ export class SnapshotBuilder {
           pair,
       ),
       // Oldest first, so that the change feed only has to append a new problem.
-      problems: withRootCauses(fleet.problems).toSorted((a, b) => a.since - b.since),
+      problems: withServiceCauses(withRootCauses(fleet.problems), fleet.services).toSorted(
+        (a, b) => a.since - b.since,
+      ),
     };
   }
 

@@ -1,7 +1,8 @@
 /** The files of a support bundle that come from nodes: each one's last report and its logs. */
+
 import type { FleetSnapshot, Missing, SupportBundle } from "@bulkhead/api";
+import { nodeUnits } from "@bulkhead/core/fields";
 import { closestNames, isSameName, logLineText } from "@bulkhead/core/fleet";
-import { nodeUnits } from "@bulkhead/core/plan";
 import type { Masker } from "@bulkhead/core/secrets";
 import { fetchLogs } from "../nodes/node-logs.ts";
 import { jsonText } from "./fleet-files.ts";

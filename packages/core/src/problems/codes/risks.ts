@@ -95,6 +95,14 @@ export const riskCodes = {
     fix: "Add a probe to the rule.",
     incident: "never",
   },
+  "no-unit": {
+    title: "A port rule does not name its server",
+    severity: "note",
+    impact: "In an outage, the alert has no log lines and offers no restart.",
+    causes: "The fleet file sets no `unit`.",
+    fix: "Add the unit that the message names to the rule.",
+    incident: "never",
+  },
   "no-outside-check": {
     title: "A service is not checked from outside",
     severity: "warn",

@@ -151,3 +151,14 @@ test("a renamed rule has a verdict on the first host, and its failure there move
   expect(lab.run(500).shares("http")).toEqual(shares);
   expect(statusOf(first.state, 0).rules).toMatchObject([{ health: "unknown" }]);
 });
+
+test("naming a rule's unit changes nothing in any kernel", () => {
+  const lab = cluster();
+  const before = lab.hosts.map(({ plane }) => plane);
+  deliver(lab, withRule({ unit: "nginx.service" }));
+  for (let ms = 0; ms < 500; ms += 1) {
+    lab.run(1);
+    expect(lab.hosts.map(({ plane }) => plane)).toEqual(before);
+  }
+  expect(lab.host("web-1").state.policies.active?.policy.rules[0]?.unit).toBe("nginx.service");
+});

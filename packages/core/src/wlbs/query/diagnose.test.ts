@@ -138,7 +138,7 @@ const cases: [kind: string, change: Partial<Evidence>, ...words: string[]][] = [
   [
     "probe-fails-everywhere",
     { failingEverywhere: [{ rule: "http", whenAllFail: "serve", text: "connection refused" }] },
-    "All hosts keep serving",
+    "Clients are still sent to all of them",
     "connection refused",
   ],
   [

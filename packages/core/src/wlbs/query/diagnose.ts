@@ -329,23 +329,23 @@ const duplicateVip: DiagnosticCheck = ({ claims, policy, node }) =>
     });
   });
 
-const failingProbe: DiagnosticCheck = ({ failingEverywhere, node }) =>
+const failingProbe: DiagnosticCheck = ({ failingEverywhere, node, policy }) =>
   failingEverywhere.map(({ rule, whenAllFail, text }) => {
     const isServed = whenAllFail === "serve";
     const make = isServed ? warning : error;
     return make("probe-fails-everywhere", {
-      text: `The health probe of rule ${rule} fails on all hosts. ${
-        isServed ? "All hosts keep serving, so a broken host would go unnoticed." : "No host serves the rule."
+      text: `The health probe of ${policy.cluster}/${rule} fails on all hosts. ${
+        isServed ? "Clients are still sent to all of them." : "No host serves the rule."
       }`,
       cure: "If clients can reach the service, correct the probe in the fleet file. Otherwise, fix the service.",
       evidence: text === null ? [] : [`last result on ${node}: ${text}`],
     });
   });
 
-const probeCannotRun: DiagnosticCheck = ({ unasked, node }) =>
+const probeCannotRun: DiagnosticCheck = ({ unasked, node, policy }) =>
   unasked.map(({ rule, why }) =>
     warning("probe-not-made", {
-      text: `The health probe of rule ${rule} cannot run on ${node}: ${why}. ${node} keeps its last state, so a failure there would go unnoticed.`,
+      text: `The health probe of ${policy.cluster}/${rule} cannot run on ${node}: ${why}. ${node} keeps its last state, so a failure there would go unnoticed.`,
       cure: `Install what the probe needs on ${node}, or correct the probe in the fleet file.`,
     }),
   );

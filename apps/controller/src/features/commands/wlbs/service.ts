@@ -176,7 +176,11 @@ async function send(
   return cause ? { ...result, message: `${result.message} ${cause}` } : result;
 }
 
-function resolveTargets(fleetCache: FleetCache, cluster: string, host: string | null): Targets | Missing {
+export function resolveTargets(
+  fleetCache: FleetCache,
+  cluster: string,
+  host: string | null,
+): Targets | Missing {
   const policy = wlbsPolicyOf(fleetCache, cluster);
   if (!policy) return noCluster(fleetCache, cluster);
   const names = policy.hosts.map(({ node }) => node);

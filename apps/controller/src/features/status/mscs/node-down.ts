@@ -11,7 +11,7 @@ interface Facts {
   services: readonly Service[];
 }
 
-/** For example "db-1 failed. sql and queue now run on db-2 (3 s interruption). No standby until db-1 is back." */
+/** For example "db-1 failed. data/sql and data/queue now run on db-2 (3 s interruption). No standby until db-1 is back." */
 export function nodeDownText(node: string, { view, failovers, services }: Facts): string {
   const survivor = view.nodes.find(({ name }) => name !== node)?.name;
   const running = services.filter(({ state }) => state === "up" || state === "degraded");
@@ -21,11 +21,11 @@ export function nodeDownText(node: string, { view, failovers, services }: Facts)
     const outage = service.lastOutage;
     // An older takeover is not news: the node has been back since.
     const isCurrent = isTakeover && outage !== undefined && outage.endedAt >= service.since;
-    return isCurrent ? [{ name: service.name, outageMs: outage.endedAt - outage.startedAt }] : [];
+    return isCurrent ? [{ id: service.id, outageMs: outage.endedAt - outage.startedAt }] : [];
   });
   const last = `No standby until ${node} is back.`;
-  const subject = (list: readonly { name: string }[], adverb: string): string =>
-    `${formatList(list.map(({ name }) => name))} ${adverb} ${list.length === 1 ? "runs" : "run"} on ${survivor}`;
+  const subject = (list: readonly { id: string }[], adverb: string): string =>
+    `${formatList(list.map(({ id }) => id))} ${adverb} ${list.length === 1 ? "runs" : "run"} on ${survivor}`;
   if (moved.length > 0) {
     const longest = duration(Math.max(...moved.map(({ outageMs }) => outageMs)));
     return `${node} failed. ${subject(moved, "now")} (${longest} interruption). ${last}`;

@@ -139,7 +139,7 @@ describe("why", () => {
     });
     const why = look().why ?? "";
     const order = [
-      "sql on data is down: ip failed (monitor timed out).",
+      "data/sql is down: ip failed (monitor timed out).",
       "db-2 is lost: it must be fenced",
       "there is no standby",
       "db-1 is paused",
@@ -156,7 +156,7 @@ describe("why", () => {
     ];
     report({ nodes, groups: [groupWith("unknown", { owner: null })] });
     expect(look().why).toContain(
-      "sql on data is down: db-2 failed, and must be fenced before the other node takes over.",
+      "data/sql is down: db-2 failed, and must be fenced before the other node takes over.",
     );
   });
 
@@ -221,7 +221,7 @@ describe("why", () => {
     const { causes, protection } = look();
     expect(protection.warnings).toEqual([expect.stringContaining("Only one network")]);
     expect(causes.map(({ text }) => text)).toEqual([
-      "db-2 is down. sql still runs on db-1. No standby until db-2 is back.",
+      "db-2 is down. data/sql still runs on db-1. No standby until db-2 is back.",
     ]);
   });
 
@@ -267,7 +267,7 @@ describe("why", () => {
     report({
       groups: [groupWith("offline", { isOrderedOffline: true, owner: null, failovers })],
     });
-    expect(look().why).toMatch(/sql on data is down: it reached its failover limit \(10\)/);
+    expect(look().why).toMatch(/data\/sql is down: it reached its failover limit \(10\)/);
   });
 });
 
@@ -312,7 +312,7 @@ it("a clean failover is one warning that says where the groups run, and how long
   clock.turn(1_000);
   reportFromSurvivor({ nodes: nodes("down"), groups: [sampleGroupView({ owner: "db-2" })] });
   expect(look().problems.map(({ severity, message }) => `${severity}: ${message}`)).toEqual([
-    "warn: db-1 failed. sql now runs on db-2 (3 s interruption). No standby until db-1 is back.",
+    "warn: db-1 failed. data/sql now runs on db-2 (3 s interruption). No standby until db-1 is back.",
   ]);
 });
 
@@ -341,7 +341,10 @@ describe("a replica", () => {
         .map(([code, , message]) => [code, message])
         .sort(),
     ).toEqual([
-      ["replica-lagging", "A failover of sql would take longer: the replica of db on db-2 is 30 s behind."],
+      [
+        "replica-lagging",
+        "A failover of data/sql would take longer: the replica of db on db-2 is 30 s behind.",
+      ],
       ["resource-warning", "sql/db on db-2: Old data is kept."],
     ]);
   });

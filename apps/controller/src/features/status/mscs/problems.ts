@@ -177,7 +177,8 @@ function nodeProblems(
 /** The state of a group in the fleet file is reported for its service. */
 function groupProblems(policy: MscsPolicy, { name, state, resources, isOrderedOffline }: Group): Draft[] {
   const subject = { kind: "group", name } as const;
-  if (state === "online") return resources.flatMap((resource) => resourceProblems(name, resource));
+  if (state === "online")
+    return resources.flatMap((resource) => resourceProblems(policy.cluster, name, resource));
   const isManaged = policy.groups.some((group) => group.name === name);
   if (isManaged || isOrderedOffline || state === "pending") return [];
   const message = `Group ${name} is not in the fleet file, and its state is ${state}.`;
@@ -187,6 +188,7 @@ function groupProblems(policy: MscsPolicy, { name, state, resources, isOrderedOf
 
 /** A replica that cannot take over is reported as a gap in the pair's protection. */
 function resourceProblems(
+  pair: string,
   group: string,
   { name, warning, instances = [] }: Group["resources"][number],
 ): Draft[] {
@@ -208,7 +210,7 @@ function resourceProblems(
         code: "replica-lagging",
         concerns: item.node,
         subject,
-        message: `A failover of ${group} would take longer: the replica of ${name} on ${item.node} is ${lagText(item)} behind.`,
+        message: `A failover of ${pair}/${group} would take longer: the replica of ${name} on ${item.node} is ${lagText(item)} behind.`,
         fix: `Check the load and the disk of ${item.node}.`,
       }),
     ),
@@ -226,6 +228,7 @@ function protectionProblems(gap: Gap, { services }: PairFacts, best: ReportedVie
   if (missing === undefined) return [{ code, topic, message: withPeriod(text), ...(repair && parts) }];
   const { view, status } = best;
   const isDown = view.nodes.some(({ name, state }) => name === missing && state === "down");
+  const isUnclean = view.nodes.some(({ name, state }) => name === missing && state === "unclean");
   const message = isDown
     ? nodeDownText(missing, { view, failovers: status.failovers, services })
     : withPeriod(text);
@@ -236,7 +239,7 @@ function protectionProblems(gap: Gap, { services }: PairFacts, best: ReportedVie
       topic,
       severity: "warn",
       // A witness is also missing if only its agent is silent, which then explains nothing.
-      ...((isDown || view.witness.votes === false) && { concerns: missing }),
+      ...((isDown || isUnclean || view.witness.votes === false) && { concerns: missing }),
       message,
       ...(isDown && { fix: `Check ${missing} and start it again.` }),
     },

@@ -17,7 +17,7 @@ import {
   withActions,
 } from "@bulkhead/core/problems";
 import { findingKey, stopCommandOf } from "@bulkhead/core/released";
-import { linkFix } from "@bulkhead/core/services";
+import { linkFix, serviceId, unitFix, unitOf } from "@bulkhead/core/services";
 import { formatRuleTarget, hasBadLink, isMissedByPeers } from "@bulkhead/core/wlbs";
 import { connectionFix } from "../node-problems.ts";
 
@@ -162,22 +162,20 @@ export function ruleProblems(cluster: Cluster, { node, status }: WlbsHostSnapsho
   );
 }
 
-function ruleProblem(
-  cluster: Cluster,
-  { node, status }: Host,
-  { name, vip, startPort }: WlbsRule,
-): Problem | null {
+function ruleProblem(cluster: Cluster, { node, status }: Host, rule: WlbsRule): Problem | null {
+  const { name, vip, startPort } = rule;
+  const id = serviceId(cluster.name, name);
   const create = creatorFor(cluster, node);
-  const view = status.rules.find((rule) => rule.name === name);
+  const view = status.rules.find((one) => one.name === name);
   if (!view)
     return create("rule-missing", `rule ${name}`, {
-      message: `Rule ${name} is not in effect on ${node} yet.`,
+      message: `${id} is not in effect on ${node} yet.`,
       fix: "Wait for the deployment to finish, or apply the fleet file again.",
     });
   const isServing = view.ownedCount > 0;
   const effect = isServing
-    ? `${node} is still serving ${name}, but`
-    : `${node} takes no new clients of ${name}:`;
+    ? `${node} still gets clients of ${id}, but`
+    : `${node} takes no new clients of ${id}:`;
   if (view.state !== "enabled")
     return create(`rule-${view.state}`, `rule ${name}`, {
       message: `${effect} the rule is ${view.state} there.`,
@@ -196,12 +194,14 @@ function ruleProblem(
       fix: "Wait for the first result, which takes at most the probe's period plus its timeout.",
     });
   if (view.health !== "failing") return null;
-  // A host keeps serving if the probe fails on every host, which is reported once for the cluster.
+  // A host keeps its clients if the probe fails on every host, which is reported once for the cluster.
   if (isServing && cluster.findings.some(({ kind }) => kind === "probe-fails-everywhere")) return null;
+  const unit = unitOf(rule);
   return create("probe-fails", `probe ${name}`, {
     severity: isServing ? "note" : "warn",
-    message: `${effect} its health probe is failing.`,
+    message: `${effect} ${unit ? `${unit} fails its health check` : "its health probe is failing"}.`,
     fix: `Repair the service on ${node}. The host takes clients again as soon as the probe passes.`,
+    ...(unit && unitFix(cluster.name, unit, [node])),
     evidence: view.healthText ? [view.healthText] : [],
   });
 }

@@ -1,20 +1,34 @@
-/** The systemd units whose logs Bulkhead shows for a node. */
-import { pairsWithTerms } from "../fleet/witness-policy.ts";
-import { probesOf } from "../probes/index.ts";
-import type { NodePolicy } from "./types.ts";
+/** The systemd units whose logs Bulkhead shows for a node, and those that it restarts. */
+import { fullUnitName } from "./fleet/unit-names.ts";
+import { pairsWithTerms } from "./fleet/witness-policy.ts";
+import type { NodePolicy } from "./plan/types.ts";
+import { probesOf } from "./probes/index.ts";
+import type { WlbsPolicy } from "./wlbs/types.ts";
 
 const agentUnits = ["bulkhead-agent", "bulkhead-agent-update", "bulkhead-agent-back", "bulkhead-patch"];
+const frontUnits = ["bulkhead-drain", "bulkhead-nonlocal-bind"];
 
 /** Bulkhead's own units, the daemons that it runs on such a node, and the units that the fleet file names. */
 export function nodeUnits(policy: NodePolicy | null): string[] {
   return [...new Set([...agentUnits, ...serviceUnits(policy)].map(fullUnitName))];
 }
 
+/** What an agent lets the controller read. The daemons' logs explain why a first policy could not be applied. */
+export function readableUnits(policy: NodePolicy | null): string[] {
+  const daemons = ["pacemaker", "corosync", "corosync-qdevice", "corosync-qnetd", "bulkhead-terms"];
+  return [...nodeUnits(policy), ...[...daemons, ...frontUnits].map(fullUnitName)];
+}
+
+/** The only units that an operator can restart. Pacemaker restarts those of a pair. */
+export function serverUnits({ rules }: Pick<WlbsPolicy, "rules">): string[] {
+  return [...new Set(rules.flatMap(({ unit }) => (unit ? fullUnitName(unit) : [])))];
+}
+
 function serviceUnits(policy: NodePolicy | null): string[] {
   if (policy?.service === "wlbs") {
     const checks = policy.wlbs.rules.flatMap(probesOf).map(({ check }) => check);
     const probed = checks.flatMap((check) => (check.kind === "unit" ? [check.name] : []));
-    return ["bulkhead-drain", "bulkhead-nonlocal-bind", ...probed];
+    return [...frontUnits, ...probed, ...serverUnits(policy.wlbs)];
   }
   if (policy?.service === "witness")
     return ["corosync-qnetd", ...(pairsWithTerms(policy.witness).length > 0 ? ["bulkhead-terms"] : [])];
@@ -26,9 +40,4 @@ function serviceUnits(policy: NodePolicy | null): string[] {
   // For a slice, journalctl would show every unit in it.
   const own = named.filter((unit) => !unit.endsWith(".slice"));
   return ["pacemaker", "corosync", ...(witness ? ["corosync-qdevice"] : []), ...own];
-}
-
-/** As in systemd, a name without a type is a service. */
-export function fullUnitName(unit: string): string {
-  return /\.(service|socket|target|timer|mount|automount|path|scope)$/.test(unit) ? unit : `${unit}.service`;
 }

@@ -1,0 +1,25 @@
+/** Handles `node.restartUnit`, for the units that the signed policy names as servers. */
+import { serverUnits } from "@bulkhead/core/fields";
+import { errorText, isServerUnit } from "@bulkhead/core/fleet";
+import type { WlbsPolicy } from "@bulkhead/core/wlbs";
+import type { CommandResult } from "@bulkhead/protocol";
+import type { Systemctl } from "./systemctl.ts";
+
+export async function restartUnit(
+  unit: string,
+  policy: Pick<WlbsPolicy, "rules"> | null,
+  systemctl: Systemctl | undefined,
+): Promise<CommandResult> {
+  if (!policy || !serverUnits(policy).includes(unit) || !isServerUnit(unit))
+    return { code: "refused", message: "No port rule in this node's policy names that unit." };
+  if (!systemctl) return { code: "refused", message: "The agent does not run under systemd." };
+  try {
+    // systemd refuses to start a unit that has reached its start limit. This fails for a unit that is not loaded.
+    await systemctl("reset-failed", unit).catch(() => "");
+    await systemctl("restart", unit);
+    return { code: "ok", message: `Restarted ${unit}.` };
+  } catch (error) {
+    const { stderr = "" } = error as { stderr?: string };
+    return { code: "failed", message: `${unit} did not start: ${stderr.split("\n")[0] || errorText(error)}` };
+  }
+}

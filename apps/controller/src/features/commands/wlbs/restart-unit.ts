@@ -1,0 +1,111 @@
+/** Restarts the server of a port rule, and waits until the host's checks pass again. */
+import type { Actor, CommandOutcome, RestartRequest, UnitsContext } from "@bulkhead/api";
+import { unconfirmedText } from "@bulkhead/core/evidence";
+import { serverUnits, unitRestarts } from "@bulkhead/core/fields";
+import { formatList, fullUnitName } from "@bulkhead/core/fleet";
+import { judgeUnit, refuseRestart, type UnitVerdict } from "@bulkhead/core/services";
+import type { WlbsPolicy } from "@bulkhead/core/wlbs";
+import type { CommandResult } from "@bulkhead/protocol";
+import type { Base } from "../../../base/feature.ts";
+import type { NodesFeature } from "../../nodes/feature.ts";
+import { hostEvidence } from "../../services/evidence.ts";
+import { auditRefusals, outcomeOf } from "../outcomes.ts";
+import { logRequest } from "./command-audit.ts";
+import { resolveTargets } from "./service.ts";
+
+type Options = Base & Pick<NodesFeature, "hub" | "confirmations">;
+
+interface Server {
+  policy: WlbsPolicy;
+  unit: string;
+}
+
+const action = "node.restart-unit";
+/** Longer than the agent's own limit, which allows for the 90 s that systemd waits for a hung server. */
+const timeoutMs = 130_000;
+/** systemd can report a server as started before it listens. */
+const startMs = 10_000;
+const pollMs = 250;
+
+export function unitsService(options: Options): UnitsContext {
+  return { restart: (actor, request) => restart(options, actor, request) };
+}
+
+async function restart(options: Options, actor: Actor, request: RestartRequest) {
+  const place = resolveTargets(options.fleetCache, request.cluster, request.host);
+  if ("missing" in place) return place;
+  const { policy } = place;
+  const args = { cluster: policy.cluster, unit: fullUnitName(request.unit) };
+  const { cluster, unit } = args;
+  const known = serverUnits(policy);
+  if (!known.includes(unit))
+    return {
+      missing: `Unit ${unit} of ${cluster}`,
+      cure: `Only the unit of a port rule can be restarted. The fleet file names ${formatList(known) || "none"}.`,
+    };
+  const host = request.host === null ? null : (place.nodes[0] ?? null);
+  const targets = verdictsOf(options, { policy, unit }).filter(({ node, failures }) =>
+    host === null ? failures.length > 0 : node === host,
+  );
+  const refusal = refuseRestart(targets, { ...args, confirm: request.confirm });
+  if (refusal) {
+    const kind = host === null ? "wlbs-cluster" : "wlbs-host";
+    await auditRefusals(options, actor, { action, kind, name: host ?? cluster, args, refusals: [refusal] });
+    return { refusals: [refusal] };
+  }
+  const logAnswer = await logRequest(options, actor, {
+    action,
+    nodes: targets.map(({ node }) => node),
+    args,
+  });
+  const run = async ({ node }: UnitVerdict, skipped?: CommandResult): Promise<CommandOutcome> => {
+    const result: Result = skipped ?? (await restartOn(options, { policy, unit }, node));
+    await logAnswer(node, result);
+    return { ...outcomeOf(node, result), ...(result.isUnconfirmed && { isUnconfirmed: true }) };
+  };
+  const outcomes = await Promise.all(
+    targets.filter(({ serving }) => serving.length === 0).map((one) => run(one)),
+  );
+  // Where the unit still serves another rule, a restart that fails on every host would take that rule down too.
+  for (const target of targets.filter(({ serving }) => serving.length > 0)) {
+    const failed = outcomes.find(({ code }) => code !== "ok");
+    const message = `Not restarted: it serves ${formatList(target.serving)}, and the restart did not help on ${failed?.node}.`;
+    outcomes.push(await run(target, failed && { code: "refused", message }));
+  }
+  return outcomes;
+}
+
+function verdictsOf({ live, clock }: Options, { policy, unit }: Server): UnitVerdict[] {
+  return hostEvidence(policy, live, clock.nowMs()).map((host) => judgeUnit(policy, unit, host));
+}
+
+type Result = CommandResult & Pick<CommandOutcome, "isUnconfirmed">;
+
+async function restartOn(options: Options, server: Server, node: string): Promise<Result> {
+  const { hub, live, confirmations, clock } = options;
+  const { unit } = server;
+  if (!hub.isOnline(node)) return { code: "failed", message: `${node} is not connected to the controller.` };
+  if (!live.get(node)?.inventory?.understands?.includes(unitRestarts))
+    return { code: "refused", message: `The agent on ${node} cannot restart units. Update it.` };
+  const result = await hub.command({ node, verb: "node.restartUnit", args: { unit }, timeoutMs });
+  if (result.code !== "ok") return result;
+  const unconfirmed = { code: "timeout", message: unconfirmedText(node), isUnconfirmed: true } as const;
+  if ((await confirmations.observe(node, "health")).state !== "done") return unconfirmed;
+  const deadline = clock.monotonicMs() + startMs;
+  for (;;) {
+    const {
+      failures = [],
+      isUnknown = true,
+      isChecked,
+    } = verdictsOf(options, server).find((one) => one.node === node) ?? {};
+    const checks = isChecked
+      ? "Its checks pass."
+      : "systemd has started it, but nothing checks it on this host now.";
+    if (failures.length === 0 && !isUnknown) return { code: "ok", message: `Restarted ${unit}. ${checks}` };
+    if (clock.monotonicMs() >= deadline)
+      return failures.length === 0
+        ? unconfirmed
+        : { code: "failed", message: `Restarted ${unit}, but it still fails (${failures.join("; ")}).` };
+    await new Promise<void>((resolve) => clock.after(pollMs, resolve));
+  }
+}

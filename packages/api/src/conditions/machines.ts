@@ -1,0 +1,140 @@
+/** The one state of a machine, as every page and command shows it. It follows from the machine's part in its services. */
+import { formatList, groupBy, withPeriod } from "@bulkhead/core/fleet";
+import type { ProblemCode } from "@bulkhead/core/problems";
+import {
+  missedReportsMs,
+  type Service,
+  type ServiceCause,
+  type ServiceNode,
+  serviceSentence,
+} from "@bulkhead/core/services";
+import type { FleetSnapshot, NodeSnapshot } from "../snapshot.ts";
+import { type Condition, windowText } from "./condition.ts";
+import { mscsNodeCondition } from "./mscs.ts";
+import { awaitsSwitch, wlbsHostCondition } from "./wlbs.ts";
+
+/** Worst first. */
+export const machineLabels = {
+  failing: { role: "bad", word: "Failing" },
+  unreachable: { role: "bad", word: "Unreachable" },
+  maintenance: { role: "off", word: "In maintenance" },
+  serving: { role: "ok", word: "Serving" },
+  standby: { role: "ok", word: "Standby" },
+} as const satisfies Record<string, Omit<Condition, "why">>;
+
+export interface MachineState extends Condition {
+  state: keyof typeof machineLabels;
+}
+
+type Part = ServiceNode & { service: Service };
+
+const is = (state: MachineState["state"], why: string | null): MachineState => ({
+  state,
+  ...machineLabels[state],
+  why,
+});
+
+/** A list asks for every machine of the same snapshot. */
+const partsByNode = new WeakMap<readonly Service[], ReadonlyMap<string, Part[]>>();
+
+function partsOf({ services }: FleetSnapshot, name: string): Part[] {
+  const all =
+    partsByNode.get(services) ??
+    groupBy(
+      services.flatMap((service) => service.nodes.map((part) => ({ ...part, service }))),
+      ({ node }) => node,
+    );
+  partsByNode.set(services, all);
+  return all.get(name) ?? [];
+}
+
+export function machineState(fleet: FleetSnapshot, name: string): MachineState {
+  const node = fleet.nodes.find((one) => one.name === name);
+  if (!node) return is("unreachable", `${name} is not enrolled.`);
+  const parts = partsOf(fleet, name);
+  const found =
+    asHost(fleet, node, parts) ??
+    asPairNode(fleet, node, parts) ??
+    (node.online ? (failure(fleet, name, parts) ?? duty(fleet, node, parts)) : silent(name));
+  const window = node.plannedWork;
+  // A window on a whole cluster leaves its healthy machines as they are.
+  if (!window || (window.name !== name && found.role === "ok")) return found;
+  const text = windowText(window);
+  return is("maintenance", `${text} ${found.why ?? ""}`.trim());
+}
+
+const silent = (name: string) => is("unreachable", `${name} is not reporting to the controller.`);
+const has = (parts: readonly Part[], wanted: Part["health"]) => parts.some(({ health }) => health === wanted);
+const idsOf = (parts: readonly Part[]): string => formatList(parts.map(({ service }) => service.id));
+
+/** Null unless the state of the whole host decides. */
+function asHost(fleet: FleetSnapshot, node: NodeSnapshot, parts: readonly Part[]): MachineState | null {
+  const cluster = fleet.wlbs.find(({ name }) => name === node.cluster);
+  const entry = cluster?.hosts.find((one) => one.node === node.name);
+  if (!cluster || !entry) return null;
+  const { plannedWork: _window, ...host } = entry;
+  const { role, why } = wlbsHostCondition(cluster, host, fleet.at);
+  if (!host.online || !host.isFresh || !host.status) return is("unreachable", why);
+  if (role === "bad") return is("failing", why);
+  // Its peers miss a dead host before its last report is too old.
+  if (has(parts, "lost")) return host.status.state === "converging" ? is("failing", why) : silent(node.name);
+  if (host.status.state === "converged" || host.status.state === "converging") return null;
+  return is(awaitsSwitch(cluster) ? "standby" : "maintenance", why);
+}
+
+/** Null unless the node's membership decides. */
+function asPairNode(fleet: FleetSnapshot, node: NodeSnapshot, parts: readonly Part[]): MachineState | null {
+  const pair = fleet.mscs.find(({ name }) => name === node.cluster);
+  const member = pair?.nodes.find(({ name }) => name === node.name);
+  if (!pair || !member) return null;
+  const seen = pair.view?.nodes.find(({ name }) => name === node.name);
+  const isOut = has(parts, "lost") || has(parts, "silent");
+  // A node that has lost power looks connected until its link times out.
+  if (!member.online || (isOut && fleet.at - (member.statusAt ?? 0) > missedReportsMs))
+    return silent(node.name);
+  // Without `nodes`, the explanation omits the maintenance window.
+  const { why } = mscsNodeCondition({ ...pair, nodes: [] }, node.name);
+  if (seen?.state === "paused" || (seen?.state === "down" && seen.pause)) return is("maintenance", why);
+  if (has(parts, "lost") || pair.view?.engineBlind) return is("failing", why);
+  return isOut ? silent(node.name) : null;
+}
+
+/** With these causes, a group fails although Pacemaker finds nothing wrong with its owner. */
+const ownerFaults: readonly ServiceCause[] = [
+  "stalled",
+  "impaired",
+  "probe-failing",
+  "no-connections",
+  "resource-failed",
+  "failover-limit",
+];
+const diskFaults: readonly ProblemCode[] = ["disk-stalled", "disk-nearly-full"];
+
+function failure({ problems }: FleetSnapshot, name: string, parts: readonly Part[]): MachineState | null {
+  const disk = problems.find(
+    ({ code, severity, nodes }) => severity === "error" && diskFaults.includes(code) && nodes.includes(name),
+  );
+  if (disk) return is("failing", disk.message);
+  const failing = parts.filter(({ health }) => health === "fails");
+  const [first] = failing;
+  if (first) {
+    const detail = first.service.tier === "mscs" && first.share === 0 ? `it ${first.detail}` : first.detail;
+    return is("failing", withPeriod(`Cannot serve ${idsOf(failing)}: ${detail}`));
+  }
+  const owned = parts.find(
+    ({ share, service: { cause, affectsClients } }) =>
+      affectsClients && (cause === "no-quorum" || (share > 0 && ownerFaults.includes(cause))),
+  );
+  return owned ? is("failing", serviceSentence(owned.service)) : null;
+}
+
+function duty({ mscs }: FleetSnapshot, { name, role }: NodeSnapshot, parts: readonly Part[]): MachineState {
+  if (role === null) return is("standby", "Not in any cluster or pair.");
+  if (role === "witness") {
+    const missed = mscs.find(({ witness, view }) => witness?.node === name && view?.witnessVotes === false);
+    return missed ? is("failing", `${missed.name} does not get its vote.`) : is("standby", null);
+  }
+  if (parts.some(({ share, service }) => share > 0 && service.state !== "off")) return is("serving", null);
+  const waiting = parts.filter(({ health }) => health === "pending");
+  return is("standby", waiting.length > 0 ? `Not ready for ${idsOf(waiting)} yet.` : null);
+}

@@ -1,0 +1,16 @@
+/** The names of systemd units. */
+
+/** As in systemd, a name without a type is a service. */
+export function fullUnitName(unit: string): string {
+  return /\.(service|socket|target|timer|mount|automount|path|scope)$/.test(unit) ? unit : `${unit}.service`;
+}
+
+/** Restarting one of these would take the machine out of service, or breach the wall. */
+const reservedUnits =
+  /^(bulkhead-(agent.*|drain|patch|nonlocal-bind|terms)|pacemaker.*|corosync.*|sbd|keepalived|emergency|rescue|systemd-(halt|poweroff|kexec|(soft-)?reboot|suspend.*|hibernate|hybrid-sleep))\.service$/;
+
+/** Whether a port rule may name the unit as its server. */
+export function isServerUnit(unit: string): boolean {
+  const name = fullUnitName(unit);
+  return /^\w[\w.:@-]{0,119}(?<!@|\.slice)\.(service|socket)$/.test(name) && !reservedUnits.test(name);
+}
