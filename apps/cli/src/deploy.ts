@@ -7,7 +7,7 @@ import { type Command, Option } from "commander";
 import type { Api } from "./connect.ts";
 import { deploymentText } from "./deployment-text.ts";
 import { Failure } from "./failure.ts";
-import { print } from "./output.ts";
+import { printReport } from "./output.ts";
 import { planText, printRemovals, removalNames } from "./plan-text.ts";
 import { confirmYes, isInteractive } from "./prompt.ts";
 import type { Session } from "./session.ts";
@@ -52,12 +52,12 @@ export async function deployPlan(
   { wait, yes, override, rollback, comment, confirm }: DeployOptions,
 ): Promise<void> {
   if (plan.report.plan === null) {
-    print(session.json(), plan, planText);
+    printReport(session.json(), plan, planText);
     process.exitCode = 1;
     return;
   }
   printRemovals(plan, "stderr");
-  if (!session.json()) writeLine(`${planText(plan)}\n`);
+  if (!session.json()) printReport(false, plan, () => `${planText(plan)}\n`);
   await confirm?.();
   const risks = riskToConfirm(plan);
   if (risks !== null && !yes && isInteractive()) {
@@ -73,7 +73,7 @@ export async function deployPlan(
     comment,
   });
   const finished = wait ? await waitForDeployment(api, started) : started;
-  print(session.json(), finished, deploymentText);
+  printReport(session.json(), finished, deploymentText);
   if (finished.state === "refused" || finished.state === "failed") process.exitCode = 1;
 }
 

@@ -7,7 +7,7 @@ type Groups = Record<string, string>;
 const groupsByParent = new Map<string, Groups>(
   Object.entries<Groups>({
     bulkhead: {
-      "Daily work": "status show problems incidents logs move maintain silence",
+      "Daily work": "status show problems incidents logs restart move maintain silence",
       "Change the fleet": "init plan apply export deployments history restore secrets import schema",
       "Machines and jobs": "nodes patch jobs",
       "Readiness and reports": "doctor drill availability audit support-bundle",
@@ -17,7 +17,7 @@ const groupsByParent = new Map<string, Groups>(
     },
     wlbs: {
       "Show a cluster": "query findings history",
-      "Control port rules": "enable drain disable",
+      "Control port rules": "enable drain disable set-unit",
       "Control hosts (advanced; usually, run bulkhead maintain)":
         "start drainstop stop suspend resume reload",
       Diagnose: "heartbeats display params counters queryport filter ip2mac",

@@ -26,6 +26,7 @@ const qualified = ({ kind, name, cluster }: FleetObject): string =>
 
 const machines = [...placeKinds, ...nodeKinds];
 export const everyKind: readonly ObjectKind[] = [...machines, ...serviceKinds, "resource"];
+export const restartKinds: readonly ObjectKind[] = ["cluster", "host", "rule"];
 
 const byPlaceholder = new Map<string, NameInput>(
   Object.entries({
@@ -48,6 +49,8 @@ const exceptions: readonly [RegExp, NameInput][] = [
   [/^status name$/, { kinds: [...placeKinds, ...serviceKinds], spell: fullName }],
   [/^show name$/, { kinds: everyKind, spell: unique }],
   [/^(doctor|drill) name$/, { kinds: [...machines, ...serviceKinds], spell: unique }],
+  [/^restart name$/, { kinds: restartKinds, spell: unique }],
+  [/^wlbs set-unit rule$/, { kinds: ["rule"], spell: fullName, isLocal: true }],
   [/^move service$/, { kinds: ["group"], spell: qualified }],
   [/^nodes (?!token)\S+ name$/, { kinds: nodeKinds, spell: plain }],
   [/^(silence|work)( \S+)? name$|^support-bundle cluster/, { kinds: machines, spell: plain }],

@@ -1,22 +1,15 @@
 /** Output helpers: aligned tables and text for people, a single JSON value for scripts. */
 
 import type { FleetSnapshot } from "@bulkhead/api";
-import { placeCondition, servicesIn } from "@bulkhead/api/conditions";
+import { machineState, placeCondition, servicesIn } from "@bulkhead/api/conditions";
 import { type ConflictingUse, escapeControls, howToFix, type Refusal } from "@bulkhead/core/fleet";
 import { ago as agoText, duration } from "@bulkhead/core/format";
-import { writeLine } from "./terminal.ts";
+import { fittedTable, plainTable, wrap } from "./layout.ts";
+import { isTerminal, terminalWidth, writeLine } from "./terminal.ts";
 
-/** Columns are as wide as their widest cell; the last one is not padded. */
 export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const widths = head.map((title, column) =>
-    Math.max(title.length, ...rows.map((row) => row[column]?.length ?? 0)),
-  );
-  const line = (cells: readonly string[]) =>
-    cells
-      .map((cell, column) => cell.padEnd(widths[column] ?? 0))
-      .join("  ")
-      .trimEnd();
-  return [line(head.map((title) => title.toUpperCase())), ...rows.map(line)].join("\n");
+  const width = terminalWidth();
+  return width === null ? plainTable(head, rows) : fittedTable(head, rows, width);
 }
 
 /** Formats a refusal with its message, reason, fix and affected objects. A conflict shows its two uses instead of the objects. */
@@ -51,6 +44,20 @@ const lineText = (line: number | undefined): string => (line === undefined ? "" 
 export function print<T>(json: boolean, value: T, text: (value: T) => string): void {
   writeLine(json ? JSON.stringify(value, null, 2) : text(value));
 }
+
+/** Like `print`, but wraps long lines on a terminal. Not for files, tokens or a program's output. */
+export function printReport<T>(json: boolean, value: T, text: (value: T) => string): void {
+  const width = terminalWidth();
+  print(json, value, () => (width === null ? text(value) : wrap(text(value), width)));
+}
+
+/** A machine's one state, in the lowercase of the other states in tables. */
+export function machineWord(fleet: FleetSnapshot, node: string): string {
+  return machineState(fleet, node).word.toLowerCase();
+}
+
+/** Whether to use the layout for people, which needs the services that a controller before 0.3 lacks. */
+export const isForPeople = ({ services }: ServicesAt): boolean => isTerminal() && services !== undefined;
 
 /** Formats a time as "12 s ago" or "3 min ago", and null as "never". */
 export function ago(at: number | null, now = Date.now()): string {

@@ -25,6 +25,7 @@ import { addNodesLogs } from "./commands/nodes-logs.ts";
 import { addPatch } from "./commands/patch.ts";
 import { addPlan } from "./commands/plan.ts";
 import { addProblems } from "./commands/problems.ts";
+import { addRestart } from "./commands/restart.ts";
 import { addRevisions } from "./commands/revisions.ts";
 import { addSecrets } from "./commands/secrets.ts";
 import { addServer } from "./commands/server.ts";
@@ -68,6 +69,7 @@ export function buildProgram(session: Session, firstWord?: string): Command {
     addStatus,
     addShow,
     addMove,
+    addRestart,
     addNodesLogs,
     addNodes,
     addInit,

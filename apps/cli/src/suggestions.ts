@@ -42,6 +42,7 @@ const guessesByParent = new Map<string, Record<string, string>>(
   Object.entries<Record<string, string>>({
     bulkhead: {
       status: "list ls services",
+      "status --watch": "top watch monitor",
       show: "describe get inspect info",
       move: "failover switchover",
       "maintain NODE": "drain cordon",
@@ -58,6 +59,7 @@ const guessesByParent = new Map<string, Record<string, string>>(
     wlbs: {
       "start (for a host)": "undrain undrainstop unstop uncordon online",
       "enable (for a port rule)": "undrain undisable",
+      "bulkhead status --watch": "top watch",
       resume: "unsuspend unpause",
     },
     mscs: Object.fromEntries(
@@ -91,7 +93,8 @@ function commandsLike(word: string, parent: Command, topLevel: () => readonly Co
     guessedCommands(word, parent),
     linesOf([word]),
     wordsLike(word, siblings),
-    linesOf(closestNames(otherNames, word)),
+    // A typo and the wrong level at once are unlikely in a short word, which is close to unrelated commands.
+    word.length > 4 ? linesOf(closestNames(otherNames, word)) : [],
   ];
   return bestFirst.find((found) => found.length > 0) ?? [];
 }

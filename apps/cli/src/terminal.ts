@@ -10,6 +10,13 @@ import { escapeControls } from "@bulkhead/core/fleet";
 
 export type Stream = "stdout" | "stderr";
 
+/** Null in a pipe, where scripts depend on the released columns and words. A serial console reports no size. */
+export function terminalWidth(): number | null {
+  return process.stdout.isTTY ? process.stdout.columns || 80 : null;
+}
+
+export const isTerminal = (): boolean => terminalWidth() !== null;
+
 export function write(
   text: string,
   stream: Stream = "stdout",

@@ -72,6 +72,8 @@ describe("did you mean", () => {
     ["staus", "status"],
     ["deploy", "deployments"],
     ["drainstop web:web-2", "bulkhead wlbs drainstop"],
+    ["top", "status --watch"],
+    ["wlbs top", "bulkhead status --watch"],
     ["drainstp web:web-2", "bulkhead wlbs drainstop"],
     ["wlbs status", "bulkhead status"],
     ["wlbs qeury", "query"],

@@ -7,7 +7,7 @@ import { availabilityText, historyRanges } from "@bulkhead/core/history";
 import type { Command } from "commander";
 import { Failure } from "../failure.ts";
 import { timeParser } from "../option-values.ts";
-import { print, table, timeText } from "../output.ts";
+import { printReport, table, timeText } from "../output.ts";
 import type { Session } from "../session.ts";
 
 interface AvailabilityOptions {
@@ -34,10 +34,11 @@ export function addAvailability(program: Command, session: Session): void {
           "--since, --until and --outages need a service. To list services, run: bulkhead availability",
         );
       const { history } = session.api();
-      if (service === undefined) return print(session.json(), await history.availability.query(), listText);
+      if (service === undefined)
+        return printReport(session.json(), await history.availability.query(), listText);
       const from = since ?? Math.max(0, (until ?? Date.now()) - historyRanges.day);
       const found = await history.periods.query({ service, from, to: until ?? null });
-      print(session.json(), found, () => periodsText(found, outages === true));
+      printReport(session.json(), found, () => periodsText(found, outages === true));
     });
 }
 

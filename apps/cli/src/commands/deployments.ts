@@ -12,7 +12,7 @@ import {
 import { deploymentsText, deploymentText } from "../deployment-text.ts";
 import { idPrefix } from "../ids.ts";
 import { parseLimit } from "../option-values.ts";
-import { print } from "../output.ts";
+import { printReport } from "../output.ts";
 import type { Session } from "../session.ts";
 
 const idHelp = "the deployment's ID, or its first characters";
@@ -23,14 +23,14 @@ export function addDeployments(program: Command, session: Session): void {
     .description("list deployments, newest first")
     .option("--limit <count>", "how many to list", parseLimit, 20)
     .action(async ({ limit }: { limit: number }) => {
-      print(session.json(), await session.api().deployments.list.query({ limit }), deploymentsText);
+      printReport(session.json(), await session.api().deployments.list.query({ limit }), deploymentsText);
     });
   deployments
     .command("show")
     .description("show what a deployment changed, and its result")
     .argument("<id>", idHelp, idPrefix)
     .action(async (id: string) => {
-      print(session.json(), await session.api().deployments.get.query({ id }), deploymentText);
+      printReport(session.json(), await session.api().deployments.get.query({ id }), deploymentText);
     });
   deployments
     .command("cancel")
@@ -40,7 +40,7 @@ export function addDeployments(program: Command, session: Session): void {
     .action(async (id: string, { wait }: { wait: boolean }) => {
       const api = session.api();
       const view = await api.deployments.cancel.mutate({ id });
-      print(session.json(), wait ? await waitForDeployment(api, view) : view, deploymentText);
+      printReport(session.json(), wait ? await waitForDeployment(api, view) : view, deploymentText);
     });
   const undo = deployments
     .command("undo")

@@ -8,7 +8,7 @@ import {
 } from "@bulkhead/core/doctor/risk";
 import { howToFix } from "@bulkhead/core/fleet";
 import { type Command, Option } from "commander";
-import { ago, print, timeText } from "../output.ts";
+import { ago, printReport, timeText } from "../output.ts";
 import type { Session } from "../session.ts";
 
 interface DoctorOptions {
@@ -31,19 +31,19 @@ export function addDoctor(program: Command, session: Session): void {
           command.error("error: use --accept together with a --reason", { exitCode: 2 });
         const { doctor } = session.api();
         if (accept !== undefined && reason !== undefined)
-          return print(
+          return printReport(
             session.json(),
             await doctor.accept.mutate({ id: accept, reason }),
             ({ message }) => `Accepted: ${message}`,
           );
         if (unaccept !== undefined)
-          return print(
+          return printReport(
             session.json(),
             await doctor.unaccept.mutate({ id: unaccept }),
             ({ message }) => `No longer accepted: ${message}`,
           );
         const report = await doctor.report.query({ name: name ?? null, fresh: true });
-        print(session.json(), report, reportText);
+        printReport(session.json(), report, reportText);
         if (report.verdict !== "ready") process.exitCode = 1;
       },
     );
@@ -53,9 +53,10 @@ function reportText({ verdict, risks, unusedAcceptances, covers, checkedAt }: Re
   const canAccept = risks.some(({ source, acceptance }) => source !== "problem" && acceptance === null);
   const summary = `${verdictLabels[verdict]}: ${riskCountsText(risks)}. Checked ${covers.join(", ") || "nothing"} ${ago(checkedAt)}.`;
   return [
+    summary,
     ...risks.map(riskText),
     ...unusedAcceptances.map((one) => acceptedText(`accepted, no longer found: ${one.message}`, one)),
-    canAccept ? `${summary}\nTo accept a risk: bulkhead doctor --accept ID --reason TEXT` : summary,
+    ...(canAccept ? ["To accept a risk: bulkhead doctor --accept ID --reason TEXT"] : []),
   ].join("\n\n");
 }
 

@@ -8,7 +8,7 @@ import { type Command, Option } from "commander";
 import { Failure } from "../failure.ts";
 import { saveHtmlReport } from "../html-report.ts";
 import { findJob, idPrefix } from "../ids.ts";
-import { print, refusalText, table } from "../output.ts";
+import { printReport, refusalText, table } from "../output.ts";
 import type { Session } from "../session.ts";
 import { followJob } from "./patch/follow.ts";
 import {
@@ -55,7 +55,7 @@ export function addDrill(program: Command, session: Session): void {
     const id = asked === undefined ? await run(session, targets, options) : await findDrill(session, asked);
     if (id === null) return;
     const report = await session.api().drills.report.query({ id });
-    print(session.json(), report, () => `${asked ? "" : "\n"}${reportText(report)}`);
+    printReport(session.json(), report, () => `${asked ? "" : "\n"}${reportText(report)}`);
     if (report.verdict !== "passed") process.exitCode = 1;
     if (html !== undefined) await saveHtmlReport(session, `/api/drills/${id}.html`, html);
   });

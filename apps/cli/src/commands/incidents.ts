@@ -16,7 +16,7 @@ import {
 } from "@bulkhead/core/incidents";
 import type { Command } from "commander";
 import { parseLimit } from "../option-values.ts";
-import { print, table, timeText } from "../output.ts";
+import { printReport, table, timeText } from "../output.ts";
 import type { Session } from "../session.ts";
 
 export function addIncidents(program: Command, session: Session): void {
@@ -27,8 +27,8 @@ export function addIncidents(program: Command, session: Session): void {
     .option("--limit <n>", "number of incidents to show, up to 500", parseLimit, 20)
     .action(async (id: string | undefined, options: { limit: number }) => {
       const { incidents } = session.api();
-      if (id === undefined) return print(session.json(), await incidents.list.query(options), listText);
-      print(session.json(), await incidents.get.query({ id }), timelineText);
+      if (id === undefined) return printReport(session.json(), await incidents.list.query(options), listText);
+      printReport(session.json(), await incidents.get.query({ id }), timelineText);
     });
   command
     .command("ack")
@@ -36,7 +36,7 @@ export function addIncidents(program: Command, session: Session): void {
     .description("show others that you are handling an incident")
     .argument("<id>")
     .action(async (id: string) => {
-      print(session.json(), await session.api().incidents.acknowledge.mutate({ id }), acknowledgedText);
+      printReport(session.json(), await session.api().incidents.acknowledge.mutate({ id }), acknowledgedText);
     });
   command
     .command("note")
@@ -45,7 +45,7 @@ export function addIncidents(program: Command, session: Session): void {
     .argument("<text...>")
     .action(async (id: string, words: string[]) => {
       const incident = await session.api().incidents.addNote.mutate({ id, text: words.join(" ") });
-      print(session.json(), incident, () => `Added the note to incident ${id}.`);
+      printReport(session.json(), incident, () => `Added the note to incident ${id}.`);
     });
 }
 

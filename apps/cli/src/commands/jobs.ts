@@ -9,7 +9,7 @@ import type { Command } from "commander";
 import { findJob, idPrefix, listJobs } from "../ids.ts";
 import { jobCommands } from "../job-commands.ts";
 import { parseLimit } from "../option-values.ts";
-import { print, table, timeText } from "../output.ts";
+import { printReport, table, timeText } from "../output.ts";
 import type { Session } from "../session.ts";
 import { writeLine } from "../terminal.ts";
 
@@ -28,13 +28,13 @@ export function addJobs(program: Command, session: Session): void {
       20,
     )
     .action(async ({ limit }: { limit: number }) => {
-      print(session.json(), await listJobs(session.api(), limit), listText);
+      printReport(session.json(), await listJobs(session.api(), limit), listText);
     });
   jobs
     .command("show")
     .description("show a job's steps and result")
     .argument("<id>", idHelp, idPrefix)
-    .action(async (id: string) => print(session.json(), await findJob(session.api(), id), jobText));
+    .action(async (id: string) => printReport(session.json(), await findJob(session.api(), id), jobText));
   jobs
     .command("cancel")
     .description("stop a job at the next safe point, and report the state that it leaves behind")
@@ -47,7 +47,7 @@ export function addJobs(program: Command, session: Session): void {
       if (wait && job.cancel) writeLine(`Canceling. ${job.cancel.effect}`, "stderr");
       // Work that cannot be interrupted has a timeout in the controller, so this loop ends.
       for (; wait && job.state === "running"; job = await api.jobs.get.query({ id })) await pause(300);
-      print(session.json(), job, jobText);
+      printReport(session.json(), job, jobText);
     });
   const controls = {
     pause: "pause a patch run after its current machine",
@@ -62,7 +62,7 @@ export function addJobs(program: Command, session: Session): void {
         const api = session.api();
         const { id, isHeld } = await findJob(api, prefix);
         const call = isHeld && verb === "resume" ? api.jobs.resume : api.patch[verb];
-        print(session.json(), await call.mutate({ id }), jobText);
+        printReport(session.json(), await call.mutate({ id }), jobText);
       });
   jobs
     .command("output")
@@ -73,7 +73,11 @@ export function addJobs(program: Command, session: Session): void {
       const api = session.api();
       const { id } = await findJob(api, prefix);
       const answer = await api.patch.output.query({ id, node });
-      print(session.json(), answer, ({ output }) => output.trimEnd() || `${node} has no output in this job.`);
+      printReport(
+        session.json(),
+        answer,
+        ({ output }) => output.trimEnd() || `${node} has no output in this job.`,
+      );
     });
 }
 

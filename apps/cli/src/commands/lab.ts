@@ -8,8 +8,9 @@ import { type Command, Option } from "commander";
 import { Failure } from "../failure.ts";
 import { print } from "../output.ts";
 import type { Session } from "../session.ts";
-import { writeFileContent } from "../terminal.ts";
+import { isTerminal, writeFileContent } from "../terminal.ts";
 import { addStart } from "./lab-start.ts";
+import { type LabTraffic, trafficText } from "./lab-traffic.ts";
 
 /** Maximum length of a Unix socket path, including the trailing NUL. */
 const maxSocketPathBytes = 107;
@@ -45,7 +46,9 @@ export function addLab(program: Command, session: Session): void {
       )
       .action(async () => {
         print(session.json(), await callLab(session.dataDir(), { verb }), (response) =>
-          JSON.stringify(response, null, 2),
+          verb === "traffic" && isTerminal()
+            ? trafficText(response["traffic"] as LabTraffic | null)
+            : JSON.stringify(response, null, 2),
         );
       });
   }

@@ -1,12 +1,14 @@
 /** `bulkhead nodes show`: one node's system, interfaces, problems and recent incidents. */
-import type { NodeDetails, NodeUsage } from "@bulkhead/api";
-import { rebootCondition } from "@bulkhead/api/conditions";
+
+import type { FleetSnapshot, NodeDetails, NodeUsage } from "@bulkhead/api";
+import { type MachineState, machineState, rebootCondition } from "@bulkhead/api/conditions";
 import { type UsageTerm, usageReading, whyNoUsage } from "@bulkhead/api/usage-text";
 import { duration } from "@bulkhead/core/format";
 import { type Incident, incidentsOfNode, titleOf } from "@bulkhead/core/incidents";
 import type { Command } from "commander";
-import { ago, print, table, timeText } from "../output.ts";
+import { ago, isForPeople, printReport, table, timeText } from "../output.ts";
 import type { Session } from "../session.ts";
+import { isTerminal } from "../terminal.ts";
 import { agentStateLabels } from "./nodes-update.ts";
 import { fetchUsage } from "./nodes-usage.ts";
 import { problemsText } from "./problems.ts";
@@ -21,18 +23,34 @@ export function addNodesShow(nodes: Command, session: Session): void {
     .action((name: string) => showNode(session, name));
 }
 
+/** The snapshot from which a machine's state follows; null for a script. */
+export async function fleetForPeople(session: Session): Promise<FleetSnapshot | null> {
+  if (session.json() || !isTerminal()) return null;
+  const fleet = await session.api().fleet.snapshot.query();
+  return isForPeople(fleet) ? fleet : null;
+}
+
 export async function showNode(session: Session, name: string): Promise<void> {
   const api = session.api();
-  const [node, recent] = await Promise.all([
+  const [node, recent, fleet] = await Promise.all([
     api.nodes.get.query({ name }),
     api.incidents.list.query({ limit: 200 }),
+    fleetForPeople(session),
   ]);
   const incidents = incidentsOfNode(recent, node.name).slice(0, 5);
   const usage = (await fetchUsage(session, node.name))(node.name);
-  print(session.json(), { ...node, usage: usage.usage, incidents }, () => nodeText(node, usage, incidents));
+  printReport(session.json(), { ...node, usage: usage.usage, incidents }, () =>
+    nodeText(node, { usage, incidents, fleet }),
+  );
 }
 
-function nodeText(node: NodeDetails, usage: NodeUsage, incidents: readonly Incident[]): string {
+interface Surroundings {
+  usage: NodeUsage;
+  incidents: readonly Incident[];
+  fleet: FleetSnapshot | null;
+}
+
+function nodeText(node: NodeDetails, { usage, incidents, fleet }: Surroundings): string {
   const addresses = node.interfaces.map(({ name, addresses: own }) => [
     name,
     own
@@ -41,9 +59,9 @@ function nodeText(node: NodeDetails, usage: NodeUsage, incidents: readonly Incid
   ]);
   const history = incidents.map((each) => [timeText(each.beganAt), each.id, titleOf(each)]);
   return [
-    factLines(node, usage).join("\n"),
+    factLines(node, usage, fleet && machineState(fleet, node.name)).join("\n"),
     table(["interface", "addresses"], addresses),
-    problemsText(node.problems, Date.now()) || "No problems found.",
+    problemsText(node.problems, Date.now(), fleet?.services) || "No problems found.",
     ...(history.length > 0 ? [table(["started", "incident", "summary"], history)] : []),
     `For commands and other events, run: bulkhead audit list --object ${node.name}`,
   ].join("\n\n");
@@ -59,13 +77,14 @@ function usageFacts(usage: NodeUsage): Record<string, string> {
   return { CPU: line("CPU"), memory: line("Memory"), disk: line("Disk"), updates: line("Updates") };
 }
 
-function factLines(node: NodeDetails, usage: NodeUsage): string[] {
+function factLines(node: NodeDetails, usage: NodeUsage, state: MachineState | null): string[] {
   const { role, cluster, online, bootedAt, agent, logsRefusal } = node;
   const reboot = rebootCondition(node.reboot);
   const uptime =
     bootedAt !== null && online && `${duration(Date.now() - bootedAt)}, since ${timeText(bootedAt)}`;
   return Object.entries({
     node: node.name,
+    ...(state && { state: [state.word.toLowerCase(), state.why].filter(Boolean).join(". ") }),
     role: role ? `${roleTitles[role]} in ${cluster}` : "none",
     link: online ? "online" : `offline, last seen ${ago(node.lastSeenAt)}; the facts below are from then`,
     "host name": node.hostname,

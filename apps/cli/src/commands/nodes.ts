@@ -3,10 +3,10 @@
 import type { FleetSnapshot, NodeSnapshot, NodeUsage } from "@bulkhead/api";
 import { usageReading, usageTerms } from "@bulkhead/api/usage-text";
 import type { Command } from "commander";
-import { ago, print, table } from "../output.ts";
+import { ago, machineWord, print, table } from "../output.ts";
 import type { Session } from "../session.ts";
 import { addNodesLogs } from "./nodes-logs.ts";
-import { addNodesShow } from "./nodes-show.ts";
+import { addNodesShow, fleetForPeople } from "./nodes-show.ts";
 import { addTokens } from "./nodes-tokens.ts";
 import { addNodesUpdate, agentStateLabels } from "./nodes-update.ts";
 import { fetchUsage } from "./nodes-usage.ts";
@@ -14,10 +14,13 @@ import { fetchUsage } from "./nodes-usage.ts";
 export function addNodes(program: Command, session: Session): void {
   const nodes = program.command("nodes").description("list the enrolled nodes");
   nodes.action(async () => {
-    const list = await session.api().nodes.list.query();
+    const fleet = await fleetForPeople(session);
+    const list = fleet?.nodes ?? (await session.api().nodes.list.query());
     const usageOf = await fetchUsage(session);
     const json = list.map((node) => ({ ...node, usage: usageOf(node.name).usage }));
-    print(session.json(), json, () => nodeTable(list, usageOf));
+    print(session.json(), json, () =>
+      fleet && list.length > 0 ? machineTable(fleet, usageOf) : nodeTable(list, usageOf),
+    );
   });
   addNodesShow(nodes, session);
   addNodesLogs(nodes, session);
@@ -96,12 +99,33 @@ function nodeTable(nodes: readonly NodeSnapshot[], usageOf: (node: string) => No
     `${node.generation.applied}/${node.generation.desired}`,
     `${node.agentVersion}${node.agent ? `, ${agentStateLabels[node.agent.state]}` : ""}`,
     ...usageTerms.map((term) => usageReading(term, usageOf(node.name)).text),
-    [
-      node.lastRefusal !== null ? `refused ${node.lastRefusal.rule}` : unknownPolicyText(node.stray),
-      node.needsReboot ? "reboot required" : "",
-    ]
-      .filter((note) => note !== "")
-      .join("; "),
+    notesOf(node).join("; "),
   ]);
   return table(["node", "service", "cluster", "link", "seen", "policy", "agent", ...usageTerms, ""], rows);
+}
+
+function notesOf({ lastRefusal, stray, needsReboot }: NodeSnapshot): string[] {
+  const policy = lastRefusal === null ? unknownPolicyText(stray) : `refused ${lastRefusal.rule}`;
+  return [policy, needsReboot ? "reboot required" : ""].filter((note) => note !== "");
+}
+
+/** The link, policy and agent appear only if they need attention. */
+function machineTable(fleet: FleetSnapshot, usageOf: (node: string) => NodeUsage): string {
+  const rows = fleet.nodes.map((node) => {
+    const {
+      name,
+      online,
+      agent,
+      generation: { applied, desired },
+    } = node;
+    const notes = [
+      ...(online ? [] : [`last seen ${ago(node.lastSeenAt)}`]),
+      ...(applied === desired ? [] : [`policy ${applied}/${desired}`]),
+      ...(agent ? [`agent ${node.agentVersion}, ${agentStateLabels[agent.state]}`] : []),
+      ...notesOf(node),
+    ];
+    const usage = usageTerms.map((term) => usageReading(term, usageOf(name)).text);
+    return [name, machineWord(fleet, name), node.cluster ?? "-", ...usage, notes.join("; ")];
+  });
+  return table(["node", "state", "cluster", ...usageTerms, ""], rows);
 }

@@ -8,7 +8,7 @@ import { addDeployOptions, type DeployOptions, deployPlan, overrideOption } from
 import { Failure } from "../failure.ts";
 import { fleetFileText } from "../fleet-file.ts";
 import { findRevision, idPrefix } from "../ids.ts";
-import { print } from "../output.ts";
+import { print, printReport } from "../output.ts";
 import { planText, printRemovals } from "../plan-text.ts";
 import type { Session } from "../session.ts";
 import { writeFileContent } from "../terminal.ts";
@@ -25,7 +25,7 @@ export function addPlan(program: Command, session: Session): void {
       const plan = await createPlan(session, options);
       if (!session.json()) printRemovals(plan, "stdout");
       const id = plan.report.plan?.changes.length ? `\nPlan ID: ${shortHash(plan.id)}` : "";
-      print(session.json(), plan, () => planText(plan) + id);
+      printReport(session.json(), plan, () => planText(plan) + id);
       if (plan.report.plan === null) process.exitCode = 1;
     });
   const apply = program

@@ -1,9 +1,12 @@
 /** `bulkhead problems`: lists everything that is wrong in the fleet now. */
+import { serviceWithLog } from "@bulkhead/api/conditions";
 import { howToFix } from "@bulkhead/core/fleet";
 import { placeText } from "@bulkhead/core/incidents";
 import { byRootCause, isAlert, type Problem, worstFirst } from "@bulkhead/core/problems";
+import type { Service } from "@bulkhead/core/services";
 import type { Command } from "commander";
-import { ago, print } from "../output.ts";
+import { logLines } from "../causes-text.ts";
+import { ago, printReport } from "../output.ts";
 import type { Session } from "../session.ts";
 
 export function addProblems(program: Command, session: Session): void {
@@ -13,14 +16,22 @@ export function addProblems(program: Command, session: Session): void {
       "list current problems, worst first; exits with 1 if any is an error outside a maintenance window",
     )
     .action(async () => {
-      const { problems, at } = await session.api().fleet.snapshot.query({ brief: true });
-      print(session.json(), worstFirst(problems), (list) => problemsText(list, at) || "No problems found.");
+      const { problems, services, at } = await session.api().fleet.snapshot.query({ brief: true });
+      printReport(
+        session.json(),
+        worstFirst(problems),
+        (list) => problemsText(list, at, services) || "No problems found.",
+      );
       if (problems.some((problem) => isAlert(problem) && problem.severity === "error")) process.exitCode = 1;
     });
 }
 
 /** `at` is the snapshot time in epoch milliseconds. */
-export function problemsText(problems: readonly Problem[], at: number): string {
+export function problemsText(
+  problems: readonly Problem[],
+  at: number,
+  services: readonly Service[] = [],
+): string {
   const textOf = (problem: Problem, root?: Problem): string => {
     const { code, severity, message, fix, evidence, since, nodes, isPlanned } = problem;
     return [
@@ -28,6 +39,7 @@ export function problemsText(problems: readonly Problem[], at: number): string {
       `  Where:      ${placeText(problem)}${nodes.length > 0 ? ` (${nodes.join(", ")})` : ""}`,
       `  Since:      ${ago(since, at)} (${new Date(since).toISOString()})`,
       ...evidence.map((line) => `  Evidence:   ${line}`),
+      ...(root ? [] : logLines(serviceWithLog(services, problem))),
       ...(root ? [`  Caused by:  ${root.code}, above`] : fix === null ? [] : [`  ${howToFix} ${fix}`]),
     ].join("\n");
   };

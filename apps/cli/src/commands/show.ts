@@ -1,4 +1,5 @@
 /** `bulkhead show`: the details of anything that has a name. */
+
 import type { FleetSnapshot } from "@bulkhead/api";
 import { percent } from "@bulkhead/core/format";
 import { type FleetObject, fullName, isNode, resolveName } from "@bulkhead/core/names";
@@ -7,9 +8,10 @@ import type { Command } from "commander";
 import { Failure } from "../failure.ts";
 import { deployed, loadNames } from "../fleet-names.ts";
 import { everyKind } from "../name-arguments.ts";
-import { print, table } from "../output.ts";
+import { machineWord, printReport, table } from "../output.ts";
 import type { Session } from "../session.ts";
-import { groupTable, showText } from "./mscs/format.ts";
+import { isTerminal } from "../terminal.ts";
+import { groupTable, lagLines, showText } from "./mscs/format.ts";
 import { showNode } from "./nodes-show.ts";
 import { servicesNamed, statusReport } from "./status.ts";
 import { queryText, ruleText } from "./wlbs/format.ts";
@@ -26,11 +28,11 @@ export function addShow(program: Command, session: Session): void {
       if (isNode(object)) return await showNode(session, object.name);
       const fleet = await session.api().fleet.snapshot.query();
       if (object.kind === "cluster")
-        return print(session.json(), deployed(fleet.wlbs, object.name, "WLBS cluster"), (cluster) =>
+        return printReport(session.json(), deployed(fleet.wlbs, object.name, "WLBS cluster"), (cluster) =>
           queryText(cluster, fleet),
         );
       if (object.kind === "pair")
-        return print(session.json(), deployed(fleet.mscs, object.name, "MSCS pair"), (pair) =>
+        return printReport(session.json(), deployed(fleet.mscs, object.name, "MSCS pair"), (pair) =>
           showText(pair, fleet),
         );
       await showService(session, fleet, object);
@@ -42,27 +44,32 @@ async function showService(session: Session, fleet: FleetSnapshot, object: Fleet
   const services = servicesNamed(fleet.services, name);
   const status = session.json() ? "" : await statusReport(session, fleet, { name, services });
   for (const service of services)
-    print(session.json(), service, () => [status, partsText(fleet, service, object)].join("\n\n"));
+    printReport(session.json(), service, () => [status, partsText(fleet, service, object)].join("\n\n"));
 }
 
 function partsText(
   fleet: FleetSnapshot,
-  { tier, cluster, name, nodes }: Service,
+  { tier, cluster, name, nodes, units }: Service,
   { addresses }: FleetObject,
 ): string {
-  const address = addresses.length > 0 ? [`Address: ${addresses.join(", ")}`] : [];
-  if (tier === "mscs")
-    return [...address, groupTable(deployed(fleet.mscs, cluster, "MSCS pair"), fleet, name)].join("\n");
+  const facts = [
+    ...(addresses.length > 0 ? [`Address: ${addresses.join(", ")}`] : []),
+    ...(units ? [`Unit: ${units.join(", ")}`] : []),
+  ];
+  if (tier === "mscs") {
+    const pair = deployed(fleet.mscs, cluster, "MSCS pair");
+    return [...facts, ...lagLines(pair, name), groupTable(pair, fleet, name)].join("\n");
+  }
   const front = deployed(fleet.wlbs, cluster, "WLBS cluster");
   const rows = nodes.map(({ node, health, share, detail }) => [
     node,
-    health,
+    isTerminal() ? machineWord(fleet, node) : health,
     percent(share, 1),
     detail ?? "",
   ]);
   return [
-    ...address,
+    ...facts,
     `Rule: ${ruleText(front, deployed(front.rules, name, "port rule"))}`,
-    table(["host", "health", "new clients", "details"], rows),
+    table(["host", isTerminal() ? "state" : "health", "new clients", "details"], rows),
   ].join("\n");
 }

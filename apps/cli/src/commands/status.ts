@@ -1,9 +1,10 @@
 /** `bulkhead status`: shows whether clients are served. */
+
 import type { FleetSnapshot, OutsideAttempt } from "@bulkhead/api";
 import { proofText } from "@bulkhead/core/drills/text";
-import { escapeControls, findName, formatList, howToFix } from "@bulkhead/core/fleet";
+import { escapeControls, findName, formatList, groupBy, howToFix } from "@bulkhead/core/fleet";
 import { ago, duration, plural } from "@bulkhead/core/format";
-import { isAlert } from "@bulkhead/core/problems";
+import { byRootCause, isAlert } from "@bulkhead/core/problems";
 import {
   coverageText,
   type Service,
@@ -12,9 +13,12 @@ import {
   worstState,
 } from "@bulkhead/core/services";
 import type { Command } from "commander";
+import { fixLines, logLines } from "../causes-text.ts";
 import { Failure } from "../failure.ts";
-import { print, table } from "../output.ts";
+import { printReport, table } from "../output.ts";
 import type { Session } from "../session.ts";
+import { isTerminal } from "../terminal.ts";
+import { watchServices } from "./status-watch.ts";
 
 /** Higher is worse. As in every command, 1 means that the request failed, and 2 is a usage error. */
 const exitCodes: Record<ServiceState, number> = { up: 0, off: 3, unknown: 4, degraded: 5, down: 6 };
@@ -26,11 +30,13 @@ export function addStatus(program: Command, session: Session): void {
     .description(
       "show the state of every service; exits by the worst: 0 up, 3 off, 4 unknown, 5 degraded, 6 down",
     )
-    .action(async (name: string | undefined) => {
+    .option("-w, --watch", "keep running, and print each change; with --json, one service per line", false)
+    .action(async (name: string | undefined, { watch }: { watch: boolean }) => {
       const fleet = await session.api().fleet.snapshot.query({ brief: true });
       const services = worstServicesFirst(servicesNamed(fleet.services, name));
       const text = session.json() ? "" : await statusReport(session, fleet, { name, services });
-      print(session.json(), services, () => text);
+      if (!watch || !session.json()) printReport(session.json(), services, () => text);
+      if (watch) await watchServices(session, session.json() ? [] : services, (one) => hasName(one, name));
       process.exitCode = exitCodes[worstState(services) ?? "up"];
     });
 }
@@ -40,7 +46,7 @@ export async function statusReport(
   fleet: FleetSnapshot,
   { name, services }: { name: string | undefined; services: readonly Service[] },
 ): Promise<string> {
-  const alerts = name === undefined ? fleet.problems.filter(isAlert).length : 0;
+  const alerts = name === undefined ? byRootCause(fleet.problems.filter(isAlert)).length : 0;
   // A released controller has no outside checks.
   const [one] = name?.includes("/") ? services.filter(({ outside }) => outside) : [];
   const attempts = one ? await session.api().history.outsideChecks.query({ service: one.id }) : [];
@@ -52,6 +58,9 @@ export async function statusReport(
   return `${statusText(services, { at: fleet.at, alerts })}${checks}${proofs}`;
 }
 
+const hasName = ({ id, cluster }: Service, name: string | undefined): boolean =>
+  name === undefined || Boolean(findName([id, cluster], name));
+
 export function servicesNamed(
   services: readonly Service[] | undefined,
   name: string | undefined,
@@ -59,7 +68,7 @@ export function servicesNamed(
   if (services === undefined)
     throw new Failure("This controller does not report services. Upgrade it to 0.3 or later.");
   if (name === undefined) return services;
-  const found = services.filter(({ id, cluster }) => findName([id, cluster], name));
+  const found = services.filter((one) => hasName(one, name));
   if (found.length > 0) return found;
   throw new Failure(`No service matches "${escapeControls(name)}". To list them, run bulkhead status.`);
 }
@@ -72,6 +81,20 @@ function hintsOf(services: readonly Service[]): string[] {
     if (hint) byHint.set(hint, [...(byHint.get(hint) ?? []), service.id]);
   }
   return [...byHint].map(([hint, ids]) => `${formatList(ids)}: Outside checks: ${escapeControls(hint)}`);
+}
+
+/** Services with the same fix share it. One that fails because of another in the list needs none. */
+function repairTexts(services: readonly Service[]): string[] {
+  const roots = services.filter(
+    ({ fix, log, rootCause }) => (fix !== null || log) && !services.some(({ id }) => id === rootCause),
+  );
+  return [...groupBy(roots, ({ fix, log }) => JSON.stringify([fix, log])).values()].map((same) =>
+    [
+      `${formatList(same.map(({ id }) => id))}:`,
+      ...logLines(same[0]),
+      ...fixLines(same[0]?.fix ?? null),
+    ].join("\n"),
+  );
 }
 
 function checksText(attempts: readonly OutsideAttempt[], now: number): string {
@@ -90,9 +113,11 @@ function statusText(services: readonly Service[], { at, alerts }: { at: number; 
   if (services.length === 0) return "No services. Deploy a fleet file with a port rule or a group.";
   const rows = services.map((service) => {
     const { id, title, tier, state, since, reason } = service;
+    // Controller 0.4 has the ports only in the title.
+    const { ports = title.slice(title.indexOf(" ") + 1).replace(/ \(.*/, "") } = service;
     const coverage = coverageText(service);
     return [
-      tier === "wlbs" ? `${id} (${title.slice(title.indexOf(" ") + 1).replace(/ \(.*/, "")})` : id,
+      tier === "wlbs" && !isTerminal() ? `${id} (${ports})` : id,
       state,
       duration(at - since),
       escapeControls(coverage === null ? reason : `${reason}; ${coverage}`),
@@ -104,7 +129,9 @@ function statusText(services: readonly Service[], { at, alerts }: { at: number; 
   ]);
   return [
     table(["SERVICE", "STATE", "FOR", "DETAILS"], rows),
-    [...fixes, ...hintsOf(services)].join("\n"),
+    ...(isTerminal()
+      ? [...repairTexts(services), ...hintsOf(services)]
+      : [[...fixes, ...hintsOf(services)].join("\n")]),
     alerts > 0 ? `The fleet has ${plural(alerts, "problem")}. See bulkhead problems.` : "",
   ]
     .filter((part) => part !== "")

@@ -1,9 +1,11 @@
 /** `bulkhead wlbs`: the equivalent of wlbs.exe, for whole clusters and individual hosts. */
+
 import type { Command } from "commander";
 import type { Session } from "../session.ts";
 import { addControlCommands } from "./wlbs/control.ts";
 import { addQueryCommands } from "./wlbs/queries.ts";
 import { addRotateKey } from "./wlbs/rotate-key.ts";
+import { addSetUnit } from "./wlbs/set-unit.ts";
 import { addStatusCommands } from "./wlbs/status.ts";
 import { addSwitchCommands } from "./wlbs/switch.ts";
 
@@ -16,6 +18,7 @@ export function addWlbs(program: Command, session: Session): void {
     addStatusCommands,
     addQueryCommands,
     addControlCommands,
+    addSetUnit,
     addRotateKey,
     addSwitchCommands,
   ])

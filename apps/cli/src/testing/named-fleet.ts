@@ -18,10 +18,6 @@ const fleet = {
     node("mail-1", "mail"),
     node("$(reboot)", null),
   ],
-  services: [
-    { id: "web/http", title: "web port 80" },
-    { id: "data/sql", title: "sql on data" },
-  ],
   wlbs: [
     {
       name: "web",

@@ -25,6 +25,17 @@ export function terminal(story: Story): Run {
   };
 }
 
+/** Starts a command that runs until it is stopped. */
+export function follow(story: Story, args: readonly string[]): { output(): string; stop(): void } {
+  const child = spawn(process.execPath, lineOf(story, args), {
+    env: { ...process.env, BULKHEAD_TOKEN: "" },
+    timeout: 60_000,
+  });
+  let out = "";
+  child.stdout.on("data", (chunk) => (out += String(chunk)));
+  return { output: () => out, stop: () => void child.kill() };
+}
+
 function lineOf(story: Story, args: readonly string[]): string[] {
   return [main, "--data", story.rig.dataDir, ...args];
 }

@@ -1,7 +1,7 @@
 /** Terminal output for pairs, including pairs whose state is unknown. */
 import type { FleetSnapshot, MscsSnapshot } from "@bulkhead/api";
 import { expect, test } from "vitest";
-import { showText } from "./format.ts";
+import { lagLines, showText } from "./format.ts";
 
 const pair: MscsSnapshot = {
   name: "data",
@@ -57,4 +57,25 @@ test("the fixes of a pair's problems are shown, each once", () => {
   const cause = { code: "node", severity: "error", about: null, text: "Lost.", cure: "Fence it." } as const;
   const text = showText({ ...pair, view, causes: [cause, cause, { ...cause, cure: null }] }, fleet);
   expect(text.match(/How to fix: .*/g)).toEqual(["How to fix: Fence it."]);
+});
+
+test("each fix follows its own problem", () => {
+  const cause = (text: string, cure: string) =>
+    ({ code: "node", severity: "error", about: null, text, cure }) as const;
+  const causes = [cause("Lost.", "Fence it."), cause("Late.", "Set the clock.")];
+  expect(showText({ ...pair, view, causes }, fleet)).toContain(
+    "Lost.\n  How to fix: Fence it.\nLate.\n  How to fix: Set the clock.",
+  );
+});
+
+test.each([
+  [{ lagBytes: 0 }, "none"],
+  [{ lagS: 12 }, "12 s"],
+  [{}, "unknown"],
+])("shows a lag of %j", (lag, text) => {
+  const instances = [{ node: "db-2", role: "replica", state: "online", ...lag }];
+  const groups = [{ name: "sql", resources: [{ name: "db", instances }] }] as typeof view.groups;
+  expect(lagLines({ ...pair, view: { ...view, groups } }, "sql")).toEqual([
+    `Replication lag: ${text} (db on db-2)`,
+  ]);
 });

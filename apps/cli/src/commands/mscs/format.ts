@@ -5,6 +5,7 @@ import {
   groupLinkTexts,
   instanceCondition,
   isAllOnline,
+  lagText,
   needsFencing,
   placeOf,
   roleText,
@@ -13,14 +14,17 @@ import {
 import { duration } from "@bulkhead/core/format";
 import type { FailoverRecord, ResourceView } from "@bulkhead/core/mscs";
 import { serviceId } from "@bulkhead/core/services";
-import { ago, type ServicesAt, stateLines, table } from "../../output.ts";
+import { placeLines } from "../../causes-text.ts";
+import { ago, isForPeople, machineWord, type ServicesAt, stateLines, table } from "../../output.ts";
+import { isTerminal } from "../../terminal.ts";
 import { commandText } from "./wait.ts";
 
 /** The summary: nodes, groups and resources. */
 export function groupsText(pair: MscsSnapshot, fleet: FleetSnapshot): string {
   return [
-    ...headLines(pair, fleet),
-    ...problemLines(pair, stateLines(pair.name, fleet)),
+    ...(isForPeople(fleet)
+      ? [...terminalHead(pair, fleet), ""]
+      : [...headLines(pair, fleet), ...problemLines(pair, stateLines(pair.name, fleet))]),
     groupTable(pair, fleet),
   ].join("\n");
 }
@@ -29,17 +33,29 @@ export function groupsText(pair: MscsSnapshot, fleet: FleetSnapshot): string {
 export function showText(pair: MscsSnapshot, fleet: FleetSnapshot): string {
   const { at } = fleet;
   const { protection, view, drift, acts: operations, failovers } = pair;
+  const head = isForPeople(fleet)
+    ? [
+        ...terminalHead(pair, fleet),
+        "",
+        protectionText(pair),
+        ...protection.why
+          .filter((line) => !pair.causes.some(({ text, cure }) => `${text} ${cure}`.includes(line)))
+          .map((line) => `  ${line}`),
+      ]
+    : [
+        ...headLines(pair, fleet),
+        protectionText(pair),
+        ...protection.why.map((line) => `  ${line}`),
+        ...problemLines(pair, [...stateLines(pair.name, fleet), ...protection.why]),
+      ];
   return [
-    ...headLines(pair, fleet),
-    protectionText(pair),
-    ...protection.why.map((line) => `  ${line}`),
-    ...problemLines(pair, [...stateLines(pair.name, fleet), ...protection.why]),
+    ...head,
     "",
     groupTable(pair, fleet),
     ...linkLines(pair),
     ...failureLogLines(pair),
     "",
-    nodeTable(pair, at),
+    nodeTable(pair, fleet),
     "",
     quorumText(pair),
     ...(view?.networks ?? []).map(networkText),
@@ -56,6 +72,29 @@ export function showText(pair: MscsSnapshot, fleet: FleetSnapshot): string {
 function protectionText({ protection }: MscsSnapshot): string {
   if (protection.isUnknown) return "protected: unknown";
   return protection.isProtected ? "protected: yes" : "NOT PROTECTED";
+}
+
+function terminalHead(pair: MscsSnapshot, fleet: FleetSnapshot): string[] {
+  const { name, nodes, witness } = pair;
+  const stateOf = (node: string): string => `${node} ${machineWord(fleet, node)}`;
+  const members = [
+    ...nodes.map((node) => stateOf(node.name)),
+    witness ? stateOf(witness.node) : "no witness",
+  ];
+  return [`${name}: ${members.join(", ")}`, ...ageLine(pair, fleet.at), ...placeLines(fleet, name)];
+}
+
+/** One line for each replica of a group, also if it is current. */
+export function lagLines({ view }: MscsSnapshot, group: string): string[] {
+  const resources = view?.groups.find(({ name }) => name === group)?.resources ?? [];
+  return resources.flatMap(({ name, instances = [] }) =>
+    instances
+      .filter(({ role }) => role === "replica")
+      .map((replica) => {
+        const isKnown = replica.state === "online" && (replica.lagBytes ?? replica.lagS) !== undefined;
+        return `Replication lag: ${lagText(replica) ?? (isKnown ? "none" : "unknown")} (${name} on ${replica.node})`;
+      }),
+  );
 }
 
 function headLines(pair: MscsSnapshot, fleet: FleetSnapshot): string[] {
@@ -79,11 +118,14 @@ function nodeState(view: MscsSnapshot["view"], node: string): string {
 /** The pair's problems and their fixes, without those that `shown` already lists. */
 function problemLines({ causes }: MscsSnapshot, shown: readonly string[] = []): string[] {
   const isListed = (text: string) => shown.some((line) => `${line}.`.includes(text));
-  const texts = causes.map(({ text }) => text);
-  const fixes = causes.flatMap(({ cure }) => cure ?? []).filter((fix) => !isListed(fix));
-  return [
-    ...new Set([...texts.filter((text) => !isListed(text)), ...fixes.map((fix) => `  How to fix: ${fix}`)]),
-  ];
+  const blocks = causes.flatMap(({ text, cure }) => {
+    if (cure === null || isListed(cure)) return isListed(text) ? [] : [text];
+    // A fix follows its own problem, even if that repeats a line.
+    return [`${text}\n  How to fix: ${cure}`];
+  });
+  return [...new Set(blocks)]
+    .flatMap((block) => block.split("\n"))
+    .filter((line, at) => at > 0 || line !== shown.at(-1));
 }
 
 /** Nodes report every second. The age of the last report is shown once it exceeds this. */
@@ -103,8 +145,10 @@ export function groupTable(snapshot: MscsSnapshot, { services = [] }: ServicesAt
     const service = services.find(({ id }) => id === serviceId(pair, name));
     const state = service?.state ?? (seen ? groupState(seen) : "unknown");
     const why = serviceCondition(services, pair, name).why ?? "";
+    // On a terminal, the reason is above the table.
+    const [label, reason] = service && isTerminal() ? [service.id, ""] : [name, why];
     return [
-      [name, "group", state, (seen && placeOf(seen)) ?? "-", why],
+      [label, "group", state, (seen && placeOf(seen)) ?? "-", reason],
       ...(seen?.resources.flatMap(resourceRows) ?? []),
     ];
   });
@@ -157,16 +201,16 @@ function groupState({ state, isOrderedOffline }: { state: string; isOrderedOffli
   return isOrderedOffline && state === "offline" ? "offline (manual)" : state;
 }
 
-function nodeTable({ nodes, view }: MscsSnapshot, at: number): string {
+function nodeTable({ nodes, view }: MscsSnapshot, fleet: FleetSnapshot): string {
   const rows = nodes.map(({ name, online, address, secondAddress, statusAt, daemons = [], lastError }) => {
     const dead = daemons.filter(({ running }) => !running).map((daemon) => `${daemon.name} is not running`);
     return [
       name,
-      nodeState(view, name),
+      isForPeople(fleet) ? machineWord(fleet, name) : nodeState(view, name),
       view?.dc === name ? "coordinator" : "",
       online ? "connected" : "not connected",
       [address, secondAddress ?? ""].filter(Boolean).join(" "),
-      ago(statusAt ?? null, at),
+      ago(statusAt ?? null, fleet.at),
       [...dead, lastError ?? ""].filter(Boolean).join(", "),
     ];
   });

@@ -3,7 +3,7 @@
 import { type Command, Option } from "commander";
 import { deployed } from "../../fleet-names.ts";
 import { parseLimit } from "../../option-values.ts";
-import { print } from "../../output.ts";
+import { print, printReport } from "../../output.ts";
 import type { Session } from "../../session.ts";
 import { importText, writeNewFile } from "./adopt.ts";
 import { driftText, groupsText, historyText, showText } from "./format.ts";
@@ -19,7 +19,7 @@ export function addStatusCommands(mscs: Command, session: Session): void {
     .action(async (name?: string) => {
       const fleet = await session.api().fleet.snapshot.query();
       const selected = name === undefined ? fleet.mscs : [deployed(fleet.mscs, name, "MSCS pair")];
-      print(
+      printReport(
         session.json(),
         selected,
         (list) => list.map((pair) => groupsText(pair, fleet)).join("\n\n") || noPairsMessage,
@@ -36,7 +36,7 @@ export function addStatusCommands(mscs: Command, session: Session): void {
       const fleet = await session.api().fleet.snapshot.query();
       const selected = name === undefined ? fleet.mscs : [deployed(fleet.mscs, name, "MSCS pair")];
       const value = name === undefined ? selected : selected[0];
-      print(
+      printReport(
         session.json(),
         value,
         () => selected.map((pair) => showText(pair, fleet)).join("\n\n") || noPairsMessage,
@@ -52,7 +52,7 @@ export function addStatusCommands(mscs: Command, session: Session): void {
     .action(async (cluster: string, { output }: { output?: string }) => {
       if (output !== undefined) return importDrift(session, cluster, output);
       const answer = await session.api().mscs.drift.query({ cluster });
-      print(session.json(), answer, driftText);
+      printReport(session.json(), answer, driftText);
       if (answer.lines.length > 0) process.exitCode = 1;
     });
   mscs
@@ -85,7 +85,7 @@ function addHistory(mscs: Command, session: Session): void {
     .action(
       async (cluster: string, { group, steps, limit }: { group?: string; steps: boolean; limit: number }) => {
         const rows = await session.api().mscs.history.query({ cluster, group: group ?? null, limit });
-        print(session.json(), rows, (list) => historyText(cluster, list, steps));
+        printReport(session.json(), rows, (list) => historyText(cluster, list, steps));
       },
     );
 }
@@ -93,11 +93,13 @@ function addHistory(mscs: Command, session: Session): void {
 async function showAgents(session: Session, cluster: string, agent: string | undefined): Promise<void> {
   if (agent === undefined) {
     const list = await session.api().mscs.agents.query({ cluster });
-    print(session.json(), list, (all) => all.map((one) => `${one.agent}  ${one.title}`.trimEnd()).join("\n"));
+    printReport(session.json(), list, (all) =>
+      all.map((one) => `${one.agent}  ${one.title}`.trimEnd()).join("\n"),
+    );
     return;
   }
   const form = await session.api().mscs.agentForm.query({ cluster, agent });
-  print(session.json(), form, ({ title, help, fields }) =>
+  printReport(session.json(), form, ({ title, help, fields }) =>
     [
       `${agent}: ${title}`,
       help,

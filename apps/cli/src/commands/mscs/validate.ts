@@ -5,7 +5,7 @@ import type { ValidationReport, ValidationTest } from "@bulkhead/core/mscs";
 import type { Command } from "commander";
 import { saveHtmlReport } from "../../html-report.ts";
 import { findPlanId, idPrefix } from "../../ids.ts";
-import { print, table } from "../../output.ts";
+import { printReport, table } from "../../output.ts";
 import type { Session } from "../../session.ts";
 
 export function addValidate(mscs: Command, session: Session): void {
@@ -18,7 +18,7 @@ export function addValidate(mscs: Command, session: Session): void {
     .action(async (cluster: string, { plan, html }: { plan?: string; html?: string }) => {
       const planId = plan === undefined ? null : await findPlanId(session.api(), plan);
       const report = await session.api().mscs.validate.mutate({ cluster, planId });
-      print(session.json(), report, reportText);
+      printReport(session.json(), report, reportText);
       if (html !== undefined) await saveHtmlReport(session, `/api/validation/${report.id}.html`, html);
       if (report.result === "fail") process.exitCode = 1;
     });
@@ -28,7 +28,7 @@ export function addValidate(mscs: Command, session: Session): void {
     .argument("[pair]")
     .action(async (cluster?: string) => {
       const rows = await session.api().mscs.validations.query({ cluster: cluster ?? null });
-      print(session.json(), rows, listText);
+      printReport(session.json(), rows, listText);
     });
 }
 

@@ -8,7 +8,7 @@ import type { Command } from "commander";
 import { Failure } from "../../failure.ts";
 import { findPlanId, idPrefix } from "../../ids.ts";
 import { countParser } from "../../option-values.ts";
-import { print, table } from "../../output.ts";
+import { printReport, table } from "../../output.ts";
 import type { Session } from "../../session.ts";
 
 interface WhatIfOptions {
@@ -48,7 +48,7 @@ export function addWhatIf(mscs: Command, session: Session): void {
       const question = eventFromOptions(options);
       if (question.kind === "plan") question.planId = await findPlanId(session.api(), question.planId);
       const answer = await session.api().mscs.whatIf.query({ cluster, from, question });
-      print(session.json(), answer, whatIfText);
+      printReport(session.json(), answer, whatIfText);
     });
 }
 

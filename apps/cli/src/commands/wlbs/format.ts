@@ -1,15 +1,16 @@
 /** Formats WLBS clusters for the terminal. All times come from the snapshot, never from the clock. */
 
 import type { FleetSnapshot, HeartbeatCell, WlbsHostSnapshot, WlbsSnapshot } from "@bulkhead/api";
-import { hostFault, servicesIn, wlbsHostCondition } from "@bulkhead/api/conditions";
+import { hostFault, machineState, servicesIn, wlbsHostCondition } from "@bulkhead/api/conditions";
 import { portText } from "@bulkhead/core/fields";
 import { isAlert, isStateOf, problemsOf, worstFirst } from "@bulkhead/core/problems";
-import { ago, type ServicesAt, stateLines, table } from "../../output.ts";
+import { serviceId } from "@bulkhead/core/services";
+import { placeLines } from "../../causes-text.ts";
+import { ago, isForPeople, machineWord, stateLines, table } from "../../output.ts";
+import { isTerminal } from "../../terminal.ts";
 
-export function queryText(
-  cluster: WlbsSnapshot,
-  fleet: ServicesAt & Pick<FleetSnapshot, "problems">,
-): string {
+export function queryText(cluster: WlbsSnapshot, fleet: FleetSnapshot): string {
+  if (isForPeople(fleet)) return terminalText(cluster, fleet);
   const { services = [], problems, at } = fleet;
   const { name, state, vips, mode, hosts, rules, epoch } = cluster;
   const addresses = vips.map(({ address }) => address).join(", ");
@@ -26,6 +27,25 @@ export function queryText(
     ...errors,
     table(["id", "host", "state", "", "buckets", "connections", "packets/s", ""], rows),
     ...rules.map((rule) => `rule ${rule.name}: ${ruleText(cluster, rule)}`),
+  ].join("\n");
+}
+
+function terminalText(cluster: WlbsSnapshot, fleet: FleetSnapshot): string {
+  const { name, vips, mode, hosts, rules, state, epoch } = cluster;
+  const rows = hosts.map((host) => {
+    const [id = "", node = "", , role = "", ...rest] = hostRow(cluster, host, fleet.at);
+    // The problems above explain the other states.
+    const note = machineState(fleet, node).role === "ok" ? rest[3] : "";
+    return [id, node, machineWord(fleet, node), ...rest.slice(0, 3), [role, note].filter(Boolean).join("; ")];
+  });
+  return [
+    `${name}: WLBS cluster, virtual IP ${vips.map(({ address }) => address).join(", ")}`,
+    ...placeLines(fleet, name),
+    "",
+    table(["id", "host", "state", "buckets", "connections", "packets/s", ""], rows),
+    "",
+    ...rules.map((rule) => `${serviceId(name, rule.name)}: ${ruleText(cluster, rule)}`),
+    `diagnostics: ${mode}, ${state}, epoch ${epoch ?? "none"}`,
   ].join("\n");
 }
 
@@ -57,7 +77,9 @@ export function ruleText({ hosts }: WlbsSnapshot, rule: WlbsSnapshot["rules"][nu
     const view = isFresh ? status?.rules.find(({ name }) => name === rule.name) : undefined;
     if (!view) return [];
     const failing =
-      view.health === "failing" ? [`failing on ${node} (${view.healthText ?? "no answer"})`] : [];
+      view.health === "failing" && !isTerminal()
+        ? [`failing on ${node} (${view.healthText ?? "no answer"})`]
+        : [];
     return [...(view.state === "enabled" ? [] : [`${view.state} on ${node}`]), ...failing];
   });
   return [head, ...shares, ...exceptions].join(", ");

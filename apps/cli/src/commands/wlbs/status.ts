@@ -3,7 +3,7 @@ import type { FleetSnapshot, WlbsSnapshot } from "@bulkhead/api";
 import { wlbsCommand } from "@bulkhead/core/fields";
 import type { Command } from "commander";
 import { deployed } from "../../fleet-names.ts";
-import { print } from "../../output.ts";
+import { printReport } from "../../output.ts";
 import type { Session } from "../../session.ts";
 import { parseHostSelector } from "./arguments.ts";
 import { findingsOf, findingsText } from "./findings.ts";
@@ -22,7 +22,7 @@ export function addStatusCommands(wlbs: Command, session: Session): void {
         return printResponses(session, await session.api().wlbs.ask.query({ ...place, verb: "query" }));
       const fleet = await session.api().fleet.snapshot.query();
       const selected = place ? [deployed(fleet.wlbs, place.cluster, "WLBS cluster")] : fleet.wlbs;
-      print(
+      printReport(
         session.json(),
         selected,
         (list) => list.map((one) => queryText(one, fleet)).join("\n\n") || "No WLBS clusters yet.",
@@ -71,7 +71,7 @@ function addListCommand(
     .action(async (name: string) => {
       const fleet = await session.api().fleet.snapshot.query();
       const cluster = deployed(fleet.wlbs, name, "WLBS cluster");
-      print(session.json(), of(cluster, fleet), () => text(cluster, fleet));
+      printReport(session.json(), of(cluster, fleet), () => text(cluster, fleet));
       if (isBad?.(cluster, fleet)) process.exitCode = 1;
     });
 }

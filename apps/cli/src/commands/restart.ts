@@ -1,0 +1,53 @@
+/** `bulkhead restart`: restarts the server behind a port rule. */
+import { formatList } from "@bulkhead/core/fleet";
+import { type FleetObject, fullName, resolveName } from "@bulkhead/core/names";
+import type { Command } from "commander";
+import { Failure } from "../failure.ts";
+import { loadNames } from "../fleet-names.ts";
+import { restartKinds } from "../name-arguments.ts";
+import { printReport } from "../output.ts";
+import type { Session } from "../session.ts";
+import { setExitCode } from "./wlbs/outcomes.ts";
+
+export function addRestart(program: Command, session: Session): void {
+  program
+    .command("restart")
+    .description(
+      "restart a port rule's server where it fails, or on one host; exits with 1 if it still fails",
+    )
+    .argument("<name>", "a port rule, a cluster or a host")
+    .argument("[unit]", "the systemd unit, if the port rules name several")
+    .option("--yes", "restart it on the named host even if it is serving clients", false)
+    .action(async (name: string, unit: string | undefined, { yes }: { yes: boolean }) => {
+      const [object] = resolveName(await loadNames(session), name, restartKinds);
+      if (!object?.cluster)
+        throw new Failure(
+          `${name} is not a port rule, cluster or host. For a resource of a pair, use bulkhead mscs restart.`,
+        );
+      const outcomes = await session.api().nodes.restartUnit.mutate({
+        cluster: object.cluster,
+        unit: unit ?? (await onlyUnit(session, object)),
+        host: object.kind === "host" ? object.name : null,
+        confirm: yes,
+      });
+      printReport(session.json(), outcomes, (all) =>
+        all.map(({ node, message }) => `${node}: ${message}`).join("\n"),
+      );
+      setExitCode(outcomes);
+    });
+}
+
+async function onlyUnit(session: Session, object: FleetObject): Promise<string> {
+  const name = fullName(object);
+  const { services = [] } = await session.api().fleet.snapshot.query({ brief: true });
+  const own = services.filter(({ id, cluster }) =>
+    object.kind === "rule" ? id === name : cluster === object.cluster,
+  );
+  const [only, ...others] = new Set(own.flatMap(({ units = [] }) => units));
+  if (only === undefined)
+    throw new Failure(
+      `The fleet file names no unit for ${name}. To add one, run: bulkhead wlbs set-unit ${object.cluster} UNIT RULE`,
+    );
+  if (others.length === 0) return only;
+  throw new Failure(`Specify the unit: ${name} has ${formatList([only, ...others])}.`, { exitCode: 2 });
+}
