@@ -82,8 +82,8 @@ export async function resolveArguments(command: Command, load: () => Promise<Fle
 
 export const isListWord = (word: string | undefined): boolean => word === "list" || word === "ls";
 
-export const isPortTarget = ({ kinds, isLocal }: NameInput, text: string): boolean =>
-  isLocal === true && kinds.includes("rule") && parseRuleTarget(text) !== null;
+export const isPortTarget = ({ kinds, isLocal, needsName }: NameInput, text: string): boolean =>
+  isLocal === true && !needsName && kinds.includes("rule") && parseRuleTarget(text) !== null;
 
 /** Whether the text has a meaning of its own, which a short name must not replace. */
 function isLiteral(command: Command, takes: NameInput, text: string): boolean {

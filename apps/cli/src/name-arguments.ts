@@ -17,6 +17,8 @@ export interface NameInput {
   spell(object: FleetObject, all: readonly FleetObject[]): string;
   /** It must belong to the cluster or pair of the first argument. */
   isLocal?: true;
+  /** For a port rule: the command does not understand `VIP:PORT`, so that is resolved too. */
+  needsName?: true;
 }
 
 const plain = ({ name }: FleetObject): string => name;
@@ -50,7 +52,7 @@ const exceptions: readonly [RegExp, NameInput][] = [
   [/^show name$/, { kinds: everyKind, spell: unique }],
   [/^(doctor|drill) name$/, { kinds: [...machines, ...serviceKinds], spell: unique }],
   [/^restart name$/, { kinds: restartKinds, spell: unique }],
-  [/^wlbs set-unit rule$/, { kinds: ["rule"], spell: fullName, isLocal: true }],
+  [/^wlbs set-unit rule$/, { kinds: ["rule"], spell: fullName, isLocal: true, needsName: true }],
   [/^move service$/, { kinds: ["group"], spell: qualified }],
   [/^nodes (?!token)\S+ name$/, { kinds: nodeKinds, spell: plain }],
   [/^(silence|work)( \S+)? name$|^support-bundle cluster/, { kinds: machines, spell: plain }],

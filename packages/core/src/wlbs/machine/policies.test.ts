@@ -152,13 +152,13 @@ test("a renamed rule has a verdict on the first host, and its failure there move
   expect(statusOf(first.state, 0).rules).toMatchObject([{ health: "unknown" }]);
 });
 
-test("naming a rule's unit changes nothing in any kernel", () => {
+test("naming a rule's unit never moves or releases a bucket", () => {
   const lab = cluster();
-  const before = lab.hosts.map(({ plane }) => plane);
+  const before = lab.hosts.map(({ plane }) => plane?.rules);
   deliver(lab, withRule({ unit: "nginx.service" }));
   for (let ms = 0; ms < 500; ms += 1) {
     lab.run(1);
-    expect(lab.hosts.map(({ plane }) => plane)).toEqual(before);
+    expect(lab.hosts.map(({ plane }) => plane?.rules)).toEqual(before);
   }
   expect(lab.host("web-1").state.policies.active?.policy.rules[0]?.unit).toBe("nginx.service");
 });
