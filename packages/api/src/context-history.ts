@@ -1,5 +1,7 @@
 /** The `history` part of the API context. */
+
 import type { Availability, StatePeriod, TimeRange } from "@bulkhead/core/history";
+import { type ServiceState } from "@bulkhead/core/services";
 import type { Caller, Missing } from "./context.ts";
 
 export interface ServiceQuery {
@@ -18,6 +20,8 @@ export interface ServiceAvailability {
   day: Availability;
   /** The last 30 days. */
   month: Availability;
+  /** The worst state in each of 48 equal parts of the time that `day` covers, oldest first. */
+  strip: ServiceState[];
 }
 
 /** The range is the requested one, without the future, what has expired, and the time before the service first worked. */
@@ -44,6 +48,24 @@ export interface ServiceMetrics {
   times: number[];
   /** Empty for a group, because only port rules have metrics. */
   hosts: HostSeries[];
+}
+
+/** One value per step, or null if the machine reported nothing in it. Usage is in percent. */
+export interface MachineSeries {
+  host: string;
+  cpu: (number | null)[];
+  memory: (number | null)[];
+  /** The fullest file system. */
+  disk: (number | null)[];
+  /** How far its replica of the service was behind, at most. */
+  lagBytes: (number | null)[];
+}
+
+export interface UsageHistory {
+  stepMs: number;
+  /** The start of each step. */
+  times: number[];
+  hosts: MachineSeries[];
 }
 
 /** A deployment to the service's cluster, or an incident there. */
@@ -75,6 +97,8 @@ export interface HistoryContext {
   availability(reader: Caller): Promise<ServiceAvailability[]>;
   periods(reader: Caller, query: ServiceQuery): Promise<ServicePeriods | Missing>;
   metrics(reader: Caller, query: ServiceQuery): Promise<ServiceMetrics | Missing>;
+  /** `name` is a node, or the ID of a service. */
+  usage(reader: Caller, query: { name: string; from: number }): Promise<UsageHistory | Missing>;
   outsideChecks(reader: Caller, query: Pick<ServiceQuery, "service">): Promise<OutsideAttempt[] | Missing>;
   /** Oldest first. */
   markers(reader: Caller, query: ServiceQuery): Promise<HistoryMarker[] | Missing>;

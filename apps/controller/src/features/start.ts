@@ -52,7 +52,7 @@ export async function startFeatures(
   const secrets = all.add(await startSecrets(base), "secrets");
   const nodes = all.add(await startNodes(base, { secrets }), "nodes");
   const services = all.add(await startServices(base, { nodes }), "services");
-  const serviceHistory = all.add(startServiceHistory(base, { services }), "service-history");
+  const serviceHistory = all.add(startServiceHistory(base, { nodes, services }), "service-history");
   const pools = all.add(startPools(base, { nodes, services }), "pools");
   const backups = all.add(startBackups(base, { nodes, services }), "backups");
   const controllers = all.add(startControllers(base, { nodes, roster }), "controllers");

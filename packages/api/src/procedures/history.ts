@@ -22,6 +22,11 @@ export const history = router({
   /** Connections, traffic and share per host. */
   metrics: aboutService.query(async ({ ctx, input }) => unwrap(await ctx.history.metrics(ctx.actor, input))),
 
+  /** CPU, memory and disk usage of one machine, or of a service's machines with their replication lag, for up to 31 days. */
+  usage: needs("see", "filtered")
+    .input(z.strictObject({ name: service, from: time }))
+    .query(async ({ ctx, input }) => unwrap(await ctx.history.usage(ctx.actor, input))),
+
   /** The latest outside checks of a service: which node checked what and when, and the response time. */
   outsideChecks: needs("see", "filtered")
     .input(z.strictObject({ service }))

@@ -9,6 +9,7 @@ export * from "./machine.ts";
 export type * from "./machine-report.ts";
 export * from "./member.ts";
 export * from "./outdated-servers.ts";
+export { passedChecks } from "./passed.ts";
 export * from "./pools.ts";
 export * from "./proofs.ts";
 export * from "./report.ts";

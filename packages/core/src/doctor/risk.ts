@@ -56,6 +56,8 @@ export interface ReadinessReport {
   verdict: "ready" | "incomplete" | "not-ready";
   /** Worst first, and accepted ones last. */
   risks: Risk[];
+  /** The checks that found nothing, as sentences. Empty in the report of a single node or service. */
+  passed?: string[];
   /** Acceptances of risks that were not found. They apply again if the risk returns. */
   unusedAcceptances: RiskAcceptance[];
 }

@@ -33,6 +33,21 @@ export interface ServiceSample {
   hosts: HostSample[];
 }
 
+/** Usage is in percent, and null if the agent did not report it. */
+export interface MachineSample {
+  node: string;
+  at: number;
+  cpu: number | null;
+  memory: number | null;
+  /** The fullest file system. */
+  disk: number | null;
+  /** How far each streaming replica is behind, by service ID. */
+  lagBytes: Record<string, number>;
+}
+
+/** After `minutesMs`, one sample per `stepMs` remains, which is the step of a week's chart. */
+export const machineRetention = { minutesMs: dayMs + hourMs, stepMs: 30 * minuteMs, allMs: 31 * dayMs };
+
 const stepsMs = [minuteMs, 5 * minuteMs, 30 * minuteMs, hourMs, 2 * hourMs, 6 * hourMs];
 const pointsMax = 400;
 

@@ -1,10 +1,10 @@
-/** Describes an audit event in an incident's timeline as a sentence. */
-import { type AuditEvent, shortenIds } from "../audit/index.ts";
+/** Describes an audit event as a sentence, for the audit log and an incident's timeline. */
+import { type AuditEvent, requestedSuffix, shortenIds } from "../audit/index.ts";
 import { shortHash } from "../format/format.ts";
 import { mscsVerbs, pairCommandSpec } from "../mscs/commands/table.ts";
 import type { WlbsActionVerb } from "../wlbs/index.ts";
 
-/** The infinitive and the past tense. `%` marks the object; without it, the object comes last. */
+/** The infinitive and the past tense. `%` marks the object; without it, the object comes last, unless the phrase ends in a period. */
 type Phrase = readonly [todo: string, done: string];
 
 const hostCommands: Record<`wlbs.${WlbsActionVerb}`, Phrase> = {
@@ -28,6 +28,7 @@ const phrases = new Map<string, Phrase>(
     "node.revoke": ["remove", "removed"],
     "node.test-fencing": ["test a fence device from", "tested a fence device from"],
     "node.create-token": ["create an enrollment token for", "created an enrollment token for"],
+    "node.restart-unit": ["restart UNIT on", "restarted UNIT on"],
     "node.update": ["update the agent on", "updated the agent on"],
     "clusters.rotate-key": ["rotate the heartbeat key of", "advanced the heartbeat key rotation of"],
     "clusters.switch": ["switch from keepalived to", "switched from keepalived to"],
@@ -52,6 +53,55 @@ const phrases = new Map<string, Phrase>(
     "risk.unaccept": ["withdraw the acceptance of risk", "withdrew the acceptance of risk"],
     "work.begin": ["start a maintenance window for", "started a maintenance window for"],
     "work.end": ["end the maintenance window for", "ended the maintenance window for"],
+    "plan.create": ["create plan", "created plan"],
+    "drill.start": ["start drill", "started drill"],
+    "alerts.set-contact": ["save contact point", "saved contact point"],
+    "alerts.remove-contact": ["remove contact point", "removed contact point"],
+    "alerts.test-contact": ["test contact point", "tested contact point"],
+    "audit.accept": ["accept the altered audit log.", "accepted the altered audit log."],
+    "audit.export": ["export the audit log.", "exported the audit log."],
+    "audit.checkpoint": ["sign a checkpoint of the audit log.", "signed a checkpoint of the audit log."],
+    "audit.send-to": ["set up audit log target", "set up audit log target"],
+    "audit.stop-sending": ["remove audit log target", "removed audit log target"],
+    "controller.forget": ["forget controller", "forgot controller"],
+    "credential.revoke": ["invalidate a credential for", "revoked a credential for"],
+    "factor.add": ["add a second factor.", "added a second factor."],
+    "factor.remove": ["remove a second factor.", "removed a second factor."],
+    "factor.new-recovery-codes": ["create new recovery codes.", "created new recovery codes."],
+    "factor.require": ["change who needs a second factor.", "changed who needs a second factor."],
+    "incident.acknowledge": ["acknowledge the incident in", "acknowledged the incident in"],
+    "incident.note": ["add a note to the incident in", "added a note to the incident in"],
+    "nodes.set-controllers": ["change the controller addresses.", "changed the controller addresses."],
+    "nodes.update": ["start an agent update.", "started an agent update."],
+    "people.invite": ["create an invitation for", "created an invitation for"],
+    "people.join": ["create the account", "created the account"],
+    "people.end": ["remove the account", "revoked the account"],
+    "people.suspend": ["suspend the account", "suspended the account"],
+    "people.unblock": ["unblock the account", "unblocked the account"],
+    "people.set-role": ["change the role of the account", "changed the role of the account"],
+    "people.new-password": ["set a new password for the account", "set a new password for the account"],
+    "people.reset-password": [
+      "create a password link for the account",
+      "created a password link for the account",
+    ],
+    "people.reset-factors": [
+      "reset the second factors of the account",
+      "reset the second factors of the account",
+    ],
+    "secret.set": ["set secret", "set secret"],
+    "secret.remove": ["remove secret", "removed secret"],
+    "session.sign-in": ["sign in.", "signed in."],
+    "session.sign-out": ["sign out.", "signed out."],
+    "session.confirm": ["confirm their identity.", "confirmed their identity."],
+    "session.approve": ["approve a command-line sign-in.", "approved a command-line sign-in."],
+    "session.change-password": ["change their password.", "changed their password."],
+    "setup.open": ["create the setup link.", "created the setup link."],
+    "setup.complete": ["create the first admin account.", "created the first admin account."],
+    "sso.set": ["configure single sign-on.", "configured single sign-on."],
+    "sso.remove": ["remove single sign-on.", "removed single sign-on."],
+    "support.bundle": ["create a support bundle.", "created a support bundle."],
+    "token.create": ["create API token", "created API token"],
+    "token.revoke": ["invalidate API token", "revoked API token"],
   } satisfies Record<string, Phrase>),
 );
 
@@ -72,6 +122,20 @@ const reports = new Map<string, (event: AuditEvent, name: string) => string | nu
     "patch.machine": (event, name) => `Work on ${name} ended: ${textOf(event, "message").replace(/\.$/, "")}`,
     "drill.step": (event, name) =>
       `The drill on ${name} ended: ${textOf(event, "message").replace(/\.$/, "")}`,
+    "drill.finish": (event, name) => `Drill ${name} ended${explanation(event)}`,
+    "access.refuse": (event, name) => `${event.actor.name} was denied access to ${name}${explanation(event)}`,
+    "incident.begin": (event, name) => `An incident began in ${name}${explanation(event)}`,
+    "incident.more": (event, name) => `The incident in ${name} has another problem${explanation(event)}`,
+    "incident.restored": (_, name) => `Service was restored in ${name}`,
+    "incident.end": (_, name) => `The incident in ${name} was resolved`,
+    "audit.fault": (event) => `The audit log failed its integrity check${explanation(event)}`,
+    "node.former-machine": (_, name) => `The former machine of ${name} tried to connect`,
+    "controller.key": () => "The controller recorded its signing key",
+    "controller.online": (_, name) => `Controller ${name} is online`,
+    "controller.offline": (_, name) => `Controller ${name} is offline`,
+    "controller.take-over": (_, name) => `Controller ${name} took over`,
+    "violation.open": (event, name) => `A violation was found on ${name}${explanation(event)}`,
+    "violation.close": (_, name) => `The violation on ${name} was resolved`,
     "wlbs.rule": ruleText,
     "mscs.failover": failoverText,
     "mscs.group-state": ({ detail }, name) => {
@@ -94,7 +158,8 @@ const reports = new Map<string, (event: AuditEvent, name: string) => string | nu
 
 /** Accepts any event, including those of other versions, and never throws. */
 export function eventText(event: AuditEvent): string {
-  const name = shortenIds(event.object.name).replace(/…$/, "");
+  const cluster = ["group", "port-rule"].includes(event.object.kind) ? textOf(event, "cluster") : "";
+  const name = `${cluster && `${cluster}/`}${shortenIds(event.object.name).replace(/…$/, "")}`;
   const text = reports.get(event.action)?.(event, name) ?? commandText(event, name);
   return /[.?]$/.test(text) ? text : `${text}.`;
 }
@@ -102,14 +167,16 @@ export function eventText(event: AuditEvent): string {
 function commandText(event: AuditEvent, name: string): string {
   const { action, actor, outcome, detail } = event;
   const who = actor.kind === "system" ? "Bulkhead" : actor.name;
-  const known = phrases.get(action);
+  const isRequest = !phrases.has(action) && action.endsWith(requestedSuffix);
+  const known = phrases.get(isRequest ? action.slice(0, -requestedSuffix.length) : action);
   const [todo, done] = (known ?? [`perform "${action}" on`, `performed "${action}" on`]).map((phrase) => {
+    if (phrase.at(-1) === ".") return phrase.slice(0, -1);
     const [before, after = ""] = (phrase.includes("%") ? phrase : `${phrase} %`).split("%");
-    return `${before?.replace("PORTS", () => portsText(event))}${name}${after}`;
+    return `${before?.replace("PORTS", () => portsText(event)).replace("UNIT", () => textOf(event, "unit") || "a unit")}${name}${after}`;
   });
   if (outcome === "refused") return `${who} tried to ${todo}, which was refused${explanation(event)}`;
   if (outcome === "failed") return `${who} could not ${todo}${explanation(event)}`;
-  if (detail["phase"] === "begin") return `${who} asked to ${todo}`;
+  if (detail["phase"] === "begin" || (known && isRequest)) return `${who} asked to ${todo}`;
   const note = aside(event, "comment") || aside(event, "reason");
   return `${who} ${done}${known && action !== "mscs.maintenance" ? note : explanation(event)}`;
 }
@@ -123,7 +190,7 @@ function ruleText(event: AuditEvent, name: string): string {
   const [before, after] = [textOf(event, "from"), textOf(event, "to")];
   const host = textOf(event, "host");
   const [state] = after.split(",");
-  if (state !== before.split(",")[0]) return `Rule ${name} is ${state} on ${host}`;
+  if (state !== before.split(",")[0]) return `${name} is ${state} on ${host}`;
   return after.endsWith("failing")
     ? `The health check of ${name} fails on ${host}${aside(event, "said")}`
     : `The health check of ${name} no longer fails on ${host}`;

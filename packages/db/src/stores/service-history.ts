@@ -2,6 +2,8 @@
 import {
   type HostSample,
   historyRetention,
+  type MachineSample,
+  machineRetention,
   minuteSamplesFrom,
   type ServiceSample,
   type StatePeriod,
@@ -104,6 +106,32 @@ export function serviceHistoryStore(client: Client, mayChange: () => Promise<voi
         group by 1, 2`;
     },
 
+    /** Safe to repeat: a minute that is already stored is kept. */
+    async addMachineSamples(samples: readonly MachineSample[]): Promise<void> {
+      await mayChange();
+      await client.$executeRaw`
+        insert into "MachineSample" ("node", "at", "cpu", "memory", "disk", "lagBytes")
+        select "node", to_timestamp("at" / 1000), "cpu", "memory", "disk", "lagBytes"
+        from json_to_recordset(${toJsonText(samples)}::json)
+          as given("node" text, "at" float8, "cpu" real, "memory" real, "disk" real, "lagBytes" jsonb)
+        on conflict do nothing`;
+    },
+
+    /** Each node's average usage per step, and the largest lag of its replica of `service`. */
+    machineAverages(
+      { nodes, service }: { nodes: readonly string[]; service: string },
+      { from, to }: TimeRange,
+      stepMs: number,
+    ): Promise<(Omit<MachineSample, "lagBytes"> & { lagBytes: number | null })[]> {
+      return client.$queryRaw`
+        select floor(extract(epoch from "at")::float8 * 1000 / ${stepMs}::float8) * ${stepMs}::float8 as "at", "node",
+          avg("cpu") as "cpu", avg("memory") as "memory", avg("disk") as "disk",
+          max(("lagBytes" ->> ${service}::text)::float8) as "lagBytes"
+        from "MachineSample"
+        where "node" = any(${nodes}::text[]) and "at" >= ${toDate(from)} and "at" < ${toDate(to)}
+        group by 1, 2`;
+    },
+
     /** Deployments to any of these nodes that started in the range, newest first. */
     async deployments(nodes: readonly string[], { from, to }: TimeRange) {
       const rows = await client.deployment.findMany({
@@ -160,5 +188,9 @@ export async function expireServiceHistory(
         from "ServicePeriod"
       ) as periods
       where "endedAt" < ${expiredAt} or "rank" > ${historyRetention.periodsPerService})`;
+  await client.$executeRaw`
+    delete from "MachineSample"
+    where "at" < ${toDate(now - machineRetention.allMs)} or ("at" < ${toDate(now - machineRetention.minutesMs)}
+      and (extract(epoch from "at") * 1000)::bigint % ${machineRetention.stepMs}::bigint <> 0)`;
   return { serviceSamples, servicePeriods };
 }

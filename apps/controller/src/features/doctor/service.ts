@@ -1,6 +1,6 @@
 /** The `doctor` part of the API context. */
 import { type Caller, type DoctorContext, isOwnIncident } from "@bulkhead/api";
-import { judgeReadiness, type Risk, type RiskAcceptance } from "@bulkhead/core/doctor";
+import { judgeReadiness, passedChecks, type Risk, type RiskAcceptance } from "@bulkhead/core/doctor";
 import type { Refusal } from "@bulkhead/core/fleet";
 import { Acceptances } from "./acceptances.ts";
 import { RiskCollector } from "./collector.ts";
@@ -27,6 +27,8 @@ export function doctorService(sources: Sources, disks: DiskWatch): DoctorContext
     const { value, at } = await collector.collect(caller, selection, fresh);
     await acceptances.migrate(value);
     const { unusedAcceptances: unused, ...judged } = judgeReadiness(value, await acceptedFor(caller));
+    const kinds = selection.places.map(({ kind }) => kind);
+    if (selection.hasController) kinds.push("controller");
     return {
       checkedAt: at,
       covers: [
@@ -34,6 +36,7 @@ export function doctorService(sources: Sources, disks: DiskWatch): DoctorContext
         ...(selection.hasController ? ["controller"] : []),
       ],
       ...judged,
+      passed: selection.isWhole ? passedChecks(value, kinds) : [],
       unusedAcceptances: unused.filter(
         ({ place }) => selection.isWhole && selection.includes({ place, nodes: [], service: null }),
       ),

@@ -98,9 +98,9 @@ describe("a node", () => {
     expect(await statusFor("operator", ["data", "mail"], "witness-1")).toBe(200);
   });
 
-  it("is asked for its usage only on request, and only if its agent supports that", async () => {
+  it("is asked to count updates only on request, and only if its agent supports that", async () => {
     const agent = story.agent("db-1");
-    expect(agent.commands.map(({ verb }) => verb)).not.toContain("node.usage");
+    expect(agent.commands.filter(({ verb, args }) => verb === "node.usage" && !args["updates"])).toEqual([]);
     const data = {
       cpu: { percent: 12, cores: 4 },
       memory: { usedBytes: 1e9, totalBytes: 4e9 },

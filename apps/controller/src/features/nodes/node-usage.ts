@@ -12,13 +12,16 @@ const timeoutMs = 2_000;
 /** Signing the commands for a large fleet must not hold up its reports. */
 const commandsPerTurn = 50;
 
-export function usageReader(sources: Sources): (names: readonly string[]) => Promise<NodeUsage[]> {
+export function usageReader(
+  sources: Sources,
+  args: { updates?: "skip" } = {},
+): (names: readonly string[]) => Promise<NodeUsage[]> {
   /** Concurrent requests share one command per node. */
   const pending = new Map<string, Promise<NodeUsage>>();
   return async (names) => {
     const answers: Promise<NodeUsage>[] = [];
     for (const name of names) {
-      const answer = pending.get(name) ?? ask(sources, name).finally(() => pending.delete(name));
+      const answer = pending.get(name) ?? ask(sources, name, args).finally(() => pending.delete(name));
       pending.set(name, answer);
       if (answers.push(answer) % commandsPerTurn === 0) await setImmediate();
     }
@@ -26,12 +29,12 @@ export function usageReader(sources: Sources): (names: readonly string[]) => Pro
   };
 }
 
-async function ask({ hub, live }: Sources, name: string): Promise<NodeUsage> {
+async function ask({ hub, live }: Sources, name: string, args: Record<string, string>): Promise<NodeUsage> {
   if (!hub.isOnline(name)) return { name, state: "offline", usage: null };
   const inventory = live.get(name)?.inventory;
   if (!inventory) return { name, state: "no-answer", usage: null };
   if (!inventory.understands?.includes(nodeUsage)) return { name, state: "old-agent", usage: null };
-  const { data } = await hub.command({ node: name, verb: "node.usage", args: {}, timeoutMs });
+  const { data } = await hub.command({ node: name, verb: "node.usage", args, timeoutMs });
   const report = parseUsageReport(data);
   if (!report.ok) return { name, state: "no-answer", usage: null };
   const disks = report.value.disks.map((disk) => ({

@@ -134,7 +134,9 @@ it("a mail server that is first down and then full gets one email for the start 
   expect(begin?.raw).toContain(
     "\r\n\r\nweb-1 is lost. Bcc: eve@example.org <b>Zo=C3=AB</b>\r\nHow to fix: Repair it.",
   );
-  expect(begin?.raw.replaceAll("=\r\n", "")).toContain("https://bulkhead.example.org/alerts?incident=3Di1");
+  expect(begin?.raw.replaceAll("=\r\n", "")).toContain(
+    "https://bulkhead.example.org/incidents?incident=3Di1",
+  );
   expect(trial?.raw).toMatch(/^Subject: Test message from Bulkhead$/m);
   expect(end?.raw).toMatch(/^Subject: Resolved in web: web-1 is lost\.$/m);
   expect(end?.raw).toMatch(/^In-Reply-To: <i1\.begin@example\.org>$/m);

@@ -266,7 +266,7 @@ export class Notifier {
       const ids = due.map((update) => `${update.incident.id}.${notificationId(update)}`).sort();
       const id = `digest.${createHash("sha256").update(ids.join()).digest("hex").slice(0, 32)}`;
       const messages = due.map((update) => this.#notificationOf(update).message);
-      const message = digestOf(messages, consoleUrl === null ? null : `${consoleUrl}/alerts`);
+      const message = digestOf(messages, consoleUrl === null ? null : `${consoleUrl}/incidents`);
       try {
         this.#record(point, due, await send(contact, { id, message }, this.#abort.signal));
         return true;
@@ -346,7 +346,7 @@ export class Notifier {
   #notificationOf(update: Update): Notification {
     const { what, incident } = update;
     const { consoleUrl } = this.#options;
-    const page = what === "test" ? "/alerts" : `/alerts?incident=${encodeURIComponent(incident.id)}`;
+    const page = what === "test" ? "/incidents" : `/incidents?incident=${encodeURIComponent(incident.id)}`;
     const news = { ...update, url: consoleUrl === null ? null : `${consoleUrl}${page}` };
     return { ...news, message: messageOf(news) };
   }

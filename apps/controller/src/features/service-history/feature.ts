@@ -1,6 +1,10 @@
-/** Stores the states and metrics of services over time. */
+/** Stores the states and metrics of services, and the usage of machines, over time. */
+
 import type { Base, Feature } from "../../base/feature.ts";
+import { type NodesFeature } from "../nodes/feature.ts";
+import { usageReader } from "../nodes/node-usage.ts";
 import type { ServicesFeature } from "../services/feature.ts";
+import { MachineSampler } from "./machine-sampler.ts";
 import { PeriodLog } from "./period-log.ts";
 import { Sampler } from "./sampler.ts";
 import { historyService } from "./service.ts";
@@ -11,10 +15,14 @@ export interface ServiceHistoryFeature extends Feature {
 
 export function startServiceHistory(
   base: Base,
-  { services: { monitor, outside } }: { services: ServicesFeature },
+  { nodes: { hub }, services: { monitor, outside } }: { nodes: NodesFeature; services: ServicesFeature },
 ): ServiceHistoryFeature {
   const periods = new PeriodLog(base);
   const sampler = new Sampler(base);
+  const machines = new MachineSampler({
+    ...base,
+    readUsage: usageReader({ ...base, hub }, { updates: "skip" }),
+  });
   monitor.onChange.add((change) => periods.changed(change));
   const history = historyService({
     ...base,
@@ -28,9 +36,10 @@ export function startServiceHistory(
     tick() {
       periods.check();
       sampler.check();
+      machines.check();
     },
     async stop() {
-      await Promise.all([periods.close(), sampler.close()]);
+      await Promise.all([periods.close(), sampler.close(), machines.close()]);
     },
   };
 }

@@ -1,12 +1,20 @@
 /** The history of services on a whole controller. */
-import type { ServiceAvailability, ServiceMetrics, ServicePeriods } from "@bulkhead/api";
+
+import {
+  type ServiceAvailability,
+  type ServiceMetrics,
+  type ServicePeriods,
+  type UsageHistory,
+} from "@bulkhead/api";
+import { nodeUsage } from "@bulkhead/core/fields";
+import { sampleGroupView, sampleResourceView } from "@bulkhead/core/mscs/testing/sample";
 import type { RuleView } from "@bulkhead/core/wlbs";
 import { startTestServer, type TestDatabase, type TestServer } from "@bulkhead/db/testing/database";
 import { silentLogger } from "@bulkhead/runtime";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { commandLine } from "../../testing/command-line.ts";
 import { type Rig, startRig } from "../../testing/rig.ts";
-import { memberView, ruleView, wlbsStatus } from "../../testing/statuses.ts";
+import { memberView, mscsStatus, ruleView, wlbsStatus } from "../../testing/statuses.ts";
 import { eventually, storyOn } from "../../testing/story.ts";
 import { useTimeTravel } from "../../testing/time-travel.ts";
 
@@ -46,7 +54,30 @@ const periods = async () => (await rig.query<ServicePeriods>("history.periods", 
 const untilState = (state: string) =>
   eventually(async () => expect((await periods()).periods.at(-1)?.state).toBe(state));
 
-it("stores connections and share per host, and marks the deployment", async () => {
+function reportReplica(): void {
+  const instance = { state: "online", failCount: 0, lastFailure: null } as const;
+  const resource = sampleResourceView({
+    instances: [
+      { ...instance, node: "db-1", role: "primary" },
+      { ...instance, node: "db-2", role: "replica", replication: "asynchronous", lagBytes: 4096 },
+    ],
+  });
+  for (const node of ["db-1", "db-2"])
+    story.agent(node).status = mscsStatus(node, { groups: [sampleGroupView({ resources: [resource] })] });
+  const [agent, amount] = [story.agent("db-2"), { usedBytes: 1e9, totalBytes: 4e9 }];
+  const data = {
+    cpu: { percent: 12, cores: 4 },
+    memory: amount,
+    disks: [{ path: "/", ...amount }],
+    updates: { state: "counting" },
+  };
+  agent.understands = [nodeUsage];
+  agent.answer = () => ({ code: "ok", message: "", data });
+  agent.reportInventory();
+}
+
+it("stores connections, share, usage and lag per machine, and marks the deployment", async () => {
+  reportReplica();
   report("listening");
   await untilState("up");
   // Reports must be current in the new minute, so the clock moves by less than it takes them to become stale.
@@ -54,6 +85,7 @@ it("stores connections and share per host, and marks the deployment", async () =
   for (const minute = Math.floor(Date.now() / 60_000); Date.now() < (minute + 1) * 60_000; ) {
     travel(0.025);
     const at = Date.now();
+    reportReplica();
     report("listening");
     await eventually(async () => {
       const hosts = (await story.snapshot()).nodes.filter(({ name }) => name.startsWith("web"));
@@ -66,6 +98,15 @@ it("stores connections and share per host, and marks the deployment", async () =
       ["web-1", 10, 0.5],
       ["web-2", 11, 0.25],
       ["web-3", 12, 0.25],
+    ]);
+  });
+  await eventually(async () => {
+    const { hosts } = (
+      await rig.query<UsageHistory>("history.usage", { name: "data/sql", from: lastHour.from })
+    ).data;
+    expect(hosts.map(({ cpu, disk, lagBytes }) => [cpu, disk, lagBytes].map(last))).toEqual([
+      [undefined, undefined, undefined],
+      [12, 25, 4096],
     ]);
   });
   expect((await rig.query<object[]>("history.markers", lastHour)).data[0]).toMatchObject({

@@ -15,7 +15,9 @@ import {
   chartStepMs,
   historyRanges,
   historyRetention,
+  machineRetention,
   outagesOf,
+  stripOf,
   type TimeRange,
 } from "@bulkhead/core/history";
 import { titleOf } from "@bulkhead/core/incidents";
@@ -62,9 +64,13 @@ export function historyService(options: HistoryServiceOptions): HistoryContext {
       while (ids.length > 0) {
         for (const [service, own] of await periods.recorded(ids.splice(0, servicesPerRead), month)) {
           await nextTurn();
-          const over = (ms: number) =>
-            availabilityOf(own.periods, { from: Math.max(to - ms, own.workedAt), to });
-          rows.push({ service, day: over(historyRanges.day), month: over(historyRanges.month) });
+          const last = (ms: number) => ({ from: Math.max(to - ms, own.workedAt), to });
+          rows.push({
+            service,
+            day: availabilityOf(own.periods, last(historyRanges.day)),
+            month: availabilityOf(own.periods, last(historyRanges.month)),
+            strip: stripOf(own.periods, last(historyRanges.day)),
+          });
         }
       }
       return rows;
@@ -78,6 +84,19 @@ export function historyService(options: HistoryServiceOptions): HistoryContext {
       return { service: id, ...range, periods: found, outages: outagesOf(found), availability };
     }),
     metrics: aboutService((service, range) => readMetrics(options, service, range)),
+    async usage(reader, { name, from }) {
+      const service = visibleTo(reader).find(({ id }) => isSameName(id, name));
+      if (service)
+        return await readUsage(
+          options,
+          { nodes: service.nodes.map(({ node }) => node), service: service.id },
+          from,
+        );
+      const node = options.fleetCache.nodes.find((row) => isSameName(row.name, name));
+      return node && seesNode(reader, options, node.name)
+        ? await readUsage(options, { nodes: [node.name], service: "" }, from)
+        : { missing: `Node or service ${name}`, cure: "To list them, run: bulkhead status" };
+    },
     outsideChecks: (reader, { service }) =>
       aboutService(async ({ id }) => attemptViews(seenBy(reader, options, options.attempts(id))))(reader, {
         service,
@@ -88,15 +107,18 @@ export function historyService(options: HistoryServiceOptions): HistoryContext {
   };
 }
 
+function seesNode(reader: Reader, { fleetCache }: HistoryServiceOptions, node: string): boolean {
+  const clusters = clustersOfNode(getOwn(fleetCache.applied?.plan.policies ?? {}, node));
+  return reader.clusters === null || clusters.some((name) => coversCluster(reader, name));
+}
+
 /** Numbers the observers that are outside the reader's clusters. */
-function seenBy(reader: Reader, { fleetCache }: HistoryServiceOptions, attempts: Attempt[]): Attempt[] {
-  if (reader.clusters === null) return attempts;
-  const policies = fleetCache.applied?.plan.policies ?? {};
-  const isVisible = (node: string) =>
-    clustersOfNode(getOwn(policies, node)).some((name) => coversCluster(reader, name));
+function seenBy(reader: Reader, options: HistoryServiceOptions, attempts: Attempt[]): Attempt[] {
   const observers = [...new Set(attempts.map(({ observer }) => observer))].sort();
   return attempts.map((one) =>
-    isVisible(one.observer) ? one : { ...one, observer: `observer ${observers.indexOf(one.observer) + 1}` },
+    seesNode(reader, options, one.observer)
+      ? one
+      : { ...one, observer: `observer ${observers.indexOf(one.observer) + 1}` },
   );
 }
 
@@ -114,10 +136,41 @@ function attemptViews(attempts: readonly Attempt[]): OutsideAttempt[] {
   return [...rows].sort(([a], [b]) => compareNames(a, b)).map(([, row]) => row);
 }
 
-async function readMetrics({ db, clock }: HistoryServiceOptions, { id }: Service, range: TimeRange) {
-  const stepMs = chartStepMs(range, clock.nowMs());
+function stepsOf(range: TimeRange, now: number) {
+  const stepMs = chartStepMs(range, now);
   const from = Math.floor(range.from / stepMs) * stepMs;
   const times = Array.from({ length: Math.ceil((range.to - from) / stepMs) }, (_, at) => from + at * stepMs);
+  return { stepMs, from, times };
+}
+
+async function readUsage(
+  { db, clock }: HistoryServiceOptions,
+  of: { nodes: string[]; service: string },
+  since: number,
+) {
+  const to = clock.nowMs();
+  const { stepMs, from, times } = stepsOf(
+    { from: Math.min(Math.max(since, to - machineRetention.allMs), to), to },
+    to,
+  );
+  const averages = await db.serviceHistory.machineAverages(of, { from, to }, stepMs);
+  const rows = new Map(averages.map((row) => [`${row.node} ${row.at}`, row]));
+  const hosts = of.nodes.map((host) => {
+    const series = (metric: "cpu" | "memory" | "disk" | "lagBytes") =>
+      times.map((at) => rounded(rows.get(`${host} ${at}`)?.[metric] ?? null));
+    return {
+      host,
+      cpu: series("cpu"),
+      memory: series("memory"),
+      disk: series("disk"),
+      lagBytes: series("lagBytes"),
+    };
+  });
+  return { stepMs, times, hosts };
+}
+
+async function readMetrics({ db, clock }: HistoryServiceOptions, { id }: Service, range: TimeRange) {
+  const { stepMs, from, times } = stepsOf(range, clock.nowMs());
   const averages = await db.serviceHistory.averages(id, { from, to: range.to }, stepMs);
   const rows = new Map(averages.map((row) => [`${row.host} ${row.at}`, row]));
   const hosts = [...new Set(averages.map(({ host }) => host))].map((host): HostSeries => {

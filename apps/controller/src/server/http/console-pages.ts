@@ -1,5 +1,5 @@
 /**
- * Maps a URL to a file of the static console (`/nodes` is `nodes.html`), and builds each page's content security policy. The policy
+ * Maps a URL to a file of the static console (`/audit` is `audit.html`), and builds each page's content security policy. The policy
  * allows our script files and, by hash, the page's inline scripts.
  */
 import { createHash } from "node:crypto";

@@ -1,10 +1,12 @@
 /** The fallback route: serves the static console with its security and cache headers. */
+
 import { createReadStream } from "node:fs";
 import { join } from "node:path";
 import { fastifyStatic } from "@fastify/static";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { refuseRequest } from "../../base/http-requests.ts";
 import { findPage, PagePolicies, policyOf } from "./console-pages.ts";
+import { movedUrl } from "./console-redirects.ts";
 
 const notBuilt = `<!doctype html><html lang="en"><meta charset="utf-8"><title>Bulkhead</title>
 <p>The console has not been built yet. Run <code>npm start</code> in the checkout; the API is up.</p></html>`;
@@ -15,6 +17,9 @@ export async function registerConsole(app: FastifyInstance, root: string): Promi
   app.setNotFoundHandler(async (request, reply) => {
     const path = request.url.split("?")[0] ?? "/";
     if (!isForPages(request, path)) return refuseRequest(reply, 404, `There is nothing at ${path}.`);
+    const moved = movedUrl(request.url);
+    // Not permanent, because a browser would keep following it after a downgrade.
+    if (moved !== null) return reply.redirect(moved, 302);
     const page = await findPage(root, path);
     if (!page) return await missing(reply, root, policies);
     const cache = page.isImmutable ? "public, max-age=31536000, immutable" : "no-cache";

@@ -136,7 +136,7 @@ async function record(
     if (isSignIn && done?.groups === null) await tx.people.signedIn(done.id, at);
     tx.audit.append({
       at,
-      actor: { kind: "user", id: who?.id ?? "unknown", name },
+      actor: { kind: "user", id: who?.id ?? "unknown", name: who?.name ?? name },
       action: isConfirmation ? "session.confirm" : action,
       object:
         who && action.startsWith("factor.") ? { kind: "user", name: who.email } : { kind: "session", name },

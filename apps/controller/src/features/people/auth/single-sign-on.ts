@@ -25,7 +25,7 @@ export async function singleSignOn(parts: AuthParts, request: AuthRequest): Prom
     const name = seen.who?.email ?? "nobody";
     const detail = { from: headers.get(peerHeader), by: "single sign-on", ...more };
     return eventBy(
-      { kind: "user", id, name },
+      { kind: "user", id, name: (outcome === "done" && seen.who?.name) || name },
       { at: clock.nowMs(), action: "session.sign-in", object: { kind: "session", name }, outcome, detail },
     );
   };
