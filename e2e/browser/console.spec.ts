@@ -4,7 +4,7 @@
  */
 import { type BrowserContext, expect, type Page, test } from "@playwright/test";
 import { editor, editorText, setEditorText } from "./editor.ts";
-import { nodeRow } from "./rows.ts";
+import { nodeRow, serviceRow } from "./rows.ts";
 import { account, hasLab, inLab, watch } from "./session.ts";
 
 test.describe.configure({ mode: "serial" });
@@ -33,7 +33,7 @@ test.afterAll(async () => {
 test("requires signing in", quick, async () => {
   const answer = await page.request.get("/trpc/fleet.snapshot");
   expect(answer.status()).toBe(401);
-  await page.goto("/nodes");
+  await page.goto("/machines");
   await expect(page).toHaveURL(/\/sign-in/);
   problems.length = 0; // The browser logs the 401 that this test is about.
 });
@@ -54,7 +54,7 @@ test("the setup link creates the first administrator and works only once", quick
 });
 
 test("the overview is live", quick, async () => {
-  await expect(page.getByText("live", { exact: true }).first()).toBeVisible();
+  await expect(page.locator("[data-link=live]")).toBeVisible();
   await expect(page.getByText("The wall is intact", { exact: false })).toBeVisible();
   if (!hasLab) return;
   for (const node of ["web-1", "web-2", "web-3", "db-1", "db-2", "witness-1"]) {
@@ -64,24 +64,26 @@ test("the overview is live", quick, async () => {
 
 test("the overview leads with services, and each has a history", inLab, async () => {
   test.skip(!hasLab, "needs the lab");
-  const sql = page.getByRole("table", { name: "Services" }).getByRole("row").filter({ hasText: "data/sql" });
+  const sql = serviceRow(page, "data/sql");
   await expect(sql).toContainText(/Up.*\d %/);
-  await expect(page.getByRole("list", { name: "Links between services" })).toHaveText(
-    /web\/http.*uses.*data\/sql/,
+  await expect(serviceRow(page, "web/http")).toHaveText(/web\/http.*uses.*data\/sql/);
+  await page.getByRole("link", { name: "web/http", exact: true }).press("Enter");
+  await expect(nodeRow(page.getByRole("table", { name: "Members" }), "web-2")).toContainText(
+    /Serving.*33.3 %.*nginx.service/,
   );
-  await page.getByRole("link", { name: "web port 80", exact: true }).press("Enter");
+  await expect(page.getByText("Protected", { exact: true })).toBeVisible();
   const checks = page.getByRole("table", { name: "Outside checks" });
   await expect(checks).toContainText(/db-1.*10.77.0.100:80.*web-1, web-2, web-3.*connection accepted.*\d ms/);
-  await page.getByRole("link", { name: "Hour" }).click();
-  await expect(page).toHaveURL(/\/service\?id=web%2Fhttp&range=hour/);
+  await page.getByRole("link", { name: "Last day" }).click();
+  await expect(page).toHaveURL(/\/services\?id=web%2Fhttp&range=day/);
   await expect(page.getByRole("img", { name: /^State over time/ })).toBeVisible();
   await page.getByRole("table", { name: "Events" }).getByRole("link", { name: "Deployment" }).first().click();
-  await expect(page).toHaveURL(/\/deployments\?id=/);
+  await expect(page).toHaveURL(/\/changes\?id=/);
 });
 
 test("a cluster page shows every host with its share of the traffic", inLab, async () => {
   test.skip(!hasLab, "needs the lab");
-  await page.goto("/load-balancing?cluster=web");
+  await page.goto("/services/wlbs?cluster=web");
   for (const node of ["web-1", "web-2", "web-3"]) {
     const row = nodeRow(page.getByRole("table", { name: "Hosts of web" }), node);
     await expect(row).toContainText("33.3 %");
@@ -92,7 +94,7 @@ test("a cluster page shows every host with its share of the traffic", inLab, asy
 
 test("a pair page shows which node owns the group", inLab, async () => {
   test.skip(!hasLab, "needs the lab");
-  await page.goto("/failover?cluster=data");
+  await page.goto("/services/mscs?cluster=data");
   const sql = page.getByRole("article", { name: "Group sql" });
   await expect(sql.getByText(/Running on db-[12]/)).toBeVisible();
   await expect(sql.getByRole("button", { name: /Move group to db-[12]/ })).toBeEnabled();
@@ -102,7 +104,7 @@ test("a node shows its usage, one way to take it out, and one to silence its ale
   tag: "@long",
 }, async () => {
   test.skip(!hasLab, "there are no nodes without the lab");
-  await page.goto("/nodes");
+  await page.goto("/machines");
   for (const name of ["web-1", "db-1", "witness-1"])
     await expect(nodeRow(page, name)).toContainText(/\d+ %\d+ %/);
   await page.getByRole("button", { name: "Actions for web-1" }).click();
@@ -122,9 +124,15 @@ test("a node shows its usage, one way to take it out, and one to silence its ale
   );
 });
 
+test("a released URL leads to its new page", async () => {
+  await page.goto("/load-balancing?cluster=web&view=rules");
+  await expect(page).toHaveURL("/services/wlbs?cluster=web&view=rules");
+  await expect(page.getByRole("heading", { name: "web", level: 1 })).toBeVisible();
+});
+
 test("enrollment shows an install command that does not contain the token", async () => {
-  await page.goto("/nodes");
-  await page.getByRole("button", { name: "Enroll a node" }).first().click();
+  await page.goto("/machines");
+  await page.getByRole("button", { name: "Enroll a machine" }).first().click();
   const dialog = page.getByRole("dialog");
   await dialog.getByLabel("Name").fill("web-9");
   await dialog.getByRole("button", { name: /Create token/ }).click();
@@ -135,7 +143,7 @@ test("enrollment shows an install command that does not contain the token", asyn
 });
 
 test("the editor completes fields, explains them and marks errors, by keyboard", async () => {
-  await page.goto("/deployments?new");
+  await page.goto("/changes?new");
   const start = "version: 1\nwlbs:\n  web:\n    vips: [10.77.0.100/24]\n    hosts: {}\n    ";
   await setEditorText(page, `${start}partit`);
   await page.keyboard.press("Control+Space");
@@ -155,7 +163,7 @@ test("the editor completes fields, explains them and marks errors, by keyboard",
 });
 
 test("a deployment that breaches the wall is refused with its rule, reason and fix", quick, async () => {
-  await page.goto("/deployments?new");
+  await page.goto("/changes?new");
   await setEditorText(page, acrossTheWall);
   await page.getByRole("button", { name: "Plan", exact: true }).click();
   const verdict = page.locator("main");
@@ -175,9 +183,9 @@ test("a deployment that breaches the wall is refused with its rule, reason and f
 });
 
 test("a draft survives leaving the page", async () => {
-  await page.getByRole("link", { name: "Nodes" }).first().click();
-  await expect(page.getByRole("heading", { name: "Nodes" })).toBeVisible();
-  await page.goto("/deployments?new");
+  await page.getByRole("link", { name: "Machines" }).first().click();
+  await expect(page.getByRole("heading", { name: "Machines" })).toBeVisible();
+  await page.goto("/changes?new");
   await expect.poll(() => editorText(page)).toBe(acrossTheWall);
   await page.getByRole("button", { name: "Discard changes" }).click();
   await expect.poll(() => editorText(page)).not.toBe(acrossTheWall);
@@ -185,7 +193,7 @@ test("a draft survives leaving the page", async () => {
 
 test("a plan that removes a pair warns about it and requires typing its name", async () => {
   const [withoutPairs = ""] = (await editorText(page)).split("mscs:");
-  await setEditorText(page, withoutPairs.replace(/(, |\n +)uses: \[data\/sql\]/, ""));
+  await setEditorText(page, withoutPairs.replace(/(, |\n +)(uses: \[data\/sql\]|pgbouncer: true)/g, ""));
   await page.getByRole("button", { name: "Plan", exact: true }).click();
   await expect(page.getByRole("region", { name: "Removals" })).toContainText("pair data");
   await page.getByRole("button", { name: /^Apply/ }).click();
@@ -200,7 +208,10 @@ test("a plan that removes a pair warns about it and requires typing its name", a
 
 test("the refusal is in the audit log, and the log can be exported", async () => {
   await page.goto("/audit");
-  const row = page.getByRole("row").filter({ hasText: "plan.create" }).filter({ hasText: "Refused" });
+  const row = page
+    .getByRole("row")
+    .filter({ hasText: "Ada Admin tried to create plan" })
+    .filter({ hasText: "Refused" });
   await expect(row.first()).toBeVisible();
   const answer = await page.request.get("/api/audit/export?format=ndjson");
   expect(answer.status()).toBe(200);
@@ -221,11 +232,10 @@ test("three clicks filter the audit log by day, object and action, and the resul
     answers.push(await group.locator("input").inputValue());
   }
   const [object = "", action = ""] = answers;
-  const rows = page
-    .getByRole("table", { name: "Audit records" })
-    .getByRole("row")
-    .filter({ hasText: action });
-  await expect(rows.first()).toBeVisible();
+  const records = page.getByRole("table", { name: "Audit records" });
+  await expect(filters).toHaveAttribute("aria-busy", "false");
+  await records.getByRole("button").first().click();
+  await expect(records).toContainText(`"action": "${action}`);
   expect(page.url()).toContain(`action=${action}`);
   const href = await page.getByRole("link", { name: "Export CSV" }).getAttribute("href");
   const file = await (await page.request.get(href ?? "")).text();
@@ -256,13 +266,15 @@ test("every page fits on a phone", { tag: "@long" }, async () => {
   await page.setViewportSize({ width: 390, height: 844 });
   for (const path of [
     "/",
-    "/load-balancing",
-    "/failover",
-    "/nodes",
-    "/deployments",
-    "/what-if",
+    "/services",
+    "/services?id=web/http",
+    "/services?id=data/sql",
+    "/readiness",
+    "/machines",
+    "/changes",
+    "/readiness/what-if",
     "/audit",
-    "/alerts",
+    "/incidents",
     "/settings",
   ]) {
     await page.goto(path);

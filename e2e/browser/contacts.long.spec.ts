@@ -13,7 +13,7 @@ test("a contact point can be added, tested and removed", async ({ browser }) => 
   await once(server, "listening");
   const problems: string[] = [];
   const page = await signIn(browser, problems);
-  await page.goto("/settings");
+  await page.goto("/settings?page=contacts");
   await page.getByRole("button", { name: "Add contact point" }).click();
   const dialog = page.getByRole("dialog");
   await dialog.getByLabel("Type", { exact: true }).selectOption("Webhook");

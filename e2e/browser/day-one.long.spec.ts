@@ -2,10 +2,12 @@
  * Day one and day two, without YAML: from an empty controller and unenrolled machines to both tiers serving a client, and then a new
  * rule, a weight, an undo, two admins' drafts, and a host that leaves and returns. It runs its own controller and lab.
  */
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, type Page, test } from "@playwright/test";
 import { createAdmin, run, startOwnLab, stopOwnLab } from "./own-lab.ts";
+import { serviceRow } from "./rows.ts";
 import { account, hasLab } from "./session.ts";
 
 test.describe.configure({ mode: "serial", timeout: 420_000 });
@@ -65,7 +67,7 @@ async function expectDeployed(on = page): Promise<void> {
 }
 
 async function setWeight(host: string, weight: number, on = page): Promise<void> {
-  await on.goto("/load-balancing?cluster=web&view=rules&rule=http");
+  await on.goto("/services/wlbs?cluster=web&view=rules&rule=http");
   await follow("Change weights", on);
   await field(`Weight of ${host}`, on).fill(String(weight));
   await (on === page ? addToDraft() : press("Add to draft", on));
@@ -108,7 +110,7 @@ test("an empty console leads to enrolling all machines with one token", async ()
 });
 
 test("a cluster needs only machines, a virtual IP and ports", async () => {
-  await follow("Load balancing");
+  await follow("Services");
   await follow("New cluster");
   await field("Name").fill("web");
   for (const host of hosts) await field(host).check();
@@ -165,9 +167,8 @@ test("after plan and apply, both services are up and a client gets a page from t
   await apply();
   await expect(page.getByRole("region", { name: "Your draft" })).toHaveCount(0);
   await follow("Overview");
-  const rows = page.getByRole("table", { name: "Services" }).getByRole("row");
-  for (const service of ["web port 80", "data/sql"])
-    await expect(rows.filter({ hasText: service })).toContainText("Up", slow);
+  for (const service of ["web/http", "data/sql"])
+    await expect(serviceRow(page, service)).toContainText("Up", slow);
   await expect.poll(() => servers(80), slow).toEqual(hosts);
   // The page counts visits in PostgreSQL, and is a 503 without it.
   const status = "curl -s -m 30 -o /dev/null -w '%{http_code}' http://10.77.0.100/ || true";
@@ -176,7 +177,7 @@ test("after plan and apply, both services are up and a client gets a page from t
 
 test("a new port rule spreads the clients that only the default host served", async () => {
   expect(await servers(8081)).toEqual(["web-1"]);
-  await page.goto("/load-balancing?cluster=web&view=rules");
+  await page.goto("/services/wlbs?cluster=web&view=rules");
   await follow("Add port rule");
   await field("Name").fill("admin");
   await field("Ports").fill("8081");
@@ -206,7 +207,7 @@ test("two admins have their own drafts, and a conflict between them is named and
     await browser.newContext({ baseURL, storageState: await page.context().storageState() })
   ).newPage();
   await signInAsSecondAdmin(bob);
-  await bob.goto("/deployments?draft");
+  await bob.goto("/changes?draft");
   await expect(bob.getByText("as deployed")).toBeVisible();
   await expect(bob.getByRole("region", { name: "Your draft" })).toHaveCount(0);
   await setWeight("web-1", 20, bob);
@@ -228,7 +229,7 @@ test("two admins have their own drafts, and a conflict between them is named and
   await press("Keep the deployed values");
   await press("Plan");
   await apply();
-  await page.goto("/deployments?draft");
+  await page.goto("/changes?draft");
   await expect(
     page.getByText("web-1 has weight 20, web-2 has weight 30 and web-3 has weight 70"),
   ).toBeVisible();
@@ -236,7 +237,7 @@ test("two admins have their own drafts, and a conflict between them is named and
 
 /** Creates another administrator and signs in as them, in a browser that already holds the first one's draft. */
 async function signInAsSecondAdmin(bob: Page): Promise<void> {
-  await bob.goto("/settings");
+  await bob.goto("/settings?page=users");
   await field("Email address to invite", bob).fill("bob@example.org");
   await field("Role", bob).first().selectOption("admin");
   await press("Invite", bob);
@@ -251,7 +252,7 @@ async function signInAsSecondAdmin(bob: Page): Promise<void> {
 }
 
 test("a host is drained, removed and added again", async () => {
-  await page.goto("/load-balancing?cluster=web");
+  await page.goto("/services/wlbs?cluster=web");
   await press("Actions for web-3");
   await page.getByRole("menuitem", { name: "Remove host" }).click();
   await press("Drain web-3 first");
@@ -266,7 +267,7 @@ test("a host is drained, removed and added again", async () => {
   await expectDeployed();
   expect(await servers(80)).toEqual(["web-1", "web-2"]);
 
-  await page.goto("/load-balancing?cluster=web");
+  await page.goto("/services/wlbs?cluster=web");
   await follow("Add host");
   await field("Machine").selectOption("web-3");
   await expect(field("Dedicated IP")).toHaveValue("10.77.0.3/24");

@@ -32,6 +32,10 @@ test("a drill is previewed with its risks, scheduled, canceled and exported", as
   await page.getByRole("link", { name: "JSON" }).click();
   const report = JSON.parse(readFileSync(await (await download).path(), "utf8")) as unknown;
   expect(report).toMatchObject({ verdict: "incomplete", isHard: true, services: [] });
+  await page.getByRole("main").getByRole("link", { name: "Changes" }).click();
+  await expect(page.getByRole("table", { name: "Changes" })).toContainText(
+    /drillCanceled.*deploymentApplied/,
+  );
   expect(problems).toEqual([]);
   await page.context().close();
 });

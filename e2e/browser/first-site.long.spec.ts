@@ -1,7 +1,9 @@
 /** Five bare machines become a protected site, without YAML and without a form that is longer than a laptop's screen. */
+
 import { expect, type Page, test } from "@playwright/test";
 import { bareSystem } from "../src/machines/bare-system.ts";
 import { createAdmin, run, startOwnLab, stopOwnLab } from "./own-lab.ts";
+import { serviceRow } from "./rows.ts";
 
 test.describe.configure({ mode: "serial", timeout: 420_000 });
 test.use({ actionTimeout: 30_000 });
@@ -23,8 +25,7 @@ async function applyAndExpectUp(...services: string[]): Promise<void> {
   await page.getByRole("button", { name: /^Apply to/ }).click();
   await expect(page.locator("main header").first().getByText("Applied", { exact: true })).toBeVisible(slow);
   await follow("Overview");
-  const rows = page.getByRole("table", { name: "Services" }).getByRole("row");
-  for (const service of services) await expect(rows.filter({ hasText: service })).toContainText("Up", slow);
+  for (const service of services) await expect(serviceRow(page, service)).toContainText("Up", slow);
 }
 
 /** Two simulated BMCs on the client's machine, which report their node as on. */
@@ -89,7 +90,7 @@ test("two addresses make a website and a replicated database", async () => {
   await expect(field("web-1")).toBeDisabled();
   await field("Which address?").fill("10.77.0.51");
   await submit("Show the plan");
-  await applyAndExpectUp("web port 80", "data/sql");
+  await applyAndExpectUp("web/http", "data/sql");
   expect(await run("client", "curl -fsS http://10.77.0.100/")).toContain("nginx");
   expect(await run("db-2", "pg_isready -h 10.77.0.51")).toContain("accepting connections");
 });

@@ -15,8 +15,8 @@ test("a fix's dialog outlives its problem, and refuses once another admin has fi
   const problems: string[] = [];
   const [first, second] = [await signIn(browser, problems), await signIn(browser, problems)];
   expect(await bulkhead("wlbs", "stop", "web:web-2")).toMatchObject({ code: 0 });
-  await first.goto("/load-balancing?cluster=web");
-  await second.goto("/nodes?node=web-2");
+  await first.goto("/services/wlbs?cluster=web");
+  await second.goto("/machines?node=web-2");
   for (const page of [first, second]) {
     const notices = page.getByRole("region", { name: "Problems" });
     await expect(notices).toContainText("web-2 is stopped");
@@ -68,18 +68,18 @@ test("a viewer has no control that would be refused", async ({ browser }) => {
   const expectDenied = (name: string) =>
     expect(button(page, name)).toHaveAttribute("title", /^Your role is viewer/);
   expect(await bulkhead("wlbs", "stop", "web:web-2")).toMatchObject({ code: 0 });
-  await page.goto("/nodes?node=web-2");
+  await page.goto("/machines?node=web-2");
   await expectDenied("Start web-2");
   await button(page, "Actions for web-2").click();
   await expect(page.getByRole("menuitem", { name: "Silence alerts" })).toBeDisabled();
   await expect(page.getByRole("menuitem", { disabled: false })).toHaveCount(0);
-  await page.goto("/nodes?node=web-1");
+  await page.goto("/machines?node=web-1");
   await expectDenied("Take out of service");
-  await page.goto("/nodes?node=web-1&maintain");
+  await page.goto("/machines?node=web-1&maintain");
   await expectDenied("Show plan");
-  await page.goto("/alerts?work=web");
+  await page.goto("/incidents?work=web");
   await expect(page.getByRole("dialog").getByRole("button", { name: "Silence alerts" })).toBeDisabled();
-  await page.goto("/settings");
+  await page.goto("/settings?page=secrets");
   await expect(page.locator("section", { hasText: /^Secrets/ })).toContainText("Your role is viewer");
   await expect(button(page, "Add secret")).toHaveCount(0);
   expect(problems).toEqual([]);
@@ -90,15 +90,15 @@ test("the admin of one cluster can use its controls, but no fleet-wide one", asy
   const problems: string[] = [];
   const page = await join(browser, problems, { role: "admin", clusters: ["web"] });
   const dialog = page.getByRole("dialog");
-  await page.goto("/nodes?node=web-1&maintain");
+  await page.goto("/machines?node=web-1&maintain");
   await button(page, "Show plan").click();
   await expect(dialog.getByRole("button", { name: "Take out of service" })).toBeEnabled();
   expect(await bulkhead("wlbs", "stop", "web:web-2")).toMatchObject({ code: 0 });
-  await page.goto("/nodes?node=web-2");
+  await page.goto("/machines?node=web-2");
   await button(page, "Start web-2").click();
   await dialog.getByRole("button", { name: "Start host" }).click();
   await expect(dialog).toContainText("ok 1000");
-  await page.goto("/alerts?work=web");
+  await page.goto("/incidents?work=web");
   await expect(dialog.getByLabel("Applies to").locator("option")).toHaveText([
     "web",
     "web-1",
@@ -109,10 +109,10 @@ test("the admin of one cluster can use its controls, but no fleet-wide one", asy
   await dialog.getByRole("button", { name: "Silence alerts" }).click();
   await button(page, "End now").click();
   await expect(button(page, "End now")).toHaveCount(0);
-  await page.goto("/settings");
+  await page.goto("/settings?page=secrets");
   await button(page, "Add secret").click();
   await expect(dialog.getByLabel("Available to").locator("option")).toHaveText(["web"]);
-  await page.goto("/failover");
+  await page.goto("/services");
   await expect(page.getByRole("button", { name: /^Adopt/ })).toHaveAttribute("title", /fleet-wide role/);
   expect(problems).toEqual([]);
   await page.context().close();
@@ -124,9 +124,9 @@ test("a refusal has the button of the command that it recommends", async ({ brow
   const page = await signIn(browser, problems);
   const node = await until("sql to have an owner", () => groupOwner("sql"));
   expect(await bulkhead("mscs", "pause", `data:${node}`)).toMatchObject({ code: 0 });
-  await page.goto("/failover?cluster=data");
+  await page.goto("/services/mscs?cluster=data");
   await expect(button(page, `Resume ${node}`)).toHaveCount(1);
-  await page.goto(`/nodes?node=${node}&maintain`);
+  await page.goto(`/machines?node=${node}&maintain`);
   await button(page, "Show plan").click();
   const plan = page.getByRole("dialog", { name: `Take ${node} out of service` });
   await expect(plan.getByRole("article")).toContainText("Resume it first.");
@@ -154,7 +154,7 @@ test("a canceled deployment is retried and undone with buttons", async ({ browse
     ["Retry", /^Retry deployment/],
     ["Undo", /^Apply to/],
   ] as const) {
-    await page.goto(`/deployments?id=${id}`);
+    await page.goto(`/changes?id=${id}`);
     await expect(page.getByRole("main")).toContainText(
       "To finish, retry this deployment. To revert the change, undo",
     );

@@ -25,10 +25,10 @@ test.afterAll(async () => {
 
 test("forms in two tabs add to one draft, which every page shows", async () => {
   const tab = await page.context().newPage();
-  await tab.goto("/load-balancing/edit?what=weights&cluster=web&name=http");
+  await tab.goto("/services/wlbs/edit?what=weights&cluster=web&name=http");
   await tab.getByLabel("Weight of web-1").fill("100");
 
-  await page.goto("/load-balancing?cluster=web&view=rules");
+  await page.goto("/services/wlbs?cluster=web&view=rules");
   await page.getByRole("link", { name: "Add port rule" }).click();
   await page.getByLabel("Name", { exact: true }).fill("https");
   await page.getByLabel("Ports").fill("80, 443");
@@ -41,7 +41,7 @@ test("forms in two tabs add to one draft, which every page shows", async () => {
   await addToDraft(tab);
   await expect(changes()).toHaveText(["Add port rule https to web", /weights of port rule http/]);
   await tab.close();
-  await page.goto("/nodes");
+  await page.goto("/machines");
   await page.getByRole("link", { name: "Review draft" }).click();
   for (const text of ["ports: 443", "web-1: 100"]) await expect(diff()).toContainText(text);
 });
@@ -113,7 +113,7 @@ test("the last change can be undone, and a discarded draft restored", async () =
 
 test("a rename shows its cost first, and updates the references", async () => {
   const name = page.getByLabel("Name", { exact: true });
-  await page.goto("/failover/edit?what=resource&cluster=data&group=sql&resource=disk");
+  await page.goto("/services/mscs/edit?what=resource&cluster=data&group=sql&resource=disk");
   await name.fill("IP");
   await addToDraft(page);
   await expect(page.getByText("ip already exists.")).toBeVisible();
@@ -154,7 +154,7 @@ test("a fence password goes into a secret, and never into the draft", async () =
   await expect(diff()).toContainText("{secret:bmc}");
   expect(await page.evaluate(() => JSON.stringify(localStorage))).not.toContain("hunter2");
 
-  await page.goto("/settings");
+  await page.goto("/settings?page=secrets");
   const row = page.getByRole("row", { name: /^bmc data not deployed/ });
   await row.getByRole("button", { name: "Replace value" }).click();
   await store("hunter3");
@@ -166,7 +166,7 @@ test("a fence password goes into a secret, and never into the draft", async () =
 
 test("New service refuses a taken address, and shows the plan for a free one", async ({ browser }) => {
   const own = await signIn(browser, problems);
-  await own.goto("/new-service");
+  await own.goto("/services/new");
   for (const name of ["web-1", "web-2", "web-3"]) await own.getByRole("checkbox", { name }).check();
   const propose = async (address: string) => {
     await own.getByLabel("Which address?").fill(address);

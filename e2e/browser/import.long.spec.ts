@@ -51,7 +51,7 @@ test.afterAll(async () => {
 test("two hosts' files become a cluster in the draft", { tag: "@long" }, async () => {
   const sent: string[] = [];
   page.on("request", (request) => sent.push(request.url() + (request.postData() ?? "")));
-  await page.goto("/load-balancing");
+  await page.goto("/services");
   await page.getByRole("link", { name: "Import from keepalived" }).click();
   const host = (number: number) => page.getByRole("group", { name: `Host #${number}` });
   await host(1).getByLabel("Configuration").fill("version: 1");

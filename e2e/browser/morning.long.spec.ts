@@ -81,7 +81,7 @@ test("three clicks show who drained web-2 last Tuesday, and the export verifies"
   for (const name of [/^Tue /, /^web-2/, /^wlbs.drainstop(?!-)/])
     await filters.getByRole("button", { name }).click();
   await expect(page.getByRole("table", { name: "Audit records" }).locator("tbody tr")).toHaveText([
-    /Ada Admin.*wlbs.drainstop.*web-2/,
+    /Ada Admin drained web-2/,
   ]);
   const file = await exported("CSV");
   expect(readFileSync(file, "utf8")).toContain(",Ada Admin,wlbs.drainstop,wlbs-host,web-2,done,");
@@ -133,7 +133,7 @@ test("deleting an event from the database raises an alert until an admin accepts
   await page.getByRole("link", { name: "Targets and integrity" }).click();
   await page.getByRole("button", { name: "Check now" }).click();
   await expect(page.getByText(/^Record 7 is missing/)).toBeVisible();
-  await page.goto("/alerts");
+  await page.goto("/incidents");
   await expect(page.getByRole("list", { name: "Incidents" })).toContainText("The audit log is not intact");
   await page.setViewportSize({ width: 390, height: 844 });
   await page.goto("/audit");

@@ -16,7 +16,7 @@ const operationMs = 120_000;
 let page: Page;
 const problems: string[] = [];
 
-const open = (view: string) => page.goto(`/failover?cluster=data&view=${view}`);
+const open = (view: string) => page.goto(`/services/mscs?cluster=data&view=${view}`);
 const card = (group: string) => page.getByRole("article", { name: `Group ${group}` });
 const nodeCard = (node: string) => page.getByRole("article", { name: `Node ${node}` });
 const dialog = () => page.getByRole("dialog");
@@ -107,7 +107,7 @@ test("a group cannot move to a paused node, and the button explains why", async 
   await open("nodes");
   await choose(`Actions for node ${other}`, "Pause, keep groups");
   await submitAndWait("Pause, keep groups");
-  await expect(nodeCard(other)).toContainText("Paused");
+  await expect(nodeCard(other)).toContainText(/In maintenance.*Paused/);
   await open("groups");
   const move = card("sql").getByRole("button", { name: `Move group to ${other}` });
   await expect(move).toHaveAttribute("aria-disabled", "true");
@@ -119,7 +119,7 @@ test("a group cannot move to a paused node, and the button explains why", async 
 });
 
 test("what-if predicts that the group moves when its node fails", async () => {
-  await open("what-if");
+  await page.goto("/readiness/what-if?cluster=data");
   const owner = (await reportedGroup("sql"))?.owner ?? "db-1";
   await page.getByLabel("Node", { exact: true }).selectOption(owner);
   const answer = page.getByRole("region", { name: "Prediction" });
@@ -152,7 +152,7 @@ test("the pair can be validated and the report downloaded", async () => {
 });
 
 test("a form changes only its own value in the fleet file, and the result can be planned", async () => {
-  await page.goto("/failover/edit?what=group&cluster=data&group=sql");
+  await page.goto("/services/mscs/edit?what=group&cluster=data&group=sql");
   await page.getByLabel("Priority").selectOption("high");
   await page.getByRole("button", { name: "Add to draft" }).click();
   const difference = page.getByRole("region", { name: "Diff against the deployed fleet file" });
@@ -166,12 +166,13 @@ test("a form changes only its own value in the fleet file, and the result can be
 
 test("every tab of the pair fits on a phone", async () => {
   await page.setViewportSize({ width: 390, height: 844 });
-  const views = ["groups", "nodes", "networks", "quorum", "history", "what-if", "setup", "validation"];
+  const views = ["groups", "nodes", "networks", "quorum", "history", "setup", "validation"];
   for (const path of [
-    ...views.map((view) => `/failover?cluster=data&view=${view}`),
-    "/failover/adopt",
-    "/failover/edit?what=pair",
-    "/failover/edit?what=resource&cluster=data&group=sql",
+    ...views.map((view) => `/services/mscs?cluster=data&view=${view}`),
+    "/readiness/what-if",
+    "/services/mscs/adopt",
+    "/services/mscs/edit?what=pair",
+    "/services/mscs/edit?what=resource&cluster=data&group=sql",
   ]) {
     await page.goto(path);
     await expect(page.getByRole("heading").first()).toBeVisible();

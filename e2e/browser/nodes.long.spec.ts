@@ -16,7 +16,7 @@ test.afterAll(() => expect(problems).toEqual([]));
 
 test("a host's name leads to its page, whose commands appear in its history", async () => {
   test.skip(!hasLab);
-  await page.goto("/load-balancing?cluster=web");
+  await page.goto("/services/wlbs?cluster=web");
   await page.getByRole("table", { name: "Hosts of web" }).getByRole("link", { name: "web-2" }).click();
   await expect(page.getByRole("heading", { name: "web-2", level: 1 })).toBeVisible();
   await expect(page.locator("dl[aria-label='Machine']")).toContainText(/Uptime\d+ (s|min|h)/);
@@ -30,12 +30,14 @@ test("a host's name leads to its page, whose commands appear in its history", as
   await expect(page.getByRole("dialog")).toContainText("reapplied");
   await page.keyboard.press("Escape");
   await page.getByRole("link", { name: "History" }).click();
-  await expect(page.getByRole("table", { name: "Audit records" })).toContainText("wlbs.reload");
+  await expect(page.getByRole("table", { name: "Audit records" })).toContainText(
+    "Ada Admin reloaded the policy of web-2",
+  );
 });
 
 test("new log lines appear, and markup, escapes and a megabyte of text stay text", async () => {
   test.skip(!hasLab);
-  await page.goto("/nodes?node=web-2&view=logs");
+  await page.goto("/machines?node=web-2&view=logs");
   const log = page.getByRole("log", { name: "Logs of web-2" });
   await expect(log).toContainText("connected to the controller");
   const script = String.raw`echo '<img src=x onerror=alert(1)>'; printf '\033[2J\377\n'; head -c 1048576 /dev/zero | tr '\0' x; echo; echo password=invented; sleep 1`;
@@ -51,7 +53,7 @@ test("new log lines appear, and markup, escapes and a megabyte of text stay text
 });
 
 test("the enroll dialog shows the packages, and the machines as they arrive", async () => {
-  await page.goto("/nodes?enrol");
+  await page.goto("/machines?enrol");
   const dialog = page.getByRole("dialog");
   await dialog.getByText("Several machines").click();
   await dialog.getByLabel("Number of machines").fill("0");
@@ -89,9 +91,9 @@ test("the enroll dialog shows the packages, and the machines as they arrive", as
   await expect(dialog.getByRole("status")).toContainText("The token was revoked");
   expect((await enroll("guest-2")).status()).toBe(409);
 
-  await page.goto("/nodes?node=guest-1&view=logs");
+  await page.goto("/machines?node=guest-1&view=logs");
   await expect(page.getByText("Cannot read the logs of guest-1")).toBeVisible();
-  await page.goto("/nodes");
+  await page.goto("/machines");
   await page.getByRole("button", { name: "Actions for guest-1" }).click();
   await page.getByRole("menuitem", { name: "Revoke node" }).click();
   await page.getByLabel("Type guest-1 to revoke it").fill("guest-1");

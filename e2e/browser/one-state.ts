@@ -28,10 +28,9 @@ export function duration(ms: number): string {
   return s < 90 ? `${Math.round(s)} s` : `${Math.round(s / 60)} min`;
 }
 
-export const servicePath = (id: string): string => `/service?id=${encodeURIComponent(id)}`;
-const incidentPath = ({ id }: Incident): string => `/alerts?incident=${encodeURIComponent(id)}`;
-const placePath = ({ tier, cluster }: Service): string =>
-  `/${tier === "wlbs" ? "load-balancing" : "failover"}?cluster=${cluster}`;
+export const servicePath = (id: string): string => `/services?id=${encodeURIComponent(id)}`;
+const incidentPath = ({ id }: Incident): string => `/incidents?incident=${encodeURIComponent(id)}`;
+const placePath = ({ tier, cluster }: Service): string => `/services/${tier}?cluster=${cluster}`;
 
 /** A page's clock ticks once a second, and a busy browser is late. */
 const tickMs = 3_000;

@@ -5,7 +5,7 @@ import { signIn, watch } from "./session.ts";
 test("an invited viewer cannot make changes and sees why", async ({ browser }) => {
   const problems: string[] = [];
   const admin = await signIn(browser, problems);
-  await admin.goto("/settings");
+  await admin.goto("/settings?page=users");
   await admin.getByLabel("Email address to invite").fill("Vera@example.org");
   await admin.getByRole("button", { name: "Invite" }).click();
   const link = await admin.getByText("/setup?token=").innerText();
@@ -17,8 +17,8 @@ test("an invited viewer cannot make changes and sees why", async ({ browser }) =
   await viewer.getByLabel("Password").fill("only looks at things");
   await viewer.getByRole("button", { name: "Create account" }).click();
   await expect(viewer.getByRole("heading", { name: "Overview" })).toBeVisible();
-  await viewer.goto("/nodes");
-  const enroll = viewer.getByRole("button", { name: "Enroll a node" });
+  await viewer.goto("/machines");
+  const enroll = viewer.getByRole("button", { name: "Enroll a machine" });
   await expect(enroll).toHaveAttribute("title", "Your role is viewer. This requires the admin role.");
   await enroll.click({ force: true });
   await expect(viewer.getByRole("dialog")).toHaveCount(0);

@@ -16,12 +16,13 @@ test("a risk is listed with its fix, and can be accepted with a reason", inLab, 
   const rowIn = (name: string) =>
     page
       .getByRole("list", { name })
-      .getByRole("listitem")
+      .locator(":scope > li")
       .filter({ hasText: "bulkhead-agent.service does not start" });
   await page.goto("/readiness?name=web");
   await expect(page.getByRole("list", { name: "Warnings" })).toContainText("Rule admin has no probe.");
   await setAgent("disable");
   await page.getByRole("button", { name: "Check again" }).click();
+  await rowIn("Serious").locator("summary", { hasText: "web-2" }).click();
   await expect(rowIn("Serious")).toContainText("On web-2, run: systemctl enable bulkhead-agent.service");
   await expect(page.getByText("Not ready", { exact: true })).toBeVisible();
 
@@ -37,6 +38,7 @@ test("a risk is listed with its fix, and can be accepted with a reason", inLab, 
   await setAgent("enable");
   await page.getByRole("button", { name: "Check again" }).click();
   await expect(rowIn("Serious")).toHaveCount(0);
+  await expect(page.getByRole("list", { name: "Passed" })).toContainText("Required programs start at boot.");
   expect(problems).toEqual([]);
   await page.context().close();
 });

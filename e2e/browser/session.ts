@@ -5,7 +5,7 @@ import { connectAsOwner } from "../src/database.ts";
 const url = new URL(process.env.BULKHEAD_URL ?? "http://127.0.0.1:7700");
 /** False if the machine cannot create namespaces. Tests that need the lab are then skipped. */
 export const hasLab = process.env.BULKHEAD_LAB === "1";
-/** CI runs the tests with this tag in the lab. Those of `console.spec.ts` and `forms.spec.ts` run without one, and the rest with `--long`. */
+/** CI runs the tests with this tag in the lab. The part `forms` runs others without one, and the rest run with `--long`. */
 export const inLab = { tag: "@lab" };
 export const account = { name: "Ada Admin", email: "ada@example.org", password: "two rooms and a wall" };
 

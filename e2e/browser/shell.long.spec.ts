@@ -13,7 +13,7 @@ test("the account menu and the drawer open on the first click and restore focus"
   await expect(page.getByRole("menu")).toBeHidden();
   await account.click();
   await page.getByRole("menuitem", { name: "Settings" }).click();
-  await expect(page).toHaveTitle("Settings · Bulkhead");
+  await expect(page).toHaveTitle(/Settings · Bulkhead$/);
 
   await page.setViewportSize({ width: 390, height: 844 });
   const navigation = page.getByRole("button", { name: "Navigation" });
@@ -23,11 +23,11 @@ test("the account menu and the drawer open on the first click and restore focus"
   await page.mouse.click(350, 400);
   await expect(navigation).toBeFocused();
   await navigation.click();
-  await drawer.getByRole("link", { name: "Nodes" }).click();
-  await expect(page).toHaveTitle("Nodes · Bulkhead");
+  await drawer.getByRole("link", { name: "Machines" }).click();
+  await expect(page).toHaveTitle(/Machines · Bulkhead$/);
   await expect(drawer).toBeHidden();
   await page.goBack();
-  await expect(page).toHaveTitle("Settings · Bulkhead");
+  await expect(page).toHaveTitle(/Settings · Bulkhead$/);
   expect(problems).toEqual([]);
   await page.context().close();
 });
@@ -42,6 +42,10 @@ test("search finds commands and addresses, and the manual opens", async ({ brows
     await expect(page.getByRole("option").first()).toHaveAttribute("data-highlighted");
     await page.keyboard.press("Enter");
   };
+  await find("invite", "Users");
+  await expect(page.getByLabel("Email address to invite")).toBeVisible();
+  await find("backup", "Controller");
+  await expect(page.getByRole("heading", { name: "Backup" })).toBeVisible();
   if (hasLab) {
     await find("web-2 drain", "Drain and stop host web-2");
     const dialog = page.getByRole("dialog", { name: "Drain and stop host web-2" });

@@ -99,6 +99,7 @@ test("the admin adds an app and a provider, and another user signs in through it
     await press("I have saved them");
 
     await tenMinutesPass();
+    await page.getByRole("link", { name: "Sign-in", exact: true }).click();
     await press("Connect a provider");
     await page.getByLabel("Issuer").fill(provider.client.issuer);
     await page.getByLabel("Client ID").fill(provider.client.clientId);
@@ -128,7 +129,7 @@ test("the admin adds an app and a provider, and another user signs in through it
     await atProvider(page);
     await shows("Overview");
     if (hasLab) {
-      await page.goto("/nodes");
+      await page.goto("/machines");
       await expect(page.getByRole("main")).toContainText("web-1");
       await expect(page.getByRole("main")).not.toContainText("db-1");
     }

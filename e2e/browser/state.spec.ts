@@ -91,10 +91,21 @@ test("no history includes the time before its service first worked", async () =>
   }
 });
 
-test("every web server is stopped", inLab, async () => {
+test("every web server is stopped, and two clicks repair them", inLab, async () => {
   await systemctl(webHosts, "stop", "nginx");
   try {
     await expectState("web/http", "down", "web");
+    await page.goto("/");
+    const cards = page.getByRole("region", { name: "Problems" });
+    await expect(cards.getByRole("figure")).toContainText(/Stopped .*(nginx|web server)/);
+    await cards.getByRole("button", { name: "Restart nginx.service" }).click();
+    await page.getByRole("dialog").getByRole("button", { name: "Restart", exact: true }).click();
+    await expect(page.getByRole("dialog").getByRole("alert")).toHaveCount(webHosts.length, {
+      timeout: 60_000,
+    });
+    await allUp();
+    await page.getByRole("link", { name: "View in audit log" }).click();
+    await expect(page.getByRole("main")).toContainText("Ada Admin restarted nginx.service on web-2");
   } finally {
     await systemctl(webHosts, "start", "nginx");
   }
@@ -140,7 +151,7 @@ test("the database's node loses power, and the outage is as long as a client's",
   await allUp();
   await expectState("data/sql", "up", null);
   const { from, to } = await expectOutage("data/sql", "data");
-  await page.goto("/failover?cluster=data&view=history");
+  await page.goto("/services/mscs?cluster=data&view=history");
   const failovers = page.getByRole("table", { name: "Failovers of data" });
   await expect(cellsOf(failovers, /sql/).nth(4)).toHaveText(duration(to - from));
   const { stdout } = await bulkhead("mscs", "history", "data", "--group", "sql");

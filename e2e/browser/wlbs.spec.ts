@@ -15,7 +15,7 @@ test.beforeAll(resetLab);
 
 let page: Page;
 const problems: string[] = [];
-const open = (view: string) => page.goto(`/load-balancing?cluster=web&view=${view}`);
+const open = (view: string) => page.goto(`/services/wlbs?cluster=web&view=${view}`);
 const hostRow = (node: string) => nodeRow(page.getByRole("table", { name: "Hosts of web" }), node);
 const dialog = () => page.getByRole("dialog");
 
@@ -29,7 +29,8 @@ async function expectResponse(code: string): Promise<void> {
 
 async function allConverged(): Promise<void> {
   await open("hosts");
-  await expect(page.getByRole("list", { name: "State summary" })).toHaveText(/^\s*Converged\s*all hosts\s*$/);
+  await expect(page.getByRole("list", { name: "State summary" })).toHaveText(/^\s*Serving\s*all hosts\s*$/);
+  await expect(page.getByRole("cell", { name: /^Converged/ })).toHaveCount(3);
 }
 
 test.beforeAll(async ({ browser }) => {
@@ -58,7 +59,7 @@ test("a host can be drained with a deadline and restarted using only the keyboar
   await dialog().getByRole("button", { name: "Drain and stop host" }).focus();
   await page.keyboard.press("Enter");
   await expectResponse("ok 1000");
-  await expect(hostRow("web-2")).toContainText("Stopped");
+  await expect(hostRow("web-2")).toContainText(/In maintenance.*Stopped/);
   await expect(hostRow("web-1")).toContainText("50.0 %");
   await page.getByRole("button", { name: "Actions for web-2" }).focus();
   await page.keyboard.press("Enter");

@@ -9,13 +9,14 @@ import { ConsoleShell } from "../src/shell/console-shell.tsx";
 export default function App({ Component }: { Component: Route }) {
   // Pages depend on the query string, which is unknown at export time.
   const page = useHydrated() ? <Component /> : null;
+  const title = Component.title ? `${Component.title} · Bulkhead` : "Bulkhead";
   return (
     <Providers>
       <Head>
-        <title>{Component.title ? `${Component.title} · Bulkhead` : "Bulkhead"}</title>
+        {Component.isBare ? <title>{title}</title> : null}
         <meta name="viewport" content="width=device-width, initial-scale=1" />
       </Head>
-      {Component.isBare ? page : <ConsoleShell>{page}</ConsoleShell>}
+      {Component.isBare ? page : <ConsoleShell title={title}>{page}</ConsoleShell>}
     </Providers>
   );
 }

@@ -19,32 +19,32 @@ test("names are escaped", () => {
     mscsPath("a&b"),
     deploymentPath("1"),
     auditPath({ text: "web 1", person: "" }),
-    signInPath("/nodes?node=x"),
+    signInPath("/machines?node=x"),
   ]).toEqual([
-    "/load-balancing?cluster=web",
-    "/failover?cluster=a%26b",
-    "/deployments?id=1",
+    "/services/wlbs?cluster=web",
+    "/services/mscs?cluster=a%26b",
+    "/changes?id=1",
     "/audit?text=web+1",
-    "/sign-in?next=%2Fnodes%3Fnode%3Dx",
+    "/sign-in?next=%2Fmachines%3Fnode%3Dx",
   ]);
 });
 
 test("each cluster tab has its own URL, and the first tab uses the plain one", () => {
-  expect(wlbsViewPath("web", "hosts")).toBe("/load-balancing?cluster=web");
-  expect(wlbsViewPath("web", "rules", "a b")).toBe("/load-balancing?cluster=web&view=rules&rule=a%20b");
+  expect(wlbsViewPath("web", "hosts")).toBe("/services/wlbs?cluster=web");
+  expect(wlbsViewPath("web", "rules", "a b")).toBe("/services/wlbs?cluster=web&view=rules&rule=a%20b");
 });
 
 test("pair tabs and forms have their own URLs", () => {
-  expect(mscsViewPath("data", "groups")).toBe("/failover?cluster=data");
-  expect(mscsViewPath("data", "what-if")).toBe("/failover?cluster=data&view=what-if");
+  expect(mscsViewPath("data", "groups")).toBe("/services/mscs?cluster=data");
+  expect(mscsViewPath("data", "quorum")).toBe("/services/mscs?cluster=data&view=quorum");
   expect(resourceFormPath("data", "sql", "ip")).toBe(
-    "/failover/edit?what=resource&cluster=data&group=sql&resource=ip",
+    "/services/mscs/edit?what=resource&cluster=data&group=sql&resource=ip",
   );
-  expect(whatIfPath({ plan: "p 1" })).toBe("/what-if?plan=p%201");
+  expect(whatIfPath({ plan: "p 1" })).toBe("/readiness/what-if?plan=p%201");
 });
 
 test.each([
-  ["/nodes", "/nodes"],
+  ["/machines", "/machines"],
   ["//elsewhere.example", "/"],
   ["/\\elsewhere.example", "/"],
   ["https://elsewhere.example", "/"],

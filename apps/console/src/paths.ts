@@ -2,27 +2,37 @@
 
 export const navPages = [
   { id: "overview", label: "Overview", path: "/" },
-  { id: "load-balancing", label: "Load balancing", path: "/load-balancing" },
-  { id: "failover", label: "Failover", path: "/failover" },
-  { id: "nodes", label: "Nodes", path: "/nodes" },
-  { id: "deployments", label: "Deployments", path: "/deployments" },
+  { id: "services", label: "Services", path: "/services" },
+  { id: "machines", label: "Machines", path: "/machines" },
+  { id: "incidents", label: "Incidents", path: "/incidents" },
+  { id: "changes", label: "Changes", path: "/changes" },
   { id: "readiness", label: "Readiness", path: "/readiness" },
-  { id: "what-if", label: "What-if", path: "/what-if" },
   { id: "audit", label: "Audit log", path: "/audit" },
-  { id: "alerts", label: "Alerts", path: "/alerts" },
   { id: "settings", label: "Settings", path: "/settings" },
 ] as const;
 
 export type PageId = (typeof navPages)[number]["id"];
 
-/** A service's history. `range` is hour, day, week or month. */
-export const servicePath = (id: string, range: string | null = null) =>
-  `/service?id=${encodeURIComponent(id)}${range === null ? "" : `&range=${range}`}`;
+/** `words` also find the page in the command palette. */
+export const settingsPages = [
+  { id: "profile", label: "Profile", words: "password passkey second factor 2fa theme dark appearance" },
+  { id: "users", label: "Users", words: "invite people roles access links enrollment" },
+  { id: "sign-in", label: "Sign-in", words: "sso oidc single sign-on provider login mfa" },
+  { id: "tokens", label: "API tokens", words: "cli scripts keys" },
+  { id: "secrets", label: "Secrets", words: "passwords credentials" },
+  { id: "contacts", label: "Contact points", words: "alerts notifications email slack webhook pager" },
+  { id: "controller", label: "Controller", words: "backups restore standby address" },
+] as const;
+
+export type SettingsPageId = (typeof settingsPages)[number]["id"];
+export const settingsPath = (page: SettingsPageId) => `/settings?page=${page}`;
+
+export const servicePath = (id: string) => `/services?id=${encodeURIComponent(id)}`;
 /** The risks of a cluster, pair, service or node. Null shows the whole fleet. */
 export const readinessPath = (name: string | null = null): string =>
   `/readiness${name === null ? "" : `?name=${encodeURIComponent(name)}`}`;
 /** The page for a WLBS cluster. */
-export const wlbsPath = (cluster: string) => `/load-balancing?cluster=${encodeURIComponent(cluster)}`;
+export const wlbsPath = (cluster: string) => `/services/wlbs?cluster=${encodeURIComponent(cluster)}`;
 /** The tabs of a WLBS cluster's page. The first is the default. */
 export type WlbsView = "hosts" | "rules" | "heartbeats" | "history" | "ask" | "counters" | "setup";
 /** A tab of a WLBS cluster's page. `rule` selects a port rule in it. */
@@ -33,70 +43,64 @@ export const wlbsLookupPath = (cluster: string, host: string) =>
   `${wlbsViewPath(cluster, "ask")}&host=${encodeURIComponent(host)}`;
 /** The form for a WLBS cluster. Pass null to create a new one. */
 export const clusterFormPath = (cluster: string | null) =>
-  `/load-balancing/edit?what=cluster${cluster === null ? "" : `&cluster=${encodeURIComponent(cluster)}`}`;
+  `/services/wlbs/edit?what=cluster${cluster === null ? "" : `&cluster=${encodeURIComponent(cluster)}`}`;
 /** The form for a part of a WLBS cluster. Without `name`, it creates a new one. */
 export const wlbsFormPath = (
   cluster: string,
   what: "vip" | "host" | "remove-host" | "rule" | "weights",
   name: string | null = null,
-) => `/load-balancing/edit?${new URLSearchParams({ what, cluster, ...(name === null ? {} : { name }) })}`;
+) => `/services/wlbs/edit?${new URLSearchParams({ what, cluster, ...(name === null ? {} : { name }) })}`;
+export const newServicePath = "/services/new";
 /** Converts keepalived's configuration to a cluster in the draft. */
-export const newServicePath = "/new-service";
-
-export const importKeepalivedPath = "/load-balancing/import";
+export const importKeepalivedPath = "/services/wlbs/import";
 /** The page for an MSCS pair. */
-export const mscsPath = (cluster: string) => `/failover?cluster=${encodeURIComponent(cluster)}`;
+export const mscsPath = (cluster: string) => `/services/mscs?cluster=${encodeURIComponent(cluster)}`;
 /** The tabs of a pair's page. The first is the default. */
-export type MscsView =
-  | "groups"
-  | "nodes"
-  | "networks"
-  | "quorum"
-  | "history"
-  | "what-if"
-  | "setup"
-  | "validation";
+export type MscsView = "groups" | "nodes" | "networks" | "quorum" | "history" | "setup" | "validation";
 /** A tab of a pair's page. */
 export const mscsViewPath = (cluster: string, view: MscsView) =>
   `${mscsPath(cluster)}${view === "groups" ? "" : `&view=${view}`}`;
 /** The list of unmanaged pairs, or the adoption report for the pair that `node` reports. */
 export const adoptPath = (node: string | null = null) =>
-  `/failover/adopt${node === null ? "" : `?node=${encodeURIComponent(node)}`}`;
+  `/services/mscs/adopt${node === null ? "" : `?node=${encodeURIComponent(node)}`}`;
 /** The forms for a pair, group or resource. Pass null to create a new one. */
 export const pairFormPath = (cluster: string | null) =>
-  `/failover/edit?what=pair${cluster === null ? "" : `&cluster=${encodeURIComponent(cluster)}`}`;
+  `/services/mscs/edit?what=pair${cluster === null ? "" : `&cluster=${encodeURIComponent(cluster)}`}`;
 export const groupFormPath = (cluster: string, group: string | null) =>
-  `/failover/edit?what=group&cluster=${encodeURIComponent(cluster)}${group === null ? "" : `&group=${encodeURIComponent(group)}`}`;
+  `/services/mscs/edit?what=group&cluster=${encodeURIComponent(cluster)}${group === null ? "" : `&group=${encodeURIComponent(group)}`}`;
 export const resourceFormPath = (cluster: string, group: string, resource: string | null) =>
-  `/failover/edit?what=resource&cluster=${encodeURIComponent(cluster)}&group=${encodeURIComponent(group)}${resource === null ? "" : `&resource=${encodeURIComponent(resource)}`}`;
+  `/services/mscs/edit?what=resource&cluster=${encodeURIComponent(cluster)}&group=${encodeURIComponent(group)}${resource === null ? "" : `&resource=${encodeURIComponent(resource)}`}`;
 /** The What-if page, optionally for one pair or plan. */
 export const whatIfPath = (about: { cluster: string } | { plan: string } | null = null) =>
   about === null
-    ? "/what-if"
+    ? "/readiness/what-if"
     : "cluster" in about
-      ? `/what-if?cluster=${encodeURIComponent(about.cluster)}`
-      : `/what-if?plan=${encodeURIComponent(about.plan)}`;
+      ? `/readiness/what-if?cluster=${encodeURIComponent(about.cluster)}`
+      : `/readiness/what-if?plan=${encodeURIComponent(about.plan)}`;
 /** A tab of a node's page. */
 export const nodePath = (node: string, view: "overview" | "history" | "logs" = "overview") =>
-  `/nodes?node=${encodeURIComponent(node)}${view === "overview" ? "" : `&view=${view}`}`;
+  `/machines?node=${encodeURIComponent(node)}${view === "overview" ? "" : `&view=${view}`}`;
+export const logsPath = (node: string, unit = "") =>
+  `${nodePath(node, "logs")}${unit && `&unit=${encodeURIComponent(unit)}`}`;
 /** Opens the dialog that takes a machine out of service. */
 export const takeOutPath = (node: string) => `${nodePath(node)}&maintain`;
-/** The list of patch runs and maintenance, or the page of one of them. */
-export const patchPath = (job: string | null = null) =>
-  `/nodes/patch${job === null ? "" : `?job=${encodeURIComponent(job)}`}`;
-export const drillPath = (id: string) => `/readiness?drill=${encodeURIComponent(id)}`;
+/** The page of a patch run, which can also show any other job. */
+export const patchPath = (job: string) => `/changes?job=${encodeURIComponent(job)}`;
+export const drillPath = (id: string) => `/changes?drill=${encodeURIComponent(id)}`;
 /** The page for a deployment. */
-export const deploymentPath = (id: string) => `/deployments?id=${encodeURIComponent(id)}`;
+export const deploymentPath = (id: string) => `/changes?id=${encodeURIComponent(id)}`;
+export const jobPath = ({ id, kind }: { id: string; kind: string }) =>
+  (kind === "deployment" ? deploymentPath : kind === "drill" ? drillPath : patchPath)(id);
 /** The draft, with links to the forms. */
-export const draftPath = "/deployments?draft";
+export const draftPath = "/changes?draft";
 /** The draft in the YAML editor. */
-export const newDeploymentPath = "/deployments?new";
+export const newDeploymentPath = "/changes?new";
 /** Opens the maintenance window dialog for a node, cluster or pair. */
-export const maintenancePath = (on: string) => `/alerts?work=${encodeURIComponent(on)}`;
+export const maintenancePath = (on: string) => `/incidents?work=${encodeURIComponent(on)}`;
 /** The page for an incident. The controller's notifications link to this URL too. */
-export const incidentPath = (id: string) => `/alerts?incident=${encodeURIComponent(id)}`;
-/** The incident list on the Alerts page. */
-export const incidentsPath = "/alerts#incidents";
+export const incidentPath = (id: string) => `/incidents?incident=${encodeURIComponent(id)}`;
+/** The incident list below the current problems. */
+export const incidentsPath = "/incidents#incidents";
 /** The audit log with filters, in the format that `readAuditFilter` accepts. */
 export function auditPath(filters: Record<string, string>): string {
   const given = Object.entries(filters).filter(([, value]) => value !== "");

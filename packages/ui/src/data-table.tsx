@@ -169,7 +169,7 @@ function HeaderCell<Row>({
           ) : null}
         </button>
       ) : (
-        column.header
+        column.header || <span className="sr-only">Actions</span>
       )}
     </th>
   );

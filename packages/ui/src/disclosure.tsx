@@ -1,7 +1,8 @@
 /** A collapsible section. The native `details` element supports keyboards, find-in-page and screen readers. */
+
+import { clsx } from "clsx";
 import { ChevronRight } from "lucide-react";
 import type { ReactNode } from "react";
-import { cn } from "./cn.ts";
 
 /** @param summary Describes the content, so users can tell what it is without expanding it. */
 export function Disclosure({
@@ -14,7 +15,7 @@ export function Disclosure({
   className?: string;
 }) {
   return (
-    <details className={cn("group/disclosure min-w-0", className)}>
+    <details className={clsx("group/disclosure min-w-0", className)}>
       <summary className="inline-flex list-none items-center gap-1.5 rounded-sm text-dense font-medium hover:text-active [&::-webkit-details-marker]:hidden">
         <ChevronRight
           aria-hidden

@@ -32,7 +32,12 @@ export const quickParts: readonly Part[] = [
 export const ciParts: readonly Part[] = [
   { name: "integration", title: "Controllers, resource agents and packets", run: integration },
   { name: "pacemaker", title: "The other major version of Pacemaker", needs: "back", run: otherPacemaker },
-  { name: "forms", title: "The console without a lab", covers: ["browser/forms.spec.ts"], run: forms },
+  {
+    name: "forms",
+    title: "The console without a lab",
+    covers: ["browser/forms.spec.ts", "browser/root-causes.spec.ts"],
+    run: forms,
+  },
   {
     name: "exploration",
     title: "Exhaustive simulations",
@@ -81,7 +86,7 @@ async function otherPacemaker(run: TestRun): Promise<void> {
 async function forms(run: TestRun): Promise<void> {
   await run.prepareMachine();
   await onFakeFleet(run, (env) =>
-    runBrowser(run, env, ["console.spec.ts", "forms.spec.ts", "--grep-invert=@lab"]),
+    runBrowser(run, env, ["console.spec.ts", "forms.spec.ts", "root-causes.spec.ts", "--grep-invert=@lab"]),
   );
 }
 

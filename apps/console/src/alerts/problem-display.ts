@@ -1,7 +1,16 @@
 /** The color of a problem, and the page where it can be investigated. */
 import type { Problem, ProblemCode } from "@bulkhead/core/problems";
 import type { StateRole } from "@bulkhead/ui/state.tsx";
-import { auditIntegrityPath, type MscsView, mscsViewPath, nodePath, patchPath, wlbsPath } from "../paths.ts";
+import {
+  auditIntegrityPath,
+  type MscsView,
+  mscsViewPath,
+  nodePath,
+  patchPath,
+  servicePath,
+  settingsPath,
+  wlbsPath,
+} from "../paths.ts";
 
 /** These mean that the state is unknown, which is neither failed nor healthy. */
 const unknownStates: readonly ProblemCode[] = [
@@ -60,11 +69,15 @@ const shownWithNode: readonly ProblemCode[] = [
   "policy-pending",
 ];
 
-export function problemLink({ code, key, place, nodes: [node] }: Problem): { href: string; label: string } {
+export function problemLink(problem: Problem): { href: string; label: string } {
+  const { code, key, place, subject } = problem;
+  const [node] = problem.nodes;
   // The page of a patch run can show any job.
   if (code === "job-held") return { href: patchPath(key.replace("job ", "")), label: "Open job" };
   if (node !== undefined && (place.kind === "wall" || place.kind === "node" || shownWithNode.includes(code)))
     return { href: nodePath(node), label: `Open ${node}` };
+  const service = (subject?.kind === "rule" || subject?.kind === "group") && `${place.name}/${subject.name}`;
+  if (service) return { href: servicePath(service), label: `Open ${service}` };
   const label = `Open ${place.name}`;
   switch (place.kind) {
     case "wlbs":
@@ -75,7 +88,7 @@ export function problemLink({ code, key, place, nodes: [node] }: Problem): { hre
       return { href: auditIntegrityPath, label: "Open audit log" };
     default:
       return code === "contact-failing"
-        ? { href: "/settings", label: "Open settings" }
-        : { href: "/nodes", label: "Open nodes" };
+        ? { href: settingsPath("contacts"), label: "Open contact points" }
+        : { href: settingsPath("controller"), label: "Open settings" };
   }
 }

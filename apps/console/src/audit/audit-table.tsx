@@ -1,9 +1,9 @@
-/** Lists audit records, newest first. Each row expands to show its details and hashes. */
+/** Lists audit records as sentences, newest first. Each row expands to show its raw fields and hashes. */
 
-import { detailLine, differences, shortenIds } from "@bulkhead/core/audit";
-import { count, instant } from "@bulkhead/core/format";
+import { differences } from "@bulkhead/core/audit";
+import { instant } from "@bulkhead/core/format";
+import { eventText } from "@bulkhead/core/incidents";
 import { cn } from "@bulkhead/ui/cn.ts";
-import { CopyValue } from "@bulkhead/ui/copy.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { ChevronRight } from "lucide-react";
 import { Fragment, useState } from "react";
@@ -16,7 +16,7 @@ type AuditRecord = Outputs["audit"]["list"][number];
 /** Formats a time in the browser's time zone: 2026-12-22 02:13:05. */
 const timeText = (at: number) => new Date(at).toLocaleString("sv-SE");
 
-const headers = ["", "No.", "Time", "Actor", "Action", "Object", "Outcome", "Details"];
+const headers = ["", "Time", "Event", "Outcome"];
 
 export function AuditTable({ records }: { records: readonly AuditRecord[] }) {
   const [open, setOpen] = useState<number | null>(null);
@@ -68,32 +68,19 @@ function RecordRow({ record, open, onToggle }: { record: AuditRecord; open: bool
           <ChevronRight aria-hidden className={cn("size-4 transition-transform", open && "rotate-90")} />
         </button>
       </td>
-      <td className="px-3 py-2 text-muted">{count(record.seq)}</td>
       <td className="px-3 py-2">
         <time
           dateTime={new Date(record.at).toISOString()}
           title={instant(record.at)}
-          className="whitespace-nowrap"
+          className="text-muted sm:whitespace-nowrap"
         >
           {timeText(record.at)}
         </time>
       </td>
-      <td className="px-3 py-2 whitespace-nowrap">
-        {record.actor.name} <span className="text-muted">{record.actor.kind}</span>
-      </td>
-      <td className="px-3 py-2 font-mono text-[12.5px] whitespace-nowrap">{record.action}</td>
-      <td className="px-3 py-2 whitespace-nowrap">
-        <span className="text-muted">{record.object.kind}</span>{" "}
-        {["node", "wlbs-host"].includes(record.object.kind) ? (
-          <NodeLink name={record.object.name} />
-        ) : (
-          shortenIds(record.object.name)
-        )}
-      </td>
+      <td className="w-full min-w-48 px-3 py-2 wrap-anywhere">{eventText(record)}</td>
       <td className="px-3 py-2">
         <State role={condition.role} word={condition.word} />
       </td>
-      <td className="max-w-md truncate px-3 py-2 text-muted">{detailLine(record.detail)}</td>
     </tr>
   );
 }
@@ -103,7 +90,7 @@ function RecordDetail({ record }: { record: AuditRecord }) {
   return (
     <tr className="bg-sunken">
       <td />
-      <td colSpan={7} className="px-3 py-3">
+      <td colSpan={3} className="px-3 py-3">
         {changes.length > 0 ? (
           <ul aria-label="Changes" className="mb-2 grid gap-0.5 text-dense">
             {changes.map((line) => (
@@ -111,19 +98,10 @@ function RecordDetail({ record }: { record: AuditRecord }) {
             ))}
           </ul>
         ) : null}
-        <pre className="overflow-x-auto font-mono text-[12.5px] leading-5 whitespace-pre-wrap">
-          {JSON.stringify(record.detail, null, 2)}
+        <pre className="overflow-x-auto font-mono text-[12.5px] leading-5 whitespace-pre-wrap wrap-anywhere">
+          {JSON.stringify(record, null, 2)}
         </pre>
-        <dl className="mt-2 grid grid-cols-[auto_minmax(0,1fr)] gap-x-4 text-[12px]">
-          <dt className="text-muted">Hash</dt>
-          <dd className="min-w-0">
-            <CopyValue value={record.hash} />
-          </dd>
-          <dt className="text-muted">Previous hash</dt>
-          <dd className="min-w-0">
-            <CopyValue value={record.prevHash} />
-          </dd>
-        </dl>
+        {["node", "wlbs-host"].includes(record.object.kind) ? <NodeLink name={record.object.name} /> : null}
       </td>
     </tr>
   );

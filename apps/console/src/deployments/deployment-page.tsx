@@ -42,7 +42,7 @@ export function DeploymentPage({ id }: { id: string }) {
   );
   // Deployments that finished before version 0.3 have no job.
   const job = useJob(deployment?.nodes.length ? deployment.id : null);
-  const breadcrumb = <Link href="/deployments">Deployments</Link>;
+  const breadcrumb = <Link href="/changes">Changes</Link>;
   if (first.error)
     return (
       <Page title="Deployment" breadcrumb={breadcrumb}>

@@ -33,7 +33,7 @@ import { FleetOutline } from "./fleet-outline.tsx";
 import { PlanResult } from "./plan-result.tsx";
 import { YamlEditor } from "./yaml-editor.tsx";
 
-const breadcrumb = <Link href="/deployments">Deployments</Link>;
+const breadcrumb = <Link href="/changes">Changes</Link>;
 
 const tabs = [
   { id: "forms", label: "Forms", href: draftPath, role: undefined },

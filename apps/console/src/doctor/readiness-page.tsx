@@ -1,18 +1,20 @@
 /** The Readiness page: whether the fleet would survive a failure, and what to fix first. */
+
 import { type ReadinessReport, riskCountsText, verdictLabels } from "@bulkhead/core/doctor/risk";
 import { SelectField } from "@bulkhead/ui/field.tsx";
+import { Notice } from "@bulkhead/ui/notice.tsx";
 import { LoadingSkeleton, Page } from "@bulkhead/ui/page.tsx";
-import { State, type StateRole } from "@bulkhead/ui/state.tsx";
+import { type StateRole } from "@bulkhead/ui/state.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 import { ActionButton } from "../actions/action-button.tsx";
+import { ActionLink } from "../actions/action-link.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
-import { DrillPage } from "../drills/drill-page.tsx";
-import { DrillButton, DrillsSection } from "../drills/drills-section.tsx";
+import { DrillButton } from "../drills/drill-button.tsx";
 import { useFleet } from "../live/live-provider.tsx";
 import { replaceUrl, useSearchParams } from "../navigation.ts";
-import { readinessPath } from "../paths.ts";
+import { readinessPath, whatIfPath } from "../paths.ts";
 import { RiskSections } from "./risk-sections.tsx";
 
 const verdictRoles: Record<ReadinessReport["verdict"], StateRole> = {
@@ -22,11 +24,6 @@ const verdictRoles: Record<ReadinessReport["verdict"], StateRole> = {
 };
 
 export function ReadinessPage() {
-  const drill = useSearchParams().get("drill");
-  return drill ? <DrillPage key={drill} id={drill} /> : <RiskPage />;
-}
-
-function RiskPage() {
   const trpc = useTRPC();
   const queries = useQueryClient();
   const name = useSearchParams().get("name") || null;
@@ -42,29 +39,28 @@ function RiskPage() {
   return (
     <Page
       title="Readiness"
-      state={report && <State role={verdictRoles[report.verdict]} word={verdictLabels[report.verdict]} />}
-      lead={
-        report ? (
-          <>
-            Checked <TimeAgo at={report.checkedAt} />: {riskCountsText(report.risks)}.
-          </>
-        ) : (
-          !error && "Inspecting the machines. This changes nothing on them."
-        )
-      }
       actions={
         <>
           <ScopeField name={name} />
           <ActionButton needs="operate" disabled={check.isPending} onClick={() => check.mutate()}>
             {check.isPending ? "Checking…" : "Check again"}
           </ActionButton>
+          <ActionLink needs="see" href={whatIfPath(name === null ? null : { cluster: name })}>
+            What-if
+          </ActionLink>
           <DrillButton />
         </>
       }
     >
       <ErrorNotice error={check.error ?? error} />
+      {report ? (
+        <Notice role={verdictRoles[report.verdict]} title={verdictLabels[report.verdict]}>
+          Checked <TimeAgo at={report.checkedAt} />: {riskCountsText(report.risks)}.
+        </Notice>
+      ) : (
+        !error && <p className="text-muted">Inspecting the machines. This changes nothing on them.</p>
+      )}
       {report ? <RiskSections report={report} /> : !error && <LoadingSkeleton />}
-      <DrillsSection />
     </Page>
   );
 }

@@ -1,11 +1,13 @@
-/** One open risk with its evidence and fix, and one accepted risk with its reason. */
+/** The rows of the Readiness page: a check with its risks, and an accepted risk with its reason. */
 
 import type { Risk, RiskAcceptance } from "@bulkhead/core/doctor/risk";
-import { isSameJson } from "@bulkhead/core/fleet";
+import { getOwn, isSameJson } from "@bulkhead/core/fleet";
+import { problemCodes } from "@bulkhead/core/problems";
+import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
+import { type NoticeProps } from "@bulkhead/ui/notice.tsx";
 import { StateIcon, type StateRole } from "@bulkhead/ui/state.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
-import type { ReactNode } from "react";
 import { ActionButton } from "../actions/action-button.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
@@ -15,7 +17,43 @@ import { NodeLink } from "../node-link.tsx";
 import { mscsPath, wlbsPath } from "../paths.ts";
 import { TextLink } from "../text-link.tsx";
 
-export function RiskRow({ risk, role, onAccept }: { risk: Risk; role: StateRole; onAccept: () => void }) {
+const namesMax = 6;
+
+/** One line with the machines or services that fail the check. It unfolds into their risks. */
+export function CheckRow(props: {
+  code: string;
+  risks: Risk[];
+  role: StateRole;
+  onAccept: (risk: Risk) => void;
+}) {
+  const { code, risks, role, onAccept } = props;
+  const namesOf = ({ nodes, place, service }: Risk) =>
+    nodes.length > 0 ? nodes : `${place.name}${service ? `/${service}` : ""}`;
+  const names = [...new Set(risks.flatMap(namesOf))];
+  const summary = (
+    <>
+      <StateIcon role={role} />
+      <span className="flex-1">{getOwn(problemCodes, code)?.title ?? risks[0]?.message}</span>
+      <span className="max-w-2/5 text-right font-normal text-muted">
+        {names.slice(0, namesMax).join(", ")}
+        {names.length > namesMax && ` and ${names.length - namesMax} more`}
+      </span>
+    </>
+  );
+  return (
+    <li className="px-3 py-2 wrap-anywhere [&_summary]:flex">
+      <Disclosure summary={summary}>
+        <ul className="divide-y border-t">
+          {risks.map((risk) => (
+            <RiskRow key={risk.id} risk={risk} role={role} onAccept={() => onAccept(risk)} />
+          ))}
+        </ul>
+      </Disclosure>
+    </li>
+  );
+}
+
+function RiskRow({ risk, role, onAccept }: { risk: Risk; role: StateRole; onAccept: () => void }) {
   const { code, source, place, nodes, message, evidence } = risk;
   const pathOf = place.kind === "wlbs" ? wlbsPath : place.kind === "mscs" ? mscsPath : null;
   const blockedBy = source === "problem" ? "A current problem cannot be accepted." : null;
@@ -79,17 +117,7 @@ export function AcceptedRow({ acceptance: { id, message, reason, by, at } }: { a
   );
 }
 
-function Row({
-  role,
-  title,
-  action,
-  children,
-}: {
-  role: StateRole;
-  title: string;
-  action: ReactNode;
-  children: ReactNode;
-}) {
+export function Row({ role, title, action, children }: NoticeProps) {
   return (
     <li className="flex flex-wrap items-start justify-end gap-x-3 gap-y-2 px-3 py-2.5">
       <span className="flex h-5 items-center">

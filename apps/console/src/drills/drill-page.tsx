@@ -1,20 +1,22 @@
 /** One drill: its steps, each service's interruption, and the report for download. */
+
 import type { DrilledService, ReportedStep } from "@bulkhead/core/drills";
 import { actionLabels, interruptionText, provenText } from "@bulkhead/core/drills/text";
 import { zonedTime } from "@bulkhead/core/patching/request";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { LoadingSkeleton, Page, Section } from "@bulkhead/ui/page.tsx";
+import { State } from "@bulkhead/ui/state.tsx";
 import { useQuery } from "@tanstack/react-query";
 import { ReportDownloads } from "../actions/report-downloads.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
 import { JobProgress } from "../jobs/job-progress.tsx";
 import { useJobQuery } from "../jobs/use-job.ts";
-import { readinessPath, servicePath } from "../paths.ts";
+import { servicePath } from "../paths.ts";
 import { TextLink } from "../text-link.tsx";
-import { DrillState } from "./drill-state.tsx";
+import { drillCondition } from "./drill-state.ts";
 
-const breadcrumb = <TextLink href={readinessPath()}>Readiness</TextLink>;
+const breadcrumb = <TextLink href="/changes">Changes</TextLink>;
 
 const columns: Column<DrilledService>[] = [
   {
@@ -44,7 +46,7 @@ export function DrillPage({ id }: { id: string }) {
     <Page
       title={<span className="wrap-anywhere">{job.title}</span>}
       breadcrumb={breadcrumb}
-      state={<DrillState job={job} />}
+      state={<State {...drillCondition(job)} />}
       lead={`${zonedTime(report.startedAt)}, by ${report.by}. ${report.reason ?? ""}`}
       actions={isRunning ? null : <ReportDownloads urlOf={(kind) => `/api/drills/${job.id}.${kind}`} />}
     >

@@ -8,6 +8,7 @@ import { useFleet } from "../live/live-provider.tsx";
 import {
   adoptPath,
   auditIntegrityPath,
+  logsPath,
   mscsPath,
   mscsViewPath,
   nodePath,
@@ -24,13 +25,9 @@ export default function FixButtons({ actions }: { actions: readonly FixAction[] 
     <>
       {actions.map((action) => {
         const { command, label, needs } = describeAction(action);
-        return action.kind === "show" || action.kind === "acceptAuditLog" ? (
-          <ActionLink
-            key={command}
-            needs={needs}
-            size="sm"
-            href={action.kind === "show" ? paths[action.what](action.name) : auditIntegrityPath}
-          >
+        const href = pathOf(action);
+        return href ? (
+          <ActionLink key={command} needs={needs} size="sm" href={href}>
             {label}
           </ActionLink>
         ) : (
@@ -52,14 +49,20 @@ export default function FixButtons({ actions }: { actions: readonly FixAction[] 
   );
 }
 
+function pathOf(action: FixAction): string | null {
+  if (action.kind === "show") return paths[action.what](action.name);
+  if (action.kind === "unitLog") return logsPath(action.node, action.unit);
+  return action.kind === "acceptAuditLog" ? auditIntegrityPath : null;
+}
+
 const paths: Record<keyof typeof fixPages, (name: string) => string> = {
   heartbeats: (name) => wlbsViewPath(name, "heartbeats"),
   pair: mscsPath,
   drift: (name) => mscsViewPath(name, "setup"),
   job: patchPath,
   service: servicePath,
-  problems: () => "/alerts",
-  logs: (name) => nodePath(name, "logs"),
+  problems: () => "/incidents",
+  logs: logsPath,
   maintenance: nodePath,
   adoption: adoptPath,
 };

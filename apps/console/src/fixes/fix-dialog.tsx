@@ -1,24 +1,30 @@
 /** Opens the usual dialog for the action of a fix. */
 
+import { mapAt, setAt } from "@bulkhead/core/draft/plain-data";
 import { describeAction, type FixAction } from "@bulkhead/core/problems";
+import { readFleetData, withFleetData } from "@bulkhead/spec/document";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 import { useRouter } from "next/router";
-import { useEffect, useState } from "react";
+import { type ReactNode, useEffect, useState } from "react";
+import { ActionFooter } from "../actions/action-footer.tsx";
 import { ActionForm } from "../actions/action-form.tsx";
-import { harmless } from "../actions/effect.ts";
+import { disruptive, harmless } from "../actions/effect.ts";
 import { ObstacleContext } from "../actions/obstacle.ts";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
 import { DrillDialog } from "../drills/drill-dialog.tsx";
+import { rulesOf } from "../fleet-file/cluster-rules.ts";
+import { useAddToDraft } from "../fleet-file/use-add-to-draft.ts";
 import { SecretDialog } from "../forms/secrets/secret-dialog.tsx";
 import { JobProgress } from "../jobs/job-progress.tsx";
 import { useJobQuery, useRefreshJobs } from "../jobs/use-job.ts";
 import { useFleet } from "../live/live-provider.tsx";
 import { UpdateDialog } from "../nodes/update-dialog.tsx";
 import { PendingCommandDialog } from "../search/pending-command-dialog.tsx";
+import { useServices } from "../states/service-states.ts";
 import { SwitchDialog } from "../wlbs/keepalived/switch-dialog.tsx";
 import { fixBlockedBy, fixCommand, isOffered } from "./fix-commands.ts";
 
@@ -57,8 +63,12 @@ function DialogOf({ action, onClose }: Props) {
   const fleet = useFleet();
   // Captured on opening, because the snapshot changes while the command runs.
   const [command] = useState(() => fleet && fixCommand(action, fleet)?.build());
-  const onOpenChange = (isOpen: boolean) => !isOpen && onClose();
   const { label } = describeAction(action);
+  const dialog = (content: ReactNode, title = label) => (
+    <Dialog open onOpenChange={(isOpen) => !isOpen && onClose()} title={title} width="lg">
+      {content}
+    </Dialog>
+  );
   switch (action.kind) {
     case "switch":
       return <SwitchDialog cluster={action.cluster} to="cluster" onClose={onClose} />;
@@ -71,23 +81,15 @@ function DialogOf({ action, onClose }: Props) {
     case "setSecret":
       return <SecretDialog title={label} name={action.name} cluster={action.cluster} onClose={onClose} />;
     case "job":
-      return (
-        <Dialog open onOpenChange={onOpenChange} title="Held job" width="lg">
-          <Job id={action.job} />
-        </Dialog>
-      );
+      return dialog(<Job id={action.job} />, "Held job");
     case "finishMaintenance":
-      return (
-        <Dialog open onOpenChange={onOpenChange} title={label} width="lg">
-          <FinishMaintenance action={action} onClose={onClose} />
-        </Dialog>
-      );
+      return dialog(<FinishMaintenance action={action} onClose={onClose} />);
     case "testContact":
-      return (
-        <Dialog open onOpenChange={onOpenChange} title={label}>
-          <TestContact action={action} onClose={onClose} />
-        </Dialog>
-      );
+      return dialog(<TestContact action={action} onClose={onClose} />);
+    case "restartUnit":
+      return dialog(<RestartUnit action={action} onClose={onClose} />);
+    case "addUnit":
+      return dialog(<AddUnit action={action} onClose={onClose} />);
     default:
       return command ? <PendingCommandDialog command={command} onClose={onClose} /> : null;
   }
@@ -154,5 +156,56 @@ function TestContact({ action, onClose }: Props<"testContact">) {
       onSend={() => test.mutate({ name: action.contact })}
       onClose={onClose}
     />
+  );
+}
+
+function RestartUnit({ action, onClose }: Props<"restartUnit">) {
+  const { cluster, unit, host } = action;
+  const restart = useMutation(useTRPC().nodes.restartUnit.mutationOptions());
+  const services = useServices().filter((one) => one.cluster === cluster && one.units?.includes(unit));
+  const [confirm] = useState(
+    services.some(({ nodes }) => nodes.some((one) => one.node === host && one.health !== "fails")),
+  );
+  if (restart.data)
+    return (
+      <div className="grid gap-2">
+        {restart.data.map(({ node, code, message }) => (
+          <Notice key={node} role={code === "ok" ? "ok" : "bad"} title={`${node}: ${message}`} live />
+        ))}
+        <ActionFooter about={unit} onClose={onClose} />
+      </div>
+    );
+  const effect = `${unit} restarts on ${host ?? "each host where it fails"}.`;
+  return (
+    <ActionForm
+      lines={[confirm ? disruptive(`${effect} Its open connections are closed.`) : harmless(effect)]}
+      typed={null}
+      shell={describeAction(action).command}
+      button="Restart"
+      waiting="Restarting"
+      command={restart}
+      onSend={() => restart.mutate({ cluster, unit, host, confirm })}
+      onClose={onClose}
+    />
+  );
+}
+
+function AddUnit({ action: { cluster, rules, unit } }: Props<"addUnit">) {
+  const addToDraft = useAddToDraft();
+  const edit = (yaml: string) => {
+    const file = readFleetData(yaml);
+    const named = rules.reduce(
+      (all, rule) => setAt(all, [rule, "unit"], unit),
+      rulesOf(mapAt(file, "wlbs", cluster)),
+    );
+    return withFleetData(yaml, setAt(file, ["wlbs", cluster, "rules"], named));
+  };
+  return (
+    <div className="grid justify-items-start gap-4">
+      <p>Once you deploy this change, operators can restart {unit} and read its log.</p>
+      <Button variant="primary" onClick={() => addToDraft(`Name ${unit} in ${cluster}`, edit)}>
+        Add to draft
+      </Button>
+    </div>
   );
 }

@@ -28,7 +28,7 @@ interface Removal {
 interface FormLayoutProps<V extends FieldValues> {
   title: string;
   lead: string;
-  tier: keyof typeof tiers;
+  tier: keyof typeof placePaths;
   /** The cluster or pair that is edited, or null for a new one. */
   cluster: string | null;
   form: UseFormReturn<V>;
@@ -44,10 +44,7 @@ interface FormLayoutProps<V extends FieldValues> {
   children: ReactNode;
 }
 
-const tiers = {
-  wlbs: { label: "Load balancing", href: "/load-balancing", pathOf: wlbsPath },
-  mscs: { label: "Failover", href: "/failover", pathOf: mscsPath },
-};
+const placePaths = { wlbs: wlbsPath, mscs: mscsPath };
 
 export function FormLayout<V extends FieldValues>(props: FormLayoutProps<V>) {
   const { title, tier, cluster, form, removal, renames } = props;
@@ -64,10 +61,10 @@ export function FormLayout<V extends FieldValues>(props: FormLayoutProps<V>) {
   }, [submitCount]);
   const back =
     cluster === null
-      ? tiers[tier]
+      ? { label: "Services", href: "/services" }
       : {
           label: cluster,
-          href: plainAt(deployedFile, tier, cluster) ? tiers[tier].pathOf(cluster) : draftPath,
+          href: plainAt(deployedFile, tier, cluster) ? placePaths[tier](cluster) : draftPath,
         };
   const submit = (values: V) => {
     const name = toFieldText(values["name"]);

@@ -116,7 +116,7 @@ export function TooFewMachines({ machines, role, needed, children }: TooFewMachi
       role="warn"
       title={count === 0 ? "No machine is available" : "Not enough machines are available"}
       action={
-        <ActionLink needs="enrol" href="/nodes?enrol" size="sm">
+        <ActionLink needs="enrol" href="/machines?enrol" size="sm">
           Enroll machines
         </ActionLink>
       }

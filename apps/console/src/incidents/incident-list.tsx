@@ -29,7 +29,7 @@ export function IncidentList() {
   });
   const incidents = pages.data?.pages.flat() ?? [];
   return (
-    <Section title="Incidents" note="Problems, their duration and the actions taken. Kept for 400 days.">
+    <Section title="History" note="Problems, their duration and the actions taken. Kept for 400 days.">
       <div className="grid gap-3">
         <ErrorNotice error={pages.error} />
         {pages.isPending ? <LoadingSkeleton label="Loading incidents" /> : null}

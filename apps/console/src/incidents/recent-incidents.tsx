@@ -1,13 +1,12 @@
 /** Summarizes recently resolved incidents, so overnight trouble is noticed even if all is healthy now. */
+
 import { plural } from "@bulkhead/core/format";
-import { placeText, titleOf } from "@bulkhead/core/incidents";
-import { buttonVariants } from "@bulkhead/ui/button-variants.ts";
-import { Notice } from "@bulkhead/ui/notice.tsx";
+import { placeText } from "@bulkhead/core/incidents";
 import { useNow } from "@bulkhead/ui/time-ago.tsx";
 import { useQuery } from "@tanstack/react-query";
 import { useTRPC } from "../api/trpc.ts";
-import { Link } from "../link.tsx";
 import { incidentsPath } from "../paths.ts";
+import { TextLink } from "../text-link.tsx";
 import { fromLast24Hours, spanText } from "./incident-text.ts";
 
 const limit = 100;
@@ -21,16 +20,9 @@ export function RecentIncidents() {
   const [last] = past;
   if (!last) return null;
   return (
-    <Notice
-      role="ok"
-      title={`${plural(past.length, "incident")} resolved in the last 24 hours`}
-      action={
-        <Link href={incidentsPath} className={buttonVariants({ size: "sm" })}>
-          View incidents
-        </Link>
-      }
-    >
-      Latest: {placeText(last)}, {spanText(last, now)}. {titleOf(last)}
-    </Notice>
+    <p className="text-dense text-muted">
+      {plural(past.length, "incident")} resolved in the last 24 hours. Latest: {placeText(last)},{" "}
+      {spanText(last, now)}. <TextLink href={incidentsPath}>View incidents</TextLink>
+    </p>
   );
 }

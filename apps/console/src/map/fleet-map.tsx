@@ -14,26 +14,18 @@ import { openConnections, packetsPerS } from "../wlbs/hosts/totals.ts";
 import { BreachLines } from "./breach-lines.tsx";
 import { FoldedClusters, type MapCluster } from "./folded-clusters.tsx";
 import { PairCapsule } from "./pair-capsule.tsx";
-import { ServiceLinks } from "./service-links.tsx";
 import { VipBlock } from "./vip-block.tsx";
 import { Wall } from "./wall.tsx";
-
-/** With more clusters and pairs than this, the map is folded. */
-const unfoldedMax = 4;
 
 export function FleetMap({ fleet }: { fleet: FleetSnapshot }) {
   const frame = useRef<HTMLDivElement>(null);
   const breaches = toBreaches(fleet.violations);
   const unassigned = fleet.nodes.filter((node) => node.role === null);
-  const isFolded = fleet.wlbs.length + fleet.mscs.length > unfoldedMax;
-  const draw = (clusters: MapCluster[], listPath: string) =>
-    isFolded && clusters.length > 1 ? (
-      <FoldedClusters clusters={clusters} listPath={listPath} />
-    ) : (
-      clusters.map(({ picture }) => picture)
-    );
+  // Only one picture per tier fits on the first screen.
+  const draw = (clusters: MapCluster[]) =>
+    clusters.length > 1 ? <FoldedClusters clusters={clusters} /> : clusters.map(({ picture }) => picture);
   return (
-    <section aria-label="Fleet map" className="grid gap-4">
+    <section aria-label="Fleet map" className="grid min-w-0 grid-cols-1 gap-4">
       <div ref={frame} className="relative">
         <Clients fleet={fleet} />
         <Tier
@@ -42,8 +34,7 @@ export function FleetMap({ fleet }: { fleet: FleetSnapshot }) {
           note="WLBS: every host sees every packet and accepts only its own clients"
         >
           {fleet.wlbs.length === 0 ? <EmptyTier of="WLBS cluster" form={clusterFormPath(null)} /> : null}
-          {draw(frontClusters(fleet), "/load-balancing")}
-          <ServiceLinks services={fleet.services} />
+          {draw(frontClusters(fleet))}
         </Tier>
         <Wall breaches={breaches} />
         <Tier
@@ -52,7 +43,7 @@ export function FleetMap({ fleet }: { fleet: FleetSnapshot }) {
           note="MSCS: each group runs on one node of a pair and fails over to the other"
         >
           {fleet.mscs.length === 0 ? <EmptyTier of="MSCS pair" form={pairFormPath(null)} /> : null}
-          {draw(backClusters(fleet), "/failover")}
+          {draw(backClusters(fleet))}
         </Tier>
         <BreachLines frame={frame} breaches={breaches} />
       </div>
@@ -75,7 +66,7 @@ export function FleetMap({ fleet }: { fleet: FleetSnapshot }) {
   );
 }
 
-function frontClusters({ wlbs, services, problems, at }: FleetSnapshot): MapCluster[] {
+function frontClusters({ wlbs, services, problems }: FleetSnapshot): MapCluster[] {
   return wlbs.map((cluster) => ({
     name: cluster.name,
     condition: placeCondition(services, cluster.name),
@@ -85,7 +76,7 @@ function frontClusters({ wlbs, services, problems, at }: FleetSnapshot): MapClus
       ...cluster.vips.map(({ address }) => `address:${address}`),
       ...cluster.hosts.map(({ node }) => `node:${node}`),
     ],
-    picture: <VipBlock key={cluster.name} cluster={cluster} now={at} />,
+    picture: <VipBlock key={cluster.name} cluster={cluster} />,
   }));
 }
 
@@ -114,7 +105,7 @@ function Tier({
     <section
       aria-label={title}
       className={clsx(
-        "border px-4 pt-3 pb-5 sm:px-6",
+        "border px-4 pt-3 pb-4",
         tier === "front"
           ? "rounded-t-xl border-b-0 border-front-line bg-front-soft"
           : "rounded-b-xl border-t-0 border-back-line bg-back-soft",
@@ -124,7 +115,7 @@ function Tier({
         <h2 className={clsx("font-semibold", tier === "front" ? "text-front" : "text-back")}>{title}</h2>
         <p className="text-[12px] text-muted">{note}</p>
       </header>
-      <div className="grid gap-6">{children}</div>
+      <div className="grid grid-cols-1 gap-4">{children}</div>
     </section>
   );
 }

@@ -1,14 +1,14 @@
 /** Shows each cluster of a tier as a button that unfolds its picture. */
 import type { Condition } from "@bulkhead/api/conditions";
 import { count } from "@bulkhead/core/format";
-import { State } from "@bulkhead/ui/state.tsx";
+import { roleOrder, State } from "@bulkhead/ui/state.tsx";
 import { clsx } from "clsx";
 import { ChevronRight } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { TextLink } from "../text-link.tsx";
 
-/** Beyond this many, healthy clusters are only counted. */
-const buttonsMax = 24;
+/** Beyond this many, the healthiest clusters are only counted. */
+const buttonsMax = 12;
 
 export interface MapCluster {
   name: string;
@@ -19,19 +19,12 @@ export interface MapCluster {
   picture: ReactNode;
 }
 
-/** @param listPath The page that lists all clusters of the tier. */
-export function FoldedClusters({
-  clusters,
-  listPath,
-}: {
-  clusters: readonly MapCluster[];
-  listPath: string;
-}) {
+export function FoldedClusters({ clusters }: { clusters: readonly MapCluster[] }) {
   const [unfolded, setUnfolded] = useState<string | null>(null);
-  const shown = clusters.filter(
-    ({ name, condition, risk }, index) =>
-      index < buttonsMax || condition.role !== "ok" || risk || name === unfolded,
-  );
+  const rank = ({ name, condition, risk }: MapCluster) =>
+    name === unfolded ? -1 : roleOrder.indexOf(condition.role) * 2 + Number(!risk);
+  const worst = clusters.toSorted((a, b) => rank(a) - rank(b)).slice(0, buttonsMax);
+  const shown = clusters.filter((cluster) => worst.includes(cluster));
   return (
     <>
       <ul className="grid grid-cols-[repeat(auto-fill,minmax(150px,1fr))] gap-1.5">
@@ -59,8 +52,8 @@ export function FoldedClusters({
         ))}
       </ul>
       {shown.length < clusters.length ? (
-        <TextLink href={listPath} className="text-dense">
-          {count(clusters.length - shown.length)} more, all healthy
+        <TextLink href="/services" className="text-dense">
+          {count(clusters.length - shown.length)} more
         </TextLink>
       ) : null}
       {clusters.find(({ name }) => name === unfolded)?.picture}

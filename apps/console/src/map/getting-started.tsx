@@ -20,7 +20,7 @@ export function GettingStarted({ fleet: { nodes } }: { fleet: FleetSnapshot }) {
           done={nodes.length > 0 ? `${plural(nodes.length, "machine")} enrolled` : null}
           text="Run one command on each. A website needs two front hosts. A database needs two nodes and a witness."
         >
-          <ActionLink needs="enrol" href="/nodes?enrol" variant={variantOf(1)}>
+          <ActionLink needs="enrol" href="/machines?enrol" variant={variantOf(1)}>
             Enroll machines
           </ActionLink>
         </Step>

@@ -33,7 +33,7 @@ export function GroupChip({ cluster, group }: { cluster: MscsCluster; group: Gro
     >
       <StateIcon role={target ? "active" : condition.role} />
       <span>
-        <span className="block leading-4 font-medium">{group.name}</span>
+        <span className="block leading-4 font-medium">{`${cluster.name}/${group.name}`}</span>
         <span className="block text-[12px] leading-4 text-muted">
           {target && target !== group.owner ? `moving to ${target}` : condition.word.toLowerCase()}
           {addresses.length > 0 ? <span className="font-mono"> {addresses.join(", ")}</span> : null}
@@ -61,7 +61,7 @@ export function ReplicaChip({
     >
       <StateIcon role={obstacle ? "warn" : "ok"} />
       <span>
-        <span className="block leading-4">{group.name}</span>
+        <span className="block leading-4">{`${cluster.name}/${group.name}`}</span>
         <span className="block text-[12px] leading-4 text-muted">
           {obstacle ? "replica, not ready" : "replica"}
         </span>

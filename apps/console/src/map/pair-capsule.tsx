@@ -1,16 +1,9 @@
 /** Draws a pair as two node cells with their groups, the links between them and the witness. */
 
-import {
-  type GroupView,
-  type MscsCluster,
-  mscsNodeCondition,
-  unknownLocation,
-  votes,
-} from "@bulkhead/api/conditions";
+import { type GroupView, type MscsCluster, unknownLocation, votes } from "@bulkhead/api/conditions";
 import { hasReplicaOn, servingNodes } from "@bulkhead/core/mscs";
 import { State } from "@bulkhead/ui/state.tsx";
 import { clsx } from "clsx";
-import { Eye } from "lucide-react";
 import { useRef } from "react";
 import { Link } from "../link.tsx";
 import { runningOperations } from "../mscs/actions/operations.ts";
@@ -18,6 +11,7 @@ import { LastReport } from "../mscs/last-report.tsx";
 import { votesShort, votesText } from "../mscs/quorum/quorum-model.ts";
 import { NodeLink } from "../node-link.tsx";
 import { mscsPath } from "../paths.ts";
+import { MachineState, useMachineState } from "../states/machine-state.tsx";
 import { PlaceState } from "../states/place-state.tsx";
 import { GroupChip, ReplicaChip } from "./group-chip.tsx";
 import { PairLinks } from "./pair-links.tsx";
@@ -34,7 +28,7 @@ export function PairCapsule({ cluster }: { cluster: MscsCluster }) {
   return (
     <article ref={frame} aria-label={`MSCS pair ${cluster.name}`}>
       <PairHeader cluster={cluster} />
-      <div className="grid items-stretch gap-y-0 md:grid-cols-[minmax(0,1fr)_40px_210px]">
+      <div className="grid grid-cols-1">
         <div
           data-map-object={`mscs-cluster:${cluster.name}`}
           className="grid overflow-hidden rounded-[20px] border border-back-line bg-surface sm:grid-cols-[minmax(0,1fr)_auto_minmax(0,1fr)]"
@@ -43,7 +37,6 @@ export function PairCapsule({ cluster }: { cluster: MscsCluster }) {
           <PairLinks cluster={cluster} />
           {second ? <PairCell cluster={cluster} node={second.name} /> : null}
         </div>
-        <WitnessLine cluster={cluster} />
         <Witness cluster={cluster} />
       </div>
       <UnownedGroups
@@ -88,10 +81,14 @@ function PairHeader({ cluster }: { cluster: MscsCluster }) {
       <span className="text-dense text-muted" title={votesText(cluster)}>
         {votesShort(cluster)}
       </span>
-      <LastReport cluster={cluster} />
+      <LastReport cluster={cluster} onlyOld />
       <span className="flex-1" />
       {operations[0] ? (
-        <State role="active" word={operations[0].message || "Operation in progress"} className="text-dense" />
+        <State
+          role="active"
+          word={operations[0].message || "Operation in progress"}
+          className="text-dense whitespace-normal!"
+        />
       ) : null}
       <span className="text-dense">
         <PlaceState place={cluster} />
@@ -101,7 +98,7 @@ function PairHeader({ cluster }: { cluster: MscsCluster }) {
 }
 
 function PairCell({ cluster, node }: { cluster: MscsCluster; node: string }) {
-  const condition = mscsNodeCondition(cluster, node);
+  const condition = useMachineState(node);
   const all = cluster.view?.groups ?? [];
   const groups = all.filter((group) => servingNodes(group).includes(node));
   const replicas = all.filter((group) => !groups.includes(group) && hasReplicaOn(group, node));
@@ -110,7 +107,7 @@ function PairCell({ cluster, node }: { cluster: MscsCluster; node: string }) {
     <div
       data-map-object={`node:${node}`}
       className={clsx(
-        "min-h-28 px-5 py-3.5 transition-colors duration-200",
+        "min-h-28 px-4 py-3 transition-colors duration-200",
         condition.role === "bad" && "bg-bad-soft",
         condition.role === "unknown" && "hatched",
       )}
@@ -120,7 +117,7 @@ function PairCell({ cluster, node }: { cluster: MscsCluster; node: string }) {
           <NodeLink name={node} className="font-medium" />
           <span className="ml-2 font-mono text-[12px] text-muted">{address}</span>
         </span>
-        <State role={condition.role} word={condition.word} className="text-dense" />
+        <MachineState name={node} />
       </p>
       <div className="mt-2.5 flex flex-wrap gap-2">
         {groups.map((group) => (
@@ -129,61 +126,29 @@ function PairCell({ cluster, node }: { cluster: MscsCluster; node: string }) {
         {replicas.map((group) => (
           <ReplicaChip key={group.name} cluster={cluster} group={group} node={node} />
         ))}
-        {groups.length + replicas.length === 0 ? (
-          <span className="text-dense text-muted">
-            {condition.role === "ok" ? "Standby" : (condition.why ?? "")}
-          </span>
-        ) : null}
       </div>
     </div>
   );
 }
 
-function WitnessLine({ cluster }: { cluster: MscsCluster }) {
-  const vote = votes(cluster).find((each) => each.kind === "witness");
-  return (
-    <span aria-hidden className="grid place-items-center max-md:h-4">
-      <span
-        className={clsx(
-          "max-md:h-full max-md:w-px md:h-px md:w-full",
-          vote?.cast === true
-            ? "bg-back-line"
-            : vote?.cast === null
-              ? "bg-[repeating-linear-gradient(90deg,var(--color-off)_0_2px,transparent_2px_6px)]"
-              : "bg-[repeating-linear-gradient(90deg,var(--color-bad)_0_4px,transparent_4px_9px)]",
-        )}
-      />
-    </span>
-  );
-}
-
 function Witness({ cluster }: { cluster: MscsCluster }) {
-  if (cluster.witness === null)
-    return (
-      <p className="self-center rounded-[20px] border border-dashed border-bad-line px-4 py-3 text-dense text-bad">
-        no witness
-      </p>
-    );
-  const { node } = cluster.witness;
   const vote = votes(cluster).find((each) => each.kind === "witness");
-  const role = vote?.cast === true ? "ok" : vote?.cast === false ? "bad" : "unknown";
-  const word = vote?.cast === true ? "Voting" : vote?.cast === false ? "No vote" : "Unknown";
+  if (!vote) return <p className="mt-2 text-center text-dense text-bad">No witness</p>;
+  const line = vote.cast
+    ? "border-back-line"
+    : vote.cast === null
+      ? "border-dotted border-off"
+      : "border-dashed border-bad";
   return (
-    <div
-      data-map-object={`node:${node}`}
-      className={clsx(
-        "self-center rounded-[20px] border border-back-line bg-surface px-4 py-3",
-        role === "unknown" && "hatched",
-      )}
-    >
-      <p className="flex items-baseline justify-between gap-3">
-        <span className="inline-flex items-center gap-2 font-medium">
-          <Eye aria-hidden className="size-4 text-muted" /> <NodeLink name={node} />
-        </span>
-      </p>
-      <p className="mt-0.5 flex items-baseline justify-between gap-3 text-dense">
-        <span className="text-muted">witness</span>
-        <State role={role} word={word} />
+    <div className="grid justify-items-center">
+      <span aria-hidden className={clsx("h-4 border-l", line)} />
+      <p
+        data-map-object={`node:${vote.name}`}
+        className="flex flex-wrap items-baseline gap-x-3 rounded-[20px] border border-back-line bg-surface px-4 py-1.5"
+      >
+        <NodeLink name={vote.name} className="font-medium" />
+        <span className="text-dense text-muted">witness{vote.cast === false && ", no vote"}</span>
+        <MachineState name={vote.name} />
       </p>
     </div>
   );

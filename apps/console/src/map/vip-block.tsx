@@ -9,20 +9,16 @@ import { PlaceState } from "../states/place-state.tsx";
 import { bucketCount, type Share } from "../wlbs/buckets/bucket-model.ts";
 import { hostShares } from "../wlbs/cluster-model.ts";
 import { packetsPerS } from "../wlbs/hosts/totals.ts";
-import { ruleText } from "../wlbs/rules/rule-ports.ts";
 import { flowPath } from "./flow.ts";
 import { HostCell, HostTile } from "./host-tile.tsx";
 
 /** Up to this many hosts are shown side by side. Larger clusters wrap as compact cells. */
-const maxSideBySide = 6;
-const maxVisibleRules = 4;
+const maxSideBySide = 4;
 
-/** @param now The current time on the controller. */
-export function VipBlock({ cluster, now }: { cluster: WlbsCluster; now: number }) {
+export function VipBlock({ cluster }: { cluster: WlbsCluster }) {
   const shares = hostShares(cluster);
   const few = cluster.hosts.length <= maxSideBySide;
   const addresses = cluster.vips.map(({ address }) => address);
-  const rules = cluster.rules.slice(0, maxVisibleRules).map(ruleText).join(", ");
   return (
     <article aria-label={`WLBS cluster ${cluster.name}`}>
       <div className="rounded-md border border-front-line bg-surface">
@@ -39,10 +35,6 @@ export function VipBlock({ cluster, now }: { cluster: WlbsCluster; now: number }
               and {plural(addresses.length - 1, "more address", "more addresses")}
             </span>
           ) : null}
-          <span className="text-dense text-muted">
-            {rules}
-            {cluster.rules.length > maxVisibleRules ? " and more" : ""}
-          </span>
           <span className="flex-1" />
           <span className="text-dense text-muted">{rate(packetsPerS(cluster))} packets/s</span>
           <span className="text-dense">
@@ -52,11 +44,22 @@ export function VipBlock({ cluster, now }: { cluster: WlbsCluster; now: number }
         <ShareStrip shares={shares} hasTable={cluster.tablesKey !== null} />
       </div>
       {few ? <Flow shares={shares} /> : null}
-      {few ? (
-        <Tiles cluster={cluster} shares={shares} now={now} />
-      ) : (
-        <Cells cluster={cluster} shares={shares} now={now} />
-      )}
+      <ul
+        className={clsx(
+          "mt-2 grid gap-1.5",
+          few
+            ? "sm:mt-0 sm:auto-cols-fr sm:grid-flow-col sm:gap-0"
+            : "grid-cols-[repeat(auto-fill,minmax(88px,1fr))]",
+        )}
+      >
+        {shares.map((share, i) =>
+          few ? (
+            <HostTile key={share.node} host={cluster.hosts[i]} share={share} />
+          ) : (
+            <HostCell key={share.node} share={share} />
+          ),
+        )}
+      </ul>
     </article>
   );
 }
@@ -97,37 +100,5 @@ function Flow({ shares }: { shares: readonly Share[] }) {
         ) : null;
       })}
     </svg>
-  );
-}
-
-interface HostsProps {
-  cluster: WlbsCluster;
-  shares: readonly Share[];
-  now: number;
-}
-
-function Tiles({ cluster, shares, now }: HostsProps) {
-  return (
-    <ul className="mt-2 grid gap-2 sm:mt-0 sm:auto-cols-fr sm:grid-flow-col sm:gap-0">
-      {cluster.hosts.map((host, i) => {
-        const share = shares[i];
-        return share ? (
-          <HostTile key={host.hostId} cluster={cluster} host={host} share={share} now={now} />
-        ) : null;
-      })}
-    </ul>
-  );
-}
-
-function Cells({ cluster, shares, now }: HostsProps) {
-  return (
-    <ul className="mt-2 grid grid-cols-[repeat(auto-fill,minmax(104px,1fr))] gap-1.5">
-      {cluster.hosts.map((host, i) => {
-        const share = shares[i];
-        return share ? (
-          <HostCell key={host.hostId} cluster={cluster} host={host} share={share} now={now} />
-        ) : null;
-      })}
-    </ul>
   );
 }

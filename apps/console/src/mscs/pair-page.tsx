@@ -1,4 +1,4 @@
-/** The page for an MSCS pair: problems and running operations at the top, then the selected tab. */
+/** The diagnostics of an MSCS pair: problems and running operations at the top, then the selected tab. */
 
 import { type MscsCluster, servicesIn } from "@bulkhead/api/conditions";
 import { needsFencing } from "@bulkhead/core/mscs";
@@ -9,13 +9,12 @@ import { Page, SummaryList } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { useState } from "react";
 import { PlaceProblems } from "../alerts/place-problems.tsx";
-import { Link } from "../link.tsx";
 import { useFleet } from "../live/live-provider.tsx";
+import { MissingPage, servicesLink } from "../missing-page.tsx";
 import { useSearchParams } from "../navigation.ts";
 import { type MscsView, mscsViewPath } from "../paths.ts";
 import { ViewTabs } from "../shell/view-tabs.tsx";
 import { PlaceState, ServiceStates } from "../states/place-state.tsx";
-import { useServices } from "../states/service-states.ts";
 import { CommandDialog } from "./actions/command-dialog.tsx";
 import type { PairAction } from "./actions/pair-action.ts";
 import { PairMenu } from "./actions/pair-menu.tsx";
@@ -31,7 +30,6 @@ import { votesShort } from "./quorum/quorum-model.ts";
 import { QuorumView } from "./quorum/quorum-view.tsx";
 import { SetupView } from "./setup/setup-view.tsx";
 import { ValidationView } from "./validation/validation-view.tsx";
-import { WhatIfView } from "./what-if/what-if-view.tsx";
 
 const pages: Record<MscsView, (props: PairViewProps) => React.ReactNode> = {
   groups: GroupsView,
@@ -39,21 +37,29 @@ const pages: Record<MscsView, (props: PairViewProps) => React.ReactNode> = {
   networks: NetworksView,
   quorum: QuorumView,
   history: HistoryView,
-  "what-if": WhatIfView,
   setup: SetupView,
   validation: ValidationView,
 };
 
-/** @param now The current time on the controller. */
-export function PairPage({ cluster, now }: { cluster: MscsCluster; now: number }) {
+export function PairPage() {
+  const [fleet, name] = [useFleet(), useSearchParams().get("cluster")];
   const view = parsePairView(useSearchParams().get("view"));
   const [action, setAction] = useState<PairAction | null>(null);
-  const { services = [], problems = [] } = useFleet() ?? {};
+  const cluster = fleet?.mscs.find((each) => each.name === name);
+  if (!fleet || !cluster) return <MissingPage kind="MSCS pair" name={name} />;
+  const { services, problems, at: now } = fleet;
+  const roles = pairViewRoles(cluster, services);
+  const tabs = pairViews.map(({ id, label }) => ({
+    id,
+    label,
+    href: mscsViewPath(cluster.name, id),
+    role: roles[id],
+  }));
   const View = pages[view];
   return (
     <Page
       title={cluster.name}
-      breadcrumb={<Link href="/failover">Failover</Link>}
+      breadcrumb={<>{servicesLink} / MSCS diagnostics</>}
       state={<PlaceState place={cluster} />}
       lead={<ServiceStates services={servicesIn(services, cluster.name)} />}
       actions={<PairMenu cluster={cluster} onAction={setAction} />}
@@ -62,7 +68,7 @@ export function PairPage({ cluster, now }: { cluster: MscsCluster; now: number }
       <StateUnknown cluster={cluster} />
       <RunningOperations cluster={cluster} />
       <PairSummary cluster={cluster} />
-      <Tabs cluster={cluster} view={view} />
+      <ViewTabs label={`Views of ${cluster.name}`} here={view} tabs={tabs} />
       <View key={cluster.name} cluster={cluster} now={now} onAction={setAction} />
       <CommandDialog cluster={cluster} action={action} onClose={() => setAction(null)} />
     </Page>
@@ -77,22 +83,6 @@ function StateUnknown({ cluster: { view } }: { cluster: MscsCluster }) {
       <p>To see where they are running, run this as root on either node:</p>
       <CopyBlock label="Command" text="crm_mon --one-shot --inactive" className="mt-1.5 max-w-xl" />
     </Notice>
-  );
-}
-
-function Tabs({ cluster, view }: { cluster: MscsCluster; view: MscsView }) {
-  const roles = pairViewRoles(cluster, useServices());
-  return (
-    <ViewTabs
-      label={`Views of ${cluster.name}`}
-      here={view}
-      tabs={pairViews.map(({ id, label }) => ({
-        id,
-        label,
-        href: mscsViewPath(cluster.name, id),
-        role: roles[id],
-      }))}
-    />
   );
 }
 

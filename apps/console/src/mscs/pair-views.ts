@@ -18,7 +18,6 @@ export const pairViews: readonly { id: MscsView; label: string }[] = [
   { id: "networks", label: "Networks" },
   { id: "quorum", label: "Quorum" },
   { id: "history", label: "History" },
-  { id: "what-if", label: "What-if" },
   { id: "setup", label: "Configuration" },
   { id: "validation", label: "Validation" },
 ];

@@ -37,7 +37,7 @@ export function EnrollDialog({
     <Dialog
       open={open}
       onOpenChange={(next) => !next && onClose()}
-      title="Enroll a node"
+      title="Enroll a machine"
       lead="Enrollment gives a machine its name and identity. The node stays idle until you add it to a cluster or pair."
       width="lg"
     >

@@ -16,6 +16,7 @@ import { ErrorNotice } from "../api/error-notice.tsx";
 import { RefusalCard } from "../api/refusal-card.tsx";
 import { useTRPC } from "../api/trpc.ts";
 import { useDenialReason, useHasPermission } from "../auth/role.ts";
+import { useSearchParams } from "../navigation.ts";
 
 const pageLines = 300;
 const refreshMs = 3_000;
@@ -35,7 +36,7 @@ export function NodeLogs({ node }: { node: NodeDetails }) {
 }
 
 function LogViewer({ node: { name, units } }: { node: NodeDetails }) {
-  const [unit, setUnit] = useState<string | null>(null);
+  const [unit, setUnit] = useState(useSearchParams().get("unit"));
   const [search, setSearch] = useState("");
   /** Null shows the newest lines. */
   const [until, setUntil] = useState<number | null>(null);

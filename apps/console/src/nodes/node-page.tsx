@@ -1,27 +1,30 @@
 /** A node's page: its machine, problems and commands, with tabs for its history and logs. */
+
 import type { FleetSnapshot } from "@bulkhead/api";
-import { type Condition, mscsNodeCondition, windowText, wlbsHostCondition } from "@bulkhead/api/conditions";
+import { machineState } from "@bulkhead/api/conditions";
 import { problemsOfNode } from "@bulkhead/core/problems";
 import { Notice } from "@bulkhead/ui/notice.tsx";
-import { EmptyState, LoadingSkeleton, Page } from "@bulkhead/ui/page.tsx";
+import { LoadingSkeleton, Page } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import { useQuery } from "@tanstack/react-query";
 import { PlaceProblems } from "../alerts/place-problems.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
+import { UsageCharts } from "../charts/host-charts.tsx";
+import { RangeTabs } from "../charts/range-tabs.tsx";
 import { useLive } from "../live/live-provider.tsx";
+import { MissingPage } from "../missing-page.tsx";
 import { useSearchParams } from "../navigation.ts";
 import { nodePath } from "../paths.ts";
 import { ViewTabs } from "../shell/view-tabs.tsx";
-import { type FleetNode, nodeCondition } from "../states/other-states.ts";
+import { type FleetNode } from "../states/other-states.ts";
 import { TextLink } from "../text-link.tsx";
 import { NodeCommands } from "./node-commands.tsx";
 import { NodeHistory } from "./node-history.tsx";
 import { NodeLogs } from "./node-logs.tsx";
 import { NodeOverview } from "./node-overview.tsx";
 import { UsageSummary } from "./usage.tsx";
-import { windowNote } from "./window-note.ts";
 
 const views = [
   { id: "overview", label: "Overview" },
@@ -30,35 +33,28 @@ const views = [
 ] as const;
 
 const refreshMs = 3_000;
-const nodesLink = <TextLink href="/nodes">Nodes</TextLink>;
+const nodesLink = <TextLink href="/machines">Machines</TextLink>;
 
 export function NodePage({ name }: { name: string }) {
   const { snapshot: fleet, link } = useLive();
   const params = useSearchParams();
   const node = fleet?.nodes.find((each) => each.name.toLowerCase() === name.toLowerCase());
-  if (!fleet || !node)
-    return (
-      <Page title={<span className="wrap-anywhere">{name}</span>} breadcrumb={nodesLink}>
-        {fleet ? (
-          <EmptyState title="Node not found">
-            No node has this name. It may have been revoked, or be outside your role.
-          </EmptyState>
-        ) : (
-          <LoadingSkeleton />
-        )}
-      </Page>
-    );
+  if (!fleet || !node) return <MissingPage kind="Machine" name={name} breadcrumb={nodesLink} />;
   const view = views.find(({ id }) => id === params.get("view"))?.id ?? "overview";
   const tabs = views.map((tab) => ({ ...tab, href: nodePath(node.name, tab.id), role: undefined }));
-  const { role, word, why } = overallCondition(fleet, node);
+  const { role, word, why } = machineState(fleet, node.name);
   const state =
     link === "broken" ? ({ role: "unknown", word: `Last known state: ${word}` } as const) : { role, word };
   return (
     <Page
       title={<span className="wrap-anywhere">{node.name}</span>}
       breadcrumb={nodesLink}
-      state={<State {...state} />}
-      lead={leadOf(node, why)}
+      state={
+        <span data-machine={node.name}>
+          <State {...state} />
+        </span>
+      }
+      lead={why}
       actions={<NodeCommands fleet={fleet} node={node} />}
     >
       <PlaceProblems problems={problemsOfNode(fleet.problems, node.name)} />
@@ -70,24 +66,6 @@ export function NodePage({ name }: { name: string }) {
       )}
     </Page>
   );
-}
-
-/** A job returns the machine itself, so the advice for a stopped host or paused node does not apply. */
-function leadOf(node: FleetNode, why: string | null): string | null {
-  const { plannedWork } = node;
-  if (!plannedWork || (why !== null && plannedWork.job === undefined)) return why;
-  return `${windowNote(node)}: ${windowText(plannedWork)}`;
-}
-
-/** A connected agent is not enough: a node can be online while it is drained or paused. */
-function overallCondition(fleet: FleetSnapshot, node: FleetNode): Condition {
-  const own = nodeCondition(node);
-  if (own.role !== "ok") return own;
-  const cluster = fleet.wlbs.find(({ name }) => name === node.cluster);
-  const host = cluster?.hosts.find((each) => each.node === node.name);
-  if (cluster && host) return wlbsHostCondition(cluster, host, fleet.at);
-  const pair = fleet.mscs.find(({ nodes }) => nodes.some(({ name }) => name === node.name));
-  return pair ? mscsNodeCondition(pair, node.name) : own;
 }
 
 function Details({
@@ -113,6 +91,8 @@ function Details({
         </Notice>
       )}
       <UsageSummary node={node} />
+      <RangeTabs path={nodePath(node.name)} />
+      <UsageCharts name={node.name} metrics={["cpu", "memory", "disk"]} now={fleet.at} />
       <NodeOverview fleet={fleet} node={node} facts={data} />
     </>
   );

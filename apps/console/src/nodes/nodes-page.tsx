@@ -1,5 +1,7 @@
-/** The Nodes page: all enrolled nodes with the actions to enroll and update them, or the page of one node. */
-import { count, plural } from "@bulkhead/core/format";
+/** The Machines page: all enrolled nodes with the actions to enroll and update them, or the page of one node. */
+import { machineState } from "@bulkhead/api/conditions";
+import { groupBy } from "@bulkhead/core/fleet";
+import { count } from "@bulkhead/core/format";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { EmptyState, LoadingSkeleton, Page } from "@bulkhead/ui/page.tsx";
 import { Plus } from "lucide-react";
@@ -9,10 +11,8 @@ import { ActionLink } from "../actions/action-link.tsx";
 import { RefusalCard } from "../api/refusal-card.tsx";
 import { useFleet } from "../live/live-provider.tsx";
 import { goTo, useSearchParams } from "../navigation.ts";
-import { newServicePath, patchPath } from "../paths.ts";
-import { type FleetNode, nodeCondition } from "../states/other-states.ts";
-import { ControllerDialog } from "./controller-dialog.tsx";
-import { Controllers } from "./controllers.tsx";
+import { newServicePath } from "../paths.ts";
+import { type FleetNode } from "../states/other-states.ts";
 import { EnrollDialog } from "./enroll-dialog.tsx";
 import { NodePage } from "./node-page.tsx";
 import { NodesTable } from "./nodes-table.tsx";
@@ -30,31 +30,31 @@ function NodeList() {
   const fleet = useFleet();
   const [revoking, setRevoking] = useState<FleetNode | null>(null);
   const [replacing, setReplacing] = useState<string | null>(null);
-  const [moving, setMoving] = useState(false);
   const [updating, setUpdating] = useState(false);
   const enrolling = query.has("enrol");
   if (!fleet)
     return (
-      <Page title="Nodes">
+      <Page title="Machines">
         <LoadingSkeleton />
       </Page>
     );
-  const silent = fleet.nodes.filter((node) => !node.online);
-  const open = () => goTo("/nodes?enrol");
+  const silent = fleet.nodes.filter(
+    ({ name, online }) => !online && machineState(fleet, name).state === "unreachable",
+  );
+  const states = groupBy(fleet.nodes, ({ name }) => machineState(fleet, name).word.toLowerCase());
+  const open = () => goTo("/machines?enrol");
   const enrollButton = (
     <ActionButton needs="enrol" variant="primary" onClick={open}>
-      <Plus aria-hidden /> Enroll a node
+      <Plus aria-hidden /> Enroll a machine
     </ActionButton>
   );
   return (
     <Page
-      title="Nodes"
+      title="Machines"
       state={
-        fleet.nodes.length > 0 ? (
-          <span className="text-muted">
-            {plural(fleet.nodes.length, "node")}, {count(fleet.nodes.length - silent.length)} online
-          </span>
-        ) : null
+        <span className="text-muted">
+          {[...states].map(([word, { length }]) => `${count(length)} ${word}`).join(", ")}
+        </span>
       }
       actions={
         fleet.nodes.length > 0 ? (
@@ -64,12 +64,6 @@ function NodeList() {
                 Update agents
               </ActionButton>
             ) : null}
-            <ActionLink needs="see" href={patchPath()}>
-              Patch runs
-            </ActionLink>
-            <ActionButton needs="enrol" onClick={() => setMoving(true)}>
-              New controller address
-            </ActionButton>
             {enrollButton}
           </>
         ) : null
@@ -77,25 +71,18 @@ function NodeList() {
     >
       <NodeNotices nodes={fleet.nodes} silent={silent} />
       {fleet.nodes.length === 0 ? (
-        <EmptyState title="No nodes enrolled yet" action={enrollButton}>
+        <EmptyState title="No machines enrolled yet" action={enrollButton}>
           <p>
-            A node is a Linux machine running the Bulkhead agent. After enrollment, it stays idle until you
-            add it to a cluster or pair.
+            Each machine runs the Bulkhead agent. After enrollment, it stays idle until you add it to a
+            cluster or pair.
           </p>
           <p>For your first fleet, enroll two or more WLBS hosts, two MSCS nodes and a witness.</p>
         </EmptyState>
       ) : (
-        <NodesTable nodes={fleet.nodes} onReplace={({ name }) => setReplacing(name)} onRevoke={setRevoking} />
+        <NodesTable fleet={fleet} onReplace={({ name }) => setReplacing(name)} onRevoke={setRevoking} />
       )}
-      <Controllers />
-      <EnrollDialog open={enrolling} onClose={() => goTo("/nodes")} nodes={fleet.nodes} />
+      <EnrollDialog open={enrolling} onClose={() => goTo("/machines")} nodes={fleet.nodes} />
       <ReplaceDialog name={replacing} nodes={fleet.nodes} onClose={() => setReplacing(null)} />
-      <ControllerDialog
-        open={moving}
-        controllers={fleet.controllers ?? []}
-        nodes={fleet.nodes}
-        onClose={() => setMoving(false)}
-      />
       <UpdateDialog open={updating} nodes={fleet.nodes} onClose={() => setUpdating(false)} />
       <RevokeDialog node={revoking} onClose={() => setRevoking(null)} />
     </Page>
@@ -103,33 +90,31 @@ function NodeList() {
 }
 
 function NodeNotices({ nodes, silent }: { nodes: readonly FleetNode[]; silent: readonly FleetNode[] }) {
-  const idle = nodes.filter((node) => !node.role && nodeCondition(node).role === "off");
+  const idle = nodes.filter((node) => !node.role && node.online);
   return (
     <>
       {silent.length > 0 ? (
-        <Notice role="warn" title={`Not connected: ${silent.map((node) => node.name).join(", ")}`}>
-          Disconnected nodes keep their current policy. Check their power, network and{" "}
+        <Notice role="warn" title={`Unreachable: ${silent.map((node) => node.name).join(", ")}`}>
+          They keep their current policy. Check their power, network and{" "}
           <span className="font-mono">systemctl status bulkhead-agent</span>. If a machine is permanently
           gone, select <span className="font-medium">Replace machine</span> in its row.
         </Notice>
       ) : null}
       {nodes.map((node) => (node.clone ? <RefusalCard key={node.name} refusal={node.clone} /> : null))}
-      {nodes
-        .filter((node) => node.lastRefusal)
-        .map((node) =>
-          node.lastRefusal ? <RefusalCard key={node.name} refusal={node.lastRefusal} /> : null,
-        )}
+      {nodes.map((node) =>
+        node.lastRefusal ? <RefusalCard key={node.name} refusal={node.lastRefusal} /> : null,
+      )}
       {nodes.length > 0 && idle.length === nodes.length ? (
         <Notice
           role="off"
-          title="No cluster uses these nodes yet"
+          title="No cluster uses these machines yet"
           action={
             <ActionLink needs="deploy" href={newServicePath} size="sm">
               New service
             </ActionLink>
           }
         >
-          Add them to a load balancing cluster or a failover pair.
+          Add them to a WLBS cluster or an MSCS pair.
         </Notice>
       ) : null}
     </>

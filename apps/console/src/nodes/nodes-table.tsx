@@ -1,4 +1,7 @@
 /** The table of enrolled nodes. */
+
+import { type FleetSnapshot } from "@bulkhead/api";
+import { machineState } from "@bulkhead/api/conditions";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { CopyValue } from "@bulkhead/ui/copy.tsx";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
@@ -9,30 +12,26 @@ import { Ellipsis } from "lucide-react";
 import { ServiceMenuItems } from "../jobs/service-control.tsx";
 import { NodeLink } from "../node-link.tsx";
 import { mscsPath, wlbsPath } from "../paths.ts";
-import { ConditionView } from "../states/condition-view.tsx";
-import { type FleetNode, nodeCondition, roleLabel } from "../states/other-states.ts";
+import { MachineState } from "../states/machine-state.tsx";
+import { type FleetNode, roleLabel } from "../states/other-states.ts";
 import { TextLink } from "../text-link.tsx";
 import { AgentState } from "./agent-state.tsx";
 import { MachineMenuItems } from "./machine-menu-items.tsx";
 import { useUsageColumns } from "./usage.tsx";
-import { windowNote } from "./window-note.ts";
 
-const columns: Column<FleetNode>[] = [
+const columnsFor = (fleet: FleetSnapshot): Column<FleetNode>[] => [
   {
-    header: "Node",
+    header: "Machine",
     value: (node) => node.name,
     cell: (node) => <NodeLink name={node.name} className="font-medium whitespace-nowrap" />,
   },
   {
     header: "State",
     value: (node) =>
-      [nodeCondition(node).word, windowNote(node), node.needsReboot && "reboot required"]
-        .filter(Boolean)
-        .join(", "),
+      [machineState(fleet, node.name).word, node.needsReboot && "reboot required"].filter(Boolean).join(", "),
     cell: (node) => (
       <>
-        <ConditionView condition={nodeCondition(node)} wide />
-        <p className="text-[12px] leading-4 whitespace-nowrap text-muted">{windowNote(node)}</p>
+        <MachineState name={node.name} wide />
         {node.online ? null : (
           <p className="text-[12px] leading-4 whitespace-nowrap text-muted">
             Last seen <TimeAgo at={node.lastSeenAt} />
@@ -65,7 +64,7 @@ const columns: Column<FleetNode>[] = [
       </span>
     ),
   },
-  { header: "Machine", value: (node) => node.machineId, isHidden: true },
+  { header: "Machine ID", value: (node) => node.machineId, isHidden: true },
   { header: "Enrolled", value: (node) => node.enrolledAt, isHidden: true },
   { header: "Last seen", value: (node) => node.lastSeenAt, isHidden: true },
 ];
@@ -139,14 +138,15 @@ export function Generation({ node }: { node: FleetNode }) {
 }
 
 export interface NodesTableProps {
-  nodes: readonly FleetNode[];
+  fleet: FleetSnapshot;
   onReplace: (node: FleetNode) => void;
   onRevoke: (node: FleetNode) => void;
 }
 
-export function NodesTable({ nodes, onReplace, onRevoke }: NodesTableProps) {
+export function NodesTable({ fleet, onReplace, onRevoke }: NodesTableProps) {
+  const columns = columnsFor(fleet);
   const usage = useUsageColumns();
-  const shared = sharedAddresses(nodes);
+  const shared = sharedAddresses(fleet.nodes);
   const addresses: Column<FleetNode> = {
     header: "Addresses",
     value: addressText,
@@ -172,11 +172,11 @@ export function NodesTable({ nodes, onReplace, onRevoke }: NodesTableProps) {
   };
   return (
     <DataTable
-      label="Nodes"
+      label="Machines"
       columns={[...columns.slice(0, 3), ...usage, addresses, ...columns.slice(3), actions]}
-      rows={nodes}
+      rows={fleet.nodes}
       rowKey={(node) => node.name}
-      initialSort="Node"
+      initialSort="Machine"
       exportable
       searchPlaceholder="Name, role, state or address"
     />

@@ -15,10 +15,9 @@ import { DrillPage } from "../drills/drill-page.tsx";
 import { controlLabels, controlOf, outsideRole } from "../jobs/job-controls.ts";
 import { JobProgress } from "../jobs/job-progress.tsx";
 import { type Job, useJobQuery, useRefreshJobs } from "../jobs/use-job.ts";
-import { patchPath } from "../paths.ts";
 import { TextLink } from "../text-link.tsx";
 
-const breadcrumb = <TextLink href={patchPath()}>Patch runs</TextLink>;
+const breadcrumb = <TextLink href="/changes">Changes</TextLink>;
 
 export function RunPage({ id }: { id: string }) {
   const { data: job, error } = useJobQuery(id);

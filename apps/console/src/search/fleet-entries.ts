@@ -71,19 +71,16 @@ function addressesOf({ resources }: MscsGroup): string[] {
 }
 
 function groupEntry(pair: MscsCluster, group: MscsGroup): Entry {
+  const id = `${pair.name}/${group.name}`;
   const ports = group.resources.flatMap((each) => ("port" in each && each.port ? [each.port] : []));
   return {
-    label: group.name,
-    hint: hintOf(
-      `Group in ${pair.name}`,
-      addressesOf(group).join(", "),
-      ports.map((port) => `port ${port}`).join(", "),
-    ),
-    names: [group.name, ...addressesOf(group)],
-    keywords: ["service", ...group.resources.flatMap(({ name, type }) => [name, type])],
+    label: id,
+    hint: hintOf("Service", addressesOf(group).join(", "), ports.map((port) => `port ${port}`).join(", ")),
+    names: [id, group.name, ...addressesOf(group)],
+    keywords: ["group", ...group.resources.flatMap(({ name, type }) => [name, type])],
     ports: ports.map((port) => ({ startPort: port, endPort: port })),
-    icon: ArrowLeftRight,
-    target: mscsPath(pair.name),
+    icon: Activity,
+    target: servicePath(id),
   };
 }
 
@@ -119,9 +116,9 @@ function nodeEntry({ wlbs, mscs }: FleetSnapshot, node: NodeSnapshot): Entry {
   ].flatMap((address) => (address && !shared.includes(address) ? [address] : []));
   return {
     label: node.name,
-    hint: hintOf(node.cluster ? `Node in ${node.cluster}` : "Node", addresses[0] ?? ""),
+    hint: hintOf(node.cluster ? `Machine in ${node.cluster}` : "Machine", addresses[0] ?? ""),
     names: [node.name, ...addresses],
-    keywords: ["host", "machine", "logs", "patch", node.role ?? "unassigned"],
+    keywords: ["host", "node", "logs", "patch", node.role ?? "unassigned"],
     icon: Server,
     target: nodePath(node.name),
   };

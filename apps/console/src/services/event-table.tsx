@@ -6,9 +6,9 @@ import type { StatePeriod } from "@bulkhead/core/history";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { Section } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
+import { exactTimeText } from "../charts/time-text.ts";
 import { TextLink } from "../text-link.tsx";
 import { MarkerIcon, markerLabel, markerPath } from "./markers.tsx";
-import { exactTimeText } from "./time-text.ts";
 
 const rowsMax = 200;
 

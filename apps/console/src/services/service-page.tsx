@@ -1,123 +1,130 @@
-/** A service's page: its state now, and its history over an hour, day, week or month. */
+/** A service's page: its state, problems, members and commands, and its history. */
 
 import type { FleetSnapshot, ServicePeriods } from "@bulkhead/api";
 import { stateLabels } from "@bulkhead/api/conditions";
 import { proofText } from "@bulkhead/core/drills/text";
+import { isSameJson } from "@bulkhead/core/fleet";
 import { count, duration } from "@bulkhead/core/format";
 import { availabilityOf, availabilityText, historyRanges } from "@bulkhead/core/history";
+import { isStateOf, type Problem } from "@bulkhead/core/problems";
 import type { Service } from "@bulkhead/core/services";
-import { EmptyState, LoadingSkeleton, Page, SummaryList } from "@bulkhead/ui/page.tsx";
+import { LoadingSkeleton, Page, SummaryList } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
-import { useNow } from "@bulkhead/ui/time-ago.tsx";
+import { TimeAgo, useNow } from "@bulkhead/ui/time-ago.tsx";
+import { useState } from "react";
+import { PlaceProblems } from "../alerts/place-problems.tsx";
+import { rootCauses } from "../alerts/root-causes.ts";
 import { ErrorNotice } from "../api/error-notice.tsx";
+import { HostCharts, UsageCharts } from "../charts/host-charts.tsx";
+import { RangeTabs, useRange } from "../charts/range-tabs.tsx";
 import { HowToFix } from "../how-to-fix.tsx";
 import { useLive } from "../live/live-provider.tsx";
+import { MissingPage, servicesLink } from "../missing-page.tsx";
 import { ReplicationSummary } from "../mscs/groups/replication-summary.tsx";
-import { useSearchParams } from "../navigation.ts";
-import { drillPath, mscsPath, mscsViewPath, readinessPath, servicePath, wlbsViewPath } from "../paths.ts";
-import { ViewTabs } from "../shell/view-tabs.tsx";
-import { reasonOf } from "../states/service-states.ts";
+import { drillPath, readinessPath, servicePath } from "../paths.ts";
+import { type PendingCommand } from "../search/entry.ts";
+import { PendingCommandDialog } from "../search/pending-command-dialog.tsx";
+import { reasonOf, survival } from "../states/service-states.ts";
 import { Since } from "../states/since.tsx";
 import { TextLink } from "../text-link.tsx";
 import { EventTable } from "./event-table.tsx";
-import { HostCharts } from "./host-charts.tsx";
+import { Members } from "./members.tsx";
 import { OutsideChecks } from "./outside-checks.tsx";
+import { ServiceCommands } from "./service-commands.tsx";
 import { StateTimeline } from "./state-timeline.tsx";
 import { useServiceHistory } from "./use-service-history.ts";
 
-const ranges = [
-  { id: "hour", label: "Hour" },
-  { id: "day", label: "Day" },
-  { id: "week", label: "Week" },
-  { id: "month", label: "Month" },
-] as const;
-
-const overviewLink = <TextLink href="/">Overview</TextLink>;
-
-export function ServicePage() {
+export function ServicePage({ id }: { id: string }) {
   const { snapshot: fleet, link } = useLive();
-  const params = useSearchParams();
-  const service = fleet?.services.find(({ id }) => id === params.get("id"));
-  if (!fleet || !service)
-    return (
-      <Page title="Service history" breadcrumb={overviewLink}>
-        {fleet ? (
-          <EmptyState title="Service not found">
-            The overview lists the services that are deployed.
-          </EmptyState>
-        ) : (
-          <LoadingSkeleton />
-        )}
-      </Page>
-    );
-  const range = ranges.find(({ id }) => id === params.get("range"))?.id ?? "day";
+  const [command, setCommand] = useState<PendingCommand | null>(null);
+  const service = fleet?.services.find((each) => each.id === id);
+  if (!fleet || !service) return <MissingPage kind="Service" name={id} />;
   const { role, word } = stateLabels[service.state];
   const state =
     link === "broken" ? ({ role: "unknown", word: `Last known state: ${word}` } as const) : { role, word };
   const pair = fleet.mscs.find(({ name }) => name === service.cluster);
-  const tabs = ranges.map((tab) => ({ ...tab, href: servicePath(service.id, tab.id), role: undefined }));
+  // The fix for a service that fails because of another is that one's.
+  const origin = fleet.services.find((each) => each.id === service.rootCause) ?? service;
+  const problems = problemsOfService(fleet.problems, origin);
+  const isStated = problems.some((problem) => isStateOf(problem, service));
+  const isOffered = problems.some(
+    ({ repair }) => !origin.repair || isSameJson(repair?.actions, origin.repair.actions),
+  );
+  const props = { fleet, service, onCommand: setCommand };
   return (
     <Page
-      title={service.title}
-      breadcrumb={overviewLink}
-      state={<State {...state} />}
-      lead={<Lead service={service} services={fleet.services} />}
+      title={id}
+      breadcrumb={servicesLink}
+      state={
+        <span data-service={id} className="flex gap-1.5 text-muted">
+          <State {...state} /> <Since at={service.since} />
+        </span>
+      }
+      lead={isStated ? null : <span className="block first-letter:uppercase">{reasonOf(service)}.</span>}
+      actions={<ServiceCommands {...props} />}
     >
-      {/* The fix for a service that fails because of another is that one's. */}
-      <HowToFix of={fleet.services.find(({ id }) => id === service.rootCause) ?? service} />
+      <PlaceProblems problems={problems} />
+      {isStated || isOffered ? null : <HowToFix of={origin} />}
+      <SummaryList items={facts(fleet, service).filter(({ value }) => value)} />
+      <Members {...props} />
       {pair ? <ReplicationSummary cluster={pair} group={service.name} /> : null}
+      <RangeTabs path={servicePath(id)} />
+      <History fleet={fleet} service={service} />
       <OutsideChecks service={service} now={fleet.at} />
-      <ViewTabs label="Time range" tabs={tabs} here={range} />
-      <History key={service.id} fleet={fleet} service={service} rangeMs={historyRanges[range]} />
+      {command ? <PendingCommandDialog command={command} onClose={() => setCommand(null)} /> : null}
     </Page>
   );
 }
 
-function Lead({ service, services }: { service: Service; services: readonly Service[] }) {
-  const { id, tier, cluster, name, state, since, uses = [], proof } = service;
-  const users = services.filter((other) => other.uses?.includes(id)).map((other) => other.id);
-  return (
-    <>
-      <span data-service={id} className="block text-text wrap-anywhere">
-        {stateLabels[state].word} <Since at={since} />: {reasonOf(service)}.
-      </span>
-      {/* During an outage, a drill would distract from the fix. */}
-      <span className={state === "down" ? "hidden" : "block"}>
-        {service.backup?.message} {proofText(service)}{" "}
-        <TextLink href={proof ? drillPath(proof.drill) : readinessPath(cluster)}>
-          {proof ? "Show report" : "Check readiness"}
-        </TextLink>
-      </span>
-      <LinkedServices label="Uses" ids={uses} />
-      <LinkedServices label="Used by" ids={users} />
-      {tier === "wlbs" ? (
-        <TextLink href={wlbsViewPath(cluster, "rules", name)}>
-          Port rule {name} of {cluster}
-        </TextLink>
-      ) : (
-        <TextLink href={mscsPath(cluster)}>
-          Group {name} of {cluster}
-        </TextLink>
-      )}
-    </>
+/** The problems of the service and of its machines, with their root causes, which can be in the other tier. */
+function problemsOfService(problems: readonly Problem[], { cluster, name }: Service): Problem[] {
+  const isOwn = ({ place, subject }: Problem) =>
+    place.name === cluster &&
+    ((subject?.kind !== "rule" && subject?.kind !== "group") || subject.name === name);
+  return rootCauses(problems).flatMap(({ root, effects }) =>
+    isOwn(root) || effects.some(isOwn) ? [root, ...effects] : [],
   );
 }
 
-function LinkedServices({ label, ids }: { label: string; ids: readonly string[] }) {
-  if (ids.length === 0) return null;
-  return (
-    <span className="flex flex-wrap gap-x-2">
-      {label}:
-      {ids.map((id) => (
-        <TextLink key={id} href={servicePath(id)}>
-          {id}
-        </TextLink>
-      ))}
-    </span>
-  );
+function facts(fleet: FleetSnapshot, service: Service) {
+  const { id, cluster, ports, uses = [], proof, backup } = service;
+  const links = (ids: string[]) =>
+    ids.length > 0 &&
+    ids.map((other) => (
+      <TextLink key={other} href={servicePath(other)} className="mr-2">
+        {other}
+      </TextLink>
+    ));
+  const report = proof ? drillPath(proof.drill) : readinessPath(cluster);
+  return [
+    { term: "If a machine fails", value: <State {...survival(fleet, service)} /> },
+    { term: "Listens on", value: ports },
+    { term: "Uses", value: links(uses) },
+    {
+      term: "Used by",
+      value: links(fleet.services.flatMap((one) => (one.uses?.includes(id) ? one.id : []))),
+    },
+    // During an outage, a drill would distract from the fix.
+    {
+      term: "Drill",
+      value: service.state !== "down" && <TextLink href={report}>{proofText(service)}</TextLink>,
+    },
+    {
+      term: "Backup",
+      value: backup && (
+        <State
+          role={backup.state === "ok" ? "ok" : "warn"}
+          word={backup.message}
+          className="whitespace-normal!"
+        />
+      ),
+    },
+    { term: "Last backup", value: backup?.at && <TimeAgo at={backup.at} /> },
+  ];
 }
 
-function History({ fleet, service, rangeMs }: { fleet: FleetSnapshot; service: Service; rangeMs: number }) {
+function History({ fleet, service }: { fleet: FleetSnapshot; service: Service }) {
+  const rangeMs = historyRanges[useRange()];
   const { data, error, dataUpdatedAt, isPlaceholderData } = useServiceHistory(service, rangeMs, fleet.at);
   const now = useNow();
   if (error) return <ErrorNotice error={error} />;
@@ -134,19 +141,13 @@ function History({ fleet, service, rangeMs }: { fleet: FleetSnapshot; service: S
       <StateTimeline history={{ ...states, from: range.from }} markers={markers} />
       {service.tier === "wlbs" ? (
         <HostCharts
-          key={metrics.stepMs}
-          metrics={metrics}
-          members={fleet.wlbs.find(({ name }) => name === service.cluster)?.hosts ?? []}
+          history={metrics}
+          metrics={["connections", "bytesPerS", "share"]}
           range={range}
           markers={markers.map(({ at }) => at).filter((at) => at >= range.from)}
         />
-      ) : (
-        <p className="text-muted">
-          Pairs don't measure connections or traffic. The{" "}
-          <TextLink href={mscsViewPath(service.cluster, "history")}>failover history</TextLink> shows which
-          node ran this group.
-        </p>
-      )}
+      ) : null}
+      <UsageCharts name={service.id} metrics={["lagBytes", "disk", "cpu"]} now={fleet.at} />
       <EventTable periods={states.periods} markers={markers} />
     </>
   );

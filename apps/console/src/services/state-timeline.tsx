@@ -1,13 +1,13 @@
-/** A service's states as a bar, with its deployments and incidents above it. The bar aligns with the charts below. */
+/** A service's states as a bar, with its deployments and incidents above it. */
 import type { HistoryMarker, ServicePeriods } from "@bulkhead/api";
 import { stateLabels } from "@bulkhead/api/conditions";
 import { duration, plural } from "@bulkhead/core/format";
 import type { StatePeriod } from "@bulkhead/core/history";
 import { clsx } from "clsx";
 import { plotInsetPx } from "../charts/chart-layout.ts";
+import { axisTimeText, exactTimeText } from "../charts/time-text.ts";
 import { Link } from "../link.tsx";
 import { MarkerIcon, markerLabel, markerPath } from "./markers.tsx";
-import { axisTimeText, exactTimeText } from "./time-text.ts";
 
 /** Height and pattern distinguish the states without color. A short outage is drawn on top, and wide enough to see. */
 const barClasses: Record<StatePeriod["state"], string> = {

@@ -1,12 +1,17 @@
-/** The Settings page: users, sign-in, API tokens, secrets, contact points, profile and appearance. */
+/** The pages of Settings. */
+
 import { clustersText, type Permission, roles } from "@bulkhead/core/people";
 import { LoadingSkeleton, Page, Section, SummaryList } from "@bulkhead/ui/page.tsx";
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { useTRPC } from "../api/trpc.ts";
 import { useDenialReason, useHasPermission, useMe } from "../auth/role.ts";
+import { useSearchParams } from "../navigation.ts";
+import { settingsPages, settingsPath } from "../paths.ts";
 import { contrastOptions, themeOptions, useContrast, useTheme } from "../shell/theme.ts";
+import { ViewTabs } from "../shell/view-tabs.tsx";
 import { Contacts } from "./contacts.tsx";
+import { Controllers } from "./controllers.tsx";
 import { Factors } from "./factors.tsx";
 import { OneTimeCredentials } from "./one-time-credentials.tsx";
 import { Password } from "./password.tsx";
@@ -16,58 +21,80 @@ import { SignIn } from "./sign-in.tsx";
 import { Tokens } from "./tokens.tsx";
 import { Users } from "./users.tsx";
 
+const sections = [
+  {
+    page: "users",
+    title: "Users",
+    note: "Revoking a user's access also revokes their sessions, API tokens, links and enrollment tokens.",
+    needs: "people",
+    Content: Users,
+  },
+  {
+    page: "users",
+    title: "One-time links and enrollment tokens",
+    note: "Issued but not used yet. Each is revoked if its issuer stops being an admin of the whole fleet.",
+    needs: "people",
+    Content: OneTimeCredentials,
+  },
+  {
+    page: "sign-in",
+    title: "Sign-in",
+    note: "With single sign-on, the provider handles the second factor. API tokens don't need one.",
+    needs: "people",
+    Content: SignIn,
+  },
+  {
+    page: "tokens",
+    title: "API tokens",
+    note: "For the CLI and scripts. A token has the permissions of its role until it expires.",
+    needs: "people",
+    Content: Tokens,
+  },
+  {
+    page: "secrets",
+    title: "Secrets",
+    note: "Passwords and keys that the fleet file refers to by name.",
+    needs: "deploy",
+    Content: SecretList,
+  },
+  {
+    page: "contacts",
+    title: "Contact points",
+    note: "Where notifications are sent when an incident opens or is resolved.",
+    needs: "sendAlerts",
+    Content: Contacts,
+  },
+] as const;
+
 export function SettingsPage() {
+  const wanted = useSearchParams().get("page");
+  const here = settingsPages.find(({ id }) => id === wanted)?.id ?? "profile";
+  const tabs = settingsPages.map((tab) => ({ ...tab, href: settingsPath(tab.id), role: undefined }));
+  return (
+    <Page title="Settings">
+      <ViewTabs label="Settings pages" tabs={tabs} here={here} />
+      {here === "profile" ? <Profile /> : null}
+      {here === "controller" ? <Controllers /> : null}
+      {sections.map(({ page, needs, Content, ...heading }) =>
+        page === here ? (
+          <Section key={heading.title} {...heading}>
+            <RequirePermission needs={needs}>
+              <Content />
+            </RequirePermission>
+          </Section>
+        ) : null,
+      )}
+    </Page>
+  );
+}
+
+function Profile() {
   const me = useMe();
   const factors = useQuery(useTRPC().session.factors.queryOptions()).data;
   const [theme, setTheme] = useTheme();
   const [contrast, setContrast] = useContrast();
   return (
-    <Page title="Settings">
-      <Section
-        title="Users"
-        note="Revoking a user's access also revokes their sessions, API tokens, links and enrollment tokens."
-      >
-        <RequirePermission needs="people">
-          <Users />
-        </RequirePermission>
-      </Section>
-      <Section
-        title="One-time links and enrollment tokens"
-        note="Issued but not used yet. Each is revoked if its issuer stops being an admin of the whole fleet."
-      >
-        <RequirePermission needs="people">
-          <OneTimeCredentials />
-        </RequirePermission>
-      </Section>
-      <Section
-        title="Sign-in"
-        note="With single sign-on, the provider handles the second factor. API tokens don't need one."
-      >
-        <RequirePermission needs="people">
-          <SignIn />
-        </RequirePermission>
-      </Section>
-      <Section
-        title="API tokens"
-        note="For the CLI and scripts. A token has the permissions of its role until it expires."
-      >
-        <RequirePermission needs="people">
-          <Tokens />
-        </RequirePermission>
-      </Section>
-      <Section title="Secrets" note="Passwords and keys that the fleet file refers to by name.">
-        <RequirePermission needs="deploy">
-          <SecretList />
-        </RequirePermission>
-      </Section>
-      <Section
-        title="Contact points"
-        note="Where notifications are sent when an incident opens or is resolved."
-      >
-        <RequirePermission needs="sendAlerts">
-          <Contacts />
-        </RequirePermission>
-      </Section>
+    <>
       <Section title="Profile">
         <SummaryList
           items={[
@@ -102,7 +129,7 @@ export function SettingsPage() {
           />
         </div>
       </Section>
-    </Page>
+    </>
   );
 }
 

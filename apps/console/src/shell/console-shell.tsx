@@ -8,11 +8,11 @@ import { DraftBar } from "../fleet-file/draft-bar.tsx";
 import { LiveProvider, useFleet, useLive } from "../live/live-provider.tsx";
 import { AccountButton } from "./account-button.tsx";
 import { CommandPalette } from "./command-palette.tsx";
-import { Freshness, StaleNotice } from "./freshness.tsx";
+import { FleetState, StaleNotice } from "./fleet-state.tsx";
 import { Sidebar } from "./sidebar.tsx";
 
 /** Wraps every page that requires a session. */
-export function ConsoleShell({ children }: { children: ReactNode }) {
+export function ConsoleShell({ title, children }: { title: string; children: ReactNode }) {
   return (
     <LiveProvider>
       <a
@@ -29,7 +29,7 @@ export function ConsoleShell({ children }: { children: ReactNode }) {
         </aside>
         <div className="min-w-0">
           <FixProvider>
-            <TopBar />
+            <TopBar title={title} />
             <DraftBar />
             <StaleNotice />
             <Content>{children}</Content>
@@ -50,17 +50,17 @@ function Content({ children }: { children: ReactNode }) {
   );
 }
 
-function TopBar() {
+function TopBar({ title }: { title: string }) {
   const fleet = useFleet();
   return (
-    <div className="sticky top-0 z-30 flex h-13 items-center gap-3 border-b bg-bg/92 px-4 backdrop-blur-sm sm:px-8">
+    <header className="sticky top-0 z-30 flex h-13 items-center gap-3 border-b bg-bg/92 px-4 backdrop-blur-sm sm:px-8">
       <Drawer />
-      <p className="min-w-0 truncate text-dense font-medium">{fleet?.fleetName ?? ""}</p>
-      <Freshness />
+      <p className="min-w-0 truncate text-dense font-medium max-sm:hidden">{fleet?.fleetName ?? ""}</p>
+      <FleetState title={title} />
       <span className="flex-1" />
       <CommandPalette />
       <AccountButton />
-    </div>
+    </header>
   );
 }
 

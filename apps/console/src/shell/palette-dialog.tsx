@@ -13,8 +13,11 @@ import {
   navPages,
   newDeploymentPath,
   newServicePath,
+  type PageId,
   pairFormPath,
-  patchPath,
+  settingsPages,
+  settingsPath,
+  whatIfPath,
 } from "../paths.ts";
 import type { Entry, PendingCommand } from "../search/entry.ts";
 import { fleetEntries } from "../search/fleet-entries.ts";
@@ -29,8 +32,16 @@ const actions = {
   "Import from keepalived": importKeepalivedPath,
   "New pair": pairFormPath(null),
   "Adopt a pair": adoptPath(),
-  "Enroll a node": "/nodes?enrol",
-  "Patch machines": patchPath(),
+  "Enroll a machine": "/machines?enrol",
+  "Patch machines": "/changes?patch",
+  "What-if: simulate a failure": whatIfPath(),
+};
+
+const pageWords: Partial<Record<PageId, string>> = {
+  services: "load balancing failover clusters pairs diagnostics",
+  machines: "nodes hosts",
+  incidents: "alerts problems",
+  changes: "deployments patch runs maintenance drills jobs",
 };
 
 const pageEntries: Entry[] = [
@@ -38,8 +49,16 @@ const pageEntries: Entry[] = [
     label,
     hint: "Go to",
     names: label.split(" "),
+    keywords: pageWords[id]?.split(" ") ?? [],
     icon: pageIcon(id),
     target: path,
+  })),
+  ...settingsPages.map(({ id, label, words }) => ({
+    label,
+    hint: "Settings",
+    names: words.split(" "),
+    icon: pageIcon("settings"),
+    target: settingsPath(id),
   })),
   { label: "Manual", hint: "Go to", names: ["manual", "help", "docs"], icon: BookOpen, target: manualPath },
   ...Object.entries(actions).map(([label, target]) => ({

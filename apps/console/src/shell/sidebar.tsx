@@ -3,10 +3,9 @@
 import type { StateRole } from "@bulkhead/ui/state.tsx";
 import { clsx } from "clsx";
 import {
-  ArrowLeftRight,
+  Activity,
   BellRing,
   BookOpen,
-  FlaskConical,
   LayoutDashboard,
   type LucideIcon,
   Rocket,
@@ -14,7 +13,6 @@ import {
   Server,
   Settings,
   ShieldCheck,
-  Split,
 } from "lucide-react";
 import { useRouter } from "next/router";
 import { Link } from "../link.tsx";
@@ -25,14 +23,12 @@ import { sidebarRoles } from "./sidebar-roles.ts";
 
 const icons: Record<PageId, LucideIcon> = {
   overview: LayoutDashboard,
-  "load-balancing": Split,
-  failover: ArrowLeftRight,
-  nodes: Server,
-  deployments: Rocket,
+  services: Activity,
+  machines: Server,
+  incidents: BellRing,
+  changes: Rocket,
   readiness: ShieldCheck,
-  "what-if": FlaskConical,
   audit: ScrollText,
-  alerts: BellRing,
   settings: Settings,
 };
 

@@ -47,7 +47,11 @@ export const switchLine = (cluster: string, { to, force }: SwitchRequest) =>
   `bulkhead wlbs ${to === "cluster" ? "switch" : "switch-back"} ${cluster}${force ? " --force" : ""}`;
 
 /** Builds the command for a pair action. */
-export function mscsCommandLine(cluster: string, order: PairCommand, confirm = false): string {
+export function mscsCommandLine(
+  cluster: string,
+  order: PairCommand & { longTransactions?: string | undefined },
+  confirm = false,
+): string {
   const { verb, object, to, mode, deadlineS } = order;
   const args = ["bulkhead mscs", pairCommandSpec(verb).command];
   args.push(object.kind === "pair" ? cluster : `${cluster}:${object.name}`);
@@ -56,6 +60,7 @@ export function mscsCommandLine(cluster: string, order: PairCommand, confirm = f
   if (verb === "pause" && mode === "drain") args.push("--drain");
   if (verb === "resume" && mode) args.push(`--failback ${mode}`);
   if (deadlineS) args.push(`--deadline ${deadlineS}s`);
+  if (order.longTransactions) args.push(`--long-transactions ${order.longTransactions}`);
   if (confirm) args.push("--yes");
   return args.join(" ");
 }

@@ -1,64 +1,11 @@
 /** Status labels for nodes, deployments and audit outcomes. */
 import type { DeploymentView, FleetSnapshot } from "@bulkhead/api";
-import {
-  type Condition,
-  type DeploymentStatus,
-  deploymentStatus,
-  duringMaintenance,
-} from "@bulkhead/api/conditions";
+import { type Condition, type DeploymentStatus, deploymentStatus } from "@bulkhead/api/conditions";
 import type { AuditEvent, AuditOutcome } from "@bulkhead/core/audit";
 import { isRecord } from "@bulkhead/core/fleet";
 import { faultCauses } from "@bulkhead/core/incidents";
 
 export type FleetNode = FleetSnapshot["nodes"][number];
-type UnknownPolicy = NonNullable<FleetNode["stray"]>;
-
-/** Covers the node's connection and whether it runs the deployed policy. */
-export function nodeCondition(node: FleetNode): Condition {
-  return duringMaintenance(node.plannedWork, ownCondition(node));
-}
-
-function ownCondition(node: FleetNode): Condition {
-  if (node.clone)
-    return {
-      role: "bad",
-      word: "Duplicate",
-      why: "Another machine uses the same identity, so one of the two is refused.",
-    };
-  if (node.lastRefusal)
-    return { role: "bad", word: "Refused", why: `${node.lastRefusal.message}. ${node.lastRefusal.cure}` };
-  if (!node.online)
-    return {
-      role: "unknown",
-      word: "Not reporting",
-      why: `${node.name} is not connected to the controller. It keeps its current policy.`,
-    };
-  if (node.stray) return { role: "warn", word: "Drifted", why: unknownPolicyText(node.name, node.stray) };
-  const { desired, applied } = node.generation;
-  if (applied < desired)
-    return {
-      role: "active",
-      word: "Pending",
-      why: `Waiting for policy ${desired}. ${applied === 0 ? "It has no policy yet" : `It is running policy ${applied}`}.`,
-    };
-  if (!node.role)
-    return {
-      role: "off",
-      word: "Unassigned",
-      why: "Enrolled, but no cluster uses it. Add it to the fleet file.",
-    };
-  return { role: "ok", word: "Online", why: null };
-}
-
-function unknownPolicyText(name: string, { differences }: UnknownPolicy): string {
-  const comparison =
-    differences === null
-      ? "Its agent is too old to report the differences."
-      : differences.length === 0
-        ? "It matches the current fleet file."
-        : `Differences from the current fleet file: ${differences.join("; ")}.`;
-  return `${name} runs a policy that this controller does not know. ${comparison}`;
-}
 
 /** The node's role in the fleet file. */
 export function roleLabel(node: FleetNode): string {

@@ -7,34 +7,25 @@ import { State } from "@bulkhead/ui/state.tsx";
 import { useFleet } from "../live/live-provider.tsx";
 import { servicePath } from "../paths.ts";
 import { TextLink } from "../text-link.tsx";
-import { ConditionView } from "./condition-view.tsx";
 import { placeRisk } from "./service-states.ts";
 import { Since } from "./since.tsx";
 
 const servicesMax = 6;
 
-interface PlaceStateProps {
-  place: WlbsCluster | MscsCluster;
-  /** Shows the reason below the state. */
-  wide?: boolean;
-}
-
-export function PlaceState({ place, wide = false }: PlaceStateProps) {
+export function PlaceState({ place }: { place: WlbsCluster | MscsCluster }) {
   const { services = [], problems = [] } = useFleet() ?? {};
   const condition = placeCondition(services, place.name);
   const risk = placeRisk(place, problems);
-  const why = condition.why ?? risk?.why;
   return (
     <span className="inline-flex flex-wrap items-baseline gap-x-3">
       <span data-place-state={place.name} title={condition.why ?? undefined}>
         <State role={condition.role} word={condition.word} />
       </span>
       {risk ? (
-        <span className="rounded-full border px-2 text-[12px]">
-          <ConditionView condition={risk} />
+        <span title={risk.why ?? undefined} className="rounded-full border px-2 text-[12px]">
+          <State role={risk.role} word={risk.word} />
         </span>
       ) : null}
-      {wide && why ? <span className="w-full min-w-52 text-[12px] leading-4 text-muted">{why}</span> : null}
     </span>
   );
 }

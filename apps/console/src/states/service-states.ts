@@ -1,4 +1,5 @@
 /** The badges beside the state of a service, cluster or pair. */
+
 import type { FleetSnapshot } from "@bulkhead/api";
 import {
   type Condition,
@@ -7,8 +8,9 @@ import {
   type WlbsCluster,
   windowText,
 } from "@bulkhead/api/conditions";
+import { survivalOf } from "@bulkhead/core/doctor/survival";
 import { plural } from "@bulkhead/core/format";
-import { isAlert, worstFirst } from "@bulkhead/core/problems";
+import { byRootCause, isAlert, worstFirst } from "@bulkhead/core/problems";
 import { coverageText, type Service } from "@bulkhead/core/services";
 import { problemRole } from "../alerts/problem-display.ts";
 import { useFleet } from "../live/live-provider.tsx";
@@ -26,8 +28,7 @@ export function placeRisk(
   place: WlbsCluster | MscsCluster,
   problems: FleetSnapshot["problems"],
 ): Condition | null {
-  if (place.plannedWork)
-    return { role: "off", word: "Maintenance window", why: windowText(place.plannedWork) };
+  if (place.plannedWork) return { role: "off", word: "Alerts silenced", why: windowText(place.plannedWork) };
   const gaps = "protection" in place ? notProtected(place) : [];
   if (gaps.length > 0) return { role: "bad", word: "Not protected", why: gaps.join(" ") };
   const tier = "protection" in place ? "mscs" : "wlbs";
@@ -35,8 +36,27 @@ export function placeRisk(
     problems.filter((one) => one.place.kind === tier && one.place.name === place.name && isAlert(one)),
   );
   const [worst] = alerts;
-  if (worst) return { role: problemRole(worst), word: plural(alerts.length, "problem"), why: worst.message };
+  if (worst)
+    return {
+      role: problemRole(worst),
+      word: plural(byRootCause(alerts).length, "problem"),
+      why: worst.message,
+    };
   return "protection" in place && place.protection.isUnknown
     ? { role: "unknown", word: "Protection unknown", why: place.why }
     : null;
+}
+
+const survivalLabels = {
+  protected: { role: "ok", word: "Protected" },
+  unprotected: { role: "bad", word: "Not protected" },
+  unknown: { role: "unknown", word: "Unknown" },
+  "not-serving": { role: "off", word: "Not serving" },
+} as const;
+
+/** Whether the service survives the failure of a machine. */
+export function survival({ mscs, problems }: FleetSnapshot, service: Service): Omit<Condition, "why"> {
+  return survivalLabels[
+    survivalOf(service, problems, mscs.find(({ name }) => name === service.cluster)?.protection)
+  ];
 }

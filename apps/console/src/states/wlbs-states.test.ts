@@ -10,7 +10,7 @@ test("a host that is not reporting but still sends heartbeats is shown as still 
   const silent = { ...sampleHost(2), online: false };
   const condition = wlbsHostCondition(sampleCluster([sampleHost(1), silent]), silent, 0);
   expect(condition).toMatchObject({ role: "unknown", word: "Not reporting" });
-  expect(condition.why).toContain("still serving");
+  expect(condition.why).toContain("keeps its clients");
 });
 
 test("a host that its peers dropped is lost", () => {
@@ -52,10 +52,10 @@ test("a drain shows the remaining connections, an estimate and the deadline", ()
 test("a failing probe degrades the host, and shows the probe's error", () => {
   const failing = { health: "failing", healthText: "status 502" } as const;
   const host = sampleHost(2, { rules: [sampleRuleView({ ...failing, ownedCount: 0 })] });
-  const why = "web-2 takes no new clients of http: status 502.";
+  const why = "web-2 takes no new clients of web/http: status 502.";
   const everywhere = sampleHost(2, { rules: [sampleRuleView({ ...failing, ownedCount: 1365 })] });
   expect(wlbsHostCondition(sampleCluster([everywhere]), everywhere, 0).why).toBe(
-    "web-2 keeps serving http, because the probe fails on every host: status 502.",
+    "The health check of web/http fails on every host: status 502.",
   );
   expect(wlbsHostCondition(sampleCluster([host]), host, 0)).toEqual({
     role: "warn",

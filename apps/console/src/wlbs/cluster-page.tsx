@@ -1,15 +1,18 @@
-/** The page of one WLBS cluster: its problems, followed by the selected view. */
+/** The diagnostics of one WLBS cluster: its problems, followed by the selected view. */
+
+import { type FleetSnapshot } from "@bulkhead/api";
 import { servicesIn, type WlbsCluster } from "@bulkhead/api/conditions";
-import { type Problem, problemsOf } from "@bulkhead/core/problems";
+import { problemsOf } from "@bulkhead/core/problems";
 import { Page } from "@bulkhead/ui/page.tsx";
 import { useState } from "react";
 import { PlaceProblems } from "../alerts/place-problems.tsx";
-import { Link } from "../link.tsx";
+import { useFleet } from "../live/live-provider.tsx";
 import { useLiveMetrics } from "../live/use-live-metrics.ts";
+import { MissingPage, servicesLink } from "../missing-page.tsx";
 import { useSearchParams } from "../navigation.ts";
-import type { WlbsView } from "../paths.ts";
+import { type WlbsView, wlbsViewPath } from "../paths.ts";
+import { ViewTabs } from "../shell/view-tabs.tsx";
 import { PlaceState, ServiceStates } from "../states/place-state.tsx";
-import { useServices } from "../states/service-states.ts";
 import type { Action } from "./actions/action.ts";
 import { ActionDialog } from "./actions/action-dialog.tsx";
 import { ClusterMenu } from "./actions/host-menu.tsx";
@@ -24,9 +27,8 @@ import type { Query } from "./queries/queries.ts";
 import { QueryDialog } from "./queries/query-dialog.tsx";
 import { RulesView } from "./rules/rules-view.tsx";
 import { SetupView } from "./setup-view.tsx";
-import { ViewNav } from "./view-nav.tsx";
 import type { ViewProps } from "./view-props.ts";
-import { parseView } from "./views.ts";
+import { parseView, viewRoles, views } from "./views.ts";
 
 const pages: Record<WlbsView, (props: ViewProps) => React.ReactNode> = {
   hosts: HostsView,
@@ -38,34 +40,39 @@ const pages: Record<WlbsView, (props: ViewProps) => React.ReactNode> = {
   setup: SetupView,
 };
 
-interface Props {
-  cluster: WlbsCluster;
-  /** The problems of the whole fleet. */
-  problems: readonly Problem[];
-  /** The current time on the controller. */
-  now: number;
+export function ClusterPage() {
+  const [fleet, name] = [useFleet(), useSearchParams().get("cluster")];
+  const cluster = fleet?.wlbs.find((each) => each.name === name);
+  if (!fleet || !cluster) return <MissingPage kind="WLBS cluster" name={name} />;
+  return <Diagnostics cluster={cluster} fleet={fleet} />;
 }
 
-export function ClusterPage({ cluster, problems, now }: Props) {
+function Diagnostics({ cluster, fleet }: { cluster: WlbsCluster; fleet: FleetSnapshot }) {
   const view = parseView(useSearchParams().get("view"));
   const [action, setAction] = useState<Action | null>(null);
   const [query, setQuery] = useState<Query | null>(null);
   useLiveMetrics(cluster.name);
-  const services = servicesIn(useServices(), cluster.name);
+  const services = servicesIn(fleet.services, cluster.name);
+  const roles = viewRoles(cluster);
+  const tabs = views.map((tab) => ({
+    ...tab,
+    href: wlbsViewPath(cluster.name, tab.id),
+    role: roles[tab.id],
+  }));
   const View = pages[view];
   return (
     <Page
       title={cluster.name}
-      breadcrumb={<Link href="/load-balancing">Load balancing</Link>}
+      breadcrumb={<>{servicesLink} / WLBS diagnostics</>}
       state={<PlaceState place={cluster} />}
       lead={<ServiceStates services={services} />}
       actions={<ClusterMenu cluster={cluster} onAction={setAction} onQuery={setQuery} />}
     >
-      <PlaceProblems problems={problemsOf(problems, "wlbs", cluster.name)} />
+      <PlaceProblems problems={problemsOf(fleet.problems, "wlbs", cluster.name)} />
       <KeepalivedNotice cluster={cluster} />
       <ClusterSummary cluster={cluster} />
-      <ViewNav cluster={cluster} view={view} />
-      <View key={cluster.name} cluster={cluster} now={now} onAction={setAction} onQuery={setQuery} />
+      <ViewTabs label={`Views of ${cluster.name}`} here={view} tabs={tabs} />
+      <View key={cluster.name} cluster={cluster} now={fleet.at} onAction={setAction} onQuery={setQuery} />
       <ActionDialog action={action} cluster={cluster} onClose={() => setAction(null)} />
       <QueryDialog query={query} onClose={() => setQuery(null)} />
     </Page>

@@ -1,15 +1,17 @@
 /**
  * Enrolls fake agents in the controller at BULKHEAD_URL, and deploys the lab's fleet file to them, for browser tests without a lab.
- * It then prints one line, and exits when its input closes.
+ * It then prints one line, and exits when its input closes. A request for `/FAULT` on `fake-fleet.sock` makes them report that fault.
  */
+
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
+import { createServer } from "node:http";
 import { join } from "node:path";
 import { supportedFeatures } from "@bulkhead/core/fields";
 import { FakeAgent } from "./fake-agent.ts";
+import { reportFault } from "./fake-faults.ts";
 import { addressOf, nodeNames } from "./fleet-file.ts";
 import { must } from "./rig.ts";
-import { reportHealthy } from "./story.ts";
 import { waitFor } from "./wait-for.ts";
 
 const { BULKHEAD_URL: baseUrl = "", BULKHEAD_DATA: data = "" } = process.env;
@@ -37,8 +39,16 @@ async function enroll(name: string): Promise<FakeAgent> {
     postgresql: [],
     addressHolder: null,
   };
+  const amount = { usedBytes: 1e9, totalBytes: 4e9 };
+  const usage = {
+    cpu: { percent: 7, cores: 2 },
+    memory: amount,
+    disks: [{ path: "/", ...amount }],
+    updates: { state: "counting" },
+  };
+  const results: Record<string, object> = { "node.survey": survey, "node.usage": usage };
   agent.answer = (command) =>
-    command.verb === "node.survey" ? { code: "ok", message: "", data: survey } : answer(command);
+    command.verb in results ? { code: "ok", message: "", data: results[command.verb] } : answer(command);
   await agent.enrol((await post<{ token: string }>("nodes.createToken", { name, ttlMinutes: 5 })).token);
   agent.connect();
   await waitFor(() => must(agent.isWelcome, `${name} is connected`));
@@ -46,7 +56,7 @@ async function enroll(name: string): Promise<FakeAgent> {
 }
 
 const agents = await Promise.all(nodeNames.map(enroll));
-reportHealthy(new Map(agents.map((agent) => [agent.name, agent])));
+await reportFault(agents, "none");
 const yaml = readFileSync(join(import.meta.dirname, "../../../lab/fleet.yaml"), "utf8");
 const { id, hash } = await post<{ id: string; hash: string }>("plans.create", { yaml });
 await post("deployments.start", { planId: id, hash });
@@ -56,6 +66,11 @@ await waitFor(() =>
     "every agent has its policy",
   ),
 );
+const control = createServer(({ url = "" }, response) => {
+  void reportFault(agents, url.slice(1)).then(() => response.end());
+});
+await once(control.listen(join(data, "fake-fleet.sock")), "listening");
 console.log("deployed");
 await once(process.stdin.resume(), "end");
+control.close();
 await Promise.all(agents.map((agent) => agent.disconnect()));

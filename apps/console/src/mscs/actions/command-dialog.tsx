@@ -1,8 +1,9 @@
 /** The dialog for a pair command: its effects and past durations, then its progress and result. */
+
 import type { MscsCluster } from "@bulkhead/api/conditions";
-import { affectedUsersText } from "@bulkhead/core/fleet";
-import type { PairOperation } from "@bulkhead/core/mscs";
-import { linksOf, serviceId, strandedGroups } from "@bulkhead/core/services";
+import { affectedUsersText, type LongTransactionChoice, longTransactionChoices } from "@bulkhead/core/fleet";
+import { closesConnections, type PairOperation } from "@bulkhead/core/mscs";
+import { linksOf, serviceId } from "@bulkhead/core/services";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { SelectField } from "@bulkhead/ui/field.tsx";
 import { useMutation, useQuery } from "@tanstack/react-query";
@@ -11,6 +12,7 @@ import { ActionFooter } from "../../actions/action-footer.tsx";
 import { ActionForm } from "../../actions/action-form.tsx";
 import { DeadlineField } from "../../actions/deadline-field.tsx";
 import { disruptive } from "../../actions/effect.ts";
+import { ErrorNotice } from "../../api/error-notice.tsx";
 import { useTRPC } from "../../api/trpc.ts";
 import { useFleet } from "../../live/live-provider.tsx";
 import { mscsCommandLine } from "../../states/cli.ts";
@@ -46,6 +48,7 @@ function CommandForm({ cluster, action, onClose }: CommandDialogProps & { action
   const command = useMutation(trpc.mscs.command.mutationOptions());
   const [deadlineS, setDeadlineS] = useState<number | null>(null);
   const [failback, setFailback] = useState<FailbackMode>("none");
+  const [longTransactions, setLongTransactions] = useState<LongTransactionChoice>();
   const hasFailback = action.order.verb === "resume";
   const order = { ...action.order, deadlineS, mode: hasFailback ? failback : action.order.mode };
   const services = useFleet()?.services ?? [];
@@ -55,26 +58,48 @@ function CommandForm({ cluster, action, onClose }: CommandDialogProps & { action
     linksOf(services),
     interrupted.map((group) => serviceId(action.cluster, group)),
   );
-  // The other dialogs say this themselves, or in their forecast.
-  const stranded =
-    cluster.view && (order.verb === "evict" || order.verb === "rebuild")
-      ? strandedGroups({ cluster: cluster.name, groups: cluster.groups }, cluster.view, order)
-      : [];
+  const request = { cluster: action.cluster, order, confirm: action.confirm };
+  const isMove = closesConnections(order.verb);
+  // The other dialogs say this themselves.
+  const enabled = command.isIdle && (isMove || order.verb === "evict" || order.verb === "rebuild");
+  const warnings = useQuery(trpc.mscs.warnings.queryOptions(request, { enabled, gcTime: 0 }));
+  const { kind, name } = order.object;
+  const moved = (kind === "resource" ? name.split("/", 1) : action.groups).map((group) =>
+    serviceId(action.cluster, group),
+  );
+  const hasPools =
+    isMove &&
+    services.some(({ hasPgbouncer, uses }) => hasPgbouncer && uses?.some((id) => moved.includes(id)));
   if (command.data) return <RunningOperation cluster={cluster} started={command.data} onClose={onClose} />;
   return (
     <ActionForm
-      lines={[...[...stranded.map(({ warning }) => warning), ...users].map(disruptive), ...action.lines]}
+      lines={[...[...(warnings.data ?? []), ...users].map(disruptive), ...action.lines]}
       typed={action.typed}
-      shell={mscsCommandLine(action.cluster, order, action.confirm)}
+      shell={mscsCommandLine(action.cluster, { ...order, longTransactions }, action.confirm)}
       button={action.button}
       waiting="Sending"
       command={command}
-      onSend={() => command.mutate({ cluster: action.cluster, order, confirm: action.confirm })}
+      onSend={() => command.mutate({ ...request, longTransactions })}
       onClose={onClose}
     >
+      <ErrorNotice error={warnings.error} />
       <PastDurations cluster={cluster} groups={action.groups} />
       {action.question ? <Forecast cluster={action.cluster} question={action.question} /> : null}
       {hasFailback ? <FailbackField value={failback} onChange={setFailback} /> : null}
+      {hasPools ? (
+        <SelectField
+          label="If a transaction outlasts PgBouncer's pause"
+          value={longTransactions ?? ""}
+          onChange={({ target }) =>
+            setLongTransactions(longTransactionChoices.find((one) => one === target.value))
+          }
+        >
+          <option value="">follow the fleet file</option>
+          <option value="wait">wait for it</option>
+          <option value="proceed">proceed, and let it fail</option>
+          <option value="give-up">give up, and move nothing</option>
+        </SelectField>
+      ) : null}
       <DeadlineField
         label="Time limit"
         without="default (the resources' pending timeouts)"

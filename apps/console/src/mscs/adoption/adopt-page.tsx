@@ -17,7 +17,7 @@ import { Link } from "../../link.tsx";
 import { useSearchParams } from "../../navigation.ts";
 import { ForeignPairs, Groups, Nodes, useForeignPairs } from "./foreign-pairs.tsx";
 
-const breadcrumb = <Link href="/failover">Failover</Link>;
+const breadcrumb = <Link href="/services">Services</Link>;
 
 export function AdoptPage() {
   const node = useSearchParams().get("node");
@@ -38,8 +38,8 @@ function AdoptList() {
         <EmptyState
           title="No existing pairs found"
           action={
-            <ActionLink needs="enrol" href="/nodes?enrol" variant="primary">
-              Enroll a node
+            <ActionLink needs="enrol" href="/machines?enrol" variant="primary">
+              Enroll a machine
             </ActionLink>
           }
         >

@@ -195,3 +195,10 @@ test("removing a resource also removes the dependencies on it", () => {
     resources: { disk: {}, name: {}, db: { dependsOn: ["disk"] } },
   });
 });
+
+test("an edit of a group keeps its backup and pgbouncer", () => {
+  const sql = { backup: { maxAgeHours: 12 }, uses: ["data/other"], pgbouncer: { finishS: 5 } };
+  const values = groupValues("sql", sql);
+  const output = { before: groupFile(values), now: groupFile({ ...values, failback: "allow" }) };
+  expect(withOutput({ sql }, ["sql"], output)).toEqual({ sql: { ...sql, failback: { allow: true } } });
+});

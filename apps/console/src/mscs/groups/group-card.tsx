@@ -1,4 +1,5 @@
 /** A group's card: its owner, state, actions and resource tree. */
+
 import {
   type GroupView,
   groupLinkTexts,
@@ -17,8 +18,9 @@ import { ActionItem } from "../../actions/action-item.tsx";
 import { ActionLink } from "../../actions/action-link.tsx";
 import { useDenialReason } from "../../auth/role.ts";
 import { goTo } from "../../navigation.ts";
-import { groupFormPath, resourceFormPath } from "../../paths.ts";
+import { groupFormPath, resourceFormPath, servicePath } from "../../paths.ts";
 import { useServices } from "../../states/service-states.ts";
+import { TextLink } from "../../text-link.tsx";
 import { CommandButton, CommandItems, type CommandProps } from "../actions/command-controls.tsx";
 import { groupBlockedBy, hasFailures } from "../actions/group-actions.ts";
 import { LastReport } from "../last-report.tsx";
@@ -31,16 +33,16 @@ export type GroupProps = CommandProps & { group: GroupView };
 
 export function GroupCard({ cluster, group, onAction }: GroupProps) {
   const condition = serviceCondition(useServices(), cluster.name, group.name);
+  const id = `${cluster.name}/${group.name}`;
   const links = groupLinkTexts(cluster, group.name);
   return (
     <article aria-label={`Group ${group.name}`} className="rounded-md border bg-surface">
       <header className="grid gap-x-6 gap-y-3 border-b px-4 py-3 md:grid-cols-[minmax(0,1fr)_auto]">
         <div className="min-w-0">
           <h3 className="flex flex-wrap items-baseline gap-x-3 font-semibold">
-            {group.name}
+            <TextLink href={servicePath(id)}>{id}</TextLink>
             <State role={condition.role} word={condition.word} className="font-normal" />
           </h3>
-          {condition.why ? <p className="text-dense">{condition.why}</p> : null}
           <p className="text-dense text-muted">
             <OwnerText cluster={cluster} group={group} /> {policyText(cluster, group)}
           </p>

@@ -2,8 +2,7 @@
 
 import type { MscsCluster } from "@bulkhead/api/conditions";
 import { SummaryList } from "@bulkhead/ui/page.tsx";
-import { State } from "@bulkhead/ui/state.tsx";
-import { Advice } from "../../how-to-fix.tsx";
+import { ConditionView } from "../../states/condition-view.tsx";
 import { replicationsOf } from "./replication-model.ts";
 
 interface ReplicationSummaryProps {
@@ -22,14 +21,9 @@ export function ReplicationSummary({ cluster, group, className }: ReplicationSum
           { term: "Primary", value: primary },
           { term: "Replica", value: replica },
           { term: "Lag", value: lag },
-          { term: "Takeover", value: <State role={takeover.role} word={takeover.word} /> },
+          { term: "Takeover", value: <ConditionView condition={takeover} /> },
         ]}
       />
-      {takeover.why ? (
-        <div className="mt-1 text-dense">
-          <Advice of={takeover.why} />
-        </div>
-      ) : null}
     </section>
   ));
 }

@@ -1,4 +1,5 @@
 /** A pair node's card: its state, groups, daemons and actions. */
+
 import { type MscsCluster, mscsNodeCondition } from "@bulkhead/api/conditions";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { cn } from "@bulkhead/ui/cn.ts";
@@ -12,6 +13,7 @@ import type { ReactNode } from "react";
 import { MaintenanceMenuItem } from "../../actions/maintenance-menu-item.tsx";
 import { ServiceButton, ServiceMenuItems } from "../../jobs/service-control.tsx";
 import { NodeLink } from "../../node-link.tsx";
+import { MachineState } from "../../states/machine-state.tsx";
 import type { PairAction } from "../actions/pair-action.ts";
 import { LastReport } from "../last-report.tsx";
 import { AdvancedNodeItems, nodeRecovery } from "./node-menu.tsx";
@@ -40,9 +42,11 @@ export function NodeCard({ cluster, node, onAction }: NodeProps) {
         <div className="min-w-0 flex-1 basis-44">
           <h3 className="flex flex-wrap items-baseline gap-x-3 font-semibold">
             <NodeLink name={node.name} />
-            <State role={condition.role} word={condition.word} className="font-normal" />
+            <MachineState name={node.name} />
           </h3>
-          {condition.why ? <p className="text-dense">{condition.why}</p> : null}
+          <p className="text-dense text-muted">
+            Pacemaker reports: {condition.word}. {condition.why}
+          </p>
           <LastReport cluster={cluster} onlyOld />
         </div>
         <NodeActions cluster={cluster} node={node} onAction={onAction} />

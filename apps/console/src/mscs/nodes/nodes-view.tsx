@@ -3,8 +3,8 @@
 import { withoutWitness } from "@bulkhead/core/mscs";
 import { CopyValue } from "@bulkhead/ui/copy.tsx";
 import { Section } from "@bulkhead/ui/page.tsx";
-import { State } from "@bulkhead/ui/state.tsx";
 import { NodeLink } from "../../node-link.tsx";
+import { MachineState } from "../../states/machine-state.tsx";
 import type { PairViewProps } from "../pair-view-props.ts";
 import { NodeCard } from "./node-card.tsx";
 
@@ -26,10 +26,7 @@ export function NodesView({ cluster, onAction }: PairViewProps) {
           <p className="flex flex-wrap items-center gap-x-4 gap-y-1 rounded-md border bg-surface px-4 py-3">
             <NodeLink name={witness.node} className="font-medium" />
             <CopyValue value={witness.address} />
-            <State
-              role={witness.online ? "ok" : "unknown"}
-              word={witness.online ? "Agent connected" : "Agent not connected"}
-            />
+            <MachineState name={witness.node} />
           </p>
         )}
       </Section>

@@ -1,4 +1,5 @@
-/** The top-level What-if page, for any pair or plan. */
+/** The What-if page, for any pair or plan. */
+
 import type { MscsCluster } from "@bulkhead/api/conditions";
 import { SelectField } from "@bulkhead/ui/field.tsx";
 import { EmptyState, LoadingSkeleton, Page, Section } from "@bulkhead/ui/page.tsx";
@@ -7,6 +8,7 @@ import { useFleet } from "../../live/live-provider.tsx";
 import { replaceUrl, useSearchParams } from "../../navigation.ts";
 import { pairFormPath, whatIfPath } from "../../paths.ts";
 import { SegmentedControl } from "../../settings/segmented-control.tsx";
+import { TextLink } from "../../text-link.tsx";
 import { PlanPanel } from "./plan-panel.tsx";
 import { WhatIfPanel } from "./what-if-panel.tsx";
 
@@ -16,7 +18,7 @@ const lead =
 export function WhatIfPage() {
   const fleet = useFleet();
   return (
-    <Page title="What-if" lead={lead}>
+    <Page title="What-if" lead={lead} breadcrumb={<TextLink href="/readiness">Readiness</TextLink>}>
       {fleet ? <Body pairs={fleet.mscs} /> : <LoadingSkeleton />}
     </Page>
   );

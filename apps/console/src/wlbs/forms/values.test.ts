@@ -4,6 +4,7 @@ import { entriesAt, omitUndefined, type PlainMap } from "@bulkhead/core/draft/pl
 import { clusterFields } from "@bulkhead/core/wlbs";
 import { expect, test } from "vitest";
 import { rulesOf } from "../../fleet-file/cluster-rules.ts";
+import { withOutput } from "../../forms/edit.ts";
 import { toFileValues, toFormValues } from "../../forms/settings.ts";
 import { validateField } from "../../forms/validators.ts";
 import {
@@ -109,3 +110,15 @@ test("rules follow their virtual IP", () => {
     rules: { http: rules.http },
   });
 });
+
+test.each([true, { longTransactions: "proceed" }])(
+  "an edit keeps the unit, and pgbouncer: %j",
+  (pgbouncer) => {
+    const http = { ports: 80, unit: "nginx.service", uses: ["data/sql"], pgbouncer };
+    const values = ruleValues("http", http, cluster);
+    const now = ruleFile({ ...values, weights: ["10", "50"] }, cluster);
+    expect(withOutput({ http }, ["http"], { before: ruleFile(values, cluster), now })).toEqual({
+      http: { ...http, weights: { "a.example.org": 10 } },
+    });
+  },
+);

@@ -7,7 +7,7 @@ import { CopyValue } from "@bulkhead/ui/copy.tsx";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { TwoLines } from "@bulkhead/ui/two-lines.tsx";
 import { NodeLink } from "../../node-link.tsx";
-import { ConditionView } from "../../states/condition-view.tsx";
+import { MachineState } from "../../states/machine-state.tsx";
 import { HostMenu } from "../actions/host-menu.tsx";
 import { bucketCount, type Share } from "../buckets/bucket-model.ts";
 import { HostSwatch, ShareBar } from "../buckets/share-bar.tsx";
@@ -37,10 +37,14 @@ const columns: Column<Row>[] = [
       </span>
     ),
   },
+  { header: "State", cell: ({ host }) => <MachineState name={host.node} /> },
   {
-    header: "State",
+    header: "WLBS reports",
     value: (row) => wlbsHostCondition(row.cluster, row.host, row.now).word,
-    cell: (row) => <ConditionView condition={wlbsHostCondition(row.cluster, row.host, row.now)} wide />,
+    cell: (row) => {
+      const { word, why } = wlbsHostCondition(row.cluster, row.host, row.now);
+      return <TwoLines first={word} second={why} />;
+    },
   },
   { header: "ID", value: (row) => row.host.hostId, align: "right" },
   {

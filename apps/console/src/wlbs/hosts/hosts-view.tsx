@@ -1,5 +1,5 @@
 /** A cluster's Hosts tab: the host table and the traffic chart. */
-import { wlbsHostCondition } from "@bulkhead/api/conditions";
+import { machineState } from "@bulkhead/api/conditions";
 import { getOwn } from "@bulkhead/core/fleet";
 import { Section } from "@bulkhead/ui/page.tsx";
 import { Plus } from "lucide-react";
@@ -15,10 +15,10 @@ import { TrafficPlot } from "./traffic-plot.tsx";
 export function HostsView({ cluster, now, onAction, onQuery }: ViewProps) {
   const live = useLive();
   const note = hasOneDistribution(cluster) ? null : "Shares are averaged over the load-balanced rules.";
-  const conditions = cluster.hosts.map((host) => ({
-    node: host.node,
-    condition: wlbsHostCondition(cluster, host, now),
-  }));
+  const { snapshot: fleet } = live;
+  const conditions = cluster.hosts.flatMap(({ node }) =>
+    fleet ? { node, condition: machineState(fleet, node) } : [],
+  );
   return (
     <>
       <Section

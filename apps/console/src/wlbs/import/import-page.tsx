@@ -57,7 +57,7 @@ function ImportForm() {
   return (
     <Page
       title="Import from keepalived"
-      breadcrumb={<Link href="/load-balancing">Load balancing</Link>}
+      breadcrumb={<Link href="/services">Services</Link>}
       lead="Add the configuration of each keepalived host. The files stay in your browser, and passwords are left out."
     >
       <div className="grid gap-4 lg:grid-cols-2">

@@ -18,7 +18,7 @@ function columnsFor(rule: WlbsRule): Column<RuleOnHost>[] {
       cell: ({ host }) => <HostName {...host} />,
     },
     {
-      header: "State",
+      header: "Rule state",
       value: ({ condition }) => condition.word,
       cell: ({ condition }) => <ConditionView condition={condition} wide />,
     },

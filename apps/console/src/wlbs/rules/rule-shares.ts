@@ -114,6 +114,8 @@ export function ruleCondition(host: WlbsHost, rule: WlbsRule, view: RuleView | n
     return { role: "off", word: `Host ${host.status.state}`, why: `${node} is ${host.status.state}.` };
   if (view.health === "failing")
     return { role: "warn", word: "Probe failing", why: view.healthText ?? "The probe gave no reason." };
+  if (view.health === "none" && view.listener === "none")
+    return { role: "warn", word: "Not listening", why: null };
   if (view.health === "unknown")
     return {
       role: "active",

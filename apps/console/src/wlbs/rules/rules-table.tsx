@@ -40,7 +40,7 @@ const columns: Column<Row>[] = [
     value: ({ rule }) => rule.name,
     cell: ({ cluster, rule }) => (
       <TextLink href={wlbsViewPath(cluster.name, "rules", rule.name)} scroll={false}>
-        {rule.name}
+        {`${cluster.name}/${rule.name}`}
       </TextLink>
     ),
   },

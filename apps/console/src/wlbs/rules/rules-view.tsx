@@ -43,7 +43,7 @@ function RuleDetail({ rule, ...props }: ViewProps & { rule: WlbsRule }) {
   return (
     <div className="grid gap-x-10 gap-y-8 xl:grid-cols-[minmax(0,11fr)_minmax(0,10fr)]">
       <Section
-        title={`Rule ${rule.name} by host`}
+        title={`${cluster.name}/${rule.name} by host`}
         note={`${ruleText(rule)} to ${rule.vip ?? "all virtual IPs"}`}
         actions={
           <div className="flex gap-2">
@@ -64,7 +64,10 @@ function RuleDetail({ rule, ...props }: ViewProps & { rule: WlbsRule }) {
         </div>
       </Section>
       {rule.mode === "disabled" ? null : (
-        <Section title={`Buckets for ${rule.name}`} note={`Epoch: ${cluster.epoch ?? "none yet"}`}>
+        <Section
+          title={`Buckets for ${cluster.name}/${rule.name}`}
+          note={`Epoch: ${cluster.epoch ?? "none yet"}`}
+        >
           <ErrorNotice error={error} />
           <BucketGrid cluster={cluster} rule={rule} memory={memory} highlightedBucket={null} />
         </Section>

@@ -1,5 +1,0 @@
-/** Route: Nodes. */
-import { NodesPage } from "../src/nodes/nodes-page.tsx";
-import { route } from "../src/route.ts";
-
-export default route(NodesPage, { title: "Nodes" });

@@ -1,0 +1,22 @@
+/** The problems that get a card: errors and warnings, worst first, and then the notes that a button can resolve. */
+import { byRootCause, type Problem, type ProblemTree, worstFirst } from "@bulkhead/core/problems";
+
+function isUndoable({ repair, isPlanned }: Problem): boolean {
+  return !isPlanned && repair !== undefined && repair.actions.some(({ kind }) => kind !== "show");
+}
+
+/** A pair waits for an admin, so this comes before the outages that it causes. */
+function isBlocking({ code }: Problem): number {
+  return Number(code === "fence-failed" || code === "no-quorum");
+}
+
+export function rootCauses(problems: readonly Problem[]): ProblemTree[] {
+  const notes = problems.filter((problem) => problem.severity === "note" && isUndoable(problem));
+  const shown = worstFirst([
+    ...problems.filter(({ severity }) => severity !== "note"),
+    // A service's button covers all of its hosts, so it comes before theirs.
+    ...notes.filter(({ subject }) => subject?.kind !== "node"),
+    ...notes.filter(({ subject }) => subject?.kind === "node"),
+  ]).toSorted((a, b) => isBlocking(b) - isBlocking(a));
+  return byRootCause(shown);
+}

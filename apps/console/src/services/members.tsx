@@ -1,0 +1,61 @@
+/** The machines of a service, each with its state, role, unit and commands. */
+
+import { percent } from "@bulkhead/core/format";
+import { type Service } from "@bulkhead/core/services";
+import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
+import { Section } from "@bulkhead/ui/page.tsx";
+import { ActionButton } from "../actions/action-button.tsx";
+import { ActionLink } from "../actions/action-link.tsx";
+import { NodeLink } from "../node-link.tsx";
+import { logsPath } from "../paths.ts";
+import { MachineState } from "../states/machine-state.tsx";
+import { ruleAction, ruleBlockedBy } from "../wlbs/actions/rule-actions.ts";
+import { RestartButton, type ServiceProps } from "./service-commands.tsx";
+
+type Member = Service["nodes"][number];
+
+export function Members({ fleet, service, onCommand }: ServiceProps) {
+  const cluster = fleet.wlbs.find(({ name }) => name === service.cluster);
+  const rule = cluster?.rules.find(({ name }) => name === service.name);
+  const roleOf = ({ share, health }: Member): string => {
+    if (share === 0) return health === "works" ? "Failover target" : "Takes no clients";
+    return rule ? `Gets ${percent(share, 1)} of clients` : "Owner";
+  };
+  const commands = ({ node }: Member) => {
+    const host = cluster?.hosts.find((each) => each.node === node);
+    return (
+      <span className="inline-flex gap-1.5">
+        {cluster && rule && host ? (
+          <ActionButton
+            needs="operate"
+            size="sm"
+            blockedBy={ruleBlockedBy("drain", rule, host)}
+            onClick={() => onCommand({ tier: "wlbs", action: ruleAction("drain", { cluster, rule, host }) })}
+          >
+            Move clients away
+          </ActionButton>
+        ) : null}
+        {rule ? <RestartButton service={service} host={node} /> : null}
+        <ActionLink needs="operate" size="sm" href={logsPath(node, service.units?.[0])}>
+          Logs
+        </ActionLink>
+      </span>
+    );
+  };
+  const columns: Column<Member>[] = [
+    {
+      header: "Machine",
+      cell: ({ node }) => <NodeLink name={node} className="font-medium whitespace-nowrap" />,
+    },
+    { header: "State", cell: ({ node }) => <MachineState name={node} /> },
+    { header: "Role", className: "whitespace-nowrap", value: roleOf },
+    { header: "Unit", cell: () => service.units?.join(", ") || (rule ? "not named" : "run by Pacemaker") },
+    { header: "Details", value: ({ detail }) => detail },
+    { header: "", align: "right", cell: commands },
+  ];
+  return (
+    <Section title="Members">
+      <DataTable label="Members" columns={columns} rows={service.nodes} rowKey={({ node }) => node} />
+    </Section>
+  );
+}

@@ -1,0 +1,57 @@
+/** Move, Restart and Logs, at the top of a service's page. */
+
+import { type FleetSnapshot } from "@bulkhead/api";
+import { type Service } from "@bulkhead/core/services";
+import { useContext } from "react";
+import { ActionButton } from "../actions/action-button.tsx";
+import { ActionLink } from "../actions/action-link.tsx";
+import { OpenFixContext } from "../how-to-fix.tsx";
+import { CommandButton } from "../mscs/actions/command-controls.tsx";
+import { type PairAction } from "../mscs/actions/pair-action.ts";
+import { logsPath, mscsPath, wlbsViewPath } from "../paths.ts";
+import { type PendingCommand } from "../search/entry.ts";
+
+export interface ServiceProps {
+  fleet: FleetSnapshot;
+  service: Service;
+  onCommand: (command: PendingCommand) => void;
+}
+
+export function ServiceCommands({ fleet, service, onCommand }: ServiceProps) {
+  const { cluster, name, nodes, units } = service;
+  const pair = fleet.mscs.find((each) => each.name === cluster);
+  const onAction = (action: PairAction) => onCommand({ tier: "mscs", action });
+  const group = pair && { cluster: pair, onAction, object: { kind: "group", name } as const };
+  const main =
+    nodes.find(({ health }) => health === "fails") ?? nodes.find(({ share }) => share > 0) ?? nodes[0];
+  return (
+    <>
+      {group ? <CommandButton {...group} verb="move" /> : null}
+      {group ? <CommandButton {...group} verb="restart" /> : <RestartButton service={service} host={null} />}
+      <ActionLink needs="operate" href={logsPath(main?.node ?? "", units?.[0])}>
+        Logs
+      </ActionLink>
+      <ActionLink needs="see" href={pair ? mscsPath(cluster) : wlbsViewPath(cluster, "rules", name)}>
+        Diagnostics
+      </ActionLink>
+    </>
+  );
+}
+
+/** Restarts a port rule's unit on one host, or on all that fail. */
+export function RestartButton({ service, host }: { service: Service; host: string | null }) {
+  const open = useContext(OpenFixContext);
+  const { cluster, nodes, units: [unit] = [] } = service;
+  const hasTarget = host !== null || nodes.some(({ health }) => health === "fails");
+  const noTarget = hasTarget ? null : "No host is failing. Restart one host at a time, under Members.";
+  return (
+    <ActionButton
+      needs="operate"
+      size={host ? "sm" : undefined}
+      blockedBy={unit ? noTarget : "The port rule names no server unit. Add it to the fleet file."}
+      onClick={() => unit && open({ kind: "restartUnit", cluster, unit, host })}
+    >
+      Restart
+    </ActionButton>
+  );
+}

@@ -1,0 +1,108 @@
+/** What the fake agents of the lab's fleet report, when healthy and under each fault. */
+import type { ClusterView, GroupView } from "@bulkhead/core/mscs";
+import { sampleGroupView, sampleResourceView } from "@bulkhead/core/mscs/testing/sample";
+import { BUCKET_COUNT } from "@bulkhead/core/wlbs";
+import type { StatusReport } from "@bulkhead/protocol";
+import type { FakeAgent } from "./fake-agent.ts";
+import { memberView, mscsStatus, ruleView, wlbsStatus } from "./statuses.ts";
+
+interface Fault {
+  /** The hosts on which nginx is stopped. */
+  refusing?: string[];
+  stopped?: string;
+  poweredOff?: string;
+  fullDisk?: string;
+  pair?: Partial<ClusterView>;
+}
+
+const hosts = ["web-1", "web-2", "web-3"];
+
+function group(
+  name: "sql" | "queue",
+  owner: string | null,
+  state: "online" | "unknown" = "online",
+): GroupView {
+  const resources = ["disk", "ip", name === "sql" ? "db" : "broker"].map((resource) =>
+    sampleResourceView({ name: resource, owner, state }),
+  );
+  return sampleGroupView({ name, owner, state, resources });
+}
+
+const [sql, queue] = [group("sql", "db-1"), group("queue", "db-2")];
+const failedBroker = sampleResourceView({
+  name: "broker",
+  state: "failed",
+  owner: null,
+  failCount: 8,
+  lastFailure: "it exited with status 1",
+});
+const withFirstNode = (state: "down" | "unclean"): ClusterView["nodes"] => [
+  { name: "db-1", state, pause: null },
+  { name: "db-2", state: "up", pause: null },
+];
+
+const faults: Record<string, Fault> = {
+  "all-servers-stopped": { refusing: hosts },
+  "one-server-stopped": { refusing: ["web-2"] },
+  "host-lost": { poweredOff: "web-3" },
+  "host-stopped": { stopped: "web-2" },
+  "failed-over": {
+    poweredOff: "db-1",
+    pair: { nodes: withFirstNode("down"), groups: [group("sql", "db-2"), queue] },
+  },
+  "not-fenced": {
+    poweredOff: "db-1",
+    pair: { nodes: withFirstNode("unclean"), groups: [group("sql", null, "unknown"), queue] },
+  },
+  "group-failed": {
+    pair: { groups: [sql, { ...queue, state: "failed", owner: null, resources: [failedBroker] }] },
+  },
+  "witness-lost": {
+    poweredOff: "witness-1",
+    pair: { witnessVotes: false, witness: { votes: false, isTls: true, why: null } },
+  },
+  "disk-full": { fullDisk: "db-2" },
+  "maintenance-mode": { pair: { isMaintenance: true } },
+};
+
+function hostStatus(node: string, { refusing = [], stopped, poweredOff }: Fault): StatusReport {
+  const idOf = (host: string): number => hosts.indexOf(host) + 1;
+  const members = hosts.filter((host) => host !== stopped && host !== poweredOff);
+  const healthy = members.filter((host) => !refusing.includes(host));
+  const serving = healthy.length > 0 ? healthy : members;
+  const bucketsOf = (host: string): number =>
+    serving.includes(host) ? Math.floor((BUCKET_COUNT + serving.indexOf(host)) / serving.length) : 0;
+  const isRefusing = refusing.includes(node);
+  const listener = isRefusing ? "none" : "listening";
+  return wlbsStatus({
+    hostId: idOf(node),
+    isDefaultHost: node === "web-1",
+    state: node === stopped ? "stopped" : "converged",
+    members: members.map((host) => memberView(idOf(host))),
+    tables: [serving.map((host) => `${idOf(host)}x${bucketsOf(host)}`).join(), `1x${BUCKET_COUNT}`],
+    rules: [
+      ruleView({
+        listener,
+        ownedCount: bucketsOf(node),
+        health: isRefusing ? "failing" : "healthy",
+        healthText: isRefusing ? "connection refused" : null,
+      }),
+      ruleView({ name: "admin", listener, table: 1, ownedCount: node === "web-1" ? BUCKET_COUNT : 0 }),
+    ],
+  });
+}
+
+/** Replaces the previous fault. Any other name, such as "none", makes the fleet healthy. */
+export async function reportFault(agents: readonly FakeAgent[], name: string): Promise<void> {
+  const fault = faults[name] ?? {};
+  await agents.find((agent) => agent.name === fault.poweredOff)?.disconnect();
+  for (const agent of agents.filter((one) => one.name !== fault.poweredOff)) {
+    if (hosts.includes(agent.name)) agent.status = hostStatus(agent.name, fault);
+    if (agent.name.startsWith("db-"))
+      agent.status = mscsStatus(agent.name, { dc: "db-2", groups: [sql, queue], ...fault.pair });
+    agent.machine.lowDisks =
+      agent.name === fault.fullDisk ? [{ path: "/", lacks: "space", usedPercent: 100, isFull: true }] : [];
+    if (agent.isWelcome) agent.reportInventory();
+    else agent.connect();
+  }
+}

@@ -1,0 +1,142 @@
+/** For ten faults on fake agents, the first screen names the root cause once, with its action, and the other pages agree. */
+import { once } from "node:events";
+import { get } from "node:http";
+import { join } from "node:path";
+import { expect, type Page, test } from "@playwright/test";
+import { data } from "../src/system.ts";
+import { nodeRow, serviceRow } from "./rows.ts";
+import { hasLab, signIn } from "./session.ts";
+
+test.skip(hasLab, "needs the fake agents");
+
+interface Expected {
+  cause: RegExp;
+  action?: string;
+  /** A name and its state. */
+  service: [string, string];
+  machine: [string, string];
+}
+
+/** The faults are defined in the controller's `testing/fake-faults.ts`. */
+const faults: Record<string, Expected> = {
+  "all-servers-stopped": {
+    cause: /nginx.service (fails|is)/,
+    action: "Restart nginx.service",
+    service: ["web/http", "Down"],
+    machine: ["web-2", "Failing"],
+  },
+  "one-server-stopped": {
+    cause: /nginx.service (fails|is)/,
+    action: "Restart nginx.service on web-2",
+    service: ["web/http", "Degraded"],
+    machine: ["web-2", "Failing"],
+  },
+  "host-lost": {
+    cause: /web-3 is lost/,
+    service: ["web/http", "Degraded"],
+    machine: ["web-3", "Unreachable"],
+  },
+  "host-stopped": {
+    cause: /web-2 is stopped/,
+    action: "Start web-2",
+    service: ["web/http", "Up"],
+    machine: ["web-2", "In maintenance"],
+  },
+  "failed-over": {
+    cause: /db-1 is down/,
+    service: ["data/sql", "Degraded"],
+    machine: ["db-1", "Unreachable"],
+  },
+  "not-fenced": {
+    cause: /db-1 is lost: it must be fenced/,
+    action: "Confirm that db-1 is off",
+    service: ["data/sql", "Down"],
+    machine: ["db-1", "Unreachable"],
+  },
+  "group-failed": {
+    cause: /data\/queue is down: .*broker/,
+    action: "Clear the failures of queue",
+    service: ["data/queue", "Down"],
+    machine: ["db-1", "Serving"],
+  },
+  "witness-lost": {
+    cause: /witness-1 is not/,
+    service: ["data/sql", "Up"],
+    machine: ["witness-1", "Unreachable"],
+  },
+  "disk-full": { cause: /db-2 has no space left/, service: ["data/sql", "Up"], machine: ["db-2", "Failing"] },
+  "maintenance-mode": {
+    cause: /pair is in maintenance/,
+    action: "Exit maintenance mode",
+    service: ["data/sql", "Unknown"],
+    machine: ["db-1", "Serving"],
+  },
+};
+
+let page: Page;
+const problems: string[] = [];
+const whole = { ratio: 1 };
+
+const header = () => page.getByRole("region", { name: "Fleet state" });
+const cards = () => page.getByRole("region", { name: "Problems" }).locator(":scope > *");
+const report = (fault: string) =>
+  once(get({ socketPath: join(data, "fake-fleet.sock"), path: `/${fault}`, agent: false }), "close");
+
+async function follow(name: string, heading = name): Promise<void> {
+  await page
+    .getByRole("link", { name: new RegExp(`^${name}( (needs|warning|state)|$)`) })
+    .first()
+    .click();
+  await expect(page.getByRole("heading", { level: 1 })).toHaveText(heading);
+}
+
+test.beforeAll(async ({ browser }) => {
+  page = await signIn(browser, problems);
+});
+
+test.afterEach(async () => {
+  await report("none");
+  await follow("Overview");
+  await expect(header()).toContainText("All services are up");
+  expect(problems).toEqual([]);
+});
+
+test.afterAll(() => page.context().close());
+
+for (const [
+  fault,
+  {
+    cause,
+    action,
+    service: [id, state],
+    machine: [node, nodeState],
+  },
+] of Object.entries(faults))
+  test(`${fault}: one card on the first screen, and one state on every page`, async () => {
+    const machine = page.locator(`[data-machine="${node}"] [data-role]`);
+    await report(fault);
+    await expect(serviceRow(page, id).locator("[data-role]")).toHaveText(state);
+    await expect(machine).toHaveText(nodeState);
+    await expect(cards()).toHaveText([cause]);
+    await expect(cards()).toBeInViewport(whole);
+    await expect(page.getByRole("main").getByText(cause).filter({ visible: true })).toHaveCount(1);
+    if (action) await expect(cards().getByRole("button", { name: action, exact: true })).toBeEnabled();
+    for (const name of ["Front tier", "The wall", "Back tier"])
+      await expect(page.getByRole("region", { name })).toBeInViewport(whole);
+    await expect(header().locator("[data-role]")).not.toHaveAttribute("data-role", "ok");
+    await expect(page).toHaveTitle(/(down|problem) · /);
+
+    await follow("Machines");
+    await expect(machine).toHaveText(nodeState);
+    await follow("Services");
+    await expect(nodeRow(page, id).getByRole("cell").nth(1)).toHaveText(state);
+    for (const [link, heading] of [
+      [id, id],
+      ["Diagnostics", id.split("/")[0]],
+    ] as const) {
+      await follow(link, heading);
+      await expect(page.locator(`[data-service="${id}"] [data-role]`)).toHaveText(state);
+      await expect(cards()).toHaveText([cause]);
+      await expect(machine.filter({ hasNotText: nodeState })).toHaveCount(0);
+    }
+  });
