@@ -78,7 +78,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Node {{ $labels.node }} is not running the deployed policy.
-          description: See the console's Nodes page for the cause, then apply the fleet file again.
+          description: See the console's Machines page for the cause, then apply the fleet file again.
       - alert: BulkheadCertificateEnds
         expr: bulkhead_certificate_end_timestamp_seconds - time() < 14 * 86400
         labels: { severity: warning }
