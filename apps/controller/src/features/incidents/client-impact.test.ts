@@ -215,7 +215,7 @@ it("a clean failover is reported with its interruption, even if no report showed
   });
   await pass(31);
   const ended = await lastPage("data", "incident.end");
-  expect(ended.title).toBe("Resolved in data: db-1 failed. sql failed over to db-2 (3 s interruption).");
+  expect(ended.title).toBe("Resolved in data: db-1 failed. data/sql failed over to db-2 (3 s interruption).");
 });
 
 it("drained and paused nodes may reboot for 15 minutes, across a restart, but a service still alerts", async () => {
