@@ -5,7 +5,7 @@ import type { Command } from "commander";
 import { Failure } from "../failure.ts";
 import { loadNames } from "../fleet-names.ts";
 import { restartKinds } from "../name-arguments.ts";
-import { printReport } from "../output.ts";
+import { printReport, type ServicesAt } from "../output.ts";
 import type { Session } from "../session.ts";
 import { setExitCode } from "./wlbs/outcomes.ts";
 
@@ -39,7 +39,7 @@ export function addRestart(program: Command, session: Session): void {
 
 async function onlyUnit(session: Session, object: FleetObject): Promise<string> {
   const name = fullName(object);
-  const { services = [] } = await session.api().fleet.snapshot.query({ brief: true });
+  const { services = [] }: ServicesAt = await session.api().fleet.snapshot.query({ brief: true });
   const own = services.filter(({ id, cluster }) =>
     object.kind === "rule" ? id === name : cluster === object.cluster,
   );

@@ -6,18 +6,18 @@ import { portText } from "@bulkhead/core/fields";
 import { isAlert, isStateOf, problemsOf, worstFirst } from "@bulkhead/core/problems";
 import { serviceId } from "@bulkhead/core/services";
 import { placeLines } from "../../causes-text.ts";
-import { ago, isForPeople, machineWord, stateLines, table } from "../../output.ts";
+import { ago, isForPeople, machineWord, type ServicesAt, stateLines, table } from "../../output.ts";
 import { isTerminal } from "../../terminal.ts";
 
 export function queryText(cluster: WlbsSnapshot, fleet: FleetSnapshot): string {
   if (isForPeople(fleet)) return terminalText(cluster, fleet);
-  const { services = [], problems, at } = fleet;
+  const { services = [], at }: ServicesAt = fleet;
   const { name, state, vips, mode, hosts, rules, epoch } = cluster;
   const addresses = vips.map(({ address }) => address).join(", ");
   const rows = hosts.map((host) => hostRow(cluster, host, at));
   const [worst] = servicesIn(services, name);
   // The state already describes the worst service.
-  const others = problemsOf(problems, "wlbs", name).filter(
+  const others = problemsOf(fleet.problems, "wlbs", name).filter(
     (problem) => isAlert(problem) && !(worst && isStateOf(problem, worst)),
   );
   const errors = worstFirst(others).map(({ severity, message }) => `${severity}: ${message}`);
