@@ -39,8 +39,8 @@ export function addRestart(program: Command, session: Session): void {
 
 async function onlyUnit(session: Session, object: FleetObject): Promise<string> {
   const name = fullName(object);
-  const { services = [] }: ServicesAt = await session.api().fleet.snapshot.query({ brief: true });
-  const own = services.filter(({ id, cluster }) =>
+  const fleet: ServicesAt = await session.api().fleet.snapshot.query({ brief: true });
+  const own = (fleet.services ?? []).filter(({ id, cluster }) =>
     object.kind === "rule" ? id === name : cluster === object.cluster,
   );
   const [only, ...others] = new Set(own.flatMap(({ units = [] }) => units));

@@ -10,8 +10,11 @@ import { ago, isForPeople, machineWord, type ServicesAt, stateLines, table } fro
 import { isTerminal } from "../../terminal.ts";
 
 export function queryText(cluster: WlbsSnapshot, fleet: FleetSnapshot): string {
-  if (isForPeople(fleet)) return terminalText(cluster, fleet);
-  const { services = [], at }: ServicesAt = fleet;
+  return isForPeople(fleet) ? terminalText(cluster, fleet) : pipedText(cluster, fleet);
+}
+
+function pipedText(cluster: WlbsSnapshot, fleet: ServicesAt & Pick<FleetSnapshot, "problems">): string {
+  const { services = [], at } = fleet;
   const { name, state, vips, mode, hosts, rules, epoch } = cluster;
   const addresses = vips.map(({ address }) => address).join(", ");
   const rows = hosts.map((host) => hostRow(cluster, host, at));
