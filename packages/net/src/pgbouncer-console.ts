@@ -3,7 +3,7 @@ import { statSync } from "node:fs";
 import { Socket } from "node:net";
 import pg from "pg";
 
-export type ConsoleRow = Record<string, string | number | null>;
+type ConsoleRow = Record<string, string | number | null>;
 export type ConsoleQuery = (command: string) => Promise<ConsoleRow[]>;
 
 /** Briefly changes the user ID of all threads, so it needs a process of its own. The connection closes after `timeoutMs`. */

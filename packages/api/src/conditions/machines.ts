@@ -14,7 +14,7 @@ import { mscsNodeCondition } from "./mscs.ts";
 import { awaitsSwitch, wlbsHostCondition } from "./wlbs.ts";
 
 /** Worst first. */
-export const machineLabels = {
+const machineLabels = {
   failing: { role: "bad", word: "Failing" },
   unreachable: { role: "bad", word: "Unreachable" },
   maintenance: { role: "off", word: "In maintenance" },

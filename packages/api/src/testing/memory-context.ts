@@ -58,7 +58,7 @@ export function memoryContext(actor: Caller | null): MemoryContext {
 function fleetParts(
   context: MemoryContext,
   note: Note,
-): Pick<ApiContext, "fleet" | "history" | "nodes" | "wlbs" | "keepalivedSwitch" | "mscs"> {
+): Pick<ApiContext, "fleet" | "history" | "nodes" | "wlbs" | "keepalivedSwitch" | "units" | "mscs"> {
   return {
     history: {
       availability: async () => [],

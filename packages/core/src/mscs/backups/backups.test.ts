@@ -34,7 +34,7 @@ it.each([
     "1:0:FF",
     "the last backup is from a timeline that the database has left",
   ],
-])("checks the WAL: %s", (_, change, files, expected) => {
+])("checks the WAL: %s", (_, ...[change, files, expected]) => {
   const server = { segmentBytes: 2 ** 24, current: wal("1:1:2"), waiting: null, history: "", ...change };
   expect(
     walGap({ start: wal("1:0:FF"), stop: wal("1:0:FF") }, server, new Set(files.split(" ").map(wal))),
