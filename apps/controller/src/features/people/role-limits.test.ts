@@ -160,7 +160,7 @@ const requests = (): Record<string, [input: unknown, other: number, own?: number
   "nodes.get": [{ name: "DB-1" }, 404],
   "nodes.usage": [{ name: "DB-1" }, 404],
   "nodes.logs": [{ name: "DB-1" }, 404],
-  "nodes.restartUnit": [{ ...web, unit: "nginx" }, 403],
+  "nodes.restartUnit": [{ ...web, unit: "nginx" }, 403, 404],
   "wlbs.command": [{ ...web, host: "web-1", verb: "start" }, 403],
   "wlbs.ask": [web, 403],
   "wlbs.filter": [{ ...web, from: "192.0.2.1:4000", to: "10.77.0.100:80" }, 403],
