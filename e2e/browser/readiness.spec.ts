@@ -19,7 +19,7 @@ test("a risk is listed with its fix, and can be accepted with a reason", inLab, 
       .locator(":scope > li")
       .filter({ hasText: "bulkhead-agent.service does not start" });
   await page.goto("/readiness?name=web");
-  await expect(page.getByRole("list", { name: "Warnings" })).toContainText("Rule admin has no probe.");
+  await expect(page.getByRole("list", { name: "Warnings" })).toContainText("web/admin has no probe.");
   await setAgent("disable");
   await page.getByRole("button", { name: "Check again" }).click();
   await rowIn("Serious").locator("summary", { hasText: "web-2" }).click();

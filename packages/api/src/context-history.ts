@@ -51,7 +51,7 @@ export interface ServiceMetrics {
 }
 
 /** One value per step, or null if the machine reported nothing in it. Usage is in percent. */
-export interface MachineSeries {
+interface MachineSeries {
   host: string;
   cpu: (number | null)[];
   memory: (number | null)[];

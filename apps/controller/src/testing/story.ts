@@ -96,7 +96,7 @@ export function storyOn(rigNow: () => Rig): Story {
   return story;
 }
 
-export function reportHealthy(agents: ReadonlyMap<string, FakeAgent>): void {
+function reportHealthy(agents: ReadonlyMap<string, FakeAgent>): void {
   const hosts = ["web-1", "web-2", "web-3"];
   for (const [name, agent] of agents) {
     if (name.startsWith("db-")) agent.status = mscsStatus(name);

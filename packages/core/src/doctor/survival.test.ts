@@ -9,7 +9,7 @@ test.each([
   ["down", "works", undefined, "not-serving"],
   ["up", "works", { isProtected: false }, "unprotected"],
   ["up", "works", { isProtected: false, isUnknown: true }, "unknown"],
-] as const)("%s, with a second node that is %s, in pair %j: %s", (state, second, pair, expected) => {
+] as const)("%s, with a second node that is %s, in pair %j: %s", (...[state, second, pair, expected]) => {
   const nodes = (["works", second] as const).map((health) => ({
     node: health,
     health,

@@ -10,6 +10,6 @@ test.each([
   ["node.restart-unit-requested", "done", "wlbs-host", "Ada asked to restart nginx.service on x."],
   ["incident.begin", "failed", "wlbs", "An incident began in x."],
   ["mscs.move", "done", "group", "Ada moved data/x."],
-] as const)("%s, %s, is a sentence", (action, outcome, kind, text) => {
+] as const)("%s, %s, is a sentence", (...[action, outcome, kind, text]) => {
   expect(eventText({ at: 0, actor, action, outcome, object: { kind, name: "x" }, detail })).toBe(text);
 });
