@@ -187,7 +187,7 @@ const requests = (): Record<string, [input: unknown, other: number, own?: number
   "history.periods": [{ service: "web/http", from: 0 }, 404],
   "history.metrics": [{ service: "web/http", from: 0 }, 404],
   "history.outsideChecks": [{ service: "web/http" }, 404],
-  "history.usage": [{ name: "web-1", from: 0 }, 404],
+  "history.usage": [{ name: "DB-1", from: 0 }, 404],
   "history.markers": [{ service: "web/http", from: 0 }, 404],
   "intent.current": [{}, 200],
   "plans.create": [{ yaml: twoPairsYaml().split("  mail:")[0] }, 403],
