@@ -29,14 +29,14 @@ const setBackup = (settings: string) =>
 
 it("names no backup, a gap in the WAL, an unreachable repository, another database's stanza and an old backup", async () => {
   await protectedPair();
-  expect(await doctor()).toMatch(/^serious: sql has no known backup/);
+  expect(await doctor()).toMatch(/^serious: data\/sql has no known backup/);
   await setUpBackups(backupGuide(packagedVersion));
   // The WAL since the backup now spans two timelines.
   await cli(0, "move", "sql");
   const { primary } = await protectedPair();
   await sh(primary, "for n in 1 2 3; do runuser -u postgres -- pgbackrest --stanza=sql check; done");
   expect(await doctor()).toBe("");
-  expect(await cli(0, "status", "data/sql")).toContain("The last backup of sql finished at");
+  expect(await cli(0, "status", "data/sql")).toContain("The last backup of data/sql finished at");
 
   const segment = await sh(
     repository,
@@ -46,7 +46,7 @@ it("names no backup, a gap in the WAL, an unreachable repository, another databa
   expect(await problems()).toContain(segment);
 
   await sh(repository, "systemctl stop pgbackrest");
-  expect(await doctor()).toMatch(/^serious: The backup repository of sql is unreachable.*refused/);
+  expect(await doctor()).toMatch(/^serious: The backup repository of data\/sql is unreachable.*refused/);
 
   await sh(
     repository,

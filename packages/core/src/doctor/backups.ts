@@ -41,7 +41,7 @@ export function backupRisks(
     return [
       createRisk("no-backup", place, {
         service,
-        message: `${service} has no known backup, so one wrong command could lose its data on both nodes.`,
+        message: `${pair}/${service} has no known backup, so one wrong command could lose its data on both nodes.`,
         evidence: [
           "Its archive_command names no stanza of pgBackRest, and the fleet file names no other source.",
         ],
@@ -49,7 +49,7 @@ export function backupRisks(
       }),
     ];
   if (failure === null) return [];
-  const message = `The backup of ${service} was not checked.`;
+  const message = `The backup of ${pair}/${service} was not checked.`;
   return [
     createRisk("not-checked", place, {
       service,

@@ -82,6 +82,7 @@ function CommandForm({ cluster, action, onClose }: CommandDialogProps & { action
       onSend={() => command.mutate({ ...request, longTransactions })}
       onClose={onClose}
     >
+      {hasPools ? <p className="text-dense">Clients of PgBouncer stay connected, and only wait.</p> : null}
       <ErrorNotice error={warnings.error} />
       <PastDurations cluster={cluster} groups={action.groups} />
       {action.question ? <Forecast cluster={action.cluster} question={action.question} /> : null}

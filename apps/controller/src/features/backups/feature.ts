@@ -88,7 +88,13 @@ export function startBackups(
   }
 
   const stateOf = (entry: Entry | undefined): BackupState | null =>
-    entry?.report ? backupState(entry.group, entry.report, clock.nowMs()) : null;
+    entry?.report
+      ? backupState(
+          { ...entry.group, name: serviceId(entry.pair, entry.group.name) },
+          entry.report,
+          clock.nowMs(),
+        )
+      : null;
 
   return {
     tick() {
