@@ -107,7 +107,7 @@ export async function startModelController(
   };
   const failures = new Failures({ clock, log });
   const live = new LiveFleet(clock, feed);
-  const idle = { backlog: { add: nothing }, health: { problems: [] } };
+  const idle = { backlog: { add: nothing }, health: { problems: [], message: null } };
   const base = stub<Base>({ ...idle, db: forgetfulDatabase(), clock, log, feed, live, fleetCache, failures });
   const hub = new ModelHub(base, agents);
   const confirmations = new Confirmations({ ...base, hub });
@@ -123,7 +123,9 @@ export async function startModelController(
     }),
     people: {},
     secrets: { namedSecrets: { valuesOn: () => [] } },
-    serviceHistory: { periods: { around: async () => [] } },
+    serviceHistory: { periods: { around: async () => [], recorded: async () => new Map() } },
+    pools: { support: () => "no-pools" },
+    backups: { withBackups: (services: object) => services },
     deployments: { rollouts: { isBusy: () => false } },
     keyRotation: { rotations: { view: nothing } },
     agentUpdates: { updates: { view: nothing } },

@@ -14,7 +14,7 @@ const wal = (short: string): string =>
     : short;
 const moved = { current: wal("3:1:2"), history: "1\t1/A0\tno recovery target specified\n" };
 
-it.each([
+it.each<[string, object, string, string | null]>([
   ["across a log's end", {}, "1:0:FF 1:1:0 1:1:1", null],
   ["a missing segment", {}, "1:0:FF 1:1:1", `${wal("1:1:0")} is missing`],
   ["an archiver that discards", {}, "1:0:FF 1:1:0", `${wal("1:1:1")} is missing`],
