@@ -8,7 +8,6 @@ export * from "./adoption/kept-constraints.ts";
 export * from "./adoption/kept-meta.ts";
 export * from "./adoption/names.ts";
 export type * from "./adoption/report.ts";
-export * from "./backups/pgbackrest.ts";
 export type * from "./backups/report.ts";
 export * from "./backups/state.ts";
 export * from "./backups/wal.ts";

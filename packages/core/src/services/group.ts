@@ -19,6 +19,7 @@ import { established, nodeFinding, notReporting } from "./pair-node.ts";
 import { serversStatus } from "./servers.ts";
 import {
   type Interruption,
+  missedReportsMs,
   type NodeVerdict,
   type ServiceIdentity,
   type ServiceStatus,
@@ -54,9 +55,6 @@ const plannedCauses: readonly FailoverCause[] = [
 
 /** A stall is reported once it has been seen for 5 s, and is first seen about a second late. */
 const stallLagMs = 6_000;
-
-/** An owner that has missed two reports may be dead, although its peer still shows the group online. */
-export const missedReportsMs = 2_200;
 
 export function groupIdentity(
   { cluster }: Pick<MscsPolicy, "cluster">,

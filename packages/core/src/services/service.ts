@@ -2,6 +2,9 @@
 import type { Fix } from "../fixes/fix.ts";
 import type { BackupState } from "../mscs/index.ts";
 
+/** An owner that has missed two reports may be dead, although its peer still shows the group online. */
+export const missedReportsMs = 2_200;
+
 /** Worst first. */
 export const serviceStates = ["down", "degraded", "unknown", "off", "up"] as const;
 export type ServiceState = (typeof serviceStates)[number];

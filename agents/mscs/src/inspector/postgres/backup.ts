@@ -1,13 +1,14 @@
 /** Handles `mscs.backup`. It runs only pgBackRest, or the program in the node's signed policy. */
+
 import { errorText, escapeControls } from "@bulkhead/core/fleet";
 import {
   type BackupReport,
   groupPolicyOf,
-  lastBackupIn,
   type MscsPolicy,
   type WalPosition,
   walGap,
 } from "@bulkhead/core/mscs";
+import { lastBackupIn } from "@bulkhead/core/mscs/pgbackrest";
 import { type Execute, execute } from "@bulkhead/pacemaker";
 import type { CommandResult } from "@bulkhead/protocol";
 import { unsandboxed } from "../../outside-sandbox.ts";
