@@ -1,4 +1,4 @@
-/** What a session has changed in PgBouncer. It is written first, so that a restarted process can undo it. */
+/** Records a session's changes to PgBouncer before they are made, so that a restarted process can undo them. */
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { type ConsoleQuery, quoteName, withConsole } from "@bulkhead/net/pgbouncer-console";
 

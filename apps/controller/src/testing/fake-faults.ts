@@ -1,4 +1,4 @@
-/** What the fake agents of the lab's fleet report, when healthy and under each fault. */
+/** The fake agents' reports, when healthy and under each fault. */
 import type { ClusterView, GroupView } from "@bulkhead/core/mscs";
 import { sampleGroupView, sampleResourceView } from "@bulkhead/core/mscs/testing/sample";
 import { BUCKET_COUNT } from "@bulkhead/core/wlbs";

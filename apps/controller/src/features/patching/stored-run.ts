@@ -36,9 +36,9 @@ export interface StepData {
   machineId?: string;
   /** Null until the machine is taken. */
   progress: Progress | null;
-  /** What its commands have warned about. */
+  /** The warnings of the step's commands. */
   warnings?: string[];
-  /** Of its services and those that use them. Stored when the step ends. */
+  /** The interruptions of the machine's services and their users, stored when the step ends. */
   interruptions?: RecordedInterruption[];
   /** When the machine was taken. */
   takenAt?: number;
