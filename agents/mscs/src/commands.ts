@@ -17,6 +17,7 @@ import { readBackup } from "./inspector/postgres/backup.ts";
 import { testDevice } from "./inspector/test-device.ts";
 import type { Member } from "./member.ts";
 import type { Submission } from "./operations/command-runner.ts";
+import { holdDemotion } from "./operations/demotion-hold.ts";
 import { unsandboxed } from "./outside-sandbox.ts";
 import { handleDrift, handleWhatIf } from "./what-if.ts";
 
@@ -44,6 +45,8 @@ export async function handleMemberCommand(
         const stops = await member.commandRunner.handovers.get(args["id"] ?? "")?.hear(args);
         return { code: "ok", message: "", data: stops ?? null };
       }
+      case "mscs.holdDemotion":
+        return await holdDemotion(member.active.policy, args);
       case "mscs.awaitWrites":
         return await awaitWrites(member.active.policy, args);
       case "mscs.backup":

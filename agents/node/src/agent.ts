@@ -76,6 +76,7 @@ const unreportedVerbs: readonly CommandVerb[] = [
   "outside.check",
   "node.usage",
   "node.pools",
+  "mscs.holdDemotion",
   "mscs.awaitWrites",
 ];
 

@@ -6,23 +6,33 @@ import { withPgbench } from "../planned/clients.ts";
 import { outputOf } from "../system.ts";
 import { restRows } from "./at-rest.ts";
 import { type BenchContext, type MscsBenchmark, measureAlternating, ratio, rowOf } from "./measure.ts";
-import { type BenchPair, ourReplicated, plannedMove } from "./pairs.ts";
+import { ourReplicated, plannedMove } from "./pairs.ts";
 import { patroniAddress, setUpPatroni, tightestPatroni } from "./patroni.ts";
 
 const figure = "replicated";
 
-/** Clients of PgBouncer see the pause, and direct ones the switchover. */
+/** The longest wait of a client of PgBouncer in one move, in seconds. */
+async function pauseSeconds(): Promise<number> {
+  await ourReplicated.restore();
+  const owner = await ourReplicated.owner();
+  const to = ourReplicated.nodes.find((node) => node !== owner) ?? "";
+  const { errors, longestMs } = await withPgbench(() => ourReplicated.move(to));
+  if (errors.length > 0) throw new Error(errors.join("\n"));
+  return longestMs / 1000;
+}
+
+/** Every move has one kind of client, as Patroni's has. */
 async function switchoverRows(context: BenchContext): Promise<Row[]> {
+  const [ours = [], theirs = []] = await measureAlternating(
+    [ourReplicated, tightestPatroni],
+    context,
+    plannedMove,
+  );
   const pauses: number[] = [];
-  const pooled: BenchPair = {
-    ...ourReplicated,
-    async move(to) {
-      const { errors, longestMs } = await withPgbench(() => ourReplicated.move(to));
-      if (errors.length > 0) throw new Error(errors.join("\n"));
-      pauses.push(longestMs / 1000);
-    },
-  };
-  const [ours = [], theirs = []] = await measureAlternating([pooled, tightestPatroni], context, plannedMove);
+  for (let round = 1; round <= context.rounds; round += 1) {
+    pauses.push(await pauseSeconds());
+    context.log(`round ${round}: a pause of ${pauses.at(-1)?.toFixed(2)} s`);
+  }
   const label = { figure, what: "switchover", note: "", baseline: tightestPatroni.name };
   return [
     rowOf(label, [ours, theirs], ratio({ goal: 0.4, limit: 1 })),

@@ -9,14 +9,18 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vites
 import { cli } from "../cli.ts";
 import {
   applyEdited,
+  deploy,
   groupOwner,
   hosts,
   pair,
   steadyTraffic,
   waitForHealthyPair,
   waitUntilQuiet,
+  webHosts,
 } from "../fleet.ts";
 import { OwnSystem } from "../own-system.ts";
+import { isPaused, withoutSiteErrors, withPgbench } from "../planned/clients.ts";
+import { longTransaction, soon } from "../planned/long-transaction.ts";
 import { bulkhead, data, lab, mutate, query, until } from "../system.ts";
 import { blockPort, unblock, waitUntilChecked } from "../truth/path-faults.ts";
 import { withClients } from "./clients.ts";
@@ -82,6 +86,30 @@ describe("a drill", () => {
     expect(await cli(0, "status", "data/sql")).toMatch(
       /last proven on \d{4}-\d\d-\d\d. Its configuration is unchanged/,
     );
+  });
+
+  it("costs the site no request if it is gentle", async () => {
+    await withoutSiteErrors(() => cli(0, "drill", "--yes"));
+    expect((await lastReport()).steps).toHaveLength(5);
+  });
+
+  it("ends a pause of PgBouncer at its deadline if the controller is killed", async () => {
+    const [usual, short] = ["pgbouncer: true", "pgbouncer: { finishS: 6, maxPauseS: 7 }"];
+    await deploy((yaml) => yaml.replace(usual, short));
+    const { finish } = await longTransaction("web-1");
+    const { errors, longestMs } = await withPgbench(async () => {
+      const moving = bulkhead("move", "sql");
+      await expect.poll(() => isPaused("web-3"), soon).toBe(true);
+      await system.killController();
+      for (const host of webHosts) await expect.poll(() => isPaused(host), soon).toBe(false);
+      await system.startController();
+      await moving;
+    });
+    console.log(`The longest pause was ${longestMs} ms.`);
+    expect([errors, await finish()]).toEqual([[], 0]);
+    expect(longestMs).toBeLessThan(8_000);
+    await waitUntilQuiet();
+    await deploy((yaml) => yaml.replace(short, usual));
   });
 
   it("returns the host when it is canceled", async () => {

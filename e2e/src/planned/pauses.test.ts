@@ -7,25 +7,13 @@ import { protectedPair, sh, sql } from "../replicated/pair.ts";
 import { resetLab } from "../reset.ts";
 import { bulkhead, inNode, lab } from "../system.ts";
 import { askPooler, isPaused, pooled, withPgbench } from "./clients.ts";
-
-const soon = { timeout: 60_000, interval: 100 };
+import { longTransaction, soon } from "./long-transaction.ts";
 
 beforeEach(async () => {
   await resetLab();
   await steadyTraffic("stop");
   await protectedPair();
 });
-
-/** It stays open until `finish`, which resolves with the exit code of psql. */
-async function longTransaction(host: string): Promise<{ finish(): Promise<number | null> }> {
-  await sh(host, "rm -f /tmp/commit");
-  const script = "BEGIN; SELECT 1;\n\\! until [ -e /tmp/commit ]; do sleep 0.2; done\nCOMMIT;";
-  const run = inNode(host, ["psql", "-v", "ON_ERROR_STOP=1", `${pooled} application_name=report`], script);
-  const state =
-    "SELECT count(*) FROM pg_stat_activity WHERE state = 'idle in transaction' AND application_name = 'report'";
-  await expect.poll(async () => sql((await owner()) ?? "", state), soon).toBe("1");
-  return { finish: () => sh(host, "touch /tmp/commit").then(async () => (await run).code) };
-}
 
 it("fails no transaction in a restart, a drain and a failback", async () => {
   const { errors } = await withPgbench(async () => {
@@ -63,6 +51,65 @@ it("names a long transaction, and gives up, waits or proceeds", async () => {
     expect(await second.finish()).not.toBe(0);
   });
   expect(errors).toEqual([]);
+});
+
+it("keeps serving while it waits for a transaction that began after the trial pause, but not forever", async () => {
+  async function moveIntoTransaction() {
+    const { primary } = await protectedPair();
+    // The demotion then waits in its checkpoint, which comes just before the pause.
+    await sh(primary, "pkill -STOP -f '^postgres: .*checkpointer'");
+    const moving = cli(0, "move", "sql");
+    const checkpoints = "SELECT count(*) FROM pg_stat_activity WHERE query = 'CHECKPOINT'";
+    await expect.poll(() => sql(primary, checkpoints), soon).toBe("1");
+    const { finish } = await longTransaction("web-2", primary);
+    await sh(primary, "pkill -CONT -f '^postgres: .*checkpointer'");
+    return { moving, finish };
+  }
+  const { errors } = await withPgbench(async () => {
+    const first = await moveIntoTransaction();
+    for (const expected of [true, false]) await expect.poll(() => isPaused("web-2"), soon).toBe(expected);
+    expect(await first.finish()).toBe(0);
+    expect(await first.moving).toMatch(/Waiting for a long transaction .*application report/);
+    const second = await moveIntoTransaction();
+    await expect
+      .poll(async () => JSON.stringify(await snapshot()), soon)
+      .toContain("transaction before it stops");
+    expect(await second.moving).toMatch(
+      /Could not wait any longer for a long transaction .*application report/,
+    );
+    expect(await second.finish()).not.toBe(0);
+  });
+  expect(errors).toEqual([]);
+  expect(await cli(0, "availability", "data/sql")).toMatch(
+    / 1\d s +degraded +it is waiting for a long transaction/,
+  );
+});
+
+it("copes with a wildcard, new connections, a minimum pool and reloads, and leaves other databases alone", async () => {
+  const file = "/etc/pgbouncer/pgbouncer.ini";
+  await sh(
+    "web-1",
+    `sed -i.saved -e 's/^shop *=.*/* = host=10.77.0.50 user=shop\\nheld = host=10.77.0.50\\nother = host=127.0.0.1/' \\
+      -e '/^.pgbouncer.$/a min_pool_size = 2' ${file} && systemctl restart pgbouncer`,
+  );
+  onTestFinished(() =>
+    sh("web-1", `mv ${file}.saved ${file}; systemctl restart pgbouncer`).then(() => undefined),
+  );
+  await askPooler("web-1", "PAUSE held");
+  await sh("web-1", "rm -f /tmp/enough");
+  const newcomers = sh(
+    "web-1",
+    `for i in $(seq 1000); do [ -e /tmp/enough ] && break
+      psql -XAt '${pooled}' -c 'SELECT 1' & pkill -HUP -x pgbouncer; sleep 0.3; done 2>&1 | sort -u`,
+  );
+  const { errors } = await withPgbench(async () => {
+    for (let move = 0; move < 3; move += 1)
+      expect(await cli(0, "move", "sql")).toMatch(/already paused held.*was paused for [\d.]+ s on web-1/s);
+  }).finally(() => sh("web-1", "touch /tmp/enough"));
+  expect([errors, (await newcomers).trim()]).toEqual([[], "1"]);
+  expect(await askPooler("web-1", "SHOW DATABASES")).toMatch(/^held\|.*\|1\|0$/m);
+  const log = await sh("web-1", "journalctl -u pgbouncer -o cat | grep PAUSE");
+  expect([log.includes("'shop'"), log.includes("'other'")]).toEqual([true, false]);
 });
 
 it("leaves the node in service when a job gives up", async () => {

@@ -26,7 +26,7 @@ export const nodeSurvey = "node survey";
 export const keepalivedSwitch = "the switch from keepalived";
 /** The command `outside.check`. */
 export const outsideChecks = "outside checks";
-/** The commands `node.pools`, `mscs.handover` and `mscs.awaitWrites`. */
+/** The commands `node.pools`, `mscs.handover`, `mscs.holdDemotion` and `mscs.awaitWrites`. */
 export const poolPauses = "pauses of PgBouncer";
 /** The command `mscs.backup`. */
 export const backupChecks = "backup checks";

@@ -15,6 +15,7 @@ const pairVerbs = [
   "mscs.wiring",
   "mscs.rejoin",
   "mscs.handover",
+  "mscs.holdDemotion",
   "mscs.awaitWrites",
   "mscs.backup",
 ] as const;
@@ -41,7 +42,8 @@ const patchVerbs = ["patch.check", "patch.start", "patch.status", "patch.reboot"
  *   `patch.crash` is `patch.reboot` without a shutdown.
  * - `node.pools`, `mscs.handover` and `mscs.awaitWrites`: only for agents that support `poolPauses`. The first takes a `PoolRequest` as JSON
  *   in `request`. The second steers the operation `id`, if its order had `handover`: see `handover.ts` in `agents/mscs`. The third
- *   returns once the PostgreSQL of `group` accepts writes on that node, or after `limitMs`.
+ *   returns once the PostgreSQL of `group` accepts writes on that node, or after `limitMs`. `mscs.holdDemotion` comes with them: see
+ *   `demotion-hold.ts` in `agents/mscs`.
  * - `mscs.backup`: returns the `BackupReport` of a `group` that runs on the node. Only for agents that support `backupChecks`.
  * - `keepalived.*`: only for agents that understand `keepalivedSwitch`. `keepalived.inspect` takes `ask`, a list of addresses to
  *   send ARP requests for, separated by spaces. `keepalived.switch` takes `step`. See `keepalived.ts`.

@@ -35,3 +35,15 @@ take_request() {
 remove_request() {
   timeout 5 attrd_updater --private --name "bulkhead-request-$instance" --delete >/dev/null 2>&1
 }
+
+# In planned work, the server keeps serving until the agent has had PgBouncer paused (src/operations/demotion-hold.ts).
+await_pause() {
+  wanted=/run/bulkhead/hold-demotion-$instance
+  { read -r hold_seconds <"$wanted" && true >"$wanted"; } 2>/dev/null || return 0
+  start_timer
+  while [ -e "$wanted" ]; do
+    read_timer
+    [ "$elapsed" -lt "$hold_seconds" ] || { rm -f "$wanted"; return 0; }
+    sleep 0.01
+  done
+}

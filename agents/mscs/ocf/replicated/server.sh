@@ -136,6 +136,7 @@ end_read_only_sessions() {
 stop_server() {
   if [ "$role" = primary ]; then
     [ "$server" != writable ] || [ -e "$state/since-silent" ] || [ -n "$disk_fault" ] || checkpoint 2>/dev/null
+    [ "$server" != writable ] || [ -n "$disk_fault" ] || await_pause
     for address in $own_addresses; do hold_if_closed "$address"; done
   fi
   forget launched layout raised

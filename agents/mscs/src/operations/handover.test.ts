@@ -2,7 +2,7 @@ import { systemClock } from "@bulkhead/runtime";
 import { expect, it } from "vitest";
 import { Handover } from "./handover.ts";
 
-const stops = [{ group: "sql", to: "db-2" }];
+const stops = [{ group: "sql", from: "db-1", to: "db-2" }];
 
 it("holds each step until the controller answers, and keeps its notes", async () => {
   const handover = new Handover(systemClock, () => {});

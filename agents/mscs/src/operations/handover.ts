@@ -1,5 +1,5 @@
 /** Holds an operation between its checks and the step that stops a group, so that the controller can pause the group's clients. */
-import type { GroupMove } from "@bulkhead/core/mscs";
+import type { GroupStop } from "@bulkhead/core/pools";
 import type { Clock } from "@bulkhead/runtime";
 
 /** Until the controller names a time of its own. */
@@ -10,8 +10,9 @@ export class Handover {
   notes = "";
   readonly #clock: Clock;
   readonly #onWait: (text: string) => void;
-  #stops = Promise.withResolvers<GroupMove[] | null>();
+  #stops = Promise.withResolvers<GroupStop[] | null>();
   #verdict = Promise.withResolvers<string | null>();
+  #isHolding = false;
   #cancelTimer = (): void => {};
 
   constructor(clock: Clock, onWait: (text: string) => void) {
@@ -20,8 +21,9 @@ export class Handover {
   }
 
   /** Resolves to why the groups must not stop, or to null. After the last step, pass null: the controller then adds its notes. */
-  async reach(stops: GroupMove[] | null): Promise<string | null> {
+  async reach(stops: GroupStop[] | null): Promise<string | null> {
     this.#verdict = Promise.withResolvers();
+    this.#isHolding = true;
     this.#stops.resolve(stops);
     this.#expireIn(usualLimitMs);
     const objection = await this.#verdict.promise;
@@ -35,9 +37,9 @@ export class Handover {
   }
 
   /** `say` is `next`, `wait`, `go` or `stop`. All but `wait` resolve with the next argument of `reach`. */
-  async hear({ say, text = "", limitMs }: Record<string, string>): Promise<GroupMove[] | null> {
+  async hear({ say, text = "", limitMs }: Record<string, string>): Promise<GroupStop[] | null> {
     if (say === "wait") {
-      this.#expireIn(Number(limitMs));
+      if (this.#isHolding) this.#expireIn(Number(limitMs));
       if (text !== "") this.#onWait(text);
       return null;
     }
@@ -47,6 +49,7 @@ export class Handover {
   }
 
   #decide(objection: string | null): void {
+    this.#isHolding = false;
     this.#stops = Promise.withResolvers();
     this.#verdict.resolve(objection);
   }

@@ -1,19 +1,14 @@
 /** The plan for a command: its steps, and the cleanup that must always run. */
-import type {
-  CibModel,
-  ClusterView,
-  CommandProgress,
-  GroupMove,
-  MscsPolicy,
-  PairCommand,
-} from "@bulkhead/core/mscs";
+
+import type { CibModel, ClusterView, CommandProgress, MscsPolicy, PairCommand } from "@bulkhead/core/mscs";
+import type { GroupStop } from "@bulkhead/core/pools";
 import type { PacemakerActions } from "@bulkhead/pacemaker";
 
 export interface OperationStep {
   /** The description shown to the admin. */
   text: string;
   /** The groups whose open connections it closes, and where each runs afterward. */
-  stops?: GroupMove[];
+  stops?: GroupStop[];
   begin(): Promise<void>;
   /** Polled until it reports done. Without it, the step is done as soon as `begin` resolves. */
   progress?(view: ClusterView): CommandProgress | Promise<CommandProgress>;

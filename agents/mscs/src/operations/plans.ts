@@ -1,4 +1,5 @@
 /** Builds the plan for each command: the Pacemaker actions to run, and the conditions to wait for. */
+
 import { formatList } from "@bulkhead/core/fleet";
 import {
   type ClusterView,
@@ -39,6 +40,7 @@ import {
   tiedGroups,
   withDependencies,
 } from "@bulkhead/core/mscs";
+import type { GroupStop } from "@bulkhead/core/pools";
 import type { OperationPlan, OperationStep, OperationTools, PlanInput } from "./plan.ts";
 import { restartChecks, takeoverChecks } from "./replica-checks.ts";
 
@@ -130,12 +132,14 @@ function moveStep({ tools, command, before, deadlineAt }: PlanInput, move: Group
   };
 }
 
-function leaving(before: ClusterView, moves: readonly GroupMove[]): GroupMove[] {
-  return moves.filter(({ group, to }) => (groupViewOf(before, group)?.owner ?? to) !== to);
+function leaving(before: ClusterView, moves: readonly GroupMove[]): GroupStop[] {
+  return moves
+    .map(({ group, to }) => ({ group, from: groupViewOf(before, group)?.owner ?? to, to }))
+    .filter(({ from, to }) => from !== to);
 }
 
 /** The restart of another resource leaves a database's clients connected. */
-function restarting(input: PlanInput): GroupMove[] {
+function restarting(input: PlanInput): GroupStop[] {
   const { group: own, resource } = namesOf(input.command);
   const servers = postgresResources(input.tools.policy).filter(({ group }) => group.name === own);
   const isSpared =
@@ -144,7 +148,7 @@ function restarting(input: PlanInput): GroupMove[] {
     !servers.some((one) => withDependencies(one.group, one.resource.name).includes(resource));
   return [...(isSpared ? [] : [own]), ...runningDependents(input)].flatMap((group) => {
     const to = groupViewOf(input.before, group)?.owner;
-    return to ? { group, to } : [];
+    return to ? { group, from: to, to } : [];
   });
 }
 

@@ -31,6 +31,7 @@ export const poolReport = z.object({
 });
 export type PoolReport = z.infer<typeof poolReport>;
 
-/** The groups that an operation is about to stop, and where each will run. Null once it has no more steps. */
-export const handoverStops = rows(z.object({ group: name, to: name })).nullable();
+/** The groups that an operation is about to stop, with their present and next nodes. Null once it has no more steps. */
+export const handoverStops = rows(z.object({ group: name, from: name, to: name })).nullable();
 export type HandoverStops = z.infer<typeof handoverStops>;
+export type GroupStop = NonNullable<HandoverStops>[number];

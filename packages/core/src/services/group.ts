@@ -39,6 +39,8 @@ export interface PairEvidence {
   isOperationRunning: boolean;
   /** The groups in which a `restart` command is in progress. */
   restarting?: readonly string[];
+  /** The IDs of the services whose demotion waits for a long transaction. */
+  waiting?: ReadonlySet<string>;
 }
 
 type Pair = Pick<MscsPolicy, "cluster" | "tokenMs" | "groups">;
@@ -159,7 +161,7 @@ function statusOf(facts: Facts, seen: GroupView | undefined): ServiceStatus {
     return servingStatus(facts, seen);
   return (
     partialStatus(facts, seen, missing) ??
-    withRestart(facts, seen, outageStatus(facts, { view, seen, missing }))
+    withWait(facts, withRestart(facts, seen, outageStatus(facts, { view, seen, missing })))
   );
 }
 
@@ -251,6 +253,15 @@ interface Outage {
   seen: GroupView;
   /** The established resources that are not online. */
   missing: ResourceView[];
+}
+
+/** Pacemaker reports a demotion from its start, although the primary serves until its clients are paused. */
+function withWait({ pair, group, evidence }: Facts, status: ServiceStatus): ServiceStatus {
+  return status.cause === "transition" &&
+    status.isPlanned &&
+    evidence.waiting?.has(serviceId(pair, group.name))
+    ? { ...atRisk("transition", "it is waiting for a long transaction before it stops"), isPlanned: true }
+    : status;
 }
 
 /** A restart takes the group offline for a moment, but nobody wants it off. */

@@ -11,7 +11,7 @@ export interface PoolsFeature extends Feature {
   /** Whether an operation of this pair on this node can pause the pools. */
   support(pair: string, node: string): "no-pools" | "old-agent" | "ready";
   /** Call it right after the command is sent. */
-  accompany(pair: string, operation: Omit<Operation, "poolersOf">): PausedOperation;
+  accompany(pair: string, operation: Omit<Operation, "poolersOf" | "setWaiting">): PausedOperation;
   /** Reads the pools on the machines of a cluster or pair. */
   inspect(cluster: string): Promise<PoolAnswer[]>;
 }
@@ -53,6 +53,7 @@ export function startPools(
     accompany(pair, operation) {
       const paused = new PausedOperation(options, {
         ...operation,
+        setWaiting: (group, isWaiting) => services.monitor.setWaiting(serviceId(pair, group), isWaiting),
         poolersOf: (groups) => poolers((id) => groups.some((group) => serviceId(pair, group) === id)),
       });
       running.set(operation.id, pair);

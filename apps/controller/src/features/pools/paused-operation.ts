@@ -2,6 +2,8 @@
 import type { LongTransactionChoice } from "@bulkhead/core/fleet";
 import {
   canPause,
+  demotionHoldS,
+  type GroupStop,
   type HandoverStops,
   longTransactions,
   type PoolAnswer,
@@ -21,6 +23,7 @@ export interface Operation {
   /** How long it may wait for long transactions. */
   patienceMs: number;
   poolersOf(groups: string[]): Pooler[];
+  setWaiting(group: string, isWaiting: boolean): void;
 }
 
 interface Objection {
@@ -29,13 +32,22 @@ interface Objection {
   isFinal: boolean;
 }
 
-type Stops = NonNullable<HandoverStops>;
+interface Pause {
+  pools: PoolAnswer[];
+  hasMetLong: boolean;
+  /** With one, the pools are not paused. */
+  objection?: Objection;
+}
 
 /** The node answers when the operation's step ends, at the latest at its deadline. */
 const answerTimeoutMs = 86_400_000;
 const watchEveryMs = 500;
+/** A session without requests exits, and other groups can take long to stop. */
+const keepOpenMs = 15_000;
 /** A busy client can look like one long transaction, so only another pause can tell. */
 const pauseAgainMs = 15_000;
+/** The last pause must begin while the demotion still waits, even if a machine is slow to answer. */
+const latePatienceMs = demotionHoldS * 1000 - stepTimeoutMs - 2_000;
 
 export class PausedOperation {
   readonly notes: string[] = [];
@@ -61,61 +73,105 @@ export class PausedOperation {
     }
   }
 
-  async #accompany(stops: Stops): Promise<HandoverStops | undefined> {
-    const sessions = new PoolSessions(
-      this.#options,
-      this.#operation.poolersOf(stops.map(({ group }) => group)),
-    );
+  async #accompany(stops: GroupStop[]): Promise<HandoverStops | undefined> {
+    const { poolersOf, choice } = this.#operation;
+    const poolers = poolersOf(stops.map(({ group }) => group));
+    const pooled = stops.filter(({ group }) => poolersOf([group]).length > 0);
+    const sessions = new PoolSessions(this.#options, poolers);
+    // A demotion cannot be canceled.
+    const mayGiveUp = poolers.some(({ settings }) => (choice ?? settings.longTransactions) === "give-up");
+    const held = pooled.length === 1 && !mayGiveUp ? pooled[0] : undefined;
     let next: Promise<HandoverStops | undefined>;
     try {
       this.#hold([]);
-      const paused = await this.#pause(sessions, await sessions.send("open"));
-      if ("text" in paused) {
-        this.#decision.resolve(paused);
-        return await this.#say("stop", { text: paused.text });
-      }
-      this.#decision.resolve(null);
-      const limitMs = Math.max(0, ...paused.map(({ pooler }) => pooler.settings.maxPauseS * 1000));
-      const writable = paused.length === 0 ? Promise.resolve(true) : this.#awaitWrites(stops, limitMs);
+      const [opened, isHeld] = await Promise.all([sessions.send("open"), this.#holdDemotion(held, "set")]);
+      this.notes.push(...unpausedNotes(opened));
+      let pause = await this.#pause(sessions, opened.filter(canPause));
+      this.#decision.resolve(pause.objection ?? null);
+      if (pause.objection) return await this.#say("stop", { text: pause.objection.text });
+      // Without long transactions, that was only a trial: clients are served again while Pacemaker prepares.
+      const isLate = isHeld && !pause.hasMetLong;
+      if (isLate) await sessions.send("release", pause.pools);
       next = this.#go();
       // If the operation's agent dies, Pacemaker still finishes the move.
-      await anyTrue([writable, next.then((answer) => answer !== undefined)]);
-      this.notes.push(...resumedNotes(await sessions.send("resume", paused)));
+      const isOver = next.then((answer) => answer !== undefined);
+      const keepOpen = (): void => void sessions.send("watch", pause.pools);
+      if (isLate && !(await this.#awaitDemotion(held, isOver, keepOpen))) {
+        this.notes.push("PgBouncer was not paused, because no demotion waited for it.");
+        return await next;
+      }
+      const writable = this.#awaitWrites(pooled, pause.pools);
+      if (isLate) pause = await this.#pause(sessions, pause.pools, held);
+      void this.#holdDemotion(held, "release");
+      await anyTrue([writable, isOver]);
+      this.notes.push(...resumedNotes(await sessions.send("resume", pause.pools)));
     } finally {
+      void this.#holdDemotion(held, "release");
       void sessions.send("close");
     }
     return await next;
   }
 
-  async #pause(sessions: PoolSessions, opened: readonly PoolAnswer[]): Promise<PoolAnswer[] | Objection> {
+  /** Once a `demotion` has begun, there can be no objection. */
+  async #pause(sessions: PoolSessions, opened: PoolAnswer[], demotion?: GroupStop): Promise<Pause> {
     const { clock } = this.#options;
-    const endsAt = clock.monotonicMs() + this.#operation.patienceMs;
-    const notes = unpausedNotes(opened);
-    for (let pools = opened.filter(canPause); ; ) {
-      this.#hold(pools);
+    const endsAt = clock.monotonicMs() + (demotion ? latePatienceMs : this.#operation.patienceMs);
+    for (let pools = opened, hasMetLong = false; ; ) {
+      if (!demotion) this.#hold(pools);
       const answers = await sessions.send("pause", pools);
       const failed = answers.filter(({ report }) => !report);
       // Its pause may still take effect.
       void sessions.send("close", failed);
-      notes.push(...unpausedNotes(failed));
+      this.notes.push(...unpausedNotes(failed));
       pools = answers.filter(canPause);
       const long = longTransactions(pools, this.#operation.choice);
-      if (long === null || long.choice === "proceed") {
-        this.notes.push(...notes, ...(long ? [`Did not wait for ${long.text}.`] : []));
-        return pools;
+      if (long === null) return { pools, hasMetLong };
+      hasMetLong = true;
+      if (long.choice === "proceed" || (demotion && clock.monotonicMs() >= endsAt)) {
+        this.notes.push(
+          `${long.choice === "proceed" ? "Did not wait" : "Could not wait any longer"} for ${long.text}.`,
+        );
+        return { pools, hasMetLong };
       }
       await sessions.send("release", pools);
       const isFinal = long.choice === "give-up";
       if (!isFinal) {
         this.#hold(pools, `Waiting for ${long.text}`);
+        if (demotion) this.#operation.setWaiting(demotion.group, true);
         await this.#watch(sessions, pools, Math.min(endsAt, clock.monotonicMs() + pauseAgainMs));
+        if (demotion) this.#operation.setWaiting(demotion.group, false);
       }
-      if (isFinal || clock.monotonicMs() >= endsAt)
-        return {
-          isFinal,
-          text: `Nothing was stopped, because of ${long.text}. Try again later, or let long transactions fail with the choice "proceed"`,
-        };
+      const text = `Nothing was stopped, because of ${long.text}. Try again later, or let long transactions fail with the choice "proceed"`;
+      if (!demotion && (isFinal || clock.monotonicMs() >= endsAt))
+        return { pools, hasMetLong, objection: { isFinal, text } };
     }
+  }
+
+  async #holdDemotion(stop: GroupStop | undefined, step: "set" | "await" | "release"): Promise<boolean> {
+    if (!stop || !canPausePools(this.#options, stop.from)) return false;
+    const { code } = await this.#options.hub.command({
+      node: stop.from,
+      verb: "mscs.holdDemotion",
+      args: { group: stop.group, step },
+      timeoutMs: step === "await" ? answerTimeoutMs : stepTimeoutMs,
+    });
+    return code === "ok";
+  }
+
+  /** False if the step is over first. If the primary's agent is lost, the pause is due at once. */
+  async #awaitDemotion(
+    stop: GroupStop | undefined,
+    isOver: Promise<boolean>,
+    keepOpen: () => void,
+  ): Promise<boolean> {
+    const isDue = this.#holdDemotion(stop, "await").then(() => true);
+    const result = Promise.race([isDue, isOver.then((is) => (is ? false : isDue))]);
+    while ((await Promise.race([result, this.#sleep(keepOpenMs)])) === undefined) keepOpen();
+    return await result;
+  }
+
+  #sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => void this.#options.clock.after(ms, resolve));
   }
 
   /** Clients are served meanwhile. */
@@ -123,15 +179,16 @@ export class PausedOperation {
     const { clock } = this.#options;
     const isBusy = ({ report }: PoolAnswer): boolean => Boolean(report?.transactions?.length);
     for (let busy = pools.filter(isBusy); busy.length > 0 && clock.monotonicMs() < endsAt; ) {
-      await new Promise<void>((resolve) => void clock.after(watchEveryMs, resolve));
+      await this.#sleep(watchEveryMs);
       this.#hold(pools);
       busy = (await sessions.send("watch", busy)).filter(isBusy);
     }
   }
 
-  async #awaitWrites(stops: Stops, limitMs: number): Promise<boolean> {
+  async #awaitWrites(pooled: readonly GroupStop[], pools: readonly PoolAnswer[]): Promise<boolean> {
+    if (pools.length === 0) return true;
     const { isRestart } = this.#operation;
-    const pooled = stops.filter(({ group }) => this.#operation.poolersOf([group]).length > 0);
+    const limitMs = latePatienceMs + Math.max(...pools.map(({ pooler }) => pooler.settings.maxPauseS * 1000));
     const answers = pooled.map(async ({ group, to: node }) => {
       if (!canPausePools(this.#options, node)) return false;
       const args = { group, limitMs: String(limitMs), isRestart: String(isRestart) };

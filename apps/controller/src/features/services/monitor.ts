@@ -74,6 +74,7 @@ export class ServiceMonitor {
   #unannounced: ServiceChange[] = [];
   #isUpdated = false;
   readonly #reporting = new Set<string>();
+  readonly #waiting = new Set<string>();
   #cancelJudging: (() => void) | null = null;
   #cancelDeadlines: (() => void)[] = [];
 
@@ -116,6 +117,12 @@ export class ServiceMonitor {
     if (!place) return;
     place.stamp = "";
     this.reported(place.nodes[0] ?? "");
+  }
+
+  /** Whether a group's demotion is waiting for a long transaction, with its clients served. */
+  setWaiting(id: string, isWaiting: boolean): void {
+    this.#waiting[isWaiting ? "add" : "delete"](id);
+    this.checked(id);
   }
 
   #judgeAt(nodes: readonly string[]): void {
@@ -328,7 +335,7 @@ export class ServiceMonitor {
       const hosts = hostEvidence(policy, live, now);
       return policy.rules.map((rule) => [ruleIdentity(policy, rule), judgeRule(policy, rule, hosts)]);
     }
-    const evidence = pairEvidence(policy, live, now);
+    const evidence = { ...pairEvidence(policy, live, now), waiting: this.#waiting };
     return policy.groups.map((group) => [groupIdentity(policy, group), judgeGroup(policy, group, evidence)]);
   }
 }
