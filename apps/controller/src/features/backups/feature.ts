@@ -29,9 +29,13 @@ interface Entry {
   /** The last answer, which keeps aging while no node gives another. */
   report: BackupReport | null;
   dueMs: number;
+  /** Since when a running owner has given no report. */
+  failingSinceMs?: number | undefined;
 }
 
 const everyMs = 300_000;
+/** A move or a deployment fails the check for a shorter time. */
+const maxFailingMs = 900_000;
 const retryMs = 10_000;
 const timeoutMs = 70_000;
 
@@ -64,7 +68,10 @@ export function startBackups(
   }
 
   /** A string says why there is no report. */
-  async function ask({ pair, group: { name, backup } }: Entry): Promise<BackupReport | string> {
+  async function ask(entry: Entry): Promise<BackupReport | string> {
+    const { pair, failingSinceMs = clock.monotonicMs() } = entry;
+    const { name, backup } = entry.group;
+    entry.failingSinceMs = undefined;
     const node = placementsOf(monitor.of(pair)).find(({ group }) => group === name)?.from;
     if (node === undefined) return `${name} is not running.`;
     if (!live.get(node)?.inventory?.understands?.includes(backupChecks))
@@ -72,7 +79,13 @@ export function startBackups(
     const args = { group: name, source: backup?.command ?? backup?.stanza ?? "" };
     const { code, message, data } = await hub.command({ node, verb: "mscs.backup", args, timeoutMs });
     const report = parseBackupReport(data);
-    return code !== "ok" ? message.slice(0, 500) : report.ok ? report.value : report.problem;
+    if (code === "ok" && report.ok) return report.value;
+    const text = code === "ok" && !report.ok ? report.problem : message.slice(0, 500);
+    entry.failingSinceMs = failingSinceMs;
+    const hasSource = Boolean(backup) || (entry.report?.result ?? "unconfigured") !== "unconfigured";
+    return hasSource && clock.monotonicMs() - failingSinceMs >= maxFailingMs
+      ? { result: "unreadable", at: entry.report?.at ?? null, text }
+      : text;
   }
 
   async function check(entry: Entry): Promise<string | null> {

@@ -57,8 +57,8 @@ export const backupField = {
   kind: "object",
   fields: backupFields,
   check: checkSource,
-  text: ({ stanza, command, user, maxAgeHours }: IntentOf<typeof backupFields>): string =>
-    `${command ?? `pgBackRest${stanza ? ` stanza ${stanza}` : ""}`} as ${user}, at most ${maxAgeHours} h old`,
+  text: ({ stanza, command, args, user, maxAgeHours }: IntentOf<typeof backupFields>): string =>
+    `${command ? [command, ...(args ?? [])].join(" ") : `pgBackRest${stanza ? ` stanza ${stanza}` : ""}`} as ${user}, at most ${maxAgeHours} h old`,
   ...optional,
   empty: "pgBackRest, if archive_command runs it",
   later: true,
