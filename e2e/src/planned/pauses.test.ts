@@ -85,12 +85,12 @@ it("keeps serving while it waits for a transaction that began after the trial pa
   );
 });
 
-it("copes with a wildcard, new connections, a minimum pool and reloads, and leaves other databases alone", async () => {
+it("copes with a wildcard, new connections and reloads, and leaves other databases alone", async () => {
   const file = "/etc/pgbouncer/pgbouncer.ini";
   await sh(
     "web-1",
     `sed -i.saved -e 's/^shop *=.*/* = host=10.77.0.50 user=shop\\nheld = host=10.77.0.50\\nother = host=127.0.0.1/' \\
-      -e '/^.pgbouncer.$/a min_pool_size = 2' ${file} && systemctl restart pgbouncer`,
+      ${file} && systemctl restart pgbouncer`,
   );
   onTestFinished(() =>
     sh("web-1", `mv ${file}.saved ${file}; systemctl restart pgbouncer`).then(() => undefined),
@@ -123,7 +123,11 @@ it("leaves the node in service when a job gives up", async () => {
 it("moves although a host is frozen and another pools by session, and names both", async () => {
   await askPooler("web-2", "SET pool_mode = 'session'");
   onTestFinished(() => sh("web-2", "systemctl restart pgbouncer").then(() => undefined));
-  expect(await cli(0, "doctor", "web", "--json")).toContain(
+  await askPooler("web-1", "SET min_pool_size = 2");
+  const risks = await cli(0, "doctor", "web", "--json");
+  await askPooler("web-1", "SET min_pool_size = 0");
+  expect(risks).toContain("Set min_pool_size = 0");
+  expect(risks).toContain(
     "Queries from web-2 can fail when their database moves: PgBouncer pools shop in session mode",
   );
   const { errors } = await withPgbench(async () => {

@@ -64,6 +64,7 @@ export class PoolSession {
     await this.#ask(async (query) => {
       this.#databases = await readDatabases(query, addresses);
       this.#report.databases = this.#databases.map(({ name, state }) => ({ name, state }));
+      if (this.#databases.some(({ minSize }) => minSize > 0)) this.#report.hasMinimum = true;
       this.#report.waitLimitMs = Math.round(Number(await readSetting(query, "query_wait_timeout")) * 1000);
     });
   }

@@ -4,7 +4,7 @@ import { canonicalAddress, escapeControls } from "@bulkhead/core/fleet";
 import type { PoolReport } from "@bulkhead/core/pools";
 import type { ConsoleQuery } from "@bulkhead/net/pgbouncer-console";
 
-export type Database = PoolReport["databases"][number] & { address: string; port: number };
+export type Database = PoolReport["databases"][number] & { address: string; port: number; minSize: number };
 
 export async function readSetting(query: ConsoleQuery, name: string): Promise<string> {
   return String((await query("SHOW CONFIG")).find(({ key }) => key === name)?.["value"]);
@@ -24,7 +24,15 @@ export async function readDatabases(query: ConsoleQuery, addresses: readonly str
       (one) => (one["pool_mode"] ?? usualMode) === "session",
     );
     const state = row["paused"] ? "held" : isSession ? "session-mode" : "pausable";
-    return [{ name: String(row["name"]), state, address, port: Number(row["port"]) }];
+    return [
+      {
+        name: String(row["name"]),
+        state,
+        address,
+        port: Number(row["port"]),
+        minSize: Number(row["min_pool_size"]),
+      },
+    ];
   });
   return (await Promise.all(found)).flat();
 }

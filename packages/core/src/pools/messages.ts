@@ -22,6 +22,8 @@ export type PoolRequest = z.infer<typeof poolRequest>;
 export const poolReport = z.object({
   /** `held`: another program or the admin has paused it. */
   databases: rows(z.object({ name, state: z.enum(["pausable", "session-mode", "held"]) })),
+  /** One of them has a `min_pool_size`. */
+  hasMinimum: z.boolean().optional(),
   /** PgBouncer's `query_wait_timeout`. Zero means no limit. */
   waitLimitMs: count,
   /** The transactions that did not finish in time. */

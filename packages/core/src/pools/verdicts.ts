@@ -15,7 +15,7 @@ export function canPause({ report }: PoolAnswer): boolean {
 }
 
 interface PoolDefect {
-  code: "no-answer" | "no-database" | "session-mode" | "held" | "wait-limit";
+  code: "no-answer" | "no-database" | "session-mode" | "held" | "wait-limit" | "minimum";
   /** A clause. */
   cause: string;
   fix: string;
@@ -59,6 +59,13 @@ export function poolDefects({ pooler: { addresses, settings }, report, error }: 
       `PgBouncer drops waiting clients after ${duration(waitLimitMs)}`,
       `Raise query_wait_timeout to at least ${settings.maxPauseS}, or lower pgbouncer.maxPauseS.`,
     ],
+    // It logs in during the pause, closes that connection itself, and counts the login as failed.
+    [
+      report.hasMinimum,
+      "minimum",
+      "PgBouncer rejects the first queries after a pause if it keeps a minimum pool",
+      "Set min_pool_size = 0, also for its databases.",
+    ],
   ];
   return checks.flatMap(([isFound, code, cause, fix]) => (isFound ? { code, cause, fix } : []));
 }
@@ -71,10 +78,12 @@ export function unpausedNotes(answers: readonly PoolAnswer[]): string[] {
   const defects = answers.flatMap((answer) =>
     poolDefects(answer)
       .filter(({ code }) => code !== "wait-limit")
-      .map(({ cause }) => ({ ...answer, cause })),
+      .map(({ code, cause }) => ({ ...answer, code, cause })),
   );
   return [...groupBy(defects, ({ cause }) => cause)].map(([cause, list]) =>
-    withPeriod(`Not paused on ${nodesOf(list)}: ${cause}`),
+    withPeriod(
+      `${list[0]?.code === "minimum" ? "Queries can fail" : "Not paused"} on ${nodesOf(list)}: ${cause}`,
+    ),
   );
 }
 
