@@ -109,6 +109,70 @@ it.each(states)(
   },
 );
 
+const start = {
+  now: 0,
+  owners: { sql: "db-1" } as Record<string, string>,
+  out: [] as string[],
+  upgraded: [] as string[],
+  jobs: {} as Record<string, ModelFleet["progress"]>,
+};
+type State = typeof start;
+
+function modelOf({ now, owners, out, upgraded, jobs }: State) {
+  const model = Object.assign(new UpgradedFleet(), { now, owners: { ...owners } });
+  for (const node of out) model.node(node).standing = "out";
+  for (const node of upgraded) model.upgraded.add(node);
+  for (const node of Object.keys(jobs)) if (jobs[node]) model.taken.set(node, "maintenance 1");
+  return model;
+}
+
+/** The state after an admin's step, or null if it is refused or fails. Any job that halts can leave its machine out of service. */
+function after(state: State, verb: string, node: string): State | null {
+  const progress = state.jobs[node] ?? null;
+  if (Boolean(progress) === (verb === "maintain" || verb === "resume")) return null;
+  if (verb === "halt") return { ...state, jobs: { ...state.jobs, [node]: null } };
+  if (verb === "resume") return { ...state, out: state.out.filter((one) => one !== node) };
+  if (verb === "upgrade")
+    return { ...state, upgraded: nodes.filter((one) => one === node || state.upgraded.includes(one)) };
+  const model = Object.assign(modelOf(state), { progress, isFinished: verb === "finish" });
+  if (!progress && refuseTaking(model.fleet(), model.machine(node), "maintenance")) return null;
+  if (model.run(node, { update: "manual" }).state === "failed") return null;
+  const out = model.machines().flatMap(({ name, standing }) => (standing === "serving" ? [] : name));
+  return {
+    ...state,
+    now: model.now,
+    owners: model.owners,
+    out,
+    jobs: { ...state.jobs, [node]: model.progress },
+  };
+}
+
+it.each([[[...nodes, "witness-1"]], [["web-1", "web-2", "web-3"]]])(
+  "has a way out of every state that jobs leave %s in",
+  (names) => {
+    const keyOf = ({ owners, out, upgraded, jobs }: State) =>
+      JSON.stringify([owners, out, upgraded, names.map((node) => jobs[node]?.before)]);
+    const steps = ["maintain", "finish", "halt", "resume", "upgrade"].flatMap((verb) =>
+      names.map((node) => ({ verb, node })),
+    );
+    const found = new Map([[keyOf(start), start]]);
+    const edges: { from: string; to: string; verb: string }[] = [];
+    for (const [from, state] of found)
+      for (const { verb, node } of steps) {
+        const next = after(state, verb, node) ?? state;
+        found.set(keyOf(next), next);
+        edges.push({ from, to: keyOf(next), verb });
+      }
+    const isClear = (model: ModelFleet) =>
+      model.machines().every((one) => one.standing === "serving" && !refuseTaking(model.fleet(), one));
+    const clear = new Set([...found.values()].filter((state) => isClear(modelOf(state))).map(keyOf));
+    for (const key of clear)
+      for (const { from } of edges.filter(({ to, verb }) => to === key && verb !== "halt")) clear.add(from);
+    expect(found.size).toBeGreaterThan(20);
+    expect([...found.keys()].filter((key) => !clear.has(key))).toEqual([]);
+  },
+);
+
 it("does not overlook another gap during an upgrade", () => {
   const model = new UpgradedFleet();
   model.upgraded.add("db-2");
