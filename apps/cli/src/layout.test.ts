@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { trafficText } from "./commands/lab-traffic.ts";
-import { fittedTable, plainTable, wrap } from "./layout.ts";
+import { fittedTable, plainTable, wrap, wrapLog } from "./layout.ts";
 
 const head = ["node", "addresses", "details"];
 const rows = [
@@ -29,6 +29,13 @@ it("wraps below a label, and keeps a command on one line", () => {
     "              bulkhead wlbs start web:web-1. Then",
     "              wait.",
   ]);
+});
+
+it("fits a log line with a command and a long path, without losing a character", () => {
+  const line = `02:13:05 nginx: systemctl reload failed, because it cannot open ${"/var/www".repeat(9)}`;
+  const text = wrapLog(line, 40);
+  expect(text.split("\n").filter(({ length }) => length > 40)).toEqual([]);
+  expect(text.replace(/\s/g, "")).toBe(line.replace(/\s/g, ""));
 });
 
 it("summarizes the lab's traffic", () => {

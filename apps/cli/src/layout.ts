@@ -33,6 +33,19 @@ export function wrap(text: string, width: number): string {
     .join("\n");
 }
 
+/** A log has no commands to copy, so it breaks at any space, and within a word that is longer than a line. */
+export function wrapLog(text: string, width: number): string {
+  const indent = "    ";
+  const room = Math.max(1, width - indent.length);
+  const piece = new RegExp(`.{1,${room}}(?: |$)|.{${room}}`, "gu");
+  const wrapped = (line: string): string =>
+    (line.match(piece) ?? []).map((part) => part.trimEnd()).join(`\n${indent}`);
+  return text
+    .split("\n")
+    .map((line) => (line.length <= width ? line : wrapped(line)))
+    .join("\n");
+}
+
 const widthsOf = (head: Row, rows: readonly Row[]): number[] =>
   head.map((title, column) => Math.max(title.length, ...rows.map((row) => row[column]?.length ?? 0)));
 

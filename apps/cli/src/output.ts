@@ -4,8 +4,8 @@ import type { FleetSnapshot } from "@bulkhead/api";
 import { machineState, placeCondition, servicesIn } from "@bulkhead/api/conditions";
 import { type ConflictingUse, escapeControls, howToFix, type Refusal } from "@bulkhead/core/fleet";
 import { ago as agoText, duration } from "@bulkhead/core/format";
-import { fittedTable, plainTable, wrap } from "./layout.ts";
-import { isTerminal, terminalWidth, writeLine } from "./terminal.ts";
+import { fittedTable, plainTable } from "./layout.ts";
+import { fitted, isTerminal, terminalWidth, writeLine } from "./terminal.ts";
 
 export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const width = terminalWidth();
@@ -47,8 +47,7 @@ export function print<T>(json: boolean, value: T, text: (value: T) => string): v
 
 /** Like `print`, but wraps long lines on a terminal. Not for files, tokens or a program's output. */
 export function printReport<T>(json: boolean, value: T, text: (value: T) => string): void {
-  const width = terminalWidth();
-  print(json, value, () => (width === null ? text(value) : wrap(text(value), width)));
+  print(json, value, () => fitted(text(value)));
 }
 
 /** A machine's one state, in the lowercase of the other states in tables. */

@@ -41,7 +41,7 @@ import { acceptListWord } from "./list-word.ts";
 import { commandPath } from "./name-arguments.ts";
 import type { Session } from "./session.ts";
 import { addUsageHints } from "./suggestions.ts";
-import { write } from "./terminal.ts";
+import { fitted, write } from "./terminal.ts";
 
 const defaultData = process.env.BULKHEAD_DATA ?? detectDataDir();
 
@@ -57,7 +57,7 @@ export function buildProgram(session: Session, firstWord?: string): Command {
   const program = new Command("bulkhead")
     .description("Fleet controller for WLBS front hosts and MSCS back-end pairs")
     .enablePositionalOptions()
-    .configureOutput({ writeOut: write, writeErr: (text) => write(text, "stderr") })
+    .configureOutput({ writeOut: write, writeErr: (text) => write(fitted(text, "stderr"), "stderr") })
     .configureHelp({ optionDescription, ...shortCommandList })
     .addHelpText("after", `\nNames:\n${namesHelp.map((line) => `  ${line}`).join("\n")}`)
     .exitOverride()

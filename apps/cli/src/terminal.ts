@@ -3,16 +3,18 @@
  * every control character except newlines and tabs. Those two are escaped when a response arrives, while data
  * can still be distinguished from layout.
  */
+
 import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { styleText } from "node:util";
 import { escapeControls } from "@bulkhead/core/fleet";
+import { wrap } from "./layout.ts";
 
 export type Stream = "stdout" | "stderr";
 
 /** Null in a pipe, where scripts depend on the released columns and words. A serial console reports no size. */
-export function terminalWidth(): number | null {
-  return process.stdout.isTTY ? process.stdout.columns || 80 : null;
+export function terminalWidth(stream: Stream = "stdout"): number | null {
+  return process[stream].isTTY ? process[stream].columns || 80 : null;
 }
 
 export const isTerminal = (): boolean => terminalWidth() !== null;
@@ -25,8 +27,15 @@ export function write(
   process[stream].write(styleText(style, escapeControls(text, "\n\t"), { stream: process[stream] }));
 }
 
-export function writeLine(...[text, ...rest]: Parameters<typeof write>): void {
-  write(`${text}\n`, ...rest);
+/** Wraps long lines if the stream is a terminal. */
+export function fitted(text: string, stream: Stream = "stdout"): string {
+  const width = terminalWidth(stream);
+  return width === null ? text : wrap(escapeControls(text, "\n\t"), width);
+}
+
+/** Errors, warnings and progress go to stderr, and are fitted to the terminal. Stdout can carry data, so it is left as it is. */
+export function writeLine(...[text, stream, style]: Parameters<typeof write>): void {
+  write(`${stream === "stderr" ? fitted(text, stream) : text}\n`, stream, style);
 }
 
 /** Writes file content, unescaped when the stream is redirected or piped. */

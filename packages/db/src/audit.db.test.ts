@@ -147,7 +147,7 @@ describe("questions", () => {
       insert into "Node" ("name", "machineId", "signingKey", "sealingKey", "enrolledAt", "inventory") values ('web-2', 'm', 'k', 'k', now(), '{"addresses": [{"interface": "eth0", "address": "192.0.2.2"}]}');
       insert into "AddressClaim" values ('192.0.2.50', 'the floating address of resource data/sql/ip')`);
     await own.db.audit.append(
-      exportEvent(8, "ann@example.org", ["session.sign-in", "ann@example.net"]),
+      exportEvent(8, "ann@example.org", ["session.sign-in", "session"]),
       {
         ...exportEvent(9, "Ann", ["wlbs.drainstop", "web-2"]),
         actor: { kind: "user", id: "u1", name: "Ann" },
@@ -169,7 +169,6 @@ describe("questions", () => {
     ["a time", { from: at(9), until: at(10) }, [23, 22]],
     ["a name, case-insensitively", { person: "ANN" }, [22]],
     ["the email address of a deleted account", { person: "ann@example.org" }, [22, 21]],
-    ["an email address that is only the object of a sign-in", { person: "ann@example.net" }, [22, 21]],
     ["an email address, including the person's tokens", { person: "bob@example.org" }, [24, 23]],
     ["a name that contains an asterisk, by prefix", { person: "bo*" }, [24, 23]],
     ["an object", { object: "web-2" }, [23, 22]],

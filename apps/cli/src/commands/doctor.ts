@@ -1,4 +1,5 @@
 /** `bulkhead doctor`: lists what could keep the fleet from surviving a failure. */
+
 import {
   type ReadinessReport,
   type Risk,
@@ -10,6 +11,7 @@ import { howToFix } from "@bulkhead/core/fleet";
 import { type Command, Option } from "commander";
 import { ago, printReport, timeText } from "../output.ts";
 import type { Session } from "../session.ts";
+import { isTerminal } from "../terminal.ts";
 
 interface DoctorOptions {
   accept?: string;
@@ -49,15 +51,25 @@ export function addDoctor(program: Command, session: Session): void {
     );
 }
 
-function reportText({ verdict, risks, unusedAcceptances, covers, checkedAt }: ReadinessReport): string {
+function reportText({
+  verdict,
+  risks,
+  unusedAcceptances,
+  covers,
+  checkedAt,
+  passed = [],
+}: ReadinessReport): string {
   const canAccept = risks.some(({ source, acceptance }) => source !== "problem" && acceptance === null);
   const summary = `${verdictLabels[verdict]}: ${riskCountsText(risks)}. Checked ${covers.join(", ") || "nothing"} ${ago(checkedAt)}.`;
-  return [
-    summary,
+  const findings = [
     ...risks.map(riskText),
     ...unusedAcceptances.map((one) => acceptedText(`accepted, no longer found: ${one.message}`, one)),
-    ...(canAccept ? ["To accept a risk: bulkhead doctor --accept ID --reason TEXT"] : []),
-  ].join("\n\n");
+  ];
+  const hint = canAccept ? ["To accept a risk: bulkhead doctor --accept ID --reason TEXT"] : [];
+  // Scripts read the verdict from the end.
+  if (!isTerminal()) return [...findings, [summary, ...hint].join("\n")].join("\n\n");
+  const passes = passed.length > 0 ? [`passed: ${passed.join(" ")}`] : [];
+  return [summary, ...findings, ...passes, ...hint].join("\n\n");
 }
 
 function riskText({ id, source, code, severity, message, evidence, fix, acceptance }: Risk): string {

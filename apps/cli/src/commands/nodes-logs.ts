@@ -5,10 +5,11 @@ import type { LogQuery, NodeLogs } from "@bulkhead/api";
 import { timeExamples } from "@bulkhead/core/audit";
 import { type LogLine, logLineText } from "@bulkhead/core/fleet";
 import type { Command } from "commander";
+import { wrapLog } from "../layout.ts";
 import { countParser, timeParser } from "../option-values.ts";
 import { print, timeText } from "../output.ts";
 import type { Session } from "../session.ts";
-import { writeLine } from "../terminal.ts";
+import { terminalWidth, writeLine } from "../terminal.ts";
 
 interface LogOptions {
   unit?: string;
@@ -43,7 +44,11 @@ export function addNodesLogs(nodes: Command, session: Session): void {
     });
 }
 
-const lineText = (line: LogLine): string => logLineText(line, timeText(line.at));
+function lineText(line: LogLine): string {
+  const text = logLineText(line, timeText(line.at));
+  const width = terminalWidth();
+  return width === null ? text : wrapLog(text, width);
+}
 
 /** With `--json`, each line is one JSON object. */
 async function followLogs(session: Session, query: LogQuery, first: NodeLogs): Promise<never> {

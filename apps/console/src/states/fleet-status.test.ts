@@ -7,7 +7,7 @@ import { sampleFleet, sampleProblem } from "./testing/sample-fleet.ts";
 
 const web = { kind: "wlbs", name: "web" } as const;
 const data = { kind: "mscs", name: "data" } as const;
-const service = (state: Service["state"], title = "web/http") => ({ state, title }) as Service;
+const service = (state: Service["state"], id = "web/http") => ({ state, id }) as Service;
 const fleetWith = (...problems: Problem[]) =>
   sampleFleet({ mscs: [samplePairSnapshot()], services: [service("up")], problems });
 

@@ -31,10 +31,10 @@ function servicesStatus(services: readonly Service[]): Status | null {
   if (worst.state === "up") return { role, word: "All services are up" };
   const { length } = services.filter(({ state }) => state === worst.state);
   if (worst.state === "unknown")
-    return { role, word: `The state of ${length === 1 ? worst.title : `${length} services`} is unknown` };
+    return { role, word: `The state of ${length === 1 ? worst.id : `${length} services`} is unknown` };
   return {
     role,
-    word: `${length === 1 ? `${worst.title} is` : `${length} services are`} ${word.toLowerCase()}`,
+    word: `${length === 1 ? `${worst.id} is` : `${length} services are`} ${word.toLowerCase()}`,
   };
 }
 

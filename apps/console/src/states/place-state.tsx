@@ -39,7 +39,7 @@ export function ServiceStates({ services }: { services: readonly Service[] }) {
     <span className="flex flex-wrap gap-x-6 gap-y-0.5">
       {services.slice(0, servicesMax).map((service) => (
         <span key={service.id} data-service={service.id} className="wrap-anywhere">
-          <TextLink href={servicePath(service.id)}>{service.title}</TextLink>{" "}
+          <TextLink href={servicePath(service.id)}>{service.id}</TextLink>{" "}
           <State {...stateLabels[service.state]} className="mx-1 items-baseline! *:self-center" />{" "}
           <Since at={service.since} />
           {isExplained(service) ? null : `: ${service.reason}`}

@@ -64,7 +64,7 @@ it("notifies of every further outage, and once when the services are back", () =
     if (what) sent.push({ what, severity: severityOf(now), outages: reportedOutages(now), at, answer: "OK" });
     return what;
   };
-  const service = { id: "web/http", title: "web/http", reason: "nothing listens" };
+  const service = { id: "web/http", title: "web port 80", reason: "nothing listens" };
   const [other, down] = [trouble(), trouble({ key: "http", service })];
   const over = { ...down, endedAt: 5 };
   expect(send([other])).toBe("begin");

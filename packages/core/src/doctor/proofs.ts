@@ -67,7 +67,7 @@ export function fencingRisks(
   ];
 }
 
-export function failoverRisks({ tier, cluster, name, title, state, proof }: Service, now: number): Risk[] {
+export function failoverRisks({ tier, cluster, name, id, state, proof }: Service, now: number): Risk[] {
   const doubt = doubtAbout(proof, now);
   if (doubt === null || state === "off") return [];
   return [
@@ -78,7 +78,7 @@ export function failoverRisks({ tier, cluster, name, title, state, proof }: Serv
         service: name,
         severity: doubt.key === "failed" ? "serious" : "warning",
         key: doubt.key,
-        message: `Failover of ${title} ${doubt.text}.`,
+        message: `Failover of ${id} ${doubt.text}.`,
         evidence: [doubt.evidence],
         ...fixTo("rehearse it", { kind: "drill", target: cluster }),
       },

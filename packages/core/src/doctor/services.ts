@@ -16,13 +16,13 @@ export function serviceRisks(service: Service, rule: PortRule | undefined): Risk
 }
 
 function singleHost(service: Service): Risk[] {
-  const { name, title, nodes } = service;
+  const { name, id, nodes } = service;
   const [only, other] = nodes.filter(({ health }) => !["off", "fails", "lost"].includes(health));
   if (only === undefined || other !== undefined) return [];
   return [
     createRisk("single-host", placeOf(service), {
       service: name,
-      message: `${title} is down if ${only.node} fails: no other host can serve it.`,
+      message: `${id} is down if ${only.node} fails: no other host can serve it.`,
       evidence: nodes.map(({ node, health, detail }) => `${node}: ${detail ?? health}`),
       fix:
         nodes.length > 1
@@ -37,7 +37,7 @@ function noProbe(service: Service, rule: PortRule): Risk[] {
   return [
     createRisk("no-probe", placeOf(service), {
       service: rule.name,
-      message: `If the server of ${service.title} fails on a host, that host keeps its clients.`,
+      message: `If the server of ${service.id} fails on a host, that host keeps its clients.`,
       evidence: [`${service.id} has no probe.`],
       fix: `Add a probe to ${service.id} in the fleet file.`,
     }),
@@ -45,7 +45,7 @@ function noProbe(service: Service, rule: PortRule): Risk[] {
 }
 
 function noOutsideCheck(service: Service): Risk[] {
-  const { name, title, outside } = service;
+  const { name, id, outside } = service;
   // A service that is not served has a problem.
   if (!isServed(service)) return [];
   const { state = "unchecked", uncovered = [], hint = null } = outside ?? {};
@@ -55,7 +55,7 @@ function noOutsideCheck(service: Service): Risk[] {
     createRisk("no-outside-check", placeOf(service), {
       service: name,
       severity: hasNone ? "warning" : "note",
-      message: `A firewall or route could block ${title} unnoticed: it is not checked from outside${hasNone ? "" : ` on ${formatList(uncovered)}`}.`,
+      message: `A firewall or route could block ${id} unnoticed: it is not checked from outside${hasNone ? "" : ` on ${formatList(uncovered)}`}.`,
       evidence: [
         state === "off"
           ? "The fleet file sets outsideCheck: false."

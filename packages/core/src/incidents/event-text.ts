@@ -166,7 +166,9 @@ export function eventText(event: AuditEvent): string {
 
 function commandText(event: AuditEvent, name: string): string {
   const { action, actor, outcome, detail } = event;
-  const who = actor.kind === "system" ? "Bulkhead" : actor.name;
+  // The actor of a sign-in is an email address.
+  const person = action === "session.sign-in" ? textOf(event, "person") : "";
+  const who = actor.kind === "system" ? "Bulkhead" : person || actor.name;
   const isRequest = !phrases.has(action) && action.endsWith(requestedSuffix);
   const known = phrases.get(isRequest ? action.slice(0, -requestedSuffix.length) : action);
   const [todo, done] = (known ?? [`perform "${action}" on`, `performed "${action}" on`]).map((phrase) => {

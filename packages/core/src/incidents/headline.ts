@@ -46,7 +46,7 @@ export function worstFact(incident: Incident, facts: IncidentFacts): string {
   const troubles = incident.troubles.filter(isOutage);
   const down = troubles.flatMap(({ service, endedAt }) => (service && endedAt === null ? [service] : []));
   if (down.length > 1)
-    return `${formatList(down.map(({ title }) => title))} are down${reasonText(down.map(({ reason }) => reason))}`;
+    return `${formatList(down.map(({ id }) => id))} are down${reasonText(down.map(({ reason }) => reason))}`;
   const own = new Set([
     ...troubles.flatMap(({ service }) => service?.id ?? []),
     ...failoversOf(incident, facts).map(({ group }) => groupServiceId(incident, group)),
@@ -78,7 +78,7 @@ function failoverText(incident: Incident, facts: IncidentFacts, longest: Downtim
 function pastOutageText(downtimes: readonly Downtime[], longest: Downtime): string {
   const time = duration(longest.totalMs);
   const isExact = downtimes.every(({ totalMs }) => duration(totalMs) === time);
-  const subject = `${formatList(downtimes.map(({ title }) => title))} ${downtimes.length === 1 ? "was" : "were"}`;
+  const subject = `${formatList(downtimes.map(({ service }) => service))} ${downtimes.length === 1 ? "was" : "were"}`;
   return `${subject} down for ${isExact ? "" : "up to "}${time}${reasonText(downtimes.map(({ reason }) => reason))}`;
 }
 

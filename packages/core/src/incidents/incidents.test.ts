@@ -112,7 +112,7 @@ it("closes a stored incident that has two open entries with the same key", () =>
   expect(followIncidents(quiet, [], 1_000 + closeAfterMs).open).toEqual([]);
 });
 
-const service = { id: "data/sql", title: "data/sql", reason: "db failed" };
+const service = { id: "data/sql", title: "sql on data", reason: "db failed" };
 
 it("reports a service that is down again, and that is back while other problems remain", () => {
   const standing = trouble("witness", 0);

@@ -56,7 +56,7 @@ export function outagesOf(incident: Incident, facts: IncidentFacts): Outage[] {
   const missed = failoversOf(incident, facts).flatMap(({ group, detail, startedAt, endedAt }): Outage[] => {
     const service = groupServiceId(incident, group);
     if (known.some((outage) => outage.service === service)) return [];
-    return [{ service, title: service, reason: detail, beganAt: startedAt, endedAt }];
+    return [{ service, title: group, reason: detail, beganAt: startedAt, endedAt }];
   });
   return [...known, ...missed].toSorted((a, b) => a.beganAt - b.beganAt);
 }
@@ -96,7 +96,6 @@ export function groupServiceId({ place }: Incident, group: string): string {
 
 export interface Downtime {
   service: string;
-  title: string;
   /** The reason of the last outage. */
   reason: string;
   totalMs: number;
@@ -109,8 +108,8 @@ export function downtimesOf(outages: readonly Outage[], now: number): Downtime[]
   const lengthOf = ({ beganAt, endedAt }: Outage): number => Math.max(0, (endedAt ?? now) - beganAt);
   const byService = new Map<string, Downtime>();
   for (const outage of outages.toSorted((a, b) => b.beganAt - a.beganAt)) {
-    const { service, title, reason } = outage;
-    const sum = byService.get(service) ?? { service, title, reason, totalMs: 0, count: 0, isOngoing: false };
+    const { service, reason } = outage;
+    const sum = byService.get(service) ?? { service, reason, totalMs: 0, count: 0, isOngoing: false };
     byService.set(service, {
       ...sum,
       totalMs: sum.totalMs + lengthOf(outage),

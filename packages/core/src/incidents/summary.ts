@@ -63,14 +63,14 @@ export function summaryLines({ impact, cause, actions, remaining }: IncidentSumm
 
 function impactText(incident: Incident, outages: readonly Outage[], facts: SummaryFacts): string {
   const { periods, now } = facts;
-  const down = downtimesOf(outages, now).map(({ title, totalMs, count, isOngoing }) => {
+  const down = downtimesOf(outages, now).map(({ service, totalMs, count, isOngoing }) => {
     const time = `${duration(totalMs)}${count > 1 ? ` in ${count} outages` : ""}`;
-    return isOngoing ? `${title} is down (${time} so far)` : `${title} was down for ${time}`;
+    return isOngoing ? `${service} is down (${time} so far)` : `${service} was down for ${time}`;
   });
   const partial = downtimesOf(failedPeriods(incident, facts, "partial"), now).map(
-    ({ title, totalMs, isOngoing }) => {
+    ({ service, totalMs, isOngoing }) => {
       const time = duration(totalMs);
-      return `Some clients of ${title} ${isOngoing ? `fail (${time} so far)` : `failed for ${time}`}`;
+      return `Some clients of ${service} ${isOngoing ? `fail (${time} so far)` : `failed for ${time}`}`;
     },
   );
   const harm = [...down, ...partial];
@@ -78,7 +78,7 @@ function impactText(incident: Incident, outages: readonly Outage[], facts: Summa
     ({ totalMs }) => totalMs >= unknownMinMs,
   );
   const [longest] = gaps;
-  const names = formatList(gaps.map(({ title }) => title));
+  const names = formatList(gaps.map(({ service }) => service));
   const unknown = longest
     ? ` The state of ${names} was unknown for ${gaps.length > 1 ? "up to " : ""}${duration(longest.totalMs)}.`
     : "";

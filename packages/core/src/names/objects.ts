@@ -1,7 +1,9 @@
 /** Lists everything in the fleet that has a name. */
+
 import { endpointText } from "../fleet/index.ts";
 import type { MscsGroup } from "../mscs/types.ts";
 import { type PortRange, portText, rangesOf, rulesOf, singlePortsOf } from "../wlbs/rule-ports.ts";
+import { ruleTitle } from "../wlbs/rule-title.ts";
 import type { PortRule } from "../wlbs/types.ts";
 
 /** `host` is a node in a cluster, `pairNode` one in a pair, and `node` a witness or an unassigned node. */
@@ -80,7 +82,7 @@ function clusterObjects({ name, vips, hosts, rules }: NamedFleet["wlbs"][number]
         aliases: [
           `${vip ?? "all"}:${portText(rule)}`,
           ...singlePortsOf(rule).map(String),
-          formerTitle(name, rule, rules),
+          ruleTitle(name, rule, rules),
         ],
         ports,
         ...(port !== undefined && {
@@ -89,15 +91,6 @@ function clusterObjects({ name, vips, hosts, rules }: NamedFleet["wlbs"][number]
       };
     }),
   ];
-}
-
-type NamedRule = NamedFleet["wlbs"][number]["rules"][number];
-
-/** Version 0.4 named services "web port 80" and "sql on data", and commands still accept that. */
-function formerTitle(cluster: string, rule: NamedRule, rules: readonly NamedRule[]): string {
-  const ports = portText(rule);
-  const isAmbiguous = rules.some((other) => other !== rule && portText(other) === ports);
-  return `${cluster} ${/\D/.test(ports) ? "ports" : "port"} ${ports}${isAmbiguous ? ` (${rule.name})` : ""}`;
 }
 
 function pairObjects({ name, nodes, groups }: NamedFleet["mscs"][number]): FleetObject[] {

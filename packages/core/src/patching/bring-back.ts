@@ -106,10 +106,10 @@ export function withdraw(turn: Turn, progress: Progress): Decision {
 /** What the machine did before and does not do yet. */
 function shortfall(turn: Turn, progress: Progress): string | null {
   const { fleet, machine } = turn.input;
-  const failing = servicesOf(fleet, machine).flatMap(({ id, title, nodes }) => {
+  const failing = servicesOf(fleet, machine).flatMap(({ id, nodes }) => {
     const own = nodes.find(({ node }) => node === machine.name);
     const isShort = progress.worked.includes(id) && own && own.health !== "works" && own.health !== "off";
-    return isShort ? [`${machine.name} does not serve ${title} (${own.detail}).`] : [];
+    return isShort ? [`${machine.name} does not serve ${id} (${own.detail}).`] : [];
   });
   const unprotected = pairsOf(fleet, machine)
     .filter(

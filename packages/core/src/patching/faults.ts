@@ -41,13 +41,13 @@ function serviceFaults(service: Service): Fault[] {
   return levels.map((level) => ({ key: `${level} ${id}`, cluster, text, isOutage: level !== "unknown" }));
 }
 
-function nodeFaults({ id, cluster, title, nodes }: Service, taken: PatchFleet["taken"]): Fault[] {
+function nodeFaults({ id, cluster, nodes }: Service, taken: PatchFleet["taken"]): Fault[] {
   return nodes
     .filter(({ node, health }) => ["fails", "lost", "silent"].includes(health) && !taken.has(node))
     .map(({ node, detail }) => ({
       key: `node ${id} ${node}`,
       cluster,
-      text: `${node} cannot serve ${title} (${detail}).`,
+      text: `${node} cannot serve ${id} (${detail}).`,
       isOutage: false,
     }));
 }

@@ -95,9 +95,9 @@ export function hostState(policy: Pick<WlbsPolicy, "cluster" | "rules">, host: H
   const started: HostEvidence = { ...host, status: { ...status, state: "converged", leaseAlive: true } };
   const defects = policy.rules.flatMap((rule): [string, string][] => {
     const { health, detail } = judgeHost(rule, started);
-    const { id, title } = ruleIdentity(policy, rule);
+    const { id } = ruleIdentity(policy, rule);
     if (health === "works" || health === "off") return [];
-    return [[id, `${host.node} does not serve ${title}: ${detail}.`]];
+    return [[id, `${host.node} does not serve ${id}: ${detail}.`]];
   });
   return {
     standing: hostStandings[status.state],

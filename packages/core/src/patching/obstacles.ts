@@ -162,14 +162,14 @@ function withoutTaken({ taken }: PatchFleet, service: Service): Service {
 }
 
 function ruleObstacle(service: Service, host: string): Obstacle | null {
-  const { title, nodes, cause, fix, repair } = service;
+  const { id, nodes, cause, fix, repair } = service;
   const own = nodes.find(({ node }) => node === host);
   const others = nodes.filter((node) => node !== own);
   const has = (health: string): boolean => others.some((node) => node.health === health);
   if (!own || own.health === "off") return null;
   if (cause === "split" || own.health === "pending")
     return {
-      message: `The hosts have not settled who serves ${title}`,
+      message: `The hosts have not settled who serves ${id}`,
       reason: own.detail === null ? serviceSentence(service) : `${host}: ${own.detail}.`,
       cure: fix ?? "Try again in a moment.",
       ...(repair && { repair }),
@@ -178,12 +178,12 @@ function ruleObstacle(service: Service, host: string): Obstacle | null {
   if (has("works") || (own.health === "fails" && (own.share === 0 || has("fails")))) return null;
   if (has("unchecked"))
     return {
-      message: `No other host is known to serve ${title}`,
+      message: `No other host is known to serve ${id}`,
       reason: "Nothing checks the rule, so an update that breaks it would go unnoticed.",
       cure: "Add a probe to the rule.",
     };
   return {
-    message: `${host} is the last healthy host of ${title}`,
+    message: `${host} is the last healthy host of ${id}`,
     reason: `Without it, new clients would fail (${formatList(others.map(({ node, detail }) => `${node}: ${detail}`))}).`,
     cure: "Start or repair another host first.",
   };
@@ -256,7 +256,7 @@ function movingGroups(services: readonly Service[]): Obstacle[] {
   return services
     .filter(({ cause }) => cause === "transition")
     .map((service) => ({
-      message: `${service.title} is starting, stopping or moving`,
+      message: `${service.id} is starting, stopping or moving`,
       reason: serviceSentence(service),
       cure: "Try again when it is online.",
     }));

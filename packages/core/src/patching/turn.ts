@@ -151,9 +151,9 @@ export class Turn {
     const services = this.input.fleet.services.filter(({ id }) => served.includes(id));
     const service = services.find((each) => !isServed(each));
     const unchecked = services.find(({ outside }) => outside?.state === "pending");
-    if (!service) return unchecked ? `Checking ${unchecked.title} from outside.` : null;
+    if (!service) return unchecked ? `Checking ${unchecked.id} from outside.` : null;
     const isMoving = service.cause === "transition" && service.isPlanned;
-    return isMoving ? `${service.title} is moving.` : serviceSentence(service);
+    return isMoving ? `${service.id} is moving.` : serviceSentence(service);
   }
 
   /** Why it is not safe to change or reboot the drained machine now. */

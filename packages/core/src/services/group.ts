@@ -62,8 +62,7 @@ export function groupIdentity(
   { cluster }: Pick<MscsPolicy, "cluster">,
   { name }: MscsGroup,
 ): ServiceIdentity {
-  const id = serviceId(cluster, name);
-  return { id, tier: "mscs", cluster, name, title: id };
+  return { id: serviceId(cluster, name), tier: "mscs", cluster, name, title: `${name} on ${cluster}` };
 }
 
 export function judgeGroup(policy: Pair, group: MscsGroup, evidence: PairEvidence): Verdict {

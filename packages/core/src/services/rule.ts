@@ -3,7 +3,7 @@
 import { type Fix, fixTo, fixWith } from "../fixes/fix.ts";
 import { plural } from "../format/format.ts";
 import { formatRuleTarget } from "../wlbs/query/target.ts";
-import { portText } from "../wlbs/rule-ports.ts";
+import { portsLabel, ruleTitle } from "../wlbs/rule-title.ts";
 import type { PortRule, WlbsPolicy } from "../wlbs/types.ts";
 import { withClientEvidence } from "./clients.ts";
 import { type HostEvidence, judgeHost } from "./host.ts";
@@ -24,11 +24,13 @@ type Cluster = Pick<WlbsPolicy, "cluster" | "heartbeat" | "replaces" | "vips">;
 /** A host that its peers have dropped is lost once it misses one report. If it keeps reporting, the cluster is split. */
 const missedReportMs = 1_500;
 
-export function ruleIdentity({ cluster }: Pick<WlbsPolicy, "cluster">, rule: PortRule): ServiceIdentity {
-  const id = serviceId(cluster, rule.name);
-  const text = portText(rule);
-  const ports = `${/\D/.test(text) ? "ports" : "port"} ${text}`;
-  return { id, tier: "wlbs", cluster, name: rule.name, title: id, ports };
+export function ruleIdentity(
+  { cluster, rules }: Pick<WlbsPolicy, "cluster" | "rules">,
+  rule: PortRule,
+): ServiceIdentity {
+  const { name } = rule;
+  const title = ruleTitle(cluster, rule, rules);
+  return { id: serviceId(cluster, name), tier: "wlbs", cluster, name, title, ports: portsLabel(rule) };
 }
 
 /** `hosts` has one entry for each host of the cluster. */

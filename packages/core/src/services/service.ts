@@ -111,7 +111,7 @@ export interface ServiceIdentity {
   cluster: string;
   /** The port rule or group. */
   name: string;
-  /** The name in messages. It equals `id`, except in the incidents of earlier versions. */
+  /** For example "web port 80" or "sql on data". Released programs read it, so it keeps this form. Messages use `id`. */
   title: string;
   /** The ports of a port rule, for example "port 80". */
   ports?: string;
@@ -234,12 +234,8 @@ export function worstState(services: readonly Pick<Service, "state">[]): Service
 }
 
 /** For example "web/http is down: no host passes the health check (connection refused)." */
-export function serviceSentence({
-  title,
-  state,
-  reason,
-}: Pick<Service, "title" | "state" | "reason">): string {
-  return `${state === "unknown" ? `The state of ${title}` : title} is ${state}: ${reason}.`;
+export function serviceSentence({ id, state, reason }: Pick<Service, "id" | "state" | "reason">): string {
+  return `${state === "unknown" ? `The state of ${id}` : id} is ${state}: ${reason}.`;
 }
 
 /** Every client is served, although redundancy may be lost. */

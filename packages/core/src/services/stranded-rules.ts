@@ -34,7 +34,7 @@ export function strandedRules(
       );
       if (!isLoss || others.some(canServe)) return [];
       const why = others.length > 0 ? ` (${details(others)})` : "";
-      const warning = `This leaves ${ruleIdentity(policy, rule).title} without a working host${why}.`;
+      const warning = `This leaves ${ruleIdentity(policy, rule).id} without a working host${why}.`;
       return [{ name: rule.name, warning }];
     });
 }

@@ -211,7 +211,7 @@ export class SwitchRun {
       const { nodes, reason } = judgeRule(policy, rule, evidence);
       const served = nodes.filter(({ health }) => health === "works" || health === "unchecked");
       if (served.reduce((sum, { share }) => sum + share, 0) < 0.999)
-        return `${formatList(hosts)} would not serve ${ruleIdentity(policy, rule).title}: ${reason}`;
+        return `${formatList(hosts)} would not serve ${ruleIdentity(policy, rule).id}: ${reason}`;
     }
     // keepalived is expected to answer until the clients have moved.
     return (this.#haveClientsMoved && hosts.map((node) => this.#conflicts.get(node)).find(Boolean)) || null;
@@ -228,7 +228,7 @@ export class SwitchRun {
       this.#policy.rules.flatMap((rule) => {
         const [verdict] = judgeRule(this.#policy, rule, [host]).nodes;
         return verdict?.health === "fails"
-          ? [`${host.node} does not serve ${ruleIdentity(this.#policy, rule).title}: ${verdict.detail}.`]
+          ? [`${host.node} does not serve ${ruleIdentity(this.#policy, rule).id}: ${verdict.detail}.`]
           : [];
       }),
     );

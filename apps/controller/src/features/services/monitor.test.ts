@@ -117,7 +117,7 @@ describe("a port rule", () => {
     const { run, service } = cluster();
     run(1, {}, {});
     run(6, ...hosts);
-    expect(service()).toMatchObject({ id: "web/http", title: "web/http", state, reason });
+    expect(service()).toMatchObject({ id: "web/http", title: "web port 80", state, reason });
   });
 
   it("is unknown with a released agent and no probe", () => {

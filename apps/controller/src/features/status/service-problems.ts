@@ -72,8 +72,7 @@ function problemOf(service: Service, code: ProblemCode, victims: readonly Servic
   const { tier, cluster, name, state, fix, repair, since, nodes, log = [] } = service;
   const isRule = tier === "wlbs";
   const never = code === "service-never-up" ? " It has not worked since it was deployed." : "";
-  const also =
-    victims.length > 0 ? ` Clients of ${formatList(victims.map(({ title }) => title))} fail too.` : "";
+  const also = victims.length > 0 ? ` Clients of ${formatList(victims.map(({ id }) => id))} fail too.` : "";
   const ruleNodes = state === "degraded" ? missingNodes(service) : nodes.map(({ node }) => node);
   return createProblem(
     code,
@@ -94,7 +93,7 @@ function problemOf(service: Service, code: ProblemCode, victims: readonly Servic
 
 /** One that clients reject already makes the service fail. */
 function certificateProblems(
-  { tier, cluster, name, title, cause, certificate }: Service,
+  { tier, cluster, name, id, cause, certificate }: Service,
   now: number,
 ): Problem[] {
   if (!certificate || cause === "certificate") return [];
@@ -108,7 +107,7 @@ function certificateProblems(
         key: `certificate ${name}`,
         subject: { kind: tier === "wlbs" ? "rule" : "group", name },
         nodes,
-        message: `The certificate of ${title} on ${formatList(nodes)} ${expiresAt < now ? "expired" : "expires"} on ${date}.`,
+        message: `The certificate of ${id} on ${formatList(nodes)} ${expiresAt < now ? "expired" : "expires"} on ${date}.`,
         fix: "Renew it, and reload the server.",
       },
     ),

@@ -225,7 +225,7 @@ export class ModelFleet {
     });
     const isUp = nodes.some(({ share }) => share > 0);
     const isOff = nodes.every(({ health }) => health === "off");
-    const identity = { id, cluster, name, title: id, tier: cluster === "web" ? "wlbs" : "mscs" } as const;
+    const identity = { id, cluster, name, title: name, tier: cluster === "web" ? "wlbs" : "mscs" } as const;
     const state = isUp ? "up" : isOff ? "off" : "down";
     const status = { state, cause: "serving", reason: "as modeled", fix: null, isPlanned: isOff } as const;
     const service = {

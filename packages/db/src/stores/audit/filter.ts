@@ -92,7 +92,7 @@ async function identitiesOf(pool: pg.Pool, person: string): Promise<Identities> 
 async function signedInAs(pool: pg.Pool, email: string): Promise<string[]> {
   const { rows } = await pool.query<{ id: string }>(
     `select distinct "body"::json -> 'actor' ->> 'id' as "id" from "AuditEvent"
-     where "outcome" = 'done' and "action" = 'session.sign-in' and ("actorName" ilike $1 or "objectName" ilike $1)`,
+     where "outcome" = 'done' and "action" = 'session.sign-in' and "actorName" ilike $1`,
     [patternOf({ text: email })],
   );
   return rows.map(({ id }) => id);

@@ -9,7 +9,7 @@ import { reviewOf } from "./move-review.ts";
 async function review(change: object, back: object = {}, verb = "move") {
   const clock = new ManualClock();
   const feed = new ChangeFeed(clock);
-  const identity = { id: "data/sql", name: "sql", title: "data/sql", reason: "as modeled" };
+  const identity = { id: "data/sql", name: "sql", title: "sql on data", reason: "as modeled" };
   const on = (node: string) => ({ ...identity, state: "up", cause: "serving", nodes: [{ node, share: 1 }] });
   let service = on("db-1");
   const verifier = { of: () => [service], hasWorked: () => true };

@@ -136,12 +136,17 @@ async function record(
     if (isSignIn && done?.groups === null) await tx.people.signedIn(done.id, at);
     tx.audit.append({
       at,
-      actor: { kind: "user", id: who?.id ?? "unknown", name: who?.name ?? name },
+      actor: { kind: "user", id: who?.id ?? "unknown", name },
       action: isConfirmation ? "session.confirm" : action,
       object:
         who && action.startsWith("factor.") ? { kind: "user", name: who.email } : { kind: "session", name },
       outcome: done ? "done" : "refused",
-      detail: { from: request.headers.get(peerHeader), ...(by ? { by } : {}), ...(factor ? { factor } : {}) },
+      detail: {
+        from: request.headers.get(peerHeader),
+        ...(by ? { by } : {}),
+        ...(factor ? { factor } : {}),
+        ...(isSignIn && who ? { person: who.name } : {}),
+      },
     });
   });
 }

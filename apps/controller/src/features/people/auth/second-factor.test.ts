@@ -1,6 +1,8 @@
 /** An authenticator app from its setup to its loss. Passkeys need a browser: `e2e/browser/sign-in.long.spec.ts`. */
+
 import { join } from "node:path";
 import type { PlanView } from "@bulkhead/api";
+import { eventText } from "@bulkhead/core/incidents";
 import { codeStep } from "@bulkhead/core/people";
 import { appCode } from "@bulkhead/testkit/identity/app-code";
 import { beforeAll, beforeEach, expect, it } from "vitest";
@@ -77,6 +79,10 @@ it("takes each code and each recovery code once", async () => {
     expect(answers.map(({ status }) => status).sort()).toEqual([200, 401]);
   }
   const done = (await story.auditOf("session.sign-in")).filter(({ outcome }) => outcome === "done");
+  for (const event of done) {
+    expect(event.actor.name).toMatch(/@example\.org$/);
+    expect(eventText(event)).toMatch(/^[^@]+ signed in\.$/);
+  }
   expect(done.map(({ detail }) => detail["by"])).toEqual([
     "recovery code",
     "authenticator app",

@@ -21,11 +21,11 @@ export async function singleSignOn(parts: AuthParts, request: AuthRequest): Prom
   const provider = await db.people.provider();
   if (!provider) return backToSignIn("Single sign-on is not configured on this controller.");
   const seen: { who?: Identity } = {};
-  const entry = (outcome: "done" | "refused", actor: { id: string; name?: string }, more: object) => {
+  const entry = (outcome: "done" | "refused", id: string, more: object) => {
     const name = seen.who?.email ?? "nobody";
     const detail = { from: headers.get(peerHeader), by: "single sign-on", ...more };
     return eventBy(
-      { kind: "user", id: actor.id, name: actor.name ?? name },
+      { kind: "user", id, name },
       { at: clock.nowMs(), action: "session.sign-in", object: { kind: "session", name }, outcome, detail },
     );
   };
@@ -62,16 +62,15 @@ export async function singleSignOn(parts: AuthParts, request: AuthRequest): Prom
         { ...person, groups: who.groups },
         { provider: await tx.people.provider(), at: clock.nowMs() },
       );
-      tx.audit.append(entry(grant ? "done" : "refused", person, grant ? { role: grantText(grant) } : {}));
+      const detail = { person: person.name, ...(grant && { role: grantText(grant) }) };
+      tx.audit.append(entry(grant ? "done" : "refused", person.id, detail));
       await revokeOrphans(tx, clock.nowMs());
     });
     return response;
   } catch (error) {
     if (!(error instanceof ProviderProblem)) throw error;
     const groups = seen.who?.groups ? { groups: seen.who.groups.slice(0, 100) } : {};
-    await db.audit.append(
-      entry("refused", { id: seen.who?.userId ?? "unknown" }, { why: error.message, ...groups }),
-    );
+    await db.audit.append(entry("refused", seen.who?.userId ?? "unknown", { why: error.message, ...groups }));
     return backToSignIn(error.message);
   }
 }
