@@ -60,3 +60,11 @@ it("joins only the problems that one restart repairs", () => {
   ];
   expect(roots(problems)).toEqual(["a", "c", "d"]);
 });
+
+it("joins port rules without a unit if they fail on the same host", () => {
+  const failing = (key: string, host: string) =>
+    createProblem("probe-fails", { kind: "wlbs", name: "web" }, { key, message: "", nodes: [host] });
+  const [a, b] = [failing("a", "web-1"), failing("b", "web-1")];
+  expect(roots([a, b, failing("c", "web-2")])).toEqual(["a", "c"]);
+  expect(roots([{ ...a, isPlanned: true }, b])).toEqual(["b"]);
+});

@@ -1,6 +1,7 @@
 /** Links the problems of services to what explains them, so that a list shows each root cause once. */
+
 import { groupBy } from "../fleet/index.ts";
-import { isAlert, isStateOf, type Problem, problemId } from "../problems/problem.ts";
+import { isAlert, isStateOf, type Problem, problemId, worstFirst } from "../problems/problem.ts";
 import type { ProblemCode } from "../problems/registry.ts";
 import { type Service, type ServiceCause, serviceId } from "../services/index.ts";
 
@@ -24,10 +25,18 @@ export function withServiceCauses(problems: readonly Problem[], services: readon
     const service = byId.get(serviceId(problem.place.name, problem.subject?.name ?? ""));
     return service && isStateOf(problem, service) ? service : undefined;
   };
+  const failingHostsOf = (problem: Problem): string => failingHosts(problem, serviceOf(problem)).join();
+  const roots = problems.filter((problem) => isAlert(problem) && problem.rootCause === undefined);
+  const byFailingHosts = groupBy(worstFirst(roots), failingHostsOf);
   const causeOf = (problem: Problem): Problem | undefined => {
     const service = serviceOf(problem);
     const used = byId.get(service?.rootCause ?? "");
     if (used) return byPlace.get(used.cluster)?.find((other) => isStateOf(other, used));
+    // Without a unit, port rules that fail on the same hosts are taken to share their server.
+    const hosts = failingHostsOf(problem);
+    const hasUnit =
+      service?.units !== undefined || problem.repair?.actions.some(({ kind }) => kind === "restartUnit");
+    if (hosts !== "" && !hasUnit) return byFailingHosts.get(hosts)?.[0];
     // An alert must not hide behind a problem that alerts nobody.
     const alerts = byPlace.get(problem.place.name)?.filter(isAlert) ?? [];
     if (problem.code === "not-protected")
@@ -41,6 +50,15 @@ export function withServiceCauses(problems: readonly Problem[], services: readon
     const cause = problem.rootCause === undefined ? causeOf(problem) : undefined;
     return cause && cause !== problem ? { ...problem, causedBy: problemId(cause) } : problem;
   });
+}
+
+/** The hosts on which a port rule fails, if the problem has no other cause. */
+function failingHosts({ code, nodes }: Problem, service: Service | undefined): readonly string[] {
+  if (code === "probe-fails") return nodes;
+  if (service?.tier !== "wlbs" || service.rootCause !== undefined || clusterFaults.includes(service.cause))
+    return [];
+  const missing = service.nodes.filter(({ health }) => health !== "works" && health !== "off");
+  return missing.every(({ health }) => health === "fails") ? missing.map(({ node }) => node) : [];
 }
 
 function explainsGroup({ code, severity, nodes, concerns }: Problem, service: Service): boolean {
