@@ -95,7 +95,7 @@ test("a cluster page shows every host with its share of the traffic", inLab, asy
 test("a pair page shows which node owns the group", inLab, async () => {
   test.skip(!hasLab, "needs the lab");
   await page.goto("/services/mscs?cluster=data");
-  const sql = page.getByRole("article", { name: "Group sql" });
+  const sql = page.getByRole("article", { name: "Group data/sql" });
   await expect(sql.getByText(/Running on db-[12]/)).toBeVisible();
   await expect(sql.getByRole("button", { name: /Move group to db-[12]/ })).toBeEnabled();
 });

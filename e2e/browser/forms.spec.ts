@@ -39,7 +39,7 @@ test("forms in two tabs add to one draft, which every page shows", async () => {
   await expect(tab.getByRole("region", { name: "Your draft" })).toContainText("1 change");
 
   await addToDraft(tab);
-  await expect(changes()).toHaveText(["Add port rule https to web", /weights of port rule http/]);
+  await expect(changes()).toHaveText(["Add port rule https to web", /weights of port rule web\/http/]);
   await tab.close();
   await page.goto("/machines");
   await page.getByRole("link", { name: "Review draft" }).click();

@@ -17,13 +17,14 @@ let page: Page;
 const problems: string[] = [];
 
 const open = (view: string) => page.goto(`/services/mscs?cluster=data&view=${view}`);
-const card = (group: string) => page.getByRole("article", { name: `Group ${group}` });
+const card = (group: string) => page.getByRole("article", { name: `Group data/${group}` });
 const nodeCard = (node: string) => page.getByRole("article", { name: `Node ${node}` });
 const dialog = () => page.getByRole("dialog");
 const ownerText = (group: string, owner: string): Locator =>
   card(group).getByText(new RegExp(`^Running on ${owner}`));
 
 interface Snapshot {
+  services: { hasPgbouncer?: true }[];
   mscs: { name: string; view: { groups: { name: string; owner: string | null; state: string }[] } | null }[];
 }
 
@@ -69,8 +70,13 @@ test(
     await card("sql")
       .getByRole("button", { name: `Move group to ${to}` })
       .click();
-    await expect(dialog()).toContainText("Clients of 10.77.0.50 are disconnected");
-    await expect(dialog().getByRole("region", { name: "Expected effect" })).toContainText("sql");
+    const { services } = await query<Snapshot>("fleet.snapshot");
+    await expect(dialog()).toContainText(
+      services.some(({ hasPgbouncer }) => hasPgbouncer)
+        ? "Clients that connect to 10.77.0.50 directly must reconnect"
+        : "Clients of 10.77.0.50 are disconnected",
+    );
+    await expect(dialog().getByRole("region", { name: "Expected effect" })).toContainText("data/sql");
     await expect(dialog()).toContainText(`bulkhead mscs move data:sql --to ${to}`);
     await submitAndWait("Move group");
     await expect(ownerText("sql", to)).toBeVisible();
@@ -84,12 +90,14 @@ test("the history lists the move and its steps", inLab, async () => {
   const row = table.getByRole("row").filter({ hasText: "sql" }).filter({ hasText: "Move" }).first();
   await expect(row).toContainText("Online");
   await row.getByRole("button", { name: /Show steps/ }).click();
-  await expect(page.getByRole("article", { name: "Failover of sql" })).toContainText(/down for [0-9.]+ s/);
+  await expect(page.getByRole("article", { name: "Failover of data/sql" })).toContainText(
+    /down for [0-9.]+ s/,
+  );
 });
 
 test("a group is taken offline and brought online again", async () => {
   await open("groups");
-  await choose("Actions for group queue", "Take offline");
+  await choose("Actions for data/queue", "Take offline");
   await expect(dialog()).toContainText("10.77.0.51 will be unavailable");
   await submitAndWait("Take offline");
   await expect(card("queue").getByText("Off", { exact: true })).toBeVisible();
@@ -124,7 +132,7 @@ test("what-if predicts that the group moves when its node fails", async () => {
   await page.getByLabel("Node", { exact: true }).selectOption(owner);
   const answer = page.getByRole("region", { name: "Prediction" });
   await expect(answer).toContainText(`${owner} fails: expected result`);
-  const row = page.getByRole("table", { name: "Outcome by group" }).getByRole("row", { name: /^sql/ });
+  const row = page.getByRole("table", { name: "Outcome by group" }).getByRole("row", { name: /^data\/sql/ });
   await expect(row).toContainText("Moves");
 });
 

@@ -6,7 +6,6 @@ interface Service {
   id: string;
   tier: string;
   cluster: string;
-  title: string;
   state: string;
   reason: string;
   affectsClients: boolean;
@@ -102,7 +101,7 @@ interface Outage {
 /** Compares the latest outage of a service that is back, and returns it. */
 export async function expectOneOutage(page: Page, id: string, incident: Incident): Promise<Outage> {
   const { outages } = await query<{ outages: Outage[] }>("history.periods", { service: id, from: 0 });
-  const { title, lastOutage } = await waitForState(id, ({ state }) => state !== "down");
+  const { lastOutage } = await waitForState(id, ({ state }) => state !== "down");
   const outage = { from: lastOutage?.startedAt ?? 0, to: lastOutage?.endedAt ?? 0 };
   expect(outages.at(-1)).toMatchObject(outage);
   const text = duration(outage.to - outage.from);
@@ -116,7 +115,7 @@ export async function expectOneOutage(page: Page, id: string, incident: Incident
     ` ${text} `,
   );
   // Faults in quick succession share an incident.
-  const impact = `${title} was down for ${total(outages.filter(({ to }) => to > incident.beganAt))}`;
+  const impact = `${id} was down for ${total(outages.filter(({ to }) => to > incident.beganAt))}`;
   await page.goto(incidentPath(incident));
   await expect(page.getByRole("main")).toContainText(impact);
   expect((await bulkhead("incidents", incident.id)).stdout).toContain(impact);

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { get } from "node:http";
 import { join } from "node:path";
 import { expect, type Page, test } from "@playwright/test";
-import { data } from "../src/system.ts";
+import { data, mutate, query } from "../src/system.ts";
 import { nodeRow, serviceRow } from "./rows.ts";
 import { hasLab, signIn } from "./session.ts";
 
@@ -55,7 +55,7 @@ const faults: Record<string, Expected> = {
   },
   "group-failed": {
     cause: /data\/queue is down: .*broker/,
-    action: "Clear the failures of queue",
+    action: "Clear the failures of data/queue",
     service: ["data/queue", "Down"],
     machine: ["db-1", "Serving"],
   },
@@ -79,6 +79,7 @@ const whole = { ratio: 1 };
 
 const header = () => page.getByRole("region", { name: "Fleet state" });
 const cards = () => page.getByRole("region", { name: "Problems" }).locator(":scope > *");
+const dialog = () => page.getByRole("dialog");
 const report = (fault: string) =>
   once(get({ socketPath: join(data, "fake-fleet.sock"), path: `/${fault}`, agent: false }), "close");
 
@@ -140,3 +141,63 @@ for (const [
       await expect(machine.filter({ hasNotText: nodeState })).toHaveCount(0);
     }
   });
+
+test("a dialog names the service by its ID, and lists each warning once", async () => {
+  await report("failed-over");
+  await expect(cards()).toHaveText([/db-1 is down/]);
+  await page.goto("/services/mscs?cluster=data&view=nodes");
+  await page.getByRole("button", { name: "Actions for node db-2" }).click();
+  await page.getByRole("menuitem", { name: "Pause and drain" }).click();
+  await expect(dialog()).toContainText("This stops data/sql");
+  await expect(dialog().getByRole("region", { name: "Expected effect" })).toContainText("data/sql");
+  await expect(dialog().getByText("Clients of web/http are affected too")).toHaveCount(1);
+  await expect(dialog()).not.toContainText(/(?<!data\/)(sql|queue)/);
+  await page.keyboard.press("Escape");
+});
+
+test.describe("with PgBouncer, and without units", () => {
+  let original = "";
+
+  async function deploy(yaml: string): Promise<void> {
+    const plan = await mutate<{ id: string; hash: string }>("plans.create", { yaml });
+    const { id } = await mutate<{ id: string }>("deployments.start", { planId: plan.id, hash: plan.hash });
+    await expect
+      .poll(() => query("deployments.get", { id }), { timeout: 50_000 })
+      .toMatchObject({ state: "done" });
+  }
+
+  test.beforeAll(async () => {
+    original = (await query<{ yaml: string }>("intent.current")).yaml;
+    await deploy(original.replaceAll("unit: nginx.service, ", "").replace("uses:", "pgbouncer: true, uses:"));
+  });
+
+  test.afterAll(() => deploy(original));
+
+  for (const fault of ["default-server-stopped", "all-servers-stopped"])
+    test(`${fault}: two port rules share one card`, async () => {
+      await report(fault);
+      await expect(cards()).toHaveText([/web\/http.*web\/admin|web\/admin.*web\/http/]);
+    });
+
+  test("a move disconnects only the direct clients", async () => {
+    await follow("data/sql");
+    await page.getByRole("button", { name: "Move group to db-2" }).click();
+    await expect(dialog()).toHaveAccessibleName("Move data/sql to db-2");
+    await expect(dialog()).toContainText("Clients of web/http stay connected to PgBouncer");
+    await expect(dialog()).toContainText("Clients that connect to 10.77.0.50 directly must reconnect.");
+    await expect(dialog()).not.toContainText("disconnected");
+    await page.keyboard.press("Escape");
+  });
+
+  test("the doctor's note adds the unit to both port rules", async () => {
+    await follow("Readiness");
+    await page.getByText("A port rule does not name its server").click();
+    await page.getByRole("button", { name: "Add nginx.service to the fleet file" }).click();
+    await dialog().getByRole("button", { name: "Add to draft" }).click();
+    await expect(dialog()).toHaveCount(0);
+    await page.getByRole("button", { name: "Plan", exact: true }).click();
+    for (const id of ["web/http", "web/admin"])
+      await expect(page.getByText(new RegExp(`^${id}: .*unit.* to nginx.service`))).toBeVisible();
+    await page.getByRole("button", { name: "Discard changes" }).click();
+  });
+});

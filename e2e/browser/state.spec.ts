@@ -115,7 +115,7 @@ test("every web server is stopped, and two clicks repair them", inLab, async () 
 test("a group is offline, and a button brings it online", async () => {
   await command("mscs", "offline", "data:queue", "--yes");
   await expectState("data/queue", "off", null);
-  await repair("data/queue", "Bring queue online", "Bring online");
+  await repair("data/queue", "Bring data/queue online", "Bring online");
 });
 
 test("every host is stopped, and a button starts them", async () => {
@@ -127,7 +127,7 @@ test("every host is stopped, and a button starts them", async () => {
 test("a rule is disabled, and a button enables it", async () => {
   await command("wlbs", "disable", "web", "all:80");
   await expectState("web/http", "off", null);
-  await repair("web/http", "Enable http", "Enable rule on all hosts");
+  await repair("web/http", "Enable web/http", "Enable rule on all hosts");
 });
 
 test("a pair is in maintenance mode, and a button ends it", async () => {
@@ -181,7 +181,7 @@ test("a group starts on neither node, and a button starts it again", async () =>
   } finally {
     await shell(pairNodes, "umount -l /usr/sbin/mosquitto");
   }
-  await repair("data/queue", "Clear the failures of queue", "Clear failures");
+  await repair("data/queue", "Clear the failures of data/queue", "Clear failures");
   await expectOutage("data/queue", "data");
 });
 

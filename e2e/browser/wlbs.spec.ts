@@ -102,15 +102,15 @@ test("stopping all hosts warns about the outage and requires typing the name", a
 
 test("a rule is disabled on one host, and its share moves", async () => {
   await open("rules");
-  const detail = page.getByRole("table", { name: "Rule http by host in web" });
-  await page.getByRole("button", { name: "Actions for rule http on web-3" }).click();
+  const detail = page.getByRole("table", { name: "web/http by host" });
+  await page.getByRole("button", { name: "Actions for web/http on web-3" }).click();
   await page.getByRole("menuitem", { name: "Disable rule on this host" }).click();
   await expect(dialog()).toContainText("bulkhead wlbs disable web:web-3 all:80");
   await dialog().getByRole("button", { name: "Disable rule on web-3" }).click();
   await expectResponse("ok 1000");
   await expect(nodeRow(detail, "web-3")).toContainText("Disabled");
   await expect(nodeRow(detail, "web-1")).toContainText("50.0 %");
-  await page.getByRole("button", { name: "Actions for rule http on web-3" }).click();
+  await page.getByRole("button", { name: "Actions for web/http on web-3" }).click();
   await page.getByRole("menuitem", { name: "Enable rule on this host" }).click();
   await dialog().getByRole("button", { name: "Enable rule on web-3" }).click();
   await expectResponse("ok 1000");
@@ -142,7 +142,7 @@ test("hosts and rules can be queried from their menus", async () => {
   await expect(dialog().getByRole("region")).toHaveCount(3);
   await dialog().getByRole("button", { name: "Close" }).last().click();
   await open("rules");
-  await choose("Actions for rule http on web-3", "Query this host (queryport)");
+  await choose("Actions for web/http on web-3", "Query this host (queryport)");
   await expect(dialog().getByLabel("Response from web-3", { exact: true }).first()).toContainText("http (");
   await dialog().getByRole("button", { name: "Close" }).last().click();
 });

@@ -84,7 +84,7 @@ describe.skipIf(!tiers.includes("back"))("groups with clones", { timeout: 400_00
   it("switches over together with the group that depends on it, and straight back", async () => {
     const { owner, standby } = await places();
     const started = await onBoth("systemctl show -p InvocationID cache");
-    expect(await mscs("move", "data:ledger")).toContain(`which also moves app to ${standby}`);
+    expect(await mscs("move", "data:ledger")).toContain(`which also moves data/app to ${standby}`);
     expect(await roles()).toEqual(rolesWith(standby));
     await expect
       .poll(() => lastFailover("ledger"), patiently)
@@ -101,7 +101,9 @@ describe.skipIf(!tiers.includes("back"))("groups with clones", { timeout: 400_00
       .toMatchObject({
         detail: expect.stringContaining("It followed group ledger"),
       });
-    expect(await mscs("move", "data:app", "--to", owner)).toContain(`which also moves ledger to ${owner}`);
+    expect(await mscs("move", "data:app", "--to", owner)).toContain(
+      `which also moves data/ledger to ${owner}`,
+    );
     expect(await roles()).toEqual(rolesWith(owner));
     expect(await onBoth("systemctl show -p InvocationID cache")).toEqual(started);
     expect(await refusal("move", "data:cache")).toContain("runs on both nodes");
@@ -164,10 +166,10 @@ describe.skipIf(!tiers.includes("back"))("groups with clones", { timeout: 400_00
 
   it("stops and starts with its dependents, restarts in place, and recovers from a failure", async () => {
     await places();
-    expect(await mscs("offline", "data:ledger", "--yes")).toContain("which also stops app");
+    expect(await mscs("offline", "data:ledger", "--yes")).toContain("which also stops data/app");
     expect(await roles()).toEqual(["Stopped", "Stopped"]);
     await expect.poll(async () => (await bulkhead("status", "data/app")).code, patiently).toBe(3);
-    expect(await mscs("online", "data:app")).toContain("after ledger");
+    expect(await mscs("online", "data:app")).toContain("after data/ledger");
     const { owner } = await places();
     await mscs("restart", "data:ledger");
     expect(await roles()).toEqual(rolesWith(owner));
@@ -187,7 +189,7 @@ describe.skipIf(!tiers.includes("back"))("groups with clones", { timeout: 400_00
     expect(await roles()).toEqual(rolesWith(owner));
     await mscs("resume", `data:${standby}`);
     await places();
-    expect(await mscs("pause", `data:${owner}`, "--drain")).toContain(`Group ledger is online on ${standby}`);
+    expect(await mscs("pause", `data:${owner}`, "--drain")).toContain(`data/ledger is online on ${standby}`);
     expect(await roles()).toEqual(rolesWith(standby, "Stopped"));
     await mscs("resume", `data:${owner}`, "--failback", "immediate");
   });

@@ -98,7 +98,7 @@ describe.skipIf(!tiers.includes("back"))("outside checks", () => {
     const validation = await bulkhead("mscs", "validate", "data");
     expect(validation.stdout).toMatch(new RegExp(`FAIL +The front hosts reach the node on ${standby}`));
     const move = await bulkhead("mscs", "move", "data:sql", "--to", standby);
-    expect(move.stdout + move.stderr).toContain(`Moved sql back to ${before}.`);
+    expect(move.stdout + move.stderr).toContain(`Moved data/sql back to ${before}.`);
     expect([move.code, await owner()]).toEqual([1, before]);
     await stateOf("data/sql").toMatch(/^up/);
   });

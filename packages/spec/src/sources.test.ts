@@ -66,7 +66,9 @@ test.each([
 
 test("the plan describes the change, and its policy is valid in the wire format", () => {
   const next = plan("sources: [192.0.2.0/24]", { parent: plan("").plan }).plan;
-  expect(next?.changes[0]?.lines).toEqual(["admin: allowed sources change from all clients to 192.0.2.0/24"]);
+  expect(next?.changes[0]?.lines).toEqual([
+    "web/admin: allowed sources change from all clients to 192.0.2.0/24",
+  ]);
   const policy = next?.policies["web-1"];
   expect(wlbsPolicy.parse(policy?.service === "wlbs" && policy.wlbs).rules[0]?.sources).toEqual([
     "192.0.2.0/24",

@@ -75,7 +75,7 @@ it("completes a switchover whose former primary is slow to become a replica, and
   };
   expect(await give(it, { deadlineS: 2 })).toMatchObject({
     code: "ok",
-    message: expect.stringContaining("Group sql is online on db-2. db-1 cannot take over yet"),
+    message: expect.stringContaining("data/sql is online on db-2. db-1 cannot take over yet"),
   });
 });
 
@@ -84,7 +84,7 @@ it("times out a move that never completes, and removes the pin", async () => {
   await it.module.apply(nodePolicy(), secrets);
   const { code, act } = await give(it, { deadlineS: 5 });
   expect(code).toBe("timeout");
-  expect(act.message).toContain("Timed out after 5 s: sql is online, not online on db-2 yet");
+  expect(act.message).toContain("Timed out after 5 s: data/sql is online, not online on db-2 yet");
   expect(cibOf(it)).not.toContain("bulkhead-run-move");
 });
 
@@ -215,7 +215,7 @@ it("confirms that a lost node is off, and waits for its groups", async () => {
   const object = { kind: "node", name: "db-2" } as const;
   expect(await give(it, { verb: "confirmOff", object })).toMatchObject({
     code: "ok",
-    message: "Group sql is online on db-1",
+    message: "data/sql is online on db-1",
   });
   expect(it.runner.tools).toContain("stonith_admin --confirm db-2");
   expect(await give(it, { verb: "confirmOff", object })).toMatchObject({ code: "refused" });
@@ -243,7 +243,7 @@ it("forces quorum for a lone node, unless the other one responds on the network"
   it.respondingAddresses.clear();
   expect(await give(it, command)).toMatchObject({
     code: "ok",
-    message: expect.stringContaining("Group sql is online on db-1. Quorum is forced on db-1"),
+    message: expect.stringContaining("data/sql is online on db-1. Quorum is forced on db-1"),
   });
   expect(it.runner.tools.filter((line) => forcing.includes(line))).toEqual(forcing);
 });

@@ -1,6 +1,5 @@
 /** Builds the plan for each command: the Pacemaker actions to run, and the conditions to wait for. */
-
-import { formatList } from "@bulkhead/core/fleet";
+import { formatList, serviceId, serviceList } from "@bulkhead/core/fleet";
 import {
   type ClusterView,
   type CommandProgress,
@@ -37,6 +36,7 @@ import {
   resumeProgress,
   sharesBeforeAddresses,
   takeoverProgress,
+  targetName,
   tiedGroups,
   withDependencies,
 } from "@bulkhead/core/mscs";
@@ -113,13 +113,14 @@ function movePlan(input: PlanInput, commands: readonly PairCommand[]): Operation
 /** The groups that are tied to this one are pinned in the same write, so that everything moves at once. */
 function moveStep({ tools, command, before, deadlineAt }: PlanInput, move: GroupMove): OperationStep {
   const others = followingMoves(tools.policy, before, move);
+  const { cluster } = tools.policy;
   const moves = [move, ...others];
   const also =
     others.length === 0
       ? ""
-      : `, which also moves ${formatList(others.map(({ group, to }) => `${group} to ${to}`))}`;
+      : `, which also moves ${formatList(others.map(({ group, to }) => `${serviceId(cluster, group)} to ${to}`))}`;
   return {
-    text: `Moving group ${move.group} to ${move.to}${also}`,
+    text: `Moving ${serviceId(cluster, move.group)} to ${move.to}${also}`,
     stops: leaving(before, moves),
     begin: () =>
       tools.actions.pin(...moves.map((item) => ({ ...item, by: tools.node, untilMs: deadlineAt }))),
@@ -184,7 +185,7 @@ function onlineStep({ tools, command, before }: PlanInput): OperationStep {
     (name) => groupViewOf(before, name)?.isOrderedOffline,
   );
   return {
-    text: `Bringing ${command.object.name} online${first.length === 0 ? "" : `, after ${formatList(first)}`}`,
+    text: `Bringing ${targetName(tools.policy.cluster, command.object)} online${first.length === 0 ? "" : `, after ${serviceList(tools.policy.cluster, first)}`}`,
     async begin() {
       for (const name of first) await tools.actions.setGroupOnline(name);
       if (hasFailed === true) await tools.actions.clear(group);
@@ -217,7 +218,7 @@ function offlineStep(input: PlanInput): OperationStep {
   const others = command.object.kind === "group" ? runningDependents(input) : [];
   const commands = [command, ...others.map((name) => forGroup(command, name))];
   return {
-    text: `Bringing ${command.object.name} offline${others.length === 0 ? "" : `, which also stops ${formatList(others)}`}`,
+    text: `Bringing ${targetName(tools.policy.cluster, command.object)} offline${others.length === 0 ? "" : `, which also stops ${serviceList(tools.policy.cluster, others)}`}`,
     begin: () => tools.actions.setOffline(cibId({ tools, command }), true),
     progress: (view) => combinedProgress(commands.map((item) => offlineProgress(view, item))),
   };
@@ -243,7 +244,7 @@ function restartPlan(input: PlanInput): OperationPlan {
     },
   };
   const online: OperationStep = {
-    text: `Bringing ${command.object.name} online again`,
+    text: `Bringing ${targetName(tools.policy.cluster, command.object)} online again`,
     begin: clearOffline,
     progress: (view) => allOnline(view, command, runningDependents(input)),
   };
@@ -277,7 +278,7 @@ function clearPlan({ tools, command }: PlanInput): OperationPlan {
   return {
     steps: [
       {
-        text: `Clearing the failures of ${command.object.name}`,
+        text: `Clearing the failures of ${targetName(tools.policy.cluster, command.object)}`,
         begin: () => tools.actions.clear(isPair ? null : cibId({ tools, command })),
         progress: (view) => clearProgress(view, command),
       },
@@ -387,7 +388,7 @@ function confirmOffPlan(input: PlanInput): OperationPlan {
   const online = startingGroups(input).map((name): OperationStep => {
     const onlineCommand: PairCommand = { ...command, verb: "online", object: { kind: "group", name } };
     return {
-      text: `Waiting for group ${name}`,
+      text: `Waiting for ${serviceId(tools.policy.cluster, name)}`,
       begin: () => Promise.resolve(),
       progress(view) {
         const progress = onlineProgress(view, onlineCommand);

@@ -4,6 +4,8 @@ export interface Effect {
   text: string;
   /** True if the effect is disruptive. */
   isDisruptive: boolean;
+  /** Replaces `text` if PgBouncer keeps some of the clients connected. */
+  pooledText?: string;
 }
 
 export function disruptiveFirst(lines: readonly Effect[]): Effect[] {

@@ -16,7 +16,7 @@ import {
   servicePath,
   wlbsViewPath,
 } from "../paths.ts";
-import { fixBlockedBy } from "./fix-commands.ts";
+import { fixBlockedBy, fixLabel } from "./fix-commands.ts";
 
 export default function FixButtons({ actions }: { actions: readonly FixAction[] }) {
   const fleet = useFleet();
@@ -24,11 +24,11 @@ export default function FixButtons({ actions }: { actions: readonly FixAction[] 
   return (
     <>
       {actions.map((action) => {
-        const { command, label, needs } = describeAction(action);
+        const { command, needs } = describeAction(action);
         const href = pathOf(action);
         return href ? (
           <ActionLink key={command} needs={needs} size="sm" href={href}>
-            {label}
+            {fixLabel(action)}
           </ActionLink>
         ) : (
           <ActionButton
@@ -41,7 +41,7 @@ export default function FixButtons({ actions }: { actions: readonly FixAction[] 
             blockedBy={fleet && fixBlockedBy(action, fleet)}
             onClick={() => open(action)}
           >
-            {label}
+            {fixLabel(action)}
           </ActionButton>
         );
       })}

@@ -1,6 +1,9 @@
 /** Turns the action of a fix into the command that a menu would offer, with the same checks. */
+
 import type { FleetSnapshot } from "@bulkhead/api";
 import type { MscsCluster, WlbsCluster } from "@bulkhead/api/conditions";
+import { serviceId } from "@bulkhead/core/fleet";
+import { pairCommandSpec } from "@bulkhead/core/mscs";
 import {
   type ClusterFixAction,
   describeAction,
@@ -97,4 +100,12 @@ function pairCommand(action: PairFixAction, cluster: MscsCluster): FixCommand | 
       : { object, verb: action.verb },
   );
   return choice && { blockedBy: choice.blockedBy(), build: () => ({ tier: "mscs", action: choice.build() }) };
+}
+
+/** The label of the action's button, which names a service by its ID. */
+export function fixLabel(action: FixAction): string {
+  if (action.kind === "group")
+    return pairCommandSpec(action.verb).title(serviceId(action.cluster, action.group));
+  const named = action.kind === "rule" ? { ...action, rule: serviceId(action.cluster, action.rule) } : action;
+  return describeAction(named).label;
 }

@@ -38,10 +38,10 @@ test.each([
   ["bulkhead wlbs drainstop web:web-2", "Drain and stop host web-2"],
   ["stop web-2", "Stop host web-2"],
   ["start web-2", "Start host web-2"],
-  ["disable port 80 on web-2", "Disable rule http on web-2"],
+  ["disable port 80 on web-2", "Disable web/http on web-2"],
   ["drain db-1", "Pause and drain db-1"],
-  ["move sql to db-2", "Move sql to db-2"],
-  ["sql failover", "Move sql to db-2"],
+  ["move sql to db-2", "Move data/sql to db-2"],
+  ["sql failover", "Move data/sql to db-2"],
   ["maintenance web-2", "Take web-2 out of service"],
   ["maintain web-2", "Take web-2 out of service"],
   ["silence web-2", "Silence alerts for web-2"],
@@ -72,7 +72,7 @@ test.each([
 });
 
 test("commands are listed after the object, and not before anything is typed", () => {
-  expect(search(entries, "sql").map(({ label }) => label)).toContain("Move sql to db-2");
+  expect(search(entries, "sql").map(({ label }) => label)).toContain("Move data/sql to db-2");
   expect(search(entries, "").filter(({ verbs }) => verbs)).toEqual([]);
 });
 

@@ -2,6 +2,7 @@
 
 import type { FleetSnapshot, NodeSnapshot } from "@bulkhead/api";
 import { type MscsCluster, stateLabels, type WlbsCluster, type WlbsRule } from "@bulkhead/api/conditions";
+import { serviceId } from "@bulkhead/core/fleet";
 import type { MscsGroup } from "@bulkhead/core/mscs";
 import { pairCommandSpec } from "@bulkhead/core/mscs";
 import { worstServicesFirst } from "@bulkhead/core/services";
@@ -153,7 +154,7 @@ function ruleCommands(cluster: WlbsCluster): Entry[] {
       ruleVerbs.map((verb) => ({
         ...command,
         ...terms,
-        label: `${wlbsCommand(verb).title} rule ${rule.name} on ${host?.node ?? "all hosts"}`,
+        label: `${wlbsCommand(verb).title} ${serviceId(cluster.name, rule.name)} on ${host?.node ?? "all hosts"}`,
         hint: `Command in ${cluster.name}`,
         names: [rule.name, ...(host ? [host.node] : [])],
         verbs: [verb],

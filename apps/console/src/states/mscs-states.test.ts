@@ -85,7 +85,7 @@ test("a node is not stuck during the first fence attempt or after a successful o
 
 test("an unclean node's groups and resources are unknown, not stopped", () => {
   const cluster = pair(lostNode);
-  expect(nodeGroupsText(cluster, "db-2")).toBe("unknown: sql may still be running here");
+  expect(nodeGroupsText(cluster, "db-2")).toBe("unknown: data/sql may still be running here");
   expect(nodeGroupsText(cluster, "db-1")).toBe("no groups");
   expect(resourceCondition(cluster, resource("disk", { state: "unknown" }))).toMatchObject({
     role: "unknown",

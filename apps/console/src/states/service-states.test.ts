@@ -36,7 +36,7 @@ test.each(serviceStates)("a cluster with a service that is %s has the word of bu
 
 test("the reason names the worst service, and counts those that are up", () => {
   const services = [service("web", "a", "up"), service("web", "b", "off"), service("web", "c", "down")];
-  expect(placeCondition(services, "web").why).toBe("c is down: a reason. 1 other service is up.");
+  expect(placeCondition(services, "web").why).toBe("web/c is down: a reason. 1 other service is up.");
   expect(placeCondition(services, "empty").word).toBe("No services");
   expect(serviceCondition(services, "web", "gone").word).toBe("Unknown");
 });

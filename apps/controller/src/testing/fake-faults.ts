@@ -44,6 +44,7 @@ const withFirstNode = (state: "down" | "unclean"): ClusterView["nodes"] => [
 const faults: Record<string, Fault> = {
   "all-servers-stopped": { refusing: hosts },
   "one-server-stopped": { refusing: ["web-2"] },
+  "default-server-stopped": { refusing: ["web-1"] },
   "host-lost": { poweredOff: "web-3" },
   "host-stopped": { stopped: "web-2" },
   "failed-over": {

@@ -7,7 +7,9 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
+import type { MachineReport } from "@bulkhead/core/doctor";
 import { supportedFeatures } from "@bulkhead/core/fields";
+import type { Prediction } from "@bulkhead/core/mscs";
 import { FakeAgent } from "./fake-agent.ts";
 import { reportFault } from "./fake-faults.ts";
 import { addressOf, nodeNames } from "./fleet-file.ts";
@@ -24,6 +26,26 @@ async function post<Result>(route: string, input: object): Promise<Result> {
   if (!response.ok) throw new Error(`${route}: ${await response.text()}`);
   return ((await response.json()) as { result: { data: { json: Result } } }).result.data.json;
 }
+
+const nginx = { unit: "nginx.service", state: "enabled", startsAtBoot: true, program: "nginx" };
+const inspection: MachineReport = {
+  units: { value: [] },
+  servers: { value: [80, 8081].map((port) => ({ ...nginx, protocol: "tcp", address: "0.0.0.0", port })) },
+  disks: { value: [] },
+  clock: { value: true },
+  conntrack: { value: null },
+  updates: { value: null },
+  pauses: { value: [] },
+};
+
+/** The answer to every what-if. */
+const prediction: Prediction = {
+  hasQuorum: true,
+  fenced: [],
+  groups: [{ group: "sql", from: "db-1", to: "db-2", verdict: "moves", stopped: [], why: "" }],
+  steps: [],
+  warnings: [],
+};
 
 async function enroll(name: string): Promise<FakeAgent> {
   const address = addressOf(name);
@@ -46,7 +68,12 @@ async function enroll(name: string): Promise<FakeAgent> {
     disks: [{ path: "/", ...amount }],
     updates: { state: "counting" },
   };
-  const results: Record<string, object> = { "node.survey": survey, "node.usage": usage };
+  const results: Record<string, object> = {
+    "node.survey": survey,
+    "node.usage": usage,
+    "node.inspect": inspection,
+    "mscs.whatIf": prediction,
+  };
   agent.answer = (command) =>
     command.verb in results ? { code: "ok", message: "", data: results[command.verb] } : answer(command);
   await agent.enrol((await post<{ token: string }>("nodes.createToken", { name, ttlMinutes: 5 })).token);

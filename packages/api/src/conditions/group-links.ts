@@ -1,9 +1,9 @@
 /** Describes how a group is tied to other groups and to its gateways. */
-import { formatList } from "@bulkhead/core/fleet";
+import { formatList, serviceList } from "@bulkhead/core/fleet";
 import type { MscsCluster } from "./mscs.ts";
 
 /** One sentence for each kind of link that the group has. */
-export function groupLinkTexts({ groups, view }: MscsCluster, name: string): string[] {
+export function groupLinkTexts({ name: pair, groups, view }: MscsCluster, name: string): string[] {
   const {
     dependsOn,
     startsAfter,
@@ -29,7 +29,9 @@ export function groupLinkTexts({ groups, view }: MscsCluster, name: string): str
   );
   const results = checks.length === 0 ? "" : `: ${checks.join(", ")}`;
   return [
-    ...links.flatMap(([label, names = []]) => (names.length === 0 ? [] : [`${label} ${formatList(names)}.`])),
+    ...links.flatMap(([label, names = []]) =>
+      names.length === 0 ? [] : [`${label} ${serviceList(pair, names)}.`],
+    ),
     ...(gateways.length === 0
       ? []
       : [`${gateways.length === 1 ? "Gateway" : "Gateways"} ${formatList(gateways)}${results}.`]),

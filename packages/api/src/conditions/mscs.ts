@@ -1,6 +1,6 @@
 /** Status labels for the nodes and resources of a pair. If Pacemaker is not responding, every state is unknown. */
 
-import { withPeriod } from "@bulkhead/core/fleet";
+import { serviceId, withPeriod } from "@bulkhead/core/fleet";
 import type { InstanceView, NodeState, ResourceState } from "@bulkhead/core/mscs";
 import { needsFencing } from "@bulkhead/core/mscs/fencing-needs";
 import { instanceMessages, isLagging, lagText, outageOf } from "@bulkhead/core/mscs/instances";
@@ -77,13 +77,13 @@ function nodeCondition(cluster: MscsCluster, node: string): Condition {
 const stalled: Condition = { role: "bad", word: "Stalled", why: null };
 
 /** Why a group may be running on a node that Pacemaker cannot name; null if its location is known. */
-export function unknownLocation({ view }: MscsCluster, group: GroupView): string | null {
+export function unknownLocation({ name, view }: MscsCluster, group: GroupView): string | null {
   if (view?.engineBlind) return view.engineBlind;
   if (group.state !== "unknown") return null;
   const lost = view?.nodes.find(({ state }) => state === "unclean")?.name;
   return lost === undefined
     ? "Pacemaker is not reporting this group's state."
-    : `${lost} is lost, and ${group.name} may still be running there. It starts on the other node once ${lost} is fenced.`;
+    : `${lost} is lost, and ${serviceId(name, group.name)} may still be running there. It starts on the other node once ${lost} is fenced.`;
 }
 
 /** True if a failure left the resource offline, so that it will not recover automatically. */

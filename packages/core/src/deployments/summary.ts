@@ -1,14 +1,16 @@
 /** Summarizes a deployment in one line. It names what changes but no values, which may be secret. */
-import { isSameJson } from "../fleet/index.ts";
+import { isSameJson, serviceId } from "../fleet/index.ts";
 import type { Intent, MscsIntent, WlbsIntent } from "../plan/index.ts";
 
 const maxShown = 3;
 
-/** For example "web: change the probe of rule http; data: add resource exporter to group sql". Null if the two are equal. */
+/** For example "web: change the probe of web/http; data: add resource exporter in data/sql". Null if the two are equal. */
 export function summarizeChanges(before: Intent, after: Intent): string | null {
   const changes = [
-    ...compare("cluster", [before.wlbs, after.wlbs], (name, both) => within(name, clusterChanges(both))),
-    ...compare("pair", [before.mscs, after.mscs], (name, both) => within(name, pairChanges(both))),
+    ...compare("cluster", [before.wlbs, after.wlbs], (name, both) =>
+      within(name, clusterChanges(name, both)),
+    ),
+    ...compare("pair", [before.mscs, after.mscs], (name, both) => within(name, pairChanges(name, both))),
   ];
   const rest = changes.length - maxShown;
   return [...changes.slice(0, maxShown), ...(rest > 0 ? [`${rest} more`] : [])].join("; ") || null;
@@ -21,31 +23,33 @@ export function changedClusters(before: Intent, after: Intent): string[] {
 
 type Both<T> = readonly [before: T, after: T];
 
-function clusterChanges([before, after]: Both<WlbsIntent>): string[] {
+function clusterChanges(cluster: string, [before, after]: Both<WlbsIntent>): string[] {
   return [
-    ...compare("rule", [before.rules, after.rules], (name, both) => {
+    ...compare("rule", [byId(cluster, before.rules), byId(cluster, after.rules)], (name, both) => {
       const keys = changedKeys(both).sort().join().replace("probe,probes", "probes");
-      return [`change ${["probe", "probes", "hooks"].includes(keys) ? `the ${keys} of ` : ""}rule ${name}`];
+      return [`change ${["probe", "probes", "hooks"].includes(keys) ? `the ${keys} of ` : ""}${name}`];
     }),
     ...compare("host", [before.hosts, after.hosts], (name) => [`change host ${name}`]),
     ...settingChanges([before, after], ["rules", "hosts"]),
   ];
 }
 
-function pairChanges([before, after]: Both<MscsIntent>): string[] {
+function pairChanges(pair: string, [before, after]: Both<MscsIntent>): string[] {
   const byName = ({ resources }: MscsIntent["groups"][string]) =>
     Object.fromEntries(resources.map((resource) => [resource.name, resource]));
   return [
-    ...compare("group", [before.groups, after.groups], (group, [old, present]) => {
+    ...compare("group", [byId(pair, before.groups), byId(pair, after.groups)], (group, [old, present]) => {
       const resources = compare("resource", [byName(old), byName(present)], (name) => [
         `change resource ${name}`,
       ]);
-      return resources.length > 0
-        ? resources.map((change) => `${change} in group ${group}`)
-        : [`change group ${group}`];
+      return resources.length > 0 ? resources.map((change) => `${change} in ${group}`) : [`change ${group}`];
     }),
     ...settingChanges([before, after], ["groups"]),
   ];
+}
+
+function byId<T>(cluster: string, services: Record<string, T>): Record<string, T> {
+  return Object.fromEntries(Object.entries(services).map(([name, one]) => [serviceId(cluster, name), one]));
 }
 
 function settingChanges(both: Both<object>, except: readonly string[]): string[] {

@@ -157,7 +157,7 @@ describe("a deployment to a pair in maintenance", () => {
 
   it("says that the change is not in effect, and that a changed resource can leave its old self behind", () => {
     const text =
-      "Group sql could not be verified: nothing checks it. The change takes effect when maintenance ends, and is not rolled back if it fails.";
+      "Group data/sql could not be verified: nothing checks it. The change takes effect when maintenance ends, and is not rolled back if it fails.";
     expect(resultOf(withUnits(exporter, { ...exporter, name: "more" }))).toMatchObject({
       text,
       isNotable: true,

@@ -1,5 +1,5 @@
 /** Compares a service before and after a change. Whether it works at either time is decided in `services`. */
-import { formatList, getOwn, sentence } from "../fleet/index.ts";
+import { formatList, getOwn, sentence, serviceId } from "../fleet/index.ts";
 import { observed, type ResourceView } from "../mscs/index.ts";
 import { failsFromOutside, type Service } from "../services/index.ts";
 import type { RuleView } from "../wlbs/index.ts";
@@ -278,7 +278,9 @@ export function combineVerdicts(
     unverified: `could not be verified${where}`,
   }[result];
   const why = reason === null ? "" : `: ${reason}`;
-  const finding = sentence(`${tier === "wlbs" ? "port rule" : "group"} ${name} ${phrase}${why}`);
+  const finding = sentence(
+    `${tier === "wlbs" ? "port rule" : "group"} ${serviceId(cluster, name)} ${phrase}${why}`,
+  );
   const text = advice === undefined ? finding : `${finding} ${advice}`;
   const isNotable = isFailure || advice !== undefined || (result !== "working" && result !== "unverified");
   return { cluster, name, previous: previous ?? name, nodes, result, text, log, isFailure, isNotable };

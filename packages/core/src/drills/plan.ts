@@ -165,8 +165,8 @@ function nodeEffect(machine: Machine, isHard: boolean, { fleet, pairs }: Facts):
   const ids = groups.map((group) => serviceId(machine.clusters.join(), group));
   const users = fleet.services.filter(({ uses }) => uses?.some((id) => ids.includes(id))).map(({ id }) => id);
   const effect = isHard
-    ? `Clients of ${formatList(groups)} fail for ${length}, and wait during the move back.`
-    : `${formatList(groups)} ${groups.length > 1 ? "move" : "moves"} away and back. Each time, clients reconnect and wait for ${length}.`;
+    ? `Clients of ${formatList(ids)} fail for ${length}, and wait during the move back.`
+    : `${formatList(ids)} ${groups.length > 1 ? "move" : "moves"} away and back. Each time, clients reconnect and wait for ${length}.`;
   return users.length === 0 ? effect : `${effect} This affects ${formatList(users)}.`;
 }
 

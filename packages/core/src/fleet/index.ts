@@ -28,6 +28,7 @@ export * from "./refusals/refusal-codes.ts";
 export * from "./refusals/refusal-text.ts";
 export * from "./refusals/rules.ts";
 export type * from "./service.ts";
+export * from "./service-id.ts";
 export * from "./service-users.ts";
 export * from "./text/changed-value.ts";
 export * from "./text/closest-names.ts";

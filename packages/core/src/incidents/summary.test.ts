@@ -79,10 +79,10 @@ it("changes the title with the worst fact", () => {
   expect(described([noStandby]).title).toBe("db-1 is down.");
   expect(described([noStandby, outage("sql", null)]).title).toBe("sql is down: db failed.");
   expect(described([outage("sql", null), outage("queue", null)]).title).toBe(
-    "sql and queue are down: db failed.",
+    "data/sql and data/queue are down: db failed.",
   );
   expect(described([outage("sql", 5_000), outage("queue", null)]).title).toBe("queue is down: db failed.");
-  expect(described([noStandby, outage("sql", 5_000)]).title).toBe("sql was down for 4 s: db failed.");
+  expect(described([noStandby, outage("sql", 5_000)]).title).toBe("data/sql was down for 4 s: db failed.");
 });
 
 it("describes a clean failover by its effect on clients", () => {
@@ -91,7 +91,7 @@ it("describes a clean failover by its effect on clients", () => {
   expect(described([noStandby, outage("sql", 9_000)], { failovers, periods })).toMatchObject({
     title:
       "db-1 failed. data/queue and data/sql now run on db-2 (3 s interruption). No standby until db-1 is back.",
-    impact: "sql was down for 3 s. data/queue was down for 3 s.",
+    impact: "data/sql was down for 3 s. data/queue was down for 3 s.",
     cause: "db-1 was lost and fenced by db-2.",
     actions: "Moved data/queue and data/sql from db-1 to db-2.",
     remaining: "Bring db-1 back. Find out why db-1 failed.",
@@ -102,7 +102,9 @@ it("describes a clean failover by its effect on clients", () => {
 
 it("adds up the stored outages of a flapping service", () => {
   const periods = [period("sql", "down", [1_000, 4_000]), period("sql", "down", [66_000, null])];
-  expect(described([outage("sql", null)], { periods }).impact).toBe("sql is down (8 s in 2 outages so far).");
+  expect(described([outage("sql", null)], { periods }).impact).toBe(
+    "data/sql is down (8 s in 2 outages so far).",
+  );
 });
 
 it("never claims that no service was down without evidence", () => {
@@ -110,11 +112,11 @@ it("never claims that no service was down without evidence", () => {
   expect(described(over).impact).toBe("No service went down.");
   expect(described(over, { periods: null }).impact).toMatch(/^Unknown/);
   expect(described(over, { periods: [period("sql", "unknown", [1_000, 21_000])] }).impact).toBe(
-    "No outage was seen. The state of sql was unknown for 20 s.",
+    "No outage was seen. The state of data/sql was unknown for 20 s.",
   );
   const service = { id: "data/sql", title: "sql", reason: "db failed", isPartial: true as const };
   expect(described([problem({ service, endedAt: 9_000 })]).impact).toBe(
-    "Some clients of sql failed for 8 s.",
+    "Some clients of data/sql failed for 8 s.",
   );
 });
 
@@ -204,7 +206,7 @@ it("names the cause of the last outage, and not an earlier one of the same incid
     periods,
     failovers: [failover("sql")],
   });
-  expect(title).toBe("sql was down for 4 s: its disk is full.");
+  expect(title).toBe("data/sql was down for 4 s: its disk is full.");
   expect(cause).toBe("its disk is full. db-1 was lost and fenced by db-2.");
 });
 

@@ -271,7 +271,7 @@ it("maintenance waits for the admin, and then for the machine", () => {
   model.node("db-1").offUntil = model.now + 60_000;
   model.node("web-3").isBroken = true;
   model.isFinished = true;
-  const message = "db-1 is back in service. db-2 runs sql and queue.";
+  const message = "db-1 is back in service. db-2 runs data/sql and data/queue.";
   expect(model.run("db-1", { update: "manual" })).toMatchObject({ state: "done", message });
   expect(actions()).toEqual(["mscs.pause", "mscs.resume"]);
 });

@@ -1,5 +1,5 @@
 /** The last phases of a machine in a patch run: wait until it is healthy, return it, and check that nothing is worse than before. */
-import { formatList } from "../fleet/index.ts";
+import { serviceList } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
 import { wasStoredAsText } from "../released/patch-defects.ts";
 import { failsFromOutside, serviceSentence } from "../services/index.ts";
@@ -124,10 +124,10 @@ function backText({ input: { fleet, machine } }: Turn, { before }: Progress): st
   const { name, role } = machine;
   if (!canDrain(machine)) return role === null ? `${name} is reporting.` : `${name} is in service.`;
   if (before !== "serving") return `${name} stays out of service, as before.`;
-  const places = pairsOf(fleet, machine).flatMap(({ nodes, view }) =>
+  const places = pairsOf(fleet, machine).flatMap(({ name: pair, nodes, view }) =>
     nodes.flatMap((node) => {
       const groups = view?.groups.filter(({ owner }) => owner === node.name).map((group) => group.name) ?? [];
-      return groups.length === 0 ? [] : [`${node.name} runs ${formatList(groups)}.`];
+      return groups.length === 0 ? [] : [`${node.name} runs ${serviceList(pair, groups)}.`];
     }),
   );
   const unfinished = pairsOf(fleet, machine)

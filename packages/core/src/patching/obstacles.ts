@@ -1,7 +1,14 @@
 /** The safety check: why a machine cannot be taken out of service now. See docs/guides/jobs.md. */
 
 import { cureBy } from "../fixes/fix.ts";
-import { formatList, type Refusal, type RefusalText, sentence, withPeriod } from "../fleet/index.ts";
+import {
+  formatList,
+  type Refusal,
+  type RefusalText,
+  sentence,
+  serviceId,
+  withPeriod,
+} from "../fleet/index.ts";
 import { groupsNeedingTwoNodes, possibleOwnersOf, postgresResources } from "../mscs/index.ts";
 import { type Service, serviceSentence } from "../services/index.ts";
 import { groupsOn, type Machine, type PairState, type PatchFleet, pairsOf, servicesOf } from "./fleet.ts";
@@ -228,7 +235,7 @@ function tiedGroups({ name: pair, groups, nodes }: PairState, running: string[],
   return groups
     .filter((group) => running.includes(group.name) && possibleOwnersOf(group, others).length === 0)
     .map(({ name }) => ({
-      message: `Group ${name} can run only on ${node}`,
+      message: `Group ${serviceId(pair, name)} can run only on ${node}`,
       reason: "Its possibleOwners exclude the other node, so a drain would stop it.",
       ...cureBy("Allow both nodes, or take the group offline first", {
         kind: "group",
@@ -241,7 +248,7 @@ function tiedGroups({ name: pair, groups, nodes }: PairState, running: string[],
 
 function separatedGroups(pair: PairState): Obstacle[] {
   return groupsNeedingTwoNodes(pair, pair.view).map((name) => ({
-    message: `Group ${name} cannot run while ${pair.name} has only one node`,
+    message: `Group ${serviceId(pair.name, name)} cannot run while ${pair.name} has only one node`,
     reason: "It must stay apart from another group, so a drain would stop it.",
     ...cureBy("Use antiAffinity instead of apartFrom, or take the group offline first", {
       kind: "group",

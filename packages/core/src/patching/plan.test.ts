@@ -25,8 +25,8 @@ describe("the plan", () => {
     expect(refusals).toEqual([]);
     expect(exact).toMatchObject({ targets: machines.map(({ name }) => name), endAt: now + 4 * hour });
     expect(machines.slice(3).map(({ effect }) => effect.split(/[:,]/)[0])).toEqual([
-      "sql moves to db-2",
-      "sql and queue move to db-1",
+      "data/sql moves to db-2",
+      "data/sql and data/queue move to db-1",
       "No group moves",
     ]);
   });
@@ -104,7 +104,7 @@ describe("taking a machine is refused", () => {
   it("if one of its groups cannot run on the other node", () => {
     const fleet = model.fleet();
     Object.assign(fleet.pairs[0]?.groups[0] ?? {}, { resources: [{ possibleOwners: ["db-1"] }] });
-    expect(why(model.machine("db-1"), fleet)).toBe("Group sql can run only on db-1");
+    expect(why(model.machine("db-1"), fleet)).toBe("Group data/sql can run only on db-1");
   });
 
   it("if it is the witness of any unprotected pair", () => {

@@ -1,7 +1,7 @@
 /** The plan of a patch run: which machines, in which order, what happens to each, and what speaks against it. */
 
 import { cureBy } from "../fixes/fix.ts";
-import { formatList, type Refusal, type RefusalText } from "../fleet/index.ts";
+import { formatList, type Refusal, type RefusalText, serviceList } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
 import { reindexText } from "../mscs/index.ts";
 import { canDrain, groupsOn, lossesOf, type Machine, type PatchFleet, pairsOf } from "./fleet.ts";
@@ -223,7 +223,7 @@ function effectText(
   const move = groups.length > 1 ? "move" : "moves";
   const pooled = new Set(groups.flatMap((group) => fleet.pooledUsers?.(`${clusters[0]}/${group}`) ?? []));
   return [
-    `${formatList(groups)} ${move} to ${peer}: open connections close, and new ones wait.`,
+    `${serviceList(clusters.join(), groups)} ${move} to ${peer}: open connections close, and new ones wait.`,
     ...(pooled.size > 0 ? [`The clients of ${formatList([...pooled])} stay connected to PgBouncer.`] : []),
     "The pair is not protected meanwhile.",
     ...lossesOf(fleet, machine, { groups }),

@@ -1,5 +1,5 @@
 /** The first phases of a machine in a patch run: the last check, and the drain. */
-import { formatList, type Refusal } from "../fleet/index.ts";
+import { type Refusal, serviceList } from "../fleet/index.ts";
 import { duration, plural } from "../format/format.ts";
 import { baselineOf } from "./faults.ts";
 import { canDrain, groupsOn, servicesOf } from "./fleet.ts";
@@ -96,7 +96,9 @@ function drainStep(turn: Turn, progress: Progress): Decision | null {
   if (standing === "suspended") return turn.send("wlbs.resume") ?? waiting("Stopping the suspended host.");
   if (standing === "draining") {
     if (role === "mscs")
-      return waiting(`Moving ${formatList(groupsOn(fleet, machine)) || "groups"} off ${name}.`);
+      return waiting(
+        `Moving ${serviceList(machine.clusters.join(), groupsOn(fleet, machine)) || "groups"} off ${name}.`,
+      );
     const open = plural(openConnections, "connection");
     const isCutting =
       progress.before === "serving" && now - progress.since >= settings.drainTimeoutS * 1000 - 2_000;

@@ -68,8 +68,8 @@ test("the plan shows where the ports of a merged rule go", () => {
   if (!web) throw new Error("no sample cluster");
   const policyOf = (rules: Record<string, RuleIntent>) => compileWlbs("web", { ...web, rules });
   expect(wlbsChanges(policyOf({ ftp: control, data }), policyOf({ ftp }))).toEqual([
-    "port rule data is removed: other rules cover its ports",
-    "ftp: ports change from 21 to 21, 20000-20999",
+    "port rule web/data is removed: other rules cover its ports",
+    "web/ftp: ports change from 21 to 21, 20000-20999",
   ]);
   expect(policyOf({ control }).rules[0]).not.toHaveProperty("morePorts");
 });
@@ -114,14 +114,14 @@ test("a list of one probe compiles to the same policy as probe", () => {
 });
 
 test.each<[RuleIntent, RuleIntent, string]>([
-  [control, probed(unit, probe), "ftp: probe changes from none to unit ftpd every 1000 ms"],
-  [probed(unit, probe), probed(probe, unit), "ftp: the order of the probes changes"],
+  [control, probed(unit, probe), "web/ftp: probe changes from none to unit ftpd every 1000 ms"],
+  [probed(unit, probe), probed(probe, unit), "web/ftp: the order of the probes changes"],
   [
     control,
     { ...control, hooks: [hook] },
-    "ftp: hook changes from none to /up a as root when serving, within 30 s",
+    "web/ftp: hook changes from none to /up a as root when serving, within 30 s",
   ],
 ])("a plan names only the probe or hook that changes (%#)", (before, after, sentence) => {
   const [old, next] = [compiled(before), compiled(after)];
-  expect(ruleChanges(old.rules[0]!, next.rules[0]!, next.hosts)).toEqual([expect.stringContaining(sentence)]);
+  expect(ruleChanges(old.rules[0]!, next.rules[0]!, next)).toEqual([expect.stringContaining(sentence)]);
 });

@@ -130,7 +130,7 @@ describe("a change to a WLBS cluster", () => {
     ],
     ["host web-3 (ID 3) leaves", (web) => delete web.hosts["web-3"]],
     [
-      "port rule dns is added: UDP 53 on all virtual IPs, several hosts with affinity network for 20 min",
+      "port rule web/dns is added: UDP 53 on all virtual IPs, several hosts with affinity network for 20 min",
       (web) =>
         (web.rules.dns = sampleRuleIntent({
           startPort: 53,
@@ -140,17 +140,17 @@ describe("a change to a WLBS cluster", () => {
           affinityTimeoutMin: 20,
         })),
     ],
-    ["port rule http is removed: its traffic goes to the default host", (web) => delete web.rules.http],
+    ["port rule web/http is removed: its traffic goes to the default host", (web) => delete web.rules.http],
     [
-      "http: weight of web-2 changes from 50 to 80",
+      "web/http: weight of web-2 changes from 50 to 80",
       (web) => Object.assign(web.rules.http ?? {}, { weights: { "web-2": 80 } }),
     ],
     [
-      "http: filtering mode changes from multiple to single",
+      "web/http: filtering mode changes from multiple to single",
       (web) => Object.assign(web.rules.http ?? {}, { mode: "single" }),
     ],
     [
-      'http: probe changes from none to HTTP 80 /healthz (200-399 with "ok") every 1000 ms within 500 ms, up after 2, down after 3, serves when all fail',
+      'web/http: probe changes from none to HTTP 80 /healthz (200-399 with "ok") every 1000 ms within 500 ms, up after 2, down after 3, serves when all fail',
       (web) =>
         Object.assign(web.rules.http ?? {}, {
           probe: {

@@ -61,7 +61,7 @@ interface Undo {
 }
 
 export function undoText(failed: readonly Service[], { from, errors, isConfirmed }: Undo): string {
-  const names = formatList(failed.map(({ name }) => name));
+  const names = formatList(failed.map(({ id }) => id));
   const doubt = isConfirmed ? "" : ", but no check has confirmed that clients are served there";
   const undone =
     errors.length === 0

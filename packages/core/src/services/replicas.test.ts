@@ -167,7 +167,7 @@ describe("a group without a primary", () => {
     expect(service(view)).toMatchObject({ state: "down", cause: "no-primary", isPlanned: false, fix: needs });
     expect(onlineProgress(view, command({ verb: "online" }))).toEqual({
       state: "failed",
-      message: `sql is not online: db has no primary. ${needs.slice(0, -1)}`,
+      message: `data/sql is not online: db has no primary. ${needs.slice(0, -1)}`,
     });
   });
 
@@ -196,11 +196,11 @@ describe("a switchover", () => {
     expect(progress(replicatedGroup(staleReplica, primary))).toEqual({
       state: "waiting",
       isAcceptable: true,
-      message: expect.stringMatching(/^Group sql is online on db-2\. db-1 cannot take over yet: /),
+      message: expect.stringMatching(/^data\/sql is online on db-2\. db-1 cannot take over yet: /),
     });
     expect(progress(replicatedGroup(replica, primary))).toEqual({
       state: "done",
-      message: "Group sql is online on db-2",
+      message: "data/sql is online on db-2",
     });
   });
 

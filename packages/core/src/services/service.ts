@@ -217,9 +217,7 @@ export interface StrandedService {
   warning: string;
 }
 
-export function serviceId(cluster: string, name: string): string {
-  return `${cluster}/${name}`;
-}
+export { serviceId } from "../fleet/service-id.ts";
 
 /** A root cause comes before the services that fail because of it. Otherwise, those in the same state keep their order. */
 export function worstServicesFirst(services: readonly Service[]): Service[] {

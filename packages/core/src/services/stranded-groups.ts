@@ -1,4 +1,5 @@
 /** Finds the running groups that a command would leave without a node. */
+import { serviceId } from "../fleet/index.ts";
 import type { PairCommand } from "../mscs/commands/command.ts";
 import { dependentGroups, groupsNeedingTwoNodes } from "../mscs/commands/group-links.ts";
 import { groupViewOf } from "../mscs/commands/objects.ts";
@@ -20,7 +21,8 @@ export function strandedGroups(pair: Pair, view: ClusterView, order: PairCommand
   }
   for (const name of causes.keys())
     for (const user of dependentGroups(pair, name))
-      if (!causes.has(user) && nodesOf(view, user).length > 0) causes.set(user, `it needs ${name}`);
+      if (!causes.has(user) && nodesOf(view, user).length > 0)
+        causes.set(user, `it needs ${serviceId(pair.cluster, name)}`);
   return [...causes].map(([name, cause]) => ({
     name,
     warning: `This stops ${pair.cluster}/${name}: ${cause}.`,

@@ -1,6 +1,6 @@
 /** Plans the handover of a cluster's virtual IPs from keepalived, or back to it. */
 import { cureWith } from "../fixes/fix.ts";
-import { formatList, type Refusal, type RefusalText } from "../fleet/index.ts";
+import { formatList, type Refusal, type RefusalText, serviceId } from "../fleet/index.ts";
 import { type KeepalivedMachine, type KeepalivedUse, keepalivedUse } from "./keepalived.ts";
 import { addressesOf } from "./rule-traffic.ts";
 import type { HostState, PortRule, RuleView, WlbsPolicy } from "./types.ts";
@@ -143,7 +143,7 @@ function toCluster(
     ...(live.length > 0
       ? [`Disable keepalived on ${names(live)}, so that it stays stopped after a reboot.`]
       : []),
-    ...returns.map(({ rule, node }) => `Move the clients of rule ${rule} back to ${node}.`),
+    ...returns.map(({ rule, node }) => `Move the clients of ${serviceId(cluster, rule)} back to ${node}.`),
   ];
   const extras = live.flatMap((member) => otherDuties(policy, member));
   const gap =
@@ -166,9 +166,9 @@ function toCluster(
     ...(gap ? [gap] : []),
     ...displaced.map(
       ({ rule, node }) =>
-        `Clients of rule ${rule.name} move from ${node} to ${first?.node} during the switch${rule.hooks ? ", and its hooks run there" : ""}. If that does harm, first make one healthy host the master of all addresses.`,
+        `Clients of ${serviceId(cluster, rule.name)} move from ${node} to ${first?.node} during the switch${rule.hooks ? ", and its hooks run there" : ""}. If that does harm, first make one healthy host the master of all addresses.`,
     ),
-    ...hostWarnings(hosts),
+    ...hostWarnings(cluster, hosts),
     ...(force ? extras.map(({ message, reason }) => `${message}. ${reason}`) : []),
   ];
   return {
@@ -193,13 +193,13 @@ function passesProbes({ rules = [] }: Member): boolean {
 }
 
 /** Failing probes, and scripts that depend on keepalived. Hosts with the same warning share it. */
-function hostWarnings(hosts: readonly Member[]): string[] {
+function hostWarnings(cluster: string, hosts: readonly Member[]): string[] {
   const textsOf = ({ rules = [], scriptWarnings = [] }: Member): string[] => [
     ...rules
       .filter(({ health }) => health === "failing")
       .map(
         ({ name, healthText }) =>
-          `rule ${name}: The probe fails (${healthText}). If the service works there, correct the probe first.`,
+          `${serviceId(cluster, name)}: The probe fails (${healthText}). If the service works there, correct the probe first.`,
       ),
     ...scriptWarnings,
   ];

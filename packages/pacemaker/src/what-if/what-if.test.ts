@@ -56,7 +56,7 @@ it("fences a lost node first, then starts its group in dependency order", async 
   const { fenced, group, steps, warnings } = await outcome(samplePair(), lost);
   expect(fenced).toEqual(["db-1"]);
   expect(group).toMatchObject({ from: "db-1", to: "db-2", verdict: "moves" });
-  expect(group?.why).toBe("sql moves to db-2, because db-1 is lost.");
+  expect(group?.why).toBe("data/sql moves to db-2, because db-1 is lost.");
   expect(steps).toEqual([
     { order: 0, action: "fence", object: "db-1", node: "db-1" },
     { order: 1, action: "start", object: "sql/disk", node: "db-2" },
@@ -78,7 +78,7 @@ it("restarts up to the threshold, then fails over", async () => {
   ]);
   const moved = await outcome(samplePair(), failed("ip", 4));
   expect(moved.group).toMatchObject({ to: "db-2", verdict: "moves" });
-  expect(moved.group?.why).toBe("sql moves to db-2, because ip has failed too often on db-1.");
+  expect(moved.group?.why).toBe("data/sql moves to db-2, because ip has failed too often on db-1.");
 });
 
 it("does not touch a resource with restart action none", async () => {
@@ -86,18 +86,20 @@ it("does not touch a resource with restart action none", async () => {
   const policy = pairWith({ resources: [address("ip"), address("app", { dependsOn: ["ip"], restart })] });
   const { group, steps } = await outcome(policy, failed("app", 1));
   expect(group).toMatchObject({ verdict: "partial", stopped: ["sql/app"] });
-  expect(group?.why).toBe("sql stays on db-1; app is not restarted. app stays failed.");
+  expect(group?.why).toBe("data/sql stays on db-1; app is not restarted. app stays failed.");
   expect(steps).toEqual([]);
 });
 
 it("leaves a group offline that has used up its failovers", async () => {
   const policy = pairWith({ failover: { threshold: 1, periodHours: 6 } });
   expect((await outcome(policy, lost)).warnings).toContain(
-    "sql will have reached its failover limit: another failover within 6 h leaves it offline.",
+    "data/sql will have reached its failover limit: another failover within 6 h leaves it offline.",
   );
   const { group, steps } = await outcome(policy, lost, { failovers: { sql: 1 } });
   expect(group).toMatchObject({ to: null, verdict: "stops" });
-  expect(group?.why).toBe("sql is left offline: it has failed over 1 time within 6 h, and its limit is 1.");
+  expect(group?.why).toBe(
+    "data/sql is left offline: it has failed over 1 time within 6 h, and its limit is 1.",
+  );
   expect(steps.filter((step) => step.action === "start")).toEqual([]);
 });
 
@@ -105,11 +107,11 @@ it("pauses: keep leaves the groups, drain moves them", async () => {
   const pause = (mode: "keep" | "drain"): WhatIfEvent => ({ kind: "nodePause", node: "db-1", mode });
   expect((await outcome(samplePair(), pause("keep"))).group).toMatchObject({
     verdict: "stays",
-    why: "sql stays on db-1.",
+    why: "data/sql stays on db-1.",
   });
   expect((await outcome(samplePair(), pause("drain"))).group).toMatchObject({
     to: "db-2",
-    why: "sql moves to db-2, because db-1 is paused.",
+    why: "data/sql moves to db-2, because db-1 is paused.",
   });
 });
 
@@ -117,17 +119,19 @@ it("runs a group only where all of its resources may", async () => {
   const policy = pairWith({ resources: [address("ip"), address("app", { possibleOwners: ["db-1"] })] });
   const { group } = await outcome(policy, lost);
   expect(group).toMatchObject({ to: null, verdict: "stops" });
-  expect(group?.why).toBe("sql goes offline: db-1 is lost, and db-2 is not a possible owner of sql.");
+  expect(group?.why).toBe(
+    "data/sql goes offline: db-1 is lost, and db-2 is not a possible owner of data/sql.",
+  );
   const { group: moved } = await outcome(policy, { kind: "move", group: "sql", to: "db-2" });
-  expect(moved?.why).toBe("sql stays on db-1: db-2 is not a possible owner of sql.");
+  expect(moved?.why).toBe("data/sql stays on db-1: db-2 is not a possible owner of data/sql.");
 });
 
 it("warns about a move that would be undone, and about a broken fence device", async () => {
   const policy = pairWith({ failback: { allow: true, windowHours: null } });
   const moved = await outcome(policy, { kind: "move", group: "sql", to: "db-2" });
-  expect(moved.group?.why).toBe("sql moves to db-2.");
+  expect(moved.group?.why).toBe("data/sql moves to db-2.");
   expect(moved.warnings).toEqual([
-    "sql fails back immediately: it returns to db-1 as soon as the move is done.",
+    "data/sql fails back immediately: it returns to db-1 as soon as the move is done.",
   ]);
   const { warnings } = await outcome(policy, lost, { brokenFencing: ["db-1"] });
   expect(warnings[0]).toContain("until fencing succeeds");
@@ -145,9 +149,9 @@ it("restarts changed groups, starts added ones, and stops removed ones", async (
   });
   const { groups, steps } = await outcome(policy, { kind: "policy", policy: next });
   expect(groups.map(({ group, verdict, why }) => [group, verdict, why])).toEqual([
-    ["sql", "restarts", "sql stays on db-1; restarted with the new settings: db."],
-    ["new", "starts", "new comes online on db-1."],
-    ["old", "stops", "old is no longer in the policy: it goes offline and is removed."],
+    ["sql", "restarts", "data/sql stays on db-1; restarted with the new settings: db."],
+    ["new", "starts", "data/new comes online on db-1."],
+    ["old", "stops", "data/old is no longer in the policy: it goes offline and is removed."],
   ]);
   expect(steps.map(({ action, object }) => `${action} ${object}`).sort()).toEqual([
     "start new/ip",
@@ -165,14 +169,14 @@ it("stops everything when a node is lost without the witness, and fences nobody"
   );
   expect({ hasQuorum, fenced }).toEqual({ hasQuorum: false, fenced: [] });
   expect(group).toMatchObject({ from: "db-1", to: null, verdict: "stops" });
-  expect(group?.why).toBe("sql goes offline: the pair loses quorum.");
+  expect(group?.why).toBe("data/sql goes offline: the pair loses quorum.");
 });
 
 it("splits the pair when the last heartbeat network is gone", async () => {
   const cut: WhatIfEvent = { kind: "linkLoss", network: "service" };
   const last = await outcome(pairWith({ preferredOwners: ["db-2"] }), cut);
   expect(last).toMatchObject({ fenced: ["db-2"], group: { to: "db-1" } });
-  expect(last.group?.why).toBe("sql moves to db-1, because db-2 is cut off.");
+  expect(last.group?.why).toBe("data/sql moves to db-1, because db-2 is cut off.");
   const without = await outcome(pairWith({}, { witness: null }), cut, { coordinator: "db-2" });
   // Fencing of the first node is delayed, so it wins regardless of the coordinator.
   expect(without).toMatchObject({ fenced: ["db-2"], group: { to: "db-1" } });
@@ -204,9 +208,9 @@ const replicated = samplePair({
 it("a move is a switchover, which takes dependent groups along", async () => {
   const { groups, steps } = await outcome(replicated, { kind: "move", group: "sql", to: "db-2" });
   expect(groups.map(({ why }) => why)).toEqual([
-    "sql moves to db-2.",
-    "web keeps running on db-1 and db-2.",
-    "jobs moves to db-2, because it runs on the same node as sql.",
+    "data/sql moves to db-2.",
+    "data/web keeps running on db-1 and db-2.",
+    "data/jobs moves to db-2, because it runs on the same node as data/sql.",
   ]);
   expect(steps.filter(({ object }) => object === "sql/db")).toMatchObject([
     { action: "demote", node: "db-1" },
@@ -222,9 +226,9 @@ it("a replica without a promotion score does not take over", async () => {
     const asked = { policy: replicated, state, event: lost };
     const { groups } = explain(asked, await simulate(execute, { ...asked, live: await pair.cib() }));
     expect(groups.map(({ verdict, why }) => [verdict, why])).toEqual([
-      ["stops", "sql goes offline: db-1 is lost, and the replica of sql/db on db-2 cannot be promoted."],
-      ["stays", "web stops on db-1, and runs on db-2."],
-      ["stops", "jobs goes offline: db-1 is lost, and it needs sql, which is offline."],
+      ["stops", "data/sql goes offline: db-1 is lost, and the replica of sql/db on db-2 cannot be promoted."],
+      ["stays", "data/web stops on db-1, and runs on db-2."],
+      ["stops", "data/jobs goes offline: db-1 is lost, and it needs data/sql, which is offline."],
     ]);
   });
 });

@@ -5,9 +5,9 @@ import { type LongTransactionChoice, longTransactionChoices } from "@bulkhead/co
 import { Argument, type Command, Option } from "commander";
 import { confirmOutage } from "../../confirm-outage.ts";
 import { parseDuration } from "../../option-values.ts";
-import { print } from "../../output.ts";
+import { printReport } from "../../output.ts";
 import type { Session } from "../../session.ts";
-import { writeLine } from "../../terminal.ts";
+import { fitted, writeLine } from "../../terminal.ts";
 import { objectSyntax, type PairObject, parseObject } from "./object-argument.ts";
 import { commandText, resultText, waitForOperation } from "./wait.ts";
 
@@ -89,11 +89,13 @@ async function runCommand(
   const started = await session.api().mscs.command.mutate({ cluster, order, confirm, longTransactions });
   for (const warning of started.warnings ?? [])
     if (!shown.includes(warning)) writeLine(`Warning: ${warning}`, "stderr");
-  const printLine = (line: string) => void (session.json() || writeLine(line));
+  const printLine = (line: string) => void (session.json() || writeLine(fitted(line)));
   const operation = given.wait ? await waitForOperation(session.api(), started, { printLine }) : started;
   const isDetached = !given.wait && operation.state === "running";
-  print(session.json(), operation, (value) =>
-    isDetached ? `${commandText(order)}: started on ${value.node}, ${value.message}` : resultText(value),
+  printReport(session.json(), operation, (value) =>
+    isDetached
+      ? `${commandText(order, cluster)}: started on ${value.node}, ${value.message}`
+      : resultText(value, cluster),
   );
   if (!isDetached && operation.state !== "done") process.exitCode = 1;
 }

@@ -1,8 +1,10 @@
 /** Waits for an operation to finish and prints its steps as they happen. */
+
 import { setTimeout as pause } from "node:timers/promises";
-import { pairCommandSpec } from "@bulkhead/core/fields";
+import { pairCommandSpec, targetName } from "@bulkhead/core/fields";
 import type { PairOperation } from "@bulkhead/core/mscs";
 import type { Api } from "../../connect.ts";
+import { isTerminal } from "../../terminal.ts";
 
 export type StartedOperation = PairOperation & { node: string };
 
@@ -37,15 +39,19 @@ export async function waitForOperation(
   }
 }
 
-/** The command as it is typed, such as "move-back sql". */
-export function commandText({ verb, object }: PairOperation["order"]): string {
-  return `${pairCommandSpec(verb).command} ${object.name}`;
+/** The command as it is typed, such as "move-back data/sql". In a pipe, the pair is omitted, as scripts expect. */
+export function commandText({ verb, object }: PairOperation["order"], pair?: string): string {
+  const name = pair !== undefined && isTerminal() ? targetName(pair, object) : object.name;
+  return `${pairCommandSpec(verb).command} ${name}`;
 }
 
 /** Formats the result of an operation as one line. */
-export function resultText({ order, state, message, node, startedAt, endedAt }: StartedOperation): string {
+export function resultText(
+  { order, state, message, node, startedAt, endedAt }: StartedOperation,
+  pair: string,
+): string {
   const took = endedAt === null ? "" : ` (${((endedAt - startedAt) / 1000).toFixed(1)} s)`;
-  const what = commandText(order);
+  const what = commandText(order, pair);
   if (state === "running")
     return `${what}: result unknown; ${message} Check the pair with bulkhead mscs show before you retry.`;
   return `${what}: ${state}${took}, ${message} (by ${node})`;

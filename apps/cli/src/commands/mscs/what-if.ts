@@ -1,7 +1,7 @@
 /** `bulkhead mscs what-if`: predicts the effect of an event on a pair. */
 
 import type { WhatIfAnswer, WhatIfQuestion } from "@bulkhead/api";
-import { getOwn } from "@bulkhead/core/fleet";
+import { getOwn, serviceId } from "@bulkhead/core/fleet";
 import { duration } from "@bulkhead/core/format";
 import type { Prediction } from "@bulkhead/core/mscs";
 import type { Command } from "commander";
@@ -10,6 +10,7 @@ import { findPlanId, idPrefix } from "../../ids.ts";
 import { countParser } from "../../option-values.ts";
 import { printReport, table } from "../../output.ts";
 import type { Session } from "../../session.ts";
+import { isTerminal } from "../../terminal.ts";
 
 interface WhatIfOptions {
   planned: boolean;
@@ -48,7 +49,7 @@ export function addWhatIf(mscs: Command, session: Session): void {
       const question = eventFromOptions(options);
       if (question.kind === "plan") question.planId = await findPlanId(session.api(), question.planId);
       const answer = await session.api().mscs.whatIf.query({ cluster, from, question });
-      printReport(session.json(), answer, whatIfText);
+      printReport(session.json(), answer, () => whatIfText(cluster, answer));
     });
 }
 
@@ -80,10 +81,10 @@ function parseResource(text: string): { group: string; resource: string } {
   });
 }
 
-function whatIfText({ prediction, tookLast }: WhatIfAnswer): string {
+function whatIfText(pair: string, { prediction, tookLast }: WhatIfAnswer): string {
   const { hasQuorum, groups, warnings } = prediction;
   const rows = groups.map(({ group, from, to, instances, verdict, why }) => [
-    group,
+    isTerminal() ? serviceId(pair, group) : group,
     verdict,
     from ?? (instances?.from.join(", ") || "-"),
     to ?? (instances?.to.join(", ") || "-"),

@@ -11,7 +11,7 @@ import { useState } from "react";
 import { ActionFooter } from "../../actions/action-footer.tsx";
 import { ActionForm } from "../../actions/action-form.tsx";
 import { DeadlineField } from "../../actions/deadline-field.tsx";
-import { disruptive } from "../../actions/effect.ts";
+import { disruptive, formatList, harmless } from "../../actions/effect.ts";
 import { ErrorNotice } from "../../api/error-notice.tsx";
 import { useTRPC } from "../../api/trpc.ts";
 import { useFleet } from "../../live/live-provider.tsx";
@@ -67,13 +67,21 @@ function CommandForm({ cluster, action, onClose }: CommandDialogProps & { action
   const moved = (kind === "resource" ? name.split("/", 1) : action.groups).map((group) =>
     serviceId(action.cluster, group),
   );
-  const hasPools =
-    isMove &&
-    services.some(({ hasPgbouncer, uses }) => hasPgbouncer && uses?.some((id) => moved.includes(id)));
+  const pooled = services
+    .filter(({ hasPgbouncer, uses }) => isMove && hasPgbouncer && uses?.some((id) => moved.includes(id)))
+    .map(({ id }) => id);
+  const hasPools = pooled.length > 0;
+  const lines = [
+    ...[...new Set([...(warnings.data ?? []), ...users])].map(disruptive),
+    ...action.lines.map((line) => (hasPools && line.pooledText ? disruptive(line.pooledText) : line)),
+    ...(hasPools
+      ? [harmless(`Clients of ${formatList(pooled)} stay connected to PgBouncer, and only wait.`)]
+      : []),
+  ];
   if (command.data) return <RunningOperation cluster={cluster} started={command.data} onClose={onClose} />;
   return (
     <ActionForm
-      lines={[...[...(warnings.data ?? []), ...users].map(disruptive), ...action.lines]}
+      lines={lines}
       typed={action.typed}
       shell={mscsCommandLine(action.cluster, { ...order, longTransactions }, action.confirm)}
       button={action.button}
@@ -82,10 +90,11 @@ function CommandForm({ cluster, action, onClose }: CommandDialogProps & { action
       onSend={() => command.mutate({ ...request, longTransactions })}
       onClose={onClose}
     >
-      {hasPools ? <p className="text-dense">Clients of PgBouncer stay connected, and only wait.</p> : null}
       <ErrorNotice error={warnings.error} />
       <PastDurations cluster={cluster} groups={action.groups} />
-      {action.question ? <Forecast cluster={action.cluster} question={action.question} /> : null}
+      {action.question ? (
+        <Forecast cluster={action.cluster} question={action.question} shown={warnings.data ?? []} />
+      ) : null}
       {hasFailback ? <FailbackField value={failback} onChange={setFailback} /> : null}
       {hasPools ? (
         <SelectField
@@ -117,7 +126,7 @@ function PastDurations({ cluster, groups }: { cluster: MscsCluster; groups: read
   const known = groups.flatMap((group) => {
     const moves = data.filter((one) => one.group === group && one.outcome === "online" && one.from !== null);
     const text = pastDurationsText(moves.flatMap(({ outage }) => outage?.ms ?? []).slice(0, 5));
-    return text ? [`${group}: ${text}.`] : [];
+    return text ? [`${serviceId(cluster.name, group)}: ${text}.`] : [];
   });
   if (known.length === 0) return null;
   return <p className="text-dense text-muted">Outage in previous moves: {known.join(" ")}</p>;

@@ -1,13 +1,22 @@
 /** Predicts which groups a command would move or stop. */
+
 import type { WhatIfQuestion } from "@bulkhead/api";
+import { serviceId } from "@bulkhead/core/fleet";
 import { State } from "@bulkhead/ui/state.tsx";
 import { useQuery } from "@tanstack/react-query";
 import { toApiError } from "../../api/errors.ts";
 import { type Outputs, useTRPC } from "../../api/trpc.ts";
 import { isAffected, verdictLabels, worstFirst } from "../what-if/prediction-text.ts";
 
+interface ForecastProps {
+  cluster: string;
+  question: WhatIfQuestion;
+  /** The warnings that the dialog already lists. */
+  shown: readonly string[];
+}
+
 /** A compact prediction for dialogs. The what-if page shows the full one. */
-export function Forecast({ cluster, question }: { cluster: string; question: WhatIfQuestion }) {
+export function Forecast({ cluster, question, shown }: ForecastProps) {
   const trpc = useTRPC();
   const answer = useQuery(trpc.mscs.whatIf.queryOptions({ cluster, from: "live", question }));
   return (
@@ -19,12 +28,16 @@ export function Forecast({ cluster, question }: { cluster: string; question: Wha
           Prediction unavailable: {toApiError(answer.error).message} You can continue without it.
         </p>
       ) : null}
-      {answer.data ? <PredictedEffects answer={answer.data} /> : null}
+      {answer.data ? <PredictedEffects answer={answer.data} cluster={cluster} shown={shown} /> : null}
     </section>
   );
 }
 
-function PredictedEffects({ answer }: { answer: Outputs["mscs"]["whatIf"] }) {
+function PredictedEffects({
+  answer,
+  cluster,
+  shown,
+}: Omit<ForecastProps, "question"> & { answer: Outputs["mscs"]["whatIf"] }) {
   const { groups, fenced, warnings } = answer.prediction;
   const affected = worstFirst(groups).filter(isAffected);
   return (
@@ -34,16 +47,22 @@ function PredictedEffects({ answer }: { answer: Outputs["mscs"]["whatIf"] }) {
       <ul className="grid gap-1.5 text-dense">
         {affected.map((outcome) => (
           <li key={outcome.group} className="grid grid-cols-[minmax(0,auto)_minmax(0,1fr)] gap-x-3">
-            <State role={verdictLabels[outcome.verdict].role} word={outcome.group} className="font-medium" />
+            <State
+              role={verdictLabels[outcome.verdict].role}
+              word={serviceId(cluster, outcome.group)}
+              className="font-medium"
+            />
             <span>{outcome.why}</span>
           </li>
         ))}
       </ul>
-      {warnings.map((warning) => (
-        <p key={warning} className="text-dense text-warn">
-          {warning}
-        </p>
-      ))}
+      {warnings
+        .filter((warning) => !shown.includes(warning))
+        .map((warning) => (
+          <p key={warning} className="text-dense text-warn">
+            {warning}
+          </p>
+        ))}
     </>
   );
 }

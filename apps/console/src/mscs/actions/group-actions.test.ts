@@ -61,9 +61,9 @@ test("blocks a command that would be refused, and gives the reason", () => {
   expect(groupBlockedBy("online", pair({ isMaintenance: true }), { ...group, state: "offline" })).toContain(
     "maintenance",
   );
-  expect(groupBlockedBy("online", pair(), group)).toBe("Group sql is already online.");
-  expect(groupBlockedBy("moveBack", pair(), group)).toBe("Group sql is already on its preferred owner db-1.");
-  expect(groupBlockedBy("clear", pair(), group)).toBe("Group sql has no failures to clear.");
+  expect(groupBlockedBy("online", pair(), group)).toBe("data/sql is already online.");
+  expect(groupBlockedBy("moveBack", pair(), group)).toBe("data/sql is already on its preferred owner db-1.");
+  expect(groupBlockedBy("clear", pair(), group)).toBe("data/sql has no failures to clear.");
   const away = pair({
     nodes: [
       { name: "db-1", state: "up", pause: null },
@@ -112,7 +112,7 @@ test("simulating a failure predicts a restart or failover from the resource's th
     resource: sampleResourceView({ name: "db", failCount }),
   });
   expect(texts(resourceAction("fail", about(0)).lines)[0]).toContain("is restarted on db-1");
-  expect(texts(resourceAction("fail", about(3)).lines)[0]).toContain("Group sql fails over");
+  expect(texts(resourceAction("fail", about(3)).lines)[0]).toContain("data/sql fails over");
   expect(resourceAction("fail", about(3)).question).toMatchObject({ kind: "resourceFailure", times: 4 });
 });
 
@@ -128,7 +128,7 @@ test("taking a resource offline lists its dependents", () => {
 
 test("draining lists the groups that move, and evicting requires typing the name", () => {
   expect(texts(nodeAction(pair(), { verb: "pause", mode: "drain", node: "db-1" }).lines)[0]).toContain(
-    "sql moves to db-2",
+    "data/sql moves to db-2",
   );
   expect(nodeAction(pair(), { verb: "evict", node: "db-2" }).typed).toBe("db-2");
   expect(nodeBlockedBy(pair(), { verb: "resume", node: "db-1" })).toBe("db-1 is not paused.");

@@ -1,7 +1,7 @@
 /** Group actions: when each is available, and the effects listed in its confirmation dialog. */
 
 import { type GroupView, type MscsCluster, unknownLocation } from "@bulkhead/api/conditions";
-import { sentence } from "@bulkhead/core/fleet";
+import { sentence, serviceId } from "@bulkhead/core/fleet";
 import {
   dependentGroups,
   followingMoves,
@@ -53,19 +53,18 @@ function preferredOwner(cluster: MscsCluster, group: GroupView): string | null {
 export function groupBlockedBy(verb: GroupVerb, cluster: MscsCluster, group: GroupView): string | null {
   const blocked = objectBlockedBy(cluster, "group", group.name);
   if (blocked) return blocked;
+  const id = serviceId(cluster.name, group.name);
   if (group.state === "unknown") return unknownLocation(cluster, group);
   // Replicas and resources on both nodes keep running in a group that serves no clients.
   const isStopped =
     group.state === "offline" && group.resources.every((item) => nodesRunning(item).length === 0);
-  if (verb === "offline") return isStopped ? `Group ${group.name} is already offline.` : null;
-  if (verb === "clear") return hasFailures(group) ? null : `Group ${group.name} has no failures to clear.`;
-  if (verb === "online" && group.state === "online") return `Group ${group.name} is already online.`;
-  if (group.state === "pending")
-    return `Group ${group.name} is starting, stopping or moving. Wait for it to finish.`;
+  if (verb === "offline") return isStopped ? `${id} is already offline.` : null;
+  if (verb === "clear") return hasFailures(group) ? null : `${id} has no failures to clear.`;
+  if (verb === "online" && group.state === "online") return `${id} is already online.`;
+  if (group.state === "pending") return `${id} is starting, stopping or moving. Wait for it to finish.`;
   if (verb === "moveBack" && group.owner !== null && preferredOwner(cluster, group) === group.owner)
-    return `Group ${group.name} is already on its preferred owner ${group.owner}.`;
-  if (verb === "restart" && placeOf(group) === null)
-    return `Group ${group.name} is not running. Bring it online first.`;
+    return `${id} is already on its preferred owner ${group.owner}.`;
+  if (verb === "restart" && placeOf(group) === null) return `${id} is not running. Bring it online first.`;
   return guardBlockedBy(cluster, { verb, object: { kind: "group", name: group.name } });
 }
 
@@ -83,15 +82,16 @@ export function groupAction(verb: GroupVerb, cluster: MscsCluster, group: GroupV
         ? preferredOwner(cluster, group)
         : null;
   const isMove = verb === "move" || verb === "moveBack";
+  const id = serviceId(cluster.name, group.name);
   const place = placeOf(group);
   return pairAction(cluster, {
     verb,
     object: { kind: "group", name: group.name },
     ...(isMove && {
-      title: groupVerbLabel(verb, cluster, group).replace("group", group.name),
+      title: `${pairCommandSpec(verb).title(id)} to ${to ?? "the other node"}`,
       button: "Move group",
     }),
-    lead: `Group ${group.name} in ${cluster.name}. It is ${place === null ? "not running" : `running on ${place}`}.`,
+    lead: `${id} is ${place === null ? "not running" : `running on ${place}`}.`,
     to: verb === "move" ? to : null,
     lines: [groupEffects, linkEffects].flatMap((effects) => effects(verb, { cluster, group, to })),
     question: isMove && to !== null ? { kind: "move", group: group.name, to } : null,
@@ -114,11 +114,15 @@ function groupEffects(verb: GroupVerb, { cluster, group, to }: GroupContext): Ef
   const owner = hasClones ? "both nodes" : (group.owner ?? "its owner");
   const down = `${up.toReversed().join(", then ")} ${up.length === 1 ? "goes" : "go"} offline`;
   const startup = `${up.join(", then ")} ${up.length === 1 ? "comes" : "come"} online`;
+  const reconnect: Effect = {
+    ...disruptive(`Clients of ${clients} are disconnected and must reconnect.`),
+    pooledText: `Clients that connect to ${clients} directly must reconnect.`,
+  };
   switch (verb) {
     case "move":
     case "moveBack":
       return [
-        disruptive(`Clients of ${clients} are disconnected and must reconnect.`),
+        reconnect,
         harmless(
           `On ${group.owner ?? "its owner"}: ${hasClones ? switchover(resources.toReversed(), "goes offline", "becomes a replica") : down}.`,
         ),
@@ -128,10 +132,7 @@ function groupEffects(verb: GroupVerb, { cluster, group, to }: GroupContext): Ef
         harmless("The failover and failback settings are not affected."),
       ];
     case "restart":
-      return [
-        disruptive(`Clients of ${clients} are disconnected and must reconnect.`),
-        harmless(`On ${owner}: ${down}, then ${startup}.`),
-      ];
+      return [reconnect, harmless(`On ${owner}: ${down}, then ${startup}.`)];
     case "offline":
       return [
         disruptive(`${clients} will be unavailable until the group is back online.`),
@@ -145,7 +146,10 @@ function groupEffects(verb: GroupVerb, { cluster, group, to }: GroupContext): Ef
       ];
     case "clear":
       return [
-        ...clearEffects(formatList(group.resources.filter(hasFailed).map(({ name }) => name)) || group.name),
+        ...clearEffects(
+          formatList(group.resources.filter(hasFailed).map(({ name }) => name)) ||
+            serviceId(cluster.name, group.name),
+        ),
         ...haltEffects(group),
       ];
     default:
@@ -167,17 +171,21 @@ function linkEffects(verb: GroupVerb, { cluster, group, to }: GroupContext): Eff
   const among = (names: string[]) => (view?.groups ?? []).filter(({ name }) => names.includes(name));
   if (view && to !== null)
     return followingMoves(cluster, view, { group: group.name, to }).map((move) =>
-      disruptive(`Group ${move.group} also moves, to ${move.to}. Its clients must reconnect.`),
+      disruptive(
+        `${serviceId(cluster.name, move.group)} also moves, to ${move.to}. Its clients must reconnect.`,
+      ),
     );
   if (verb === "online")
     return among(prerequisiteGroups(cluster, group.name))
       .filter(({ isOrderedOffline }) => isOrderedOffline)
-      .map(({ name }) => harmless(`Group ${name} comes online first.`));
+      .map(({ name }) => harmless(`${serviceId(cluster.name, name)} comes online first.`));
   if (verb !== "offline" && verb !== "restart") return [];
   return among(dependentGroups(cluster, group.name))
     .filter((other) => placeOf(other) !== null)
     .map(({ name }) =>
-      disruptive(`Group ${name} needs it, and ${verb === "offline" ? "stops" : "restarts"} too.`),
+      disruptive(
+        `${serviceId(cluster.name, name)} needs it, and ${verb === "offline" ? "stops" : "restarts"} too.`,
+      ),
     );
 }
 

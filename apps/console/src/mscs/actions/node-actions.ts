@@ -1,6 +1,7 @@
 /** Node and pair actions: when each is available, and the effects listed in its confirmation dialog. */
 
 import type { MscsCluster } from "@bulkhead/api/conditions";
+import { serviceId, serviceList } from "@bulkhead/core/fleet";
 import {
   forcedQuorumText,
   groupsNeedingTwoNodes,
@@ -9,7 +10,7 @@ import {
   pairCommandSpec,
   type VerbFor,
 } from "@bulkhead/core/mscs";
-import { disruptive, type Effect, formatList, harmless } from "../../actions/effect.ts";
+import { disruptive, type Effect, harmless } from "../../actions/effect.ts";
 import {
   clearEffects,
   guardBlockedBy,
@@ -63,7 +64,7 @@ export function nodeAction(cluster: MscsCluster, command: NodeCommand): PairActi
   const stopping = isDrain ? groupsNeedingTwoNodes(cluster, cluster.view) : [];
   const runs = isLost
     ? "The state of its groups is unknown."
-    : `It is running ${groups.length > 0 ? formatList(groups) : "no groups"}.`;
+    : `It is running ${groups.length > 0 ? serviceList(cluster.name, groups) : "no groups"}.`;
   return pairAction(cluster, {
     verb,
     object: { kind: "node", name: node },
@@ -71,7 +72,9 @@ export function nodeAction(cluster: MscsCluster, command: NodeCommand): PairActi
     ...(isDrain && { title: `${pairCommandLabel(verb, mode)} ${node}`, groups }),
     lead: `Node ${node} in ${cluster.name}. ${runs}`,
     lines: [
-      ...stopping.map((name) => disruptive(`${name} stops, because it must stay apart from another group.`)),
+      ...stopping.map((name) =>
+        disruptive(`${serviceId(cluster.name, name)} stops, because it must stay apart from another group.`),
+      ),
       ...nodeEffects(cluster, command),
     ],
     typed: isTyped ? node : null,
@@ -88,14 +91,18 @@ function nodeEffects(cluster: MscsCluster, { verb, node, mode }: NodeCommand): E
   const moving = (end: string): Effect[] =>
     groups.length === 0
       ? []
-      : [disruptive(`${formatList(groups)} ${groups.length === 1 ? "moves" : "move"} to ${peer}${end}`)];
+      : [
+          disruptive(
+            `${serviceList(cluster.name, groups)} ${groups.length === 1 ? "moves" : "move"} to ${peer}${end}`,
+          ),
+        ];
   switch (verb) {
     case "pause":
       if (mode === "keep")
         return [
           harmless(
             groups.length > 0
-              ? `${formatList(groups)} ${groups.length === 1 ? "stays" : "stay"} on ${node}.`
+              ? `${serviceList(cluster.name, groups)} ${groups.length === 1 ? "stays" : "stay"} on ${node}.`
               : `${node} is not running any groups.`,
           ),
           harmless(`No groups can move or fail over to ${node} until it is resumed. ${noStandby}`),
@@ -103,12 +110,12 @@ function nodeEffects(cluster: MscsCluster, { verb, node, mode }: NodeCommand): E
       if (!isPeerUp(cluster, node) && groups.length > 0)
         return [
           disruptive(
-            `${peer} is not up: ${formatList(groups)} ${groups.length === 1 ? "has" : "have"} nowhere to go and ${groups.length === 1 ? "stops" : "stop"}.`,
+            `${peer} is not up: ${serviceList(cluster.name, groups)} ${groups.length === 1 ? "has" : "have"} nowhere to go and ${groups.length === 1 ? "stops" : "stop"}.`,
           ),
           harmless(`No groups can run on ${node} until it is resumed.`),
         ];
       return [
-        ...moving(". Clients must reconnect."),
+        ...moving(". Clients that connect directly must reconnect."),
         harmless(`No groups can run on ${node} until it is resumed. ${noStandby}`),
       ];
     case "resume":

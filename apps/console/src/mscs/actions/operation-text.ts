@@ -1,10 +1,10 @@
 /** Labels and progress for pair operations. */
-import { type PairCommand, type PairOperation, pairCommandSpec } from "@bulkhead/core/mscs";
+import { type PairCommand, type PairOperation, pairCommandSpec, targetName } from "@bulkhead/core/mscs";
 import type { StateRole } from "@bulkhead/ui/state.tsx";
 
-/** For example, "Move sql to db-2" or "Pause db-1 (drain)". */
-export function commandText({ verb, object, to, mode }: PairCommand): string {
-  const what = pairCommandSpec(verb).title(object.name);
+/** For example, "Move data/sql to db-2" or "Pause db-1 (drain)". */
+export function commandText(pair: string, { verb, object, to, mode }: PairCommand): string {
+  const what = pairCommandSpec(verb).title(targetName(pair, object));
   if (to) return `${what} to ${to}`;
   return mode ? `${what} (${mode})` : what;
 }

@@ -13,6 +13,7 @@ import {
   pairCommandSpec,
   refusePairCommand,
   resolvePairCommand,
+  targetName,
   tokenMsMin,
 } from "@bulkhead/core/mscs";
 import { disruptive, disruptiveFirst, type Effect, harmless } from "../../actions/effect.ts";
@@ -22,7 +23,7 @@ import { runningOperations } from "./operations.ts";
 export type Mode = Exclude<Inputs["mscs"]["command"]["order"]["mode"], undefined>;
 
 export interface PairAction {
-  /** For example, "Move sql to db-2". */
+  /** For example, "Move data/sql to db-2". */
   title: string;
   /** The label of the submit button. */
   button: string;
@@ -55,7 +56,9 @@ export function pairAction(cluster: MscsCluster, input: PairActionInput): PairAc
   return {
     cluster: cluster.name,
     order: { verb, object, to, mode, deadlineS: null },
-    title: title(object.name.replace(/.*\//, "")),
+    title: title(
+      object.kind === "resource" ? object.name.replace(/.*\//, "") : targetName(cluster.name, object),
+    ),
     button: pairCommandLabel(verb, mode),
     lines: disruptiveFirst(lines),
     confirm: confirm !== undefined,

@@ -6,6 +6,7 @@ import {
   type ResourceView,
   unknownLocation,
 } from "@bulkhead/api/conditions";
+import { serviceId } from "@bulkhead/core/fleet";
 import { failuresOnOwner, nodesRunning, pairCommandSpec, type VerbFor } from "@bulkhead/core/mscs";
 import { disruptive, type Effect, formatList, harmless } from "../../actions/effect.ts";
 import { dependentsOf, groupPolicy } from "../groups/start-order.ts";
@@ -42,7 +43,7 @@ export function resourceBlockedBy(verb: ResourceVerb, context: ResourceContext):
   if (state === "pending") return `${name} is starting or stopping. Wait for it to finish.`;
   if (verb === "online" && state === "online") return `${name} is already online.`;
   if (verb === "online" && group.isOrderedOffline)
-    return `Group ${group.name} is offline. Bring the group online first.`;
+    return `${serviceId(cluster.name, group.name)} is offline. Bring the group online first.`;
   if (verb === "restart" && state !== "online") return `${name} is not online. Bring it online first.`;
   return guardBlockedBy(cluster, { verb, object: { kind: "resource", name: fullName(context) } });
 }
@@ -55,7 +56,7 @@ export function resourceAction(verb: ResourceVerb, context: ResourceContext): Pa
   return pairAction(cluster, {
     verb,
     object,
-    lead: `Resource ${resource.name} in group ${group.name}${resource.runs ? ", on both nodes" : resource.owner ? `, on ${resource.owner}` : ""}.`,
+    lead: `Resource ${resource.name} in ${serviceId(cluster.name, group.name)}${resource.runs ? ", on both nodes" : resource.owner ? `, on ${resource.owner}` : ""}.`,
     lines: resourceEffects(verb, context) ?? lines,
     // The confirmation applies to the node that the dialog names.
     to,
@@ -124,6 +125,6 @@ function failureEffectText({ cluster, group, resource }: ResourceContext): strin
   if (next <= threshold)
     return `${resource.name} fails and is restarted on ${resource.owner ?? "its node"} (failure ${next} on this node, restart limit ${threshold}).`;
   return action === "failover"
-    ? `${resource.name} fails (failure ${next}, restart limit ${threshold}). Group ${group.name} fails over.`
+    ? `${resource.name} fails (failure ${next}, restart limit ${threshold}). ${serviceId(cluster.name, group.name)} fails over.`
     : `${resource.name} fails (failure ${next}, restart limit ${threshold}). It stays failed, and the group does not fail over.`;
 }

@@ -16,7 +16,7 @@ export function RunningOperations({ cluster }: { cluster: MscsCluster }) {
       (operation) =>
         operation.state === "done" &&
         operation.startedAt > startedAt &&
-        commandText(operation.order) === commandText(order),
+        commandText(cluster.name, operation.order) === commandText(cluster.name, order),
     );
   const shown = cluster.acts.filter(
     (operation) =>
@@ -32,7 +32,8 @@ export function RunningOperations({ cluster }: { cluster: MscsCluster }) {
         <li key={operation.id} className="grid gap-1 px-3 py-2">
           <p className="flex flex-wrap items-baseline gap-x-3">
             <span className="inline-flex items-center gap-2 font-medium">
-              <StateIcon role={operationStates[operation.state].role} /> {commandText(operation.order)}
+              <StateIcon role={operationStates[operation.state].role} />{" "}
+              {commandText(cluster.name, operation.order)}
             </span>
             <span className="min-w-0 flex-1 basis-48 text-dense">{operation.message}</span>
             <span className="text-[12px] text-muted">

@@ -1,7 +1,7 @@
 /** The form for the properties of an existing group. */
 
 import { listAt, mapAt, setAt } from "@bulkhead/core/draft/plain-data";
-import { onlyFields } from "@bulkhead/core/fleet";
+import { onlyFields, serviceId } from "@bulkhead/core/fleet";
 import { useForm } from "react-hook-form";
 import { groupLinks } from "../../fleet-file/rename.ts";
 import { withOutput } from "../../forms/edit.ts";
@@ -21,19 +21,22 @@ export function GroupForm({ cluster, name }: { cluster: string; name: string }) 
   const form = useForm<GroupValues>({ defaultValues: before });
   return (
     <FormLayout
-      title={`Edit ${name}`}
+      title={`Edit ${serviceId(cluster, name)}`}
       lead="A set of resources that run and move together."
       tier="mscs"
       cluster={cluster}
       form={form}
       renames={path}
       toEdit={(values) => ({
-        summary: `Change group ${name} of ${cluster}`,
+        summary: `Change group ${serviceId(cluster, name)}`,
         file: withOutput(file, path, { before: groupFile(before), now: groupFile(values) }),
       })}
       removal={{
         label: "Remove group",
-        edit: () => ({ summary: `Remove group ${name} from ${cluster}`, file: setAt(file, path, undefined) }),
+        edit: () => ({
+          summary: `Remove group ${serviceId(cluster, name)}`,
+          file: setAt(file, path, undefined),
+        }),
       }}
     >
       <NameField parent={path.slice(0, -1)} name={name} />

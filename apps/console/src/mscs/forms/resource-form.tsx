@@ -2,7 +2,7 @@
 
 import { fullAddress, machinesNamed } from "@bulkhead/core/draft/machines";
 import { entriesAt, listAt, mapAt, textAt } from "@bulkhead/core/draft/plain-data";
-import { formatList } from "@bulkhead/core/fleet";
+import { formatList, serviceId } from "@bulkhead/core/fleet";
 import {
   type ResourceTypeName,
   resourceType,
@@ -71,7 +71,7 @@ export function ResourceForm({ cluster, group, name }: ResourceFormProps) {
   };
   return (
     <FormLayout
-      title={name === null ? `New resource in ${group}` : `Edit ${name}`}
+      title={name === null ? `New resource in ${serviceId(cluster, group)}` : `Edit ${name}`}
       lead={resourceType(type).help}
       tier="mscs"
       cluster={cluster}
@@ -80,8 +80,8 @@ export function ResourceForm({ cluster, group, name }: ResourceFormProps) {
       toEdit={(values) => ({
         summary:
           name === null
-            ? `Add resource ${values.name} to group ${group}`
-            : `Change resource ${name} of group ${group}`,
+            ? `Add resource ${values.name} to ${serviceId(cluster, group)}`
+            : `Change resource ${name} of ${serviceId(cluster, group)}`,
         file: withOutput(file, [...path, name ?? values.name], {
           before: resourceFile(before, nodes),
           now: resourceFile(withFullAddress(values), nodes),
@@ -93,10 +93,13 @@ export function ResourceForm({ cluster, group, name }: ResourceFormProps) {
           : {
               label: "Remove resource",
               edit: () => ({
-                summary: `Remove resource ${name} from group ${group}`,
+                summary: `Remove resource ${name} from ${serviceId(cluster, group)}`,
                 file: withoutResource(file, path, name),
               }),
-              blockedBy: others.length === 0 ? `To remove the last resource, remove group ${group}.` : null,
+              blockedBy:
+                others.length === 0
+                  ? `To remove the last resource, remove ${serviceId(cluster, group)}.`
+                  : null,
               note:
                 dependents.length === 0
                   ? null

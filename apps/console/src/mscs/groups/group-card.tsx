@@ -7,6 +7,7 @@ import {
   serviceCondition,
   unknownLocation,
 } from "@bulkhead/api/conditions";
+import { serviceId } from "@bulkhead/core/fleet";
 import { plural } from "@bulkhead/core/format";
 import { isOwnerless, placeOf, type VerbFor } from "@bulkhead/core/mscs";
 import { Button } from "@bulkhead/ui/button.tsx";
@@ -36,7 +37,7 @@ export function GroupCard({ cluster, group, onAction }: GroupProps) {
   const id = `${cluster.name}/${group.name}`;
   const links = groupLinkTexts(cluster, group.name);
   return (
-    <article aria-label={`Group ${group.name}`} className="rounded-md border bg-surface">
+    <article aria-label={`Group ${id}`} className="rounded-md border bg-surface">
       <header className="grid gap-x-6 gap-y-3 border-b px-4 py-3 md:grid-cols-[minmax(0,1fr)_auto]">
         <div className="min-w-0">
           <h3 className="flex flex-wrap items-baseline gap-x-3 font-semibold">
@@ -123,7 +124,7 @@ function GroupActions({ cluster, group, onAction }: GroupProps) {
         <CommandButton {...commands} verb={first} />
         <Menu
           trigger={
-            <Button size="icon" aria-label={`Actions for group ${group.name}`}>
+            <Button size="icon" aria-label={`Actions for ${serviceId(cluster.name, group.name)}`}>
               <Ellipsis aria-hidden />
             </Button>
           }

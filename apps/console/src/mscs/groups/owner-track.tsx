@@ -6,6 +6,7 @@ import {
   serviceCondition,
   unknownLocation,
 } from "@bulkhead/api/conditions";
+import { serviceId } from "@bulkhead/core/fleet";
 import { placeOf, servingNodes } from "@bulkhead/core/mscs";
 import { clsx } from "clsx";
 import { ArrowLeft, ArrowRight } from "lucide-react";
@@ -20,7 +21,7 @@ export function OwnerTrack({ cluster, group }: { cluster: MscsCluster; group: Gr
   return (
     <div
       className="grid w-full max-w-72 min-w-44 gap-1 text-[12px]"
-      aria-label={`${group.name} runs on ${placeOf(group) ?? "no node"}${target ? `, moving to ${target}` : ""}`}
+      aria-label={`${serviceId(cluster.name, group.name)} runs on ${placeOf(group) ?? "no node"}${target ? `, moving to ${target}` : ""}`}
       role="img"
     >
       <div className="grid grid-cols-2 gap-1">

@@ -1,5 +1,7 @@
 /** Draws a group's resource dependency tree. */
+
 import { type GroupView, isAllOnline, type MscsCluster, resourceCondition } from "@bulkhead/api/conditions";
+import { serviceId } from "@bulkhead/core/fleet";
 import { plural } from "@bulkhead/core/format";
 import { resourceSummary, resourceTitle } from "@bulkhead/core/mscs";
 import { Button } from "@bulkhead/ui/button.tsx";
@@ -125,7 +127,7 @@ function ResourceMenu({ cluster, group, resource, onAction }: ResourceProps) {
           variant="quiet"
           size="icon"
           className="size-7"
-          aria-label={`Actions for resource ${resource.name} of ${group.name}`}
+          aria-label={`Actions for resource ${resource.name} of ${serviceId(cluster.name, group.name)}`}
         >
           <Ellipsis aria-hidden />
         </Button>

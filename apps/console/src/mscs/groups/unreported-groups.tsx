@@ -1,5 +1,7 @@
 /** Shows deployed groups that Pacemaker has not reported, because they are new or empty, or no node is reporting. */
+
 import type { MscsCluster } from "@bulkhead/api/conditions";
+import { serviceId } from "@bulkhead/core/fleet";
 import { resourceLabel } from "@bulkhead/core/mscs";
 import { State } from "@bulkhead/ui/state.tsx";
 import { Plus } from "lucide-react";
@@ -15,7 +17,7 @@ export function UnreportedGroups({ cluster }: { cluster: MscsCluster }) {
       className="hatched rounded-md border border-dashed border-line-strong px-4 py-3"
     >
       <h3 className="flex flex-wrap items-baseline gap-x-3 font-semibold">
-        {group.name}{" "}
+        {serviceId(cluster.name, group.name)}{" "}
         {group.resources.length === 0 ? (
           <State role="off" word="Off" className="font-normal" />
         ) : (

@@ -2,6 +2,7 @@
 
 import type { FailoverView } from "@bulkhead/api";
 import type { MscsCluster } from "@bulkhead/api/conditions";
+import { serviceId } from "@bulkhead/core/fleet";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { X } from "lucide-react";
@@ -26,13 +27,13 @@ export function FailoverDetail({ cluster, record, onClose }: FailoverDetailProps
   ];
   return (
     <article
-      aria-label={`Failover of ${record.group}`}
+      aria-label={`Failover of ${serviceId(cluster.name, record.group)}`}
       className="grid gap-3 rounded-md border bg-surface px-4 py-3"
     >
       <header className="flex flex-wrap items-start gap-x-4 gap-y-1">
         <div className="min-w-0 flex-1">
           <h3 className="flex flex-wrap items-baseline gap-x-3 font-semibold">
-            {record.group}: {causeLabels[record.cause].toLowerCase()}
+            {serviceId(cluster.name, record.group)}: {causeLabels[record.cause].toLowerCase()}
             <State {...outcomeLabels[record.outcome]} className="font-normal" />
           </h3>
           <p>{record.detail}</p>

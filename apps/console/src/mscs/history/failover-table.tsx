@@ -2,6 +2,7 @@
 
 import type { FailoverView } from "@bulkhead/api";
 import type { MscsCluster } from "@bulkhead/api/conditions";
+import { serviceId } from "@bulkhead/core/fleet";
 import { instant } from "@bulkhead/core/format";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
@@ -17,7 +18,7 @@ const clock = new Intl.DateTimeFormat("en", {
   hour12: false,
 });
 
-function columnsFor(onChoose: (id: string) => void): Column<FailoverView>[] {
+function columnsFor(pair: string, onChoose: (id: string) => void): Column<FailoverView>[] {
   return [
     {
       header: "Time",
@@ -39,9 +40,9 @@ function columnsFor(onChoose: (id: string) => void): Column<FailoverView>[] {
           type="button"
           onClick={() => onChoose(record.id)}
           className="font-medium text-active hover:underline"
-          aria-label={`Show steps: ${record.group}, ${causeLabels[record.cause]}`}
+          aria-label={`Show steps: ${serviceId(pair, record.group)}, ${causeLabels[record.cause]}`}
         >
-          {record.group}
+          {serviceId(pair, record.group)}
         </button>
       ),
     },
@@ -104,7 +105,7 @@ export function FailoverTable(props: {
   return (
     <DataTable
       label={`Failovers of ${props.cluster.name}`}
-      columns={columnsFor(props.onChoose)}
+      columns={columnsFor(props.cluster.name, props.onChoose)}
       rows={props.rows}
       rowKey={({ id }) => id}
       currentKey={props.chosen}

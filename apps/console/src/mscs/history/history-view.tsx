@@ -1,5 +1,7 @@
 /** A pair's History tab: the ownership chart, the failover table and a replay of the selected failover. */
+
 import type { MscsCluster } from "@bulkhead/api/conditions";
+import { serviceId } from "@bulkhead/core/fleet";
 import { duration, plural } from "@bulkhead/core/format";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { SelectField } from "@bulkhead/ui/field.tsx";
@@ -112,7 +114,7 @@ function HistoryFilters({ cluster, group, onGroup, lengthMs, onLength }: History
         <option value="">all</option>
         {cluster.groups.map(({ name }) => (
           <option key={name} value={name}>
-            {name}
+            {serviceId(cluster.name, name)}
           </option>
         ))}
       </SelectField>

@@ -1,7 +1,7 @@
 /** A timeline with one lane per node. Groups are bars in their owner's lane; failovers are clickable marks. */
 
 import type { MscsCluster } from "@bulkhead/api/conditions";
-import { compareNames } from "@bulkhead/core/fleet";
+import { compareNames, serviceId } from "@bulkhead/core/fleet";
 import { instant } from "@bulkhead/core/format";
 import { cn } from "@bulkhead/ui/cn.ts";
 import { causeLabels, isUnplanned, outageText, type Span } from "./history-model.ts";
@@ -44,6 +44,7 @@ export function OwnershipChart({
                 <Bar
                   key={`${span.group} ${span.kind} ${span.from}`}
                   span={span}
+                  id={serviceId(cluster.name, span.group)}
                   top={gapPx + groups.indexOf(span.group) * (barPx + gapPx)}
                   left={at(span.from)}
                   width={at(span.to) - at(span.from)}
@@ -62,6 +63,7 @@ export function OwnershipChart({
 
 interface BarProps {
   span: Span;
+  id: string;
   top: number;
   left: number;
   width: number;
@@ -69,7 +71,7 @@ interface BarProps {
   onChoose: (id: string) => void;
 }
 
-function Bar({ span, top, left, width, isChosen, onChoose }: BarProps) {
+function Bar({ span, id, top, left, width, isChosen, onChoose }: BarProps) {
   const style = { top: `${top}px`, left: `${left}%`, height: `${barPx}px`, width: `max(${width}%, 3px)` };
   const { record } = span;
   // Padding would make a short bar wider than its duration.
@@ -85,9 +87,9 @@ function Bar({ span, top, left, width, isChosen, onChoose }: BarProps) {
             : "bg-back-line text-text",
         )}
         style={style}
-        title={`${span.group} ${span.node === null ? "offline" : `on ${span.node}`}`}
+        title={`${id} ${span.node === null ? "offline" : `on ${span.node}`}`}
       >
-        {hasRoom ? span.group : ""}
+        {hasRoom ? id : ""}
       </span>
     );
   const outage = outageText(record);
@@ -96,8 +98,8 @@ function Bar({ span, top, left, width, isChosen, onChoose }: BarProps) {
       type="button"
       onClick={() => onChoose(record.id)}
       aria-pressed={isChosen}
-      title={`${record.group}: ${causeLabels[record.cause]}${outage === null ? "" : `, down for ${outage}`}\n${instant(record.startedAt)}`}
-      aria-label={`${record.group}: ${causeLabels[record.cause]}, ${new Date(record.startedAt).toLocaleString()}`}
+      title={`${id}: ${causeLabels[record.cause]}${outage === null ? "" : `, down for ${outage}`}\n${instant(record.startedAt)}`}
+      aria-label={`${id}: ${causeLabels[record.cause]}, ${new Date(record.startedAt).toLocaleString()}`}
       className={cn(
         "absolute z-10 min-w-1.5 rounded-sm outline-offset-1 before:absolute before:-inset-1.5 before:content-['']",
         isUnplanned(record.cause) ? "bg-bad-fill" : "bg-active",

@@ -1,5 +1,7 @@
 /** Lists the properties of every group, with a collapsible section per resource. */
+
 import type { MscsCluster } from "@bulkhead/api/conditions";
+import { serviceId } from "@bulkhead/core/fleet";
 import { resourceLabel } from "@bulkhead/core/mscs";
 import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
 import { DefinitionList } from "@bulkhead/ui/page.tsx";
@@ -13,7 +15,10 @@ export function PolicyTable({ cluster }: { cluster: MscsCluster }) {
     <div className="grid grid-cols-[minmax(0,1fr)] gap-4">
       {cluster.groups.map((group) => (
         <article key={group.name} className="rounded-md border bg-surface px-4 py-3">
-          <GroupHeader name={group.name} href={groupFormPath(cluster.name, group.name)} />
+          <GroupHeader
+            name={serviceId(cluster.name, group.name)}
+            href={groupFormPath(cluster.name, group.name)}
+          />
           <Properties list={groupProperties(group)} />
           <div className="mt-3 grid gap-2">
             {group.resources.map((resource) => (

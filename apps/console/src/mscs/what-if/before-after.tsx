@@ -1,4 +1,5 @@
 /** Shows which node runs each group before and after the simulated event. */
+import { serviceId } from "@bulkhead/core/fleet";
 import type { GroupOutcome, Prediction } from "@bulkhead/core/mscs";
 import { cn } from "@bulkhead/ui/cn.ts";
 import { StateIcon } from "@bulkhead/ui/state.tsx";
@@ -6,16 +7,18 @@ import { ArrowRight } from "lucide-react";
 import { isAffected, nodesOf, verdictLabels } from "./prediction-text.ts";
 
 interface BeforeAfterProps {
+  pair: string;
   nodes: readonly string[];
   prediction: Prediction;
 }
 
-export function BeforeAfter({ nodes, prediction }: BeforeAfterProps) {
+export function BeforeAfter({ pair, nodes, prediction }: BeforeAfterProps) {
+  const groups = prediction.groups.map((one) => ({ ...one, group: serviceId(pair, one.group) }));
   return (
     <div className="grid items-center gap-3 md:grid-cols-[minmax(0,1fr)_auto_minmax(0,1fr)]">
-      <Capsule title="Now" nodes={nodes} groups={prediction.groups} side="from" fenced={[]} />
+      <Capsule title="Now" nodes={nodes} groups={groups} side="from" fenced={[]} />
       <ArrowRight aria-hidden className="mx-auto size-5 text-muted max-md:rotate-90" />
-      <Capsule title="After" nodes={nodes} groups={prediction.groups} side="to" fenced={prediction.fenced} />
+      <Capsule title="After" nodes={nodes} groups={groups} side="to" fenced={prediction.fenced} />
     </div>
   );
 }

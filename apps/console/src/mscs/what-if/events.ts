@@ -1,6 +1,8 @@
 /** The events that what-if can simulate, and the form fields that each one needs. */
+
 import type { WhatIfQuestion } from "@bulkhead/api";
 import type { MscsCluster } from "@bulkhead/api/conditions";
+import { serviceId } from "@bulkhead/core/fleet";
 
 export type EventKind = Exclude<WhatIfQuestion["kind"], "plan">;
 
@@ -68,11 +70,11 @@ export function eventFields(cluster: MscsCluster, kind: EventKind): EventField[]
       return [];
     case "move":
       return [
-        named(
-          "group",
-          "Group",
-          cluster.groups.map(({ name }) => name),
-        ),
+        {
+          name: "group",
+          label: "Group",
+          options: cluster.groups.map(({ name }) => ({ value: name, text: serviceId(cluster.name, name) })),
+        },
         named("to", "To", nodes),
       ];
   }
@@ -132,7 +134,7 @@ export function toWhatIfEvent(formValues: EventFormValues): WhatIfQuestion | nul
 }
 
 /** Returns the heading for a prediction, such as "db-1 fails". */
-export function eventTitle(question: WhatIfQuestion): string {
+export function eventTitle(pair: string, question: WhatIfQuestion): string {
   switch (question.kind) {
     case "nodeLoss":
       return `${question.node} fails`;
@@ -141,13 +143,13 @@ export function eventTitle(question: WhatIfQuestion): string {
     case "nodePause":
       return `${question.node} is paused and ${question.mode === "keep" ? "keeps its groups" : "drained"}`;
     case "resourceFailure":
-      return `${question.resource} in ${question.group} fails${question.times === 1 ? "" : ` ${question.times} times in a row`}`;
+      return `${question.resource} in ${serviceId(pair, question.group)} fails${question.times === 1 ? "" : ` ${question.times} times in a row`}`;
     case "linkLoss":
       return `Network ${question.network} fails`;
     case "witnessLoss":
       return "The witness fails";
     case "move":
-      return `${question.group} is moved to ${question.to}`;
+      return `${serviceId(pair, question.group)} is moved to ${question.to}`;
     case "plan":
       return "The plan is applied";
   }

@@ -73,6 +73,7 @@ function PlanPrediction({ pair, planId, isLive }: PlanPredictionProps) {
       {answer.isPending ? <LoadingSkeleton label={`Running prediction for ${pair.name}`} /> : null}
       {answer.data ? (
         <PredictionView
+          pair={pair.name}
           title={`${pair.name} after the plan is applied`}
           answer={answer.data}
           nodes={pair.nodes}

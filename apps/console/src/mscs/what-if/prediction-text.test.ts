@@ -66,7 +66,7 @@ test("the form's defaults produce a valid query for every event", () => {
   for (const kind of eventKinds) {
     const question = toWhatIfEvent({ ...defaultEventValues(pair), kind });
     expect(question, kind).toMatchObject({ kind });
-    expect(question && eventTitle(question)).not.toBe("");
+    expect(question && eventTitle(pair.name, question)).not.toBe("");
     for (const field of eventFields(pair, kind)) expect(field.options.length, field.name).toBeGreaterThan(0);
   }
 });

@@ -1,6 +1,6 @@
 /** Shows a what-if prediction: where each group ends up, what stops, and the order of steps. */
 
-import { getOwn } from "@bulkhead/core/fleet";
+import { getOwn, serviceId } from "@bulkhead/core/fleet";
 import type { GroupOutcome } from "@bulkhead/core/mscs";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
@@ -22,12 +22,13 @@ type Answer = Outputs["mscs"]["whatIf"];
 interface PredictionViewProps {
   /** For example, "db-1 fails". */
   title: string;
+  pair: string;
   answer: Answer;
   /** The pair's nodes, in order. */
   nodes: readonly string[];
 }
 
-export function PredictionView({ title, answer, nodes }: PredictionViewProps) {
+export function PredictionView({ title, pair, answer, nodes }: PredictionViewProps) {
   const { prediction } = answer;
   return (
     <section aria-label="Prediction" aria-live="polite" className="grid grid-cols-[minmax(0,1fr)] gap-4">
@@ -38,10 +39,10 @@ export function PredictionView({ title, answer, nodes }: PredictionViewProps) {
         </p>
         {prediction.fenced.length > 0 ? <p>{prediction.fenced.join(" and ")} is fenced.</p> : null}
       </header>
-      <BeforeAfter nodes={nodes} prediction={prediction} />
+      <BeforeAfter pair={pair} nodes={nodes} prediction={prediction} />
       <DataTable
         label="Outcome by group"
-        columns={columnsFor(answer)}
+        columns={columnsFor(pair, answer)}
         rows={worstFirst(prediction.groups)}
         rowKey={({ group }) => group}
         empty="The pair has no groups."
@@ -62,12 +63,12 @@ export function PredictionView({ title, answer, nodes }: PredictionViewProps) {
 const placeText = (outcome: GroupOutcome, side: "from" | "to") =>
   nodesOf(outcome, side).join(", ") || "offline";
 
-function columnsFor({ tookLast }: Answer): Column<GroupOutcome>[] {
+function columnsFor(pair: string, { tookLast }: Answer): Column<GroupOutcome>[] {
   return [
     {
       header: "Group",
       value: ({ group }) => group,
-      cell: ({ group }) => <span className="font-medium">{group}</span>,
+      cell: ({ group }) => <span className="font-medium">{serviceId(pair, group)}</span>,
     },
     {
       header: "Outcome",

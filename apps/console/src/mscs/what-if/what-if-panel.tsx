@@ -36,7 +36,8 @@ export function WhatIfPanel({ cluster }: { cluster: MscsCluster }) {
       {answer.data && question && !answer.error ? (
         <div className={answer.isPlaceholderData ? "opacity-50" : undefined}>
           <PredictionView
-            title={`${eventTitle(question)}: expected result`}
+            pair={cluster.name}
+            title={`${eventTitle(cluster.name, question)}: expected result`}
             answer={answer.data}
             nodes={cluster.nodes.map(({ name }) => name)}
           />

@@ -25,7 +25,7 @@ test("disabling drops open connections, but draining does not", () => {
 
 test("disabling a rule on all hosts requires typing its name", () => {
   const action = ruleAction("disable", { cluster, rule, host: null });
-  expect(action.typed).toBe("http");
+  expect(action.typed).toBe("web/http");
   expect(action.lines.map((line) => line.text).join()).toContain("12 open connections break immediately");
   expect(action.lines.map((line) => line.text).join()).toContain("No hosts will be left");
 });
@@ -36,7 +36,7 @@ test("warns when another rule on the same port is also affected", () => {
   const texts = ruleAction("drain", { cluster: both, rule, host: null }).lines.filter(
     (line) => line.isDisruptive,
   );
-  expect(texts.map(({ text }) => text).join()).toContain("This also applies to quic");
+  expect(texts.map(({ text }) => text).join()).toContain("This also applies to web/quic");
 });
 
 test("the target includes the rule's virtual IP, with IPv6 in brackets", () => {
@@ -46,7 +46,7 @@ test("the target includes the rule's virtual IP, with IPv6 in brackets", () => {
 
 test("an unavailable action explains why", () => {
   const disabled = sampleHost(1, { rules: [sampleRuleView({ state: "disabled" })] });
-  expect(ruleBlockedBy("disable", rule, disabled)).toBe("http is already disabled on web-1.");
+  expect(ruleBlockedBy("disable", rule, disabled)).toBe("The rule is already disabled on web-1.");
   expect(ruleBlockedBy("enable", rule, disabled)).toBeNull();
   expect(ruleBlockedBy("drain", rule, sampleHost(1, { state: "stopped" }))).toContain("Start it first");
   expect(ruleBlockedBy("drain", sampleRule({ mode: "disabled" }), sampleHost(1))).toContain("fleet file");

@@ -1,6 +1,7 @@
 /** Port rule actions: when each is available, and the effects listed in its confirmation dialog. */
 
 import type { WlbsCluster, WlbsHost, WlbsRule } from "@bulkhead/api/conditions";
+import { serviceId, serviceList } from "@bulkhead/core/fleet";
 import { plural } from "@bulkhead/core/format";
 import { type RuleVerb, wlbsCommand } from "@bulkhead/core/wlbs";
 import { disruptive, disruptiveFirst, type Effect, formatList, harmless } from "../../actions/effect.ts";
@@ -19,7 +20,7 @@ export function ruleVerbLabel(verb: RuleVerb, isAll: boolean): string {
 /** Returns why the action is unavailable and how to enable it, or null if it is available. */
 export function ruleBlockedBy(verb: RuleVerb, rule: WlbsRule, host: WlbsHost): string | null {
   const { node, status } = host;
-  if (rule.mode === "disabled") return `${rule.name} is disabled in the fleet file. Change its mode there.`;
+  if (rule.mode === "disabled") return "The rule is disabled in the fleet file. Change its mode there.";
   if (!host.online)
     return `${node} is not connected. Run this on the machine itself: bulkhead-agent wlbs ${verb} ${ruleTarget(rule)}`;
   if (status?.state === "stopped" || status?.state === "suspended")
@@ -27,7 +28,7 @@ export function ruleBlockedBy(verb: RuleVerb, rule: WlbsRule, host: WlbsHost): s
   if (status?.state === "draining") return `${node} is draining all of its rules. Start it first.`;
   const view = ruleView(host, rule.name);
   if (!view) return `${node} does not have this rule yet.`;
-  return view.state === doneStates[verb] ? `${rule.name} is already ${view.state} on ${node}.` : null;
+  return view.state === doneStates[verb] ? `The rule is already ${view.state} on ${node}.` : null;
 }
 
 export function ruleAllBlockedBy(verb: RuleVerb, rule: WlbsRule, { hosts }: WlbsCluster): string | null {
@@ -47,7 +48,7 @@ export function ruleAction(verb: RuleVerb, { cluster, rule, host }: RuleScope): 
   const targets = (host ? [host] : cluster.hosts).filter((each) => ruleBlockedBy(verb, rule, each) === null);
   const stopsAllHosts = host === null && verb !== "enable";
   return {
-    title: `${wlbsCommand(verb).title} rule ${rule.name} ${where}`,
+    title: `${wlbsCommand(verb).title} ${serviceId(cluster.name, rule.name)} ${where}`,
     button: `${wlbsCommand(verb).title} rule ${where}`,
     lead: `${ruleText(rule)} to ${rule.vip ?? "all virtual IPs"} of ${cluster.name}.`,
     order: {
@@ -62,16 +63,16 @@ export function ruleAction(verb: RuleVerb, { cluster, rule, host }: RuleScope): 
       ...overlapEffects(cluster, rule),
     ]),
     hasDeadline: false,
-    typed: stopsAllHosts ? rule.name : null,
+    typed: stopsAllHosts ? serviceId(cluster.name, rule.name) : null,
   };
 }
 
-function overlapEffects({ rules }: WlbsCluster, rule: WlbsRule): Effect[] {
+function overlapEffects({ name, rules }: WlbsCluster, rule: WlbsRule): Effect[] {
   const also = overlappingRules(rules, rule);
   if (also.length === 0) return [];
   return [
     disruptive(
-      `This also applies to ${formatList(also)}, because commands select rules by port and ${also.length === 1 ? "it covers" : "they cover"} the same port.`,
+      `This also applies to ${serviceList(name, also)}, because commands select rules by port and ${also.length === 1 ? "it covers" : "they cover"} the same port.`,
     ),
   ];
 }
@@ -81,14 +82,16 @@ function ruleEffects(verb: RuleVerb, { cluster, rule }: RuleScope, targets: read
   const isOne = targets.length === 1;
   if (verb === "enable")
     return [
-      harmless(`${names} ${isOne ? "takes its share" : "take their shares"} of ${rule.name} again.`),
+      harmless(
+        `${names} ${isOne ? "takes its share" : "take their shares"} of ${serviceId(cluster.name, rule.name)} again.`,
+      ),
       harmless("Open connections stay on their current hosts until they close."),
     ];
   const open = targets.reduce((sum, host) => sum + (ruleView(host, rule.name)?.openConnections ?? 0), 0);
   const first =
     verb === "drain"
       ? harmless(
-          `${names} ${isOne ? "accepts" : "accept"} no new clients for ${rule.name}. ${open === 0 ? "No connections are open." : `${plural(open, "open connection")} can finish.`}`,
+          `${names} ${isOne ? "accepts" : "accept"} no new clients for ${serviceId(cluster.name, rule.name)}. ${open === 0 ? "No connections are open." : `${plural(open, "open connection")} can finish.`}`,
         )
       : disableEffect(rule, names, open);
   return [first, takeoverEffect(cluster, rule, targets)];
@@ -110,6 +113,6 @@ function takeoverEffect(cluster: WlbsCluster, rule: WlbsRule, targets: readonly 
   if (rule.mode === "single")
     return harmless("New clients go to the host with the next-highest handling priority, if there is one.");
   return disruptive(
-    `No hosts will be left to serve ${rule.name}. ${ruleText(rule)} will be unavailable until you enable the rule on a host.`,
+    `No hosts will be left to serve ${serviceId(cluster.name, rule.name)}. ${ruleText(rule)} will be unavailable until you enable the rule on a host.`,
   );
 }

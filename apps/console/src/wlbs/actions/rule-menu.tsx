@@ -1,4 +1,5 @@
 /** The action menu for a port rule, on one host or on all hosts. */
+import { serviceId } from "@bulkhead/core/fleet";
 import { type RuleVerb, ruleVerbs } from "@bulkhead/core/wlbs";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Menu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
@@ -35,7 +36,11 @@ export function RuleMenu({ scope, onAction, onQuery }: RuleMenuProps) {
   return (
     <Menu
       trigger={
-        <Button variant="quiet" size="icon" aria-label={`Actions for rule ${rule.name} ${where}`}>
+        <Button
+          variant="quiet"
+          size="icon"
+          aria-label={`Actions for ${serviceId(cluster.name, rule.name)} ${where}`}
+        >
           <Ellipsis aria-hidden />
         </Button>
       }

@@ -1,5 +1,7 @@
 /** Draws the buckets as a grid colored by owner. Hover or use the arrow keys to inspect a bucket. */
+
 import type { WlbsCluster, WlbsRule } from "@bulkhead/api/conditions";
+import { serviceId } from "@bulkhead/core/fleet";
 import { count, percent } from "@bulkhead/core/format";
 import { cn } from "@bulkhead/ui/cn.ts";
 import { type KeyboardEvent, type PointerEvent, useEffect, useMemo, useRef, useState } from "react";
@@ -83,7 +85,7 @@ function gridLabel(cluster: WlbsCluster, rule: WlbsRule): string {
   const shares = ruleShares(cluster, rule).map(
     (share) => `${share.node} ${percent(share.owned, bucketCount)}`,
   );
-  return `Owners of the ${count(bucketCount)} buckets of ${rule.name}: ${shares.join(", ")}`;
+  return `Owners of the ${count(bucketCount)} buckets of ${serviceId(cluster.name, rule.name)}: ${shares.join(", ")}`;
 }
 
 function bucketText(cluster: WlbsCluster, model: GridModel, bucket: number): string {

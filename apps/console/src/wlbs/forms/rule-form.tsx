@@ -1,7 +1,7 @@
 /** The form for a port rule, and the shorter one for only its weights or priorities. */
 
 import { entriesAt, listAt, mapAt, setAt } from "@bulkhead/core/draft/plain-data";
-import { inSentence, onlyFields, policyFields } from "@bulkhead/core/fleet";
+import { inSentence, onlyFields, policyFields, serviceId } from "@bulkhead/core/fleet";
 import { ruleFields } from "@bulkhead/core/wlbs";
 import { useForm } from "react-hook-form";
 import { rulesOf } from "../../fleet-file/cluster-rules.ts";
@@ -54,7 +54,7 @@ export function RuleForm({ cluster, name }: { cluster: string; name: string | nu
   const parent = ["wlbs", cluster, "rules"];
   return (
     <FormLayout
-      title={isNew ? "New port rule" : `Edit port rule ${name}`}
+      title={isNew ? "New port rule" : `Edit port rule ${serviceId(cluster, name)}`}
       lead="A port rule decides how the hosts share the clients of some ports."
       tier="wlbs"
       cluster={cluster}
@@ -63,7 +63,7 @@ export function RuleForm({ cluster, name }: { cluster: string; name: string | nu
       toEdit={(values) => ({
         summary: isNew
           ? `Add port rule ${values.name} to ${cluster}`
-          : `Change port rule ${name} of ${cluster}`,
+          : `Change port rule ${serviceId(cluster, name)}`,
         file: withRule(values),
       })}
       removal={
@@ -71,7 +71,7 @@ export function RuleForm({ cluster, name }: { cluster: string; name: string | nu
           ? null
           : {
               label: "Remove port rule",
-              edit: () => ({ summary: `Remove port rule ${name} from ${cluster}`, file: withoutRule() }),
+              edit: () => ({ summary: `Remove port rule ${serviceId(cluster, name)}`, file: withoutRule() }),
               note: "Without a rule, the default host gets all clients of these ports.",
             }
       }
@@ -104,7 +104,7 @@ export function WeightsForm({ cluster, name }: { cluster: string; name: string }
   const what = mode === "single" ? "Priorities" : "Weights";
   return (
     <FormLayout
-      title={`${what} of port rule ${name}`}
+      title={`${what} of port rule ${serviceId(cluster, name)}`}
       lead={
         mode === "disabled"
           ? "This rule blocks its ports, so it has no weights."
@@ -114,7 +114,7 @@ export function WeightsForm({ cluster, name }: { cluster: string; name: string }
       cluster={cluster}
       form={form}
       toEdit={(values) => ({
-        summary: `Change the ${inSentence(what)} of port rule ${name} in ${cluster}`,
+        summary: `Change the ${inSentence(what)} of port rule ${serviceId(cluster, name)}`,
         file: withRule(values),
       })}
     >

@@ -1,5 +1,7 @@
 /** A cluster's Client lookup tab: asks every host about a packet and highlights its bucket. */
+
 import type { WlbsCluster, WlbsRule } from "@bulkhead/api/conditions";
+import { serviceId } from "@bulkhead/core/fleet";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { TextField } from "@bulkhead/ui/field.tsx";
 import { LoadingSkeleton, Section } from "@bulkhead/ui/page.tsx";
@@ -51,6 +53,7 @@ export function LookupView({ cluster }: ViewProps) {
           <PacketFields text={text} onChange={setText} />
           <div aria-live="polite" className="min-h-10">
             <LookupPreview
+              cluster={cluster.name}
               lookup={lookup}
               owner={lookup?.kind === "bucket" ? bucketOwner(cluster, memory, lookup) : null}
             />
@@ -74,7 +77,7 @@ export function LookupView({ cluster }: ViewProps) {
         {submitted ? <LookupResult cluster={cluster} packet={submitted} host={host} /> : null}
       </Section>
       {lookup?.kind === "bucket" && lookup.rule.mode !== "disabled" ? (
-        <Section title={`Bucket in port rule ${lookup.rule.name}`}>
+        <Section title={`Bucket in ${serviceId(cluster.name, lookup.rule.name)}`}>
           <BucketGrid
             cluster={cluster}
             rule={lookup.rule}
@@ -131,7 +134,15 @@ function bucketOwner(
 }
 
 /** Shows the rule and bucket, computed locally without querying the hosts. */
-function LookupPreview({ lookup, owner }: { lookup: PacketLookup | null; owner: string | null }) {
+function LookupPreview({
+  cluster,
+  lookup,
+  owner,
+}: {
+  cluster: string;
+  lookup: PacketLookup | null;
+  owner: string | null;
+}) {
   if (!lookup)
     return (
       <p className="text-dense text-muted">
@@ -143,7 +154,7 @@ function LookupPreview({ lookup, owner }: { lookup: PacketLookup | null; owner: 
   if (lookup.kind === "unruled") return <p className="text-dense">{lookup.text}</p>;
   return (
     <p className="text-dense">
-      Port rule <span className="font-medium">{lookup.rule.name}</span> hashes the client's{" "}
+      <span className="font-medium">{serviceId(cluster, lookup.rule.name)}</span> hashes the client's{" "}
       {hashInputLabels[lookup.affinity]}: bucket <span className="font-medium">{lookup.bucket}</span>
       {owner === null ? "." : `, owned by ${owner}.`}
     </p>

@@ -23,7 +23,7 @@ test("the equivalent command uses valid CLI syntax", () => {
   const rule = sampleRule({ name: "https", startPort: 443, endPort: 443, vip: "10.77.0.100" });
   const query = ruleQuery(cluster, rule, host);
   expect(wlbsQueryLine(query.order)).toBe("bulkhead wlbs queryport web:web-2 10.77.0.100:443");
-  expect(query.title).toBe("Rule https on web-2");
+  expect(query.title).toBe("web/https on web-2");
   expect(query.lead).toContain("tcp 443");
 });
 

@@ -1,7 +1,7 @@
 /** The read-only queries that can be sent to a cluster's hosts. */
 
 import type { WlbsCluster, WlbsHost, WlbsRule } from "@bulkhead/api/conditions";
-import { sentence } from "@bulkhead/core/fleet";
+import { sentence, serviceId } from "@bulkhead/core/fleet";
 import { type WlbsQueryVerb, type WlbsVerb, wlbsCommand } from "@bulkhead/core/wlbs";
 import { ruleText } from "../rules/rule-ports.ts";
 import { ruleTarget } from "../rules/rule-text.ts";
@@ -66,7 +66,7 @@ export function ruleQuery(
   const where = host ? `on ${host.node}` : `on all hosts in ${cluster.name}`;
   return {
     kind: "hosts",
-    title: `Rule ${rule.name} ${where}`,
+    title: `${serviceId(cluster.name, rule.name)} ${where}`,
     lead: `State, probe, connections and packets for the rules that cover ${ruleText(rule)}.`,
     order: {
       cluster: cluster.name,

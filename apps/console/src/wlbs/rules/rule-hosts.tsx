@@ -1,5 +1,7 @@
 /** Shows one port rule on every host: state, probe result, load, share, connections and actions. */
+
 import type { WlbsRule } from "@bulkhead/api/conditions";
+import { serviceId } from "@bulkhead/core/fleet";
 import { percent } from "@bulkhead/core/format";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { ConditionView } from "../../states/condition-view.tsx";
@@ -48,7 +50,7 @@ export function RuleHosts({ cluster, rule, onAction, onQuery }: ViewProps & { ru
   };
   return (
     <DataTable
-      label={`Rule ${rule.name} by host in ${cluster.name}`}
+      label={`${serviceId(cluster.name, rule.name)} by host`}
       columns={[...columnsFor(rule), actions]}
       rows={rows}
       rowKey={({ host }) => host.node}

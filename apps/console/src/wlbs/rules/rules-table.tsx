@@ -1,6 +1,7 @@
 /** The table of a cluster's port rules: their ports, load distribution and state on the hosts. */
 
 import { type Condition, serviceCondition, type WlbsCluster, type WlbsRule } from "@bulkhead/api/conditions";
+import { serviceId } from "@bulkhead/core/fleet";
 import { portText } from "@bulkhead/core/wlbs";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { TwoLines } from "@bulkhead/ui/two-lines.tsx";
@@ -55,8 +56,11 @@ const columns: Column<Row>[] = [
       conditionLines(withNodeNames(hosts))
         .map(({ word, who }) => `${word}: ${who}`)
         .join("; "),
-    cell: ({ rule, hosts }) => (
-      <ConditionList hosts={withNodeNames(hosts)} label={`State of ${rule.name} by host`} />
+    cell: ({ cluster, rule, hosts }) => (
+      <ConditionList
+        hosts={withNodeNames(hosts)}
+        label={`State of ${serviceId(cluster.name, rule.name)} by host`}
+      />
     ),
     className: "min-w-48",
   },

@@ -56,7 +56,7 @@ it("explains what the engine says, and tells how long it took last", async () =>
   await eventually(async () => {
     const { data } = await ask(nodeLoss);
     expect(data).toMatchObject({ from: "live", differences: [], tookLast: { sql: [3_100] } });
-    expect(data.prediction.groups[0]?.why).toBe("sql moves to db-2, because db-1 is lost.");
+    expect(data.prediction.groups[0]?.why).toBe("data/sql moves to db-2, because db-1 is lost.");
     expect(data.engine).toEqual(data.prediction);
   });
   const { args } = story.agent("db-1").commands.at(-1) ?? { args: {} as Record<string, string> };

@@ -125,9 +125,15 @@ it.each(["status", "show web", "show http", "show web-1", "problems"])(
   },
 );
 
+it("wraps an error on a terminal, but not in a pipe", async () => {
+  expect(await screen("move", "web/http")).toContain("web/http cannot be moved");
+  expect((await run(["move", "web/http"])).err).toMatch(/^web\/http cannot be moved.*maintain NODE$/m);
+});
+
 it("shows one state on a terminal, and keeps the released words in a pipe", async () => {
   expect(await screen("nodes")).toMatch(/web-2 +failing/);
   expect(await screen("doctor")).toMatch(/^Not ready: /);
+  expect((await run(["doctor"])).out).toMatch(/\n\nNot ready: .*\nTo accept a risk: .*\n?$/);
   expect((await run(["nodes"])).out).toMatch(/web-2 +wlbs +web +online/);
   expect((await run(["show", "web"])).out).toMatch(/web-2 +converged .* fails on every host/);
 });

@@ -27,7 +27,7 @@ it("lists removals before the other changes", async () => {
   expect(code).toBe(0);
   expect(out.split("\n").slice(0, 3)).toEqual([
     "This plan removes pair data and host web-3 of web:",
-    "  pair data is not in this file: its group sql stops on db-1 and db-2",
+    "  pair data is not in this file: its group data/sql stops on db-1 and db-2",
     "  host web-3 leaves WLBS cluster web: its connections are closed",
   ]);
 });

@@ -53,11 +53,11 @@ it("reports the nodes as drifted, shows the differences, and plans and deploys t
   await eventually(async () => {
     const web = (await story.snapshot()).nodes.find(({ name }) => name === "web-1");
     expect(web?.stray?.generation).toBe(7);
-    expect(web?.stray?.differences).toEqual(["http: ports change from 80 to 84"]);
+    expect(web?.stray?.differences).toEqual(["web/http: ports change from 80 to 84"]);
   });
   const plan = await rig.mutate<Outputs["plans"]["create"]>("plans.create", { yaml: fleetYaml() });
   expect(plan.data.report.plan?.changes.map(({ node, lines }) => [node, lines])).toEqual(
-    ["web-1", "web-2", "web-3"].map((node) => [node, ["http: ports change from 84 to 80"]]),
+    ["web-1", "web-2", "web-3"].map((node) => [node, ["web/http: ports change from 84 to 80"]]),
   );
   const yaml = fleetYaml({ groupIp: "10.77.0.51" });
   const { data: own } = await rig.mutate<Outputs["plans"]["create"]>("plans.create", {

@@ -86,14 +86,14 @@ describe("a wrong probe path", () => {
     expect({ code, out }, `${err}\n${out.slice(out.search(/^deployment /m))}`).toEqual({
       code: 1,
       out: expect.stringContaining(
-        `deployment ${id}: rolled back\nWLBS cluster web: port rule http stopped working on web-1: `,
+        `deployment ${id}: rolled back\nWLBS cluster web: port rule web/http stopped working on web-1: `,
       ),
     });
     expect(failed).toMatchObject({
       state: "failed",
       why: expect.stringMatching(new RegExp(`status 404.* Rolled back by deployment ${rollbackId}`)),
       comment: "New check",
-      summary: "web: change the probe of rule http; change vips; data: change resource ip in group sql",
+      summary: "web: change the probe of web/http; change vips; data: change resource ip in data/sql",
       rollbacks: [{ cluster: "web", id: rollback?.id, state: "done" }],
     });
     expect(rollback).toMatchObject({

@@ -62,7 +62,7 @@ describe("an admin of one cluster", () => {
     expect((await story.rig.ended(started.data.id)).state).toBe("done");
     expect((await story.snapshot()).mscs.map(({ name }) => name)).toEqual(["data", "mail"]);
     const stored = await admin.query<PlanView>("plans.get", { id: plan.id });
-    expect(stored.data.report.endings).toMatchObject([{ what: "port rule http of web" }]);
+    expect(stored.data.report.endings).toMatchObject([{ what: "port rule web/http" }]);
     const log = await admin.query("audit.list", { action: "deployment.apply" });
     expect(log.data).toMatchObject([{ object: { name: started.data.id } }]);
   });

@@ -221,7 +221,7 @@ describe("a named secret", () => {
     expect(delivered()["db-1"]).toEqual(["Named-1"]);
     const { report } = await deploy(both);
     expect(report.plan?.changes.find(({ node }) => node === "db-1")?.lines).toEqual([
-      `group sql: parameters of app change from test_passwd ${ref("db@1")} to test_passwd ${ref("db@2")}`,
+      `data/sql: parameters of app change from test_passwd ${ref("db@1")} to test_passwd ${ref("db@2")}`,
     ]);
     expect(delivered()["db-1"]).toEqual(["Named-1", "Named-4"]);
     await repeat("Named-1");

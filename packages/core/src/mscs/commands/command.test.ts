@@ -189,7 +189,7 @@ it("tracks a move, a start and a stop to completion", () => {
   expect(moveProgress(seen("pending", "db-2"), move).state).toBe("waiting");
   expect(moveProgress(seen("online", "db-2"), move)).toEqual({
     state: "done",
-    message: "Group sql is online on db-2",
+    message: "data/sql is online on db-2",
   });
   expect(onlineProgress(seen("failed", null), command({ verb: "online" }))).toMatchObject({
     state: "failed",

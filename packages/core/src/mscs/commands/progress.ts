@@ -1,5 +1,6 @@
 /** Determines a command's progress from the pair's live state. The agent polls until the command is done. */
 
+import { serviceId } from "../../fleet/index.ts";
 import { instanceObstacle, missingPrimary, missingPrimaryText } from "../checks/takeover.ts";
 import { holdNotes } from "../live/holds.ts";
 import { nodesRunning, placeOf } from "../live/instances.ts";
@@ -8,6 +9,7 @@ import type { ClusterView, GroupView, ResourceView } from "../live/view.ts";
 import type { MscsGroup } from "../types.ts";
 import type { PairCommand } from "./command.ts";
 import { groupViewOf, namesOf, resourceViewOf } from "./objects.ts";
+import { targetName } from "./table.ts";
 
 /**
  * `failed` can be temporary because Pacemaker retries, so callers give up only if it persists. The message is
@@ -28,9 +30,10 @@ export interface CommandProgress {
  */
 export function moveProgress(view: ClusterView, command: PairCommand, policy?: MscsGroup): CommandProgress {
   const group = groupViewOf(view, command.object.name);
+  const id = serviceId(view.cluster, command.object.name);
   const where = `on ${command.to}`;
   if (group === undefined || !isServing(group))
-    return pendingProgress(group, { name: command.object.name, wanted: `online ${where}` });
+    return pendingProgress(group, { name: id, wanted: `online ${where}` });
   if (
     group.resources.every(({ owner }) => owner === null || owner === command.to) &&
     group.owner === command.to
@@ -38,20 +41,20 @@ export function moveProgress(view: ClusterView, command: PairCommand, policy?: M
     return withStandby(
       view,
       group,
-      `Group ${group.name} is online ${where}${trialNotes(group)}${stopNotes(group.resources)}${holdNotes(view, [group])}`,
+      `${id} is online ${where}${trialNotes(group)}${stopNotes(group.resources)}${holdNotes(view, [group])}`,
     );
   const obstacle = instanceObstacle(view.cluster, group, command.to ?? "");
   if (obstacle !== null)
     return {
       state: obstacle.outlook === "passing" ? "waiting" : "failed",
-      message: `Group ${group.name} is online on ${group.owner} instead of ${command.to}: ${obstacle.cause}. ${obstacle.fix}`,
+      message: `${id} is online on ${group.owner} instead of ${command.to}: ${obstacle.cause}. ${obstacle.fix}`,
     };
   const barring = group.resources.filter(isEstablished).find((item) => isBanned(item, command.to, policy));
-  if (barring === undefined) return pendingProgress(group, { name: group.name, wanted: `online ${where}` });
+  if (barring === undefined) return pendingProgress(group, { name: id, wanted: `online ${where}` });
   const cause = barring.lastFailure ?? `${barring.name} failed there`;
   return {
     state: "failed",
-    message: `Group ${group.name} is online on ${group.owner} instead of ${command.to}, where ${barring.name} failed too often: ${cause}. Fix the cause, clear its failures, then move it again`,
+    message: `${id} is online on ${group.owner} instead of ${command.to}, where ${barring.name} failed too often: ${cause}. Fix the cause, clear its failures, then move it again`,
   };
 }
 
@@ -79,8 +82,9 @@ function withStandby(view: ClusterView, group: GroupView, message: string): Comm
 export function takeoverProgress(view: ClusterView, name: string, node: string): CommandProgress {
   const group = groupViewOf(view, name);
   const obstacle = group ? instanceObstacle(view.cluster, group, node) : null;
-  if (obstacle === null) return { state: "done", message: `${node} can take over ${name}` };
-  const message = `${node} cannot take over ${name}: ${obstacle.cause}`;
+  if (obstacle === null)
+    return { state: "done", message: `${node} can take over ${serviceId(view.cluster, name)}` };
+  const message = `${node} cannot take over ${serviceId(view.cluster, name)}: ${obstacle.cause}`;
   return obstacle.outlook === "stuck"
     ? { state: "failed", message: `${message}. ${obstacle.fix}` }
     : { state: "waiting", message };
@@ -122,7 +126,7 @@ function isBanned({ name, failedOn }: ResourceView, node: string | null, policy?
 
 /** A group counts as online when every resource that was not taken offline is running. */
 export function onlineProgress(view: ClusterView, command: PairCommand): CommandProgress {
-  const name = command.object.name;
+  const name = targetName(view.cluster, command.object);
   const seen = objectOf(view, command);
   const exists = seen !== undefined && ("resources" in seen ? isServing(seen) : seen.state === "online");
   const group = groupViewOf(view, namesOf(command).group);
@@ -134,7 +138,7 @@ export function onlineProgress(view: ClusterView, command: PairCommand): Command
   return withStandby(
     view,
     part,
-    `${label(command)} is online on ${place}${"resources" in seen ? trialNotes(seen) : ""}`,
+    `${label(view, command)} is online on ${place}${"resources" in seen ? trialNotes(seen) : ""}`,
   );
 }
 
@@ -142,8 +146,8 @@ export function offlineProgress(view: ClusterView, command: PairCommand): Comman
   const seen = objectOf(view, command);
   const parts = seen === undefined ? [] : "resources" in seen ? seen.resources : [seen];
   if (seen !== undefined && parts.every(isStopped))
-    return { state: "done", message: `${label(command)} is offline${stopNotes(parts)}` };
-  return pendingProgress(seen, { name: command.object.name, wanted: "offline" });
+    return { state: "done", message: `${label(view, command)} is offline${stopNotes(parts)}` };
+  return pendingProgress(seen, { name: targetName(view.cluster, command.object), wanted: "offline" });
 }
 
 /** Done once Pacemaker has noticed the failure: the fail count rose, or the resource stopped or moved. */
@@ -189,7 +193,7 @@ export function clearProgress(view: ClusterView, command: PairCommand): CommandP
     return { state: "failed", message: `The failures are cleared, but ${missingPrimaryText(missing)}` };
   const left = meant.filter((item) => item.failCount > 0 || item.state === "failed");
   return left.length === 0
-    ? { state: "done", message: `The failures of ${command.object.name} are cleared` }
+    ? { state: "done", message: `The failures of ${targetName(view.cluster, command.object)} are cleared` }
     : { state: "waiting", message: `${left.map((item) => item.name).join(", ")} is still failed` };
 }
 
@@ -210,7 +214,7 @@ export function drainProgress(
       state: left.some((group) => group.state === "failed") ? "failed" : "waiting",
       message:
         view.engineBlind ??
-        `${left.map((group) => `${group.name} (${group.state})`).join(", ")} is still on ${node}`,
+        `${left.map((group) => `${serviceId(view.cluster, group.name)} (${group.state})`).join(", ")} is still on ${node}`,
     };
   const moved = before.filter(({ owner }) => owner === node);
   return combinedProgress([
@@ -221,13 +225,13 @@ export function drainProgress(
 
 /** Null unless the group had a primary before its node was drained. */
 function switchoverProgress(view: ClusterView, before: GroupView): CommandProgress | null {
-  const { name } = before;
-  const group = groupViewOf(view, name);
+  const name = serviceId(view.cluster, before.name);
+  const group = groupViewOf(view, before.name);
   const hadPrimary = before.state === "online" && before.resources.some(({ runs }) => runs === "replicated");
   if (!hadPrimary || group === undefined) return null;
-  if (isServing(group)) return { state: "done", message: `Group ${name} is online on ${group.owner}` };
+  if (isServing(group)) return { state: "done", message: `${name} is online on ${group.owner}` };
   if (!view.nodes.some(({ state }) => state === "up"))
-    return { state: "done", message: `Group ${name} is offline until a node is resumed` };
+    return { state: "done", message: `${name} is offline until a node is resumed` };
   const waiting = pendingProgress(group, { name, wanted: "online" });
   // A constraint may keep it off the other node.
   return group.state === "offline" && missingPrimary(group) === null
@@ -289,6 +293,6 @@ function causeOf(seen: GroupView | ResourceView): string {
   return `${causes.join("; ")}. Fix the cause, then clear the failures`;
 }
 
-function label(command: PairCommand): string {
-  return `${command.object.kind === "group" ? "Group" : "Resource"} ${command.object.name}`;
+function label({ cluster }: ClusterView, { object }: PairCommand): string {
+  return object.kind === "group" ? serviceId(cluster, object.name) : `Resource ${object.name}`;
 }

@@ -2,6 +2,7 @@
  * The single definition of every command to a pair. The wire format, both CLIs, the deadline, the event text and the
  * console's menus are derived from it. Every agent loads it, so the commands' own checks are in `rules.ts`.
  */
+import { serviceId } from "../../fleet/index.ts";
 import type { FailoverCause } from "../history/failovers.ts";
 
 export type MscsObjectKind = "group" | "resource" | "node" | "pair";
@@ -26,7 +27,7 @@ interface CommandSpec {
   /** The subcommand in both CLIs, as in `bulkhead mscs move-back PAIR:GROUP`. */
   command: string;
   help: string;
-  /** A title that includes the target's name, such as "Take sql offline". */
+  /** A title that includes the target's name, such as "Take data/sql offline". */
   title(name: string): string;
   /** The first mode is the default. */
   modes?: readonly string[];
@@ -256,6 +257,11 @@ export function pairCommandSpec(verb: MscsVerb): CommandSpec {
 export function pairCommandLabel(verb: MscsVerb, mode: string | null): string {
   const { label, modes } = pairCommandSpec(verb).menu;
   return modes?.[mode ?? ""] ?? label;
+}
+
+/** The name of a command's target in messages. For a group, it is the ID of its service. */
+export function targetName(pair: string, { kind, name }: { kind: MscsObjectKind; name: string }): string {
+  return kind === "group" ? serviceId(pair, name) : name;
 }
 
 export type VerbFor<Kind extends MscsObjectKind> = {

@@ -5,16 +5,16 @@ import type { GroupOutcome } from "./prediction.ts";
 import type { Scenario } from "./reasons.ts";
 
 /** The explanation for a group without an owner. */
-export function bothNodesText({ group, verdict, stopped, instances }: GroupOutcome): string {
+export function bothNodesText(id: string, { verdict, stopped, instances }: GroupOutcome): string {
   const { from = [], to = [] } = instances ?? {};
   const where = to.join(" and ");
-  if (to.length === 0) return `${group} ${from.length === 0 ? "stays" : "goes"} offline on both nodes.`;
-  if (verdict === "partial") return `${group} runs on ${where}. Offline resources: ${stopped.join(", ")}.`;
+  if (to.length === 0) return `${id} ${from.length === 0 ? "stays" : "goes"} offline on both nodes.`;
+  if (verdict === "partial") return `${id} runs on ${where}. Offline resources: ${stopped.join(", ")}.`;
   const left = from.filter((node) => !to.includes(node));
-  if (left.length > 0) return `${group} stops on ${left.join(" and ")}, and runs on ${where}.`;
+  if (left.length > 0) return `${id} stops on ${left.join(" and ")}, and runs on ${where}.`;
   if (verdict === "starts")
-    return `${group} comes online on ${to.filter((n) => !from.includes(n)).join(" and ")}.`;
-  return `${group} ${verdict === "restarts" ? "has resources that restart, and stays" : "keeps running"} on ${where}.`;
+    return `${id} comes online on ${to.filter((n) => !from.includes(n)).join(" and ")}.`;
+  return `${id} ${verdict === "restarts" ? "has resources that restart, and stays" : "keeps running"} on ${where}.`;
 }
 
 /** The scheduler knows only the current promotion scores, which resource agents change as they see fit. */

@@ -46,24 +46,24 @@ const down: Partial<PairState> = {
 
 it("distinguishes failback, an offline command and lost quorum", () => {
   expect(why({ event: back, from: "db-2", to: "db-1", state: down })).toBe(
-    "sql fails back to db-1, its preferred owner.",
+    "data/sql fails back to db-1, its preferred owner.",
   );
   expect(why({ event: back, from: null, to: null, state: { ...down, orderedOffline: ["sql"] } })).toBe(
-    "sql stays offline, because it was taken offline.",
+    "data/sql stays offline, because it was taken offline.",
   );
   expect(why({ event: lost, to: null, state: { hasWitness: false } })).toBe(
-    "sql goes offline: the pair loses quorum.",
+    "data/sql goes offline: the pair loses quorum.",
   );
 });
 
 it("names the failure that keeps a group from a node", () => {
   const hardFailures = [{ node: "db-2", resource: "sql/db", isEverywhere: false }];
   expect(why({ event: move, to: "db-1", state: { hardFailures } })).toBe(
-    "sql stays on db-1: db cannot be retried on db-2 until its failure is cleared.",
+    "data/sql stays on db-1: db cannot be retried on db-2 until its failure is cleared.",
   );
   const failCounts = [{ node: "db-2", resource: "sql/ip", count: 4 }];
   expect(why({ event: lost, to: null, state: { failCounts } })).toBe(
-    "sql goes offline: db-1 is lost, and ip has failed too often on db-2.",
+    "data/sql goes offline: db-1 is lost, and ip has failed too often on db-2.",
   );
 });
 
@@ -74,9 +74,9 @@ it("explains why a resource with restart action none blocks a move", () => {
   const state = { failCounts: [{ node: "db-1", resource: "sql/db", count: 1 }] };
   const held = { event: drain, state, group: { resources }, stopped: ["sql/db"] };
   expect(why({ ...held, to: "db-1" })).toMatch(
-    /^sql cannot leave db-1: .*Clear the failure first\. Offline resources: db\.$/,
+    /^data\/sql cannot leave db-1: .*Clear the failure first\. Offline resources: db\.$/,
   );
-  expect(why({ ...held, to: "db-2" })).toMatch(/^sql only partially moves to db-2: /);
+  expect(why({ ...held, to: "db-2" })).toMatch(/^data\/sql only partially moves to db-2: /);
 });
 
 it("says that nothing is taken over in maintenance", () => {
@@ -146,10 +146,10 @@ it("does not predict a start on a node that cannot run the group", () => {
   const reports = [{ node: "db-2", readiness: { lacks, services: [], mentions: [] } }];
   const cause = "db-2 cannot start sql: UID 1999. Change it.";
   expect(explained({ event: lost, to: "db-2", reports }).groups).toMatchObject([
-    { to: null, verdict: "stops", why: `sql is left offline. ${cause}` },
+    { to: null, verdict: "stops", why: `data/sql is left offline. ${cause}` },
   ]);
   expect(explained({ event: move, to: "db-2", reports }).groups).toMatchObject([
-    { to: "db-1", verdict: "restarts", why: `sql is interrupted and returns to db-1. ${cause}` },
+    { to: "db-1", verdict: "restarts", why: `data/sql is interrupted and returns to db-1. ${cause}` },
   ]);
   expect(explained({ event: { kind: "witnessLoss" }, to: "db-1", reports }).warnings).toContain(cause);
 });

@@ -1,6 +1,7 @@
 /**
  * Explains why a group cannot run on a node after an event: the node's state, possible owners, or failures.
  */
+import { serviceId } from "../../fleet/index.ts";
 import { startSequence } from "../pacemaker/compile-group.ts";
 import { isCloned } from "../resources/runs.ts";
 import type { MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
@@ -37,7 +38,7 @@ export function whyNot(placed: PlacedGroup, node: string): string | null {
     return event.kind === "linkLoss" ? `${node} is cut off` : `${node} is down`;
   }
   if (group.resources.some((item) => item.possibleOwners.length > 0 && !item.possibleOwners.includes(node)))
-    return `${node} is not a possible owner of ${group.name}`;
+    return `${node} is not a possible owner of ${serviceId(placed.policy.cluster, group.name)}`;
   const hard = group.resources.find((item) => isHardFailed(placed, item, node));
   if (hard !== undefined) return `${hard.name} cannot be retried on ${node} until its failure is cleared`;
   const exhausted = group.resources.find(
@@ -52,16 +53,16 @@ export function whyNot(placed: PlacedGroup, node: string): string | null {
 }
 
 /** A clause that explains how other groups keep this one offline, or null if they don't. */
-export function whyLinked(group: MscsGroup, outcomes: readonly GroupOutcome[]): string | null {
+export function whyLinked(pair: string, group: MscsGroup, outcomes: readonly GroupOutcome[]): string | null {
   const isOnline = (name: string) =>
     outcomes.some(
       (item) => item.group === name && (item.to !== null || (item.instances?.to.length ?? 0) > 0),
     );
   const needed = [group.dependsOn, group.runsWith, group.startsAfter].flatMap((names) => names ?? []);
   const offline = needed.find((name) => !isOnline(name));
-  if (offline !== undefined) return `it needs ${offline}, which is offline`;
+  if (offline !== undefined) return `it needs ${serviceId(pair, offline)}, which is offline`;
   const rival = group.apartFrom?.find(isOnline);
-  return rival === undefined ? null : `it never runs beside ${rival}`;
+  return rival === undefined ? null : `it never runs beside ${serviceId(pair, rival)}`;
 }
 
 /** The groups that share a node with this one, because either follows the other. */

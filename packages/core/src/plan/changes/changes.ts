@@ -1,4 +1,4 @@
-/** Describes what a plan changes on each node. These sentences are part of the plan hash, so their wording must not change. */
+/** Describes what a plan changes on each node. A stored plan keeps its wording (`wordedLike`). */
 import {
   getOwn,
   isSameJson,

@@ -53,8 +53,8 @@ describe("mscsChanges", () => {
 
   it("describes added and removed groups", () => {
     expect(changed({ groups: [sampleGroup({ name: "mail", resources: [] })] })).toEqual([
-      "group mail is added with no resources",
-      "group sql is removed: disk, ip, db stop",
+      "group data/mail is added with no resources",
+      "group data/sql is removed: disk, ip, db stop",
     ]);
   });
 
@@ -69,12 +69,12 @@ describe("mscsChanges", () => {
         persistentState: false,
       }),
     ).toEqual([
-      "group sql: preferred owners change from db-1 to db-2, db-1",
-      "group sql: priority changes from medium to high",
-      "group sql: anti-affinity classes change from none to heavy",
-      "group sql: persistent state changes from yes to no",
-      "group sql: failback changes from prevented to allowed between 2:00 and 4:00",
-      "group sql: failover limit changes from 10 in 6 h to 3 in 6 h",
+      "data/sql: preferred owners change from db-1 to db-2, db-1",
+      "data/sql: priority changes from medium to high",
+      "data/sql: anti-affinity classes change from none to heavy",
+      "data/sql: persistent state changes from yes to no",
+      "data/sql: failback changes from prevented to allowed between 2:00 and 4:00",
+      "data/sql: failover limit changes from 10 in 6 h to 3 in 6 h",
     ]);
   });
 
@@ -91,10 +91,10 @@ describe("mscsChanges", () => {
         ],
       }),
     ).toEqual([
-      "group sql: address of ip changes from 10.77.0.50 to 10.77.0.51",
-      "group sql: restarts of ip change from 3 in 900 s (each after 500 ms), then failover to 0 in 900 s (each after 500 ms), then failover",
-      "group sql: File Share (SMB) docs is added",
-      "group sql: PostgreSQL db is removed and stops",
+      "data/sql: address of ip changes from 10.77.0.50 to 10.77.0.51",
+      "data/sql: restarts of ip change from 3 in 900 s (each after 500 ms), then failover to 0 in 900 s (each after 500 ms), then failover",
+      "data/sql: File Share (SMB) docs is added",
+      "data/sql: PostgreSQL db is removed and stops",
     ]);
   });
 
@@ -102,7 +102,7 @@ describe("mscsChanges", () => {
     const [disk, ip, db] = sampleGroup().resources;
     if (disk === undefined || ip === undefined || db === undefined) return expect.fail();
     expect(ofGroup({ resources: [ip, disk, db] })).toEqual([
-      "group sql: start order changes from disk, ip, db to ip, disk, db",
+      "data/sql: start order changes from disk, ip, db to ip, disk, db",
     ]);
   });
 });

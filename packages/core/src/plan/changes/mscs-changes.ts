@@ -1,4 +1,4 @@
-/** Describes what a plan changes on a pair. These sentences are part of the plan hash, so their wording must not change. */
+/** Describes what a plan changes on a pair. A stored plan keeps its wording (`wordedLike`). */
 
 import {
   changedValue,
@@ -6,6 +6,7 @@ import {
   isSameJson,
   onlyFields,
   policyFields,
+  serviceId,
   valueText,
 } from "../../fleet/index.ts";
 import { needsFencing } from "../../mscs/fencing/needs.ts";
@@ -31,9 +32,10 @@ export function mscsChanges(before: MscsPolicy, after: MscsPolicy): string[] {
     ...fencingChanges(before.fencing, after.fencing, needsFencing(after.groups)),
     ...fencingPause(before, after),
     ...diffByName(before.groups, after.groups, {
-      added: (group) => `group ${group.name} is added with ${resourceList(group)}`,
-      removed: (group) => `group ${group.name} is removed: ${resourceList(group)} stop`,
-      changed: groupChanges,
+      added: (group) => `group ${serviceId(after.cluster, group.name)} is added with ${resourceList(group)}`,
+      removed: (group) =>
+        `group ${serviceId(after.cluster, group.name)} is removed: ${resourceList(group)} stop`,
+      changed: (old, group) => groupChanges(after.cluster, old, group),
     }),
   ];
 }
@@ -92,8 +94,8 @@ function networkChanges(before: MscsPolicy, after: MscsPolicy): string[] {
 
 const runsTexts = { one: "", both: " on both nodes", replicated: " with a primary and a replica" };
 
-function groupChanges(before: MscsGroup, after: MscsGroup): string[] {
-  const of = (what: string) => `group ${after.name}: ${what}`;
+function groupChanges(pair: string, before: MscsGroup, after: MscsGroup): string[] {
+  const of = (what: string) => `${serviceId(pair, after.name)}: ${what}`;
   return [
     ...fieldChanges(groupFields, { before, after }, of),
     ...diffByName(before.resources, after.resources, {

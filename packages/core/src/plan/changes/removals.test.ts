@@ -40,7 +40,7 @@ describe("a plan that removes something", () => {
         object: { kind: "mscs-cluster", name: "data" },
         cluster: "data",
         what: "pair data",
-        text: "pair data is not in this file: its group sql stops on db-1 and db-2",
+        text: "pair data is not in this file: its group data/sql stops on db-1 and db-2",
       },
     ]);
   });
@@ -80,22 +80,22 @@ describe("a plan that removes something", () => {
     [
       "a port rule",
       (web) => (web.rules = {}),
-      ["port rule http of web no longer applies: TCP 80 goes only to the default host"],
+      ["port rule web/http no longer applies: TCP 80 goes only to the default host"],
     ],
     [
       "a port",
       (web) => (web.rules.http = sampleRuleIntent({ protocol: "tcp", startPort: 81, endPort: 81 })),
-      ["port rule http of web no longer applies: TCP 80 goes only to the default host"],
+      ["port rule web/http no longer applies: TCP 80 goes only to the default host"],
     ],
     [
       "a port that is blocked",
       (web) => (web.rules.http = sampleRuleIntent({ mode: "disabled" })),
-      ["port rule http of web no longer applies: TCP 80 is blocked"],
+      ["port rule web/http no longer applies: TCP 80 is blocked"],
     ],
     [
       "a group",
       (_, data) => (data.groups = {}),
-      ["group sql of pair data is not in this file: disk, ip and db stop"],
+      ["group data/sql is not in this file: disk, ip and db stop"],
     ],
     [
       "a resource",
@@ -103,7 +103,7 @@ describe("a plan that removes something", () => {
         const sql = data.groups.sql ?? expect.fail("sql");
         sql.resources = sql.resources.filter(({ name }) => name !== "db");
       },
-      ["resource db of group sql in data is not in this file and stops"],
+      ["resource db of data/sql is not in this file and stops"],
     ],
   ])("names %s", (_, change, expected) => {
     expect(endings(change)).toEqual(expected);

@@ -3,7 +3,7 @@
  * and the admin must confirm them by name.
  */
 
-import { formatList } from "../../fleet/index.ts";
+import { formatList, serviceId } from "../../fleet/index.ts";
 import type { MscsGroup, MscsPolicy } from "../../mscs/index.ts";
 import type { Vip, WlbsPolicy } from "../../wlbs/index.ts";
 import { clustersOf, type Policies, pairsOf } from "../clusters.ts";
@@ -67,7 +67,7 @@ function clusterRemoval({ cluster, vips, hosts }: WlbsPolicy, present: ByName<Wl
 function pairRemoval({ cluster, engine, groups, nodes }: MscsPolicy): Removal {
   const what = `pair ${cluster}`;
   const nodeNames = formatList(nodes.map(({ node }) => node));
-  const names = groups.map(({ name }) => name);
+  const names = groups.map(({ name }) => serviceId(cluster, name));
   const stopped =
     names.length === 0
       ? "Pacemaker stops"
@@ -126,8 +126,8 @@ function removedRules({ cluster, rules }: WlbsPolicy, present: WlbsPolicy): Remo
       return {
         object: { kind: "port-rule", name: rule.name },
         cluster,
-        what: `port rule ${rule.name} of ${cluster}`,
-        text: `port rule ${rule.name} of ${cluster} no longer applies: ${portsText(rule)} ${then}`,
+        what: `port rule ${serviceId(cluster, rule.name)}`,
+        text: `port rule ${serviceId(cluster, rule.name)} no longer applies: ${portsText(rule)} ${then}`,
       };
     });
 }
@@ -152,7 +152,7 @@ function removedGroups({ cluster, groups }: MscsPolicy, present: MscsPolicy): Re
 }
 
 function groupRemoval(cluster: string, { name, resources }: MscsGroup): Removal {
-  const what = `group ${name} of pair ${cluster}`;
+  const what = `group ${serviceId(cluster, name)}`;
   const names = resources.map((resource) => resource.name);
   const then = names.length === 0 ? "it was empty" : withVerb(names, "stop");
   return { object: { kind: "group", name }, cluster, what, text: `${what} is not in this file: ${then}` };
@@ -165,8 +165,8 @@ function removedResources(cluster: string, { name, resources }: MscsGroup, prese
     .map((resource) => ({
       object: { kind: "resource", name: resource.name },
       cluster,
-      what: `resource ${resource.name} of group ${name}`,
-      text: `resource ${resource.name} of group ${name} in ${cluster} is not in this file and stops`,
+      what: `resource ${resource.name} of ${serviceId(cluster, name)}`,
+      text: `resource ${resource.name} of ${serviceId(cluster, name)} is not in this file and stops`,
     }));
 }
 

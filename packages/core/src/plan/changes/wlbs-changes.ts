@@ -1,5 +1,12 @@
-/** Describes what a new WLBS policy changes. These sentences are part of the plan hash, so their wording must not change. */
-import { changedValue, fieldChanges, isSameJson, onlyFields, policyFields } from "../../fleet/index.ts";
+/** Describes what a new WLBS policy changes. A stored plan keeps its wording (`wordedLike`). */
+import {
+  changedValue,
+  fieldChanges,
+  isSameJson,
+  onlyFields,
+  policyFields,
+  serviceId,
+} from "../../fleet/index.ts";
 import { type ClusterHost, clusterFields, hostFields, type Vip, type WlbsPolicy } from "../../wlbs/index.ts";
 import { isCovered } from "./port-coverage.ts";
 import { ruleChanges, ruleText } from "./wlbs-rule-changes.ts";
@@ -22,10 +29,10 @@ export function wlbsChanges(before: WlbsPolicy, after: WlbsPolicy): string[] {
       byName(before.rules, ({ name }) => name),
       byName(after.rules, ({ name }) => name),
       {
-        added: (rule) => `port rule ${rule.name} is added: ${ruleText(rule)}`,
+        added: (rule) => `port rule ${serviceId(after.cluster, rule.name)} is added: ${ruleText(rule)}`,
         removed: (rule) =>
-          `port rule ${rule.name} is removed: ${isCovered(rule, after.rules, after.vips) ? "other rules cover its ports" : "its traffic goes to the default host"}`,
-        changed: (old, rule) => ruleChanges(old, rule, after.hosts),
+          `port rule ${serviceId(after.cluster, rule.name)} is removed: ${isCovered(rule, after.rules, after.vips) ? "other rules cover its ports" : "its traffic goes to the default host"}`,
+        changed: (old, rule) => ruleChanges(old, rule, after),
       },
     ),
   ];

@@ -1,14 +1,15 @@
-/** Describes changes to a port rule. These sentences are part of the plan hash, so their wording must not change. */
+/** Describes changes to a port rule. A stored plan keeps its wording (`wordedLike`). */
 import {
   changedValue,
   fieldChanges,
   isSameJson,
   onlyFields,
   policyFields,
+  serviceId,
   summarizeFields,
 } from "../../fleet/index.ts";
 import { probesOf } from "../../probes/index.ts";
-import { type ClusterHost, hookText, type PortRule, portText, ruleFields } from "../../wlbs/index.ts";
+import { hookText, type PortRule, portText, ruleFields, type WlbsPolicy } from "../../wlbs/index.ts";
 
 /** The summary has custom wording for the fields named here, or omits them. All other fields appear under their title. */
 const otherFields = policyFields(
@@ -36,7 +37,7 @@ export function ruleText(rule: PortRule): string {
 }
 
 /** `hosts` comes from the new policy and maps host IDs to names. */
-export function ruleChanges(before: PortRule, after: PortRule, hosts: readonly ClusterHost[]): string[] {
+export function ruleChanges(before: PortRule, after: PortRule, { cluster, hosts }: WlbsPolicy): string[] {
   const stays = new Set(before.weights.map(({ hostId }) => hostId));
   // Added and removed hosts get separate lines, so compare only the hosts that are in both policies.
   const common = hosts.filter(({ hostId }) => stays.has(hostId));
@@ -47,7 +48,7 @@ export function ruleChanges(before: PortRule, after: PortRule, hosts: readonly C
       ({ priorities }) => valueOf(priorities.find((row) => row.hostId === hostId)?.priority),
     ],
   ]);
-  const of = (what: string) => `${after.name}: ${what}`;
+  const of = (what: string) => `${serviceId(cluster, after.name)}: ${what}`;
   return [
     ...fieldChanges(policyFields(ruleFields, "ports", "vip", "probe", "hooks"), { before, after }, of),
     ...fieldChanges(onlyFields(ruleFields, "ports", "vip"), { before, after }, of),

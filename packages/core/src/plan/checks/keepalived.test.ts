@@ -172,7 +172,7 @@ describe("a switch", () => {
         returns: [{ rule: "db", node: "web-1" }],
         warnings: [
           expect.stringContaining("move from web-1 to web-2"),
-          expect.stringContaining("On web-1 and web-2, rule db: The probe fails (exit code 1)"),
+          expect.stringContaining("On web-1 and web-2, web/db: The probe fails (exit code 1)"),
         ],
       });
     });

@@ -57,7 +57,7 @@ it.each([
   { state: "unknown", cause: "unconfirmed" },
 ])("undoes a move that leaves the service $state", async (change) => {
   expect(await review(change)).toEqual({
-    failure: expect.stringContaining("Moved sql back to db-1."),
+    failure: expect.stringContaining("Moved data/sql back to db-1."),
     undone: ["db-1"],
     owner: "db-1",
   });
@@ -71,7 +71,7 @@ it("undoes a drain only once the resumed node can take the group", async () => {
 it("says so if clients are not served after the undo either", async () => {
   const down = { state: "down", cause: "outside-check" };
   expect((await review(down, down))?.failure).toContain(
-    "Moved sql back to db-1, but no check has confirmed that clients are served there.",
+    "Moved data/sql back to db-1, but no check has confirmed that clients are served there.",
   );
 });
 
