@@ -223,7 +223,9 @@ describe("a group that runs on both nodes", () => {
   it("is up without an owner, and cannot be moved", () => {
     const view = viewOf(ownerlessGroup(runningCopy, runningCopy));
     expect(service(view, "web")).toMatchObject({ state: "up", reason: "running on db-1 and db-2" });
-    expect(refusal(view, { object: { kind: "group", name: "web" } })).toBe("Group web runs on both nodes");
+    expect(refusal(view, { object: { kind: "group", name: "web" } })).toBe(
+      "Group data/web runs on both nodes",
+    );
   });
 
   it("keeps the groups that need it off a node where it is missing", () => {
@@ -273,7 +275,7 @@ describe("linked groups", () => {
   it("don't move if one of them cannot", () => {
     const view = viewOf(replicatedGroup(primary, stopped), ...others);
     expect(refusal(view, { object: { kind: "group", name: "batch" } })).toMatch(
-      /^Moving batch also moves app\. db-2 cannot take over app now: the replica/,
+      /^Moving data\/batch also moves data\/app\. db-2 cannot take over app now: the replica/,
     );
   });
 

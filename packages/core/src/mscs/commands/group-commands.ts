@@ -1,5 +1,5 @@
 /** The destinations, checks and consequences of commands to groups and resources. */
-import { formatList, type RefusalText } from "../../fleet/index.ts";
+import { type RefusalText, serviceId, serviceList } from "../../fleet/index.ts";
 import { isOwnerless, nodesRunning } from "../live/instances.ts";
 import type { MscsPolicy } from "../types.ts";
 import type { PairCommand } from "./command.ts";
@@ -28,7 +28,7 @@ function checkMove({ policy, view, order }: CommandContext): RefusalText | null 
   const group = order.object.name;
   const seen = groupViewOf(view, group);
   if (seen !== undefined && isOwnerless(seen)) return ownerlessRefusal(policy.cluster, group);
-  if (order.to === null) return missingDestinationRefusal(order, seen?.owner ?? null);
+  if (order.to === null) return missingDestinationRefusal(policy.cluster, order, seen?.owner ?? null);
   const target = view.nodes.find((node) => node.name === order.to);
   if (target === undefined)
     return {
@@ -43,7 +43,10 @@ function checkMove({ policy, view, order }: CommandContext): RefusalText | null 
   for (const other of followingMoves(policy, view, move)) {
     const refusal = checkGroupMove({ policy, view, order }, other);
     if (refusal !== null)
-      return { ...refusal, message: `Moving ${group} also moves ${other.group}. ${refusal.message}` };
+      return {
+        ...refusal,
+        message: `Moving ${serviceId(policy.cluster, group)} also moves ${serviceId(policy.cluster, other.group)}. ${refusal.message}`,
+      };
   }
   return null;
 }
@@ -53,23 +56,23 @@ function checkGroupMove({ policy, view, order: given }: CommandContext, move: Gr
   const order: PairCommand = { ...given, object: { kind: "group", name: group }, to };
   return (
     checkDestination(to, view.nodes.find(({ name }) => name === to)?.state ?? "unknown") ??
-    checkOnline(group, groupViewOf(view, group)?.owner ?? null) ??
+    checkOnline(serviceId(policy.cluster, group), groupViewOf(view, group)?.owner ?? null) ??
     checkPossibleOwner({ policy, view, order }) ??
     checkTakeover(policy, view, move) ??
-    (wouldFailBack(policy, order) ? failbackRefusal(order) : null)
+    (wouldFailBack(policy, order) ? failbackRefusal(policy.cluster, order) : null)
   );
 }
 
 function ownerlessRefusal(pair: string, group: string): RefusalText {
   return {
-    message: `Group ${group} runs on both nodes`,
+    message: `Group ${serviceId(pair, group)} runs on both nodes`,
     reason: "It has no owner, so there is nothing to move.",
     cure: `To stop it on one node, drain that node: bulkhead mscs pause ${pair}:NODE --drain.`,
   };
 }
 
-function missingDestinationRefusal(command: PairCommand, owner: string | null): RefusalText {
-  const group = command.object.name;
+function missingDestinationRefusal(pair: string, command: PairCommand, owner: string | null): RefusalText {
+  const group = serviceId(pair, command.object.name);
   return command.verb === "moveBack"
     ? {
         message: `Group ${group} has no preferred owner`,
@@ -107,14 +110,14 @@ function checkPossibleOwner({ policy, order }: CommandContext): RefusalText | nu
   );
   if (barred === undefined) return null;
   return {
-    message: `Resource ${barred.name} of group ${order.object.name} is not allowed to run on ${order.to}`,
+    message: `Resource ${barred.name} of ${serviceId(policy.cluster, order.object.name)} is not allowed to run on ${order.to}`,
     reason: `Its possible owners are ${barred.possibleOwners.join(", ")}, and a group moves as a whole.`,
     cure: `Add ${order.to} to possibleOwners of ${barred.name} in the fleet file, or leave the group where it is.`,
   };
 }
 
-function failbackRefusal(command: PairCommand): RefusalText {
-  const group = command.object.name;
+function failbackRefusal(pair: string, command: PairCommand): RefusalText {
+  const group = serviceId(pair, command.object.name);
   return {
     message: `Group ${group} fails back immediately, so it would not stay on ${command.to}`,
     reason: "Pacemaker would move it straight back to its preferred owner, interrupting clients twice.",
@@ -147,8 +150,8 @@ function offlineConsequence({ policy, order }: ConsequenceContext): string {
   const also =
     others.length === 0
       ? ""
-      : ` This ${kind === "group" ? "also stops" : "can also stop"} the groups that need ${group}: ${formatList(others)}.`;
+      : ` This ${kind === "group" ? "also stops" : "can also stop"} the groups that need ${serviceId(policy.cluster, group)}: ${serviceList(policy.cluster, others)}.`;
   return kind === "group"
-    ? `All resources of ${name} stop, and its clients are disconnected until it is brought online.${also}`
+    ? `All resources of ${serviceId(policy.cluster, name)} stop, and its clients are disconnected until it is brought online.${also}`
     : `${name} stops with everything that depends on it, until it is brought online.${also}`;
 }

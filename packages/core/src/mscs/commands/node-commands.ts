@@ -1,5 +1,5 @@
 /** The checks and consequences of commands to a pair's nodes. */
-import { formatList, type RefusalText } from "../../fleet/index.ts";
+import { type RefusalText, serviceList } from "../../fleet/index.ts";
 import { servingNodes } from "../live/instances.ts";
 import type { ClusterView } from "../live/view.ts";
 import type { MscsPolicy } from "../types.ts";
@@ -112,12 +112,12 @@ function drainWarning(view: ClusterView | null, order: PairCommand, peer: string
     .filter((group) => servingNodes(group).join() === order.object.name)
     .map(({ name }) => name);
   if (isUp || groups.length === 0) return null;
-  return `${peer} is not up, so ${groups.join(", ")} would have nowhere to go and would stop.`;
+  return `${peer} is not up, so ${serviceList(view.cluster, groups)} would have nowhere to go and would stop.`;
 }
 
 function apartWarning(policy: MscsPolicy, view: ClusterView | null, { mode }: PairCommand): string | null {
   const groups = mode === "drain" ? groupsNeedingTwoNodes(policy, view) : [];
   return groups.length === 0
     ? null
-    : `${formatList(groups)} would stop, because apartFrom leaves no node to run on.`;
+    : `${serviceList(policy.cluster, groups)} would stop, because apartFrom leaves no node to run on.`;
 }
