@@ -77,6 +77,13 @@ test("a new cluster and a new pair start with settings for production", async ()
   await page.goBack();
 });
 
+test("the configuration shows the default of a setting that the file omits", async () => {
+  const tab = await page.context().newPage();
+  await tab.goto("/services/wlbs?cluster=web&view=setup");
+  await expect(tab.getByRole("main")).toContainText("Heartbeat transportmulticast");
+  await tab.close();
+});
+
 test("removing a host offers a drain and cleans up the rules that name it", async () => {
   await page.getByRole("link", { name: "web-1", exact: true }).click();
   await page.getByRole("button", { name: "Remove host" }).click();

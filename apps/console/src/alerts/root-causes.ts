@@ -5,9 +5,10 @@ function isUndoable({ repair, isPlanned }: Problem): boolean {
   return !isPlanned && repair !== undefined && repair.actions.some(({ kind }) => kind !== "show");
 }
 
-/** A pair waits for an admin, so this comes before the outages that it causes. */
-function isBlocking({ code }: Problem): number {
-  return Number(code === "fence-failed" || code === "no-quorum");
+/** A pair that waits for an admin comes first, and then the services that are down. */
+function urgency({ code, isPlanned }: Problem): number {
+  if (code === "fence-failed" || code === "no-quorum") return 2;
+  return Number(!isPlanned && ["service-down", "group-failed", "group-halted"].includes(code));
 }
 
 export function rootCauses(problems: readonly Problem[]): ProblemTree[] {
@@ -17,6 +18,6 @@ export function rootCauses(problems: readonly Problem[]): ProblemTree[] {
     // A service's button covers all of its hosts, so it comes before theirs.
     ...notes.filter(({ subject }) => subject?.kind !== "node"),
     ...notes.filter(({ subject }) => subject?.kind === "node"),
-  ]).toSorted((a, b) => isBlocking(b) - isBlocking(a));
+  ]).toSorted((a, b) => urgency(b) - urgency(a));
   return byRootCause(shown);
 }

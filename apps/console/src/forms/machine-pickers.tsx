@@ -63,6 +63,8 @@ export function MachineCheckboxes({
     <fieldset className="grid min-w-0 gap-1" aria-describedby={`${id}-note`}>
       <legend className="mb-1 text-dense font-medium">{label}</legend>
       <div
+        // biome-ignore lint/a11y/noNoninteractiveTabindex: the list must scroll by keyboard, even if no machine is available.
+        tabIndex={0}
         className={cn(
           "divide-y overflow-y-auto rounded-md border bg-surface empty:hidden",
           isShort ? "max-h-52" : "max-h-[32rem]",

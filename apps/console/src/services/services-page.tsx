@@ -68,7 +68,7 @@ function Services({ fleet }: { fleet: FleetSnapshot }) {
   const past = new Map(useAvailability(fleet.services).list.map((one) => [one.service, one]));
   const availability = (header: string, range: "day" | "month"): Column<Service> => ({
     header,
-    className: "w-48",
+    className: "w-60",
     value: ({ id }) => past.get(id)?.[range].ratio ?? null,
     cell: ({ id }) => <AvailabilityCell past={past.get(id)} range={range} />,
   });

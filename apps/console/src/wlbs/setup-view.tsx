@@ -1,6 +1,6 @@
 /** A cluster's Configuration tab: cluster parameters, virtual IPs, host parameters and the heartbeat key. */
 import type { WlbsCluster, WlbsHost } from "@bulkhead/api/conditions";
-import { fieldText, policyFields } from "@bulkhead/core/fleet";
+import { fieldText, policyFields, valueIn } from "@bulkhead/core/fleet";
 import { clusterFields, hostFields } from "@bulkhead/core/wlbs";
 import { CopyValue } from "@bulkhead/ui/copy.tsx";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
@@ -19,7 +19,7 @@ function parameters(cluster: WlbsCluster): { term: string; value: React.ReactNod
     term: field.title,
     value: (
       <>
-        {fieldText(field, cluster[field.name])} <span className="text-muted">· {field.help}</span>
+        {fieldText(field, valueIn(field, cluster))} <span className="text-muted">· {field.help}</span>
       </>
     ),
   }));

@@ -62,8 +62,12 @@ it("joins only the problems that one restart repairs", () => {
 });
 
 it("joins port rules without a unit if they fail on the same host", () => {
-  const failing = (key: string, host: string) =>
-    createProblem("probe-fails", { kind: "wlbs", name: "web" }, { key, message: "", nodes: [host] });
+  const failing = (key: string, host: string) => ({
+    ...stateOf(http, "probe-fails"),
+    key,
+    subject: null,
+    nodes: [host],
+  });
   const [a, b] = [failing("a", "web-1"), failing("b", "web-1")];
   expect(roots([a, b, failing("c", "web-2")])).toEqual(["a", "c"]);
   expect(roots([{ ...a, isPlanned: true }, b])).toEqual(["b"]);

@@ -1,6 +1,7 @@
 /** The table of a cluster's hosts: state, share, traffic, heartbeat loss and actions. */
 
 import { type WlbsCluster, type WlbsHost, wlbsHostCondition } from "@bulkhead/api/conditions";
+import { serviceId } from "@bulkhead/core/fleet";
 import { bytesPerSecond, duration, percent, rate } from "@bulkhead/core/format";
 import { cn } from "@bulkhead/ui/cn.ts";
 import { CopyValue } from "@bulkhead/ui/copy.tsx";
@@ -33,7 +34,9 @@ const columns: Column<Row>[] = [
         {host.status?.isDefaultHost && host.online ? (
           <Tag text="default host" title="Handles traffic that no port rule covers" />
         ) : null}
-        <SingleRules names={singleRulesOn(cluster, host.hostId)} />
+        <SingleRules
+          names={singleRulesOn(cluster, host.hostId).map((name) => serviceId(cluster.name, name))}
+        />
       </span>
     ),
   },
@@ -91,16 +94,8 @@ function Tag({ text, title }: { text: string; title: string }) {
 /** Names up to two rules, and shows a count beyond that. */
 function SingleRules({ names }: { names: readonly string[] }) {
   if (names.length === 0) return null;
-  const text =
-    names.length > 2
-      ? `${names.length} single-host rules`
-      : `${names.length === 1 ? "rule" : "rules"} ${names.join(", ")}`;
-  return (
-    <Tag
-      text={text}
-      title={`Serves all clients of single-host ${names.length === 1 ? "rule" : "rules"} ${names.join(", ")}`}
-    />
-  );
+  const text = names.length > 2 ? `${names.length} single-host rules` : names.join(", ");
+  return <Tag text={text} title={`Serves all clients of ${names.join(", ")}`} />;
 }
 
 const liveRates = (host: WlbsHost) => (host.online ? host.rates : null);
