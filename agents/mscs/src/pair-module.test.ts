@@ -145,7 +145,7 @@ it("moves a group to the peer of its owner, and lists groups", async () => {
   it.follow();
   expect(await it.module.command("mscs.move", { group: "sql" })).toMatchObject({
     code: "ok",
-    message: "Group sql is online on db-2",
+    message: "data/sql is online on db-2",
   });
   expect(await it.module.command("mscs.move", { group: "sql", to: "db-2" })).toMatchObject({ code: "ok" });
   expect(await it.module.command("mscs.groups", {})).toMatchObject({ code: "ok", data: [{ name: "sql" }] });

@@ -89,6 +89,6 @@ test("the plan names the sources of a new rule", () => {
   const [before, after] = [plan(""), plan("}\n      ssh: { ports: 22, sources: [192.0.2.0/24]")];
   const lines = changesBetween(before.plan?.policies ?? {}, after.plan?.policies ?? {})[0]?.lines;
   expect(lines).toEqual([
-    expect.stringMatching(/^port rule ssh is added: .*, allowed sources 192.0.2.0\/24$/),
+    expect.stringMatching(/^port rule web\/ssh is added: .*, allowed sources 192.0.2.0\/24$/),
   ]);
 });

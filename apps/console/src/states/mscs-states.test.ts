@@ -92,7 +92,7 @@ test("an unclean node's groups and resources are unknown, not stopped", () => {
     word: "Unknown",
   });
   expect(nodeGroupsText(pair({ engineBlind: "crm_mon is not responding." }), "db-1")).toBe("unknown");
-  expect(nodeGroupsText(pair({}), "db-1")).toBe("sql");
+  expect(nodeGroupsText(pair({}), "db-1")).toBe("data/sql");
 });
 
 test("a running resource with a warning shows that warning", () => {

@@ -186,7 +186,9 @@ describe("is no reason to roll back:", () => {
     const rule = "      api: { ports: 81, protocol: tcp, probe: { http: { path: /new, periodMs: 100 } } }\n";
     expect(await story.rig.deploy(good.replace("mscs:", `${rule}mscs:`))).toMatchObject({
       state: "done",
-      why: expect.stringMatching(/port rule api doesn't work yet on web-1, web-2 and web-3: .*status 404/),
+      why: expect.stringMatching(
+        /port rule web\/api doesn't work yet on web-1, web-2 and web-3: .*status 404/,
+      ),
       services: [{ name: "api", result: "never-worked" }],
     });
     expect(await story.rig.deploy(good)).toMatchObject({ state: "done", why: null, services: [] });
