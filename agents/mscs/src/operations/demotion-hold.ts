@@ -5,8 +5,7 @@
 import { rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { MscsPolicy } from "@bulkhead/core/mscs";
-import { demotionHoldS, heldPrimary } from "@bulkhead/core/pools";
+import { demotionHoldS, heldPrimary, type MscsPolicy } from "@bulkhead/core/mscs";
 import type { CommandResult } from "@bulkhead/protocol";
 import { serviceDirectory } from "@bulkhead/runtime";
 

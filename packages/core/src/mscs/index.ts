@@ -20,6 +20,7 @@ export * from "./commands/deadline.ts";
 export * from "./commands/forced-quorum.ts";
 export * from "./commands/group-links.ts";
 export * from "./commands/guard.ts";
+export * from "./commands/held-demotion.ts";
 export { moveWarnings } from "./commands/move-warnings.ts";
 export * from "./commands/objects.ts";
 export * from "./commands/progress.ts";

@@ -1,6 +1,5 @@
 /** Pauses of PgBouncer around planned work. See docs/guides/pgbouncer.md. */
 
-export * from "./held-demotion.ts";
 export type * from "./messages.ts";
 export * from "./poolers.ts";
 export * from "./verdicts.ts";

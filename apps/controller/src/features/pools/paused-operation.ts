@@ -1,8 +1,8 @@
 /** Accompanies one operation of a pair: pauses the pools just before a group stops, and resumes them when it accepts writes. */
 import type { LongTransactionChoice } from "@bulkhead/core/fleet";
+import { demotionHoldS } from "@bulkhead/core/mscs";
 import {
   canPause,
-  demotionHoldS,
   type GroupStop,
   type HandoverStops,
   longTransactions,

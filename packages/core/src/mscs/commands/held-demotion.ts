@@ -1,6 +1,8 @@
 /** Decides whether a pause can begin as late as the demotion of a primary. */
-import { type MscsPolicy, resourceId, withDependencies } from "../mscs/index.ts";
-import { isServer, resourceType } from "../mscs/resources/types.ts";
+import { resourceId } from "../pacemaker/cib-model.ts";
+import { isServer, resourceType } from "../resources/types.ts";
+import type { MscsPolicy } from "../types.ts";
+import { withDependencies } from "./objects.ts";
 
 /** A demotion waits this long for the pause. It is less than the usual `maxPauseS`, so a pause without a controller covers the move. */
 export const demotionHoldS = 25;
