@@ -1,7 +1,7 @@
 /** The progress of any job: its steps, its result, and buttons to cancel it or resume it after a restore. */
 
 import { jobPermissions } from "@bulkhead/api/conditions";
-import { withActions } from "@bulkhead/core/problems";
+import { withActions } from "@bulkhead/core/released";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { State, type StateRole } from "@bulkhead/ui/state.tsx";

@@ -15,7 +15,7 @@ export interface Fix {
   repair?: Repair | undefined;
 }
 
-type WrittenFix = Fix & { fix: string };
+export type WrittenFix = Fix & { fix: string };
 
 /** Sets both fields, so that spreading the result never leaves the buttons of an earlier fix. */
 export function asFix(fix: Fix | string | null): Fix {
@@ -67,25 +67,6 @@ export function cureBy(advice: string, action: FixAction): Cure {
 
 export const showProblems: FixAction = { kind: "show", what: "problems", name: "" };
 
-/** A message from a node or a stored job, with exactly these buttons, whatever it quotes. */
-export function withActions(message: string, actions: FixAction[]): WrittenFix {
-  if (actions.length === 0) return { fix: message };
-  const advice = actions.reduce(withoutCommand, message);
-  const labels = actions.map((action) => `${describeAction(action).label}.`);
-  return { fix: message, repair: { advice: labels.includes(advice) ? null : advice, actions } };
-}
-
-/** A message reads better beside a button without that button's command. */
-function withoutCommand(message: string, action: FixAction): string {
-  const { command, label } = describeAction(action);
-  // Agents leave the confirmation to the command line's prompt.
-  const exact = command.replace(/[^\w -]/g, "\\$&").replace(" --yes", "(?: --yes)?");
-  const mention = String.raw`(?:\b([Rr]un|See):?| with:?|:) "?${exact}(?![\w:/-]|\.\w| --)"?`;
-  return message.replace(new RegExp(mention, "g"), (_, verb?: string) =>
-    verb === "run" ? midSentence(label) : verb ? label : "",
-  );
-}
-
-function midSentence(words: string): string {
+export function midSentence(words: string): string {
   return words.charAt(0).toLowerCase() + words.slice(1);
 }

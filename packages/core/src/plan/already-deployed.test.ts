@@ -42,3 +42,13 @@ it("refuses a second mistake of the same kind", () => {
       "error B-fencing",
     );
 });
+
+it.each([
+  ["R25", "10.77.0.50", "10.77.0.255", "10.77.0.0"],
+  ["R26", '"dependsOn":[]', '"dependsOn":["gone"]', '"dependsOn":["lost"]'],
+])("%s refuses another wrong value in the same place", (rule, ...[right, wrong, other]) => {
+  const deployed = edited(deployedPlan(), [right, wrong]);
+  const verdictsOf = (value: string) => verdicts(replan(deployed, edited(sampleIntent(), [right, value])));
+  expect(verdictsOf(wrong)).not.toContain(`error ${rule}`);
+  expect(verdictsOf(other)).toContain(`error ${rule}`);
+});

@@ -23,7 +23,9 @@ export function dedicatedIps(intent: Intent): { address: string; node: string; c
 }
 
 /** All floating addresses: the ipAddress resources of all groups. `owner` appears in messages and in policies. */
-export function floatingAddresses(intent: Intent): { address: string; owner: string; cluster: string }[] {
+export function floatingAddresses(
+  intent: Intent,
+): Record<"address" | "owner" | "cluster" | "group" | "resource", string>[] {
   return Object.entries(intent.mscs).flatMap(([cluster, { groups }]) =>
     Object.entries(groups).flatMap(([group, { resources }]) =>
       resources.flatMap((resource) =>
@@ -33,6 +35,8 @@ export function floatingAddresses(intent: Intent): { address: string; owner: str
                 address: resource.address,
                 owner: `resource ${resource.name} of group ${group} in ${cluster}`,
                 cluster,
+                group,
+                resource: resource.name,
               },
             ]
           : [],

@@ -99,6 +99,7 @@ export function checkSameNames(intent: Intent, inventory: Inventory): Refusal[] 
     duplicateNames(names).map(({ name, earlier }) => {
       const isDeployed = [name, earlier].every((each) => deployed.has(`${path}.${each}`));
       return (isDeployed ? warning : refusal)("B-name", [["fleet", `${path}.${name}`]], {
+        about: [earlier],
         message: `Two ${what} have the same name: ${earlier} and ${name}`,
         reason: "Names that differ only in case are too easy to confuse.",
         cure: "Rename the one that you added. Renaming a deployed one removes it and creates a new one.",
@@ -121,6 +122,7 @@ export function checkNumericNames(intent: Intent): Refusal[] {
             ["wlbs-host", name],
           ],
           {
+            about: [other[0]],
             message: `The name of host ${name} is the host ID of ${other[0]} in ${cluster}`,
             reason: `Commands accept a host's name or its ID, so ${cluster}:${name} would be ambiguous.`,
             cure: `Give ${name} the ID ${name}, or give ${other[0]} a different ID.`,

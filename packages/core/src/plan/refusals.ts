@@ -29,3 +29,9 @@ export function mentioning(found: Refusal, objects: Objects): Refusal {
 
 export const refs = (kind: ObjectRef["kind"], names: readonly string[]): ObjectRef[] =>
   names.map((name) => ({ kind, name }));
+
+/** Equal for two refusals of the same mistake, regardless of their wording and of the order in which they name their objects. */
+export function refusalKey({ rule, objects, mentions = [], about }: Refusal): string {
+  const names = [...objects, ...mentions].map(({ kind, name }) => `${kind} ${name}`);
+  return JSON.stringify([rule, names.sort(), about]);
+}

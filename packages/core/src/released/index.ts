@@ -5,4 +5,5 @@
 
 export * from "./claims.ts";
 export * from "./hosts.ts";
+export * from "./messages.ts";
 export * from "./plans.ts";

@@ -1,9 +1,11 @@
 /** Decides whether the resources of a group, which Pacemaker shows as online, get their work done. */
-import { causeAndFix, servingNodes } from "../mscs/live/instances.ts";
+
+import { servingNodes } from "../mscs/live/instances.ts";
 import type { GroupView, ResourceView, ServerObservation } from "../mscs/live/view.ts";
 import { isServer } from "../mscs/resources/types.ts";
 import type { MscsGroup } from "../mscs/types.ts";
 import { probesOf } from "../probes/index.ts";
+import { causeAndFix } from "../released/messages.ts";
 import { established } from "./pair-node.ts";
 import { type ServiceStatus, serviceStates } from "./service.ts";
 import { down, partlyDown, unknown } from "./status.ts";

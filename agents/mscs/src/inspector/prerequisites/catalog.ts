@@ -10,15 +10,16 @@ import { missingHelperPrograms } from "./helper-programs.ts";
 import { missingPromotion } from "./promotion.ts";
 import { missingForResources } from "./resources.ts";
 
-interface Prerequisite {
-  find(policy: MscsPolicy, machine: Machine & { run: Execute }): Promise<MissingPrerequisite[]>;
-  /**
-   * Which policy it refuses: the node's `first`, `any`, or one that `adds` the need. Use the last for a new check, because an agent update
-   * must not take a node out of its pair.
-   */
-  refuses: "first" | "any" | "adds" | "none";
-  isWatched: boolean;
-}
+type Find<Item> = (policy: MscsPolicy, machine: Machine & { run: Execute }) => Promise<Item[]>;
+
+/**
+ * `refuses` names the policy: the node's `first`, `any`, or one that `adds` the need, which its `key` identifies. Use the last for a new
+ * check, because an agent update must not take a node out of its pair.
+ */
+type Prerequisite = { isWatched: boolean } & (
+  | { refuses: "first" | "any" | "none"; find: Find<MissingPrerequisite> }
+  | { refuses: "adds"; find: Find<MissingPrerequisite & { key: string }> }
+);
 
 const prerequisites: readonly Prerequisite[] = [
   { find: oldPrograms, refuses: "first", isWatched: false },
@@ -35,7 +36,7 @@ export async function missingPrerequisites(policy: MscsPolicy, run: Execute): Pr
   const found: MissingPrerequisite[] = [];
   for (const { find, isWatched } of prerequisites)
     if (isWatched) found.push(...(await find(policy, { ...thisMachine, run })));
-  return found;
+  return found.map(({ group, text, fix }) => ({ group, text, fix }));
 }
 
 /** Rejects with the missing prerequisites and their fixes. Tests override `missing`. `running` is the policy that this node has applied. */
@@ -49,9 +50,10 @@ export async function checkPairNode(
   const machine = { ...thisMachine, missing, run: execute };
   for (const { find, refuses } of prerequisites) {
     if (refuses === "none" || (refuses === "first" && running !== null)) continue;
-    const known = refuses === "adds" && running !== null ? await find(running, machine) : [];
-    const found = await find(policy, machine);
-    throwIfMissing(found.filter(({ text }) => !known.some((item) => item.text === text)));
+    if (refuses === "adds" && running !== null) {
+      const known = new Set((await find(running, machine)).map(({ key }) => key));
+      throwIfMissing((await find(policy, machine)).filter(({ key }) => !known.has(key)));
+    } else throwIfMissing(await find(policy, machine));
   }
 }
 

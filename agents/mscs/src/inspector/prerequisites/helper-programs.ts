@@ -48,6 +48,8 @@ type Programs = Pick<Machine, "missing" | "distribution">;
 
 interface Call {
   group: string | null;
+  /** The resource or fence agent. Null for a group's gateway check. */
+  user: string | null;
   caller: string;
   program: string;
   /** A name to look up in PATH, or an absolute path. */
@@ -59,7 +61,7 @@ export async function missingHelperPrograms(
   policy: MscsPolicy,
   { missing, distribution }: Programs,
   describe = (agent: string): Promise<FenceAgent | null> => describeFenceAgent(execute, agent),
-): Promise<MissingPrerequisite[]> {
+): Promise<(MissingPrerequisite & { key: string })[]> {
   const calls = [...resourceCalls(policy), ...gatewayCalls(policy)];
   const agents: FenceAgent[] = [];
   for (const device of fenceDevicesOf(policy.fencing)) {
@@ -74,13 +76,15 @@ export async function missingHelperPrograms(
     distribution,
     failing.flatMap(({ program }) => packages[program] ?? []),
   )}`;
-  const missingItems = failing.map(({ group, caller, path }) => ({
+  const missingItems = failing.map(({ group, user, caller, path }) => ({
+    key: JSON.stringify([group, user, path]),
     group,
     text: `${caller} needs ${path}, which is not installed on this node`,
     fix,
   }));
   for (const { name, needsUnfencing } of policy.engine === "made" ? agents : [])
-    if (needsUnfencing) missingItems.push({ group: null, text: unfencingText(name), fix: powerFencingFix });
+    if (needsUnfencing)
+      missingItems.push({ key: name, group: null, text: unfencingText(name), fix: powerFencingFix });
   return missingItems;
 }
 
@@ -89,6 +93,7 @@ function gatewayCalls({ groups }: MscsPolicy): Call[] {
     .filter(({ gateways }) => gateways !== undefined)
     .map(({ name }) => ({
       group: name,
+      user: null,
       caller: `The gateway check of group ${name}`,
       program: "ping",
       path: "ping",
@@ -102,6 +107,7 @@ function resourceCalls({ groups }: MscsPolicy): Call[] {
       const caller = `Resource ${resource.name} of group ${group}`;
       return (isStockDisk ? filesystemPrograms : (programsByType[resource.type] ?? [])).map((program) => ({
         group,
+        user: resource.name,
         caller,
         program,
         path: program,
@@ -124,6 +130,7 @@ function fenceCalls({ nodes }: MscsPolicy, device: FenceDevice, { name, defaults
       .flatMap((values) => values[`${program}_path`]?.split(" ", 1) ?? []);
     return [...new Set(paths)].map((path) => ({
       group: null,
+      user: name,
       caller: `The fence agent ${name}`,
       program,
       path,

@@ -1,6 +1,8 @@
 /** Why a node could not serve a group now: the state of its instances, and of its path to the gateways. */
+
 import { asFix, type Fix, fixWith, type Repair } from "../../fixes/fix.ts";
-import { causeAndFix, instanceOn, isLagging, lagText, riskOf } from "../live/instances.ts";
+import { causeAndFix } from "../../released/messages.ts";
+import { instanceOn, isLagging, lagText, riskOf } from "../live/instances.ts";
 import { replicaFix } from "../live/replica-fix.ts";
 import type { GroupView, InstanceView, ResourceView } from "../live/view.ts";
 

@@ -63,12 +63,6 @@ export function instanceMessages({ outage, needs, risk, startError, loss, note }
   return [...new Set([outage, needs, risk, startError, loss, note].flatMap((text) => text ?? []))];
 }
 
-/** Splits a resource agent's message after its first sentence. Neither part has its final period. */
-export function causeAndFix(message: string): { cause: string; fix: string | null } {
-  const [cause = "", ...rest] = message.replace(/\.$/, "").split(". ");
-  return { cause, fix: rest.join(". ") || null };
-}
-
 /** A replica may be this far behind under normal load. */
 const normalLag = { bytes: 16 * 2 ** 20, seconds: 10 };
 

@@ -1,7 +1,9 @@
 /** The buttons for a message of the resource agent of replicated PostgreSQL. */
-import { type Fix, withActions } from "../../fixes/fix.ts";
+
+import { type Fix } from "../../fixes/fix.ts";
 import type { FixAction } from "../../fixes/fix-action.ts";
 import { withPeriod } from "../../fleet/index.ts";
+import { withActions } from "../../released/messages.ts";
 import { isAdvised } from "../../released/replicas.ts";
 import type { InstanceView, ResourceView } from "./view.ts";
 

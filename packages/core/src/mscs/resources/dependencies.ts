@@ -77,6 +77,7 @@ function unknownRefusal(group: string, resource: string, missing: string): Refus
       { kind: "group", name: group },
       { kind: "resource", name: resource },
     ],
+    about: [missing],
     message: `Resource ${resource} of group ${group} depends on ${missing}, which is not a resource of that group`,
     reason:
       "A group moves as a unit, so a resource can only depend on resources in the same group (KB 171791).",

@@ -18,7 +18,7 @@ import {
   fenceTarget,
 } from "../../mscs/index.ts";
 import { dedicatedIps, floatingAddresses, nodeRoles, virtualIps } from "../intent-queries.ts";
-import { type Objects, refusal } from "../refusals.ts";
+import { type Objects, refusal, refusalKey } from "../refusals.ts";
 import { isOwnAddress } from "../static-addresses.ts";
 import type { Intent, Inventory, InventoryNode } from "../types.ts";
 import { hasSubnet } from "./wlbs-host-checks.ts";
@@ -28,6 +28,8 @@ interface Claim {
   /** For messages, such as `resource ip of group sql in data`. */
   owner: string;
   object: Objects[number];
+  group?: string;
+  resource?: string;
 }
 
 interface AgentClaim extends Claim, Pick<AddressAgent, "use"> {
@@ -60,9 +62,9 @@ export function checkAddressConflicts(
 ): Refusal[] {
   const found = conflicts(intent, inventory);
   if (found.length === 0 || deployedIntent === null) return found;
-  const deployed = new Set(conflicts(deployedIntent, inventory).map(({ message }) => message));
+  const deployed = new Set(conflicts(deployedIntent, inventory).map(refusalKey));
   return found.map((conflict) =>
-    deployed.has(conflict.message) ? { ...conflict, severity: "warn" } : conflict,
+    deployed.has(refusalKey(conflict)) ? { ...conflict, severity: "warn" } : conflict,
   );
 }
 
@@ -118,8 +120,13 @@ export function agentClaims(intent: Intent): AgentClaim[] {
   );
 }
 
-function withObjects(found: Refusal, ...objects: Objects): Refusal {
-  return { ...found, objects: [...found.objects, ...objects.map(([kind, name]) => ({ kind, name }))] };
+type Claimant = Omit<Claim, "address" | "owner">;
+
+const resourceOf = ({ group, resource }: Claimant): string[] => (group ? [`${group}/${resource}`] : []);
+
+function between(found: Refusal, ...claimants: Claimant[]): Refusal {
+  const objects = claimants.map(({ object: [kind, name] }) => ({ kind, name }));
+  return { ...found, objects: [...found.objects, ...objects], about: claimants.flatMap(resourceOf) };
 }
 
 /** R4 and R5 for resources of type `ocf`. */
@@ -134,9 +141,9 @@ function agentConflicts({ intent, inventory, vips, groups, agents, heldAt }: Add
   const vipsAt = index(vips, addressOf);
   const claimsAt = index<Claim & Partial<AgentClaim>>([...hosts, ...groups, ...agents], addressOf);
   return agents.flatMap((claim) => {
-    const { address, owner, cluster, use, object } = claim;
+    const { address, owner, cluster, use } = claim;
     const [vip] = vipsAt(address);
-    if (vip) return [withObjects(r4AddressIsVip({ address, owner, cluster: vip.object[1] }), object)];
+    if (vip) return [between(r4AddressIsVip({ address, owner, cluster: vip.object[1] }), claim)];
     const isPartner = (other: Claim & Partial<AgentClaim>) =>
       other.object[0] === "mscs-cluster" &&
       other.object[1] === cluster &&
@@ -144,14 +151,16 @@ function agentConflicts({ intent, inventory, vips, groups, agents, heldAt }: Add
     // Each conflict is reported once, at the later claim.
     const other = claimsAt(address).find((each) => each === claim || !isPartner(each));
     if (other && other !== claim)
-      return [withObjects(r5AddressTaken({ address, owner, otherOwner: other.owner }), object, other.object)];
+      return [between(r5AddressTaken({ address, owner, otherOwner: other.owner }), claim, other)];
     const pair = getOwn(intent.mscs, cluster)?.nodes ?? [];
     const holder = heldAt(address).find(
       ({ node }) => !pair.includes(node.name) || (use === "holds" && isOwnAddress(inventory, node, address)),
     )?.node.name;
     if (holder === undefined) return [];
     return [
-      withObjects(r5AddressTaken({ address, owner, otherOwner: `node ${holder}` }), object, ["node", holder]),
+      between(r5AddressTaken({ address, owner, otherOwner: `node ${holder}` }), claim, {
+        object: ["node", holder],
+      }),
     ];
   });
 }
@@ -175,6 +184,7 @@ function vipConflicts({ intent, inventory, vips, heldAt }: AddressIndex): Refusa
     const { name } = held.node;
     return [
       refusal("R5", [["address", address], object, ["node", name]], {
+        about: [held.at.interface],
         message: `Virtual IP ${address} of ${owner} is an address of node ${name} (${held.at.interface})`,
         reason: "Clients would reach that node instead of the cluster, or the node would become unreachable.",
         cure: `If ${name} no longer exists, revoke it under Nodes. If nothing on it uses the address, remove the address there. Otherwise choose a free virtual IP.`,
@@ -261,6 +271,7 @@ function sharedTarget(device: Device, other: Device): Refusal {
     "B-fencing",
     [...deviceObjects(device), ["mscs-cluster", other.cluster], ["node", other.node]],
     {
+      about: plug === undefined ? [] : [plug],
       message: `${first} and ${second} have the same fence target, ${device.host}${plug === undefined ? "" : ` plug ${plug}`}`,
       reason:
         "Fencing would power off the wrong machine, while the failed node could keep writing to its disks.",
@@ -269,9 +280,10 @@ function sharedTarget(device: Device, other: Device): Refusal {
   );
 }
 
-function fenceAddressConflict(device: Device, { owner, object }: Omit<Claim, "address">): Refusal {
-  return refusal("R5", [...deviceObjects(device), object], {
-    message: `Fence address ${device.host} of ${device.node} in ${device.cluster} is also the address of ${owner}`,
+function fenceAddressConflict(device: Device, claim: Omit<Claim, "address">): Refusal {
+  return refusal("R5", [...deviceObjects(device), claim.object], {
+    about: resourceOf(claim),
+    message: `Fence address ${device.host} of ${device.node} in ${device.cluster} is also the address of ${claim.owner}`,
     reason: `If fence requests reach another machine, ${device.node} cannot be fenced and its groups do not fail over.`,
     cure: `Correct the fence address of ${device.node} under mscs.${device.cluster}.fencing.`,
   });

@@ -27,10 +27,16 @@ export function checkR27(intent: Intent): Refusal[] {
 function checkUnknownOwners(at: GroupContext): Refusal[] {
   const { nodes } = at.pair;
   const named = [
-    ...at.group.preferredOwners.map((owner) => ({ owner, as: "Preferred owner", of: `group ${at.name}` })),
+    ...at.group.preferredOwners.map((owner) => ({
+      owner,
+      as: "Preferred owner",
+      of: `group ${at.name}`,
+      about: [],
+    })),
     ...at.group.resources.flatMap(({ name, possibleOwners }) =>
       possibleOwners.map((owner) => ({
         owner,
+        about: [name],
         as: "Possible owner",
         of: `resource ${name} of group ${at.name}`,
       })),
@@ -38,8 +44,9 @@ function checkUnknownOwners(at: GroupContext): Refusal[] {
   ];
   return named
     .filter(({ owner }) => !nodes.includes(owner))
-    .map(({ owner, as, of }) =>
+    .map(({ owner, about, as, of }) =>
       refusal("R27", [...groupObjects(at), ["node", owner]], {
+        about,
         message: `${as} ${owner} of ${of} is not a node of ${at.cluster}`,
         reason: "A group can only run on the nodes of its pair.",
         cure: `Use ${nodes.join(" or ")}.`,
@@ -65,6 +72,7 @@ function checkPossibleOwners(at: GroupContext): Refusal[] {
     .filter((owner) => !possible.includes(owner))
     .map((owner) =>
       refusal("R27", [...groupObjects(at), ["node", owner]], {
+        about: [owner],
         message: `Group ${at.name} of ${at.cluster} prefers ${owner}, but one of its resources is not allowed to run there`,
         reason: "A group runs only on nodes where all of its resources are allowed to run.",
         cure: `Remove ${owner} from preferredOwners, or add it to possibleOwners.`,
@@ -112,6 +120,7 @@ export function checkR29(intent: Intent): Refusal[] {
       ? []
       : [
           refusal("R29", resourceObjects(at, name), {
+            about: [`${retryAfterS}`, `${restart.periodS}`],
             message: `Resource ${name} of group ${at.name} is retried after ${retryAfterS} s, within its restart period of ${restart.periodS} s`,
             reason:
               "After failing on both nodes, it would be retried while its earlier restarts still count toward the threshold.",
@@ -123,7 +132,8 @@ export function checkR29(intent: Intent): Refusal[] {
 
 /** B-limit: the number of groups per pair and of resources per group. */
 export function checkLimits(intent: Intent): Refusal[] {
-  const tooMany = (summary: string, max: number) => ({
+  const tooMany = (summary: string, count: number, max: number) => ({
+    about: [`${count}`],
     message: `${summary}; the limit is ${max}`,
     reason: "Pacemaker has to evaluate all of them during every failover.",
     cure: "Set up a second pair and move some of them there.",
@@ -136,7 +146,7 @@ export function checkLimits(intent: Intent): Refusal[] {
         refusal(
           "B-limit",
           [["mscs-cluster", cluster]],
-          tooMany(`Pair ${cluster} has ${count} groups`, groupsMax),
+          tooMany(`Pair ${cluster} has ${count} groups`, count, groupsMax),
         ),
       ];
     }),
@@ -147,7 +157,7 @@ export function checkLimits(intent: Intent): Refusal[] {
         refusal(
           "B-limit",
           groupObjects(at),
-          tooMany(`Group ${at.name} has ${count} resources`, resourcesMax),
+          tooMany(`Group ${at.name} has ${count} resources`, count, resourcesMax),
         ),
       ];
     }),
@@ -175,6 +185,7 @@ export function checkNames(intent: Intent): Refusal[] {
     const twice = new Set(names.filter((name, index) => names.indexOf(name) !== index));
     return [...twice].map((name) =>
       refusal("B-name", [["mscs-cluster", cluster]], {
+        about: [name],
         message: `The name ${name} is used twice in ${cluster}`,
         reason:
           "Groups, clones, fence devices (fence-NODE) and, in an adopted pair, all resources share one namespace in Pacemaker.",

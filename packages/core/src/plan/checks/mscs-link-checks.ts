@@ -49,6 +49,7 @@ function invalidNames({ cluster, pair, name, group }: GroupContext): RefusalText
       if (found === undefined || other === name)
         return [
           {
+            about: [field, other],
             message: `${listed}, but ${cluster} has no other group of that name`,
             reason: "This field of a group names other groups of the same pair, not resources.",
             cure: `Correct the name, or ${remove}.`,
@@ -57,6 +58,7 @@ function invalidNames({ cluster, pair, name, group }: GroupContext): RefusalText
       if (found.resources.length > 0) return [];
       return [
         {
+          about: [field, other, "resources"],
           message: `${listed}, but ${other} has no resources`,
           reason: "A group without resources is never online.",
           cure: `Add a resource to ${other}, or ${remove}.`,
@@ -81,22 +83,24 @@ function needsOwner({ pair, name, group }: GroupContext): RefusalText[] {
     [name, other]
       .filter(isEverywhere)
       .slice(0, 1)
-      .map((everywhere) =>
-        conflict(`be kept apart from ${other}`, everywhere, `Remove ${other} from apartFrom.`),
-      ),
+      .map((everywhere) => ({
+        ...conflict(`be kept apart from ${other}`, everywhere, `Remove ${other} from apartFrom.`),
+        about: ["apart", other],
+      })),
   );
   if (!isEverywhere(name)) return apart;
   return [
     ...apart,
     ...linksOf(pair, name, ["dependsOn", "runsWith"])
       .filter((other) => !isEverywhere(other))
-      .map((other) =>
-        conflict(
+      .map((other) => ({
+        about: ["follow", other],
+        ...conflict(
           `follow ${other} to its node`,
           name,
           `To start after ${other}, list it in startsAfter instead.`,
         ),
-      ),
+      })),
     ...(group.gateways
       ? [conflict("be placed by its gateways", name, "Move gateways to the group that has the address.")]
       : []),
@@ -126,7 +130,9 @@ function cycles({ pair, name }: GroupContext): RefusalText[] {
       cycle.some((each) => linksOf(pair, each, [field]).some((other) => cycle.includes(other))),
     );
     const message = `Groups ${what}: ${[...cycle, name].join(" -> ")}`;
-    return [{ message, reason, cure: `Remove one of them from ${used.join(" or ")}.` }];
+    return [
+      { about: [...used, ...cycle], message, reason, cure: `Remove one of them from ${used.join(" or ")}.` },
+    ];
   });
 }
 
@@ -150,6 +156,7 @@ function noPlacement({ pair, name }: GroupContext): RefusalText[] {
   if (names.length < 2 || attempts.some(({ isValid }) => isValid)) return [];
   return [
     {
+      about: names,
       message: `Groups ${formatList(names)} can never all be online`,
       reason: "No placement on two nodes satisfies their dependsOn, runsWith, apartFrom and possibleOwners.",
       cure: "Remove one of these settings. To keep groups apart only where possible, use antiAffinity.",
@@ -212,7 +219,8 @@ function runsErrors(resource: MscsResource, { pair }: GroupContext): RefusalText
     ...(runs !== "replicated" ? (["primaries"] as const) : []),
     ...(isCloned(resource) ? [] : (["cloneOptions", "cloneId"] as const)),
   ].filter((field) => resource[field] !== undefined);
-  const errors = unused.map((field) => ({
+  const errors: RefusalText[] = unused.map((field) => ({
+    about: [field, runs],
     message: `sets ${field}, but has runs: ${runs}`,
     reason: "The setting would have no effect.",
     cure: `Set runs to ${field === "primaries" ? "replicated" : "both or replicated"}, or remove ${field}.`,
@@ -221,6 +229,7 @@ function runsErrors(resource: MscsResource, { pair }: GroupContext): RefusalText
     const isUnique = option === "globally-unique" && !/^(false|no|n|off|0)$/i.test(value);
     if (!isUnique && !reservedOption.test(option)) continue;
     errors.push({
+      about: [option],
       message: `sets the clone option ${option}`,
       reason: isUnique
         ? "Bulkhead runs one identical instance on each node."

@@ -113,7 +113,11 @@ export function checkR25(intent: Intent, inventory: Inventory): Refusal[] {
     const why = whyUnusable(`${address}/${prefixLength}`);
     if (why !== null)
       return [
-        groupAddressRefusal(at, name, { what: `${address} is ${why}`, cure: "Choose a valid host address." }),
+        groupAddressRefusal(at, name, {
+          about: [address],
+          what: `${address} is ${why}`,
+          cure: "Choose a valid host address.",
+        }),
       ];
     const outside = networkProblem(at, { name, address });
     return outside.length > 0 ? outside : subnetProblem({ intent, inventory }, at, resource);
@@ -132,12 +136,14 @@ function networkProblem(at: GroupContext, { name, address }: { name: string; add
   return home === undefined
     ? [
         groupAddressRefusal(at, name, {
+          about: [address, at.cluster],
           what: `${address} is not in any network of ${at.cluster}`,
           cure: "Add its subnet to the pair's networks.",
         }),
       ]
     : [
         groupAddressRefusal(at, name, {
+          about: [address, "network", home[0]],
           what: `${address} is in network ${home[0]}, which is internal to the pair`,
           cure: `If clients are to use ${home[0]}, set its role to both. If the address is new, you can choose one in another network instead.`,
         }),
@@ -147,9 +153,10 @@ function networkProblem(at: GroupContext, { name, address }: { name: string; add
 function groupAddressRefusal(
   at: GroupContext,
   resource: string,
-  { what, cure }: { what: string; cure: string },
+  { about, what, cure }: { about: string[]; what: string; cure: string },
 ): Refusal {
   return refusal("R25", resourceObjects(at, resource), {
+    about,
     message: `Resource ${resource} of group ${at.name}: ${what}`,
     reason: "Clients must be able to reach the address on either node.",
     cure,

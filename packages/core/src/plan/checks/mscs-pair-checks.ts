@@ -27,6 +27,7 @@ export function checkR21(intent: Intent): Refusal[] {
       ? []
       : [
           refusal("R21", [["mscs-cluster", cluster]], {
+            about: [`${new Set(nodes).size}`],
             message: `MSCS pair ${cluster} needs 2 different nodes, but lists ${new Set(nodes).size}`,
             reason: "An MSCS cluster is a pair of two nodes and a witness (KB Q223157).",
             cure: `List two different nodes under mscs.${cluster}.nodes.`,
@@ -49,6 +50,7 @@ export function checkR24(intent: Intent): Refusal[] {
           ["node", witness],
         ],
         {
+          about: nodes.filter((node) => node === witness),
           message: `Witness ${witness} of ${cluster} is ${where}`,
           reason:
             "The witness breaks ties between the two nodes, so it must not fail with either of them. This version requires a dedicated node for it.",
@@ -140,11 +142,13 @@ export function checkWitnessTerms(intent: Intent): Refusal[] {
     const groups = Object.entries(at.pair.groups).map(([name, group]) => ({ ...group, name }));
     const reason = "Only the database and its addresses are safe on a lost node that is not fenced.";
     return termObstacles(resource.name, { ...at.group, name: at.name }, groups).map(({ kind, name }) => {
-      if (kind === "resource")
-        return refuse(`the group also has ${name}`, reason, `Move ${name} to another group`);
-      return kind === "dependent"
-        ? refuse(`group ${name} depends on it`, reason, `Use startsAfter and runsWith in ${name}`)
-        : refuse(`the group is tied to ${name}`, reason, "Remove that link");
+      const found =
+        kind === "resource"
+          ? refuse(`the group also has ${name}`, reason, `Move ${name} to another group`)
+          : kind === "dependent"
+            ? refuse(`group ${name} depends on it`, reason, `Use startsAfter and runsWith in ${name}`)
+            : refuse(`the group is tied to ${name}`, reason, "Remove that link");
+      return { ...found, about: [kind, name] };
     });
   });
 }
@@ -253,6 +257,7 @@ export function checkMirroredDisks(intent: Intent): Refusal[] {
     if (mirrors.length === 0 || resource.dependsOn.some((name) => mirrors.includes(name))) return [];
     return [
       refusal("R26", resourceObjects(at, resource.name), {
+        about: [resource.device],
         message: `Resource ${resource.name} of group ${at.name} is on ${resource.device}, but does not depend on a DRBD resource`,
         reason: "A DRBD device can be mounted only after it has become the primary.",
         cure: `Add ${mirrors.join(" or ")} to its dependsOn.`,

@@ -54,6 +54,7 @@ function requiredRefusal(
 ): Refusal {
   const titles = anyOf.map(resourceTitle).join(" or ");
   return refusal("R26", resourceObjects(at, resource.name), {
+    about: [resource.type, ...anyOf],
     message: `${resourceTitle(resource.type)} ${resource.name} of group ${at.name} must depend on a resource of type ${titles}`,
     reason: why,
     cure: `Add a resource of type ${anyOf.join(" or ")} to group ${at.name} and list it in the dependsOn field of ${resource.name}.`,
@@ -70,6 +71,7 @@ export function checkNames(intent: Intent): Refusal[] {
       if (isAddress && hasUnknownDependency(resource, at)) return [];
       return [
         refusal("R26", resourceObjects(at, name), {
+          about: [ip],
           message: `Network name ${name} of group ${at.name} points to ${ip}, but does not depend on that address`,
           reason: "A name can only be registered once its address is up.",
           cure: `Set ip to an ipAddress resource of ${at.name}, and add the same resource to dependsOn.`,

@@ -2,7 +2,7 @@
  * A replicated PostgreSQL server runs on both nodes and listens on every address, so no other resource of its pair can
  * have its port or its data directory. A clash that is already deployed is only a warning, so that it blocks no other change.
  */
-import type { Refusal } from "../../fleet/index.ts";
+import { isSameJson, type Refusal } from "../../fleet/index.ts";
 import type { MscsResource } from "../../mscs/index.ts";
 import { refusal, warning } from "../refusals.ts";
 import type { Intent } from "../types.ts";
@@ -15,9 +15,11 @@ interface Server {
 }
 
 interface Clash {
-  /** Completes "A and B ...", and is the same in either order. */
+  /** Completes "A and B ...". */
   text: string;
   field: "port" | "dataDir";
+  /** The port or the directories, the same in either order. Empty for the default directory. */
+  values: readonly (number | string)[];
   isCertain: boolean;
 }
 
@@ -34,13 +36,16 @@ export function checkPostgresClashes(intent: Intent, deployed: Intent | null): R
   const servers = serversOf(intent);
   return servers.flatMap((a, index) =>
     servers.slice(index + 1).flatMap((b) =>
-      clashesOf(a, b).map(({ text, field, isCertain }) => {
+      clashesOf(a, b).map(({ text, field, values, isCertain }) => {
         const [oldA, oldB] = [earlier(a), earlier(b)];
-        const isDeployed = oldA && oldB && clashesOf(oldA, oldB).some((old) => old.text === text);
+        const isDeployed =
+          oldA &&
+          oldB &&
+          clashesOf(oldA, oldB).some((old) => old.isCertain && isSameJson(old.values, values));
         const [kept, changed] = oldB && oldA?.resource[field] !== a.resource[field] ? [b, a] : [a, b];
         const report = isCertain && !isDeployed ? refusal : warning;
         return report("B-postgresql-clash", resourceObjects(changed.at, changed.resource.name), {
-          about: [kept.label, field],
+          about: [kept.label, field, ...values.map(String)],
           message: `${changed.label} and ${kept.label} of ${a.at.cluster} ${text}`,
           reason: reasons[field],
           cure: isCertain
@@ -71,7 +76,7 @@ function clashesOf({ at, resource: a }: Server, { at: other, resource: b }: Serv
   const directory = directoryClash(a, b);
   return [
     ...(a.port === b.port
-      ? [{ text: `both use port ${a.port}`, field: "port", isCertain: true } as const]
+      ? [{ text: `both use port ${a.port}`, field: "port", values: [a.port], isCertain: true } as const]
       : []),
     ...(directory === null ? [] : [{ ...directory, field: "dataDir" } as const]),
   ];
@@ -80,17 +85,22 @@ function clashesOf({ at, resource: a }: Server, { at: other, resource: b }: Serv
 function directoryClash(a: Server["resource"], b: Server["resource"]): Omit<Clash, "field"> | null {
   if (a.dataDir !== null && b.dataDir !== null) {
     const [outer = "", inner = ""] = [normalized(a.dataDir), normalized(b.dataDir)].sort();
-    if (outer === inner) return { text: `both use the data directory ${outer}`, isCertain: true };
+    if (outer === inner)
+      return { text: `both use the data directory ${outer}`, values: [outer], isCertain: true };
     return inner.startsWith(`${outer}/`)
-      ? { text: `have nested data directories: ${inner} is inside ${outer}`, isCertain: true }
+      ? {
+          text: `have nested data directories: ${inner} is inside ${outer}`,
+          values: [outer, inner],
+          isCertain: true,
+        }
       : null;
   }
   // Without dataDir, each node takes the directory from the settings file, or looks for a cluster.
   if (a.dataDir === b.dataDir && settingsFile(a) === settingsFile(b))
-    return { text: "both use the default data directory", isCertain: true };
+    return { text: "both use the default data directory", values: [], isCertain: true };
   const isSearched = [a, b].some((item) => item.dataDir === null && settingsFile(item) === null);
   return isSearched && a.type === b.type
-    ? { text: "may use the same data directory, because one has the default", isCertain: false }
+    ? { text: "may use the same data directory, because one has the default", values: [], isCertain: false }
     : null;
 }
 

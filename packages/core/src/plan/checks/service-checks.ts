@@ -64,6 +64,7 @@ function checkCycle(intent: Intent, services: readonly DeclaredService[]): Refus
   if (!last) return [];
   return [
     refusal("B-uses", placeOf(last, "uses", cycle[0] ?? ""), {
+      about: cycle.slice(0, 10),
       message:
         cycle.length === 1
           ? `${last.id} uses itself`
@@ -116,6 +117,7 @@ export function checkOutsideChecks(intent: Intent, inventory: Inventory): Refusa
         });
       if (!members[service.tier].has(node)) return [];
       return refusal("B-outside-check", place, {
+        about: [node],
         message: `${node} cannot check ${service.id} from outside, because both are in the ${service.tier === "wlbs" ? "front" : "back"} tier`,
         reason: "A node connects only to the addresses in its policy, which are those of the other tier.",
         cure: "Name a node of the other tier, or an enrolled node that is in no cluster.",
@@ -131,6 +133,7 @@ function checkPort({ wlbs }: Intent, service: DeclaredService): Refusal[] {
   if (!rule || !outsideCheck || outsideCheck.port === null || hasPort(rule, outsideCheck.port)) return [];
   return [
     refusal("B-outside-check", placeOf(service, "outsideCheck", "port"), {
+      about: [`${outsideCheck.port}`],
       message: `The outside check of ${id} connects to port ${outsideCheck.port}, which is not a port of that rule`,
       reason: "It would check another service.",
       cure: "Set one of the rule's ports, or remove port.",

@@ -61,6 +61,7 @@ export function checkR8(intent: Intent): Refusal[] {
 
 function sizeRefusal(cluster: string, count: number): Refusal {
   return refusal("R8", [["wlbs-cluster", cluster]], {
+    about: [`${count}`],
     message: `WLBS cluster ${cluster} has ${count} hosts`,
     reason: `A cluster has 1 to ${hostsMax} hosts.`,
     cure: count === 0 ? `Add a host under wlbs.${cluster}.hosts.` : "Split the cluster.",
@@ -74,6 +75,7 @@ function duplicateId(cluster: string, clash: { id: number; node: string; other: 
     ["wlbs-host", clash.other],
   ];
   return refusal("R8", objects, {
+    about: [`${clash.id}`],
     message: `Host ID ${clash.id} of ${cluster} is used by both ${clash.other} and ${clash.node}`,
     reason: "Each host in a cluster is identified by its host ID.",
     cure: `Give the host that you added or changed a free ID from 1 to ${hostsMax}.`,
@@ -87,6 +89,7 @@ export function checkDedicatedIps(intent: Intent): Refusal[] {
     if (because !== null)
       return [
         refusal("B-address", objectsOf(cluster, node, dip.address), {
+          about: [host.dedicatedIp],
           message: `Dedicated IP ${host.dedicatedIp} of ${node} is ${because}`,
           reason: "Other hosts cannot reach such an address.",
           cure: `Use the address that ${node} has on ${host.interface ?? "the cluster's segment"}, with its prefix length.`,

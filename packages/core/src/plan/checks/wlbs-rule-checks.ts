@@ -42,6 +42,7 @@ function overlapRefusal(cluster: string, [name, a]: NamedRule, [other, b]: Named
 
 function tooMany(cluster: string, count: number): Refusal {
   return refusal("R10", [["wlbs-cluster", cluster]], {
+    about: [`${count}`],
     message: `WLBS cluster ${cluster} has ${count} port rules; the limit is ${rulesMax}`,
     reason: `A cluster has at most ${rulesMax} port rules, besides the default rule.`,
     cure: "Combine similar rules into one with a list of ports, or split the cluster.",
@@ -74,6 +75,7 @@ export function checkR11(intent: Intent): Refusal[] {
 
 function samePriority(at: RuleContext, clash: { priority: number; node: string; other: string }): Refusal {
   return refusal("R11", [...objectsOf(at), ["wlbs-host", clash.other], ["wlbs-host", clash.node]], {
+    about: [`${clash.priority}`],
     message: `${clash.other} and ${clash.node} both have handling priority ${clash.priority} in rule ${at.name} of ${at.cluster}`,
     reason:
       "The priority determines which host takes the traffic. With a duplicate priority, the cluster does not converge.",
@@ -83,6 +85,7 @@ function samePriority(at: RuleContext, clash: { priority: number; node: string; 
 
 function noPriority(at: RuleContext, missing: string[]): Refusal {
   return refusal("R11", objectsOf(at), {
+    about: missing,
     message: `Rule ${at.name} of ${at.cluster} has priorities, but none for ${missing.join(", ")}`,
     reason: "Every host needs a priority to determine which one takes the traffic.",
     cure: `Add ${missing.join(", ")} to priorities, or remove priorities to use the host IDs.`,
@@ -154,6 +157,7 @@ export function checkR14(intent: Intent): Refusal[] {
     if (because === null) return [];
     return [
       refusal("R14", objectsOf(at), {
+        about: [`${rule.affinityTimeoutMin}`],
         message: `Rule ${at.name} of ${at.cluster} has affinityTimeoutMin ${rule.affinityTimeoutMin}, but ${because}`,
         reason:
           "Extended affinity keeps a client on its host, which requires multiple mode with affinity single or network.",

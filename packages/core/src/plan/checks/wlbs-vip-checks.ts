@@ -60,6 +60,7 @@ export function checkVips(intent: Intent): Refusal[] {
 
 function countRefusal(cluster: string, count: number): Refusal {
   return refusal("B-vip-count", clusters([cluster]), {
+    about: [`${count}`],
     message: `WLBS cluster ${cluster} has ${count} virtual IPs`,
     reason: `A cluster has 1 to ${vipsMax} virtual IPs. The first is the primary.`,
     cure: count === 0 ? `Add one under wlbs.${cluster}.vips.` : "Split the cluster.",
@@ -94,6 +95,7 @@ function igmpNeedsIpv4(cluster: string, primary: string): Refusal {
 
 function wrongMac(cluster: string, at: { mac: string; mode: string; problem: string }): Refusal {
   return refusal("R9", clusters([cluster]), {
+    about: [at.mac, at.mode],
     message: `Cluster MAC ${at.mac} of ${cluster} is not valid in ${at.mode} mode: ${at.problem}`,
     reason: "Hosts and switches use one bit of the MAC to distinguish unicast from multicast frames.",
     cure: "Correct clusterMac, or remove it to derive the MAC from the primary virtual IP.",
@@ -102,6 +104,7 @@ function wrongMac(cluster: string, at: { mac: string; mode: string; problem: str
 
 function sharedMac(mac: string, both: string[]): Refusal {
   return refusal("R9", clusters(both), {
+    about: [mac],
     message: `WLBS clusters ${both.join(" and ")} have the same cluster MAC ${mac}`,
     reason: "On a shared segment, the hosts of each cluster would receive the other cluster's frames.",
     cure: "Change or remove clusterMac in the cluster that you added or changed.",

@@ -14,9 +14,8 @@ import {
   isHostFailure,
   type Problem,
   type ProblemDetails,
-  withActions,
 } from "@bulkhead/core/problems";
-import { findingKey, stopCommandOf } from "@bulkhead/core/released";
+import { findingKey, stopCommandOf, withActions } from "@bulkhead/core/released";
 import { linkFix, serviceId, unitFix, unitOf } from "@bulkhead/core/services";
 import { formatRuleTarget, hasBadLink, isMissedByPeers } from "@bulkhead/core/wlbs";
 import { connectionFix } from "../node-problems.ts";

@@ -1,0 +1,28 @@
+/** Takes apart the messages that arrive as one string: those of resource agents, and the stored steps of jobs. */
+import { midSentence, type WrittenFix } from "../fixes/fix.ts";
+import { describeAction, type FixAction } from "../fixes/fix-action.ts";
+
+/** Splits a resource agent's message after its first sentence. Neither part has its final period. */
+export function causeAndFix(message: string): { cause: string; fix: string | null } {
+  const [cause = "", ...rest] = message.replace(/\.$/, "").split(". ");
+  return { cause, fix: rest.join(". ") || null };
+}
+
+/** A message from a node or a stored job, with exactly these buttons, whatever it quotes. */
+export function withActions(message: string, actions: FixAction[]): WrittenFix {
+  if (actions.length === 0) return { fix: message };
+  const advice = actions.reduce(withoutCommand, message);
+  const labels = actions.map((action) => `${describeAction(action).label}.`);
+  return { fix: message, repair: { advice: labels.includes(advice) ? null : advice, actions } };
+}
+
+/** A message reads better beside a button without that button's command. */
+function withoutCommand(message: string, action: FixAction): string {
+  const { command, label } = describeAction(action);
+  // Agents leave the confirmation to the command line's prompt.
+  const exact = command.replace(/[^\w -]/g, "\\$&").replace(" --yes", "(?: --yes)?");
+  const mention = String.raw`(?:\b([Rr]un|See):?| with:?|:) "?${exact}(?![\w:/-]|\.\w| --)"?`;
+  return message.replace(new RegExp(mention, "g"), (_, verb?: string) =>
+    verb === "run" ? midSentence(label) : verb ? label : "",
+  );
+}
