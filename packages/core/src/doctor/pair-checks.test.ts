@@ -1,5 +1,7 @@
 import { expect, it, onTestFinished } from "vitest";
 import { fault, type PairCheck } from "../mscs/checks/check.ts";
+import { type CommandContext } from "../mscs/commands/context.ts";
+import { checkLastCopy, checkTakeover } from "../mscs/commands/takeover-guard.ts";
 import {
   explain,
   pairChecks,
@@ -46,4 +48,19 @@ it("one entry in the catalog reaches protection, what-if, validation and the doc
   );
   expect(tests).toMatchObject([{ result: "fail", found: "db-2 lacks memory.", cure: "Add some." }]);
   expect(validationRisks({ kind: "mscs", name: "data" }, tests)).toMatchObject([{ severity: "serious" }]);
+});
+
+it("one entry in the catalog refuses a move and a drain, and ends the protection", () => {
+  const catalog = pairChecks as PairCheck[];
+  catalog.push({ blocks: ({ node }) => ({ cause: `${node} is too hot`, fix: "Cool it", outlook: "stuck" }) });
+  onTestFinished(() => void catalog.pop());
+  const [policy, view] = [samplePair(), sampleView()];
+  const refusal = { message: expect.stringContaining("db-2 is too hot") };
+
+  expect(checkTakeover(policy, view, { group: "sql", to: "db-2" })).toMatchObject(refusal);
+  const order = { verb: "pause", mode: "drain", object: { kind: "node", name: "db-1" } };
+  expect(checkLastCopy({ policy, view, order } as CommandContext)).toMatchObject(refusal);
+  expect(protectionOf(protectionGaps(policy, { view, witnessOnline: true, reports: [] })).why).toContain(
+    "db-2 cannot take over sql: db-2 is too hot. Cool it",
+  );
 });

@@ -90,7 +90,7 @@ describe("protection", () => {
     { fencing: twoDevices, view: viewWith(four.slice(0, 2)), levels: ["fault"], stuck: [] },
   ])("needs the watchdog if it is set, and one working device per node: case %#", (each) => {
     const policy = samplePair({ fencing: each.fencing });
-    const pair = { policy, view: each.view, reports: [], witnessOnline: true };
+    const pair = { policy, view: each.view, reports: [], witnessOnline: true, obstacleOf: () => null };
     const gaps = fencingChecks.flatMap(({ find, watch }) => [
       ...(find?.(pair) ?? []),
       ...(watch?.(pair) ?? []),

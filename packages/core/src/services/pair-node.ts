@@ -1,5 +1,5 @@
 /** Decides whether one node of a pair runs a group, or could take it over. */
-import { takeoverObstacle } from "../mscs/checks/takeover.ts";
+import { takeoverObstacle } from "../mscs/checks/catalog.ts";
 import type { GroupView, NodeView, ResourceView } from "../mscs/live/view.ts";
 import type { NodeHealth } from "./service.ts";
 

@@ -1,20 +1,22 @@
 /** What a check of a pair reads and finds. */
 
 import type { Fix, Repair } from "../../fixes/fix.ts";
-import type { ClusterView } from "../live/view.ts";
+import type { ClusterView, GroupView } from "../live/view.ts";
 import type { Readiness } from "../readiness/facts.ts";
 import type { Loss } from "../readiness/postgres-problems.ts";
 import type { MscsPolicy } from "../types.ts";
 import type { Inspection } from "../validation/facts.ts";
 import type { ValidationTest } from "../validation/report.ts";
 import type { Scenario } from "../what-if/reasons.ts";
-import type { TakeoverObstacle } from "./takeover.ts";
+import type { Takeover, TakeoverObstacle } from "./takeover.ts";
 
 export interface PairCheck {
   /** Judges how the pair is set up. The gaps reach protection, problems, moves, what-if, patch runs and the rows of `test`. */
   find?(pair: PairSetup): Gap[];
   /** Judges the running pair. The gaps reach protection and problems. */
   watch?(pair: LivePair): Gap[];
+  /** Why a node cannot serve a group now. It refuses moves and drains, and reaches protection, problems and the service's state. */
+  blocks?(takeover: Takeover): TakeoverObstacle | null;
   /** The rows of a validation, which the doctor also reads. A gap from `find` overrides the row of its node or group. */
   test?(inspection: Inspection): (ValidationTest & { group?: string })[];
   /** What-if's warnings, if they depend on the event. They replace those from `find`. */
@@ -46,6 +48,8 @@ export interface LivePair extends PairSetup {
   witnessOnline: boolean | null;
   /** The nodes whose last fence test failed. */
   failedTests?: readonly { node: string; failure: string }[];
+  /** The first result of the catalog's `blocks`. */
+  obstacleOf(group: GroupView, node: string): TakeoverObstacle | null;
 }
 
 /** A reason why a pair may not survive a failure. */

@@ -10,9 +10,18 @@ import type { MscsGroup, MscsPolicy } from "../types.ts";
 import { isPaused, type Scenario, whyNot } from "../what-if/reasons.ts";
 import { stateOf } from "../what-if/state.ts";
 import { membershipAfter } from "../what-if/votes.ts";
-import { consequence, fault, type Gap, gapFix, type PairCheck, unknown, withView } from "./check.ts";
+import {
+  consequence,
+  fault,
+  type Gap,
+  gapFix,
+  type LivePair,
+  type PairCheck,
+  unknown,
+  withView,
+} from "./check.ts";
 import { failoverGroups } from "./groups.ts";
-import { reachesGateway, takeoverObstacle } from "./takeover.ts";
+import { gatewayObstacle, instanceObstacle, reachesGateway } from "./takeover.ts";
 
 export const standbyChecks: readonly PairCheck[] = [
   {
@@ -20,10 +29,15 @@ export const standbyChecks: readonly PairCheck[] = [
     whatIf: redundancyWarnings,
   },
   {
-    watch: withView((view, { policy }) =>
-      failoverGroups(policy).flatMap((group) => groupGaps(policy, view, group)),
+    watch: withView((view, pair) =>
+      failoverGroups(pair.policy).flatMap((group) => groupGaps(pair, view, group)),
     ),
   },
+  {
+    blocks: ({ pair, group, needed = [], node }) =>
+      [group, ...needed].flatMap((each) => instanceObstacle(pair, each, node) ?? [])[0] ?? null,
+  },
+  { blocks: gatewayObstacle },
 ];
 
 function nodeGaps(view: ClusterView, node: string): Gap[] {
@@ -54,23 +68,24 @@ function redundancyWarnings(scenario: Scenario): string[] {
   ];
 }
 
-function groupGaps(policy: MscsPolicy, view: ClusterView, group: MscsGroup): Gap[] {
+function groupGaps(pair: LivePair, view: ClusterView, group: MscsGroup): Gap[] {
+  const { policy } = pair;
   const seen = view.groups.find(({ name }) => name === group.name);
   if (seen === undefined) return [];
   const gaps = policy.nodes
     .filter(({ node }) => node !== seen.owner)
-    .flatMap(({ node }) => takeoverGaps(policy, view, { group, seen, node }));
+    .flatMap(({ node }) => takeoverGaps(pair, view, { group, seen, node }));
   // A replica that is not ready has no term either, and neither has a pair whose witness is down.
   const terms = gaps.length > 0 || view.witness.votes === false ? [] : termGaps(policy, group, seen);
   const all = [...primaryGaps(seen), ...gaps, ...terms].map((gap) => ({ ...gap, group: group.name }));
   return seen.state === "online" ? all : all.map(consequence);
 }
 
-function takeoverGaps(policy: MscsPolicy, view: ClusterView, takeover: Takeover): Gap[] {
+function takeoverGaps({ policy, obstacleOf }: LivePair, view: ClusterView, takeover: Takeover): Gap[] {
   const [{ seen, node }, { name: group }, { cluster }] = [takeover, takeover.group, policy];
   const gap = (why: string): Gap =>
     fault(`takeover ${node} ${group}`, `${node} cannot take over ${group}: ${why}`);
-  const obstacle = takeoverObstacle(cluster, seen, node);
+  const obstacle = obstacleOf(seen, node);
   if (obstacle !== null) {
     const { cause, ...rest } = obstacle;
     return [{ ...gap(cause), ...rest, key: `unready ${node} ${group}`, node }];

@@ -16,8 +16,13 @@ export interface TakeoverObstacle {
   outlook: "passing" | "unclear" | "stuck";
 }
 
-export function takeoverObstacle(pair: string, group: GroupView, node: string): TakeoverObstacle | null {
-  return instanceObstacle(pair, group, node) ?? gatewayObstacle(group, node);
+export interface Takeover {
+  kind: "failover" | "move" | "drain";
+  pair: string;
+  group: GroupView;
+  /** In a move, the groups that this one needs on its new node. */
+  needed?: readonly GroupView[];
+  node: string;
 }
 
 /** The worst obstacle among the group's resources. Those that are offline or on trial don't count. */
@@ -97,7 +102,9 @@ export function reachesGateway({ gateways }: GroupView, node: string | null): bo
   return gateways?.find((item) => item.node === node)?.isReachable ?? null;
 }
 
-export function gatewayObstacle(group: GroupView, node: string): TakeoverObstacle | null {
+export function gatewayObstacle({ kind, group, node }: Takeover): TakeoverObstacle | null {
+  // A command is refused only if the group would return at once.
+  if (kind === "drain" || (kind === "move" && !reachesGateway(group, group.owner))) return null;
   if (reachesGateway(group, node) !== false) return null;
   return reachesGateway(group, group.owner) === false
     ? {

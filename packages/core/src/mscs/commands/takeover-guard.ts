@@ -1,7 +1,7 @@
 /** Refuses moves and drains that would hand a group to a node that cannot serve it now. */
 import { cureBy } from "../../fixes/fix.ts";
 import type { RefusalText } from "../../fleet/index.ts";
-import { gatewayObstacle, instanceObstacle, reachesGateway } from "../checks/takeover.ts";
+import { firstObstacle } from "../checks/catalog.ts";
 import { servingNodes } from "../live/instances.ts";
 import type { ClusterView } from "../live/view.ts";
 import type { MscsPolicy } from "../types.ts";
@@ -18,12 +18,8 @@ export function checkTakeover(
   const seen = groupViewOf(view, group);
   if (seen === undefined) return null;
   const needed = neededGroups(policy, group).flatMap((name) => groupViewOf(view, name) ?? []);
-  const [obstacle] = [
-    ...[seen, ...needed].flatMap((item) => instanceObstacle(policy.cluster, item, to) ?? []),
-    // The group would return at once.
-    ...(reachesGateway(seen, seen.owner) ? [gatewayObstacle(seen, to) ?? []].flat() : []),
-  ];
-  if (obstacle === undefined) return null;
+  const obstacle = firstObstacle({ kind: "move", pair: policy.cluster, group: seen, needed, node: to });
+  if (obstacle === null) return null;
   return {
     message: `${to} cannot take over ${group} now: ${obstacle.cause}`,
     reason: `The group keeps running on ${seen.owner}.`,
@@ -72,7 +68,7 @@ export function checkLastCopy({ policy, view, order }: CommandContext): RefusalT
   if (!isDrainCommand(order) || peer?.state !== "up") return null;
   const managed = policy.groups.flatMap(({ name }) => groupViewOf(view, name) ?? []);
   for (const group of managed.filter((item) => servingNodes(item).includes(object.name))) {
-    const obstacle = instanceObstacle(policy.cluster, group, peer.name);
+    const obstacle = firstObstacle({ kind: "drain", pair: policy.cluster, group, node: peer.name });
     if (obstacle !== null)
       return {
         message: `${object.name} has the only working copy of ${group.name}: ${obstacle.cause}`,

@@ -1,5 +1,5 @@
 /** Determines whether a pair would survive the loss of either node. It is protected only if there is current evidence for every check. */
-import { pairChecks } from "../checks/catalog.ts";
+import { pairChecks, takeoverObstacle } from "../checks/catalog.ts";
 import { type Gap, gapText, type LivePair } from "../checks/check.ts";
 import type { MscsPolicy } from "../types.ts";
 
@@ -17,7 +17,7 @@ export interface Protection {
   awaitsUpgrade?: string;
 }
 
-export type ProtectionEvidence = Omit<LivePair, "policy">;
+export type ProtectionEvidence = Omit<LivePair, "policy" | "obstacleOf">;
 
 export function protectionOf(gaps: readonly Gap[]): Protection {
   const warnings = gaps.filter(({ level }) => level === "warning").map(gapText);
@@ -36,7 +36,11 @@ export function protectionOf(gaps: readonly Gap[]): Protection {
 
 /** Returns the failed fence tests, the faults (or the unknowns, if there are no faults), and the warnings. */
 export function protectionGaps(policy: MscsPolicy, evidence: ProtectionEvidence): Gap[] {
-  const pair = { ...evidence, policy };
+  const pair: LivePair = {
+    ...evidence,
+    policy,
+    obstacleOf: (group, node) => takeoverObstacle(policy.cluster, group, node),
+  };
   const all = pairChecks
     .flatMap(({ find, watch }) => [...(find?.(pair) ?? []), ...(watch?.(pair) ?? [])])
     .filter((gap) => mattersNow(gap, pair));

@@ -1,6 +1,6 @@
 /** Decides what a node reports about a running server, and when it asks Pacemaker to restart it. */
 import { type JointVerdict, probesOf, unacceptedMs } from "../../probes/index.ts";
-import { takeoverObstacle } from "../checks/takeover.ts";
+import { takeoverObstacle } from "../checks/catalog.ts";
 import { groupViewOf } from "../commands/objects.ts";
 import { stateOn } from "../live/instances.ts";
 import type { ClusterView, ResourceView, ServerObservation } from "../live/view.ts";
