@@ -185,17 +185,14 @@ class Session implements LinkSession {
     this.#client.send(JSON.stringify(message));
   }
 
-  #welcome(
-    handshake: Handshake,
-    { signature, takesShortReports }: Extract<ToAgent, { type: "welcome" }>,
-  ): void {
+  #welcome(handshake: Handshake, { signature, takesChanges }: Extract<ToAgent, { type: "welcome" }>): void {
     if (!verifyWelcome(handshake, signature, this.#options.identity.controllerKey))
       return this.#drop("the controller failed to authenticate");
     this.#cancelTimeout();
     this.#stage = {
       name: "ready",
       openOrder: createCommandVerifier(handshake, this.#options.identity.controllerKey),
-      reports: takesShortReports ? new ReportShortener() : null,
+      reports: takesChanges ? new ReportShortener() : null,
     };
     this.#options.onReady();
   }

@@ -182,6 +182,8 @@ export const toAgent = z.discriminatedUnion("type", [
     signature,
     now: count,
     /** See `short-reports.ts`. */
+    takesChanges: z.boolean().exactOptional(),
+    /** The same for agents up to 0.4 (`released-reports.ts`). */
     takesShortReports: z.boolean().exactOptional(),
   }),
   z.object({ type: z.literal("bundle"), envelope: bundleEnvelope }),

@@ -1,57 +1,97 @@
 /**
- * A host's report is up to 12 kB, and in steady state only a few of its numbers change. If the controller's welcome
- * allows it, the agent sends just those: `{"type":"figures","at":1700000000000,"changed":"17=4 23=0.5"}`. Each is keyed
- * by its position among the numbers in this link's last full report, so the controller needs only the newest short one.
+ * A host's report is up to 12 kB, and in steady state only a few of its numbers change. If the controller's welcome allows it, the agent
+ * sends just those: `{"type":"changes","at":1700000000000,"positions":[17,23],"values":[4,0.5]}`. A position counts the numbers and
+ * strings in this link's last full report, so the controller needs only the newest short one.
  */
-import { maskNumbers, numberPattern, readStatusHeader } from "./status-header.ts";
+import type { ToController } from "./link.ts";
 
-/** The agent's side. Use one per connection. */
-export class ReportShortener {
-  #lastFull: { standing: string; masked: string; figures: string[] } | null = null;
+type Value = number | string;
 
-  /** Returns any other message unchanged. */
-  shorten(text: string): string {
-    const pulse = readStatusHeader(text);
-    if (!pulse) {
-      if (isStatus(text)) this.#lastFull = null;
-      return text;
-    }
-    const now = {
-      standing: pulse.standing,
-      masked: maskNumbers(text),
-      figures: text.match(numberPattern) ?? [],
-    };
-    const full = this.#lastFull;
-    if (full?.standing !== now.standing || full.masked !== now.masked) {
-      this.#lastFull = now;
-      return text;
-    }
-    const changed: string[] = [];
-    now.figures.forEach((value, position) => {
-      if (value !== full.figures[position]) changed.push(`${position}=${value}`);
-    });
-    return `{"type":"figures","at":${pulse.sentAt},"changed":"${changed.join(" ")}"}`;
-  }
+export interface ShortReport {
+  sentAt: number;
+  /** Applies the changes to the last full report. The result must still be validated. */
+  expand(full: string): string;
 }
 
 export const isStatus = (text: string): boolean => text.startsWith('{"type":"status"');
 
-const short = /^\{"type":"figures","at":(\d{1,15}),"changed":"([\d.= ]*)"\}$/;
+export const numberPattern = /[\d.]+/g;
 
-/** Returns null for any other message. */
-export function readShortReport(text: string): { sentAt: number; changed: string } | null {
-  const found = short.exec(text);
-  return found && { sentAt: Number(found[1]), changed: found[2] ?? "" };
+/** Makes strings equal that differ only in numbers, such as an age or a count. */
+export const maskNumbers = (text: string): string => text.replace(numberPattern, "0");
+
+/** Replaces each number and string in place, in the order of their positions. */
+function replaceValues(data: object, replace: (value: Value) => unknown): object {
+  const members = data as Record<string, unknown>;
+  for (const key of Object.keys(members)) {
+    const value = members[key];
+    if (typeof value === "number" || typeof value === "string") members[key] = replace(value);
+    else if (typeof value === "object" && value !== null) replaceValues(value, replace);
+  }
+  return data;
 }
 
-/** Reconstructs the full report from a short one. The result must still be validated. */
-export function expandReport(full: string, changed: string): string {
-  const given = new Map(
-    Array.from(changed.matchAll(/(?:^| )(\d+)=([\d.]+)/g), ([, position, value]) => [
-      Number(position),
-      value,
-    ]),
-  );
-  let position = 0;
-  return full.replace(numberPattern, (value) => given.get(position++) ?? value);
+/** The agent's side. Use one per connection. */
+export class ReportShortener {
+  #lastFull: { outline: string; values: Value[] } | null = null;
+
+  /** Returns any other message unchanged, and also a pair's report, in which an unchanged timestamp is significant. */
+  shorten(text: string): string {
+    if (!isStatus(text)) return text;
+    const frame = JSON.parse(text) as Extract<ToController, { type: "status" }>;
+    const { at, status, stamp } = frame;
+    if (status.service !== "wlbs") {
+      this.#lastFull = null;
+      return text;
+    }
+    // The numbers in these are not metrics.
+    const { cluster, hostId, interface: nic, cause, epoch, convergenceCount, since, joinedAt } = status.wlbs;
+    const state = JSON.stringify([
+      cluster,
+      hostId,
+      nic,
+      cause,
+      epoch,
+      convergenceCount,
+      since,
+      joinedAt,
+      stamp,
+    ]);
+    const values: Value[] = [];
+    replaceValues(frame, (value) => {
+      values.push(value);
+      return typeof value === "string" ? maskNumbers(value) : 0;
+    });
+    const [outline, full] = [state + JSON.stringify(frame), this.#lastFull];
+    if (full?.outline !== outline) {
+      this.#lastFull = { outline, values };
+      return text;
+    }
+    const positions = [...values.keys()].filter((position) => values[position] !== full.values[position]);
+    return JSON.stringify({ type: "changes", at, positions, values: positions.map((one) => values[one]) });
+  }
+}
+
+/** Returns null for any other message, and for a malformed one. */
+export function readShortReport(text: string): ShortReport | null {
+  if (!text.startsWith('{"type":"changes"')) return null;
+  try {
+    const { at, positions, values } = JSON.parse(text);
+    if (!Number.isSafeInteger(at) || at < 0 || !Array.isArray(positions) || !Array.isArray(values))
+      return null;
+    return { sentAt: at, expand: (full) => withChanges(full, positions, values) };
+  } catch {
+    return null;
+  }
+}
+
+function withChanges(full: string, positions: readonly unknown[], values: readonly unknown[]): string {
+  let [position, next] = [0, 0];
+  const changed = (value: Value): unknown => (positions[next] === position++ ? values[next++] : value);
+  try {
+    return JSON.stringify(replaceValues(JSON.parse(full), changed));
+  } catch {
+    // Malformed or nested too deeply. The caller's validation refuses an empty report.
+    return "";
+  }
 }

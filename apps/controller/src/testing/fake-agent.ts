@@ -223,7 +223,7 @@ export class FakeAgent {
       case "challenge":
         return this.#hello(frame.value.nonce);
       case "welcome":
-        this.#reports = this.speaker && frame.value.takesShortReports ? new ReportShortener() : null;
+        this.#reports = this.speaker && frame.value.takesChanges ? new ReportShortener() : null;
         return this.#welcome(frame.value.signature);
       case "bundle":
         return this.#bundle(frame.value);

@@ -201,6 +201,7 @@ export class LinkSession {
       type: "welcome",
       signature: signWelcome(handshake, signingKey),
       now: clock.nowMs(),
+      takesChanges: true,
       takesShortReports: true,
     });
     if (hello.isQuestion) return;

@@ -44,3 +44,10 @@ it("gives a short report in full, and lets news of its agent through at once", (
   expect(gate.take(agent.shorten(frame(3, { leaseAlive: false })), 20)).toBeNull();
   expect(gate.kept).toBe(frame(3, { leaseAlive: false }));
 });
+
+it("expands the short report of a released agent, whose positions count runs of digits", () => {
+  const gate = new ReportGate();
+  gate.take('{"type":"status","at":1,"node":"web-1","open":5,"load":0.25}', 0);
+  expect(gate.take('{"type":"figures","at":2,"changed":"0=2 2=70 3=1.5"}', 10)?.sentAt).toBe(2);
+  expect(gate.kept).toBe('{"type":"status","at":2,"node":"web-1","open":70,"load":1.5}');
+});

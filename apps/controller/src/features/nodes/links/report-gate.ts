@@ -1,5 +1,12 @@
 /** Decides which host reports must be parsed immediately. In most reports, only the metrics have changed. */
-import { expandReport, isStatus, maskNumbers, readShortReport, readStatusHeader } from "@bulkhead/protocol";
+import {
+  isStatus,
+  maskNumbers,
+  readReleasedShortReport,
+  readShortReport,
+  readStatusHeader,
+  type ShortReport,
+} from "@bulkhead/protocol";
 
 /** While a host's state is unchanged, the text fields of its reports are compared once a second. */
 const compareEveryMs = 900;
@@ -14,15 +21,14 @@ export class ReportGate {
   #comparedMs = 0;
   #kept = Buffer.alloc(0);
   #length = 0;
-  /** The changes in the latest short report. */
-  #changed = "";
+  #latestShort: ShortReport | null = null;
   #hasShortReports = false;
 
   /** Returns null if the frame must be parsed now. Otherwise only its metrics changed, and `kept` holds the full report. */
   take(text: string, now: number): { sentAt: number } | null {
-    const short = this.#length > 0 ? readShortReport(text) : null;
+    const short = this.#length > 0 ? (readShortReport(text) ?? readReleasedShortReport(text)) : null;
     if (short) {
-      this.#changed = short.changed;
+      this.#latestShort = short;
       return short;
     }
     if (!isStatus(text)) return null;
@@ -63,11 +69,11 @@ export class ReportGate {
     this.#length = Buffer.byteLength(text);
     if (this.#length > this.#kept.length) this.#kept = Buffer.alloc(this.#length + spareBytes);
     this.#kept.write(text);
-    this.#changed = "";
+    this.#latestShort = null;
   }
 
   get kept(): string {
     const whole = this.#kept.toString("utf8", 0, this.#length);
-    return this.#changed === "" ? whole : expandReport(whole, this.#changed);
+    return this.#latestShort?.expand(whole) ?? whole;
   }
 }

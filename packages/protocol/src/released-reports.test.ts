@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { maskNumbers, readStatusHeader } from "./status-header.ts";
+import { readStatusHeader } from "./released-reports.ts";
+import { maskNumbers } from "./short-reports.ts";
 
 const frame = (service: string, state: string, count: number) =>
   JSON.stringify({
