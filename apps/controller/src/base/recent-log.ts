@@ -2,7 +2,8 @@
 import type { LogLine } from "@bulkhead/core/fleet";
 import type { Clock, Logger } from "@bulkhead/runtime";
 
-interface LogRecord extends Pick<LogLine, "at" | "level" | "message"> {
+interface LogRecord extends Pick<LogLine, "at" | "level"> {
+  message: string;
   fields: Record<string, unknown>;
 }
 

@@ -1,5 +1,5 @@
 /** Turns journal entries, which can contain anything, into lines that are safe to show. */
-import { escapeControls, type LogLine, mask } from "@bulkhead/core/fleet";
+import { escapeControls, type LogLine, mask, type OutsideText } from "@bulkhead/core/fleet";
 import type { Masker } from "@bulkhead/core/secrets";
 import type { JournalEntry } from "@bulkhead/protocol";
 
@@ -17,16 +17,20 @@ export function logLines(entries: readonly JournalEntry[], masked: Masker): LogL
     const isKey = /^[\w+/]+=*$/.test(text) && (inKey.has(source) || keyLineLengths.includes(text.length));
     if (isKey || text.endsWith("PRIVATE KEY-----")) inKey.add(source);
     else inKey.delete(source);
-    const safe = isKey ? mask : safeLine(text, masked);
-    // The start of a secret is not recognized, so the last word of a cut message goes too.
-    const shown = isCut ? `${safe.replace(/\S{1,200}$/, "").trimEnd()} [cut]` : safe;
-    return { at, level, source: escapeControls(masked(source)), message: shown };
+    return {
+      at,
+      level,
+      source: escapeControls(masked(source)),
+      message: safeLine(isKey ? mask : text, masked, isCut),
+    };
   });
 }
 
 /** Masks first, because escapes would hide a secret that contains a control character. */
-export function safeLine(text: string, masked: Masker): string {
-  return escapeControls(masked(text), "\n\t");
+export function safeLine(text: string, masked: Masker, isCut = false): OutsideText {
+  const safe = escapeControls(masked(text), "\n\t");
+  // The start of a secret is not recognized, so the last word of a cut message goes too.
+  return (isCut ? `${safe.replace(/\S{1,200}$/, "").trimEnd()} [cut]` : safe) as OutsideText;
 }
 
 /** A message followed by `name=value` for each field. */
@@ -38,7 +42,7 @@ export function withFields(message: string, fields: Record<string, unknown>): st
 }
 
 /** The agent logs JSON with its own levels, which the journal stores as text with the default priority. */
-function parsed({ source, priority, message }: JournalEntry): Pick<LogLine, "level" | "message"> {
+function parsed({ source, priority, message }: JournalEntry): Pick<LogLine, "level"> & { message: string } {
   const record = source === "bulkhead-agent" ? jsonObject(message) : {};
   const { level, msg, time: _time, pid: _pid, hostname: _hostname, name: _name, ...fields } = record;
   if (typeof level !== "number" || typeof msg !== "string")

@@ -125,7 +125,7 @@ export class AgentHub {
         onReady: (session, hello) => this.#seats.arrive(session, hello),
         onFormer: (session, hello, machine) =>
           this.#run(hello.node, () => this.#former.greet(session, hello, machine)),
-        onFrame: (session, frame) => this.#frame(session, frame),
+        onFrame: (session, frame) => this.#frame(session, frame.masked(this.#options.namedSecrets)),
         onPulse: (session, pulse) => this.#pulse(session, pulse),
         onEnd: (session, node, reason) => this.#ended(session, node, reason),
       },
@@ -267,26 +267,13 @@ export class AgentHub {
   #pulse(session: LinkSession, pulse: UnparsedReport): boolean {
     const { node } = session;
     if (node === null || this.#seats.of(node) !== session) return false;
-    const read = (): StatusReport | null => this.#masked(node, pulse.read());
+    const read = (): StatusReport | null => pulse.read()?.masked(this.#options.namedSecrets) ?? null;
     this.#options.live.metricsOnly(node, { ...pulse, read });
     return true;
   }
 
-  /** `command` masks the literals in answers, because only it knows the verb. */
-  #withoutSecrets(node: string, frame: NodeFrame): NodeFrame {
-    return frame.type === "commandResult"
-      ? this.#options.namedSecrets.withoutNamed(node, frame)
-      : this.#masked(node, frame);
-  }
-
-  #masked<T>(node: string, report: T): T {
-    const { namedSecrets } = this.#options;
-    return namedSecrets.withoutLiterals(node, namedSecrets.withoutNamed(node, report));
-  }
-
-  #frame(session: LinkSession, received: NodeFrame): void {
+  #frame(session: LinkSession, frame: NodeFrame): void {
     const node = session.node;
-    const frame = node === null ? received : this.#withoutSecrets(node, received);
     if (this.#seats.takes(session, frame) || this.#former.takes(session, frame)) return;
     // Ignore late frames from a session that was replaced.
     if (node === null || this.#seats.of(node) !== session) return;

@@ -2,6 +2,7 @@
  * One agent connection. It authenticates the agent (challenge, hello, welcome) and then forwards validated frames. Any protocol
  * violation closes the link, and no input from an agent can cause an exception here.
  */
+
 import type { KeyObject } from "node:crypto";
 import type { Refusal } from "@bulkhead/core/fleet";
 import { closeCodes, type LinkConnection } from "@bulkhead/net";
@@ -21,6 +22,7 @@ import {
 } from "@bulkhead/protocol";
 import type { Clock } from "@bulkhead/runtime";
 import type { Failures } from "../../../base/failures.ts";
+import { Unmasked } from "../../secrets/unmasked.ts";
 import { ReportGate } from "./report-gate.ts";
 
 /** A legitimate agent answers the challenge immediately. */
@@ -38,7 +40,7 @@ export type NodeFrame = Exclude<ToController, { type: "hello" }>;
 export interface UnparsedReport {
   sentAt: number;
   /** Returns null and closes the link if the report is invalid. */
-  read(): StatusReport | null;
+  read(): Unmasked<StatusReport> | null;
 }
 
 /** A machine that is or was enrolled under a node name. */
@@ -60,7 +62,7 @@ interface SessionHandlers {
   onReady(session: LinkSession, hello: Hello): void;
   /** Called for an authenticated machine that was replaced or revoked. */
   onFormer(session: LinkSession, hello: Hello, machine: KnownMachine): void;
-  onFrame(session: LinkSession, frame: NodeFrame): void;
+  onFrame(session: LinkSession, frame: Unmasked<NodeFrame>): void;
   /** Called for a report in which only the metrics changed. Return false to have it parsed and forwarded normally. */
   onPulse(session: LinkSession, pulse: UnparsedReport): boolean;
   /** `node` is null if the link closed before authentication. */
@@ -153,7 +155,7 @@ export class LinkSession {
     if (!this.#isWithinRate()) return this.close("too many frames");
     this.#lastFrameMs = this.#options.clock.monotonicMs();
     const report = this.#node === null ? null : this.#gate.take(text, this.#lastFrameMs);
-    if (report && this.#passPulse(report.sentAt)) return;
+    if (report && this.#node !== null && this.#passPulse(this.#node, report.sentAt)) return;
     const frame = parseToController(report ? this.#gate.kept : text);
     if (!frame.ok) return this.close(frame.problem);
     if (frame.value.type === "hello") {
@@ -167,13 +169,13 @@ export class LinkSession {
     }
     if (this.#node === null) return this.close("no hello before the first frame");
     if (frame.value.type === "bundleResult") this.#gate.readNext();
-    this.#options.handlers.onFrame(this, frame.value);
+    this.#options.handlers.onFrame(this, new Unmasked(this.#node, frame.value));
   }
 
-  #passPulse(sentAt: number): boolean {
+  #passPulse(node: string, sentAt: number): boolean {
     const read = () => {
       const frame = parseToController(this.#gate.kept);
-      if (frame.ok && frame.value.type === "status") return frame.value.status;
+      if (frame.ok && frame.value.type === "status") return new Unmasked(node, frame.value.status);
       this.close(frame.ok ? "unexpected frame type" : frame.problem);
       return null;
     };
