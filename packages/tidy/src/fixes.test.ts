@@ -63,7 +63,7 @@ it.each([
 
 /** The code that writes the fixes of problems, services and risks. */
 const writesFixes = ({ name, text }: SourceFile): boolean =>
-  /^(packages\/core\/src\/(services|doctor|mscs\/(live|readiness))|apps\/controller\/src\/features\/status)\//.test(
+  /^(packages\/core\/src\/(services|doctor|problems\/texts|mscs\/(live|readiness))|apps\/controller\/src\/features\/status)\//.test(
     name,
   ) || /\b(createProblem|createRisk)\(/.test(text);
 

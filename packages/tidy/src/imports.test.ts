@@ -217,7 +217,7 @@ it("inside core, wlbs and mscs never meet, and only plan sees both", () => {
     audit: ["fleet"],
     people: ["fleet"],
     released: ["probes", "doctor", "fixes", "fleet", "mscs", "outside", "plan", "secrets", "wlbs"],
-    problems: ["fixes", "fleet"],
+    problems: ["fixes", "fleet", "format", "mscs", "people", "services"],
     incidents: ["audit", "fleet", "format", "mscs", "problems", "services", "wlbs"],
     contacts: ["fleet", "format", "incidents"],
     "fields.ts": ["wlbs", "mscs", "agent-features.ts", "node-units.ts"],

@@ -7,9 +7,9 @@ import {
   type ResourceView,
   resourceCondition,
   stuckNodes,
-  stuckText,
 } from "@bulkhead/api/conditions";
 import { sampleView } from "@bulkhead/core/mscs/testing/sample";
+import { stuckText } from "@bulkhead/core/problems";
 import { expect, test } from "vitest";
 import { nodeGroupsText } from "../mscs/nodes/node-text.ts";
 import { samplePairSnapshot } from "../mscs/testing/sample-pair.ts";

@@ -44,7 +44,7 @@ it("keeps the problems of a feature that can no longer list them", () => {
   const known = createProblem(
     "audit-log-altered",
     { kind: "audit", name: "audit" },
-    { key: "", message: "" },
+    { key: "", args: { why: "" } },
   );
   const feature = features.add({ problems: () => [known] });
   expect(features.problems()).toEqual([known]);

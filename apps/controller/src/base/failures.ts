@@ -81,8 +81,7 @@ export class Failures {
     // The error stays in the log, because its message can quote data that a viewer may not read.
     const problem = createProblem("internal-error", place, {
       key: `internal error: ${text}`,
-      message: `The controller failed to ${text}. Its other work continues.`,
-      fix: `Search the controller's log for "failed to ${text}", and report that error as a bug.`,
+      args: { task: text },
       since: known?.problem.since ?? clock.nowMs(),
     });
     this.#open.set(text, { problem, loggedMs: isLogged ? known.loggedMs : nowMs, untilMs: nowMs + lastsMs });

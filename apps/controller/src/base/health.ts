@@ -2,7 +2,7 @@
 import { statfsSync } from "node:fs";
 import { hostname } from "node:os";
 import { createProblem, type Problem } from "@bulkhead/core/problems";
-import type { DatabaseFault, Db } from "@bulkhead/db";
+import type { Db } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
 
 export interface HealthOptions {
@@ -13,28 +13,10 @@ export interface HealthOptions {
   clock: Clock;
 }
 
-interface Fault {
-  key: DatabaseFault["kind"] | "data-disk-full";
-  cause: string;
-  cure: string;
-}
-
 const freeBytesMin = 1024 * 1024;
 /** A restart of PostgreSQL or a quick failover is over before anyone is notified. */
 const graceMs = 2_000;
 const probeEveryMs = 2_000;
-
-const databaseProblems: Record<DatabaseFault["kind"], { cause: string; cure: string }> = {
-  unreachable: {
-    cause: "the database is unreachable",
-    cure: "Check that PostgreSQL is running and accepts connections from the controller.",
-  },
-  "read-only": {
-    cause: "the database is read-only",
-    cure: "Promote a standby, or make the primary writable again.",
-  },
-  "disk-full": { cause: "the database's disk is full", cure: "Free some space on that disk." },
-};
 
 export class Health {
   readonly #options: HealthOptions;
@@ -49,7 +31,7 @@ export class Health {
   /** The effect, the cause and the fix; null = healthy. */
   get message(): string | null {
     const problem = this.#fault();
-    return problem && `${textOf(problem)} ${problem.cure}`;
+    return problem && `${problem.message} ${problem.fix}`;
   }
 
   /** The same, but only if a request would just wait for the database and then fail. */
@@ -63,15 +45,7 @@ export class Health {
     const since = this.#failingSince ?? now;
     // The controller exits with its embedded database, so there is no time to wait.
     if (problem === null || (now - since < graceMs && whyStopped() === null)) return [];
-    const { key, cure: fix } = problem;
-    const code = key === "data-disk-full" ? key : (`database-${key}` as const);
-    return [
-      createProblem(
-        code,
-        { kind: "controller", name: hostname() },
-        { key, message: textOf(problem), fix, since },
-      ),
-    ];
+    return [{ ...problem, since }];
   }
 
   /** Call it every second. */
@@ -85,27 +59,22 @@ export class Health {
     });
   }
 
-  #fault(): Fault | null {
+  #fault(): Problem | null {
     const { db, dataDir, whyStopped } = this.#options;
     const stopped = whyStopped();
+    const place = { kind: "controller", name: hostname() } as const;
     if (stopped !== null)
-      return { key: "unreachable", cause: stopped, cure: "Fix the cause, then start the controller again." };
+      return createProblem("database-unreachable", place, {
+        key: "unreachable",
+        args: { whyStopped: stopped },
+      });
     const fault = db.fault();
-    if (fault !== null) {
-      const { cause, cure } = databaseProblems[fault.kind];
-      return { key: fault.kind, cause: fault.detail === "" ? cause : `${cause}: ${fault.detail}`, cure };
-    }
+    if (fault !== null)
+      return createProblem(`database-${fault.kind}`, place, { key: fault.kind, args: fault });
     if (!isFull(dataDir)) return null;
-    return {
-      key: "data-disk-full",
-      cause: `the disk of ${dataDir} is full`,
-      cure: "Free some space on that disk.",
-    };
+    return createProblem("data-disk-full", place, { key: "data-disk-full", args: { dataDir } });
   }
 }
-
-const textOf = ({ cause }: Fault): string =>
-  `Nodes keep serving, but the controller cannot save changes because ${cause}.`;
 
 function isFull(directory: string): boolean {
   try {

@@ -1,5 +1,4 @@
 /** Detects a pair that waits for an admin, because fencing has failed. */
-import { formatList } from "@bulkhead/core/fleet";
 import type { MscsCluster } from "./mscs.ts";
 
 /** A lost node whose groups cannot move because fencing has failed. */
@@ -26,9 +25,4 @@ export function stuckNodes({ view }: Pick<MscsCluster, "view">): StuckNode[] {
     const [last] = failed;
     return last ? [{ node: name, attempts: failed.length, lastAt: last.completed, groups }] : [];
   });
-}
-
-export function stuckText({ node, groups }: StuckNode): string {
-  const effect = groups.length > 0 ? `, so ${formatList(groups)} cannot start on the other node` : "";
-  return `${node} is lost and could not be fenced${effect}.`;
 }

@@ -1,8 +1,10 @@
 /** A disk that is filling up is a risk. One that is nearly full or has stalled is a problem. */
+
 import { type DiskUsage, type LowDisk, systemDirectories, usedPercentOf } from "../fleet/index.ts";
 import { bytes, count } from "../format/format.ts";
 import type { NodePolicy } from "../plan/index.ts";
 import { createProblem, type Place, type Problem } from "../problems/index.ts";
+import { lowDiskText } from "../problems/texts/nodes.ts";
 import { createRisk } from "./create.ts";
 import type { Risk } from "./risk.ts";
 
@@ -13,22 +15,6 @@ interface DiskOwner {
 }
 
 const fillingPercent = 80;
-
-function describe(
-  node: string | undefined,
-  { path, lacks, usedPercent, isFull }: LowDisk,
-): Pick<Risk, "message" | "fix"> {
-  const state =
-    lacks === "inodes"
-      ? `has used ${usedPercent} % of its inodes`
-      : isFull
-        ? "has no space left"
-        : `is ${usedPercent} % full`;
-  return {
-    message: `The disk of ${path} on ${node ?? "the controller"} ${state}.`,
-    fix: `Free some ${lacks}, or grow the file system. To see what uses it, run du -xhd2${lacks === "inodes" ? " --inodes" : ""} in that directory.`,
-  };
-}
 
 /** The system, the agent, a group or a database in its default place writes to this mount point. */
 function isInUse(mount: string, policy: NodePolicy | null): boolean {
@@ -55,7 +41,7 @@ export function diskProblem(
     // The controller has `data-disk-full`, and an unrelated disk may be full on purpose.
     severity: disk.isFull && node !== undefined && isInUse(disk.path, policy) ? "error" : "warn",
     subject: node === undefined ? null : { kind: "node", name: node },
-    ...describe(node, disk),
+    args: { ...disk, node },
   });
 }
 
@@ -68,8 +54,7 @@ export function stalledDiskProblem(
     key: `stalled disk ${node} ${path}`,
     severity: isInUse(path, policy) ? "error" : "warn",
     subject: { kind: "node", name: node },
-    message: `The disk of ${path} on ${node} does not complete writes.`,
-    fix: "Check its storage, and look for errors with journalctl -k. If a backup has left it frozen, run fsfreeze --unfreeze on it.",
+    args: { node, path },
   });
 }
 
@@ -90,7 +75,7 @@ export function diskRisks(
     return createRisk("disk-filling", place, {
       ...(node !== undefined && { node }),
       key: path,
-      ...describe(node, { path, lacks: inodes > space ? "inodes" : "space", usedPercent, isFull: false }),
+      ...lowDiskText({ node, path, lacks: inodes > space ? "inodes" : "space", usedPercent, isFull: false }),
       evidence: [`${free} are free.`],
     });
   });

@@ -3,31 +3,10 @@ import { createProblem, type Place, type Problem } from "../problems/index.ts";
 
 const dayMs = 86_400_000;
 
-const kinds = {
-  witness: {
-    leadDays: 180,
-    what: (name: string) => `The certificate with which ${name} and its witness authenticate`,
-    fix: "Apply the fleet file again as a fleet-wide admin, while both nodes are up. No group restarts.",
-  },
-  authority: {
-    leadDays: 180,
-    what: () => "The controller's own certificate authority",
-    fix: 'Renew it on the controller and on every node: see "Renew the authority" in the guide to the controller.',
-  },
-  certificate: {
-    leadDays: 21,
-    what: () => "The controller's certificate",
-    fix: "Replace its file. The controller reloads it within a minute.",
-  },
-  token: {
-    leadDays: 14,
-    what: (name: string) => `The API token ${JSON.stringify(name)}`,
-    fix: "Give its script a new token, and then revoke this one.",
-  },
-};
+const leadDays = { witness: 180, authority: 180, certificate: 21, token: 14 };
 
 export interface Credential {
-  kind: keyof typeof kinds;
+  kind: keyof typeof leadDays;
   /** Unique within its kind and place. */
   id: string;
   name: string;
@@ -40,15 +19,12 @@ export interface Credential {
 /** A short-lived credential is renewed by a program, which gets three quarters of its lifetime for that. */
 export function expiryProblems(credentials: readonly Credential[], now: number): Problem[] {
   return credentials.flatMap(({ kind, id, name, place, issuedAt, expiresAt }) => {
-    const { leadDays, what, fix } = kinds[kind];
-    const since = expiresAt - Math.min(leadDays * dayMs, (expiresAt - (issuedAt ?? 0)) / 4);
+    const since = expiresAt - Math.min(leadDays[kind] * dayMs, (expiresAt - (issuedAt ?? 0)) / 4);
     if (now < since) return [];
-    const day = new Date(expiresAt).toISOString().slice(0, 10);
     return createProblem("credential-expiring", place, {
       key: `expiry ${kind} ${id}`,
       severity: now < expiresAt ? "warn" : "error",
-      message: `${what(name)} ${now < expiresAt ? "expires" : "expired"} on ${day}.`,
-      fix,
+      args: { kind, name, expiresAt, isExpired: now >= expiresAt },
       since,
     });
   });

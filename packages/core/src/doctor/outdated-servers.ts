@@ -1,15 +1,16 @@
 /** The problems of servers that still run a program or library that has been replaced. */
-import { type Fix, fixWith } from "../fixes/fix.ts";
-import { formatList, groupBy } from "../fleet/index.ts";
+
+import { groupBy } from "../fleet/index.ts";
 import { groupServers, type MscsPolicy, serverOf } from "../mscs/index.ts";
 import type { NodePolicy } from "../plan/index.ts";
 import { isInUnit, type OutdatedServer, probedPorts, probesOf } from "../probes/index.ts";
 import { createProblem, type Place, type Problem } from "../problems/index.ts";
+import { type OldServer } from "../problems/texts/nodes.ts";
 import { hasPort, type PortRule, type WlbsPolicy } from "../wlbs/index.ts";
 
-interface Outdated extends Fix {
+interface Outdated {
   key: string;
-  title: string;
+  server: OldServer;
   processes: readonly OutdatedServer[];
 }
 
@@ -21,17 +22,15 @@ export function outdatedServerProblems(
   if (found.length === 0) return [];
   const servers =
     policy?.service === "wlbs"
-      ? ofHost(policy.wlbs, node, found)
+      ? ofHost(policy.wlbs, found)
       : policy?.service === "mscs"
         ? ofPair(policy.mscs, found)
         : [];
-  return servers.map(({ key, title, processes, ...fix }) =>
+  return servers.map(({ key, server, processes }) =>
     createProblem("server-outdated", place, {
       key: `old code ${node} ${key}`,
       subject: { kind: "node", name: node },
-      message: `${title} runs old code on ${node}: its program or a library was replaced after it started.`,
-      evidence: [...new Set(processes.map(({ program, file }) => `${program} uses the old ${file}`))],
-      ...fix,
+      args: { node, server, files: processes },
     }),
   );
 }
@@ -40,9 +39,7 @@ export function failedScanProblem({ place, node }: { place: Place; node: string 
   return createProblem("server-outdated", place, {
     key: `old code ${node}`,
     subject: { kind: "node", name: node },
-    message: `Servers on ${node} may run old code: its agent cannot check that.`,
-    evidence: [error],
-    fix: `Check that "systemd-run --wait true" works on ${node}.`,
+    args: { node, error },
   });
 }
 
@@ -57,16 +54,15 @@ function serves(running: OutdatedServer, rule: PortRule): boolean {
   );
 }
 
-function ofHost({ cluster, rules }: WlbsPolicy, node: string, found: readonly OutdatedServer[]): Outdated[] {
+function ofHost({ cluster, rules }: WlbsPolicy, found: readonly OutdatedServer[]): Outdated[] {
   const others = found.filter(({ unit }) => unit !== "bulkhead-agent.service");
   return [...groupBy(others, ({ unit, program }) => (unit?.endsWith(".service") ? unit : program))].flatMap(
     ([key, processes]) => {
       const served = rules.filter(
         (rule) => rule.mode !== "disabled" && processes.some((running) => serves(running, rule)),
       );
-      const title = `${key}, the server of ${formatList(served.map(({ name }) => `${cluster}/${name}`))},`;
-      const fix = `Restart it. To move its clients away first, drain ${node}.`;
-      return served.length === 0 ? [] : [{ key, title, processes, fix }];
+      const server = { unit: key, services: served.map(({ name }) => `${cluster}/${name}`) };
+      return served.length === 0 ? [] : [{ key, server, processes }];
     },
   );
 }
@@ -76,7 +72,6 @@ function ofPair(policy: MscsPolicy, found: readonly OutdatedServer[]): Outdated[
   return [...groupBy(found, (running) => serverOf(running, servers))].flatMap(([server, processes]) => {
     if (!server) return [];
     const [group, resource] = [server.group.name, server.resource.name];
-    const fix = fixWith`When a short interruption is acceptable, ${{ kind: "resource", verb: "restart", cluster: policy.cluster, group, resource }}.`;
-    return [{ key: server.id, title: `${group}/${resource}`, processes, ...fix }];
+    return [{ key: server.id, server: { cluster: policy.cluster, group, resource }, processes }];
   });
 }

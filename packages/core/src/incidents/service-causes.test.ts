@@ -34,7 +34,7 @@ const roots = (problems: Problem[]): string[] =>
 it("follows an outage across the wall to the full disk of the database's owner", () => {
   const outages = [stateOf(http, "service-dependency"), stateOf(sql, "service-down")];
   const disk = (node: string) =>
-    createProblem(
+    createProblem<ProblemCode>(
       "disk-nearly-full",
       { kind: "mscs", name: "data" },
       { key: "disk", message: "", severity: "error", nodes: [node] },
@@ -47,7 +47,7 @@ it("follows an outage across the wall to the full disk of the database's owner",
 
 it("joins only the problems that one restart repairs", () => {
   const failing = (key: string, unit: string, host: string) =>
-    createProblem(
+    createProblem<ProblemCode>(
       "probe-fails",
       { kind: "wlbs", name: "web" },
       { key, message: "", ...unitFix("web", unit, [host]) },

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import type { AuditEvent } from "../audit/index.ts";
 import type { FailoverRecord } from "../mscs/index.ts";
-import { createProblem } from "../problems/index.ts";
+import { createProblem, type ProblemCode } from "../problems/index.ts";
 import {
   eventText,
   type Incident,
@@ -136,7 +136,11 @@ it("credits Bulkhead only with what no user did, and lists what is left", () => 
   });
   const events = [event("deployment.apply", "b", { detail: { rollbackOf: "5e2b004b-0000" } })];
   const problems = [
-    createProblem("node-paused", place, { key: "p", message: "db-2 is paused.", fix: "Resume it." }),
+    createProblem<ProblemCode>("node-paused", place, {
+      key: "p",
+      message: "db-2 is paused.",
+      fix: "Resume it.",
+    }),
   ];
   expect(described(over, { events, problems })).toMatchObject({
     actions: "Started a rollback of deployment 5e2b004b.",

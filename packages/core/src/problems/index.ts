@@ -7,3 +7,5 @@ export * from "./host-failures.ts";
 export * from "./problem.ts";
 export * from "./registry.ts";
 export * from "./root-causes.ts";
+export * from "./texts/controller.ts";
+export * from "./texts/pairs.ts";

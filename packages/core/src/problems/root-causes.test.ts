@@ -1,13 +1,14 @@
 import { expect, it } from "vitest";
-import { createProblem, type ProblemDetails } from "./create.ts";
+import { createProblem } from "./create.ts";
+import { type Problem } from "./problem.ts";
 import type { ProblemCode } from "./registry.ts";
 import { byRootCause, withRootCauses } from "./root-causes.ts";
 
-const problem = (code: ProblemCode, details: Partial<ProblemDetails>, name = "data") =>
+const problem = (code: ProblemCode, details: Partial<Problem>, name = "data") =>
   createProblem(code, { kind: "mscs", name }, { key: code, message: "", ...details });
 
 const standby = problem("standby-not-ready", { concerns: "db-2" });
-const disk = (details: Partial<ProblemDetails>, name?: string) =>
+const disk = (details: Partial<Problem>, name?: string) =>
   problem("disk-nearly-full", { nodes: ["db-2"], severity: "error", ...details }, name);
 
 it("lists a replica that is not ready under its full disk, in the replica's position", () => {

@@ -5,7 +5,7 @@
 import { createPublicKey, type KeyObject, sign } from "node:crypto";
 import type { Actor, AuditIntegrity } from "@bulkhead/api";
 import { type Checkpoint, checkCheckpoint, checkpointText, signedText } from "@bulkhead/core/audit";
-import { createProblem, fixWith, type Problem } from "@bulkhead/core/problems";
+import { alteredLogFix, createProblem, type Problem } from "@bulkhead/core/problems";
 import type { Db } from "@bulkhead/db";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import { type AuditEntry, eventBy, systemEvent } from "../../base/audit-events.ts";
@@ -16,8 +16,7 @@ import { type CheckpointState, readCheckpointState } from "./checkpoint-file.ts"
 /** A look costs two rows, a checkpoint adds an event that people have to read past, and the whole chain may take minutes. */
 const everyMs = { look: 5_000, sign: 15 * 60_000, wholeChain: 24 * 3_600_000 };
 
-const { fix: cure, repair } =
-  fixWith`Unless a backup was restored, find out who has changed the database. Then ${{ kind: "acceptAuditLog" }}.`;
+const { fix: cure } = alteredLogFix();
 
 export interface LogGuardOptions {
   db: Pick<Db, "audit">;
@@ -51,8 +50,8 @@ export class LogGuard {
 
   get problems(): Problem[] {
     if (!this.#fault) return [];
-    const { since, why, cure: fix } = this.#fault;
-    const details = { key: "not-intact", message: `The audit log is not intact. ${why}`, fix, repair, since };
+    const { since, why } = this.#fault;
+    const details = { key: "not-intact", args: { why }, since };
     return [createProblem("audit-log-altered", { kind: "audit", name: "audit" }, details)];
   }
 

@@ -4,7 +4,6 @@ import { hostname } from "node:os";
 import { jobPermissions } from "@bulkhead/api/conditions";
 import { createProblem, type Problem } from "@bulkhead/core/problems";
 import type { Base, Feature } from "../../base/feature.ts";
-import { heldFix } from "./job-kind.ts";
 import { JobRunner } from "./job-runner.ts";
 import { detectRestore } from "./restores.ts";
 import { jobsService } from "./service.ts";
@@ -35,8 +34,7 @@ function heldProblems(runner: JobRunner): Problem[] {
       { kind: "controller", name: hostname() },
       {
         key: `job ${id}`,
-        message: `The job "${title}" by ${by} is held, because it was restored from a backup.`,
-        ...heldFix(id, jobPermissions[kind]),
+        args: { id, title, by, needs: jobPermissions[kind] },
         since: runner.restoredAt,
       },
     ),

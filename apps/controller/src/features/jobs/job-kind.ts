@@ -4,8 +4,7 @@ import { randomUUID } from "node:crypto";
 import type { JobView } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
 import type { Refusal } from "@bulkhead/core/fleet";
-import type { Permission } from "@bulkhead/core/people";
-import { type Fix, type FixAction, fixWith } from "@bulkhead/core/problems";
+import { type FixAction, heldFix } from "@bulkhead/core/problems";
 import type { JobRow, JobStepRow, Tx } from "@bulkhead/db";
 
 export type FinalState = Exclude<JobRow["state"], "running">;
@@ -137,11 +136,6 @@ export const hasFailed = ({ state }: JobStepRow): boolean => state === "failed" 
 export function jobLabel({ kind, id, by, isHeld }: LockHolder): string {
   const held = isHeld ? ", which is held after a restore (see bulkhead jobs)" : "";
   return `${kind.replace("-", " ")} ${id.slice(0, 8)} by ${by}${held}`;
-}
-
-export function heldFix(id: string, needs: Permission = "operate"): Fix & { fix: string } {
-  const job = { kind: "job", job: id, needs } as const;
-  return fixWith`If it is still wanted, ${{ ...job, verb: "resume" }}. Otherwise ${{ ...job, verb: "cancel" }}.`;
 }
 
 export function heldText(id: string): string {

@@ -5,7 +5,7 @@
 
 import type { Actor, KeyRotation } from "@bulkhead/api";
 import { formatList, type Refusal } from "@bulkhead/core/fleet";
-import { asCure } from "@bulkhead/core/problems";
+import { asCure, heldFix } from "@bulkhead/core/problems";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
 import { eventBy, refusalDetail, systemEvent } from "../../base/audit-events.ts";
@@ -14,7 +14,6 @@ import {
   type Conclusion,
   type FinalState,
   hasFailed,
-  heldFix,
   isUnfinished,
   type Job,
   type JobKind,

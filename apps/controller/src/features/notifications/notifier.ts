@@ -25,7 +25,7 @@ import {
   withMessageAt,
 } from "@bulkhead/core/contacts";
 import type { Incident } from "@bulkhead/core/incidents";
-import { createProblem, fixWith, type Problem } from "@bulkhead/core/problems";
+import { createProblem, type Problem } from "@bulkhead/core/problems";
 import type { Db, NoticeRow } from "@bulkhead/db";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import { Mutex } from "../../base/mutex.ts";
@@ -96,12 +96,7 @@ export class Notifier {
       return createProblem(
         "contact-failing",
         { kind: "controller", name: hostname() },
-        {
-          key: `contact ${name}`,
-          message: `Notifications are not reaching ${name}: ${failing.why}.`,
-          ...fixWith`Repair the receiver or correct the contact point, then ${{ kind: "testContact", contact: name }}.`,
-          since: failing.since,
-        },
+        { key: `contact ${name}`, args: { contact: name, why: failing.why }, since: failing.since },
       );
     });
   }

@@ -29,7 +29,11 @@ function lostHosts(names: readonly string[], since: number): PlacedAlert[] {
     const nodes = Array.from({ length: 32 }, (_, index) => `${name}-${index + 1}`);
     const place = { kind: "wlbs" as const, name, nodes };
     return nodes.slice(16).map((node) => ({
-      ...createProblem("host-lost", place, { key: `silence ${node}`, message: `${node} is lost.`, since }),
+      ...createProblem("host-lost", place, {
+        key: `silence ${node}`,
+        args: { node, isOnline: false },
+        since,
+      }),
       place,
       severity: "warn" as const,
     }));

@@ -1,6 +1,6 @@
 /** The problems of patch runs and drills: a halt, and maintenance that has outlasted its end time. */
 import { zonedTime } from "@bulkhead/core/patching";
-import { createProblem, fixWith, type Place, type Problem } from "@bulkhead/core/problems";
+import { createProblem, type Place, type Problem } from "@bulkhead/core/problems";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
 import type { Base } from "../../base/feature.ts";
 import { hasFailed } from "../jobs/job-kind.ts";
@@ -10,11 +10,6 @@ import { dataOf, inputOf, runKinds } from "./stored-run.ts";
 /** A halt that leaves no machine out of service has no state to watch, so it is shown for this long. */
 const shownMs = 3_600_000;
 const recentJobs = 50;
-const haltTexts: Partial<Record<JobRow["kind"], string>> = {
-  maintenance: "Maintenance halted",
-  drill: "The drill failed",
-};
-
 type Options = LiveStateOptions & Pick<Base, "db" | "feed" | "log">;
 
 export class Halts {
@@ -58,8 +53,12 @@ export class Halts {
     const halts = [...this.#open.values()].map(({ row, step }) =>
       createProblem(row.kind === "drill" ? "drill-failed" : "patch-halted", placeOf(step), {
         ...about(step, "patch"),
-        message: `${haltTexts[row.kind] ?? "The patch run halted"} at ${step.name}. ${step.message}`,
-        ...fixWith`For details and the way forward, ${{ kind: "show", what: "job", name: row.id }}.`,
+        args: {
+          node: step.name,
+          job: row.id,
+          isMaintenance: row.kind === "maintenance",
+          stepMessage: step.message,
+        },
         since: step.finishedAt ?? row.startedAt,
       }),
     );
@@ -68,8 +67,7 @@ export class Halts {
       .map(({ row, step }) =>
         createProblem("maintenance-overdue", placeOf(step), {
           ...about(step, "maintenance"),
-          message: `${step.name} is still in maintenance, which ${row.by} planned until ${zonedTime(inputOf(row).endAt, "UTC")}.`,
-          ...fixWith`When the work is done, ${{ kind: "finishMaintenance", node: step.name, job: row.id }}.`,
+          args: { node: step.name, job: row.id, by: row.by, until: zonedTime(inputOf(row).endAt, "UTC") },
           since: inputOf(row).endAt,
         }),
       );

@@ -1,9 +1,9 @@
-import { createProblem, type Problem, type ProblemDetails } from "@bulkhead/core/problems";
+import { createProblem, type Problem } from "@bulkhead/core/problems";
 import { expect, it } from "vitest";
 import { ProblemStarts } from "./problem-starts.ts";
 
 const data = { kind: "mscs", name: "data" } as const;
-const failed = (details: Partial<ProblemDetails> = {}): Problem =>
+const failed = (details: Partial<Problem> = {}): Problem =>
   createProblem("group-failed", data, { key: "sql", message: "It failed once.", ...details });
 
 function setUp() {

@@ -98,7 +98,6 @@ function certificateProblems(
 ): Problem[] {
   if (!certificate || cause === "certificate") return [];
   const { expiresAt, nodes } = certificate;
-  const date = new Date(expiresAt).toISOString().slice(0, 10);
   return [
     createProblem(
       "certificate-expiring",
@@ -107,8 +106,7 @@ function certificateProblems(
         key: `certificate ${name}`,
         subject: { kind: tier === "wlbs" ? "rule" : "group", name },
         nodes,
-        message: `The certificate of ${id} on ${formatList(nodes)} ${expiresAt < now ? "expired" : "expires"} on ${date}.`,
-        fix: "Renew it, and reload the server.",
+        args: { name: id, nodes, expiresAt, isExpired: expiresAt < now },
       },
     ),
   ];

@@ -41,11 +41,11 @@ const codesByRule: Readonly<Record<string, ProblemCode>> = {
 
 /** The problem for a violation that `findViolations` returned. */
 export function wallProblem(violation: Refusal): Problem {
-  const { rule, message, reason, cure: fix, objects } = violation;
+  const { rule, objects } = violation;
   const code = codesByRule[rule];
   if (code === undefined) throw new Error(`No problem code for rule ${rule}`);
   const nodes = objects.flatMap(({ kind, name }) => (kind === "node" ? [name] : []));
-  const details = { key: wallKey(violation), nodes, message: `${message}.`, fix, evidence: [reason] };
+  const details = { key: wallKey(violation), nodes, args: violation };
   return createProblem(code, { kind: "wall", name: "wall" }, details);
 }
 

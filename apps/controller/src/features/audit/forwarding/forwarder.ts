@@ -56,12 +56,7 @@ export class Forwarder {
       return createProblem(
         "audit-target-failing",
         { kind: "audit", name: "audit" },
-        {
-          key: `target ${url}`,
-          message: `Audit events are not reaching ${url}: ${failing.why}.`,
-          fix: "Repair the target, or change its settings with bulkhead audit send-to. It then receives the missed events.",
-          since: failing.since,
-        },
+        { key: `target ${url}`, args: { url, why: failing.why }, since: failing.since },
       );
     });
   }

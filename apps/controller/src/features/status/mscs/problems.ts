@@ -1,37 +1,29 @@
 /** The problems of a pair, worst first. */
-import { stuckNodes, stuckText } from "@bulkhead/api/conditions";
+import { stuckNodes } from "@bulkhead/api/conditions";
 import { withPeriod } from "@bulkhead/core/fleet";
-import { plural } from "@bulkhead/core/format";
 import {
   type ClusterView,
-  clockSkewFix,
-  clockSkewText,
   type Gap,
   gapText,
   isLagging,
-  lagText,
   type MscsPolicy,
   type NodeReadiness,
   needsFencing,
   peerOf,
-  pendingLinksFix,
   postgresProblems,
 } from "@bulkhead/core/mscs";
 import {
   createProblem,
-  type FixAction,
-  fixTo,
-  fixWith,
   type PairCode,
   type Problem,
-  type ProblemDetails,
+  type ProblemFacts,
+  type Wording,
   worstFirst,
 } from "@bulkhead/core/problems";
 import type { Service } from "@bulkhead/core/services";
 import type { LiveFleet } from "../../../base/reports/live-fleet.ts";
 import type { NodeReport, ReportedView } from "../../../base/reports/pair-reports.ts";
 import { wrongClocks } from "../../../base/reports/wrong-clocks.ts";
-import { connectionFix } from "../node-problems.ts";
 import { causeCodes } from "./causes.ts";
 import { differingCopies } from "./cib-copies.ts";
 import { nodeDownText } from "./node-down.ts";
@@ -48,19 +40,22 @@ export interface PairFacts {
 }
 
 /** A problem without its place and key. `topic` distinguishes problems that have the same code and no subject. */
-type Draft = Omit<ProblemDetails, "key"> & { code: PairCode; topic?: string };
+type Draft = ProblemFacts & { topic?: string } & {
+    [Code in PairCode]: { code: Code } & Wording<Code>;
+  }[PairCode];
 type Group = ClusterView["groups"][number];
 
 export function pairProblems(facts: PairFacts): Problem[] {
   const { cluster: name } = facts.policy;
   const byKey = new Map<string, Problem>();
   for (const { code, topic = "", ...details } of drafts(facts)) {
-    const { subject, message } = details;
+    const { subject } = details;
     const key = `${name} ${causeCodes[code]} ${subject ? `${subject.kind} ${subject.name}` : topic}`;
+    const problem = createProblem(code, { kind: "mscs", name }, { ...details, key });
     // Several resources of a group can have warnings, and several things can keep a node from starting a group.
     const first = byKey.get(key);
-    if (first) first.message += ` ${message}`;
-    else byKey.set(key, createProblem(code, { kind: "mscs", name }, { ...details, key }));
+    if (first) first.message += ` ${problem.message}`;
+    else byKey.set(key, problem);
   }
   return worstFirst([...byKey.values()]);
 }
@@ -69,17 +64,12 @@ export function pairProblems(facts: PairFacts): Problem[] {
 function drafts(facts: PairFacts): Draft[] {
   const { policy, live, best } = facts;
   const offline = offlineMembers(facts);
-  if (!best?.isFresh) {
-    const message = `The state of ${policy.cluster} is unknown: neither node has a current report.`;
-    const fix = "Check the agents on both nodes: systemctl status bulkhead-agent.";
-    return [{ code: "pair-not-reporting", message, fix, ...(best && { since: best.at }) }, ...offline];
-  }
+  const { cluster } = policy;
+  if (!best?.isFresh)
+    return [{ code: "pair-not-reporting", args: { cluster }, ...(best && { since: best.at }) }, ...offline];
   const { view, from } = best;
-  if (view.engineBlind !== null) {
-    const message = `Pacemaker is not responding on ${from}: ${withPeriod(view.engineBlind)}`;
-    const fix = `Check it on ${from}: systemctl status pacemaker corosync. Services may still be running there, so do not start them elsewhere.`;
-    return [{ code: "pacemaker-not-responding", message, fix }, ...offline];
-  }
+  if (view.engineBlind !== null)
+    return [{ code: "pacemaker-not-responding", args: { node: from, error: view.engineBlind } }, ...offline];
   return [
     ...quorumProblems(facts, best),
     ...viewProblems(facts, view),
@@ -99,45 +89,22 @@ function offlineMembers({ policy, live }: PairFacts): Draft[] {
   return members.flatMap(({ node: name }): Draft[] => {
     const entry = live.get(name);
     if (entry?.online) return [];
-    const message = `${name} is not reporting to the controller.`;
     const since = entry?.lastSeenAt ?? Number.POSITIVE_INFINITY;
-    return [
-      {
-        code: "member-not-reporting",
-        subject: { kind: "node", name },
-        message,
-        fix: connectionFix(name),
-        since,
-      },
-    ];
+    return [{ code: "member-not-reporting", subject: { kind: "node", name }, args: { node: name }, since }];
   });
 }
 
 function quorumProblems({ policy, live }: PairFacts, { view, from }: ReportedView): Draft[] {
   const peer = peerOf(policy, from) ?? "the other node";
-  const restore = `Restore ${peer} or the witness.`;
-  if (view.isQuorumForced === true) {
-    const message = `Quorum is forced on ${from}: an admin confirmed that ${peer} is powered off.`;
-    return [{ code: "quorum-forced", message, fix: restore }];
-  }
-  if (view.hasQuorum) return [];
-  const force = fixWith`${restore} Or, to force quorum, verify on site that ${peer} is powered off, and only then ${confirmOff(policy.cluster, peer)}.`;
-  const message = `${from} has no quorum, so no group can run there.`;
-  return [{ code: "no-quorum", message, ...(live.get(peer)?.online ? { fix: restore } : force) }];
-}
-
-function confirmOff(cluster: string, node: string): FixAction {
-  return { kind: "node", verb: "confirmOff", cluster, node };
+  const args = { cluster: policy.cluster, node: from, peer, isPeerOnline: live.get(peer)?.online === true };
+  if (view.isQuorumForced === true) return [{ code: "quorum-forced", args }];
+  return view.hasQuorum ? [] : [{ code: "no-quorum", args }];
 }
 
 function viewProblems({ policy }: PairFacts, view: ClusterView): Draft[] {
   const { cluster } = policy;
   const groups = view.groups.flatMap((group) => groupProblems(policy, group));
-  const maintenance: Draft = {
-    code: "pair-maintenance",
-    message: "The pair is in maintenance: failures go unnoticed and no group fails over.",
-    ...fixWith`When the work is done, ${{ kind: "pair", verb: "maintenanceOff", cluster }}.`,
-  };
+  const maintenance: Draft = { code: "pair-maintenance", args: { cluster } };
   return [
     ...view.nodes.flatMap((node) => nodeProblems(policy, node, view)),
     ...groups,
@@ -152,26 +119,13 @@ function nodeProblems(
   view: ClusterView,
 ): Draft[] {
   const subject = { kind: "node", name } as const;
-  if (state === "paused") {
-    const effect = pause === "keep" ? "keeps its groups but takes over no others" : "runs no groups";
-    const fix = fixTo("resume it", { kind: "node", verb: "resume", cluster: pair, node: name });
-    return [{ code: "node-paused", subject, message: `${name} is paused: it ${effect}.`, ...fix }];
-  }
+  const args = { cluster: pair, node: name };
+  if (state === "paused")
+    return [{ code: "node-paused", subject, args: { ...args, keepsGroups: pause === "keep" } }];
   if (state !== "unclean" || !needsFencing(groups)) return [];
   const stuck = stuckNodes({ view }).find(({ node }) => node === name);
-  if (stuck)
-    return [
-      {
-        code: "fence-failed",
-        subject,
-        message: stuckText(stuck),
-        ...fixWith`Repair its fence device. Or verify on site that ${name} is powered off, and only then ${confirmOff(pair, name)}.`,
-      },
-    ];
-  const message = `${name} is lost: it must be fenced before its groups can move.`;
-  // Pacemaker can take minutes to report that a dead device has failed.
-  const fix = fixWith`Pacemaker is trying that. If its fence device has lost power too, verify on site that ${name} is powered off, and only then ${confirmOff(pair, name)}.`;
-  return [{ code: "node-unclean", subject, message, ...fix }];
+  if (stuck) return [{ code: "fence-failed", subject, args: { ...args, groups: stuck.groups } }];
+  return [{ code: "node-unclean", subject, args }];
 }
 
 /** The state of a group in the fleet file is reported for its service. */
@@ -181,9 +135,7 @@ function groupProblems(policy: MscsPolicy, { name, state, resources, isOrderedOf
     return resources.flatMap((resource) => resourceProblems(policy.cluster, name, resource));
   const isManaged = policy.groups.some((group) => group.name === name);
   if (isManaged || isOrderedOffline || state === "pending") return [];
-  const message = `Group ${name} is not in the fleet file, and its state is ${state}.`;
-  const fix = `Check its resources with bulkhead mscs groups ${policy.cluster}.`;
-  return [{ code: "group-not-online", subject, message, fix }];
+  return [{ code: "group-not-online", subject, args: { cluster: policy.cluster, group: name, state } }];
 }
 
 /** A replica that cannot take over is reported as a gap in the pair's protection. */
@@ -194,24 +146,21 @@ function resourceProblems(
 ): Draft[] {
   const subject = { kind: "group", name: group } as const;
   const warnings = [
-    ...(warning === undefined ? [] : [`${group}/${name}: ${warning}`]),
+    ...(warning === undefined ? [] : [{ text: warning }]),
     ...instances.flatMap(({ node, needs, note, canBePromoted }) =>
-      [canBePromoted === false ? undefined : needs, note].flatMap((text) =>
-        text ? `${group}/${name} on ${node}: ${text}` : [],
-      ),
+      [canBePromoted === false ? undefined : needs, note].flatMap((text) => (text ? { node, text } : [])),
     ),
   ];
   const lagging = instances.filter((item) => item.replication === "synchronous" && isLagging(item));
-  const fix = `Check ${name} itself. Pacemaker keeps it running.`;
+  const args = { cluster: pair, group, resource: name };
   return [
-    ...warnings.map((text): Draft => ({ code: "resource-warning", subject, message: withPeriod(text), fix })),
+    ...warnings.map((one): Draft => ({ code: "resource-warning", subject, args: { ...args, ...one } })),
     ...lagging.map(
-      (item): Draft => ({
+      (replica): Draft => ({
         code: "replica-lagging",
-        concerns: item.node,
+        concerns: replica.node,
         subject,
-        message: `A failover of ${pair}/${group} would take longer: the replica of ${name} on ${item.node} is ${lagText(item)} behind.`,
-        fix: `Check the load and the disk of ${item.node}.`,
+        args: { ...args, replica },
       }),
     ),
   ];
@@ -248,10 +197,7 @@ function protectionProblems(gap: Gap, { services }: PairFacts, best: ReportedVie
 
 function networkProblems({ name, state }: ClusterView["networks"][number]): Draft[] {
   if (state !== "down" && state !== "partitioned") return [];
-  const message =
-    state === "down" ? `Network ${name} is down.` : `The nodes cannot reach each other on network ${name}.`;
-  const fix = `Check the cables, NICs and switches of network ${name}.`;
-  return [{ code: "network-down", subject: { kind: "network", name }, message, fix }];
+  return [{ code: "network-down", subject: { kind: "network", name }, args: { name, state } }];
 }
 
 function linkProblems({ policy, live }: PairFacts): Draft[] {
@@ -259,27 +205,18 @@ function linkProblems({ policy, live }: PairFacts): Draft[] {
     const entry = live.get(node);
     return (entry?.online && entry.status?.service === "mscs" && entry.status.mscs.pendingLinks) || [];
   });
-  return text === undefined
-    ? []
-    : [{ code: "links-pending", message: withPeriod(text), fix: pendingLinksFix }];
+  return text === undefined ? [] : [{ code: "links-pending", args: { text } }];
 }
 
-function clockProblem({ node: name, aheadMs }: { node: string; aheadMs: number }): Draft {
-  const message = `The clock of ${name} is ${clockSkewText(aheadMs)} the controller's, so its history and failback windows use the wrong time.`;
-  return { code: "clock-wrong", subject: { kind: "node", name }, message, fix: clockSkewFix };
+function clockProblem(args: { node: string; aheadMs: number }): Draft {
+  return { code: "clock-wrong", subject: { kind: "node", name: args.node }, args };
 }
 
 function copyProblems({ nodes, live }: PairFacts): Draft[] {
   const copies = differingCopies(nodes, live);
-  if (!copies) return [];
-  const message = `A change may not be in effect, or may take effect at the next failover: ${copies.newer} has a newer configuration of Pacemaker than ${copies.older}.`;
-  const fix = `Compare cibadmin --query on both nodes. If the newer one is right, run this on ${copies.newer}: cibadmin --query | cibadmin --replace --xml-pipe`;
-  return [{ code: "cib-copies-differ", topic: "copies", message, fix }];
+  return copies ? [{ code: "cib-copies-differ", topic: "copies", args: copies }] : [];
 }
 
 function driftProblems({ policy: { cluster }, drift }: PairFacts): Draft[] {
-  if (drift.length === 0) return [];
-  const message = `Pacemaker's configuration has manual changes to ${plural(drift.length, "object")}.`;
-  const fix = fixWith`${{ kind: "show", what: "drift", name: cluster }}. Then copy them to the fleet file, or if they are not wanted, ${{ kind: "pair", verb: "revert", cluster }}.`;
-  return [{ code: "config-drift", message, ...fix }];
+  return drift.length === 0 ? [] : [{ code: "config-drift", args: { cluster, count: drift.length } }];
 }
