@@ -38,14 +38,14 @@ const readingOthers = [
   "packages/spec/src/syntax-errors.ts",
 ];
 
-it("no code matches on a message", () => {
-  const found = sourceFiles()
+const filesWith = (find: (text: string) => string[]): string[] =>
+  sourceFiles()
     .filter(({ name }) => /^(packages|apps|agents)\//.test(name) && !isTest(name))
     .filter(({ name }) => !/^(packages\/(core\/src\/released|testkit)|apps\/lab)\//.test(name))
-    .filter(({ text }) => matchesIn(text).length > 0)
+    .filter(({ text }) => find(text).length > 0)
     .map(({ name }) => name);
-  expect(found).toEqual(readingOthers);
-});
+
+it("no code matches on a message", () => expect(filesWith(matchesIn)).toEqual(readingOthers));
 
 it.each([
   ['if (problem.message.includes("is down")) stop();', 1],
@@ -55,3 +55,63 @@ it.each([
   ['verdict.reason === "replayed"', 0],
   ['error.message.includes("btree_gist")', 0],
 ])("counts the matches in %s", (line, count) => expect(matchesIn(line)).toHaveLength(count));
+
+/** Unlike `cause` and `reason`, these never hold a code. */
+const prose = String.raw`\b(?:message|cure|fix|why|warning|sentence)\b`;
+
+const handling = new RegExp(
+  [
+    String.raw`${prose} [!=]== [\w?.]*${prose}|\.text [!=]== text\b`,
+    String.raw`\.(?:has|get|includes|indexOf|lastIndexOf)\([\w?.]*${prose}\)`,
+    String.raw`JSON\.stringify\(\[[^\]]*${prose}`,
+    String.raw`\}\.?\`\.includes\(`,
+    String.raw`${prose}\??\.(?:replace|replaceAll|split)\(`,
+  ].join("|"),
+);
+
+/** Dropping a final period and handling line breaks work with any wording. */
+const handledIn = (text: string): string[] =>
+  text
+    .split("\n")
+    .filter((line) => handling.test(line.replaceAll(/\??\.\w+\((?:\/\\\.\$\/|"\\n")[^)]*\)/g, "")));
+
+const exceptions = {
+  "shows or records the same words only once": [
+    "agents/mscs/src/inspector/prerequisites/catalog.ts",
+    "agents/mscs/src/operations/operation-store.ts",
+    "agents/node/src/pools/pool-session.ts",
+    "apps/cli/src/commands/mscs/control.ts",
+    "apps/cli/src/commands/mscs/format.ts",
+    "apps/cli/src/commands/patch/follow.ts",
+    "apps/cli/src/commands/status.ts",
+    "apps/controller/src/features/deployments/service-watch.ts",
+    "apps/controller/src/features/status/wlbs/findings.ts",
+    "packages/runtime/src/health.ts",
+  ],
+  "adds an age, or removes Markdown": [
+    "apps/controller/src/features/status/summary.ts",
+    "packages/core/src/doctor/sources.ts",
+  ],
+  "cleans another program's text": [
+    "apps/controller/src/features/nodes/log-lines.ts",
+    "apps/controller/src/features/nodes/survey.ts",
+    "apps/controller/src/features/services/unit-logs.ts",
+    "packages/pacemaker/src/live/failure-log.ts",
+    "packages/spec/src/document/fleet-document.ts",
+  ],
+  "compares two issues of zod, whose custom checks share one code": ["packages/spec/src/deployed-values.ts"],
+  "compares serialized data": ["packages/core/src/mscs/history/history.ts"],
+};
+
+it("no other code compares, looks up or edits a message", () =>
+  expect(filesWith(handledIn).sort()).toEqual(Object.values(exceptions).flat().sort()));
+
+it.each([
+  ["JSON.stringify([rule, objects, message])", 1],
+  ["deployed.has(conflict.message)", 1],
+  ["known.some((item) => item.text === text)", 1],
+  [String.raw`message.replace(/\.$/, "").split(". ")`, 1],
+  ["message.replace(new RegExp(mention), label)", 1],
+  [String.raw`fix?.replace(/\.$/, "")`, 0],
+  ["plannedCauses.includes(cause)", 0],
+])("counts the comparisons and edits in %s", (line, count) => expect(handledIn(line)).toHaveLength(count));

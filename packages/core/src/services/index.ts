@@ -6,7 +6,6 @@
 export { groupIdentity, judgeGroup, type PairEvidence } from "./group.ts";
 export { findingTexts, type HostEvidence, judgeChange, judgeHost } from "./host.ts";
 export { failedMoves, isUndone, movesGroups, type Placement, placementsOf, undoText } from "./moves.ts";
-export { linkFix } from "./nodes.ts";
 export {
   coverageText,
   failsFromOutside,
