@@ -14,7 +14,7 @@ export {
 } from "./controller-identity.ts";
 export { type CopiedRows, readCopy, restoredSetting, writeCopy } from "./copy.ts";
 export * from "./errors.ts";
-export { type DatabaseFault, faultOf } from "./faults.ts";
+export { faultOf } from "./faults.ts";
 export { GroupCommit } from "./group-commit.ts";
 export { migrate, refuseNewer } from "./migrate.ts";
 export { type Db, openDatabase, type Tx, warmUpQueries } from "./open.ts";

@@ -76,9 +76,9 @@ export class ReportShortener {
 export function readShortReport(text: string): ShortReport | null {
   if (!text.startsWith('{"type":"changes"')) return null;
   try {
-    const { at, positions, values } = JSON.parse(text);
-    if (!Number.isSafeInteger(at) || at < 0 || !Array.isArray(positions) || !Array.isArray(values))
-      return null;
+    const { at, positions, values } = JSON.parse(text) as Record<string, unknown>;
+    if (typeof at !== "number" || !Number.isSafeInteger(at) || at < 0) return null;
+    if (!Array.isArray(positions) || !Array.isArray(values)) return null;
     return { sentAt: at, expand: (full) => withChanges(full, positions, values) };
   } catch {
     return null;
@@ -89,7 +89,7 @@ function withChanges(full: string, positions: readonly unknown[], values: readon
   let [position, next] = [0, 0];
   const changed = (value: Value): unknown => (positions[next] === position++ ? values[next++] : value);
   try {
-    return JSON.stringify(replaceValues(JSON.parse(full), changed));
+    return JSON.stringify(replaceValues(JSON.parse(full) as object, changed));
   } catch {
     // Malformed or nested too deeply. The caller's validation refuses an empty report.
     return "";

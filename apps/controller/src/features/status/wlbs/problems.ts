@@ -25,7 +25,7 @@ type Create = <Code extends HostCode>(
 ) => Problem;
 
 function creatorFor({ name }: Cluster, node: string): Create {
-  return (code, topic, details) =>
+  return (code: HostCode, topic: string, details: ProblemFacts & Wording<HostCode>) =>
     createProblem(
       code,
       { kind: "wlbs", name },
