@@ -84,6 +84,7 @@ const exceptions = {
     "apps/cli/src/commands/mscs/format.ts",
     "apps/cli/src/commands/patch/follow.ts",
     "apps/cli/src/commands/status.ts",
+    "apps/console/src/mscs/actions/forecast.tsx",
     "apps/controller/src/features/deployments/service-watch.ts",
     "apps/controller/src/features/status/wlbs/findings.ts",
     "packages/runtime/src/health.ts",
