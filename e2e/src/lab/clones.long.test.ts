@@ -144,9 +144,9 @@ describe.skipIf(!tiers.includes("back"))("groups with clones", { timeout: 400_00
       .poll(gaps, patiently)
       .toContain(`the replica of store on ${standby} is not known to be up to date`);
     expect(await problems()).toContain("standby-not-ready");
-    expect(await refusal("move", "data:ledger")).toContain(`${standby} cannot take over ledger now`);
+    expect(await refusal("move", "data:ledger")).toContain(`${standby} cannot take over data/ledger now`);
     expect(await refusal("pause", `data:${owner}`, "--drain", "--yes")).toContain(
-      "only working copy of ledger",
+      "only working copy of data/ledger",
     );
     expect(await roles()).toEqual(rolesWith(owner));
     await sh(standby, "attrd_updater -n master-ledger.store -U 5");
@@ -209,7 +209,7 @@ describe.skipIf(!tiers.includes("back"))("groups with clones", { timeout: 400_00
         });
       await expect
         .poll(gaps, patiently)
-        .toContain(`${owner} cannot take over ledger: ${owner} reaches no gateway`);
+        .toContain(`${owner} cannot take over data/ledger: ${owner} reaches no gateway`);
     } finally {
       await sh(owner, "nft delete table ip no_ping");
     }

@@ -16,7 +16,7 @@ import {
   servicePath,
   wlbsViewPath,
 } from "../paths.ts";
-import { fixBlockedBy, fixLabel } from "./fix-commands.ts";
+import { fixBlockedBy } from "./fix-commands.ts";
 
 export default function FixButtons({ actions }: { actions: readonly FixAction[] }) {
   const fleet = useFleet();
@@ -28,7 +28,7 @@ export default function FixButtons({ actions }: { actions: readonly FixAction[] 
         const href = pathOf(action);
         return href ? (
           <ActionLink key={command} needs={needs} size="sm" href={href}>
-            {fixLabel(action)}
+            {describeAction(action).label}
           </ActionLink>
         ) : (
           <ActionButton
@@ -41,7 +41,7 @@ export default function FixButtons({ actions }: { actions: readonly FixAction[] 
             blockedBy={fleet && fixBlockedBy(action, fleet)}
             onClick={() => open(action)}
           >
-            {fixLabel(action)}
+            {describeAction(action).label}
           </ActionButton>
         );
       })}

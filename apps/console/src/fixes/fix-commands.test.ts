@@ -6,7 +6,7 @@ import { samplePairSnapshot } from "../mscs/testing/sample-pair.ts";
 import { mscsCommandLine, wlbsCommandLine } from "../states/cli.ts";
 import { sampleFleet, sampleProblem } from "../states/testing/sample-fleet.ts";
 import { sampleCluster, sampleHost } from "../wlbs/testing/sample-cluster.ts";
-import { fixBlockedBy, fixCommand, fixLabel, isOffered } from "./fix-commands.ts";
+import { fixBlockedBy, fixCommand, isOffered } from "./fix-commands.ts";
 
 const start = { kind: "host", verb: "start", cluster: "web", host: "web-2" } as const;
 const web = (state: "stopped" | "suspended") => [sampleCluster([sampleHost(1), sampleHost(2, { state })])];
@@ -92,5 +92,5 @@ test.each<FixAction>([
   const { command } = describeAction(action);
   expect(line).toContain(command);
   // A dialog's title can add the kind of its target, and the node that a group moves to.
-  expect(sent?.action.title.replace("host ", "")).toContain(fixLabel(action));
+  expect(sent?.action.title.replace("host ", "")).toContain(describeAction(action).label);
 });

@@ -2,8 +2,6 @@
 
 import type { FleetSnapshot } from "@bulkhead/api";
 import type { MscsCluster, WlbsCluster } from "@bulkhead/api/conditions";
-import { serviceId } from "@bulkhead/core/fleet";
-import { pairCommandSpec } from "@bulkhead/core/mscs";
 import {
   type ClusterFixAction,
   describeAction,
@@ -100,12 +98,4 @@ function pairCommand(action: PairFixAction, cluster: MscsCluster): FixCommand | 
       : { object, verb: action.verb },
   );
   return choice && { blockedBy: choice.blockedBy(), build: () => ({ tier: "mscs", action: choice.build() }) };
-}
-
-/** The label of the action's button, which names a service by its ID. */
-export function fixLabel(action: FixAction): string {
-  if (action.kind === "group")
-    return pairCommandSpec(action.verb).title(serviceId(action.cluster, action.group));
-  const named = action.kind === "rule" ? { ...action, rule: serviceId(action.cluster, action.rule) } : action;
-  return describeAction(named).label;
 }

@@ -40,7 +40,7 @@ it("refuses a hard drill that would use a group's last failover", () => {
   const fleet = model.fleet();
   for (const group of fleet.pairs[0]!.view!.groups) group.failovers = { count: 9, isHalted: false };
   expect(refusalsOf(model, {}, { fleet })).toEqual([]);
-  expect(refusalsOf(model, { isHard: true }, { fleet }).join()).toContain("failover limit of group sql");
+  expect(refusalsOf(model, { isHard: true }, { fleet }).join()).toContain("failover limit of data/sql");
 });
 
 it.each([

@@ -1,6 +1,6 @@
 /** The requirements of a drill beyond the safety check. */
 import { type Cure, cureBy, showProblems } from "../fixes/fix.ts";
-import type { Refusal } from "../fleet/index.ts";
+import { type Refusal, serviceId } from "../fleet/index.ts";
 import { faultsOf, unprotectedText } from "../patching/faults.ts";
 import { groupsOn, type Machine, type PatchFleet, pairsOf } from "../patching/fleet.ts";
 
@@ -28,7 +28,7 @@ export function refuseDrill(fleet: PatchFleet, machine: Machine, isHard: boolean
     return notReady(name, "It is not in service.", "Return it to service, or name only the other machines.");
   const limited = isHard ? groupAtLimit(fleet, machine) : undefined;
   if (limited === undefined) return null;
-  const reason = `Another failover would use up the failover limit of group ${limited}.`;
+  const reason = `Another failover would use up the failover limit of ${serviceId(clusters.join(), limited)}.`;
   return notReady(name, reason, "Raise failover.threshold, or run a gentle drill.");
 }
 

@@ -1,5 +1,5 @@
 /** The phase of a drill that fences or crashes a machine. Only a new boot ID counts as a reset. */
-import { formatList, sentence } from "../fleet/index.ts";
+import { formatList, sentence, serviceList } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
 import type { FenceReport } from "../mscs/index.ts";
 import { groupsOn, pairsOf } from "../patching/fleet.ts";
@@ -150,7 +150,9 @@ export function takeoverNotes({ input: { fleet, machine } }: Turn, { groups }: R
   const kept = groups.filter((group) => groupsOn(fleet, machine).includes(group));
   const moved = groups.filter((group) => !kept.includes(group));
   return [
-    ...(moved.length > 0 ? [`${machine.peers[0]} took over ${formatList(moved)}.`] : []),
+    ...(moved.length > 0
+      ? [`${machine.peers[0]} took over ${serviceList(machine.clusters.join(), moved)}.`]
+      : []),
     ...(kept.length > 0 ? [`It was back so soon that ${formatList(kept)} restarted on it.`] : []),
   ];
 }

@@ -1,5 +1,5 @@
 /** A step of a fix that Bulkhead can carry out, with its command and the label of its button. */
-import { shellWord } from "../fleet/index.ts";
+import { serviceId, shellWord } from "../fleet/index.ts";
 import type { Permission } from "../people/roles.ts";
 
 /** Stands for `deploy` on the whole fleet: only admins have this permission, and never with a limit. */
@@ -59,7 +59,7 @@ export type FixAction =
 
 interface FixStep {
   command: string;
-  /** An imperative, such as "Bring sql online". */
+  /** An imperative, such as "Bring data/sql online". */
   label: string;
   needs: Permission;
 }
@@ -128,7 +128,10 @@ function clusterStep(action: ClusterFixAction): FixStep {
   const { verb, cluster, host } = action;
   const args = ["wlbs", verb, host === null ? cluster : `${cluster}:${host}`];
   return action.kind === "rule"
-    ? step([...args, action.target], `Enable ${action.rule}${host === null ? "" : ` on ${host}`}`)
+    ? step(
+        [...args, action.target],
+        `Enable ${serviceId(cluster, action.rule)}${host === null ? "" : ` on ${host}`}`,
+      )
     : step(args, `${hostTitles[action.verb]} ${host ?? "all hosts"}`);
 }
 
@@ -157,7 +160,10 @@ function pairStep(action: PairFixAction): FixStep {
   // The fix states the condition that `--yes` confirms.
   return step(
     verb === "confirmOff" ? [...args, "--yes"] : args,
-    pairTitles[verb].replace("%", name.replace(/.*\//, "")),
+    pairTitles[verb].replace(
+      "%",
+      action.kind === "group" ? serviceId(cluster, name) : name.replace(/.*\//, ""),
+    ),
   );
 }
 

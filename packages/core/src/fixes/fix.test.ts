@@ -7,7 +7,7 @@ const online = { kind: "group", verb: "online", cluster: "data", group: "queue" 
 const job = "5e2b004b-0000-4000-8000-000000000000";
 
 it.each<[FixAction, string, string]>([
-  [online, "mscs online data:queue", "Bring queue online"],
+  [online, "mscs online data:queue", "Bring data/queue online"],
   [{ ...db, verb: "clear" }, "mscs clear data:sql/db", "Clear the failures of db"],
   [
     { kind: "pair", verb: "maintenanceOff", cluster: "data" },
@@ -20,7 +20,7 @@ it.each<[FixAction, string, string]>([
   [
     { kind: "rule", verb: "enable", cluster: "web", host: "web-1", rule: "http", target: "[fd00::1]:80" },
     "wlbs enable web:web-1 '[fd00::1]:80'",
-    "Enable http on web-1",
+    "Enable web/http on web-1",
   ],
   [
     { kind: "testContact", contact: "Bo's $team" },
@@ -43,7 +43,7 @@ it("both forms keep the condition before a dangerous step", () => {
   expect(fixWith`Verify that ${"DB-1"} is off, and only then ${off}. ${online}.`).toEqual({
     fix: "Verify that DB-1 is off, and only then run bulkhead mscs confirm-off data:DB-1 --yes. Run bulkhead mscs online data:queue.",
     repair: {
-      advice: "Verify that DB-1 is off, and only then confirm that DB-1 is off. Bring queue online.",
+      advice: "Verify that DB-1 is off, and only then confirm that DB-1 is off. Bring data/queue online.",
       actions: [off, online],
     },
   });

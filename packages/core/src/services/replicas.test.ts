@@ -117,16 +117,19 @@ describe("a replica", () => {
     const view = viewOf(replicatedGroup(primary, instance));
     const cause = `the replica of db on db-2 ${predicate}`;
     expect(protection(view).isProtected).toBe(false);
-    expect(protection(view).why[0]).toContain(`db-2 cannot take over sql: ${cause}. `);
+    expect(protection(view).why[0]).toContain(`db-2 cannot take over data/sql: ${cause}. `);
     expect(service(view)).toMatchObject({ state: "degraded", cause: "redundancy", affectsClients: false });
-    expect(refusal(view)).toBe(`db-2 cannot take over sql now: ${cause}`);
+    expect(refusal(view)).toBe(`db-2 cannot take over data/sql now: ${cause}`);
     for (const change of [
       { verb: "pause", mode: "drain" },
       { verb: "evict" },
       { verb: "rebuild" },
     ] as const) {
       const on = (name: string) => refusal(view, { ...change, object: { kind: "node", name } });
-      expect([on("db-1"), on("db-2")]).toEqual([`db-1 has the only working copy of sql: ${cause}`, null]);
+      expect([on("db-1"), on("db-2")]).toEqual([
+        `db-1 has the only working copy of data/sql: ${cause}`,
+        null,
+      ]);
     }
   });
 
@@ -233,7 +236,7 @@ describe("a group that runs on both nodes", () => {
     expect(service(view, "web")).toMatchObject({ state: "degraded", nodes: [{ share: 1 }, { share: 0 }] });
     expect(protection(view).isProtected).toBe(false);
     expect(refusal(view, { object: { kind: "group", name: "app" } })).toBe(
-      "db-2 cannot take over app now: nginx on db-2 is not running",
+      "db-2 cannot take over data/app now: nginx on db-2 is not running",
     );
   });
 });
@@ -275,7 +278,7 @@ describe("linked groups", () => {
   it("don't move if one of them cannot", () => {
     const view = viewOf(replicatedGroup(primary, stopped), ...others);
     expect(refusal(view, { object: { kind: "group", name: "batch" } })).toMatch(
-      /^Moving data\/batch also moves data\/app\. db-2 cannot take over app now: the replica/,
+      /^Moving data\/batch also moves data\/app\. db-2 cannot take over data\/app now: the replica/,
     );
   });
 

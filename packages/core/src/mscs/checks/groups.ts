@@ -1,5 +1,5 @@
 /** Checks whether the settings of each group let it fail over, and what a failover would lose. */
-import { formatList } from "../../fleet/index.ts";
+import { formatList, serviceId } from "../../fleet/index.ts";
 import type { ClusterView } from "../live/view.ts";
 import { possibleOwnersOf } from "../pacemaker/compile-group.ts";
 import type { MscsGroup, MscsPolicy } from "../types.ts";
@@ -43,19 +43,19 @@ export function failoverGroups(policy: MscsPolicy): MscsGroup[] {
 function fewOwners(group: MscsGroup, policy: MscsPolicy): Gap[] {
   const [only, second] = possibleOwnersOf(group, nodesOf(policy));
   if (second !== undefined) return [];
-  const cause = `Group ${group.name} cannot fail over: possibleOwners allows ${only ? `only ${only}` : "no node"}`;
+  const cause = `${serviceId(policy.cluster, group.name)} cannot fail over: possibleOwners allows ${only ? `only ${only}` : "no node"}`;
   return [{ ...warning("owners", cause, "Allow both nodes there"), result: only ? "warning" : "fail" }];
 }
 
 function manualFailover(group: MscsGroup, policy: MscsPolicy): Gap[] {
   const manual = group.resources.find((item) => item.type === "replicatedPostgresql" && !item.synchronous);
   if (manual === undefined || fewOwners(group, policy).length > 0) return [];
-  const cause = `Group ${group.name} does not fail over automatically, because ${manual.name} is replicated asynchronously`;
+  const cause = `${serviceId(policy.cluster, group.name)} does not fail over automatically, because ${manual.name} is replicated asynchronously`;
   return [fault(`asynchronous ${group.name}`, cause)];
 }
 
-function acceptedOutages({ name, resources, apartFrom = [] }: MscsGroup): Gap[] {
-  const apart = `Group ${name} goes offline if a node fails, because it never runs beside ${formatList(apartFrom)}`;
+function acceptedOutages({ name, resources, apartFrom = [] }: MscsGroup, { cluster }: MscsPolicy): Gap[] {
+  const apart = `${serviceId(cluster, name)} goes offline if a node fails, because it never runs beside ${formatList(apartFrom)}`;
   return [
     ...resources
       .filter((item) => item.type === "replicatedPostgresql" && item.strict)

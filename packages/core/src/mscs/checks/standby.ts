@@ -1,6 +1,6 @@
 /** Checks that both nodes are up, and that the standby could take over each group now. */
 import { fixWith } from "../../fixes/fix.ts";
-import { inSubnet, parseCidr, termPort } from "../../fleet/index.ts";
+import { inSubnet, parseCidr, serviceId, termPort } from "../../fleet/index.ts";
 import { gapKeys } from "../../released/gap-keys.ts";
 import { usesWitnessTerm } from "../fencing/needs.ts";
 import { riskOf } from "../live/instances.ts";
@@ -84,7 +84,7 @@ function groupGaps(pair: LivePair, view: ClusterView, group: MscsGroup): Gap[] {
 function takeoverGaps({ policy, obstacleOf }: LivePair, view: ClusterView, takeover: Takeover): Gap[] {
   const [{ seen, node }, { name: group }, { cluster }] = [takeover, takeover.group, policy];
   const gap = (why: string): Gap =>
-    fault(`takeover ${node} ${group}`, `${node} cannot take over ${group}: ${why}`);
+    fault(`takeover ${node} ${group}`, `${node} cannot take over ${serviceId(cluster, group)}: ${why}`);
   const obstacle = obstacleOf(seen, node);
   if (obstacle !== null) {
     const { cause, ...rest } = obstacle;

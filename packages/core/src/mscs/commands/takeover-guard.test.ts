@@ -17,7 +17,7 @@ function pause({ strict = true, mode = "drain", name = "db-2", group = replicate
 }
 
 it.each(["db-1", "db-2"])("refuses to drain %s", (name) => {
-  expect(pause({ name })?.message).toBe(`Commits to sql would wait for as long as ${name} is drained`);
+  expect(pause({ name })?.message).toBe(`Commits to data/sql would wait for as long as ${name} is drained`);
 });
 
 it.each([

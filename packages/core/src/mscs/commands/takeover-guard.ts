@@ -1,6 +1,6 @@
 /** Refuses moves and drains that would hand a group to a node that cannot serve it now. */
 import { cureBy } from "../../fixes/fix.ts";
-import type { RefusalText } from "../../fleet/index.ts";
+import { type RefusalText, serviceId } from "../../fleet/index.ts";
 import { firstObstacle } from "../checks/catalog.ts";
 import { servingNodes } from "../live/instances.ts";
 import type { ClusterView } from "../live/view.ts";
@@ -21,7 +21,7 @@ export function checkTakeover(
   const obstacle = firstObstacle({ kind: "move", pair: policy.cluster, group: seen, needed, node: to });
   if (obstacle === null) return null;
   return {
-    message: `${to} cannot take over ${group} now: ${obstacle.cause}`,
+    message: `${to} cannot take over ${serviceId(policy.cluster, group)} now: ${obstacle.cause}`,
     reason: `The group keeps running on ${seen.owner}.`,
     cure: `${obstacle.fix}.`,
     ...(obstacle.repair && { repair: obstacle.repair }),
@@ -42,7 +42,7 @@ export function checkStrictDrain({ policy, view, order }: CommandContext): Refus
   );
   if (group === undefined) return null;
   return {
-    message: `Commits to ${group.name} would wait for as long as ${order.object.name} is drained`,
+    message: `Commits to ${serviceId(policy.cluster, group.name)} would wait for as long as ${order.object.name} is drained`,
     reason: "In strict mode, every commit needs both nodes.",
     ...cureBy("Remove strict from the fleet file, or take the group offline first", {
       kind: "group",
@@ -71,8 +71,8 @@ export function checkLastCopy({ policy, view, order }: CommandContext): RefusalT
     const obstacle = firstObstacle({ kind: "drain", pair: policy.cluster, group, node: peer.name });
     if (obstacle !== null)
       return {
-        message: `${object.name} has the only working copy of ${group.name}: ${obstacle.cause}`,
-        reason: `${peer.name} cannot take over, so ${group.name} would stop.`,
+        message: `${object.name} has the only working copy of ${serviceId(policy.cluster, group.name)}: ${obstacle.cause}`,
+        reason: `${peer.name} cannot take over, so ${serviceId(policy.cluster, group.name)} would stop.`,
         ...cureBy(`${obstacle.fix}. To continue anyway, take the group offline first`, {
           kind: "group",
           verb: "offline",

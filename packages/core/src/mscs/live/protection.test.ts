@@ -83,7 +83,7 @@ it.each([
   ["db has failed too often on db-2", of(failedOn({ node: "db-2", count: 4, hard: null }))],
   ["db cannot be retried on db-2", of(failedOn({ node: "db-2", count: 1, hard: "here" }))],
   ["cli-ban bans it", of({ groups: [sampleGroupView({ bans: [{ id: "cli-ban", node: "db-2" }] })] })],
-  ["db-2 cannot take over sql: its interface on network service is down", of(unplugged)],
+  ["db-2 cannot take over data/sql: its interface on network service is down", of(unplugged)],
   ["db-2 cannot start sql: It needs fuser. Install psmisc", of({}, lacking)],
 ])("is not protected: %s", (sentence, protection) => {
   expect(protection).toEqual({ isProtected: false, why: [expect.stringContaining(sentence)], warnings: [] });

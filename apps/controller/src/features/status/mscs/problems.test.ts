@@ -324,7 +324,7 @@ describe("a replica", () => {
   };
 
   it("is a warning while it catches up, and an error when it needs an admin", () => {
-    const message = "db-2 cannot take over sql: the replica of db on db-2 is catching up.";
+    const message = "db-2 cannot take over data/sql: the replica of db on db-2 is catching up.";
     const catchingUp = { ...staleReplica, replication: "catching-up" } as const;
     expect(problemsWith(primary, catchingUp)).toEqual([
       ["standby-not-ready", "warn", message, "Wait until it has caught up."],
