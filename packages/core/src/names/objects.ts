@@ -2,8 +2,7 @@
 
 import { endpointText } from "../fleet/index.ts";
 import type { MscsGroup } from "../mscs/types.ts";
-import { type PortRange, portText, rangesOf, rulesOf, singlePortsOf } from "../wlbs/rule-ports.ts";
-import { ruleTitle } from "../wlbs/rule-title.ts";
+import { type PortRange, portText, rangesOf, rulesOf, ruleTitle, singlePortsOf } from "../wlbs/rule-ports.ts";
 import type { PortRule } from "../wlbs/types.ts";
 
 /** `host` is a node in a cluster, `pairNode` one in a pair, and `node` a witness or an unassigned node. */

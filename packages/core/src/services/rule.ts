@@ -3,7 +3,7 @@
 import { type Fix, fixTo, fixWith } from "../fixes/fix.ts";
 import { plural } from "../format/format.ts";
 import { formatRuleTarget } from "../wlbs/query/target.ts";
-import { portsLabel, ruleTitle } from "../wlbs/rule-title.ts";
+import { portsLabel, ruleTitle } from "../wlbs/rule-ports.ts";
 import type { PortRule, WlbsPolicy } from "../wlbs/types.ts";
 import { withClientEvidence } from "./clients.ts";
 import { type HostEvidence, judgeHost } from "./host.ts";

@@ -1,3 +1,4 @@
+import { type PortRule } from "./types.ts";
 /** The ports of a port rule: one range, or a list of ports and ranges. */
 
 /** The maximum number of ports and ranges in one rule. */
@@ -62,4 +63,18 @@ export function rulesOf<Rule extends RulePorts & { vip: string | null }>(
     const hasVip = vip === null || rule.vip === null || rule.vip === vip;
     return hasVip && hasPort(rule, port);
   });
+}
+
+type NamedRule = Pick<PortRule, "name" | "startPort" | "endPort" | "morePorts">;
+
+export function portsLabel(rule: NamedRule): string {
+  const ports = portText(rule);
+  return `${/\D/.test(ports) ? "ports" : "port"} ${ports}`;
+}
+
+/** For example "web port 80", or "web port 80 (http)" if another rule has the same ports. */
+export function ruleTitle(cluster: string, rule: NamedRule, rules: readonly NamedRule[]): string {
+  const ports = portText(rule);
+  const isAmbiguous = rules.some((other) => other.name !== rule.name && portText(other) === ports);
+  return `${cluster} ${portsLabel(rule)}${isAmbiguous ? ` (${rule.name})` : ""}`;
 }
