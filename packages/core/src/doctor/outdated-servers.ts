@@ -5,7 +5,7 @@ import { groupServers, type MscsPolicy, serverOf } from "../mscs/index.ts";
 import type { NodePolicy } from "../plan/index.ts";
 import { isInUnit, type OutdatedServer, probedPorts, probesOf } from "../probes/index.ts";
 import { createProblem, type Place, type Problem } from "../problems/index.ts";
-import { type OldServer } from "../problems/texts/nodes.ts";
+import type { OldServer } from "../problems/texts/nodes.ts";
 import { hasPort, type PortRule, type WlbsPolicy } from "../wlbs/index.ts";
 
 interface Outdated {

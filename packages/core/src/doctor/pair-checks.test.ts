@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from "vitest";
 import { fault, type PairCheck } from "../mscs/checks/check.ts";
-import { type CommandContext } from "../mscs/commands/context.ts";
+import type { CommandContext } from "../mscs/commands/context.ts";
 import { checkLastCopy, checkTakeover } from "../mscs/commands/takeover-guard.ts";
 import {
   explain,

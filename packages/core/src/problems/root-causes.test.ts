@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { createProblem } from "./create.ts";
-import { type Problem } from "./problem.ts";
+import type { Problem } from "./problem.ts";
 import type { ProblemCode } from "./registry.ts";
 import { byRootCause, withRootCauses } from "./root-causes.ts";
 

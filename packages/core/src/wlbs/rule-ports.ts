@@ -1,5 +1,5 @@
-import { type PortRule } from "./types.ts";
 /** The ports of a port rule: one range, or a list of ports and ranges. */
+import type { PortRule } from "./types.ts";
 
 /** The maximum number of ports and ranges in one rule. */
 export const portRangesMax = 32;
@@ -72,7 +72,7 @@ export function portsLabel(rule: NamedRule): string {
   return `${/\D/.test(ports) ? "ports" : "port"} ${ports}`;
 }
 
-/** For example "web port 80", or "web port 80 (http)" if another rule has the same ports. */
+/** For example "web port 80", or "web port 80 (http)" if another rule has the same ports. The command line of 0.4 reads the ports from it. */
 export function ruleTitle(cluster: string, rule: NamedRule, rules: readonly NamedRule[]): string {
   const ports = portText(rule);
   const isAmbiguous = rules.some((other) => other.name !== rule.name && portText(other) === ports);

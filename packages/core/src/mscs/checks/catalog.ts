@@ -1,5 +1,5 @@
 /** Every check of a pair, in the order in which its results are shown. Add a check to the list of its topic. */
-import { type GroupView } from "../live/view.ts";
+import type { GroupView } from "../live/view.ts";
 import type { Loss } from "../readiness/postgres-problems.ts";
 import type { Gap, PairCheck, PairSetup } from "./check.ts";
 import { clusterChecks } from "./cluster.ts";
@@ -10,7 +10,7 @@ import { networkChecks } from "./network.ts";
 import { prerequisiteChecks } from "./prerequisites.ts";
 import { standbyChecks } from "./standby.ts";
 import { storageChecks } from "./storage.ts";
-import { type Takeover, type TakeoverObstacle } from "./takeover.ts";
+import type { Takeover, TakeoverObstacle } from "./takeover.ts";
 import { witnessChecks } from "./witness.ts";
 
 export const pairChecks: readonly PairCheck[] = [

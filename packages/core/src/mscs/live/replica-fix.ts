@@ -1,6 +1,6 @@
 /** The buttons for a message of the resource agent of replicated PostgreSQL. */
 
-import { type Fix } from "../../fixes/fix.ts";
+import type { Fix } from "../../fixes/fix.ts";
 import type { FixAction } from "../../fixes/fix-action.ts";
 import { withPeriod } from "../../fleet/index.ts";
 import { withActions } from "../../released/messages.ts";
