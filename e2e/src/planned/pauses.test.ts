@@ -93,7 +93,9 @@ it("copes with a wildcard, new connections and reloads, and leaves other databas
       ${file} && systemctl restart pgbouncer`,
   );
   onTestFinished(() =>
-    sh("web-1", `mv ${file}.saved ${file}; systemctl restart pgbouncer`).then(() => undefined),
+    sh("web-1", `touch /tmp/enough; mv ${file}.saved ${file}; systemctl restart pgbouncer`).then(
+      () => undefined,
+    ),
   );
   await askPooler("web-1", "PAUSE held");
   await sh("web-1", "rm -f /tmp/enough");
@@ -105,7 +107,8 @@ it("copes with a wildcard, new connections and reloads, and leaves other databas
   const { errors } = await withPgbench(async () => {
     for (let move = 0; move < 3; move += 1)
       expect(await cli(0, "move", "sql")).toMatch(/already paused held.*was paused for [\d.]+ s on web-1/s);
-  }).finally(() => sh("web-1", "touch /tmp/enough"));
+  });
+  await sh("web-1", "touch /tmp/enough");
   expect([errors, (await newcomers).trim()]).toEqual([[], "1"]);
   expect(await askPooler("web-1", "SHOW DATABASES")).toMatch(/^held\|.*\|1\|0$/m);
   const log = await sh("web-1", "journalctl -u pgbouncer -o cat | grep PAUSE");
