@@ -61,6 +61,6 @@ it("one entry in the catalog refuses a move and a drain, and ends the protection
   const order = { verb: "pause", mode: "drain", object: { kind: "node", name: "db-1" } };
   expect(checkLastCopy({ policy, view, order } as CommandContext)).toMatchObject(refusal);
   expect(protectionOf(protectionGaps(policy, { view, witnessOnline: true, reports: [] })).why).toContain(
-    "db-2 cannot take over sql: db-2 is too hot. Cool it",
+    "db-2 cannot take over data/sql: db-2 is too hot. Cool it",
   );
 });
