@@ -24,11 +24,11 @@ export default function FixButtons({ actions }: { actions: readonly FixAction[] 
   return (
     <>
       {actions.map((action) => {
-        const { command, needs } = describeAction(action);
+        const { command, label, needs } = describeAction(action);
         const href = pathOf(action);
         return href ? (
           <ActionLink key={command} needs={needs} size="sm" href={href}>
-            {describeAction(action).label}
+            {label}
           </ActionLink>
         ) : (
           <ActionButton
@@ -41,7 +41,7 @@ export default function FixButtons({ actions }: { actions: readonly FixAction[] 
             blockedBy={fleet && fixBlockedBy(action, fleet)}
             onClick={() => open(action)}
           >
-            {describeAction(action).label}
+            {label}
           </ActionButton>
         );
       })}

@@ -327,13 +327,13 @@ function dependencyStatus({ pair, needed }: Facts, view: ClusterView): ServiceSt
   if (broken)
     return down(
       "dependency",
-      `it needs ${broken.name}, which is down`,
+      `it needs ${serviceId(pair, broken.name)}, which is down`,
       fixWith`${{ kind: "show", what: "service", name: `${pair}/${broken.name}` }} for the cause.`,
     );
   const stopped = groups.find(({ isOrderedOffline }) => isOrderedOffline);
   if (!stopped) return null;
   const fix = fixTo("start both", bringOnline(pair, stopped));
-  return off("stopped", `it needs ${stopped.name}, which an admin took offline`, fix);
+  return off("stopped", `it needs ${serviceId(pair, stopped.name)}, which an admin took offline`, fix);
 }
 
 function transitionStatus({ pair, evidence, nodes, record }: Facts, seen: GroupView): ServiceStatus {

@@ -287,7 +287,7 @@ describe("linked groups", () => {
       service(viewOf({ ...plain("sql", null), ...change }, plain("app", null)), "app");
     expect(status({ isOrderedOffline: true })).toMatchObject({
       state: "off",
-      reason: "it needs sql, which an admin took offline",
+      reason: "it needs data/sql, which an admin took offline",
     });
     expect(status({ state: "failed" })).toMatchObject({ state: "down", cause: "dependency" });
   });
