@@ -328,7 +328,7 @@ function dependencyStatus({ pair, needed }: Facts, view: ClusterView): ServiceSt
     return down(
       "dependency",
       `it needs ${serviceId(pair, broken.name)}, which is down`,
-      fixWith`${{ kind: "show", what: "service", name: `${pair}/${broken.name}` }} for the cause.`,
+      fixWith`${{ kind: "show", what: "service", name: serviceId(pair, broken.name) }} for the cause.`,
     );
   const stopped = groups.find(({ isOrderedOffline }) => isOrderedOffline);
   if (!stopped) return null;

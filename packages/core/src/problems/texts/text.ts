@@ -1,4 +1,4 @@
-/** What the text of a code renders from its arguments. */
+/** The types of the functions that render a problem's message and fix. */
 import type { Problem } from "../problem.ts";
 
 export type ProblemText = Pick<Problem, "message"> & Partial<Pick<Problem, "fix" | "repair" | "evidence">>;
