@@ -30,6 +30,9 @@ export const movedSections: Record<string, Record<string, string>> = {
     "prepare-the-servers": "guides/manual-setup#prepare-postgresql",
     "describe-the-fleet": "guides/manual-setup#describe-the-fleet",
   },
+  "internals/pair-internals": {
+    "interrupted-commands-and-failover-records": "internals/pair-internals#failover-history",
+  },
   index: {
     "how-to-guides": "index#guides",
     troubleshooting: "guides/troubleshooting",
