@@ -3,29 +3,38 @@ import { errorText, groupBy } from "@bulkhead/core/fleet";
 import type { OutdatedServer } from "@bulkhead/core/probes";
 import { type InventoryReport } from "@bulkhead/protocol";
 import { type Clock, describeProcesses, listeningPorts, type RunCommand } from "@bulkhead/runtime";
+import { MappedCode } from "./mapped-code.ts";
 import { replacedFile, startTimeOf } from "./outdated-processes.ts";
 
 export type OutdatedServers = Pick<InventoryReport, "outdatedServers" | "outdatedScanError">;
 
 /** Systemd starts no unit while it is updated, so a single failure is normal. */
 const failedScansMax = 4;
-const scanEveryMs = 15_000;
+const checkEveryMs = 15_000;
+/** A running process can load another library. */
+const scanEveryMs = 300_000;
 const serversMax = 64;
-/** systemd logs every unit that fails. */
-const scan = "grep -sHE '^[^ ]+ ..x. .* \\(deleted\\)$' /proc/[0-9]*/maps || true";
+/** Prints every mapping of deleted code, and one of each other file. */
+const scan = "grep -sHE '^[^ ]+ ..x. .* /' /proc/[0-9]*/maps | awk '/ \\(deleted\\)$/ || !seen[$5 $6]++'";
 
 const identityOf = (pid: string): string => `${pid} ${startTimeOf(`/proc/${pid}`)}`;
 
 /** `run` must leave the sandbox. The result is that of the last scan, without the processes that have exited since. */
 export function outdatedServerReader(
-  clock: Pick<Clock, "monotonicMs">,
+  clock: Pick<Clock, "nowMs" | "monotonicMs">,
   run: RunCommand,
+  procPath = "/proc",
 ): () => OutdatedServers {
   let known = new Map<string, { pid: string; server: OutdatedServer }>();
+  const code = new MappedCode(procPath);
   let dueAt = 0;
+  let scanDueAt = 0;
   let errors: string[] = [];
 
   async function refresh(): Promise<void> {
+    if (clock.monotonicMs() < scanDueAt && !code.mayHaveChanged()) return;
+    scanDueAt = clock.monotonicMs() + scanEveryMs;
+    const onScanned = code.beginScan(clock.nowMs());
     const { exitCode, stdout, stderr } = await run("sh", ["-c", scan]);
     if (exitCode !== 0) throw new Error(stderr.trim().slice(0, 200) || "it did not finish");
     const lines = groupBy(stdout.split("\n"), (line) => line.split("/")[2] ?? "");
@@ -42,11 +51,13 @@ export function outdatedServerReader(
         return process ? [[identity, { pid, server: { ...process, file } }]] : [];
       }),
     );
+    onScanned(stdout);
   }
 
   return () => {
+    code.listProcesses();
     if (clock.monotonicMs() >= dueAt) {
-      const next = clock.monotonicMs() + scanEveryMs;
+      const next = clock.monotonicMs() + checkEveryMs;
       dueAt = Number.POSITIVE_INFINITY;
       void refresh()
         .then(
