@@ -2,8 +2,8 @@
 
 import { solicit } from "@bulkhead/net/solicit";
 import { ConnectionReader, forgetNeighbors, readForwardedPorts, readNeighbors } from "@bulkhead/nft";
-import { createHookLauncher, runCommand } from "@bulkhead/runtime";
-import { readListeners, readUnaccepted } from "@bulkhead/runtime/probes";
+import { createHookLauncher, runCommand, systemClock } from "@bulkhead/runtime";
+import { ListenerCache, readUnaccepted } from "@bulkhead/runtime/probes";
 import type { WlbsDependencies } from "./dependencies.ts";
 import { DriverThread } from "./driver/driver-thread.ts";
 import { ping } from "./link/ping.ts";
@@ -14,6 +14,7 @@ import { raiseThreadPriority } from "./process-priority.ts";
 /** `program` is the entry point of the driver's thread. */
 export function createDependencies(program: URL): WlbsDependencies {
   const connections = new ConnectionReader();
+  const listeners = new ListenerCache({ clock: systemClock, watchesRestarts: true });
   const hookLauncher = createHookLauncher();
   return {
     createDriver({ context: { node, clock, log }, ...inputs }, listener) {
@@ -21,7 +22,7 @@ export function createDependencies(program: URL): WlbsDependencies {
       return new DriverThread({ program, node, clock, log, onThread, ...inputs }, listener);
     },
     readConnections: (vips, hasDnat) => connections.read(vips, hasDnat),
-    readListeners,
+    readListeners: (isFresh) => listeners.read(isFresh),
     readUnaccepted,
     readForwardedPorts,
     runCheck: (check, target) => runCheck(check, target, hookLauncher),

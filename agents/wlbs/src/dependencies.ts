@@ -32,8 +32,8 @@ export interface WlbsDependencies {
   createDriver(inputs: DriverInputs, listener: DriverListener): SupervisedDriver;
   /** TCP connections to these addresses that this host serves or forwards. Rejects if they cannot all be listed. */
   readConnections(vips: readonly string[], hasDnat: boolean): Promise<Connection[]>;
-  /** Null if the sockets cannot be listed. Never rejects. */
-  readListeners(): Promise<Listener[] | null>;
+  /** Null if the sockets cannot be listed. Without `isFresh`, an earlier list is reused while nothing changes. Never rejects. */
+  readListeners(isFresh: boolean): Promise<Listener[] | null>;
   /** Identifies the connections to a TCP port that wait to be accepted. Null if they cannot be listed. Never rejects. */
   readUnaccepted(port: number): Promise<string[] | null>;
   /** The ports that may be served without a socket, for example by DNAT. Null if any may be. Never rejects. */

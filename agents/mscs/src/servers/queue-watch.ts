@@ -5,7 +5,7 @@ import { type GroupServer, groupAddresses, hungMs, type ServerFacts, serverOf } 
 import { listensOn, unacceptedMs } from "@bulkhead/core/probes";
 import { execute } from "@bulkhead/pacemaker";
 import { type Clock, describeProcesses, listeningPorts } from "@bulkhead/runtime";
-import { readListeners, readUnaccepted, StallWatch } from "@bulkhead/runtime/probes";
+import { ListenerCache, readUnaccepted, StallWatch } from "@bulkhead/runtime/probes";
 import { unsandboxed } from "../outside-sandbox.ts";
 
 type Queues = Map<string, NonNullable<ServerFacts["queue"]>>;
@@ -20,6 +20,7 @@ export class QueueWatch {
   error: string | null = null;
   readonly #clock: Pick<Clock, "monotonicMs">;
   readonly #run = unsandboxed(execute);
+  readonly #listeners: ListenerCache;
   readonly #stalls = new StallWatch({ readUnaccepted });
   /** The resource and the processes behind each stalled port. Finding them reads every process. */
   #holders = new Map<number, { id: string | undefined; pids: string[] }>();
@@ -28,6 +29,7 @@ export class QueueWatch {
 
   constructor(clock: Pick<Clock, "monotonicMs">) {
     this.#clock = clock;
+    this.#listeners = new ListenerCache({ clock, watchesRestarts: false });
   }
 
   /** Call it about once a second, with the servers that run here. Never rejects. */
@@ -50,7 +52,7 @@ export class QueueWatch {
 
   async #find(servers: readonly GroupServer[], now: number): Promise<Queues> {
     const addresses = ["0.0.0.0", "::", ...groupAddresses(servers.map(({ group }) => group))];
-    const all = servers.length === 0 ? [] : await readListeners();
+    const all = servers.length === 0 ? [] : await this.#listeners.read();
     if (all === null) throw new Error("ss does not list the listening sockets");
     const listeners = all.filter((one) => listensOn(one, addresses));
     await this.#stalls.check(new Set(listeners), now);

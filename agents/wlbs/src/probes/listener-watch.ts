@@ -118,10 +118,11 @@ export class ListenerWatch {
     const isDoubted = ({ key }: Target) => !this.#results.has(key) || this.#isMisbound(key);
     const isUrgent = watched.length > 0 || this.#stalls.hasQueue || probed.some(isDoubted);
     if (!isUrgent && at - this.#listedAt < probedPeriodMs) return;
+    const isFresh = this.#listedAt === Number.NEGATIVE_INFINITY;
     this.#listedAt = at;
     const targets = [...watched, ...probed];
     const listeners =
-      targets.length + this.#handshakePorts.length > 0 ? await this.#sources.readListeners() : null;
+      targets.length + this.#handshakePorts.length > 0 ? await this.#sources.readListeners(isFresh) : null;
     const socketsOf = ({ addresses, rule }: Target) => listenersOf(addresses, rule, listeners ?? []);
     const unasked = listeners?.filter(({ port }) => this.#handshakePorts.includes(port)) ?? [];
     await this.#stalls.check(new Set([...watched.flatMap(socketsOf), ...unasked]), at);
