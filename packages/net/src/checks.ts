@@ -3,7 +3,7 @@
  * check.
  */
 
-import { type IncomingMessage, request } from "node:http";
+import { type ClientRequest, type IncomingMessage, request } from "node:http";
 import { type RequestOptions, request as requestTls } from "node:https";
 import { connect, type Socket } from "node:net";
 import { createSecureContext, getCACertificates, type SecureContext, TLSSocket } from "node:tls";
@@ -88,9 +88,16 @@ export function checkTcp(
 export async function checkHttp(target: CheckTarget, expected: HttpExpectation): Promise<CheckOutcome> {
   const authority = await authorityOf(expected.tls);
   if (authority !== null && "why" in authority) return { ...failed(authority.why), isUnasked: true };
-  const signal = AbortSignal.timeout(target.timeoutMs);
+  const asked = { request: null as ClientRequest | null, isTimedOut: false };
+  // `AbortSignal.timeout` would also fire after every check that has passed.
+  const limit = setTimeout(() => {
+    asked.isTimedOut = true;
+    asked.request?.destroy(new Error("timed out"));
+  }, target.timeoutMs);
   try {
-    const response = await get(target, expected, { signal, authority });
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      asked.request = get(target, expected, authority).on("response", resolve).on("error", reject).end();
+    });
     const status = response.statusCode ?? 0;
     if (status < expected.statusMin || status > expected.statusMax) {
       response.destroy();
@@ -102,9 +109,11 @@ export async function checkHttp(target: CheckTarget, expected: HttpExpectation):
       ? { ok: true, text: `status ${status}`, refused: false, ...(certificate && { certificate }) }
       : failed(`status ${status}, but the response does not contain "${expected.bodyContains}"`);
   } catch (error) {
-    if (signal.aborted) return timedOut(target.timeoutMs);
+    if (asked.isTimedOut) return timedOut(target.timeoutMs);
     const mistake = schemeMismatch(error, expected.tls !== undefined);
     return mistake === null ? failureOf(error, target.timeoutMs) : failed(mistake);
+  } finally {
+    clearTimeout(limit);
   }
 }
 
@@ -127,37 +136,19 @@ async function authorityOf(tls: TlsExpectation | undefined): Promise<AuthorityFi
     : await readAuthorityFile(tls.authority.file);
 }
 
-interface RequestContext {
-  signal: AbortSignal;
-  authority: Authority | null;
-}
-
-function get(
-  target: CheckTarget,
-  expected: HttpExpectation,
-  { signal, authority }: RequestContext,
-): Promise<IncomingMessage> {
+function get(target: CheckTarget, expected: HttpExpectation, authority: Authority | null): ClientRequest {
   const { address: host, port } = target;
   const headers = {
     host: expected.host ?? (host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`),
     connection: "close",
     "user-agent": "bulkhead-probe",
   };
-  return new Promise((resolve, reject) => {
-    const options = {
-      ...connectOptions(target),
-      path: expected.path,
-      headers,
-      signal,
-      agent: false as const,
-    };
-    const asked =
-      expected.tls === undefined
-        ? request(options)
-        : requestTls({ ...options, ...tlsOf(expected.tls, authority) });
-    asked.on("socket", (socket) => target.onSocket?.(socket));
-    asked.on("response", resolve).on("error", reject).end();
-  });
+  const options = { ...connectOptions(target), path: expected.path, headers, agent: false as const };
+  const asked =
+    expected.tls === undefined
+      ? request(options)
+      : requestTls({ ...options, ...tlsOf(expected.tls, authority) });
+  return asked.on("socket", (socket) => target.onSocket?.(socket));
 }
 
 /** An empty server name keeps Node.js from deriving one from the Host header. */
