@@ -8,7 +8,7 @@ export class TrafficTotals {
   /** The final values of counters that have since been reset. */
   readonly #carriedOver: FlatCounters = new Map();
   #current: FlatCounters = new Map();
-  #lastReading: TrafficCounters = noTraffic;
+  #total: TrafficCounters = noTraffic;
 
   /** A counter that is lower than at the last reading has been reset. */
   update(reading: TrafficCounters): void {
@@ -18,12 +18,12 @@ export class TrafficTotals {
         this.#carriedOver.set(path, (this.#carriedOver.get(path) ?? 0) + last);
     }
     this.#current = fresh;
-    this.#lastReading = reading;
+    this.#total = this.#carriedOver.size === 0 ? reading : addCarriedOver(reading, this.#carriedOver);
   }
 
   /** Totals for the rules and virtual IPs in the last reading. */
   get total(): TrafficCounters {
-    return addCarriedOver(this.#lastReading, this.#carriedOver);
+    return this.#total;
   }
 }
 

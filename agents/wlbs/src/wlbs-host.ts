@@ -35,6 +35,10 @@ const samplePeriodMs = 1_000;
 /** The pause between connection counts, as a multiple of the last count's duration. No pause while draining. */
 const countPauseFactor = 1_000;
 const maxCountPauseMs = 5_000;
+/** A host is at rest after this long without clients. Its counters show the next one. */
+const restAfterMs = 30_000;
+/** For clients that the counters take for outside checks, because they use the same source ports. */
+const restCountPauseMs = 60_000;
 /** For the handover and the last hooks. systemd kills the agent 15 s after asking it to stop. */
 const exitLimitMs = 12_000;
 
@@ -62,6 +66,7 @@ export class WlbsHost {
   #policy: WlbsPolicy | null = null;
   #driverStatus: DriverStatus | null = null;
   #openConnections = 0;
+  #countedAt = 0;
   #nextCountAt = 0;
   #loop: TaskLoop | null = null;
   #sampleProblem: string | null = null;
@@ -336,7 +341,7 @@ export class WlbsHost {
   }
 
   async #readKernel(): Promise<void> {
-    const sample = await this.#driver.sample();
+    const sample = await this.#driver.sample(this.#isAtRest);
     await this.#checkLink(sample);
     if (!sample) {
       this.#openConnections = 0;
@@ -349,7 +354,9 @@ export class WlbsHost {
     const { clock } = this.#context;
     const startedAt = clock.monotonicMs();
     if (startedAt < this.#nextCountAt && !this.#isDraining) return;
+    if (this.#isAtRest && startedAt - this.#countedAt < restCountPauseMs) return;
     await this.#countConnections(sample);
+    this.#countedAt = startedAt;
     // The kernel scans its whole socket table for this, which takes longer on machines with more memory.
     const costMs = clock.monotonicMs() - startedAt;
     this.#nextCountAt = startedAt + Math.min(maxCountPauseMs, costMs * countPauseFactor);
@@ -370,6 +377,13 @@ export class WlbsHost {
   get #isDraining(): boolean {
     const machine = this.#driverStatus?.machine;
     return !machine || machine.drain !== null || machine.state !== "converged" || machine.drainingCount > 0;
+  }
+
+  get #isAtRest(): boolean {
+    const isEmpty = this.#openConnections === 0 && this.#sampleProblem === null;
+    return (
+      isEmpty && this.#clients.idleMs >= restAfterMs && !this.#isDraining && this.#link.reception === "good"
+    );
   }
 
   #noteCountFailure(error: unknown): void {

@@ -21,7 +21,7 @@ describe.skipIf(!canBuildSegments())("the nftables backend", () => {
     host.ask("set", wanted, leaseMs);
   const carried = (): string =>
     host.sh("ip -o addr show dev eth0; ip maddr show dev eth0; bridge fdb show dev eth0");
-  const isAlive = async (): Promise<boolean> => (await host.ask<Observation>("counters")).leaseAlive;
+  const isAlive = (): Promise<boolean> => host.ask("isLeaseAlive");
 
   beforeAll(() => {
     segment = new Segment();
@@ -46,12 +46,22 @@ describe.skipIf(!canBuildSegments())("the nftables backend", () => {
     await set(null);
     expect(await host.ask("renew", 500)).toBe(false);
     expect(await host.ask("connections")).toEqual([]);
+    expect(await isAlive()).toBe(false);
     expect(await host.ask("counters")).toMatchObject({
-      leaseAlive: false,
       probesHeardFrom: null,
       claims: [],
     });
   });
+
+  test.each(["netdev bulkhead in", "netdev bulkhead lo", "inet bulkhead pre"])(
+    "a repair notices that the chain %s was flushed",
+    async (chain) => {
+      expect(await set(plane)).toBe(false);
+      host.sh(`nft flush chain ${chain}`);
+      expect(await set(plane)).toBe(true);
+      expect(host.sh(`nft list chain ${chain}`)).toContain('comment "bulkhead ');
+    },
+  );
 
   test("an install restores tables that another program changed, and reports that", async () => {
     const every = (nth: number) =>

@@ -106,9 +106,9 @@ export class NftBackend implements DataPlaneBackend {
     return isAlive;
   }
 
-  counters(): Promise<Observation> {
+  counters(isAtRest = false): Promise<Observation> {
     const plane = this.#applied;
-    return this.#observer.observe(plane && this.#facts ? { plane, facts: this.#facts } : null);
+    return this.#observer.observe(plane && this.#facts ? { plane, facts: this.#facts } : null, isAtRest);
   }
 
   async beatsSeen(): Promise<ObservedHeartbeat[]> {

@@ -1,39 +1,37 @@
-/**
- * Lists our counters with the cheaper of two commands. For `list counters`, nft 1.0.6 fetches every rule and set on
- * the machine (66 ms next to a 30,000-address blocklist). `list table` fetches only our table, but prints all of it.
- */
+/** Reads our counters. The inet table counts what clients do, and the larger netdev table counts all traffic. */
+import { listCounters } from "./narrow-listings.ts";
+import { type Count, readCounters } from "./nft-output.ts";
 import type { NftShell } from "./nft-shell.ts";
-import { tableName } from "./ruleset/table.ts";
 
-export const listings = {
-  counters: ["list counters"],
-  tables: ["inet", "netdev"].map((family) => `list table ${family} ${tableName}`),
-} as const;
+const maxAgeMs = 5_000;
 
-/** As long as `list counters` is this fast, the alternative is not tried. */
-const quickMs = 20;
-/** Both commands are timed again after this many listings, because a timing can be an outlier and firewalls change. */
-const remeasureEvery = 60;
+interface Reading {
+  inet: string;
+  netdev: string;
+  at: number;
+  /** The netdev table's counters were the same in the reading before. */
+  isStill: boolean;
+  counts: ReadonlyMap<string, Count>;
+}
 
 export class CounterListing {
   readonly #shell: NftShell;
   readonly #now: () => number;
-  #tookMs = { counters: 0, tables: 0 };
-  #count = 0;
+  #last: Reading | null = null;
 
   constructor(shell: NftShell, now = (): number => performance.now()) {
     this.#shell = shell;
     this.#now = now;
   }
 
-  async read(): Promise<string> {
-    if (++this.#count % remeasureEvery === 0) this.#tookMs = { counters: 0, tables: 0 };
-    const way = this.#tookMs.counters > Math.max(quickMs, this.#tookMs.tables) ? "tables" : "counters";
-    const began = this.#now();
-    try {
-      return await this.#shell.request(listings[way]);
-    } finally {
-      this.#tookMs[way] = this.#now() - began;
-    }
+  /** With `isAtRest`, returns the last result for a few seconds, unless a client has arrived or the traffic was changing. */
+  async read(isAtRest: boolean): Promise<ReadonlyMap<string, Count>> {
+    const inet = await listCounters(this.#shell, "inet");
+    const [last, at] = [this.#last, this.#now()];
+    if (isAtRest && last?.isStill && last.inet === inet && at - last.at < maxAgeMs) return last.counts;
+    const netdev = await listCounters(this.#shell, "netdev");
+    const counts = readCounters(`${inet}\n${netdev}`);
+    this.#last = { inet, netdev, at, isStill: netdev === last?.netdev, counts };
+    return counts;
   }
 }

@@ -39,8 +39,17 @@ describe.skipIf(!canBuildSegments()).each(["readline", "none"] as const)("line e
     await host.ask("restart", "nft");
     await set(plane(3));
     expect(await host.ask("renew", 60_000)).toBe(true);
-    expect(await host.ask<Observation>("counters")).toMatchObject({ leaseAlive: true });
+    expect(await host.ask("isLeaseAlive")).toBe(true);
     expect(await host.ask("renew", 0)).toBe(false);
-    expect(await host.ask<Observation>("counters")).toMatchObject({ leaseAlive: false });
+    expect(await host.ask("isLeaseAlive")).toBe(false);
+  });
+
+  test("counters and sets are read", async () => {
+    host.sh("nft 'add counter netdev bulkhead blocked { packets 7 bytes 420 }'");
+    host.sh("nft 'add element netdev bulkhead claims4 { 10.9.0.100 . 02:00:00:00:00:99 }'");
+    expect(await host.ask<Observation>("counters")).toMatchObject({
+      traffic: { blockedPackets: 7 },
+      claims: [{ vip: "10.9.0.100", mac: "02:00:00:00:00:99" }],
+    });
   });
 });

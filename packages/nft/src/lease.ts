@@ -2,8 +2,7 @@
 import type { DataPlane, LeaseLeft } from "@bulkhead/core/wlbs";
 import type { NftShell } from "./nft-shell.ts";
 import type { PacketRenewals } from "./packet-renewals.ts";
-import { leaseSet, renderLease } from "./ruleset/renewals.ts";
-import { tableName } from "./ruleset/table.ts";
+import { renderLease } from "./ruleset/renewals.ts";
 import { runTool } from "./tool.ts";
 
 /** A renewal takes under a millisecond on an idle machine, but the kernel's clock ticks in steps of up to 4 ms. */
@@ -14,8 +13,6 @@ const latencyMs = { min: 4, max: 40 } as const;
  * early, instead of finding out when it is asked to hand some over.
  */
 const byNftEveryMs = 2_000;
-
-export const listLease = `list set netdev ${tableName} ${leaseSet}`;
 
 export class Lease {
   readonly #shell: NftShell;

@@ -9,7 +9,7 @@ import {
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { connectionsTo } from "./connections/socket-tables.ts";
 import { connectionsIn, ssArguments } from "./connections/sockets.ts";
-import { listings } from "./counter-listing.ts";
+import { listCounters } from "./narrow-listings.ts";
 import { readCounters } from "./nft-output.ts";
 import { allOwned, planeRule, planeTable, samplePlane } from "./testing/planes.ts";
 import { canBuildSegments, type Machine, Segment, until } from "./testing/segment.ts";
@@ -194,12 +194,17 @@ describe.skipIf(!canBuildSegments()).each(modes)("%s", (mode) => {
     await client.ask("drop");
   });
 
-  test("both listings give the same counters", async () => {
-    const read = (lines: readonly string[]) =>
-      readCounters(lines.map((line) => hosts[0]!.sh(`nft ${line}`)).join(""));
-    expect(read(listings.tables).size).toBeGreaterThan(20);
+  test("the narrow listings give all counters, without their fallback", async () => {
+    const nft = (line = ""): string => hosts[0]!.sh(`nft '${line}' 2>&1`);
+    const shell = {
+      request: async ([line]: readonly string[]) => (line?.includes(";") ? nft(line) : ""),
+      close() {},
+    };
+    const read = async () =>
+      readCounters(`${await listCounters(shell, "inet")}\n${await listCounters(shell, "netdev")}`);
+    expect((await read()).size).toBeGreaterThan(20);
     // A late packet may be counted between the two.
-    await vi.waitFor(() => expect(read(listings.tables)).toEqual(read(listings.counters)), 20_000);
+    await vi.waitFor(async () => expect(await read()).toEqual(readCounters(nft("list counters"))), 20_000);
   });
 
   test("the counters add up", async () => {

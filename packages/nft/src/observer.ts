@@ -10,15 +10,7 @@ import {
 } from "@bulkhead/core/wlbs";
 import { CounterListing } from "./counter-listing.ts";
 import type { NeighborRequester } from "./interfaces/neighbor-requester.ts";
-import { listLease } from "./lease.ts";
-import {
-  clientCountsOf,
-  readBeats,
-  readCounters,
-  readKeys,
-  readLeaseLeftMs,
-  trafficOf,
-} from "./nft-output.ts";
+import { clientCountsOf, readBeats, readKeys, trafficOf } from "./nft-output.ts";
 import type { NftShell } from "./nft-shell.ts";
 import { addressesOf, stickyName, targetsOf } from "./ruleset/context.ts";
 import type { HostFacts } from "./ruleset/facts.ts";
@@ -55,22 +47,20 @@ export class Observer {
   }
 
   /** Pass null if nothing is installed. */
-  async observe(installed: Installation | null): Promise<Observation> {
+  async observe(installed: Installation | null, isAtRest: boolean): Promise<Observation> {
     const leaseRenewals = this.#renewals;
     if (!installed) return { traffic: { ...noTraffic, leaseRenewals }, ...emptyObservation };
     this.#checkForConflicts(installed.plane);
-    const [counters, text] = await Promise.all([
-      this.#counters.read(),
+    const [counts, text] = await Promise.all([
+      this.#counters.read(isAtRest),
       this.#shell.request(listingOf(installed)),
     ]);
     const keys: ReadKeys = (set) => readKeys(text, set);
-    const counts = readCounters(counters);
     return {
       traffic: { ...trafficOf(installed.plane, counts), leaseRenewals },
       clients: clientCountsOf(installed.plane, counts),
       hasDnat: (counts.get(dnatCounter)?.packets ?? 0) > 0,
       isSolicited: (counts.get(solicitedCounter)?.packets ?? 0) > 0,
-      leaseAlive: readLeaseLeftMs(text) > 0,
       probesHeardFrom: canProbe(installed) ? keys("reached").map(([address = ""]) => address) : null,
       claims: [...keys("claims4"), ...keys("claims6")].map(([vip = "", mac = ""]) => ({
         vip: addressText(vip),
@@ -110,12 +100,11 @@ function listingOf(installed: Installation): string[] {
     ...(addressesOf(plane, true).length > 0 ? ["claims6"] : []),
     ...new Set(plane.rules.flatMap((rule) => stickySets(plane, rule))),
   ];
-  return [listLease, ...sets.map((set) => `list set netdev ${tableName} ${set}`)];
+  return sets.map((set) => `list set netdev ${tableName} ${set}`);
 }
 
 const emptyObservation = {
   clients: {},
-  leaseAlive: false,
   hasDnat: false,
   probesHeardFrom: null,
   claims: [],

@@ -1,9 +1,10 @@
 /** Manages our tables in the kernel. An update is one transaction, and a full replacement is two. */
+import { hasComment } from "./narrow-listings.ts";
 import type { NftShell } from "./nft-shell.ts";
 import { withoutGuardMark } from "./ruleset/guard-mark.ts";
 import { renderRemoval } from "./ruleset/render.ts";
 import { scriptFor } from "./ruleset/script.ts";
-import { type Ruleset, tableName } from "./ruleset/table.ts";
+import type { Ruleset } from "./ruleset/table.ts";
 import { withScript } from "./script-file.ts";
 import { firstErrorLine, runTool } from "./tool.ts";
 
@@ -57,17 +58,15 @@ export class Tables {
     const signed = (this.#current ?? []).flatMap((table) =>
       table.chains
         .filter(({ hook }) => hook !== null)
-        .map(({ name }) => ({
-          list: `list chain ${table.family} ${tableName} ${name}`,
-          signature:
-            table.rules.find(({ chain }) => chain === name)?.text.match(/comment "[^"]*"$/)?.[0] ?? "",
+        .map(({ name: chain }) => ({
+          family: table.family,
+          chain,
+          comment:
+            table.rules.find((rule) => rule.chain === chain)?.text.match(/comment "[^"]*"$/)?.[0] ?? "",
         })),
     );
     if (signed.length === 0) return false;
-    for (const { list, signature } of signed) {
-      const text = await this.#shell.request([list]).catch(() => "");
-      if (!text.includes(signature)) return false;
-    }
+    for (const signature of signed) if (!(await hasComment(this.#shell, signature))) return false;
     return true;
   }
 

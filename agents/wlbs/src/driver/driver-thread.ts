@@ -114,8 +114,8 @@ export class DriverThread implements Driver {
     await this.#call("dispatch", event);
   }
 
-  sample(): Promise<KernelSample | null> {
-    return this.#call("sample") as Promise<KernelSample | null>;
+  sample(isAtRest = false): Promise<KernelSample | null> {
+    return this.#call("sample", isAtRest) as Promise<KernelSample | null>;
   }
 
   testLink(addresses: readonly string[]): Promise<Echoes[]> {

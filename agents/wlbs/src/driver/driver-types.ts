@@ -79,8 +79,11 @@ export interface Driver {
   command(verb: HostVerb, deadlineMs: number | null): Promise<CommandReply>;
   ruleCommand(verb: RuleVerb, target: RuleTarget): Promise<CommandReply>;
   dispatch(event: MainThreadEvent): Promise<void>;
-  /** Returns null without a data plane. Also feeds claims, probes and sticky clients to the state machine. */
-  sample(): Promise<KernelSample | null>;
+  /**
+   * Returns null without a data plane. Also feeds claims, probes and sticky clients to the state machine, and reports the status.
+   * See `DataPlaneBackend` for `isAtRest`.
+   */
+  sample(isAtRest?: boolean): Promise<KernelSample | null>;
   /** Sends a burst of echo requests to these dedicated IPs. */
   testLink(addresses: readonly string[]): Promise<Echoes[]>;
   /** Waits for the kernel to finish its pending changes, and then reports the status. */

@@ -146,11 +146,12 @@ export class WlbsDriver implements Driver {
     this.#machine.dispatch(event);
   }
 
-  async sample(): Promise<KernelSample | null> {
+  async sample(isAtRest = false): Promise<KernelSample | null> {
     const plane = this.#kernel.plane;
     if (!plane) return null;
-    const observation = await this.#options.backend.counters();
+    const observation = await this.#options.backend.counters(isAtRest);
     this.#forwardObservation(observation);
+    this.#statusScheduler.now();
     const { traffic, clients, hasDnat, isSolicited = false } = observation;
     return { traffic, clients, sorting: classifierOf(plane), hasDnat, isSolicited };
   }

@@ -1,11 +1,12 @@
 /**
- * Schedules the driver's status reports: on change, at most ten times a second, and at least once a second.
+ * Schedules the driver's status reports: on change, at most ten times a second, and about once a second.
  * Computing a status costs more than a heartbeat, so it is never computed just to see whether it changed.
  */
 import type { Clock } from "@bulkhead/runtime";
 
 const minIntervalMs = 100;
-const maxIntervalMs = 1_000;
+/** A little longer than the period of the main thread's samples. Each brings a report, which saves both threads a wakeup. */
+const maxIntervalMs = 1_200;
 
 export class StatusScheduler {
   readonly #clock: Clock;

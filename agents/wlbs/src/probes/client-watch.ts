@@ -17,6 +17,7 @@ export class ClientWatch {
   readonly #clock: Clock;
   #histories = new Map<string, ClientHistory>();
   #hasDnat = false;
+  #arrivals = { count: -1, at: 0 };
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -25,6 +26,8 @@ export class ClientWatch {
   sampled({ clients, sorting, traffic, hasDnat }: KernelSample): void {
     const common = { at: this.#clock.monotonicMs(), blocked: traffic.blockedPackets };
     this.#hasDnat = hasDnat;
+    const count = arrivalsOf({ clients, traffic });
+    if (count !== this.#arrivals.count) this.#arrivals = { count, at: common.at };
     this.#histories = new Map(
       sorting.rules.flatMap(({ name, sources = null }) => {
         const counts = getOwn(clients, name);
@@ -33,6 +36,11 @@ export class ClientWatch {
           : [];
       }),
     );
+  }
+
+  /** The time since a sample last showed a real client. */
+  get idleMs(): number {
+    return this.#arrivals.count < 0 ? 0 : this.#clock.monotonicMs() - this.#arrivals.at;
   }
 
   wasUsed(rule: string): boolean {
@@ -51,4 +59,13 @@ export class ClientWatch {
       servedMsAgo: Math.round(Math.min(agoMs, servedMsAgoMax)),
     };
   }
+}
+
+/** Grows with every client. Ports without a rule have no counters for clients, so all their packets count. */
+function arrivalsOf({ clients, traffic }: Pick<KernelSample, "clients" | "traffic">): number {
+  const unruled = traffic.rules.reduce((left, rule) => left - rule.acceptedPackets, traffic.acceptedPackets);
+  return Object.values(clients).reduce(
+    (sum, { attempts, accepts, requests }) => sum + attempts + accepts + requests,
+    unruled,
+  );
 }

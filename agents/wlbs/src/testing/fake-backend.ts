@@ -26,7 +26,7 @@ export class FakeBackend implements DataPlaneBackend {
   open: Connection[] = [];
   /** Returns the heartbeats that reached the NIC. */
   beats: () => ObservedHeartbeat[] = () => [];
-  seen: Omit<Observation, "traffic" | "leaseAlive" | "hasDnat"> = {
+  seen: Omit<Observation, "traffic" | "hasDnat"> = {
     clients: {},
     probesHeardFrom: [],
     claims: [],
@@ -74,7 +74,7 @@ export class FakeBackend implements DataPlaneBackend {
 
   async counters(): Promise<Observation> {
     const traffic = { ...this.traffic, leaseRenewals: this.renewals };
-    return { ...this.seen, traffic, leaseAlive: this.leaseAlive, hasDnat: false };
+    return { ...this.seen, traffic, hasDnat: false };
   }
 
   async beatsSeen(): Promise<ObservedHeartbeat[]> {

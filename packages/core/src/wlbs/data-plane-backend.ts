@@ -25,8 +25,6 @@ export interface Observation {
   traffic: TrafficCounters;
   /** By rule. */
   clients: Record<string, ClientCounts>;
-  /** As reported by the kernel, not as tracked by the agent. */
-  leaseAlive: boolean;
   /** DNAT has redirected TCP packets for a virtual IP, so the sockets don't show every connection. */
   hasDnat: boolean;
   /** A machine has asked for the MAC of a virtual IP while this host did not answer for it. */
@@ -86,7 +84,8 @@ export interface DataPlaneBackend {
   set(plane: DataPlane | null, leaseLeft: LeaseLeft): Promise<boolean>;
   /** Lets the plane accept new flows until the lease expires. Resolves to false if it accepts none. */
   renew(leaseLeft: LeaseLeft): Promise<boolean>;
-  counters(): Promise<Observation>;
+  /** With `isAtRest`, `traffic` and `isSolicited` may be a few seconds old, unless a client has arrived. */
+  counters(isAtRest?: boolean): Promise<Observation>;
   /** The hosts whose heartbeats have reached the NIC in the last minute. */
   beatsSeen(): Promise<ObservedHeartbeat[]>;
   /** The connections to the VIPs of the current plane. */

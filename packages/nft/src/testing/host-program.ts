@@ -1,6 +1,6 @@
 /** A WLBS host without an agent: the nftables backend, and services that reply with its name (TCP 80, 443; UDP 53). */
 
-import { execFileSync } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import dgram from "node:dgram";
 import net from "node:net";
 import type { DataPlane } from "@bulkhead/core/wlbs";
@@ -63,12 +63,16 @@ function answerDatagrams(vip: string): void {
   socket.bind(53, vip);
 }
 
+function leaseLeftMs(): number {
+  const list = ["list", "set", "netdev", "bulkhead", "leased"];
+  return readLeaseLeftMs(spawnSync("nft", list, { encoding: "utf8" }).stdout);
+}
+
 /** When the kernel's lease expires, or slightly earlier, because each reading is timed from its request. */
 function leaseEnd(): number {
   for (let endsAt = 0; ; ) {
     const askedAt = performance.now();
-    const list = ["list", "set", "netdev", "bulkhead", "leased"];
-    const leftMs = readLeaseLeftMs(execFileSync("nft", list, { encoding: "utf8" }));
+    const leftMs = leaseLeftMs();
     if (leftMs === 0) return endsAt;
     endsAt = Math.max(endsAt, askedAt + leftMs);
   }
@@ -127,6 +131,7 @@ serveCommands({
   timesPutBack: () => timesPutBack,
   renewalsByNft: () => renewalsByNft,
   counters: () => backend.counters(),
+  isLeaseAlive: () => leaseLeftMs() > 0,
   connections: () => backend.connections(),
   /** Sends a datagram from the dedicated IP to the heartbeat group, like the agent's probes. */
   probe: (group: string, port: number, from: string) =>
