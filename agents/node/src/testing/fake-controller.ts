@@ -22,6 +22,7 @@ import {
   parseToken,
   publicKeyText,
   readPublicKey,
+  readShortReport,
   sealSecrets,
   signBundle,
   signWelcome,
@@ -53,6 +54,8 @@ export class FakeController {
   aheadMs = 0;
   /** Responds to enrollment requests with an oversized body. */
   isOversized = false;
+  /** Whether the agent may send short reports, which are not recorded. */
+  takesChanges = false;
   /** Signs commands for the current connection. */
   sign: CommandSigner = (frame) => frame;
   #connection: LinkConnection | null = null;
@@ -169,6 +172,7 @@ export class FakeController {
     const challenge = newNonce();
     connection.onClose = () => undefined;
     connection.onFrame = (text) => {
+      if (this.takesChanges && readShortReport(text)) return;
       const frame = parseToController(text);
       if (!frame.ok) throw new Error(`the agent sent an invalid message: ${frame.problem}`);
       this.frames.push(frame.value);
@@ -181,7 +185,12 @@ export class FakeController {
     const key = readPublicKey(this.node?.request.signingKey ?? "", "ed25519");
     const handshake = { node: hello.node, challenge, nonce: hello.nonce };
     if (!key.ok || !verifyHello(handshake, hello.signature, key.value)) return connection.close(1008, "who?");
-    const welcome: ToAgent = { type: "welcome", signature: signWelcome(handshake, this.welcomeKey), now: 1 };
+    const welcome: ToAgent = {
+      type: "welcome",
+      signature: signWelcome(handshake, this.welcomeKey),
+      now: 1,
+      ...(this.takesChanges && { takesChanges: true }),
+    };
     connection.send(JSON.stringify(welcome));
     if (hello.isQuestion) return;
     this.#connection = connection;

@@ -9,22 +9,22 @@ import { cpuS, exitedChildrenCpuS } from "./processes.ts";
 /** 8 MB, so that packet cost dominates request cost. */
 const largeBytes = 8_000_000;
 
-const config = (directory: string): string => `
+const config = (directory: string, ports: readonly number[]): string => `
 user root; worker_processes 1; daemon off; pid ${directory}/pid; error_log ${directory}/log;
 events { worker_connections 4096; }
 http {
   access_log off; keepalive_requests 1000000000; sendfile on; tcp_nopush on; default_type text/plain;
   client_body_temp_path ${directory}; proxy_temp_path ${directory}; fastcgi_temp_path ${directory};
   uwsgi_temp_path ${directory}; scgi_temp_path ${directory};
-  server { listen 80 backlog=4096; root ${directory}; location = /small { return 200 "ok\\n"; } }
+  server { ${ports.map((port) => `listen ${port} backlog=4096;`).join(" ")} root ${directory}; location = /small { return 200 "ok\\n"; } }
 }`;
 
 /** Starts nginx in the namespace. /small returns three bytes, and /large returns `largeBytes`. */
-export async function startNginx(namespace: Namespace, work: string): Promise<Program> {
+export async function startNginx(namespace: Namespace, work: string, ports = [80]): Promise<Program> {
   const directory = join(work, `nginx-${namespace.name}`);
   mkdirSync(directory, { recursive: true });
   writeFileSync(join(directory, "large"), Buffer.alloc(largeBytes));
-  writeFileSync(join(directory, "nginx.conf"), config(directory));
+  writeFileSync(join(directory, "nginx.conf"), config(directory, ports));
   const program = start(namespace, [
     "nginx",
     "-c",

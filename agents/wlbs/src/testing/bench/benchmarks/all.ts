@@ -5,6 +5,7 @@ import { buckets } from "./buckets.ts";
 import { direct } from "./direct.ts";
 import { filter } from "./filter.ts";
 import { haproxy } from "./haproxy.ts";
+import { idleHost } from "./idle-host.ts";
 import { keptConnections } from "./kept-connections.ts";
 import { stability } from "./stability.ts";
 import { frontLoss, nlb, takeover } from "./takeover.ts";
@@ -18,6 +19,7 @@ export const benchmarks: readonly Benchmark[] = [
   direct,
   keptConnections,
   agentCost,
+  idleHost,
   takeover,
   frontLoss,
   nlb,
