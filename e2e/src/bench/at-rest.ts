@@ -1,7 +1,7 @@
 /** The cost of two idle pairs in the same periods: every process on their database nodes, including those that have exited. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Limit, Row } from "@bulkhead/testkit/results/rows";
-import { inNode } from "../system.ts";
+import { inNode, outputOf } from "../system.ts";
 import type { BenchContext } from "./measure.ts";
 import type { BenchPair } from "./pairs.ts";
 
@@ -37,10 +37,25 @@ async function memoryMb(nodes: readonly string[]): Promise<number> {
   return total;
 }
 
-/** In percent of one core. */
-async function cpuOverPeriod(nodes: readonly string[], log: BenchContext["log"]): Promise<number> {
+/** The processes and threads that the nodes have started so far. Each has a PID namespace of its own. */
+async function startedProcesses(nodes: readonly string[]): Promise<number> {
+  let total = 0;
+  for (const node of nodes) total += Number(await outputOf(node, ["sh", "-c", "echo $$"]));
+  return total;
+}
+
+interface Cost {
+  /** In percent of one core. */
+  cpu: number;
+  processesPerSecond: number;
+}
+
+async function costOverPeriod(nodes: readonly string[], log: BenchContext["log"]): Promise<Cost> {
   const [before, began] = [await cpuByUnit(nodes), performance.now()];
+  const startedBefore = await startedProcesses(nodes);
   await delay(periodMs);
+  // Without the shells that count them.
+  const started = (await startedProcesses(nodes)) - startedBefore - nodes.length;
   const [after, tookMs] = [await cpuByUnit(nodes), performance.now() - began];
   const shareOf = (unit: string): number =>
     (100 * ((after.get(unit) ?? 0) - (before.get(unit) ?? 0))) / tookMs;
@@ -49,21 +64,25 @@ async function cpuOverPeriod(nodes: readonly string[], log: BenchContext["log"])
     .toSorted((a, b) => shareOf(b) - shareOf(a))
     .slice(0, 3);
   log(`${nodes.join(" and ")}: ${largest.map((unit) => `${unit} ${shareOf(unit).toFixed(1)} %`).join(", ")}`);
-  return shareOf(wholeNode);
+  return { cpu: shareOf(wholeNode), processesPerSecond: (1_000 * started) / tookMs };
 }
 
 export async function restRows(
   { rounds, log }: BenchContext,
-  { figure, baseline, goal }: { figure: string; baseline: BenchPair; goal: Limit | null },
+  {
+    figure,
+    baseline,
+    goals,
+  }: { figure: string; baseline: BenchPair; goals: { cpu: Limit; processes?: Limit } },
 ): Promise<Row[]> {
   await baseline.restore();
   for (const node of baseline.nodes) await inNode(node, ["systemctl", "stop", "bulkhead-agent"]);
   await delay(settleMs);
-  const [ours, theirs]: [number[], number[]] = [[], []];
+  const [ours, theirs]: [Cost[], Cost[]] = [[], []];
   for (let round = 0; round < Math.min(rounds, periodsMax); round += 1) {
     const [own, other] = await Promise.all([
-      cpuOverPeriod(ownNodes, log),
-      cpuOverPeriod(baseline.nodes, log),
+      costOverPeriod(ownNodes, log),
+      costOverPeriod(baseline.nodes, log),
     ]);
     ours.push(own);
     theirs.push(other);
@@ -74,9 +93,18 @@ export async function restRows(
       ...common,
       what: "CPU time at rest",
       unit: "% of a core",
-      ours,
-      against: { name: baseline.name, values: theirs },
-      goal,
+      ours: ours.map(({ cpu }) => cpu),
+      against: { name: baseline.name, values: theirs.map(({ cpu }) => cpu) },
+      goal: goals.cpu,
+    },
+    {
+      ...common,
+      what: "processes started at rest",
+      unit: "per second",
+      judged: "ours",
+      ours: ours.map(({ processesPerSecond }) => processesPerSecond),
+      against: { name: baseline.name, values: theirs.map(({ processesPerSecond }) => processesPerSecond) },
+      goal: goals.processes ?? null,
     },
     {
       ...common,

@@ -70,7 +70,11 @@ const rest: MscsBenchmark = {
     await steadyTraffic("stop");
     // The baseline has only the database's group.
     if (context.hasQueue) await setQueue("offline", "--yes");
-    const rows = await restRows(context, { figure: "rest", baseline: baselinePair, goal: null });
+    const rows = await restRows(context, {
+      figure: "rest",
+      baseline: baselinePair,
+      goals: { cpu: { atMost: 1.5 } },
+    });
     if (context.hasQueue) await setQueue("online");
     await steadyTraffic("start");
     return rows;

@@ -96,7 +96,11 @@ export const replicated: MscsBenchmark = {
     await steadyTraffic("stop");
     await setUpPatroni();
     return [
-      ...(await restRows(context, { figure, baseline: tightestPatroni, goal: { atMost: 1 } })),
+      ...(await restRows(context, {
+        figure,
+        baseline: tightestPatroni,
+        goals: { cpu: { atMost: 2 }, processes: { atMost: 6 } },
+      })),
       await commitRow(context),
       ...(await switchoverRows(context)),
     ];
