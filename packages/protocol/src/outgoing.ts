@@ -11,10 +11,17 @@ export interface Outgoing {
   problem: string | null;
 }
 
+/** An idle pair's reports differ only in these times, and validating each would take a tenth of its agent's CPU time. */
+const times = /"(?:at|seenAt)":\d{13}(?=[,}])/g;
+let lastValidStatus = "";
+
 /** Shortens what is too long. If a response is still invalid, it is replaced by an error, because the controller is waiting for it. */
 export function serializeToController(frame: ToController): Outgoing {
   const text = JSON.stringify(frame);
+  const status = frame.type === "status" ? text.replace(times, (time) => time.replace(/\d/g, "0")) : null;
+  if (status === lastValidStatus) return { text, problem: null };
   const check = parseToController(text);
+  if (check.ok) lastValidStatus = status ?? lastValidStatus;
   if (check.ok) return { text, problem: null };
   const copy = JSON.parse(text) as ToController;
   shortenToSchema(copy, toController);
