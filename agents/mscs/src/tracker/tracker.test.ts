@@ -191,6 +191,23 @@ it("polls every ten seconds while idle, without reporting a change", async () =>
   expect(it.tracker.status().seenAt).toBeGreaterThanOrEqual(33_000);
 });
 
+it("polls once a minute while the daemons do nothing, and within ten seconds if they have logged", async () => {
+  await using it = await bench();
+  it.outside.beat = { daemons: [], isChanged: false, stamp: "first" };
+  await it.pass(15_000);
+  const polls = () => it.looks.engine + it.looks.all;
+  const before = polls();
+  await it.pass(60_000);
+  expect(polls() - before).toBe(1);
+  it.outside.beat = { ...it.outside.beat, stamp: "second" };
+  it.runner.view = online("db-1", { engineBlind: "crm_mon timed out" });
+  await it.pass(11_000);
+  expect(it.tracker.status().view.engineBlind).toBe("crm_mon timed out");
+  it.runner.view = online("db-1");
+  await it.pass(11_000);
+  expect(it.tracker.status().view.engineBlind, "a failed poll is repeated").toBeNull();
+});
+
 it("polls every second without a subscription", async () => {
   await using it = await bench();
   it.outside.isHearing = false;

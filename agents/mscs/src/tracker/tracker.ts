@@ -1,6 +1,6 @@
 /**
  * Tracks the pair's live state and reports changes within a second. It polls when a trigger fires, repeatedly
- * while groups are moving, and at least every ten seconds. It also maintains the failover history and
+ * while groups are moving, and now and then in case a trigger was missed. It also maintains the failover history and
  * enforces failover limits.
  */
 
@@ -19,7 +19,7 @@ import {
   withoutTrials,
   withRetriedAsFailed,
 } from "@bulkhead/core/mscs";
-import type { PacemakerRunner } from "@bulkhead/pacemaker";
+import { maxStampAgeMs, type PacemakerRunner } from "@bulkhead/pacemaker";
 import { type ModuleContext, NextRead } from "@bulkhead/runtime";
 import { createFailoverLimiter } from "./failover-limit.ts";
 import { createHistoryStore } from "./history-store.ts";
@@ -41,7 +41,7 @@ const fastPollWindowMs = 3_000;
 export const trackerDelaysMs: readonly number[] = [transitionPollMs, checkPeriodMs];
 /** Poll interval while there is no subscription. */
 const pollMs = 1_000;
-/** Maximum poll interval, in case a trigger was missed. */
+/** Maximum poll interval, in case a trigger was missed, unless the daemons are known to have done nothing. */
 const maxPollGapMs = 10_000;
 
 export interface Tracker {
@@ -105,6 +105,7 @@ class PairTracker implements Tracker {
   #fastPollUntil = 0;
   #polledAt = Number.NEGATIVE_INFINITY;
   #fullPollAt = Number.NEGATIVE_INFINITY;
+  #stampBeforeFullPoll: string | undefined;
 
   constructor(options: TrackerOptions) {
     const { context, cluster, runner } = options;
@@ -205,11 +206,12 @@ class PairTracker implements Tracker {
   }
 
   async #checkAndPoll(): Promise<void> {
-    const { daemons, isChanged } = await this.#triggers.check();
+    const { daemons, isChanged, stamp } = await this.#triggers.check();
     if (isChanged) this.#pollSoon("all");
     this.#update({ daemons });
     const age = this.#now() - this.#polledAt;
-    const isDue = this.#isMoving() || age >= (this.#triggers.isSubscribed() ? maxPollGapMs : pollMs);
+    const gapMs = stamp !== undefined && stamp === this.#stampBeforeFullPoll ? maxStampAgeMs : maxPollGapMs;
+    const isDue = this.#isMoving() || age >= (this.#triggers.isSubscribed() ? gapMs : pollMs);
     if (this.#pendingPoll === "nothing" && !isDue) {
       this.#markSeen();
       await this.#options.onView?.(this.#status.view);
@@ -217,7 +219,9 @@ class PairTracker implements Tracker {
     }
     const isAll = this.#pendingPoll === "all" || this.#now() - this.#fullPollAt >= maxPollGapMs;
     this.#pendingPoll = "nothing";
-    await this.#poll(isAll ? "all" : "pacemaker");
+    this.#stampBeforeFullPoll = undefined;
+    const view = await this.#poll(isAll ? "all" : "pacemaker");
+    if (isAll && isComplete(view, this.#policy())) this.#stampBeforeFullPoll = stamp;
   }
 
   /** True during a failover, and shortly after any change. */
@@ -289,6 +293,17 @@ class PairTracker implements Tracker {
   #now(): number {
     return this.#options.context.clock.monotonicMs();
   }
+}
+
+/** Any other view may come from a tool that has failed, so it is read again although nothing has changed. */
+function isComplete(
+  { engineBlind, cibEpoch, networks, witnessVotes }: ClusterView,
+  policy: MscsPolicy | null,
+): boolean {
+  const hasVotes = policy?.witness === null || witnessVotes === true;
+  return (
+    engineBlind === null && cibEpoch !== null && hasVotes && networks.every(({ state }) => state === "up")
+  );
 }
 
 /** Both epochs must be known, so that a Pacemaker restart does not count as a configuration change. */

@@ -11,6 +11,7 @@ import {
   type DaemonCheck,
   type DaemonState,
   localAddresses,
+  logStamp,
   type Subscription,
   subscribe,
 } from "@bulkhead/pacemaker";
@@ -44,6 +45,8 @@ export interface PeriodicCheck {
   daemons: DaemonState[];
   /** True if any of that state has changed since the previous check. */
   isChanged: boolean;
+  /** Stays the same while Pacemaker and Corosync do nothing. Absent if that cannot be known. */
+  stamp?: string;
 }
 
 /** The tracker's event sources, which tests override. */
@@ -76,11 +79,13 @@ export interface TriggerOptions {
 export function createTriggers({ clock, log, policy, paths = alertPaths }: TriggerOptions): Triggers {
   const spool = createAlertSpool(paths.spool, () => clock.monotonicMs());
   let onNewController = (): void => {};
-  const daemons = createDaemonWatch(() => clock.monotonicMs(), {
-    name: "pacemaker-controld",
-    sibling: "pacemaker-attrd",
-    onRestart: () => onNewController(),
-  });
+  // A frozen daemon logs nothing.
+  let frozenCount = 0;
+  const daemons = createDaemonWatch(
+    () => clock.monotonicMs(),
+    { name: "pacemaker-controld", sibling: "pacemaker-attrd", onRestart: () => onNewController() },
+    () => (frozenCount += 1),
+  );
   const check = createPeriodicCheck(daemons, policy);
   const after = (delayMs: number, wake: () => void) => clock.after(delayMs, wake);
   let subscription: Subscription | null = null;
@@ -119,7 +124,13 @@ export function createTriggers({ clock, log, policy, paths = alertPaths }: Trigg
         log.warn({}, "some Pacemaker events were not recorded; failover steps may be missing");
       return alerts;
     },
-    check,
+    async check() {
+      const checked = await check();
+      // An adopted pair may log elsewhere.
+      const logs =
+        policy()?.engine === "made" ? [logStamp(), logStamp(`${corosyncLog}/corosync.log`)] : [null];
+      return logs.includes(null) ? checked : { ...checked, stamp: [...logs, frozenCount].join() };
+    },
     isSubscribed: () => subscription?.isAlive() ?? false,
     stop() {
       subscription = null;

@@ -20,11 +20,13 @@ const togetherTicks = 100;
 
 /**
  * `nowMs` must be monotonic. `onRestart` is called once for each process that has replaced an earlier one, also between two
- * checks. The first one that this watch sees counts unless it started together with `sibling`.
+ * checks. The first one that this watch sees counts unless it started together with `sibling`. `onFrozen` is called in every check
+ * for each daemon that a signal has stopped.
  */
 export function createDaemonWatch(
   nowMs: () => number,
   watched?: { name: string; sibling: string; onRestart(): void },
+  onFrozen?: () => void,
 ): DaemonCheck {
   const pids = new Map<string, string>();
   let wasSeen = false;
@@ -33,7 +35,9 @@ export function createDaemonWatch(
   return async (names) => {
     for (const name of names) {
       const pid = pids.get(name);
-      if (pid !== undefined && !isStillRunning(pid, name)) pids.delete(name);
+      const state = pid === undefined ? null : stateOf(pid, name);
+      if (state === null || state === "Z") pids.delete(name);
+      if (state === "T") onFrozen?.();
     }
     const missing = names.filter((name) => !pids.has(name));
     if (missing.length > 0 && nowMs() - searchedAt >= scanIntervalMs) {
@@ -50,15 +54,15 @@ export function createDaemonWatch(
   };
 }
 
-/** A zombie (state Z) does not count as running. */
-function isStillRunning(pid: string, name: string): boolean {
+/** The kernel's letter, which is Z for a zombie. Null if the process is gone. */
+function stateOf(pid: string, name: string): string | null {
   try {
     // /proc involves no disk I/O, and an asynchronous read through the thread pool costs several times as
     // much.
     const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
-    return stat.includes(`(${name.slice(0, 15)})`) && !/\) Z /.test(stat);
+    return stat.split(`(${name.slice(0, 15)}) `)[1]?.charAt(0) ?? null;
   } catch {
-    return false;
+    return null;
   }
 }
 

@@ -52,8 +52,21 @@ function isSessionLeader(pid: number): boolean {
   return Number(stat?.split(" ")[3]) === pid;
 }
 
-/** Maps names to the PIDs of running processes in this PID namespace. Scans all processes. */
+const lastPids = new Map<string, string>();
+
+/** Maps names to the PIDs of running processes in this PID namespace. Scans all processes, unless the last ones still run. */
 export async function processesNamed(names: readonly string[]): Promise<Map<string, string>> {
+  const known = new Map<string, string>();
+  for (const name of names) {
+    const pid = lastPids.get(name);
+    if (pid !== undefined && (await processName(pid)) === name.slice(0, nameLimit)) known.set(name, pid);
+  }
+  const found = known.size === names.length ? known : await scanProcesses(names);
+  for (const [name, pid] of found) lastPids.set(name, pid);
+  return found;
+}
+
+async function scanProcesses(names: readonly string[]): Promise<Map<string, string>> {
   const pids = (await readdir("/proc")).filter((entry) => /^\d+$/.test(entry));
   const running = await Promise.all(pids.map(async (pid) => [await processName(pid), pid] as const));
   const present = new Map(running);

@@ -5,8 +5,8 @@
  */
 import { open } from "node:fs/promises";
 import { type CrmMonFailure, fenceAgentError } from "@bulkhead/core/mscs";
+import { pacemakerLog } from "./log-stamp.ts";
 
-const log = "/var/log/pacemaker/pacemaker.log";
 const truncatedLength = 127;
 /** How much of the end of the log to read: a few thousand lines. */
 const tailBytes = 512 * 1024;
@@ -68,7 +68,7 @@ function fullReason(text: string, { resource, task, reason }: CrmMonFailure): st
 }
 
 async function readLog(): Promise<string> {
-  const file = await open(log, "r");
+  const file = await open(pacemakerLog, "r");
   try {
     const { size } = await file.stat();
     const length = Math.min(size, tailBytes);
