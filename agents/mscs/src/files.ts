@@ -18,6 +18,8 @@ import { basename, dirname, join } from "node:path";
 import { alertDirectory } from "@bulkhead/core/mscs";
 import { makeDirectory, thisDistribution } from "@bulkhead/pacemaker";
 
+export const termKeysFile = "/etc/corosync/bulkhead-witness.pem";
+
 /** Absolute paths, which tests override. */
 export interface ClusterPaths {
   corosyncConf: string;
@@ -64,7 +66,7 @@ export function clusterPaths(stateDir: string, distribution = thisDistribution()
     corosyncState: "/var/lib/corosync",
     qdeviceKeys: "/etc/corosync/qdevice/net/nssdb",
     qnetdKeys: "/etc/corosync/qnetd/nssdb",
-    termKeys: "/etc/corosync/bulkhead-witness.pem",
+    termKeys: termKeysFile,
     termsUnit: "/etc/systemd/system/bulkhead-terms.service",
     terms: join(stateDir, "terms", "terms"),
     ocfAgents: "/usr/lib/ocf/resource.d/bulkhead",

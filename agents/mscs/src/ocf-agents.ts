@@ -12,7 +12,7 @@ const shipped = fileURLToPath(
 );
 
 /** Other helpers include these, so an upgrade installs them first, beginning with the last. */
-const newHelpers = [".symptoms", ".coreutils"];
+const newHelpers = [".rest", ".symptoms", ".coreutils"];
 
 /** Replaces each file atomically, because Pacemaker may be running it. */
 const script = `set -e

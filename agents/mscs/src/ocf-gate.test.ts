@@ -1,7 +1,7 @@
 /** Runs the address agent and its gate between two network namespaces, with a real client and a firewall on both. */
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdir, readFile, symlink } from "node:fs/promises";
+import { appendFile, mkdir, readFile, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { canRunOcf, ocf, ocfAgents, shellProgram } from "./testing/ocf-agent.ts";
@@ -165,6 +165,37 @@ describe.skipIf(!canRunOcf || !hasNft)("gate", { timeout: 60_000 }, () => {
       "5432/192.0.2.2:1 5432/192.0.2.2:2",
       "5432/192.0.2.2:4 5432/192.0.2.2:1",
     ]);
+  });
+
+  it("lists no connections at rest, until there is a new socket, a restored table or a line in Pacemaker's log", async () => {
+    const { run, directory, env } = await agentsFor("192.0.2.55");
+    const [log, calls] = [join(directory, "log"), join(directory, "calls")];
+    Object.assign(env, { PCMK_logfile: log });
+    await shellProgram(directory, "bin/ss", `echo ss >${calls}`);
+    const check = async () => {
+      await writeFile(calls, "");
+      await run("gate", "monitor");
+      return (await readFile(calls, "utf8")).trim();
+    };
+    const rest = () => expect.poll(check, { timeout: 40_000, interval: 200 }).toBe("");
+    await run("address", "start");
+    const saved = ruleset();
+    await run("gate", "start");
+    await rest();
+    nft(node, `flush ruleset\n${saved}`);
+    await check();
+    expect(ruleset()).not.toContain("mscs_hold");
+    await rest();
+    const server = python(node, "-c", forgetfulServer, "192.0.2.1");
+    await once(server.stdout, "data");
+    expect(await check()).toBe("ss");
+    server.kill();
+    await once(server, "exit");
+    await rest();
+    await appendFile(log, "db-2 has joined\n");
+    expect(await check()).toBe("ss");
+    await run("gate", "stop");
+    await run("address", "stop");
   });
 
   it.each([

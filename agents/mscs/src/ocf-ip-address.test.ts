@@ -3,8 +3,9 @@
  * cache.
  */
 import { execFileSync } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { canRunOcf, type OcfAgent, ocf, ocfAgents } from "./testing/ocf-agent.ts";
+import { canRunOcf, type OcfAgent, ocf, ocfAgents, shellProgram } from "./testing/ocf-agent.ts";
 
 const agent = ocfAgents();
 
@@ -101,6 +102,44 @@ describe.skipIf(!canRunOcf)("ip-address", () => {
       expect(await host.run("start")).toBe(ocf.notInstalled);
     });
   });
+
+  it.each(["192.0.2.50/24", "fd77::50/64"])(
+    "starts no program at rest, yet restores %s in the next check",
+    async (cidr) => {
+      const [ip = "", prefix = ""] = cidr.split("/");
+      await onHost({ ip, cidr_netmask: prefix }, async (host) => {
+        const calls = `${host.agent.directory}/calls`;
+        await shellProgram(
+          host.agent.directory,
+          "bin/ip",
+          `echo $$ "$*" >>${calls}; PATH=\${PATH#*:} exec ip "$@"`,
+        );
+        const callsIn = async (action: string) => {
+          writeFileSync(calls, "");
+          expect(await host.run(action)).toBe(ocf.success);
+          // The first one only enters the namespace.
+          return readFileSync(calls, "utf8").replace(/^.*netns exec.*\n/, "");
+        };
+        const tripwire = () =>
+          Number(
+            readFileSync(
+              `${host.agent.directory}/state/bulkhead-test.${host.agent.directory.slice(-6)}.rest-tripwire`,
+            ),
+          );
+        await host.run("start");
+        for (const signal of [0, "SIGSTOP", "SIGKILL"]) {
+          await expect.poll(() => callsIn("monitor"), { timeout: 20_000 }).toBe("");
+          process.kill(tripwire(), signal);
+          host.ip("addr", "del", cidr, "dev", "bh0");
+          await callsIn("monitor");
+          expect(host.ip("addr", "show", "dev", "bh0"), `signal ${signal}`).toContain(cidr);
+        }
+        await expect.poll(() => callsIn("monitor"), { timeout: 20_000 }).toBe("");
+        host.neighbour("link", "set", "bh1", "down");
+        await expect.poll(() => host.run("monitor")).toBe(ocf.failed);
+      });
+    },
+  );
 
   it("delegates adding an IPv6 address to the stock agent, but monitors it itself", async () => {
     await onHost({ ip: "fd77::50", cidr_netmask: "64" }, async (host) => {

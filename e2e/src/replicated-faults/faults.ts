@@ -34,6 +34,16 @@ const killed = (name: string, weight: number): Fault => ({
   inject: (node) => lab({ verb: "kill-process", node, name }),
 });
 
+const hung = (name: string, program: string): Fault => ({
+  name,
+  weight: 1,
+  inject: (node) => lab({ verb: "kill-process", node, name: program, signal: "SIGSTOP" }),
+  clear: (node) => lab({ verb: "kill-process", node, name: program, signal: "SIGCONT" }),
+});
+
+/** The programs that spare the checks their work at rest. Bulkhead replaces them. */
+const watchers = "psql .*--set=ON_ERROR_STOP=1$|^ip .* monitor |^nft (-i|monitor .*)$";
+
 const cut = (link: string, weight: number): Fault => ({
   name: `cut-${link}`,
   weight,
@@ -114,17 +124,19 @@ export const faults: readonly Fault[] = [
   { ...cut("hb0", 1), sparesServer: true },
   { ...filtered("cut-replication", replication), weight: 2, sparesServer: true },
   killed("postgres", 4),
-  {
-    name: "postgres-hangs",
-    weight: 1,
-    inject: (node) => lab({ verb: "kill-process", node, name: "postgres", signal: "SIGSTOP" }),
-    clear: (node) => lab({ verb: "kill-process", node, name: "postgres", signal: "SIGCONT" }),
-  },
+  hung("postgres-hangs", "postgres"),
   killed("corosync", 1),
   killed("pacemaker-based", 1),
   killed("pacemaker-controld", 1),
   killed("pacemaker-attrd", 1),
   { ...killed("bulkhead-agent", 1), sparesServer: true },
+  { ...hung("agent-hangs", "bulkhead-agent"), sparesServer: true },
+  {
+    name: "watchers-hang",
+    weight: 1,
+    inject: (node) => outputOf(node, ["pkill", "-STOP", "-f", watchers]),
+    sparesServer: true,
+  },
   { name: "witness", weight: 1, inject: () => lab({ verb: "kill", node: witness }), sparesServer: true },
   { name: "witness-paused", weight: 1, inject: () => pauseNode(witness), sparesServer: true },
   { ...filtered("witness-deaf", fromNode, witness), weight: 1, sparesServer: true },

@@ -5,20 +5,21 @@ handover_after=12
 
 # Overwrites one block in place, as PostgreSQL does with its WAL. That also works on a full disk.
 write_blocks() {
-  set -- "$data/pg_wal"
-  [ ! -L "$1" ] || set -- "$@" "$data"
-  for folder; do
-    as_user dd if=/dev/zero of="$folder/bulkhead.write-test" bs=512 count=1 conv=notrunc,fdatasync status=none || return
-  done
+  [ ! -L "$data/pg_wal" ] || (write_block "$data") || return
+  write_block "$data/pg_wal"
+}
+
+write_block() {
+  become_user dd if=/dev/zero of="$1/bulkhead.write-test" bs=512 count=1 conv=notrunc,fdatasync status=none
 }
 
 # check_durability WAL-POSITION: sets $stalled, and $disk_fault if the disk is to blame. The position is empty if unknown.
 check_durability() {
+  is_write_pending && cause="does not complete writes" || cause=''
   read_write_result
   case "$write_fault:$1" in
     # If the server answers, only the test's own file is inaccessible.
     read-only:* | broken:* | denied:) cause="cannot be written to ($write_error)" ;;
-    *) is_write_pending && cause="does not complete writes" || cause='' ;;
   esac
   [ -z "$1" ] || echo "$1" >"$state/durable"
   recall durable durable

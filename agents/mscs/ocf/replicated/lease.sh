@@ -11,7 +11,8 @@ keep_lease() {
   {
     flock -n 9 || return 0
     echo "$leased" >"$state/leased"
-    setsid "$0" lease </dev/null >/dev/null 2>&1 &
+    # Unlike sh, bash can wait without starting a program.
+    setsid bash --posix "$0" lease </dev/null >/dev/null 2>&1 &
     echo $! >"$state/renewer"
   } 9>"$state/lease.lock"
 }
@@ -36,11 +37,24 @@ lease() {
   locate
   read_witness
   lease_ms=$((token_ms > 3000 ? token_ms : 3000))
+  renewal="flush set inet $lease_table live; add element inet $lease_table live { ipv4 timeout ${lease_ms}ms, ipv6 timeout ${lease_ms}ms }"
+  renewal="$renewal; flush set arp $lease_table live"
+  renewal="$renewal; add element arp $lease_table live { request timeout ${lease_ms}ms, reply timeout ${lease_ms}ms }"
+  rm -f "$state"/lease-pipe-*
+  mkfifo -m 600 "$state/lease-pipe-in" "$state/lease-pipe-out" "$state/lease-pipe-silent"
+  renewals=0
   while recall role role && [ "$role" != stopped ] && has_leased_address; do
     [ "$role" != primary ] || ! is_unreplaced || renew_lease
-    sleep 1
+    read_for_a_second <>"$state/lease-pipe-silent" || [ $? -gt 128 ] || sleep 1
   done
+  end_nft_shell
   remove_lease
+}
+
+# Sets $line. Its exit code is above 128 if none has arrived.
+read_for_a_second() {
+  # shellcheck disable=SC3045
+  read -r -t 1 line
 }
 
 has_leased_address() {
@@ -50,29 +64,57 @@ has_leased_address() {
 
 # The replica disconnects when it is promoted, and must win the term before that.
 is_unreplaced() {
-  ! { is_our_server && titles ": walsender $replication_user .* streaming" >/dev/null; } || return 0
+  ! { is_our_server && has_streaming_replica; } || return 0
   recall_term
   ask_witness read 1
   use_answer "$reply"
   [ "$answer" = open ] || [ "$answer" = won ]
 }
 
+# It searches all processes only if the last sender is gone.
+has_streaming_replica() {
+  title=''
+  # shellcheck disable=SC3045
+  [ ! "${sender:-none}/cwd" -ef "$data" ] || read -r -d '' title <"$sender/cmdline"
+  case "$title" in *": walsender $replication_user "*" streaming"*) return 0 ;; esac
+  sender=$(titles ": walsender $replication_user .* streaming") && sender=${sender%%/cmdline*}
+}
+
 # Creating the tables takes longer, so that happens only if they are missing, for example after a firewall's reload.
 renew_lease() {
-  if renewal | nft -f - 2>/dev/null || said=$({ lease_rules; renewal; } | nft -f - 2>&1); then
+  if renew_in_nft_shell || nft "$renewal" 2>/dev/null || said=$({ lease_rules; echo "$renewal"; } | nft -f - 2>&1); then
     forget lease-error
   else
     echo "$said" | sed 's/.*Error: //; q' >"$state/lease-error"
   fi
 }
 
-renewal() {
-  cat <<END
-flush set inet $lease_table live
-add element inet $lease_table live { ipv4 timeout ${lease_ms}ms, ipv6 timeout ${lease_ms}ms }
-flush set arp $lease_table live
-add element arp $lease_table live { request timeout ${lease_ms}ms, reply timeout ${lease_ms}ms }
-END
+# The shell is replaced every minute, because its history slows it down, and one that has failed waits for that too.
+renew_in_nft_shell() {
+  [ $((renewals % 60)) != 1 ] || start_nft_shell
+  renewals=$((renewals + 1))
+  [ -n "$nft_shell" ] || return 1
+  # The second command marks the end of the output. With readline, nft also echoes its input.
+  printf '%s\n' "$renewal" 'describe meta mark' >&3
+  while read_for_a_second <&4; do
+    case "$line" in 'meta expression'*) return 0 ;; 'nft> '*) ;; *) break ;; esac
+  done
+  end_nft_shell
+  return 1
+}
+
+start_nft_shell() {
+  end_nft_shell
+  exec 3<>"$state/lease-pipe-in" 4<>"$state/lease-pipe-out"
+  HOME=/nonexistent TERM=dumb COLUMNS=1000 nft -i <"$state/lease-pipe-in" >&4 2>&1 3>&- &
+  nft_shell=$!
+}
+
+# Closing the pipes discards what is left in them.
+end_nft_shell() {
+  [ -z "$nft_shell" ] || { kill -KILL "$nft_shell"; wait "$nft_shell"; }
+  nft_shell=''
+  exec 3>&- 4>&-
 }
 
 # The node itself still reaches its addresses. Neighbor advertisements are sent from the address, so they end too.

@@ -1,11 +1,5 @@
 # What the agent remembers between calls. All of it is lost in a reboot, which the protocol relies on.
 
-# Sets $now to hundredths of a second since boot.
-read_clock() {
-  read -r now _ </proc/uptime
-  now=$((${now%.*} * 100 + 1${now#*.} - 100))
-}
-
 # has_lasted NAME HUNDREDTHS: starts the timer NAME if necessary, and succeeds once it has run that long.
 has_lasted() {
   read_clock

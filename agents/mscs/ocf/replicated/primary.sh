@@ -4,6 +4,8 @@
 max_catch_up=16777216
 # They stop waiting for one that has made no progress for this long, in hundredths of a second.
 max_stall=180
+# A smaller lag is reported as 0.
+min_lag=4194304 min_lag_seconds=2
 
 check_primary() {
   if [ "$server" = writable ]; then
@@ -55,7 +57,20 @@ check_primary() {
   explain_commits
   ! is_due libraries 300 || check_libraries
   report
+  ! is_primary_settled || rest_if_settled "SELECT NOT in_recovery AND has_our_setting AND level = '$commit_level' AND sender = 'streaming'
+      AND replica_at >= flushed AND behind < $min_lag AND behind_seconds < $min_lag_seconds AND NOT is_wal_awaited AND has_privileges
+      AND NOT EXISTS (SELECT FROM pg_stat_get_activity(NULL) WHERE wait_event = 'SyncRep')
+    FROM ($status_query) AS status
+      (in_recovery, flushed, has_our_setting, level, sender, replica_at, behind, behind_seconds, retained, is_wal_awaited, has_privileges)"
   return "$promoted"
+}
+
+is_primary_settled() {
+  [ "$ready:$steering:$stream:$replica_lag:$replica_lag_seconds:$is_wal_awaited:$waiter" = yes:confirmed:current:0:0:f: ] || return 1
+  case "$fact_mode:$standing:$fact_offer:$peer_standing:$peer_ready" in
+    synchronous:shared:open:replica:yes | asynchronous:sole:none:replica:* | asynchronous:forced:none:replica:*) ;;
+    *) return 1 ;;
+  esac
 }
 
 # Without a replica that is ready, nothing would be gained by stopping a server that waits for its disk.
@@ -95,7 +110,7 @@ inspect_primary() {
 read_primary_status() {
   flushed='' is_wal_awaited=''
   name_awaited
-  query 2 "SELECT pg_is_in_recovery(), own - '0/0', current_setting('synchronous_standby_names') = '$awaited_name', level,
+  status_query="SELECT pg_is_in_recovery(), own - '0/0', current_setting('synchronous_standby_names') = '$awaited_name', level,
       coalesce(state, '-'), coalesce(CASE level WHEN 'remote_apply' THEN replay_lsn ELSE flush_lsn END - '0/0', 0),
       coalesce(own - replay_lsn, own - restart_lsn, 0), coalesce(extract(epoch FROM replay_lag)::int, 0),
       coalesce(own - restart_lsn, 0), $wal_waiters,
@@ -104,7 +119,8 @@ read_primary_status() {
       current_setting('synchronous_commit')) AS wal (own, level)
     LEFT JOIN pg_stat_replication ON application_name = 'bulkhead_$peer_session' AND usename = '$replication_user'
     LEFT JOIN pg_replication_slots ON slot_name = '$slot'
-    ORDER BY backend_start DESC LIMIT 1" || return
+    ORDER BY backend_start DESC LIMIT 1"
+  query 2 "$status_query" || return
   read -r in_recovery flushed has_our_setting commit_level sender replica_at behind behind_seconds retained is_wal_awaited has_privileges <<END
 $said
 END
@@ -112,9 +128,9 @@ END
   [ "$has_privileges" = t ] || forget prepared
   # With remote_apply, commits would wait again and again for a replica whose replay is held up.
   [ "$commit_level:$peer_replay" != remote_apply:held ] || sender=held
-  round_down "$behind" 4194304
+  round_down "$behind" "$min_lag"
   replica_lag=$rounded
-  round_down "$behind_seconds" 2
+  round_down "$behind_seconds" "$min_lag_seconds"
   replica_lag_seconds=$rounded
 }
 

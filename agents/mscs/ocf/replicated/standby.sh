@@ -32,7 +32,14 @@ check_standby() {
   [ "$standing" != replica ] || explain_replay
   retry_archiving
   report
+  ! is_replica_settled || rest_if_settled "SELECT replayed >= received AND is_streaming AND NOT is_paused AND apply_delay = '0' AND NOT has_target
+    FROM ($status_query) AS status (replayed, received, is_streaming, replay_wait, is_paused, apply_delay, has_target)"
   return "$success"
+}
+
+is_replica_settled() {
+  [ "$standing:$eligible:$peer_role:$server:$launch:$is_streaming:$fact_lineage" = replica:yes:primary:readonly:current:t:same ] &&
+    [ ! -e "$state/recopy" ] && [ -z "$launched_with" ]
 }
 
 # Refines $server with a query, and sets $launch.
@@ -83,16 +90,17 @@ inspect_restore() {
 # Sets $replayed to an empty string if the server does not answer. $is_settled: it has replayed all its WAL.
 read_standby_status() {
   replayed='' is_settled='' is_paused='' has_target=''
-  # A slot that is left from this node's time as the primary would keep WAL forever.
-  [ "$standing" = replica ] && unwanted=$slot || unwanted=
-  query 2 "SELECT coalesce(pg_last_wal_replay_lsn() - '0/0', 0),
+  status_query="SELECT coalesce(pg_last_wal_replay_lsn() - '0/0', 0),
       coalesce(greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0', 0),
       coalesce((pg_stat_get_wal_receiver()).status = 'streaming', false),
       coalesce((SELECT wait_event_type || ':' || wait_event FROM pg_stat_get_activity(NULL) WHERE backend_type = 'startup'), '-'),
       pg_is_in_recovery() AND pg_is_wal_replay_paused(), current_setting('recovery_min_apply_delay'),
       concat(current_setting('recovery_target'), current_setting('recovery_target_time'), current_setting('recovery_target_xid'),
         current_setting('recovery_target_name'), current_setting('recovery_target_lsn')) <> ''
-        OR current_setting('recovery_target_timeline') <> 'latest' AND '$standing' = 'replica',
+        OR current_setting('recovery_target_timeline') <> 'latest' AND '$standing' = 'replica'"
+  # A slot that is left from this node's time as the primary would keep WAL forever.
+  [ "$standing" = replica ] && unwanted=$slot || unwanted=
+  query 2 "$status_query,
       (SELECT count(pg_drop_replication_slot(slot_name)) FROM pg_get_replication_slots() WHERE slot_name = '$unwanted' AND NOT active),
       to_char(pg_last_xact_replay_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI:SS')" || return
   read -r replayed received is_streaming replay_wait is_paused apply_delay has_target _ last_commit <<END

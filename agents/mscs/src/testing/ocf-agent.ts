@@ -25,7 +25,8 @@ const agents = fileURLToPath(new URL("../../ocf/", import.meta.url));
 export interface OcfAgent {
   /**
    * Returns the action's exit code. `more` holds extra environment variables, and optionally `netns`, the
-   * network namespace to run in, and `hidden`, a program of this machine that the agent must not find.
+   * network namespace to run in, and `hidden`, a program of this machine that the agent must not find. With
+   * `PCMK_logfile`, the agent's parent has that file open, as Pacemaker does.
    */
   run(action: string, more?: Record<string, string>): Promise<number>;
   /** The exit reason of the last action. */
@@ -63,6 +64,7 @@ async function ocfAgent(name: string, parameters: Record<string, string>): Promi
         const inside = netns === undefined ? [] : ["ip", "netns", "exec", netns];
         if (hidden && existsSync(hidden))
           inside.push("unshare", "--mount", "sh", "-c", 'mount --bind /dev/null "$0" && exec "$@"', hidden);
+        if (others["PCMK_logfile"]) inside.push("sh", "-c", 'exec 7>>"$PCMK_logfile"; "$@"; exit', "sh");
         const child = execFile(
           "env",
           [...inside, join(agents, name), action],

@@ -2,8 +2,8 @@
  * Two nodes of replicated PostgreSQL in namespaces, with real servers. The test makes Pacemaker's calls, and files hold its
  * attributes. A third namespace has their switch, and the address of the witness and the clients.
  */
-import { execFile } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { type ChildProcess, execFile, spawn } from "node:child_process";
+import { appendFileSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { shellProgram } from "./ocf-agent.ts";
 
@@ -11,6 +11,7 @@ const versions = "/usr/lib/postgresql";
 const [version] = existsSync(versions) ? readdirSync(versions) : [];
 const programs = `${versions}/${version}/bin`;
 const agent = join(import.meta.dirname, "../../ocf/replicated-postgresql");
+const watcher = join(import.meta.dirname, "rest-watcher-program.ts");
 
 export const canRunNodes: boolean =
   process.getuid?.() === 0 && version !== undefined && existsSync("/etc/corosync");
@@ -29,6 +30,10 @@ export interface ReplicatedNode {
   configure(name: string, value: string): void;
   /** Leaves the request of an admin's command for the next check. */
   request(verb: string): void;
+  /** Starts the agent's watcher. From then on, Pacemaker's log is in use, so the checks can rest. */
+  startWatcher(): ChildProcess;
+  /** How often the checks have queried an attribute. */
+  queries(): number;
 }
 
 export interface ReplicatedNodes {
@@ -56,8 +61,9 @@ for word; do
   last=$word
 done
 case "$*" in
-  *--delete*) rm -f "$name@$NODE" ;;
-  *--query*) [ ! -e split ] || only=$NODE; for file in "$name"@\${only:-*}; do [ -e "$file" ] || exit 78; echo "host=\\"\${file#*@}\\" value=\\"$(cat "$file")\\""; done ;;
+  *--update*) echo "$*" >>log ;;
+  *--delete*) rm -f "$name@$NODE"; echo "$*" >>log ;;
+  *--query*) printf . >>"queries-$NODE"; [ ! -e split ] || only=$NODE; for file in "$name"@\${only:-*}; do [ -e "$file" ] || exit 78; echo "host=\\"\${file#*@}\\" value=\\"$(cat "$file")\\""; done ;;
 esac`;
 
 function nodeIn(home: string, number: number): ReplicatedNode {
@@ -78,17 +84,28 @@ function nodeIn(home: string, number: number): ReplicatedNode {
     OCF_RESKEY_program_directory: programs,
     OCF_RESKEY_socket_directory: directory,
     PGHOST: directory,
+    PCMK_logfile: `${home}/attributes/log`,
   };
   const mounts = `mount --bind ${home}/corosync /etc/corosync; mount --bind ${directory} /var/log`;
+  let openLog = ":";
   return {
     call: (action, more = {}) =>
-      sh(`${enter} sh -ec '${mounts}; exec "$AGENT" ${action}'`, { ...env, ...more }),
+      sh(`${enter} sh -ec '${mounts}; ${openLog}; "$AGENT" ${action}; exit'`, { ...env, ...more }),
+    startWatcher() {
+      openLog = 'exec 7>>"$PCMK_logfile"';
+      const command = `exec ${enter} sh -ec '${mounts}; exec "$@"' sh ${process.execPath} ${watcher} ${directory}`;
+      return spawn("sh", ["-ec", command], { env, stdio: ["ignore", "inherit", "inherit"] });
+    },
+    queries: () => readFileSync(`${env.ATTRIBUTES}/queries-${name}`).length,
     async admin(script) {
       const user = "setpriv --reuid postgres --regid postgres --init-groups";
       return (await sh(`${enter} ${user} sh -ec "$SCRIPT"`, { ...env, SCRIPT: script })).output;
     },
     configure: (parameter, value) => void Object.assign(env, { [`OCF_RESKEY_${parameter}`]: value }),
-    request: (verb) => writeFileSync(`${env.ATTRIBUTES}/bulkhead-request-sql.db@${name}`, verb),
+    request(verb) {
+      writeFileSync(`${env.ATTRIBUTES}/bulkhead-request-sql.db@${name}`, verb);
+      appendFileSync(env.PCMK_logfile, `${verb}\n`);
+    },
     attribute(kind) {
       const file = `${env.ATTRIBUTES}/bulkhead-${kind}-sql.db@${name}`;
       return existsSync(file) ? readFileSync(file, "utf8").trim() : "";

@@ -9,10 +9,12 @@ export function hiddenBySandbox(): string[] {
   return runsAsService() ? ["/home", "/root", "/tmp", "/var/tmp"] : [];
 }
 
+/** The arguments of setpriv before a program, or before those of `env`. */
+export const becomePostgres: readonly string[] =
+  "--reuid postgres --regid postgres --init-groups -- env -C /".split(" ");
+
 export function asPostgres(run: Execute): Execute {
-  const user = ["--reuid", "postgres", "--regid", "postgres", "--init-groups"];
-  return (program, args, options) =>
-    run("setpriv", [...user, "--", "env", "-C", "/", program, ...args], options);
+  return (program, args, options) => run("setpriv", [...becomePostgres, program, ...args], options);
 }
 
 export function shell(run: Execute, script: string, args: readonly string[]): Promise<string> {

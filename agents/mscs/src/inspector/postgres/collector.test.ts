@@ -6,6 +6,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { asPostgres } from "./access.ts";
 import { Collector } from "./collector.ts";
 import type { Needs } from "./needs.ts";
+import { PathWatch } from "./path-watch.ts";
 import type { Layout } from "./queries.ts";
 
 const programs =
@@ -36,11 +37,13 @@ describe.skipIf(process.getuid?.() !== 0 || programs === "")("facts about Postgr
   /** Returns a function that lets time pass and polls. By default, the node has the shared disk. */
   function node(
     change: Partial<Layout> = {},
+    pathWatch?: PathWatch,
   ): (afterMs?: number) => Promise<Omit<PostgresFacts, "group" | "resource">> {
     const collector = new Collector({
       run,
       clock: { nowMs: () => Date.now() + elapsedMs, monotonicMs: () => elapsedMs },
       exchange: async (own) => (published = own ?? published),
+      ...(pathWatch && { pathWatch }),
     });
     const layout = {
       data: `${home}/data`,
@@ -91,6 +94,28 @@ archive_mode = on\narchive_command = 'test ! -e ${home}/broken'\n`,
     await poll();
     expect(commands.filter((text) => text.includes("psql"))).toHaveLength(1);
   });
+
+  it.each([
+    "touch a/postgresql.conf",
+    "chmod g+w a/postgresql.conf",
+    "touch data/standby.signal; rm data/standby.signal",
+    "",
+  ])(
+    "runs nothing while the kernel reports no change, until '%s' or a line in Pacemaker's log",
+    async (change) => {
+      let stamp = "first";
+      const poll = node({}, new PathWatch(() => stamp));
+      const commandsOfPoll = async () => {
+        commands.length = 0;
+        await poll(1);
+        return commands.join();
+      };
+      await expect.poll(commandsOfPoll, patience).toBe("");
+      if (change === "") stamp = "second";
+      else await sh(change);
+      expect(await commandsOfPoll()).toContain("stat -L");
+    },
+  );
 
   it("follows includes and ALTER SYSTEM, and notices a new file", async () => {
     await sh(

@@ -1,12 +1,14 @@
-/** Collects this node's facts about one PostgreSQL resource. A poll that finds nothing changed and nothing due runs only `stat`. */
+/** Collects this node's facts about one PostgreSQL resource. A poll that finds nothing changed and nothing due runs at most `stat`. */
 import { isRaisedOnReplica, type PostgresFacts, reportedSetting } from "@bulkhead/core/mscs";
 import type { Execute } from "@bulkhead/pacemaker";
 import type { Clock } from "@bulkhead/runtime";
-import { asPostgres, createReader, hiddenBySandbox, shell } from "./access.ts";
+import { asPostgres, createReader, hiddenBySandbox } from "./access.ts";
 import { Databases } from "./databases.ts";
 import { examineInstallation, type Installation } from "./installation.ts";
 import { type Exchange, type Needs, noNeeds } from "./needs.ts";
-import { type Layout, queryServer, type ServerState } from "./queries.ts";
+import type { PathWatch } from "./path-watch.ts";
+import { type Layout, query, type ServerState, serverQuery } from "./queries.ts";
+import type { Session } from "./session.ts";
 
 /** For the changes that leave no trace in a file. */
 const roundMs = 10_000;
@@ -17,6 +19,9 @@ interface CollectorOptions {
   run: Execute;
   clock: Pick<Clock, "nowMs" | "monotonicMs">;
   exchange: Exchange;
+  /** Used instead of a new login while it is open. */
+  session?: Pick<Session, "ask">;
+  pathWatch?: PathWatch;
 }
 
 type Stamps = Map<string, string>;
@@ -27,6 +32,9 @@ export class Collector {
   #server: ServerState | null = null;
   #serverStamp = "";
   #isSettling = false;
+  /** The last stamps, if they were read while `pathWatch` was watching. */
+  #watchedStamps: Stamps | null = null;
+  #watchedPaths = "";
   #wasServing = false;
   #roundAtMs = Number.NEGATIVE_INFINITY;
   #peerNeeds: Needs | null = null;
@@ -51,7 +59,7 @@ export class Collector {
     const atMs = clock.monotonicMs();
     const isRound = atMs - this.#roundAtMs >= roundMs;
     if (isRound) this.#roundAtMs = atMs;
-    const stamps = await this.#stamps(layout);
+    const stamps = await this.#currentStamps(layout, isRound);
     await this.#refreshServer(layout, stamps, isRound);
     const server = this.#server;
     const isPrimary = layout.replicated ? server?.isPrimary : stamps.has(pidFile(layout));
@@ -99,14 +107,38 @@ export class Collector {
     };
   }
 
+  async #currentStamps(layout: Layout, isRound: boolean): Promise<Stamps> {
+    const { pathWatch } = this.#options;
+    const paths = this.#paths(layout);
+    const isWatching = pathWatch?.isUnchanged && this.#watchedPaths === paths.join("\0");
+    if (isWatching && !isRound && this.#watchedStamps !== null) return this.#watchedStamps;
+    const stamps = await this.#stamps(layout);
+    this.#watchedStamps = isWatching ? stamps : null;
+    this.#watchedPaths = paths.join("\0");
+    if (!isWatching)
+      pathWatch?.watch(
+        stamps.keys(),
+        paths.filter((path) => !stamps.has(path)),
+      );
+    return stamps;
+  }
+
+  #paths(layout: Layout): string[] {
+    return [...serverPaths(layout), ...(this.#examined?.paths ?? [])];
+  }
+
   /** Runs as root, because a process of postgres on an idle standby would make usermod fail. */
   async #stamps(layout: Layout): Promise<Stamps> {
-    const script = `data=$1; shift; stat -L -c '%s %i %z|%n' -- "$@" "$data"/base/[0-9]* "$data"/pg_tblspc/*/*/[0-9]*`;
-    const text = await shell(this.#options.run, script, [
+    const script = `data=$1; shift; exec stat -L -c '%s %i %z|%n' -- "$@" "$data"/base/[0-9]* "$data"/pg_tblspc/*/*/[0-9]*`;
+    const { code, stdout: text } = await this.#options.run("sh", [
+      "-c",
+      script,
+      "sh",
       layout.data,
-      ...serverPaths(layout),
-      ...(this.#examined?.paths ?? []),
+      ...this.#paths(layout),
     ]);
+    // 1 means that a path is missing.
+    if (code !== 0 && code !== 1) throw new Error(`stat did not read the files of ${layout.data}`);
     return new Map([...text.matchAll(/^(.*?)\|(.*)$/gm)].map(([, stamp = "", path = ""]) => [path, stamp]));
   }
 
@@ -118,10 +150,18 @@ export class Collector {
     const isChanged = stamp !== this.#serverStamp;
     if (!stamps.has(pidFile(layout))) this.#server = null;
     else if (isRound || isChanged || this.#isSettling)
-      this.#server = (await queryServer(asPostgres(this.#options.run), layout)) ?? this.#server;
+      this.#server = (await this.#queryServer(layout)) ?? this.#server;
     this.#serverStamp = stamp;
     // A file changes before the result is visible in the server, so the next poll asks again.
     this.#isSettling = isChanged;
+  }
+
+  async #queryServer(layout: Layout): Promise<ServerState | null> {
+    const { run, session } = this.#options;
+    const answer = await session?.ask(serverQuery);
+    return answer
+      ? (JSON.parse(answer) as ServerState)
+      : query(asPostgres(run), layout, ["postgres", serverQuery]);
   }
 
   async #examine(

@@ -2,7 +2,7 @@
  * A database's requirements. Only the primary can read them, so it passes them to the standby in a private node
  * attribute. Pacemaker keeps those out of the CIB, so they never start a transition.
  */
-import type { Execute } from "@bulkhead/pacemaker";
+import { type Execute, logStamp, maxStampAgeMs } from "@bulkhead/pacemaker";
 import type { Include } from "./config-files.ts";
 
 export interface CatalogNeeds {
@@ -31,7 +31,20 @@ export const noNeeds: Needs = {
 /** Publishes this node's needs, if any, and returns the peer's, or null if they are unknown. */
 export type Exchange = (own: Needs | null) => Promise<Needs | null>;
 
-export function attributeExchange(run: Execute, { node, id }: { node: string; id: string }): Exchange {
+/** Asks Pacemaker only if the needs or its log have changed. */
+export function attributeExchange(run: Execute, place: { node: string; id: string }): Exchange {
+  const exchange = exchangeNow(run, place);
+  let last: { key: string; atMs: number; peer: Needs | null } | null = null;
+  return async (own) => {
+    const [stamp, atMs] = [logStamp(), performance.now()];
+    const key = JSON.stringify([stamp, own]);
+    if (stamp === null || last?.key !== key || atMs - last.atMs >= maxStampAgeMs)
+      last = { key, atMs, peer: await exchange(own) };
+    return last.peer;
+  };
+}
+
+function exchangeNow(run: Execute, { node, id }: { node: string; id: string }): Exchange {
   const name = ["--name", `bulkhead-postgres-${id}`];
   return async (own) => {
     // This fails while the attribute is unset or Pacemaker is down.

@@ -40,7 +40,7 @@ export const fileSettings =
   /^(ssl|ssl_\w+_file|hba_file|ident_file|dynamic_library_path|\w+_preload_libraries|lc_(messages|monetary|numeric|time))$/;
 
 // pg_stat_archiver does not count a command that hangs or is not found, so a minute without progress is a failure too.
-const serverQuery = `SELECT json_build_object(
+export const serverQuery: string = `SELECT json_build_object(
   'isPrimary', NOT pg_is_in_recovery(),
   'fixed', (SELECT json_object_agg(name, setting) FROM pg_settings
     WHERE (name = ANY ('{${[...postgresSettings.keys()].join()}}') OR name ~ '${fileSettings.source}')
@@ -92,37 +92,36 @@ const sessionOptions = [
   "log_min_duration_statement=-1",
 ];
 
+export type Server = Pick<Layout, "programs" | "port" | "socketDirectory">;
+
+/** The arguments of `env` that start psql. */
+export function psqlCommand(server: Server, database: string, options: readonly string[] = []): string[] {
+  return [
+    // Unlike -d, this is never read as a connection string.
+    `PGDATABASE=${database}`,
+    "PGAPPNAME=bulkhead-agent",
+    `PGOPTIONS=${[...sessionOptions, ...options].map((option) => `-c ${option}`).join(" ")}`,
+    `${server.programs}/psql`,
+    "-XqAtw",
+    "-h",
+    server.socketDirectory,
+    "-p",
+    `${server.port}`,
+    "-U",
+    "postgres",
+  ];
+}
+
 /** `sql` must return one JSON value. Null if it fails. */
 export async function query<Row>(
   run: Execute,
   layout: Layout,
   [database, sql]: [string, string],
 ): Promise<Row | null> {
-  const { code, stdout } = await run(
-    "env",
-    [
-      // Unlike -d, this is never read as a connection string.
-      `PGDATABASE=${database}`,
-      "PGAPPNAME=bulkhead-agent",
-      `PGOPTIONS=${sessionOptions.map((option) => `-c ${option}`).join(" ")}`,
-      `${layout.programs}/psql`,
-      "-XqAtw",
-      "-h",
-      layout.socketDirectory,
-      "-p",
-      `${layout.port}`,
-      "-U",
-      "postgres",
-      "-c",
-      sql,
-    ],
-    { timeoutMs: 4000 },
-  );
+  const { code, stdout } = await run("env", [...psqlCommand(layout, database), "-c", sql], {
+    timeoutMs: 4000,
+  });
   return code === 0 ? (JSON.parse(stdout) as Row) : null;
-}
-
-export function queryServer(run: Execute, layout: Layout): Promise<ServerState | null> {
-  return query(run, layout, ["postgres", serverQuery]);
 }
 
 export interface Catalog extends CatalogNeeds {

@@ -14,7 +14,9 @@ import { hiddenBySandbox, shell } from "./access.ts";
 import { Collector } from "./collector.ts";
 import { layoutOf } from "./layout.ts";
 import { attributeExchange } from "./needs.ts";
+import { PathWatch } from "./path-watch.ts";
 import type { Layout } from "./queries.ts";
+import { RestWatcher } from "./rest-watcher.ts";
 
 const periodMs = 3000;
 /** A single poll can fail because a move kills whatever reads the shared disk. */
@@ -36,6 +38,7 @@ export function createPostgresWatch(
   run: Execute = execute,
 ): PostgresWatch {
   const collectors = new Map<string, Collector>();
+  const restWatchers = new Map<string, RestWatcher>();
   const nextPoll = new NextRead();
   let watched: MscsPolicy | null = null;
   let facts: Facts = { postgres: [] };
@@ -55,6 +58,8 @@ export function createPostgresWatch(
           run,
           clock,
           exchange: attributeExchange(run, { node, id }),
+          pathWatch: new PathWatch(),
+          session: { ask: async (sql) => (await restWatchers.get(id)?.session.ask(sql)) ?? null },
         });
       collectors.set(id, collector);
       const layout = await layoutOf(resource, id);
@@ -89,8 +94,21 @@ export function createPostgresWatch(
     if (policy !== null && !isPolling) cancel = clock.after(delayMs, () => void poll(policy));
   }
 
+  function watchRests(policy: MscsPolicy | null): void {
+    const ids = (policy === null ? [] : postgresResources(policy))
+      .filter(({ resource }) => resource.type === "replicatedPostgresql")
+      .map(({ group, resource }) => resourceId(group.name, resource.name, policy?.engine));
+    for (const [id, watcher] of restWatchers) {
+      if (ids.includes(id)) continue;
+      watcher.stop();
+      restWatchers.delete(id);
+    }
+    for (const id of ids) if (!restWatchers.has(id)) restWatchers.set(id, new RestWatcher({ id, clock }));
+  }
+
   return {
     watch(policy) {
+      watchRests(policy);
       watched = policy !== null && postgresResources(policy).length > 0 ? policy : null;
       if (watched === null) nextPoll.release();
       schedule(0);

@@ -1,0 +1,63 @@
+# At rest, the node's agent observes the server and the witness, and the check only reads its confirmation
+# (docs/internals/decisions/0025). The other side of these files is src/inspector/postgres/rest-watcher.ts.
+
+confirmation=${HA_RSCTMP%/*}/bulkhead/unchanged-$instance
+# An older confirmation is ignored, in hundredths of a second.
+max_confirmation_age=50
+
+# Exits with the last result, unless something has changed.
+repeat_result() {
+  is_resting "$action" && is_confirmed && [ -w "$pacemaker_log" ] || return 0
+  { read -r data; read -r _; read -r programs; } <"$state/layout"
+  is_postmaster_idle && is_lease_kept && has_witness_answered || return 0
+  ! is_write_pending && read_write_result && [ -z "$write_error" ] || return 0
+  ! is_due write-test 200 || start_write_test write_blocks
+  note_check
+  recall role role
+  [ "$role" = primary ] && exit "$promoted"
+  exit "$success"
+}
+
+is_confirmed() {
+  recall checked checked && [ -s "$confirmation" ] && read -r confirmed_at confirmed <"$confirmation" &&
+    [ "$confirmed" = "$checked" ] && [ $((now - confirmed_at)) -le "$max_confirmation_age" ]
+}
+
+# The agent's session would not notice a postmaster that has stopped accepting others. Some kernels name no function.
+is_postmaster_idle() {
+  recall postmaster launched && [ "/proc/$postmaster/exe" -ef "$programs/postgres" ] && is_asleep "$postmaster" || return 1
+  { read -r waits_in <"/proc/$postmaster/wchan"; } 2>/dev/null
+  case "${waits_in:-0}" in 0 | *poll* | *select*) ;; *) return 1 ;; esac
+}
+
+is_lease_kept() {
+  [ -e "$state/leased" ] || return 0
+  recall renewer renewer && [ -e "/proc/$renewer/cwd" ] && [ ! -e "$state/lease-error" ]
+}
+
+# The last full check may have left a poll running.
+has_witness_answered() {
+  recall latest answer || return 0
+  case "$latest" in *' open '*) ;; *) return 1 ;; esac
+}
+
+# The agent observes just before the next check.
+note_check() {
+  read_clock
+  echo "$now $OCF_RESKEY_CRM_meta_interval" >"$state/checked"
+}
+
+# rest_if_settled SQL: the statement must stay true. A timer that is running needs the next full check.
+rest_if_settled() {
+  [ "$decision:$stalled:${witness:-ready}" = eligible:0:ready ] || [ "$fact_mode:$decision:$stalled" = asynchronous:done:0 ] || return 0
+  [ -z "$need$risk$outage$silence$start_error$unusable$disk_fault$write_error$is_full$stuck_at$is_unreported" ] || return 0
+  # The primary does not look for a request in every check.
+  [ "${request-unread}" = '' ] && [ ! -e "$state/since-role" ] && [ ! -d "$data.unarchived" ] || return 0
+  is_log_in_use && [ -s "$state/watched" ] || return 0
+  asked=''
+  [ "$arbiter" != witness ] || { read_witness; asked="$witness_address $instance $term $me"; }
+  printf '%s\n' "$data" "$programs" "$major" "$OCF_RESKEY_socket_directory" "$OCF_RESKEY_port" "$min_free_mb" "$asked" "$1" >"$state/expected"
+  set -- "$pacemaker_log" "$corosync_conf" "$corosync_key" "${data%/*}" "$data" "$data/postmaster.pid" "$standing_file" "${own_file%/*}"
+  while read -r file; do set -- "$@" "$file"; done <"$state/watched"
+  begin_rest "$@" && note_check
+}

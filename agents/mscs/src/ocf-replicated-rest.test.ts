@@ -1,0 +1,165 @@
+/** The checks of an idle replicated pair, with real servers, the real witness and the agent's watcher. Every test begins at rest. */
+import type { ChildProcess } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { basename } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { canRunNodes, type ReplicatedNodes, replicatedNodes, sh } from "./testing/replicated-nodes.ts";
+import { type TermWitness, termWitness } from "./testing/term-witness.ts";
+
+const address = "10.0.0.50";
+const sides = ["first", "second"] as const;
+type Side = (typeof sides)[number];
+
+describe.skipIf(!canRunNodes)("replicated PostgreSQL at rest", { timeout: 120_000 }, () => {
+  let nodes: ReplicatedNodes;
+  let witness: TermWitness;
+  const watchers = new Map<Side, ChildProcess>();
+  const results: Record<Side, { code: number; isFull: boolean }[]> = { first: [], second: [] };
+  let checking: Promise<void>[] = [];
+  let isChecking = true;
+
+  const sql = (side: Side, statement: string, database = "postgres") =>
+    nodes[side].admin(`psql -XqAt -d ${database} <<'END'\n${statement}\nEND`);
+  const onPrimary = (script: string) =>
+    sh(`ip netns exec ${basename(nodes.home)}-1 sh -ec "$SCRIPT"`, { SCRIPT: script });
+  const signalServer = (side: Side, signal: string) =>
+    nodes[side].admin(`kill -${signal} $(head -1 data/postmaster.pid)`);
+  /** A rest lasts a minute, so its end cannot be what has found the change. */
+  const soon = <Value>(read: () => Value) => expect.poll(read, { timeout: 25_000, interval: 100 });
+  const attribute = (side: Side, name: string) => soon(() => nodes[side].attribute(name));
+
+  async function checkLikePacemaker(side: Side) {
+    for (let count = 0; count < 3_000; count += 1) {
+      const before = nodes[side].queries();
+      const { code } = await nodes[side].call("monitor");
+      results[side].push({ code, isFull: nodes[side].queries() > before });
+      await delay(1_000);
+      if (!isChecking) return;
+    }
+  }
+
+  async function rest() {
+    for (const side of sides) results[side].length = 0;
+    const last = () => sides.map((side) => results[side].at(-1));
+    await expect.poll(last, { timeout: 90_000, interval: 100 }).toEqual([
+      { code: 8, isFull: false },
+      { code: 0, isFull: false },
+    ]);
+  }
+
+  beforeAll(async () => {
+    nodes = await replicatedNodes();
+    witness = await termWitness(nodes.home);
+    await Promise.all([witness.start(), nodes.first.admin("initdb --no-sync data")]);
+    await onPrimary(`ip addr add ${address}/24 dev eth0
+      mkdir ${nodes.home}/1/run; echo eth0 >${nodes.home}/1/run/bulkhead-address-${address}`);
+    for (const side of sides) {
+      nodes[side].configure("CRM_meta_bulkhead_arbiter", "witness");
+      nodes[side].configure("CRM_meta_bulkhead_leased", address);
+      watchers.set(side, nodes[side].startWatcher());
+    }
+    for (const [side, action] of [
+      ["second", "start"],
+      ["first", "start"],
+      ["first", "promote"],
+    ] as const)
+      expect((await nodes[side].call(action)).code).toBe(0);
+    expect(await sql("first", "CREATE TABLE ledger (n int)", "template1")).toBe("");
+    checking = sides.map(checkLikePacemaker);
+  }, 300_000);
+  beforeEach(rest, 100_000);
+  afterAll(async () => {
+    isChecking = false;
+    await Promise.all(checking);
+    await nodes.end();
+  }, 60_000);
+
+  it("is protected, and keeps resting after a commit", async () => {
+    const states = ["replication", "witness"].map((name) => nodes.second.attribute(name));
+    expect(states).toEqual(["synchronous", "ready"]);
+    const nextCheck = async () => {
+      const count = results.first.length;
+      await soon(() => results.first.length).toBeGreaterThan(count);
+      return results.first[count];
+    };
+    await nextCheck();
+    // A commit that is on its way during the observation causes a full check.
+    await soon(async () => {
+      expect(await sql("first", "INSERT INTO ledger VALUES (0)", "template1")).toBe("");
+      return nextCheck();
+    }).toEqual({ code: 8, isFull: false });
+  });
+
+  it("takes a request on both nodes", async () => {
+    for (const side of sides) nodes[side].request("check");
+    for (const side of sides) await attribute(side, "request").toBe("");
+  });
+
+  it("reports a broken settings file, and replay that is paused", { tags: "long" }, async () => {
+    await sql("second", "SELECT pg_wal_replay_pause()");
+    await attribute("second", "risk").toContain("Replay is paused");
+    await sql("second", "SELECT pg_wal_replay_resume()");
+    await rest();
+    await nodes.first.admin("echo 'work_mme = 1MB' >>data/postgresql.conf");
+    await attribute("first", "start-error").toContain("work_mme");
+    await nodes.first.admin("sed -i '$d' data/postgresql.conf");
+  });
+
+  it("reports a server that accepts no new login, although the watcher is logged in", {
+    tags: "long",
+  }, async () => {
+    await sql("first", "ALTER DATABASE postgres ALLOW_CONNECTIONS false", "template1");
+    await attribute("first", "risk").toContain("cannot be checked");
+    await sql("first", "ALTER DATABASE postgres ALLOW_CONNECTIONS true", "template1");
+    await rest();
+    await signalServer("first", "STOP");
+    await attribute("first", "outage").toContain("does not respond");
+    await signalServer("first", "CONT");
+  });
+
+  it("reports a witness that is gone", { tags: "long" }, async () => {
+    await witness.kill();
+    for (const side of sides) await attribute(side, "witness").toBe("silent");
+    await witness.start();
+  });
+
+  it("lets the database postgres be dropped", { tags: "long" }, async () => {
+    expect(await sql("first", "DROP DATABASE postgres; CREATE DATABASE postgres", "template1")).toBe("");
+  });
+
+  it("keeps renewing the lease if its nft hangs", async () => {
+    const renewer = readFileSync(`${nodes.home}/1/run/bulkhead-sql.db.d/renewer`, "utf8").trim();
+    const children = () =>
+      readFileSync(`/proc/${renewer}/task/${renewer}/children`, "utf8").trim().split(" ");
+    const [shell] = children();
+    expect(readFileSync(`/proc/${shell}/cmdline`, "utf8")).toBe("nft\0-i\0");
+    process.kill(Number(shell), "SIGSTOP");
+    for (let count = 0; count < 25; count += 1) {
+      expect((await onPrimary("nft list set inet mscs_lease_sql.db live")).output).toContain("ipv4 timeout");
+      await delay(200);
+    }
+    expect(children()).not.toContain(shell);
+  });
+
+  it.each([0, "SIGSTOP", "SIGKILL"] as const)(
+    "releases the commits for a replica that hangs, after signal %s to the watchers",
+    async (signal) => {
+      for (const watcher of watchers.values()) watcher.kill(signal);
+      const receiver = await sql("second", "SELECT pid FROM pg_stat_wal_receiver");
+      process.kill(Number(receiver), "SIGSTOP");
+      const commit = sql("first", "INSERT INTO ledger VALUES (1) RETURNING n", "template1");
+      await attribute("second", "replication").not.toBe("synchronous");
+      expect(await commit).toBe("1");
+      process.kill(Number(receiver), "SIGCONT");
+      for (const [side, watcher] of watchers)
+        if (signal === "SIGKILL") watchers.set(side, nodes[side].startWatcher());
+        else watcher.kill("SIGCONT");
+    },
+  );
+
+  it("fails the very next check of a server that is killed", async () => {
+    await signalServer("first", "KILL");
+    expect((await nodes.first.call("monitor")).code).toBe(9);
+  });
+});
