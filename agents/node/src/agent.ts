@@ -222,9 +222,8 @@ export class Agent {
       addresses: () => JSON.stringify(networkInterfaces()),
       readInventory: async () => {
         const keepalived = await this.#keepalived.facts();
-        const isBackNode = this.#policies.hasService && !isFrontHost();
         const inventory = {
-          ...(await system.inventory({ isRoutine: true, isFrontHost: isFrontHost(), isBackNode })),
+          ...(await system.inventory({ isRoutine: true, isFrontHost: isFrontHost() })),
           ...(keepalived && { keepalived }),
         };
         return (await this.#foreign?.complete(inventory)) ?? inventory;

@@ -68,19 +68,6 @@ describe("daemon detection", () => {
     expect(await read(true, false)).toEqual([]);
   });
 
-  it("queries nft on every twelfth check of a pair's node, and always for a bundle or while it has tables", async () => {
-    const answers = { "nft list": "" };
-    const services = new ServiceDetector(machine(answers), { procPath: folder, links: [] });
-    const read = (isRoutine = true) => services.read({ isRoutine, isBackNode: true });
-    expect(await read()).toEqual([]);
-    answers["nft list"] = "table netdev bulkhead {\n}\n";
-    for (let look = 1; look <= 12; look += 1) expect(await read()).toEqual(look < 12 ? [] : ["wlbs"]);
-    answers["nft list"] = "";
-    expect(await read()).toEqual([]);
-    answers["nft list"] = "table netdev bulkhead {\n}\n";
-    expect(await read(false)).toEqual(["wlbs"]);
-  });
-
   it.each([
     ["nothing is installed", {}, []],
     [

@@ -25,8 +25,6 @@ export interface DetectOptions {
   isRoutine: boolean;
   /** The node has a WLBS policy, so our nftables tables are expected. */
   isFrontHost?: boolean;
-  /** The node is in a pair or is a witness, so its agent never creates those tables. */
-  isBackNode?: boolean;
 }
 
 export class ServiceDetector {
@@ -36,8 +34,7 @@ export class ServiceDetector {
   /** The symlinks that existed when systemd last reported no active or enabled unit. */
   #linksWhenOff: string | null = null;
   #checkCount = 0;
-  #hasTables = false;
-  /** The number of further routine checks that trust `#hasTables`, if it is what the node's service needs. */
+  /** The number of further routine checks for which a front host is assumed to still have its tables. */
   #tablesTrusted = 0;
 
   constructor(run: RunCommand, { procPath = "/proc", links = unitLinks } = {}) {
@@ -51,14 +48,13 @@ export class ServiceDetector {
     return [...(hasWlbs ? ["wlbs" as const] : []), ...(hasMscs ? ["mscs" as const] : [])];
   }
 
-  async #hasWlbs({ isRoutine, isFrontHost, isBackNode }: DetectOptions): Promise<boolean> {
-    const isExpected = this.#hasTables ? isFrontHost : isBackNode;
-    if (isRoutine && isExpected && --this.#tablesTrusted > 0) return this.#hasTables;
+  async #hasWlbs({ isRoutine, isFrontHost }: DetectOptions): Promise<boolean> {
+    if (isRoutine && isFrontHost && --this.#tablesTrusted > 0) return true;
     // This lists all tables too. `list tables` would make nft 1.0.6 fetch every rule and set on the machine.
     const { stdout } = await this.#run("nft", ["list", "chains"]);
-    this.#hasTables = hasLine(stdout, /^table \w+ bulkhead \{$/);
-    this.#tablesTrusted = queryEvery;
-    return this.#hasTables;
+    const hasTables = hasLine(stdout, /^table \w+ bulkhead \{$/);
+    this.#tablesTrusted = hasTables ? queryEvery : 0;
+    return hasTables;
   }
 
   async #hasMscs(isRoutine: boolean): Promise<boolean> {
