@@ -29,8 +29,8 @@ Requires root, for network namespaces and nftables. Exits with 1 if a result is 
 const usageMscs = `Usage: npm run bench:mscs -- [options]
 
   --list            list the metrics, one per line
-  --only LIST       metrics to measure, comma separated (default all but "replicated" and "host-loss", which have their own lab)
-  --yes             install Patroni and etcd for those two without asking
+  --only LIST       metrics to measure, comma separated (default all but those against Patroni, which have their own lab)
+  --yes             install Patroni and etcd for those without asking
   --rounds N        how many times to inject each fault into each pair (default 10)
   --json FILE       where to write the results (default .bulkhead/bench/mscs.json in the checkout)
   --help            show this help
@@ -74,6 +74,8 @@ const usageTruth = `Usage: npm run bench:truth -- [options]
 
 Requires root and the packages for the lab's back tier. Exits with 1 if a goal is missed.
 `;
+
+const againstPatroni = ["replicated", "replicated-rest", "host-loss"];
 
 const program = "agents/wlbs/src/testing/bench/main.ts";
 
@@ -181,11 +183,11 @@ async function benchMscs(rest: string[]): Promise<number> {
   const json = userPath(values.json);
   const only = values.only ? ["--only", values.only] : [];
   const args = ["--rounds", values.rounds, "--json", json, ...only];
-  const needPatroni = values.only?.split(",").map((name) => ["replicated", "host-loss"].includes(name)) ?? [];
+  const needPatroni = values.only?.split(",").map((name) => againstPatroni.includes(name)) ?? [];
   const isReplicated = needPatroni.includes(true);
   if (isReplicated && needPatroni.includes(false))
     throw new UserError(
-      '"replicated" and "host-loss" need a different lab than the other metrics.',
+      `${againstPatroni.join(", ")} need a different lab than the other metrics.`,
       "Run them separately.",
       2,
     );

@@ -1,13 +1,14 @@
 /** The cost of two idle pairs in the same periods: every process on their database nodes, including those that have exited. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Limit, Row } from "@bulkhead/testkit/results/rows";
+import { deploy } from "../fleet.ts";
 import { inNode, outputOf } from "../system.ts";
 import type { BenchContext } from "./measure.ts";
-import type { BenchPair } from "./pairs.ts";
+import { type BenchPair, withTiming } from "./pairs.ts";
 
-const settleMs = 20_000;
-/** The baseline's slowest check runs this often. */
-const periodMs = 30_000;
+const settleMs = 60_000;
+/** The slowest checks run this often. */
+const periodMs = 60_000;
 const periodsMax = 3;
 const ownNodes = ["db-1", "db-2"];
 
@@ -75,6 +76,8 @@ export async function restRows(
     goals,
   }: { figure: string; baseline: BenchPair; goals: { cpu: Limit; processes?: Limit } },
 ): Promise<Row[]> {
+  // What `bulkhead init` proposes for virtual machines.
+  await deploy((yaml) => withTiming(yaml, "virtual"));
   await baseline.restore();
   for (const node of baseline.nodes) await inNode(node, ["systemctl", "stop", "bulkhead-agent"]);
   await delay(settleMs);

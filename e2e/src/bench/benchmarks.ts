@@ -98,6 +98,7 @@ export const sharedDiskBenchmarks: readonly MscsBenchmark[] = [
   application,
   move,
   cost,
-  rest,
   trackingDelay,
+  // Last, because it changes the timers.
+  rest,
 ];

@@ -6,7 +6,7 @@ import type { Row } from "@bulkhead/testkit/results/rows";
 import { deploy, steadyTraffic, webHosts, withoutFencing } from "../fleet.ts";
 import { inNode, lab } from "../system.ts";
 import { type MscsBenchmark, measureAlternating, ratio, rowOf } from "./measure.ts";
-import { type Disruption, ourReplicated, powerLoss } from "./pairs.ts";
+import { type Disruption, ourReplicated, powerLoss, withTiming } from "./pairs.ts";
 import { setUpPatroni, tightestPatroni } from "./patroni.ts";
 
 const figure = "host-loss";
@@ -21,9 +21,6 @@ const replicaLoss: Disruption = {
   watch: (_, owner) =>
     Promise.resolve(async () => (await inNode(owner, ["psql", "-XqU", "shop", "-c", commit])).code === 0),
 };
-
-const withTiming = (yaml: string, timing: string): string =>
-  yaml.replace(/^ +timing: .*\n/m, "").replace(/^( +)witness: .*$/m, `$&\n$1timing: ${timing}`);
 
 export const hostLoss: MscsBenchmark = {
   name: figure,

@@ -15,9 +15,9 @@ import { baselineNodes, setUpBaseline } from "./baseline-pair.ts";
 import { sharedDiskBenchmarks } from "./benchmarks.ts";
 import { hostLoss } from "./host-loss.ts";
 import type { MscsBenchmark } from "./measure.ts";
-import { replicated } from "./replicated.ts";
+import { replicated, replicatedRest } from "./replicated.ts";
 
-const benchmarks = [...sharedDiskBenchmarks, replicated, hostLoss];
+const benchmarks = [...sharedDiskBenchmarks, replicated, replicatedRest, hostLoss];
 
 const { values } = parseArgs({
   options: {
@@ -62,7 +62,7 @@ function machineInfo() {
 
 async function main(): Promise<void> {
   if (values.list) {
-    for (const { name, title } of benchmarks) console.log(`${name.padEnd(12)} ${title}`);
+    for (const { name, title } of benchmarks) console.log(`${name.padEnd(16)} ${title}`);
     return;
   }
   const rounds = Number(values.rounds);

@@ -1,7 +1,7 @@
 /** Compares replicated PostgreSQL with Patroni, both synchronous. Needs a lab that was started with `--pairs replicated-and-by-hand`. */
 
 import type { Row } from "@bulkhead/testkit/results/rows";
-import { steadyTraffic } from "../fleet.ts";
+import { deploy, steadyTraffic, withoutFencing } from "../fleet.ts";
 import { withPgbench } from "../planned/clients.ts";
 import { outputOf } from "../system.ts";
 import { restRows } from "./at-rest.ts";
@@ -90,19 +90,23 @@ async function commitRow({ rounds, log }: BenchContext): Promise<Row> {
 
 export const replicated: MscsBenchmark = {
   name: figure,
-  title: "replicated PostgreSQL against Patroni: cost at rest, commits per second and switchover",
+  title: "replicated PostgreSQL against Patroni: commits per second and switchover",
   async run(context) {
     // The web application would load only Bulkhead's database.
     await steadyTraffic("stop");
     await setUpPatroni();
-    return [
-      ...(await restRows(context, {
-        figure,
-        baseline: tightestPatroni,
-        goals: { cpu: { atMost: 2 }, processes: { atMost: 6 } },
-      })),
-      await commitRow(context),
-      ...(await switchoverRows(context)),
-    ];
+    return [await commitRow(context), ...(await switchoverRows(context))];
+  },
+};
+
+export const replicatedRest: MscsBenchmark = {
+  name: "replicated-rest",
+  title: "an idle replicated pair without a fence device against Patroni: CPU time, processes and memory",
+  async run(context) {
+    await steadyTraffic("stop");
+    await setUpPatroni();
+    await deploy(withoutFencing);
+    const goals = { cpu: { atMost: 2 }, processes: { atMost: 6 } };
+    return restRows(context, { figure: "replicated-rest", baseline: tightestPatroni, goals });
   },
 };
