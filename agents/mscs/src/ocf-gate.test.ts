@@ -167,7 +167,7 @@ describe.skipIf(!canRunOcf || !hasNft)("gate", { timeout: 60_000 }, () => {
     ]);
   });
 
-  it("lists no connections at rest, until there is a new socket, a restored table or a line in Pacemaker's log", async () => {
+  it("lists no connections at rest until there is a new socket or a line in Pacemaker's log, but removes a restored hold", async () => {
     const { run, directory, env } = await agentsFor("192.0.2.55");
     const [log, calls] = [join(directory, "log"), join(directory, "calls")];
     Object.assign(env, { PCMK_logfile: log });

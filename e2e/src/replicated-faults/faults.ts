@@ -42,7 +42,7 @@ const hung = (name: string, program: string): Fault => ({
 });
 
 /** The programs that spare the checks their work at rest. Bulkhead replaces them. */
-const watchers = "psql .*--set=ON_ERROR_STOP=1$|^ip .* monitor |^nft (-i|monitor .*)$";
+const watchers = "psql .*--set=ON_ERROR_STOP=1$|^ip .* monitor |^nft -i$";
 
 const cut = (link: string, weight: number): Fault => ({
   name: `cut-${link}`,
