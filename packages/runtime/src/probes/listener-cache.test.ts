@@ -5,6 +5,7 @@ import { ManualClock } from "../testing/manual-clock.ts";
 import { ListenerCache } from "./listener-cache.ts";
 
 const web: Listener = { protocol: "tcp", address: "0.0.0.0", port: 80, queued: 0 };
+const moved: Listener = { ...web, address: "127.0.0.1" };
 
 async function setUp(watchesRestarts = true) {
   const clock = new ManualClock();
@@ -14,12 +15,14 @@ async function setUp(watchesRestarts = true) {
     tcp6: 0,
     udp: 1,
     lastPid: 100,
+    newProgram: "",
     hasProc: true,
   };
   let listings = 0;
   const files = (): Record<string, string> => ({
     "net/sockstat": `sockets: used 9\nTCP: inuse ${machine.tcp} orphan 0 tw ${clock.monotonicMs()} alloc 7 mem 1\nUDP: inuse ${machine.udp} mem 0\n`,
     "net/sockstat6": `TCP6: inuse ${machine.tcp6}\nUDP6: inuse 0\n`,
+    "110/comm": machine.newProgram,
     loadavg: `0.00 0.01 0.05 1/99 ${machine.lastPid}\n`,
   });
   const cache = new ListenerCache(
@@ -54,7 +57,9 @@ test.each([
   ["a server exits", { listeners: [], tcp: 1 }],
   ["a UDP socket opens", { listeners: [web, { ...web, protocol: "udp" as const }], udp: 2 }],
   ["a connection waits", { listeners: [{ ...web, queued: 1 }], tcp6: 1 }],
-  ["a server restarts on another address", { listeners: [{ ...web, address: "127.0.0.1" }], lastPid: 200 }],
+  ["a server restarts on another address", { listeners: [moved], lastPid: 111, newProgram: "nginx\n" }],
+  ["it does so among many processes", { listeners: [moved], lastPid: 900 }],
+  ["it does so as the process IDs wrap around", { listeners: [moved], lastPid: 50 }],
 ])("notices at once that %s", async (_, change) => {
   const { machine, cache } = await setUp();
   Object.assign(machine, change);
@@ -77,6 +82,12 @@ test("lists on request, and once more after a change", async () => {
   expect(await cache.read(true)).toEqual([]);
   machine.tcp += 1;
   expect(await listingsIn(10)).toBe(2);
+});
+
+test("ignores programs that have already exited", async () => {
+  const { machine, listingsIn } = await setUp();
+  machine.lastPid += 10;
+  expect(await listingsIn(10)).toBe(0);
 });
 
 test("ignores new processes unless it watches restarts", async () => {

@@ -9,6 +9,8 @@ import { readListeners } from "./listeners.ts";
 
 /** For changes that cancel each other out. */
 const maxAgeMs = 30_000;
+/** If more processes have started since the last read, one of them is assumed to run. */
+const newPidsMax = 32;
 
 interface Sources {
   readListeners(): Promise<Listener[] | null>;
@@ -29,7 +31,7 @@ const system: Sources = {
 
 interface ListenerCacheOptions {
   clock: Pick<Clock, "monotonicMs">;
-  /** Also lists after any process has started, because a server that restarts on another address has as many sockets as before. */
+  /** Also lists if a new process is running, because a server that restarts on another address has as many sockets as before. */
   watchesRestarts: boolean;
 }
 
@@ -37,7 +39,8 @@ export class ListenerCache {
   readonly #options: ListenerCacheOptions;
   readonly #sources: Sources;
   #counts = "";
-  #kept: { listeners: Listener[]; at: number; lastPid: number } | null = null;
+  #lastPid = Number.NaN;
+  #kept: { listeners: Listener[]; at: number } | null = null;
 
   constructor(options: ListenerCacheOptions, sources = system) {
     this.#options = options;
@@ -54,15 +57,25 @@ export class ListenerCache {
     );
     const isSteady = counts?.join() === this.#counts;
     this.#counts = counts?.join() ?? "";
-    const lastPid = watchesRestarts ? Number(readProc("loadavg").split(" ")[4]) : 0;
     const kept = this.#kept;
-    const hasRestart = watchesRestarts && kept?.lastPid !== lastPid;
+    const hasRestart = watchesRestarts && this.#hasNewProcess();
     if (kept && isSteady && !hasRestart && !isFresh && at - kept.at < maxAgeMs) return kept.listeners;
     const listeners = await readListeners();
     // A busy machine's counts can match once by chance, and accepting a connection doesn't change them.
     const isIdle = isSteady && listeners?.every(({ queued }) => queued === 0);
-    // The listing itself has started one process.
-    this.#kept = listeners && isIdle ? { listeners, at, lastPid: lastPid + 1 } : null;
+    this.#kept = listeners && isIdle ? { listeners, at } : null;
     return listeners;
+  }
+
+  /** The last field of loadavg is the newest process ID. Those that have exited, such as our own programs, hold no socket. */
+  #hasNewProcess(): boolean {
+    const { readProc } = this.#sources;
+    const before = this.#lastPid;
+    this.#lastPid = Number(readProc("loadavg").split(" ")[4]);
+    const length = this.#lastPid - before;
+    const isFew = length >= 0 && length <= newPidsMax;
+    return (
+      !isFew || Array.from({ length }, (_, at) => before + at + 1).some((pid) => readProc(`${pid}/comm`))
+    );
   }
 }
