@@ -105,6 +105,17 @@ describe("daemon detection", () => {
     addProcess("77", name, network);
     expect(await seenServices(machine({}), folder)).toEqual(services);
   });
+
+  it.each([
+    ["2 (kthreadd) S 0 0", []],
+    ["2 (sh) S 1 1", ["mscs"]],
+  ])("skips the children of process 2 only if it is the kernel's: %s", async (stat, services) => {
+    addProcess("77", "corosync", "ours");
+    mkdirSync(join(folder, "2/task/2"), { recursive: true });
+    writeFileSync(join(folder, "2/stat"), stat);
+    writeFileSync(join(folder, "2/task/2/children"), "3 77 ");
+    expect(await seenServices(machine({}), folder)).toEqual(services);
+  });
 });
 
 it("rejects a machine without an ID and explains how to create one", () => {

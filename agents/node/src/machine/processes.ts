@@ -1,4 +1,4 @@
-/** Lists the processes of this machine. */
+/** Lists the processes of this machine, without kernel threads. */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 
 interface ProcessView {
@@ -9,13 +9,20 @@ interface ProcessView {
 }
 
 export function processes(procPath: string): ProcessView[] {
+  const skipped = kernelThreads(procPath);
   return readdirSync(procPath)
-    .filter((entry) => /^\d+$/.test(entry))
+    .filter((entry) => /^\d+$/.test(entry) && !skipped.has(entry))
     .map((pid) => ({
       pid,
       name: orNull(() => readFileSync(`${procPath}/${pid}/comm`, "utf8").trim()) ?? "",
       isIsolated: () => isOtherNetwork(procPath, pid),
     }));
+}
+
+/** They are most of a server's processes. In a container, process 2 is an ordinary one. */
+function kernelThreads(procPath: string): Set<string> {
+  const read = (file: string): string => orNull(() => readFileSync(`${procPath}/2/${file}`, "utf8")) ?? "";
+  return new Set(read("stat").startsWith("2 (kthreadd) S 0 ") ? read("task/2/children").split(" ") : []);
 }
 
 /**
