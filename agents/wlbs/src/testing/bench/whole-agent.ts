@@ -54,10 +54,9 @@ export async function startWholeAgent(
   const [files, tokenFile] = [join(work, namespace.name), join(work, `${namespace.name}.token`)];
   mkdirSync(files);
   writeFileSync(tokenFile, String(token), { mode: 0o600 });
-  const machine = start(namespace, [
-    ...["unshare", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-ec", boot, "-"],
-    ...[files, String(url), tokenFile, ...serviceNode(), join(build, "agent.mjs")],
-  ]);
+  const shell = ["unshare", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-ec", boot, "-"];
+  const agent = [...serviceNode(), join(build, "agent.mjs")];
+  const machine = start(namespace, [...shell, files, String(url), tokenFile, ...agent]);
   let ownShells = 0;
   return {
     async status() {

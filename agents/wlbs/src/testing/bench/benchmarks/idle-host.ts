@@ -25,6 +25,13 @@ const sites = [
   { name: "HTTP and HTTPS", rules: [http, "https: { ports: 443, protocol: tcp, affinity: none }"] },
 ];
 
+interface SiteOptions {
+  /** N in the addresses 10.N.0.x. */
+  net: number;
+  rules: readonly string[];
+  build: string;
+}
+
 interface Site {
   agents: WholeAgent[];
   stop(): void;
@@ -64,7 +71,7 @@ wlbs:
 }
 
 /** Two hosts, and a machine that stands in for the pair. The two sides check each other from outside. */
-async function startSite(work: string, net: number, rules: readonly string[], build: string): Promise<Site> {
+async function startSite(work: string, { net, rules, build }: SiteOptions): Promise<Site> {
   const bridge = `br${net}`;
   buildSwitch(bridge);
   const mscsAddresses = [{ address: `10.${net}.0.51`, owner: "data/sql" }];
@@ -150,8 +157,8 @@ export const idleHost: Benchmark = {
     const released = await buildBaseline(work);
     const rows: Row[] = [];
     for (const [index, { name, rules }] of sites.entries()) {
-      const ours = await startSite(work, 60 + 2 * index, rules, dirname(modulePath));
-      const theirs = await startSite(work, 61 + 2 * index, rules, released);
+      const ours = await startSite(work, { net: 60 + 2 * index, rules, build: dirname(modulePath) });
+      const theirs = await startSite(work, { net: 61 + 2 * index, rules, build: released });
       // Measure the steady state: V8 spends the first minutes compiling hot code.
       await pause(context.isQuick ? 20_000 : 120_000);
       const costs = await Promise.all([
