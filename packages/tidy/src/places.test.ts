@@ -18,6 +18,7 @@ const places: readonly Place[] = [
       "packages/nft/",
       "packages/pacemaker/",
       "packages/db/src/postgres/",
+      "packages/testkit/src/release-source.ts",
       "packages/tidy/",
       "apps/lab/",
       "apps/controller/src/",
