@@ -36,3 +36,19 @@ describe.each([
     });
   });
 });
+
+describe("a deployed value that is refused because of another field", () => {
+  const file = (rule: string): string =>
+    yaml.replace("HTTP: { ports: 80, protocol: tcp,", `HTTP: { ${rule}, probe: { tcp: {} },`);
+  const deployed = file("ports: 53, protocol: udp");
+
+  it("stays a warning when its neighbors change", () =>
+    expect(parseFleet(file("ports: 54, protocol: udp"), [deployed])).toMatchObject({
+      warnings: [{ rule: "B-outdated" }],
+    }));
+
+  it("does not excuse another error about the same value", () =>
+    expect(parseFleet(file("ports: 0-79, protocol: udp"), [deployed])).toMatchObject({
+      problems: [{ path: "wlbs.Web.rules.HTTP.probe", message: expect.stringContaining("port 0") }],
+    }));
+});

@@ -6,11 +6,15 @@ import type { Problem } from "./problem.ts";
 
 export type Issue = ZodError["issues"][number];
 
+/** The members of an issue that hold no sentence: its code and place, the limit that it exceeds, and a check's `about`. */
+const issueData = ["code", "path", "minimum", "maximum", "format", "pattern", "values", "params", "about"];
+
 /** Equal for two files if the schema has the same objection to the same value. Null if no intent can be built from that value. */
-export function issueKey({ code, path, message }: Issue, file: unknown): string | null {
+export function issueKey(issue: Issue, file: unknown): string | null {
+  const { code, path } = issue;
   if (code === "invalid_type" || code === "invalid_union" || code === "unrecognized_keys") return null;
   const value = path.reduce((part, key) => (part as Record<PropertyKey, unknown> | undefined)?.[key], file);
-  return JSON.stringify([path, message, value]);
+  return JSON.stringify(issue, issueData) + JSON.stringify([value]);
 }
 
 export function outdatedWarning({ path, line, message, cure }: Problem): Refusal {

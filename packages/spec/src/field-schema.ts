@@ -23,8 +23,9 @@ function fieldSchema(field: Field): z.ZodType {
 function valueSchema(shape: Shape): z.ZodType {
   const schema = shape.check
     ? typeSchema(shape).superRefine((written, context) => {
-        for (const { message, cure, path = [] } of shape.check?.(written) ?? [])
-          context.addIssue({ code: "custom", message, path, params: { cure } });
+        // A copy, because zod prepends to the path, which two errors may share.
+        for (const { message, cure, about, path = [] } of shape.check?.(written) ?? [])
+          context.addIssue({ code: "custom", message, path: [...path], params: { cure, about } });
       })
     : typeSchema(shape);
   return shape.isNullable ? schema.nullable() : schema;

@@ -100,7 +100,6 @@ const exceptions = {
     "packages/pacemaker/src/live/failure-log.ts",
     "packages/spec/src/document/fleet-document.ts",
   ],
-  "compares two issues of zod, whose custom checks share one code": ["packages/spec/src/deployed-values.ts"],
   "compares serialized data": ["packages/core/src/mscs/history/history.ts"],
 };
 

@@ -40,6 +40,7 @@ export function checkTiming({ engine, timing, tokenMs = tokenMsMin }: WrittenTim
     return [
       {
         path: ["timing"],
+        about: ["adopted"],
         message: "timing has no effect on an adopted pair, which keeps its own corosync.conf",
         cure: "Remove it, and set totem.token in that file.",
       },
@@ -48,6 +49,7 @@ export function checkTiming({ engine, timing, tokenMs = tokenMsMin }: WrittenTim
   return [
     {
       path: ["tokenMs"],
+      about: ["preset", timing],
       message: `tokenMs is ${tokenMs}, but timing: ${timing} means ${timingPresets[timing]}`,
       cure: "Remove one of them.",
     },

@@ -348,7 +348,7 @@ interface Dialog {
 function checkDialog({ send, expect }: Dialog): FieldError[] {
   if (!send || expect) return [];
   const cure = "Set expect to a part of the server's response.";
-  return [{ path: ["send"], message: "the probe sends text, but expects none", cure }];
+  return [{ path: ["send"], about: ["no-expect"], message: "the probe sends text, but expects none", cure }];
 }
 
 function checkOneKind(kinds: object): FieldError[] {
@@ -361,5 +361,6 @@ function checkOneKind(kinds: object): FieldError[] {
 function checkTimeout({ periodMs, timeoutMs = periodMs }: Timing): FieldError[] {
   if (timeoutMs <= periodMs) return [];
   const cure = "Set timeoutMs to periodMs or less.";
-  return [{ path: ["timeoutMs"], message: "the probe's timeout is longer than its period", cure }];
+  const message = "the probe's timeout is longer than its period";
+  return [{ path: ["timeoutMs"], about: ["period"], message, cure }];
 }

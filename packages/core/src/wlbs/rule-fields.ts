@@ -227,7 +227,7 @@ function checkProbes(rule: WrittenRule): FieldError[] {
   const { probe, probes } = rule;
   if (probe && probes) {
     const cure = "Move the probe into the list under probes.";
-    return [{ path: ["probe"], message: "a rule cannot have both probe and probes", cure }];
+    return [{ path: ["probe"], about: ["both"], message: "a rule cannot have both probe and probes", cure }];
   }
   if (probe) return checkProbePort(rule, probe, ["probe"]);
   return (probes ?? []).flatMap((each, index) => checkProbePort(rule, each, ["probes", index]));
@@ -246,12 +246,14 @@ function checkProbePort(
   if ("startPort" in read && read.startPort === 0)
     errors.push({
       path,
+      about: ["port-0"],
       message: "the rule starts at port 0, which cannot be probed",
       cure: "Set the probe's port, for example tcp: { port: 80 }.",
     });
   if (protocol === "udp")
     errors.push({
       path,
+      about: ["udp"],
       message: "the rule covers only UDP, so a TCP or HTTP probe cannot use its port",
       cure: "Set a TCP port for the probe, or use a script, unit or process probe.",
     });

@@ -42,11 +42,11 @@ export type FieldKind =
   | "never";
 
 /** An error in a written value. `path` leads from that value to the invalid part. */
-export interface FieldError {
-  message: string;
-  cure?: string;
-  path?: (string | number)[];
-}
+export type FieldError = { message: string; cure?: string } & (
+  | { path?: never; about?: never }
+  /** An error at a member depends on more than that member's value, so `about` has its code and those other values. */
+  | { path: (string | number)[]; about: string[] }
+);
 
 /** Converts between the written form and the value in the intent. `parent` is the object that contains the field. */
 interface Codec {

@@ -121,7 +121,8 @@ function checkStatus(status: string | number): FieldError[] {
 export function checkServerName({ authority, serverName, host }: TlsNames): FieldError[] {
   if (authority === "any" || serverNameOf(serverName ?? null, host ?? null) !== null) return [];
   const cure = "Set serverName to the name on the certificate.";
-  return [{ path: ["serverName"], message: "a server name is required to verify the certificate", cure }];
+  const message = "a server name is required to verify the certificate";
+  return [{ path: ["serverName"], about: ["missing"], message, cure }];
 }
 
 /** The first and last status code, or null if the value is not a range within 100-599. */

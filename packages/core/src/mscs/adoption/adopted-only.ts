@@ -14,6 +14,7 @@ export function checkAdoptedOnly({ engine, keepSettings, groups }: WrittenPair):
     return [
       {
         path: ["keepSettings"],
+        about: ["not-adopted"],
         message: "keepSettings is only for a pair with engine: adopted",
         cure: "Remove it.",
       },
@@ -23,7 +24,9 @@ export function checkAdoptedOnly({ engine, keepSettings, groups }: WrittenPair):
   return Object.entries(groups).flatMap(([group, { resources }]) =>
     Object.keys(resources).flatMap((name) => {
       const problem = nameProblem("object", name);
-      return problem === null ? [] : [{ ...problem, path: ["groups", group, "resources", name] }];
+      return problem === null
+        ? []
+        : [{ ...problem, path: ["groups", group, "resources", name], about: ["name"] }];
     }),
   );
 }

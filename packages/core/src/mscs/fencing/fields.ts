@@ -89,6 +89,7 @@ export function checkFencingFields(written: Record<string, unknown>): FieldError
         message: "watchdogDevice has no effect without watchdog: true",
         cure: "Set watchdog: true, or remove it.",
         path: ["watchdogDevice"],
+        about: ["no-watchdog"],
       },
     ];
   if (isSet("agent") || (hasWatchdog && !["parameters", "nodes", "fallbacks"].some(isSet))) return [];
