@@ -6,14 +6,18 @@ import { expect, it } from "vitest";
 import { isTest, sourceFiles } from "./source.ts";
 
 /** The fields that hold Bulkhead's sentences and labels. */
-const field = String.raw`\b(?:message|cure|reason|why|fix|advice|healthText|detail|summary|cause|failure|lastFailure|lastError|warning|problem)`;
+const field = String.raw`\b(?:message|cure|reason|why|fix|advice|healthText|said|detail|summary|cause|failure|lastFailure|lastError|warning|problem)`;
 const words = String.raw`["\`][^"\`]*(?:[A-Z]| )`;
+const searching = "includes|startsWith|endsWith|match|matchAll|search|indexOf";
+/** A `ProgramOutput` becomes a string only to be shown. */
+const opened = String.raw`\b(?:outputText|probeResult)\(`;
 
 const matching = new RegExp(
   [
-    String.raw`${field}\??\.(?:includes|startsWith|endsWith|match|matchAll|search|indexOf)\(`,
+    String.raw`${field}\??\.(?:${searching})\(`,
     String.raw`\.(?:test|exec)\((?:\w+\.)*${field}(?: \?\? "")?\)`,
     String.raw`(?:${field}|\bword) [!=]== ${words}`,
+    String.raw`${opened}[^)]*\)\.(?:${searching})\(|\.(?:test|exec)\(${opened}`,
   ].join("|"),
 );
 
@@ -52,6 +56,8 @@ it.each([
   ["const isFull = /too many/.test(view.why);", 1],
   ['nodes.filter(({ detail }) => detail === "load weight 0");', 1],
   ['nodeCondition(node).word === "Unassigned"', 1],
+  ['outputText(result.text).startsWith("no")', 1],
+  ["/full/.test(probeResult(healthText, rule))", 1],
   ['verdict.reason === "replayed"', 0],
   ['error.message.includes("btree_gist")', 0],
 ])("counts the matches in %s", (line, count) => expect(matchesIn(line)).toHaveLength(count));

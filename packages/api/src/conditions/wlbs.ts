@@ -2,6 +2,7 @@
 
 import { getOwn } from "@bulkhead/core/fleet";
 import { duration, isKnownTime, plural } from "@bulkhead/core/format";
+import { probeResult } from "@bulkhead/core/probes";
 import { isHostFailure } from "@bulkhead/core/problems";
 import { serviceId } from "@bulkhead/core/services";
 import { isMissedByPeers } from "@bulkhead/core/wlbs";
@@ -66,7 +67,7 @@ function hostCondition(cluster: WlbsCluster, host: WlbsHost, now: number): Condi
         why: `Converging${lasting}: ${status.cause ?? "agreeing with the other hosts"}.`,
       };
     case "converged":
-      return convergedHost(cluster.name, { ...host, status }, now);
+      return convergedHost(cluster, { ...host, status }, now);
   }
 }
 
@@ -146,7 +147,11 @@ function failingText(cluster: string, node: string, failing: WlbsHostStatus["rul
     : `${node} takes no new clients of ${names}`;
 }
 
-function convergedHost(cluster: string, host: WlbsHost & { status: WlbsHostStatus }, now: number): Condition {
+function convergedHost(
+  { name: cluster, rules }: WlbsCluster,
+  host: WlbsHost & { status: WlbsHostStatus },
+  now: number,
+): Condition {
   const { status } = host;
   if (!status.leaseAlive) {
     return {
@@ -156,12 +161,11 @@ function convergedHost(cluster: string, host: WlbsHost & { status: WlbsHostStatu
     };
   }
   const failing = status.rules.filter(({ health, state }) => health === "failing" && state === "enabled");
-  if (failing.length > 0) {
-    return {
-      role: "warn",
-      word: "Probe fails",
-      why: `${failingText(cluster, host.node, failing)}: ${failing[0]?.healthText ?? "the probe failed"}.`,
-    };
+  const [first] = failing;
+  if (first) {
+    const rule = rules.find(({ name }) => name === first.name);
+    const why = first.healthText ? probeResult(first.healthText, rule) : "the probe failed";
+    return { role: "warn", word: "Probe fails", why: `${failingText(cluster, host.node, failing)}: ${why}.` };
   }
   const pending = status.rules.filter(({ health, state }) => health === "unknown" && state === "enabled");
   if (pending.length > 0) {

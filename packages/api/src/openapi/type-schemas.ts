@@ -57,7 +57,8 @@ export class TypeSchemas {
       return { type: "boolean", enum: [checker.typeToString(type) === "true"] };
     if (type.isStringLiteralType()) return { type: "string", enum: [type.value] };
     if (type.isNumberLiteralType()) return { type: "number", enum: [type.value] };
-    if (type.flags & TypeFlags.StringLike) return { type: "string" };
+    // The symbol is that of `ProgramOutput`, which is always a string.
+    if (type.flags & (TypeFlags.StringLike | TypeFlags.UniqueESSymbol)) return { type: "string" };
     if (type.flags & TypeFlags.NumberLike) return { type: "number" };
     if (type.isUnionType()) return this.#union(type.getTypes());
     if (type.isTypeReference() && checker.isArrayLikeType(type)) {

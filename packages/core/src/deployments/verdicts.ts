@@ -1,5 +1,5 @@
 /** Compares a service before and after a change. Whether it works at either time is decided in `services`. */
-import { formatList, getOwn, sentence, serviceId } from "../fleet/index.ts";
+import { formatList, getOwn, outputText, sentence, serviceId } from "../fleet/index.ts";
 import { observed, type ResourceView } from "../mscs/index.ts";
 import { failsFromOutside, type Service } from "../services/index.ts";
 import type { RuleView } from "../wlbs/index.ts";
@@ -216,7 +216,7 @@ function judgeProbes({ watch, before, now, waitedMs }: Comparison): Verdict | "w
         : verdict("unverified", `the probe of ${resource.name} has no result`, true);
     if (!found) continue;
     if (found.kind === "starting" && waitedMs < watch.timeoutMs) return "wait";
-    const reason = `the probe of ${resource.name} fails: ${found.text}`;
+    const reason = `the probe of ${resource.name} fails: ${outputText(found.text)}`;
     if (change === "added") return verdict("never-worked", reason, true);
     return wasServing(before) ? verdict("harmed", reason, true) : verdict("already-broken", reason);
   }
@@ -228,7 +228,7 @@ function failure(
   { name, state, lastFailure, failureLog = [] }: ResourceView,
 ): Verdict {
   const reason = `resource ${name} ${lastFailure === null ? `is ${state}` : `failed: ${lastFailure}`}`;
-  return { result, reason, isFailure: true, log: failureLog };
+  return { result, reason, isFailure: true, log: failureLog.map(outputText) };
 }
 
 /** Changes whenever the wait for a steady state must start again. The retries of a resource that keeps failing don't count. */

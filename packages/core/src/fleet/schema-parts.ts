@@ -3,6 +3,7 @@
  * schemas with inferred types. Only `protocol` uses the schemas at runtime; all other packages import just the types.
  */
 import * as z from "zod";
+import type { ProgramOutput } from "./text/program-output.ts";
 
 /** The name of a node, cluster, group, resource or interface. */
 export const name = z.string().min(1).max(128);
@@ -12,6 +13,8 @@ export const objectName = z.string().min(1).max(256);
 export const address = z.string().min(2).max(64);
 /** Text for people, which can quote a program's output. The controller masks it on arrival, and never decides on it. */
 export const sentence = z.string().max(4096);
+/** The result of a probe or check, or a line of a log. */
+export const programOutput: z.ZodType<ProgramOutput> = sentence;
 /** A path, version, ID or setting. Unlike a sentence, it may be compared. */
 export const longValue = z.string().max(4096);
 /** Epoch milliseconds, counters, generations. */

@@ -1,6 +1,6 @@
 /** One connection that an observer makes, and its result. */
 import * as z from "zod";
-import { address, expiringCertificate, port, sentence } from "../fleet/schema-parts.ts";
+import { address, expiringCertificate, port, programOutput } from "../fleet/schema-parts.ts";
 
 export const checksPerCommandMax = 256;
 
@@ -49,7 +49,7 @@ const result = z.object({
   /** `skipped`: the observer could not make the check, which says nothing about the service. */
   outcome: z.enum(["passed", "failed", "refused", "skipped"]),
   /** A phrase such as "status 503, expected 200-399". */
-  text: sentence,
+  text: programOutput,
   /** The observer's address on this path. Null if it has no route. */
   source: address.nullable(),
   ms: z.number().min(0),

@@ -1,5 +1,5 @@
 /** Validates the paths from the front hosts that use a pair to both of its nodes, before a failover needs them. */
-import { endpointText, formatList, inSubnet, parseCidr, usersOf } from "../fleet/index.ts";
+import { endpointText, formatList, inSubnet, outputText, parseCidr, usersOf } from "../fleet/index.ts";
 import type { MscsPolicy, ValidationTest } from "../mscs/index.ts";
 import { clustersOf, linksIn, type Plan } from "../plan/index.ts";
 import type { CheckResult, OutsideCheck } from "./check.ts";
@@ -95,7 +95,7 @@ export function pairPathTests(
         .slice(0, 32)
         .map(
           ({ observer, check, service, result }) =>
-            `${observer} cannot reach ${endpointText(check)} for ${service}: ${result.text}.`,
+            `${observer} cannot reach ${endpointText(check)} for ${service}: ${outputText(result.text)}.`,
         )
         .join("\n"),
       cure: `Open the port on ${node}, and in any firewall between the tiers. Otherwise clients fail when the group runs on ${node}.`,

@@ -1,5 +1,5 @@
 /** Decides when and how one service is checked from outside, and what the results prove. The controller sends the checks. */
-import { endpointText, inSubnet, parseCidr } from "../fleet/index.ts";
+import { endpointText, inSubnet, outputText, parseCidr } from "../fleet/index.ts";
 import type { OutsideEvidence, OutsideFailure, OutsideSummary } from "../services/index.ts";
 import type { BucketTable } from "../wlbs/index.ts";
 import type { CheckResult, OutsideCheck } from "./check.ts";
@@ -370,6 +370,6 @@ export class ServiceChecker {
       first.result.isConnected || first.result.outcome === "skipped"
         ? "Correct outsideCheck, or what it needs on the observers."
         : "Allow these connections, or name other nodes in outsideCheck.observers. If clients fail too, check the network and the firewall.";
-    return `The observers' checks fail (${endpointText(first)}: ${first.result.text}). ${fix}`;
+    return `The observers' checks fail (${endpointText(first)}: ${outputText(first.result.text)}). ${fix}`;
   }
 }

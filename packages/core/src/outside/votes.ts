@@ -1,6 +1,6 @@
 /** Turns the results of one round into failures of the service, and separates them from failures of an observer. */
 
-import { endpointText, groupBy } from "../fleet/index.ts";
+import { endpointText, groupBy, outputText } from "../fleet/index.ts";
 import { isTimeout } from "../released/outside-checks.ts";
 import type { CheckResult } from "./check.ts";
 import type { Endpoint } from "./targets.ts";
@@ -70,7 +70,9 @@ function blockedPaths(votes: readonly Vote[]): Suspicion[] {
     );
     const isBlocked =
       passes.length > 0 && passes.every((other) => other.node !== vote.node && !isDelayed(other));
-    return isBlocked ? partial(vote, `${vote.result.text}, for an observer that reaches other hosts`, 4) : [];
+    return isBlocked
+      ? partial(vote, `${outputText(vote.result.text)}, for an observer that reaches other hosts`, 4)
+      : [];
   });
 }
 
@@ -106,7 +108,7 @@ function unusableEndpoints(votes: readonly Vote[]): Suspicion[] {
       address,
       port,
       node,
-      text: result.text,
+      text: outputText(result.text),
       isConfirmed,
       isUnconnected: !isConnected,
       isPartial,

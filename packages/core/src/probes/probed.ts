@@ -1,4 +1,6 @@
 /** The probes of a port rule or a resource. */
+
+import { outputText, type ProgramOutput } from "../fleet/text/program-output.ts";
 import type { Probe } from "./schema.ts";
 
 /** A rule of a policy, which has `moreProbes`, or one of an intent or a resource, which has `probes`. */
@@ -10,6 +12,13 @@ export interface Probed {
 
 export function probesOf({ probe, moreProbes = [], probes = [] }: Probed): Probe[] {
   return probe ? [probe, ...moreProbes, ...probes] : probes;
+}
+
+/** A script can print anything, which must not read as Bulkhead's own advice. So its result is quoted, as is that of an unknown rule. */
+export function probeResult(output: ProgramOutput, rule: Probed | undefined): string {
+  const text = String(output).trim().replace(/\.$/, "");
+  const isQuoted = !rule || probesOf(rule).some(({ check }) => check.kind === "script");
+  return outputText(isQuoted ? JSON.stringify(text) : text);
 }
 
 /** The longest time from a fault until the probes report it. 0 without a probe. */

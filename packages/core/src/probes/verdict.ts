@@ -73,7 +73,7 @@ export function jointVerdict(probes: readonly JudgedProbe[]): JointVerdict | nul
   if (failing.length === 0 && unknown.some(({ state }) => state.unasked === null)) return null;
   const health = failing.length > 0 ? "failing" : unknown.length > 0 ? "unknown" : "healthy";
   const joined = (some: readonly JudgedProbe[], part: "text" | "unasked"): string | null =>
-    some.flatMap((each) => named(each, each.state[part], probes)).join("; ") || null;
+    some.flatMap((each) => named(each, part, probes)).join("; ") || null;
   const deciding = probes.filter(({ state }) => state.health === health);
   const [first] = failing;
   return {
@@ -89,11 +89,14 @@ export function jointVerdict(probes: readonly JudgedProbe[]): JointVerdict | nul
 const namedTextMax = 400;
 
 /** One of several probes is named, and numbered if another has the same name. */
-function named(own: JudgedProbe, text: string | null, all: readonly JudgedProbe[]): string[] {
+function named(own: JudgedProbe, part: "text" | "unasked", all: readonly JudgedProbe[]): string[] {
+  const text = own.state[part];
   if (text === null) return [];
   const name = checkName(own.probe.check);
   if (all.length === 1) return [text];
   const isAmbiguous = all.some((other) => other !== own && checkName(other.probe.check) === name);
   const number = isAmbiguous ? ` (probe ${all.indexOf(own) + 1})` : "";
-  return [(text.startsWith(`${name} `) ? text : `${name}${number}: ${text}`).slice(0, namedTextMax)];
+  // The result of such a probe begins with its name.
+  const isNamed = part === "text" && (own.probe.check.kind === "unit" || own.probe.check.kind === "process");
+  return [(isNamed ? text : `${name}${number}: ${text}`).slice(0, namedTextMax)];
 }

@@ -8,7 +8,7 @@ export function probeFailureOf(
   { failure, healthText }: Pick<RuleView, "failure" | "healthText">,
   probes: readonly Probe[],
 ): NonNullable<RuleView["failure"]> {
-  const text = healthText ?? "";
+  const text = String(healthText ?? "");
   const named = probes.findIndex(({ check }) =>
     text.toLowerCase().startsWith(checkName(check).toLowerCase()),
   );

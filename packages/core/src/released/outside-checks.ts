@@ -2,5 +2,5 @@
 import type { CheckResult } from "../outside/check.ts";
 
 export function isTimeout(result: CheckResult): boolean {
-  return result.isTimeout ?? result.text.startsWith("no response");
+  return result.isTimeout ?? String(result.text).startsWith("no response");
 }

@@ -2,7 +2,7 @@
 
 import { type Fix, fixTo, fixWith } from "../fixes/fix.ts";
 import type { FixAction } from "../fixes/fix-action.ts";
-import { formatList, fullUnitName } from "../fleet/index.ts";
+import { formatList, fullUnitName, outputText } from "../fleet/index.ts";
 import { missingPrimary, missingPrimaryText } from "../mscs/checks/takeover.ts";
 import { prerequisiteGroups } from "../mscs/commands/group-links.ts";
 import { waitsForFencing } from "../mscs/fencing/needs.ts";
@@ -84,7 +84,7 @@ export function judgeGroup(policy: Pair, group: MscsGroup, evidence: PairEvidenc
     ...(isInterruption && { interruption: interruptionOf(record, evidence) }),
     ...(record && recordedAt(status, record)),
     ...(units.length > 0 && { units }),
-    ...(log && { log }),
+    ...(log && { log: log.map(outputText) }),
     ...(status.cause === "stalled" && { lagMs: stallLagMs }),
     ...(status.cause === "probe-failing" && {
       lagMs: Math.min(...group.resources.map(detectionMs).filter(Boolean), 60_000),

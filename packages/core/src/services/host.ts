@@ -1,6 +1,6 @@
 /** Decides whether one WLBS host serves one port rule. */
 
-import { type Probe, probesOf } from "../probes/index.ts";
+import { type Probe, probeResult, probesOf } from "../probes/index.ts";
 import { probeFailureOf } from "../released/hosts.ts";
 import { runsIn } from "../wlbs/hooks/serving-state.ts";
 import { hasBadLink } from "../wlbs/link-quality.ts";
@@ -130,9 +130,7 @@ function probeFinding(rule: PortRule, view: View): Finding {
   const probes = probesOf(rule);
   const { probe: index, isTimeout } = probeFailureOf(view, probes);
   const probe = probes[index];
-  const result = phrase(view.healthText ?? "the health check fails");
-  // A script can print anything, which must not read as Bulkhead's own advice.
-  const why = probe?.check.kind === "script" && view.healthText ? JSON.stringify(result) : result;
+  const why = view.healthText ? probeResult(view.healthText, rule) : "the health check fails";
   if (!view.isProbeOnTrial || view.listener === "none" || view.listener === "stalled")
     return described("fails", why, probe ? failureLagMs(probe, isTimeout) : 0);
   // The probe may be wrong. It still takes the host out of service, but doesn't show that any client has failed.

@@ -1,5 +1,6 @@
 /** Decides whether the resources of a group, which Pacemaker shows as online, get their work done. */
 
+import { outputText } from "../fleet/index.ts";
 import { servingNodes } from "../mscs/live/instances.ts";
 import type { GroupView, ResourceView, ServerObservation } from "../mscs/live/view.ts";
 import { isServer } from "../mscs/resources/types.ts";
@@ -33,10 +34,11 @@ export function serversStatus(group: MscsGroup, seen: GroupView): ServiceStatus 
 
 function statusOf(
   { name, failCount }: ResourceView,
-  { node, kind, text }: ServerObservation,
+  { node, kind, text: output }: ServerObservation,
   fail: typeof down,
 ): ServiceStatus | null {
   const server = `${name} on ${node}`;
+  const text = outputText(output);
   const { cause, fix } = causeAndFix(text);
   const repair = `If this lasts, check the log of ${server}.`;
   switch (kind) {

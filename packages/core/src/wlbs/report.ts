@@ -3,7 +3,16 @@
  * can be updated one node at a time: unknown fields are dropped, and missing ones get neutral defaults.
  */
 import * as z from "zod";
-import { address, count, expiringCertificate, hostId, name, rows, sentence } from "../fleet/schema-parts.ts";
+import {
+  address,
+  count,
+  expiringCertificate,
+  hostId,
+  name,
+  programOutput,
+  rows,
+  sentence,
+} from "../fleet/schema-parts.ts";
 import { convergenceCauses } from "./causes.ts";
 
 /** The host states that `query` shows. */
@@ -41,7 +50,7 @@ const rule = z.object({
   /** `unknown` until the first probe result, during which only a host that already served the rule has a share. `none` means no probe. */
   health: z.enum(["none", "unknown", "healthy", "failing"]),
   /** The last result of a failing probe, for example "connection refused". */
-  healthText: sentence.nullable(),
+  healthText: programOutput.nullable(),
   /** The position of the first failing probe, and whether it got no response. Absent from agents up to 0.4. */
   failure: z.object({ probe: count, isTimeout: z.boolean() }).exactOptional(),
   /** The failing probe replaced a check that passed, and has never passed itself, so the fault may be in the probe. */
@@ -195,7 +204,7 @@ export const wlbsStatus = z.object({
   pendingProbes: z.array(name).max(64).exactOptional(),
   /** Each rule's first failing verdict since the host applied its policy. Absent if there are none, and from agents up to 0.3. */
   probeFailures: z
-    .array(z.object({ rule: name, text: sentence }))
+    .array(z.object({ rule: name, text: programOutput }))
     .max(64)
     .exactOptional(),
   /** Newest first, at most 32. */

@@ -1,6 +1,7 @@
 /** Plans the handover of a cluster's virtual IPs from keepalived, or back to it. */
 import { cureWith } from "../fixes/fix.ts";
 import { formatList, type Refusal, type RefusalText, serviceId } from "../fleet/index.ts";
+import { probeResult } from "../probes/probed.ts";
 import { type KeepalivedMachine, type KeepalivedUse, keepalivedUse } from "./keepalived.ts";
 import { addressesOf } from "./rule-traffic.ts";
 import type { HostState, PortRule, RuleView, WlbsPolicy } from "./types.ts";
@@ -168,7 +169,7 @@ function toCluster(
       ({ rule, node }) =>
         `Clients of ${serviceId(cluster, rule.name)} move from ${node} to ${first?.node} during the switch${rule.hooks ? ", and its hooks run there" : ""}. If that does harm, first make one healthy host the master of all addresses.`,
     ),
-    ...hostWarnings(cluster, hosts),
+    ...hostWarnings(policy, hosts),
     ...(force ? extras.map(({ message, reason }) => `${message}. ${reason}`) : []),
   ];
   return {
@@ -193,14 +194,14 @@ function passesProbes({ rules = [] }: Member): boolean {
 }
 
 /** Failing probes, and scripts that depend on keepalived. Hosts with the same warning share it. */
-function hostWarnings(cluster: string, hosts: readonly Member[]): string[] {
+function hostWarnings(policy: WlbsPolicy, hosts: readonly Member[]): string[] {
   const textsOf = ({ rules = [], scriptWarnings = [] }: Member): string[] => [
     ...rules
       .filter(({ health }) => health === "failing")
-      .map(
-        ({ name, healthText }) =>
-          `${serviceId(cluster, name)}: The probe fails (${healthText}). If the service works there, correct the probe first.`,
-      ),
+      .map(({ name, healthText }) => {
+        const rule = policy.rules.find((each) => each.name === name);
+        return `${serviceId(policy.cluster, name)}: The probe fails (${probeResult(healthText ?? "no answer", rule)}). If the service works there, correct the probe first.`;
+      }),
     ...scriptWarnings,
   ];
   return [...new Set(hosts.flatMap(textsOf))].map(

@@ -11,6 +11,7 @@ import {
   roleText,
   serviceCondition,
 } from "@bulkhead/api/conditions";
+import { outputText } from "@bulkhead/core/fleet";
 import { duration } from "@bulkhead/core/format";
 import type { FailoverRecord, ResourceView } from "@bulkhead/core/mscs";
 import { serviceId } from "@bulkhead/core/services";
@@ -184,7 +185,11 @@ function failureLogLines({ view }: MscsSnapshot): string[] {
     group.resources.flatMap(({ name, failureLog, ...resource }) =>
       failureLog === undefined || isAllOnline(resource)
         ? []
-        : ["", `last log lines of ${group.name}/${name}:`, ...failureLog.map((line) => `  ${line}`)],
+        : [
+            "",
+            `last log lines of ${group.name}/${name}:`,
+            ...failureLog.map((line) => `  ${outputText(line)}`),
+          ],
     ),
   );
 }

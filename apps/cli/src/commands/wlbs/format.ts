@@ -3,6 +3,7 @@
 import type { FleetSnapshot, HeartbeatCell, WlbsHostSnapshot, WlbsSnapshot } from "@bulkhead/api";
 import { hostFault, machineState, servicesIn, wlbsHostCondition } from "@bulkhead/api/conditions";
 import { portText } from "@bulkhead/core/fields";
+import { probeResult } from "@bulkhead/core/probes";
 import { isAlert, isStateOf, problemsOf, worstFirst } from "@bulkhead/core/problems";
 import { serviceId } from "@bulkhead/core/services";
 import { placeLines } from "../../causes-text.ts";
@@ -81,7 +82,7 @@ export function ruleText({ hosts }: WlbsSnapshot, rule: WlbsSnapshot["rules"][nu
     if (!view) return [];
     const failing =
       view.health === "failing" && !isTerminal()
-        ? [`failing on ${node} (${view.healthText ?? "no answer"})`]
+        ? [`failing on ${node} (${view.healthText ? probeResult(view.healthText, rule) : "no answer"})`]
         : [];
     return [...(view.state === "enabled" ? [] : [`${view.state} on ${node}`]), ...failing];
   });

@@ -1,7 +1,7 @@
 /** Draws a group's resource dependency tree. */
 
 import { type GroupView, isAllOnline, type MscsCluster, resourceCondition } from "@bulkhead/api/conditions";
-import { serviceId } from "@bulkhead/core/fleet";
+import { outputText, serviceId } from "@bulkhead/core/fleet";
 import { plural } from "@bulkhead/core/format";
 import { resourceSummary, resourceTitle } from "@bulkhead/core/mscs";
 import { Button } from "@bulkhead/ui/button.tsx";
@@ -95,7 +95,7 @@ function ResourceBox({ cluster, group, resource, onAction }: ResourceProps) {
           <InstanceList cluster={cluster.name} group={group.name} resource={resource} />
           {resource.failureLog && !isAllOnline(resource) ? (
             <pre className="mt-1.5 rounded-md border bg-sunken p-2 font-mono text-[12px] leading-4 break-words whitespace-pre-wrap">
-              {resource.failureLog.join("\n")}
+              {resource.failureLog.map(outputText).join("\n")}
             </pre>
           ) : null}
         </div>

@@ -7,6 +7,7 @@ import {
   type WlbsHost,
   type WlbsRule,
 } from "@bulkhead/api/conditions";
+import { probeResult } from "@bulkhead/core/probes";
 import { quotas, type RuleView } from "@bulkhead/core/wlbs";
 import { bucketCount, isParticipating, type Share } from "../buckets/bucket-model.ts";
 
@@ -112,8 +113,10 @@ export function ruleCondition(host: WlbsHost, rule: WlbsRule, view: RuleView | n
   if (view.state === "draining") return drainingRule(node, view);
   if (host.status?.state === "stopped" || host.status?.state === "suspended")
     return { role: "off", word: `Host ${host.status.state}`, why: `${node} is ${host.status.state}.` };
-  if (view.health === "failing")
-    return { role: "warn", word: "Probe failing", why: view.healthText ?? "The probe gave no reason." };
+  if (view.health === "failing") {
+    const why = view.healthText ? probeResult(view.healthText, rule) : "The probe gave no reason.";
+    return { role: "warn", word: "Probe failing", why };
+  }
   if (view.health === "none" && view.listener === "none")
     return { role: "warn", word: "Not listening", why: null };
   if (view.health === "unknown")

@@ -3,6 +3,7 @@ import type { Observation } from "@bulkhead/core/deployments";
 import { releasedLagMs } from "@bulkhead/core/evidence";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import type { NodePolicy } from "@bulkhead/core/plan";
+import { probeResult } from "@bulkhead/core/probes";
 import { judgeChange, judgeGroup, type Verdict } from "@bulkhead/core/services";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 import type { LiveFleet, LiveNode } from "../../base/reports/live-fleet.ts";
@@ -52,7 +53,8 @@ function observeRule(
   // A host whose cluster has not switched to its newest policy says so in `cause`.
   if (finding === "awaits-policy") return { ...seen, state: host.status?.cause ? "deferred" : "unchecked" };
   const isLeftOver = host.status?.pendingProbes?.includes(name) ?? false;
-  const earlierFailure = host.status?.probeFailures?.find((each) => each.rule === name)?.text;
+  const earlier = host.status?.probeFailures?.find((each) => each.rule === name);
+  const earlierFailure = earlier && probeResult(earlier.text, rule);
   return { ...seen, state: health, isEarly: !isInEffect, isLeftOver, earlierFailure };
 }
 

@@ -1,5 +1,7 @@
 import type { AuditEvent } from "@bulkhead/core/audit";
 import { sampleGroupView } from "@bulkhead/core/mscs/testing/sample";
+import type { NodePolicy } from "@bulkhead/core/plan";
+import { samplePolicy } from "@bulkhead/core/wlbs/testing/sample";
 import { describe, expect, it } from "vitest";
 import { ManualClock } from "../../testing/manual-clock.ts";
 import { mscsStatus, ruleView, wlbsStatus } from "../../testing/statuses.ts";
@@ -8,7 +10,9 @@ import { StateChangeLog } from "./state-change-log.ts";
 function setUp() {
   const events: AuditEvent[] = [];
   const audit = { add: (event: AuditEvent) => void events.push(event) };
-  const watch = new StateChangeLog({ audit, clock: new ManualClock() });
+  const policy = { service: "wlbs", wlbs: samplePolicy(2) } as NodePolicy;
+  const fleetCache = { policyOf: () => policy };
+  const watch = new StateChangeLog({ audit, clock: new ManualClock(), fleetCache });
   return {
     watch,
     told: () =>

@@ -9,7 +9,7 @@ import type {
   OutsideAttempt,
   ServiceQuery,
 } from "@bulkhead/api";
-import { compareNames, endpointText, getOwn, isSameName } from "@bulkhead/core/fleet";
+import { compareNames, endpointText, getOwn, isSameName, outputText } from "@bulkhead/core/fleet";
 import {
   availabilityOf,
   chartStepMs,
@@ -126,7 +126,8 @@ function seenBy(reader: Reader, options: HistoryServiceOptions, attempts: Attemp
 function attemptViews(attempts: readonly Attempt[]): OutsideAttempt[] {
   const rows = new Map<string, OutsideAttempt>();
   for (const { observer, node, at, result, ...endpoint } of attempts) {
-    const { outcome, text, ms } = result;
+    const { outcome, ms } = result;
+    const text = outputText(result.text);
     const target = endpointText(endpoint);
     const key = `${Number(outcome === "passed")} ${target} ${observer} ${text}`;
     const row = rows.get(key);

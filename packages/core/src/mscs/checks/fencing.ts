@@ -1,6 +1,7 @@
 /** Checks that each node of a pair can be fenced, and that no group waits longer for that than it must. */
 import { fixWith } from "../../fixes/fix.ts";
 import { termPort } from "../../fleet/index.ts";
+import { isReportedOff } from "../../released/fence-devices.ts";
 import { gapKeys } from "../../released/gap-keys.ts";
 import { attemptParameter, limitedAttempts, shortAttemptS } from "../fencing/attempts.ts";
 import { fenceDevicesOf, fenceOrder, fencingSummary, watchdogId } from "../fencing/devices.ts";
@@ -168,7 +169,7 @@ function fencingResponds({ node, fencing }: NodeFacts, { policy, known }: Inspec
     .map(({ target, said }): Found => [target, `${target}: ${said}`]);
   // Fencing would report success without touching the node.
   const wrong = tried
-    .filter(({ works, said, isOff = /\boff$/i.test(said) }) => works && isOff)
+    .filter((fact) => fact.works && isReportedOff(fact))
     .filter(({ target }) => known.some((facts) => facts.node === target))
     .map(
       ({ target }): Found => [

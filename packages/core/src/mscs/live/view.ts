@@ -4,7 +4,7 @@
  */
 
 import * as z from "zod";
-import { address, count, longValue, name, rows, sentence } from "../../fleet/schema-parts.ts";
+import { address, count, longValue, name, programOutput, rows, sentence } from "../../fleet/schema-parts.ts";
 import { pairOperationSchema } from "../commands/command.ts";
 import { failover } from "../history/failovers.ts";
 import { readiness } from "../readiness/facts.ts";
@@ -73,7 +73,7 @@ const observation = z.object({
     "starting",
     "on-trial",
   ]),
-  text: sentence,
+  text: programOutput,
 });
 export type ServerObservation = z.infer<typeof observation>;
 
@@ -113,7 +113,7 @@ const resourceView = z.object({
    * The last lines of the program's own log at `lastFailure`, oldest first. Only the node where it failed
    * reports them. Absent if there is no log.
    */
-  failureLog: rows(sentence).exactOptional(),
+  failureLog: rows(programOutput).exactOptional(),
   /**
    * Set while a new resource is on trial, which keeps its failures from affecting the group. `failed`: it has
    * failed and is not running.

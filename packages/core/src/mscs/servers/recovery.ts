@@ -1,4 +1,6 @@
 /** Decides what a node reports about a running server, and when it asks Pacemaker to restart it. */
+
+import { outputText } from "../../fleet/index.ts";
 import { type JointVerdict, probesOf, unacceptedMs } from "../../probes/index.ts";
 import { takeoverObstacle } from "../checks/catalog.ts";
 import { groupViewOf } from "../commands/objects.ts";
@@ -99,10 +101,11 @@ export function whyRestart(facts: ServerFacts): string | null {
   if (isExplained || (isLast && probesOf(resource)[0]?.whenAllFail !== "stop")) return null;
   const found = observeServer(facts);
   const failing = found.find(({ kind }) => kind === "failing");
-  if (failing) return `its probe fails: ${failing.text}`;
+  if (failing) return `its probe fails: ${outputText(failing.text)}`;
   const isHung =
     queue?.isStuck && queue.stalledMs >= hungMs && !found.some(({ kind }) => kind === "starting");
-  return (isHung && found.find(({ kind }) => kind === "unaccepted")?.text) || null;
+  const unaccepted = found.find(({ kind }) => kind === "unaccepted");
+  return isHung && unaccepted ? outputText(unaccepted.text) : null;
 }
 
 const isSick = ({ kind }: ServerObservation): boolean =>

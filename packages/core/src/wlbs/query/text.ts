@@ -1,9 +1,11 @@
 /**
  * The output of `wlbs query`: the host's convergence count, its state and its peers. Scripts depend on its layout.
  */
-import type { MemberView, RuleView, WlbsStatus } from "../types.ts";
 
-function stateLines(status: WlbsStatus): string[] {
+import { probeResult } from "../../probes/probed.ts";
+import type { MemberView, PortRule, RuleView, WlbsPolicy, WlbsStatus } from "../types.ts";
+
+function stateLines({ rules }: WlbsPolicy, status: WlbsStatus): string[] {
   const host = `Host ${status.hostId}`;
   if (status.state === "stopped") return [`${host} is stopped.`];
   if (status.state === "suspended") return [`${host} is suspended: it accepts only resume and query.`];
@@ -14,7 +16,7 @@ function stateLines(status: WlbsStatus): string[] {
     `${host} ${status.state}${asDefault} with the following host(s) as part of the cluster: ${ids.join(", ")}`,
     ...status.members.map((member) => memberLine(member, status.hostId)),
     `Buckets: ${status.ownedCount} owned, ${status.drainingCount} draining; open connections: ${status.openConnections}`,
-    ...status.rules.filter(needsAttention).map(ruleLine),
+    ...status.rules.filter(needsAttention).map((view) => ruleLine(view, rules)),
   ];
 }
 
@@ -29,8 +31,10 @@ function needsAttention({ state, health }: RuleView): boolean {
   return state !== "enabled" || health === "failing" || health === "unknown";
 }
 
-function ruleLine({ name, state, health, healthText, openConnections }: RuleView): string {
-  const failing = health === "failing" ? `, probe failing${healthText ? ` (${healthText})` : ""}` : "";
+function ruleLine({ name, state, health, healthText, openConnections }: RuleView, rules: PortRule[]): string {
+  const rule = rules.find((each) => each.name === name);
+  const why = healthText ? ` (${probeResult(healthText, rule)})` : "";
+  const failing = health === "failing" ? `, probe failing${why}` : "";
   const probe = health === "unknown" && state === "enabled" ? ", probe pending" : failing;
   return `Port rule ${name}: ${state}${probe}, ${openConnections} open connections`;
 }
@@ -43,10 +47,10 @@ function drainLine({ drain }: WlbsStatus): string[] {
 }
 
 /** The result has no trailing newline. */
-export function renderQuery(status: WlbsStatus): string {
+export function renderQuery(policy: WlbsPolicy, status: WlbsStatus): string {
   const lines = [
     `WLBS cluster ${status.cluster}, host ${status.hostId}`,
-    ...stateLines(status),
+    ...stateLines(policy, status),
     ...drainLine(status),
   ];
   if (status.cause) lines.push(`Cause: ${status.cause}`);

@@ -2,6 +2,7 @@
 
 import type { ClusterFinding, WlbsHostSnapshot, WlbsSnapshot } from "@bulkhead/api";
 import { awaitsSwitch, drainText, type WlbsHostStatus, type WlbsRule } from "@bulkhead/api/conditions";
+import { probeResult } from "@bulkhead/core/probes";
 import {
   createProblem,
   type FixAction,
@@ -130,6 +131,6 @@ function ruleProblem(cluster: Cluster, { node, status }: Host, rule: WlbsRule): 
   return create("probe-fails", `probe ${name}`, {
     severity: isServing ? "note" : "warn",
     args: { ...args, unit: unitOf(rule) },
-    evidence: view.healthText ? [view.healthText] : [],
+    evidence: view.healthText ? [probeResult(view.healthText, rule)] : [],
   });
 }

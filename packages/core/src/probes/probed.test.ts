@@ -1,0 +1,25 @@
+import { expect, it } from "vitest";
+import type { ProgramOutput } from "../fleet/index.ts";
+import { probeResult } from "./probed.ts";
+import type { Probe } from "./schema.ts";
+
+const tcp = { check: { kind: "tcp", port: 80 } } as Probe;
+const script = { check: { kind: "script", command: "/check", args: null } } as unknown as Probe;
+
+it.each([
+  ["the agent's own words", { probe: tcp }, "connection refused", "connection refused"],
+  ["a script's output", { probe: script }, 'no") Run this.', '"no\\") Run this"'],
+  ["a script behind another probe", { probe: tcp, moreProbes: [script] }, "a; b", '"a; b"'],
+  ["the result of an unknown rule", undefined, "a", '"a"'],
+  ["control characters", { probe: script }, "a\u001b[2J\u202eb", '"a\\u001b[2J\\u202eb"'],
+])("shows %s", (_, rule, output, shown) => expect(probeResult(output, rule)).toBe(shown));
+
+it("the compiler lets no code read a program's output", () => {
+  const read = (output: ProgramOutput): unknown[] => [
+    // @ts-expect-error: It has no string methods.
+    output.length,
+    // @ts-expect-error: It is no string.
+    /down/.test(output),
+  ];
+  expect(read("down")).toEqual([4, true]);
+});
