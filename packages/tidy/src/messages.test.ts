@@ -85,13 +85,11 @@ const exceptions = {
   "shows or records the same words only once": [
     "agents/mscs/src/inspector/prerequisites/catalog.ts",
     "agents/mscs/src/operations/operation-store.ts",
-    "agents/node/src/pools/pool-session.ts",
     "apps/cli/src/commands/mscs/control.ts",
     "apps/cli/src/commands/mscs/format.ts",
     "apps/cli/src/commands/patch/follow.ts",
     "apps/cli/src/commands/status.ts",
     "apps/console/src/mscs/actions/forecast.tsx",
-    "apps/controller/src/features/deployments/service-watch.ts",
     "apps/controller/src/features/status/wlbs/findings.ts",
     "packages/runtime/src/health.ts",
   ],

@@ -115,8 +115,8 @@ export class PoolSession {
 
   async #watch(): Promise<void> {
     const open = await this.#ask((query) => readTransactions(query, this.#pausable()));
-    this.#report.transactions = open.filter(({ text }) =>
-      this.#report.transactions?.some((one) => one.text === text),
+    this.#report.transactions = open.filter(({ backend }) =>
+      this.#report.transactions?.some((one) => one.backend === backend),
     );
   }
 

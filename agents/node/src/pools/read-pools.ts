@@ -47,7 +47,7 @@ async function addressesOf(host: string): Promise<string[]> {
 export async function readTransactions(
   query: ConsoleQuery,
   databases: readonly string[],
-): Promise<{ text: string }[]> {
+): Promise<{ backend: string; text: string }[]> {
   const servers = await query("SHOW SERVERS");
   const clients = new Map((await query("SHOW CLIENTS")).map((client) => [client["ptr"], client]));
   return servers
@@ -56,6 +56,6 @@ export async function readTransactions(
     .map(({ user, database, link, remote_pid: pid }) => {
       const application = clients.get(link)?.["application_name"];
       const text = `backend ${pid} of user ${user} in ${database}${application ? `, application ${application}` : ""}`;
-      return { text: escapeControls(text).slice(0, 200) };
+      return { backend: `${database} ${pid}`, text: escapeControls(text).slice(0, 200) };
     });
 }

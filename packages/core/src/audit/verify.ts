@@ -125,8 +125,7 @@ function verifyRow(progress: Progress, rowWithEnd: string, options: VerifyOption
 
 function verifyOcsfRow(progress: Progress, text: string, options: VerifyOptions): string | null {
   const { row, seal } = splitOcsfRow(text);
-  if (checkCanonical(() => ocsfRow({ row, seal }), text))
-    return `record ${progress.previous.seq + 1} was changed: ${notCanonicalMessage}`;
+  if (!isCanonical(() => ocsfRow({ row, seal }), text)) return notCanonical(progress.previous.seq + 1);
   const reason = verifyRecord(progress, row, options);
   return reason ?? (seal === "" ? null : verifySeal(progress, seal, options));
 }
@@ -154,15 +153,12 @@ function verifyRecord(
   const { row, skipped } = part ? splitPartRow(format, text) : { row: text, skipped: "" };
   const record = parseRecordRow(format, row);
   if (!record) return `record ${wanted} was changed: the row cannot be parsed`;
-  const reason =
-    checkCanonical(() => storedRow(format, record), row) ??
-    (part
-      ? verifyPartRecord({ part, previous, record, skipped }, sha256)
-      : checkLink(record, previous, sha256));
-  if (reason) {
-    const message = reason === notCanonicalMessage ? `record ${wanted} was changed: ${reason}` : reason;
-    return `${message}${resaveHint(record, row)}`;
-  }
+  if (!isCanonical(() => storedRow(format, record), row))
+    return `${notCanonical(wanted)}${resaveHint(record, row)}`;
+  const reason = part
+    ? verifyPartRecord({ part, previous, record, skipped }, sha256)
+    : checkLink(record, previous, sha256);
+  if (reason) return `${reason}${resaveHint(record, row)}`;
   const unsigned = checkpoints?.check(record) ?? null;
   if (unsigned === null) progress.previous = record;
   return unsigned;
@@ -204,7 +200,7 @@ function verifySeal(progress: Progress, text: string, { sha256 }: VerifyOptions)
   const seal = parseSealRow(format, part ? splitPartRow(format, text).row : text);
   const renderSeal = (of: ExportSeal) =>
     part ? partRow(format, sealRow(format, { ...of, version: 2 }, sha256), "") : sealRow(format, of, sha256);
-  if (!seal || checkCanonical(() => renderSeal(seal), text)) return "the seal was changed";
+  if (!seal || !isCanonical(() => renderSeal(seal), text)) return "the seal was changed";
   progress.exportedAt = seal.exportedAt;
   if (!part) return checkHead(previous, { seq: seal.count, hash: seal.head });
   if (seal.count !== part.count || seal.head !== previous.hash)
@@ -212,14 +208,15 @@ function verifySeal(progress: Progress, text: string, { sha256 }: VerifyOptions)
   return checkProof(part.last, part.tree.root());
 }
 
-const notCanonicalMessage = "the row is not in its original form";
+const notCanonical = (seq: number): string =>
+  `record ${seq} was changed: the row is not in its original form`;
 
 /** Rendering a row from a modified file can itself throw, for example on an invalid date. */
-function checkCanonical(render: () => string, row: string): string | null {
+function isCanonical(render: () => string, row: string): boolean {
   try {
-    return render() === row ? null : notCanonicalMessage;
+    return render() === row;
   } catch {
-    return notCanonicalMessage;
+    return false;
   }
 }
 

@@ -26,8 +26,8 @@ export const poolReport = z.object({
   hasMinimum: z.boolean().optional(),
   /** PgBouncer's `query_wait_timeout`. Zero means no limit. */
   waitLimitMs: count,
-  /** The transactions that did not finish in time. */
-  transactions: rows(z.object({ text: sentence })).optional(),
+  /** The transactions that did not finish in time. `backend` is the database and the server's process ID. */
+  transactions: rows(z.object({ backend: longValue, text: sentence })).optional(),
   /** The last pause, once it is over. `isExpired`: the machine's own timer has ended it. */
   pause: z.object({ ms: count, isExpired: z.boolean() }).optional(),
 });

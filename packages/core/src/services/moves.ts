@@ -68,6 +68,6 @@ export function undoText(failed: readonly Service[], { from, errors, isConfirmed
       ? `Moved ${names} back to ${from}${doubt}.`
       : `The move back to ${from} failed: ${errors.join(" ")}`;
   const owners = formatList([...new Set(failed.flatMap((service) => ownerOf(service) ?? []))]);
-  const symptoms = failed.map((service) => serviceSentence(service).replace(" is ", " was "));
+  const symptoms = failed.map((service) => serviceSentence(service, "was"));
   return [...symptoms, undone, `Check the firewall and the server's settings on ${owners}.`].join(" ");
 }

@@ -232,8 +232,11 @@ export function worstState(services: readonly Pick<Service, "state">[]): Service
 }
 
 /** For example "web/http is down: no host passes the health check (connection refused)." */
-export function serviceSentence({ id, state, reason }: Pick<Service, "id" | "state" | "reason">): string {
-  return `${state === "unknown" ? `The state of ${id}` : id} is ${state}: ${reason}.`;
+export function serviceSentence(
+  { id, state, reason }: Pick<Service, "id" | "state" | "reason">,
+  verb: "is" | "was" = "is",
+): string {
+  return `${state === "unknown" ? `The state of ${id}` : id} ${verb} ${state}: ${reason}.`;
 }
 
 /** Every client is served, although redundancy may be lost. */

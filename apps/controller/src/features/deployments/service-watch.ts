@@ -42,7 +42,7 @@ interface Subject {
   node: string;
   policy: NodePolicy;
   acceptedAt: number | null;
-  activity: { text: string; since: number } | null;
+  activity: { key: string; since: number } | null;
   verdict: Verdict | "wait" | null;
   /** It overrides `verdict`, which is about the node's own checks. */
   outsideVerdict: Verdict | null;
@@ -146,8 +146,8 @@ export class ServiceWatch {
       // A group's probes change only once its owner has the policy.
       subject.isDeferred =
         watch.tier === "wlbs" ? observation.state === "deferred" : watch.probed !== undefined;
-      const text = activityOf(observation);
-      if (subject.activity?.text !== text) subject.activity = { text, since: now };
+      const key = activityOf(observation);
+      if (subject.activity?.key !== key) subject.activity = { key, since: now };
       subject.verdict = judge({
         watch,
         before: this.#baseline(subject),
